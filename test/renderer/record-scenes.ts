@@ -113,6 +113,17 @@ const RESULT: RecordingResult = {
   ],
   review: [...REVIEW],
   different: ['POST /checkout: 409 / 302', 'GET /orders/*: 404 / 200'],
+  outline: [
+    { name: 'GET /', transaction: 'Shop', checks: [] },
+    {
+      name: 'POST /checkout',
+      transaction: 'Buy now',
+      checks: [
+        { id: '1-0', kind: 'noError', check: '$.errors not exists', isOn: false },
+        { id: '1-1', kind: 'success', check: '$.success == true', isOn: true, failedInReplay: true },
+      ],
+    },
+  ],
   users: ['ada@shop.example', 'bob@shop.example'],
 }
 

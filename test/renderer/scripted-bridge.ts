@@ -294,6 +294,8 @@ function scriptedRecording(script: Script, send: ScriptedBridge['send']): Pick<A
       const review = result.review.map((item) => (item.id === id ? { ...item, as } : item))
       return set({ ...current(), result: { ...result, review } })
     },
+    'record.check': async () => current(),
+    'record.accounts': async () => current(),
     'record.save': async () => {
       end()
       return script.tasks[0]?.task ?? missing('task')

@@ -118,6 +118,10 @@ export interface Visit {
   correlate(input: RecordCorrelateInput): void
   /** Changes how a recorded value is written in the task. Throws `not-found` and `bad-input`. */
   choose(id: string, as: ValueChoice): void
+  /** Switches a proposed check on or off. Throws `not-found`. */
+  switchCheck(id: string, isOn: boolean): void
+  /** Sets the users of the task from CSV. Throws `bad-input` and `conflict`. */
+  setAccounts(text: string): void
   /** The task with its data. Throws `conflict` before it is ready. */
   task(): TaskSpec
   /** Closes the browser, and sends nothing more. */

@@ -22,6 +22,10 @@ export function recordCommands(
   admit: (spec: TaskSpec) => Promise<void>,
 ): Pick<Api, RecordCommand> {
   const { begin, discard, existing, changed, view } = currentRecording(publishRecording)
+  const edit = (change: (visit: Visit) => void): RecordingView => {
+    change(existing())
+    return existing().view
+  }
   return {
     'record.start': async ({ url, insecure = false }) => {
       const target = readTargetUrl(url)
@@ -44,11 +48,9 @@ export function recordCommands(
       visit.correlate(input)
       return visit.view
     },
-    'record.choose': async ({ id, as }) => {
-      const visit = existing()
-      visit.choose(id, as)
-      return visit.view
-    },
+    'record.choose': async ({ id, as }) => edit((visit) => visit.choose(id, as)),
+    'record.check': async ({ id, isOn }) => edit((visit) => visit.switchCheck(id, isOn)),
+    'record.accounts': async ({ text }) => edit((visit) => visit.setAccounts(text)),
     'record.save': async () => {
       const task = await tasks.create(existing().task())
       await discard()

@@ -208,6 +208,8 @@ export const inputSchemas = {
     thinkTime: z.boolean().optional(),
   }),
   'record.choose': z.strictObject({ id: idText, as: z.enum(VALUE_CHOICES) }),
+  'record.check': z.strictObject({ id: idText, isOn: z.boolean() }),
+  'record.accounts': z.strictObject({ text: z.string().max(2 ** 20) }),
   'record.save': empty,
   'record.close': empty,
   'project.get': empty,

@@ -10,7 +10,7 @@ import type { Run, RunNotes, RunView } from '../results/run.ts'
 import type { Point, RunEvent, Summary, Verdict } from '../results/summary.ts'
 import type { ScriptSpec } from '../task/script.ts'
 import type { Task, TaskSpec } from '../task/task.ts'
-import type { RecordingView, ValueChoice } from './recording.ts'
+import type { RecordingView, ReviewApi, ValueChoice } from './recording.ts'
 import type { Outcome } from '../results/ending.ts'
 import type { EnvironmentApi } from './environments.ts'
 import type { ProjectApi } from './project.ts'
@@ -23,7 +23,7 @@ import type { ProjectApi } from './project.ts'
  * Every command takes one JSON object and returns one JSON value. Errors are AppErrors. The input is validated by the
  * schemas in `contract-schema.ts`, from which the OpenAPI document is generated.
  */
-export interface Api extends ProjectApi, EnvironmentApi {
+export interface Api extends ReviewApi, ProjectApi, EnvironmentApi {
   'app.capabilities'(input: Empty): Promise<Capabilities>
 
   'task.list'(input: Empty): Promise<TaskRow[]>

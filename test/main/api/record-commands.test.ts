@@ -27,6 +27,8 @@ beforeEach(() => {
   visit = {
     view: { url: URL, state: 'recording', requests: [], isFull: false, user: null, sent: 0 },
     origins: ['http://shop.example', 'http://api.shop.example'],
+    switchCheck: vi.fn(),
+    setAccounts: vi.fn(),
     stop: vi.fn(async () => undefined),
     correlate: vi.fn(),
     choose: vi.fn(),

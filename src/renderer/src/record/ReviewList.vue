@@ -6,7 +6,9 @@ import CardBox from '../components/CardBox.vue'
 import { MAX_STEPS } from '../../../shared/task/workload/steps.ts'
 import { useText } from '../locales/use-text.ts'
 import { useRecording } from '../stores/recording.ts'
+import AccountsCard from './AccountsCard.vue'
 import ReviewRow from './ReviewRow.vue'
+import StepChecks from './StepChecks.vue'
 import { useRecordingCommands } from './use-recording-commands.ts'
 
 /**
@@ -43,7 +45,6 @@ const warnings = computed(() => {
     { id: 'shortened', text: t('review.shortened'), lines: shortened.slice(0, MAX_EXAMPLES) },
   ].filter(({ lines }) => lines.length > 0)
 })
-const users = computed(() => props.result.users.join(t('review.and')))
 
 const choose = (id: string, as: ValueChoice): Promise<void> => attempt(() => recording.choose(id, as))
 </script>
@@ -70,9 +71,10 @@ const choose = (id: string, as: ValueChoice): Promise<void> => attempt(() => rec
         </ul>
       </div>
     </section>
+    <AccountsCard v-if="result.users.length > 0" :users="result.users" />
+    <StepChecks v-if="result.outline" :outline="result.outline" />
     <CardBox :title="t('review.values')">
       <template #right>{{ t('record.count', { n: result.steps }) }}</template>
-      <p v-if="result.users.length > 0" data-testid="record-users">{{ t('review.users', { users }) }}</p>
       <p v-if="shown.length === 0">{{ t('review.none') }}</p>
       <table v-else class="list-table" data-testid="record-review">
         <thead>

@@ -26,7 +26,8 @@ export function useRecordingCommands() {
 
   /** Saves the task and opens it. A task that was imported earlier from the same HAR file is deleted. */
   async function openInEditor(): Promise<void> {
-    const { replaced } = recording
+    const { replaced, typedAccounts } = recording
+    if (typedAccounts.trim() !== '') await recording.setAccounts(typedAccounts)
     const task = await recording.save()
     recording.replaced = null
     await router.push({ name: 'task', params: { id: task.id } })

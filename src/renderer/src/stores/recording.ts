@@ -15,6 +15,8 @@ export const useRecording = defineStore('recording', () => {
   const address = ref('')
   /** A HAR file is being read, which can take seconds. */
   const reading = ref(false)
+  /** Accounts that were entered in the review, but not applied yet. */
+  const typedAccounts = ref('')
   let events = 0
 
   function listen(): () => void {
@@ -42,6 +44,12 @@ export const useRecording = defineStore('recording', () => {
     await bridge.invoke('record.close', {})
     view.value = null
     replaced.value = null
+    typedAccounts.value = ''
+  }
+
+  async function setAccounts(text: string): Promise<void> {
+    await show(bridge.invoke('record.accounts', { text }))
+    typedAccounts.value = ''
   }
 
   return {
@@ -50,6 +58,8 @@ export const useRecording = defineStore('recording', () => {
     replaced,
     address,
     reading,
+    typedAccounts,
+    setAccounts,
     listen,
     read,
     close,
@@ -58,6 +68,7 @@ export const useRecording = defineStore('recording', () => {
     stop: () => show(bridge.invoke('record.stop', {})),
     correlate: (input: Input<'record.correlate'>) => show(bridge.invoke('record.correlate', input)),
     choose: (id: string, as: ValueChoice) => show(bridge.invoke('record.choose', { id, as })),
+    switchCheck: (id: string, isOn: boolean) => show(bridge.invoke('record.check', { id, isOn })),
     save: () => bridge.invoke('record.save', {}),
   }
 })

@@ -1,0 +1,114 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import type { ProposedCheck, ReviewStep } from '../../../shared/contract/recording.ts'
+import CardBox from '../components/CardBox.vue'
+import { useText } from '../locales/use-text.ts'
+import { useRecording } from '../stores/recording.ts'
+import { useRecordingCommands } from './use-recording-commands.ts'
+
+/** The recorded steps by transaction, with the proposed checks. Each check can be switched off. */
+const props = defineProps<{ outline: ReviewStep[] }>()
+const recording = useRecording()
+const { attempt } = useRecordingCommands()
+const { t } = useText()
+
+const transactions = computed(() => {
+  const numbered = props.outline.map((step, i) => ({ ...step, number: i + 1 }))
+  return Map.groupBy(numbered, ({ transaction }) => transaction)
+})
+
+function toggle({ id }: ProposedCheck, event: Event): Promise<void> {
+  return attempt(() => recording.switchCheck(id, (event.target as HTMLInputElement).checked))
+}
+</script>
+
+<template>
+  <CardBox :title="t('review.outline')">
+    <p>{{ t('review.outlineHow') }}</p>
+    <table class="list-table" data-testid="record-outline">
+      <thead>
+        <tr>
+          <th scope="col" class="transaction">{{ t('review.transaction') }}</th>
+          <th scope="col" class="step">{{ t('review.stepName') }}</th>
+          <th scope="col">{{ t('review.checks') }}</th>
+        </tr>
+      </thead>
+      <tbody v-for="[transaction, steps] in transactions" :key="transaction">
+        <tr v-for="({ name, number, checks }, i) in steps" :key="name">
+          <th v-if="i === 0" scope="rowgroup" :rowspan="steps.length" data-testid="record-transaction">
+            {{ transaction || '–' }}
+          </th>
+          <td>
+            <div class="line"><span class="position">{{ number }}</span><span class="mono">{{ name }}</span></div>
+          </td>
+          <td>
+            <label v-for="check in checks" :key="check.id" class="line">
+              <input type="checkbox" :checked="check.isOn" data-testid="record-check" @change="toggle(check, $event)" />
+              <span class="kind">{{ t(`review.check.${check.kind}`) }}</span>
+              <span>
+                <code>{{ check.check }}</code>
+                <span v-if="check.failedInReplay" class="failed">{{ t('review.failedInReplay') }}</span>
+              </span>
+            </label>
+            <span v-if="checks.length === 0" class="line none">{{ t('review.statusOnly') }}</span>
+          </td>
+        </tr>
+      </tbody>
+    </table>
+  </CardBox>
+</template>
+
+<style scoped>
+p {
+  padding: 4px 14px 0;
+}
+p,
+code,
+.none,
+.position {
+  color: var(--text-2);
+}
+.list-table {
+  table-layout: fixed;
+}
+.transaction {
+  width: 17%;
+}
+.step {
+  width: 37%;
+}
+.list-table tbody :is(th, td) {
+  padding-block: 3px;
+  line-height: 18px;
+  vertical-align: top;
+  white-space: normal;
+  overflow-wrap: anywhere;
+}
+.list-table tbody th[scope] {
+  padding-block: 7px;
+  border-top: 1px solid var(--border);
+  font-size: inherit;
+  font-weight: 550;
+  color: var(--text);
+}
+.line {
+  display: flex;
+  align-items: flex-start;
+  gap: 8px;
+  padding-block: 4px;
+}
+input {
+  flex: none;
+  margin: 2px 0 0;
+}
+.position {
+  flex: 0 0 24px;
+}
+.kind {
+  flex: 0 0 96px;
+}
+.failed {
+  display: block;
+  color: var(--bad);
+}
+</style>
