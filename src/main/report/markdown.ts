@@ -18,6 +18,7 @@ import { OUTCOME_MARKS } from '../../shared/results/ending.ts'
 import { linesOfRun } from '../../shared/compare/step-changes.ts'
 import { stepHeads, type StepCell } from '../../shared/compare/step-table.ts'
 import { MAX_ROWS } from '../../shared/results/views/long-lists.ts'
+import { overviewOf } from './page/overview.ts'
 
 const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜' } as const
 const MAX_ERRORS = 5
@@ -34,6 +35,9 @@ export function markdownOf(summary: Summary, baseline: Comparison | null, langua
       .map((note) => `- ${note.isWarning ? '⚠️ ' : ''}${plain(translateField(language, note, 'text'))}`)
       .join('\n'),
     `${summary.scenarios === undefined ? code(`${run.method} ${maskUrl(run.target)}`) : words('report.scenarioCount', { count: summary.scenarios.length })}, ${elapsed(run.durationMs)}, ${words('report.run', { id: run.id })}`,
+    overviewOf(summary, baseline, words)
+      .map(({ label, text }) => `- **${label}:** ${plain(text)}`)
+      .join('\n'),
     thresholdRows(summary, words),
     scenarioRows(summary, words),
     figures(summary, baseline, words, language),

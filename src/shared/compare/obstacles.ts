@@ -65,6 +65,11 @@ export function findObstacles(summaries: readonly Summary[]): { obstacles: Messa
         msg('compare.delayed', { run: run.id.slice(-8), name: moved, delay: latency(generatorDelay![moved]) }),
       )
   }
+  const elsewhere = differs(({ run }) => run.environment)
+  if (elsewhere !== undefined)
+    remarks.push(
+      msg('compare.environments', { one: base.run.environment ?? '–', other: elsewhere.run.environment ?? '–' }),
+    )
   const short = summaries.filter(({ points }) => points.length < 10)
   if (short.length > 0)
     remarks.push(msg('compare.short', { seconds: count(Math.min(...short.map(({ points }) => points.length))) }))

@@ -7,6 +7,7 @@ import { writtenTask } from './task-yaml.ts'
 import type { TextFormat } from './text-writer.ts'
 import { isSame } from '../plain-input.ts'
 import { scenariosIn, withSharedFields } from '../task/schema/scenario-schema.ts'
+import { defaultStepName } from '../task/schema/step-schema.ts'
 
 type Fields = Record<string, unknown>
 
@@ -62,7 +63,7 @@ function withImplied(written: Fields, spec: Partial<Pick<TaskSpec, 'request' | '
   if (Array.isArray(steps) && spec.steps !== undefined)
     task['steps'] = spec.steps.map((step, index) => {
       const own = withImplied(steps[index] as Fields, step)
-      return 'name' in own || step.name === `step ${index + 1}` ? own : { name: step.name, ...own }
+      return 'name' in own || step.name === defaultStepName(index) ? own : { name: step.name, ...own }
     })
   if (isRecord(scenarios) && spec.scenarios !== undefined)
     task['scenarios'] = Object.fromEntries(

@@ -7,6 +7,7 @@ import { steps } from './steps.ts'
 import { latencySection, overTime } from './times.ts'
 import { head, thresholdSection, tiles } from './verdict.ts'
 import type { ReportView } from './view.ts'
+import { overview } from './overview.ts'
 
 /**
  * Renders the whole report as markup, with the verdict before the data. This function is pure, so it can both create
@@ -17,6 +18,7 @@ export function bodyOf(view: ReportView): Markup {
   return html`<main lang="${language}">
     ${languages(language, words)}
     ${head(view)}
+    ${overview(view)}
     ${thresholdSection(view)}
     ${tiles(view)}
     ${scenarioTable(view)}

@@ -12,6 +12,7 @@ import { wordsIn, type Words } from '../../../shared/locales/words.ts'
 import type { ChartPoint, Point, Summary } from '../../../shared/results/summary.ts'
 import { latencyThresholds } from '../../../shared/results/views/labels.ts'
 import { secondsIn, type ReportData } from './data.ts'
+import { overviewText } from '../../../shared/locales/overview.ts'
 
 /** Everything that is needed to render a report in one language. */
 export interface ReportView {
@@ -85,7 +86,7 @@ export interface ChartScene {
   words: ReportWords
 }
 
-const TEXTS = { ...runText, ...chartText, ...comparisonText, ...reportText }
+const TEXTS = { ...runText, ...chartText, ...comparisonText, ...reportText, ...overviewText }
 
 export type ReportWords = Words<keyof typeof TEXTS>
 

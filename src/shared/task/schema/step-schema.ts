@@ -111,11 +111,15 @@ export const stepList = z.array(stepObject).min(1).max(MAX_STEPS)
 /** Gives every step a name and puts the keys in a fixed order. */
 export function canonicalSteps(steps: z.output<typeof stepList>): StepSpec[] {
   return steps.map(({ name, request, disabled, ...rest }, i) => ({
-    name: name ?? `step ${i + 1}`,
+    name: name ?? defaultStepName(i),
     request: canonicalRequest(request),
     ...defined<object>(rest),
     ...(disabled === true && { disabled }),
   }))
+}
+
+export function defaultStepName(index: number): string {
+  return `step ${index + 1}`
 }
 
 /**
