@@ -123,7 +123,7 @@ export const recordText = {
     'zh-CN': '要让每个虚拟用户使用自己的账号，请每行粘贴一个用户名和密码。账号少于用户时，部分用户会共用账号。',
   },
   'review.accountsText': { en: 'Names and passwords', 'zh-CN': '用户名和密码' },
-  'review.accountsExample': { en: 'name,password', 'zh-CN': '用户名,密码' },
+  'review.accountsExample': { en: 'name,password', 'zh-CN': 'name,password' },
   'review.useAccounts': { en: 'Use these accounts', 'zh-CN': '使用这些账号' },
   'review.chooseAccounts': { en: 'Choose a CSV file…', 'zh-CN': '选择 CSV 文件…' },
   'review.outline': { en: 'Transactions and checks', 'zh-CN': '事务与检查' },
