@@ -145,6 +145,7 @@ const LAYERS: Record<string, string[]> = {
     'project',
     'labels',
     'components',
+    'environments',
     'charts',
     'run',
     'tasks',

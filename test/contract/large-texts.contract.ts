@@ -44,6 +44,18 @@ export function describeLargeTexts(name: string, open: () => Promise<TextsUnderT
     })
     afterEach(() => subject.close())
 
+    test('a run executes the spec of its start, and its end brings the saved one back', async () => {
+      const { id } = await store.create(LARGE)
+      const spec = specOf({ request: { ...LARGE.request, body: `${body}!` } })
+      await store.change(id, { type: 'start', runId: 'run', spec, environment: 'staging' })
+      await store.change(id, { type: 'started' })
+      expect(await store.task(id)).toMatchObject({ spec, savedSpec: LARGE, environment: 'staging' })
+      await store.change(id, { type: 'finished' })
+      await store.change(id, { type: 'start', runId: 'next' })
+      const next = (await store.task(id))!
+      expect([next.spec, next.savedSpec, next.environment]).toEqual([LARGE, undefined, undefined])
+    })
+
     test('stores each text once for all tasks and runs, and returns complete tasks', async () => {
       const [task, other] = [await store.create(LARGE), await store.create({ ...LARGE, name: 'other' })]
       expect(task.spec).toEqual(LARGE)

@@ -11,9 +11,14 @@ export function importCommands({
   tasks,
   importText,
   importScript,
-}: Pick<ApiParts, 'tasks' | 'importText' | 'importScript'>): Pick<Api, ImportCommand> {
+  environments,
+}: Pick<ApiParts, 'tasks' | 'environments' | 'importText' | 'importScript'>): Pick<Api, ImportCommand> {
   return {
-    'import.parse': (input) => importText(input),
+    'import.parse': async (input) => {
+      // A task file can use variables that only an environment has.
+      const known = { ownEnvironments: await environments.known() }
+      return importText({ ...input, ...known })
+    },
     'import.script': async ({ script, id }) => {
       const stored = id === undefined ? null : (await existing(tasks, id)).spec
       const { script: whole } = unmasked({ script }, stored) as { script: ScriptSpec }

@@ -2,9 +2,11 @@ import { msg } from '../../shared/messages/en/imports.ts'
 import type { Imported, ImportFormat, ImportInput } from '../../shared/contract/contract.ts'
 import type { FileBeside } from '../../shared/imports/data-files.ts'
 import { readTargetUrl } from '../../shared/task/request/target-url.ts'
-import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
+import { requireParsed } from '../../shared/task/schema/task-schema.ts'
 import { refusal, type Found, type ImportOptions, type ReadFile } from './common/notes.ts'
 import { readDocument } from './common/read-document.ts'
+import { parseWrittenTask } from '../../shared/environments/written-task.ts'
+import type { Environment } from '../../shared/environments/environment.ts'
 
 /**
  * Entry point of all imports: converts text to a task, and reports what was taken over and left out. The size is
@@ -29,7 +31,7 @@ export interface CommandLineOptions extends Pick<ImportOptions, 'readPart' | 'sa
  * @param readFile reads files that the text refers to; undefined where they are not accessible.
  */
 export async function importText(
-  { format, text, ...given }: ImportInput,
+  { format, text, ownEnvironments, ...given }: ImportInput & { ownEnvironments?: Environment[] },
   readFile?: ReadFile,
   { config, readData, ...around }: CommandLineOptions = {},
 ): Promise<Imported> {
@@ -46,7 +48,7 @@ export async function importText(
   // Task files are accepted as well, so that one command can open any file that is dropped on a window.
   if (early === null && isTaskFile(document))
     return {
-      spec: requireTaskSpec(document),
+      spec: requireParsed(parseWrittenTask(document, ownEnvironments)),
       whole: true,
       taken: [{ key: 'imports.taken.task', params: {} }],
       skipped: [],

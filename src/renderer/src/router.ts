@@ -2,6 +2,7 @@ import { createRouter, createWebHashHistory, type Router } from 'vue-router'
 import CapacityView from './capacity/CapacityView.vue'
 import CompareView from './compare/CompareView.vue'
 import EditorView from './editor/EditorView.vue'
+import EnvironmentsView from './environments/EnvironmentsView.vue'
 import HistoryView from './history/HistoryView.vue'
 import NodesView from './nodes/NodesView.vue'
 import RecordView from './record/RecordView.vue'
@@ -27,6 +28,7 @@ export function createConsoleRouter(): Router {
         component: CompareView,
         props: ({ params }) => ({ ids: String(params['ids']).split(',').slice(0, 4) }),
       },
+      { path: '/environments', name: 'environments', component: EnvironmentsView },
       { path: '/nodes', name: 'nodes', component: NodesView },
       {
         path: '/capacity',

@@ -41,7 +41,7 @@ export function parseWrittenTask(input: unknown, environments: readonly Environm
 }
 
 /** A value for each variable of the environments. An empty one is used only if there is no other. */
-export function exampleValues(environments: readonly Environment[]): Map<string, string> {
+function exampleValues(environments: readonly Environment[]): Map<string, string> {
   const secrets = environments.flatMap(({ secrets = [] }) => secrets.map((name) => [name, UNKNOWN] as const))
   const values = environments.toReversed().flatMap((one) => Object.entries(valuesOf(one)))
   return new Map([...values, ...secrets, ...values.filter(([, value]) => value !== '')])

@@ -22,7 +22,7 @@ const { t, sentenceText, language } = useText()
           :class="{ shown: search.id === shown }"
           @click="$emit('choose', search.id)"
         >
-          <b class="truncate">{{ search.taskName }}</b>
+          <b class="truncate">{{ [search.taskName, search.environment ?? []].flat().join(' · ') }}</b>
           <span class="truncate">{{ sentenceText(search.sentence) }}</span>
           <small>{{ ago(search.startedAt, now, language) }}</small>
         </button>

@@ -16,6 +16,7 @@ import { useCapacity } from '../stores/capacity.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import PlainField from './PlainField.vue'
+import EnvironmentSelect from '../environments/EnvironmentSelect.vue'
 
 /** The form for a new capacity search: the task, the range of rates, and how long to test each rate. */
 const props = defineProps<{ task: string | null }>()
@@ -85,6 +86,7 @@ async function start(): Promise<void> {
         testid="capacity-ceiling"
       />
       <PlainField v-model="hold" :label="t('capacity.hold')" testid="capacity-hold" />
+      <EnvironmentSelect />
       <AppButton
         v-if="capacity.running"
         kind="stop"

@@ -58,7 +58,10 @@ async function save(perSecond: number): Promise<void> {
     <AppButton v-if="saved !== null" small data-testid="capacity-save" @click="save(saved)">
       {{ t('capacity.save', { rate: rate(saved, search.unit) }) }}
     </AppButton>
-    <small>{{ search.taskName }} · {{ t('capacity.judgedBy', { thresholds: search.thresholds.join(', ') }) }}</small>
+    <small
+      >{{ [search.taskName, search.environment ?? []].flat().join(' · ') }} ·
+      {{ t('capacity.judgedBy', { thresholds: search.thresholds.join(', ') }) }}</small
+    >
   </section>
   <div class="plots">
     <CardBox :title="t('capacity.stairs')">

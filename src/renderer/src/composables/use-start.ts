@@ -7,6 +7,8 @@ import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { refusedHost, useAllowHost } from './use-allow-host.ts'
 
+type Choice = { environment?: string }
+
 interface Startable {
   id: string
   url: string
@@ -21,17 +23,17 @@ export function useStart() {
   const askToAllow = useAllowHost()
   const askAboutDraft = useDraftQuestion()
 
-  /** Starts a task and opens its run. */
-  async function start(taskId: string, url: string): Promise<void> {
-    if (hasDraft(taskId)) askAboutDraft(taskId, () => startSaved(taskId, url))
-    else await startSaved(taskId, url)
+  /** Starts a task and opens its run. @param choice default: the selected environment. */
+  async function start(taskId: string, url: string, choice?: Choice): Promise<void> {
+    if (hasDraft(taskId)) askAboutDraft(taskId, () => startSaved(taskId, url, choice))
+    else await startSaved(taskId, url, choice)
   }
 
-  async function startSaved(taskId: string, url: string): Promise<void> {
+  async function startSaved(taskId: string, url: string, choice?: Choice): Promise<void> {
     try {
-      await router.push({ name: 'run', params: { id: await tasks.start(taskId) } })
+      await router.push({ name: 'run', params: { id: await tasks.start(taskId, choice) } })
     } catch (error) {
-      reportFailures([{ url, refusal: asAppError(error), again: () => startSaved(taskId, url) }])
+      reportFailures([{ url, refusal: asAppError(error), again: () => startSaved(taskId, url, choice) }])
     }
   }
 

@@ -11,6 +11,7 @@ import { folderOf, tagsIn } from '../tasks/folders.ts'
 import { useFolders } from '../tasks/use-folders.ts'
 import type { Draft } from './draft.ts'
 import { pairsOf } from './fields/pairs.ts'
+import EnvironmentSelect from '../environments/EnvironmentSelect.vue'
 
 /** The folder and the name of the task, whether it is saved, and the buttons that try and run it. */
 const props = defineProps<{ draft: Draft; trying: boolean; starting: boolean }>()
@@ -77,6 +78,7 @@ const saved = computed(() => {
       {{ saved }}
     </span>
     <div class="grow" />
+    <EnvironmentSelect />
     <slot />
     <AppButton
       v-if="draft.form.script === null"

@@ -5,7 +5,7 @@ import { stringify } from 'yaml'
 import type { Problem } from '../../../shared/errors.ts'
 import { readYaml } from '../../../shared/task-text/read-yaml.ts'
 import { taskYaml } from '../../../shared/task-text/task-yaml.ts'
-import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
+import { parseWrittenTask } from '../../../shared/environments/written-task.ts'
 import { useText } from '../locales/use-text.ts'
 import CodeEditor from './code/CodeEditor.vue'
 import ProblemList from './code/ProblemList.vue'
@@ -15,6 +15,7 @@ import type { Draft } from './draft.ts'
 import { openTexts, unappliedTexts } from './open-text.ts'
 import { specInput, taskForm } from './task-form.ts'
 import { problemsOf } from './use-script.ts'
+import { useEnvironments } from '../stores/environments.ts'
 
 /** The task as a text that can be edited. A task of a project shows the text of its file. */
 const { draft } = defineProps<{ draft: Draft }>()
@@ -56,7 +57,7 @@ function read(): string {
 async function write(text: string): Promise<readonly Problem[]> {
   try {
     const input = await readYaml(text, 'YAML')
-    const parsed = parseTaskSpec(input)
+    const parsed = parseWrittenTask(input, useEnvironments().all)
     if (!parsed.ok) return parsed.problems
     Object.assign(draft.form, taskForm(parsed.value))
     draft.selectScenario(draft.place)

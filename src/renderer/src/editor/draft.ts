@@ -11,6 +11,8 @@ import { fieldPath, loadInput, type LoadForm } from './load/load-form.ts'
 import { repeatedName } from './scenarios/scenario-form.ts'
 import { createSelection } from './tabs.ts'
 import { emptyForm, importInto, specInput, type TaskForm } from './task-form.ts'
+import { parseWrittenTask } from '../../../shared/environments/written-task.ts'
+import { useEnvironments } from '../stores/environments.ts'
 
 export type Draft = ReturnType<typeof createDraft>
 
@@ -63,7 +65,7 @@ export function createDraft() {
  */
 function parseForm(form: TaskForm): ParseResult<TaskSpec> {
   const repeated = form.scenarios[repeatedName(form.scenarios)]
-  if (repeated === undefined) return parseTaskSpec(specInput(form))
+  if (repeated === undefined) return parseWrittenTask(specInput(form), useEnvironments().all)
   const name = JSON.stringify(repeated.name)
   return {
     ok: false,

@@ -57,8 +57,9 @@ const menu = computed<MenuItem[]>(() => [
       <span :class="state.tone">{{ t(state.key) }}</span>
     </td>
     <NameCell class="name" :name="run.taskName" :to="{ name: 'run', params: { id: run.id } }" :spec="run.spec">
-      <span v-if="run.baseline || run.pinned || run.note || tags.length > 0" class="truncate marks"
+      <span v-if="run.baseline || run.environment || run.pinned || run.note || tags.length > 0" class="truncate marks"
         ><b v-if="run.baseline">★ {{ t('history.baseline') }}</b><b v-if="run.pinned">⚑ {{ t('history.pinned') }}</b
+        ><i v-if="run.environment">{{ t('environments.named', { name: run.environment }) }}</i
         ><i v-for="tag in tags" :key="tag">{{ tag }}</i>{{ run.note }}</span
       >
     </NameCell>

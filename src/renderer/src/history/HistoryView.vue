@@ -21,7 +21,8 @@ import { useHistoryFilter } from './use-history-filter.ts'
 /** Every stored run, newest first, with search, notes, comparison and deletion. */
 const [runs, notices, router] = [useRuns(), useNotices(), useRouter()]
 const { t } = useText()
-const { task, outcome, span, tag, text, options, filter, only, isNarrow, clear } = useHistoryFilter()
+const { task, outcome, span, tag, text, environment, environmentOptions, options, filter, only, isNarrow, clear } =
+  useHistoryFilter()
 const search = useTemplateRef<{ focus: () => void }>('search')
 const {
   selected: chosen,
@@ -93,6 +94,13 @@ function remove(ids: readonly string[]): void {
       :options="options.outcomes"
       :label="t('history.verdict')"
       data-testid="filter-verdict"
+    />
+    <ChoiceSelect
+      v-if="environmentOptions.length > 2"
+      v-model="environment"
+      :options="environmentOptions"
+      :label="t('environments.one')"
+      data-testid="filter-environment"
     />
     <ChoiceSelect v-model="span" :options="options.spans" :label="t('history.time')" />
     <ChoiceSelect v-if="options.tags.length > 1" v-model="tag" :options="options.tags" :label="t('history.tag')" />

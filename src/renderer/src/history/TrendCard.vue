@@ -22,7 +22,7 @@ import { useTasks } from '../stores/tasks.ts'
 import TrendChart from './TrendChart.vue'
 
 /** The trend of one figure over the runs of a task, and the runs at which it became worse or better. */
-const props = defineProps<{ task: Pick<RunFilter, 'taskId' | 'taskName'> }>()
+const props = defineProps<{ task: Pick<RunFilter, 'taskId' | 'taskName' | 'environment'> }>()
 const [bridge, notices, runs, tasks] = [useBridge(), useNotices(), useRuns(), useTasks()]
 const { t, language } = useText()
 /** Number of changes that are described in words, for the run and for its parts. */
@@ -77,7 +77,7 @@ const undecided = computed(() => (trend.value === null ? [] : undecidedTexts(tre
     v-if="trend && trend.runs.length > 1"
     class="trend"
     :title="t('history.trend')"
-    :sub="t('history.trendSub', { count: trend.runs.length })"
+    :sub="[t('history.trendSub', { count: trend.runs.length }), trend.environment ?? []].flat().join(' · ')"
     data-testid="trend"
   >
     <template #right>

@@ -6,6 +6,7 @@ import { useText } from '../locales/use-text.ts'
 import { useRuns } from '../stores/runs.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { OUTCOMES, type Outcome } from '../../../shared/results/ending.ts'
+import { useEnvironmentFilter } from './use-environment-filter.ts'
 
 const DAY_MS = 86_400_000
 const SPANS = { any: null, day: 1, week: 7, month: 30 } as const
@@ -50,11 +51,13 @@ export function useHistoryFilter() {
   const span = ref<keyof typeof SPANS>('any')
   const tag = ref('all')
   const text = ref('')
+  const { environment, environmentOptions, byEnvironment } = useEnvironmentFilter()
   const filter = computed<RunFilter>(() => {
     const days = SPANS[span.value]
     return {
       ...(task.value === 'all' ? {} : filterOf(task.value.slice(1), tasks.rows, removed)),
       ...(outcome.value === 'all' ? {} : { outcome: outcome.value }),
+      ...byEnvironment.value,
       ...(days === null ? {} : { from: Date.now() - days * DAY_MS }),
       ...(tag.value === 'all' ? {} : { tag: tag.value }),
       ...(text.value.trim() === '' ? {} : { text: text.value.trim() }),
@@ -64,7 +67,9 @@ export function useHistoryFilter() {
   const only = computed(() => {
     const [, first, second] = options.value.tasks
     const chosen = task.value === 'all' && second === undefined ? first?.value : task.value
-    return chosen === undefined || chosen === 'all' ? null : filterOf(chosen.slice(1), tasks.rows, removed)
+    return chosen === undefined || chosen === 'all'
+      ? null
+      : { ...filterOf(chosen.slice(1), tasks.rows, removed), ...byEnvironment.value }
   })
   const isNarrow = computed(() => Object.keys(filter.value).length > 0)
   const options = useFilterOptions(
@@ -74,11 +79,11 @@ export function useHistoryFilter() {
   )
 
   function clear(): void {
-    task.value = outcome.value = tag.value = 'all'
+    task.value = outcome.value = environment.value = tag.value = 'all'
     span.value = 'any'
     text.value = ''
   }
-  return { task, outcome, span, tag, text, options, filter, only, isNarrow, clear }
+  return { task, outcome, span, tag, text, environment, environmentOptions, options, filter, only, isNarrow, clear }
 }
 
 /** Limit for the tasks in the filter, which lists the newest. The search field finds the runs of the others. */

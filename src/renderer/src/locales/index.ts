@@ -5,6 +5,7 @@ import { chartText } from '../../../shared/locales/charts.ts'
 import { capacityText } from './capacity.ts'
 import { runText } from '../../../shared/locales/run.ts'
 import { editorText } from './editor.ts'
+import { environmentText } from './environments.ts'
 import { listText } from './lists.ts'
 import { nodeText } from './nodes.ts'
 import { recordText } from './record.ts'
@@ -20,6 +21,7 @@ import { treeText } from './tree.ts'
 export const dictionary = {
   ...shellText,
   ...listText,
+  ...environmentText,
   ...nodeText,
   ...editorText,
   ...codeText,

@@ -19,6 +19,7 @@ import { ratePlan } from './rates/use-rate.ts'
 import RunProgress from './RunProgress.vue'
 import ShareDialog from './ShareDialog.vue'
 import StopButton from './StopButton.vue'
+import EnvironmentSelect from '../environments/EnvironmentSelect.vue'
 
 /** The name, state and progress of the run, and its actions. */
 const props = defineProps<{ view: RunView }>()
@@ -72,6 +73,9 @@ useShortcuts({ 'mod+Enter': () => void (live.value ? undefined : rerun()) })
         />
       </div>
       <div class="url truncate" :title="scenarios?.join(', ') ?? run.spec.request.url">
+        <b v-if="run.environment" :title="t('environments.one')" data-testid="run-environment">{{
+          `${run.environment} · `
+        }}</b>
         <b v-if="scenarios">{{ t('tasks.scenarios', { n: scenarios.length }) }}</b
         ><b v-else-if="run.spec.steps">{{ t('tasks.steps', { n: run.spec.steps.length }) }}</b
         ><b v-else-if="protocolOf(run.spec.request.url) === 'http'">{{ run.spec.request.method }}</b>
@@ -97,6 +101,7 @@ useShortcuts({ 'mod+Enter': () => void (live.value ? undefined : rerun()) })
       <AppButton v-bind="forTask" @click="router.push({ name: 'task', params: { id: run.taskId } })">
         {{ t('run.edit') }}
       </AppButton>
+      <EnvironmentSelect v-if="!isTaskGone" />
       <AppButton v-bind="forTask" kind="go" :keys="keys('Enter')" data-testid="rerun-button" @click="rerun">
         {{ t('run.rerun') }}
       </AppButton>

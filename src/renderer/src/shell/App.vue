@@ -22,10 +22,12 @@ import { usePalette } from './palette.ts'
 import ShortcutSheet from './ShortcutSheet.vue'
 import { useDesktop } from './use-desktop.ts'
 import ReimportDialog from './ReimportDialog.vue'
+import { useEnvironments } from '../stores/environments.ts'
 
 /** The application shell. It loads the shared data once and listens for changes. */
 const [settings, tasks, runs, cluster, notices] = [useSettings(), useTasks(), useRuns(), useCluster(), useNotices()]
 const connection = useConnection()
+const environments = useEnvironments()
 const router = useRouter()
 const bridge = useBridge()
 const { fromClipboard } = usePaste()
@@ -36,7 +38,14 @@ const entries = usePalette({ newTask, paste: () => void fromClipboard(), stopAll
 
 const stops: (() => void)[] = []
 onMounted(() => {
-  stops.push(tasks.listen(), runs.listen(), cluster.listen(), notices.listen(), connection.listen())
+  stops.push(
+    tasks.listen(),
+    runs.listen(),
+    cluster.listen(),
+    notices.listen(),
+    connection.listen(),
+    environments.listen(),
+  )
   const stopReset = bridge.onReset?.(() => {
     void loadAll()
     if (runs.listed) void runs.loadList().catch(notices.showError)
@@ -49,7 +58,7 @@ onBeforeUnmount(() => stops.forEach((stop) => stop()))
 
 async function loadAll(): Promise<void> {
   try {
-    await Promise.all([settings.load(), tasks.load(), cluster.load()])
+    await Promise.all([settings.load(), tasks.load(), cluster.load(), environments.load()])
   } catch (error) {
     notices.showError(error)
   }

@@ -23,6 +23,7 @@ const places = computed(() => [
   { name: 'nodes' as const, count: cluster.working },
   { name: 'history' as const, count: 0 },
   { name: 'capacity' as const, count: 0 },
+  { name: 'environments' as const, count: 0 },
 ])
 /** The *Tasks* entry stays highlighted on the screens that create and edit tasks. */
 const isEditing = computed(() => ['task', 'new-task', 'record'].includes(String(route.name)))

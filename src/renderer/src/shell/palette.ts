@@ -69,6 +69,7 @@ export function usePalette({ newTask, paste, stopAll, shortcuts }: ShellActions)
     action('nodes', t('shell.nodes'), () => go('nodes'), keys('2')),
     action('history', t('shell.history'), () => go('history'), keys('3')),
     action('capacity', t('shell.capacity'), () => go('capacity'), keys('4')),
+    action('environments', t('shell.environments'), () => go('environments')),
     action('settings', t('shell.settings'), () => go('settings'), keys(',')),
     action('stop-all', t('palette.stopAll'), stopAll, keys('.', true)),
     action(

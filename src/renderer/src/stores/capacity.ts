@@ -3,6 +3,7 @@ import { computed, ref, shallowRef } from 'vue'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
 import type { CapacityInput } from '../../../shared/contract/contract.ts'
 import { useBridge } from './bridge.ts'
+import { useEnvironments } from './environments.ts'
 
 /** The fields of the form, as typed. */
 export interface CapacityForm {
@@ -36,7 +37,7 @@ export const useCapacity = defineStore('capacity', () => {
   }
 
   async function start(input: CapacityInput): Promise<void> {
-    update(await bridge.invoke('capacity.start', input))
+    update(await bridge.invoke('capacity.start', { ...input, ...useEnvironments().choice }))
   }
 
   return {

@@ -1,12 +1,17 @@
 import type { Run } from '../../../shared/results/run.ts'
 import type { ScreenBridge } from './bridge.ts'
 
-/** Returns the baseline of the run's task, or undefined if there is none or if it is this run. */
+/** Returns the baseline of the run's task and environment; undefined if there is none, or if it is this run. */
 export async function baselineFor(
   bridge: Pick<ScreenBridge, 'invoke'>,
-  run: Pick<Run, 'id' | 'taskId'>,
+  run: Pick<Run, 'id' | 'taskId' | 'environment'>,
 ): Promise<Run | undefined> {
-  const [base] = await bridge.invoke('run.list', { taskId: run.taskId, baseline: true, limit: 1 })
+  const [base] = await bridge.invoke('run.list', {
+    taskId: run.taskId,
+    environment: run.environment ?? '',
+    baseline: true,
+    limit: 1,
+  })
   return base?.id === run.id ? undefined : base
 }
 
@@ -23,10 +28,12 @@ export async function counterpartOf(bridge: Pick<ScreenBridge, 'invoke'>, run: R
   )
 }
 
-/** @param runs newest first. */
+/** Prefers runs of the same environment. @param runs newest first. */
 function closest(run: Run, runs: readonly Run[]): Run | undefined {
   const others = runs.filter(
     ({ id, endedAt, taskName }) => id !== run.id && endedAt !== null && taskName === run.taskName,
   )
-  return others.find(({ startedAt }) => startedAt < run.startedAt) ?? others[0]
+  const alike = others.filter(({ environment }) => environment === run.environment)
+  const best = alike.length > 0 ? alike : others
+  return best.find(({ startedAt }) => startedAt < run.startedAt) ?? best[0]
 }

@@ -71,11 +71,12 @@ export const useRuns = defineStore('runs', () => {
     replace(await bridge.invoke('run.annotate', { id, ...notes }))
   }
 
-  /** Marks a run as the baseline of its task, which has at most one. */
+  /** Marks a run as the baseline of its task, which has at most one per environment. */
   async function setBaseline(run: Run, on: boolean): Promise<void> {
     const changed = await bridge.invoke('run.setBaseline', { id: run.id, on })
     for (const other of [...runList.list.value, ...[...views.values()].map((view) => view.run)])
-      if (other.taskId === run.taskId && other.baseline === true) replace({ ...other, baseline: false })
+      if (other.taskId === run.taskId && other.environment === run.environment && other.baseline === true)
+        replace({ ...other, baseline: false })
     replace(changed)
   }
 

@@ -4,6 +4,8 @@ import type { Imported, TaskRow } from '../../../shared/contract/contract.ts'
 import type { FileBeside } from '../../../shared/imports/data-files.ts'
 import type { Task, TaskStatus } from '../../../shared/task/task.ts'
 import { useBridge } from './bridge.ts'
+import { useEnvironments } from './environments.ts'
+import { useNotices } from './notices.ts'
 
 const LIVE: ReadonlySet<TaskStatus> = new Set(['pending-run', 'running', 'pending-rate-change', 'pending-stop'])
 
@@ -40,6 +42,7 @@ export const useTasks = defineStore('tasks', () => {
    */
   const environments = shallowRef<string[]>([])
   function keepEnvironments(opened: readonly string[]): void {
+    void importEnvironments(opened.filter((one) => !environments.value.includes(one)))
     const others = environments.value.filter((one) => !opened.includes(one))
     environments.value = [...opened, ...others].slice(0, MAX_ENVIRONMENTS)
   }
@@ -59,8 +62,8 @@ export const useTasks = defineStore('tasks', () => {
 
   const listen = (): (() => void) => bridge.on('task:changed', reloadOnce(load))
 
-  async function start(id: string): Promise<string> {
-    return (await bridge.invoke('task.start', { id })).runId
+  async function start(id: string, choice = useEnvironments().choice): Promise<string> {
+    return (await bridge.invoke('task.start', { id, ...choice })).runId
   }
 
   return {
@@ -89,12 +92,19 @@ export const useTasks = defineStore('tasks', () => {
     tryOnce: (spec: unknown, id: string | null, scenario?: string, allow: string[] = []) =>
       bridge.invoke('task.tryOnce', {
         spec,
+        ...useEnvironments().choice,
         ...(id === null ? {} : { id }),
         ...(scenario === undefined ? {} : { scenario }),
         ...(allow.length === 0 ? {} : { allow }),
       }),
   }
 })
+
+/** Adds Postman environments to the user's own. Globals belong to no environment. */
+async function importEnvironments(texts: readonly string[]): Promise<void> {
+  for (const text of texts.filter((one) => !/"_postman_variable_scope"\s*:\s*"globals"/.test(one)))
+    await useEnvironments().importPostman(text).catch(useNotices().showError)
+}
 
 /** Returns the time at which a task was last run or changed, ms since 1970. */
 function usedAt(row: TaskRow): number {

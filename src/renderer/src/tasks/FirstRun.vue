@@ -49,7 +49,8 @@ async function run(): Promise<void> {
   starting.value = true
   try {
     const task = await tasks.create(spec.value)
-    await start(task.id, task.spec.request.url)
+    // No environment, which would send the load of the demo to another server.
+    await start(task.id, task.spec.request.url, {})
   } catch (error) {
     notices.showError(error)
   }

@@ -34,7 +34,12 @@ const { t, fieldText, language } = useText()
 const task = computed(() => props.row.task)
 const last = computed(() => props.row.recent[0])
 const state = computed(() => taskState(task.value.status, last.value))
-const trend = computed(() => props.row.recent.map(({ p99 }) => p99).reverse())
+const trend = computed(() =>
+  props.row.recent
+    .filter((run, _, [newest]) => run.environment === newest!.environment)
+    .map(({ p99 }) => p99)
+    .reverse(),
+)
 const open = (): unknown => router.push({ name: 'task', params: { id: task.value.id } })
 const menu = computed<MenuItem[]>(() => [
   { label: t('tasks.open'), run: () => void open() },

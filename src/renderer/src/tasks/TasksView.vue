@@ -23,6 +23,7 @@ import RunningRow from './RunningRow.vue'
 import TaskTableRow from './TaskTableRow.vue'
 import { useFolders } from './use-folders.ts'
 import SuccessorBanner from '../components/SuccessorBanner.vue'
+import EnvironmentSelect from '../environments/EnvironmentSelect.vue'
 
 /** The task list: running tasks first, then all others grouped by folder. */
 const tasks = useTasks()
@@ -78,6 +79,7 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
   <FirstRun v-if="tasks.loaded && tasks.rows.length === 0" />
   <template v-else>
     <PageHeader :title="t('shell.tasks')">
+      <EnvironmentSelect />
       <template v-if="selected.length > 0">
         <AppButton data-testid="delete-tasks" @click="actions.remove(selected.map(({ task }) => task))">
           {{ t('tasks.deleteSelected', { count: selected.length }) }}

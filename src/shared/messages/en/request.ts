@@ -140,7 +140,7 @@ export const request = {
   'url.notText': 'The URL must be text, not {value}.',
   'url.hostVariable': 'The host contains a variable that has no value before the run.',
   'url.writeHost':
-    'Write the host. On the command line, it can also be {{env.TARGET}}, with --target URL or a variable TARGET in the environment.',
+    'Give it a value in the task or in an environment. On the command line, --target URL sets {{env.TARGET}}.',
   'header.notObject': 'Headers must be an object of names and values, not {value}.',
   'header.tooMany': 'There are more than {most} headers.',
   'header.removeSome': 'Remove some; servers do not accept that many.',

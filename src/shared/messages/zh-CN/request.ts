@@ -135,7 +135,7 @@ export const request: Record<keyof typeof english, string> = {
   'url.fieldExample': '例如：url: https://api.example.com/orders。',
   'url.notText': 'URL 应为文本，而不是{value}。',
   'url.hostVariable': '主机名中的变量在运行前没有值。',
-  'url.writeHost': '请直接填写主机名。在命令行中也可使用 {{env.TARGET}}，由 --target URL 或环境变量 TARGET 提供。',
+  'url.writeHost': '请在任务或环境中为它赋值。在命令行中，--target URL 会设置 {{env.TARGET}}。',
   'header.notObject': '请求头应为由名称和值组成的对象，而不是{value}。',
   'header.tooMany': '请求头超过{most}个。',
   'header.removeSome': '服务器会拒绝这么多请求头；请删除一些。',

@@ -54,7 +54,7 @@ export function toCurl(spec: Pick<TaskSpec, 'request' | 'transport' | 'auth' | '
   const binary = request.bodyBase64 === undefined ? '' : `printf %s ${quote(request.bodyBase64)} | base64 -d | `
   // Percent-encoded as Stampede sends it; curl would send {, } and ' unencoded.
   const { text, restore } = maskVariables(withKey(request.url, auth))
-  const url = restore(new URL(text).href)
+  const url = restore(URL.parse(text)?.href ?? text)
   const head = `${binary}curl${methodFlag(request)} ${quote(url)}`
   return [
     head,
@@ -68,7 +68,12 @@ export function toCurl(spec: Pick<TaskSpec, 'request' | 'transport' | 'auth' | '
 
 /** Fills in the `vars` that need no escaping. Other variables stay as they are written. */
 function withVars(request: RequestSpec, vars: TaskSpec['vars'] = {}): RequestSpec {
-  const filled = JSON.stringify(request).replace(/\{\{ *vars\.([\w-]+) *\}\}/g, (whole, name: string) =>
+  // The variable of a server is never escaped.
+  const url = request.url.replace(
+    /(?<=^|^\w+:\/\/)\{\{ *vars\.([\w-]+) *\}\}/,
+    (whole, name: string) => vars[name]?.replace(/\/+$/, '') || whole,
+  )
+  const filled = JSON.stringify({ ...request, url }).replace(/\{\{ *vars\.([\w-]+) *\}\}/g, (whole, name: string) =>
     /^[\w.~-]+$/.test(vars[name] ?? '') ? vars[name]! : whole,
   )
   return JSON.parse(filled) as RequestSpec

@@ -212,7 +212,10 @@ function problemsOfAll(
 
 /** Like {@link parseTaskSpec}, but throws AppError `bad-input` with all problems. */
 export function requireTaskSpec(input: unknown): TaskSpec {
-  const parsed = parseTaskSpec(input)
+  return requireParsed(parseTaskSpec(input))
+}
+
+export function requireParsed(parsed: ParseResult<TaskSpec>): TaskSpec {
   if (parsed.ok) return parsed.value
   const hint = parsed.problems[0] === undefined ? undefined : textOf(parsed.problems[0], 'hint')
   throw new AppError('bad-input', summaryOf(parsed.problems), {

@@ -8,11 +8,13 @@ import {
   caretPoint,
   currentOffers,
   offersOf,
+  withEnvironmentNames,
   openBraces,
   withVariable,
   type Offer,
   type OpenBraces,
 } from './variable-menu.ts'
+import { useEnvironments } from '../../stores/environments.ts'
 
 /**
  * The autocomplete menu that all fields share. It suggests variables after `{{` in any field that accepts them. It also
@@ -101,7 +103,8 @@ function press(event: KeyboardEvent): void {
 }
 
 onMounted(() => {
-  currentOffers.value = (typed) => offersOf(props.names, props.extracted, typed)
+  currentOffers.value = (typed) =>
+    offersOf(withEnvironmentNames(props.names, useEnvironments().all), props.extracted, typed)
   document.addEventListener('input', update)
   document.addEventListener('keydown', press, true)
   document.addEventListener('focusout', close)

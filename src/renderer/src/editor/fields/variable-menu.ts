@@ -2,6 +2,7 @@ import { shallowRef } from 'vue'
 import { knownNames } from '../../../../shared/task/workload/template-problems.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { DRAWN } from '../../../../shared/task/expressions/template-text.ts'
+import type { Environment } from '../../../../shared/environments/environment.ts'
 
 /** An unfinished variable, such as `{{na`, before the caret. */
 export interface OpenBraces {
@@ -36,6 +37,20 @@ const GENERATED = [
 export function openBraces(text: string, caret: number): OpenBraces | null {
   const match = /\{\{\s*([\w.-]*)$/.exec(text.slice(0, caret))
   return match === null ? null : { from: match.index, typed: match[1] ?? '' }
+}
+
+/** Adds the variables of the environments as `vars`, and their secrets as `env`. */
+export function withEnvironmentNames<T extends Pick<TaskSpec, 'vars' | 'env'>>(
+  task: T,
+  environments: readonly Environment[],
+): T {
+  const vars = environments.flatMap(({ variables = {} }) => Object.entries(variables))
+  const env = environments.flatMap(({ secrets = [] }) => secrets.map((name) => [name, ''] as const))
+  return {
+    ...task,
+    vars: { ...task.vars, ...Object.fromEntries(vars) },
+    env: { ...task.env, ...Object.fromEntries(env) },
+  }
 }
 
 /** Returns all variables that contain the typed text, those that start with it first. */

@@ -1,0 +1,140 @@
+<script setup lang="ts">
+import { computed, ref, shallowRef, watch } from 'vue'
+import type { Environment } from '../../../shared/environments/environment.ts'
+import type { AppError } from '../../../shared/errors.ts'
+import AppButton from '../components/AppButton.vue'
+import FieldFrame from '../components/FieldFrame.vue'
+import { useText } from '../locales/use-text.ts'
+import { asAppError } from '../stores/bridge.ts'
+import { useEnvironments } from '../stores/environments.ts'
+import { changeOf, formOf, repeatedName } from './environment-form.ts'
+import EnvironmentRows from './EnvironmentRows.vue'
+
+/** Edits the environment with this name, or a new one if the name is empty. */
+const name = defineModel<string>({ required: true })
+defineEmits<{ remove: [] }>()
+const store = useEnvironments()
+const { t, messageText } = useText()
+const stored = computed(() => store.all.find((one) => one.name === name.value))
+/** The version that the user is changing. */
+const base = shallowRef<Environment | undefined>(stored.value)
+const unchanged = (): ReturnType<typeof formOf> => formOf(base.value ?? { name: '' })
+const form = ref(unchanged())
+const error = shallowRef<AppError | null>(null)
+const isEdited = computed(() => JSON.stringify(form.value) !== JSON.stringify(unchanged()))
+const isOutdated = computed(() => JSON.stringify(base.value) !== JSON.stringify(stored.value))
+const repeated = computed(() => repeatedName(form.value))
+const USES = { uses: '{{vars.name}}, {{env.name}}, __ENV.name' }
+
+function reset(): void {
+  base.value = stored.value
+  form.value = unchanged()
+  error.value = null
+}
+watch(name, reset)
+watch(stored, () => isEdited.value || reset())
+
+/** Resolves with whether the form is saved. */
+async function save(replaces = base.value): Promise<boolean> {
+  if (repeated.value !== undefined) return false
+  const change = changeOf(form.value, isOutdated.value && stored.value === undefined ? undefined : replaces)
+  try {
+    await store.save(change)
+    name.value = change.environment.name
+    reset()
+    return true
+  } catch (thrown) {
+    error.value = asAppError(thrown)
+    await store.load().catch(() => undefined) // The first error is the one to show.
+    return false
+  }
+}
+const problemAt = (field: string): string =>
+  messageText(error.value?.problems.find(({ path }) => path.startsWith(`environment.${field}`)))
+defineExpose({ saveEdits: async (): Promise<boolean> => !isEdited.value || save() })
+</script>
+
+<template>
+  <form class="card" :aria-label="t('environments.one')" @submit.prevent="save(stored)">
+    <div class="top">
+      <FieldFrame :label="t('environments.name')" :problem="problemAt('name')">
+        <input
+          v-model="form.name"
+          type="text"
+          autocomplete="off"
+          placeholder="staging"
+          data-testid="environment-name"
+        />
+      </FieldFrame>
+      <FieldFrame :label="t('environments.target')" :problem="problemAt('target')">
+        <input
+          v-model="form.target"
+          class="mono"
+          type="text"
+          spellcheck="false"
+          autocomplete="off"
+          placeholder="https://staging.shop.example"
+          data-testid="environment-target"
+        />
+      </FieldFrame>
+    </div>
+    <EnvironmentRows
+      v-model="form.servers"
+      :title="t('environments.servers')"
+      :note="t('environments.serversNote')"
+      :name-label="t('environments.from')"
+      :value-label="t('environments.to')"
+      :problem="problemAt('servers')"
+    />
+    <EnvironmentRows
+      v-model="form.variables"
+      :title="t('environments.variables')"
+      :note="t('environments.variablesNote', USES)"
+      :name-label="t('environments.name')"
+      :value-label="t('editor.value')"
+      :problem="problemAt('variables')"
+    />
+    <EnvironmentRows
+      v-model="form.secrets"
+      :title="t('environments.secrets')"
+      :note="t('environments.secretsNote')"
+      :name-label="t('environments.name')"
+      :value-label="t('editor.value')"
+      :problem="problemAt('secrets')"
+      :set-secrets="store.list.setSecrets[name] ?? []"
+    />
+    <p v-if="repeated" class="bad" role="alert">{{ t('environments.repeated', { name: repeated }) }}</p>
+    <p v-else-if="isOutdated && !store.list.error" class="warn" role="alert">{{ t('environments.outdated') }}</p>
+    <p v-else-if="error && !problemAt('')" class="bad" role="alert">{{ messageText(error) }}</p>
+    <div class="actions">
+      <AppButton type="submit" kind="go" :disabled="!isEdited" data-testid="environment-save">{{
+        t('environments.save')
+      }}</AppButton>
+      <AppButton v-if="isEdited" @click="reset">{{ t('environments.discard') }}</AppButton>
+      <span v-else-if="stored" class="dim" role="status">{{ t('environments.saved') }}</span>
+      <AppButton v-if="stored" class="last" @click="$emit('remove')">{{ t('environments.delete') }}</AppButton>
+    </div>
+  </form>
+</template>
+
+<style scoped>
+form {
+  display: grid;
+  gap: 20px;
+  padding: 16px;
+}
+.top {
+  display: grid;
+  grid-template-columns: minmax(0, 2fr) minmax(0, 3fr) 28px;
+  align-items: start;
+  gap: 8px;
+}
+.actions {
+  display: flex;
+  align-items: center;
+  gap: 8px;
+}
+.last {
+  margin-left: auto;
+}
+</style>

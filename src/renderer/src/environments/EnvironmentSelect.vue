@@ -1,0 +1,32 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import ChoiceSelect from '../components/ChoiceSelect.vue'
+import { useText } from '../locales/use-text.ts'
+import { useEnvironments } from '../stores/environments.ts'
+
+/** Chooses the environment for runs and for *Try once*. It is hidden while there is none to choose. */
+const store = useEnvironments()
+const { t } = useText()
+/** Values begin with `=`, because a select cannot have an empty value. */
+const chosen = computed({ get: () => `=${store.selected}`, set: (value) => (store.selected = value.slice(1)) })
+const isMissing = computed(() => store.selected !== '' && !store.all.some(({ name }) => name === store.selected))
+const options = computed(() => [
+  { value: '=', label: t('environments.none') },
+  ...store.all.map(({ name }) => ({ value: `=${name}`, label: name })),
+  ...(isMissing.value ? [{ value: chosen.value, label: t('environments.missing', { name: store.selected }) }] : []),
+])
+</script>
+
+<template>
+  <span v-if="options.length > 1" class="environment" :class="{ warn: isMissing }" :title="t('environments.forRuns')">
+    <ChoiceSelect v-model="chosen" :options="options" :label="t('environments.one')" data-testid="environment-select" />
+  </span>
+</template>
+
+<style scoped>
+.environment {
+  display: inline-flex;
+  flex: none;
+  max-width: 170px;
+}
+</style>

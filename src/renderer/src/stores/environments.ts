@@ -1,0 +1,81 @@
+import { defineStore } from 'pinia'
+import { computed, ref, shallowRef, watch } from 'vue'
+import type { EnvironmentChange, EnvironmentList } from '../../../shared/contract/environments.ts'
+import { isSame } from '../../../shared/plain-input.ts'
+import { useBridge } from './bridge.ts'
+
+const KEY = 'stampede.environment'
+/** Many tasks can change at once. The environments are read once for all of them, after this many ms. */
+const RELOAD_MS = 300
+
+/** The environments, and the one in which this window runs and tries tasks. */
+export const useEnvironments = defineStore('environments', () => {
+  const bridge = useBridge()
+  const list = shallowRef<EnvironmentList>({ environments: [], setSecrets: {}, file: null, error: null })
+  const all = computed(() => list.value.environments)
+  /** Empty for none. A name stays if its environment disappears, so that a run fails instead of going elsewhere. */
+  const selected = ref(remembered())
+  watch(selected, remember)
+  /** For the input of commands. */
+  const choice = computed<{ environment?: string }>(() =>
+    selected.value === '' ? {} : { environment: selected.value },
+  )
+  let requested = 0
+
+  async function load(): Promise<void> {
+    const number = ++requested
+    const found = await bridge.invoke('environment.list', {})
+    if (number === requested && !isSame(found, list.value)) list.value = found
+  }
+
+  /** Opening a project and editing its files also change the environments. */
+  function listen(): () => void {
+    let timer: ReturnType<typeof setTimeout> | undefined
+    const reload = (): void => {
+      clearTimeout(timer)
+      // A lost connection is reported by its own banner.
+      timer = setTimeout(() => void load().catch(() => undefined), RELOAD_MS)
+    }
+    const stops = [bridge.on('environment:changed', reload), bridge.on('task:changed', reload)]
+    addEventListener('focus', reload)
+    return () => {
+      for (const stop of stops) stop()
+      removeEventListener('focus', reload)
+      clearTimeout(timer)
+    }
+  }
+
+  async function save(change: EnvironmentChange): Promise<void> {
+    list.value = await bridge.invoke('environment.save', change)
+    if (selected.value === change.replaces?.name) selected.value = change.environment.name
+  }
+
+  async function remove(name: string): Promise<void> {
+    list.value = await bridge.invoke('environment.delete', { name })
+    if (selected.value === name) selected.value = ''
+  }
+
+  async function importPostman(text: string): Promise<string> {
+    const { name } = await bridge.invoke('environment.import', { text })
+    await load()
+    return name
+  }
+
+  return { list, all, selected, choice, load, listen, save, remove, importPostman }
+})
+
+function remembered(): string {
+  try {
+    return localStorage.getItem(KEY) ?? ''
+  } catch {
+    return ''
+  }
+}
+
+function remember(name: string): void {
+  try {
+    localStorage.setItem(KEY, name)
+  } catch {
+    // Without storage, the choice lasts as long as the window.
+  }
+}

@@ -1,0 +1,45 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { startCountingTarget } from '../support/counting-target.ts'
+import { TIMEOUT } from '../support/until.ts'
+import { violations } from './axe.ts'
+import { dropFiles } from './drop.ts'
+import { open } from './host.ts'
+
+test('a variable sets the server in the editor, and a new environment switches Try once and the run', async () => {
+  const [own, staging] = await Promise.all([startCountingTarget(), startCountingTarget()])
+  const host = await open('console', { locale: 'en' })
+  onTestFinished(async () => void (await Promise.all([host.close(), own.stop(), staging.stop()])))
+  const { page } = host
+  await page.getByRole('link', { name: 'Environments' }).click()
+  await page.getByTestId('environment-new').click()
+  await page.getByTestId('environment-name').fill('staging')
+  await page.getByTestId('environment-target').fill(`${staging.url}?a`)
+  const secrets = page.getByRole('group', { name: 'Secrets' })
+  await secrets.getByLabel('Name 1').fill('pin')
+  await secrets.getByLabel('Value 1').fill('correct-horse')
+  await page.getByTestId('environment-save').click()
+  await page.getByText('cannot have a query').waitFor()
+  await page.getByTestId('environment-target').fill(staging.url)
+  await page.getByTestId('environment-save').click()
+  await page.getByPlaceholder('Set. Type to replace it.').waitFor()
+  expect(await violations(page)).toEqual([])
+
+  const request = { url: '{{vars.base}}/audit?{{vars.pin}}' }
+  const task = { load: { connections: 1, requests: 2 }, vars: { base: own.url, pin: 'own' }, request }
+  await dropFiles(page, { 'task.json': JSON.stringify({ schema: 'stampede.task/1', ...task }) })
+  await page.getByTestId('try-button').click()
+  await expect.poll(() => own.count('own'), TIMEOUT).toBe(1)
+  await page.getByTestId('environment-select').click()
+  await page.getByRole('option', { name: 'staging' }).click()
+  await page.getByTestId('try-button').click()
+  await expect.poll(() => staging.count('correct-horse'), TIMEOUT).toBe(1)
+  await page.getByTestId('run-button').click()
+  await page.getByTestId('rerun-button').waitFor()
+  expect([await own.count(), await staging.count('correct-horse')]).toEqual([1, 3])
+
+  await page.getByRole('link', { name: 'History' }).click()
+  await page.getByRole('row').getByText('Environment: staging').waitFor()
+  await page.getByTestId('filter-environment').click()
+  await page.getByRole('option', { name: 'No environment' }).click()
+  await page.getByRole('table').waitFor({ state: 'detached' })
+})

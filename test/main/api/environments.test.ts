@@ -1,0 +1,58 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { resultCommands } from '../../../src/main/api/result-commands.ts'
+import { readTrend } from '../../../src/main/api/run-trend.ts'
+import { taskCommands } from '../../../src/main/api/task-commands.ts'
+import { taskEnvironments } from '../../../src/main/app/task-environments.ts'
+import { openSqliteTaskStore } from '../../../src/main/backend/sqlite/task-store.ts'
+import type { TaskStore } from '../../../src/main/backend/task-store.ts'
+import { openRunOf, specOf, summaryOf } from '../../contract/fixtures.ts'
+import { entries } from '../../support/entries.ts'
+
+function openStore(): TaskStore {
+  const store = openSqliteTaskStore(':memory:')
+  onTestFinished(() => store.close())
+  return store
+}
+
+test('the host guard sees the replaced address, and users see the saved task during the run', async () => {
+  const [tasks, guarded] = [openStore(), [] as string[]]
+  const master = { name: 'old', protocol: { minor: 1 } }
+  const parts = {
+    tasks,
+    environments: taskEnvironments(null, entries.process, { name: 'qa', target: 'http://127.0.0.1:2' }),
+    cluster: { master: async () => ({}), node: async () => master, request: async () => undefined },
+    startProblems: async () => [],
+    tryOnce: async () => ({}),
+    newId: () => 'run',
+  }
+  const api = taskCommands(
+    parts as never,
+    {} as never,
+    async ({ request }) => void guarded.push(new URL(request.url).host),
+  )
+  const { id, spec } = await tasks.create(specOf())
+  await api['task.tryOnce']({ spec })
+  await expect(api['task.start']({ id })).rejects.toThrow('environment')
+  master.protocol.minor = 2
+  await api['task.start']({ id })
+  expect(guarded).toEqual(['127.0.0.1:2', '127.0.0.1:2', '127.0.0.1:2'])
+  const shown = [await api['task.get']({ id }), await api['task.clone']({ id }), await api['task.list']({})]
+  expect(JSON.stringify(shown)).not.toContain('127.0.0.1:2')
+  expect(JSON.stringify(await tasks.pending())).toContain('127.0.0.1:2')
+})
+
+test('each environment has its own baseline and trend', async () => {
+  const tasks = openStore()
+  const api = resultCommands({ tasks, live: { summary: () => null, view: () => null } } as never)
+  for (const [i, environment] of ['qa', '', 'prod', 'qa'].entries()) {
+    await tasks.openRun(openRunOf(`r${i}`, 'task', environment === '' ? {} : { environment }))
+    await tasks.closeRun(`r${i}`, summaryOf(`r${i}`, 'task'))
+    await api['run.setBaseline']({ id: `r${i}` })
+  }
+  expect((await tasks.runs({ baseline: true })).map(({ id }) => id)).toEqual(['r3', 'r2', 'r1'])
+  expect(await readTrend(tasks, { taskId: 'task' })).toMatchObject({
+    environment: 'qa',
+    runs: [{ id: 'r0' }, { id: 'r3' }],
+  })
+  expect(await readTrend(tasks, { taskId: 'task', environment: '' })).toMatchObject({ runs: [{ id: 'r1' }] })
+})
