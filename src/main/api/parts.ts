@@ -51,7 +51,7 @@ export interface ApiParts {
   /** The current state of the data folder. */
   data: () => Capabilities['data']
   thisNode: ThisNode
-  tryOnce: (spec: TaskSpec) => Promise<TryResult>
+  tryOnce: (spec: TaskSpec, allowedNow?: readonly string[]) => Promise<TryResult>
   importText: (input: ImportInput) => Promise<Imported>
   /** Throws `bad-input` with the places of errors in the script. */
   importScript: (script: ScriptSpec) => Promise<Imported>

@@ -1,6 +1,5 @@
 import { msg } from '../../shared/messages/en/api.ts'
 import { msg as clusterMsg } from '../../shared/messages/en/cluster.ts'
-import { msg as scriptMsg } from '../../shared/messages/en/script.ts'
 import type { Api, TaskRow } from '../../shared/contract/contract.ts'
 import { AppError, type Problem } from '../../shared/errors.ts'
 import { endedWithoutResponse, outcomeOf } from '../../shared/results/verdict/outcome.ts'
@@ -8,7 +7,7 @@ import { maskProblems, masked, unmasked } from '../../shared/task/secrets/mask-s
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
 import { rateChangeOf, unknownScenario } from '../../shared/task/scenarios/scenario-rates.ts'
 import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
-import { hasScript, hasStages } from '../../shared/task/workload/steps.ts'
+import { hasStages } from '../../shared/task/workload/steps.ts'
 import { nextName } from '../../shared/task/next-name.ts'
 import { transition } from '../../shared/task/running/transition.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
@@ -84,11 +83,9 @@ export function taskCommands(
     },
     'task.tryOnce': async ({ spec, id, scenario, allow, environment }) => {
       const task = await parsed(environments, spec, id === undefined ? null : (await existing(tasks, id)).spec)
-      if (hasScript(task))
-        throw new AppError('bad-input', scriptMsg('script.noTry'), { hint: scriptMsg('script.runInstead') })
       const tried = workloadOf((await environments.apply(task, environment)).spec, scenario)
       await admit(tried, allow)
-      return tryOnce(tried)
+      return tryOnce(tried, allow)
     },
   }
 }

@@ -1,6 +1,6 @@
 import { ulid } from 'ulid'
 import type { RedisAccess } from '../../shared/cluster/redis-access.ts'
-import type { Api, Capabilities, Settings } from '../../shared/contract/contract.ts'
+import type { Api, Capabilities, Settings, TryResult } from '../../shared/contract/contract.ts'
 import { decorated } from '../../shared/decorated.ts'
 import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
@@ -41,6 +41,8 @@ import type { ResolvedEnvironment } from '../../shared/environments/environment.
 import { Environments } from './environments.ts'
 import { taskEnvironments } from './task-environments.ts'
 import type { Project } from '../project/project.ts'
+import { hasScript } from '../../shared/task/workload/steps.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
 
 export interface AppOptions extends OwnNodeOptions {
   /**
@@ -215,7 +217,12 @@ async function openContext(options: AppOptions): Promise<Context> {
     ...(await settings()).allowedHosts,
   ]
   const background = new BackgroundWork()
-  const scripts = new ScriptStages({ entry: options.entries.process, allowedHosts, requestLog: options.requestLog })
+  const scripts = new ScriptStages({
+    entry: options.entries.process,
+    allowedHosts,
+    requestLog: options.requestLog,
+    onSetup: (runId, setup) => results.showSetupLog(runId, setup),
+  })
   const steps = new StepStages(allowedHosts, (text) => board.notify('warn', text), undefined, options.requestLog)
   const stages = new RunStages({
     scripts,
@@ -269,7 +276,7 @@ function apiParts(
       await guard?.(spec, allowed)
       await demo.restart(spec.request.url)
     },
-    tryOnce: async (spec) => (await import('../engine/try/try-once.ts')).tryOnce(spec, await allowedHosts()),
+    tryOnce: async (spec, allowedNow = []) => tryOnce(spec, options, [...(await allowedHosts()), ...allowedNow]),
     readProto: async (files) => (await import('./proto-files.ts')).readProtoFiles(files),
     importText: async (input) =>
       (await import('../imports/in-thread.ts')).importInThread(options.entries.importer, input),
@@ -316,6 +323,11 @@ function environmentParts({
     environmentStore,
     environments: taskEnvironments(environmentStore, options.entries.process, options.environment),
   }
+}
+
+async function tryOnce(spec: TaskSpec, { entries }: AppOptions, allowedHosts: string[]): Promise<TryResult> {
+  if (hasScript(spec)) return (await import('./try-script.ts')).tryScript(spec, entries.process, allowedHosts)
+  return (await import('../engine/try/try-once.ts')).tryOnce(spec, allowedHosts)
 }
 
 /** Starts the watchers of tasks, runs and nodes, which emit the events. Returns the function that stops them. */

@@ -10,13 +10,14 @@ import { resolveWritten } from '../data/written-path.ts'
 import { readProto } from '../proto/read-proto.ts'
 import { isReallyWithin } from '../script/load/project-folder.ts'
 import { readRequestFiles } from '../task-files/fields/request.ts'
-import { readYaml, type Fields } from '../task-files/sources/task-source.ts'
+import { type Fields } from '../task-files/sources/task-source.ts'
 import { environmentValue } from '../task-files/sources/windows.ts'
 import { filesNamedBy } from './find-files.ts'
 import { readInside, statOf } from './folder-files.ts'
 import { listOf, mapRequests, requestsOf, usedEnvNames } from './task-parts.ts'
 import { withStoredKeys, type TaskSecrets } from './task-secrets.ts'
 import { fieldsOf } from '../../shared/environments/task-urls.ts'
+import { readYaml } from '../../shared/task-text/read-yaml.ts'
 
 /** Reads a task as `stampede run` does, but only from the files of the folder. */
 

@@ -14,6 +14,7 @@ import type { RecordingView, ReviewApi, ValueChoice } from './recording.ts'
 import type { Outcome } from '../results/ending.ts'
 import type { EnvironmentApi } from './environments.ts'
 import type { ProjectApi } from './project.ts'
+import type { TriedScript } from './try-event.ts'
 
 /**
  * The API of the product: all commands ({@link Api}) and events ({@link Events}) for screens, the command line and
@@ -218,8 +219,10 @@ export interface Notice {
   id: string
   level: 'info' | 'warn' | 'bad'
   sentence: MessageData
-  /** Shown only for a few seconds, like a line that a script logs. Clients that connect later do not get it. */
+  /** Shown only for a few seconds. Clients that connect later do not get it. */
   isBrief?: boolean
+  /** A line that a script has logged. Screens show it in the log of its run instead. */
+  isLog?: boolean
 }
 
 export interface Capabilities {
@@ -440,6 +443,8 @@ export interface TryResult {
   sent?: SentRequest
   /** For a task with steps: all executed steps, without their pauses. The other fields describe the last of them. */
   steps?: TryStep[]
+  /** For a task with a script. Of the other fields, only `ok` and the total time are filled in then. */
+  script?: TriedScript
   /** How often each part and list of the flow was entered, by its path among the enabled parts: `flow[1].else`. */
   visits?: Record<string, number>
   /** Set if the flow had more steps than are tried: how many were executed. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { readYaml } from '../../../src/main/task-files/sources/task-source.ts'
 import type { AppError } from '../../../src/shared/errors.ts'
+import { readYaml } from '../../../src/shared/task-text/read-yaml.ts'
 
 async function errorsIn(text: string): Promise<string[]> {
   const error = await readYaml(text, 'task.yaml').then(

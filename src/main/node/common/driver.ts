@@ -175,6 +175,8 @@ export interface NodeNotice {
   text: Text
   /** Shown only for a few seconds, like a line that a script logs. */
   isBrief?: boolean
+  /** A line that a script has logged. */
+  isLog?: boolean
 }
 
 /** Limits that this node sets for itself. The master cannot override them. */

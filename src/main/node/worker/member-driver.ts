@@ -432,7 +432,8 @@ export class StressWorkDriver extends MemberDriver {
     } = deps
     const onNote = (note: Problem): void => {
       const text = msg('text.placed', { place: note.path, problem: explanationOf(note) })
-      deps.onNotice({ id: `${note.path}: ${note.message}`, level: 'warn', text, isBrief: true })
+      const kind = note.messages?.['message']?.key === 'script.logLine' ? { isLog: true } : {}
+      deps.onNotice({ id: `${note.path}: ${note.message}`, level: 'warn', text, isBrief: true, ...kind })
     }
     super(
       deps,

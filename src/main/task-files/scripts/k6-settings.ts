@@ -5,9 +5,10 @@ import type { ReadScript } from './read-script.ts'
 import { lineFinder, optionProblems } from './script-options.ts'
 import { K6_SETTINGS, longFlag, type K6Flags, type K6Setting } from '../sources/k6-flags.ts'
 import { readBytes } from '../sources/named-files.ts'
-import { readYaml, savedText, type Fields } from '../sources/task-source.ts'
+import { savedText, type Fields } from '../sources/task-source.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { isSet } from '../../imports/formats/k6-options.ts'
+import { readYaml } from '../../../shared/task-text/read-yaml.ts'
 
 /**
  * Combines the settings of a script in the order of k6. From highest to lowest priority: flags, environment variables,

@@ -55,6 +55,7 @@ export const useNotices = defineStore('notices', () => {
 
   function listen(): () => void {
     return bridge.on('notice', (notice) => {
+      if (notice.isLog === true) return
       if (CLUSTER_NOTICES.has(notice.id) && cluster.view?.mode === 'redis') return
       const all = [...rows.value.filter((row) => row.id !== notice.id), notice]
       const older = all.filter(({ isBrief }) => isBrief).slice(0, -MAX_BRIEF)

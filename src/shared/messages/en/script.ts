@@ -22,8 +22,7 @@ export const script = {
   'script.needsNode': 'The script has a setup() or teardown(), which this command cannot execute.',
   'script.startElsewhere': 'Start the task in the console, or run the script with stampede run.',
   'script.logLine': '{text}',
-  'script.noTry': '“Try once” is not available for a task with a script.',
-  'script.runInstead': 'Run it with one virtual user and one iteration.',
+
   'script.tooLong': 'The script was stopped after {limit}.',
   'script.checkLoops': 'Look for loops that never end, and for targets that do not respond.',
   'option.wrong': '{name} cannot be {value}.',
