@@ -168,6 +168,7 @@ export class ProjectCommands {
 async function runnable(folder: TaskFolder, id: string): Promise<FileTask> {
   const task = await folder.open(id)
   if (task.file.scriptError !== undefined) throw task.file.scriptError
+  folder.unnamed.delete(id)
   return task
 }
 

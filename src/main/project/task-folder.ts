@@ -1,4 +1,5 @@
-import { rmSync } from 'node:fs'
+import { renameSync, rmSync } from 'node:fs'
+import { posix } from 'node:path'
 import { AppError } from '../../shared/errors.ts'
 import { fileNameOf } from '../../shared/file-name.ts'
 import { isScriptName } from '../../shared/imports/k6-script.ts'
@@ -7,7 +8,7 @@ import { maskProblems, unmasked } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { hasScript } from '../../shared/task/workload/steps.ts'
 import { Changes, conflictPath } from './changes.ts'
-import { inside, readInside, statOf } from './folder-files.ts'
+import { inside, isFree, numberedPath, readInside, statOf } from './folder-files.ts'
 import { FolderIndex, type Entry } from './folder-index.ts'
 import type { ProjectMemory } from './project-memory.ts'
 import { openFile, requireInside, type OpenedFile, type Reading } from './read-file.ts'
@@ -17,6 +18,7 @@ import { decodeText } from '../../shared/task/data/encoding.ts'
 import { MAX_FILE_BYTES, type ScriptSpec } from '../../shared/task/script.ts'
 import { invalidTask } from '../api/task-commands.ts'
 import { filesNamedBy } from './find-files.ts'
+import { defaultTaskSpec } from '../../shared/task/schema/task-schema.ts'
 
 export interface FileTask {
   entry: Entry
@@ -33,6 +35,8 @@ export class TaskFolder {
   readonly #memory: ProjectMemory
   /** The last valid state of recent tasks. It has the values behind an editor's masks, even if the file is gone. */
   readonly #opened = new Map<string, FileTask>()
+  /** New tasks that were saved before they had a name. Until their first run, the file is named after the task. */
+  readonly unnamed = new Set<string>()
   readonly #deleted = new Map<string, { path: string; content: Buffer }>()
 
   constructor(reading: Reading, memory: ProjectMemory, changed: (id: string) => void) {
@@ -79,6 +83,7 @@ export class TaskFolder {
   }
 
   create(spec: TaskSpec, id: string): Promise<FileTask> {
+    if (spec.name === defaultTaskSpec(spec.request.url).name) this.unnamed.add(id)
     return this.#write(id, spec, (writing) => writeNew(writing, spec))
   }
 
@@ -107,7 +112,21 @@ export class TaskFolder {
         now ?? entry,
       )
     const spec = this.parsed(edit.spec, file)
-    return this.#write(id, spec, (writing) => writeEdited(writing, file, spec), now ?? entry)
+    const saved = await this.#write(id, spec, (writing) => writeEdited(writing, file, spec), now ?? entry)
+    return this.unnamed.has(id) && !hasScript(spec) && spec.name !== file.spec.name ? this.#rename(saved) : saved
+  }
+
+  async #rename({ entry: { id, path }, file }: FileTask): Promise<FileTask> {
+    const { root } = this.reading
+    const named = numberedPath(
+      posix.join(posix.dirname(path), fileOf(file.spec)),
+      (one) => one === path || isFree(root, one),
+    )
+    renameSync(inside(root, path), inside(root, named))
+    this.#memory.assign(named, id)
+    await this.index.read(named)
+    await this.index.read(path)
+    return this.open(id)
   }
 
   /** Saves an edit over the changes of others, after copying their files. */
@@ -197,9 +216,13 @@ export class TaskFolder {
   }
 }
 
+function fileOf({ name }: TaskSpec): string {
+  return `${fileNameOf(name).toLowerCase()}.yaml`
+}
+
 function writeNew(writing: Writing, spec: TaskSpec): Promise<Written> {
   if (hasScript(spec)) return writeNewScript(writing, spec)
-  return writeNewTask(writing, writing.changes.freePath(`${fileNameOf(spec.name).toLowerCase()}.yaml`), spec)
+  return writeNewTask(writing, writing.changes.freePath(fileOf(spec)), spec)
 }
 
 /** If an import has turned requests into a script or the reverse, the task gets a new file, and the old one stays. */

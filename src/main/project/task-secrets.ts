@@ -2,7 +2,7 @@ import { isRecord } from '../../shared/records.ts'
 import { SECRET_FIELDS } from '../../shared/task/request/auth-texts.ts'
 import { isPasswordName, isSecretHeader, isSecretName } from '../../shared/task/secret-names.ts'
 import { ofEach } from '../../shared/task/secrets/masked-values.ts'
-import type { AuthSpec } from '../../shared/task/task.ts'
+import { MASK } from '../../shared/task/masking.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
 import { listOf, mapPlaces, without, usedEnvNames } from './task-parts.ts'
 import { fieldsOf } from '../../shared/environments/task-urls.ts'
@@ -31,8 +31,9 @@ export function withoutSecrets(task: Fields, written: Fields = {}): { task: Fiel
   const env = Object.fromEntries(given.filter((one) => !kept.includes(one)).map(([key, one]) => [key, String(one)]))
   const taken = new Set([...usedEnvNames(task), ...kept.map(([name]) => name)])
   const names = new Map<string, string>()
-  const reference: Replace = (value, field) => {
-    if (typeof value !== 'string' || value === '' || value.includes('{{') || literals.has(value)) return value
+  const reference: Replace = (typed, field) => {
+    const value = typeof typed === 'number' ? String(typed) : typed
+    if (typeof value !== 'string' || value === '' || value.includes('{{') || literals.has(value)) return typed
     const base =
       field
         .toUpperCase()
@@ -73,6 +74,37 @@ export function withStoredKeys(task: Fields, { transport }: TaskSecrets): Fields
   })
 }
 
+/** Masks what `maskSpec` masks, in the fields of a file. */
+export function withMasks(written: Fields): Fields {
+  return mapMaskable(written, (value, _, name) => {
+    const isVisible = name === 'proxy' ? !PROXY_LOGIN.test(String(value)) : /^(?:\{\{[^{}]*\}\})*$/.test(String(value))
+    return isVisible ? value : MASK
+  })
+}
+
+/** Replaces each mask by what the file has in the same place. */
+export function withoutMasks(task: Fields, written: Fields): Fields {
+  const values = new Map<string, unknown>()
+  mapMaskable(written, (value, place) => values.set(place, value))
+  return mapMaskable(task, (value, place) => (value === MASK ? (values.get(place) ?? value) : value))
+}
+
+function mapMaskable(task: Fields, change: (value: unknown, place: string, name: string) => unknown): Fields {
+  const isSecret = (group: string, name: string): boolean =>
+    group === 'env' || (group === 'auth' ? AUTH_SECRETS : ['key', 'pfx', 'passphrase', 'proxy']).includes(name)
+  return mapPlaces(task, (part, place) =>
+    ofEach(part, (fields, group) =>
+      isRecord(fields) && ['env', 'auth', 'transport'].includes(group)
+        ? ofEach(fields, (value, name) =>
+            isSecret(group, name) ? change(value, [...place, group, name].join('/'), name) : value,
+          )
+        : fields,
+    ),
+  )
+}
+
+/** Of all types, because a file can spell its type in several ways. */
+const AUTH_SECRETS = Object.values(SECRET_FIELDS).flat()
 const PROXY_LOGIN = /(?<=\/\/)[^:@/]*:[^@/]*@/
 
 function keysOf({ transport }: Fields): [name: string, value: string][] {
@@ -95,11 +127,10 @@ function literalsIn(written: Fields): Set<string> {
 
 function mapSecrets(part: Fields, replace: Replace): Fields {
   const { auth, transport, request } = part
-  const ofAuth = (SECRET_FIELDS[fieldsOf(auth)['type'] as AuthSpec['type']] as string[] | undefined) ?? []
   const inAuth: Replace = (value, name) => replace(value, name === 'value' ? 'API_KEY' : name)
   return {
     ...part,
-    ...(isRecord(auth) && { auth: mapNamed(auth, (name) => ofAuth.includes(name), inAuth) }),
+    ...(isRecord(auth) && { auth: mapNamed(auth, (name) => AUTH_SECRETS.includes(name), inAuth) }),
     ...(isRecord(transport) && { transport: mapNamed(transport, (name) => name === 'passphrase', replace) }),
     ...(isRecord(request) && { request: mapRequest(request, replace) }),
   }

@@ -2,17 +2,15 @@ import { editedTask } from '../../shared/task-text/edit-task.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { editedText } from '../../shared/task-text/edit-text.ts'
 import { taskYaml } from '../../shared/task-text/task-yaml.ts'
-import { maskProblems, maskSpec, unmasked } from '../../shared/task/secrets/mask-spec.ts'
-import { MASK } from '../../shared/task/masking.ts'
-import { ofEach } from '../../shared/task/secrets/masked-values.ts'
+import { maskProblems } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
-import { assignDefined, type Fields } from '../task-files/sources/task-source.ts'
+import { assignDefined } from '../task-files/sources/task-source.ts'
 import type { Changes } from './changes.ts'
 import { encodedLike, readInside } from './folder-files.ts'
 import { LinkedFiles } from './linked-files.ts'
 import { invalid, openFile, pathFrom, sourceOf, type OpenedFile, type Reading } from './read-file.ts'
-import { mapPlaces, mapRequests, only, without } from './task-parts.ts'
-import { withoutSecrets, type TaskSecrets } from './task-secrets.ts'
+import { mapRequests, without } from './task-parts.ts'
+import { withMasks, withoutMasks, withoutSecrets, type TaskSecrets } from './task-secrets.ts'
 import { fieldsOf } from '../../shared/environments/task-urls.ts'
 
 /** Turns tasks into the texts of their files. Each text is read again before it is written, to be sure that it is valid. */
@@ -56,15 +54,7 @@ export async function writeEditedTask(
 
 /** The text of a file for the screens, with masks in place of the secrets that are written in it. */
 export function shownText({ path, text, written }: OpenedFile): string {
-  const shown = mapPlaces(written, (part) => {
-    const fields = only(part, 'auth', 'transport')
-    if (typeof fields['auth'] === 'object') fields['auth'] = ofEach(fieldsOf(fields['auth']), String)
-    const masked = maskSpec({ transport: {}, ...only(part, 'env'), ...fields } as TaskSpec)
-    return ofEach(part, (value, name) => {
-      const masks = Object.entries(fieldsOf(fieldsOf(masked)[name])).filter(([, one]) => String(one).includes(MASK))
-      return masks.length === 0 ? value : { ...fieldsOf(value), ...Object.fromEntries(masks) }
-    })
-  })
+  const shown = withMasks(written)
   return isSame(written, shown) ? text : editedText(text, formatOf(path), written, shown)
 }
 
@@ -78,7 +68,7 @@ export async function writeText(
   const { path } = file
   if (typed === shownText(file)) return { path, secrets: stored }
   const { written } = await sourceOf(writing.root, path, typed)
-  const { task, secrets: added } = withoutSecrets(unmasked(written, file.spec) as Fields, file.written)
+  const { task, secrets: added } = withoutSecrets(withoutMasks(written, file.written), file.written)
   const secrets = { env: { ...stored.env, ...added.env }, transport: { ...stored.transport, ...added.transport } }
   const text = editedText(typed, formatOf(path), written, task)
   const problems = maskProblems((await readAgain(writing, path, text, secrets)).spec)

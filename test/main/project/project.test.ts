@@ -77,6 +77,13 @@ describe('a project folder', () => {
     expect(await get('new.yaml')).toMatchObject({ id, file: { text: SHOP } })
   })
 
+  test('names the file of a new task after the name that it gets later', async () => {
+    const { api, save, files } = await openProject()
+    const task = await api['task.create']({ spec: { load: ONCE, request: { url: 'http://127.0.0.1:9/' } } })
+    expect((await save(task, { name: 'My shop' })).id).toBe(task.id)
+    expect(files()).toEqual(['my-shop.yaml'])
+  })
+
   test('takes a stored task with its history and without its secrets, and the command line sends the same', async () => {
     const { url, seen } = await serve()
     const { api, run, read, files, root, dataDir, list } = await openProject()
