@@ -5,6 +5,7 @@ import { withFullStore } from './full-store.ts'
 import { openGallery, sendNothing, sendSecond, writeSeconds, type GalleryPage } from './gallery-page.ts'
 import { atRest } from './rest.ts'
 import { writeUiReport } from './ui-report.ts'
+import { ofALargeTree } from './large-tree.ts'
 
 /**
  * `npm run bench:ui [-- --rounds N --out FILE]`: measures the resources of the screens during a run of one hour, and
@@ -29,7 +30,12 @@ async function main(): Promise<void> {
   const {
     values: { rounds, out },
   } = parseArgs({ options: { rounds: { type: 'string', default: '3' }, out: { type: 'string' } } })
-  const rows = [...(await ofTheRunScreen(Number(rounds))), ...(await afterARun()), ...(await ofAFullStore())]
+  const rows = [
+    ...(await ofTheRunScreen(Number(rounds))),
+    ...(await afterARun()),
+    ...(await ofALargeTree()),
+    ...(await ofAFullStore()),
+  ]
   for (const row of rows) process.stdout.write(`${rowLine(row)}\n`)
   if (out !== undefined) await writeUiReport(out, rows, `npm run bench:ui -- --rounds ${rounds} --out ${out}`)
   process.exitCode = rows.some((row) => outcomeOf(row) === 'not met') ? 1 : 0

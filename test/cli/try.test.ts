@@ -54,6 +54,18 @@ test('prints one iteration between setup and teardown, without secrets', async (
   expect(code).toBe(0)
 })
 
+test('leaves out disabled steps and scenarios, and refuses to select such a scenario', async () => {
+  const task = `
+steps:
+  - { name: create, once: setup, disabled: true, request: { url: ${base}/create } }
+  - { name: cart, request: { url: ${base}/cart } }
+scenarios:
+  old: { load: { rate: 1, duration: 1s }, disabled: true }
+  new: { load: { rate: 1, duration: 1s } }`
+  expect([(await tried('disabled.yaml', task)).code, seen]).toEqual([0, ['/cart']])
+  expect((await tried('disabled.yaml', task, '--scenario', 'old')).stderr).toContain('"old" is disabled')
+})
+
 test('fails with a check, and shows tokens on request', async () => {
   const { code, stdout } = await tried('visit.yaml', visit(4), '--show-tokens')
   expect(stdout).toContain('✕ $.items == 4 (found: 3)')

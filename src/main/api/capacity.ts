@@ -32,6 +32,7 @@ import { CAUSES } from '../../shared/results/ending.ts'
 import { isSuccess } from '../../shared/results/verdict/decide-ending.ts'
 import { causeOfLoad, endedWithoutResponse, endingOf } from '../../shared/results/verdict/outcome.ts'
 import { NO_ENVIRONMENTS } from './environment-commands.ts'
+import { enabledSpec } from '../../shared/task/scenarios/enabled-spec.ts'
 
 type CapacityCommand = Extract<keyof Api, `capacity.${string}`>
 
@@ -101,7 +102,8 @@ async function searchedTask(
   { id, environment }: CapacityInput,
 ): Promise<{ task: Task; saved: TaskSpec }> {
   const task = await existing(tasks, id)
-  return { task: { ...task, ...(await environments.apply(task.spec, environment)) }, saved: task.spec }
+  const saved = enabledSpec(task.spec)
+  return { task: { ...task, ...(await environments.apply(saved, environment)) }, saved }
 }
 
 function inEnvironment(commands: HoldCommands, { environment }: CapacityInput): HoldCommands {

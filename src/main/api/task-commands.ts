@@ -18,6 +18,7 @@ import { withWriter } from './written-json.ts'
 import { unsupportedByMaster } from '../../shared/task/running/unsupported.ts'
 import { savedTask } from '../../shared/task/running/saved-task.ts'
 import { NO_ENVIRONMENTS, type TaskEnvironments } from './environment-commands.ts'
+import { enabledSpec, requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
 
 /** Number of recent runs in a row of the task list. */
 const RECENT_RUNS = 8
@@ -58,7 +59,7 @@ export function taskCommands(
     'task.restore': async ({ id }) => masked(await tasks.restore(id)),
     'task.start': async ({ id, environment }) => {
       const task = await existing(tasks, id)
-      const applied = await environments.apply(task.spec, environment)
+      const applied = await environments.apply(enabledSpec(task.spec), environment)
       await admit(applied.spec)
       await checkMasterVersion(cluster, applied)
       const problems = await startProblems(applied.spec)
@@ -83,7 +84,8 @@ export function taskCommands(
     },
     'task.tryOnce': async ({ spec, id, scenario, allow, environment }) => {
       const task = await parsed(environments, spec, id === undefined ? null : (await existing(tasks, id)).spec)
-      const tried = workloadOf((await environments.apply(task, environment)).spec, scenario)
+      requireEnabled(task, scenario)
+      const tried = workloadOf((await environments.apply(enabledSpec(task), environment)).spec, scenario)
       await admit(tried, allow)
       return tryOnce(tried, allow)
     },

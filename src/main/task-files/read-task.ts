@@ -33,6 +33,7 @@ import { serverText } from '../../shared/environments/servers.ts'
 import { valuesOf } from '../../shared/environments/environment.ts'
 import { environmentOf, inEnvironment, withHosts } from './fields/environment.ts'
 import { copyLocalParts } from './scripts/local-scripts.ts'
+import { enabledSpec, requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
 
 /**
  * Combines a task and flags into one valid TaskSpec. Flags override the task. All problems are reported together, each
@@ -42,7 +43,7 @@ export async function readTask(
   target: Target,
   given: RunFlags,
   entries: ScriptEntries,
-): Promise<{ spec: TaskSpec; warnings: Problem[]; moved: string | null }> {
+): Promise<{ spec: TaskSpec; withDisabled: TaskSpec; warnings: Problem[]; moved: string | null }> {
   const notes: Problem[] = []
   const written = await readTarget(target, given, notes)
   const server = given.target === undefined ? null : parseTarget(given.target)
@@ -77,9 +78,11 @@ export async function readTask(
   if (all.length > 0 || !parsed.ok)
     throw new AppError('bad-input', 'Nothing was sent. The task has problems:', { problems: all })
   if (environment !== null) copyLocalParts(raw as object, parsed.value)
-  const spec = chosenScenario(parsed.value, flags.scenario, notes)
+  requireEnabled(parsed.value, flags.scenario)
+  const spec = chosenScenario(enabledSpec(parsed.value), flags.scenario, notes)
   return {
     spec,
+    withDisabled: parsed.value,
     warnings: [
       ...notes,
       ...(placed?.warnings ?? parsed.warnings),
@@ -140,11 +143,16 @@ function parseWithProxy(raw: RawTask, flags: RunFlags, problems: Problem[]): Ret
 }
 
 /** Like {@link readTask}, but prints the warnings, and which requests were moved, on stderr. */
-export async function taskOf(target: string | undefined, flags: RunFlags, entries: ScriptEntries): Promise<TaskSpec> {
-  const { spec, warnings, moved } = await readTask(target, flags, entries)
+export async function taskOf(
+  target: string | undefined,
+  flags: RunFlags,
+  entries: ScriptEntries,
+  { keepsDisabled = false } = {},
+): Promise<TaskSpec> {
+  const { spec, withDisabled, warnings, moved } = await readTask(target, flags, entries)
   if (moved !== null) process.stderr.write(`${moved}\n`)
   for (const warning of warnings) process.stderr.write(`warning: ${warning.path}: ${english(explanationOf(warning))}\n`)
-  return spec
+  return keepsDisabled ? withDisabled : spec
 }
 
 function applyResultFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): void {

@@ -63,7 +63,7 @@ export async function show(id: string, flags: StoreFlags): Promise<number> {
 
 export async function create(file: string, flags: StoreFlags, entries: Entries): Promise<number> {
   const folder = flags.dataDir === undefined ? {} : { dataDir: flags.dataDir }
-  const spec = await taskOf(file, { keepalive: true, color: true, ...folder }, entries)
+  const spec = await taskOf(file, { keepalive: true, color: true, ...folder }, entries, { keepsDisabled: true })
   const task = await withStore(flags, (store) => store.create(spec))
   if (flags.json === true) return printJson(masked(task))
   process.stdout.write(`Created ${task.id}. Run it: stampede task start ${shortId(task.id)}\n`)

@@ -8,6 +8,7 @@ import RowForm from './tree/RowForm.vue'
 import TaskTree from './tree/TaskTree.vue'
 import type { TreeState } from './tree/tree-state.ts'
 import type { TriedRow } from './tree/tried-path.ts'
+import type { FlowNode } from './steps/flow-form.ts'
 
 /**
  * The tree beside the form of its selected row. The slot is the form of a step; a single request has no tree. The `jump`
@@ -16,7 +17,7 @@ import type { TriedRow } from './tree/tried-path.ts'
 const props = defineProps<{
   draft: Draft
   tree: TreeState
-  tried?: ReadonlyMap<number, TriedRow> | undefined
+  tried?: ReadonlyMap<FlowNode, TriedRow> | undefined
   stoppedAfter?: number | undefined
 }>()
 const emit = defineEmits<{ jump: [path: string] }>()

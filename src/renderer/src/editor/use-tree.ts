@@ -6,7 +6,7 @@ import { createTreeState } from './tree/tree-state.ts'
 import { pathReader } from './tree/tried-path.ts'
 import type { Attempt } from './try/use-attempt.ts'
 
-/** Connects the tree with the rest of the editor. @param attempt the last "Try once" of the selected scenario. */
+/** Connects the tree with the rest of the editor. @param attempt the last "Try once". */
 export function useTree(draft: Draft, attempt: Readonly<Ref<Attempt | null>>) {
   const tree = createTreeState(draft)
   const readPath = shallowRef<ReturnType<typeof pathReader>>()
@@ -19,17 +19,14 @@ export function useTree(draft: Draft, attempt: Readonly<Ref<Attempt | null>>) {
       tree.collapsed.clear()
       tree.showStep()
       draft.selected = ownRows.value.find(({ kind }) => kind === 'step')?.node.step ?? 0
-      readPath.value = undefined
     },
     { flush: 'sync' },
   )
 
   // Selects the first step that failed. Errors and questions are shown beside a step too.
-  const shown = new WeakSet<Attempt>()
   watch(attempt, (ended) => {
-    if (ended === null || shown.has(ended)) return
-    shown.add(ended)
-    const failed = ownRows.value.find(({ kind, node }) => kind === 'step' && triedRows.value?.get(node.id)?.hasFailed)
+    if (ended === null) return
+    const failed = ownRows.value.find(({ kind, node }) => kind === 'step' && triedRows.value?.get(node)?.hasFailed)
     if (failed !== undefined) tree.select(failed.key)
     else if (ended.result === null) tree.showStep()
   })

@@ -7,6 +7,7 @@ import { taskLoad } from '../../../shared/task/workload/task-load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { sumOfProfiles, wholeLoad } from '../../../shared/task/load/whole-load.ts'
 import type { Text } from '../locales/use-text.ts'
+import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 
 /** The load of all scenarios together. */
 export interface JoinedLoad {
@@ -18,7 +19,7 @@ export interface JoinedLoad {
 }
 
 export function joinedLoad(spec: TaskSpec): JoinedLoad {
-  const loads = scenarioTasks(spec).map((scenario) => taskLoad(scenario.spec).load)
+  const loads = scenarioTasks(enabledSpec(spec)).map((scenario) => taskLoad(scenario.spec).load)
   const rates = loads.flatMap((load) => (load.model === 'open' ? [load.profile] : []))
   const users = loads.filter((load) => load.model === 'closed')
   const whole = wholeLoad(loads)

@@ -99,7 +99,7 @@ export const treeText = {
   'tree.addChoice': { en: 'Add a branch', 'zh-CN': '添加分支' },
   'tree.enabled': { en: 'Enabled', 'zh-CN': '启用' },
   'tree.disabled': { en: 'disabled', 'zh-CN': '已禁用' },
-  'tree.skipped': { en: 'not executed', 'zh-CN': '未执行' },
+  'tree.skipped': { en: 'skipped', 'zh-CN': '未执行' },
   'tree.true': { en: 'true', 'zh-CN': '成立' },
   'tree.false': { en: 'false', 'zh-CN': '不成立' },
   'tree.trueOf': { en: 'true {passes} of {reached}', 'zh-CN': '{reached} 次中 {passes} 次成立' },

@@ -6,6 +6,8 @@ import { transactionsIn } from '../workload/flow.ts'
 import { fileParts } from '../workload/steps.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
 import { extractsAuth } from './scenarios.ts'
+import { AppError } from '../../errors.ts'
+import { msg } from '../../messages/en/flow.ts'
 
 /**
  * The task as it is executed: without its disabled scenarios, blocks and steps, and without their thresholds. A task
@@ -31,6 +33,12 @@ export function enabledSpec(spec: TaskSpec, paths: WrittenPaths = new Map()): Ta
   const logins = all.filter(([, scenario]) => extractsAuth(scenario, spec.auth))
   const task = logins.length > 0 && logins.every(([name]) => gone.includes(name)) ? withOwnAuth(spec, 'none') : spec
   return { ...task, load, request, thresholds, scenarios: Object.fromEntries(kept) }
+}
+
+/** Throws AppError `bad-input` if the scenario that the user has chosen is disabled. */
+export function requireEnabled({ scenarios }: TaskSpec, name: string | undefined): void {
+  if (name !== undefined && scenarios?.[name]?.disabled === true)
+    throw new AppError('bad-input', msg('disabled.scenario', { name }))
 }
 
 function enabledWorkload<T extends ScenarioSpec>(workload: T, paths: WrittenPaths): T {

@@ -92,8 +92,11 @@ export function unmasked(input: unknown, stored: TaskSpec | null): unknown {
   const spec = objectOf(input)
   if (spec === null || stored === null) return input
   const [env, scenarios, data] = [objectOf(spec['env']), objectOf(spec['scenarios']), objectOf(spec['data'])]
+  const allSteps = [stored, ...Object.values(stored.scenarios ?? {})].flatMap(({ steps = [] }) =>
+    steps.filter(({ auth }) => typeof auth === 'object'),
+  )
   return {
-    ...unmaskedWorkload(spec, secretsOfTask(spec, stored)),
+    ...unmaskedWorkload(spec, secretsOfTask(spec, stored), allSteps),
     ...(env === null ? {} : { env: unmaskedValues(env, stored.env) }),
     ...(data === null ? {} : { data: unmaskedData(data, Object.values(stored.data ?? {})) }),
     ...(scenarios === null
@@ -101,28 +104,35 @@ export function unmasked(input: unknown, stored: TaskSpec | null): unknown {
       : {
           scenarios: ofEach(scenarios, (value, name) => {
             const scenario = objectOf(value)
-            return scenario === null ? value : unmaskedWorkload(scenario, secretsOfScenario(name, scenarios, stored))
+            return scenario === null
+              ? value
+              : unmaskedWorkload(scenario, secretsOfScenario(name, scenarios, stored), allSteps)
           }),
         }),
   }
 }
 
-function unmaskedWorkload(given: Plain, stored: Secrets): Plain {
+function unmaskedWorkload(given: Plain, stored: Secrets, allSteps: readonly StepSpec[] = []): Plain {
   const [auth, transport, script] = [objectOf(given['auth']), objectOf(given['transport']), objectOf(given['script'])]
   return {
     ...given,
     ...(script === null ? {} : { script: unmaskedScript(script, stored.script) }),
     ...(auth === null || typeof stored.auth !== 'object' ? {} : { auth: unmaskedAuth(auth, stored.auth) }),
-    ...(Array.isArray(given['steps']) ? { steps: given['steps'].map((step) => unmaskedStep(step, stored.steps)) } : {}),
+    ...(Array.isArray(given['steps'])
+      ? { steps: given['steps'].map((step) => unmaskedStep(step, stored.steps ?? [], allSteps)) }
+      : {}),
     ...(transport === null || stored.transport === undefined
       ? {}
       : { transport: unmaskedTransport(transport, stored.transport) }),
   }
 }
 
-function unmaskedStep(given: unknown, stored: readonly StepSpec[] = []): unknown {
+/** A step that was moved or copied from another scenario is found by its URL. */
+function unmaskedStep(given: unknown, stored: readonly StepSpec[], allSteps: readonly StepSpec[]): unknown {
   const step = objectOf(given)
-  return step?.['auth'] === undefined ? given : unmaskedWorkload(step, { auth: authOfStep(step, stored) })
+  return step?.['auth'] === undefined
+    ? given
+    : unmaskedWorkload(step, { auth: authOfStep(step, stored) ?? authOfStep({ request: step['request'] }, allSteps) })
 }
 
 function unmaskedData(data: Plain, stored: readonly DataSpec[]): Plain {

@@ -12,6 +12,8 @@ import { rowFinder } from '../../../../src/renderer/src/editor/tree/tree-rows.ts
 import { seededRandom } from '../../../../src/main/engine/request/random-values.ts'
 import { parseTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { editedTree, load, nameOf, step } from './edited-tree.ts'
+import { MASK } from '../../../../src/shared/task/masking.ts'
+import { unmasked } from '../../../../src/shared/task/secrets/mask-spec.ts'
 
 const PLAIN = { load, steps: [step('a', { extract: { x: '$.x' } }), step('b'), step('c')] }
 const BUY = {
@@ -123,6 +125,16 @@ describe('the tree of a task', () => {
         thresholds: ['checkout: p95<200ms'],
       },
     })
+  })
+
+  test('keeps the saved token of a step that moves to another scenario', () => {
+    const auth = { type: 'bearer', token: 'a-secret-token' }
+    const { at, row, form, opened, saved } = editedTree({
+      scenarios: { one: PLAIN, two: { load, steps: [step('own', { auth })] } },
+    })
+    form.scenarios[1]!.steps[0]!.auth!.token = MASK
+    at('own').drop(row('c'), 'after')!()
+    expect(unmasked(saved(), opened)).toMatchObject({ scenarios: { one: { steps: [{}, {}, {}, { auth }] } } })
   })
 
   test('copies to another task', () => {

@@ -43,14 +43,14 @@ test('marks the path that was taken, with repetitions, values and the failing st
   })
   const tried = pathReader(tree.rows.value, opened)(await tryOnce(enabledSpec(opened)))
   const marks = tree.rows.value.flatMap((one) => {
-    const mark = tried.get(one.node.id)
+    const mark = tried.get(one.node)
     return mark ? `${nameOf(one)}:${mark.reached}${mark.hasFailed ? '!' : ''}` : []
   })
   expect(marks.join(' ')).toBe(
     'login:1 off:0 repeat:1 off:0 parallel:3 a:3 b:3 if:1 a:0 else:1 b:1 transaction:1! bad:1! a:0',
   )
-  expect(['repeat', 'if'].map((name) => tried.get(row(name).node.id)?.passes)).toEqual([3, 0])
-  expect(tried.get(row('login').node.id)?.response?.extracted).toEqual({ role: 'guest' })
+  expect(['repeat', 'if'].map((name) => tried.get(row(name).node)?.passes)).toEqual([3, 0])
+  expect(tried.get(row('login').node)?.response?.extracted).toEqual({ role: 'guest' })
 })
 
 test.each([

@@ -56,7 +56,7 @@ const { t } = useText()
 }
 b {
   display: inline-block;
-  max-width: 130px;
+  max-width: 20vw;
   margin-left: 5px;
   overflow: hidden;
   font-weight: 500;

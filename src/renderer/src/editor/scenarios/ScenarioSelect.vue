@@ -19,7 +19,13 @@ const options = computed(() =>
 </script>
 
 <template>
-  <LabelledControl beside :label="t('tree.scenario')">
+  <LabelledControl beside class="scenario" :label="t('tree.scenario')">
     <ChoiceSelect v-model="value" :options="options" :label="t('scenarios.shown')" data-testid="scenario-select" />
   </LabelledControl>
 </template>
+
+<style scoped>
+div.scenario {
+  grid-template-columns: max-content minmax(0, 280px);
+}
+</style>

@@ -12,12 +12,13 @@ import TreeItem from './TreeItem.vue'
 import TreeMenu from './TreeMenu.vue'
 import type { TriedRow } from './tried-path.ts'
 import { useTreeDrag } from './use-tree-drag.ts'
+import type { FlowNode } from '../steps/flow-form.ts'
 
 /**
- * The scenarios, blocks and steps of a task, in the order of execution. `tried` is what "Try once" did in the selected
- * scenario. The `open` event asks to focus the form of the selected row, or its name.
+ * The scenarios, blocks and steps of a task, in the order of execution. `tried` is what "Try once" did.
+ * The `open` event asks to focus the form of the selected row, or its name.
  */
-const props = defineProps<{ tree: TreeState; tried?: ReadonlyMap<number, TriedRow> | undefined }>()
+const props = defineProps<{ tree: TreeState; tried?: ReadonlyMap<FlowNode, TriedRow> | undefined }>()
 const emit = defineEmits<{ open: [what: 'form' | 'name'] }>()
 defineExpose({ focus })
 const text = useText()
@@ -142,7 +143,7 @@ function problemOf(row: TreeRow, isHiding = collapsed.has(row.key)): Problem | u
         :row="row"
         :text="text"
         :problem="problemOf(row)"
-        :tried="row.place === draft.place ? tried?.get(row.node.id) : undefined"
+        :tried="tried?.get(row.node)"
         :tabindex="row === current ? 0 : -1"
         :aria-selected="selection.includes(row)"
         :aria-expanded="row.children.length > 0 ? !collapsed.has(row.key) : undefined"

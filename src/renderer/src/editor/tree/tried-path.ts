@@ -1,7 +1,7 @@
 import type { TryResult, TryStep } from '../../../../shared/contract/contract.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { enabledSteps, writtenPath, type WrittenPaths } from '../../../../shared/task/workload/enabled-steps.ts'
-import { isSection, stepName } from '../steps/flow-form.ts'
+import { isSection, stepName, type FlowNode } from '../steps/flow-form.ts'
 import { withParents, type TreeRow } from './tree-rows.ts'
 
 /** What "Try once" did at a row. */
@@ -17,14 +17,14 @@ export interface TriedRow {
 }
 
 /**
- * Returns a function that assigns a result to the rows, by the ids of their nodes. It is made when the task is sent,
+ * Returns a function that assigns a result to the rows, by their nodes. It is made when the task is sent,
  * because the user can go on editing.
  * @param rows those of the tried scenario.
  */
 export function pathReader(
   rows: readonly TreeRow[],
   sent: Pick<TaskSpec, 'steps' | 'flow'>,
-): (result: TryResult) => Map<number, TriedRow> {
+): (result: TryResult) => Map<FlowNode, TriedRow> {
   const paths: WrittenPaths = new Map()
   enabledSteps(sent, paths)
   const named = rows
@@ -35,7 +35,7 @@ export function pathReader(
       Object.entries(result.visits ?? {}).map(([path, count]) => [writtenPath(path, paths), count]),
     )
     const byName = Map.groupBy(result.steps ?? [], ({ name }) => name)
-    const tried = new Map<number, TriedRow>()
+    const tried = new Map<FlowNode, TriedRow>()
     for (const { row, name } of named) {
       const at = row.parent?.kind === 'parallel' ? row.parent.path : row.path
       const responses =
@@ -47,9 +47,9 @@ export function pathReader(
       const response = responses.find(({ ok }) => !ok) ?? responses.at(-1)
       const passes = visits.get(`${row.path}.do`) ?? 0
       const reached = row.kind === 'step' ? responses.length : (visits.get(row.path) ?? passes)
-      tried.set(row.node.id, { reached, passes, hasFailed: false, response })
+      tried.set(row.node, { reached, passes, hasFailed: false, response })
       if (response?.ok === false)
-        for (const around of withParents(row).flatMap(({ node }) => tried.get(node.id) ?? [])) around.hasFailed = true
+        for (const around of withParents(row).flatMap(({ node }) => tried.get(node) ?? [])) around.hasFailed = true
     }
     return tried
   }
