@@ -39,6 +39,8 @@ export interface Host {
 export interface HostOptions {
   /** Data folder to use and keep. Default: a new one, removed at the end. */
   dataDir?: string
+  /** Project folder to open. The desktop app opens it through its menu, which needs the stand-in. */
+  folder?: string
   colorScheme?: 'dark' | 'light'
   /** Locale of the system, e.g. `zh-CN`. */
   locale?: string
@@ -76,7 +78,7 @@ export const ELECTRON = electronBinary() ?? join(root, 'test', 'standin', 'elect
 
 type Opened = Omit<Host, 'name' | 'dataDir'>
 
-async function openDesktop(dataDir: string, { colorScheme, locale }: HostOptions): Promise<Opened> {
+async function openDesktop(dataDir: string, { colorScheme, locale, folder }: HostOptions): Promise<Opened> {
   const app = await _electron.launch({
     executablePath: ELECTRON,
     args: ['.', `--data-dir=${dataDir}`, ...(locale === undefined ? [] : [`--lang=${locale}`])],
@@ -88,6 +90,12 @@ async function openDesktop(dataDir: string, { colorScheme, locale }: HostOptions
   await page.waitForURL((url) => url.protocol !== 'about:')
   await page.emulateMedia({ colorScheme: colorScheme ?? null })
   await page.setViewportSize(SIZE)
+  if (folder !== undefined)
+    await app.evaluate((electron, path) => {
+      const { standin, Menu } = electron as typeof electron & { standin: { answers: unknown[] } }
+      standin.answers.push({ canceled: false, filePaths: [path] })
+      Menu.getApplicationMenu()?.getMenuItemById('open-folder')?.click()
+    }, folder)
   const what = IS_STANDIN
     ? 'stand-in on Chromium'
     : `Electron ${await app.evaluate(() => process.versions.electron ?? '?')}`
@@ -103,11 +111,13 @@ async function openDesktop(dataDir: string, { colorScheme, locale }: HostOptions
   }
 }
 
-async function openConsole(dataDir: string, { colorScheme, locale }: HostOptions): Promise<Opened> {
+async function openConsole(dataDir: string, { colorScheme, locale, folder }: HostOptions): Promise<Opened> {
   const [node, ...flags] = nodeCommand()
   const server = spawn(
     node,
-    [...flags, join(PRODUCT, 'out', 'main', 'cli.js'), 'serve', '--port', '0', '--data-dir', dataDir],
+    [...flags, join(PRODUCT, 'out', 'main', 'cli.js'), 'serve', '--port', '0', '--data-dir', dataDir].concat(
+      folder ?? [],
+    ),
     { cwd: PRODUCT, stdio: ['ignore', 'pipe', 'inherit'] },
   )
   endWithTests(server)

@@ -5,7 +5,7 @@ import { taskText } from '../labels/task-text.ts'
 import { useText } from '../locales/use-text.ts'
 
 /** The table cell with the name of a task or a run as a link, and a short description of its requests below. */
-defineProps<{ name: string; to: RouteLocationRaw; spec: TaskSpec }>()
+defineProps<{ name: string; to: RouteLocationRaw; spec: TaskSpec; place?: string | undefined }>()
 const { t } = useText()
 </script>
 
@@ -15,7 +15,7 @@ const { t } = useText()
       <b class="truncate">{{ name }}</b>
     </RouterLink>
     <slot />
-    <span class="truncate mono dim">{{ taskText(spec, t) }}</span>
+    <span class="truncate mono dim">{{ place && place !== name ? `${place} · ` : '' }}{{ taskText(spec, t) }}</span>
   </td>
 </template>
 

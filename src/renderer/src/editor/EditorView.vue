@@ -34,6 +34,7 @@ import TaskPages from './TaskPages.vue'
 import { useAttempt } from './try/use-attempt.ts'
 import SuccessorBanner from '../components/SuccessorBanner.vue'
 import { applyText } from './open-text.ts'
+import FileConflict from '../project/FileConflict.vue'
 
 /** The task editor: a script, or steps and the settings that they share. Changes are saved automatically. */
 const props = defineProps<{ id: string | null }>()
@@ -230,6 +231,7 @@ async function drop(event: DragEvent): Promise<void> {
       ><UndoButtons :draft="draft" :tree="tree"
     /></EditorHeader>
     <SuccessorBanner />
+    <FileConflict :draft="draft" />
     <ImportStrip
       v-if="imports.reported.value"
       :imported="imports.reported.value"

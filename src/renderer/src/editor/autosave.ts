@@ -6,6 +6,7 @@ import { asAppError } from '../stores/bridge.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { loadDraft, removeDraft, setDraftAside, storeDraft } from './draft-storage.ts'
 import { emptyForm, taskForm, type TaskForm } from './task-form.ts'
+import { createEditedFile, type EditedFile } from './edited-file.ts'
 
 const SAVE_AFTER_MS = 600
 
@@ -13,11 +14,17 @@ const SAVE_AFTER_MS = 600
  * Loads tasks into the form and saves every change. A change is stored at once as a draft in the browser. A moment
  * later the task itself is saved, if the form is complete.
  * @param spec the parsed form, or null while the form is incomplete.
- * @param onOpen called when another task has been loaded into the form.
+ * @param onOpen called when a task has been loaded into the form: another one, or a newer version of the same.
  */
-export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>, onOpen: () => void) {
+export function createAutosave(
+  form: TaskForm,
+  spec: Readonly<Ref<TaskSpec | null>>,
+  onOpen: (isSame: boolean) => void,
+) {
   const tasks = useTasks()
-  const { id, state, saveError, known, saveSoon, cancelSave, flush } = createSaving(form, spec)
+  const file = createEditedFile()
+  const saving = createSaving(form, spec, file)
+  const { id, state, saveError, known, saveSoon, cancelSave, flush } = saving
   let isOpening = false
   /** The form shows an earlier draft of a stored task, and the user has not changed it since. */
   let isOldDraft = false
@@ -30,19 +37,8 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
     saveSoon()
   })
 
-  // Show changes from another window, because a run uses the stored task and not this form.
-  watch(
-    () => tasks.rows.find(({ task }) => task.id === id.value)?.task.updatedAt,
-    () => void showOtherChanges().catch(() => undefined),
-  )
-
-  async function showOtherChanges(): Promise<void> {
-    const [taskId, before] = [id.value, known.value]
-    if (taskId === null || state.value !== 'saved') return
-    const task = await tasks.get(taskId)
-    const isUntouched = id.value === taskId && known.value === before && state.value === 'saved'
-    if (isUntouched && JSON.stringify(task.spec) !== known.value) show(task, null)
-  }
+  const showNewer = (task: Task): void => show(task, null, true)
+  followOtherChanges(saving, file, showNewer)
 
   /**
    * Loads a stored task into the form, including its unsaved draft. If `taskId` is null, opens a new task.
@@ -59,14 +55,15 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
     show(task, loadDraft(taskId, task === null ? null : taskForm(task.spec)))
   }
 
-  function show(task: Task | null, draft: TaskForm | null): void {
+  function show(task: Task | null, draft: TaskForm | null, isSame = false): void {
+    file.follow(task, draft !== null)
     id.value = task?.id ?? null
     known.value = JSON.stringify(task?.spec ?? null)
     saveError.value = null
     isOpening = true
     isOldDraft = task !== null && draft !== null
     Object.assign(form, draft ?? (task === null ? emptyForm() : taskForm(task.spec)))
-    onOpen()
+    onOpen(isSame)
     void nextTick(() => (isOpening = false))
     state.value = draft !== null ? 'edited' : task === null ? 'new' : 'saved'
   }
@@ -79,11 +76,61 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
     if (!isOldDraft) await flush().catch(() => null)
   }
 
-  return { id, state, saveError, open, leave, flush, keepDraft: () => storeDraft(id.value, form) }
+  const ofFile = { ...file.shown, ...fileActions(saving, file, spec, showNewer) }
+  return { ...ofFile, id, state, saveError, open, leave, flush, keepDraft: () => storeDraft(id.value, form) }
+}
+
+type Saving = ReturnType<typeof createSaving>
+
+/** Shows changes from another window or program, because a run uses the saved task and not this form. */
+function followOtherChanges({ id, state, known }: Saving, file: EditedFile, show: (task: Task) => void): void {
+  const tasks = useTasks()
+  const listed = (): Task | undefined => tasks.rows.find(({ task }) => task.id === id.value)?.task
+  watch(
+    () => listed()?.file?.version ?? listed()?.updatedAt,
+    async (version) => {
+      const [taskId, before, base] = [id.value, known.value, file.base.value]
+      const { isFileLost } = file.shown
+      if (version !== undefined) isFileLost.value = false
+      if (taskId === null || version === base?.version || (version !== undefined && state.value !== 'saved')) return
+      const task = await tasks.get(taskId).catch(() => null)
+      if (id.value !== taskId || known.value !== before || file.base.value !== base) return
+      if (task === null) return void (isFileLost.value = base !== undefined && listed() === undefined)
+      const isChanged =
+        task.file === undefined ? JSON.stringify(task.spec) !== before : task.file.version !== base?.version
+      if (isChanged && state.value === 'saved') show(task)
+    },
+  )
+}
+
+/** Actions that write the file of the task, and then show what it contains. */
+function fileActions(
+  { id, queue, cancelSave }: Saving,
+  file: EditedFile,
+  spec: Readonly<Ref<TaskSpec | null>>,
+  show: (task: Task) => void,
+) {
+  function write<T extends { task: Task }>(action: (id: string) => Promise<T>): Promise<T> {
+    const taskId = id.value ?? ''
+    cancelSave()
+    return queue.run(async () => {
+      const result = await action(taskId)
+      removeDraft(taskId)
+      if (id.value === taskId) show(result.task)
+      return result
+    })
+  }
+  return {
+    saveText: async (text: string): Promise<void> =>
+      void (await write(async (taskId) => ({ task: await file.save(taskId, { text }) }))),
+    /** Ends a conflict. Returns the paths of the copies that hold the other side. */
+    resolve: async (keep: 'file' | 'edit'): Promise<string[]> =>
+      (await write((taskId) => file.resolve(taskId, spec.value, keep))).copies,
+  }
 }
 
 /** Saves the form as a task. Each save waits until the previous one has finished. */
-function createSaving(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>) {
+function createSaving(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>, file: EditedFile) {
   const tasks = useTasks()
   const id = ref<string | null>(null)
   const state = ref<'new' | 'edited' | 'saving' | 'saved'>('new')
@@ -117,7 +164,13 @@ function createSaving(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>) {
     const former = id.value
     state.value = 'saving'
     try {
-      const task = former === null ? await tasks.create(complete) : await tasks.update(former, complete)
+      const task =
+        former === null
+          ? await tasks.create(complete)
+          : await (file.base.value === undefined
+              ? tasks.update(former, complete)
+              : file.save(former, { spec: complete }))
+      file.follow(task)
       removeDraft(former)
       id.value = task.id
       known.value = JSON.stringify(task.spec)
@@ -132,5 +185,5 @@ function createSaving(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>) {
     }
   }
 
-  return { id, state, saveError, known, saveSoon, cancelSave: () => clearTimeout(timer), flush }
+  return { id, state, saveError, known, queue: saving, saveSoon, cancelSave: () => clearTimeout(timer), flush }
 }

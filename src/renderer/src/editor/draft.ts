@@ -37,8 +37,9 @@ export function createDraft() {
     return parsedLoad ?? parseLoad(workload.value.load)
   })
   const fields = createFieldProblems(problems, warnings, selection.taskPath)
-  const autosave = createAutosave(form, spec, () => {
-    selection.showFirst()
+  const autosave = createAutosave(form, spec, (isSame) => {
+    if (isSame) selection.showAgain()
+    else selection.showFirst()
     fields.reset()
   })
 

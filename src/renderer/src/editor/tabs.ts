@@ -124,6 +124,12 @@ function selectionIn(form: TaskForm) {
     openings.value++
   }
 
+  /** Stays on the page and scenario, when a newer version of the task is loaded. */
+  function showAgain(): void {
+    selectScenario(place.value)
+    openings.value++
+  }
+
   function selectScenario(index: number): void {
     place.value = form.scenarios[index] === undefined ? 0 : index
     selected.value = 0
@@ -145,6 +151,7 @@ function selectionIn(form: TaskForm) {
     tab,
     openings,
     showFirst,
+    showAgain,
     selectScenario,
   }
 }

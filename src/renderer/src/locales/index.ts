@@ -16,6 +16,7 @@ import { stepText } from './steps.ts'
 import { taskFieldText } from './task-fields.ts'
 import { codeText } from './code.ts'
 import { treeText } from './tree.ts'
+import { projectText } from './project.ts'
 
 /** All texts of the screens, in both languages side by side. A missing translation is a type error. */
 export const dictionary = {
@@ -35,6 +36,7 @@ export const dictionary = {
   ...trendText,
   ...capacityText,
   ...recordText,
+  ...projectText,
 } satisfies Texts
 
 export type Texts = Record<string, Record<Language, string>>

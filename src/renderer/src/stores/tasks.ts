@@ -6,6 +6,7 @@ import type { Task, TaskStatus } from '../../../shared/task/task.ts'
 import { useBridge } from './bridge.ts'
 import { useEnvironments } from './environments.ts'
 import { useNotices } from './notices.ts'
+import type { ProjectView } from '../../../shared/contract/project.ts'
 
 const LIVE: ReadonlySet<TaskStatus> = new Set(['pending-run', 'running', 'pending-rate-change', 'pending-stop'])
 
@@ -33,6 +34,7 @@ export function isLive(task: Task): boolean {
 export const useTasks = defineStore('tasks', () => {
   const bridge = useBridge()
   const rows = shallowRef<TaskRow[]>([])
+  const project = shallowRef<ProjectView>({ folder: null, canChoose: false, broken: [] })
   const loaded = ref(false)
   /** A task that was pasted outside an editor. The next editor imports it. */
   const pasted = shallowRef<Pasted | null>(null)
@@ -53,14 +55,13 @@ export const useTasks = defineStore('tasks', () => {
 
   async function load(): Promise<void> {
     const number = ++requested
-    const list = await bridge.invoke('task.list', {})
+    const [list, folder] = await Promise.all([bridge.invoke('task.list', {}), bridge.invoke('project.get', {})])
     if (number < received) return // A newer request was faster.
     received = number
     rows.value = list
+    project.value = folder
     loaded.value = true
   }
-
-  const listen = (): (() => void) => bridge.on('task:changed', reloadOnce(load))
 
   async function start(id: string, choice = useEnvironments().choice): Promise<string> {
     return (await bridge.invoke('task.start', { id, ...choice })).runId
@@ -68,6 +69,7 @@ export const useTasks = defineStore('tasks', () => {
 
   return {
     rows,
+    project,
     loaded,
     running,
     resting,
@@ -76,7 +78,7 @@ export const useTasks = defineStore('tasks', () => {
     keepEnvironments,
     collection,
     load,
-    listen,
+    listen: () => bridge.on('task:changed', reloadOnce(load)),
     start,
     get: (id: string) => bridge.invoke('task.get', { id }),
     create: (spec: unknown) => bridge.invoke('task.create', { spec }),

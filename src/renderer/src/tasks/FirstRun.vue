@@ -17,9 +17,11 @@ import { useSettings } from '../stores/settings.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { durationLabel } from '../labels/task-text.ts'
 import { thresholdLabel } from '../../../shared/results/views/labels.ts'
+import { useProjectActions } from '../project/use-project.ts'
 
 /** The screen for the first start. It offers a task for the built-in demo target that runs with one key press. */
 const [bridge, tasks, notices, router, { start }] = [useBridge(), useTasks(), useNotices(), useRouter(), useStart()]
+const project = useProjectActions()
 const { t } = useText()
 const { fromClipboard, openText } = usePaste()
 const settings = useSettings()
@@ -125,6 +127,15 @@ useShortcuts({ 'mod+Enter': () => void run() })
           {{ t('record.title') }}
         </button>
         <button type="button" class="link" @click="router.push({ name: 'new-task' })">{{ t('first.blank') }}</button>
+        <button
+          v-if="tasks.project.canChoose"
+          type="button"
+          class="link"
+          data-testid="open-folder"
+          @click="project.open"
+        >
+          {{ t('folder.openFirst') }}
+        </button>
       </footer>
     </section>
   </div>

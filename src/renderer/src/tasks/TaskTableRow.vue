@@ -22,16 +22,20 @@ import { useStart } from '../composables/use-start.ts'
 import { useTaskActions } from '../composables/use-task-actions.ts'
 import { useText } from '../locales/use-text.ts'
 import { formatsOf } from '../composables/exported-task.ts'
+import { useProjectActions } from '../project/use-project.ts'
+import { useTasks } from '../stores/tasks.ts'
 
 const props = defineProps<{ row: TaskRow; selected: boolean }>()
 const emit = defineEmits<{ select: [on: boolean]; move: [] }>()
 const router = useRouter()
 const { start } = useStart()
 const actions = useTaskActions()
+const [tasks, project] = [useTasks(), useProjectActions()]
 const now = useNow(30_000)
 const { t, fieldText, language } = useText()
 
 const task = computed(() => props.row.task)
+const canMove = computed(() => tasks.project.folder !== null && task.value.file === undefined)
 const last = computed(() => props.row.recent[0])
 const state = computed(() => taskState(task.value.status, last.value))
 const trend = computed(() =>
@@ -58,6 +62,7 @@ const menu = computed<MenuItem[]>(() => [
     run: () => void router.push({ name: 'capacity', query: { task: task.value.id } }),
   },
   { label: t('folders.moveTo'), focuses: true, run: () => emit('move') },
+  ...(canMove.value ? [{ label: t('folder.moveAll'), run: () => void project.move([task.value]) }] : []),
   { label: t('tasks.clone'), run: () => void actions.clone(task.value) },
   {
     label: t('tasks.copyCurl'),
@@ -75,7 +80,12 @@ const menu = computed<MenuItem[]>(() => [
   })),
   { label: t('tasks.delete'), danger: true, run: () => void actions.remove([task.value]) },
 ])
-const load = computed(() => (hasScenarios(task.value.spec) ? scenariosText : loadText)(task.value.spec, t))
+const load = computed(() => {
+  const { spec, file } = task.value
+  // The list executes no script, so it does not know its options.
+  if (file !== undefined && spec.script !== undefined && spec.load.requests === 1) return t('folder.ofScript')
+  return (hasScenarios(spec) ? scenariosText : loadText)(spec, t)
+})
 </script>
 
 <template>
@@ -86,7 +96,13 @@ const load = computed(() => (hasScenarios(task.value.spec) ? scenariosText : loa
       @select="(on) => $emit('select', on)"
     />
     <td class="state"><StateMark :shape="state.shape" :tone="state.tone" :label="t(state.key)" /></td>
-    <NameCell class="name" :name="task.spec.name" :to="{ name: 'task', params: { id: task.id } }" :spec="task.spec" />
+    <NameCell
+      class="name"
+      :name="task.spec.name"
+      :to="{ name: 'task', params: { id: task.id } }"
+      :spec="task.spec"
+      :place="canMove ? t('folder.notInFolder') : task.file?.path"
+    />
     <td class="load truncate" :title="load">{{ load }}</td>
     <td class="result truncate" :title="task.reason === null ? undefined : fieldText(task, 'reason')">
       <template v-if="last">

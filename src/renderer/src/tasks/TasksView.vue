@@ -24,11 +24,14 @@ import TaskTableRow from './TaskTableRow.vue'
 import { useFolders } from './use-folders.ts'
 import SuccessorBanner from '../components/SuccessorBanner.vue'
 import EnvironmentSelect from '../environments/EnvironmentSelect.vue'
+import ProjectBar from '../project/ProjectBar.vue'
+import { useProjectActions } from '../project/use-project.ts'
 
 /** The task list: running tasks first, then all others grouped by folder. */
 const tasks = useTasks()
 const actions = useTaskActions()
 const { startTogether } = useStart()
+const project = useProjectActions()
 const router = useRouter()
 const { t } = useText()
 const { fromClipboard } = usePaste()
@@ -40,7 +43,7 @@ const shown = computed(() => {
   const text = filter.value.trim().toLowerCase()
   if (text === '') return tasks.resting
   return tasks.resting.filter(({ task }) =>
-    `${task.spec.name} ${folderOf(task.spec)} ${task.spec.request.method} ${task.spec.request.url}`
+    `${task.spec.name} ${task.file?.path ?? ''} ${folderOf(task.spec)} ${task.spec.request.method} ${task.spec.request.url}`
       .toLowerCase()
       .includes(text),
   )
@@ -76,7 +79,7 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
 </script>
 
 <template>
-  <FirstRun v-if="tasks.loaded && tasks.rows.length === 0" />
+  <FirstRun v-if="tasks.loaded && tasks.rows.length === 0 && tasks.project.folder === null" />
   <template v-else>
     <PageHeader :title="t('shell.tasks')">
       <EnvironmentSelect />
@@ -101,6 +104,9 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
       </template>
       <template v-else>
         <SearchField ref="search" v-model="filter" :label="t('tasks.filter')" :keys="keys('F')" />
+        <AppButton v-if="tasks.project.canChoose" data-testid="open-folder" @click="project.open">{{
+          t('folder.open')
+        }}</AppButton>
         <AppButton data-testid="import-button" @click="picker?.open()">{{ t('tasks.import') }}</AppButton>
         <OpenFilePicker ref="picker" />
         <AppButton @click="fromClipboard">{{ t('tasks.paste') }}</AppButton>
@@ -111,6 +117,7 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
       </template>
     </PageHeader>
     <SuccessorBanner />
+    <ProjectBar />
     <div v-if="!tasks.loaded" class="skeleton" role="status" :aria-label="t('shell.loading')">
       <i v-for="n in 6" :key="n" />
     </div>
@@ -160,6 +167,7 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
       <EmptyState v-if="shown.length === 0 && filter !== ''" :title="t('tasks.none', { text: filter })">
         <AppButton @click="filter = ''">{{ t('tasks.clearFilter') }}</AppButton>
       </EmptyState>
+      <EmptyState v-else-if="tasks.rows.length === 0" :title="t('folder.empty')" :text="t('folder.emptyText')" />
     </div>
     <FolderDialog
       v-model:open="isMoving"

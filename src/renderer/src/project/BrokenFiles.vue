@@ -1,0 +1,48 @@
+<script setup lang="ts">
+import type { ProjectView } from '../../../shared/contract/project.ts'
+import { useText } from '../locales/use-text.ts'
+
+/** Task files that cannot be read, each with its errors. */
+defineProps<{ files: ProjectView['broken'] }>()
+const { t, fieldText } = useText()
+</script>
+
+<template>
+  <section v-if="files.length > 0" class="card" tabindex="0" :aria-label="t('folder.broken', { n: files.length })">
+    <p>
+      <b class="bad">{{ t('folder.broken', { n: files.length }) }}</b>
+      <span class="dim">{{ t('folder.brokenHint', { n: files.length }) }}</span>
+    </p>
+    <div v-for="{ path, error } in files" :key="path" class="file" data-testid="broken-file">
+      <span class="mono">{{ path }}</span>
+      <div>
+        <div v-for="(one, i) in error.problems ?? [{ ...error, path: '' }]" :key="i">
+          {{ one.path && `${one.path}:` }} {{ fieldText(one, 'message') }}
+          <span v-if="one.hint" class="dim">{{ fieldText(one, 'hint') }}</span>
+        </div>
+      </div>
+    </div>
+  </section>
+</template>
+
+<style scoped>
+section {
+  flex: none;
+  max-height: 190px;
+  margin-bottom: 8px;
+  padding: 10px 14px;
+  overflow: auto;
+}
+b {
+  margin-right: 10px;
+  font-weight: 600;
+}
+.file {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr) minmax(0, 4fr);
+  align-items: baseline;
+  gap: 14px;
+  margin-top: 6px;
+  overflow-wrap: anywhere;
+}
+</style>

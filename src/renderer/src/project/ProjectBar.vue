@@ -1,0 +1,30 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import AppButton from '../components/AppButton.vue'
+import BannerLine from '../components/BannerLine.vue'
+import { useText } from '../locales/use-text.ts'
+import { useTasks } from '../stores/tasks.ts'
+import BrokenFiles from './BrokenFiles.vue'
+import { useProjectActions } from './use-project.ts'
+
+/** The open folder above the list of tasks. */
+const [tasks, actions, { t }] = [useTasks(), useProjectActions(), useText()]
+const stored = computed(() => tasks.resting.map(({ task }) => task).filter(({ file }) => file === undefined))
+</script>
+
+<template>
+  <template v-if="tasks.project.folder !== null">
+    <BannerLine icon="tasks" tone="plain" :lead="t('folder.title')" :rest="tasks.project.folder" data-testid="project">
+      <template v-if="stored.length > 0">
+        <span>{{ t('folder.stored', { n: stored.length }) }}</span>
+        <AppButton small data-testid="move-to-project" @click="actions.move(stored)">{{
+          t('folder.moveAll')
+        }}</AppButton>
+      </template>
+      <AppButton v-if="tasks.project.canChoose" small data-testid="close-folder" @click="actions.close">
+        {{ t('folder.close') }}
+      </AppButton>
+    </BannerLine>
+    <BrokenFiles :files="tasks.project.broken" />
+  </template>
+</template>

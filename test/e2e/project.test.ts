@@ -1,0 +1,62 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { temporaryFolder } from '../support/cli.ts'
+import { TIMEOUT } from '../support/until.ts'
+import { violations } from './axe.ts'
+import { IS_STANDIN, open } from './host.ts'
+
+const SHOP = '# ours\nname: shop\nload: { rate: 5/s, duration: 60s }\nrequest:\n  url: http://127.0.0.1:9/a\n'
+
+function project(): { folder: string; write: (text: string) => void; read: (name?: string) => string } {
+  const temporary = temporaryFolder()
+  onTestFinished(() => temporary.remove())
+  const write = (text: string): void => writeFileSync(join(temporary.path, 'shop.yaml'), text)
+  write(SHOP)
+  return {
+    folder: temporary.path,
+    write,
+    read: (name = 'shop.yaml') => readFileSync(join(temporary.path, name), 'utf8'),
+  }
+}
+
+test('the editor follows its file, asks in a conflict, and shows the error of a broken file', async () => {
+  const { folder, write, read } = project()
+  const host = await open('console', { folder })
+  onTestFinished(() => host.close())
+  const { page } = host
+  await page.getByTestId('task-row').click()
+  const [name, url] = [page.locator('[data-path="name"]'), page.getByTestId('url-input')]
+  await url.waitFor()
+  write(SHOP.replace('shop', 'pulled'))
+  await expect.poll(() => name.inputValue(), TIMEOUT).toBe('pulled')
+
+  // Without a URL the change stays a draft, which outlasts the page.
+  await url.fill('')
+  write(SHOP.replace('shop', 'theirs'))
+  await page.reload()
+  await url.fill('http://127.0.0.1:9/mine')
+  await page.getByTestId('keep-edit').click()
+  await expect.poll(read, TIMEOUT).toBe(SHOP.replace('shop', 'pulled').replace('/a', '/mine'))
+  expect(read('shop.conflict.yaml')).toBe(SHOP.replace('shop', 'theirs'))
+
+  write(`${SHOP}name: twice\n`)
+  await page.getByTestId('broken-file').getByText('line 6').waitFor()
+  await page.getByTestId('file-conflict').waitFor()
+  expect(await violations(page)).toEqual([])
+})
+
+test.runIf(IS_STANDIN)('the desktop app remembers its folder until it is closed', async () => {
+  const data = temporaryFolder()
+  onTestFinished(() => data.remove())
+  const first = await open('desktop', { dataDir: data.path, folder: project().folder })
+  await first.page
+    .getByTestId('task-row')
+    .waitFor()
+    .finally(() => first.close())
+  const second = await open('desktop', { dataDir: data.path })
+  onTestFinished(() => second.close())
+  expect(await second.page.getByTestId('task-row').innerText()).toContain('shop.yaml')
+  await second.page.getByTestId('close-folder').click()
+  await second.page.getByTestId('task-row').waitFor({ state: 'detached' })
+})
