@@ -106,7 +106,10 @@ describe('Chinese', () => {
     await page.getByTestId('rerun-button').waitFor(TIMEOUT)
     await expectChinese(page, 'an ended run')
     for (const place of ['任务', '节点', '历史', '查找容量', '设置']) {
-      await page.getByRole('navigation').getByRole('link', { name: place }).click()
+      await page
+        .getByRole('navigation')
+        .getByRole('link', { name: new RegExp(`^${place}`) })
+        .click()
       await page.locator('h1').filter({ hasText: place }).waitFor(TIMEOUT)
       await expectChinese(page, place)
     }

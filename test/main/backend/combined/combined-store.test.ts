@@ -115,6 +115,16 @@ describe('tasks', () => {
     expect(notices).toEqual([])
   })
 
+  test('are not changed by the environment of a run', async () => {
+    const { id, spec } = await alone.create(specOf())
+    const { store, sync } = await join()
+    await store.change(id, { type: 'start', runId: 'r', spec: specOf({ env: { TOKEN: 't' } }), environment: 'staging' })
+    await sync()
+    await cluster.change(id, { type: 'finished' })
+    await sync()
+    expect((await alone.task(id))?.spec).toEqual(spec)
+  })
+
   test('are deleted and restored on both sides', async () => {
     const { store } = await join()
     const { id } = await store.create(specOf({ name: 'a' }))
