@@ -102,7 +102,7 @@ const LAYERS: Record<string, string[]> = {
   'main/script/': ['', 'waiting', 'compile', 'library', 'api', 'load'],
   'main/script/api/': ['user', 'http', 'sockets', 'grpc', 'modules', ''],
   'main/engine/transport/': ['common', 'streams', 'http1', 'http2', 'websocket', ''],
-  'main/backend/': ['', 'memory', 'sqlite', 'redis', 'open'],
+  'main/backend/': ['', 'memory', 'sqlite', 'redis', 'combined', 'open'],
   'main/imports/': ['common', 'artillery', 'curl', 'jmeter', 'openapi', 'postman', 'insomnia', 'taurus', 'formats', ''],
   'main/task-files/': ['sources', 'fields', 'scripts', ''],
   'main/cli/': ['input', 'output', 'commands', ''],
