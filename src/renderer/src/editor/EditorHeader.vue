@@ -80,13 +80,7 @@ const saved = computed(() => {
     <div class="grow" />
     <EnvironmentSelect />
     <slot />
-    <AppButton
-      v-if="draft.form.script === null"
-      :keys="keys('Enter', true)"
-      :aria-disabled="trying"
-      data-testid="try-button"
-      @click="$emit('try')"
-    >
+    <AppButton :keys="keys('Enter', true)" :aria-disabled="trying" data-testid="try-button" @click="$emit('try')">
       {{ t(trying ? 'editor.trying' : 'editor.tryOnce') }}
     </AppButton>
     <AppButton v-if="isInSetup" kind="stop" :keys="keys('.')" data-testid="stop-setup" @click="$emit('stop')">

@@ -35,6 +35,7 @@ import { useAttempt } from './try/use-attempt.ts'
 import SuccessorBanner from '../components/SuccessorBanner.vue'
 import { applyText } from './open-text.ts'
 import FileConflict from '../project/FileConflict.vue'
+import ScriptAttempt from './try/ScriptAttempt.vue'
 
 /** The task editor: a script, or steps and the settings that they share. Changes are saved automatically. */
 const props = defineProps<{ id: string | null }>()
@@ -118,6 +119,8 @@ async function open(id: string | null): Promise<void> {
     missing.value = text.fieldText(asAppError(error), 'message')
     return
   }
+  // Changes within the tick in which a task opens are not saved.
+  if (tasks.pasted?.updates !== undefined) await nextTick()
   if (route.query.focus === 'thresholds') draft.page = 'load'
   else if (!importPasted() && draft.form.script === null && draft.request.url === '') void jumpTo('request.url')
   if (route.query.try !== '1') return
@@ -166,8 +169,9 @@ function stopStarting(): void {
 
 /** Sends one test iteration. */
 async function sendOnce(): Promise<void> {
-  if (!(await applyText(draft)) || trying.value || draft.form.script !== null || !isComplete() || draft.spec === null)
-    return
+  await script.settled()
+  if (script.problems.length > 0) return jumpTo('script')
+  if (!(await applyText(draft)) || trying.value || !isComplete() || draft.spec === null) return
   draft.page = 'request'
   if (tried.value !== draft.scenario) attempt.value = null
   tried.value = draft.scenario
@@ -242,7 +246,15 @@ async function drop(event: DragEvent): Promise<void> {
       @find-values="findValues"
     />
     <div v-if="draft.form.script !== null" class="columns">
-      <ScriptCard :script="draft.form.script" :problems="script.problems" />
+      <div class="column source">
+        <ScriptCard :script="draft.form.script" :problems="script.problems" />
+        <ScriptAttempt
+          v-if="attempt && tried === draft.scenario"
+          :attempt="attempt"
+          :trying="trying"
+          @close="forgetAttempt"
+        />
+      </div>
       <div class="column">
         <TreeAndForm v-if="draft.scenario" :draft="draft" :tree="tree" />
         <LoadSettings :draft="draft" />
@@ -295,6 +307,9 @@ async function drop(event: DragEvent): Promise<void> {
   flex-direction: column;
   gap: var(--gap);
   min-width: 0;
+}
+.source {
+  max-height: max(480px, 100vh - 130px);
 }
 @media (max-width: 1240px) {
   .columns {

@@ -26,6 +26,8 @@ let { id } = draft
 const edit = createTextEdit({ read, write }, unappliedTexts.get(id ?? draft))
 unappliedTexts.delete(id ?? draft)
 openTexts.set(draft, edit)
+// The text of a file lacks the changes in the forms until they are saved.
+if (draft.file !== null) void draft.leave()
 void edit.apply()
 const problems = computed(() => {
   const found = edit.isPending ? edit.problems : [...draft.problems, ...(draft.saveError?.problems ?? [])]
@@ -51,12 +53,17 @@ async function applyBeforeLeaving(): Promise<void> {
 }
 
 function read(): string {
+  if (draft.file !== null) return draft.file.text
   return draft.spec === null ? stringify(specInput(draft.form), { lineWidth: 0 }) : taskYaml(draft.spec)
 }
 
 async function write(text: string): Promise<readonly Problem[]> {
   try {
     const input = await readYaml(text, 'YAML')
+    if (draft.file !== null) {
+      await draft.saveText(text)
+      return []
+    }
     const parsed = parseWrittenTask(input, useEnvironments().all)
     if (!parsed.ok) return parsed.problems
     Object.assign(draft.form, taskForm(parsed.value))
@@ -74,7 +81,7 @@ async function write(text: string): Promise<readonly Problem[]> {
       ref="editor"
       v-model="edit.text"
       path="yaml"
-      language="yaml"
+      :language="draft.file?.format ?? 'yaml'"
       testid="task-text"
       :label="t('yaml.label')"
       :problems="problems"
@@ -90,7 +97,7 @@ async function write(text: string): Promise<readonly Problem[]> {
       <button v-if="edit.isOutdated" type="button" class="link" @click="edit.apply(true)">{{ t('yaml.keep') }}</button>
       <button type="button" class="link" @click="edit.discard">{{ t('yaml.discard') }}</button>
     </footer>
-    <footer v-else class="dim">{{ t('yaml.stored') }}</footer>
+    <footer v-else class="dim">{{ draft.file?.path ?? t('yaml.stored') }}</footer>
   </div>
 </template>
 

@@ -67,6 +67,7 @@ async function show({ module, line }: { module: string; line: number }): Promise
   display: flex;
   flex-direction: column;
   min-width: 0;
-  min-height: 300px;
+  flex: 1;
+  min-height: 240px;
 }
 </style>
