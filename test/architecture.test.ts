@@ -170,6 +170,7 @@ const LAYERS: Record<string, string[]> = {
     'scenarios',
     'script',
     'try',
+    'tree',
     'import',
     '',
   ],

@@ -5,7 +5,6 @@ import type { Locator } from 'playwright-core'
 import { expect, onTestFinished, test } from 'vitest'
 import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
-import { drop } from './drop.ts'
 import { open } from './host.ts'
 
 test('a flow is built in the tree by keyboard and mouse, and a try and a run follow it', async () => {
@@ -29,11 +28,10 @@ test('a flow is built in the tree by keyboard and mouse, and a try and a run fol
     for (const key of keys) await page.locator('[role="treeitem"]:focus').press(key, TIMEOUT)
   }
   await page.getByTestId('run-button').waitFor(TIMEOUT)
-  await drop(
-    host,
-    'shop.json',
-    JSON.stringify({ schema: 'stampede.task/1', load: { connections: 1, requests: 1 }, steps }),
-  )
+  const task = { schema: 'stampede.task/1', load: { connections: 1, requests: 1 }, steps }
+  await page
+    .getByTestId('import-file')
+    .setInputFiles({ name: 'shop.json', mimeType: 'application/json', buffer: Buffer.from(JSON.stringify(task)) })
 
   await row('login').click(TIMEOUT)
   await press('ArrowDown', 'Shift+ArrowDown', 'w')

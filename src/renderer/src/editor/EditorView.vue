@@ -60,7 +60,7 @@ const { attempt, trying, tryOnce, forgetAttempt } = useAttempt()
 /** The scenario that was tried last. Its responses are hidden while another scenario is selected. */
 const tried = shallowRef<ScenarioForm>()
 const shownAttempt = computed(() => (tried.value?.name === draft.scenario?.name ? attempt.value : null))
-const { tree, triedRows, expectPath, revealRow } = useTree(draft, shownAttempt)
+const { tree, triedRows, expectPath, revealRow } = useTree(draft, attempt)
 const readRecording = useReadRecording()
 const starting = ref(false)
 /** Why the task cannot be opened. */

@@ -7,6 +7,7 @@ import { useTasks } from '../stores/tasks.ts'
 import { loadDraft, removeDraft, setDraftAside, storeDraft } from './draft-storage.ts'
 import { emptyForm, taskForm, type TaskForm } from './task-form.ts'
 import { createEditedFile, type EditedFile } from './edited-file.ts'
+import { snapshotOf } from './form-snapshot.ts'
 
 const SAVE_AFTER_MS = 600
 
@@ -29,13 +30,16 @@ export function createAutosave(
   /** The form shows an earlier draft of a stored task, and the user has not changed it since. */
   let isOldDraft = false
 
-  watch(form, () => {
-    if (isOpening) return
-    isOldDraft = false
-    state.value = 'edited'
-    storeDraft(id.value, form)
-    saveSoon()
-  })
+  watch(
+    () => snapshotOf(form),
+    () => {
+      if (isOpening) return
+      isOldDraft = false
+      state.value = 'edited'
+      storeDraft(id.value, form)
+      saveSoon()
+    },
+  )
 
   const showNewer = (task: Task): void => show(task, null, true)
   followOtherChanges(saving, file, showNewer)

@@ -6,6 +6,7 @@ import { draftKey as keyOf } from '../stores/draft-key.ts'
 import { withAuthSecrets, withoutAuthSecrets } from './connection/auth-form.ts'
 import { emptyForm, type TaskForm } from './task-form.ts'
 import { upgradedDraft } from './earlier-drafts.ts'
+import { snapshotOf } from './form-snapshot.ts'
 
 /** Data files with more characters are left out of a draft. */
 const MAX_CONTENT = 200_000
@@ -20,7 +21,7 @@ const inMemory = new Map<string, TaskForm>()
 export function storeDraft(id: string | null, form: TaskForm): void {
   inMemory.set(keyOf(id), { ...form })
   try {
-    localStorage.setItem(keyOf(id), JSON.stringify(withoutSecrets(form)))
+    localStorage.setItem(keyOf(id), JSON.stringify(withoutSecrets(snapshotOf(form))))
   } catch {
     // If the storage is full or blocked, the draft is lost on reload. Nothing else breaks.
   }

@@ -13,13 +13,14 @@ import { createSelection } from './tabs.ts'
 import { emptyForm, importInto, specInput, type TaskForm } from './task-form.ts'
 import { parseWrittenTask } from '../../../shared/environments/written-task.ts'
 import { useEnvironments } from '../stores/environments.ts'
+import { snapshotOf } from './form-snapshot.ts'
 
 export type Draft = ReturnType<typeof createDraft>
 
 /** Creates the editor's state: the form, the parsed task, its problems, and the selected step and tab. */
 export function createDraft() {
   const form = reactive<TaskForm>(emptyForm())
-  const parsed = computed(() => parseForm(form))
+  const parsed = computed(() => parseForm(snapshotOf(form)))
   /** Null while the form is incomplete. */
   const spec = computed<TaskSpec | null>(() => (parsed.value.ok ? parsed.value.value : null))
   const problems = computed(() =>

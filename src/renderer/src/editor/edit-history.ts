@@ -1,6 +1,7 @@
 import { computed, shallowReactive, watch } from 'vue'
 import { reuseEqual } from '../stores/reuse-equal.ts'
 import { deepCopy } from './fields/deep-copy.ts'
+import { snapshotOf } from './form-snapshot.ts'
 
 const MAX_EDITS = 200
 /** Typing in one field is one edit, unless the user pauses for longer. */
@@ -14,11 +15,11 @@ const TYPING_PAUSE_MS = 1500
 export function createEditHistory<Form extends object>(form: Form, fieldOf: () => unknown, remember: () => () => void) {
   type Entry = { state: Form; show: () => void }
   const [past, future] = [shallowReactive<Entry[]>([]), shallowReactive<Entry[]>([])]
-  let state = deepCopy(form)
+  let state = snapshotOf(form)
   let typing: { field: unknown; at: number } | null = null
 
   function record(): void {
-    const next = reuseEqual(state, deepCopy(form))
+    const next = reuseEqual(state, snapshotOf(form))
     if (next === state) return
     const [field, at] = [fieldOf(), Date.now()]
     if (typing === null || typing.field !== field || at - typing.at > TYPING_PAUSE_MS)
@@ -44,10 +45,10 @@ export function createEditHistory<Form extends object>(form: Form, fieldOf: () =
   function clear(): void {
     past.length = future.length = 0
     typing = null
-    state = deepCopy(form)
+    state = snapshotOf(form)
   }
 
-  watch(form, record)
+  watch(() => snapshotOf(form), record)
   return {
     canUndo: computed(() => past.length > 0),
     canRedo: computed(() => future.length > 0),

@@ -115,8 +115,6 @@ export const stepText = {
   'steps.down': { en: 'Move down', 'zh-CN': '下移' },
   'steps.checksOf': { en: 'Checks of {name}', 'zh-CN': '“{name}”的检查' },
   'steps.checksOfAll': { en: 'Checks of all steps', 'zh-CN': '所有步骤的检查' },
-  'steps.checkCount': { en: '1 check | {n} checks', 'zh-CN': '{n} 项检查' },
-  'steps.extractCount': { en: '1 extracted value | {n} extracted values', 'zh-CN': '提取 {n} 个值' },
 
   'extract.title': { en: 'Extract from {name}', 'zh-CN': '从“{name}”提取' },
   'extract.note': { en: 'for use in later steps', 'zh-CN': '供后续步骤使用' },

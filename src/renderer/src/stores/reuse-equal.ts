@@ -5,6 +5,7 @@ import { isRecord } from '../../../shared/records.ts'
  * the old ones keeps Vue from updating what did not change. For plain data only.
  */
 export function reuseEqual<T>(before: unknown, after: T): T {
+  if (before === after) return after
   if (Array.isArray(after)) return (Array.isArray(before) ? reuseItems(before, after) : after) as T
   return isRecord(before) && isRecord(after) ? (reuseValues(before, after) as T) : after
 }

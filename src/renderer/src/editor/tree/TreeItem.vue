@@ -14,16 +14,9 @@ const props = defineProps<{ row: TreeRow; text: Text; problem: Problem | undefin
 const VALUE_CHARACTERS = 200
 const label = computed(() => rowText(props.row, props.text.t))
 const step = computed(() => props.row.form.steps[props.row.node.step])
-const tooltip = computed(() => {
-  const { t } = props.text
-  if (step.value === undefined) return props.row.kind === 'transaction' ? t('tree.transaction') : undefined
-  const { request, checks, extract } = step.value
-  return [
-    request.url,
-    ...(checks.length > 0 ? [t('steps.checkCount', { n: checks.length })] : []),
-    ...(extract.length > 0 ? [t('steps.extractCount', { n: extract.length })] : []),
-  ].join('\n')
-})
+const tooltip = computed(() =>
+  props.row.kind === 'transaction' ? props.text.t('tree.transaction') : step.value?.request.url,
+)
 </script>
 
 <template>
@@ -52,7 +45,7 @@ const tooltip = computed(() => {
       <span v-else-if="tried && !isOff(row)" :class="tried.hasFailed ? 'bad' : { ok: tried.reached > 0 }">
         {{ triedText(row, tried, text.t) }}
       </span>
-      <span v-else-if="step" aria-hidden="true">
+      <span v-else-if="step" aria-hidden="true" :title="text.t('editor.checksAndValues')">
         <template v-if="step.checks.length > 0">✓{{ step.checks.length }}</template>
         <template v-if="step.extract.length > 0"> ↧{{ step.extract.length }}</template>
       </span>
@@ -78,6 +71,11 @@ const tooltip = computed(() => {
   outline-offset: -2px;
   cursor: default;
   user-select: none;
+}
+/* The rows of a large tree are laid out when they come into view. */
+.row:nth-child(n + 60) {
+  content-visibility: auto;
+  contain-intrinsic-block-size: auto 18px;
 }
 .row:hover {
   background: color-mix(in srgb, var(--raised) 55%, transparent);
