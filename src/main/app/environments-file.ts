@@ -1,5 +1,4 @@
-import { randomUUID } from 'node:crypto'
-import { lstat, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { lstat, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parse, stringify, YAMLError } from 'yaml'
 import { documentOf, parseEnvironments } from '../../shared/environments/environment-schema.ts'
@@ -7,6 +6,7 @@ import { ENVIRONMENTS_FILE as file, type Environment } from '../../shared/enviro
 import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/environments.ts'
 import { editedText } from '../../shared/task-text/edit-text.ts'
+import { writeAtomically } from '../project/folder-files.ts'
 
 /** Environments as they were read, and the way to store changes to them. */
 export interface EnvironmentSource {
@@ -16,16 +16,17 @@ export interface EnvironmentSource {
 
 const MAX_BYTES = 4_000_000
 
-/** Reads the environments of a project. Throws AppError `bad-input` for a broken file, which so is never written. */
+/** Reads the environments of a project. Throws AppError `bad-input` for a broken file, so that it is never written. */
 export async function readEnvironmentsFile(folder: string): Promise<EnvironmentSource> {
   const path = join(folder, file)
   const { text, document } = await readYaml(path)
   const environments = document === null ? [] : parseEnvironments(document, file)
   return {
     environments,
-    write: (changed) =>
-      replaceFile(
-        path,
+    write: async (changed) =>
+      writeAtomically(
+        folder,
+        file,
         document === null
           ? `${text.replace(/[^\n]$/, '$&\n')}${stringify(documentOf(changed))}`
           : editedText(text, 'yaml', documentOf(environments), documentOf(changed)),
@@ -46,16 +47,5 @@ async function readYaml(path: string): Promise<{ text: string; document: unknown
     const reason =
       error instanceof YAMLError ? msg('environment.notYaml', { line: error.linePos?.[0].line ?? 1 }) : reasonOf(error)
     throw new AppError('bad-input', msg('environment.fileBroken', { file, reason }))
-  }
-}
-
-async function replaceFile(path: string, text: string): Promise<void> {
-  const fresh = `${path}.${randomUUID()}.tmp`
-  try {
-    await writeFile(fresh, text, { flag: 'wx' })
-    await rename(fresh, path)
-  } catch (error) {
-    await rm(fresh, { force: true })
-    throw new AppError('store-unavailable', msg('environment.notSaved', { file, reason: reasonOf(error) }))
   }
 }

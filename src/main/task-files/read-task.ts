@@ -66,7 +66,7 @@ export async function readTask(
   const staysInPlace = server === null || raw['script'] !== undefined || namesTarget(written)
   const placed =
     environment !== null
-      ? inEnvironment(raw, environment, namesTarget(written))
+      ? inEnvironment(raw, environment, staysInPlace ? written : {})
       : staysInPlace
         ? null
         : onServer(raw, server)

@@ -5,7 +5,7 @@ import { parseTaskSpec } from '../task/schema/task-schema.ts'
 import { mentions, type ScriptSpec } from '../task/script.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { valuesOf, type ResolvedEnvironment } from './environment.ts'
-import { fillHosts, hasHostVariables, namesTarget } from './host-variables.ts'
+import { fillHosts, hasHostVariables, namesTarget, urlsSetBy } from './host-variables.ts'
 import { movedModules, readsTarget, scriptPlaces } from './script-servers.ts'
 import { isSamePlace, mainPlaces, movedTask, movedUrl, placeOf, type Moves, type Place } from './servers.ts'
 import { mapParts, mapStrings, type Fields } from './task-urls.ts'
@@ -19,7 +19,7 @@ export function applyEnvironment(spec: TaskSpec, environment: ResolvedEnvironmen
   const written = { ...spec }
   if (environment !== null && Object.keys(environment).some((field) => field !== 'name')) {
     const filled = valid(fillHosts(withVariables(written, environment)), environment)
-    return withServers(filled, environment, namesTarget(written))
+    return withServers(filled, environment, written)
   }
   if (hasHostVariables(written)) return valid(fillHosts(written), environment)
   if (undefinedVariables(written).length > 0) valid(written, environment)
@@ -28,11 +28,14 @@ export function applyEnvironment(spec: TaskSpec, environment: ResolvedEnvironmen
 
 /**
  * Replaces the servers of a valid task. A script also gets the variables.
- * @param hasTarget the main server is already the right one.
+ * @param written the task with the variables in its hosts. Servers that the environment has set through them stay.
  */
-export function withServers(spec: TaskSpec, environment: ResolvedEnvironment, hasTarget: boolean): TaskSpec {
-  if (spec.script !== undefined) return valid(movedScript(spec, spec.script, environment, hasTarget), environment)
-  const moves = movesOf(environment, hasTarget ? [] : mainPlaces({ ...spec }))
+export function withServers(spec: TaskSpec, environment: ResolvedEnvironment, written: Fields): TaskSpec {
+  if (spec.script !== undefined) return valid(movedScript(spec, spec.script, environment), environment)
+  const placed = urlsSetBy(written, valuesOf(environment)).map(placeOf)
+  const isOpen = (place: Place): boolean => !placed.some((one) => isSamePlace(one, place))
+  const all = movesOf(environment, namesTarget(written) ? [] : mainPlaces({ ...spec }).filter(isOpen))
+  const moves: Moves = (place) => (isOpen(place) ? all(place) : undefined)
   return valid(movedContent(movedTask({ ...spec }, moves), moves), environment)
 }
 
@@ -82,11 +85,11 @@ function movedContent(task: Fields, moves: Moves): Fields {
   })
 }
 
-function movedScript(spec: TaskSpec, script: ScriptSpec, environment: ResolvedEnvironment, hasTarget: boolean): Fields {
+function movedScript(spec: TaskSpec, script: ScriptSpec, environment: ResolvedEnvironment): Fields {
   for (const name of environment.secrets ?? []) if (mentions(script, name)) requireValue(environment, name)
   const values = valuesOf(environment)
   const own = Object.fromEntries(Object.entries(script.env ?? {}).filter(([name]) => !Object.hasOwn(values, name)))
-  const needsMove = environment.target !== undefined && !hasTarget && !readsTarget(script)
+  const needsMove = environment.target !== undefined && !readsTarget(script)
   const places = needsMove ? scriptPlaces(script, own) : []
   const readsAddress = Object.entries(values).some(([name, value]) => value.includes('://') && mentions(script, name))
   if (needsMove && places.length === 0 && !readsAddress)

@@ -53,6 +53,17 @@ export function fillHosts(task: Fields, given: { env?: Fields; vars?: Fields } =
   return { ...fill(Object.fromEntries(rest)), scenarios: Object.fromEntries(filled) as Fields }
 }
 
+/** The URLs of a task whose hosts follow from these values alone. */
+export function urlsSetBy(task: Fields, values: Fields): string[] {
+  const urls: string[] = []
+  mapUrls(task, (url) => {
+    const filled = filledUrl(url, { env: values, vars: values })
+    if (filled !== url && !hasHostVariable(filled)) urls.push(filled)
+    return url
+  })
+  return urls
+}
+
 const REQUESTS = ['request', 'steps', 'stepOrder', 'flow']
 
 /** Gives a scenario without requests those of its task. */

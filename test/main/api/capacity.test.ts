@@ -211,6 +211,8 @@ describe('capacity search', () => {
     await endedSearch()
     await expect.poll(async () => (await tasks.tasks()).length).toBe(1)
     await expect(api['capacity.start']({ id: 'nobody' })).rejects.toMatchObject({ code: 'not-found' })
+    // Otherwise the end of the first search is taken for that of the second, which then runs into the next test.
+    views = []
     await api['capacity.start']({ id })
     await endedSearch()
   })

@@ -57,6 +57,12 @@ describe('a variable as the server', () => {
 })
 
 describe('addresses', () => {
+  test('do not replace a server that a variable of the same environment has set', () => {
+    const preview = { name: 'preview', target: 'https://a.test/pr-1', variables: { base: 'https://a.test/pr-1/api' } }
+    const spec = saved({ request: { url: '{{vars.base}}/orders' } }, preview)
+    expect(applyEnvironment(spec, preview).request.url).toBe('https://a.test/pr-1/api/orders')
+  })
+
   test('replace the server of a recorded request in its URL, headers, query and form', () => {
     const requestTo = (site: string): object => ({
       method: 'POST',

@@ -40,18 +40,18 @@ export function withHosts(task: RawTask, flags: RunFlags, environment: ResolvedE
 
 /**
  * Gives a task the variables and servers of the environment. The problems of an invalid task are reported later.
- * @param hasTarget the main server is already the right one.
+ * @param written see `withServers`.
  */
 export function inEnvironment(
   raw: RawTask,
   environment: ResolvedEnvironment,
-  hasTarget: boolean,
+  written: Fields,
 ): { task: Fields; warnings: Problem[]; moved: string } {
   const task = withVariables(raw, environment)
   const parsed = parseTaskSpec(task)
   const { name, target } = environment
   return {
-    task: parsed.ok ? { ...withServers(parsed.value, environment, hasTarget) } : task,
+    task: parsed.ok ? { ...withServers(parsed.value, environment, written) } : task,
     warnings: parsed.warnings,
     moved: `Environment: ${name}${target === undefined ? '' : ` (${target})`}`,
   }

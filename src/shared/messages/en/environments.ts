@@ -28,7 +28,6 @@ export const environments = {
   'environment.fileBroken': '{file} cannot be read. {reason}',
   'environment.notYaml': 'Line {line} is not valid YAML.',
   'environment.notFile': 'It must be a regular file of at most 4 MB, not a link.',
-  'environment.notSaved': '{file} cannot be written: {reason}',
   'environment.notPostman': 'This file is not an exported Postman environment.',
 } as const
 

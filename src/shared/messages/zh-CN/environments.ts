@@ -26,6 +26,5 @@ export const environments: Record<keyof typeof english, string> = {
   'environment.fileBroken': '无法读取 {file}。{reason}',
   'environment.notYaml': '第 {line} 行不是有效的 YAML。',
   'environment.notFile': '它必须是不超过 4 MB 的普通文件，不能是链接。',
-  'environment.notSaved': '无法写入 {file}：{reason}',
   'environment.notPostman': '该文件不是导出的 Postman 环境。',
 }
