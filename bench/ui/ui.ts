@@ -6,6 +6,7 @@ import { openGallery, sendNothing, sendSecond, writeSeconds, type GalleryPage } 
 import { atRest } from './rest.ts'
 import { writeUiReport } from './ui-report.ts'
 import { ofALargeTree } from './large-tree.ts'
+import { openFolder } from './project-folder.ts'
 
 /**
  * `npm run bench:ui [-- --rounds N --out FILE]`: measures the resources of the screens during a run of one hour, and
@@ -34,6 +35,7 @@ async function main(): Promise<void> {
     ...(await ofTheRunScreen(Number(rounds))),
     ...(await afterARun()),
     ...(await ofALargeTree()),
+    ...(await ofAFolder(Number(rounds))),
     ...(await ofAFullStore()),
   ]
   for (const row of rows) process.stdout.write(`${rowLine(row)}\n`)
@@ -78,6 +80,21 @@ async function afterARun(): Promise<Row[]> {
     plainRow('of this, the product', '% of a core', null, [rest.productPercent]),
     plainRow('the browser with an empty page', '% of a core', null, [rest.emptyPercent]),
     plainRow('resident memory of the product after a run / after the previous run', 'ratio', 1.1, [rest.memoryRatio]),
+  ]
+}
+
+async function ofAFolder(rounds: number): Promise<Row[]> {
+  const times = await openFolder(rounds)
+  const all = Math.round(Math.max(...times.map(({ allMs }) => allMs)))
+  const note = `from the link of a new console to the first rows; all files were read after at most ${all} ms`
+  return [
+    plainRow(
+      'open a folder of 1,000 tasks',
+      'ms',
+      1000,
+      times.map(({ firstRowMs }) => firstRowMs),
+      note,
+    ),
   ]
 }
 

@@ -6,8 +6,9 @@ const fixed = (): Promise<never> => Promise.reject(new AppError('conflict', msg(
 const notOpen = (): Promise<never> => Promise.reject(new AppError('not-found', msg('project.notOpen')))
 
 /** The answers of a host without a project folder. */
-export const WITHOUT_PROJECT: ProjectApi = {
+export const WITHOUT_PROJECT: ProjectApi<never> = {
   'project.get': async () => ({ folder: null, canChoose: false, broken: [] }),
+  'project.preview': async () => [],
   'project.open': fixed,
   'project.close': fixed,
   'project.save': notOpen,

@@ -27,8 +27,8 @@ export interface Entry {
 
 /** Larger files are results or data. */
 const MAX_BYTES = 32 * 1024 * 1024
-/** After this many files, a scan lets other work of the process continue. */
-const FILES_AT_ONCE = 50
+/** After this time, a scan lets other work of the process continue. */
+const SLICE_MS = 4
 
 /** Knows which files of a folder are tasks. A file is read again only if it has changed. */
 export class FolderIndex {
@@ -48,7 +48,7 @@ export class FolderIndex {
   entries(): Entry[] {
     const all = [...this.#entries.values()]
     const named = new Set(all.map(({ path, source }) => (isScriptName(path) ? null : source?.script)))
-    return all.filter(({ path }) => !named.has(path))
+    return all.filter(({ path }) => !named.has(path)).sort((a, b) => (a.path < b.path ? -1 : 1))
   }
 
   find(id: string): Entry | undefined {
@@ -63,10 +63,13 @@ export class FolderIndex {
   async scan(): Promise<void> {
     const before = new Map(this.#entries)
     const paths = new Set([...(await candidatesIn(this.#reading.root)), ...before.keys()])
-    for (const [i, path] of [...paths].entries()) {
+    let since = performance.now()
+    for (const path of this.#stamps.size === 0 ? this.#newestFirst([...paths]) : paths) {
       if (this.#stamps.get(path) !== this.#stampOf([path, ...(before.get(path)?.source?.uses ?? [])]))
         await this.read(path)
-      if (i % FILES_AT_ONCE === 0) await setImmediate()
+      if (performance.now() - since < SLICE_MS) continue
+      await setImmediate()
+      since = performance.now()
     }
     for (const gone of before.values()) {
       if (this.#entries.has(gone.path) || gone.source === null) continue
@@ -99,6 +102,12 @@ export class FolderIndex {
   /** Whether the files of an entry are still as they were read. */
   isCurrent({ path, source, version }: Entry): boolean {
     return version === this.#versionOf(this.#textOf(path) ?? '', source)
+  }
+
+  /** The order of the list, whose top is shown before all files are read. */
+  #newestFirst(paths: string[]): string[] {
+    const times = new Map(paths.map((path) => [path, statOf(join(this.#reading.root, path))?.mtimeMs ?? 0]))
+    return paths.sort((a, b) => times.get(b)! - times.get(a)!)
   }
 
   async #entryOf(path: string, text: string): Promise<Entry> {

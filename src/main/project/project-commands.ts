@@ -18,8 +18,10 @@ import { nextName } from '../../shared/task/next-name.ts'
 export interface Folders {
   readonly root: string | null
   readonly memory: ProjectMemory
-  /** The open folder, once its files are known. */
-  scanned(): Promise<TaskFolder | null>
+  /** The task files that are known so far. */
+  entries(): Entry[]
+  /** Resolves once all files of the open folder are known. */
+  scanned(): Promise<void>
   /** Works on the open folder after all earlier work. Throws AppError `not-found` if there is none. */
   use<T>(work: (folder: TaskFolder) => Promise<T>): Promise<T>
 }
@@ -46,7 +48,8 @@ export class ProjectCommands {
       (input: I): Promise<Task> =>
         project.memory.isOfFile(input.id) ? this.#task((folder) => work(folder, input)) : command(input)
     return {
-      'task.list': () => this.#list(),
+      'task.list': () => project.scanned().then(() => this.#list()),
+      'project.preview': async () => (project.root === null ? [] : this.#list()),
       'task.get': ofFile(stored['task.get'], (folder, { id }) => folder.open(id)),
       'task.create': ({ spec }) =>
         project.root === null
@@ -69,7 +72,7 @@ export class ProjectCommands {
   }
 
   async #list(): Promise<TaskRow[]> {
-    const entries = (await this.#project.scanned())?.index.entries() ?? []
+    const entries = this.#project.entries()
     const all = await this.#stored['task.list']({})
     const stored = new Map(all.map((row) => [row.task.id, row]))
     const files = entries.flatMap((entry): TaskRow[] => {

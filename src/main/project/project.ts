@@ -14,6 +14,7 @@ import { ProjectCommands, type Folders } from './project-commands.ts'
 import { ProjectMemory } from './project-memory.ts'
 import type { TaskFolder } from './task-folder.ts'
 import type { EventHub } from '../api/events.ts'
+import type { Entry } from './folder-index.ts'
 
 export interface ProjectOptions {
   dataDir: string
@@ -92,9 +93,12 @@ export class Project implements Folders {
     ;[this.#folder, this.#firstScan, this.#timer] = [null, null, undefined]
   }
 
-  async scanned(): Promise<TaskFolder | null> {
+  entries(): Entry[] {
+    return this.#folder?.index.entries() ?? []
+  }
+
+  async scanned(): Promise<void> {
     if (this.#folder !== null) await (this.#firstScan ??= this.#scan(0))
-    return this.#folder
   }
 
   use<T>(work: (folder: TaskFolder) => Promise<T>): Promise<T> {
@@ -125,7 +129,8 @@ export class Project implements Folders {
   #folderCommands(): Partial<Api> {
     const { choose } = this.#options
     const view = async (): Promise<ProjectView> => {
-      const broken = ((await this.scanned())?.index.entries() ?? []).flatMap(({ id, path, listed }) =>
+      await this.scanned()
+      const broken = this.entries().flatMap(({ id, path, listed }) =>
         listed instanceof AppError ? [{ id, path, error: listed.toJSON() }] : [],
       )
       return { folder: this.root, canChoose: choose !== undefined, broken }

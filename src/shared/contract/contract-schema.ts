@@ -213,6 +213,7 @@ export const inputSchemas = {
   'record.save': empty,
   'record.close': empty,
   'project.get': empty,
+  'project.preview': empty,
   'project.open': empty,
   'project.close': empty,
   'project.save': z.strictObject({ id: idText, version: z.string().max(MAX_NAME), spec }),

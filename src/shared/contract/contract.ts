@@ -24,7 +24,7 @@ import type { TriedScript } from './try-event.ts'
  * Every command takes one JSON object and returns one JSON value. Errors are AppErrors. The input is validated by the
  * schemas in `contract-schema.ts`, from which the OpenAPI document is generated.
  */
-export interface Api extends ReviewApi, ProjectApi, EnvironmentApi {
+export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi {
   'app.capabilities'(input: Empty): Promise<Capabilities>
 
   'task.list'(input: Empty): Promise<TaskRow[]>

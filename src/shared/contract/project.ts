@@ -4,9 +4,11 @@ import type { Task } from '../task/task.ts'
 type Empty = Record<string, never>
 
 /** Commands of the project folder. While one is open, the `task` commands read and write its files. */
-export interface ProjectApi {
+export interface ProjectApi<Row> {
   /** Changes are announced by the event `task:changed`. */
   'project.get'(input: Empty): Promise<ProjectView>
+  /** The tasks that are known so far. `task.list` waits until a large folder has been read completely. */
+  'project.preview'(input: Empty): Promise<Row[]>
   /** Lets the user choose a folder in a dialog of the system. Throws `conflict` in the console, whose folder is fixed. */
   'project.open'(input: Empty): Promise<ProjectView>
   'project.close'(input: Empty): Promise<ProjectView>

@@ -33,9 +33,7 @@ export function isLive(task: Task): boolean {
 /** All tasks with their last results, most recently used first. */
 export const useTasks = defineStore('tasks', () => {
   const bridge = useBridge()
-  const rows = shallowRef<TaskRow[]>([])
-  const project = shallowRef<ProjectView>({ folder: null, canChoose: false, broken: [] })
-  const loaded = ref(false)
+  const { rows, project, loaded, load } = createList()
   /** A task that was pasted outside an editor. The next editor imports it. */
   const pasted = shallowRef<Pasted | null>(null)
   /**
@@ -51,17 +49,6 @@ export const useTasks = defineStore('tasks', () => {
   const collection = shallowRef<string | null>(null)
   const running = computed(() => rows.value.filter((row) => isLive(row.task)))
   const resting = computed(() => rows.value.filter((row) => !isLive(row.task)).sort((a, b) => usedAt(b) - usedAt(a)))
-  let [requested, received] = [0, 0]
-
-  async function load(): Promise<void> {
-    const number = ++requested
-    const [list, folder] = await Promise.all([bridge.invoke('task.list', {}), bridge.invoke('project.get', {})])
-    if (number < received) return // A newer request was faster.
-    received = number
-    rows.value = list
-    project.value = folder
-    loaded.value = true
-  }
 
   async function start(id: string, choice = useEnvironments().choice): Promise<string> {
     return (await bridge.invoke('task.start', { id, ...choice })).runId
@@ -106,6 +93,33 @@ export const useTasks = defineStore('tasks', () => {
 async function importEnvironments(texts: readonly string[]): Promise<void> {
   for (const text of texts.filter((one) => !/"_postman_variable_scope"\s*:\s*"globals"/.test(one)))
     await useEnvironments().importPostman(text).catch(useNotices().showError)
+}
+
+function createList() {
+  const bridge = useBridge()
+  const rows = shallowRef<TaskRow[]>([])
+  const project = shallowRef<ProjectView>({ folder: null, canChoose: false, broken: [] })
+  const loaded = ref(false)
+  let [requested, received] = [0, 0]
+
+  async function load(): Promise<void> {
+    const number = ++requested
+    if (number === 1) void preview().catch(() => undefined)
+    const [list, folder] = await Promise.all([bridge.invoke('task.list', {}), bridge.invoke('project.get', {})])
+    if (number < received) return // A newer request was faster.
+    received = number
+    rows.value = list
+    project.value = folder
+    loaded.value = true
+  }
+
+  /** Shows the first tasks of a large project folder while the others are being read. */
+  async function preview(): Promise<void> {
+    const first = await bridge.invoke('project.preview', {})
+    if (!loaded.value) rows.value = first
+  }
+
+  return { rows, project, loaded, load }
 }
 
 /** Returns the time at which a task was last run or changed, ms since 1970. */

@@ -118,7 +118,12 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
     </PageHeader>
     <SuccessorBanner />
     <ProjectBar />
-    <div v-if="!tasks.loaded" class="skeleton" role="status" :aria-label="t('shell.loading')">
+    <div
+      v-if="!tasks.loaded && tasks.rows.length === 0"
+      class="skeleton"
+      role="status"
+      :aria-label="t('shell.loading')"
+    >
       <i v-for="n in 6" :key="n" />
     </div>
     <div v-else class="list">
