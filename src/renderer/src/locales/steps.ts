@@ -144,10 +144,7 @@ export const stepText = {
   'run.metrics': { en: 'Metrics', 'zh-CN': '指标' },
   'run.metric': { en: 'Metric', 'zh-CN': '指标' },
   'run.metricValue': { en: 'Result', 'zh-CN': '结果' },
-  'run.steps': { en: 'Steps', 'zh-CN': '步骤' },
-  'run.stepsSub': { en: 'response times', 'zh-CN': '各步骤的响应时间' },
   'run.transactions': { en: 'Transactions', 'zh-CN': '事务' },
-  'run.stepCharts': { en: 'Show only this step in the charts', 'zh-CN': '图表仅显示此步骤' },
   'run.allSteps': { en: 'All steps', 'zh-CN': '全部步骤' },
   'run.stepRequests': { en: 'Requests', 'zh-CN': '请求数' },
 } as const

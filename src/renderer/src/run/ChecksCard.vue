@@ -23,7 +23,7 @@ const { t } = useText()
       </thead>
       <tbody>
         <tr v-for="{ expression, passed, failed } in sortedIfLong(checks, byFailures)" :key="expression">
-          <td class="name truncate mono" :title="expression">{{ expression }}</td>
+          <td class="name mono">{{ expression }}</td>
           <td>{{ percent(passed + failed === 0 ? null : passed / (passed + failed)) }}</td>
           <td :class="{ bad: failed > 0 }" :title="count(failed)">{{ countShort(failed) }}</td>
         </tr>
@@ -42,5 +42,7 @@ const { t } = useText()
 .name {
   width: 100%;
   max-width: 0;
+  white-space: normal;
+  overflow-wrap: anywhere;
 }
 </style>

@@ -31,7 +31,7 @@ const newest = computed(() =>
 <template>
   <button type="button" class="row" :class="{ open }" :aria-expanded="open" @click="$emit('toggle')">
     <span class="arrow" aria-hidden="true">{{ open ? '▾' : '▸' }}</span>
-    <span class="truncate" :title="label"
+    <span class="label"
       ><i :style="{ background: `var(--err-${familyOf(group.kind, group.status)})` }" aria-hidden="true" />{{
         label
       }}</span
@@ -72,8 +72,8 @@ const newest = computed(() =>
   gap: 8px;
   align-items: center;
   width: 100%;
-  height: 28px;
-  padding: 0 14px;
+  min-height: 28px;
+  padding: 4px 14px;
   border-top: 1px solid var(--border);
   font-size: 12px;
 }
@@ -83,6 +83,9 @@ const newest = computed(() =>
 }
 .row:focus-visible {
   outline-offset: -2px;
+}
+.label {
+  overflow-wrap: anywhere;
 }
 .arrow {
   color: var(--text-3);

@@ -23,9 +23,6 @@ const charts = useRunCharts()
 const cluster = useCluster()
 const actions = useTaskActions()
 const opened = ref<string | null>(null)
-/** Minimum heights of the card while a sample is open, and while the hint about shared accounts is shown. */
-const READING = '520px'
-const WITH_HINT = '300px'
 /** The errors of the run or of the zoomed time range, each with the samples of the whole run. */
 const groups = computed<ErrorGroup[]>(() => {
   const stretch = charts.stretch.value
@@ -54,7 +51,6 @@ const emptyText = computed(() => {
     :title="t('run.errors')"
     :sub="total > 0 ? t('run.errorsSub') : undefined"
     :class="total > 0 ? 'filled' : 'empty'"
-    :style="{ minHeight: opened !== null ? READING : busy ? WITH_HINT : '' }"
   >
     <template #right>
       <span v-if="total > 0">
@@ -87,8 +83,8 @@ const emptyText = computed(() => {
 
 <style scoped>
 .groups {
-  flex: 1 1 0;
-  min-height: 0;
+  flex: 0 1 auto;
+  max-height: 400px;
   overflow: auto;
   border-radius: 0 0 var(--radius-card) var(--radius-card);
 }
@@ -100,8 +96,7 @@ const emptyText = computed(() => {
   color: var(--text-2);
 }
 .card.filled {
-  flex: 1;
-  min-height: 220px;
+  flex: 1 0 auto;
 }
 .card.empty {
   flex: none;

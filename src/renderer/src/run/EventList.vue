@@ -95,6 +95,7 @@ const shown = computed(() => {
   text-align: center;
 }
 .all {
+  min-height: 24px;
   flex: none;
   font-size: 12px;
   white-space: nowrap;

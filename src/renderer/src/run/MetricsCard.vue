@@ -44,13 +44,13 @@ function valueOf(metric: (typeof others.value)[number]): [value: string, note: s
       </thead>
       <tbody>
         <tr v-for="metric in trends" :key="metric.name" :title="`${metric.name}: ${metricText(metric)}`">
-          <td class="name truncate">{{ metric.name }}</td>
+          <td class="name">{{ metric.name }}</td>
           <td v-for="name in STATS" :key="name" :class="name">
             {{ metric.unit === 'ms' ? latency(metric[name]) : plainNumber(metric[name]) }}
           </td>
         </tr>
         <tr v-for="metric in others" :key="metric.name" :title="`${metric.name}: ${metricText(metric)}`">
-          <td class="name truncate">{{ metric.name }}</td>
+          <td class="name">{{ metric.name }}</td>
           <td :colspan="trends.length > 0 ? STATS.length : 1">
             <span class="dim">{{ valueOf(metric)[1] }}</span> <b>{{ valueOf(metric)[0] }}</b>
           </td>
@@ -70,6 +70,8 @@ function valueOf(metric: (typeof others.value)[number]): [value: string, note: s
 .name {
   width: 100%;
   max-width: 0;
+  white-space: normal;
+  overflow-wrap: anywhere;
 }
 b {
   margin-left: 6px;

@@ -21,8 +21,8 @@ const NOTABLE = 1.3
 /** Times (ms) and counts below this are ignored, because they vary by chance. */
 const MIN_MS = 2
 const MAX_FINDINGS = 8
-/** The usual time of a step is taken from the seconds around it, because reading all of a long run is slow. */
-const AROUND_MS = 600_000
+/** The usual time of a step is taken from this many seconds all over the run, because reading every one is slow. */
+const MAX_SAMPLED = 600
 
 /**
  * Compares a second with the median of the others. The response time comes first, then the largest differences.
@@ -58,11 +58,12 @@ export function explainSecond(second: Point, others: readonly ChartPoint[], hasS
 }
 
 function stepsOf(second: Point, others: readonly ChartPoint[], hasScenarios: boolean): Finding[] {
-  const around = others.filter(({ atMs }) => atMs !== second.atMs && Math.abs(atMs - second.atMs) <= AROUND_MS)
+  const stride = Math.ceil(others.length / MAX_SAMPLED)
+  const sampled = others.filter(({ atMs }, i) => i % stride === 0 && atMs !== second.atMs)
   return stepsIn(second, hasScenarios).flatMap(([place, { p99 }]): Finding | [] => {
-    const times = around.flatMap((point) => stepIn(point, place)?.p99 ?? [])
-    // A step that is executed only once has no usual time of its own.
-    const usual = median(times.length > 0 ? times : around.flatMap((point) => point.p99 ?? []))
+    const times = sampled.flatMap((point) => stepIn(point, place)?.p99 ?? [])
+    // A step that is rarely executed has no usual time of its own.
+    const usual = median(times.length > 0 ? times : sampled.flatMap((point) => point.p99 ?? []))
     return p99 === null ? [] : { what: { kind: 'step', place }, value: p99, usual }
   })
 }
