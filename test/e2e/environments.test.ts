@@ -27,6 +27,7 @@ test('a variable sets the server in the editor, and a new environment switches T
   const request = { url: '{{vars.base}}/audit?{{vars.pin}}' }
   const task = { load: { connections: 1, requests: 2 }, vars: { base: own.url, pin: 'own' }, request }
   await dropFiles(page, { 'task.json': JSON.stringify({ schema: 'stampede.task/1', ...task }) })
+  await page.locator('input[data-path$="request.url"]').fill(request.url)
   await page.getByTestId('try-button').click()
   await expect.poll(() => own.count('own'), TIMEOUT).toBe(1)
   await page.getByTestId('environment-select').click()

@@ -26,6 +26,7 @@ import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { msg as scriptMsg } from '../../../shared/messages/en/script.ts'
 import { withScriptLog } from '../output/with-script-log.ts'
 import { withEnvironment } from '../../app/single-run/chosen-environment.ts'
+import { localPartsOf } from '../../task-files/scripts/local-scripts.ts'
 
 /**
  * `stampede run`: runs one task, on this machine or on a cluster. The result goes to stdout, progress to stderr.
@@ -200,10 +201,9 @@ async function runOnce(
 
 /** Calls `handleSummary()`. Returns the text to print instead of the summary, or null to print the usual one. */
 async function summaryOfScript(app: App, script: ScriptSpec, runId: string, summary: Summary): Promise<string | null> {
-  const [{ k6DataOf }, { writeScriptSummary }, { localPartsOf }] = await Promise.all([
+  const [{ k6DataOf }, { writeScriptSummary }] = await Promise.all([
     import('../../report/k6-data.ts'),
     import('../output/script-summary.ts'),
-    import('../../task-files/scripts/local-scripts.ts'),
   ])
   try {
     const texts = await app.scripts.handleSummary(runId, (spec) => k6DataOf(summary, spec))

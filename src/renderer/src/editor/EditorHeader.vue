@@ -78,8 +78,8 @@ const saved = computed(() => {
       {{ saved }}
     </span>
     <div class="grow" />
-    <EnvironmentSelect />
     <slot />
+    <EnvironmentSelect />
     <AppButton :keys="keys('Enter', true)" :aria-disabled="trying" data-testid="try-button" @click="$emit('try')">
       {{ t(trying ? 'editor.trying' : 'editor.tryOnce') }}
     </AppButton>

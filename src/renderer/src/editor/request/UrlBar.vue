@@ -52,6 +52,8 @@ function paste(event: ClipboardEvent): void {
 function complete(): void {
   if (props.request.url.trim() === '') return
   touch('request.url')
+  // The value of a variable can have a scheme of its own.
+  if (props.request.url.trim().startsWith('{{')) return
   const read = readTaskUrl(props.request.url)
   if (read.ok && !/^[a-z][a-z0-9+.-]*:\/\//i.test(props.request.url.trim())) props.request.url = read.url
 }
