@@ -6,6 +6,7 @@ import { useText } from '../locales/use-text.ts'
 import TransportPage from './TransportPage.vue'
 import ScenarioValues from './ScenarioValues.vue'
 import type { Draft } from './draft.ts'
+import FieldProblem from './fields/FieldProblem.vue'
 
 /** The settings of a script task that other tasks have on pages of their own. */
 defineProps<{ draft: Draft }>()
@@ -15,6 +16,8 @@ const isOpen = ref(false)
 
 <template>
   <AppButton data-path="transport" @click="isOpen = true">{{ t('scriptOptions.title') }}…</AppButton>
+  <FieldProblem path="transport" />
+  <FieldProblem path="tags" />
   <DialogBox v-model:open="isOpen" :title="t('scriptOptions.title')" :width="820">
     <div class="settings">
       <TransportPage :draft="draft" />
