@@ -7,6 +7,7 @@ import { serve } from '../../support/answering-server.ts'
 import { runCli } from '../../support/cli.ts'
 import { entries } from '../../support/entries.ts'
 import { openProject } from '../../support/project-folder.ts'
+import { TIMEOUT } from '../../support/until.ts'
 
 const SHOP = '# ours\nname: shop\nload:\n  rate: 5/s # gentle\n  duration: 60s\nrequest:\n  url: http://127.0.0.1:9/\n'
 const SCRIPT = "import 'k6'\nexport const options = { vus: 2, duration: '5s' }\nexport default function () {}\n"
@@ -32,6 +33,7 @@ describe('a project folder', () => {
       ['a/shop.yaml', 'endless.js', 'named.yaml'].map((path) => [path, undefined]),
     )
     expect((await api['project.get']({})).broken).toEqual([])
+    expect(await api['project.preview']({})).toEqual(await api['task.list']({}))
   })
 
   test('keeps comments, CRLF and the byte order mark, and replaces the file in one step', async () => {
@@ -82,6 +84,22 @@ describe('a project folder', () => {
     const task = await api['task.create']({ spec: { load: ONCE, request: { url: 'http://127.0.0.1:9/' } } })
     expect((await save(task, { name: 'My shop' })).id).toBe(task.id)
     expect(files()).toEqual(['my-shop.yaml'])
+  })
+
+  test('tries and runs a task in an environment of the folder, without changing its file', async () => {
+    const { url, seen } = await serve()
+    const text = "load: { connections: 1, requests: 1 }\nrequest: { url: '{{vars.base}}/{{env.KEY}}' }\n"
+    const { api, get, read, scan } = await openProject({ 't.yaml': text })
+    await api['environment.save']({
+      environment: { name: 'qa', variables: { base: url }, secrets: ['KEY'] },
+      secretValues: { KEY: 'hunter2' },
+    })
+    await scan()
+    const { id, spec } = await get('t.yaml')
+    await api['task.tryOnce']({ id, spec, environment: 'qa' })
+    await api['task.start']({ id, environment: 'qa' })
+    await expect.poll(() => seen.map(({ path }) => path), TIMEOUT).toEqual(['/hunter2', '/hunter2'])
+    expect(read('t.yaml')).toBe(text)
   })
 
   test('takes a stored task with its history and without its secrets, and the command line sends the same', async () => {

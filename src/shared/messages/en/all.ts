@@ -20,6 +20,7 @@ import { sockets } from './sockets.ts'
 import { store } from './store.ts'
 import { task } from './task.ts'
 import { values } from './values.ts'
+import { yaml } from './yaml.ts'
 
 /** All messages in English. Code that creates messages imports the function `msg` of its area in `en/` instead. */
 export const english = {
@@ -45,6 +46,7 @@ export const english = {
   ...store,
   ...task,
   ...values,
+  ...yaml,
 } as const
 
 export type MessageKey = keyof typeof english

@@ -21,6 +21,7 @@ import { sockets } from './sockets.ts'
 import { store } from './store.ts'
 import { task } from './task.ts'
 import { values } from './values.ts'
+import { yaml } from './yaml.ts'
 
 /** All messages in Chinese. Only code that shows Chinese imports it. */
 export const chinese: Record<MessageKey, string> = {
@@ -46,4 +47,5 @@ export const chinese: Record<MessageKey, string> = {
   ...store,
   ...task,
   ...values,
+  ...yaml,
 }

@@ -1,0 +1,27 @@
+import type { yaml as english } from '../en/yaml.ts'
+
+export const yaml: Record<keyof typeof english, string> = {
+  'yaml.tab': '此行用制表符缩进。',
+  'yaml.useSpaces': '请用空格缩进。',
+  'yaml.indent': '此行的缩进与前后的行不一致。',
+  'yaml.indentAlike': '同一组的字段请缩进相同数量的空格。',
+  'yaml.secondDocument': '此处开始了第二个 YAML 文档。',
+  'yaml.oneTask': '每个文件只写一个任务。',
+  'yaml.notClosed': '引号或括号没有闭合。',
+  'yaml.close': '请补上缺少的引号或括号。',
+  'yaml.colon': '值中含有冒号加空格，YAML 会把它当作新字段。',
+  'yaml.escape': '在双引号内，反斜杠表示转义序列的开始。',
+  'yaml.singleQuotes': '请用单引号（JSON 中写两个反斜杠）。路径中可以改用 /。',
+  'yaml.start': '值不能以此字符开头。',
+  'yaml.moreText': '值结束之后还有多余的文本。',
+  'yaml.removeOne': '请删除其中一个。要设置多个值，请写成列表：[a, b]。',
+  'yaml.correct': '请修正此行。',
+  'yaml.fewerReferences': '<< 只能用于以 &name 标记的字段组，并请减少引用（*name）。',
+  'yaml.quoteAll': '请给整个值加上引号。',
+  'yaml.twice': '字段{name}出现了两次。',
+  'yaml.reference': 'YAML 把以 * 开头的值当作引用，但 &{name} 没有定义。',
+  'yaml.quote': '请加上引号：{example}',
+  'yaml.braces': '不加引号时，YAML 不会把{braces}当作文本。',
+  'yaml.invalid': '{source}不是有效的 YAML 或 JSON：',
+  'yaml.unreadable': '无法读取{source}：{reason}。',
+}
