@@ -48,7 +48,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   },
   project: { shared: 'all', data: 'all', proto: 'all', script: 'all', backend: 'all', api: 'all', 'task-files': 'all' },
   app: {
-    project: 'type',
+    project: 'all',
     ahead: 'all',
     'task-files': 'all',
     shared: 'all',

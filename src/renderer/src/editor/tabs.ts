@@ -1,7 +1,8 @@
 import { computed, ref } from 'vue'
-import { protocolOf, type Protocol } from '../../../shared/task/protocol.ts'
+import type { Protocol } from '../../../shared/task/protocol.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
 import type { TaskForm } from './task-form.ts'
+import { protocolOfForm } from './request/request-protocol.ts'
 
 /** The pages of the editor, each with the task fields that it shows. */
 const PAGES = {
@@ -110,7 +111,7 @@ function selectionIn(form: TaskForm) {
   const selected = ref(0)
   const step = computed(() => workload.value.steps[selected.value] ?? workload.value.steps[0]!)
   const request = computed(() => step.value.request)
-  const protocol = computed(() => protocolOf(request.value.url))
+  const protocol = computed(() => protocolOfForm(request.value))
   const page = ref<PageName>('request')
   const tab = ref<TabName>('headers')
 

@@ -1,6 +1,6 @@
 import { MASK } from '../../../shared/task/masking.ts'
 import type { Imported } from '../../../shared/contract/contract.ts'
-import { protocolOf, type Protocol } from '../../../shared/task/protocol.ts'
+import type { Protocol } from '../../../shared/task/protocol.ts'
 import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { TASK_SCHEMA, type ScenarioSpec, type TaskSpec, type TransportSpec } from '../../../shared/task/task.ts'
@@ -17,6 +17,7 @@ import { flowForm, flowInput } from './steps/flow-form.ts'
 import { cookiesForm, cookiesInput, soleStep, stepForm, stepInput, type StepsForm } from './steps/step-form.ts'
 import { reloginForm, reloginInput } from './steps/relogin-form.ts'
 import { requestsOf } from './steps/requests-of.ts'
+import { protocolOfForm } from './request/request-protocol.ts'
 
 /**
  * The task as the editor holds it: all fields as typed, so that incomplete input is neither lost nor changed. Only
@@ -282,7 +283,7 @@ function requestsInput({
 
 /** The protocol whose settings apply. Steps have those of HTTP, even if the first one opens a WebSocket. */
 function settingsProtocol({ steps, stepwise }: StepsForm): Protocol {
-  return stepwise ? 'http' : protocolOf(steps[0]?.request.url ?? '')
+  return stepwise ? 'http' : protocolOfForm(steps[0]?.request ?? { url: '' })
 }
 
 /** HTTP settings are kept in the form, but left out for other protocols. */

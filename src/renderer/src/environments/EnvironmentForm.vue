@@ -51,7 +51,7 @@ async function save(replaces = base.value): Promise<boolean> {
 }
 const problemAt = (field: string): string =>
   messageText(error.value?.problems.find(({ path }) => path.startsWith(`environment.${field}`)))
-defineExpose({ saveEdits: async (): Promise<boolean> => !isEdited.value || save() })
+defineExpose({ isEdited, saveEdits: async (): Promise<boolean> => !isEdited.value || save() })
 </script>
 
 <template>

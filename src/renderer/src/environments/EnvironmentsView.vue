@@ -18,7 +18,7 @@ const { t, messageText } = useText()
 /** The name of the environment in the form; empty for a new one, null without a form. */
 const shown = ref<string | null>(null)
 const isDeleting = ref(false)
-const form = useTemplateRef<{ saveEdits: () => Promise<boolean> }>('form')
+const form = useTemplateRef<{ isEdited: boolean; saveEdits: () => Promise<boolean> }>('form')
 const picker = useTemplateRef<{ open: () => void }>('picker')
 const saveEdits = async (): Promise<boolean> => (await form.value?.saveEdits()) ?? true
 
@@ -60,7 +60,7 @@ async function remove(): Promise<void> {
     :rest="t('environments.mendFile')"
   />
   <EmptyState v-else-if="shown === null" :title="t('environments.empty')" :text="t('environments.emptyText')" />
-  <div v-if="shown !== null" class="page">
+  <div v-if="shown !== null" v-show="!store.list.error || form?.isEdited" class="page">
     <ul class="card">
       <li v-for="{ name, target } in store.all" :key="name">
         <button type="button" :aria-current="name === shown" @click="show(name)">

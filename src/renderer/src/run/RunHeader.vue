@@ -118,6 +118,10 @@ header {
   flex: none;
   height: 66px;
 }
+/* Leaves room for the name. */
+header:has(.environment) {
+  gap: 6px;
+}
 .ended > button {
   pointer-events: none;
 }

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, nextTick } from 'vue'
-import { protocolOf, type Protocol } from '../../../../shared/task/protocol.ts'
+import type { Protocol } from '../../../../shared/task/protocol.ts'
 import { METHODS } from '../../../../shared/task/schema/request-schema.ts'
 import { readTaskUrl } from '../../../../shared/task/request/target-url.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
@@ -9,6 +9,7 @@ import { useText } from '../../locales/use-text.ts'
 import { useFieldProblems } from '../fields/field-problems.ts'
 import FieldProblem from '../fields/FieldProblem.vue'
 import { withProtocol, type RequestForm } from './request-form.ts'
+import { beginsWithVariable, protocolOfForm } from './request-protocol.ts'
 
 /**
  * Protocol, method and URL. Changing the protocol changes the scheme of the URL, so the two always agree. Enter emits
@@ -34,8 +35,11 @@ const methods = computed(() =>
   [...new Set([...METHODS, props.request.method])].map((method) => ({ value: method, label: method })),
 )
 const protocol = computed<Protocol>({
-  get: () => protocolOf(props.request.url),
-  set: (chosen) => (props.request.url = withProtocol(props.request.url, chosen)),
+  get: () => protocolOfForm(props.request),
+  set: (chosen) => {
+    if (beginsWithVariable(props.request.url)) props.request.variableProtocol = chosen
+    else props.request.url = withProtocol(props.request.url, chosen)
+  },
 })
 const isWrong = computed(() => problemAt('request.url') !== undefined)
 
@@ -53,7 +57,7 @@ function complete(): void {
   if (props.request.url.trim() === '') return
   touch('request.url')
   // The value of a variable can have a scheme of its own.
-  if (props.request.url.trim().startsWith('{{')) return
+  if (beginsWithVariable(props.request.url)) return
   const read = readTaskUrl(props.request.url)
   if (read.ok && !/^[a-z][a-z0-9+.-]*:\/\//i.test(props.request.url.trim())) props.request.url = read.url
 }

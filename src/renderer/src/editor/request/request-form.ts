@@ -4,11 +4,11 @@ import { filled } from '../fields/filled.ts'
 import { pairsOf, type Pair } from '../fields/pairs.ts'
 import { defined } from '../../../../shared/records.ts'
 import { socketIoForm, socketIoInput, type SocketIoForm } from './socket-io-form.ts'
+import { addressOf, protocolOfForm, type FormAddress } from './request-protocol.ts'
 
 /** One request as typed. Fields of the protocols that are not selected are kept, but not sent to the parser. */
-export interface RequestForm {
+export interface RequestForm extends FormAddress {
   method: string
-  url: string
   headers: Pair[]
   bodyKind: BodyKind
   body: string
@@ -57,7 +57,7 @@ export type SendAs = 'text' | 'hex' | 'base64'
 export function requestForm(spec: RequestSpec): RequestForm {
   return {
     method: spec.method,
-    url: spec.url,
+    ...addressOf(spec),
     headers: pairsOf(spec.headers),
     bodyKind: bodyKindOf(spec),
     body: spec.body ?? '',
@@ -96,7 +96,7 @@ export function requestInput(form: RequestForm): Record<string, unknown> {
   const { url, method } = form
   const headers = valuesByName(form.headers.map(({ name, value }) => ({ name: name.trim(), value })))
   const expect = form.expect === '' ? {} : { expect: form.expect }
-  const protocol = protocolOf(url)
+  const protocol = protocolOfForm(form)
   switch (protocol) {
     case 'http':
       return {

@@ -1,6 +1,5 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { protocolOf } from '../../../../shared/task/protocol.ts'
 import SwitchField from '../../components/SwitchField.vue'
 import { useText } from '../../locales/use-text.ts'
 import { authForm } from '../connection/auth-form.ts'
@@ -10,6 +9,7 @@ import FieldProblem from '../fields/FieldProblem.vue'
 import SelectField from '../fields/SelectField.vue'
 import TextField from '../fields/TextField.vue'
 import type { StepForm } from './step-form.ts'
+import { protocolOfForm } from '../request/request-protocol.ts'
 
 /** The authentication, redirects and embedded files of one step. */
 const props = defineProps<{ step: StepForm; index: number }>()
@@ -19,7 +19,7 @@ const hasAuth = computed({
   get: () => props.step.auth !== null,
   set: (on) => (props.step.auth = on ? authForm(undefined) : null),
 })
-const isHttp = computed(() => protocolOf(props.step.request.url) === 'http')
+const isHttp = computed(() => protocolOfForm(props.step.request) === 'http')
 const caches = computed(() =>
   (['off', 'iteration', 'user'] as const).map((value) => ({ value, label: t(`embedded.cache.${value}`) })),
 )

@@ -1,4 +1,3 @@
-import { protocolOf } from '../../../../shared/task/protocol.ts'
 import { freeName } from '../fields/free-name.ts'
 import {
   allNodes,
@@ -12,6 +11,7 @@ import {
   type Section,
 } from './flow-form.ts'
 import { soleStep, type StepForm, type StepsForm } from './step-form.ts'
+import { protocolOfForm } from '../request/request-protocol.ts'
 
 /** Keeps the steps of a form, and the way in which their order is written, in agreement with its tree. */
 
@@ -66,7 +66,7 @@ export function weightOf(typed: string): number {
 
 /** Only HTTP and WebSocket requests can be steps. */
 export function canHaveSteps({ stepwise, steps }: StepsForm): boolean {
-  return stepwise || ['http', 'websocket'].includes(protocolOf(steps[0]!.request.url))
+  return stepwise || ['http', 'websocket'].includes(protocolOfForm(steps[0]!.request))
 }
 
 /** Turns a single request into the first step. */
