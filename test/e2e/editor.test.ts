@@ -61,7 +61,7 @@ test('a text that is found in a response becomes a check and a variable of the n
     await expect.poll(() => steps.count(), TIMEOUT).toBe(2)
     await page.getByTestId('try-button').press('Enter')
     await page.locator('[data-tab="response-checks"]').click()
-    await page.getByText('t-2', { exact: false }).waitFor(TIMEOUT)
+    await page.getByTestId('response-pane').getByText('t-2').waitFor(TIMEOUT)
   } finally {
     await host.close()
     shop.closeAllConnections()

@@ -41,7 +41,7 @@ export function createEditHistory<Form extends object>(form: Form, fieldOf: () =
     entry.show()
   }
 
-  /** To be called when the form shows another task, or changes that were made elsewhere. */
+  /** To be called when the form shows another task. */
   function clear(): void {
     past.length = future.length = 0
     typing = null
