@@ -174,5 +174,6 @@ export const recordText = {
     'zh-CN': '已删除普通导入创建的任务。',
   },
   'review.stepAndMore': { en: '{step} and {n} more | {step} and {n} more', 'zh-CN': '{step}，另有 {n} 处' },
+  'review.comma': { en: ', ', 'zh-CN': '、' },
   'review.and': { en: ' and ', 'zh-CN': ' 和 ' },
 } as const

@@ -17,7 +17,7 @@ const picker = useTemplateRef<InstanceType<typeof FilePicker>>('picker')
 const MAX_NAMED = 5
 
 const summary = computed(() => {
-  const users = props.users.slice(0, MAX_NAMED).join(t('review.and'))
+  const users = props.users.slice(0, MAX_NAMED).join(t(props.users.length > 2 ? 'review.comma' : 'review.and'))
   const n = props.users.length - MAX_NAMED
   return n > 0 ? t('review.manyUsers', { users, n }) : t('review.users', { users })
 })
