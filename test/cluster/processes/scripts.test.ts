@@ -44,6 +44,29 @@ test('a script runs on the workers that allow it, if they are as many as --worke
   }
 })
 
+test('the console has the log of all workers and scenarios, and keeps it out of exported results', async ({
+  cluster,
+}) => {
+  const env = { STAMPEDE_ALLOW_SCRIPTS: 'true' }
+  const serve = await cluster.serve('console', { env, args: ['--strategy', 'even'] })
+  await cluster.worker('one', { env })
+  await cluster.joined(serve, 'console', 'one')
+  const source = `const load = { executor: 'per-vu-iterations', vus: 2, iterations: 1 }
+    export const options = { scenarios: { a: load, b: load } }
+    export default () => console.log('logged', 'key', __ENV.API_KEY)`
+  const script = { file: 'log.js', modules: { 'log.js': source }, env: { API_KEY: 'open-sesame' } }
+  const { runId: id } = await startRun(serve, (await serve.call('import.script', { script })).spec)
+  const summary = await resultOf(serve, id)
+  const { scriptLog, nodes } = await serve.call('run.get', { id })
+  const names = new Map(nodes.map((node) => [node.id, node.name]))
+  expect(
+    scriptLog?.lines.map(({ nodeId, scenario, text }) => `${names.get(nodeId!)} ${scenario}: ${text}`).sort(),
+  ).toEqual(['console a', 'console b', 'one a', 'one b'].map((origin) => `${origin}: logged key •••`))
+  const reports = (['html', 'json'] as const).map((format) => serve.call('run.report', { id, format }))
+  const exported = await Promise.all([serve.call('run.export', { id }), ...reports])
+  expect(JSON.stringify([summary, exported])).not.toMatch(/logged key|cm-content/)
+})
+
 /** Requests that the killed worker had sent in its last seconds, but not reported. */
 const UNREPORTED = 2 * 25
 

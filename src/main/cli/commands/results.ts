@@ -21,6 +21,7 @@ import { localTime } from '../output/terminal.ts'
 import { languageOf } from '../../config/language.ts'
 import { requireFailOn } from './baseline-gate.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
+import { withoutLog } from '../../../shared/results/run-log.ts'
 
 /** `stampede history`: lists the stored runs, newest first, or prints the summary of one run. */
 export async function history(
@@ -67,7 +68,7 @@ function notesOf({ baseline, pinned, note = '', tags }: Run): string {
 async function showRun(id: string, flags: StoreFlags & { lang?: string }): Promise<number> {
   return withStore(flags, async (store) => {
     const run = await findRun(store, id)
-    const summary = await store.summary(run.id)
+    const summary = await store.summary(run.id).then((stored) => stored && withoutLog(stored))
     if (summary === null) throw new AppError('not-found', `Run ${run.id} is ${run.status}; it has no summary yet.`)
     process.stdout.write(
       flags.json === true

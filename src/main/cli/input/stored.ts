@@ -13,6 +13,7 @@ import type { ClusterFlags } from '../../config/node-flags.ts'
 import { clusterOf, warn } from '../../app/cluster-config.ts'
 import { readBytes } from '../../task-files/sources/named-files.ts'
 import type { TaskEnvironments } from '../../api/environment-commands.ts'
+import { withoutLog } from '../../../shared/results/run-log.ts'
 
 export interface StoreFlags extends ClusterFlags {
   json?: boolean
@@ -172,7 +173,7 @@ export async function readRuns(wanted: readonly string[], flags: StoreFlags): Pr
 async function readRun(wanted: string, store: RunFinder & Pick<TaskStore, 'summary'>): Promise<RunSource> {
   if (isFile(wanted)) return runInFile(wanted)
   const run = await findRun(store, wanted)
-  const summary = await store.summary(run.id)
+  const summary = await store.summary(run.id).then((stored) => stored && withoutLog(stored))
   if (summary === null)
     throw new AppError('not-found', `Run ${run.id} is ${run.status}; it has no results yet.`, {
       hint: 'Wait until it has ended.',

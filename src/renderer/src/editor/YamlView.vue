@@ -42,8 +42,8 @@ const problems = computed(() => {
 onBeforeRouteLeave(applyBeforeLeaving)
 onBeforeRouteUpdate(applyBeforeLeaving)
 onBeforeUnmount(async () => {
-  openTexts.delete(draft)
   if (draft.id === id) await edit.apply()
+  if (openTexts.get(draft) === edit) openTexts.delete(draft)
   if (edit.isPending && edit.edit !== null) unappliedTexts.set(id ?? draft, edit.edit)
 })
 

@@ -88,6 +88,8 @@ test('no output of a run contains a secret of its script, even if the server sen
     `${env.BASE}/•••?q=•••`,
   ])
   expect(ended.stderr).toContain('iteration ••• ••• production')
+  const stored = await runCommand(['report', summaryOf(ended).run.id, '--format', 'json'], { dataDir: folder.path })
+  for (const result of [ended, stored]) expect(summaryOf(result)).not.toHaveProperty('scriptLog')
   expect(ended.stderr).toContain('cannot write missing/•••.json')
   for (const output of [ended.stdout, ended.stderr, readFileSync(report, 'utf8')])
     expect(output.match(new RegExp(`.{0,60}(sesame|${btoa('sesame')})`, 'g'))).toBeNull()

@@ -86,6 +86,7 @@ function offers(typed: string): { label: string; detail: string }[] {
   flex: 1;
   min-width: 0;
   min-height: 64px;
+  border-radius: inherit;
   isolation: isolate;
 }
 .code:focus-within {
@@ -95,6 +96,8 @@ function offers(typed: string): { label: string; detail: string }[] {
 .host {
   position: absolute;
   inset: 1px;
+  border-radius: inherit;
+  overflow: hidden;
   outline: none;
 }
 p {

@@ -30,6 +30,8 @@ export const theme: Extension = [
     '.cm-searchMatch': { background: tint('--warn', 20) },
     '.cm-searchMatch-selected': { outline: '1px solid var(--warn)' },
     '.cm-panels': { zIndex: '1', borderColor: 'var(--border)', background: 'var(--raised)', color: 'var(--text)' },
+    '.cm-search': { fontFamily: 'var(--font)' },
+    '.cm-search input': { verticalAlign: 'middle' },
     '.cm-panel.cm-search label': { fontSize: '12px' },
     '.cm-textfield, .cm-button, .cm-button:active': CONTROL,
     '.cm-tooltip': { ...CONTROL, maxWidth: '560px', background: 'var(--surface)', boxShadow: 'var(--pop-shadow)' },

@@ -1,7 +1,7 @@
 import { autocompletion, completionStatus, type Completion, type CompletionSource } from '@codemirror/autocomplete'
 import type { Extension } from '@codemirror/state'
 import { Decoration, EditorView, MatchDecorator, ViewPlugin, type ViewUpdate } from '@codemirror/view'
-import { openBraces, withVariable } from '../fields/variable-menu.ts'
+import { MAX_OFFERS, openBraces, withVariable } from '../fields/variable-menu.ts'
 
 export interface VariableSource {
   offers: (typed: string) => Pick<Completion, 'label' | 'detail'>[]
@@ -26,7 +26,9 @@ export function variables({ offers, choosing }: VariableSource): Extension {
     const line = state.doc.lineAt(pos)
     const braces = openBraces(line.text, pos - line.from)
     if (braces === null) return null
-    const options = offers(braces.typed).map((offer) => ({ ...offer, apply: insert }))
+    const options = offers(braces.typed)
+      .slice(0, MAX_OFFERS)
+      .map((offer) => ({ ...offer, apply: insert }))
     return { from: line.from + braces.from, filter: false, options }
   }
   return [

@@ -7,6 +7,7 @@ import { useFieldProblems } from './field-problems.ts'
 import {
   caretPoint,
   currentOffers,
+  MAX_OFFERS,
   offersOf,
   withEnvironmentNames,
   openBraces,
@@ -27,7 +28,6 @@ const props = defineProps<{
   extracted: readonly string[]
 }>()
 type Field = HTMLInputElement | HTMLTextAreaElement
-const MAX = 8
 const { t } = useText()
 interface Open {
   /** The unclosed `{{` that the user has typed. If null, a suggestion replaces the whole text of the field. */
@@ -56,7 +56,7 @@ function update(event: Event): void {
       : currentOffers.value(braces.typed)
   field = target
   chosen.value = braces !== null || found[0]?.name.toLowerCase().startsWith(target.value.toLowerCase()) ? 0 : -1
-  open.value = { braces, offers: found.slice(0, MAX), ...caretPoint(target, braces?.from ?? 0) }
+  open.value = { braces, offers: found.slice(0, MAX_OFFERS), ...caretPoint(target, braces?.from ?? 0) }
   linkField()
 }
 function close(): void {

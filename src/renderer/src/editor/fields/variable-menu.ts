@@ -21,6 +21,9 @@ export interface Offer {
 /** Finds the variables that the selected step can use. The variable menu sets it, and code editors read it. */
 export const currentOffers = shallowRef<(typed: string) => Offer[]>(() => [])
 
+/** So many suggestions fit into a menu without scrolling. */
+export const MAX_OFFERS = 8
+
 const GENERATED = [
   'seq',
   'uuid',

@@ -43,7 +43,7 @@ async function show({ module, line }: { module: string; line: number }): Promise
 </script>
 
 <template>
-  <CardBox class="script" :title="script.file">
+  <CardBox class="script" :title="choices.length > 1 ? t('code.module') : script.file">
     <template #right>{{ extent.join(' · ') }}</template>
     <template v-if="choices.length > 1" #beside>
       <ChoiceSelect v-model="file" plain :options="choices" :label="t('code.module')" />

@@ -35,7 +35,9 @@ const hasPassed = computed(() => props.attempt.result?.ok === true)
       </div>
     </CardBox>
     <CardBox :title="t('log.title')">
-      <template #right><IconButton icon="close" :label="t('shell.close')" @click="$emit('close')" /></template>
+      <template #right
+        ><IconButton class="close" icon="close" :label="t('shell.close')" @click="$emit('close')"
+      /></template>
       <LogPane :log="tried?.scriptLog" />
     </CardBox>
   </div>
@@ -45,10 +47,13 @@ const hasPassed = computed(() => props.attempt.result?.ok === true)
 .attempt {
   display: grid;
   flex: none;
-  grid-template: minmax(0, 1fr) / repeat(2, minmax(0, 1fr));
+  grid-template: minmax(0, 1fr) / minmax(0, 3fr) minmax(0, 2fr);
   gap: var(--gap);
   height: 34vh;
   min-height: 200px;
+}
+.close {
+  margin: -3px 0;
 }
 .events {
   margin: 4px 0 8px;
