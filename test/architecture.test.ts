@@ -161,6 +161,7 @@ const LAYERS: Record<string, string[]> = {
   ],
   'renderer/src/editor/': [
     'fields',
+    'code',
     'connection',
     'data',
     'load',

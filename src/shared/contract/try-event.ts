@@ -1,5 +1,4 @@
-import type { Text } from '../messages/message.ts'
-import type { TryStep } from './contract.ts'
+import type { Text, Translatable } from '../messages/message.ts'
 import type { WithLog } from '../results/run-log.ts'
 
 /** Something that happens while a task is tried, in the order in which it happens. */
@@ -21,4 +20,62 @@ export interface TriedScript extends WithLog {
   events: TryEvent[]
   /** Number of the events beyond the limit. */
   droppedEvents: number
+}
+
+export interface TryResult {
+  lane: { lane: string; reason: string } & Translatable
+  ok: boolean
+  status: number | null
+  /** Unparsed response head. */
+  head: string
+  /** The first 64 KiB of the response body as text. */
+  body: string
+  bodyBytes: number
+  truncated: boolean
+  timings: {
+    dnsMs: number | null
+    connectMs: number | null
+    tlsMs: number | null
+    firstByteMs: number | null
+    totalMs: number
+  }
+  checks: ({ expression: string; ok: boolean; actual: string } & Translatable)[]
+  error: ({ kind: string; message: string } & Translatable) | null
+  /** The last request, after redirects. Missing if none was sent over HTTP, and in responses of older versions. */
+  sent?: SentRequest
+  /** For a task with steps: all executed steps, without their pauses. The other fields describe the last of them. */
+  steps?: TryStep[]
+  /** For a task with a script. Of the other fields, only `ok` and the total time are filled in then. */
+  script?: TriedScript
+  /** How often each part and list of the flow was entered, by its path among the enabled parts: `flow[1].else`. */
+  visits?: Record<string, number>
+  /** Set if the flow had more steps than are tried: how many were executed. */
+  stoppedAfter?: number
+}
+
+/** A request as it was sent: variables have their values, and secrets are masked. */
+export interface SentRequest {
+  method: string
+  url: string
+  /** In the order in which they were sent. */
+  headers: [name: string, value: string][]
+  /** The first 64 KiB as text; empty if it is binary. */
+  body: string
+  truncated: boolean
+  /** Size of a binary body. */
+  binaryBytes?: number
+}
+
+/** Result of one step. */
+export interface TryStep extends Omit<TryResult, 'lane' | 'steps'> {
+  name: string
+  /** As sent, after redirects, with secrets masked. */
+  method: string
+  url: string
+  /** Extracted values by name. */
+  extracted: Record<string, string>
+  /** Names of the cookies that the iteration has after this step. Missing if there are none. */
+  cookieNames?: string[]
+  /** In a flow: the path of the step, or of its parallel block, as in `visits`. */
+  place?: string
 }
