@@ -58,5 +58,5 @@ export function isOnlyStep({ parent }: PlanElement): boolean {
 
 function reasonFor(element: PlanElement): PlainReason {
   if (isScript(element)) return 'script'
-  return /Sampler|Request$/.test(element.type) && !/HTTP/.test(element.type) ? 'not-http' : 'unsupported'
+  return /Sampler|Request$/.test(element.type) && !/HTTP|WebSocket/.test(element.type) ? 'not-http' : 'unsupported'
 }
