@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { chromium, type Browser } from 'playwright-core'
 import { chromiumPath } from '../../scripts/chromium.mjs'
 import { inRepository } from '../bench-context.ts'
-import { end } from '../started.ts'
 import { consoleUrl } from './console-url.ts'
 
 const TASKS = 1000
@@ -64,6 +64,6 @@ async function measure(browser: Browser, project: string, dataDir: string): Prom
     return { firstRowMs, allMs: performance.now() - from }
   } finally {
     await page.close()
-    await end(server)
+    if (server.kill()) await once(server, 'exit')
   }
 }

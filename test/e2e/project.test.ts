@@ -37,7 +37,7 @@ test('the editor follows its file, asks in a conflict, and shows the error of a 
   await page.reload()
   await url.fill('http://127.0.0.1:9/mine')
   await page.getByTestId('keep-edit').click()
-  await expect.poll(read, TIMEOUT).toBe(SHOP.replace('shop', 'pulled').replace('/a', '/mine'))
+  await expect.poll(() => read(), TIMEOUT).toBe(SHOP.replace('shop', 'pulled').replace('/a', '/mine'))
   expect(read('shop.conflict.yaml')).toBe(SHOP.replace('shop', 'theirs'))
 
   write(`${SHOP}name: twice\n`)

@@ -150,6 +150,20 @@ describe('secrets', () => {
     expect(read('t.yaml')).toMatch(/token: .\{\{env\.TOKEN\}\}. \}\n# end\n$/)
   })
 
+  test('of a recording go only into a file that git ignores', async () => {
+    const { url } = await serve()
+    const { api, files, read } = await openProject()
+    const postData = { mimeType: 'application/x-www-form-urlencoded', text: 'username=ada&password=hunter2-typed' }
+    const request = { method: 'POST', url: `${url}/login`, headers: [], postData }
+    const response = { status: 200, headers: [], content: { mimeType: 'application/json', text: '{}' } }
+    await api['record.read']({ text: JSON.stringify({ log: { entries: [{ request, response }] } }) })
+    await api['record.correlate']({})
+    await expect.poll(async () => (await api['record.get']({}))?.state, TIMEOUT).toBe('ready')
+    expect((await api['record.save']({})).file!.text).toContain('csv: users.csv')
+    expect(files().filter((path) => read(path).includes('hunter2'))).toEqual(['users.csv'])
+    expect(read('.gitignore')).toBe('/users.csv\n')
+  })
+
   test('of a proxy stay on this machine', async () => {
     const { get, save, read } = await openProject({ 't.yaml': SHOP })
     const task = await get('t.yaml')

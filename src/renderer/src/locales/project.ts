@@ -25,6 +25,7 @@ export const projectText = {
     en: 'Correct it in a text editor. Stampede does not change it. | Correct them in a text editor. Stampede does not change them.',
     'zh-CN': '请用文本编辑器修正。Stampede 不会修改这些文件。',
   },
+  'folder.line': { en: 'line {line}', 'zh-CN': '第 {line} 行' },
   'folder.changed': { en: '{path} was changed while you were editing it.', 'zh-CN': '你编辑期间，{path}已被修改。' },
   'folder.choose': {
     en: 'Which version stays in the file? The other one is saved as a copy.',

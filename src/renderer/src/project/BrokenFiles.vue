@@ -5,6 +5,7 @@ import { useText } from '../locales/use-text.ts'
 /** Task files that cannot be read, each with its errors. */
 defineProps<{ files: ProjectView['broken'] }>()
 const { t, fieldText } = useText()
+const placeOf = (path: string): string => path.replace(/^line (\d+)$/, (_, line: string) => t('folder.line', { line }))
 </script>
 
 <template>
@@ -17,7 +18,7 @@ const { t, fieldText } = useText()
       <span class="mono">{{ path }}</span>
       <div>
         <div v-for="(one, i) in error.problems ?? [{ ...error, path: '' }]" :key="i">
-          {{ one.path && `${one.path}:` }} {{ fieldText(one, 'message') }}
+          {{ one.path && `${placeOf(one.path)}:` }} {{ fieldText(one, 'message') }}
           <span v-if="one.hint" class="dim">{{ fieldText(one, 'hint') }}</span>
         </div>
       </div>
