@@ -78,10 +78,15 @@ export class ScriptStages {
     const script = await this.#withArrays({ ...spec, script: withPlannedUsers(spec, spec.script) })
     const called = await this.#execute('setup', runId, { ...spec, script })
     refuseFailed('setup', called)
-    if (called !== null) this.#parts.onSetup?.(runId, called.results)
     const setupData = JSON.stringify(called?.value)
     const ready: ScriptTask = { ...spec, script: { ...script, ...(setupData === undefined ? {} : { setupData }) } }
     this.#runs.set(runId, { spec: ready, setup: called?.results ?? NO_RESULTS, teardown: null })
+    if (called?.results.scriptLog !== undefined) {
+      // The secrets in the value of `setup()` were not known yet when it logged these lines.
+      const scrub = await this.scrubberOf(runId)
+      for (const line of called.results.scriptLog.lines) line.text = scrub(line.text)
+      this.#parts.onSetup?.(runId, called.results)
+    }
     return ready
   }
 

@@ -1,0 +1,17 @@
+import { expect, test } from 'vitest'
+import { ScriptStages } from '../../../src/main/app/script-stages.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
+
+test('a token that setup() logs and then returns is masked in the log of the run', async () => {
+  const source = `export function setup() {
+    const token = ['open', 'sesame'].join('-')
+    console.log('got', token)
+    return { token }
+  }
+  export default () => {}`
+  const entry = new URL('../../../src/main/engine/engine-process.ts', import.meta.url)
+  const scripts = new ScriptStages({ entry, allowedHosts: async () => [], onLog: () => {} })
+  const script = { file: 'a.js', modules: { 'a.js': source } }
+  await scripts.setUp(requireTaskSpec({ load: { connections: 1, requests: 1 }, script }), 'run')
+  expect((await scripts.tearDown('run')).stages?.setup.scriptLog?.lines).toEqual([{ level: 'info', text: 'got •••' }])
+})
