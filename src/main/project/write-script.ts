@@ -86,6 +86,9 @@ async function writeSettings(
   main: string,
   file: OpenedFile | null,
 ): Promise<Written> {
+  const { scenario } = spec.script
+  if (scenario !== undefined)
+    throw new AppError('bad-input', msg('project.oneScenario', { scenario }), { hint: msg('project.allScenarios') })
   const { written = {} } = file ?? {}
   const [own, after] = [settingsOfOptions(writing, spec.script), settingsOf(spec)]
   const before = file === null ? own : settingsOf(file.spec)

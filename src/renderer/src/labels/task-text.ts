@@ -45,9 +45,14 @@ export function tagTexts({ tags }: Pick<Run, 'tags'>): string[] {
 
 /** Returns a short description of a load: `500 req/s · 30s`. */
 export function loadText(spec: Pick<TaskSpec, 'load' | 'steps' | 'script' | 'scenarios'>, t: Text['t']): string {
-  const { load } = spec
+  const { load, script } = spec
+  // The list of a project executes no script, so it does not know its options.
+  if (script !== undefined && script.options === undefined && load.requests === 1) return t('load.ofScript')
   const unit = rateUnit(spec)
-  const amount = t(unit === 'req/s' ? 'load.requests' : 'load.iterations', { count: count(load.requests ?? 0) })
+  const amount = t(unit === 'req/s' ? 'load.requests' : 'load.iterations', {
+    n: load.requests ?? 0,
+    count: count(load.requests ?? 0),
+  })
   if (load.stages !== undefined) {
     const totalMs = load.stages.reduce((sum, { duration }) => sum + (parseDuration(duration) ?? 0), 0)
     const duration = formatDuration(totalMs)

@@ -81,8 +81,9 @@ export const listText = {
 
   'load.constant': { en: '{rate} · {duration}', 'zh-CN': '{rate} · {duration}' },
   'load.count': { en: '{rate} · {amount}', 'zh-CN': '{rate} · {amount}' },
-  'load.requests': { en: '{count} requests', 'zh-CN': '共 {count} 个请求' },
-  'load.iterations': { en: '{count} iterations', 'zh-CN': '共 {count} 次迭代' },
+  'load.requests': { en: '{count} request | {count} requests', 'zh-CN': '共 {count} 个请求' },
+  'load.iterations': { en: '{count} iteration | {count} iterations', 'zh-CN': '共 {count} 次迭代' },
+  'load.ofScript': { en: 'set by the script', 'zh-CN': '由脚本决定' },
   'load.stages': { en: 'up to {rate} · {duration}', 'zh-CN': '最高 {rate} · {duration}' },
   'load.userStages': {
     en: 'up to {n} virtual user · {duration} | up to {n} virtual users · {duration}',

@@ -12,6 +12,9 @@ export const project = {
   'project.invalid': '{path} is not a valid task.',
   'project.changed': '{path} was changed outside of this editor.',
   'project.gone': 'The file of this task is not in the open folder.',
+  'project.oneScenario':
+    'This task executes only the scenario {scenario} of its script. As a file, it would execute all of them.',
+  'project.allScenarios': 'Import the whole script instead.',
   'project.exists': '{path} already exists with other content.',
   'project.notWritten': '{path} cannot be written: {reason}.',
   'project.reserved': '{path} belongs to another program, so it is not changed.',
