@@ -1,6 +1,7 @@
 import { escaped } from '../imports/common/extractions.ts'
 import { literally } from '../imports/common/foreign.ts'
 import { assignedName } from './assigned-names.ts'
+import { sourceOfEcho } from './echoed-values.ts'
 import type { EnteredValues } from './entered-values.ts'
 import type { Answer } from './recorded-request.ts'
 import { isAsRecorded, placeName, type PlaceValue, type Step } from './recorded-step.ts'
@@ -124,7 +125,8 @@ export class ResponseValues {
         live === text && (source.isOnlyIn !== undefined || source.mayBeMissing === true || /^\$.*\[/.test(expression))
           ? `${expression} or ${JSON.stringify(text)}`
           : expression
-      const value = known?.live === live ? known : { step: from, expression: written, live }
+      const value =
+        known?.live === live ? known : { step: from, expression: written, live, ...sourceOfEcho(place, from, live) }
       this.#known.set(text, value)
       return this.#extracted(place, value)
     }
