@@ -83,7 +83,9 @@ export class TaskFolder {
   }
 
   create(spec: TaskSpec, id: string): Promise<FileTask> {
-    if (spec.name === defaultTaskSpec(spec.request.url).name) this.unnamed.add(id)
+    const { url } = spec.request
+    // A recording is named after its host.
+    if (spec.name === defaultTaskSpec(url).name || spec.name === URL.parse(url)?.host) this.unnamed.add(id)
     return this.#write(id, spec, (writing) => writeNew(writing, spec))
   }
 
