@@ -42,7 +42,8 @@ const page = computed({
 })
 
 function labelOf(name: PageName): string {
-  if (name === 'request') return t(props.draft.workload.stepwise ? 'editor.steps' : 'editor.request')
+  const { scenario, workload } = props.draft
+  if (name === 'request') return t(scenario !== undefined || workload.stepwise ? 'editor.steps' : 'editor.request')
   return t(name === 'load' ? 'editor.loadAndThresholds' : `editor.${name}`)
 }
 
@@ -52,6 +53,7 @@ function noteOf(name: PageName): string {
     case 'yaml':
       return ''
     case 'request':
+      if (form.scenarios.length > 0) return String(form.scenarios.flatMap(({ steps }) => steps).length)
       return workload.stepwise ? String(workload.steps.length) : ''
     case 'load':
       if (form.scenarios.length > 0) return spec === null ? '' : scenariosText(spec, t)

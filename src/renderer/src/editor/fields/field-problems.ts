@@ -1,5 +1,6 @@
 import { inject, provide, reactive, ref, type InjectionKey, type Ref } from 'vue'
 import type { Problem } from '../../../../shared/errors.ts'
+import { afterClick } from './after-click.ts'
 
 /** The problems of the task, for the fields that show them. A path is the place of a field, such as `load.rate`. */
 export interface FieldProblems {
@@ -54,7 +55,10 @@ export function createFieldProblems(
     problemsAt,
     problemAt: (path) => problemsAt(path)[0],
     warningAt: (path) => warnings.value.find((warning) => warning.path === taskPath(path)),
-    touch: (path) => void touched.add(taskPath(path)),
+    touch: (path) => {
+      const place = taskPath(path)
+      afterClick(() => touched.add(place))
+    },
     choosing: (isOpen) => void (isChoosing.value = isOpen),
     reset: () => {
       touched.clear()
