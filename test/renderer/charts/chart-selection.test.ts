@@ -29,3 +29,13 @@ test('the line of the users adds up the scenarios that have users, each until it
     [5000, 20_000, 50_000].map((ms) => usersIn(plannedUsers(task, scenario), ms))
   expect([users(), users('admin'), plannedUsers(task, 'browse')]).toEqual([[7, 5, 0], [2, 0, 0], []])
 })
+
+test('the users of a scenario leave the line after their last iteration', () => {
+  const load = { connections: 4, requests: 4 }
+  const ended = [
+    { name: 'read', elapsedMs: 200 },
+    { name: 'write', elapsedMs: 9000 },
+  ]
+  const line = plannedUsers({ ...spec(load), scenarios: { read: { load }, write: { load } } }, undefined, ended)
+  expect([100, 5000].map((ms) => usersIn(line, ms))).toEqual([8, 4])
+})

@@ -36,7 +36,10 @@ function checkMark(passed: number, failed: number): Markup {
   return html`<span class="mark ${tone}" aria-hidden="true">${mark}</span>`
 }
 
-/** Checks and status codes, side by side. */
+/** A check with more characters needs the full width of the page. */
+const SHORT_CHECK = 40
+
+/** Checks and status codes, side by side if they fit. */
 export function responses({ data: { summary }, words, section }: ReportView): Markup | null {
   const shares = statusesOf(summary)
   const judged = summary.scenarios === undefined ? summary.checks : []
@@ -53,7 +56,8 @@ export function responses({ data: { summary }, words, section }: ReportView): Ma
     { shown: count(passed), by: passed },
     { shown: count(failed), by: failed },
   ])
-  return html`<div class="pair">
+  const fit = judged.every(({ expression }) => expression.length <= SHORT_CHECK)
+  return html`<div class="${fit ? 'pair' : ''}">
     ${codes.length > 0 && card(`${section}codes`, words('report.statusCodes'), table(words('report.statusCodes'), [words('report.status'), words('report.count'), words('report.share'), ...STATS], codes))}
     ${checks.length > 0 && card(`${section}checks`, words('report.checks'), table(words('report.checks'), [words('report.check'), words('report.checkPassed'), words('report.failedCount')], checks))}
   </div>`

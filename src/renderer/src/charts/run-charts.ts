@@ -110,7 +110,7 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
     inView,
     allInView,
     ...selection,
-    users: computed(() => plannedUsers(spec.value, scenarioName.value)),
+    users: computed(() => plannedUsers(spec.value, scenarioName.value, live.value ? [] : view.value.scenarios)),
     planned,
     showsRequests: computed(() => step.value === null && rateUnit(view.value.run.spec) === 'iter/s'),
     view,

@@ -77,7 +77,7 @@ function onEscape(event: KeyboardEvent): void {
   flex-wrap: wrap;
   align-items: center;
   gap: 2px 8px;
-  padding: 0 14px;
+  padding: 2px 14px 0;
 }
 .step {
   overflow-wrap: anywhere;

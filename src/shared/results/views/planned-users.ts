@@ -1,3 +1,4 @@
+import { profileDuration, type ClosedLoad } from '../../task/load/load.ts'
 import { wholeLoad } from '../../task/load/whole-load.ts'
 import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../task/task.ts'
@@ -7,14 +8,30 @@ import { planOf } from './run-view.ts'
 /**
  * The corners of the planned number of virtual users, `[[ms, users], …]`, of a task or of one of its scenarios. The
  * last number applies until the end of the run. Empty if all load has a target rate.
+ * @param ended the scenarios of a run that has ended.
  */
-export function plannedUsers(spec: TaskSpec, scenario?: string): [number, number][] {
-  const parts = hasScenarios(spec) ? scenarioTasks(spec).filter(({ name }) => name === (scenario ?? name)) : [{ spec }]
-  const loads = parts.map((part) => taskLoad(part.spec).load).filter((load) => load.model === 'closed')
+export function plannedUsers(
+  spec: TaskSpec,
+  scenario?: string,
+  ended: readonly { name: string; elapsedMs: number }[] = [],
+): [number, number][] {
+  const parts = hasScenarios(spec)
+    ? scenarioTasks(spec).filter(({ name }) => name === (scenario ?? name))
+    : [{ name: '', spec }]
+  const loads = parts.flatMap((part) => {
+    const { load } = taskLoad(part.spec)
+    return load.model === 'closed' ? [withEnd(load, ended.find(({ name }) => name === part.name)?.elapsedMs)] : []
+  })
   if (loads.length === 0) return []
   const { users, plannedMs } = planOf(loads.length === 1 ? loads[0]! : wholeLoad(loads))
   const corners = users ?? [[0, loads.reduce((sum, { connections }) => sum + connections, 0)]]
   if (plannedMs === null || !hasScenarios(spec)) return corners
   // Other scenarios may go on.
   return [...corners, [plannedMs, corners.at(-1)?.[1] ?? 0], [plannedMs, 0]]
+}
+
+/** The end of a load with a number of iterations is only known afterwards. */
+function withEnd(load: ClosedLoad, endMs: number | undefined): ClosedLoad {
+  if (load.requests === null || endMs === undefined) return load
+  return { ...load, durationMs: Math.max(endMs, load.users === undefined ? 0 : profileDuration(load.users)) }
 }
