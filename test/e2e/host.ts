@@ -85,6 +85,7 @@ async function openDesktop(dataDir: string, { colorScheme, locale, folder }: Hos
     cwd: PRODUCT,
     env: { ...(process.env as Record<string, string>), ...(locale === undefined ? {} : { STANDIN_LOCALE: locale }) },
     timeout: 30_000,
+    acceptDownloads: true,
   })
   const page = await app.firstWindow()
   await page.waitForURL((url) => url.protocol !== 'about:')

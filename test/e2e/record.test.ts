@@ -1,53 +1,20 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { delimiter, join } from 'node:path'
-import { chromium, type Page } from 'playwright-core'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { CHROMIUM } from '../support/chromium.ts'
+import { temporaryFolder } from '../support/cli.ts'
 import { closing } from '../support/closing.ts'
 import { startNotesApp } from '../support/notes-app.ts'
 import { useNotes } from '../support/notes-user.ts'
-import { keepPopupsPaused } from '../support/paused-popups.ts'
-import { HOSTS, open, type Host } from './host.ts'
-import { TIMEOUT } from '../support/until.ts'
-
-/** Lets the console find a browser that needs no display, and returns its first page once it is open. */
-function prepareBrowser() {
-  const folder = mkdtempSync(join(tmpdir(), 'stampede-browser-path-'))
-  const seen = join(folder, 'arguments')
-  const script = `#!/bin/sh\nprintf '%s\\n' "$@" > ${seen}\nexec ${CHROMIUM} --headless "$@"\n`
-  writeFileSync(join(folder, 'chromium'), script, { mode: 0o755 })
-  vi.stubEnv('PATH', `${folder}${delimiter}${process.env['PATH']}`)
-  vi.stubEnv('DISPLAY', ':77')
-  onTestFinished(() => {
-    vi.unstubAllEnvs()
-    rmSync(folder, { recursive: true })
-  })
-  return async () => {
-    const profile = await vi.waitUntil(() => /--user-data-dir=(.*)/.exec(readFileSync(seen, 'utf8'))?.[1], TIMEOUT)
-    const [port, path] = readFileSync(join(profile, 'DevToolsActivePort'), 'utf8').split('\n')
-    const browser = await chromium.connectOverCDP(await keepPopupsPaused(`ws://127.0.0.1:${port}${path}`))
-    return browser.contexts()[0]!.pages()[0]!
-  }
-}
-
-/** Returns the page that opens when a recording is started. */
-async function record({ app, page }: Host, url: string, opened: () => Promise<Page>): Promise<Page> {
-  const window = app?.waitForEvent('window')
-  await page.evaluate(() => (location.hash = '#/record'))
-  await page.getByTestId('record-url').fill(url)
-  await page.getByTestId('record-start').click()
-  await page.getByTestId('record-stop').waitFor()
-  return window ?? opened()
-}
+import { HOSTS, open } from './host.ts'
+import { headlessBrowserIn, startRecording } from './recording.ts'
 
 test.each(HOSTS)('%s: a visit in a browser window becomes a task', async (name) => {
   const site = closing(await startNotesApp())
-  const opened = prepareBrowser()
-  const host = await open(name)
+  const folder = temporaryFolder()
+  onTestFinished(() => folder.remove())
+  for (const [key, value] of Object.entries(headlessBrowserIn(folder.path))) vi.stubEnv(key, value)
+  const host = await open(name).finally(() => vi.unstubAllEnvs())
   onTestFinished(() => host.close())
   const { page } = host
-  const visited = await record(host, site.url, opened)
+  const visited = await startRecording(host, site.url, folder.path)
   await useNotes(visited)
   await visited.evaluate(() => void window.open('/notes?from=popup'))
   await page.getByTestId('record-request').nth(9).waitFor()
