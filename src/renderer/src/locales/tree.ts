@@ -95,6 +95,8 @@ export const treeText = {
     en: 'No value is known here yet. Extract one in an earlier step.',
     'zh-CN': '此处还没有可用的值。请先在之前的步骤中提取。',
   },
+  'tree.chooseVariable': { en: 'Choose a variable.', 'zh-CN': '请选择一个变量。' },
+  'tree.empty': { en: 'Add a step here, or drag one in.', 'zh-CN': '请在此添加或拖入步骤。' },
   'tree.addElse': { en: 'Add an else branch', 'zh-CN': '添加“否则”分支' },
   'tree.addChoice': { en: 'Add a branch', 'zh-CN': '添加分支' },
   'tree.enabled': { en: 'Enabled', 'zh-CN': '启用' },

@@ -13,6 +13,7 @@ import BlockFields from './BlockFields.vue'
 import { TreeEdits } from './tree-edits.ts'
 import { switchOf, type TreeRow } from './tree-rows.ts'
 import type { TreeState } from './tree-state.ts'
+import { lackText } from './row-text.ts'
 
 /** The form of a scenario, a section or a block. The slot holds the settings of virtual users. */
 const props = defineProps<{ tree: TreeState; row: TreeRow; variables: readonly string[] }>()
@@ -49,7 +50,7 @@ const addBranch = computed(() =>
       </FieldFrame>
       <BlockFields :row="row" :variables="variables" />
       <p v-for="(problem, i) in tree.problems.value.get(row.key)" :key="i" class="bad" role="alert">
-        {{ messageText(problem) }}
+        {{ lackText(problem, t) ?? messageText(problem) }}
       </p>
       <AppButton v-if="addBranch" small class="own" @click="addBranch">{{
         t(kind === 'if' ? 'tree.addElse' : 'tree.addChoice')

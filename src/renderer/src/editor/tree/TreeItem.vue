@@ -4,7 +4,7 @@ import type { Problem } from '../../../../shared/errors.ts'
 import AppIcon from '../../components/AppIcon.vue'
 import type { Text } from '../../locales/use-text.ts'
 import { isSection } from '../steps/flow-form.ts'
-import { rowText, shareText, triedText } from './row-text.ts'
+import { lackText, rowText, shareText, triedText } from './row-text.ts'
 import { isOff, switchOf, type TreeRow } from './tree-rows.ts'
 import type { TriedRow } from './tried-path.ts'
 
@@ -58,7 +58,7 @@ const tooltip = computed(() =>
     >
       {{ name }} = {{ value.slice(0, VALUE_CHARACTERS) }}
     </span>
-    <span v-if="problem" class="detail bad">{{ text.fieldText(problem, 'message') }}</span>
+    <span v-if="problem" class="detail bad">{{ lackText(problem, text.t) ?? text.fieldText(problem, 'message') }}</span>
   </div>
 </template>
 

@@ -5,6 +5,7 @@ import { stepName } from '../steps/flow-form.ts'
 import { weightOf } from '../steps/step-order.ts'
 import type { TreeRow } from './tree-rows.ts'
 import type { TriedRow } from './tried-path.ts'
+import type { Problem } from '../../../../shared/errors.ts'
 
 /** The kind of a row, if its name does not tell it, and its name. */
 export function rowText(row: TreeRow, t: Text['t']): { kind: string; name: string } {
@@ -31,6 +32,13 @@ export function shareText({ kind, form, node, parent, path }: TreeRow): string {
     form.steps[step]?.disabled === true ? 0 : weightOf(form.steps[step]?.weight ?? value)
   const total = parent!.node.children.reduce((sum, one) => sum + weight(one), 0)
   return `${String(Number(((100 * weight(node)) / (total || 1)).toFixed(1)))}%`
+}
+
+/** What a new block still lacks. The parser's own texts for this speak of the syntax of task files. */
+export function lackText({ messages }: Problem, t: Text['t']): string | undefined {
+  const key = messages?.message?.key
+  if (key === 'condition.noValue' || key === 'loop.listInvalid') return t('tree.chooseVariable')
+  return key === 'flow.emptyList' || key === 'flow.choiceEmpty' ? t('tree.empty') : undefined
 }
 
 export function triedText({ kind }: TreeRow, { reached, passes, hasFailed, response }: TriedRow, t: Text['t']): string {
