@@ -111,6 +111,7 @@ test('a report can change its language, zoom, sort, show single seconds and expo
   await page.getByRole('button', { name: 'English' }).click()
 
   const chart = page.locator('[data-plot="latency"][data-label]')
+  await chart.scrollIntoViewIfNeeded()
   const box = await chart.boundingBox()
   if (box === null) throw new Error('The chart has no place.')
   await page.mouse.move(box.x + 300, box.y + 80)
