@@ -49,7 +49,7 @@ export function formerNames(before: Fields, after: Fields): Map<string, string> 
 
 /**
  * For each item of `after`, its index in `before`; undefined for a new item. Items are recognized by their value, then
- * by their name. The remaining ones are paired in order.
+ * by their name, then by their other fields. The remaining ones are paired in order.
  */
 export function formerPlaces(before: readonly unknown[], after: readonly unknown[]): (number | undefined)[] {
   const places: (number | undefined)[] = after.map(() => undefined)
@@ -66,6 +66,7 @@ export function formerPlaces(before: readonly unknown[], after: readonly unknown
   pairBy((item, index) => JSON.stringify([index, item]))
   pairBy((item) => JSON.stringify(item))
   pairBy(nameOf)
+  pairBy((item) => (isRecord(item) ? JSON.stringify({ ...item, name: undefined }) : undefined))
   pairBy((item) => typeof item)
   return places
 }

@@ -36,6 +36,15 @@ describe('a project folder', () => {
     expect(await api['project.preview']({})).toEqual(await api['task.list']({}))
   })
 
+  test('refuses one scenario of a script, because its file would execute all', async () => {
+    const { api, files } = await openProject({})
+    const script = { file: 'a.js', modules: { 'a.js': SCRIPT }, scenario: 'smoke' }
+    await expect(api['task.create']({ spec: { script, load: { connections: 1, requests: 1 } } })).rejects.toThrow(
+      'only the scenario smoke',
+    )
+    expect(files()).toEqual([])
+  })
+
   test('keeps comments, CRLF and the byte order mark, and replaces the file in one step', async () => {
     const text = `\uFEFF${SHOP.replaceAll('\n', '\r\n')}`
     const { get, save, read, root, files } = await openProject({ 'shop.yaml': text })

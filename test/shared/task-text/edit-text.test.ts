@@ -56,8 +56,8 @@ describe('editing a task file', () => {
   })
 
   test('keeps names and methods that the file only implies', () => {
-    const text = `name: a\nload: { rate: 1, duration: 1s }\nsteps:\n- request: { url: 'http://a.test/' }\n- request: { url: 'http://b.test/' }\n`
-    expect(edit(text, (t) => t.steps.shift())).toContain('- name: step 2\n  request')
+    const text = `name: a\nload: { rate: 1, duration: 1s }\nsteps:\n- request: { url: 'http://a.test/' }\n- request: { url: 'http://b.test/' } # b\n`
+    expect(edit(text, (t) => t.steps.shift())).toMatch(/- name: step 2\n {2}request.* # b/)
     expect(edit(text, (t) => (t.steps[0].request.body = 'x'))).toContain('{ method: GET, url')
   })
 
