@@ -24,7 +24,7 @@ export const overviewText = {
   'overview.peak': { en: 'a target rate of up to {rate}', 'zh-CN': '目标速率最高 {rate}' },
   'overview.sent': {
     en: '{count} requests in {duration}, with {load}.',
-    'zh-CN': '{duration} 内发出 {count} 个请求，负载为 {load}。',
+    'zh-CN': '{duration} 内发出 {count} 个请求，负载：{load}。',
   },
 
   'overview.noGoals': { en: 'None were set.', 'zh-CN': '未设置目标。' },

@@ -22,14 +22,19 @@ export function overviewOf(
   words: ReportWords,
 ): { label: string; text: string }[] {
   const steps = stepRowsOf(summary).filter(({ transaction }) => transaction !== true)
-  return [
-    { label: words('overview.tested'), text: tested(summary, steps.length, words) },
-    { label: words('overview.load'), text: load(summary, words) },
-    { label: words('overview.goals'), text: goals(summary, words) },
-    { label: words('overview.slowest'), text: slowest(steps, words) },
-    { label: words('overview.failing'), text: failing(steps, words) },
-    { label: words('overview.change'), text: change(baseline, words) },
-  ].filter(({ text }) => text !== '')
+  return (
+    [
+      { label: words('overview.tested'), text: tested(summary, steps.length, words) },
+      { label: words('overview.load'), text: load(summary, words) },
+      { label: words('overview.goals'), text: goals(summary, words) },
+      { label: words('overview.slowest'), text: slowest(steps, words) },
+      { label: words('overview.failing'), text: failing(steps, words) },
+      { label: words('overview.change'), text: change(baseline, words) },
+    ]
+      .filter(({ text }) => text !== '')
+      // Chinese has no space between sentences.
+      .map(({ label, text }) => ({ label, text: text.replaceAll('。 ', '。') }))
+  )
 }
 
 export function overview({ data, seconds, words }: ReportView): Markup {
@@ -60,7 +65,7 @@ function load(summary: Summary, words: ReportWords): string {
   const loads = scenarios?.map((one) => words('overview.detail', { name: loadOf(one, 0, words), detail: one.name }))
   return words('overview.sent', {
     count: count(requests.sent),
-    duration: formatDuration(Math.max(1, Math.round(run.durationMs / 1000)) * 1000),
+    duration: formatDuration(Math.max(1, Math.floor(run.durationMs / 1000)) * 1000),
     load: listOf(loads ?? [loadOf(summary, peak, words)], words),
   })
 }
