@@ -22,6 +22,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   imports: { shared: 'all', content: 'all' },
   record: { shared: 'all', engine: 'all', imports: 'all' },
   report: { shared: 'all' },
+  monitor: { shared: 'all', system: 'all' },
   demo: { shared: 'all' },
   config: { shared: 'all' },
   ahead: { engine: 'all' },
@@ -48,6 +49,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   },
   project: { shared: 'all', data: 'all', proto: 'all', script: 'all', backend: 'all', api: 'all', 'task-files': 'all' },
   app: {
+    monitor: 'all',
     project: 'all',
     ahead: 'all',
     'task-files': 'all',

@@ -3,6 +3,8 @@ import type { TaskSpec } from '../task/task.ts'
 import type { ErrorGroup, MetricResult, RunEvent, StepResult, Summary, ThresholdResult, Verdict } from './summary.ts'
 import type { Cause, Ending } from './ending.ts'
 import type { WithLog } from './run-log.ts'
+import type { Monitoring } from './monitoring.ts'
+import type { Diagnosis } from './diagnosis.ts'
 
 /** One execution of a task. */
 export interface Run {
@@ -107,6 +109,10 @@ export interface RunView extends WithLog {
   deficitPerSecond: number
   /** For a task with scenarios: each of them, in the order of the task. */
   scenarios?: ScenarioView[]
+  /** Only if the task has monitors. */
+  monitoring?: Monitoring | undefined
+  /** Only after the end, and only if there is a load curve or a finding. */
+  diagnosis?: Diagnosis | undefined
 }
 
 /** What the live screen shows of one scenario. */

@@ -5,6 +5,8 @@ import type { HealthRange } from './health-ranges.ts'
 import type { HealthKind, ErrorSample } from './sample.ts'
 import type { Ending } from './ending.ts'
 import type { WithLog } from './run-log.ts'
+import type { Monitoring } from './monitoring.ts'
+import type { Diagnosis } from './diagnosis.ts'
 
 /**
  * Results of a run, as shown on screens, in the terminal, by `--json` and in the report. They are computed in
@@ -112,6 +114,8 @@ export interface Point {
    * steps.
    */
   steps?: StepPoint[] | undefined
+  /** The values of `Monitoring.series`, by index. Null or missing: not known for this second. */
+  monitored?: (number | null)[] | undefined
   /** The later steps and those inside scenarios, in the format of `more-steps.ts`. Missing in older results. */
   moreSteps?: string | undefined
 }
@@ -376,6 +380,10 @@ export interface Summary extends WithLog {
   points: Point[]
   /** For a task with scenarios: the result of each, in the order of the task. `steps` has one row for each of them. */
   scenarios?: ScenarioSummary[]
+  /** Only if the task has monitors. */
+  monitoring?: Monitoring | undefined
+  /** Only if there is a load curve or a finding. */
+  diagnosis?: Diagnosis | undefined
 }
 
 export type SummaryWithoutPoints = Omit<Summary, 'points'>

@@ -2,6 +2,7 @@ import type { Translatable } from '../messages/message.ts'
 import type { Problem } from '../errors.ts'
 import type { ScriptSpec } from './script.ts'
 import type { SocketIoSpec } from './socket-io.ts'
+import type { MonitorSpec, TracingSpec } from './monitor.ts'
 
 /**
  * A task: what to send, how much of it, and which results are good.
@@ -446,6 +447,8 @@ export interface TaskSpec {
   draw?: Record<string, string>
   /** Data by name, for the variables `{{name.column}}`. */
   data?: Record<string, DataSpec>
+  monitors?: MonitorSpec[]
+  tracing?: TracingSpec
 }
 
 /** States of a task, see `transition.ts`. Whether a finished run has passed is its verdict, not a state. */

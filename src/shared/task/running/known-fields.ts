@@ -22,7 +22,7 @@ const TASK: Versions<Spec.TaskSpec | Spec.ScenarioSpec> = {
     'schema name load request steps stepOrder cookies auth checks thresholds abortOnFail transport tags vars env data',
   ),
   ...since(1, 'script scenarios flow setupValues draw'),
-  ...since(2, 'disabled pacing relogin'),
+  ...since(2, 'disabled pacing relogin monitors tracing'),
 }
 const LOAD: Versions<Spec.LoadSpec> = {
   ...since(0, 'rate stages connections duration requests ramp warmup arrivals maxInFlight'),

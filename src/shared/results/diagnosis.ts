@@ -1,0 +1,31 @@
+import type { MessageData } from '../messages/message.ts'
+
+/** Why the target got slow. It never changes the verdict. */
+export interface Diagnosis {
+  /** Missing if the load was constant. */
+  curve?: LoadCurve
+  /** At most three, the most likely cause first. */
+  findings: Finding[]
+}
+
+/** Throughput and response time over load. */
+export interface LoadCurve {
+  unit: 'req/s' | 'iter/s' | 'users'
+  /** By rising load. `throughput`: successful responses per second. `errors`: share from 0 to 1. Times are in ms. */
+  levels: { load: number; throughput: number; p50: number | null; p95: number | null; errors: number }[]
+  /** The load from which the target got slower or failed, and when the run reached it. */
+  knee: { load: number; atMs: number } | null
+}
+
+export interface Finding {
+  /** The name of the rule, such as `pool` or `unknown`. */
+  rule: string
+  /** In English. */
+  text: string
+  sentence: MessageData
+  /** The evidence, as indexes in `Monitoring.series`. If there is none, the chart of the finding is the load curve. */
+  series: number[]
+  /** The part of the run in which it was seen. */
+  fromMs: number
+  toMs: number
+}

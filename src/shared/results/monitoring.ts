@@ -1,0 +1,34 @@
+import type { MessageData } from '../messages/message.ts'
+import type { SeriesUnit, Signal } from '../task/signals.ts'
+
+/** Limit for the series that a run stores, of all monitors together. */
+export const MAX_SERIES = 200
+
+/** A series of the target. Monitor, subject and name identify it. */
+export interface SeriesInfo {
+  monitor: string
+  /** Which pool, instance, container or service it describes; empty if the monitor has only one. Text of the target. */
+  subject: string
+  /** The signal, or the name that the user gave the series. */
+  name: string
+  /** Missing for a series of the user that has no role. */
+  signal?: Signal
+  unit: SeriesUnit
+}
+
+/** What the monitors of a run have seen. The values are in `Point.monitored`. */
+export interface Monitoring {
+  /** Series are only appended, so their indexes stay valid. */
+  series: SeriesInfo[]
+  monitors: MonitorState[]
+}
+
+export interface MonitorState {
+  name: string
+  /** For example `node_exporter` or `HikariCP`. */
+  recognized: string[]
+  reads: number
+  failedReads: number
+  /** The first problem, if there was one. */
+  problem?: MessageData
+}
