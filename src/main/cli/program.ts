@@ -2,6 +2,7 @@ import { Command, CommanderError, Option } from 'commander'
 import { AppError } from '../../shared/errors.ts'
 import { VERSION } from '../version.ts'
 import type { CapacityFlags } from './commands/capacity.ts'
+import type { DemoFlags } from './commands/demo.ts'
 import type { DemoServerFlags } from './commands/demo-server.ts'
 import { addHealthFlags } from './commands/health.ts'
 import type { SentinelFlags, WorkerFlags } from './commands/members.ts'
@@ -143,9 +144,12 @@ function addTry(program: Command, entries: Entries, done: (code: number) => void
 }
 
 function addDemo(program: Command, entries: Entries, done: (code: number) => void): void {
-  addRunFlags(program.command('demo').description('run a test against a built-in demo target')).action(
-    async (flags: RunFlags) => done(await (await import('./commands/demo.ts')).demo(flags, entries)),
-  )
+  addRunFlags(
+    program
+      .command('demo')
+      .description('run a test against a built-in demo target')
+      .option('--bottleneck', 'ramp up until a small shop gets slow, and show why'),
+  ).action(async (flags: DemoFlags) => done(await (await import('./commands/demo.ts')).demo(flags, entries)))
   program
     .command('demo-server')
     .description('start only the demo target, a small shop with a login, to try your own tasks on it')

@@ -1,10 +1,15 @@
 import { createServer, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { SHOP_PATH, shopReply } from './shop.ts'
+import { POOLED_SHOP_PATH, PooledShop } from './pooled-shop.ts'
 
-/** The demo target. All paths have the same known latency; those outside of the shop also fail now and then. */
+/**
+ * The demo target. Except for the shop with a pool and its metrics, all paths have the same known latency. Those
+ * outside of the shops also fail now and then.
+ */
 export function createDemoServer(): Server {
   const bornAt = performance.now()
+  const pooled = new PooledShop()
   const server = createServer((request, response) => {
     const latencyMs = demoLatencyMs(performance.now() - bornAt, Math.random)
     if (request.url?.startsWith(SHOP_PATH) === true)
@@ -12,6 +17,14 @@ export function createDemoServer(): Server {
         ({ status, body }) => setTimeout(answer, latencyMs, response, status, Buffer.from(JSON.stringify(body))),
         () => response.destroy(),
       )
+    else if (request.url?.startsWith(POOLED_SHOP_PATH) === true)
+      void pooled
+        .reply(`${request.method} ${request.url.split('?')[0]}`)
+        .then(({ status, body, serverTiming }) =>
+          answer(response.setHeader('server-timing', serverTiming), status, Buffer.from(JSON.stringify(body))),
+        )
+    else if (request.url === '/metrics')
+      response.setHeader('content-type', 'text/plain; version=0.0.4').end(pooled.metrics())
     else if (demoFails(Math.random)) setTimeout(answer, latencyMs, response, 503, BUSY)
     else setTimeout(answer, latencyMs, response, 200, OK)
   })

@@ -7,14 +7,29 @@ import { startDemoTarget } from '../../demo/start.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { readTask } from '../../task-files/read-task.ts'
 import type { Entries } from '../../app/single-run/open-app.ts'
+import { languageOf } from '../../config/language.ts'
+import { bottleneckTask } from '../../demo/bottleneck-task.ts'
+
+export interface DemoFlags extends RunFlags {
+  bottleneck?: boolean
+}
+
+const SEE_CHARTS = {
+  en: 'To see the charts, open the run in the console, or repeat it with a report:',
+  'zh-CN': '要查看图表，可在控制台中打开这次运行，或重新运行并生成报告：',
+}
 
 /** `stampede demo`: a run against the built-in target. Flags override the demo task. */
-export async function demo(flags: RunFlags, entries: Entries): Promise<number> {
+export async function demo({ bottleneck = false, ...flags }: DemoFlags, entries: Entries): Promise<number> {
   const { execute } = await import('./run.ts')
   const target = await startDemoTarget(entries.cli)
   try {
-    const exitCode = await execute(() => demoTask(target.url, flags, entries), flags, entries)
-    await remember(target.url, flags).catch(() => undefined) // the run has already reported a store that fails
+    // Ignores `target`, because STAMPEDE_TARGET may be set for other commands.
+    const { target: _, ...own } = flags
+    const spec = await (bottleneck ? shopTask : demoTask)(target.url, own, entries)
+    const exitCode = await execute(async () => spec, flags, entries)
+    await remember(spec.request.url, flags).catch(() => undefined) // the run has already reported a store that fails
+    if (bottleneck && flags.quiet !== true) process.stderr.write(chartsHint(flags))
     return exitCode
   } finally {
     target.close()
@@ -26,9 +41,18 @@ async function remember(url: string, { dataDir }: RunFlags): Promise<void> {
   await rememberDemoTarget(store, url).finally(() => store.close())
 }
 
-async function demoTask(url: string, given: RunFlags, entries: Entries): Promise<TaskSpec> {
-  // Ignores `target`, because STAMPEDE_TARGET may be set for other commands.
-  const { target: _, ...flags } = given
+function chartsHint({ lang, dataDir }: RunFlags): string {
+  return ` ${SEE_CHARTS[languageOf(lang)]}
+   stampede serve --open${dataDir === undefined ? '' : ` --data-dir "${dataDir}"`}
+   stampede demo --bottleneck --out report.html
+`
+}
+
+async function shopTask(url: string, flags: RunFlags, entries: Entries): Promise<TaskSpec> {
+  return (await readTask(bottleneckTask(url, flags.duration), flags, entries)).spec
+}
+
+async function demoTask(url: string, flags: RunFlags, entries: Entries): Promise<TaskSpec> {
   const base = demoSpec(url)
   const own = [flags.rate, flags.stage, flags.connections, flags.requests].some((flag) => flag !== undefined)
   const load = own ? {} : { rate: String(base.load.rate), duration: flags.duration ?? base.load.duration ?? '30s' }
