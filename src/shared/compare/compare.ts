@@ -21,6 +21,7 @@ import { findObstacles, otherScenarios } from './obstacles.ts'
 import { partKey, type PartName } from './part-name.ts'
 import { specDifferences } from './spec-differences.ts'
 import { stepRowsOf } from '../results/views/step-rows.ts'
+import { compareSeries } from './series.ts'
 
 /** A run to compare. `spec` is null if only a result file is available. */
 export interface ComparableRun {
@@ -49,6 +50,7 @@ export function compareRuns(runs: readonly ComparableRun[]): Comparison {
   const { whole, scenarios: groups, remarks } = groupsOf(runs.map(({ summary }) => summary))
   const steps = compareSteps([whole, ...groups])
   const stepResults = runs.map(({ summary }) => stepRowsOf(summary))
+  const series = compareSeries(runs.map(({ summary }) => summary))
   const comparisons = 1 + groups.length
   const scenarios = groups.map(({ name, ...group }) => ({
     name,
@@ -67,6 +69,7 @@ export function compareRuns(runs: readonly ComparableRun[]): Comparison {
     ...(scenarios.length === 0 ? {} : { scenarios }),
     ...(steps.length === 0 ? {} : { steps }),
     ...(stepResults.some((rows) => rows.length > 1) ? { stepResults } : {}),
+    ...(series.length === 0 ? {} : { series }),
   }
 }
 

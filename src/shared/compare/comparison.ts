@@ -4,6 +4,7 @@ import type { Metric } from './metrics.ts'
 import type { PartName } from './part-name.ts'
 import type { SpecDifference } from './spec-differences.ts'
 import type { StepRow } from '../results/views/step-rows.ts'
+import type { ComparedSeries } from './series.ts'
 
 export type Change = 'better' | 'worse' | 'within-noise' | 'not-judged'
 
@@ -62,6 +63,8 @@ export interface Comparison {
   steps?: ComparedStep[]
   /** For each run, all results of its steps, including those that are not judged. Missing without several steps. */
   stepResults?: StepRow[][]
+  /** What the monitors have seen. It has no effect on the verdict. Missing without monitors. */
+  series?: ComparedSeries[]
   /**
    * If this is set, `within-noise` does not mean that nothing has changed. `all`: no response time could be judged.
    * `some`: a step, a scenario or a figure that may have changed a lot could not be judged.
