@@ -1,5 +1,6 @@
 import { binLowMs } from '../results/heat.ts'
 import type { ChartPoint } from '../results/summary.ts'
+import { monitoredIn, type MonitoredPoint } from '../results/views/monitored.ts'
 import { handledIn, responsesIn, type CountedPoint } from '../results/views/second-counts.ts'
 import { latencySteps, lineSteps, type LineStep } from './line-steps.ts'
 
@@ -140,6 +141,29 @@ export function requestLine(
   const { x, columns } = columnsOf(lineSteps(points, spanMs), maxValues, { responses: responsesIn })
   const highest = columns.responses.reduce<number>((max, value) => Math.max(max, value ?? 0), 1)
   return { x, ...columns, peak: highest * 1.1 }
+}
+
+/** Series of the target, by their indexes. A value between two gaps is as wide as its second, so that it is visible. */
+export function monitoredColumns(
+  points: readonly MonitoredPoint[],
+  indexes: readonly number[],
+  spanMs = 1000,
+  maxValues = Infinity,
+): { x: number[]; columns: Record<number, Column> } {
+  const steps = lineSteps(points, spanMs)
+  const all = indexes.map((index) => steps.map(({ point }) => point && monitoredIn(point, index)))
+  const [x, rows]: [number[], number[]] = [[], []]
+  steps.forEach((step, i) => {
+    if (all.some((column) => column[i] !== null && column[i - 1] === null && column[i + 1] === null)) {
+      x.push(step.x - spanMs / 2, step.x + spanMs / 2)
+      rows.push(i, i)
+    } else {
+      x.push(step.x)
+      rows.push(i)
+    }
+  })
+  const columns = Object.fromEntries(indexes.map((index, k) => [index, rows.map((i) => all[k]?.[i] ?? null)]))
+  return reduced({ x, columns }, maxValues)
 }
 
 /** The last second of the line drawn from `rateColumns`; null without points. */

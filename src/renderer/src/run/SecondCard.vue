@@ -1,8 +1,9 @@
 <script setup lang="ts">
 import { shallowRef, useTemplateRef, watch } from 'vue'
 import { count, elapsed, latency } from '../../../shared/format.ts'
-import { explainSecond, type Finding } from '../../../shared/results/views/explain-second.ts'
+import { explainSecond, unusualSeries, type Finding } from '../../../shared/results/views/explain-second.ts'
 import { errorLabel } from '../../../shared/results/views/labels.ts'
+import { seriesName, seriesSource, seriesValue } from '../../../shared/results/views/series-text.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type { Point } from '../../../shared/results/summary.ts'
 import { useRunCharts } from '../charts/run-charts.ts'
@@ -18,7 +19,7 @@ import { partAt } from '../charts/chart-selection.ts'
 /** Explains how the second that the user clicked in a chart differs from the rest of the run. */
 const props = defineProps<{ view: RunView }>()
 const [bridge, charts, cluster, notices] = [useBridge(), useRunCharts(), useCluster(), useNotices()]
-const { t, fieldText } = useText()
+const { t, fieldText, language } = useText()
 /** The selected second with the figures of each node, which the points of the charts lack. */
 const second = shallowRef<Point | null>(null)
 /** Computed once when a second is selected, not on every update of a live run. */
@@ -37,7 +38,10 @@ watch(
       findings.value =
         second.value === null
           ? []
-          : explainSecond(second.value, charts.seconds.value, props.view.scenarios !== undefined)
+          : [
+              ...explainSecond(second.value, charts.seconds.value, props.view.scenarios !== undefined),
+              ...unusualSeries(second.value, charts.seconds.value, props.view.monitoring?.series ?? []),
+            ]
     } catch (error) {
       notices.showError(error)
     }
@@ -55,6 +59,8 @@ function nameOf({ what }: Finding): string {
       return t('second.step', { name: partName(partAt(props.view, what.place), t) })
     case 'node':
       return t('second.node', { name: cluster.nameOf(what.id) })
+    case 'series':
+      return `${seriesName(what.series, language.value)} · ${seriesSource(what.series)}`
     case 'error':
       return errorLabel(what.error, fieldText(what.error, 'message'), t)
     default:
@@ -62,7 +68,9 @@ function nameOf({ what }: Finding): string {
   }
 }
 
-function textOf({ what: { kind } }: Finding, value: number): string {
+function textOf({ what }: Finding, value: number): string {
+  const { kind } = what
+  if (kind === 'series') return seriesValue(value, what.series.unit, language.value)
   return kind === 'error' || kind === 'inFlight' || kind === 'rate' ? count(value) : latency(value)
 }
 </script>

@@ -1,6 +1,7 @@
 import { errorKey } from '../../../shared/results/counting/error-groups.ts'
 import type { HealthKind } from '../../../shared/results/sample.ts'
 import type { ChartPoint, StepPoint } from '../../../shared/results/summary.ts'
+import type { MonitoredPoint } from '../../../shared/results/views/monitored.ts'
 import { responsesIn } from '../../../shared/results/views/second-counts.ts'
 
 /**
@@ -54,6 +55,7 @@ class Block {
   readonly moreSteps: ChartPoint['moreSteps'][]
   readonly problems: HealthKind[][]
   readonly heat: NumberLists
+  readonly monitored: SeriesBlock
   readonly #errors: NumberLists
   readonly #groups: Omit<Errors[number], 'count'>[] = []
 
@@ -72,6 +74,7 @@ class Block {
       ? points.map(({ problems }) => (problems.length === 0 ? NO_PROBLEMS : problems))
       : []
     this.heat = new NumberLists(points.map(({ heat }) => heat))
+    this.monitored = new SeriesBlock(points)
     const indexes = new Map<string, number>()
     this.#errors = new NumberLists(
       points.map(({ errors }) => errors.flatMap(({ count, ...group }) => [this.#indexOf(group, indexes), count])),
@@ -142,6 +145,26 @@ class StepBlock {
   }
 }
 
+/** The series of the target. One that does not change, such as a limit, takes a single number. */
+class SeriesBlock {
+  readonly #columns: (Float32Array | number)[]
+
+  constructor(points: readonly MonitoredPoint[]) {
+    const length = points.reduce((max, { monitored }) => Math.max(max, monitored?.length ?? 0), 0)
+    this.#columns = Array.from({ length }, (_, series) => {
+      const values = points.map(({ monitored }) => monitored?.[series] ?? NaN)
+      const [first = NaN] = values
+      return values.every((value) => Object.is(value, first)) ? first : new Float32Array(values)
+    })
+  }
+
+  at(series: number, index: number): number | null {
+    const column = this.#columns[series] ?? NaN
+    const value = typeof column === 'number' ? column : (column[index] ?? NaN)
+    return Number.isNaN(value) ? null : value
+  }
+}
+
 type Numbers = Uint8Array | Uint16Array | Uint32Array
 
 /** Lists of integers, stored one after another with as many bytes as the largest number needs. */
@@ -173,7 +196,7 @@ function greatest(list: ArrayLike<number>): number {
 }
 
 /** One second of a block, with the same properties as the point that was packed. */
-class PackedSecond implements ChartPoint {
+class PackedSecond implements ChartPoint, MonitoredPoint {
   readonly #block: Block
   readonly #index: number
 
@@ -248,6 +271,10 @@ class PackedSecond implements ChartPoint {
   get steps(): StepPoint[] | undefined {
     const steps = this.#block.steps.flatMap((step) => step.at(this.#index) ?? [])
     return steps.length === 0 ? undefined : steps
+  }
+
+  monitoredAt(series: number): number | null {
+    return this.#block.monitored.at(series, this.#index)
   }
 
   #figure(name: (typeof FIGURES)[number]): number | null {

@@ -2,6 +2,9 @@ import { errorKey } from '../counting/error-groups.ts'
 import type { ChartPoint, Point } from '../summary.ts'
 import { answeredIn } from '../counting/answers.ts'
 import type { StepPlace } from '../more-steps.ts'
+import type { SeriesUnit } from '../../task/signals.ts'
+import type { SeriesInfo } from '../monitoring.ts'
+import { monitoredIn } from './monitored.ts'
 import { stepIn, stepsIn } from './step-seconds.ts'
 
 /** A figure of one second of a run, with its usual value for comparison. */
@@ -10,8 +13,9 @@ export interface Finding {
     | { kind: 'response' | 'service' | 'lag' | 'inFlight' | 'rate' }
     | { kind: 'step'; place: StepPlace }
     | { kind: 'node'; id: string }
+    | { kind: 'series'; series: SeriesInfo }
     | { kind: 'error'; error: Point['errors'][number] }
-  /** A time in ms, a rate per second or a count. For a node, its event-loop delay. */
+  /** A time in ms, a rate per second or a count. For a node, its event-loop delay. A series has its own unit. */
   value: number
   usual: number
 }
@@ -23,6 +27,17 @@ const MIN_MS = 2
 const MAX_FINDINGS = 8
 /** The usual time of a step is taken from this many seconds all over the run, because reading every one is slow. */
 const MAX_SAMPLED = 600
+const MAX_SERIES_FINDINGS = 6
+/** Smaller changes of the target's series are ignored, because they happen by chance. */
+const MIN_CHANGE: Record<SeriesUnit, number> = {
+  share: 0.1,
+  cores: 0.1,
+  ms: MIN_MS,
+  bytes: 1e7,
+  'bytes/s': 1e5,
+  '/s': 2,
+  '': 2,
+}
 
 /**
  * Compares a second with the median of the others. The response time comes first, then the largest differences.
@@ -57,9 +72,31 @@ export function explainSecond(second: Point, others: readonly ChartPoint[], hasS
   ]
 }
 
-function stepsOf(second: Point, others: readonly ChartPoint[], hasScenarios: boolean): Finding[] {
+/** The series of the target that are unusually high or low in a second, the largest difference first. */
+export function unusualSeries(second: Point, others: readonly ChartPoint[], all: readonly SeriesInfo[]): Finding[] {
+  const sampled = sampleOf(others, second)
+  return all
+    .flatMap((series, index) => {
+      const value = monitoredIn(second, index)
+      const known = sampled.flatMap((point) => monitoredIn(point, index) ?? [])
+      if (value === null || known.length === 0) return []
+      const [usual, least] = [median(known), MIN_CHANGE[series.unit]]
+      const change = Math.abs(value - usual)
+      const factor = 1 + change / Math.max(Math.min(Math.abs(value), Math.abs(usual)), least)
+      return change >= least && factor > NOTABLE ? { series, value, usual, factor } : []
+    })
+    .sort((one, other) => other.factor - one.factor)
+    .slice(0, MAX_SERIES_FINDINGS)
+    .map(({ series, value, usual }) => ({ what: { kind: 'series', series }, value, usual }))
+}
+
+function sampleOf(others: readonly ChartPoint[], second: Point): ChartPoint[] {
   const stride = Math.ceil(others.length / MAX_SAMPLED)
-  const sampled = others.filter(({ atMs }, i) => i % stride === 0 && atMs !== second.atMs)
+  return others.filter(({ atMs }, i) => i % stride === 0 && atMs !== second.atMs)
+}
+
+function stepsOf(second: Point, others: readonly ChartPoint[], hasScenarios: boolean): Finding[] {
+  const sampled = sampleOf(others, second)
   return stepsIn(second, hasScenarios).flatMap(([place, { p99 }]): Finding | [] => {
     const times = sampled.flatMap((point) => stepIn(point, place)?.p99 ?? [])
     // A step that is rarely executed has no usual time of its own.
