@@ -5,6 +5,7 @@ import type { Cause, Ending } from './ending.ts'
 import type { WithLog } from './run-log.ts'
 import type { Monitoring } from './monitoring.ts'
 import type { Diagnosis } from './diagnosis.ts'
+import type { WithTracing } from './tracing.ts'
 
 /** One execution of a task. */
 export interface Run {
@@ -50,7 +51,7 @@ export interface Run {
 export type RunNotes = Partial<Pick<Run, 'note' | 'tags' | 'pinned'>>
 
 /** Everything that the live screen shows, except the points. */
-export interface RunView extends WithLog {
+export interface RunView extends WithLog, WithTracing {
   run: Run
   /** Set if another process with the same data folder executes the run, so it continues if this process exits. */
   inOtherProcess?: true

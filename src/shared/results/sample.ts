@@ -3,6 +3,7 @@ import type { Translatable } from '../messages/message.ts'
 import type { ErrorKind } from '../errors.ts'
 import type { DurationSums } from '../task/load/duration-trend.ts'
 import type { WithLog } from './run-log.ts'
+import type { TracingTally } from './tracing.ts'
 
 /**
  * A sample: the measurements of one node in one second of a run. Plain data that can be merged in any order without
@@ -130,6 +131,8 @@ export interface Tally extends RareCounts {
   names?: { steps: FoundStep[]; checks: string[] }
   /** Metrics that a script has recorded, each once. */
   metrics?: MetricTally[]
+  /** Missing if there is nothing to report, and in samples of older nodes. */
+  tracing?: TracingTally
 }
 
 /**

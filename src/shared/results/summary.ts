@@ -7,6 +7,7 @@ import type { Ending } from './ending.ts'
 import type { WithLog } from './run-log.ts'
 import type { Monitoring } from './monitoring.ts'
 import type { Diagnosis } from './diagnosis.ts'
+import type { ServerTimingPoint, WithTracing } from './tracing.ts'
 
 /**
  * Results of a run, as shown on screens, in the terminal, by `--json` and in the report. They are computed in
@@ -118,6 +119,8 @@ export interface Point {
   monitored?: (number | null)[] | undefined
   /** The later steps and those inside scenarios, in the format of `more-steps.ts`. Missing in older results. */
   moreSteps?: string | undefined
+  /** What the responses of all steps reported in `Server-Timing`. Missing if none had it. */
+  serverTiming?: ServerTimingPoint[] | undefined
 }
 
 /** Results of one step in one second. Times are measured from the instant at which the step was due. */
@@ -292,7 +295,7 @@ export interface Ledger {
 }
 
 /** The result file `stampede.summary/1`, exactly as `--json` writes it. */
-export interface Summary extends WithLog {
+export interface Summary extends WithLog, WithTracing {
   schema: 'stampede.summary/1'
   version: string
   run: {

@@ -9,6 +9,8 @@ import { MAX_NODES_PER_POINT, MAX_STEPS_PER_POINT, type Point, type StepPoint } 
 import { addCounts, addStatuses, noCounts, type Counts } from './tally-total.ts'
 import { answeredIn } from './answers.ts'
 import { writeSteps } from '../more-steps.ts'
+import { joinTimings, timingsIn, timingsOfPoint } from './server-timings.ts'
+import type { ServerTimingPoint } from '../tracing.ts'
 
 /** A closed second: the point for the charts, and the histograms for the results of the last few seconds. */
 export interface MergedSecond extends SavedTimes {
@@ -49,6 +51,7 @@ export interface SavedSecond extends SavedTimes {
   nodes: Row[]
   steps?: Tally['steps']
   isScript?: true
+  serverTiming?: ServerTimingPoint[]
 }
 
 /**
@@ -77,6 +80,7 @@ export class OpenSecond {
   readonly #statuses: Record<string, number> = {}
   readonly #nodes: Row[] = []
   #generators: Generators = { inFlight: 0, queued: 0, connections: 0, cpuPercent: 0, loopLagMs: 0, problems: [] }
+  #serverTiming: ServerTimingPoint[] = []
   #due = 0
   #answered = 0
   #steps = 0
@@ -115,6 +119,8 @@ export class OpenSecond {
     }
     for (const part of warmup === null ? [tally] : [tally, warmup]) {
       this.#count(part)
+      if (part.tracing !== undefined)
+        this.#serverTiming = joinTimings([...this.#serverTiming, ...timingsIn(part.tracing)])
       this.#addSteps(part.steps, names.placesOf(part).steps)
     }
     this.#isScript ||= tally.names !== undefined
@@ -143,6 +149,7 @@ export class OpenSecond {
       statuses: this.#statuses,
       heat: heatOf(response),
       nodes: mostRelevant(this.#nodes),
+      ...timingsOfPoint(this.#serverTiming),
       ...(this.#steps === 0 && !this.#isScript
         ? {}
         : { requests: this.#counts.requests, ...stepsOfPoint(this.#ownSteps) }),
@@ -162,6 +169,7 @@ export class OpenSecond {
       nodes: mostRelevant(this.#nodes),
       ...(this.#isScript ? { isScript: true } : {}),
       ...encodedSteps(this.#ownSteps),
+      ...(this.#serverTiming.length === 0 ? {} : { serverTiming: this.#serverTiming }),
     }
   }
 
@@ -171,6 +179,7 @@ export class OpenSecond {
     second.#count({ ...saved.counts, errors: saved.errors, statuses: saved.statuses })
     second.#isScript = saved.isScript === true
     second.#due = saved.due
+    second.#serverTiming = saved.serverTiming ?? []
     second.#answered = saved.completed
     second.#generators = saved.generators
     second.#nodes.push(...saved.nodes)

@@ -9,6 +9,7 @@ import { unreportedIn, type Unreported } from './unreported.ts'
 import { addDurations, noDurations, type DurationSums } from '../../task/load/duration-trend.ts'
 import { answeredIn } from './answers.ts'
 import { readStream, StreamTotal } from './stream-total.ts'
+import { TracingTotal } from './tracing-total.ts'
 
 /** Names of the histograms in a {@link Tally}. */
 export const TIMES = ['response', 'service', 'lag', 'firstByte', 'connect', 'tls', 'dns'] as const
@@ -41,6 +42,7 @@ export interface SavedTotal extends RareCounts {
   names?: NonNullable<Tally['names']>
   metrics?: NonNullable<Tally['metrics']>
   stream?: StreamTally
+  tracing?: NonNullable<Tally['tracing']>
 }
 
 /** Sum of tallies: counts are added, histograms merged. Failures are grouped separately (`error-groups.ts`). */
@@ -61,6 +63,7 @@ export class TallyTotal {
   /** For a script: the names of the elements of `steps` and `checks`. */
   readonly names: FoundNames
   readonly metrics = new MetricTotals()
+  readonly tracing = new TracingTotal()
   /** Null if no response was streamed. */
   stream: StreamTotal | null = null
 
@@ -79,6 +82,7 @@ export class TallyTotal {
     const steps = readSteps(tally.steps)
     const stream = tally.stream === undefined ? null : readStream(tally.stream)
     verifyMetrics(tally)
+    this.tracing.add(tally.tracing)
     const places = this.names.placesOf(tally)
     this.metrics.addAll(tally)
     addSteps(this.steps, steps, places.steps)
@@ -91,7 +95,7 @@ export class TallyTotal {
     return cells
   }
 
-  /** Adds another total, except its steps. Its checks are appended to the existing ones. */
+  /** Adds another total, except its steps and `tracing`. Its checks are appended to the existing ones. */
   merge({
     counts,
     rare,
@@ -131,7 +135,7 @@ export class TallyTotal {
   /** The optional fields of a tally. */
   optional(): Pick<
     Tally,
-    keyof RareCounts | 'unanswered' | 'durations' | 'statusTimes' | 'steps' | 'names' | 'metrics' | 'stream'
+    keyof RareCounts | 'unanswered' | 'durations' | 'statusTimes' | 'steps' | 'names' | 'metrics' | 'stream' | 'tracing'
   > {
     return {
       ...this.rare,
@@ -141,6 +145,7 @@ export class TallyTotal {
       ...encodedSteps(this.steps),
       ...this.names.list(),
       ...this.metrics.encoded(),
+      ...this.tracing.encoded(),
       ...(this.stream === null ? {} : { stream: this.stream.encode() }),
     }
   }
@@ -152,6 +157,7 @@ export class TallyTotal {
     for (const what of saved.unreported ?? unreportedIn(saved, total.times.response.count)) total.unreported.add(what)
     const places = total.names.placesOf(saved)
     total.metrics.addAll(saved)
+    total.tracing.add(saved.tracing)
     addSteps(total.steps, readSteps(saved.steps), places.steps)
     if (saved.stream !== undefined) total.#streamTotal().add(readStream(saved.stream))
     const { counts, statuses, checks } = saved

@@ -6,6 +6,7 @@ import { NO_STEP_POINT } from '../views/step-seconds.ts'
 import { MAX_NODES_PER_POINT, type Point, type StepPoint } from '../summary.ts'
 import { addStatuses } from '../counting/tally-total.ts'
 import { inScenario, writeSteps } from '../more-steps.ts'
+import { timingsOfPoint } from '../counting/server-timings.ts'
 
 const COUNTS = [
   'planned',
@@ -59,6 +60,7 @@ export function mergeSeconds(
     nodes: nodesOf(points),
     steps: parts.map((part) => (part === undefined ? NO_STEP_POINT : rowOf(part.point))),
     ...stepsOfScenarios(parts),
+    ...timingsOfPoint(points.flatMap(({ serverTiming = [] }) => serverTiming)),
   }
   return { point, response: response.encode(), service: service.encode(), lag: lag.encode() }
 }
