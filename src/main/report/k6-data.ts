@@ -298,6 +298,8 @@ function metricOf({ metric }: Threshold): string {
       return 'stampede_service_time'
     case 'stream':
       return 'stampede_stream'
+    case 'monitor':
+      return 'stampede_monitor'
     case 'lag':
       return 'stampede_schedule_lag'
     case 'errors':

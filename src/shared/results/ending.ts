@@ -96,5 +96,6 @@ export type WarningKind =
   | 'teardown-missing'
   | 'teardown-step-failed'
   | 'not-compared'
+  | 'monitor'
   /** The load had not passed either, before the teardown failed. */
   | 'earlier-failure'

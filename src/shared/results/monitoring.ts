@@ -27,6 +27,9 @@ export interface MonitorState {
   name: string
   /** For example `node_exporter` or `HikariCP`. */
   recognized: string[]
+  /** A value is repeated for this long. */
+  intervalMs?: number
+  /** Including the failed ones. */
   reads: number
   failedReads: number
   /** The first problem, if there was one. */

@@ -6,6 +6,7 @@ import type { CommitOutcome, ManifestCommits, ManifestHeader } from '../master/m
 import type { NodeSettings } from '../master/node-commands.ts'
 import type { ActiveRun } from '../run/active-run.ts'
 import { latestFromMs, latestShare } from '../shares/assignments.ts'
+import { withoutMonitors } from '../../../shared/task/running/without-monitors.ts'
 
 /** Composes the manifests of all nodes from the active runs, and writes them if they have changed. */
 export class ManifestWriter {
@@ -67,12 +68,14 @@ export class ManifestWriter {
       return manifest
     }
     for (const { id, boot } of this.#nodes.known()) manifestOf({ nodeId: id, boot })
-    for (const run of runs)
+    for (const run of runs) {
+      const spec = withoutMonitors(run.state.run.spec)
       for (const participant of run.assignedParticipants()) {
         const manifest = manifestOf(participant)
         if (manifest.boot === participant.boot)
-          manifest.assignments.push(run.assignmentOf(participant, removed.has(bootKey(participant))))
+          manifest.assignments.push({ ...run.assignmentOf(participant, removed.has(bootKey(participant))), spec })
       }
+    }
     return [...manifests.values()]
   }
 }

@@ -59,7 +59,7 @@ import {
 } from './without-delay.ts'
 import { durationTrend } from '../../task/load/duration-trend.ts'
 import { answeredIn } from './answers.ts'
-import { gaugesAfter, initialGauges, withGauges, type UserGauges } from './user-gauges.ts'
+import { RunGauges, type SavedGauges } from './run-gauges.ts'
 import { logFrom, mergeLogs, type WithLog } from '../run-log.ts'
 
 const RECENT_SECONDS = 5
@@ -80,12 +80,11 @@ export interface Measured {
 }
 
 /** The saved state, as written by {@link RunAggregate.serialize}. The load is stored separately. */
-interface Saved extends SavedComparison, SavedLimits, WithLog {
+interface Saved extends SavedComparison, SavedGauges, SavedLimits, WithLog {
   total: SavedTotal
   errors: ErrorGroup[]
   health: HealthRange[]
   failingSinceMs: (number | null)[]
-  userGauges?: UserGauges | undefined
   nodes: [string, NodeTotal][]
   open: [number, SavedSecond][]
   recent: MergedSecond[]
@@ -107,7 +106,7 @@ interface Saved extends SavedComparison, SavedLimits, WithLog {
  */
 export class RunAggregate implements MeasuredRun {
   readonly #spec: TaskSpec
-  #users: UserGauges | undefined
+  gauges: RunGauges
   /** Labels of the checks; null for a script, whose tallies contain the names of its checks and steps. */
   readonly #expressions: string[] | null
   readonly #parts: MeasuredPart[] | null
@@ -144,7 +143,7 @@ export class RunAggregate implements MeasuredRun {
     const spec = iterationSpec(task)
     const isScript = hasScript(spec)
     this.#spec = spec
-    this.#users = initialGauges(spec)
+    this.gauges = new RunGauges(spec)
     this.#total = new TallyTotal(namedInThresholds(spec))
     this.#expressions = isScript ? null : checkLabels(spec)
     this.#parts = isScript ? null : measuredParts(spec)
@@ -192,7 +191,7 @@ export class RunAggregate implements MeasuredRun {
     const merged = this.#open.close({ second, warmup, target: roundedRate(target) })
     this.#next = Math.max(this.#next, second + 1)
     this.#closed.push(merged)
-    this.#users &&= gaugesAfter(this.#users, merged.point)
+    this.gauges.closeSecond(merged.point)
     this.#dropClosed()
     if (!warmup) this.#events.push(...this.#watch.judge(this.#figures(), merged.point.atMs))
     if (!warmup) this.#limits.addPoint(merged.point, this.#load)
@@ -508,7 +507,7 @@ export class RunAggregate implements MeasuredRun {
       errors: this.#errors.list(),
       health: this.#health.list(),
       failingSinceMs: this.#watch.save(),
-      userGauges: this.#users,
+      ...this.gauges.save(),
       nodes: [...this.#nodes],
       open: this.#open.save(),
       ...this.#comparison.save(),
@@ -545,7 +544,7 @@ export class RunAggregate implements MeasuredRun {
     this.#open = OpenSeconds.restore(saved.open)
     this.#comparison = this.#newComparison(spec, saved)
     this.#closed = saved.recent
-    this.#users = saved.userGauges ?? this.#users
+    this.gauges = new RunGauges(this.#spec, saved)
     this.#next = saved.next
     this.#late = saved.late
     this.#stopAtMs = saved.stopAtMs
@@ -602,7 +601,7 @@ export class RunAggregate implements MeasuredRun {
     const achieved = achievedRate(basis)
     const ofTarget = due === null || due === 0 || isRateUnknown(basis) ? null : achieved / due
     const rates = { ofTarget, achieved, seconds: this.#judgedSeconds, hasSteps: !this.isSingleRequest }
-    return withGauges(this.#users, figuresOf(this.#total, { ...rates, isScript: this.isScript }, this.#measured))
+    return this.gauges.addTo(figuresOf(this.#total, { ...rates, isScript: this.isScript }, this.#measured))
   }
 }
 

@@ -11,6 +11,7 @@ import type { MeasuredPart } from './measured-parts.ts'
 import type { TallyTotal, TimeName } from './tally-total.ts'
 import type { PercentileDelays } from './without-delay.ts'
 import type { WithLog } from '../run-log.ts'
+import type { RunGauges } from './run-gauges.ts'
 
 /** The results of a run that its summary and its live view are created from. */
 export interface MeasuredRun {
@@ -61,6 +62,7 @@ export interface MeasuredRun {
   /** Set when the script has marked the run as failed. */
   readonly scriptFailure: ScriptFailure | null
   readonly log: WithLog
+  readonly gauges: RunGauges
   /** How much of the response times may be delay caused by the generators. */
   ownDelay(): PercentileDelays
   /** See `heldBack` in `Evidence`. */

@@ -73,7 +73,7 @@ export class ThresholdWatch {
     return this.#watched.map(({ threshold, expression, failingSinceMs }) => {
       const { value, unit, ok, incomplete } = judge(threshold, figures)
       if (incomplete) return { expression, value, unit, ok, failingSinceMs, incomplete }
-      const other = judge(threshold, without)
+      const other = judge(threshold, threshold.metric === 'monitor' ? figures : without)
       const isPending = !ok && !ended && failsOnlyAtEnd(threshold)
       const holds =
         ok || isPending || (value === null && (!ended || (this.#isScript && holdsUnmeasured(threshold, figures))))

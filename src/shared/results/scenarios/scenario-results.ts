@@ -41,7 +41,7 @@ import { mergeSeconds } from './merged-second.ts'
 import { mergeTotals, type MergedTotal } from './merged-total.ts'
 import { wholeLoad } from '../../task/load/whole-load.ts'
 import { stoppingThreshold } from '../counting/threshold-stop.ts'
-import { gaugesAfter, initialGauges, withGauges, type UserGauges } from '../counting/user-gauges.ts'
+import { RunGauges, type SavedGauges } from '../counting/run-gauges.ts'
 import { logFrom, mergeLogs, type WithLog } from '../run-log.ts'
 
 /**
@@ -61,10 +61,9 @@ export interface MeasuredScenario {
 }
 
 /** The saved state, as written by {@link ScenarioResults.serialize}. The results of the scenarios are saved with their runs. */
-interface Saved {
+interface Saved extends SavedGauges {
   next: number
   failingSinceMs: (number | null)[]
-  userGauges?: UserGauges | undefined
   events: RunEvent[]
 }
 
@@ -79,7 +78,7 @@ const RECENT_SECONDS = 5
  */
 export class ScenarioResults implements MeasuredRun {
   readonly #spec: TaskSpec
-  #users: UserGauges | undefined
+  readonly gauges: RunGauges
   readonly #scenarios: readonly MeasuredScenario[]
   readonly #watch: ThresholdWatch
   /** Names of steps and metrics in the thresholds on the whole run. */
@@ -96,10 +95,10 @@ export class ScenarioResults implements MeasuredRun {
    * @param saved written by {@link serialize}. Throws AppError `bad-input` for another text.
    */
   constructor(spec: TaskSpec, scenarios: readonly MeasuredScenario[], saved?: string) {
-    const { next, failingSinceMs, events, userGauges } = saved === undefined ? NEW : parsed(saved)
+    const { next, failingSinceMs, events, ...gauges } = saved === undefined ? NEW : parsed(saved)
     this.#scenarios = scenarios
     this.#spec = spec
-    this.#users = userGauges ?? initialGauges(spec)
+    this.gauges = new RunGauges(spec, gauges)
     this.#named = namedInThresholds(spec)
     this.#watch = new ThresholdWatch(spec.thresholds, { isScript: this.isScript, failingSinceMs })
     this.#events = [...events]
@@ -132,7 +131,7 @@ export class ScenarioResults implements MeasuredRun {
     return JSON.stringify({
       next: this.#next,
       failingSinceMs: this.#watch.save(),
-      userGauges: this.#users,
+      ...this.gauges.save(),
       events: this.#events,
     } satisfies Saved)
   }
@@ -377,7 +376,7 @@ export class ScenarioResults implements MeasuredRun {
     this.#keep(merged)
     this.#next = second + 1
     const { point } = merged
-    this.#users &&= gaugesAfter(this.#users, point)
+    this.gauges.closeSecond(point)
     if (!point.warmup) this.#events.push(...this.#watch.judge(this.#figures(this.#ofScenarios()), point.atMs))
     return point
   }
@@ -433,7 +432,7 @@ export class ScenarioResults implements MeasuredRun {
       hasSteps: this.#hasSteps,
       isScript: this.isScript,
     }
-    return this.#withScenarios(withGauges(this.#users, figuresOf(total, rates, parts)), (i) => measured[i]!.figures)
+    return this.#withScenarios(this.gauges.addTo(figuresOf(total, rates, parts)), (i) => measured[i]!.figures)
   }
 
   #figuresWithoutDelay(measured: readonly Measured[]): ThresholdFigures {

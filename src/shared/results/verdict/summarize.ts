@@ -19,7 +19,7 @@ import type { MeasuredRun } from '../counting/measured-run.ts'
 import { warningsOn, type WarningInput } from './warnings.ts'
 import type { RunView } from '../run.ts'
 import { liveVerdict, verdictOf, type LiveVerdict } from './verdict.ts'
-import { decideEnding, type Judged } from './decide-ending.ts'
+import { decideEnding, warning, type Judged } from './decide-ending.ts'
 import { requestMetricsOf } from '../counting/request-metrics.ts'
 import { namedInThresholds } from '../counting/found-names.ts'
 import { withLiveErrors } from './live-errors.ts'
@@ -114,6 +114,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
     health: { ok: wereGeneratorsHealthy(evidence), problems: [...evidence.health] },
     events: [...meta.events],
     points: [...meta.points],
+    ...monitoringOf(aggregate),
     ...aggregate.log,
   }
 }
@@ -177,6 +178,7 @@ export function resultsSoFar(
   | 'stream'
   | 'scriptLog'
   | 'relogins'
+  | 'monitoring'
 > {
   const { relogins } = aggregate.sent()
   return {
@@ -191,12 +193,13 @@ export function resultsSoFar(
     steps: stepsOf(aggregate),
     ...(relogins === undefined ? {} : { relogins }),
     ...metricsOf(aggregate),
+    ...monitoringOf(aggregate),
     ...streamOf(aggregate),
   }
 }
 
 function judge(
-  { stoppedAtMs }: MeasuredRun,
+  { stoppedAtMs, gauges }: MeasuredRun,
   { run, status, failure, allowSaturated = false }: SummaryMeta,
   evidence: Evidence,
   results: WarningInput['results'],
@@ -206,10 +209,14 @@ function judge(
   const headline = verdictOf(evidence, { status, failure, allowSaturated, stopped, stoppedBy })
   const { cause } = headline
   const isScenario = run.scenarioOf !== undefined
+  const ofMonitors = status === 'failed' ? [] : (gauges.monitored?.problems() ?? [])
   const delay = cause === 'no-thresholds' ? smallDelayOf(evidence) : null
   return {
     ...headline,
-    warnings: warningsOn({ spec: run.spec, cause, evidence, results, stoppedAtMs, isScenario }),
+    warnings: [
+      ...warningsOn({ spec: run.spec, cause, evidence, results, stoppedAtMs, isScenario }),
+      ...ofMonitors.map((problem) => warning('monitor', problem)),
+    ],
     remarks: delay === null ? [] : [texts({ text: delay })],
   }
 }
@@ -283,6 +290,10 @@ function shortOfProfile(aggregate: MeasuredRun, meta: SummaryMeta, ledger: Ledge
   if (ledger.planned < held(load.warmupMs + TOLERANCE_MS))
     return msg('ledger.profile', { held: held(load.warmupMs), planned: ledger.planned })
   return null
+}
+
+function monitoringOf({ gauges: { monitored }, ended }: MeasuredRun): Pick<Summary, 'monitoring'> {
+  return monitored === null ? {} : { monitoring: monitored.monitoring(ended) }
 }
 
 /** Timing of streamed responses, if there were any. */

@@ -5,6 +5,7 @@ import { formatMetric, formatStepName, type Threshold } from '../../task/thresho
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import type { JudgedThreshold } from './evidence.ts'
 import type { ThresholdResult } from '../summary.ts'
+import { seriesThresholdOf } from '../../task/thresholds/series-threshold.ts'
 
 /** Parameters for messages about a threshold: the name of its metric, the measured value and the whole expression. */
 export function shownThreshold({ scenario, expression, value, unit }: JudgedThreshold): {
@@ -16,7 +17,7 @@ export function shownThreshold({ scenario, expression, value, unit }: JudgedThre
   const of = scenario === undefined ? '' : `${scenario}: `
   return {
     name: parsed.ok ? figureName(parsed.threshold, of) : `${of}${expression}`,
-    value: shownValue(value, unit),
+    value: shownResult({ expression, value, unit }),
     expression: `${of}${expression}`,
   }
 }
@@ -26,6 +27,7 @@ function figureName(threshold: Threshold, ofScenario: string): Text {
   if (
     threshold.metric === 'custom' ||
     threshold.metric === 'stream' ||
+    threshold.metric === 'monitor' ||
     'stat' in threshold ||
     threshold.status !== undefined
   )
@@ -34,8 +36,17 @@ function figureName(threshold: Threshold, ofScenario: string): Text {
   return msg(`figure.${threshold.metric}`, { of: `${ofScenario}${ofStep}` })
 }
 
-/** The measured value with its unit: `112 ms`, `0.42%`, `1,200`, `49.8/s`. */
-export function shownValue(value: number | null, unit: ThresholdResult['unit']): string {
+/** The measured value with its unit: `112 ms`, `0.42%`, `1,200`, `49.8/s`, `480 MB`. */
+export function shownResult({
+  expression,
+  value,
+  unit,
+}: Pick<ThresholdResult, 'expression' | 'value' | 'unit'>): string {
+  const size = unit === '' && value !== null ? (seriesThresholdOf(expression)?.unit ?? '') : ''
+  return `${shownValue(value, unit)} ${size}`.trimEnd()
+}
+
+function shownValue(value: number | null, unit: ThresholdResult['unit']): string {
   if (value === null || unit === 'ms') return latency(value)
   if (unit === '%') return percent(value / 100)
   if (unit === '') return plainNumber(value)

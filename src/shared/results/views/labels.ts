@@ -1,7 +1,7 @@
 import { latency, percent, count, rate } from '../../format.ts'
 import type { JudgedThreshold } from '../verdict/evidence.ts'
 import type { ThresholdResult, RunEvent, ErrorGroup } from '../summary.ts'
-import { shownValue } from '../verdict/threshold-value.ts'
+import { shownResult } from '../verdict/threshold-value.ts'
 import type { RunTextKey } from '../../locales/run.ts'
 import type { Words } from '../../locales/words.ts'
 import { formatMetric, formatStepName, type Threshold } from '../../task/thresholds/threshold.ts'
@@ -30,7 +30,7 @@ export function thresholdLabel(expression: string, t: Words<RunTextKey>): string
 /** Name of the metric only: `p99`, `service p99`, `errors`. */
 function metricName(threshold: Threshold, t: Words<RunTextKey>): string {
   if (threshold.metric === 'custom') return threshold.figure
-  if (threshold.metric === 'stream') {
+  if (threshold.metric === 'stream' || threshold.metric === 'monitor') {
     const { step: _, ...ofRun } = threshold
     return formatMetric(ofRun)
   }
@@ -40,14 +40,14 @@ function metricName(threshold: Threshold, t: Words<RunTextKey>): string {
 }
 
 /** The measured value with its unit. */
-export function thresholdValue({ value, unit }: ThresholdResult): string {
-  return shownValue(value, unit)
+export function thresholdValue(result: ThresholdResult): string {
+  return shownResult(result)
 }
 
 function limitOf(threshold: Threshold): string {
   if ('stat' in threshold) return wholeTime(threshold.limit)
   return 'unit' in threshold
-    ? `${threshold.limit.toLocaleString('en', { maximumFractionDigits: 6 })}${threshold.unit}`
+    ? `${threshold.limit.toLocaleString('en', { maximumFractionDigits: 6 })}${threshold.unit.replace(/^\w/, ' $&')}`
     : `${String(threshold.limit)}%`
 }
 

@@ -15,6 +15,7 @@ import { abortRulesOf } from '../thresholds/abort-rules.ts'
 import { isSecretOfSource } from '../secret-sources.ts'
 import { rpsOf, startTimeOf } from '../load/script-load.ts'
 import { scenarioOptions } from '../script.ts'
+import { withoutMonitors } from './without-monitors.ts'
 
 /**
  * What older nodes of a cluster cannot execute. Before protocol 1.2, a node ignores what it does not know, and so sends
@@ -22,7 +23,8 @@ import { scenarioOptions } from '../script.ts'
  */
 
 /** A field or expression of the task that a worker with this minor version of the protocol does not know, or null. */
-export function unsupportedByWorker(spec: TaskSpec, minor: number): string | null {
+export function unsupportedByWorker(task: TaskSpec, minor: number): string | null {
+  const spec = withoutMonitors(task)
   return (
     (minor < 1 ? newerFeatureOf(spec) : null) ??
     unknownField(spec, minor) ??
@@ -39,14 +41,14 @@ export function unsupportedByMaster(spec: TaskSpec, minor: number): string | nul
   if (workloadsOf(spec).some((one) => abortRulesOf(one).isDetailed)) return 'abortOnFail, delayAbortEval'
   if (startTimeOf(spec) !== undefined) return 'startTime'
   const ofUsers = spec.script && spec.thresholds.find((expression) => /^"vus(_max)?"/.test(expression))
-  return ofUsers ?? thresholdWith(spec, 'status') ?? null
+  return ofUsers ?? thresholdWith(spec, 'status') ?? thresholdWith(spec, 'monitor') ?? null
 }
 
 function workloadsOf(spec: TaskSpec): TaskSpec[] {
   return [spec, ...scenarioTasks(spec).map((scenario) => scenario.spec)]
 }
 
-function thresholdWith(spec: TaskSpec, kind: 'status' | 'stream'): string | undefined {
+function thresholdWith(spec: TaskSpec, kind: 'status' | 'stream' | 'monitor'): string | undefined {
   return workloadsOf(spec)
     .flatMap(({ thresholds }) => thresholds)
     .find((expression) => {

@@ -2,6 +2,7 @@ import { valuesOfAuth } from '../workload/auth-values.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
 import { dataForScenario } from '../workload/large-texts.ts'
 import type { ScenarioSpec, TaskSpec } from '../task.ts'
+import { withoutMonitors } from '../running/without-monitors.ts'
 
 /** Longest name of a task. */
 const NAME_CHARACTERS = 200
@@ -15,7 +16,8 @@ export function hasScenarios(spec: TaskSpec): spec is TaskSpec & { scenarios: Re
  * Converts each scenario to an ordinary task, including the fields that it inherits. Unlike ordinary tasks, these can
  * have `load.startAfter`. Returns an empty list for a task without scenarios.
  */
-export function scenarioTasks({ scenarios = {}, data, ...task }: TaskSpec): { name: string; spec: TaskSpec }[] {
+export function scenarioTasks(whole: TaskSpec): { name: string; spec: TaskSpec }[] {
+  const { scenarios = {}, data, ...task } = withoutMonitors(whole)
   const logsIn = (scenario: ScenarioSpec): boolean => extractsAuth(scenario, task.auth)
   // Like the steps before a login, scenarios without one do not send its token.
   const withoutLogin = Object.values(scenarios).some(logsIn) ? withOwnAuth(task, 'none') : task

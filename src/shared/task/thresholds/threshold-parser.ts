@@ -12,6 +12,7 @@ import {
   type Threshold,
 } from './threshold.ts'
 import { STREAM_COUNTS, STREAM_METRICS, STREAM_TIMES } from './stream-threshold.ts'
+import { parseSeriesThreshold } from './series-threshold.ts'
 
 /**
  * Parses thresholds, also those of k6 (`k6-threshold.ts`). For response times, the name of the k6 metric may be left
@@ -40,7 +41,7 @@ const CONDITION = /^([a-z_][\w.]{0,60}(?:\([\d.]{1,8}\))?)\s*(<=|>=|<|>)\s*([^<>
 
 /** `problem.path` is empty; the caller fills in the path of the expression. */
 export function parseThreshold(text: string): ParsedThreshold {
-  return parseK6Threshold(text) ?? parseOwn(text)
+  return parseSeriesThreshold(text) ?? parseK6Threshold(text) ?? parseOwn(text)
 }
 
 function parseOwn(text: string): ParsedThreshold {

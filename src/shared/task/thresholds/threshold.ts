@@ -6,6 +6,7 @@ import { isK6Metric, ITERATION_DURATION } from './k6-metrics.ts'
 import { formatStatusFilter, parseStatusFilter } from './status-filter.ts'
 import { show } from '../../suggest.ts'
 import type { StreamCount, StreamDistribution, StreamTime } from './stream-threshold.ts'
+import { SIGNALS } from '../signals.ts'
 
 /** What a threshold can limit as a number or as a rate. */
 type Counted = 'requests' | 'responses' | 'iterations' | 'dropped' | 'stream'
@@ -19,6 +20,7 @@ type Counted = 'requests' | 'responses' | 'iterations' | 'dropped' | 'stream'
  *     stream.firstText.p95<1s · stream.tokensPerSecond.p50>30 · stream.tokens>=500/s
  *     login: p95<300ms · "Log in": errors<1% · p95(login)<300ms
  *     p95{status:200}<300ms · requests{status:5xx}<10 · login: requests{status:429}<1%
+ *     monitor.host.cpu.mean<80% · db: monitor.pool.waiting.max{subject:shop}<5
  *
  * After the name of a metric that a script has created, the limits are those of k6:
  *
@@ -37,7 +39,22 @@ export type Threshold = {
   | { metric: 'stream'; figure: 'tokensPerSecond'; speed: Stat; unit: ''; operator: Bound; limit: number }
   | { metric: 'stream'; figure: StreamCount; unit: '' | '/s'; operator: Bound; limit: number }
   | { metric: 'custom'; figure: MetricFigure; unit: ''; operator: Bound; limit: number }
+  | SeriesThreshold
 )
+
+/** Limits all monitored series with a signal or name, or only those of one monitor or subject. */
+export interface SeriesThreshold {
+  metric: 'monitor'
+  monitor?: string
+  series: string
+  subject?: string
+  /** Of the values of all seconds after the warm-up. */
+  statistic: Stat | 'last'
+  /** Of the limit: `%`, `ms`, `/s`, a size such as `MB` or `MB/s`, or none. */
+  unit: string
+  operator: Bound
+  limit: number
+}
 
 /**
  * A value of a metric that is not a trend. `count` is the sum of a counter. `rate` is a counter's mean per second, or
@@ -72,6 +89,8 @@ export interface ThresholdFigures extends StepFigures {
   ofStep(name: string): StepFigures | null
   /** The values of a metric that a script has created; null if there is none with this name. */
   ofMetric(name: string): MetricFigures | null
+  /** The worst value among the monitored series of a threshold, in the unit of its limit. */
+  ofSeries?(threshold: SeriesThreshold): number | null
   /** Whether some of the values that a threshold is about may be missing. */
   isIncomplete?(threshold: Threshold): boolean
 }
@@ -129,6 +148,7 @@ export function formatPlainThreshold(threshold: Threshold & { stat: Stat }): str
 
 /** Writes what is measured: `service.p99`, `login: errors`. */
 export function formatMetric(threshold: Threshold): string {
+  if (threshold.metric === 'monitor') return formatSeries(threshold)
   const of = threshold.step === undefined ? '' : `${formatStepName(threshold.step)}: `
   if (threshold.metric === 'custom') return `${of}${threshold.figure}`
   if (threshold.metric === 'stream') {
@@ -141,7 +161,15 @@ export function formatMetric(threshold: Threshold): string {
   return `${of}${metric === 'response' ? '' : `${metric}.`}${formatStat(stat)}${status}`
 }
 
-function formatStat(stat: Stat): string {
+function formatSeries({ monitor, series, statistic, subject }: SeriesThreshold): string {
+  const of = monitor === undefined ? '' : `${formatStepName(monitor)}: `
+  const name = Object.hasOwn(SIGNALS, series) || /^\w+$/.test(series) ? series : quoted(series)
+  const filter =
+    subject === undefined ? '' : `{subject:${/^\s|^["']|[{}]|\s$/.test(subject) ? quoted(subject) : subject}}`
+  return `${of}monitor.${name}.${formatStat(statistic)}${filter}`
+}
+
+function formatStat(stat: Stat | 'last'): string {
   return typeof stat === 'number' ? `p${stat}` : stat
 }
 
@@ -151,12 +179,16 @@ function statOf(threshold: Threshold): Stat | null {
 }
 
 function formatLimit(threshold: Threshold): string {
+  if (threshold.metric === 'monitor') return `${threshold.limit}${threshold.unit}`
   return 'stat' in threshold ? formatTime(threshold.limit) : `${threshold.limit}${unitOf(threshold)}`
 }
 
 /** Puts a name in quotes if it would otherwise be read as something else. */
 export function formatStepName(name: string): string {
-  if (/^[^\s:"'<>={}]+$/.test(name) && !isK6Metric(name)) return name
+  return /^[^\s:"'<>={}]+$/.test(name) && !isK6Metric(name) ? name : quoted(name)
+}
+
+function quoted(name: string): string {
   return name.includes('"') ? `'${name}'` : `"${name}"`
 }
 
@@ -248,6 +280,10 @@ function valueOfMetric(threshold: Threshold, metric: MetricFigures): number | nu
  */
 export function failsOnlyAtEnd(threshold: Threshold): boolean {
   if ('speed' in threshold) return false
+  if (threshold.metric === 'monitor')
+    return (
+      threshold.statistic === 'last' || threshold.statistic === (threshold.operator.startsWith('>') ? 'max' : 'min')
+    )
   const grows = 'unit' in threshold && (threshold.metric !== 'custom' || threshold.figure === 'count')
   return grows && threshold.unit !== '%' && threshold.operator.startsWith('>')
 }
@@ -257,7 +293,7 @@ export function failsOnlyAtEnd(threshold: Threshold): boolean {
  * pass, and other values count as 0. So `login_errors: count<5` passes if there was no error.
  */
 export function holdsUnmeasured(threshold: Threshold, figures: ThresholdFigures): boolean {
-  if (threshold.metric === 'stream') return false
+  if (threshold.metric === 'stream' || threshold.metric === 'monitor') return false
   // The metric was recorded, but its type does not have the figure that the threshold asks for.
   if (metricOf(threshold, figures) !== null) return false
   // The same goes for the status of a group.
@@ -269,6 +305,8 @@ export function holdsUnmeasured(threshold: Threshold, figures: ThresholdFigures)
 
 function unitOf(threshold: Threshold): Judgement['unit'] {
   if ('stat' in threshold) return 'ms'
+  // Result files have no unit for sizes.
+  if (threshold.metric === 'monitor') return (['ms', '%', '/s'] as const).find((unit) => unit === threshold.unit) ?? ''
   return 'unit' in threshold ? threshold.unit : '%'
 }
 
@@ -306,6 +344,8 @@ function valueOf(threshold: Threshold, figures: ThresholdFigures): number | null
       if (count === null || unitOf(threshold) === '') return count
       return measured.perSecond === undefined ? figures.perSecond(count, 'stream') : measured.perSecond(count, 'stream')
     }
+    case 'monitor':
+      return figures.ofSeries?.(threshold) ?? null
     case 'custom':
       return null
     case 'iterations':
