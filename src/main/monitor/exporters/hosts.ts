@@ -44,7 +44,7 @@ export const HOSTS: Exporter[] = [
   },
   {
     name: 'windows_exporter',
-    source: 'prometheus-community/windows_exporter',
+    source: 'prometheus-community/windows_exporter 0.25.1 and 0.31.3',
     kind: 'exporter',
     signals: {
       'host.cpu': windowsCpu,
@@ -63,7 +63,7 @@ export const HOSTS: Exporter[] = [
   },
   {
     name: 'cAdvisor',
-    source: 'google/cadvisor',
+    source: 'google/cadvisor 0.60.5',
     kind: 'exporter',
     subject: containerOf,
     // After a restart, the old container is reported for a while beside the new one, with another `id`.

@@ -4,7 +4,7 @@ import { first, gauge, limit, product, rate, scaled, secondsToMs } from './formu
 export const RUNTIMES: Exporter[] = [
   {
     name: 'process',
-    source: 'prometheus/client_golang',
+    source: 'prometheus/client_golang 1.24.1',
     kind: 'self',
     signals: {
       'process.cpu': rate('process_cpu_seconds_total'),
@@ -15,7 +15,7 @@ export const RUNTIMES: Exporter[] = [
   },
   {
     name: 'Node.js',
-    source: 'siimon/prom-client',
+    source: 'siimon/prom-client 15.1.3',
     kind: 'self',
     signals: {
       'runtime.loop_lag': secondsToMs(
@@ -27,7 +27,7 @@ export const RUNTIMES: Exporter[] = [
   },
   {
     name: 'Go',
-    source: 'prometheus/client_golang',
+    source: 'prometheus/client_golang 1.24.1',
     kind: 'self',
     signals: {
       'process.cpu_limit': limit('go_sched_gomaxprocs_threads'),
@@ -39,7 +39,7 @@ export const RUNTIMES: Exporter[] = [
   },
   {
     name: 'JVM',
-    source: 'micrometer-metrics/micrometer',
+    source: 'micrometer-metrics/micrometer 1.18.0-M1',
     kind: 'self',
     signals: {
       'process.cpu': first(
@@ -58,7 +58,7 @@ export const RUNTIMES: Exporter[] = [
   },
   {
     name: 'JVM',
-    source: 'prometheus/client_java',
+    source: 'prometheus/client_java 0.16.0 and 1.8.0',
     kind: 'self',
     signals: {
       // From version 1.0, the heap has the same names as in Micrometer.

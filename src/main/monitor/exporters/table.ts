@@ -1,9 +1,20 @@
+import { DATABASES } from './databases.ts'
 import type { Exporter } from './exporter.ts'
 import { HOSTS } from './hosts.ts'
+import { OPENTELEMETRY } from './opentelemetry.ts'
+import { POOLS } from './pools.ts'
 import { RUNTIMES } from './runtimes.ts'
+import { SERVERS } from './servers.ts'
 
 /** The most useful first. If two rows give the same signal for a subject, the first one counts. */
-export const EXPORTERS: readonly Exporter[] = [...HOSTS, ...RUNTIMES]
+export const EXPORTERS: readonly Exporter[] = [
+  ...POOLS,
+  ...HOSTS,
+  ...RUNTIMES,
+  ...DATABASES,
+  ...SERVERS,
+  ...OPENTELEMETRY,
+]
 
 /** Samples that show that the process is only an exporter, even if no row finds a series in it. */
 export const EXPORTER_MARKS: readonly string[] = [

@@ -1,0 +1,86 @@
+import type { Exporter } from './exporter.ts'
+import { constant, first, gauge, ifPresent, limit, rate, ratio, secondsToMs, sum } from './formulas.ts'
+
+const transactions = sum(rate('pg_stat_database_xact_commit'), rate('pg_stat_database_xact_rollback'))
+
+const redisMainThread = sum(
+  rate('redis_cpu_user_main_thread_seconds_total'),
+  rate('redis_cpu_sys_main_thread_seconds_total'),
+)
+
+/** Leaves out the commands of the exporter. Redis 7 names subcommands as in `config|get`. */
+const REDIS_COMMANDS = '{cmd!~"info|config.*|client.*|latency.*|slowlog.*"}'
+
+export const DATABASES: Exporter[] = [
+  {
+    name: 'PostgreSQL',
+    source: 'prometheus-community/postgres_exporter 0.11.1 and 0.20.1',
+    kind: 'exporter',
+    up: 'pg_up',
+    signals: {
+      'db.lock_waits': first(
+        ifPresent(
+          'pg_stat_activity_count{backend_type!=""}',
+          first(gauge('pg_stat_activity_count{wait_event_type="Lock"}'), constant(0)),
+        ),
+        // An estimate for versions without wait events: sessions that queue for a row ask for a tuple lock in these modes.
+        gauge('pg_locks_count{mode=~"exclusivelock|accessexclusivelock"}'),
+      ),
+      'db.query_time': first(
+        secondsToMs(ratio(rate('pg_stat_statements_seconds_total'), rate('pg_stat_statements_calls_total'))),
+        secondsToMs(ratio(rate('pg_stat_database_active_time_seconds_total'), transactions)),
+        ratio(rate('pg_stat_database_active_time'), transactions),
+      ),
+      'db.active': gauge('pg_stat_activity_count{state="active"}'),
+      'db.rate': transactions,
+      'db.connections': gauge('pg_stat_database_numbackends'),
+      'db.connections_limit': limit('pg_settings_max_connections'),
+    },
+  },
+  {
+    name: 'MySQL',
+    source: 'prometheus/mysqld_exporter 0.14.0',
+    kind: 'exporter',
+    up: 'mysql_up',
+    signals: {
+      'db.lock_waits': gauge('mysql_global_status_innodb_row_lock_current_waits'),
+      'db.query_time': secondsToMs(
+        ratio(
+          rate('mysql_perf_schema_events_statements_seconds_total'),
+          rate('mysql_perf_schema_events_statements_total'),
+        ),
+      ),
+      'db.active': gauge('mysql_global_status_threads_running'),
+      'db.rate': rate('mysql_global_status_questions'),
+      'db.connections': gauge('mysql_global_status_threads_connected'),
+      'db.connections_limit': limit('mysql_global_variables_max_connections'),
+      'server.refused': rate('mysql_global_status_connection_errors_total{error="max_connections"}'),
+    },
+  },
+  {
+    name: 'Redis',
+    source: 'oliver006/redis_exporter 1.45.0',
+    kind: 'exporter',
+    up: 'redis_up',
+    signals: {
+      'process.cpu': first(
+        redisMainThread,
+        sum(rate('redis_cpu_user_seconds_total'), rate('redis_cpu_sys_seconds_total')),
+      ),
+      // One thread executes all commands.
+      'process.cpu_limit': ifPresent('redis_cpu_user_main_thread_seconds_total', constant(1)),
+      'db.query_time': secondsToMs(
+        ratio(
+          rate(`redis_commands_duration_seconds_total${REDIS_COMMANDS}`),
+          rate(`redis_commands_total${REDIS_COMMANDS}`),
+        ),
+      ),
+      'db.rate': rate('redis_commands_processed_total'),
+      'db.connections': gauge('redis_connected_clients'),
+      'db.connections_limit': limit('redis_config_maxclients'),
+      'process.memory': gauge('redis_memory_used_bytes'),
+      'process.memory_limit': limit('redis_memory_max_bytes'),
+      'server.refused': rate('redis_rejected_connections_total'),
+    },
+  },
+]
