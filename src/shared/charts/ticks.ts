@@ -11,6 +11,18 @@ export function linearTicks(max: number, count = 4): number[] {
   return Array.from({ length: Math.floor(max / step + 1e-9) + 1 }, (_, i) => Number((i * step).toPrecision(12)))
 }
 
+/** Like {@link linearTicks}, for an axis that may begin below 0. */
+export function signedTicks(min: number, max: number, count = 4): number[] {
+  const ticks = linearTicks(max - min, count)
+  return [
+    ...ticks
+      .slice(1)
+      .map((tick) => -tick)
+      .reverse(),
+    ...ticks,
+  ].filter((tick) => tick >= min && tick <= max)
+}
+
 /** All powers of ten from `min` to `max`, which must be powers of ten themselves. */
 export function decadeTicks(min: number, max: number): number[] {
   const from = Math.round(Math.log10(min))

@@ -9,6 +9,8 @@ defineProps<{
   width: number
   times: number[]
   xOf: (ms: number) => number
+  /** For a horizontal axis that does not show the time of the run. */
+  xLabel?: (value: number) => string
   levels: { y: number; label: string }[]
 }>()
 </script>
@@ -31,7 +33,7 @@ defineProps<{
       :y="box.top + box.height + 15"
       :text-anchor="xOf(ms) > width - 18 ? 'end' : 'middle'"
     >
-      {{ elapsed(ms) }}
+      {{ (xLabel ?? elapsed)(ms) }}
     </text>
     <text v-for="level in levels" :key="`ty${level.label}`" :x="box.left - 8" :y="level.y + 4" text-anchor="end">
       {{ level.label }}

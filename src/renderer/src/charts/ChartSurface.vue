@@ -12,7 +12,7 @@ import ChartCursor from './ChartCursor.vue'
  * striped time ranges, event marks and a line at the current time. The `default` slot, which holds the chart, is drawn
  * below all of these, and the `labels` slot on top.
  */
-const props = defineProps<{ inset: Inset; label: string; flags?: boolean; plain?: boolean }>()
+const props = defineProps<{ inset: Inset; label: string; flags?: boolean; plain?: boolean; noTooltip?: boolean }>()
 const surface = useTemplateRef<HTMLElement>('surface')
 const size = useElementSize(surface)
 const charts = useRunCharts()
@@ -99,7 +99,7 @@ const cursor = useCrosshair(surface, box, charts)
           height: plotStyle.height,
         }"
       />
-      <ChartCursor :box="box" :width="size.width.value" :x-of="xOf" :tooltip="cursor.here.value" />
+      <ChartCursor :box="box" :width="size.width.value" :x-of="xOf" :tooltip="cursor.here.value && !noTooltip" />
     </template>
   </div>
 </template>

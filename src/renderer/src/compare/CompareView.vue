@@ -15,7 +15,7 @@ import { useText } from '../locales/use-text.ts'
 import ShareDialog from '../run/ShareDialog.vue'
 import CdfCard from './CdfCard.vue'
 import CompareTable from './CompareTable.vue'
-import OverlayChart from './OverlayChart.vue'
+import TimeOverlays from './TimeOverlays.vue'
 import { comparedStepTables } from '../../../shared/compare/step-changes.ts'
 import StepTable from '../components/StepTable.vue'
 
@@ -81,9 +81,7 @@ watch(() => props.ids.join(), load)
     <StepTable v-for="table in comparedStepTables(comparison, t)" :key="table.sub" v-bind="table" />
     <CompareTable v-for="(table, i) in comparisonTables(comparison, t)" :key="i" v-bind="table" />
     <CdfCard :histograms="results.map(({ histogram }) => histogram)" />
-    <CardBox v-for="stat in ['p50', 'p99'] as const" :key="stat" :title="stat" :sub="t('compare.overlay', { stat })">
-      <OverlayChart :runs="points" :stat="stat" :label="t('compare.overlay', { stat })" />
-    </CardBox>
+    <TimeOverlays :runs="points" :series="comparison.series ?? []" />
   </div>
 </template>
 

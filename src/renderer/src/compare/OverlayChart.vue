@@ -1,46 +1,32 @@
 <script setup lang="ts">
 import { computed, useTemplateRef } from 'vue'
-import { heightOn, latencyScale } from '../../../shared/charts/latency-scale.ts'
-import { latencySteps } from '../../../shared/charts/line-steps.ts'
 import { plotBox, spread, TIME_INSET } from '../../../shared/charts/plot-box.ts'
-import { timeTick } from '../../../shared/format.ts'
+import { elapsed } from '../../../shared/format.ts'
 import { timeTicks } from '../../../shared/charts/ticks.ts'
-import type { Point } from '../../../shared/results/summary.ts'
 import AxisLayer from '../charts/AxisLayer.vue'
 import { useElementSize } from '../composables/use-drawing.ts'
 import { RUN_COLOURS, RUN_LETTERS } from '../../../shared/compare/run-colours.ts'
+import type { Overlay } from './overlays.ts'
 
-/** One percentile of all runs over time, aligned at their start. Each line ends with the letter of its run. */
-const props = defineProps<{ runs: readonly (readonly Point[])[]; stat: 'p50' | 'p99'; label: string }>()
+/** One figure of all runs over time, aligned at their start. Each line ends with the letter of its run. */
+const props = defineProps<{ overlay: Overlay; label: string }>()
+/** The end of the second under the crosshair. */
+const cursorMs = defineModel<number | null>({ required: true })
 const surface = useTemplateRef<HTMLElement>('surface')
 const size = useElementSize(surface)
 const box = computed(() => plotBox(size.width.value, size.height.value, TIME_INSET))
-const toMs = computed(() => Math.max(...props.runs.map((points) => points.at(-1)?.atMs ?? 0), 2000))
-const scale = computed(() =>
-  latencyScale(
-    props.runs.flat().map((point) => ({ p50: point.p50, max: point[props.stat] })),
-    'log',
-    [],
-  ),
-)
+const toMs = computed(() => props.overlay.toMs)
+const axis = computed(() => props.overlay.axis)
 const xOf = (ms: number): number => box.value.left + (ms / toMs.value) * box.value.width
-const yOf = (ms: number): number => box.value.top + box.value.height * (1 - heightOn(scale.value, ms))
-const levels = computed(() => scale.value.ticks.map((ms) => ({ y: yOf(ms), label: timeTick(ms) })))
-const lines = computed(() => props.runs.map((points) => pathOf(points)))
+const yOf = (value: number): number => box.value.top + box.value.height * (1 - axis.value.heightOf(value))
+const levels = computed(() => axis.value.ticks.map((tick) => ({ y: yOf(tick), label: axis.value.label(tick) })))
+const lines = computed(() => props.overlay.lines.map(pathOf))
 const names = computed(() =>
   spread(
-    props.runs.flatMap((points, i) => {
-      const last = points.findLast((point) => point[props.stat] !== null)
-      return last === undefined
-        ? []
-        : [
-            {
-              letter: RUN_LETTERS[i] ?? '',
-              colour: RUN_COLOURS[i] ?? '',
-              x: xOf(last.atMs) + 5,
-              y: yOf(last[props.stat] ?? 0),
-            },
-          ]
+    props.overlay.lines.flatMap(({ x, values }, i) => {
+      const last = values.findLastIndex((value) => value !== null)
+      const [letter = '', colour = ''] = [RUN_LETTERS[i], RUN_COLOURS[i]]
+      return last < 0 ? [] : { letter, colour, x: xOf(x[last] ?? 0) + 5, y: yOf(values[last] ?? 0) }
     }),
     13,
     box.value.top + 4,
@@ -48,19 +34,29 @@ const names = computed(() =>
   ),
 )
 
-function pathOf(points: readonly Point[]): string {
-  return latencySteps(points, 1000)
-    .map(({ x, point }, i, steps) => {
-      const value = point?.[props.stat] ?? null
-      if (value === null) return ''
-      return `${steps[i - 1]?.point == null ? 'M' : 'L'}${xOf(x).toFixed(1)} ${yOf(value).toFixed(1)}`
-    })
+function pathOf({ x, values }: Overlay['lines'][number]): string {
+  return values
+    .map((value, i) =>
+      value === null ? '' : `${values[i - 1] == null ? 'M' : 'L'}${xOf(x[i] ?? 0).toFixed(1)} ${yOf(value).toFixed(1)}`,
+    )
     .join('')
+}
+
+function point({ offsetX }: PointerEvent): void {
+  const share = (offsetX - box.value.left) / box.value.width
+  cursorMs.value = share > 0 && share <= 1 ? Math.ceil((share * toMs.value) / 1000) * 1000 : null
 }
 </script>
 
 <template>
-  <div ref="surface" class="overlay" role="img" :aria-label="label">
+  <div
+    ref="surface"
+    class="overlay"
+    role="img"
+    :aria-label="label"
+    @pointermove="point"
+    @pointerleave="cursorMs = null"
+  >
     <template v-if="size.width.value > 0">
       <AxisLayer
         :box="box"
@@ -82,6 +78,16 @@ function pathOf(points: readonly Point[]): string {
           {{ name.letter }}
         </text>
       </svg>
+      <div
+        v-if="cursorMs !== null"
+        class="cursor"
+        :style="{ left: `${xOf(cursorMs - 500)}px`, top: `${box.top}px`, height: `${box.height}px` }"
+      >
+        <div class="card">
+          <b>{{ elapsed(cursorMs) }}</b>
+          <p v-for="(line, i) in overlay.lines" :key="i"><b>{{ RUN_LETTERS[i] }}</b> {{ line.textAt(cursorMs) }}</p>
+        </div>
+      </div>
     </template>
   </div>
 </template>
@@ -90,6 +96,20 @@ function pathOf(points: readonly Point[]): string {
 .overlay {
   position: relative;
   height: 200px;
+}
+.overlay > * {
+  pointer-events: none;
+}
+.cursor {
+  position: absolute;
+  border-left: 1px solid var(--text-2);
+}
+.card {
+  margin-left: 6px;
+  padding: 4px 8px;
+  font-size: 11px;
+  line-height: 16px;
+  white-space: nowrap;
 }
 svg {
   position: absolute;

@@ -18,6 +18,17 @@ export function useElementSize(element: Readonly<Ref<HTMLElement | null>>): {
   return { width, height }
 }
 
+/** Tracks whether any part of an element is scrolled into view. */
+export function useInSight(element: Readonly<Ref<HTMLElement | null>>): Ref<boolean> {
+  const isInSight = ref(false)
+  const observer = new IntersectionObserver((entries) => (isInSight.value = entries.at(-1)?.isIntersecting ?? false))
+  onMounted(() => {
+    if (element.value !== null) observer.observe(element.value)
+  })
+  onBeforeUnmount(() => observer.disconnect())
+  return isInSight
+}
+
 /**
  * Returns a function that requests a call of `draw`, at most once per frame. While the window is hidden, the call is
  * put off until it is shown again.

@@ -1,4 +1,5 @@
 import '../../../shared/locales/load-chinese.ts'
+import { targetText } from '../../../shared/locales/target.ts'
 import { trendText } from '../../../shared/locales/trend.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { chartText } from '../../../shared/locales/charts.ts'
@@ -33,6 +34,7 @@ export const dictionary = {
   ...scenarioText,
   ...runText,
   ...chartText,
+  ...targetText,
   ...trendText,
   ...capacityText,
   ...recordText,

@@ -1,11 +1,15 @@
 <script setup lang="ts">
-import { computed, nextTick, toRef, useTemplateRef } from 'vue'
+import { computed, nextTick, shallowRef, toRef, useTemplateRef } from 'vue'
+import { useRoute } from 'vue-router'
 import type { RunView } from '../../../shared/results/run.ts'
 import { latencyScale, type LatencyScale } from '../../../shared/charts/latency-scale.ts'
 import { DEMO_NAME } from '../../../shared/task/demo-task.ts'
 import StripesLegend from '../charts/StripesLegend.vue'
 import { provideRunCharts } from '../charts/run-charts.ts'
 import EmptyState from '../components/EmptyState.vue'
+import CurveCard from './findings/CurveCard.vue'
+import { evidenceIn, type Evidence } from './findings/evidence.ts'
+import FindingsCard from './findings/FindingsCard.vue'
 import { failedToStart, gotNoResponse } from '../labels/run-state.ts'
 import { useShortcuts } from '../composables/use-keys.ts'
 import { useText } from '../locales/use-text.ts'
@@ -30,6 +34,7 @@ import SecondCard from './SecondCard.vue'
 import StatusCodesCard from './StatusCodesCard.vue'
 import StepsCard from './StepsCard.vue'
 import StreamCard from './StreamCard.vue'
+import TargetCard from './target/TargetCard.vue'
 import TimeCharts from './TimeCharts.vue'
 import VerdictLine from './VerdictLine.vue'
 import { latencyThresholds } from '../../../shared/results/views/labels.ts'
@@ -87,6 +92,14 @@ async function showLatencyChart(): Promise<void> {
   screen.value?.querySelector('.latency')?.scrollIntoView({ block: 'nearest' })
 }
 
+const evidence = shallowRef(evidenceIn(useRoute().query))
+
+function showEvidence(finding: Evidence): void {
+  // A copy, so that a second click scrolls there again.
+  if (finding.series.length > 0) evidence.value = { ...finding }
+  else screen.value?.querySelector<HTMLElement>('.curve')?.focus()
+}
+
 useShortcuts({
   l: () => (charts.scale.value = charts.scale.value === 'log' ? 'linear' : 'log'),
   w: () => {
@@ -106,6 +119,7 @@ useShortcuts({
     <RunHeader :view="view" />
     <RunBanners :view="view" :rows="generators" :newest="series.newest.value" />
     <VerdictLine :view="view" />
+    <FindingsCard v-if="view.diagnosis" class="part" :diagnosis="view.diagnosis" @show="showEvidence" />
     <ScenariosCard v-if="view.scenarios" :view="view" />
     <VerdictLine v-if="scenario" class="part" :view="shown" />
     <EmptyState v-if="failedToStart(view)" :title="t('run.notStarted')" :text="t('run.notStartedAdvice')" />
@@ -121,12 +135,18 @@ useShortcuts({
               v-if="!gotNoResponse(shown)"
               v-bind="{ scale, thresholds, main, details }"
               :is-loading="series.isLoading.value"
-            />
-            <NoResponseCard v-else-if="main" :view="shown" />
+            >
+              <TargetCard v-if="main && view.monitoring" :monitoring="view.monitoring" :chosen="evidence" />
+            </TimeCharts>
+            <template v-else-if="main">
+              <NoResponseCard :view="shown" />
+              <TargetCard v-if="view.monitoring" :monitoring="view.monitoring" :chosen="evidence" />
+            </template>
           </div>
           <div class="column">
             <template v-if="main">
               <SecondCard v-if="charts.second.value !== null" class="whole" :view="view" />
+              <CurveCard v-if="view.diagnosis?.curve" :curve="view.diagnosis.curve" />
               <StreamCard v-if="shown.stream" :stream="shown.stream" />
               <ErrorsCard :view="shown" />
               <StatusCodesCard class="whole" :view="shown" />

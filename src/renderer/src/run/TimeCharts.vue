@@ -12,7 +12,7 @@ import { useText } from '../locales/use-text.ts'
 import ChartCard from './ChartCard.vue'
 import EventList from './EventList.vue'
 
-/** The charts over time: the rates, the response times and the heat map. */
+/** The charts over time: the rates, the response times, those in the slot, and the heat map. */
 defineProps<{
   scale: LatencyScale
   thresholds: { label: string; ms: number }[]
@@ -78,6 +78,7 @@ const scales = computed(() => [
     </template>
     <LatencyChart :scale="scale" :thresholds="thresholds" />
   </ChartCard>
+  <slot />
   <ChartCard v-if="details" class="heat" :title="t('run.heat')" :sub="t('run.heatSub')"
     ><HeatMap :scale="scale"
   /></ChartCard>

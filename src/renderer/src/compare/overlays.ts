@@ -1,0 +1,60 @@
+import { latencyColumns, monitoredColumns, type Column } from '../../../shared/charts/columns.ts'
+import { pointAt } from '../../../shared/charts/plot-box.ts'
+import type { ComparedSeries } from '../../../shared/compare/series.ts'
+import { latency } from '../../../shared/format.ts'
+import type { Language } from '../../../shared/messages/message.ts'
+import type { Point } from '../../../shared/results/summary.ts'
+import { seriesValue } from '../../../shared/results/views/series-text.ts'
+import { MAX_COLUMNS } from '../charts/run-charts.ts'
+import { latencyAxis, seriesAxis, type ValueAxis } from '../charts/value-axis.ts'
+
+/** One figure of all compared runs over time. */
+export interface Overlay {
+  /** One for each run. */
+  lines: { x: number[]; values: Column; textAt: (atMs: number) => string }[]
+  axis: ValueAxis
+  toMs: number
+}
+
+type Runs = readonly (readonly Point[])[]
+
+export function latencyOverlay(runs: Runs, stat: 'p50' | 'p99'): Overlay {
+  const lines = runs.map((points) => {
+    const { x, columns } = latencyColumns(points, 1000, MAX_COLUMNS)
+    return { x, values: columns[stat], textAt: (atMs: number) => latency(secondAt(points, atMs)?.[stat] ?? null) }
+  })
+  return {
+    lines,
+    axis: latencyAxis(runs.flat().map((point) => ({ p50: point.p50, max: point[stat] }))),
+    toMs: endOf(runs),
+  }
+}
+
+export function seriesOverlay(runs: Runs, series: ComparedSeries, language: Language): Overlay {
+  const lines = runs.map((points, run) => {
+    const index = series.runs[run]?.index
+    if (index === undefined) return { x: [], values: [], textAt: () => seriesValue(null, series.unit) }
+    const { x, columns } = monitoredColumns(points, [index], 1000, MAX_COLUMNS)
+    const textAt = (atMs: number): string =>
+      seriesValue(secondAt(points, atMs)?.monitored?.[index], series.unit, language)
+    return { x, values: columns[index] ?? [], textAt }
+  })
+  return {
+    lines,
+    axis: seriesAxis(
+      series.unit,
+      lines.flatMap(({ values }) => values),
+    ),
+    toMs: endOf(runs),
+  }
+}
+
+/** Null if the run has no such second, for example because it was shorter. */
+function secondAt(points: readonly Point[], atMs: number): Point | null {
+  const nearest = pointAt(points, atMs)
+  return nearest !== null && Math.abs(nearest.atMs - atMs) < 1000 ? nearest : null
+}
+
+function endOf(runs: Runs): number {
+  return Math.max(...runs.map((points) => points.at(-1)?.atMs ?? 0), 2000)
+}
