@@ -1,4 +1,5 @@
 import type { Point, Summary } from '../../shared/results/summary.ts'
+import type { MonitorSpec, TracingSpec } from '../../shared/task/monitor.ts'
 import type {
   AuthSpec,
   DataSpec,
@@ -52,13 +53,34 @@ export interface TransportInput extends Partial<Omit<TransportSpec, 'timeout' | 
 }
 
 interface SharedFields extends Partial<
-  Omit<TaskSpec, 'load' | 'request' | 'steps' | 'scenarios' | 'transport' | 'auth' | 'tags' | 'vars' | 'env' | 'data'>
+  Omit<
+    TaskSpec,
+    | 'load'
+    | 'request'
+    | 'steps'
+    | 'scenarios'
+    | 'transport'
+    | 'auth'
+    | 'tags'
+    | 'vars'
+    | 'env'
+    | 'data'
+    | 'monitors'
+    | 'tracing'
+  >
 > {
   auth?: AuthInput | 'none'
   tags?: Record<string, Value>
   vars?: Record<string, Value>
   env?: Record<string, Value>
   data?: Record<string, Partial<DataSpec>>
+  monitors?: (string | MonitorInput)[]
+  tracing?: boolean | TracingSpec
+}
+
+interface MonitorInput extends Omit<MonitorSpec, 'name' | 'interval'> {
+  name?: string
+  interval?: string | number
 }
 
 /** Fields of `auth` that have a default are optional. */

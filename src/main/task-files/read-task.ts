@@ -13,6 +13,7 @@ import { authOf } from './fields/credentials.ts'
 import { flaggedData } from './sources/data-flags.ts'
 import { K6_SETTINGS, longFlag } from './sources/k6-flags.ts'
 import { applyLoadFlags } from './fields/load.ts'
+import { addMonitors, flaggedMonitors } from './fields/monitors.ts'
 import { applyRequestFlags, readRequestFiles } from './fields/request.ts'
 import type { RunFlags } from './sources/run-flags.ts'
 import { chosenScenario, preferFlags } from './fields/scenarios.ts'
@@ -60,6 +61,8 @@ export async function readTask(
   applyLoadFlags(raw, flags, problems, notes)
   const transport = await applyConnectionFlags(raw, flags, problems)
   applyResultFlags(raw, flags, problems)
+  const monitors = flaggedMonitors(flags, problems)
+  addMonitors(raw, monitors)
   applyVariables(raw, flags, server, problems, notes)
   preferFlags(raw, { transport, auth: raw.auth !== writtenAuth }, flags)
   await readDataFiles(raw, target, flags, problems, notes)
@@ -183,7 +186,7 @@ function applyVariables(
     [
       ...JSON.stringify(
         [
-          ...['request', 'steps', 'checks', 'flow', 'draw', 'auth', 'scenarios'].map((name) => raw[name]),
+          ...['request', 'steps', 'checks', 'flow', 'draw', 'auth', 'scenarios', 'monitors'].map((name) => raw[name]),
           isRecord(raw.transport) ? raw.transport['passphrase'] : '',
         ],
         // Programs can pass a bigint, which JSON does not have. The parser refuses it later.

@@ -1,15 +1,11 @@
 import { isRecord } from '../records.ts'
+import { hostPart } from '../task/request/url-host.ts'
 import { withoutFirstScenario } from '../task/schema/scenario-schema.ts'
 import { fieldsOf, mapUrls, requestUrls, type Fields } from './task-urls.ts'
 
 /** Variables that name a server, as in `{{vars.base}}/orders`. They are replaced before the run. */
 
 const VARIABLE = /\{\{\s*(?:raw\s+)?(env|vars)\.([A-Za-z_][\w-]*)\s*\}\}/g
-
-/** The beginning of a URL, up to its path. */
-function hostPart(url: string): string {
-  return /^(?:(?:[a-z][a-z0-9+.-]*|\{\{[^{}]*\}\}):\/\/)?(?:\{\{[^{}]*\}\}|[^/?#{])*/i.exec(url)?.[0] ?? ''
-}
 
 export function hasHostVariable(url: unknown): url is string {
   return typeof url === 'string' && hostPart(url).includes('{{')

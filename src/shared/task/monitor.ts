@@ -1,5 +1,10 @@
 import type { SeriesUnit, Signal } from './signals.ts'
 
+export const MAX_MONITORS = 10
+/** Per monitor. */
+export const MAX_CUSTOM_SERIES = 20
+export const UNITS: readonly SeriesUnit[] = ['share', 'cores', 'ms', 'bytes', 'bytes/s', '/s', '']
+
 /** A source of the target's own metrics, which is read during a run. */
 export interface MonitorSpec {
   /** Unique in the task. Default: host and port. */

@@ -87,7 +87,26 @@ const weighted = {
   ],
   auth: { type: 'api-key', name: 'key', in: 'query', value: 'k' },
 }
+const monitors = [
+  'localhost:9100/metrics',
+  {
+    name: 'shop',
+    url,
+    type: 'prometheus',
+    labels: { job: 'shop' },
+    interval: '15s',
+    series: [{ name: 'Mail queue', query: 'sum(jobs)', role: 'queue', unit: '/s' }],
+    auth: { type: 'bearer', token: 't' },
+    headers: { 'X-Scope-OrgID': 'shop' },
+    insecure: true,
+    cacert: pem('CERTIFICATE'),
+    cert: pem('CERTIFICATE'),
+    key: pem('PRIVATE KEY'),
+  },
+]
 const shared = {
+  monitors,
+  tracing: { sampled: 0.07, link: 'https://traces.test/{traceId}' },
   schema: 'stampede.task/1',
   name: 'Shop',
   env: { PASSWORD: 'p' },
@@ -137,5 +156,10 @@ export const EVERY_FIELD: Record<string, object> = {
   hex: { load, request: { url: 'tcp://shop.test:1', sendHex: '0d0a' } },
   base64: { load, request: { url: 'ws://shop.test/', sendBase64: 'AAAA' } },
   grpc: { load, request: { url: 'grpc://shop.test:1/a.B/C', message: '{}', proto: 'a.proto', descriptor: 'AAAA' } },
-  script: { script, scenarios: { a: { load, script: { exec: 'buy', env: { A: '1' } } }, b: { load } } },
+  script: {
+    script,
+    monitors,
+    tracing: true,
+    scenarios: { a: { load, script: { exec: 'buy', env: { A: '1' } } }, b: { load } },
+  },
 }

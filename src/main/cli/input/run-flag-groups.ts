@@ -109,6 +109,11 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--allow-saturated', text: 'apply thresholds even if this machine was too slow to send the load in time' },
   ],
   'Output and history:': [
+    {
+      flags: '--monitor <[name=]url>',
+      text: 'read the Prometheus metrics of the target during the run; repeatable',
+      many: true,
+    },
     { flags: '--json', text: 'print the result as JSON' },
     { flags: '--ndjson', text: 'print one JSON line per second, then the summary' },
     { flags: '--summary-export <file>', text: 'write the result in the format of k6 --summary-export' },

@@ -69,6 +69,8 @@ export interface RunFlags extends NodeFlags, DataFlags, RequestLogFlags {
   check?: string[]
   threshold?: string[]
   abortOnFail?: boolean
+  /** `URL` or `name=URL`. */
+  monitor?: string[]
   allowSaturated?: boolean
   threads?: string
   local?: boolean

@@ -9,8 +9,16 @@ import { thresholdRow, thresholdText } from './checks/threshold-form.ts'
 import { withoutMasks, authForm, authInput, ownAuthForm, ownAuthInput } from './connection/auth-form.ts'
 import { dataInput, dataRows, type DataRow } from './data/data-form.ts'
 import { filled } from './fields/filled.ts'
-import { pairsOf, type Pair } from './fields/pairs.ts'
+import { named, pairsOf, type Pair } from './fields/pairs.ts'
 import { loadForm, loadInput } from './load/load-form.ts'
+import {
+  monitorForm,
+  monitorsInput,
+  tracingForm,
+  tracingInput,
+  type MonitorForm,
+  type TracingForm,
+} from './monitors/monitor-form.ts'
 import { requestInput } from './request/request-form.ts'
 import type { ScenarioForm, ScenariosForm, WorkloadForm } from './scenarios/scenario-form.ts'
 import { flowForm, flowInput } from './steps/flow-form.ts'
@@ -34,6 +42,8 @@ export interface TaskForm extends ScenariosForm {
   /** Templates of values that are drawn once per iteration. */
   draw: Pair[]
   data: DataRow[]
+  monitors: MonitorForm[]
+  tracing: TracingForm
 }
 
 /** Returns a new task with a low default load. Only the URL is missing. */
@@ -54,6 +64,8 @@ export function taskForm(spec: TaskSpec): TaskForm {
     env: pairsOf(spec.env),
     draw: pairsOf(spec.draw),
     data: dataRows(spec.data),
+    monitors: (spec.monitors ?? []).map(monitorForm),
+    tracing: tracingForm(spec.tracing),
   }
 }
 
@@ -113,6 +125,7 @@ export function importInto(
     Object.assign(form, imported, {
       env: imported.env.filter(({ value }) => value !== MASK),
       auth: withoutMasks(imported.auth),
+      monitors: imported.monitors.map((one) => ({ ...one, auth: withoutMasks(one.auth) })),
     })
     return
   }
@@ -186,6 +199,8 @@ function sharedInput(form: TaskForm, protocol: Protocol): Record<string, unknown
     ...named('tags', form.tags),
     ...named('vars', form.vars),
     ...named('env', form.env),
+    ...monitorsInput(form.monitors),
+    ...tracingInput(form.tracing),
   }
   if (form.script !== null) return { ...common, script: form.script }
   const data = dataInput(form.data)
@@ -297,9 +312,4 @@ function transportInput(transport: TransportSpec, protocol: Protocol): Record<st
   if (protocol === 'http') return given
   const { protocol: _, follow: __, ...common } = given
   return common
-}
-
-function named(key: 'vars' | 'env' | 'draw' | 'tags', rows: readonly Pair[]): Record<string, Record<string, string>> {
-  const filled = rows.filter(({ name, value }) => name.trim() !== '' || value !== '')
-  return filled.length === 0 ? {} : { [key]: Object.fromEntries(filled.map(({ name, value }) => [name.trim(), value])) }
 }

@@ -9,6 +9,7 @@ import { expressions } from './expressions.ts'
 import { flow } from './flow.ts'
 import { imports } from './imports.ts'
 import { lanes } from './lanes.ts'
+import { monitorFields } from './monitor-fields.ts'
 import { project } from './project.ts'
 import { proto } from './proto.ts'
 import { record } from './record.ts'
@@ -35,6 +36,7 @@ export const english = {
   ...flow,
   ...imports,
   ...lanes,
+  ...monitorFields,
   ...project,
   ...proto,
   ...record,

@@ -12,3 +12,8 @@ export function hostOf(url: URL): string {
 export function endpointOf(url: URL): { host: string; port: number } {
   return { host: hostOf(url), port: url.port === '' ? (url.protocol === 'https:' ? 443 : 80) : Number(url.port) }
 }
+
+/** The beginning of a URL, up to its path. It can have variables. */
+export function hostPart(url: string): string {
+  return /^(?:(?:[a-z][a-z0-9+.-]*|\{\{[^{}]*\}\}):\/\/)?(?:\{\{[^{}]*\}\}|[^/?#{])*/i.exec(url)?.[0] ?? ''
+}

@@ -72,12 +72,16 @@ const variant = (type: AuthSpec['type'], properties: Record<string, object>, req
   additionalProperties: false,
 })
 
+export const BASIC_AND_BEARER: object[] = [
+  variant('basic', { username: text, password: text }, ['username']),
+  variant('bearer', { token: text }, ['token']),
+]
+
 export const authField = field(readAuth, {
   description: "Authentication of the requests. Write secrets as '{{env.NAME}}'.",
   oneOf: [
     { const: 'none', description: 'In a scenario or step: do not use the authentication of the task.' },
-    variant('basic', { username: text, password: text }, ['username']),
-    variant('bearer', { token: text }, ['token']),
+    ...BASIC_AND_BEARER,
     variant('api-key', { name: text, in: { enum: ['header', 'query'] }, value: text }, ['name', 'value']),
     variant(
       'oauth2',
@@ -112,7 +116,7 @@ export function authConflicts({ auth, request, steps }: Pick<TaskSpec, 'auth' | 
     : [problem(joinPath('request.headers', own), msg('auth.headerTwice', { header: own }), msg('hint.removeOne'))]
 }
 
-function readAuth(written: unknown, refuse: Refuse): AuthSpec | 'none' | undefined {
+export function readAuth(written: unknown, refuse: Refuse): AuthSpec | 'none' | undefined {
   if (written === 'none') return written
   if (!isRecord(written)) return refuse(msg('auth.notObject', { value: show(written) }), EXAMPLE)
   const type = readType(written['type'], refuse)

@@ -165,7 +165,7 @@ function readUrl(value: unknown, refuse: Refuse): string | undefined {
     : url
 }
 
-function readHeaders(value: unknown, refuse: Refuse): Headers | undefined {
+export function readHeaders(value: unknown, refuse: Refuse): Headers | undefined {
   if (!isRecord(value)) return refuse(msg('header.notObject', { value: show(value) }), HEADER_EXAMPLE)
   const entries = Object.entries(value)
   if (entries.length > MAX_HEADERS)

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { MONITOR_URL_META } from './monitor-schema.ts'
 import { taskSchema } from './task-schema.ts'
 
 /**
@@ -21,6 +22,8 @@ export function taskFileSchema(): Schema {
   const task = withShortForms(document)
   const properties = task['properties'] as Record<string, Schema>
   const scenarios = properties['scenarios']!
+  const monitors = properties['monitors']!
+  const { description, ...tracing } = properties['tracing']!
   return {
     $schema,
     title: 'Stampede task',
@@ -29,6 +32,8 @@ export function taskFileSchema(): Schema {
     properties: {
       ...properties,
       scenarios: { ...scenarios, additionalProperties: withShortForms(scenarios['additionalProperties'] as Schema) },
+      monitors: { ...monitors, items: { anyOf: [monitors['items'], MONITOR_URL_META] } },
+      tracing: { description, anyOf: [tracing, { type: 'boolean' }] },
     },
   }
 }

@@ -6,6 +6,8 @@ import { bodyConflicts } from './body-schema.ts'
 import { AppError, problem } from '../../errors.ts'
 import { loadConflicts, loadInconsistencies, loadShape, stageKeys } from './load-schema.ts'
 import { canonicalData, dataObject, dataRecord } from './data-schema.ts'
+import { monitorProblems } from './monitor-problems.ts'
+import { monitorKeys, monitorList, tracingField, tracingKeys } from './monitor-schema.ts'
 import { namedValues } from './names-schema.ts'
 import { flowProblems } from '../workload/flow-problems.ts'
 import { isSame, plainInput } from '../../plain-input.ts'
@@ -67,6 +69,8 @@ export const taskSchema = z
     script: scriptField.optional(),
     env: namedValues('env').optional(),
     data: dataRecord.optional(),
+    monitors: monitorList.optional(),
+    tracing: tracingField.optional(),
   })
   .meta({
     anyOf: [
@@ -91,6 +95,8 @@ const keys: KnownKeys = {
   ...commonKeys,
   'data.*': Object.keys(dataObject.shape),
   'scenarios.NAME.load': ['startAfter'],
+  ...monitorKeys,
+  ...tracingKeys,
 }
 const scenarioKeys: KnownKeys = {
   '': Object.keys(scenarioObject.shape),
@@ -166,6 +172,7 @@ function inconsistencies(
       ...protocolsOf(specs[i]!, written),
     ]),
     ...userRowProblems(spec, specs),
+    ...monitorProblems(spec.monitors ?? [], spec),
     ...(hasScenarios(spec) ? [...thresholdProblems(spec), ...uniqueDataProblems(spec)] : []),
   ]
 }
@@ -322,6 +329,8 @@ function canonicalWorkload(task: Parsed): TaskSpec {
     ...filled('vars', task.vars),
     ...filled('env', task.env),
     ...filled('draw', task.draw),
+    ...(task.monitors?.length ? { monitors: task.monitors } : {}),
+    ...(task.tracing && { tracing: task.tracing }),
   }
 }
 

@@ -182,7 +182,7 @@ function readProxy(value: unknown, refuse: Refuse): string | undefined {
   return URL.canParse(whole) ? whole : refuse(msg('proxy.addressInvalid', { address: show(rest) }), hint)
 }
 
-function readPem(label: string) {
+export function readPem(label: string) {
   return (value: unknown, refuse: Refuse): string | undefined => {
     const hint = msg('tls.pastePem')
     if (typeof value !== 'string' || !value.includes(`${label}-----`) || !value.includes('-----BEGIN'))

@@ -52,3 +52,9 @@ function encoded(written: string): string {
   const { text, restore } = maskVariables(written)
   return restore(encodeURIComponent(text).replaceAll('%7B', '{').replaceAll('%7D', '}'))
 }
+
+/** The rows as an object under `key`, or nothing if all are empty. */
+export function named(key: string, rows: readonly Pair[]): Record<string, Record<string, string>> {
+  const filled = rows.filter(({ name, value }) => name.trim() !== '' || value !== '')
+  return filled.length === 0 ? {} : { [key]: Object.fromEntries(filled.map(({ name, value }) => [name.trim(), value])) }
+}

@@ -1,0 +1,73 @@
+import { exact } from '../../../../shared/quantity.ts'
+import type { MonitorSpec, TracingSpec } from '../../../../shared/task/monitor.ts'
+import { authForm, authInput, type AuthForm } from '../connection/auth-form.ts'
+import { filled } from '../fields/filled.ts'
+import { named, pairsOf, type Pair } from '../fields/pairs.ts'
+
+/** A monitor as it is typed. An empty field has its default. */
+export interface MonitorForm extends Pick<MonitorSpec, 'name' | 'url' | 'type'> {
+  interval: string
+  labels: Pair[]
+  headers: Pair[]
+  series: SeriesRow[]
+  auth: AuthForm
+  insecure: boolean
+  cacert: string
+  cert: string
+  key: string
+}
+
+export type SeriesRow = Record<'name' | 'query' | 'role' | 'unit', string>
+
+export interface TracingForm {
+  isOn: boolean
+  /** In percent. */
+  sampled: string
+  link: string
+}
+
+export function monitorForm({ labels, headers, series = [], auth, ...fields }: Partial<MonitorSpec> = {}): MonitorForm {
+  return {
+    name: '',
+    url: '',
+    interval: '',
+    insecure: false,
+    cacert: '',
+    cert: '',
+    key: '',
+    ...fields,
+    labels: pairsOf(labels),
+    headers: pairsOf(headers),
+    series: series.map((one) => ({ role: '', unit: '', ...one })),
+    auth: authForm(auth),
+  }
+}
+
+/** Returns the input for the parser. */
+export function monitorInput(form: MonitorForm): Record<string, unknown> {
+  const { name, url, type = '', interval, labels, headers, series, auth, insecure, cacert, cert, key } = form
+  const rows = series.map(({ name, query, role, unit }) => ({ name: name.trim(), query, ...filled({ role, unit }) }))
+  return {
+    ...filled({ name: name.trim(), type, interval, cacert, cert, key }),
+    url,
+    ...named('labels', labels),
+    ...named('headers', headers),
+    ...(rows.length > 0 && { series: rows }),
+    ...authInput(auth),
+    ...(insecure && { insecure }),
+  }
+}
+
+export function monitorsInput(forms: readonly MonitorForm[]): { monitors?: unknown[] } {
+  return forms.length === 0 ? {} : { monitors: forms.map(monitorInput) }
+}
+
+export function tracingForm(tracing: TracingSpec | undefined): TracingForm {
+  const { sampled, link = '' } = tracing ?? {}
+  return { isOn: tracing !== undefined, sampled: sampled === undefined ? '' : String(exact(sampled * 100)), link }
+}
+
+export function tracingInput({ isOn, sampled, link }: TracingForm): { tracing?: unknown } {
+  const percent = sampled.trim().replace(/(?<=[^%])$/, '%')
+  return isOn ? { tracing: filled({ sampled: percent, link }) } : {}
+}

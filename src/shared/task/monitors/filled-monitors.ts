@@ -1,0 +1,59 @@
+import { joinPath } from '../../plain-input.ts'
+import { EXPRESSIONS } from '../masking.ts'
+import type { MonitorSpec } from '../monitor.ts'
+import { readTargetUrl } from '../request/target-url.ts'
+import { hostPart } from '../request/url-host.ts'
+import { ofEach } from '../secrets/masked-values.ts'
+import type { TaskSpec } from '../task.ts'
+
+/** Monitors keep their variables until they are read, so that secrets stay in `env`, where they are masked. */
+
+export type MonitorValues = Pick<TaskSpec, 'vars' | 'env'>
+
+/** The monitors of a task with the values of their variables. They contain secrets. */
+export function filledMonitors(spec: MonitorValues & Pick<TaskSpec, 'monitors'>): MonitorSpec[] {
+  return (spec.monitors ?? []).map((monitor) =>
+    mapMonitorTexts(monitor, (text, path) => (path === 'url' ? filledUrl(text, spec) : filledText(text, spec))),
+  )
+}
+
+/** Applies a change to each text that can have variables. `path` is relative to the monitor. */
+export function mapMonitorTexts(monitor: MonitorSpec, change: (text: string, path: string) => string): MonitorSpec {
+  const { url, labels, headers, auth, series, key } = monitor
+  const inFields = <T extends Record<string, string>>(fields: T, at: string): T =>
+    ofEach(fields, (text, name) => change(text, joinPath(at, name))) as T
+  return {
+    ...monitor,
+    url: change(url, 'url'),
+    ...(labels && { labels: inFields(labels, 'labels') }),
+    ...(headers && { headers: inFields(headers, 'headers') }),
+    ...(auth && { auth: inFields(auth, 'auth') }),
+    ...(series && { series: series.map((one, i) => ({ ...one, query: change(one.query, `series[${i}].query`) })) }),
+    ...(key && { key: change(key, 'key') }),
+  }
+}
+
+/** Reads `{{env.NAME}}` or `{{vars.name}}`. Null for any other text. */
+export function variableOf(text: string): { kind: keyof MonitorValues; name: string; isRaw: boolean } | null {
+  const [, raw, kind, name] = /^\{\{\s*(raw\s+)?(env|vars)\.([A-Za-z_][\w-]*)\s*\}\}$/.exec(text) ?? []
+  return name === undefined ? null : { kind: kind as keyof MonitorValues, name, isRaw: raw !== undefined }
+}
+
+/** Variables without a value stay. */
+export function filledText(text: string, values: MonitorValues, encode: (value: string) => string = String): string {
+  return text.replace(EXPRESSIONS, (written) => {
+    const variable = variableOf(written)
+    if (variable === null || !Object.hasOwn(values[variable.kind] ?? {}, variable.name)) return written
+    const value = values[variable.kind]![variable.name]!
+    return variable.isRaw ? value : encode(value)
+  })
+}
+
+/** As in requests, values after the host are percent-encoded. */
+export function filledUrl(url: string, values: MonitorValues): string {
+  const host = filledText(hostPart(url), values)
+  const rest = filledText(url.slice(hostPart(url).length), values, encodeURIComponent)
+  const whole = (rest.startsWith('/') ? host.replace(/\/+$/, '') : host) + rest
+  const read = readTargetUrl(whole)
+  return read.ok ? read.url : whole
+}
