@@ -8,6 +8,7 @@ import { distributionOf, lineOf, type ComparisonData } from './page/comparison-d
 import { comparisonBody, titleOf } from './page/comparison.ts'
 import { reportWords } from './page/view.ts'
 import { shareableComparison } from './shareable-comparison.ts'
+import { packComparedSeries } from './page/comparison-series.ts'
 
 /** Renders the comparison of two to four runs as a single HTML file, without their secrets. */
 export function renderComparison(
@@ -22,6 +23,7 @@ export function renderComparison(
     version,
     comparison,
     lines: summaries.map(({ points }) => lineOf(points)),
+    monitored: packComparedSeries(comparison.series ?? [], summaries),
     distribution: distributionOf(summaries),
     texts: textsFor(comparison.warnings),
     language,

@@ -14,9 +14,12 @@ import { notesOf } from '../../shared/results/verdict/outcome.ts'
 
 /** Renders a run as a single HTML file. */
 export function renderReport(input: ReportInput): string {
-  const { scenarios = [] } = input.summary
+  const { scenarios = [], diagnosis } = input.summary
   const parts = [input.summary, ...scenarios]
-  const sentences = [...parts.map(({ sentence }) => sentence), ...(input.baseline?.warnings ?? [])]
+  const sentences = [
+    ...[...parts, ...(diagnosis?.findings ?? [])].map(({ sentence }) => sentence),
+    ...(input.baseline?.warnings ?? []),
+  ]
   const failures = parts.flatMap(({ errors }) => errors.flatMap((group) => [group, ...group.samples]))
   const fields = [...failures, ...parts.flatMap(notesOf), ...input.summary.health.problems].flatMap(({ messages }) =>
     Object.values(messages ?? {}),

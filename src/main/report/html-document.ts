@@ -6,6 +6,7 @@ import { SHADES } from './page/latency-charts.ts'
 import { html, jsonIn, Markup } from './page/markup.ts'
 import rules from './report.css?raw'
 import stepRules from './step-table.css?raw'
+import targetRules from './target.css?raw'
 
 interface DocumentParts {
   language: Language
@@ -56,7 +57,7 @@ const [fonts = '', dark = '', light = ''] = [
 ].map((block) => block.exec(tokens)?.[1])
 
 const STYLE =
-  `:root{${fonts}${light}}${shades(light)}@media screen and (prefers-color-scheme:dark){:root{${dark}}${shades(dark)}}${rules}${stepRules}`.replace(
+  `:root{${fonts}${light}}${shades(light)}@media screen and (prefers-color-scheme:dark){:root{${dark}}${shades(dark)}}${rules}${stepRules}${targetRules}`.replace(
     /\s*\n\s*/g,
     ' ',
   )

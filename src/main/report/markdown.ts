@@ -22,6 +22,7 @@ import { overviewOf } from './page/overview.ts'
 
 const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜' } as const
 const MAX_ERRORS = 5
+const MAX_FINDING_CHARS = 4000
 
 /** The run as a comment for a pull request: verdict, thresholds, figures and errors. */
 export function markdownOf(summary: Summary, baseline: Comparison | null, language: Language): string {
@@ -38,6 +39,7 @@ export function markdownOf(summary: Summary, baseline: Comparison | null, langua
     overviewOf(summary, baseline, words)
       .map(({ label, text }) => `- **${label}:** ${plain(text)}`)
       .join('\n'),
+    findingRows(summary, words, language),
     thresholdRows(summary, words),
     scenarioRows(summary, words),
     figures(summary, baseline, words, language),
@@ -47,6 +49,13 @@ export function markdownOf(summary: Summary, baseline: Comparison | null, langua
     `${summary.health.ok ? '' : '⚠️ '}${generatorSentence(summary, words)}`,
   ]
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`
+}
+
+function findingRows({ diagnosis }: Summary, words: ReportWords, language: Language): string {
+  const rows = (diagnosis?.findings ?? []).map(
+    ({ sentence, text }, i) => `${i + 1}. ${plain(translate(language, sentence, text), MAX_FINDING_CHARS)}`,
+  )
+  return rows.length === 0 ? '' : `**${words('findings.title')}**\n\n${rows.join('\n')}`
 }
 
 /** One row per scenario with its main results. */
@@ -204,12 +213,12 @@ function table(heads: readonly string[], rows: readonly (readonly string[])[]): 
 }
 
 /** Escapes text from outside, so that it cannot contain markup, mention users, or break a table. */
-function plain(text: string): string {
+function plain(text: string, maxChars = 500): string {
   return text
-    .replace(/[\r\n]+/g, ' ')
+    .replace(/\p{Cc}+/gu, ' ')
     .replace(/[\\`*_{}[\]<>#|~&]/g, '\\$&')
     .replace(/@/g, '@\u200b')
-    .slice(0, 500)
+    .slice(0, maxChars)
 }
 
 function code(text: string): string {

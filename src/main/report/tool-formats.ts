@@ -37,25 +37,37 @@ const OF_SCENARIO = [
 ] as const satisfies readonly (keyof StepPoint)[]
 
 /** One line per second; values that were not measured are empty. New columns go last, so that others keep their place. */
-export function csvOf({ points, scenarios = [] }: Pick<Summary, 'points' | 'scenarios'>): string {
+export function csvOf({
+  points,
+  scenarios = [],
+  monitoring,
+}: Pick<Summary, 'points' | 'scenarios' | 'monitoring'>): string {
+  const series = monitoring?.series ?? []
   const heads = [
     ...COLUMNS,
     ...scenarios.flatMap(({ name }) => OF_SCENARIO.map((column) => quoted(column, name))),
     'responses',
+    // With the prefix, no spreadsheet takes a name for a formula.
+    ...series.map(({ name, monitor, subject }) => quoted(`monitor.${name}`, `${monitor} ${subject}`.trim())),
   ]
   const rows = points.map((point) => {
     // A point without a request count has one request per iteration.
     const whole = { ...point, requests: point.requests ?? point.started }
     const parts = scenarios.flatMap((_, i) => OF_SCENARIO.map((column) => point.steps?.[i]?.[column]))
-    return [...COLUMNS.map((column) => whole[column]), ...parts, responsesIn(point)]
+    return [
+      ...COLUMNS.map((column) => whole[column]),
+      ...parts,
+      responsesIn(point),
+      ...series.map((_, i) => point.monitored?.[i]),
+    ]
       .map((value) => value ?? '')
       .join(',')
   })
   return `${[heads.join(','), ...rows].join('\n')}\n`
 }
 
-function quoted(column: string, scenario: string): string {
-  const head = `${column} (${scenario.replace(/\p{Cc}/gu, ' ')})`
+function quoted(column: string, source: string): string {
+  const head = `${column} (${source})`.replace(/\p{Cc}/gu, ' ')
   return /[",]/.test(head) ? `"${head.replaceAll('"', '""')}"` : head
 }
 

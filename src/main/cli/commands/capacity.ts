@@ -16,6 +16,8 @@ import { withApp, type Entries } from '../../app/single-run/open-app.ts'
 import { stopOnSignal } from './signals.ts'
 import { withRequestLog } from '../output/request-log.ts'
 import { withEnvironment } from '../../app/single-run/chosen-environment.ts'
+import { diagnosisRows } from '../output/target-rows.ts'
+import type { Diagnosis } from '../../../shared/results/diagnosis.ts'
 
 export interface CapacityFlags extends RunFlags {
   ceiling?: string
@@ -39,13 +41,24 @@ export async function capacity(target: string | undefined, given: CapacityFlags,
           if (flags.quiet !== true) process.stderr.write(`${holdLine(hold, unit, language, flags.color)}\n`)
         })
         process.stdout.write(
-          flags.json === true ? `${JSON.stringify(view)}\n` : `${translate(language, view.sentence)}\n`,
+          flags.json === true ? `${JSON.stringify(view)}\n` : capacityText(view, language, flags.color),
         )
         return exitCodeOf(view)
       },
       { requestLog },
     ),
   )
+}
+
+/** The result of a search, in one line. If there are findings, they follow with the load curve. */
+export function capacityText(
+  { sentence, diagnosis }: Pick<CapacityView, 'sentence'> & { diagnosis?: Diagnosis | undefined },
+  language: Language,
+  color: boolean,
+): string {
+  const rows =
+    diagnosis?.findings.length === 0 ? [] : diagnosisRows(diagnosis, language, painter(process.stdout, color))
+  return `${[translate(language, sentence), ...rows].join('\n')}\n`
 }
 
 /** Warns about flags that `capacity` ignores, because they apply to the result of a single run. */

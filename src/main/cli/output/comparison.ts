@@ -16,6 +16,7 @@ import { translate } from '../../../shared/locales/translate.ts'
 import { wordsIn } from '../../../shared/locales/words.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { displayWidth, fit, fitName, localTime, pad, painter, visible } from './terminal.ts'
+import { comparedSeriesRows } from './target-rows.ts'
 
 const STYLES = { better: 'green', worse: 'red', 'cannot-tell': 'yellow', 'not-comparable': 'yellow' } as const
 const MAX_LABEL = 48
@@ -74,6 +75,7 @@ export function compareView(comparison: Comparison, language: Language, color: b
     ...scenarios,
     ...(steps.rows.length === 0 ? [] : ['', ` ${paint('bold', words('compare.steps'))}`, ...steps.rows.map(rowOf)]),
     ...(steps.note === '' ? [] : [` ${paint('dim', steps.note)}`]),
+    ...comparedSeriesRows(comparison, language, paint),
     '',
     ` ${sentenceOf(comparison, language, color)}`,
     '',

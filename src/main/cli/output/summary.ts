@@ -31,6 +31,7 @@ import { byFailures, mostImportant, worstStepFirst } from '../../../shared/resul
 import { mixedStatuses } from '../../../shared/results/views/status-shares.ts'
 import { CAUSES, OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { tokenSpeedTexts } from '../../../shared/results/views/token-speed.ts'
+import { targetRows } from './target-rows.ts'
 
 type Paint = ReturnType<typeof painter>
 
@@ -80,6 +81,7 @@ export function renderSummary(
       .map((event, index) => row(index === 0 ? 'events' : '', eventLine(event, language))),
     ...generatorLines(summary, language, paint).map((text, index) => row(index === 0 ? 'generator' : '', text)),
     ...(summary.run.lane === '' ? [] : [row('lane', summary.run.lane)]),
+    ...targetRows(summary, language, paint),
     '',
   ]
   return `${lines.join('\n')}\n`

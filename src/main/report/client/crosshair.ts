@@ -6,6 +6,7 @@ import { rateUnitOf } from '../../../shared/results/counting/iterations.ts'
 import { handledIn, responsesIn } from '../../../shared/results/views/second-counts.ts'
 import { html } from '../page/markup.ts'
 import type { ReportView } from '../page/view.ts'
+import { valuesOfChart } from '../page/monitored.ts'
 
 /** A drag shorter than MIN_DRAG_PX counts as a click. MIN_ZOOM_MS is the shortest period to zoom into. */
 const MIN_DRAG_PX = 6
@@ -101,13 +102,13 @@ export class Crosshair {
     for (const svg of document.querySelectorAll<SVGSVGElement>('svg[data-chart]')) placeLine(svg, this.#atMs)
     plot.querySelector('.tip')?.remove()
     if (point === null || this.#atMs === null) return
-    plot.insertAdjacentHTML('beforeend', this.#tip(point))
+    plot.insertAdjacentHTML('beforeend', this.#tip(point, plot.dataset['plot'] ?? ''))
     const tip = plot.querySelector<HTMLElement>('.tip')
     const x = pxOf(plot, this.#atMs)
     if (tip !== null) tip.style.left = `${x + TIP_PX > plot.clientWidth ? x - TIP_PX : x + 12}px`
   }
 
-  #tip(point: Point): string {
+  #tip(point: Point, chart: string): string {
     const {
       words,
       seconds,
@@ -123,7 +124,7 @@ export class Crosshair {
     }))
     const range = (name: Figure, write: (value: number | null) => string): string =>
       [...new Set(pair.map((one) => write(one[name])))].join(' – ')
-    const rows = [
+    const ofLoad = [
       [words('chart.achieved'), `${range('handled', count)} / ${range('target', count)}`],
       ...(rateUnitOf(summary) === 'req/s' ? [] : [[words('chart.responses'), range('responses', count)] as const]),
       ['p50', range('p50', latency)],
@@ -140,6 +141,8 @@ export class Crosshair {
       [words('chart.inFlight'), range('inFlight', count)],
       [words('chart.lagP99'), range('lagP99', latency)],
     ] as const
+    const ofTarget = valuesOfChart(this.#view(), chart, point.atMs)
+    const rows = ofTarget.length === 0 ? ofLoad : [...ofTarget, ofLoad[0], ['p95', range('p95', latency)] as const]
     const from = (pair[0]?.atMs ?? point.atMs) - spanMs
     const when =
       spanMs === 1000 ? elapsed(point.atMs) : `${elapsed(from)} – ${elapsed(pair.at(-1)?.atMs ?? point.atMs)}`

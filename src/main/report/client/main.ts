@@ -19,6 +19,7 @@ import { activateStepTable } from './step-table.ts'
 const data = JSON.parse(document.getElementById('data')?.textContent ?? '') as ReportData
 let view = viewReport(data)
 let zoom: Band | undefined
+let showsAllSeries = false
 
 const crosshair = new Crosshair(
   () => view,
@@ -34,13 +35,13 @@ function drawAll(): void {
   activateStepTable(stepTableOf(view))
   document.documentElement.lang = view.language
   document.title = view.words('report.title', { name: data.summary.run.name })
-  if (zoom !== undefined) drawCharts()
+  if (zoom !== undefined || showsAllSeries) drawCharts()
   else addHandlers()
 }
 
 function drawCharts(): void {
   const place = document.getElementById('over-time')
-  if (place !== null) place.innerHTML = overTime(view, zoom).text
+  if (place !== null) place.innerHTML = overTime(view, zoom, showsAllSeries).text
   document.querySelector('[data-reset]')?.toggleAttribute('hidden', zoom === undefined)
   addHandlers()
 }
@@ -57,9 +58,15 @@ function addHandlers(): void {
 function download(): void {
   const link = document.createElement('a')
   link.href = URL.createObjectURL(
-    new Blob([JSON.stringify({ ...summaryIn(data), report: { spanMs: data.seconds.spanMs } })], {
-      type: 'application/json',
-    }),
+    new Blob(
+      [
+        JSON.stringify({
+          ...summaryIn(data),
+          report: { spanMs: data.seconds.spanMs, monitoredSpanMs: data.monitored?.spanMs },
+        }),
+      ],
+      { type: 'application/json' },
+    ),
   )
   link.download = `stampede-${data.summary.run.id}.json`
   link.click()
@@ -86,6 +93,10 @@ document.addEventListener('click', ({ target }) => {
   } else if (button.dataset['reset'] !== undefined) {
     zoom = undefined
     drawCharts()
+  } else if (button.dataset['allSeries'] !== undefined) {
+    showsAllSeries = !showsAllSeries
+    drawCharts()
+    document.querySelector<HTMLElement>('[data-all-series]')?.focus({ preventScroll: showsAllSeries })
   } else if (button.dataset['copy'] !== undefined) void copy(button)
   else if (button.dataset['download'] !== undefined) download()
 })

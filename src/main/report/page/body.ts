@@ -8,6 +8,8 @@ import { latencySection, overTime } from './times.ts'
 import { head, thresholdSection, tiles } from './verdict.ts'
 import type { ReportView } from './view.ts'
 import { overview } from './overview.ts'
+import { findingsCard } from './findings.ts'
+import { loadCurveCard } from './load-curve.ts'
 
 /**
  * Renders the whole report as markup, with the verdict before the data. This function is pure, so it can both create
@@ -19,8 +21,10 @@ export function bodyOf(view: ReportView): Markup {
     ${languages(language, words)}
     ${head(view)}
     ${overview(view)}
+    ${findingsCard(view)}
     ${thresholdSection(view)}
     ${tiles(view)}
+    ${loadCurveCard(view)}
     ${scenarioTable(view)}
     ${steps(view)}
     <h2>${words('report.overTime')} <button type="button" class="js quiet" data-reset="" hidden="">${words('report.resetZoom')}</button><small class="js hint">${words('report.zoomHint')}</small></h2>

@@ -5,14 +5,19 @@ import { RUN_COLOURS, RUN_LETTERS } from '../../../shared/compare/run-colours.ts
 import { timeTick } from '../../../shared/format.ts'
 import type { ComparisonData, LineStat, RunLine } from './comparison-data.ts'
 import { html, type Markup } from './markup.ts'
-import { axes, linePath, plotOf, px, svg, WIDTH } from './plot.ts'
+import { axes, linePath, plotOf, px, svg, WIDTH, type Plot } from './plot.ts'
 
 const HEIGHT = 210
 const INSET = { ...TIME_INSET, right: 28 }
 
+/** The time axis of all charts, which is as long as the longest run. */
+export function overlayPlot(lines: readonly RunLine[], height: number): Plot {
+  return plotOf(height, INSET, { fromMs: 0, toMs: Math.max(...lines.map(({ atMs }) => atMs.at(-1) ?? 0), 2000) })
+}
+
 /** One percentile of all runs over time, aligned at their start. Each line ends with the letter of its run. */
 export function overlayChart(lines: readonly RunLine[], stat: LineStat, label: string): Markup {
-  const plot = plotOf(HEIGHT, INSET, { fromMs: 0, toMs: Math.max(...lines.map(({ atMs }) => atMs.at(-1) ?? 0), 2000) })
+  const plot = overlayPlot(lines, HEIGHT)
   const scale = latencyScale(
     lines.flatMap((line) => line[stat].map((value, i) => ({ p50: line.p50[i] ?? null, max: value }))),
     'log',

@@ -6,6 +6,7 @@ import type { Catalog, Language } from '../../../shared/messages/message.ts'
 import { Histogram } from '../../../shared/results/histogram.ts'
 import type { Point, Summary } from '../../../shared/results/summary.ts'
 import { joinSeconds } from './data.ts'
+import type { PackedSeries } from './monitored-data.ts'
 
 /** The data embedded in a comparison report. It is enough to render the report in both languages. */
 export interface ComparisonData {
@@ -14,6 +15,8 @@ export interface ComparisonData {
   comparison: Comparison
   /** For each run, its percentiles over time. */
   lines: RunLine[]
+  /** For each run, the series of the target that have a chart. */
+  monitored: PackedSeries[]
   /** `runs` lists the indexes of the runs that have a distribution; runs stored by older versions have none. */
   distribution: Cdf & { runs: number[]; /** For each of `LISTED_SHARES`, ms per run. */ times: (number | null)[][] }
   /** The texts of its messages in each language. */

@@ -19,6 +19,7 @@ import { card, html, table, type Markup } from './markup.ts'
 import { moment, reportWords, type ReportWords } from './view.ts'
 import { comparedStepTables } from '../../../shared/compare/step-changes.ts'
 import { stepCard, type StepTable } from './step-table.ts'
+import { comparedSeriesSection } from './comparison-series.ts'
 
 const MARKS = {
   better: ['✓', 'ok'],
@@ -43,6 +44,7 @@ export function comparisonBody(data: ComparisonData, language: Language = data.l
     ${comparisonTables(comparison, words).map((one, i) => figures(one, i, words))}
     ${cdf !== null && card('cdf', words('compare.cdf'), html`<div class="plot">${cdf}</div>${times(distribution, words)}`, words('compare.cdfSub'))}
     ${LINE_STATS.map((stat) => card(`over-time-${stat}`, stat, html`<div class="plot">${overlayChart(lines, stat, words('compare.overlay', { stat }))}</div>`, words('compare.overlay', { stat })))}
+    ${comparedSeriesSection(data, language)}
     <p class="note">Stampede ${version}, ${words('report.made', { time: moment(madeAt, zone) })}. ${words('report.zone', { zone })}</p>
   </main>`
 }

@@ -6,6 +6,8 @@ import { handledIn, responsesIn, type SecondCounts } from '../../../shared/resul
 import type { ErrorGroup, Point, ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { packStepSeries, type StepSeries } from './step-series.ts'
+import { seriesFigures, type SeriesFigures } from '../../../shared/results/views/series-figures.ts'
+import { packSeries, valuesAt, type PackedSeries } from './monitored-data.ts'
 
 /** The input for a report of one run. */
 export interface ReportInput {
@@ -39,6 +41,8 @@ export interface ReportData extends Omit<ReportInput, 'summary'> {
   texts: Record<Language, Catalog>
   seconds: PackedSeconds
   stepSeries: StepSeries
+  /** Only with series of the target. The figures are computed from all seconds. */
+  monitored?: PackedSeries & { figures: (SeriesFigures | null)[] }
 }
 
 /**
@@ -66,13 +70,21 @@ export function packReport(
     health: { ...health, problems: health.problems.slice(0, MAX_ROWS) },
     ...(scenarios === undefined ? {} : { scenarios: scenarios.map((one) => shortScenario(one, scenarios.length)) }),
   }
+  const seconds = packSeconds(points, errors)
+  const indexes = summary.monitoring?.series.map((_, index) => index) ?? []
   return {
     ...rest,
     schema: 'stampede.report/1',
     summary: short,
     texts,
-    seconds: packSeconds(points, errors),
+    seconds,
     stepSeries: packStepSeries(summary),
+    ...(indexes.length > 0 && {
+      monitored: {
+        ...packSeries(points, indexes, seconds.spanMs),
+        figures: indexes.map((index) => seriesFigures(points, index)),
+      },
+    }),
   }
 }
 
@@ -110,7 +122,11 @@ export function secondsIn({ seconds, summary }: ReportData): Point[] {
 
 /** The complete summary, for "Download data". */
 export function summaryIn(data: ReportData): Summary {
-  return { ...data.summary, points: secondsIn(data) }
+  const { summary, monitored } = data
+  const points = secondsIn(data).map((point) =>
+    monitored === undefined ? point : { ...point, monitored: valuesAt(monitored, point.atMs) },
+  )
+  return { ...summary, points }
 }
 
 /** A chart is not wide enough to show more points than this. */

@@ -44,6 +44,18 @@ export function svg(plot: Plot, id: string, label: string, content: Part): Marku
   return html`<svg viewBox="0 0 ${width} ${height}" role="img" aria-label="${label}" data-chart="${id}" data-left="${box.left}" data-plot="${box.width}" data-from="${plot.fromMs}" data-to="${plot.toMs}"><clipPath id="clip-${id}"><rect x="${box.left}" y="${box.top - 2}" width="${box.width}" height="${box.height + 4}"/></clipPath>${content}<line class="cross" y1="${box.top}" y2="${box.top + box.height}" hidden=""/></svg>`
 }
 
+/** A time chart with its heading. The script adds the crosshair to it. */
+export function chartCard(
+  id: string,
+  title: string,
+  sub: string,
+  beside: Markup | null,
+  drawn: Markup,
+  label: string,
+): Markup {
+  return html`<section class="card chart" aria-labelledby="chart-${id}"><h3 id="chart-${id}">${title} <small>${sub}</small>${beside}</h3><div class="plot" data-plot="${id}" data-label="${label}">${drawn}</div></section>`
+}
+
 /** Grid and labels of both axes. */
 export function axes(plot: Plot, levels: readonly { part: number; label: string }[]): Markup {
   const { box, width, height, xOf, yOf } = plot

@@ -5,19 +5,20 @@ import { eventText } from '../../../shared/results/views/labels.ts'
 import { PHASE_COLUMNS, PHASES, TIME_ROWS } from '../../../shared/results/views/time-rows.ts'
 import { distributionChart, heatChart, latencyChart } from './latency-charts.ts'
 import { card, html, table, type Cell, type Markup } from './markup.ts'
-import { hatchingLegend } from './plot.ts'
+import { chartCard, hatchingLegend } from './plot.ts'
 import { errorChart, rateChart, requestChart } from './rate-charts.ts'
 import { sceneOf, type ReportView } from './view.ts'
 import { tokensText } from '../../../shared/results/views/token-speed.ts'
 import { STREAM_TIMES } from '../../../shared/task/thresholds/stream-threshold.ts'
+import { monitoredSection } from './monitored.ts'
 
 const EVENTS_IN_TITLE = 3
 
 /**
- * Renders the charts of rate, percentiles, heat map and errors, stacked on the same time axis.
+ * Renders the charts of rate, percentiles, heat map, errors and the target's series, stacked on the same time axis.
  * @param window the period to zoom into.
  */
-export function overTime(view: ReportView, window?: Band): Markup {
+export function overTime(view: ReportView, window?: Band, showsAllSeries = false): Markup {
   const { words, data, seconds } = view
   if (seconds.length === 0) return html`<p class="note">${words('report.noSeconds')}</p>`
   const scene = sceneOf(view, window)
@@ -26,22 +27,19 @@ export function overTime(view: ReportView, window?: Band): Markup {
     scene.spanMs > 1000 && html`<p class="note">${words('report.joined', { seconds: count(scene.spanMs / 1000) })}</p>`
   const events = html`<span class="flags">${scene.flags.slice(0, EVENTS_IN_TITLE).map(({ number, event }) => html`<span><b>${number}</b> ${elapsed(event.atMs)} ${eventText(event, words, nameIn(view))}</span>`)}</span>`
   return html`${joined}${hatchingLegend(scene.bands, scene.window, words('chart.stripes'))}
-    ${chart('rate', words(unit === 'req/s' ? 'run.rate' : 'run.iterationRate'), unit, events, rateChart(scene), words(unit === 'req/s' ? 'report.rateAlt' : 'report.iterationRateAlt'))}
-    ${unit !== 'req/s' && chart('requests', words('run.rate'), words('chart.requestsSub'), null, requestChart(scene), words('report.rateAlt'))}
-    ${chart('latency', words('run.latency'), words('report.logScale'), null, latencyChart(scene), words('report.latencyAlt'))}
-    ${chart('heat', words('run.heat'), words('run.heatSub'), null, heatChart(scene), words('report.heatAlt'))}
-    ${data.summary.errors.length > 0 && chart('errors', words('run.errors'), words('run.errorsSub'), null, errorChart(scene), words('report.errorsAlt'))}
-    <details class="card table-of" data-seconds=""><summary>${words('report.asTable')}</summary></details>`
+    ${chartCard('rate', words(unit === 'req/s' ? 'run.rate' : 'run.iterationRate'), unit, events, rateChart(scene), words(unit === 'req/s' ? 'report.rateAlt' : 'report.iterationRateAlt'))}
+    ${unit !== 'req/s' && chartCard('requests', words('run.rate'), words('chart.requestsSub'), null, requestChart(scene), words('report.rateAlt'))}
+    ${chartCard('latency', words('run.latency'), words('report.logScale'), null, latencyChart(scene), words('report.latencyAlt'))}
+    ${chartCard('heat', words('run.heat'), words('run.heatSub'), null, heatChart(scene), words('report.heatAlt'))}
+    ${data.summary.errors.length > 0 && chartCard('errors', words('run.errors'), words('run.errorsSub'), null, errorChart(scene), words('report.errorsAlt'))}
+    <details class="card table-of" data-seconds=""><summary>${words('report.asTable')}</summary></details>
+    ${monitoredSection(view, scene, showsAllSeries)}`
 }
 
 /** Returns a function that looks up a node's name, because events contain only its id. */
 export function nameIn({ data: { summary } }: ReportView): (id: string) => string {
   const names = new Map(summary.nodes.map(({ id, name }) => [id, name]))
   return (id) => names.get(id) ?? id
-}
-
-function chart(id: string, title: string, sub: string, beside: Markup | null, drawn: Markup, label: string): Markup {
-  return html`<section class="card chart" aria-labelledby="chart-${id}"><h3 id="chart-${id}">${title} <small>${sub}</small>${beside}</h3><div class="plot" data-plot="${id}" data-label="${label}">${drawn}</div></section>`
 }
 
 /** The distribution of the response times, as a chart and as a table. */

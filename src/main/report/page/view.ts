@@ -13,6 +13,7 @@ import type { ChartPoint, Point, Summary } from '../../../shared/results/summary
 import { latencyThresholds } from '../../../shared/results/views/labels.ts'
 import { secondsIn, type ReportData } from './data.ts'
 import { overviewText } from '../../../shared/locales/overview.ts'
+import { targetReportText } from '../../../shared/locales/target-report.ts'
 
 /** Everything that is needed to render a report in one language. */
 export interface ReportView {
@@ -86,7 +87,7 @@ export interface ChartScene {
   words: ReportWords
 }
 
-const TEXTS = { ...runText, ...chartText, ...comparisonText, ...reportText, ...overviewText }
+const TEXTS = { ...runText, ...chartText, ...comparisonText, ...reportText, ...overviewText, ...targetReportText }
 
 export type ReportWords = Words<keyof typeof TEXTS>
 
