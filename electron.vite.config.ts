@@ -74,6 +74,7 @@ export default defineConfig({
           ticker: resolve('src/main/engine/ticker-thread.ts'),
           'engine-process': resolve('src/main/engine/engine-process.ts'),
           importer: resolve('src/main/imports/import-thread.ts'),
+          monitor: resolve('src/main/monitor/monitor-thread.ts'),
           'code-cache': resolve('src/main/system/code-cache.ts'),
         },
         external: ['electron'],

@@ -22,7 +22,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   imports: { shared: 'all', content: 'all' },
   record: { shared: 'all', engine: 'all', imports: 'all' },
   report: { shared: 'all' },
-  monitor: { shared: 'all', system: 'all' },
+  monitor: { shared: 'all', engine: 'all' },
   demo: { shared: 'all' },
   config: { shared: 'all' },
   ahead: { engine: 'all' },

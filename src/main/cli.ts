@@ -38,5 +38,6 @@ process.exitCode = await runCommandLine(process.argv.slice(2), {
   ticker: new URL('./ticker.js', import.meta.url),
   process: new URL('./engine-process.js', import.meta.url),
   importer: new URL('./importer.js', import.meta.url),
+  monitor: new URL('./monitor.js', import.meta.url),
   renderer: new URL('../renderer/', import.meta.url),
 })

@@ -95,6 +95,7 @@ async function openProduct(text: () => Words): Promise<App> {
     ticker: entry('./ticker.js'),
     process: entry('./engine-process.js'),
     importer: entry('./importer.js'),
+    monitor: entry('./monitor.js'),
   }
   const cipher = await keychain()
   const sources = { flags: {}, env: process.env, file: await readConfigFile(dataDir, process.env) }

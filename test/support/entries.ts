@@ -19,6 +19,7 @@ export const entries = {
   ticker: entry('ticker', 'engine/ticker-thread'),
   process: entry('engine-process', 'engine/engine-process'),
   importer: entry('importer', 'imports/import-thread'),
+  monitor: entry('monitor', 'monitor/monitor-thread'),
 }
 
 /** A timeout for requests that must succeed, also while other programs use the CPU. */

@@ -48,7 +48,7 @@ export interface AppOptions extends OwnNodeOptions {
   /**
    * URLs of the built parts. Only the entry file can resolve them, because the bundler may place other chunks anywhere.
    */
-  entries: { cli: URL; thread: URL; ticker: URL; process: URL; importer: URL }
+  entries: { cli: URL; thread: URL; ticker: URL; process: URL; importer: URL; monitor: URL }
   /** Folder for tasks and runs; the default is in `config/sources.ts`. */
   dataDir?: string
   /** Keep nothing after the process has ended. */

@@ -10,6 +10,7 @@ const entries = {
   ticker: new URL('../../../out/main/ticker.js', import.meta.url),
   process: new URL('../../../out/main/engine-process.js', import.meta.url),
   importer: new URL('../../../out/main/importer.js', import.meta.url),
+  monitor: new URL('../../../out/main/monitor.js', import.meta.url),
   renderer: new URL('../../../out/renderer/', import.meta.url),
 }
 

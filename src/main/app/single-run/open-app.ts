@@ -17,6 +17,7 @@ export interface Entries {
   ticker: URL
   process: URL
   importer: URL
+  monitor: URL
   renderer: URL
 }
 

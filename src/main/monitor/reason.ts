@@ -1,0 +1,14 @@
+import { TranslatableError } from '../../shared/errors.ts'
+import { msg } from '../../shared/messages/en/scrape.ts'
+import { type Text, textOf } from '../../shared/messages/message.ts'
+import { describeSocketError } from '../engine/transport/common/failure.ts'
+
+/** Why a read failed, as a sentence. Of Node's errors only the code is used, because their texts may quote a secret. */
+export function reasonOf(thrown: unknown, signal: AbortSignal): Text {
+  const error: unknown = signal.aborted ? signal.reason : thrown
+  if (error instanceof TranslatableError) return textOf(error, 'message')
+  const failure = error as NodeJS.ErrnoException
+  const code = String(failure.code ?? failure.name)
+  if (/^(?:Z_|HPE_)/.test(code)) return msg('scrape.damaged', { code })
+  return msg('scrape.requestFailed', { failure: describeSocketError(failure, false).message })
+}

@@ -1,0 +1,67 @@
+import type { QueriedSeries, Query } from './prometheus-api.ts'
+import type { MetricSample, Scrape } from './samples.ts'
+import { parseValue } from './text-parser.ts'
+
+/** Contains two samples at the default scrape interval of Prometheus, one minute. */
+const FIRST_RANGE_SECONDS = 130
+const MAX_RANGE_SECONDS = 600
+/** Prometheus does not mark pushed series, or those with their own timestamps, as stale. They are after this time. */
+const STALE_AFTER = { intervals: 3, seconds: 5 }
+
+/**
+ * Reads the samples that a Prometheus server has scraped. This takes two queries: an instant vector leaves out stale
+ * series but has the time of the query, while a range vector has the times of the scrapes but includes stale series.
+ */
+export class StoredSamples {
+  readonly #query: Query
+  readonly #selector: string
+  /** From this time on, in seconds of the server's clock, each series has two samples. */
+  #since: number | null = null
+
+  constructor(query: Query, names: Iterable<string>, labels: Readonly<Record<string, string>> = {}) {
+    const matchers = Object.entries(labels).map(
+      ([name, value]) => `,${/^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name)}=${JSON.stringify(value)}`,
+    )
+    this.#query = query
+    this.#selector = `{__name__=~"${[...names].join('|')}"${matchers.join('')}}`
+  }
+
+  /** Returns the latest samples. The first time also those before, so that counters have a rate at once. */
+  async read(signal: AbortSignal): Promise<{ previous?: Scrape; latest: Scrape }> {
+    const current = await this.#query(this.#selector, signal)
+    const now = current.find(({ value }) => value !== undefined)?.value?.[0]
+    if (now === undefined) return { latest: scrapeOf([], -1, Date.now() / 1000) }
+    const since = this.#since
+    const range = since === null ? FIRST_RANGE_SECONDS : Math.max(0, Math.ceil(now - since)) + 1
+    const stored = await this.#query(`${this.#selector}[${Math.min(range, MAX_RANGE_SECONDS)}s]`, signal)
+    const currentKeys = new Set(current.map(keyOf))
+    const found = stored.filter((series) => currentKeys.has(keyOf(series)))
+    this.#since = found.reduce((first, { values = [] }) => Math.min(first, values.slice(-2)[0]?.[0] ?? now), now)
+    const fresh = found.filter((series) => !isOverdue(series, now))
+    return { ...(since === null ? { previous: scrapeOf(fresh, -2, now) } : {}), latest: scrapeOf(fresh, -1, now) }
+  }
+}
+
+function keyOf({ metric }: QueriedSeries): string {
+  return JSON.stringify(metric, Object.keys(metric).sort())
+}
+
+function isOverdue({ values = [] }: QueriedSeries, now: number): boolean {
+  const [before, last] = values.slice(-2)
+  if (before === undefined || last === undefined) return false
+  return now - last[0] > (last[0] - before[0]) * STALE_AFTER.intervals + STALE_AFTER.seconds
+}
+
+/** @param index of the sample to take from each series. */
+function scrapeOf(series: readonly QueriedSeries[], index: number, now: number): Scrape {
+  const samples = new Map<string, MetricSample[]>()
+  for (const { metric, values } of series) {
+    const { __name__: name = '', ...labels } = metric
+    const point = values?.at(index)
+    if (point === undefined) continue
+    const named = samples.get(name) ?? []
+    named.push({ labels, value: parseValue(point[1]) ?? NaN, at: Math.round(point[0] * 1000) })
+    samples.set(name, named)
+  }
+  return { at: now * 1000, samples, types: new Map() }
+}

@@ -1,0 +1,107 @@
+import { TranslatableError } from '../../shared/errors.ts'
+import { msg } from '../../shared/messages/en/scrape.ts'
+import type { LabelSets } from './label-sets.ts'
+import { MAX_LINE_KILOBYTES, MAX_SAMPLES, TooLarge } from './limits.ts'
+import type { MetricSample, Scrape } from './samples.ts'
+
+const NAME = /[a-zA-Z_:][\w:.]*/y
+const TYPE = /^#[ \t]+TYPE[ \t]+(\S+)[ \t]+(\w+)/
+const SAMPLE = /^[a-zA-Z_:][\w:.]*(?:[ \t]*\{.*\}[ \t]*|[ \t]+)[+-]?(?:[\d.]+(?:e[+-]?\d+)?|inf|nan)(?:\s|$)/i
+/** What the name of a sample can add to that of its metric. */
+const SUFFIXES = ['', '_total', '_sum', '_count', '_bucket']
+
+/**
+ * Parses one response in the text format of Prometheus or OpenMetrics while it arrives. Of lines that are not wanted,
+ * only the name is read. Bytes are treated as Latin-1, which is fastest; `LabelSets` decodes UTF-8.
+ */
+export class TextParser {
+  readonly #names: ReadonlySet<string>
+  readonly #labelSets: LabelSets
+  readonly #isOpenMetrics: boolean
+  readonly #samples = new Map<string, MetricSample[]>()
+  readonly #types = new Map<string, string>()
+  #incomplete = ''
+  #lines = 0
+  #kept = 0
+  #content: 'none' | 'other' | 'metrics' = 'none'
+  #hasEndMark = false
+
+  constructor(names: ReadonlySet<string>, labelSets: LabelSets, isOpenMetrics: boolean) {
+    this.#names = names
+    this.#labelSets = labelSets
+    this.#isOpenMetrics = isOpenMetrics
+  }
+
+  /** Throws if a limit is exceeded or a wanted line is invalid: a sum of the other lines would be wrong. */
+  write(chunk: Buffer): void {
+    const text = chunk.toString('latin1')
+    let start = 0
+    for (let end = text.indexOf('\n'); end !== -1; end = text.indexOf('\n', start)) {
+      this.#readLine(limited(this.#incomplete + text.slice(start, end)).trim())
+      this.#incomplete = ''
+      start = end + 1
+    }
+    this.#incomplete = limited(this.#incomplete + text.slice(start))
+  }
+
+  end(): Omit<Scrape, 'at'> {
+    this.#readLine(this.#incomplete.trim())
+    if (this.#content === 'other') throw new TranslatableError(msg('scrape.notMetrics'))
+    if (this.#isOpenMetrics && !this.#hasEndMark) throw new TranslatableError(msg('scrape.incomplete'))
+    return { samples: this.#samples, types: this.#types }
+  }
+
+  #readLine(line: string): void {
+    this.#lines++
+    if (line === '') return
+    if (line[0] === '#') return this.#readComment(line)
+    if (this.#content !== 'metrics') this.#content = SAMPLE.test(line) ? 'metrics' : 'other'
+    NAME.lastIndex = 0
+    if (!NAME.test(line)) return
+    const name = line.slice(0, NAME.lastIndex)
+    if (this.#names.has(name)) this.#readSample(name, line.slice(name.length).trimStart())
+  }
+
+  #readComment(line: string): void {
+    if (line === '# EOF') this.#hasEndMark = true
+    const [, name, type] = TYPE.exec(line) ?? []
+    if (name === undefined || type === undefined) return
+    if (SUFFIXES.some((suffix) => this.#names.has(name + suffix))) this.#types.set(name, type)
+  }
+
+  #readSample(name: string, rest: string): void {
+    const set = this.#labelSets.atStartOf(rest)
+    if (set?.isWanted === false) return
+    const sample = set === null ? null : this.#sampleOf(set.labels, rest.slice(set.length).trimStart())
+    if (sample === null) throw new TranslatableError(msg('scrape.invalidLine', { line: this.#lines }))
+    if (++this.#kept > MAX_SAMPLES) throw new TooLarge(msg('scrape.tooManySamples', { most: MAX_SAMPLES }))
+    const others = this.#samples.get(name)
+    if (others === undefined) this.#samples.set(name, [sample])
+    else others.push(sample)
+  }
+
+  /** @param text the value, then optionally a timestamp and, after `#`, an exemplar. */
+  #sampleOf(labels: MetricSample['labels'], text: string): MetricSample | null {
+    const alone = parseValue(text)
+    if (alone !== null) return { labels, value: alone }
+    const [written = '', time = '#'] = text.split(/[ \t]+/, 2)
+    const value = parseValue(written)
+    if (value === null) return null
+    if (time === '#') return { labels, value }
+    const at = Number(time) * (this.#isOpenMetrics ? 1000 : 1)
+    return Number.isFinite(at) ? { labels, value, at } : null
+  }
+}
+
+/** A number as Prometheus writes it, including `NaN` and `+Inf`. Null for any other text. */
+export function parseValue(text: string): number | null {
+  const value = Number(text)
+  if (!Number.isNaN(value)) return text === '' ? null : value
+  if (/^[+-]?inf(?:inity)?$/i.test(text)) return text[0] === '-' ? -Infinity : Infinity
+  return /^[+-]?nan$/i.test(text) ? NaN : null
+}
+
+function limited(line: string): string {
+  if (line.length > MAX_LINE_KILOBYTES * 1024) throw new TooLarge(msg('scrape.longLine', { most: MAX_LINE_KILOBYTES }))
+  return line
+}

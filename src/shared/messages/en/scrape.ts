@@ -1,0 +1,32 @@
+import { messagesOf } from '../message.ts'
+
+/** Why a monitor could not be read. */
+export const scrape = {
+  'scrape.failed': 'The monitor {monitor} could not be read. {reason}',
+  'scrape.down': 'The monitor {monitor} responds, but its exporter cannot reach {service}.',
+  'scrape.seriesFailed': 'The series {series} of the monitor {monitor} could not be read. {reason}',
+  'scrape.noneKnown': 'The monitor {monitor} returned no known series. Check its labels, or add series of your own.',
+  'scrape.noneCurrent':
+    'The monitor {monitor} returned no current series. Check its labels, and that its targets are up in Prometheus.',
+  'scrape.requestFailed': 'The request failed: {failure}.',
+  'scrape.slow': 'It did not respond completely within {seconds} s.',
+  'scrape.status': 'It responded with status {status}.',
+  'scrape.denied': 'It responded with status {status}. Check its authentication.',
+  'scrape.redirected': 'It redirects to another host or protocol. Give the final address.',
+  'scrape.manyRedirects': 'It redirects more than {most} times.',
+  'scrape.tooLarge': 'The response is larger than {most} MB.',
+  'scrape.longLine': 'A line of the response is longer than {most} KB.',
+  'scrape.tooManySamples': 'It has more than {most} matching series. Select fewer with labels.',
+  'scrape.invalidLine': 'Line {line} of the response is not a valid sample.',
+  'scrape.incomplete': 'The response is incomplete.',
+  'scrape.damaged': 'The response is not valid HTTP or gzip ({code}).',
+  'scrape.notMetrics':
+    'The response is not Prometheus or OpenMetrics text. The usual path is /metrics; a Prometheus server needs the type prometheus.',
+  'scrape.notPrometheus': 'The response is not from the API of Prometheus. An exporter needs the type metrics.',
+  'scrape.queryRefused': 'Prometheus reports: {error}',
+  'scrape.notNumbers': 'The query does not return one number per series. Use a function such as rate().',
+  'scrape.manyResults': 'The query returns more than {most} series. Combine them, for example with sum().',
+  'scrape.threadEnded': 'The thread that reads the monitors has ended ({code}).',
+} as const
+
+export const msg = messagesOf(scrape)
