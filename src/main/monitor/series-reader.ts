@@ -1,10 +1,12 @@
 import { parseMetricSelector } from '../../shared/task/metric-selector.ts'
 import type { CustomSeries, MonitorSpec } from '../../shared/task/monitor.ts'
 import { SIGNALS } from '../../shared/task/signals.ts'
-import { queryValues, SelectedSeries } from './exporters/custom-series.ts'
+import { queryValues, SelectedSeries } from './custom-series.ts'
+import { Instances } from './exporters/instances.ts'
 import { labelFilter } from './exporters/label-filter.ts'
-import { groupBy, type Labels, type Metrics, RateTracker } from './exporters/raw-series.ts'
+import type { Labels } from './exporters/raw-series.ts'
 import { KNOWN_NAMES, recognize } from './exporters/recognize.ts'
+import { RateTracker } from './rate-tracker.ts'
 import type { Scrape, SeriesValue } from './samples.ts'
 
 export interface SeriesReading {
@@ -25,6 +27,7 @@ export class SeriesReader {
   private readonly queried: CustomSeries[] = []
   private readonly hasLabels: (labels: Labels) => boolean
   private readonly rates = new RateTracker()
+  private readonly instances = new Instances()
 
   /** Throws if a selector has an invalid regular expression. */
   constructor(spec: MonitorSpec) {
@@ -46,11 +49,14 @@ export class SeriesReader {
     const known: SeriesValue[] = []
     const recognized = new Set<string>()
     const down = new Set<string>()
-    for (const [instance, metrics] of instancesOf(all)) {
+    for (const [instance, metrics] of this.instances.split(all)) {
       own.push(...this.selected.flatMap((series) => series.read(instance, metrics, scrape.types)))
-      for (const { name, isDown, values } of recognize(metrics)) {
+      for (const { name, names, isDown, values } of recognize(metrics)) {
         recognized.add(name)
-        if (isDown) down.add(name)
+        if (isDown) {
+          down.add(name)
+          this.rates.discard(names.flatMap((sample) => metrics.get(sample) ?? []))
+        }
         for (const { subject, signal, value } of values) {
           known.push({ subject: `${instance} ${subject}`.trim(), name: signal, signal, unit: SIGNALS[signal], value })
         }
@@ -58,10 +64,6 @@ export class SeriesReader {
     }
     return { values: ordered([...own, ...known]), recognized: [...recognized], down: [...down] }
   }
-}
-
-function instancesOf(metrics: Metrics): Map<string, Metrics> {
-  return groupBy(metrics, metrics.keys(), (labels) => labels.instance ?? '')
 }
 
 /**

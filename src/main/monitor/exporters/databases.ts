@@ -23,7 +23,7 @@ export const DATABASES: Exporter[] = [
           'pg_stat_activity_count{backend_type!=""}',
           first(gauge('pg_stat_activity_count{wait_event_type="Lock"}'), constant(0)),
         ),
-        // An estimate for versions without wait events: sessions that queue for a row ask for a tuple lock in these modes.
+        // Versions without wait events give an estimate: some of the sessions that wait for a row ask for a tuple lock.
         gauge('pg_locks_count{mode=~"exclusivelock|accessexclusivelock"}'),
       ),
       'db.query_time': first(

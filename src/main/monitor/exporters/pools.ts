@@ -7,6 +7,7 @@ import {
   limit,
   mean,
   meanMs,
+  minus,
   rate,
   ratio,
   scaled,
@@ -53,8 +54,12 @@ export const POOLS: Exporter[] = [
       'pool.wait_time': secondsToMs(
         ratio(pgBouncerStat('client_wait_seconds_total'), pgBouncerStat('sql_transactions_pooled_total')),
       ),
+      // PgBouncer's query time includes the wait for a connection, so a full pool would look like a slow database.
       'db.query_time': secondsToMs(
-        ratio(pgBouncerStat('queries_duration_seconds_total'), pgBouncerStat('queries_pooled_total')),
+        ratio(
+          minus(pgBouncerStat('queries_duration_seconds_total'), pgBouncerStat('client_wait_seconds_total')),
+          pgBouncerStat('queries_pooled_total'),
+        ),
       ),
       'db.rate': pgBouncerStat('queries_pooled_total'),
     },
@@ -64,14 +69,10 @@ export const POOLS: Exporter[] = [
     source: "Debian's prometheus-pgbouncer-exporter 1.7",
     kind: 'exporter',
     subject: pgBouncerPool,
-    // Its active clients include idle ones, so they do not tell how many connections are in use.
+    // Its active clients include idle ones, and its query time includes the wait, so neither is of use.
     signals: {
       'pool.waiting': gauge('pgbouncer_waiting_clients'),
       'pool.size': limit('pgbouncer_pool_size'),
-      'db.query_time': scaled(
-        ratio(rate('pgbouncer_query_microseconds_total'), rate('pgbouncer_requests_total')),
-        1e-3,
-      ),
       'db.rate': rate('pgbouncer_requests_total'),
     },
   },

@@ -5,6 +5,8 @@ import { EXPORTER_MARKS, EXPORTERS } from './table.ts'
 
 export interface Recognized {
   name: string
+  /** The samples that the values come from. */
+  names: readonly string[]
   /** The exporter cannot reach its target. */
   isDown: boolean
   values: { subject: string; signal: Signal; value: number }[]
@@ -25,10 +27,10 @@ export const KNOWN_NAMES: readonly string[] = [
 export function recognize(metrics: Metrics): Recognized[] {
   const found = ROWS.flatMap(({ exporter, names }) => {
     const up = exporter.up === undefined ? undefined : metrics.get(exporter.up)
-    // Some exporters repeat their last values, or report zeros, while the target is down.
+    // Whatever an exporter reports while its target is down was not measured.
     const isDown = up?.every(({ value }) => value === 0) ?? false
     const values = valuesOf(exporter, names, metrics).map((entry) => (isDown ? { ...entry, value: NaN } : entry))
-    return up || values.length > 0 ? [{ name: exporter.name, kind: exporter.kind, isDown, values }] : []
+    return up || values.length > 0 ? [{ name: exporter.name, names, kind: exporter.kind, isDown, values }] : []
   })
   const isExporter = found.some(({ kind }) => kind === 'exporter') || EXPORTER_MARKS.some((name) => metrics.has(name))
   return isExporter ? found.filter(({ kind }) => kind !== 'self') : found

@@ -25,12 +25,12 @@ export const SERVERS: Exporter[] = [
   },
   {
     name: 'Micrometer',
-    source: 'spring-projects/spring-framework 6',
+    source: 'published output of Spring Boot and Quarkus, versions unknown',
     signals: { 'server.time': meanMs(MICROMETER_REQUESTS), 'server.rate': observations(MICROMETER_REQUESTS) },
   },
   {
     name: 'Micrometer',
-    source: 'spring-projects/spring-framework 6',
+    source: 'published output of Spring Boot and Quarkus, versions unknown',
     subject: byLabel('client_name', 'clientName'),
     signals: { 'downstream.time': meanMs('http_client_requests_seconds') },
   },

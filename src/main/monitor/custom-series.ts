@@ -1,9 +1,9 @@
-import type { MetricSelector } from '../../../shared/task/metric-selector.ts'
-import { type CustomSeries, ROLES } from '../../../shared/task/monitor.ts'
-import { type SeriesUnit, type Signal, SIGNALS } from '../../../shared/task/signals.ts'
-import type { MetricSample, Scrape, SeriesValue } from '../samples.ts'
-import { type Formula, gauge, highest, mean, observations, rate } from './formulas.ts'
-import type { Metrics } from './raw-series.ts'
+import type { MetricSelector } from '../../shared/task/metric-selector.ts'
+import { type CustomSeries, ROLES } from '../../shared/task/monitor.ts'
+import { type SeriesUnit, type Signal, SIGNALS } from '../../shared/task/signals.ts'
+import type { MetricSample, Scrape, SeriesValue } from './samples.ts'
+import { type Formula, gauge, highest, mean, observations, rate } from './exporters/formulas.ts'
+import type { Labels, Metrics } from './exporters/raw-series.ts'
 
 /** Units that a metric can have in its name, with the factor to our unit. */
 const NAMED_UNITS: [pattern: RegExp, unit: SeriesUnit, factor: number][] = [
@@ -39,17 +39,22 @@ function defaultFactor(series: CustomSeries): number {
 
 /** The series that Prometheus computed for a user's PromQL. The values of their labels are the subjects. */
 export function queryValues(series: CustomSeries, results: readonly MetricSample[]): SeriesValue[] {
-  return results.map(({ labels, value }) => {
-    const { __name__: _, instance, job, ...others } = labels
-    const parts = [
-      instance ?? job,
-      ...Object.keys(others)
-        .sort()
-        .map((label) => others[label]),
-    ]
-    return valueOf(series, parts.filter(Boolean).join(' '), value * defaultFactor(series), wantedUnit(series) ?? '')
-  })
+  const short = results.map(({ labels: { __name__: _, ...labels } }) =>
+    labelValues(labels.instance ? { ...labels, job: '' } : labels),
+  )
+  const subjects = new Set(short).size === short.length ? short : results.map(({ labels }) => labelValues(labels))
+  return results.map(({ value }, i) =>
+    valueOf(series, subjects[i]!, value * defaultFactor(series), wantedUnit(series) ?? ''),
+  )
 }
+
+/** Begins with the instance, like the subjects of recognized series. */
+function labelValues({ instance, ...others }: Labels): string {
+  const sorted = Object.keys(others).sort()
+  return [instance, ...sorted.map((label) => others[label])].filter(Boolean).join(' ')
+}
+
+const sumBeside = (name: string): string => name.replace(/_count$/, '_sum')
 
 /** A series of the user that is given by a selector. The matching series of an instance are added up. */
 export class SelectedSeries {
@@ -69,7 +74,9 @@ export class SelectedSeries {
       mean: mean(selector),
       observations: observations(selector),
     }
-    this.names = Object.values(this.formulas).flatMap(({ names }) => names)
+    this.names = Object.values(this.formulas)
+      .flatMap(({ names }) => names)
+      .concat(sumBeside(selector.name))
   }
 
   read(subject: string, metrics: Metrics, types: Scrape['types']): SeriesValue[] {
@@ -86,9 +93,15 @@ export class SelectedSeries {
     if (metrics.has(`${name}_sum`) && metrics.has(`${name}_count`))
       return wantedUnit(this.series) === '/s' ? 'observations' : 'mean'
     if (!metrics.has(name)) return 'total'
-    const type = types.get(name)
-    if (type === 'gauge') return 'gauge'
-    return type === 'counter' || /_(total|sum|count|bucket)$/.test(name) ? 'rate' : 'gauge'
+    return this.isCounter(metrics, types.get(name)) ? 'rate' : 'gauge'
+  }
+
+  /** Prometheus servers give no types. Names such as `pg_locks_count` are gauges, unless there is also a sum. */
+  private isCounter(metrics: Metrics, type: string | undefined): boolean {
+    const { name } = this.selector
+    if (type === 'counter' || type === 'gauge') return type === 'counter'
+    if ((type === 'untyped' || type === 'unknown') && wantedUnit(this.series)?.endsWith('/s')) return true
+    return name.endsWith('_count') ? metrics.has(sumBeside(name)) : /_(total|sum|bucket)$/.test(name)
   }
 
   private conversion(kind: keyof typeof this.formulas): [SeriesUnit, number] {
