@@ -80,7 +80,11 @@ const nameOf = (row: ComparedSeries): string => `${seriesName(row, language.valu
 .chosen {
   background: var(--raised);
 }
-.max {
+.rows th[colspan] {
+  padding-right: 120px;
+}
+.rows .max {
+  text-align: left;
   width: 120px;
 }
 button {

@@ -95,6 +95,8 @@ async function showLatencyChart(): Promise<void> {
 const evidence = shallowRef(evidenceIn(useRoute().query))
 
 function showEvidence(finding: Evidence): void {
+  charts.zoom.value = null
+  charts.span.value = 'whole'
   // A copy, so that a second click scrolls there again.
   if (finding.series.length > 0) evidence.value = { ...finding }
   else screen.value?.querySelector<HTMLElement>('.curve')?.focus()
@@ -194,6 +196,10 @@ useShortcuts({
   gap: var(--gap);
   min-width: 0;
   min-height: 0;
+}
+/* The target's charts make the first column much longer than the second. */
+.column:has(> .target) + .column > * {
+  flex: none;
 }
 .steps {
   flex: none;

@@ -15,7 +15,8 @@ const { t } = useText()
 const asTable = ref(false)
 const pointed = shallowRef<LoadCurve['levels'][number] | null>(null)
 const unit = computed(() => (props.curve.unit === 'users' ? t('curve.users') : props.curve.unit))
-const loadText = (load: number): string => `${rateNumber(load)} ${unit.value}`
+const loadText = (load: number): string =>
+  props.curve.unit === 'users' ? `${rateNumber(load)} ${unit.value}` : rate(load, props.curve.unit)
 const knee = computed(() =>
   props.curve.knee === null ? t('curve.noKnee') : t('curve.knee', { load: loadText(props.curve.knee.load) }),
 )

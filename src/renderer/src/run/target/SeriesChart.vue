@@ -125,13 +125,14 @@ figcaption {
   font-size: 12px;
 }
 p {
-  display: flex;
-  flex-wrap: wrap;
   gap: 0 14px;
   color: var(--text-2);
   white-space: nowrap;
 }
+/* Fixed columns, so that nothing moves when the values change. */
 .several {
+  display: grid;
+  grid-template-columns: repeat(auto-fill, minmax(220px, 1fr));
   grid-column: 1 / -1;
 }
 b {
@@ -145,7 +146,7 @@ i {
   vertical-align: 3px;
 }
 .limit {
-  border-top-style: dashed;
+  border-top-style: dotted;
 }
 .plot {
   height: 96px;
