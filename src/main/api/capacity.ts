@@ -25,7 +25,7 @@ import { hasScenarios } from '../../shared/task/scenarios/scenarios.ts'
 import { rateUnit } from '../../shared/task/workload/steps.ts'
 import type { LoadSpec, Task, TaskSpec } from '../../shared/task/task.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
-import { hasClearlyFailed } from './failed-hold.ts'
+import { hasClearlyFailed, lacksOnlySeries } from './failed-hold.ts'
 import type { ApiParts } from './parts.ts'
 import { existing } from './task-commands.ts'
 import { CAUSES } from '../../shared/results/ending.ts'
@@ -246,7 +246,9 @@ class CapacityRun {
       bounds: this.#search.bounds,
     })
     // A run without responses is an error unless a lower rate has passed; then the target collapsed under the load.
-    if (unanswered !== null && this.#search.bounds.holds === null) throw new AppError('cannot-start', sentence)
+    // The same goes for monitors without data.
+    const isUnmeasured = unanswered !== null || (!this.#stopped && lacksOnlySeries(summary))
+    if (isUnmeasured && this.#search.bounds.holds === null) throw new AppError('cannot-start', sentence)
   }
 
   /** Creates or updates a separate task for the holds, so that the original task is not changed. */

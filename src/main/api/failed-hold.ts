@@ -3,6 +3,7 @@ import type { ThresholdResult } from '../../shared/results/summary.ts'
 import { lengthOf } from '../../shared/task/load/load.ts'
 import { parseThreshold } from '../../shared/task/thresholds/threshold-parser.ts'
 import { holds } from '../../shared/task/thresholds/threshold.ts'
+import { seriesThresholdOf } from '../../shared/task/thresholds/series-threshold.ts'
 
 const MIN_FAILING_MS = 3000
 /** For how long a low rate is put down to slow responses at most, ms. */
@@ -22,6 +23,14 @@ export function hasClearlyFailed({ run, elapsedMs, plannedMs, thresholds, totals
       result.failingSinceMs !== null &&
       elapsedMs - result.failingSinceMs >= MIN_FAILING_MS &&
       !canRecover(result, totals, progress, elapsedMs - warmupMs),
+  )
+}
+
+/** Whether a hold has failed only because monitored series have no data. A lower rate would not change that. */
+export function lacksOnlySeries({ thresholds }: { thresholds: readonly ThresholdResult[] }): boolean {
+  const unmet = thresholds.filter(({ ok }) => !ok)
+  return (
+    unmet.length > 0 && unmet.every(({ expression, value }) => value === null && seriesThresholdOf(expression) !== null)
   )
 }
 
@@ -49,6 +58,8 @@ function canRecover(
     return meets(100 - (100 - value) * progress)
   // While responses take about as long as the run so far, slower ones may still be on their way.
   if (threshold.metric === 'rate') return measuredMs < Math.min(MAX_PATIENCE_MS, 2 * (totals.max ?? 0))
+  // Nothing can undo a maximum or minimum. What the other seconds will bring is unknown.
+  if (threshold.metric === 'monitor') return threshold.statistic !== 'max' && threshold.statistic !== 'min'
   if (!('stat' in threshold)) return false
   if (threshold.stat === 'mean') return meets(value * progress)
   if (threshold.status !== undefined) return false

@@ -68,7 +68,9 @@ export function taskCommands(
       const isAsSaved = applied.spec === task.spec && applied.environment === undefined
       const start: Start = { type: 'start', runId, ...(isAsSaved ? {} : applied) }
       if (hasStages(applied.spec)) await startWithSetup({ tasks, startAfterSetup }, stops, task, start)
-      else await tasks.change(id, start)
+      else if (applied.spec.monitors === undefined) await tasks.change(id, start)
+      // There is no setup, but this process then completes the result with a warning if nothing was watched.
+      else await startAfterSetup({ ...task, ...applied }, runId, async () => void (await tasks.change(id, start)))
       await notifyMaster()
       return { runId }
     },

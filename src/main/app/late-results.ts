@@ -3,9 +3,16 @@ import type { Summary, SummaryWithoutPoints } from '../../shared/results/summary
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { withStageResults, type Stages } from './stage-results.ts'
-import { decideEnding, judgedBy, type AfterLoad } from '../../shared/results/verdict/decide-ending.ts'
+import {
+  decideEnding,
+  judgedBy,
+  warning,
+  type AfterLoad,
+  type Judged,
+} from '../../shared/results/verdict/decide-ending.ts'
 import { logFrom, mergeLogs, type WithLog } from '../../shared/results/run-log.ts'
 import type { RunView } from '../../shared/results/run.ts'
+import { msg } from '../../shared/messages/en/monitored.ts'
 
 /** How many completed summaries are kept in memory; older ones are read from the store. */
 const MAX_RUNS = 20
@@ -61,11 +68,19 @@ export class LateResults {
     if (summary === null) return
     const measured = stages === null ? summary : withStageResults(withStageLogs(summary, stages), stages)
     const load = judgedBy(measured)
-    const decision = decideEnding(load, after)
+    const decision = decideEnding(this.#withUnwatched(load, summary), after)
     if (measured === summary && isDeepStrictEqual(decision, decideEnding(load))) return
     const complete = { ...measured, ...decision }
     await this.#tasks.closeRun(runId, complete).catch(() => undefined)
     this.show(complete)
+  }
+
+  /** A master of an older release ignores the monitors of a task. */
+  #withUnwatched(load: Judged, { run, status, monitoring }: Summary): Judged {
+    const { monitors = [] } = this.live.view(run.id)?.run.spec ?? {}
+    const isUnwatched = monitors.length > 0 && monitoring === undefined && status !== 'failed'
+    if (!isUnwatched || load.warnings.some(({ kind }) => kind === 'monitor')) return load
+    return { ...load, warnings: [...load.warnings, warning('monitor', msg('monitored.notWatched'))] }
   }
 
   /** Shows a summary that has changed in the store. Also for those that another process of the cluster has changed. */

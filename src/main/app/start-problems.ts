@@ -3,8 +3,12 @@ import { protocolOf } from '../../shared/task/protocol.ts'
 import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { selectorProblems } from '../engine/request/selector-problems.ts'
+import { seriesThresholdProblems } from '../../shared/task/thresholds/series-problems.ts'
 
-/** Mistakes in a task that its schema cannot find: invalid selectors, and gRPC calls that do not fit their service. */
+/**
+ * Mistakes in a task that its schema cannot find: thresholds without their monitor, invalid selectors, and gRPC calls
+ * that do not fit their service.
+ */
 export async function startProblems(task: TaskSpec): Promise<Problem[]> {
   const workloads = hasScenarios(task)
     ? scenarioTasks(task).map(({ name, spec }) => ({ at: `scenarios.${name}.`, spec }))
@@ -18,5 +22,5 @@ export async function startProblems(task: TaskSpec): Promise<Problem[]> {
   const ofSelectors = workloads.flatMap(({ at, spec }) =>
     selectorProblems(spec).map((problem) => ({ ...problem, path: `${at}${problem.path}` })),
   )
-  return [...ofSelectors, ...(await Promise.all(found)).flat()]
+  return [...seriesThresholdProblems(task), ...ofSelectors, ...(await Promise.all(found)).flat()]
 }

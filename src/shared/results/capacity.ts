@@ -3,7 +3,7 @@ import type { MessageData, Message, Text } from '../messages/message.ts'
 import { msg } from '../messages/en/results.ts'
 import { isClosed } from '../task/load/load.ts'
 import type { LoadSpec } from '../task/task.ts'
-import { failsOnlyAtEnd, formatThreshold } from '../task/thresholds/threshold.ts'
+import { failsOnlyAtEnd, formatThreshold, type Threshold } from '../task/thresholds/threshold.ts'
 import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
 
 /**
@@ -152,10 +152,12 @@ export interface CapacityView {
  * counts and throughput, which fail because the rate is too low.
  */
 export function capacityThresholds(expressions: readonly string[]): string[] {
-  const thresholds = expressions.flatMap((expression) => {
+  const thresholds = expressions.flatMap((expression): Threshold[] => {
     const parsed = parseThreshold(expression)
     if (!parsed.ok) return []
     const { threshold } = parsed
+    if (threshold.metric === 'monitor')
+      return threshold.operator.startsWith('>') && threshold.unit.endsWith('/s') ? [] : [threshold]
     const isTotal =
       (threshold.metric === 'requests' || threshold.metric === 'iterations') &&
       threshold.unit === '' &&

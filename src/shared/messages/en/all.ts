@@ -10,6 +10,7 @@ import { flow } from './flow.ts'
 import { imports } from './imports.ts'
 import { lanes } from './lanes.ts'
 import { monitorFields } from './monitor-fields.ts'
+import { monitored } from './monitored.ts'
 import { project } from './project.ts'
 import { proto } from './proto.ts'
 import { record } from './record.ts'
@@ -37,6 +38,7 @@ export const english = {
   ...imports,
   ...lanes,
   ...monitorFields,
+  ...monitored,
   ...project,
   ...proto,
   ...record,

@@ -11,6 +11,7 @@ import { flow } from './flow.ts'
 import { imports } from './imports.ts'
 import { lanes } from './lanes.ts'
 import { monitorFields } from './monitor-fields.ts'
+import { monitored } from './monitored.ts'
 import { project } from './project.ts'
 import { proto } from './proto.ts'
 import { record } from './record.ts'
@@ -38,6 +39,7 @@ export const chinese: Record<MessageKey, string> = {
   ...imports,
   ...lanes,
   ...monitorFields,
+  ...monitored,
   ...project,
   ...proto,
   ...record,

@@ -1,5 +1,6 @@
 import type { TaskSpec } from '../task.ts'
 import { seriesThresholdOf } from '../thresholds/series-threshold.ts'
+import { lacksRequestParts } from '../workload/large-texts.ts'
 
 /**
  * The task as workers and the runs of scenarios get it. Only the master needs the credentials of monitors, and older
@@ -8,5 +9,19 @@ import { seriesThresholdOf } from '../thresholds/series-threshold.ts'
 export function withoutMonitors(spec: TaskSpec): TaskSpec {
   const { monitors, ...rest } = spec
   if (monitors === undefined) return spec
-  return { ...rest, thresholds: spec.thresholds.filter((text) => seriesThresholdOf(text) === null) }
+  const task = { ...rest, thresholds: spec.thresholds.filter((text) => seriesThresholdOf(text) === null) }
+  const ofMonitors = variablesIn(monitors)
+  if (ofMonitors.size === 0 || lacksRequestParts(task)) return task
+  const needed = variablesIn(task)
+  for (const kind of ['env', 'vars'] as const) {
+    const isKept = (name: string): boolean => needed.has(`${kind}.${name}`) || !ofMonitors.has(`${kind}.${name}`)
+    if (task[kind] !== undefined)
+      task[kind] = Object.fromEntries(Object.entries(task[kind]).filter(([name]) => isKept(name)))
+  }
+  return task
+}
+
+/** Searches all texts, because variables also occur in checks and conditions. A false match only keeps a value. */
+function variablesIn(fields: object): Set<string> {
+  return new Set(JSON.stringify(fields).match(/(?:env|vars)\.[\w-]+/g))
 }

@@ -125,6 +125,11 @@ export function hashesIn(spec: { data?: TaskSpec['data'] | undefined }): string[
   return [...new Set(Object.values(missingIn(spec)?.parts ?? {}))]
 }
 
+/** Whether parts of requests are missing, so that not all variables of the task can be seen. */
+export function lacksRequestParts(spec: Pick<TaskSpec, 'data'>): boolean {
+  return Object.keys(missingIn(spec)?.parts ?? {}).some((path) => /\brequest\.(?!bodyBase64|descriptor)/.test(path))
+}
+
 /** Names of the data that a task uses, including data that only its removed large parts use. */
 export function dataUsed(
   spec: Pick<TaskSpec, 'data' | 'request' | 'steps' | 'draw'> & Pick<Partial<TaskSpec>, 'scenarios'>,
