@@ -2,6 +2,7 @@ import { msg } from '../messages/en/results.ts'
 import { z } from 'zod'
 import { AppError, ERROR_KINDS } from '../errors.ts'
 import type { Summary } from './summary.ts'
+import { serverTimingSchema, tracingResultSchema } from './tracing-schema.ts'
 
 /**
  * Validates result files, which may come from anywhere, so that reports and comparisons can rely on their structure.
@@ -90,6 +91,7 @@ const point = z.looseObject({
     )
     .optional(),
   moreSteps: z.string().optional(),
+  serverTiming: serverTimingSchema.optional(),
 })
 const event = z.looseObject({
   atMs: number,
@@ -256,6 +258,7 @@ const summary = z.looseObject({
     }),
   ),
   points: z.array(z.unknown()),
+  tracing: tracingResultSchema.optional(),
   scriptLog: z.looseObject({ lines: z.array(z.looseObject({ level: text, text })), dropped: count }).optional(),
   scenarios: z.array(z.looseObject({ name: text, ...results })).optional(),
 })

@@ -8,6 +8,7 @@ import { decisiveThresholds, judgedScenario, judgeWhole, warningsOfWhole } from 
 import { decideEnding, judgedBy } from '../verdict/decide-ending.ts'
 import { joinLanes } from '../lane-names.ts'
 import { withoutLog } from '../run-log.ts'
+import { tracingOfScenarios, withoutTracing } from '../counting/tracing-total.ts'
 
 /** The result of a scenario run. */
 export interface EndedScenario {
@@ -40,7 +41,8 @@ export function summarizeScenarios(
     ...judgeWhole(own, whole.thresholds, judged),
     warnings: warningsOfWhole(own, whole.thresholds, judged, whole.status === 'failed' ? [] : separateStops(results)),
   })
-  return { ...whole, ...ending, scenarios: summaries }
+  const tracing = tracingOfScenarios(scenarios.map(({ name, summary }) => [name, summary]))
+  return { ...whole, ...ending, ...tracing, scenarios: summaries }
 }
 
 function nodesOf(results: ScenarioResults, scenarios: readonly EndedScenario[]): SummaryMeta['nodes'] {
@@ -71,5 +73,5 @@ function separateStops({ scenarios, stoppedAtMs, scriptFailure }: ScenarioResult
 
 function scenarioSummary({ name, summary }: EndedScenario): ScenarioSummary {
   const { schema: _, version: __, points: ___, nodes: ____, scenarios: _____, ...rest } = withoutLog(summary)
-  return { name, ...rest }
+  return { name, ...withoutTracing(rest) }
 }

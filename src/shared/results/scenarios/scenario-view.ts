@@ -11,6 +11,7 @@ import { isSuccess } from '../verdict/decide-ending.ts'
 import { joinLanes } from '../lane-names.ts'
 import { startingSentence, sumOfUsers } from '../initial-users.ts'
 import { withoutLog } from '../run-log.ts'
+import { tracingOfScenarios, withoutTracing } from '../counting/tracing-total.ts'
 
 /** The view of a scenario run, which may have ended. */
 export interface ViewedScenario {
@@ -38,6 +39,7 @@ export function viewOfScenarios(
     lane: laneOf(views),
     ...judge(results, scenarios, { nodes, events }),
     ...resultsSoFar(results),
+    ...tracingOfScenarios(scenarios.map(({ name, view }) => [name, view])),
     pending: pendingOf(results, views),
     events: [...events],
     nodes,
@@ -47,7 +49,7 @@ export function viewOfScenarios(
 }
 
 function scenarioView({ name, view }: ViewedScenario): ScenarioView {
-  const { run, events: _, nodes: __, scenarios: ___, ...rest } = withoutLog(view)
+  const { run, events: _, nodes: __, scenarios: ___, ...rest } = withoutTracing(withoutLog(view))
   return {
     name,
     status: run.status,

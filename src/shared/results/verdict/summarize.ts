@@ -110,6 +110,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
           },
         ]
       : stepsOf(aggregate),
+    ...tracingOf(aggregate, run.spec),
     nodes: nodesOf(aggregate, meta),
     health: { ok: wereGeneratorsHealthy(evidence), problems: [...evidence.health] },
     events: [...meta.events],
@@ -178,6 +179,7 @@ export function resultsSoFar(
   | 'stream'
   | 'scriptLog'
   | 'relogins'
+  | 'tracing'
   | 'monitoring'
 > {
   const { relogins } = aggregate.sent()
@@ -193,6 +195,7 @@ export function resultsSoFar(
     steps: stepsOf(aggregate),
     ...(relogins === undefined ? {} : { relogins }),
     ...metricsOf(aggregate),
+    ...aggregate.measured().total.tracing.result(),
     ...monitoringOf(aggregate),
     ...streamOf(aggregate),
   }
@@ -294,6 +297,13 @@ function shortOfProfile(aggregate: MeasuredRun, meta: SummaryMeta, ledger: Ledge
 
 function monitoringOf({ gauges: { monitored }, ended }: MeasuredRun): Pick<Summary, 'monitoring'> {
   return monitored === null ? {} : { monitoring: monitored.monitoring(ended) }
+}
+
+function tracingOf(aggregate: MeasuredRun, spec: TaskSpec): Pick<Summary, 'tracing'> {
+  const { tracing } = aggregate.measured().total.tracing.result()
+  const link = spec.tracing?.link
+  if (tracing === undefined) return {}
+  return { tracing: link === undefined ? tracing : { link: withoutSecrets(link), ...tracing } }
 }
 
 /** Timing of streamed responses, if there were any. */
