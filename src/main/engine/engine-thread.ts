@@ -13,7 +13,7 @@ import { Checks } from './measure/checks.ts'
 import { Recorder } from './measure/recorder.ts'
 import { compileRequest } from './request/compile-request.ts'
 import { mayLoadFor, mayReachFor, prepareTls } from './request/destination.ts'
-import { scrubberOf, scrubberOfScript, rowScrubbers } from './request/scrubber.ts'
+import { scrubberOf, scrubberOfScript, secretsOfRows } from './request/scrubber.ts'
 import { cursorsOf, lastRowOf } from './request/variables.ts'
 import type { DataCursor } from './request/variables.ts'
 import type { LaneUsers, UserPlan } from './schedule/user-pool.ts'
@@ -34,6 +34,7 @@ import { requestValues } from './request/drawn-values.ts'
 import { CommonParts } from './threads/common-parts.ts'
 import { SharedTicker, type ReadyTicker } from './threads/shared-ticker.ts'
 import { withMaxDuration } from '../../shared/task/load/script-load.ts'
+import { tracerOf } from './transport/common/traceparent.ts'
 
 /**
  * Entry point of an engine thread: builds the parts of a run, then executes the commands of the engine. The scenarios of
@@ -85,6 +86,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
     keepAlive: spec.transport.keepAlive,
     resumesTls: spec.transport.tlsResumption,
     ...connectionAgeOf(spec),
+    tracer: tracerOf(spec),
     connectsPerTurn: CONNECTS_PER_TURN,
     maySend: (now) => lease.holds(now),
     noteLane: watchLanes((lane) => send({ type: 'lane', lane })),
@@ -190,7 +192,7 @@ async function laneForRequest(
     streams: request.stream !== undefined || request.grpc?.streams === true,
     warmupMs: load.warmupMs,
     scrub: scrubberOf(spec, () => tokens),
-    scrubRows: rowScrubbers(spec, data),
+    rowSecrets: (n: number) => secretsOfRows(spec, data, n),
   }
   const ofUsers =
     userPlan.userOfIteration === undefined

@@ -35,9 +35,8 @@ export class UserRecorder extends Recorder {
     this.#release(result[8])
   }
 
-  override failed(...result: [...Parameters<Recorder['failed']>, n?: number]): void {
-    const failed: (...all: typeof result) => void = super.failed.bind(this)
-    failed(...result)
+  override failed(...result: Parameters<Recorder['failed']>): void {
+    super.failed(...result)
     this.#release(result[6])
   }
 

@@ -148,6 +148,7 @@ function laneOptions(
     maxBodyBytes,
     ...(connectionAgeMs === undefined ? {} : { connectionAgeMs }),
     noteLane: whole.noteLane,
+    tracer: whole.tracer,
     ...(maySend === undefined ? {} : { maySend }),
   }
 }
@@ -219,16 +220,22 @@ function singleStep(request: CompiledRequest, maxBodyBytes: number): CompiledSte
 }
 
 function asExchanges(sink: LaneSink): IterationSink {
+  const describe = (n: number, { target, message, serverTiming }: Iteration['details']): void =>
+    sink.detailsOf?.(n)?.set(target, message, serverTiming)
   return {
     wantsContent: ({ n }, status) => sink.wantsContent(status, n),
     sent: ({ dueAt, sentAt: before, n }, sentAt, bytes) =>
       before === 0 ? sink.sent(dueAt, sentAt, bytes, n) : sink.redirected?.(bytes, n),
     resent: ({ dueAt, n }, bytes) => sink.resent?.(dueAt, bytes, n),
     judge: () => null,
-    responded: ({ dueAt, sentAt, stepHeadAt, n }, { status, bytesReceived, head, body }, now) =>
-      sink.done(dueAt, sentAt, stepHeadAt, now, status, bytesReceived, head, body, n),
-    stepEnded: ({ dueAt, sentAt, failure, received, n }, now) => {
-      if (failure !== null) sink.failed(dueAt, sentAt, now, failure.kind, failure.message, received, n)
+    responded: ({ dueAt, sentAt, stepHeadAt, n, details }, { status, bytesReceived, head, body }, now) => {
+      describe(n, details)
+      sink.done(dueAt, sentAt, stepHeadAt, now, status, bytesReceived, head, body, n)
+    },
+    stepEnded: ({ dueAt, sentAt, failure, received, n, details }, now) => {
+      if (failure === null) return
+      describe(n, details)
+      sink.failed(dueAt, sentAt, now, failure.kind, failure.message, received, n)
     },
     ended: () => {},
     cancelled: ({ dueAt, sentAt, n }) => sink.cancelled(dueAt, sentAt, n),

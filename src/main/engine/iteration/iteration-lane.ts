@@ -210,6 +210,7 @@ export class IterationLane implements Lane {
       ...(this.#loader === null ? {} : { wantsBody: (slot) => iterations[slot]!.file?.canLoad !== false }),
       sent: (_, sentAt, bytes, slot) => this.#sent(iterations[slot]!, sentAt, bytes),
       ...streamSinkOf(sink, iterations),
+      detailsOf: (slot) => iterations[slot]!.details,
       resent: (_, bytes, slot) => sink.resent?.(iterations[slot]!, bytes),
       done: (_, __, headAt, now, status, bytes, head, body, slot) => {
         const iteration = iterations[slot]!
@@ -318,6 +319,7 @@ export class IterationLane implements Lane {
     const step = this.#stepOf(iteration)
     ;(whole ?? iteration).isUnderway = true
     this.#parts.sink.stepEnded(iteration, now)
+    iteration.details.clear()
     const pauseMs = iteration.isRefused ? 0 : step.thinkMs(iteration.seedNumber)
     const stops = failure !== null && step.stopsIteration
     if (failure !== null && step.failsIteration) (whole ?? iteration).fail(failure)

@@ -6,7 +6,7 @@ import { Checks } from '../measure/checks.ts'
 import type { Exchange, CheckFailure } from '../measure/checks.ts'
 import { Recorder, micros, recordTimes } from '../measure/recorder.ts'
 import type { LiveStepTally } from '../measure/tally.ts'
-import { rowScrubbers, scrubberOf, scrubberOfValues, type Scrub } from '../request/scrubber.ts'
+import { secretsOfRows, scrubberOf, scrubberOfValues, secretsOfValues, type Scrub } from '../request/scrubber.ts'
 import type { DataCursor } from '../request/variables.ts'
 import type { LaneUsers, UserPlan } from '../schedule/user-pool.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
@@ -54,7 +54,7 @@ export async function createRecordedLane(
     streams: steps.some(({ request }) => request.stream !== undefined),
     warmupMs: load.warmupMs,
     scrub: scrubberOf(spec, tokens),
-    scrubRows: rowScrubbers(spec, data),
+    rowSecrets: (n: number) => secretsOfRows(spec, data, n),
   })
   const sink =
     program === undefined || transactions.length === 0
@@ -146,6 +146,8 @@ class IterationRecorder implements IterationSink {
     if (hasTime(failure)) {
       recordTimes(tally, stepDueAt, stepSentAt, now, iteration.stepStatus)
       recordTimes(step, stepDueAt, stepSentAt, now, iteration.stepStatus)
+      const { name } = this.#steps[iteration.step]!
+      if (tally.tracing.record(iteration.step, name, now - stepDueAt, iteration.details)) this.#keep(iteration, now)
     }
     if (failure === null) return
     step.failed++
@@ -206,6 +208,24 @@ class IterationRecorder implements IterationSink {
 
   idle(now: number): void {
     this.#recorder.idle(now)
+  }
+
+  #keep(iteration: Iteration, now: number): void {
+    const { step, stepDueAt, stepStatus, values } = iteration
+    const { name, request, url, secrets } = this.#steps[step]!
+    this.#recorder
+      .tallyFor(iteration.dueAt)
+      .tracing.keep(step, name, iteration.details, {
+        atMs: this.#recorder.runMs(stepDueAt),
+        dueAt: stepDueAt,
+        sentAt: iteration.stepSentAt,
+        headAt: stepStatus === 0 && iteration.redirects > 0 ? 0 : iteration.stepHeadAt,
+        endedAt: now,
+        status: stepStatus,
+        failed: iteration.failure !== null,
+        written: { method: request.method, url },
+        secrets: [...this.#recorder.rowSecrets(iteration.n), ...secretsOfValues(secrets.map((place) => values[place]))],
+      })
   }
 
   #tallyFor({ dueAt, step }: Iteration): LiveStepTally {

@@ -9,6 +9,7 @@ import type { ParallelStep, ParallelSteps } from './parallel-steps.ts'
 import { lacksResponse } from '../../../shared/results/counting/answers.ts'
 import type { VirtualUser } from './virtual-user.ts'
 import type { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
+import { ExchangeDetails } from '../transport/common/exchange-details.ts'
 
 /** Why a step failed. `status` is 0 unless the status itself was wrong, see ErrorTally. */
 export interface StepFailure {
@@ -88,6 +89,8 @@ export class Iteration {
   redirect: CompiledRequest | null = null
   /** Number of redirects the step has followed. */
   redirects = 0
+  /** Of the last request of the step. */
+  readonly details = new ExchangeDetails()
 
   constructor(slot: number) {
     this.slot = slot
@@ -154,6 +157,7 @@ export class Iteration {
   }
 
   beginStep(dueAt: number): void {
+    this.details.clear()
     this.stepDueAt = dueAt
     this.stepSentAt = 0
     this.stepHeadAt = 0

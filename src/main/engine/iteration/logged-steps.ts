@@ -1,8 +1,9 @@
-import { loggedSink, originOf } from '../measure/log/logged-sink.ts'
+import { loggedSink } from '../measure/log/logged-sink.ts'
 import type { RequestLog } from '../measure/log/request-log.ts'
 import { secretsOfValues } from '../request/scrubber.ts'
 import type { IterationOptions } from './iteration-lane.ts'
 import type { Iteration } from './iteration.ts'
+import { originOf } from '../transport/common/compiled-request.ts'
 
 /**
  * Logs the requests of steps, with their redirects and the files of their pages.

@@ -7,7 +7,7 @@ import { ITERATION_DURATION } from '../../../shared/results/counting/iterations.
 import type { MetricKind } from '../../../shared/results/counting/metric-totals.ts'
 import type { ErrorSample, ScriptFailure, Tally } from '../../../shared/results/sample.ts'
 import { maskHead, maskResponseBody } from '../../../shared/task/masking.ts'
-import type { Scrub } from '../request/scrubber.ts'
+import { scrubberFor, type Scrub } from '../request/scrubber.ts'
 import type { LaneSink } from '../transport/common/lane.ts'
 import { statusText } from '../transport/common/response-head.ts'
 import type { GrpcOutcome } from '../transport/common/response-reader.ts'
@@ -20,6 +20,8 @@ import { isTimeout } from '../transport/common/failure.ts'
 import type { ModelAnswer } from '../../../shared/results/counting/stream-total.ts'
 import type { LogBuffer } from './log-buffer.ts'
 import type { WithLog } from '../../../shared/results/run-log.ts'
+import { ExchangeDetails } from '../transport/common/exchange-details.ts'
+import type { EndedRequest } from './tracing/slow-request.ts'
 
 const SAMPLE_HEAD_CHARACTERS = 2048
 /** Arrivals with a smaller delay count as on time, µs. */
@@ -44,8 +46,8 @@ export interface RecorderOptions {
   warmupMs: number
   /** Removes secrets from text sent by the target; by default nothing is removed. */
   scrub?: Scrub
-  /** Removes the secrets in the data rows of iteration `n`. */
-  scrubRows?: (n: number) => Scrub
+  /** The secrets in the data rows of iteration `n`. */
+  rowSecrets?: (n: number) => string[]
   /** Removes secrets from the messages of failures. Default: `scrub`. */
   scrubMessage?: Scrub
 }
@@ -81,6 +83,7 @@ export class Recorder implements LaneSink {
   #samples: ErrorSample[] = []
   readonly #decoder: ContentDecoder
   readonly #cleanMessages = new Map<string, Text>()
+  readonly #details = new ExchangeDetails()
   #startedAt = 0
   #warmupEndsAt = -Infinity
   /** Reused for all responses, so that checking allocates nothing. */
@@ -97,11 +100,14 @@ export class Recorder implements LaneSink {
   constructor(options: RecorderOptions) {
     this.#options = options
     this.scrub = options.scrub ?? ((text) => text)
+    // The first use prepares the search for secrets, which must not delay the load.
+    this.scrub(options.url)
     this.#decoder = new ContentDecoder(options.checks.maxBodyBytes)
     const { steps, names, warmupMs, streams = false } = options
     const newTally = (): LiveTally =>
       new LiveTally(steps?.reduce((sum, count) => sum + count, 0) ?? options.checks.count, {
         streams,
+        scrub: this.scrub,
         ...(steps === undefined ? {} : { steps }),
         ...(names === undefined ? {} : { names }),
       })
@@ -194,6 +200,14 @@ export class Recorder implements LaneSink {
     tally.metrics.record(ITERATION_DURATION, now - dueAt, this.runMs(now))
   }
 
+  detailsOf(): ExchangeDetails {
+    return this.#details
+  }
+
+  rowSecrets(n: number): string[] {
+    return n > 0 ? (this.#options.rowSecrets?.(n) ?? []) : []
+  }
+
   done(
     dueAt: number,
     sentAt: number,
@@ -231,6 +245,9 @@ export class Recorder implements LaneSink {
     recordDuration(tally.durations, this.runMs(dueAt), now - dueAt)
     const failure = checks.judge(exchange, tally.checksPassed, tally.checksFailed)
     if (failure !== null) this.#fail(tally, failure, now, n)
+    if (tally.tracing.record(0, '', now - dueAt, this.#details))
+      this.#keep(n, { dueAt, sentAt, headAt, endedAt: now, status, grpcStatus: grpc?.code, failed: failure !== null })
+    this.#details.clear()
   }
 
   pieceReceived(dueAt: number, first: boolean, ms: number): void {
@@ -241,15 +258,20 @@ export class Recorder implements LaneSink {
     this.tallyFor(dueAt).pieces?.recordAnswer(answer)
   }
 
-  failed(dueAt: number, sentAt: number, now: number, kind: ErrorKind, message: Text, bytesReceived: number): void {
+  failed(dueAt: number, sentAt: number, now: number, kind: ErrorKind, message: Text, bytes: number, n = 0): void {
     const tally = this.tallyFor(dueAt)
     this.outstanding--
     if (sentAt === 0) tally.started++
     tally.completed++
     tally.failed++
-    tally.bytesReceived += bytesReceived
+    tally.bytesReceived += bytes
     tally.unanswered++
-    if (isTimeout({ kind, message })) recordTimes(tally, dueAt, sentAt, now, 0)
+    if (isTimeout({ kind, message })) {
+      recordTimes(tally, dueAt, sentAt, now, 0)
+      if (tally.tracing.record(0, '', now - dueAt, this.#details))
+        this.#keep(n, { dueAt, sentAt, headAt: 0, endedAt: now, status: 0, failed: true })
+    }
+    this.#details.clear()
     const clean = this.cleaned(message)
     tally.errors.count(kind, 0, clean)
     this.sample(kind, 0, clean, now, now - dueAt, null, null)
@@ -310,6 +332,11 @@ export class Recorder implements LaneSink {
     return this.#warmup !== null && dueAt < this.#warmupEndsAt ? this.#warmup : this.#main
   }
 
+  #keep(n: number, request: Omit<EndedRequest, 'atMs' | 'written' | 'secrets'>): void {
+    const more = { atMs: this.runMs(request.dueAt), written: this.#options, secrets: this.rowSecrets(n) }
+    this.tallyFor(request.dueAt).tracing.keep(0, '', this.#details, Object.assign(request, more))
+  }
+
   #drop(tally: LiveTally, count: number): void {
     const { droppedMetrics } = this.#options
     tally.dropped += count
@@ -349,8 +376,8 @@ export class Recorder implements LaneSink {
     const atMs = now - this.#startedAt
     if (!this.#quota.use(errorKey({ kind, status, message: english(message) }), atMs)) return
     const { method, url, scrubOwn = (text) => text, n = 0 } = from
-    const scrubRow = n > 0 ? this.#options.scrubRows?.(n) : undefined
-    const scrub = (text: string): string => scrubOwn(this.scrub(scrubRow?.(text, true) ?? text, true), true)
+    const scrubRow = scrubberFor(() => this.rowSecrets(n))
+    const scrub = (text: string): string => scrubOwn(this.scrub(scrubRow(text, true), true), true)
     // If the body was already decoded for a check, it no longer matches its Content-Encoding, and `decode` leaves it
     // unchanged.
     const shown: Exchange = { status, head, body, bytesReceived: 0, responseTimeMs }

@@ -11,6 +11,8 @@ import type { Tally, StepTally, ErrorTally } from '../../../shared/results/sampl
 import { ScriptTally } from './script-tally.ts'
 import { noDurations, type DurationSums } from '../../../shared/task/load/duration-trend.ts'
 import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
+import { LiveTracing } from './tracing/live-tracing.ts'
+import type { Scrub } from '../request/scrubber.ts'
 
 const STATUSES = 1000
 
@@ -52,13 +54,20 @@ export class LiveTally {
   readonly steps: readonly LiveStepTally[]
   /** Counts for the steps and checks of a script, whose names are only known during the run; null without a script. */
   readonly script: ScriptTally | null
+  readonly tracing: LiveTracing
 
   /** @param steps number of checks of each step, in order. @param names the names a script has used so far. */
   constructor(
     checks: number,
-    { streams = false, steps = [], names }: { streams?: boolean; steps?: readonly number[]; names?: FoundNames } = {},
+    {
+      streams = false,
+      steps = [],
+      names,
+      scrub,
+    }: { streams?: boolean; steps?: readonly number[]; names?: FoundNames; scrub?: Scrub } = {},
   ) {
     this.script = names === undefined ? null : new ScriptTally(names)
+    this.tracing = new LiveTracing(scrub)
     this.pieces = streams ? new StreamTotal() : null
     this.checksPassed = new Float64Array(checks)
     this.checksFailed = new Float64Array(checks)
@@ -120,6 +129,7 @@ export class LiveTally {
       ...(this.steps.length === 0 ? {} : { steps: this.steps.map((step) => step.drain()) }),
       ...this.script?.drain(),
       ...this.metrics.encoded(),
+      ...this.tracing.drain(),
     }
     this.#clear()
     return tally

@@ -57,18 +57,13 @@ export function secretStepValues({ auth, steps = [] }: Pick<Sources, 'auth' | 's
   return new Set([...sent, ...extracted.filter((name) => maskNamed(name, '') === MASK)])
 }
 
-/** The values of secret columns in the rows that iteration `n` uses. */
+/** The values of secret columns in the rows that iteration `n` uses. `scrubberOf` covers only the first rows. */
 export function secretsOfRows({ data = {} }: Pick<Sources, 'data'>, rows: ValueSources['data'], n: number): string[] {
   return Object.entries(data).flatMap(([name, file]) => {
     const { secret = [] } = withNamedSecrets(file)
     const cursor = secret.length === 0 ? undefined : rows.get(name)
     return cursor?.row(n).filter((_, i) => secret.includes(cursor.columns[i]!)) ?? []
   })
-}
-
-/** Returns scrubbers for the data rows of each iteration, because `scrubberOf` covers only the first rows. */
-export function rowScrubbers(spec: Pick<Sources, 'data'>, rows: ValueSources['data']): (n: number) => Scrub {
-  return (n) => scrubberFor(() => secretsOfRows(spec, rows, n))
 }
 
 /** Scrubs the secrets of one iteration. A string extracted `as json` is also matched without its quotes. */
@@ -80,7 +75,7 @@ export function secretsOfValues(values: readonly (string | null | undefined)[]):
   return values.map((value) => value?.replace(/^"(.*)"$/s, '$1') ?? '').filter(({ length }) => length >= MIN_NAMED)
 }
 
-function scrubberFor(secrets: () => string[], tokens = (): readonly string[] => NO_TOKENS): Scrub {
+export function scrubberFor(secrets: () => string[], tokens = (): readonly string[] => NO_TOKENS): Scrub {
   // Built on first use: most runs keep no sample.
   let known: Spellings[] | null = null
   let present = { texts: NO_TOKENS, spellings: [] as Spellings[] }

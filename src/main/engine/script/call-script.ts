@@ -27,6 +27,7 @@ import { foundParts } from '../../../shared/results/counting/measured-parts.ts'
 import { TallyTotal } from '../../../shared/results/counting/tally-total.ts'
 import type { WithLog } from '../../../shared/results/run-log.ts'
 import { keptLog } from './limited-log.ts'
+import { tracerOf } from '../transport/common/traceparent.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
 
@@ -142,6 +143,7 @@ export async function callScript(
       timeoutMs: parseDuration(spec.transport.timeout) ?? 60_000,
       keepAlive: spec.transport.keepAlive,
       connectsPerTurn: CONNECTIONS,
+      tracer: tracerOf(spec),
     },
     mayReach: mayReachFor(spec, allowedHosts),
     log,

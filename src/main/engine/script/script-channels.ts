@@ -14,6 +14,7 @@ import { ScriptExchange } from './script-requests.ts'
 import { specOfTarget, type ScriptTargetsParts } from './script-targets.ts'
 import type { ScriptUser } from './script-user.ts'
 import { DEADLINE_EXCEEDED } from './grpc-status.ts'
+import { SERVER_TIMING } from '../transport/common/exchange-details.ts'
 
 const HTTP_OK = 200
 
@@ -106,10 +107,14 @@ export class ScriptChannels {
     const { recorder } = this.#parts
     const exchange = exchangeOf(user, authority, request, dueAt)
     recorder.sent(exchange, 0)
-    return channel.call(request, {
+    const metadata = this.#parts.options.tracer?.addToHeaders(request.metadata) ?? request.metadata
+    const sent = { ...request, metadata }
+    return channel.call(sent, {
       message: (bytes) => events.message(bytes),
       ended: (end) => {
         exchange.headAt = exchange.endedAt = performance.now()
+        exchange.grpcStatus = end.code
+        exchange.details.set(null, { method: 'POST', path: request.method, headers: metadata }, serverTimingOf(end))
         if (end.code === DEADLINE_EXCEEDED && user.isActive) user.isUnanswered = true
         recorder.answered(exchange, HTTP_OK, end.code === 0 ? null : { kind: 'check', message: statusOf(end) })
         events.ended(end)
@@ -178,6 +183,10 @@ function exchangeOf(
   exchange.dueAt = dueAt
   exchange.askedAt = exchange.sentAt = performance.now()
   return exchange
+}
+
+function serverTimingOf({ headers, trailers }: GrpcEnd): string {
+  return [...headers, ...trailers].flatMap(([name, value]) => (name === SERVER_TIMING ? [value] : [])).join()
 }
 
 function statusOf({ code, message }: GrpcEnd): string {

@@ -91,7 +91,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     tally.statuses[status]!++
     tally.firstByte.record(micros(headAt - sentAt))
     const place = this.#ended(exchange, status, failure)
-    this.#recordTimes(exchange, place, status)
+    this.#recordTimes(exchange, place, status, failure !== null)
     if (failure !== null) this.#failure(exchange, place, failure, status, head, body)
   }
 
@@ -100,7 +100,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     if (!exchange.user!.isActive) return
     const place = this.#ended(exchange, 0, failure)
     exchange.user!.isUnanswered = true
-    if (isTimeout(failure) || failedAfterSending(exchange, failure)) this.#recordTimes(exchange, place, 0)
+    if (isTimeout(failure) || failedAfterSending(exchange, failure)) this.#recordTimes(exchange, place, 0, true)
     this.#failure(exchange, place, failure, 0, null, null)
   }
 
@@ -203,11 +203,18 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     )
   }
 
-  #recordTimes({ user, dueAt, sentAt, endedAt }: Exchange, place: number, status: number): void {
+  #recordTimes(exchange: Exchange, place: number, status: number, failed: boolean): void {
+    const { user, dueAt, sentAt, endedAt, details } = exchange
     const { tally } = user!
     const step = tally.script!.step(place)
     recordTimes(tally, dueAt, sentAt, endedAt, status)
     recordTimes(step, dueAt, sentAt, endedAt, status)
+    const { name } = this.#names.steps[place]!
+    if (!tally.tracing.record(place, name, endedAt - dueAt, details)) return
+    const { headAt, grpcStatus, request: written } = exchange
+    const atMs = this.#recorder.runMs(dueAt)
+    const request = { atMs, dueAt, sentAt, headAt, endedAt, status, grpcStatus, failed, written, secrets: [] }
+    tally.tracing.keep(place, name, details, request)
   }
 
   /** @param status 0 without a response. */

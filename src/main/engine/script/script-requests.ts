@@ -17,6 +17,7 @@ import type { ReplyTimes } from './script-reply.ts'
 import { MAX_BODY_BYTES, ScriptTargets } from './script-targets.ts'
 import type { KnownUrl, ScriptTarget, ScriptTargetsParts } from './script-targets.ts'
 import type { UserConnections } from '../transport/common/user-connections.ts'
+import { ExchangeDetails } from '../transport/common/exchange-details.ts'
 
 const NO_CALLBACK = (): void => {}
 
@@ -45,6 +46,8 @@ export class ScriptExchange<User = unknown> {
   opening = KEPT_CONNECTION
   /** Bytes of the response. */
   received = 0
+  readonly details = new ExchangeDetails()
+  grpcStatus: number | undefined
   resolve: (reply: ScriptReply) => void = NO_CALLBACK
 
   constructor(slot: number) {
@@ -190,6 +193,7 @@ export class ScriptRequests<User extends { readonly connections: UserConnections
       wantsBody: (slot) => exchanges[slot]!.request.needsBody,
       sent: (_, sentAt, bytes, slot) => this.#sent(exchanges[slot]!, sentAt, bytes),
       resent: (_, bytes, slot) => this.#sink.resent(exchanges[slot]!, bytes),
+      detailsOf: (slot) => exchanges[slot]!.details,
       done: (_, __, headAt, now, status, bytes, head, body, slot) =>
         this.#done(exchanges[slot]!, headAt, now, status, bytes, head, body),
       failed: (_, __, now, kind, message, bytes, slot) => this.#failed(exchanges[slot]!, now, kind, message, bytes),
@@ -270,6 +274,7 @@ export class ScriptRequests<User extends { readonly connections: UserConnections
 
   #release(exchange: ScriptExchange<User>): void {
     exchange.user = null
+    exchange.details.clear()
     exchange.resolve = NO_CALLBACK
     this.#free.push(exchange)
   }

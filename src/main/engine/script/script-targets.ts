@@ -184,6 +184,7 @@ export class ScriptTargets {
       ...(this.#isPerUser ? { connectionsOf, watchMs: WATCH_MS } : {}),
       ...(connectionAgeMs === undefined ? {} : { connectionAgeMs }),
       noteLane: options.noteLane,
+      tracer: options.tracer,
       ...(maySend === undefined ? {} : { maySend }),
     }
   }

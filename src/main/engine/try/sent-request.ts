@@ -10,6 +10,8 @@ import { forwardingOf } from '../transport/common/proxy.ts'
 import { NOT_IN_HTTP2 } from '../transport/http2/http2-stream.ts'
 import type { CreateLane } from '../transport/load-lane.ts'
 import { SHOWN_BODY_BYTES } from './try-report.ts'
+import { withSentTrace } from '../transport/common/traceparent.ts'
+import { ExchangeDetails } from '../transport/common/exchange-details.ts'
 
 /** Reports every request that a source builds. `n` is the number that the lane passed. */
 export function watchRequests(source: RequestSource, built: (n: number, parts: RequestParts) => void): void {
@@ -27,16 +29,21 @@ export function watchRequests(source: RequestSource, built: (n: number, parts: R
   }
 }
 
-/** Wraps a lane factory so that each request is reported when it is sent. For lanes that send a single iteration. */
+/** Wraps a lane factory so that each request is reported, and again with its trace. For a single iteration. */
 export function withReports(create: CreateLane, report: (request: CompiledRequest) => void): CreateLane {
   return (request, options, sink) => {
     let parts: RequestParts = request
     if (request.source !== undefined) watchRequests(request.source, (_, built) => (parts = built))
-    const sent: typeof sink.sent = (...details) => {
+    const sent: typeof sink.sent = (...input) => {
       report({ ...request, ...parts })
-      sink.sent(...details)
+      sink.sent(...input)
     }
-    return create(request, options, { ...sink, sent })
+    const details = new ExchangeDetails()
+    const done: typeof sink.done = (...result) => {
+      report(withSentTrace({ ...request, ...parts }, details))
+      sink.done(...result)
+    }
+    return create(request, options, { ...sink, sent, done, detailsOf: () => details })
   }
 }
 

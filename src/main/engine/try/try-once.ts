@@ -26,6 +26,7 @@ import { describeSent, withReports } from './sent-request.ts'
 import { added, judge, bodyOf, SHOWN_BODY_BYTES } from './try-report.ts'
 import type { IterationOptions } from '../iteration/iteration-lane.ts'
 import type { LogTarget } from '../measure/log/request-log.ts'
+import { tracerOf } from '../transport/common/traceparent.ts'
 
 type Timings = TryResult['timings']
 
@@ -105,7 +106,7 @@ async function attempt(
   const choice = await decideLane(spec, request)
   const checks = new Checks(checksOf(spec), undefined, values)
   const phases: Pick<Timings, 'dnsMs' | 'connectMs' | 'tlsMs'> = { dnsMs: null, connectMs: null, tlsMs: null }
-  const options = optionsOf(spec, checks)
+  const options = { ...optionsOf(spec, checks), tracer: tracerOf(spec) }
   let sent: TryResult['sent']
   const loadReporting = async (lane: LaneName): Promise<CreateLane> =>
     withReports(await loadLane(lane), (last) => {

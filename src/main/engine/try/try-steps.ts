@@ -20,6 +20,7 @@ import { SHOWN_BODY_BYTES, added, judge, bodyOf } from './try-report.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { blocksIn, stepsIn } from '../../../shared/task/workload/flow.ts'
 import { tracedFlow, traceOf, type FlowTrace } from './flow-trace.ts'
+import { tracerOf, withSentTrace } from '../transport/common/traceparent.ts'
 
 const TICK_MS = 20
 
@@ -78,6 +79,7 @@ export async function trySteps(
     timeoutMs: parseDuration(spec.transport.timeout) ?? 10_000,
     keepAlive: spec.transport.keepAlive,
     connectsPerTurn: 1,
+    tracer: tracerOf(spec),
     ...guards,
   }
   const lane = await createIterationLane(
@@ -175,7 +177,7 @@ function watch(
       extracted: extractedBy(compiled, iteration),
       cookieNames: iteration.jar?.names ?? [],
       timings,
-      sent: sent.get(iteration.slot),
+      sent: sent.has(iteration.slot) ? withSentTrace(sent.get(iteration.slot)!, iteration.details) : undefined,
     })
     sent.delete(iteration.slot)
     phases = { dnsMs: null, connectMs: null, tlsMs: null }

@@ -1,8 +1,9 @@
 import { decorated } from '../../../../shared/decorated.ts'
 import { protocolOf } from '../../../../shared/task/protocol.ts'
 import type { CreateLane } from '../../transport/load-lane.ts'
-import { loggedSink, originOf, type RequestDetails } from './logged-sink.ts'
+import { loggedSink, type RequestDetails } from './logged-sink.ts'
 import type { RequestLog } from './request-log.ts'
+import { originOf } from '../../transport/common/compiled-request.ts'
 
 const SCHEMES = { http: 'http', websocket: 'ws', grpc: 'grpc' }
 

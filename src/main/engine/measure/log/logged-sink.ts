@@ -1,6 +1,4 @@
 import { decorated } from '../../../../shared/decorated.ts'
-import type { Origin } from '../../transport/common/compiled-request.ts'
-import { authorityOf } from '../../transport/common/compiled-request.ts'
 import type { LaneSink } from '../../transport/common/lane.ts'
 import { LoggedRequest, type LoggedFailure, type RequestLog } from './request-log.ts'
 
@@ -68,11 +66,4 @@ export function loggedSink(sink: LaneSink, log: RequestLog, details: RequestDeta
       sink.cancelled(dueAt, sentAt, n)
     },
   })
-}
-
-/** Scheme, host and port, without a default port. @param scheme the one without TLS. */
-export function originOf(target: Origin, scheme = 'http'): string {
-  return target.secure
-    ? `${scheme}s://${authorityOf(target).replace(/:443$/, '')}`
-    : `${scheme}://${authorityOf(target).replace(/:80$/, '')}`
 }

@@ -4,7 +4,7 @@ import type { TokenWatcher } from '../../request/access-token.ts'
 import { scrubberOf } from '../../request/scrubber.ts'
 import { LaneFailure } from '../../transport/common/failure.ts'
 import { statusText } from '../../transport/common/response-head.ts'
-import { originOf } from './logged-sink.ts'
+import { originOf } from '../../transport/common/compiled-request.ts'
 import { LoggedRequest, RequestLog, type LoggedFailure, type LogTarget } from './request-log.ts'
 
 /** Logs the requests for OAuth 2.0 tokens. No lane sends them, so their phases and sizes are not known. */

@@ -147,6 +147,13 @@ export function keyOf(origin: Origin): string {
   return `${origin.secure ? 'https' : 'http'}://${authorityOf(origin)}`
 }
 
+/** Scheme, host and port, without a default port. @param scheme the one without TLS. */
+export function originOf(target: Origin, scheme = 'http'): string {
+  return target.secure
+    ? `${scheme}s://${authorityOf(target).replace(/:443$/, '')}`
+    : `${scheme}://${authorityOf(target).replace(/:80$/, '')}`
+}
+
 /** Host and port, with brackets around an IPv6 address. */
 export function authorityOf({ host, port }: Pick<Origin, 'host' | 'port'>): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`

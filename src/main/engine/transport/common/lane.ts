@@ -8,6 +8,8 @@ import type { UserConnections } from './user-connections.ts'
 import type { UserIterations } from '../../schedule/user-iterations.ts'
 import type { ModelAnswer } from '../../../../shared/results/counting/stream-total.ts'
 import type { LaneName } from './lane-choice.ts'
+import type { ExchangeDetails } from './exchange-details.ts'
+import type { Tracer } from './traceparent.ts'
 
 /**
  * A lane is one way to send iterations over the network, such as raw HTTP/1.1 or WebSocket. It lives in one engine
@@ -76,6 +78,8 @@ export interface LaneSink {
   resent?(dueAt: number, bytes: number, n: number): void
   /** A WebSocket message would have counted as the reply to a request that already has one. */
   extraReply?(dueAt: number): void
+  /** Returns the object that an HTTP lane fills in just before {@link done} or {@link failed}. */
+  detailsOf?(n: number): ExchangeDetails | undefined
   /**
    * A response is complete.
    * @param headAt when the head was complete.
@@ -163,6 +167,8 @@ export interface LaneOptions {
    * waits is `dropped`. By default sending is allowed.
    */
   maySend?: (now: number) => boolean
+  /** Adds `traceparent` to HTTP requests and gRPC calls. */
+  tracer?: Tracer | undefined
   /** Is told which protocols the run uses. */
   noteLane?: ((lane: LaneName) => void) | undefined
   /**

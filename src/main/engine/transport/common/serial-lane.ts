@@ -9,6 +9,7 @@ import { PooledLane } from './pooled-lane.ts'
 import type { Address } from './resolver.ts'
 import type { ResponseCollector } from './response-collector.ts'
 import type { LaneUser } from './user-connections.ts'
+import type { ExchangeDetails } from './exchange-details.ts'
 
 /** What the lane needs of a connection that carries one exchange at a time. */
 export interface SerialConnection extends Pooled {
@@ -41,6 +42,8 @@ export interface SerialConnection extends Pooled {
    * sent.
    */
   resume(lost: SerialConnection): number
+  /** Called when an exchange has ended. */
+  describe?(details: ExchangeDetails | undefined): void
 }
 
 /**
@@ -156,6 +159,7 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
   responded(connection: SerialConnection, now: number, status: number, reusable: boolean, endedAt: number): void {
     const { collector, dueAt, sentAt, headAt, received, n, failure } = connection
     this.inFlight--
+    connection.describe?.(this.sink.detailsOf?.(connection.n))
     if (failure != null) this.sink.failed(dueAt, sentAt, endedAt, failure.kind, failure.message, received, n)
     else if (collector === null) this.sink.done(dueAt, sentAt, headAt, endedAt, status, received, null, null, n)
     else this.sink.done(dueAt, sentAt, headAt, endedAt, status, received, collector.head, collector.body, n)
@@ -174,6 +178,7 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
     this.collectors.reclaim(connection)
     this.inFlight--
     this.pool.discard(connection)
+    connection.describe?.(this.sink.detailsOf?.(connection.n))
     this.sink.failed(
       connection.dueAt,
       connection.sentAt,
@@ -199,6 +204,7 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
     const connection = this.unfinished.shift()
     if (connection === undefined) return
     this.inFlight--
+    connection.describe?.(this.sink.detailsOf?.(connection.n))
     this.sink.failed(connection.dueAt, connection.sentAt, now, failure.kind, failure.message, 0, connection.n)
     this.sink.idle(now)
   }

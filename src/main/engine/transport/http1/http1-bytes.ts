@@ -62,6 +62,12 @@ export function sameText(bytes: Uint8Array, start: number, end: number, text: st
   return true
 }
 
+/** For the few values that are needed as text. */
+export function textOf(bytes: Uint8Array, start: number, end: number): string {
+  const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  return buffer.toString('latin1', start, end)
+}
+
 /** True when the range holds only spaces and tabs. */
 export function isEmpty(bytes: Uint8Array, start: number, end: number): boolean {
   return skipBlanks(bytes, start, end) === end

@@ -9,7 +9,9 @@ import {
   isEmpty,
   lengthOf,
   listEndsWith,
+  textOf,
 } from './http1-bytes.ts'
+import { joinValues, SERVER_TIMING } from '../common/exchange-details.ts'
 
 /** What marks the end of a response body (RFC 9112 §6.3). */
 export type Framing = 'none' | 'length' | 'chunked' | 'close'
@@ -20,15 +22,17 @@ const OTHER = 1
 const CONNECTION = 2
 const LENGTH = 3
 const CODING = 4
+const TIMING = 5
 
 /** Marks a Content-Length field that is empty so far; its value may follow on a folded line. */
 const AWAITED = -2
 
-/** The parts of a response head that matter for framing and for reusing the connection. */
+/** The parts of a response head that matter for framing and for reusing the connection, and Server-Timing. */
 export class Http1Head {
   status = 0
   /** -1: there is no such field. */
   contentLength = -1
+  serverTiming = ''
   private minor = 1
   private encoded = false
   private chunked = false
@@ -39,6 +43,7 @@ export class Http1Head {
   clear(): void {
     this.status = 0
     this.contentLength = -1
+    this.serverTiming = ''
     this.minor = 1
     this.encoded = false
     this.chunked = false
@@ -50,6 +55,7 @@ export class Http1Head {
   copy(other: Http1Head): void {
     this.status = other.status
     this.contentLength = other.contentLength
+    this.serverTiming = other.serverTiming
     this.minor = other.minor
     this.encoded = other.encoded
     this.chunked = other.chunked
@@ -82,6 +88,9 @@ export class Http1Head {
       case 10:
         if (sameText(bytes, start, colon, 'connection')) this.readConnection(bytes, colon + 1, end)
         return null
+      case 13:
+        this.readTiming(bytes, start, colon, end)
+        return null
       case 14:
         return sameText(bytes, start, colon, 'content-length') ? this.readLength(bytes, colon + 1, end) : null
       case 17:
@@ -92,11 +101,19 @@ export class Http1Head {
     }
   }
 
+  /** Reads a field of the head or a trailer, if it is Server-Timing. */
+  readTiming(bytes: Uint8Array, start: number, colon: number, end: number): void {
+    if (!sameText(bytes, start, colon, SERVER_TIMING)) return
+    this.last = TIMING
+    this.serverTiming = joinValues(this.serverTiming, textOf(bytes, colon + 1, end))
+  }
+
   /** Adds a continuation line to the value of the last field. Returns an error message, or null. */
   continueField(bytes: Uint8Array, start: number, end: number): Text | null {
     if (start === end) return null
     if (this.last === CONNECTION) this.readConnection(bytes, start, end)
     else if (this.last === CODING) this.readCoding(bytes, start, end)
+    else if (this.last === TIMING) this.serverTiming += ` ${textOf(bytes, start, end)}`
     else if (this.last === LENGTH) return this.continueLength(bytes, start, end)
     return null
   }

@@ -18,6 +18,8 @@ import type { ParserHandler } from './http1-parser.ts'
 import { streamReaders, type StreamReader } from '../streams/stream-reader.ts'
 import { uploadIn } from '../common/upload.ts'
 import { UploadWriter } from './upload-writer.ts'
+import type { ExchangeDetails } from '../common/exchange-details.ts'
+import type { Tracer } from '../common/traceparent.ts'
 
 /**
  * The raw HTTP/1.1 lane: TCP or TLS, one request at a time per connection. Throws AppError `bad-input` for an unusable
@@ -25,9 +27,13 @@ import { UploadWriter } from './upload-writer.ts'
  */
 export function createHttp1Lane(request: CompiledRequest, options: LaneOptions, sink: LaneSink): Lane {
   const forwarding = forwardingOf(request)
+  const { wire, source } = messagesOf(request, forwarding === null ? null : forwarder(forwarding))
+  const headOnly = request.method === 'HEAD'
   const traits = {
-    ...messagesOf(request, forwarding === null ? null : forwarder(forwarding)),
-    headOnly: request.method === 'HEAD',
+    target: request,
+    wire,
+    source: options.tracer === undefined ? source : traced(source ?? fixedSource(wire, headOnly), options.tracer),
+    headOnly,
     memo: new HeadMemo(readBuffer),
     reader: streamReaders(request, sink),
   }
@@ -50,11 +56,23 @@ function messagesOf(
   return { wire, source: { textFor: (n) => forward(source.textFor(n)), isHead: (n) => source.isHead(n) } }
 }
 
+type Messages = Pick<RequestSource, 'textFor' | 'isHead'>
+
+function fixedSource(wire: Buffer, headOnly: boolean): Messages {
+  const text = wire.toString('latin1')
+  return { textFor: () => text, isHead: () => headOnly }
+}
+
+function traced(source: Messages, tracer: Tracer): Messages {
+  return { textFor: (n) => tracer.addToMessage(source.textFor(n)), isHead: (n) => source.isHead(n) }
+}
+
 /** What all connections of a lane share: the request they send, and how they read responses. */
 interface Http1Traits {
+  target: CompiledRequest
   wire: Buffer
   /** Set when requests differ between iterations. */
-  source: Pick<RequestSource, 'textFor' | 'isHead'> | null
+  source: Messages | null
   headOnly: boolean
   memo: HeadMemo
   /** Creates the reader for streamed responses; null if responses need not be inspected as they arrive. */
@@ -68,6 +86,7 @@ const STREAM_END_MS = 100
 
 class Http1Connection extends SerialSocket implements ParserHandler {
   failure: Failure | null = null
+  private readonly target: CompiledRequest
   private readonly wire: Buffer
   private readonly source: Http1Traits['source']
   /** Size of the last request. */
@@ -87,10 +106,11 @@ class Http1Connection extends SerialSocket implements ParserHandler {
     owner: SerialOwner,
     dial: Dial,
     address: Address,
-    { wire, source, headOnly, memo, reader }: Http1Traits,
+    { target, wire, source, headOnly, memo, reader }: Http1Traits,
     deadline: number,
   ) {
     super(owner, dial, address, deadline)
+    this.target = target
     this.wire = wire
     this.source = source
     this.length = wire.length
@@ -124,12 +144,17 @@ class Http1Connection extends SerialSocket implements ParserHandler {
   }
 
   onResponse(status: number, reusable: boolean): void {
-    this.text = ''
     const isReusable =
       this.writer?.stop() !== false && reusable && (this.length < LARGE_WIRE_BYTES || this.socket.writableLength === 0)
     if (this.stoppedAt !== 0) return this.completeStream(isReusable)
     if (this.reader !== null) this.failure = this.reader.end()
     this.completed(status, isReusable)
+  }
+
+  describe(details: ExchangeDetails | undefined): void {
+    const { target, parser } = this
+    details?.set(target, this.source === null ? target : this.text, parser.serverTiming)
+    this.text = parser.serverTiming = ''
   }
 
   override resume(lost: this): number {

@@ -71,6 +71,8 @@ export class Http1Parser {
   untouched = true
   /** Responses to HEAD have no body, whatever their head says. May be changed between responses. */
   headOnly: boolean
+  /** Of the last complete head and its trailers. */
+  serverTiming = ''
 
   private readonly handler: ParserHandler
   private readonly memo: HeadMemo | null
@@ -245,6 +247,8 @@ export class Http1Parser {
       case CHUNK_SIZE:
         return this.chunkSize(bytes, start, end)
       default:
+        if (colon > 0) this.head.readTiming(bytes, start, colon, end)
+        this.serverTiming = this.head.serverTiming
         if (start === end) this.state = COMPLETE
         return start === end || colon > 0 || isBlank(bytes[start]!) ? null : msg('httpFailure.trailer')
     }
@@ -299,6 +303,7 @@ export class Http1Parser {
   }
 
   private headComplete(): void {
+    this.serverTiming = this.head.serverTiming
     this.handler.onHead()
     this.headBytes = 0
     this.state = BODY_STATE[this.head.framing(this.headOnly)]

@@ -160,6 +160,14 @@ export class HpackReader {
     return coded ? decoded(this.bytes, start, this.at) : latin1(this.bytes, start, this.at)
   }
 
+  /** Skips these bytes, if they come next. */
+  take(expected: Uint8Array): boolean {
+    if (expected.length > this.end - this.at) return false
+    for (let i = 0; i < expected.length; i++) if (this.bytes[this.at + i] !== expected[i]) return false
+    this.at += expected.length
+    return true
+  }
+
   skipText(): boolean {
     const length = this.textLength()
     if (length < 0) return false

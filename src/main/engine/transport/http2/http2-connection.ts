@@ -40,6 +40,7 @@ import type { FrameHandler } from './http2-parser.ts'
 import { Http2Sender } from './http2-sender.ts'
 import { Http2Socket } from './http2-socket.ts'
 import type { Http2Stream } from './http2-stream.ts'
+import { joinValues } from '../common/exchange-details.ts'
 
 export type ActiveStream = Http2Stream<Http2Connection>
 
@@ -291,6 +292,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
     const { head } = this
     stream.status = head.status
     stream.contentLength = head.contentLength
+    stream.serverTiming = head.serverTiming
     stream.headAt = this.readAt
     stream.collector = this.owner.collectorFor(head.status, stream.n)
     if (stream.collector !== null) {
@@ -322,6 +324,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
     else if (!endStream) this.malformed(stream, msg('http2Failure.secondHead'))
     else if (!good) this.badHead(stream)
     else {
+      stream.serverTiming = joinValues(stream.serverTiming, this.head.serverTiming)
       stream.reader?.trailers(this.field)
       if (stream.reader?.outcome != null) this.addLines(stream)
       this.complete(stream)

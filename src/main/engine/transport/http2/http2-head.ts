@@ -1,8 +1,9 @@
 import type { Text } from '../../../../shared/messages/message.ts'
 import { msg } from '../../../../shared/messages/en/lanes.ts'
 import { STATIC_TABLE } from './hpack-tables.ts'
-import { HpackReader } from './hpack.ts'
+import { encodeHeaderBlock, HpackReader } from './hpack.ts'
 import type { HpackDecoder } from './hpack.ts'
+import { joinValues, SERVER_TIMING } from '../common/exchange-details.ts'
 
 /** Header fields about connections, which HTTP/2 forbids (RFC 9113 §8.2.2). */
 const OF_CONNECTION = new Set(['connection', 'keep-alive', 'proxy-connection', 'transfer-encoding', 'upgrade'])
@@ -12,13 +13,17 @@ const FORBIDDEN_IN_VALUE = /[\0\r\n]/
 const STATUS = /^[1-9]\d\d$/
 const LENGTH = /^\d{1,15}$/
 
+/** The name of Server-Timing with its length, as it is and with Huffman coding. */
+const PLAIN_TIMING = Buffer.from(String.fromCharCode(SERVER_TIMING.length) + SERVER_TIMING)
+const CODED_TIMING = encodeHeaderBlock([[SERVER_TIMING, '']]).subarray(1, -1)
+
 const FIRST_STATUS = 8
 const LAST_STATUS = 14
 const CONTENT_LENGTH = 28
 const STATUSES = STATIC_TABLE.slice(FIRST_STATUS - 1, LAST_STATUS).map(([, value]) => Number(value))
 
 /**
- * Reads the header blocks of a server. Usually only the status and the content length are needed; then all other texts
+ * Reads the header blocks of a server. Usually only status, content length and Server-Timing are needed; other texts
  * are skipped. A block is decoded whole while the server uses a dynamic table, when the text of the head is needed, and
  * when something looks unusual.
  */
@@ -26,6 +31,7 @@ export class Http2Head {
   status = 0
   /** −1: not given. */
   contentLength = -1
+  serverTiming = ''
   /** Error message. */
   error: Text | null = null
 
@@ -98,6 +104,7 @@ export class Http2Head {
   private clear(): void {
     this.status = 0
     this.contentLength = -1
+    this.serverTiming = ''
     this.error = null
     this.fields = []
   }
@@ -110,7 +117,7 @@ export class Http2Head {
     return this.decoder.decode(bytes, start, end, this.addField) || this.fail(this.decoder.error!)
   }
 
-  /** Reads only status and content length. Returns false when the block has to be decoded whole. */
+  /** Reads only what is usually needed. Returns false when the block has to be decoded whole. */
   private skim(bytes: Uint8Array, start: number, end: number): boolean {
     const { reader } = this
     reader.open(bytes, start, end)
@@ -141,15 +148,22 @@ export class Http2Head {
 
   private skimLiteral(index: number): boolean {
     const { reader } = this
+    if (index === 0 && (reader.take(CODED_TIMING) || reader.take(PLAIN_TIMING))) return this.addTiming(reader.text())
     if (index === 0 && !reader.skipText()) return false
     if (index !== CONTENT_LENGTH) return reader.skipText()
     const length = reader.text()
     return length !== null && this.lengthKnown(length)
   }
 
+  private addTiming(value: string | null): boolean {
+    if (value !== null) this.serverTiming = joinValues(this.serverTiming, value)
+    return value !== null
+  }
+
   /** Checks the rules that a receiver must enforce (RFC 9113 §8.2, §8.3). */
   private judge(head: boolean): boolean {
     const { fields } = this
+    this.serverTiming = ''
     for (let i = 0; i < fields.length; i += 2) {
       const wrong = fields[i]!.startsWith(':')
         ? this.judgePseudo(head && i === 0, fields[i]!, fields[i + 1]!)
@@ -169,6 +183,7 @@ export class Http2Head {
     if (!NAME.test(name)) return msg('http2Failure.headerName')
     if (FORBIDDEN_IN_VALUE.test(value)) return msg('httpFailure.controlCharacter')
     if (OF_CONNECTION.has(name)) return msg('http2Failure.connectionHeader')
+    if (name === SERVER_TIMING) this.addTiming(value)
     if (name === 'content-length' && !this.lengthKnown(value))
       return LENGTH.test(value) ? msg('httpFailure.twoLengths') : msg('httpFailure.contentLength')
     return null

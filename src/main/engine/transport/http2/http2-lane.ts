@@ -46,6 +46,7 @@ type NewReader = (pieceReceived: PieceReceived) => ResponseReader
 type User = LaneUser<Http2Connection>
 
 class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
+  private readonly target: CompiledRequest
   private readonly request: Http2Request
   private readonly encoder = new Http2RequestEncoder()
   /** Iterations whose request could not be built. */
@@ -74,6 +75,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   ) {
     super({ ...request, alpn: ['h2'] }, options, sink)
     this.request = this.encoder.encode(request)
+    this.target = request
     this.source = request.source ?? null
     this.newReader = newReader
     this.traits = { firstStream }
@@ -148,6 +150,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   responded(connection: Http2Connection, stream: ActiveStream, now: number): void {
     const { collector, dueAt, sentAt, headAt, status, received, reader, n } = stream
     this.inFlight--
+    this.describe(stream)
     if (reader !== null) this.read(stream, reader, now)
     else if (collector === null) this.sink.done(dueAt, sentAt, headAt, now, status, received, null, null, n)
     else this.sink.done(dueAt, sentAt, headAt, now, status, received, collector.head, collector.body, n)
@@ -181,6 +184,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   failed(connection: Http2Connection, stream: ActiveStream, now: number, failure: Failure): void {
     const { dueAt, sentAt, received, n } = stream
     this.inFlight--
+    this.describe(stream)
     this.recycle(stream)
     this.sink.failed(dueAt, sentAt, now, failure.kind, failure.message, received, n)
     if (!this.options.keepAlive) this.closing(connection)
@@ -259,9 +263,11 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
 
   /** Returns null when no request can be built from the values of this iteration, which then fails. */
   private requestOf(n: number, dueAt: number): Http2Request | null {
-    if (this.source === null) return this.request
+    const { tracer } = this.options
+    if (this.source === null && tracer === undefined) return this.request
     try {
-      return this.encoder.encode(this.source.requestFor(n))
+      const own = this.source?.requestFor(n) ?? this.target
+      return this.encoder.encode(tracer === undefined ? own : { ...own, headers: tracer.addToHeaders(own.headers) })
     } catch (error) {
       if (!(error instanceof LaneFailure)) throw error
       this.failLater(dueAt, n, error.failure)
@@ -298,6 +304,10 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     const stream: ActiveStream = new Http2Stream(this.request, this.newReader?.(this.pieceReceived) ?? null)
     this.wheel.add(stream, now)
     return stream
+  }
+
+  private describe({ n, request, serverTiming }: ActiveStream): void {
+    this.sink.detailsOf?.(n)?.set(this.target, request.from, serverTiming)
   }
 
   private recycle(stream: ActiveStream): void {
@@ -405,6 +415,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     this.returnedStreams.delete(stream)
     this.inFlight--
     const { dueAt, sentAt, n } = stream
+    this.describe(stream)
     this.recycle(stream)
     this.sink.failed(dueAt, sentAt, now, kind, message, 0, n)
     this.sink.idle(now)

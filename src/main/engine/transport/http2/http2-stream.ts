@@ -34,6 +34,7 @@ export class Http2Stream<Connection = unknown> implements Watched {
   status = 0
   /** −1: not given. */
   contentLength = -1
+  serverTiming = ''
   content = 0
   /** Bytes of the response so far, with frame heads. */
   received = 0
@@ -73,6 +74,7 @@ export class Http2Stream<Connection = unknown> implements Watched {
     this.headAt = 0
     this.status = 0
     this.contentLength = -1
+    this.serverTiming = ''
     this.content = 0
     this.received = 0
     this.consumed = 0
@@ -103,7 +105,7 @@ export interface Http2Request {
   /** Responses to HEAD have no content, whatever their content length. */
   headOnly: boolean
   /** The original request. */
-  from: Pick<CompiledRequest, 'method' | 'headers'>
+  from: Pick<CompiledRequest, 'method' | 'path' | 'headers'>
 }
 
 /** Headers about connections, which HTTP/2 expresses in other ways (RFC 9113 §8.2.2); `:authority` replaces Host. */

@@ -1,0 +1,34 @@
+import type { CompiledRequest, RequestParts } from './compiled-request.ts'
+
+/** A request as it was sent: the HTTP/1.1 message as binary text, or its parts. */
+export type SentMessage = string | Pick<RequestParts, 'method' | 'path' | 'headers'>
+
+/**
+ * What an HTTP lane knows about an exchange besides its times. It only refers to what the lane already has, because few
+ * requests are looked at more closely.
+ */
+export class ExchangeDetails {
+  /** Describes the server. */
+  target: CompiledRequest | null = null
+  /** Null if nothing was sent, and in other lanes. */
+  message: SentMessage | null = null
+  /** The `Server-Timing` fields of the head and the trailers, as one list. */
+  serverTiming = ''
+
+  set(target: CompiledRequest | null, message: SentMessage | null, serverTiming: string): void {
+    this.target = target
+    this.message = message
+    this.serverTiming = serverTiming
+  }
+
+  clear(): void {
+    this.set(null, null, '')
+  }
+}
+
+export const SERVER_TIMING = 'server-timing'
+
+/** Joins the values of fields with the same name (RFC 9110 §5.3). */
+export function joinValues(first: string, second: string): string {
+  return first === '' || second === '' ? first + second : `${first}, ${second}`
+}
