@@ -2,6 +2,7 @@
 import { computed, ref, shallowRef } from 'vue'
 import { latency, percent, rate, rateNumber } from '../../../../shared/format.ts'
 import type { LoadCurve } from '../../../../shared/results/diagnosis.ts'
+import { kneeText, loadText } from '../../../../shared/results/views/knee-text.ts'
 import { latencyAxis, seriesAxis } from '../../charts/value-axis.ts'
 import CardBox from '../../components/CardBox.vue'
 import IconButton from '../../components/IconButton.vue'
@@ -15,11 +16,6 @@ const { t } = useText()
 const asTable = ref(false)
 const pointed = shallowRef<LoadCurve['levels'][number] | null>(null)
 const unit = computed(() => (props.curve.unit === 'users' ? t('curve.users') : props.curve.unit))
-const loadText = (load: number): string =>
-  props.curve.unit === 'users' ? `${rateNumber(load)} ${unit.value}` : rate(load, props.curve.unit)
-const knee = computed(() =>
-  props.curve.knee === null ? t('curve.noKnee') : t('curve.knee', { load: loadText(props.curve.knee.load) }),
-)
 const rates = computed(() =>
   seriesAxis(
     '/s',
@@ -37,7 +33,7 @@ const times = computed(() =>
 <template>
   <CardBox class="curve" :title="t('curve.title')" tabindex="-1" data-testid="load-curve">
     <template #right>
-      <span :class="{ warn: curve.knee }">{{ knee }}</span>
+      <span :class="{ warn: curve.knee }">{{ kneeText(curve, t) }}</span>
       <IconButton
         class="toggle"
         :icon="asTable ? 'chart' : 'table'"
@@ -83,7 +79,7 @@ const times = computed(() =>
         </span>
       </p>
       <CurvePlot v-model="pointed" :curve="curve" :figures="['p50', 'p95']" :axis="times" />
-      <p class="load">{{ pointed ? loadText(pointed.load) : t('curve.load', { unit }) }}</p>
+      <p class="load">{{ pointed ? loadText(pointed.load, curve.unit, t) : t('curve.load', { unit }) }}</p>
     </div>
   </CardBox>
 </template>
