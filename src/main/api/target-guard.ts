@@ -1,4 +1,6 @@
 import { msg } from '../../shared/messages/en/api.ts'
+import { msg as monitorMsg } from '../../shared/messages/en/monitor-fields.ts'
+import { monitoredHosts } from '../../shared/task/monitors/filled-monitors.ts'
 import { AppError, problem } from '../../shared/errors.ts'
 import { isAllowed, isPrivateTarget, type Resolve } from '../../shared/task/request/allowed-hosts.ts'
 import { reachedHosts, type ReachedHost } from '../../shared/task/running/route.ts'
@@ -13,14 +15,16 @@ export function guardTargets(
   resolve: Resolve = lookUp,
 ): (spec: TaskSpec, allowedHosts: readonly string[]) => Promise<void> {
   return async (spec, allowedHosts) => {
-    const found = await forbidden(spec, allowedHosts, resolve)
+    const found = await forbidden([...reachedHosts(spec), ...monitoredHosts(spec)], allowedHosts, resolve)
     if (found === null) return
     const { host, path } = found
     const { load, scenarios } = spec
     const rate = load.rate === undefined || scenarios !== undefined ? '' : msg('target.atRate', { rate: load.rate })
     const message = path.endsWith('auth.tokenUrl')
       ? msg('target.tokenHost', { host })
-      : msg('target.publicHost', { host, rate })
+      : path.startsWith('monitors')
+        ? monitorMsg('monitors.publicHost', { host })
+        : msg('target.publicHost', { host, rate })
     const hint = msg('target.allowOnce', { host })
     throw new AppError('target-not-allowed', message, { hint, problems: [problem(path, message, hint, host)] })
   }
@@ -35,7 +39,7 @@ export function nodeGuard(
   resolve: Resolve = lookUp,
 ): (spec: TaskSpec) => Promise<void> {
   return async (spec) => {
-    const host = (await forbidden(spec, await allowedHosts(), resolve))?.host
+    const host = (await forbidden(reachedHosts(spec), await allowedHosts(), resolve))?.host
     if (host === undefined) return
     throw new AppError('target-not-allowed', msg('target.notAllowed', { host }), {
       hint: msg('target.allowOnNode', { host }),
@@ -44,8 +48,12 @@ export function nodeGuard(
 }
 
 /** The first host that the task connects to without permission, or null if there is none. */
-async function forbidden(spec: TaskSpec, allowed: readonly string[], resolve: Resolve): Promise<ReachedHost | null> {
-  for (const reached of reachedHosts(spec))
+async function forbidden(
+  hosts: readonly ReachedHost[],
+  allowed: readonly string[],
+  resolve: Resolve,
+): Promise<ReachedHost | null> {
+  for (const reached of hosts)
     if (!isAllowed(reached.host, allowed) && !(await isPrivateTarget(reached.host, resolve))) return reached
   return null
 }

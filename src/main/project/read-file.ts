@@ -14,7 +14,7 @@ import { type Fields } from '../task-files/sources/task-source.ts'
 import { environmentValue } from '../task-files/sources/windows.ts'
 import { filesNamedBy } from './find-files.ts'
 import { readInside, statOf } from './folder-files.ts'
-import { listOf, mapRequests, requestsOf, usedEnvNames } from './task-parts.ts'
+import { listOf, mapRequests, only, requestsOf, usedEnvNames } from './task-parts.ts'
 import { withStoredKeys, type TaskSecrets } from './task-secrets.ts'
 import { fieldsOf } from '../../shared/environments/task-urls.ts'
 import { readYaml } from '../../shared/task-text/read-yaml.ts'
@@ -174,7 +174,9 @@ function requireFiles(root: string, { path, uses }: Source): void {
 /** A secret without a value is empty, so that the task opens and the user can enter it. */
 function parsed({ parse, variables }: Reading, { path, script }: Source, task: Fields, secrets: TaskSecrets): TaskSpec {
   const named = usedEnvNames(task).map((name): [string, string] => [name, environmentValue(name, variables) ?? ''])
-  const env = { ...Object.fromEntries(named), ...(script === null && secrets.env), ...fieldsOf(task['env']) }
+  // The other values of a script are its `__ENV`.
+  const stored = script === null ? secrets.env : only(secrets.env, ...usedEnvNames(task))
+  const env = { ...Object.fromEntries(named), ...stored, ...fieldsOf(task['env']) }
   const result = parse({ ...withStoredKeys(task, secrets), env })
   if (!result.ok) throw invalid(path, result.problems)
   return result.value

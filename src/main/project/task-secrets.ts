@@ -2,6 +2,8 @@ import { isRecord } from '../../shared/records.ts'
 import { SECRET_FIELDS } from '../../shared/task/request/auth-texts.ts'
 import { isPasswordName, isSecretHeader, isSecretName } from '../../shared/task/secret-names.ts'
 import { ofEach } from '../../shared/task/secrets/masked-values.ts'
+import { withNames } from '../../shared/task/monitors/monitor-names.ts'
+import { hostPart } from '../../shared/task/request/url-host.ts'
 import { MASK } from '../../shared/task/masking.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
 import { listOf, mapPlaces, without, usedEnvNames } from './task-parts.ts'
@@ -18,6 +20,7 @@ export interface TaskSecrets {
 export const NO_SECRETS: TaskSecrets = { env: {}, transport: {} }
 
 type Replace = (value: unknown, name: string) => unknown
+type ChangeAt = (value: unknown, place: string, name: string) => unknown
 
 /**
  * Takes the secrets out of a task, and puts references in their places. Secrets that the user has written into the file
@@ -89,10 +92,10 @@ export function withoutMasks(task: Fields, written: Fields): Fields {
   return mapMaskable(task, (value, place) => (value === MASK ? (values.get(place) ?? value) : value))
 }
 
-function mapMaskable(task: Fields, change: (value: unknown, place: string, name: string) => unknown): Fields {
+function mapMaskable(task: Fields, change: ChangeAt): Fields {
   const isSecret = (group: string, name: string): boolean =>
     group === 'env' || (group === 'auth' ? AUTH_SECRETS : ['key', 'pfx', 'passphrase', 'proxy']).includes(name)
-  return mapPlaces(task, (part, place) =>
+  return mapPlaces(mapMonitorLogins(task, change), (part, place) =>
     ofEach(part, (fields, group) =>
       isRecord(fields) && ['env', 'auth', 'transport'].includes(group)
         ? ofEach(fields, (value, name) =>
@@ -101,6 +104,29 @@ function mapMaskable(task: Fields, change: (value: unknown, place: string, name:
         : fields,
     ),
   )
+}
+
+/** The place of a monitor's secret includes its server, so that a mask does not carry the secret to another one. */
+function mapMonitorLogins(task: Fields, change: ChangeAt): Fields {
+  const { monitors } = task
+  if (!Array.isArray(monitors)) return task
+  const places = withNames(listOf(monitors).map((one) => ({ ...one, url: hostPart(String(one['url'])) })))
+  const mapped = places.map(({ name, url }, i): unknown => {
+    const monitor: unknown = monitors[i]
+    const replace: Replace = (value, field) => change(value, `monitors/${name}/${url}/${field}`, field)
+    return isRecord(monitor) ? mapLogin(monitor, replace) : monitor
+  })
+  return { ...task, monitors: mapped }
+}
+
+function mapLogin(monitor: Fields, replace: Replace): Fields {
+  return mapNamed(mapSecrets(monitor, replace), (name) => name === 'key', replace)
+}
+
+function mapMonitor(monitor: unknown, replace: Replace): unknown {
+  return isRecord(monitor)
+    ? mapRequest(mapLogin(monitor, replace), replace)
+    : mapRequest({ url: monitor }, replace)['url']
 }
 
 /** Of all types, because a file can spell its type in several ways. */
@@ -126,13 +152,16 @@ function literalsIn(written: Fields): Set<string> {
 }
 
 function mapSecrets(part: Fields, replace: Replace): Fields {
-  const { auth, transport, request } = part
+  const { auth, transport, request, monitors } = part
   const inAuth: Replace = (value, name) => replace(value, name === 'value' ? 'API_KEY' : name)
   return {
     ...part,
     ...(isRecord(auth) && { auth: mapNamed(auth, (name) => AUTH_SECRETS.includes(name), inAuth) }),
     ...(isRecord(transport) && { transport: mapNamed(transport, (name) => name === 'passphrase', replace) }),
     ...(isRecord(request) && { request: mapRequest(request, replace) }),
+    ...(Array.isArray(monitors) && {
+      monitors: monitors.map((one) => mapMonitor(one, (value, name) => replace(value, `MONITOR_${name}`))),
+    }),
   }
 }
 

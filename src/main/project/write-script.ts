@@ -98,7 +98,7 @@ async function writeSettings(
   if (ofTransport.length === 0) delete changed['transport']
   else changed['transport'] = only(transport, ...ofTransport, ...Object.keys(fieldsOf(written['transport'])))
   const { task: settings, secrets } = withoutSecrets(changed, written)
-  secrets.env = { ...secrets.env, ...spec.script.env }
+  secrets.env = { ...spec.env, ...spec.script.env, ...secrets.env }
   const hasTaskFile = file !== null && file.path !== main
   const isListed = file !== null || looksLikeTask(main, spec.script.modules[spec.script.file] ?? '')
   if (Object.keys(settings).length === 0 && isListed) return { path: file?.path ?? main, secrets }
@@ -118,7 +118,12 @@ function changedKeys(after: Fields, before: unknown, own: unknown, written: unkn
 }
 
 function settingsOf(spec: TaskSpec): Fields {
-  return { abortOnFail: false, ...without(withoutRepeats(spec), 'schema', 'script', 'env') }
+  return {
+    abortOnFail: false,
+    monitors: [],
+    tracing: false,
+    ...without(withoutRepeats(spec), 'schema', 'script', 'env'),
+  }
 }
 
 /** What the options say that the editor has last read from the script. Executes nothing. */

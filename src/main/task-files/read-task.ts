@@ -13,7 +13,7 @@ import { authOf } from './fields/credentials.ts'
 import { flaggedData } from './sources/data-flags.ts'
 import { K6_SETTINGS, longFlag } from './sources/k6-flags.ts'
 import { applyLoadFlags } from './fields/load.ts'
-import { addMonitors, flaggedMonitors } from './fields/monitors.ts'
+import { applyMonitors } from './fields/monitors.ts'
 import { applyRequestFlags, readRequestFiles } from './fields/request.ts'
 import type { RunFlags } from './sources/run-flags.ts'
 import { chosenScenario, preferFlags } from './fields/scenarios.ts'
@@ -49,10 +49,10 @@ export async function readTask(
   const written = await readTarget(target, given, notes)
   const server = given.target === undefined ? null : parseTarget(given.target)
   const environment = environmentOf(given)
-  const { raw, flags, moved } =
+  const { raw, flags, moved, unmoved } =
     typeof written['script'] === 'string'
       ? await (await import('./scripts/script.ts')).readScriptTask(written, folderOf(target), given, entries, notes)
-      : { raw: withHosts(written, given, environment), flags: given, moved: null }
+      : { raw: withHosts(written, given, environment), flags: given, moved: null, unmoved: written }
   const problems = misplacedK6Flags(written, given)
   await readRequestFiles(raw, folderOf(target), problems)
   await applyRequestFlags(raw, flags, problems)
@@ -61,8 +61,7 @@ export async function readTask(
   applyLoadFlags(raw, flags, problems, notes)
   const transport = await applyConnectionFlags(raw, flags, problems)
   applyResultFlags(raw, flags, problems)
-  const monitors = flaggedMonitors(flags, problems)
-  addMonitors(raw, monitors)
+  applyMonitors(raw, unmoved, flags, problems, notes)
   applyVariables(raw, flags, server, problems, notes)
   preferFlags(raw, { transport, auth: raw.auth !== writtenAuth }, flags)
   await readDataFiles(raw, target, flags, problems, notes)

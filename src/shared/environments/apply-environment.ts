@@ -5,9 +5,19 @@ import { parseTaskSpec } from '../task/schema/task-schema.ts'
 import { mentions, type ScriptSpec } from '../task/script.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { valuesOf, type ResolvedEnvironment } from './environment.ts'
+import { monitorsIn } from './environment-monitors.ts'
 import { fillHosts, hasHostVariables, namesTarget, urlsSetBy } from './host-variables.ts'
 import { movedModules, readsTarget, scriptPlaces } from './script-servers.ts'
-import { isSamePlace, mainPlaces, movedTask, movedUrl, placeOf, type Moves, type Place } from './servers.ts'
+import {
+  isSamePlace,
+  listedMoves,
+  mainPlaces,
+  movedTask,
+  movedUrl,
+  placeOf,
+  type Moves,
+  type Place,
+} from './servers.ts'
 import { mapParts, mapStrings, type Fields } from './task-urls.ts'
 import { requireValue, scriptVariables, undefinedVariables, withVariables } from './variables.ts'
 
@@ -18,7 +28,11 @@ import { requireValue, scriptVariables, undefinedVariables, withVariables } from
 export function applyEnvironment(spec: TaskSpec, environment: ResolvedEnvironment | null): TaskSpec {
   const written = { ...spec }
   if (environment !== null && Object.keys(environment).some((field) => field !== 'name')) {
-    const filled = valid(fillHosts(withVariables(written, environment)), environment)
+    const monitors = monitorsIn(written, environment)?.monitors
+    const filled = valid(
+      fillHosts(withVariables({ ...written, ...(monitors && { monitors }) }, environment)),
+      environment,
+    )
     return withServers(filled, environment, written)
   }
   if (hasHostVariables(written)) return valid(fillHosts(written), environment)
@@ -49,11 +63,7 @@ function valid(task: Fields, environment: ResolvedEnvironment | null): TaskSpec 
 
 /** Listed servers take precedence over the target. @param candidates the servers that could be the main one. */
 function movesOf({ name, target, servers = {} }: ResolvedEnvironment, candidates: readonly Place[]): Moves {
-  const listed = Object.entries(servers).map(([from, to]) => ({
-    from: placeOf(from.includes('://') ? from : `${from.endsWith(':80') ? 'http' : 'https'}://${from}`),
-    to: new URL(to),
-  }))
-  const ofList: Moves = (place) => listed.find(({ from }) => isSamePlace(from, place))
+  const ofList = listedMoves(servers)
   const [main, ...others] = candidates.length === 1 ? candidates : candidates.filter((one) => ofList(one) === undefined)
   if (target === undefined || main === undefined) return ofList
   const to = new URL(target)

@@ -5,9 +5,11 @@ import { FORBIDDEN_KEYS, joinPath, plainInput } from '../plain-input.ts'
 import { defined, isRecord } from '../records.ts'
 import { readTargetUrl } from '../task/request/target-url.ts'
 import { isVariableName, namedValues } from '../task/schema/names-schema.ts'
+import { monitorKeys } from '../task/schema/monitor-schema.ts'
 import { field, type Refuse } from '../task/schema/task-fields.ts'
 import { toProblems } from '../task/schema/task-problems.ts'
 import { ENVIRONMENTS_SCHEMA, type Environment } from './environment.ts'
+import { monitorsField } from './monitors-field.ts'
 import { serverText } from './servers.ts'
 
 const MAX_SECRETS = 1000
@@ -36,6 +38,7 @@ const shape = {
   }).optional(),
   variables: namedValues('variables').optional(),
   secrets: z.array(secretName).max(MAX_SECRETS).optional(),
+  monitors: monitorsField.optional(),
 }
 
 export const environmentSchema = z
@@ -94,7 +97,7 @@ export function parseEnvironments(document: unknown, file: string): Environment[
 }
 
 function problemsOf({ issues }: z.ZodError, fields: object, document: string): Problem[] {
-  return issues.flatMap((issue) => toProblems(issue, { '': Object.keys(fields) }, document))
+  return issues.flatMap((issue) => toProblems(issue, { '': Object.keys(fields), ...monitorKeys }, document))
 }
 
 function brokenFile(file: string, [first]: readonly Problem[]): AppError {

@@ -1,3 +1,5 @@
+import type { MonitorSpec } from '../task/monitor.ts'
+
 /** The file in which a project has its environments. */
 export const ENVIRONMENTS_FILE = 'stampede.environments.yaml'
 export const ENVIRONMENTS_SCHEMA = 'stampede.environments/1'
@@ -13,6 +15,8 @@ export interface Environment {
   variables?: Record<string, string>
   /** Names of variables whose values are stored elsewhere. */
   secrets?: string[]
+  /** Added to the monitors of a task. They replace those with the same name. */
+  monitors?: MonitorSpec[]
 }
 
 /** An environment with the values of its secrets, as far as they are set. It is never stored or shown. */

@@ -17,6 +17,15 @@ const USUAL_PORTS: Readonly<Record<string, string>> = { http: '80', ws: '80', ht
 /** Returns the replacement for a server, or undefined if it stays. */
 export type Moves = (place: Place) => { from: Place; to: URL } | undefined
 
+/** The moves that the `servers` of an environment list. */
+export function listedMoves(servers: Record<string, string>): Moves {
+  const listed = Object.entries(servers).map(([from, to]) => ({
+    from: placeOf(from.includes('://') ? from : `${from.endsWith(':80') ? 'http' : 'https'}://${from}`),
+    to: new URL(to),
+  }))
+  return (place) => listed.find(({ from }) => isSamePlace(from, place))
+}
+
 /** Formats a server as users write it, without a trailing slash: `https://preview-12.example`. */
 export function serverText(server: URL): string {
   return server.href.replace(/\/$/, '')

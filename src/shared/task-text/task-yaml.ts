@@ -14,7 +14,8 @@ export function taskYaml(spec: TaskSpec): string {
 /** The fields that a task file needs: no default values, and no environment variables that have no value yet. */
 export function writtenTask({ schema, name, scenarios, ...task }: TaskSpec): Fields {
   const env = Object.fromEntries(Object.entries(task.env ?? {}).filter(([, value]) => value !== ''))
-  const fields = { ...task, env }
+  // Empty objects are left out, but an empty `tracing` switches it on.
+  const fields = { ...task, env, ...(task.tracing && Object.keys(task.tracing).length === 0 && { tracing: true }) }
   const { load, request, ...rest } = writtenWorkload(fields, defaultTaskSpec(task.request.url).transport)
   if (scenarios === undefined)
     return defined({ schema, name, load, request: task.script === undefined ? request : undefined, ...rest })

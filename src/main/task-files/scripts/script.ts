@@ -43,7 +43,7 @@ export async function readScriptTask(
   flags: RunFlags,
   entries: ScriptEntries,
   notes: Problem[],
-): Promise<{ raw: RawTask; flags: RunFlags; moved: string | null }> {
+): Promise<{ raw: RawTask; flags: RunFlags; moved: string | null; unmoved: RawTask }> {
   const path = resolveWritten(folder, String(task['script']))
   const { root, variables = process.env } = entries.confined ?? {}
   const environment = environmentOf(flags)
@@ -86,6 +86,7 @@ export async function readScriptTask(
     // Like `--insecure`, this setting also overrides a task file.
     flags: settings.values['insecureSkipTLSVerify'] === true ? { ...replaced.flags, insecure: true } : replaced.flags,
     moved: placed?.moved ?? null,
+    unmoved: { ...task, script: written.script },
   }
 }
 

@@ -4,6 +4,7 @@ import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { TransportSpec } from '../../../shared/task/task.ts'
 import { draftKey as keyOf } from '../stores/draft-key.ts'
 import { withAuthSecrets, withoutAuthSecrets } from './connection/auth-form.ts'
+import { withMonitorSecrets, withoutMonitorSecrets } from './monitors/monitor-form.ts'
 import { emptyForm, type TaskForm } from './task-form.ts'
 import { upgradedDraft } from './earlier-drafts.ts'
 import { snapshotOf } from './form-snapshot.ts'
@@ -82,6 +83,7 @@ export function withoutSecrets(form: TaskForm): TaskForm {
     transport: withoutKeys(form.transport),
     auth: withoutAuthSecrets(form.auth),
     steps: withoutStepSecrets(form),
+    monitors: form.monitors.map(withoutMonitorSecrets),
     scenarios: form.scenarios.map((scenario) => ({
       ...scenario,
       transport: scenario.transport && withoutKeys(scenario.transport),
@@ -110,6 +112,7 @@ export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm 
     transport: withKeys(draft.transport, stored?.transport),
     auth: withAuthSecrets(draft.auth, stored?.auth),
     steps: withStepSecrets(draft, stored?.steps),
+    monitors: draft.monitors.map((one) => withMonitorSecrets(one, stored?.monitors ?? [])),
     scenarios: draft.scenarios.map((scenario) => {
       const former = stored?.scenarios.find(({ name }) => name === scenario.name)
       return {

@@ -16,6 +16,7 @@ import {
   monitorsInput,
   tracingForm,
   tracingInput,
+  withoutMonitorMasks,
   type MonitorForm,
   type TracingForm,
 } from './monitors/monitor-form.ts'
@@ -125,7 +126,7 @@ export function importInto(
     Object.assign(form, imported, {
       env: imported.env.filter(({ value }) => value !== MASK),
       auth: withoutMasks(imported.auth),
-      monitors: imported.monitors.map((one) => ({ ...one, auth: withoutMasks(one.auth) })),
+      monitors: imported.monitors.map(withoutMonitorMasks),
     })
     return
   }

@@ -10,6 +10,7 @@ export const monitorFields = {
   'monitors.rename': 'Give one of them another name.',
   'monitors.example': 'For example: {example}',
   'monitors.labelsInvalid': 'Labels are at most {most} names, each with one line of text.',
+  'monitors.selectorInvalid': 'Write a metric with optional labels. Other queries need a Prometheus server.',
   'monitors.authUnsupported': 'A monitor supports the authentication types basic and bearer.',
   'monitors.useHeaders': 'Write an API key under headers.',
   'monitors.variableUnsupported': 'A monitor cannot use {variable}.',

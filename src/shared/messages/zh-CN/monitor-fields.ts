@@ -7,6 +7,7 @@ export const monitorFields: Record<keyof typeof english, string> = {
   'monitors.rename': '请为其中一个换一个名称。',
   'monitors.example': '例如：{example}',
   'monitors.labelsInvalid': '标签最多 {most} 个，每个由名称和一行文本组成。',
+  'monitors.selectorInvalid': '请填写指标名称，可带标签。其他查询需要 Prometheus 服务器。',
   'monitors.authUnsupported': '监控支持的认证类型为 basic 和 bearer。',
   'monitors.useHeaders': 'API 密钥请写在 headers 中。',
   'monitors.variableUnsupported': '监控不能使用 {variable}。',

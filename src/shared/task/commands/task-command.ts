@@ -15,9 +15,12 @@ const SWITCHES = [
 const SUPPORTED = {
   // The command reads `env` from its environment. `cookies` and `stepOrder` have no effect without steps.
   task: new Set(
-    'schema name request load transport checks thresholds abortOnFail tags vars env cookies stepOrder'.split(' '),
+    'schema name request load transport checks thresholds abortOnFail tags vars env cookies stepOrder monitors'.split(
+      ' ',
+    ),
   ),
   request: new Set('method url headers body form multipart send sendHex stream expect'.split(' ')),
+  monitor: new Set(['name', 'url']),
   load: new Set('rate stages connections duration requests ramp warmup arrivals maxInFlight'.split(' ')),
   transport: new Set(
     'protocol timeout keepAlive connectionAge connectionScope tlsResumption insecure follow proxy noProxy sni resolve connectTo'.split(
@@ -72,6 +75,7 @@ export function taskCommand(spec: TaskSpec, shell: Shell = 'posix'): string | nu
     ...(transport.connectTo ?? []).map((rule) => ['--connect-to', rule] as const),
     ...Object.entries(vars ?? {}).map(([key, value]) => ['--var', `${key}=${value}`] as const),
     ...Object.entries(spec.tags).map(([key, value]) => ['--tag', `${key}=${value}`] as const),
+    ...(spec.monitors ?? []).map((one) => ['--monitor', `${one.name}=${one.url}`] as const),
     ...checks.map((check) => ['--check', check] as const),
     ...thresholds.map((threshold) => ['--threshold', threshold] as const),
     ...(spec.abortOnFail === true ? [['--abort-on-fail'] as const] : []),
@@ -86,7 +90,7 @@ function hasOtherFields(spec: TaskSpec): boolean {
     otherField(spec.request, SUPPORTED.request) ??
     otherField(spec.load, SUPPORTED.load) ??
     otherField(spec.transport, SUPPORTED.transport)
-  return other !== undefined
+  return other !== undefined || (spec.monitors ?? []).some((one) => otherField(one, SUPPORTED.monitor) !== undefined)
 }
 
 function headerFlags({ headers }: RequestSpec): (readonly [string, string])[] {

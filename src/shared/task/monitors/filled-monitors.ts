@@ -2,7 +2,8 @@ import { joinPath } from '../../plain-input.ts'
 import { EXPRESSIONS } from '../masking.ts'
 import type { MonitorSpec } from '../monitor.ts'
 import { readTargetUrl } from '../request/target-url.ts'
-import { hostPart } from '../request/url-host.ts'
+import { hostOf, hostPart } from '../request/url-host.ts'
+import type { ReachedHost } from '../running/route.ts'
 import { ofEach } from '../secrets/masked-values.ts'
 import type { TaskSpec } from '../task.ts'
 
@@ -14,6 +15,13 @@ export type MonitorValues = Pick<TaskSpec, 'vars' | 'env'>
 export function filledMonitors(spec: MonitorValues & Pick<TaskSpec, 'monitors'>): MonitorSpec[] {
   return (spec.monitors ?? []).map((monitor) =>
     mapMonitorTexts(monitor, (text, path) => (path === 'url' ? filledUrl(text, spec) : filledText(text, spec))),
+  )
+}
+
+/** The hosts that the monitors of a task read. Only the master connects to them. */
+export function monitoredHosts(spec: TaskSpec): ReachedHost[] {
+  return filledMonitors(spec).flatMap(({ url }, i) =>
+    URL.canParse(url) ? { host: hostOf(new URL(url)), path: `monitors[${i}].url` } : [],
   )
 }
 

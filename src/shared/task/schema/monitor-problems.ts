@@ -1,7 +1,8 @@
 import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/monitor-fields.ts'
 import { msg as requestMsg } from '../../messages/en/request.ts'
-import { EXPRESSIONS, MASK } from '../masking.ts'
+import { EXPRESSIONS, MASK, replaceVariables } from '../masking.ts'
+import { parseMetricSelector } from '../metric-selector.ts'
 import type { MonitorSpec } from '../monitor.ts'
 import { filledText, filledUrl, mapMonitorTexts, variableOf, type MonitorValues } from '../monitors/filled-monitors.ts'
 import { writtenHeaderName } from '../request/header-name.ts'
@@ -15,7 +16,7 @@ import { transportConflicts } from './transport-schema.ts'
  */
 export function monitorProblems(monitors: readonly MonitorSpec[], values: MonitorValues | null): Problem[] {
   const ofMonitors = monitors.flatMap((monitor, i) => {
-    const found = [...conflicts(monitor), ...repeatedNames(monitor.series ?? [], 'series')]
+    const found = [...conflicts(monitor), ...queryProblems(monitor), ...repeatedNames(monitor.series ?? [], 'series')]
     mapMonitorTexts(monitor, (text, path) => {
       found.push(...variableProblems(text, path, values))
       return text
@@ -30,6 +31,16 @@ function repeatedNames(list: readonly { name: string }[], at: string): Problem[]
     list.findIndex((one) => one.name === name) === i
       ? []
       : problem(`${at}[${i}].name`, msg('monitors.nameTaken', { name }), msg('monitors.rename')),
+  )
+}
+
+/** Only a Prometheus server can evaluate PromQL. */
+function queryProblems({ type, series = [] }: MonitorSpec): Problem[] {
+  const hint = msg('monitors.example', { example: 'jobs_waiting{queue="mail"}' })
+  return series.flatMap(({ query }, i) =>
+    type === 'prometheus' || parseMetricSelector(replaceVariables(query, 'x'))
+      ? []
+      : problem(`series[${i}].query`, msg('monitors.selectorInvalid'), hint),
   )
 }
 

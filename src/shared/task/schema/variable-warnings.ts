@@ -12,6 +12,7 @@ const REPLACED = [
   /^(?:steps\[\d+\]\.)?request\.(?:url|headers|body|send|message|expect|socketio|form|multipart\[\d+\]\.value)\b/,
   /^(?:steps\[\d+\]\.)?(?:checks|extract|auth(?!\.name))\b/,
   /^(?:draw|transport\.passphrase)\b|^flow.*\.(?:if|until|while)$/,
+  /^monitors\[\d+\]\.(?:url|labels|headers|auth|key|series\[\d+\]\.query)\b/,
 ]
 /** Values from outside the task. Their braces are content, and may be secret. */
 const CONTENT = /^(?:env|script|scenarios|setupValues|steps\[\d+\]\.values|data\.[^.]+\.content)\b/

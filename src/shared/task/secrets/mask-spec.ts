@@ -3,8 +3,9 @@ import { problem, type Problem } from '../../errors.ts'
 import { joinPath } from '../../plain-input.ts'
 import { SECRET_FIELDS } from '../request/auth-texts.ts'
 import { dataPath } from '../data/data-text.ts'
-import { parseTemplate } from '../expressions/template-text.ts'
 import type { AuthSpec, DataSpec, TaskSpec, RequestSpec, ScenarioSpec, StepSpec, TransportSpec } from '../task.ts'
+import { isReference, maskAuth, maskText, unmaskedAuth } from './mask-auth.ts'
+import { maskMonitor, maskMonitorRequest, unmaskedMonitor } from './mask-monitors.ts'
 import { maskScript, masksOfScript, unmaskedScript } from './mask-script.ts'
 import { maskAllValues, masksIn, objectOf, ofEach, unmaskedValues, type Plain } from './masked-values.ts'
 import { MASK, MASKED_KEY, maskBody, maskHeader, maskNamed, maskUrl, type IsVisible } from '../masking.ts'
@@ -28,6 +29,7 @@ export function maskSpec(spec: TaskSpec): TaskSpec {
     ...(spec.steps === undefined ? {} : { steps: spec.steps.map(maskStep) }),
     ...(data === undefined ? {} : { data: ofEach(data, maskColumns) }),
     transport: maskTransport(transport),
+    ...(spec.monitors && { monitors: spec.monitors.map(maskMonitor) }),
     ...(auth === undefined ? {} : { auth: maskAuth(auth) }),
     ...(env === undefined ? {} : { env: maskAllValues(env) }),
     ...(script === undefined ? {} : { script: maskScript(script) }),
@@ -95,9 +97,13 @@ export function unmasked(input: unknown, stored: TaskSpec | null): unknown {
   const allSteps = [stored, ...Object.values(stored.scenarios ?? {})].flatMap(({ steps = [] }) =>
     steps.filter(({ auth }) => typeof auth === 'object'),
   )
+  const values = { vars: spec['vars'], env: env && unmaskedValues(env, stored.env) }
   return {
     ...unmaskedWorkload(spec, secretsOfTask(spec, stored), allSteps),
-    ...(env === null ? {} : { env: unmaskedValues(env, stored.env) }),
+    ...(env === null ? {} : { env: values.env }),
+    ...(Array.isArray(spec['monitors']) && {
+      monitors: spec['monitors'].map((one) => unmaskedMonitor(one, values, stored)),
+    }),
     ...(data === null ? {} : { data: unmaskedData(data, Object.values(stored.data ?? {})) }),
     ...(scenarios === null
       ? {}
@@ -148,7 +154,10 @@ export function maskProblems({ env = {}, scenarios = {}, data = {}, ...task }: T
     masksOf(scenario).map((path) => `${joinPath('scenarios', name)}.${path}`),
   )
   const ofData = Object.entries(data).flatMap(([name, one]) => (hasMasks(one) ? [dataPath(name)] : []))
-  return [...masksIn(env, 'env'), ...ofData, ...masksOf(task), ...ofScenarios].map((path) =>
+  const ofMonitors = (task.monitors ?? []).flatMap((one, i) =>
+    [...masksOf(one), ...(one.key === MASKED_KEY ? ['key'] : [])].map((path) => `monitors[${i}].${path}`),
+  )
+  return [...masksIn(env, 'env'), ...ofData, ...ofMonitors, ...masksOf(task), ...ofScenarios].map((path) =>
     problem(path, NOT_HERE, msg('mask.writeValue')),
   )
 }
@@ -178,36 +187,6 @@ function masksOf({
   return [...masksOfScript(script), ...ofSteps, ...fields, ...ways]
 }
 
-function maskAuth(auth: AuthSpec): AuthSpec {
-  const secrets = SECRET_FIELDS[auth.type]
-  return Object.fromEntries(
-    Object.entries(auth).map(([name, value]: [string, string]) => [
-      name,
-      secrets.includes(name) ? maskText(value) : value,
-    ]),
-  ) as unknown as AuthSpec
-}
-
-/** A text that consists only of variables stays visible: it names the secret but does not contain it. */
-function maskText(text: string): string {
-  return text === '' || isReference(text) ? text : MASK
-}
-
-function isReference(text: string): boolean {
-  const parsed = parseTemplate(text)
-  return parsed.ok && parsed.parts.length > 0 && parsed.parts.every((part) => typeof part !== 'string')
-}
-
-function unmaskedAuth(auth: Plain, stored: AuthSpec): Plain {
-  if (auth['type'] !== stored.type) return auth
-  return Object.fromEntries(
-    Object.entries(auth).map(([name, value]) => [
-      name,
-      value === MASK && SECRET_FIELDS[stored.type].includes(name) ? (stored as unknown as Plain)[name] : value,
-    ]),
-  )
-}
-
 function unmaskedTransport(transport: Plain, { key, pfx, passphrase, proxy }: TransportSpec): Plain {
   return {
     ...transport,
@@ -229,6 +208,7 @@ export function shareableSpec(spec: TaskSpec): TaskSpec {
   return {
     ...rest,
     ...shareableWorkload(rest),
+    ...(rest.monitors && { monitors: rest.monitors.map((one) => maskMonitorRequest(one)) }),
     // The source text and the files may contain secrets, and are long.
     ...(script === undefined ? {} : { script: { ...script, modules: {}, files: {} } }),
     ...(scenarios === undefined
@@ -320,6 +300,7 @@ export function archivedSpec(spec: TaskSpec): TaskSpec {
   return {
     ...rest,
     ...archivedWorkload(rest),
+    ...(rest.monitors && { monitors: rest.monitors.map((one) => maskMonitorRequest(one, hasVariable)) }),
     ...(scenarios === undefined
       ? {}
       : { scenarios: ofEach(scenarios, (one) => ({ ...one, ...archivedWorkload(one) })) }),

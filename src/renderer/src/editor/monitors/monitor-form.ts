@@ -1,6 +1,14 @@
 import { exact } from '../../../../shared/quantity.ts'
 import type { MonitorSpec, TracingSpec } from '../../../../shared/task/monitor.ts'
-import { authForm, authInput, type AuthForm } from '../connection/auth-form.ts'
+import { MASKED_KEY } from '../../../../shared/task/masking.ts'
+import {
+  authForm,
+  authInput,
+  withAuthSecrets,
+  withoutAuthSecrets,
+  withoutMasks,
+  type AuthForm,
+} from '../connection/auth-form.ts'
 import { filled } from '../fields/filled.ts'
 import { named, pairsOf, type Pair } from '../fields/pairs.ts'
 
@@ -60,6 +68,28 @@ export function monitorInput(form: MonitorForm): Record<string, unknown> {
 
 export function monitorsInput(forms: readonly MonitorForm[]): { monitors?: unknown[] } {
   return forms.length === 0 ? {} : { monitors: forms.map(monitorInput) }
+}
+
+/** For drafts. A certificate can contain its key. */
+export function withoutMonitorSecrets(form: MonitorForm): MonitorForm {
+  const visible = (pem: string): string => (pem.includes('PRIVATE KEY') ? '' : pem)
+  return { ...form, auth: withoutAuthSecrets(form.auth), key: visible(form.key), cert: visible(form.cert) }
+}
+
+export function withMonitorSecrets(form: MonitorForm, stored: readonly MonitorForm[]): MonitorForm {
+  const same = stored.filter(({ url }) => url === form.url)
+  const former = same.find(({ name }) => name === form.name) ?? same[0] ?? form
+  return {
+    ...form,
+    auth: withAuthSecrets(form.auth, former.auth),
+    key: form.key || former.key,
+    cert: form.cert || former.cert,
+  }
+}
+
+/** Empties the secrets that are masked, so that the user enters them again. */
+export function withoutMonitorMasks(form: MonitorForm): MonitorForm {
+  return { ...form, auth: withoutMasks(form.auth), key: form.key === MASKED_KEY ? '' : form.key }
 }
 
 export function tracingForm(tracing: TracingSpec | undefined): TracingForm {

@@ -1,0 +1,103 @@
+import { isRecord } from '../records.ts'
+import type { MonitorSpec } from '../task/monitor.ts'
+import { filledUrl, type MonitorValues } from '../task/monitors/filled-monitors.ts'
+import { mergedMonitors } from '../task/monitors/monitor-names.ts'
+import { hostPart } from '../task/request/url-host.ts'
+import { monitorList } from '../task/schema/monitor-schema.ts'
+import { mentions, type ScriptSpec } from '../task/script.ts'
+import { ofEach } from '../task/secrets/masked-values.ts'
+import { valuesOf, type ResolvedEnvironment } from './environment.ts'
+import { fillHosts } from './host-variables.ts'
+import { scriptPlaces } from './script-servers.ts'
+import { isSamePlace, listedMoves, mainPlaces, movedUrl, placeOf, type Place } from './servers.ts'
+import { fieldsOf, mapUrls, requestUrls, type Fields } from './task-urls.ts'
+import { undefinedVariables } from './variables.ts'
+
+/** A URL, a host name with a dot, an IP address, or a host with a port. */
+const ADDRESS = /:\/\/|^[\w.-]+(?:\.[a-z]{2,}|(?:\.\d+){3}|:\d+)(?:\/|$)/i
+
+/**
+ * The monitors of a task in an environment. If the load goes to another system, monitors that cannot follow it are left
+ * out: a test of staging must not show the metrics of production. Null if there are none, or they are not valid.
+ * @param task as it is written, before the environment is applied.
+ */
+export function monitorsIn(
+  task: Fields,
+  environment: ResolvedEnvironment,
+): { monitors: MonitorSpec[]; leftOut: string[] } | null {
+  if ((task['monitors'] ?? environment.monitors) === undefined) return null
+  const own = monitorList.safeParse(task['monitors'] ?? []).data
+  if (own === undefined) return null
+  const place = placing(task, environment)
+  const monitors = mergedMonitors(
+    own.flatMap((one) => place(one) ?? []),
+    environment.monitors ?? [],
+  )
+  const leftOut = own.map(({ name }) => name).filter((name) => !monitors.some((one) => one.name === name))
+  return { monitors, leftOut }
+}
+
+/** Returns a function that gives a monitor its address in the environment, or null if it has none. */
+function placing(task: Fields, environment: ResolvedEnvironment): (monitor: MonitorSpec) => MonitorSpec | null {
+  const { target, servers = {}, secrets = [] } = environment
+  const values = valuesOf(environment)
+  const { own, main, byVariables } = isRecord(task['script'])
+    ? ofScript(task['script'], values)
+    : ofRequests(task, values)
+  const listed = listedMoves(servers)
+  const [from, ...others] = main.filter((one) => listed(one) === undefined)
+  const toTarget = target !== undefined && from && others.length === 0 ? { from, to: new URL(target) } : undefined
+  const wanted = [...own.flatMap((one) => listed(one)?.to.href ?? []), ...(target === undefined ? [] : [target])]
+  const added = [...wanted.map(placeOf), ...byVariables].filter((one) => !own.some((old) => isSamePlace(old, one)))
+  const ofTask: MonitorValues = { vars: ofEach(fieldsOf(task['vars']), String) }
+  return (monitor) => {
+    const { labels, series } = monitor
+    const used = undefinedVariables({ url: monitor.url, labels, series }).map(([, name]) => name)
+    // A secret in the query is a login, and does not choose the system.
+    const chooses = (name: string): boolean =>
+      secrets.includes(name) ? hostPart(monitor.url).includes(name) : Object.hasOwn(values, name)
+    if (used.some(chooses)) return monitor
+    const written = filledUrl(monitor.url, ofTask)
+    const url = movedUrl(written, (place) => listed(place) ?? toTarget)
+    if (url !== written) return { ...monitor, url }
+    // On a host that has both systems, only the port tells them apart.
+    const isOnNewServer = added.some((one) =>
+      own.some(({ host }) => host === one.host) ? isSamePlace(one, placeOf(url)) : one.host === placeOf(url).host,
+    )
+    return added.length === 0 || isOnNewServer ? monitor : null
+  }
+}
+
+interface Servers {
+  /** Where the load goes without the environment. */
+  own: Place[]
+  /** Those that could be the main server. */
+  main: Place[]
+  /** Where the variables of the environment send it. */
+  byVariables: Place[]
+}
+
+function ofRequests(task: Fields, values: Record<string, string>): Servers {
+  const filled = (given: Fields): Fields => mapUrls(fillHosts(task, { env: given, vars: given }), withScheme)
+  const own = filled({})
+  return {
+    own: requestUrls(own).map(placeOf),
+    main: mainPlaces(own),
+    byVariables: requestUrls(filled(values)).map(placeOf),
+  }
+}
+
+function ofScript(written: Fields, values: Record<string, string>): Servers {
+  const script = {
+    modules: ofEach(fieldsOf(written['modules']), String),
+    file: String(written['file']),
+  } satisfies ScriptSpec
+  const env = Object.entries(ofEach(fieldsOf(written['env']), String)).filter(([name]) => !Object.hasOwn(values, name))
+  const own = scriptPlaces(script, Object.fromEntries(env))
+  const addresses = Object.entries(values).filter(([name, value]) => ADDRESS.test(value) && mentions(script, name))
+  return { own, main: own, byVariables: addresses.map(([, value]) => placeOf(withScheme(value))) }
+}
+
+function withScheme(url: string): string {
+  return filledUrl(hostPart(url), {})
+}

@@ -1,0 +1,51 @@
+import { MASK, MASKED_KEY, maskHeader, maskUrl, type IsVisible } from '../masking.ts'
+import type { MonitorSpec } from '../monitor.ts'
+import { filledUrl, type MonitorValues } from '../monitors/filled-monitors.ts'
+import { hostPart } from '../request/url-host.ts'
+import type { TaskSpec } from '../task.ts'
+import { isReference, maskAuth, unmaskedAuth } from './mask-auth.ts'
+import { objectOf, ofEach, type Plain } from './masked-values.ts'
+
+export function maskMonitor(monitor: MonitorSpec): MonitorSpec {
+  const { auth, key } = monitor
+  return {
+    ...monitor,
+    ...(auth && { auth: maskAuth(auth) }),
+    ...(key !== undefined && !isReference(key) && { key: MASKED_KEY }),
+  }
+}
+
+/** Masks the headers and parameters whose names suggest a secret, as in the requests of a report. */
+export function maskMonitorRequest(monitor: MonitorSpec, spares?: IsVisible): MonitorSpec {
+  const { url, headers } = monitor
+  const masked = maskUrl(url, spares)
+  return {
+    ...monitor,
+    url: masked.includes(MASK) ? masked : url,
+    ...(headers && { headers: ofEach(headers, (value, name) => maskHeader(name, value, spares)) }),
+  }
+}
+
+/**
+ * Replaces masks by the secrets of the stored monitor. They stay if the monitor has another server than before.
+ * @param values the variables of the edited task, which can name the server.
+ */
+export function unmaskedMonitor(given: unknown, values: Plain, stored: TaskSpec): unknown {
+  const monitor = objectOf(given)
+  if (typeof monitor?.['url'] !== 'string') return given
+  const texts = (kind: string): Record<string, string> => ofEach(objectOf(values[kind]) ?? {}, String)
+  const server = serverOf(monitor['url'], { vars: texts('vars'), env: texts('env') })
+  const same = (stored.monitors ?? []).filter(({ url }) => serverOf(url, stored) === server)
+  const renamed = same.length === 1 ? same : same.filter(({ url }) => url === monitor['url'])
+  const former = same.find(({ name }) => name === monitor['name']) ?? (renamed.length === 1 ? renamed[0] : undefined)
+  const auth = objectOf(monitor['auth'])
+  return {
+    ...monitor,
+    ...(auth && former?.auth && { auth: unmaskedAuth(auth, former.auth) }),
+    ...(monitor['key'] === MASKED_KEY && former?.key !== undefined && { key: former.key }),
+  }
+}
+
+function serverOf(url: string, values: MonitorValues): string {
+  return hostPart(filledUrl(hostPart(url.trim()), values))
+}
