@@ -119,6 +119,7 @@ const LAYERS: Record<string, string[]> = {
     'imports',
     'task-text',
     'results',
+    'diagnosis',
     'cluster',
     'charts',
     'compare',
@@ -138,6 +139,7 @@ const LAYERS: Record<string, string[]> = {
     'commands',
     'schema',
   ],
+  'shared/diagnosis/': ['evidence', 'rules', ''],
   'shared/results/': ['', 'counting', 'verdict', 'views', 'scenarios'],
   'main/node/': ['shares', 'common', 'leadership', 'worker', 'master', 'run', 'coordinator', 'jobs', ''],
   'renderer/src/': [

@@ -33,6 +33,8 @@ import { isSuccess } from '../../shared/results/verdict/decide-ending.ts'
 import { causeOfLoad, endedWithoutResponse, endingOf } from '../../shared/results/verdict/outcome.ts'
 import { NO_ENVIRONMENTS } from './environment-commands.ts'
 import { enabledSpec } from '../../shared/task/scenarios/enabled-spec.ts'
+import { timelineOf } from '../../shared/diagnosis/evidence/timeline.ts'
+import { diagnoseSearch, type TestedRate } from '../../shared/diagnosis/search.ts'
 
 type CapacityCommand = Extract<keyof Api, `capacity.${string}`>
 
@@ -162,6 +164,7 @@ class CapacityRun {
   readonly #search: CapacitySearch
   #view: CapacityView
   readonly #lookEveryMs: number
+  readonly #tested: TestedRate[] = []
   #holder: string | null = null
   #stopped = false
 
@@ -188,6 +191,8 @@ class CapacityRun {
     try {
       for (let rate = this.#search.next; rate !== null && !this.#stopped; rate = this.#search.next)
         await this.#hold(spec, rate)
+      const diagnosis = diagnoseSearch(this.#tested)
+      if (diagnosis !== null) this.#view = { ...this.#view, diagnosis }
       this.#update(
         this.#stopped
           ? { status: 'stopped', rate: null, sentence: stopped(this.#search.bounds, this.#view.unit) }
@@ -237,7 +242,10 @@ class CapacityRun {
     const sentence = sentenceOf(summary)
     const unanswered = endedWithoutResponse(summary) ? { noResponse: true as const } : null
     this.#stopped ||= !cutShort && wasStopped(summary)
-    if (!this.#stopped) this.#search.record(outcome)
+    if (!this.#stopped) {
+      this.#search.record(outcome)
+      this.#tested.push({ runId, rate, ...timelineOf(summary, { unit: this.#view.unit, loadOf: () => rate }) })
+    }
     this.#update({
       holds: [
         ...this.#view.holds.slice(0, -1),

@@ -5,6 +5,7 @@ import { isClosed } from '../task/load/load.ts'
 import type { LoadSpec } from '../task/task.ts'
 import { failsOnlyAtEnd, formatThreshold, type Threshold } from '../task/thresholds/threshold.ts'
 import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
+import type { SearchDiagnosis } from './diagnosis.ts'
 
 /**
  * Capacity: the highest target rate at which all thresholds of a task are met. The search first increases the rate
@@ -144,6 +145,8 @@ export interface CapacityView {
   bounds: CapacityBounds
   /** Current progress, or the result. */
   sentence: MessageData
+  /** Set at the end, if at least two rates were tested. */
+  diagnosis?: SearchDiagnosis
 }
 
 /**

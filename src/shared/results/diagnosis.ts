@@ -8,10 +8,16 @@ export interface Diagnosis {
   findings: Finding[]
 }
 
+/** The diagnosis of a capacity search. */
+export interface SearchDiagnosis extends Diagnosis {
+  /** The run with the highest rate, to which the series and times of the findings refer. */
+  runId?: string
+}
+
 /** Throughput and response time over load. */
 export interface LoadCurve {
   unit: 'req/s' | 'iter/s' | 'users'
-  /** By rising load. `throughput`: successful responses per second. `errors`: share from 0 to 1. Times are in ms. */
+  /** By rising load. `throughput`: successful iterations per second. `errors`: share from 0 to 1. Times are in ms. */
   levels: { load: number; throughput: number; p50: number | null; p95: number | null; errors: number }[]
   /** The load from which the target got slower or failed, and when the run reached it. */
   knee: { load: number; atMs: number } | null

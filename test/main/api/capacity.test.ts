@@ -9,6 +9,7 @@ import { AppError } from '../../../src/shared/errors.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
 import { defaultTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
+import { measuredPoints } from '../../support/measured-points.ts'
 
 /** Returns the result of a hold, or null if the hold keeps running until it is stopped. */
 type OutcomeOf = (
@@ -67,7 +68,12 @@ function capacityApi(
         status,
         reason: 'as it was',
         sentence: { key, params: {} },
-        events: stopped ? [{ atMs: 1, kind: 'stop-requested' }] : [],
+        events: stopped ? [{ atMs: 1, kind: 'stop-requested', detail: {} }] : [],
+        run: { durationMs: 5000 },
+        points: measuredPoints(5, 0).map((point) => ({
+          ...point,
+          failed: verdict === 'failed' ? point.completed / 2 : 0,
+        })),
         rate: { achieved: 1 },
         responseTime: { p50: 1, p99: 2 },
         ledger: { completed: 10, failed: verdict === 'failed' ? 5 : 0 },
@@ -100,6 +106,13 @@ const upTo =
   ({ load }) => ({ verdict: load.rate! <= capacity ? 'passed' : 'failed', status: 'finished' })
 
 describe('capacity search', () => {
+  test('ends with one diagnosis of all its runs', async () => {
+    await capacityApi(upTo(120))['capacity.start']({ id: await task(), fromRate: 60 })
+    const { diagnosis, bounds, holds } = await endedSearch()
+    expect(diagnosis?.curve?.knee?.load).toBe(bounds.failsAt)
+    expect(diagnosis?.runId).toBe(holds.findLast(({ rate }) => rate === 135)?.runId)
+  })
+
   test('continues below a rate at which the target stops responding', async () => {
     const api = capacityApi((spec, hold) =>
       spec.load.rate! > 120

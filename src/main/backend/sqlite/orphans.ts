@@ -10,6 +10,7 @@ import { isLive } from '../../../shared/task/running/transition.ts'
 import type { Owner } from '../owner.ts'
 import type { TaskStore } from '../task-store.ts'
 import { runOf, type Row, type SqliteDatabase } from './database.ts'
+import { withDiagnosis } from '../../../shared/diagnosis/diagnose.ts'
 
 /**
  * Closes the runs that dead processes have left open, with the data recorded so far, and marks their tasks as aborted.
@@ -57,7 +58,7 @@ async function closeOrphanedRun(store: TaskStore, row: Row): Promise<void> {
 function summaryFrom(run: Run, state: RunState | null, points: Summary['points']): Summary {
   const fallback = taskLoad(run.spec).load
   try {
-    return summaryOfDeadRun(run, state, points, fallback)
+    return withDiagnosis(summaryOfDeadRun(run, state, points, fallback), run.spec)
   } catch {
     return summaryOfDeadRun(run, null, points, fallback)
   }

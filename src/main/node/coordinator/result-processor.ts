@@ -148,7 +148,7 @@ export class ResultProcessor {
     if (!(await whole.save())) return this.#deps.term.fenced()
     if (whole.mustStop()) await this.#stop(whole.run)
     if (!whole.isOver) return
-    const { summary, event } = whole.end()
+    const { summary, event } = whole.end(await whole.history())
     const { id } = whole.run
     this.#ended.add(id, whole.archive, await whole.archive.close(summary, event))
     if (!(await whole.save())) return this.#deps.term.fenced()
@@ -162,7 +162,7 @@ export class ResultProcessor {
 
   /** Writes to the task store first, so that the summary is there when screens show the run as ended. */
   async #end(manager: RunManager): Promise<void> {
-    const { summary, event } = manager.end(this.#deps.workDriver.clusterNow())
+    const { summary, event } = manager.end(this.#deps.workDriver.clusterNow(), await manager.history())
     const runId = manager.run.state.run.id
     this.#ended.add(runId, manager.archive, await manager.archive.close(summary, event))
     if (!(await manager.save(this.#cursor))) return this.#deps.term.fenced()

@@ -5,6 +5,7 @@ import type { Task } from '../../../shared/task/task.ts'
 import type { AggregateCommit } from '../../backend/cluster-state.ts'
 import type { MasterDeps, RememberedRun } from '../common/driver.ts'
 import { RunArchive } from './run-archive.ts'
+import { historyOf } from './run-history.ts'
 
 /** Points kept in memory, in case the cluster state loses its data. */
 const REMEMBERED_POINTS = 600
@@ -67,6 +68,11 @@ export class RunCommits {
     this.#remembered = former.aggregate.points
     this.#last = { runId: this.#runId, cursor: this.#cursor, state, view: former.aggregate.view, summary: null }
     return former.task
+  }
+
+  /** The committed points up to this instant; of a long run a sample. */
+  history(endMs: number): Promise<Point[]> {
+    return historyOf(this.#deps.tasks, this.#runId, this.#remembered, endMs)
   }
 
   add(points: readonly Point[]): void {

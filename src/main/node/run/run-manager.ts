@@ -3,7 +3,7 @@ import type { RunAggregate } from '../../../shared/results/counting/aggregate.ts
 import { viewOfEnded } from '../../../shared/results/views/run-view.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import { resultOf, type RunState } from '../../../shared/results/verdict/run-state.ts'
-import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
+import type { Point, RunEvent, Summary } from '../../../shared/results/summary.ts'
 import type { Task, TaskReport } from '../../../shared/task/task.ts'
 import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
 import { isCounted } from '../../../shared/cluster/user-progress.ts'
@@ -26,6 +26,7 @@ import { fromStored, toStored, type StoredState } from './stored-state.ts'
 import type { ScenarioRun } from './whole-run.ts'
 import { laneOfRun } from './lane-of-run.ts'
 import { mayAbort } from '../../../shared/task/thresholds/abort-rules.ts'
+import { withDiagnosis } from '../../../shared/diagnosis/diagnose.ts'
 
 /**
  * A node that has not received a manifest within this time has stopped sending, ms. It is more than twice the default
@@ -266,14 +267,19 @@ export class RunManager implements ScenarioRun {
     return true
   }
 
+  /** The points that {@link end} needs. */
+  history(): Promise<Point[]> {
+    return this.scenario === '' ? this.#commits.history(this.#results.aggregate.atMs) : Promise.resolve([])
+  }
+
   /** Ends the run. What is committed and stored afterwards is final. */
-  end(now: number): { summary: Summary; event: TaskReport } {
+  end(now: number, history: Point[]): { summary: Summary; event: TaskReport } {
     const wasStopped = this.#results.end(now)
     if (wasStopped && this.run.state.refusal === undefined) this.#reportStop()
     for (const event of this.#results.takeEvents()) this.run.addEvent(event)
     const outcome = this.run.outcome()
     const { participants, events } = this.run.state
-    const summary = resultOf(
+    const result = resultOf(
       { ...this.#stateWithoutResults(), events: [...this.#events, ...events] },
       this.#results.aggregate,
       [],
@@ -284,6 +290,7 @@ export class RunManager implements ScenarioRun {
         complete: !wasStopped && participants.every((participant) => participant.hasFinalSample),
       },
     )
+    const summary = withDiagnosis(result, this.run.state.run.spec, history)
     this.run.end(summary)
     const view = viewOfEnded(this.run.state.run, summary)
     this.#final = { summary, view: { ...view, events: latestEvents(summary.events).events } }

@@ -10,7 +10,7 @@ import {
   type ScenarioState,
 } from '../../../shared/results/scenarios/scenarios-state.ts'
 import { WholeEvents } from '../../../shared/results/scenarios/whole-events.ts'
-import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
+import type { Point, RunEvent, Summary } from '../../../shared/results/summary.ts'
 import type { Task, TaskReport } from '../../../shared/task/task.ts'
 import type { Snapshot } from '../../backend/cluster-state.ts'
 import type { MasterDeps, RememberedRun } from '../common/driver.ts'
@@ -22,6 +22,7 @@ import type { RunArchive } from './run-archive.ts'
 import { RunCommits, type RunSnapshot } from './run-commits.ts'
 import { startTogether } from './run-start.ts'
 import { mayAbort } from '../../../shared/task/thresholds/abort-rules.ts'
+import { withDiagnosis } from '../../../shared/diagnosis/diagnose.ts'
 
 /** What the parent run needs from the run of one scenario. `RunManager` implements it. */
 export interface ScenarioRun {
@@ -159,16 +160,22 @@ export class WholeRun {
     return this.#scenarios.every(({ summary }) => summary !== null)
   }
 
+  /** The points that {@link end} needs. */
+  history(): Promise<Point[]> {
+    return this.#commits.history(this.#results.atMs)
+  }
+
   /** Ends the run. What is committed and stored afterwards is final. */
-  end(): { summary: Summary; event: TaskReport } {
+  end(history: Point[]): { summary: Summary; event: TaskReport } {
     const { version } = this.#deps
     const run = this.#run
     const allowSaturated = this.#deps.allowSaturated || this.task?.allowSaturatedIn === run.id
-    const summary = summarizeScenarios(
+    const result = summarizeScenarios(
       this.#results,
       { version, run, events: this.#commits.events, points: [], allowSaturated },
       this.#scenarios.flatMap(({ scenario: name, summary: own }) => (own === null ? [] : [{ name, summary: own }])),
     )
+    const summary = withDiagnosis(result, run.spec, history)
     this.#run = endedRun(run, summary)
     const view = viewOfEnded(this.#run, summary)
     this.#final = { summary, view: { ...view, events: latestEvents(summary.events).events } }

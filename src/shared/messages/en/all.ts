@@ -6,6 +6,7 @@ import { data } from './data.ts'
 import { engine } from './engine.ts'
 import { environments } from './environments.ts'
 import { expressions } from './expressions.ts'
+import { findings } from './findings.ts'
 import { flow } from './flow.ts'
 import { imports } from './imports.ts'
 import { lanes } from './lanes.ts'
@@ -34,6 +35,7 @@ export const english = {
   ...engine,
   ...environments,
   ...expressions,
+  ...findings,
   ...flow,
   ...imports,
   ...lanes,

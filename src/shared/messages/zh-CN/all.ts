@@ -7,6 +7,7 @@ import { data } from './data.ts'
 import { engine } from './engine.ts'
 import { environments } from './environments.ts'
 import { expressions } from './expressions.ts'
+import { findings } from './findings.ts'
 import { flow } from './flow.ts'
 import { imports } from './imports.ts'
 import { lanes } from './lanes.ts'
@@ -35,6 +36,7 @@ export const chinese: Record<MessageKey, string> = {
   ...engine,
   ...environments,
   ...expressions,
+  ...findings,
   ...flow,
   ...imports,
   ...lanes,

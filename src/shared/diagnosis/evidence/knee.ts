@@ -1,0 +1,94 @@
+import { atLowLoad, MIN_BASELINE } from './load-curve.ts'
+import { highest, median, shareOf, split } from './statistics.ts'
+import { symptomsOf, type Symptom } from './symptoms.ts'
+import type { Second, Timeline } from './timeline.ts'
+
+/** Where a symptom began, with the seconds to compare. */
+export interface Knee {
+  symptom: Symptom
+  at: Second
+  /** Healthy seconds at a lower load. */
+  before: Second[]
+  /** The overloaded seconds. */
+  after: Second[]
+  /** Set if this step showed the symptom before all others. */
+  firstStep?: string
+}
+
+const MIN_OVERLOAD = 4
+/** If the target has carried the highest load for so long, the load does not explain a later problem. */
+const CARRIED_MS = 60_000
+
+/** The earliest symptom that begins under a rising load, and lasts. The seconds must not include ramp-downs. */
+export function findKnee(timeline: Timeline): Knee | null {
+  const knees = symptomsOf(timeline).flatMap((symptom) => kneeOf(timeline.seconds, symptom) ?? [])
+  return earliest(knees, ({ at }) => at.atMs, 1000)
+}
+
+/** @param tolerance knees whose positions differ by at most this much count as simultaneous. */
+export function earliest(knees: readonly Knee[], positionOf: (knee: Knee) => number, tolerance: number): Knee | null {
+  // The tail rises first, but the median is what the means of the target can be compared with.
+  const hasMedian = new Set(knees.filter(({ symptom }) => symptom.kind === 'p50').map(({ symptom }) => symptom.step))
+  const [first, ...others] = knees
+    .filter(({ symptom }) => symptom.kind !== 'p95' || !hasMedian.has(symptom.step))
+    .sort((a, b) => positionOf(a) - positionOf(b))
+  if (first === undefined) return null
+  const { step } = first.symptom
+  const isAlone = others.every(
+    (other) => other.symptom.step === step || positionOf(other) > positionOf(first) + tolerance,
+  )
+  return isAlone && step !== undefined ? { ...first, firstStep: step } : first
+}
+
+function kneeOf(all: readonly Second[], symptom: Symptom): Knee | null {
+  const seconds = all.filter((second) => !Number.isNaN(symptom.valueOf(second)))
+  const usual = usualValue(seconds, symptom)
+  const isBad = (second: Second): boolean => symptom.valueOf(second) > symptom.limit(usual)
+  const start = changePoint(seconds.map(isBad))
+  const rest = seconds.slice(start)
+  const end = lastPart(rest)
+  if (rest.filter(isBad).length < MIN_OVERLOAD || shareOf(rest, isBad) < 0.7 || shareOf(end, isBad) < 0.7) return null
+
+  let onset = start
+  const isRaised = (second: Second): boolean => symptom.valueOf(second) > usual + (symptom.limit(usual) - usual) / 2
+  while (onset > MIN_BASELINE && isRaised(seconds[onset - 1]!)) onset--
+  const healthy = seconds.slice(0, onset)
+  const coldSeconds = Math.max(
+    0,
+    healthy.findIndex((second) => !isBad(second)),
+  )
+  const before = healthy.slice(
+    coldSeconds,
+    coldSeconds + Math.max(MIN_BASELINE, Math.ceil(0.7 * (onset - coldSeconds))),
+  )
+  const at = seconds[onset]!
+  if (before.length < MIN_BASELINE || !symptom.isClear(before, end) || wasCarried(seconds, at)) return null
+  return { symptom, at, before, after: all.filter(({ atMs }) => atMs >= rest[0]!.atMs && atMs <= rest.at(-1)!.atMs) }
+}
+
+/** The last third, in which an overload is at its worst. */
+export function lastPart(seconds: readonly Second[]): Second[] {
+  return seconds.slice(-Math.max(MIN_OVERLOAD, Math.ceil(seconds.length / 3)))
+}
+
+/** The value in the best period of low load, which need not be the first: a cold target is slow too. */
+function usualValue(seconds: readonly Second[], { valueOf }: Symptom): number {
+  const low = atLowLoad(seconds)
+  const periods = split(low, Math.min(12, Math.floor(low.length / MIN_BASELINE)))
+  return Math.min(...periods.map((period) => median(period.map(valueOf))))
+}
+
+/** The index that best divides good seconds from bad ones. Good ones weigh more, so an earlier stall is left out. */
+function changePoint(isBad: readonly boolean[]): number {
+  let [start, best, score] = [isBad.length, 0, 0]
+  for (let i = isBad.length - 1; i >= 0; i--) {
+    score += isBad[i] === true ? 1 : -2
+    if (score > best) [start, best] = [i, score]
+  }
+  return start
+}
+
+function wasCarried(seconds: readonly Second[], at: Second): boolean {
+  const peak = highest(seconds.map(({ load }) => load))
+  return seconds.some(({ load, atMs }) => load >= 0.99 * peak && atMs < at.atMs - CARRIED_MS)
+}

@@ -1,0 +1,42 @@
+/**
+ * Statistics over values with gaps. What is not known is NaN, so that every comparison with it is false, and a rule
+ * cannot hold for lack of data.
+ */
+
+type Values = readonly (number | null | undefined)[]
+
+export function known(values: Values): number[] {
+  return values.filter((value): value is number => Number.isFinite(value))
+}
+
+export function sum(values: Values): number {
+  return known(values).reduce((all, value) => all + value, 0)
+}
+
+export function mean(values: Values): number {
+  return sum(values) / known(values).length
+}
+
+/** @param share from 0 (the lowest value) to 1 (the highest). */
+export function quantile(values: Values, share: number): number {
+  const sorted = Float64Array.from(known(values)).sort()
+  return sorted[Math.round(share * (sorted.length - 1))] ?? NaN
+}
+
+export function median(values: Values): number {
+  return quantile(values, 0.5)
+}
+
+export function highest(values: Values): number {
+  return quantile(values, 1)
+}
+
+export function shareOf<T>(items: readonly T[], test: (item: T) => boolean): number {
+  return items.filter(test).length / items.length
+}
+
+/** Divides a list into parts of nearly equal length. */
+export function split<T>(items: readonly T[], parts: number): T[][] {
+  const border = (i: number): number => Math.round((i * items.length) / parts)
+  return Array.from({ length: parts }, (_, i) => items.slice(border(i), border(i + 1)))
+}
