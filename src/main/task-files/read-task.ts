@@ -35,6 +35,7 @@ import { valuesOf } from '../../shared/environments/environment.ts'
 import { environmentOf, inEnvironment, withHosts } from './fields/environment.ts'
 import { copyLocalParts } from './scripts/local-scripts.ts'
 import { enabledSpec, requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
+import { applyTracingFlags } from './fields/tracing.ts'
 
 /**
  * Combines a task and flags into one valid TaskSpec. Flags override the task. All problems are reported together, each
@@ -61,6 +62,7 @@ export async function readTask(
   applyLoadFlags(raw, flags, problems, notes)
   const transport = await applyConnectionFlags(raw, flags, problems)
   applyResultFlags(raw, flags, problems)
+  applyTracingFlags(raw, flags)
   applyMonitors(raw, unmoved, flags, problems, notes)
   applyVariables(raw, flags, server, problems, notes)
   preferFlags(raw, { transport, auth: raw.auth !== writtenAuth }, flags)
@@ -283,6 +285,7 @@ const FLAG_OF_PATH: [prefix: string, flag: keyof RunFlags, name: string][] = [
   ['auth.name', 'authName', '--auth-name'],
   ['auth.in', 'authIn', '--auth-in'],
   ['auth.credentialsIn', 'credentialsIn', '--credentials-in'],
+  ['tracing.link', 'traceLink', '--trace-link'],
   ['vars', 'var', '--var'],
   ['checks', 'check', '--check'],
   ['thresholds', 'threshold', '--threshold'],

@@ -114,6 +114,8 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
       text: 'read the Prometheus metrics of the target during the run; repeatable',
       many: true,
     },
+    { flags: '--traceparent', text: 'send a W3C traceparent header with each request' },
+    { flags: '--trace-link <url>', text: 'also link the slowest requests to this address with {traceId}' },
     { flags: '--json', text: 'print the result as JSON' },
     { flags: '--ndjson', text: 'print one JSON line per second, then the summary' },
     { flags: '--summary-export <file>', text: 'write the result in the format of k6 --summary-export' },

@@ -32,6 +32,7 @@ import { mixedStatuses } from '../../../shared/results/views/status-shares.ts'
 import { CAUSES, OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { tokenSpeedTexts } from '../../../shared/results/views/token-speed.ts'
 import { targetRows } from './target-rows.ts'
+import { tracingRows } from './tracing-rows.ts'
 
 type Paint = ReturnType<typeof painter>
 
@@ -70,6 +71,7 @@ export function renderSummary(
     ...scenarioRows(summary, row, word, paint),
     ...stepRows(summary, row, word, paint),
     ...metricRows(summary, row),
+    ...tracingRows(summary, row, language, paint),
     '',
     ...errorRows(summary, row, language),
     ...busyUserRows(summary, spec, row, language),

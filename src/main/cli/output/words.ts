@@ -61,6 +61,8 @@ const WORDS = {
   tokenSpeed: { en: 'tokens/s per answer', 'zh-CN': '单个回答 token/s' },
   firstChunk: { en: 'to first chunk', 'zh-CN': '首块时间' },
   betweenChunks: { en: 'between chunks', 'zh-CN': '块间隔' },
+  serverTiming: { en: 'server', 'zh-CN': '服务端' },
+  slowest: { en: 'slowest', 'zh-CN': '最慢请求' },
   lane: { en: 'engine', 'zh-CN': '引擎' },
   first: { en: 'first', 'zh-CN': '首次' },
   keptUp: { en: 'kept up', 'zh-CN': '跟得上' },

@@ -10,6 +10,7 @@ import type { ReportView } from './view.ts'
 import { overview } from './overview.ts'
 import { findingsCard } from './findings.ts'
 import { loadCurveCard } from './load-curve.ts'
+import { tracingCards } from './tracing.ts'
 
 /**
  * Renders the whole report as markup, with the verdict before the data. This function is pure, so it can both create
@@ -30,6 +31,7 @@ export function bodyOf(view: ReportView): Markup {
     <h2>${words('report.overTime')} <button type="button" class="js quiet" data-reset="" hidden="">${words('report.resetZoom')}</button><small class="js hint">${words('report.zoomHint')}</small></h2>
     <div id="over-time">${overTime(view)}</div>
     ${latencySection(view)}
+    ${tracingCards(view)}
     ${metrics(view)}
     ${responses(view)}
     ${errors(view)}

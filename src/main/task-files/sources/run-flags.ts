@@ -71,6 +71,8 @@ export interface RunFlags extends NodeFlags, DataFlags, RequestLogFlags {
   abortOnFail?: boolean
   /** `URL` or `name=URL`. */
   monitor?: string[]
+  traceparent?: boolean
+  traceLink?: string
   allowSaturated?: boolean
   threads?: string
   local?: boolean

@@ -18,6 +18,7 @@ import { taskFieldText } from './task-fields.ts'
 import { codeText } from './code.ts'
 import { treeText } from './tree.ts'
 import { projectText } from './project.ts'
+import { tracingText } from '../../../shared/locales/tracing.ts'
 
 /** All texts of the screens, in both languages side by side. A missing translation is a type error. */
 export const dictionary = {
@@ -36,6 +37,7 @@ export const dictionary = {
   ...chartText,
   ...targetText,
   ...trendText,
+  ...tracingText,
   ...capacityText,
   ...recordText,
   ...projectText,

@@ -40,6 +40,7 @@ import VerdictLine from './VerdictLine.vue'
 import { latencyThresholds } from '../../../shared/results/views/labels.ts'
 import { stepRowsOfView } from '../../../shared/results/views/step-rows.ts'
 import LogCard from './LogCard.vue'
+import TracingCards from './TracingCards.vue'
 
 /**
  * The run screen, most important first: header, verdict, six key figures, then charts and details. With scenarios, the
@@ -162,6 +163,7 @@ useShortcuts({
           </div></div
       ></template>
     </template>
+    <TracingCards />
     <LogCard :view="view" />
   </div>
 </template>

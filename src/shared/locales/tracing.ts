@@ -1,0 +1,22 @@
+/** Texts about Server-Timing and the slowest requests: in the terminal, on the screens and in reports. */
+export const tracingText = {
+  'slowest.title': { en: 'Slowest requests', 'zh-CN': '最慢的请求' },
+  'slowest.sub': { en: 'whole run', 'zh-CN': '全程' },
+  'slowest.request': { en: 'Request', 'zh-CN': '请求' },
+  'slowest.at': { en: 'At', 'zh-CN': '时刻' },
+  'slowest.status': { en: 'Status', 'zh-CN': '状态' },
+  'slowest.time': { en: 'Response time', 'zh-CN': '响应时间' },
+  'slowest.blocked': { en: 'Blocked', 'zh-CN': '阻塞' },
+  'slowest.waiting': { en: 'Waiting', 'zh-CN': '等待' },
+  'slowest.receiving': { en: 'Receiving', 'zh-CN': '接收' },
+  'slowest.trace': { en: 'Trace', 'zh-CN': '链路' },
+  'slowest.unsampled': { en: 'not sampled', 'zh-CN': '未采样' },
+  'slowest.noResponse': { en: 'no response', 'zh-CN': '无响应' },
+  'slowest.failed': { en: '{status}, failed', 'zh-CN': '{status}，失败' },
+  'slowest.more': { en: 'Show {count} more', 'zh-CN': '显示其余 {count} 项' },
+  'slowest.fewer': { en: 'Show fewer', 'zh-CN': '收起' },
+  'serverTiming.sub': { en: 'as the target reports it; whole run', 'zh-CN': '由目标自行报告；全程' },
+  'serverTiming.name': { en: 'Name', 'zh-CN': '名称' },
+  'serverTiming.count': { en: 'Responses', 'zh-CN': '响应数' },
+  'serverTiming.mean': { en: 'mean', 'zh-CN': '平均' },
+} as const
