@@ -86,6 +86,9 @@ const TOOLS = {
   wrk: 'wrk',
   openssl: 'openssl',
   jq: 'jq',
+  prometheus: 'prometheus',
+  'prometheus-node-exporter': 'prometheus-node-exporter',
+  'prometheus-redis-exporter': 'prometheus-redis-exporter',
 }
 
 /**
