@@ -8,6 +8,7 @@ import { k6 } from './groups/k6.ts'
 import { lag } from './groups/lag.ts'
 import { lanes } from './groups/lanes.ts'
 import { memory } from './groups/memory.ts'
+import { monitors } from './groups/monitors.ts'
 import { overhead } from './groups/overhead.ts'
 import { open } from './groups/open.ts'
 import { pace } from './groups/pace.ts'
@@ -38,6 +39,7 @@ const MEASURE: Record<GroupName, (bench: Bench) => Promise<Row[]>> = {
   stall,
   memory,
   overhead,
+  monitors,
   fleet,
   lanes,
   scripts,

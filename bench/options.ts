@@ -12,6 +12,7 @@ export const GROUPS = [
   'stall',
   'memory',
   'overhead',
+  'monitors',
   'fleet',
   'lanes',
   'scripts',

@@ -23,6 +23,7 @@ const TITLES: Record<GroupName, string> = {
   lanes: 'CPU per exchange of single lanes, 50 at once, start-up excluded',
   scripts: 'k6 scripts and scenarios',
   release: 'This build compared with an earlier one, start-up included',
+  monitors: 'Five monitors of 2,000 series each, read every second with gzip',
   fleet: 'One master and one Redis under a simulated fleet, each worker with a heartbeat and a sample per second',
 }
 

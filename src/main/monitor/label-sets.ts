@@ -29,8 +29,8 @@ export class LabelSets {
   /** Null if the labels are invalid. @param text what follows the name in a line, as Latin-1. */
   atStartOf(text: string): LabelSet | null {
     if (text[0] !== '{') return this.#empty
-    // The last brace ends the labels unless an exemplar follows.
-    const known = this.#cache.get(text.slice(0, text.lastIndexOf('}') + 1))
+    // The first closing brace ends the labels unless it is part of a value.
+    const known = this.#cache.get(text.slice(0, text.indexOf('}') + 1))
     if (known !== undefined) return known
     const written = BRACES.exec(text)?.[0]
     return written === undefined ? null : (this.#cache.get(written) ?? this.#add(Buffer.from(written, 'latin1')))

@@ -21,6 +21,8 @@ export class TextParser {
   readonly #samples = new Map<string, MetricSample[]>()
   readonly #types = new Map<string, string>()
   #incomplete = ''
+  /** The last name that was not wanted. The lines of a metric follow each other. */
+  #skipped = ''
   #lines = 0
   #kept = 0
   #content: 'none' | 'other' | 'metrics' = 'none'
@@ -56,10 +58,13 @@ export class TextParser {
     if (line === '') return
     if (line[0] === '#') return this.#readComment(line)
     if (this.#content !== 'metrics') this.#content = SAMPLE.test(line) ? 'metrics' : 'other'
+    const { length } = this.#skipped
+    if (line[length] === '{' && line.slice(0, length) === this.#skipped) return
     NAME.lastIndex = 0
     if (!NAME.test(line)) return
     const name = line.slice(0, NAME.lastIndex)
     if (this.#names.has(name)) this.#readSample(name, line.slice(name.length).trimStart())
+    else this.#skipped = name
   }
 
   #readComment(line: string): void {
