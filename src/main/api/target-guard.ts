@@ -53,9 +53,13 @@ async function forbidden(
   allowed: readonly string[],
   resolve: Resolve,
 ): Promise<ReachedHost | null> {
-  for (const reached of hosts)
-    if (!isAllowed(reached.host, allowed) && !(await isPrivateTarget(reached.host, resolve))) return reached
+  for (const reached of hosts) if (!(await mayReach(reached.host, allowed, resolve))) return reached
   return null
+}
+
+/** Whether a host is allowed, or needs no permission. */
+export async function mayReach(host: string, allowed: readonly string[], resolve: Resolve = lookUp): Promise<boolean> {
+  return isAllowed(host, allowed) || isPrivateTarget(host, resolve)
 }
 
 async function lookUp(host: string): Promise<string[]> {

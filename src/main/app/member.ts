@@ -3,7 +3,7 @@ import type { NodeInfo } from '../../shared/cluster/cluster.ts'
 import { createEngine } from '../engine/engine.ts'
 import type { EngineEntries } from '../engine/threads/thread-supply.ts'
 import type { MetricFamily } from '../api/http/metrics-text.ts'
-import { nodeGuard } from '../api/target-guard.ts'
+import { mayReach, nodeGuard } from '../api/target-guard.ts'
 import { claimNodeId } from '../backend/node-file.ts'
 import { awaitRedisBackend, type RedisParts } from '../backend/redis/backend.ts'
 import type { Notify } from '../backend/cluster-state.ts'
@@ -19,6 +19,7 @@ import { DeliveredResults, infoMetric } from './node-metrics.ts'
 import { resolveNodeId } from './node-id.ts'
 import type { NodeLog } from './request-log.ts'
 import { useLocalIps } from '../system/local-ips.ts'
+import { monitorWatcher } from './monitor-watcher.ts'
 
 /** A process that only takes part in a cluster. It has no screens, and stores nothing but its id. */
 export interface Member {
@@ -48,7 +49,7 @@ export interface MemberOptions {
 }
 
 export interface WorkerOptions extends MemberOptions {
-  entries: EngineEntries
+  entries: EngineEntries & { monitor: URL }
   /** Priority in elections; 0: never becomes master. */
   priority: number
   /** Engine threads per run; 0: the engine chooses. */
@@ -71,6 +72,7 @@ export function joinAsWorker(options: WorkerOptions): Promise<Member> {
       identity: { ...identity, startedAt: Date.now(), role: priority > 0 ? 'auto' : 'worker', priority },
       threads: options.threads,
       admit: nodeGuard(async () => config.allowHosts),
+      watchMonitors: monitorWatcher(options.entries.monitor, (host) => mayReach(host, config.allowHosts)),
       limits: config,
       rebalance: config.rebalance,
       drivers: { strategy: config.strategy },

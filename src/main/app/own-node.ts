@@ -17,9 +17,11 @@ import type { NodeLog } from './request-log.ts'
 import { useLocalIps } from '../system/local-ips.ts'
 import type { Engine } from '../engine/plan.ts'
 import { withLocalEnv } from '../task-files/scripts/local-scripts.ts'
+import { mayReach } from '../api/target-guard.ts'
+import { monitorWatcher } from './monitor-watcher.ts'
 
 export interface OwnNodeOptions {
-  entries: EngineEntries
+  entries: EngineEntries & { monitor: URL }
   /** Threads that `ahead.ts` has already started. */
   ahead?: ThreadSupply
   /** Engine threads per run; 0 (default): the engine chooses. */
@@ -89,6 +91,10 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
     carriesLoad: options.carriesLoad !== false,
     // On a single machine, permission for the target is checked before the run is started.
     ...(backend.mode === 'local' ? { timings: ALONE } : { admit }),
+    watchMonitors: monitorWatcher(
+      options.entries.monitor,
+      async (host, runId) => backend.mode === 'local' || mayReach(host, await allowedHosts(runId)),
+    ),
     onNotice,
   })
   const close = async (hurry?: AbortSignal): Promise<void> => {

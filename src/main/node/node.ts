@@ -17,6 +17,7 @@ import type {
   Rebalance,
   Term,
   Vitals,
+  WatchRun,
   WorkNodeDriver,
 } from './common/driver.ts'
 import { ID_TAKEN } from './common/process.ts'
@@ -46,6 +47,8 @@ export interface NodeOptions {
    * Whether this node may send to a task's target; throws AppError `target-not-allowed`. By default it may send to any.
    */
   admit?: (spec: TaskSpec, runId: string) => Promise<void>
+  /** Reads the monitors of runs while this node is master. Without it, such runs get a warning. */
+  watchMonitors?: WatchRun
   /** None by default. */
   limits?: NodeLimits
   /** False: the node takes part in the cluster and may become master, but gets no load. Default: true. */
@@ -184,6 +187,7 @@ class MasterRole {
       drivers = {},
       allowSaturated = false,
       rebalance = 'never',
+      watchMonitors,
       limits = NO_LIMITS,
     }: NodeOptions,
     common: Common,
@@ -205,6 +209,7 @@ class MasterRole {
         version,
         allowSaturated,
         rebalance,
+        watchMonitors,
         limits,
         former: this.#former.memory,
         ...common,

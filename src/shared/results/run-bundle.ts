@@ -5,7 +5,7 @@ import { FORBIDDEN_KEYS } from '../plain-input.ts'
 import { parseTaskSpec } from '../task/schema/task-schema.ts'
 import type { Run } from './run.ts'
 import type { Summary } from './summary.ts'
-import { endingSchema } from './summary-schema.ts'
+import { endingSchema, monitoredSchema, monitoringSchema } from './summary-schema.ts'
 
 /**
  * A stored run as a file (`.stampede`), to open on another machine: the run with its task, and the summary with its
@@ -47,6 +47,7 @@ const point = z.looseObject({
   errors: z.array(group).max(1000),
   statuses: z.record(z.string(), count),
   heat: z.array(count).max(4096),
+  monitored: monitoredSchema.optional(),
   problems: z.array(z.string()).max(100),
   nodes: z.array(z.looseObject({ id: text, started: count, completed: count })).max(1000),
 })
@@ -101,6 +102,7 @@ const bundle = z.strictObject({
     ...results,
     nodes: z.array(z.looseObject({ id: text, name: text, share: count })).max(10_000),
     points: z.array(point).max(1_000_000),
+    monitoring: monitoringSchema.optional(),
     scenarios: z
       .array(z.looseObject({ name: text, ...results }))
       .max(100)

@@ -42,6 +42,7 @@ const sample = z.looseObject({
   body: text,
 })
 const group = z.looseObject({ kind, status: number, message: text, count, firstAtMs: number, samples: z.array(sample) })
+export const monitoredSchema: z.ZodType = z.array(number.nullable())
 const point = z.looseObject({
   atMs: count,
   warmup: z.boolean(),
@@ -91,6 +92,7 @@ const point = z.looseObject({
     )
     .optional(),
   moreSteps: z.string().optional(),
+  monitored: monitoredSchema.optional(),
   serverTiming: serverTimingSchema.optional(),
 })
 const event = z.looseObject({
@@ -157,6 +159,23 @@ export const endingSchema: z.ZodType = z.looseObject({
   cause: text,
   warnings: remarks,
   remarks: remarks.optional(),
+})
+
+/** Any signal and unit is accepted, because a newer version may have added them. */
+export const monitoringSchema: z.ZodType = z.looseObject({
+  series: z
+    .array(z.looseObject({ monitor: text, subject: text, name: text, signal: text.optional(), unit: text }))
+    .max(10_000),
+  monitors: z.array(
+    z.looseObject({
+      name: text,
+      recognized: z.array(text),
+      reads: count,
+      failedReads: count,
+      intervalMs: count.optional(),
+      problem: message.optional(),
+    }),
+  ),
 })
 
 /** What the summaries of runs and scenarios have in common. */
@@ -258,6 +277,7 @@ const summary = z.looseObject({
     }),
   ),
   points: z.array(z.unknown()),
+  monitoring: monitoringSchema.optional(),
   tracing: tracingResultSchema.optional(),
   scriptLog: z.looseObject({ lines: z.array(z.looseObject({ level: text, text })), dropped: count }).optional(),
   scenarios: z.array(z.looseObject({ name: text, ...results })).optional(),

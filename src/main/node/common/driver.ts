@@ -7,6 +7,7 @@ import type { Acquired, AggregateCommit, Applied, ClusterState, HeartbeatReply }
 import type { TaskStore } from '../../backend/task-store.ts'
 import type { Engine } from '../../engine/plan.ts'
 import type { Strategy } from '../shares/strategies.ts'
+import type { Reading, Watching } from '../../monitor/readings.ts'
 
 /**
  * Drivers define what a node does. The node itself handles membership, election and terms; its drivers handle the work.
@@ -241,6 +242,8 @@ export interface MasterDeps {
   /** How much load a node gets when it joins during a run. */
   rebalance: Rebalance
   limits: Pick<NodeLimits, 'stopAtErrors'>
+  /** Missing if this node cannot read monitors. */
+  watchMonitors?: WatchRun | undefined
   /**
    * What this process knew at the end of its last term as master; null: it has not been master, or remembers nothing.
    */
@@ -252,6 +255,9 @@ export interface MasterDeps {
   monotonic: () => number
   onNotice: (notice: NodeNotice) => void
 }
+
+/** Starts to read the monitors of a run. It never throws: problems arrive as readings. */
+export type WatchRun = (spec: TaskSpec, runId: string, onReading: (reading: Reading) => void) => Watching
 
 /**
  * Whether load is taken from other nodes when a node joins. With `never`, the new node gets only load that no node

@@ -11,6 +11,7 @@ import { Distributor } from './distributor.ts'
 import { EndedRuns } from './ended-runs.ts'
 import { inheritRuns } from './inherit-runs.ts'
 import { ResultProcessor } from './result-processor.ts'
+import { RunMonitors } from './run-monitors.ts'
 
 /** How often all tasks are read, ms. */
 const REMEMBER_EVERY_MS = 5000
@@ -149,10 +150,12 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
   }
 
   #processResults(signal: AbortSignal): Promise<void> {
+    const monitors = new RunMonitors(this.deps, this.#runs, this.#wholes)
     return rounds(
       async () => {
         this.#followClock()
         await this.#results.process()
+        monitors.follow()
         if (this.#results.isBehind) this.#processNow()
       },
       {
@@ -164,6 +167,6 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
           return this.deps.cluster.watch('results', wake)
         },
       },
-    )
+    ).finally(() => monitors.close())
   }
 }
