@@ -17,6 +17,8 @@ type OutcomeOf = (
   hold: number,
 ) => (Pick<Summary, 'verdict' | 'status'> & { key?: string; stopped?: boolean }) | null
 
+const POINTS = measuredPoints(5, 0)
+
 let tasks: ReturnType<typeof openSqliteTaskStore>
 let started: { spec: TaskSpec; stops: number }[]
 let views: CapacityView[]
@@ -70,10 +72,8 @@ function capacityApi(
         sentence: { key, params: {} },
         events: stopped ? [{ atMs: 1, kind: 'stop-requested', detail: {} }] : [],
         run: { durationMs: 5000 },
-        points: measuredPoints(5, 0).map((point) => ({
-          ...point,
-          failed: verdict === 'failed' ? point.completed / 2 : 0,
-        })),
+        thresholds: [] as Summary['thresholds'],
+        points: POINTS.map((point) => ({ ...point, failed: verdict === 'failed' ? point.completed / 2 : 0 })),
         rate: { achieved: 1 },
         responseTime: { p50: 1, p99: 2 },
         ledger: { completed: 10, failed: verdict === 'failed' ? 5 : 0 },

@@ -19,6 +19,7 @@ import { record } from './record.ts'
 import { redis } from './redis.ts'
 import { request } from './request.ts'
 import { results } from './results.ts'
+import { scrape } from './scrape.ts'
 import { script } from './script.ts'
 import { sockets } from './sockets.ts'
 import { store } from './store.ts'
@@ -48,6 +49,7 @@ export const chinese: Record<MessageKey, string> = {
   ...redis,
   ...request,
   ...results,
+  ...scrape,
   ...script,
   ...sockets,
   ...store,

@@ -81,6 +81,7 @@ export function viewOfEnded(run: Run, summary: SummaryWithoutPoints): RunView {
     ...planOf(loadOf(run.spec, summary)),
     ...resultsOf(run.spec, summary),
     events: summary.events,
+    ...(summary.diagnosis === undefined ? {} : { diagnosis: summary.diagnosis }),
     ...(summary.tracing === undefined ? {} : { tracing: summary.tracing }),
     ...(summary.monitoring === undefined ? {} : { monitoring: summary.monitoring }),
     ...(summary.scriptLog === undefined ? {} : { scriptLog: summary.scriptLog }),
