@@ -13,7 +13,7 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: 24, cache: npm }
       - run: npm ci && npx install-electron
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq nghttp2-server xvfb
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq nghttp2-server prometheus prometheus-node-exporter prometheus-redis-exporter xvfb
       - run: xvfb-run -a npm run check
   # The oldest version that package.json allows, and the newest.
   other-nodes:
@@ -26,7 +26,7 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: '${{ matrix.node }}', cache: npm }
       - run: npm ci
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq nghttp2-server
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq nghttp2-server prometheus prometheus-node-exporter prometheus-redis-exporter
       - run: npm test -- test/cli test/released test/main/system test/main/backend
   # The action of this repository, as others use it.
   action:
