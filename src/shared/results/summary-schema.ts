@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { AppError, ERROR_KINDS } from '../errors.ts'
 import type { Summary } from './summary.ts'
 import { serverTimingSchema, tracingResultSchema } from './tracing-schema.ts'
+import { diagnosisSchema } from './diagnosis-schema.ts'
 
 /**
  * Validates result files, which may come from anywhere, so that reports and comparisons can rely on their structure.
@@ -199,6 +200,7 @@ const results = {
   reason: text,
   sentence: z.looseObject({ key: text, params: z.record(text, z.union([text, number])) }),
   ending: endingSchema.optional(),
+  diagnosis: diagnosisSchema(message).optional(),
   imbalance: text.nullable(),
   ledger: z.looseObject({
     planned: count,
