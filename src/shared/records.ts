@@ -12,3 +12,7 @@ export function defined<T extends object>(fields: { [K in keyof T]?: T[K] | unde
 export function otherField(object: object, known: ReadonlySet<string>): string | undefined {
   return Object.entries(object).find(([name, value]) => value !== undefined && !known.has(name))?.[0]
 }
+
+export function ofEach<T, U>(values: Record<string, T>, change: (value: T, name: string) => U): Record<string, U> {
+  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, change(value, name)]))
+}

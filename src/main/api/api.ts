@@ -14,6 +14,7 @@ import { readSettings, settingsCommands } from './settings.ts'
 import { Stops, type StopParts } from './stops.ts'
 import { taskCommands } from './task-commands.ts'
 import { environmentCommands } from './environment-commands.ts'
+import { monitorCommands } from './monitor-commands.ts'
 import { WITHOUT_PROJECT } from './project-commands.ts'
 
 /** Builds the commands of the product. They validate their input, so IPC, HTTP and the command line need not. */
@@ -33,6 +34,7 @@ export function createApi(parts: ApiParts): Api {
     ...clusterCommands(parts, new ClusterWatch(parts.cluster, parts.thisNode), stops),
     ...settingsCommands(parts),
     ...environmentCommands(parts.environmentStore),
+    ...monitorCommands(parts, admit),
     ...importCommands(parts),
     ...recordCommands(parts, admit),
     ...WITHOUT_PROJECT,

@@ -1,6 +1,6 @@
 import type { EnvironmentApi, EnvironmentChange, EnvironmentList } from '../../shared/contract/environments.ts'
 import { applyEnvironment } from '../../shared/environments/apply-environment.ts'
-import type { Environment } from '../../shared/environments/environment.ts'
+import type { Environment, ResolvedEnvironment } from '../../shared/environments/environment.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 
 /** What the commands for tasks need of environments. */
@@ -13,6 +13,7 @@ export interface TaskEnvironments {
 
 export interface EnvironmentStore {
   list(): Promise<EnvironmentList>
+  resolve(name: string): Promise<ResolvedEnvironment>
   save(change: EnvironmentChange): Promise<void>
   delete(name: string): Promise<void>
   /** Resolves with the name of the environment. */

@@ -14,12 +14,14 @@ import type {
 import type { RecordingView, ValueChoice } from '../../shared/contract/recording.ts'
 import type { Run, RunView } from '../../shared/results/run.ts'
 import type { Summary } from '../../shared/results/summary.ts'
+import type { MonitorSpec } from '../../shared/task/monitor.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { ProbeOptions } from '../backend/redis/probe.ts'
 import type { TaskStore } from '../backend/task-store.ts'
+import type { Reading } from '../monitor/readings.ts'
 import type { ThisNode } from './cluster-watch.ts'
 import type { EnvironmentStore, TaskEnvironments } from './environment-commands.ts'
 
@@ -52,6 +54,7 @@ export interface ApiParts {
   data: () => Capabilities['data']
   thisNode: ThisNode
   tryOnce: (spec: TaskSpec, allowedNow?: readonly string[]) => Promise<TryResult>
+  probeMonitor: (monitor: MonitorSpec) => Promise<Reading>
   importText: (input: ImportInput) => Promise<Imported>
   /** Throws `bad-input` with the places of errors in the script. */
   importScript: (script: ScriptSpec) => Promise<Imported>

@@ -87,7 +87,10 @@ export function taskCommands(
     'task.tryOnce': async ({ spec, id, scenario, allow, environment }) => {
       const task = await parsed(environments, spec, id === undefined ? null : (await existing(tasks, id)).spec)
       requireEnabled(task, scenario)
-      const tried = workloadOf((await environments.apply(enabledSpec(task), environment)).spec, scenario)
+      const { monitors: _, ...tried } = workloadOf(
+        (await environments.apply(enabledSpec(task), environment)).spec,
+        scenario,
+      )
       await admit(tried, allow)
       return tryOnce(tried, allow)
     },

@@ -277,6 +277,7 @@ function apiParts(
       await demo.restart(spec.request.url)
     },
     tryOnce: async (spec, allowedNow = []) => tryOnce(spec, options, [...(await allowedHosts()), ...allowedNow]),
+    probeMonitor: async (spec) => (await import('../monitor/watch.ts')).probeMonitor(options.entries.monitor, spec),
     readProto: async (files) => (await import('./proto-files.ts')).readProtoFiles(files),
     importText: async (input) =>
       (await import('../imports/in-thread.ts')).importInThread(options.entries.importer, input),

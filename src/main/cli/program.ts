@@ -359,7 +359,7 @@ const ONE_SCENARIO = 'change only this scenario; otherwise all change in proport
 type StoreCommand = (
   tasks: typeof Tasks,
   words: string[],
-  flags: StoreFlags & { all?: boolean; scenario?: string },
+  flags: StoreFlags & { all?: boolean; scenario?: string; monitor?: string[] },
 ) => Promise<number>
 
 function addTasks(program: Command, entries: Entries, done: (code: number) => void): void {
@@ -383,7 +383,7 @@ function addTasks(program: Command, entries: Entries, done: (code: number) => vo
   add(task, 'show <task>', 'print a task as a file', (tasks, [id = ''], flags) => tasks.show(id, flags))
   add(task, 'create <task.yaml>', 'store a task file', (tasks, [file = ''], flags) =>
     tasks.create(file, flags, entries),
-  )
+  ).option('--monitor <[name=]url>', 'read the Prometheus metrics of the target during runs; repeatable', collect)
   add(task, 'start <task>', 'run a stored task; on a cluster, do not wait for it to end', (tasks, [id = ''], flags) =>
     tasks.start(id, flags, entries),
   )

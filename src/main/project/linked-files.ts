@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
 import { fileNameOf } from '../../shared/file-name.ts'
 import { isSame } from '../../shared/plain-input.ts'
-import { ofEach } from '../../shared/task/secrets/masked-values.ts'
+import { ofEach } from '../../shared/records.ts'
 import { withNamedSecrets } from '../../shared/task/secrets/secret-columns.ts'
 import type { DataSpec, TaskSpec } from '../../shared/task/task.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'

@@ -6,6 +6,7 @@ import { isSame } from '../../shared/plain-input.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
 import { maskSpec } from '../../shared/task/secrets/mask-spec.ts'
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
+import { withStoredSecrets } from '../api/monitor-commands.ts'
 import { existing } from '../api/task-commands.ts'
 import { idleTask, type TaskStore } from '../backend/task-store.ts'
 import type { Entry } from './folder-index.ts'
@@ -62,6 +63,7 @@ export class ProjectCommands {
       'task.start': (input) => this.#store(input.id, runnable).then(() => stored['task.start'](input)),
       'capacity.start': (input) => this.#store(input.id, runnable).then(() => stored['capacity.start'](input)),
       'task.tryOnce': (input) => this.#tryOnce(input),
+      'monitor.test': (input) => this.#testMonitor(input),
       'import.script': (input) => this.#importScript(input),
       'record.save': async (input) => this.#intoFolder(await stored['record.save'](input)),
       'project.save': ({ id, version, ...edit }) => this.#task((folder) => folder.save(id, edit, version)),
@@ -141,6 +143,13 @@ export class ProjectCommands {
       return withoutUnset(folder.parsed(input.spec, file), file?.written ?? fieldsOf(input.spec))
     })
     return this.#stored['task.tryOnce']({ ...input, spec })
+  }
+
+  async #testMonitor(given: Input<'monitor.test'>): ReturnType<Api['monitor.test']> {
+    const { id, ...input } = given
+    if (id === undefined || !this.#project.memory.isOfFile(id)) return this.#stored['monitor.test'](given)
+    const { file } = await this.#project.use((folder) => folder.current(id))
+    return this.#stored['monitor.test'](withStoredSecrets(input, file.spec))
   }
 
   /** An edited script can import and open further files of the folder. */

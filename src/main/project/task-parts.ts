@@ -1,5 +1,4 @@
-import { isRecord } from '../../shared/records.ts'
-import { ofEach } from '../../shared/task/secrets/masked-values.ts'
+import { isRecord, ofEach } from '../../shared/records.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
 import { undefinedVariables } from '../../shared/environments/variables.ts'
 import { fieldsOf } from '../../shared/environments/task-urls.ts'

@@ -1,7 +1,6 @@
-import { isRecord } from '../../shared/records.ts'
+import { isRecord, ofEach } from '../../shared/records.ts'
 import { SECRET_FIELDS } from '../../shared/task/request/auth-texts.ts'
 import { isPasswordName, isSecretHeader, isSecretName } from '../../shared/task/secret-names.ts'
-import { ofEach } from '../../shared/task/secrets/masked-values.ts'
 import { withNames } from '../../shared/task/monitors/monitor-names.ts'
 import { hostPart } from '../../shared/task/request/url-host.ts'
 import { MASK } from '../../shared/task/masking.ts'

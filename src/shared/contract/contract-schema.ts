@@ -93,6 +93,14 @@ export const inputSchemas = {
       .meta({ description: 'Public hosts that are allowed for this request only.' })
       .optional(),
   }),
+  'monitor.test': z.strictObject({
+    monitor: z.unknown().meta({ description: 'One of the monitors of a task.' }),
+    vars: z.record(z.string(), z.string()).optional(),
+    env: z.record(z.string(), z.string()).optional(),
+    environment,
+    id: idText.optional(),
+    allow: z.array(z.string().max(MAX_NAME)).max(100).optional(),
+  }),
   'run.list': z.strictObject({
     taskId: idText.optional(),
     taskName: z.string().max(MAX_TASK_NAME).optional(),

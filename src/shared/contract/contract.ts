@@ -13,6 +13,7 @@ import type { Task, TaskSpec } from '../task/task.ts'
 import type { RecordingView, ReviewApi, ValueChoice } from './recording.ts'
 import type { Outcome } from '../results/ending.ts'
 import type { EnvironmentApi } from './environments.ts'
+import type { MonitorApi } from './monitors.ts'
 import type { ProjectApi } from './project.ts'
 import type { SentRequest, TryResult, TryStep } from './try-event.ts'
 
@@ -24,7 +25,7 @@ import type { SentRequest, TryResult, TryStep } from './try-event.ts'
  * Every command takes one JSON object and returns one JSON value. Errors are AppErrors. The input is validated by the
  * schemas in `contract-schema.ts`, from which the OpenAPI document is generated.
  */
-export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi {
+export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, MonitorApi {
   'app.capabilities'(input: Empty): Promise<Capabilities>
 
   'task.list'(input: Empty): Promise<TaskRow[]>

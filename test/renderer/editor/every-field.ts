@@ -132,6 +132,17 @@ export const EVERY_FIELD: Record<string, object> = {
     thresholds: ['a: p95<1s'],
     scenarios: { a: { load: workload.load }, b: { load: workload.load, auth: 'none', pacing: '1s' } },
   },
+  'monitored series': {
+    load,
+    request: { url },
+    monitors,
+    thresholds: [
+      'monitor.host.cpu.p99.5<80%',
+      'localhost:9100: monitor.pool.waiting.max{subject:db:5432}<5',
+      'shop: monitor."Mail queue".last<=10',
+      'monitor.process.memory.mean<1GiB',
+    ],
+  },
   oauth2: {
     load: { stages: [{ duration: '5s', target: 9 }] },
     request: { url },

@@ -1,4 +1,5 @@
 import { AppError } from '../../../shared/errors.ts'
+import { monitoredHosts } from '../../../shared/task/monitors/filled-monitors.ts'
 import { reachedHosts } from '../../../shared/task/running/route.ts'
 import { hasScript } from '../../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -91,7 +92,7 @@ export async function withApp<T extends TaskSpec | string, R>(
 export function permissionsFor(spec: TaskSpec): NonNullable<AppOptions['allowForOwnRuns']> {
   return hasScript(spec)
     ? { hosts: ['*'], scripts: true }
-    : { hosts: reachedHosts(spec).map(({ host }) => host), scripts: false }
+    : { hosts: [...reachedHosts(spec), ...monitoredHosts(spec)].map(({ host }) => host), scripts: false }
 }
 
 interface RequiredNodes {

@@ -61,9 +61,15 @@ export async function show(id: string, flags: StoreFlags): Promise<number> {
   return 0
 }
 
-export async function create(file: string, flags: StoreFlags, entries: Entries): Promise<number> {
+export async function create(
+  file: string,
+  flags: StoreFlags & { monitor?: string[] },
+  entries: Entries,
+): Promise<number> {
   const folder = flags.dataDir === undefined ? {} : { dataDir: flags.dataDir }
-  const spec = await taskOf(file, { keepalive: true, color: true, ...folder }, entries, { keepsDisabled: true })
+  const spec = await taskOf(file, { keepalive: true, color: true, monitor: flags.monitor ?? [], ...folder }, entries, {
+    keepsDisabled: true,
+  })
   const task = await withStore(flags, (store) => store.create(spec))
   if (flags.json === true) return printJson(masked(task))
   process.stdout.write(`Created ${task.id}. Run it: stampede task start ${shortId(task.id)}\n`)

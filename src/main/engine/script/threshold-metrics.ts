@@ -5,7 +5,7 @@ import {
   SUMMARY_METRICS,
   typeOfK6Metric,
 } from '../../../shared/task/thresholds/k6-metrics.ts'
-import { ofEach } from '../../../shared/task/secrets/masked-values.ts'
+import { ofEach } from '../../../shared/records.ts'
 import { MASK } from '../../../shared/task/masking.ts'
 import { scenarioName, scenarioOptions } from '../../../shared/task/script.ts'
 import { parseTaggedMetric, type TaggedMetric } from '../../../shared/task/thresholds/tagged-metric.ts'

@@ -16,7 +16,7 @@ import { useCapacity } from '../stores/capacity.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import PlainField from './PlainField.vue'
-import EnvironmentSelect from '../environments/EnvironmentSelect.vue'
+import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 
 /** The form for a new capacity search: the task, the range of rates, and how long to test each rate. */
 const props = defineProps<{ task: string | null }>()

@@ -11,7 +11,7 @@ import { folderOf, tagsIn } from '../tasks/folders.ts'
 import { useFolders } from '../tasks/use-folders.ts'
 import type { Draft } from './draft.ts'
 import { pairsOf } from './fields/pairs.ts'
-import EnvironmentSelect from '../environments/EnvironmentSelect.vue'
+import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 
 /** The folder and the name of the task, whether it is saved, and the buttons that try and run it. */
 const props = defineProps<{ draft: Draft; trying: boolean; starting: boolean }>()

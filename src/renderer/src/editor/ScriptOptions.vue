@@ -3,6 +3,7 @@ import { ref } from 'vue'
 import AppButton from '../components/AppButton.vue'
 import DialogBox from '../components/DialogBox.vue'
 import { useText } from '../locales/use-text.ts'
+import MonitorsPage from './MonitorsPage.vue'
 import TransportPage from './TransportPage.vue'
 import ScenarioValues from './ScenarioValues.vue'
 import type { Draft } from './draft.ts'
@@ -12,6 +13,7 @@ import FieldProblem from './fields/FieldProblem.vue'
 defineProps<{ draft: Draft }>()
 const { t } = useText()
 const isOpen = ref(false)
+const showsMonitors = ref(false)
 </script>
 
 <template>
@@ -23,6 +25,12 @@ const isOpen = ref(false)
       <TransportPage :draft="draft" />
       <ScenarioValues :draft="draft" />
     </div>
+  </DialogBox>
+  <AppButton data-path="monitors" @click="showsMonitors = true">{{ t('monitorForm.withTracing') }}…</AppButton>
+  <FieldProblem path="monitors" />
+  <FieldProblem path="tracing" />
+  <DialogBox v-model:open="showsMonitors" :title="t('monitorForm.withTracing')" :width="900">
+    <div class="settings"><MonitorsPage :draft="draft" /></div>
   </DialogBox>
 </template>
 

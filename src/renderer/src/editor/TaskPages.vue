@@ -6,6 +6,7 @@ import { loadText } from '../labels/task-text.ts'
 import { useText } from '../locales/use-text.ts'
 import ThresholdSettings from './ThresholdSettings.vue'
 import AuthPage from './AuthPage.vue'
+import MonitorsPage from './MonitorsPage.vue'
 import TransportPage from './TransportPage.vue'
 import DataTab from './data/DataTab.vue'
 import VariablesTab from './data/VariablesTab.vue'
@@ -64,6 +65,8 @@ function noteOf(name: PageName): string {
       return transport.insecure ? t('editor.insecureShort') : ''
     case 'data':
       return form.data.length > 1 ? countOf(form.data) : (form.data[0]?.file.replace(/^.*[/\\]/, '') ?? '')
+    case 'monitors':
+      return countOf(form.monitors)
     case 'variables':
       return countOf([...form.vars, ...form.env, ...form.draw])
   }
@@ -97,7 +100,7 @@ function countOf(entries: readonly unknown[]): string {
         v-model:vars="draft.form.vars"
         v-model:draw="draft.form.draw"
         :env="draft.form.env"
-        :used-in="[draft.form.steps, draft.form.scenarios, draft.auth, draft.form.draw]"
+        :used-in="[draft.form.steps, draft.form.scenarios, draft.auth, draft.form.draw, draft.form.monitors]"
       />
       <ScenarioValues :draft="draft" />
     </TabsContent>
@@ -107,6 +110,7 @@ function countOf(entries: readonly unknown[]): string {
     <TabsContent class="card content" value="transport">
       <TransportPage :draft="draft" />
     </TabsContent>
+    <TabsContent class="card content" value="monitors"><MonitorsPage :draft="draft" /></TabsContent>
     <TabsContent class="page" value="yaml" tabindex="-1"><YamlView :draft="draft" /></TabsContent>
   </TabsRoot>
 </template>

@@ -1,4 +1,7 @@
 <script setup lang="ts">
+import { computed } from 'vue'
+import { withNames } from '../../../shared/task/monitors/monitor-names.ts'
+import { useEnvironments } from '../stores/environments.ts'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 import ThresholdsCard from './checks/ThresholdsCard.vue'
@@ -6,8 +9,13 @@ import { EVERYTHING } from './checks/threshold-choices.ts'
 import { scopesOf } from './steps/threshold-scopes.ts'
 
 /** The thresholds of the task. With scenarios, one card for the selected scenario and one for the whole run. */
-defineProps<{ draft: Draft }>()
+const props = defineProps<{ draft: Draft }>()
 const { t } = useText()
+const environments = useEnvironments()
+const monitors = computed(() => [
+  ...withNames(props.draft.form.monitors.map((one) => ({ ...one, name: one.name.trim() || undefined }))),
+  ...environments.all.flatMap((one) => one.monitors ?? []),
+])
 </script>
 
 <template>
@@ -17,6 +25,7 @@ const { t } = useText()
     :scopes="draft.form.script ? null : scopesOf(draft.workload)"
     :title="t('editor.thresholds')"
     :sub="draft.scenario?.name ?? t('editor.thresholdsSub')"
+    :monitors="draft.scenario ? [] : monitors"
     path="thresholds"
   />
   <ThresholdsCard
@@ -30,6 +39,7 @@ const { t } = useText()
     "
     :title="t('scenarios.thresholds')"
     :sub="t('scenarios.thresholdsSub')"
+    :monitors="monitors"
     path="task.thresholds"
   />
 </template>

@@ -12,6 +12,7 @@ const PAGES = {
   variables: ['vars', 'env', 'draw', 'tags'],
   auth: ['auth'],
   transport: ['transport'],
+  monitors: ['monitors', 'tracing'],
   yaml: [],
 } as const satisfies Record<string, readonly string[]>
 

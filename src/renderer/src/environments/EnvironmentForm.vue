@@ -1,9 +1,12 @@
 <script setup lang="ts">
-import { computed, ref, shallowRef, watch } from 'vue'
+import { computed, nextTick, ref, shallowRef, watch } from 'vue'
 import type { Environment } from '../../../shared/environments/environment.ts'
 import type { AppError } from '../../../shared/errors.ts'
 import AppButton from '../components/AppButton.vue'
 import FieldFrame from '../components/FieldFrame.vue'
+import { createFieldProblems, provideFieldProblems } from '../editor/fields/field-problems.ts'
+import MonitorList from '../editor/monitors/MonitorList.vue'
+import type { TestContext } from '../editor/monitors/use-monitor-test.ts'
 import { useText } from '../locales/use-text.ts'
 import { asAppError } from '../stores/bridge.ts'
 import { useEnvironments } from '../stores/environments.ts'
@@ -51,7 +54,23 @@ async function save(replaces = base.value): Promise<boolean> {
 }
 const problemAt = (field: string): string =>
   messageText(error.value?.problems.find(({ path }) => path.startsWith(`environment.${field}`)))
-defineExpose({ isEdited, saveEdits: async (): Promise<boolean> => !isEdited.value || save() })
+const saveEdits = async (): Promise<boolean> => !isEdited.value || save()
+defineExpose({ isEdited, saveEdits })
+
+const fields = createFieldProblems(
+  computed(() => error.value?.problems ?? []),
+  ref([]),
+  (path) => `environment.${path}`,
+)
+fields.showAll.value = true
+provideFieldProblems(fields)
+
+/** Secrets can only be used once they are stored. */
+async function testContext(): Promise<TestContext | null> {
+  if (!(await saveEdits())) return null
+  await nextTick()
+  return { environment: name.value }
+}
 </script>
 
 <template>
@@ -103,6 +122,14 @@ defineExpose({ isEdited, saveEdits: async (): Promise<boolean> => !isEdited.valu
       :problem="problemAt('secrets')"
       :set-secrets="store.list.setSecrets[name] ?? []"
     />
+    <div class="monitors" role="group" :aria-label="t('editor.monitors')">
+      <p><b>{{ t('editor.monitors') }}</b> <span class="dim">{{ t('monitorForm.environmentNote') }}</span></p>
+      <MonitorList
+        :monitors="form.monitors"
+        :test-label="t(isEdited ? 'monitorForm.saveAndTest' : 'monitorForm.test')"
+        :context-of="testContext"
+      />
+    </div>
     <p v-if="repeated" class="bad" role="alert">{{ t('environments.repeated', { name: repeated }) }}</p>
     <p v-else-if="isOutdated && !store.list.error" class="warn" role="alert">{{ t('environments.outdated') }}</p>
     <p v-else-if="error && !problemAt('')" class="bad" role="alert">{{ messageText(error) }}</p>
@@ -128,6 +155,14 @@ form {
   grid-template-columns: minmax(0, 2fr) minmax(0, 3fr) 28px;
   align-items: start;
   gap: 8px;
+}
+.monitors {
+  display: grid;
+  gap: 6px;
+}
+b {
+  margin-right: 6px;
+  font-weight: 600;
 }
 .actions {
   display: flex;

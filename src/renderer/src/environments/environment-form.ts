@@ -1,6 +1,7 @@
 import type { EnvironmentChange } from '../../../shared/contract/environments.ts'
 import type { Environment } from '../../../shared/environments/environment.ts'
 import { defined } from '../../../shared/records.ts'
+import { monitorForm, monitorsInput, type MonitorForm } from '../editor/monitors/monitor-form.ts'
 
 export interface Row {
   name: string
@@ -14,6 +15,7 @@ export interface EnvironmentFields {
   servers: Row[]
   variables: Row[]
   secrets: Row[]
+  monitors: MonitorForm[]
 }
 
 export function formOf({
@@ -22,6 +24,7 @@ export function formOf({
   servers = {},
   variables = {},
   secrets = [],
+  monitors = [],
 }: Environment): EnvironmentFields {
   const rows = (values: Record<string, string>): Row[] =>
     Object.entries(values).map(([name, value]) => ({ name, value }))
@@ -31,6 +34,7 @@ export function formOf({
     servers: rows(servers),
     variables: rows(variables),
     secrets: secrets.map((name) => ({ name, value: '' })),
+    monitors: monitors.map(monitorForm),
   }
 }
 
@@ -45,6 +49,8 @@ export function changeOf(form: EnvironmentFields, replaces: Environment | undefi
       servers: recordOf(form.servers),
       variables: recordOf(form.variables),
       secrets: secrets && Object.keys(secrets),
+      // They are parsed when the environment is saved.
+      monitors: monitorsInput(form.monitors).monitors as Environment['monitors'],
     }),
     replaces,
     secretValues: recordOf(form.secrets.filter(({ value }) => value !== '')),

@@ -8,6 +8,7 @@ import { runText } from '../../../shared/locales/run.ts'
 import { editorText } from './editor.ts'
 import { environmentText } from './environments.ts'
 import { listText } from './lists.ts'
+import { monitorFormText } from './monitor-form.ts'
 import { nodeText } from './nodes.ts'
 import { recordText } from './record.ts'
 import { requestText } from './request.ts'
@@ -25,6 +26,7 @@ export const dictionary = {
   ...shellText,
   ...listText,
   ...environmentText,
+  ...monitorFormText,
   ...nodeText,
   ...editorText,
   ...codeText,

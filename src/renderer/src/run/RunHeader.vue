@@ -19,7 +19,7 @@ import { ratePlan } from './rates/use-rate.ts'
 import RunProgress from './RunProgress.vue'
 import ShareDialog from './ShareDialog.vue'
 import StopButton from './StopButton.vue'
-import EnvironmentSelect from '../environments/EnvironmentSelect.vue'
+import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 
 /** The name, state and progress of the run, and its actions. */
 const props = defineProps<{ view: RunView }>()

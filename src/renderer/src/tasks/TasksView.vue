@@ -23,7 +23,7 @@ import RunningRow from './RunningRow.vue'
 import TaskTableRow from './TaskTableRow.vue'
 import { useFolders } from './use-folders.ts'
 import SuccessorBanner from '../components/SuccessorBanner.vue'
-import EnvironmentSelect from '../environments/EnvironmentSelect.vue'
+import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 import ProjectBar from '../project/ProjectBar.vue'
 import { useProjectActions } from '../project/use-project.ts'
 

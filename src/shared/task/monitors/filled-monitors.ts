@@ -4,7 +4,7 @@ import type { MonitorSpec } from '../monitor.ts'
 import { readTargetUrl } from '../request/target-url.ts'
 import { hostOf, hostPart } from '../request/url-host.ts'
 import type { ReachedHost } from '../running/route.ts'
-import { ofEach } from '../secrets/masked-values.ts'
+import { ofEach } from '../../records.ts'
 import type { TaskSpec } from '../task.ts'
 
 /** Monitors keep their variables until they are read, so that secrets stay in `env`, where they are masked. */

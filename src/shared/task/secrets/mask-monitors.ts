@@ -4,7 +4,8 @@ import { filledUrl, type MonitorValues } from '../monitors/filled-monitors.ts'
 import { hostPart } from '../request/url-host.ts'
 import type { TaskSpec } from '../task.ts'
 import { isReference, maskAuth, unmaskedAuth } from './mask-auth.ts'
-import { objectOf, ofEach, type Plain } from './masked-values.ts'
+import { ofEach } from '../../records.ts'
+import { objectOf, type Plain } from './masked-values.ts'
 
 export function maskMonitor(monitor: MonitorSpec): MonitorSpec {
   const { auth, key } = monitor

@@ -1,6 +1,7 @@
 import { fromBase64 } from '../../base64.ts'
 import { K6_OPTION_NAMES } from '../k6-option-names.ts'
-import { MASKED_FILE, maskAllValues, masksIn, objectOf, ofEach, unmaskedValues, type Plain } from './masked-values.ts'
+import { ofEach } from '../../records.ts'
+import { MASKED_FILE, maskAllValues, masksIn, objectOf, unmaskedValues, type Plain } from './masked-values.ts'
 import { MASK } from '../masking.ts'
 import { secretsOfScript } from './script-secrets.ts'
 import { withoutRunData, type ScriptSpec } from '../script.ts'

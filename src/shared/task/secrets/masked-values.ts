@@ -1,4 +1,5 @@
 import { toBase64 } from '../../base64.ts'
+import { ofEach } from '../../records.ts'
 import { MASK, MASKED_KEY } from '../masking.ts'
 
 /** Replaces the secrets in a map such as `env` or `files` by masks, and puts the stored values back later. */
@@ -20,10 +21,6 @@ export function unmaskedValues(values: Plain, stored: Plain = {}): Plain {
 /** Returns the paths of the masked values. @param at the path of `values` in the task. */
 export function masksIn(values: Plain, at: string): string[] {
   return Object.entries(values).flatMap(([name, value]) => (isMask(value) ? [`${at}.${name}`] : []))
-}
-
-export function ofEach<T, U>(values: Record<string, T>, change: (value: T, name: string) => U): Record<string, U> {
-  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, change(value, name)]))
 }
 
 export function objectOf(value: unknown): Plain | null {

@@ -161,7 +161,12 @@ export function formatMetric(threshold: Threshold): string {
   return `${of}${metric === 'response' ? '' : `${metric}.`}${formatStat(stat)}${status}`
 }
 
-function formatSeries({ monitor, series, statistic, subject }: SeriesThreshold): string {
+export function formatSeries({
+  monitor,
+  series,
+  statistic,
+  subject,
+}: Pick<SeriesThreshold, 'monitor' | 'series' | 'statistic' | 'subject'>): string {
   const of = monitor === undefined ? '' : `${formatStepName(monitor)}: `
   const name = Object.hasOwn(SIGNALS, series) || /^\w+$/.test(series) ? series : quoted(series)
   const filter =
@@ -169,7 +174,7 @@ function formatSeries({ monitor, series, statistic, subject }: SeriesThreshold):
   return `${of}monitor.${name}.${formatStat(statistic)}${filter}`
 }
 
-function formatStat(stat: Stat | 'last'): string {
+export function formatStat(stat: Stat | 'last'): string {
   return typeof stat === 'number' ? `p${stat}` : stat
 }
 

@@ -7,8 +7,11 @@ import SwitchField from '../../components/SwitchField.vue'
 import type { TextKey } from '../../locales/index.ts'
 import { useText } from '../../locales/use-text.ts'
 import { useFieldProblems } from '../fields/field-problems.ts'
-import { newThreshold, splitMetric, thresholdUnit, type ThresholdRow } from './threshold-form.ts'
+import { newThreshold, splitMetric, thresholdRow, thresholdUnit, type ThresholdRow } from './threshold-form.ts'
 import type { Scope } from './threshold-choices.ts'
+import { signalChoices } from '../monitors/signal-choices.ts'
+import type { MonitorChoice, SeriesParts } from './series-row.ts'
+import SeriesThresholdFields from './SeriesThresholdFields.vue'
 import ThresholdFields from './ThresholdFields.vue'
 
 /**
@@ -19,13 +22,14 @@ import ThresholdFields from './ThresholdFields.vue'
 const props = defineProps<{
   thresholds: ThresholdRow[]
   scopes: Scope[] | null
+  monitors: readonly MonitorChoice[]
   title: string
   sub: string
   path: string
 }>()
 const abortOnFail = defineModel<boolean>('abortOnFail', { required: true })
 const { problemAt, touch } = useFieldProblems()
-const { t, messageText } = useText()
+const { t, messageText, language } = useText()
 const route = useRoute()
 const card = useTemplateRef<{ $el: HTMLElement }>('card')
 /** The threshold whose fields are shown. */
@@ -37,7 +41,9 @@ const rows = computed(() =>
     const status = row.status === undefined ? '' : ` (HTTP ${row.status})`
     return {
       path,
-      label: t(`bound.${row.operator}`, { metric: metricLabel(row.metric) + status }),
+      label: t(`bound.${row.operator}`, {
+        metric: row.monitored ? seriesLabel(row.monitored) : metricLabel(row.metric) + status,
+      }),
       unit: `${thresholdUnit(row)}${row.metric === 'rate' ? ` ${t('metric.ofTarget')}` : ''}`,
       problem: problem === undefined ? '' : messageText(problem),
     }
@@ -48,8 +54,8 @@ onMounted(() => {
     card.value?.$el.querySelector<HTMLElement>('.add')?.focus()
 })
 
-async function add(): Promise<void> {
-  opened.value = newThreshold('p95')
+async function add(row: ThresholdRow): Promise<void> {
+  opened.value = row
   props.thresholds.push(opened.value)
   await nextTick()
   card.value?.$el.querySelector<HTMLElement>('.fields :is(button, input)')?.focus()
@@ -59,6 +65,14 @@ async function add(): Promise<void> {
 function metricLabel(written: string): string {
   const { step, name: metric } = splitMetric(written)
   return `${step}${labelOf(metric)}`
+}
+
+function seriesLabel({ monitor, series, stat, subject }: SeriesParts): string {
+  const name = signalChoices(language.value).find(({ value }) => value === series)?.label ?? series
+  const statistic = stat.startsWith('p')
+    ? stat
+    : t(stat === 'last' ? 'monitorForm.last' : (`threshold.stat.${stat}` as TextKey))
+  return `${[monitor, subject, name].filter(Boolean).join(' · ')} (${statistic.toLowerCase()})`
 }
 
 function labelOf(metric: string): string {
@@ -97,15 +111,31 @@ function labelOf(metric: string): string {
           <IconButton icon="close" :label="t('editor.remove')" @click="thresholds.splice(i, 1)" />
         </div>
         <p v-if="problem" class="bad" role="alert">{{ problem }}</p>
+        <SeriesThresholdFields
+          v-if="opened?.monitored && opened === thresholds[i]"
+          class="fields"
+          :row="opened"
+          :parts="opened.monitored"
+          :monitors="monitors"
+          :path="path"
+        />
         <ThresholdFields
-          v-if="opened && opened === thresholds[i]"
+          v-else-if="opened && opened === thresholds[i]"
           class="fields"
           :row="opened"
           :scopes="scopes"
           :path="path"
         />
       </div>
-      <button type="button" class="link add" @click="add">{{ t('editor.addThreshold') }}</button>
+      <button type="button" class="link add" @click="add(newThreshold('p95'))">{{ t('editor.addThreshold') }}</button>
+      <button
+        v-if="monitors.length > 0"
+        type="button"
+        class="link add"
+        @click="add(thresholdRow('monitor.host.cpu.mean<80%'))"
+      >
+        {{ t('monitorForm.addThreshold') }}
+      </button>
       <SwitchField v-if="thresholds.length > 0" v-model="abortOnFail" :label="t('editor.abortOnFail')" />
     </div>
   </CardBox>

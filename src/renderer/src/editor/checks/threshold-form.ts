@@ -2,6 +2,7 @@ import { formatTime } from '../../../../shared/quantity.ts'
 import { formatStatusFilter } from '../../../../shared/task/thresholds/status-filter.ts'
 import { formatMetric, formatStepName, type Threshold } from '../../../../shared/task/thresholds/threshold.ts'
 import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
+import { impliedUnit, seriesMetric, seriesParts, type SeriesParts } from './series-row.ts'
 
 /** A threshold as metric, comparison and value. The metric of a step begins with its name: `login: p95`. */
 export interface ThresholdRow {
@@ -10,6 +11,8 @@ export interface ThresholdRow {
   value: string
   /** Set for a threshold by status: `200` or `2xx`. */
   status?: string
+  /** Set for a threshold on a monitored series. Then the metric is `monitor`. */
+  monitored?: SeriesParts
 }
 
 const SHARES = new Set(['errors', 'rate', 'checks'])
@@ -44,7 +47,8 @@ export function newThreshold(metric: string): ThresholdRow {
 }
 
 /** Returns the unit to show: `%` for shares, `ms` for times typed without a unit, none for counts. */
-export function thresholdUnit({ metric, value }: ThresholdRow): string {
+export function thresholdUnit({ metric, value, monitored }: ThresholdRow): string {
+  if (monitored !== undefined) return impliedUnit(monitored, value)
   const { step, name } = splitMetric(metric)
   // The `rate` of a script's own metric is a plain number, not a percentage.
   if (COUNTS.has(name) || (name === 'rate' && step !== '')) return ''
@@ -54,13 +58,18 @@ export function thresholdUnit({ metric, value }: ThresholdRow): string {
 }
 
 export function thresholdText(row: ThresholdRow): string {
-  return `${row.metric}${formatStatusFilter(row.status?.trim())}${row.operator}${row.value.trim()}${thresholdUnit(row)}`
+  const metric = row.monitored === undefined ? row.metric : seriesMetric(row.monitored)
+  return `${metric}${formatStatusFilter(row.status?.trim())}${row.operator}${row.value.trim()}${thresholdUnit(row)}`
 }
 
 export function thresholdRow(expression: string): ThresholdRow {
   const parsed = parseThreshold(expression)
   if (!parsed.ok) return { metric: expression, operator: '<', value: '' }
   const { status, ...threshold } = parsed.threshold
+  if (threshold.metric === 'monitor') {
+    const [{ metric, operator, limit, unit }, monitored] = [threshold, seriesParts(threshold)]
+    return { metric, operator, monitored, value: `${limit}${unit === impliedUnit(monitored, '') ? '' : unit}` }
+  }
   return {
     metric: formatMetric(threshold),
     operator: threshold.operator,

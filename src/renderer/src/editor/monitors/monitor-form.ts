@@ -1,5 +1,7 @@
 import { exact } from '../../../../shared/quantity.ts'
 import type { MonitorSpec, TracingSpec } from '../../../../shared/task/monitor.ts'
+import { defaultMonitorName } from '../../../../shared/task/monitors/monitor-names.ts'
+import { hostPart } from '../../../../shared/task/request/url-host.ts'
 import { MASKED_KEY } from '../../../../shared/task/masking.ts'
 import {
   authForm,
@@ -90,6 +92,15 @@ export function withMonitorSecrets(form: MonitorForm, stored: readonly MonitorFo
 /** Empties the secrets that are masked, so that the user enters them again. */
 export function withoutMonitorMasks(form: MonitorForm): MonitorForm {
   return { ...form, auth: withoutMasks(form.auth), key: form.key === MASKED_KEY ? '' : form.key }
+}
+
+/** Another server gets neither the stored secrets nor the default name of the former one. */
+export function setMonitorUrl(form: MonitorForm, url: string): void {
+  if (hostPart(url) !== hostPart(form.url)) {
+    Object.assign(form, withoutMonitorMasks(form))
+    if (form.name === defaultMonitorName(form.url)) form.name = ''
+  }
+  form.url = url
 }
 
 export function tracingForm(tracing: TracingSpec | undefined): TracingForm {

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import ChoiceSelect from '../components/ChoiceSelect.vue'
+import ChoiceSelect from './ChoiceSelect.vue'
 import { useText } from '../locales/use-text.ts'
 import { useEnvironments } from '../stores/environments.ts'
 
