@@ -17,6 +17,7 @@ test.each([
   ['errors<1%', 1.25, {}],
   ['login: errors<1%', 4.9, {}],
   ['checks>99%', 98, {}],
+  ['monitor.host.cpu.mean<80%', 90, {}],
   ['mean<100ms', 300, {}],
   ['p99<200ms', 900, { p99: 900 }],
 ])('a hold continues while %s at %d can still be met', (expression, value, percentiles) => {
@@ -30,6 +31,7 @@ test.each([
   ['p99<200ms', 900, { p90: 300, p95: 500, p99: 900 }],
   ['p95<200ms', 900, { p50: 300, p90: 800, p95: 900, p99: 990 }],
   ['max<200ms', 201, {}],
+  ['monitor.host.cpu.max<80%', 90, {}],
   ['rate>=95%', 60, {}],
 ])('a hold is stopped when %s is at %d', (expression, value, percentiles) => {
   expect(hasClearlyFailed(holdWith(expression, value, percentiles))).toBe(true)
