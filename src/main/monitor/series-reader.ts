@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { parseMetricSelector } from '../../shared/task/metric-selector.ts'
 import type { CustomSeries, MonitorSpec } from '../../shared/task/monitor.ts'
 import { SIGNALS } from '../../shared/task/signals.ts'
@@ -62,8 +63,18 @@ export class SeriesReader {
         }
       }
     }
-    return { values: ordered([...own, ...known]), recognized: [...recognized], down: [...down] }
+    return { values: ordered([...own, ...known].map(withPlainSubject)), recognized: [...recognized], down: [...down] }
   }
+}
+
+const LONGEST_SUBJECT = 120
+
+/** Subjects are stored and shown. A hash keeps those apart that differ only in what is cut off. */
+function withPlainSubject(series: SeriesValue): SeriesValue {
+  const plain = series.subject.slice(0, LONGEST_SUBJECT).replace(/\p{C}/gu, ' ')
+  if (plain === series.subject) return series
+  const end = series.subject.length > LONGEST_SUBJECT ? `…${hash('sha256', series.subject).slice(0, 6)}` : ''
+  return { ...series, subject: plain + end }
 }
 
 /**

@@ -80,6 +80,13 @@ describe('subjects', () => {
     expect(valuesOf(reading!)).toEqual({ 'b process.threads': 2 })
   })
 
+  it('are short and without control characters, but stay distinct', () => {
+    const lines = [1, 2].map((end) => `hikaricp_connections_max{pool="\u001b${'x'.repeat(5000)}${end}"} 1`)
+    const subjects = readAll(lines.join('\n'))[0]!.values.map(({ subject }) => subject)
+    expect(new Set(subjects).size).toBe(2)
+    for (const subject of subjects) expect(subject).toMatch(/^ x{119}…\w{6}$/)
+  })
+
   it('have a signal only once', () => {
     expect(readAll('process_open_fds 1\nprocess_files_open_files 2')[0]!.values).toMatchObject([{ value: 1 }])
   })
