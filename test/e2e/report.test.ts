@@ -12,6 +12,7 @@ import { holdRefusingPort } from '../support/refusing-port.ts'
 import { violations } from './axe.ts'
 import { browser, open } from './host.ts'
 import { shopWithSteps } from '../shared/stepped-run.ts'
+import { diagnosedRun } from '../main/report/monitored-run.ts'
 
 const folder = temporaryFolder()
 afterAll(() => folder.remove())
@@ -229,4 +230,29 @@ test('the steps of a report can be sorted, copied and charted', async () => {
   await steps.getByRole('button', { name: 'buy › s3' }).press('Enter')
   expect(await steps.locator('tbody tr:nth-child(2) .line.p95').getAttribute('d')).toMatch(/^M[\d. ]+(H[\d.]+){11}$/)
   expect([...complaints, ...(await violations(page))]).toEqual([])
+})
+
+test("a finding leads to the target's series, which share crosshair and zoom with the response times", async () => {
+  const { page, complaints } = await openReport(await writeReport('diagnosed', diagnosedRun('<img src=x>')))
+  await page.getByRole('link', { name: 'Show chart' }).first().click()
+  expect(await page.locator(':target').innerText()).toContain('<img src=x>')
+  const chart = page.locator('[data-plot="series-8"]')
+  const valuesOf = (selector: string, name: string): Promise<(string | null)[]> =>
+    page
+      .locator(selector)
+      .evaluateAll((all, attribute) => [...new Set(all.map((one) => one.getAttribute(attribute)))], name)
+  const { x, y } = (await chart.boundingBox())!
+  await page.mouse.move(x + 260, y + 60)
+  expect(await chart.locator('.tip').innerText()).toMatch(/00:03\s+Queue length\s+3\s/)
+  expect(await valuesOf('#over-time .cross', 'x1')).toEqual(['262'])
+  await page.mouse.down()
+  await page.mouse.move(x + 510, y + 60)
+  expect(await chart.locator('.tip').innerText()).toMatch(/Queue length\s+–/)
+  await page.mouse.up()
+  await page.getByRole('button', { name: 'Show all 9 charts' }).click()
+  await page.getByRole('button', { name: '中文' }).click()
+  expect(await page.locator('[data-chart^="series-"]').count()).toBe(9)
+  expect(await valuesOf('#over-time [data-chart]', 'data-from')).toEqual([expect.stringMatching(/^2\d{3}/)])
+  expect(await page.locator('.findings').innerText()).toContain('队列')
+  expect(complaints).toEqual([])
 })

@@ -17,7 +17,6 @@ import { stopOnSignal } from './signals.ts'
 import { withRequestLog } from '../output/request-log.ts'
 import { withEnvironment } from '../../app/single-run/chosen-environment.ts'
 import { diagnosisRows } from '../output/target-rows.ts'
-import type { Diagnosis } from '../../../shared/results/diagnosis.ts'
 
 export interface CapacityFlags extends RunFlags {
   ceiling?: string
@@ -52,7 +51,7 @@ export async function capacity(target: string | undefined, given: CapacityFlags,
 
 /** The result of a search, in one line. If there are findings, they follow with the load curve. */
 export function capacityText(
-  { sentence, diagnosis }: Pick<CapacityView, 'sentence'> & { diagnosis?: Diagnosis | undefined },
+  { sentence, diagnosis }: Pick<CapacityView, 'sentence' | 'diagnosis'>,
   language: Language,
   color: boolean,
 ): string {

@@ -15,8 +15,8 @@ export interface DemoFlags extends RunFlags {
 }
 
 const SEE_CHARTS = {
-  en: 'To see the charts, open the run in the console, or repeat it with a report:',
-  'zh-CN': '要查看图表，可在控制台中打开这次运行，或重新运行并生成报告：',
+  en: 'To see the charts, open the run in the console, or write its report:',
+  'zh-CN': '要查看图表，可在控制台中打开这次运行，或生成报告：',
 }
 
 /** `stampede demo`: a run against the built-in target. Flags override the demo task. */
@@ -29,7 +29,7 @@ export async function demo({ bottleneck = false, ...flags }: DemoFlags, entries:
     const spec = await (bottleneck ? shopTask : demoTask)(target.url, own, entries)
     const exitCode = await execute(async () => spec, flags, entries)
     await remember(spec.request.url, flags).catch(() => undefined) // the run has already reported a store that fails
-    if (bottleneck && flags.quiet !== true) process.stderr.write(chartsHint(flags))
+    if (bottleneck && flags.quiet !== true) process.stderr.write(chartsHint(spec.name, flags))
     return exitCode
   } finally {
     target.close()
@@ -41,10 +41,11 @@ async function remember(url: string, { dataDir }: RunFlags): Promise<void> {
   await rememberDemoTarget(store, url).finally(() => store.close())
 }
 
-function chartsHint({ lang, dataDir }: RunFlags): string {
+function chartsHint(name: string, { lang, dataDir }: RunFlags): string {
+  const store = dataDir === undefined ? '' : ` --data-dir "${dataDir}"`
   return ` ${SEE_CHARTS[languageOf(lang)]}
-   stampede serve --open${dataDir === undefined ? '' : ` --data-dir "${dataDir}"`}
-   stampede demo --bottleneck --out report.html
+   stampede serve --open${store}
+   stampede report "${name}" -o report.html${store}
 `
 }
 
