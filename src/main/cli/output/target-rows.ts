@@ -9,7 +9,7 @@ import type { Diagnosis, LoadCurve } from '../../../shared/results/diagnosis.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { kneeText, loadText } from '../../../shared/results/views/knee-text.ts'
 import { seriesFigures } from '../../../shared/results/views/series-figures.ts'
-import { meanAndMax, seriesRows } from '../../../shared/results/views/series-rows.ts'
+import { meanAndMax, seriesRows } from '../../../shared/charts/series-rows.ts'
 import { seriesValue } from '../../../shared/results/views/series-text.ts'
 import { displayWidth, fitName, pad, sparkline, visible, type painter } from './terminal.ts'
 

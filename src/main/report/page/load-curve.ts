@@ -16,7 +16,7 @@ export function loadCurveCard({ data, words }: ReportView): Markup | null {
   const curve = data.summary.diagnosis?.curve
   if (curve === undefined) return null
   const keys = legend([
-    { colour: 'accent', name: `${words('curve.throughput')} (${words('curve.successful')})` },
+    { colour: 'throughput', name: `${words('curve.throughput')} (${words('curve.successful')})` },
     { colour: 'p50', name: 'p50' },
     { colour: 'p95', name: 'p95' },
   ])
@@ -63,7 +63,7 @@ function curveChart(curve: LoadCurve, words: ReportWords): Markup {
     ${linearTicks(maxMs, 5).map((ms) => text(right + 8, yOf(ms / maxMs) + 4, 'start', seriesTick(ms, 'ms')))}
     ${text(14, 14, 'start', words('curve.throughput'))}${text(WIDTH - 14, 14, 'end', words('times.response'))}
     ${text(xOf(maxLoad / 2), HEIGHT - 5, 'middle', loadLabel(curve, words))}
-    ${line('p50', 'p50', maxMs)}${line('p95', 'p95', maxMs)}${line('throughput', 'accent', maxRate)}
+    ${line('p50', 'p50', maxMs)}${line('p95', 'p95', maxMs)}${line('throughput', 'throughput', maxRate)}
     ${knee !== null && html`<path class="knee" d="${upright(knee.load)}"/><text class="name strong" x="${px(xOf(knee.load))}" y="${box.top - 4}" text-anchor="middle">${kneeText(curve, words)}</text>`}</svg>`
 }
 

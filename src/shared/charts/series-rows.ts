@@ -1,10 +1,10 @@
-import { seriesCharts, type SeriesChart } from '../../charts/series-charts.ts'
-import type { Language } from '../../messages/message.ts'
-import type { SeriesUnit } from '../../task/signals.ts'
-import type { Finding } from '../diagnosis.ts'
-import type { SeriesInfo } from '../monitoring.ts'
-import type { SeriesFigures } from './series-figures.ts'
-import { seriesSource, seriesValue } from './series-text.ts'
+import { seriesCharts, type SeriesChart } from './series-charts.ts'
+import type { Language } from '../messages/message.ts'
+import type { SeriesUnit } from '../task/signals.ts'
+import type { Finding } from '../results/diagnosis.ts'
+import type { SeriesInfo } from '../results/monitoring.ts'
+import type { SeriesFigures } from '../results/views/series-figures.ts'
+import { seriesSource, seriesValue } from '../results/views/series-text.ts'
 
 export interface SeriesRow {
   index: number
