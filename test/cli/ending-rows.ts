@@ -257,6 +257,6 @@ export const BY_WARNING: Record<string, Row> = {
         .mockReturnValue([{ node: 'n', kind: 'schedule-lag', detail: '', atMs: 0, untilMs: 9000, paused: true }]),
     says: /was paused for 9s/,
   },
-  monitor: { ...warned, task: { monitors: [{ name: 'app', url: 'URL' }] }, says: /monitor app/i },
+  monitor: { ...warned, task: { monitors: [{ name: 'app', url: 'URL', type: 'prometheus' }] }, says: /monitor app/i },
   'not-compared': { ...warned, flags: ['--baseline', 'none.json', '--fail-on', 'worse'], says: /no baseline yet/ },
 }

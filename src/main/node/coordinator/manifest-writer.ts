@@ -6,7 +6,7 @@ import type { CommitOutcome, ManifestCommits, ManifestHeader } from '../master/m
 import type { NodeSettings } from '../master/node-commands.ts'
 import type { ActiveRun } from '../run/active-run.ts'
 import { latestFromMs, latestShare } from '../shares/assignments.ts'
-import { withoutMonitors } from '../../../shared/task/running/without-monitors.ts'
+import { withoutMonitors } from '../../../shared/task/scenarios/without-monitors.ts'
 
 /** Composes the manifests of all nodes from the active runs, and writes them if they have changed. */
 export class ManifestWriter {

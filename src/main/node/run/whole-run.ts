@@ -23,7 +23,7 @@ import { RunCommits, type RunSnapshot } from './run-commits.ts'
 import { startTogether } from './run-start.ts'
 import { mayAbort } from '../../../shared/task/thresholds/abort-rules.ts'
 import { withDiagnosis } from '../../../shared/diagnosis/diagnose.ts'
-import type { MonitoredSeries } from '../../../shared/results/monitored/monitored-series.ts'
+import type { MonitoredSeries } from '../../../shared/results/counting/monitored-series.ts'
 
 /** What the parent run needs from the run of one scenario. `RunManager` implements it. */
 export interface ScenarioRun {

@@ -6,8 +6,8 @@ export const monitored = {
     'The monitor {name} was not read, because the master may not connect to {host}. Start the nodes that may become master with --allow-host {host}.',
   'monitored.notStarted': 'The monitor {name} was not read: {reason}',
   'monitored.noAnswer': 'The monitor {name} did not answer before the run ended.',
-  'monitored.nothing':
-    'The monitor {name} returned no series that Stampede knows. Check its address and labels, or list your own under series.',
+  'monitored.gaps':
+    'The monitor {name} was not read in time for {missed} of {seconds} seconds, so its series have gaps.',
   'monitored.tooMany':
     'A run stores at most {most} series, so {n} of the monitor {name} were left out. Select fewer with labels.',
   'monitored.notWatched':

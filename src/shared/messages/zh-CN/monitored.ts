@@ -5,8 +5,7 @@ export const monitored: Record<keyof typeof english, string> = {
     '未读取监控 {name}：主节点无权连接 {host}。请用 --allow-host {host} 启动可能成为主节点的节点。',
   'monitored.notStarted': '未读取监控 {name}：{reason}',
   'monitored.noAnswer': '监控 {name} 在运行结束前没有响应。',
-  'monitored.nothing':
-    '监控 {name} 没有返回 Stampede 能识别的序列。请检查其地址和 labels，或在 series 中列出自己的序列。',
+  'monitored.gaps': '在 {seconds} 秒中有 {missed} 秒未能及时读取监控 {name}，因此其序列有缺口。',
   'monitored.tooMany': '一次运行最多保存 {most} 个序列，因此监控 {name} 的 {n} 个序列被略去。请用 labels 缩小范围。',
   'monitored.notWatched': '此次运行的主节点不支持监控，因此没有监控数据。请更新可能成为主节点的节点。',
   'monitored.thresholdInvalid': '{threshold} 不是有效的监控序列阈值。',

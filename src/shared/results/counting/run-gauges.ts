@@ -1,6 +1,6 @@
 import type { TaskSpec } from '../../task/task.ts'
 import type { ThresholdFigures } from '../../task/thresholds/threshold.ts'
-import { MonitoredSeries, type SavedMonitored } from '../monitored/monitored-series.ts'
+import { MonitoredSeries, type SavedMonitored } from './monitored-series.ts'
 import type { Point } from '../summary.ts'
 import { gaugesAfter, initialGauges, withGauges, type UserGauges } from './user-gauges.ts'
 

@@ -15,7 +15,7 @@ import { abortRulesOf } from '../thresholds/abort-rules.ts'
 import { isSecretOfSource } from '../secret-sources.ts'
 import { rpsOf, startTimeOf } from '../load/script-load.ts'
 import { scenarioOptions } from '../script.ts'
-import { withoutMonitors } from './without-monitors.ts'
+import { withoutMonitors } from '../scenarios/without-monitors.ts'
 
 /**
  * What older nodes of a cluster cannot execute. Before protocol 1.2, a node ignores what it does not know, and so sends

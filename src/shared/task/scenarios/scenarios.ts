@@ -2,7 +2,7 @@ import { valuesOfAuth } from '../workload/auth-values.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
 import { dataForScenario } from '../workload/large-texts.ts'
 import type { ScenarioSpec, TaskSpec } from '../task.ts'
-import { withoutMonitors } from '../running/without-monitors.ts'
+import { withoutMonitors } from './without-monitors.ts'
 
 /** Longest name of a task. */
 const NAME_CHARACTERS = 200

@@ -1,6 +1,5 @@
 import { msg } from '../../messages/en/monitored.ts'
 import { parseBytes, parseDecimal, parseTime } from '../../quantity.ts'
-import type { SeriesInfo } from '../../results/monitoring.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import { SIGNALS, type SeriesUnit, type Signal } from '../signals.ts'
 import { parseStat, refuseThreshold, type Bound, type ParsedThreshold, type SeriesThreshold } from './threshold.ts'
@@ -100,8 +99,10 @@ export function inUnitOf({ unit }: Limit, value: number): number {
   return unit === '%' ? value * 100 : value / (parseBytes(`1${unit.replace('/s', '')}`) ?? 1)
 }
 
+type Series = Record<'monitor' | 'subject' | 'name', string> & { signal?: Signal; unit: SeriesUnit }
+
 /** Whether the threshold limits this series. A plain number fits any unit that an own series turns out to have. */
-export function isAbout(threshold: SeriesThreshold, { monitor, subject, name, signal, unit }: SeriesInfo): boolean {
+export function isAbout(threshold: SeriesThreshold, { monitor, subject, name, signal, unit }: Series): boolean {
   return (
     (threshold.series === name || threshold.series === signal) &&
     (threshold.monitor ?? monitor) === monitor &&

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { capacityThresholds } from '../../../../src/shared/results/capacity.ts'
 import { unsupportedByMaster, unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
-import { withoutMonitors } from '../../../../src/shared/task/running/without-monitors.ts'
+import { withoutMonitors } from '../../../../src/shared/task/scenarios/without-monitors.ts'
 import { seriesThresholdProblems } from '../../../../src/shared/task/thresholds/series-problems.ts'
 import { parseThreshold } from '../../../../src/shared/task/thresholds/threshold-parser.ts'
 import { formatThreshold } from '../../../../src/shared/task/thresholds/threshold.ts'

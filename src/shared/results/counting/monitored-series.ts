@@ -27,8 +27,9 @@ interface Watched extends MonitorState {
   intervalMs: number
   /** The problem in English. */
   text?: string
-  /** Whether it has returned any series, even one without a value. */
-  hasSeries: boolean
+  /** The closed seconds, and those of them without a reading. */
+  seconds: number
+  missed: number
   /** How many series of its latest reading are not stored, and the thresholds that limit some of them. */
   omitted: { series: number; thresholds: string[] }
 }
@@ -45,8 +46,10 @@ const AFTER_SECOND_MS = 500
 const JITTER_MS = 250
 /** Limit for the readings of a monitor that wait for their seconds, as during an outage of Redis. */
 const MAX_WAITING = 600
-/** A live run reports a monitor without series after this many answers. */
-const READS_FOR_SERIES = 3
+/** Until a monitor has been read this often, the shares of the series may still change. */
+const SETTLED_READS = 3
+/** Gaps give a warning if they are longer than both of these. */
+const TOLERATED = { seconds: 3, share: 0.25 }
 const DIGITS = 6
 
 /**
@@ -77,7 +80,6 @@ export class MonitoredSeries {
     monitor.reads++
     if (failed) monitor.failedReads++
     else monitor.omitted = { series: omitted.length, thresholds: affected.map(formatThreshold) }
-    monitor.hasSeries ||= offered.length > 0
     monitor.recognized = [...new Set([...monitor.recognized, ...recognized])]
     if (problem !== undefined && monitor.problem === undefined) Object.assign(monitor, { problem, text })
     const stored = offered.flatMap(({ info, value }): [number, number][] => {
@@ -89,11 +91,14 @@ export class MonitoredSeries {
 
   /** Returns the values of a second, and counts them for the thresholds. Seconds must be closed in order. */
   closeSecond({ atMs: endMs, warmup }: Pick<Point, 'atMs' | 'warmup'>): Pick<Point, 'monitored'> {
-    const values = [...this.#waiting].flatMap(([{ intervalMs }, readings]) => {
+    const values = this.#monitors.flatMap((monitor) => {
+      const readings = this.#waiting.get(monitor) ?? []
       const latest = readings.findLastIndex(({ atMs }) => atMs < endMs + AFTER_SECOND_MS)
-      if (latest < 0) return []
-      readings.splice(0, latest)
-      return endMs - readings[0]!.atMs < intervalMs + JITTER_MS ? readings[0]!.values : []
+      readings.splice(0, Math.max(0, latest))
+      monitor.seconds++
+      if (latest >= 0 && endMs - readings[0]!.atMs < monitor.intervalMs + JITTER_MS) return readings[0]!.values
+      monitor.missed++
+      return []
     })
     if (values.length === 0) return {}
     const { series } = this.#table
@@ -141,15 +146,16 @@ export class MonitoredSeries {
 function unread({ name, type, interval }: MonitorSpec): Watched {
   const intervalMs = parseDuration(interval ?? '') ?? (type === 'prometheus' ? 5000 : 1000)
   const omitted = { series: 0, thresholds: [] }
-  return { name, intervalMs, recognized: [], reads: 0, failedReads: 0, hasSeries: false, omitted }
+  return { name, intervalMs, recognized: [], reads: 0, failedReads: 0, seconds: 0, missed: 0, omitted }
 }
 
-function problemOf({ name, problem, text, reads, hasSeries, omitted }: Watched, ended: boolean): Message | null {
+function problemOf({ name, problem, text, reads, seconds, missed, omitted }: Watched, ended: boolean): Message | null {
   if (problem !== undefined) return new Message(problem, text ?? problem.key)
-  if (!ended && reads < READS_FOR_SERIES) return null
+  if (!ended && reads < SETTLED_READS) return null
   if (reads === 0) return msg('monitored.noAnswer', { name })
-  if (!hasSeries) return msg('monitored.nothing', { name })
-  return omitted.series === 0 ? null : msg('monitored.tooMany', { name, most: MAX_SERIES, n: count(omitted.series) })
+  if (omitted.series > 0) return msg('monitored.tooMany', { name, most: MAX_SERIES, n: count(omitted.series) })
+  const hasGaps = ended && missed > Math.max(TOLERATED.seconds, TOLERATED.share * seconds)
+  return hasGaps ? msg('monitored.gaps', { name, missed: count(missed), seconds: count(seconds) }) : null
 }
 
 /** Values are stored as JSON for every second, so fractions are shortened. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
-import type { MonitorReading } from '../../../../src/shared/results/monitored/monitored-series.ts'
+import type { MonitorReading } from '../../../../src/shared/results/counting/monitored-series.ts'
 import type { Summary } from '../../../../src/shared/results/summary.ts'
 import { summarize } from '../../../../src/shared/results/verdict/summarize.ts'
 import { shownResult } from '../../../../src/shared/results/verdict/threshold-value.ts'
@@ -115,16 +115,17 @@ describe('the limit for series', () => {
 })
 
 test('each monitor with problems gives exactly one warning', () => {
-  const run = new Watched(['app', 'down', 'silent', 'empty', 'large'].map((name) => ({ name })))
-  for (const atMs of [700, 1700, 2700]) {
+  const run = new Watched(['app', 'down', 'silent', 'late', 'large'].map((name) => ({ name })))
+  for (const atMs of [700, 1700, 2700, 3700, 4700]) {
     run.read(atMs, { a: 1 })
     run.read(atMs, {}, { monitor: 'down', failed: true, problem: { key: 'k', params: {} }, text: `down at ${atMs}` })
-    run.read(atMs, {}, { monitor: 'empty' })
     run.read(atMs, many('x', 300), { monitor: 'large' })
   }
+  run.read(4700, { a: 1 }, { monitor: 'late' })
+  run.close(5)
   const warnings = run.end().ending!.warnings.filter(({ kind }) => kind === 'monitor')
   expect(warnings.map(({ text }) => text)).toEqual(
-    ['down at 700', 'silent did not answer', 'empty returned no series', 'large were left out'].map(
+    ['down at 700', 'silent did not answer', 'late was not read in time for 4 of 5 seconds', 'large were left out'].map(
       (part) => expect.stringContaining(part) as unknown,
     ),
   )
