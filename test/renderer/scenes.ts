@@ -9,6 +9,7 @@ import { recordScenes } from './record-scenes.ts'
 import { ALONE, emptyScript, scriptedTask } from './scripted-bridge.ts'
 import { withScenarioPoints, withScenarios } from './scenario-scenes.ts'
 import { NO_TOTALS, points, runView, SPEC, withSteps } from './synthetic-run.ts'
+import { withTarget } from './target-scenes.ts'
 
 /** A screen in a certain state. */
 export interface Scene {
@@ -111,6 +112,16 @@ export const SCENES: Record<string, () => Scene> = {
   capacity: () => ({ path: '/capacity', script: { ...withTasks(), searches: searchViews(NOW) } }),
   'capacity-running': () => ({ path: '/capacity', script: { ...withTasks(), searches: goingOn(NOW) } }),
   'capacity-empty': () => ({ path: '/capacity', script: emptyScript(NOW) }),
+  monitors: () => withTarget(live((view) => view)),
+  findings: () => withTarget(live(done, 300)),
+  'monitors-day': () =>
+    withTarget(
+      live(done, 300, false, (some) =>
+        Array.from({ length: 86_400 }, (_, i) => ({ ...some[i % 300]!, atMs: (i + 1) * 1000 })),
+      ),
+    ),
+  'monitors-compare': () => withTarget(SCENES.compare!()),
+  'capacity-findings': () => withTarget(SCENES.capacity!()),
   ...editorScenes(NOW, withTasks),
   ...recordScenes(withTasks),
   settings: () => ({

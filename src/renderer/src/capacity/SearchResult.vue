@@ -1,10 +1,13 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, useTemplateRef } from 'vue'
 import { useRouter } from 'vue-router'
 import { loadAtRate, type CapacityView } from '../../../shared/results/capacity.ts'
 import { rate, significant } from '../../../shared/format.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
+import CurveCard from '../run/findings/CurveCard.vue'
+import { evidenceQuery, type Evidence } from '../run/findings/evidence.ts'
+import FindingsCard from '../run/findings/FindingsCard.vue'
 import { useText } from '../locales/use-text.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
@@ -35,6 +38,15 @@ const saved = computed(() =>
   live.value || props.search.bounds.holds === null ? null : significant(props.search.bounds.holds * 0.8),
 )
 
+const curve = useTemplateRef<{ $el: HTMLElement }>('curve')
+
+/** The series of a finding belong to the run that overloaded the target. */
+function showEvidence(finding: Evidence): void {
+  const id = props.search.diagnosis?.runId
+  if (id === undefined || finding.series.length === 0) curve.value?.$el.focus()
+  else void router.push({ name: 'run', params: { id }, query: evidenceQuery(finding) })
+}
+
 /** Saves a task at 80 % of the capacity, for regular tests. */
 async function save(perSecond: number): Promise<void> {
   try {
@@ -63,6 +75,8 @@ async function save(perSecond: number): Promise<void> {
       {{ t('capacity.judgedBy', { thresholds: search.thresholds.join(', ') }) }}</small
     >
   </section>
+  <FindingsCard v-if="search.diagnosis" :diagnosis="search.diagnosis" @show="showEvidence" />
+  <CurveCard v-if="search.diagnosis?.curve" ref="curve" :curve="search.diagnosis.curve" />
   <div class="plots">
     <CardBox :title="t('capacity.stairs')">
       <HoldPlot :points="stairs" bars :unit="search.unit" :label="t('capacity.stairs')" :live="live" />
