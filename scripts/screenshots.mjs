@@ -1,5 +1,6 @@
 // `npm run screenshots`: takes the pictures for the docs from the built product during real runs. Needs Chromium,
 // redis-server and a Chinese font (Debian: fonts-noto-cjk). On a busy machine, the pictures show its warnings.
+// `node scripts/screenshots.mjs findings` takes only the picture of docs/findings.md.
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -58,10 +59,30 @@ async function take(page, name, theme, prepare = async () => {}) {
 async function main() {
   mkdirSync(images, { recursive: true })
   const browser = await chromium.launch({ executablePath: chromiumPath(), args: ['--no-sandbox'] })
+  await takeFindings(browser)
+  if (process.argv[2] === 'findings') return browser.close()
   await start(process.execPath, [cli, 'demo-server'], /Demo target/)
   for (const language of ['en', 'zh-CN']) await takeTutorial(browser, language)
   await takeApp(browser)
   await browser.close()
+}
+
+/** The run of `stampede demo --bottleneck`, from the verdict down to the charts of its finding. */
+async function takeFindings(browser) {
+  const flags = ['-Q', '--json', '--allow-saturated', '--data-dir', join(work, 'laptop'), '--node-name', 'laptop']
+  const { run } = JSON.parse(execFileSync(process.execPath, [cli, 'demo', '--bottleneck', ...flags]))
+  const page = await browser.newPage({ viewport: { ...SIZE, height: 1100 }, locale: 'en' })
+  await page.goto(await stampede('laptop', ['serve', '--port', '0'], /Console: (\S+)/))
+  await page.getByRole('navigation').waitFor()
+  await page.goto(new URL(`/#/runs/${run.id}`, page.url()).href)
+  await page.getByTestId('finding').first().waitFor()
+  for (let left = await page.locator('.hints li').count(); left > 0; left--) {
+    const dismiss = page.locator('.hints button').nth(left - 1)
+    await dismiss.click()
+    await dismiss.waitFor({ state: 'detached' })
+  }
+  await take(page, 'findings-light', 'light')
+  await page.close()
 }
 
 /** The report and the editor, with the files of docs/getting-started.md. */
