@@ -10,9 +10,8 @@ test('nodes with the same name get different names in a run, also if they join l
   const nodes = [nodeOf('01AAAAAA', 'vm'), nodeOf('01BBBBBB', 'vm'), nodeOf('01CCCCCC', 'desk')]
   const round = {
     now: 0,
-    usable: () => [],
+    usable: () => nodes,
     tooOldFor: () => new Map(),
-    usableFor: () => nodes,
     firstShares: () => nodes.map((_, i) => [{ from: i / 4, to: (i + 1) / 4 }]),
   }
   const state = firstStateOf({ scenario: null, task: runningTask() }, 'run', round as unknown as Round)
