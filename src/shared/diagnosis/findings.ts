@@ -74,9 +74,11 @@ export function loadText(load: number, unit: Timeline['unit']): Message | string
   return unit === 'users' ? msg('finding.users', { count: count(load) }) : rate(significant(load), unit)
 }
 
-function kneeText({ knee: { symptom, at, before, after, firstStep }, unit }: Overload): Message {
+function kneeText({ knee: { symptom, at, before, after, isFirst }, unit }: Overload): Message {
   const from = loadText(at.load, unit)
-  const load = firstStep === undefined ? from : msg('finding.firstIn', { load: from, step: firstStep })
+  const { step } = symptom
+  const load =
+    step === undefined ? from : msg(isFirst === true ? 'finding.firstIn' : 'finding.alsoIn', { load: from, step })
   const worst = lastPart(after).map(symptom.valueOf)
   if (symptom.kind === 'silence') return msg('finding.knee.silence', { load })
   if (symptom.kind === 'errors') return msg('finding.knee.errors', { load, share: percent(mean(worst)) })

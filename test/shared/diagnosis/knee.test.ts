@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { diagnose } from '../../../src/shared/diagnosis/diagnose.ts'
 import { diagnoseSearch, type TestedRate } from '../../../src/shared/diagnosis/search.ts'
-import type { Responses } from '../../../src/shared/diagnosis/evidence/timeline.ts'
+import type { Responses, Second } from '../../../src/shared/diagnosis/evidence/timeline.ts'
+import { median } from '../../../src/shared/diagnosis/evidence/statistics.ts'
+import { randomOf } from '../../main/node/virtual-time.ts'
 import { KNEE, queueing, ramp, rulesOf, type Signals } from './timelines.ts'
 
 type Row = [string, Parameters<typeof ramp>[0]]
@@ -51,12 +53,27 @@ describe('the knee', () => {
     expect(diagnose({ ...timeline, unit: 'users' }).findings[0]?.text).toContain('rise from 11 virtual users')
   })
 
-  it('names a step only if it got slow before the others', () => {
+  it('calls a step the first only if it got slow before the others', () => {
     const text = (later: number): string | undefined =>
       diagnose(ramp((i) => ({ steps: { home: step(i < KNEE + later ? 5 : 900), pay: step(i < KNEE ? 50 : 900) } })))
         .findings[0]?.text
     expect(text(5)).toContain('from 150 req/s, first in "pay" (p50 from 50.0 ms to 900 ms)')
-    expect(text(0)).not.toContain('first in')
+    expect(text(0)).toContain('in "home" among other steps')
+  })
+
+  it('is not that of a step with a small part of the delay', () => {
+    const timeline = ramp((i) => ({ steps: { home: step(i < 8 ? 5 : 40), pay: step(i < KNEE ? 50 : 2000) } }))
+    expect(diagnose(timeline).findings[0]?.text).toContain('from 150 req/s, first in "pay"')
+  })
+
+  it('is not found in slow ramps with widely spread times and random failures', () => {
+    const random = randomOf(1)
+    const noisy = (i: number): Partial<Second> => {
+      const draws = (): number[] => Array.from({ length: i + 1 }, () => random())
+      const p50 = median(draws().map((draw) => -200 * Math.log(1 - draw)))
+      return { load: i + 1, p50, failed: draws().filter((draw) => draw < 0.15).length }
+    }
+    expect(Array.from({ length: 100 }, () => rulesOf(ramp(noisy))).flat()).toEqual([])
   })
 
   it.each<Row>([

@@ -11,8 +11,8 @@ export interface Knee {
   before: Second[]
   /** The overloaded seconds. */
   after: Second[]
-  /** Set if this step showed the symptom before all others. */
-  firstStep?: string
+  /** Whether the step of the symptom showed it before all others. */
+  isFirst?: boolean
 }
 
 const MIN_OVERLOAD = 4
@@ -29,15 +29,22 @@ export function findKnee(timeline: Timeline): Knee | null {
 export function earliest(knees: readonly Knee[], positionOf: (knee: Knee) => number, tolerance: number): Knee | null {
   // The tail rises first, but the median is what the means of the target can be compared with.
   const hasMedian = new Set(knees.filter(({ symptom }) => symptom.kind === 'p50').map(({ symptom }) => symptom.step))
+  // A step that loses a few milliseconds does not explain why another loses seconds.
+  const mostMs = highest(knees.map(addedMedianMs))
   const [first, ...others] = knees
+    .filter((knee) => !(addedMedianMs(knee) < mostMs / 20))
     .filter(({ symptom }) => symptom.kind !== 'p95' || !hasMedian.has(symptom.step))
     .sort((a, b) => positionOf(a) - positionOf(b))
   if (first === undefined) return null
   const { step } = first.symptom
-  const isAlone = others.every(
+  const isFirst = others.every(
     (other) => other.symptom.step === step || positionOf(other) > positionOf(first) + tolerance,
   )
-  return isAlone && step !== undefined ? { ...first, firstStep: step } : first
+  return { ...first, isFirst }
+}
+
+function addedMedianMs({ symptom: { kind, valueOf }, before, after }: Knee): number {
+  return kind === 'p50' ? median(lastPart(after).map(valueOf)) - median(before.map(valueOf)) : NaN
 }
 
 function kneeOf(all: readonly Second[], symptom: Symptom): Knee | null {

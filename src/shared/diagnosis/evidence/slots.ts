@@ -30,6 +30,17 @@ export function areHeldLonger(overload: Overload, { count }: Slots): boolean {
   return count > 2.5 * overload.healthyConcurrency + 1
 }
 
+/** Whether many more queries ran at once than the throughput needs. A request may send many, each only a little slower. */
+export function pileUp(overload: Overload, active: Watched): boolean {
+  const time = overload.beside(active, 'db.query_time')
+  const holdsMostRequests = active.after > 0.7 * overload.change(({ inFlight }) => inFlight).after
+  return (
+    roseTo(active, 5) &&
+    active.after > 2 * overload.healthyConcurrency &&
+    (time.index < 0 ? holdsMostRequests : gotSlower(time))
+  )
+}
+
 /**
  * The series of a time that grew enough to be the cause. Behind full slots a time stops growing, and the rest of the
  * delay is spent waiting for a slot.

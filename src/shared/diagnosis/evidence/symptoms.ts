@@ -17,7 +17,7 @@ export interface Symptom {
 /** With fewer responses in a second, p95 is just the slowest one. */
 const MIN_FOR_TAIL = 20
 const MIN_ADDED_MS = 20
-const MIN_FAILURES = 5
+const MIN_FAILURES = 8
 
 /** Each step is judged by itself. The times of the whole task also change with the mix of fast and slow steps. */
 export function symptomsOf({ seconds, unit }: Timeline): Symptom[] {
@@ -32,6 +32,10 @@ export function responsesIn(second: Second, step: string | undefined): Responses
   return step === undefined ? second : second.steps?.[step]
 }
 
+function completedIn(seconds: readonly Second[], step: string | undefined): number {
+  return sum(seconds.map((second) => responsesIn(second, step)?.completed))
+}
+
 function errors(step: string | undefined): Symptom {
   const failed = (second: Second): number => responsesIn(second, step)?.failed ?? NaN
   const valueOf = (second: Second): number => failed(second) / (responsesIn(second, step)?.completed ?? NaN)
@@ -39,8 +43,14 @@ function errors(step: string | undefined): Symptom {
     kind: 'errors',
     valueOf,
     limit: (usual) => 2 * usual + 0.02,
-    isClear: (before, after) =>
-      sum(after.map(failed)) >= MIN_FAILURES && mean(after.map(valueOf)) > 3 * mean(before.map(valueOf)) + 0.05,
+    isClear: (before, after) => {
+      const share = mean(after.map(valueOf))
+      // A few requests can all succeed by chance.
+      const expectedBefore = share * completedIn(before, step)
+      return (
+        Math.min(expectedBefore, sum(after.map(failed))) >= MIN_FAILURES && share > 3 * mean(before.map(valueOf)) + 0.05
+      )
+    },
   }
 }
 
@@ -54,7 +64,9 @@ function slowMedian(step: string | undefined, unit: Timeline['unit']): Symptom {
     isClear: (before, after) => {
       // Virtual users wait for each response, so overload may add little time, but costs throughput.
       const isFlat = unit === 'users' && perUser(after) < 0.6 * perUser(before)
-      return median(after.map(valueOf)) > 2 * median(before.map(valueOf)) + (isFlat ? 0 : MIN_ADDED_MS)
+      // A few responses can be fast by chance.
+      const factor = Math.max(2, 16 / Math.sqrt(completedIn(before, step)))
+      return median(after.map(valueOf)) > factor * median(before.map(valueOf)) + (isFlat ? 0 : MIN_ADDED_MS)
     },
   }
 }

@@ -7,6 +7,7 @@ export const findings = {
   'finding.fullStop': '{state}.',
   'finding.users': '{count} virtual users',
   'finding.firstIn': '{load}, first in "{step}"',
+  'finding.alsoIn': '{load}, in "{step}" among other steps',
   'finding.knee.slow': 'Response times rise from {load} ({percentile} from {before} to {after}).',
   'finding.knee.errors': 'Requests fail from {load} ({share} at the highest load).',
   'finding.knee.silence': 'The target stops answering from {load}.',
@@ -30,6 +31,8 @@ export const findings = {
   'finding.memoryLimit': '"{source}" was at its memory limit: it used {used} of {limit}.',
   'finding.openFiles': '"{source}" had {used} open files and sockets, with a limit of {limit}.',
   'finding.locks': 'Sessions of the database "{source}" waited for locks, at least {count} at the peak.',
+  'finding.locksOften':
+    'Up to {count} sessions piled up in the database "{source}", and {share} of its readings showed waits for locks.',
   'finding.database': 'The database queries of "{source}" took {after}, up from {before}.',
   'finding.databaseBusy': 'Queries piled up in the database "{source}": {after} ran at a time, up from {before}.',
   'finding.connectionLimit': 'The database "{source}" had {used} connections, with a limit of {limit}.',
