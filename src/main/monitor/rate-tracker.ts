@@ -12,32 +12,37 @@ const STALE_MS = 120_000
 
 /** Computes rates for each series by itself, because a sum would hide the reset of one counter. */
 export class RateTracker {
-  private previous = new Map<string, Map<string, Tracked>>()
+  private previous = new Map<string, Tracked[]>()
   private readonly discarded = new WeakSet<RawSeries>()
 
   next(scrape: Scrape, keep: (name: string, labels: Labels) => boolean): Metrics {
-    const present = new Map<string, Map<string, Tracked>>()
-    const metrics = new Map<string, RawSeries[]>()
+    const present = new Map<string, Tracked[]>()
     for (const [name, samples] of scrape.samples) {
-      const before = this.previous.get(name)
-      const tracked = new Map<string, Tracked>()
-      for (const sample of samples) {
-        if (!keep(name, sample.labels)) continue
-        const key = keyOf(sample.labels)
-        const last = before?.get(key)
-        tracked.set(key, advance(last && !this.discarded.has(last) ? last : undefined, sample, scrape.at))
-      }
-      present.set(name, tracked)
-      if (tracked.size > 0) metrics.set(name, [...tracked.values()])
+      const kept = samples.filter(({ labels }) => keep(name, labels))
+      if (kept.length > 0) present.set(name, this.track(this.previous.get(name) ?? [], kept, scrape.at))
     }
     this.previous = present
-    return metrics
+    return present
+  }
+
+  private track(before: readonly Tracked[], samples: readonly MetricSample[], now: number): Tracked[] {
+    const after = (last: Tracked | undefined, sample: MetricSample): Tracked =>
+      advance(last && !this.discarded.has(last) ? last : undefined, sample, now)
+    // Exporters usually list the same series in the same order, so none has to be looked up.
+    if (samples.every(({ labels }, index) => labels === before[index]?.labels))
+      return samples.map((sample, index) => after(before[index], sample))
+    const known = byLabels(before)
+    return Array.from(byLabels(samples), ([key, sample]) => after(known.get(key), sample))
   }
 
   /** The next rates of these series are gaps, because their present values are not real. */
   discard(series: readonly RawSeries[]): void {
     for (const one of series) this.discarded.add(one)
   }
+}
+
+function byLabels<T extends { labels: Labels }>(series: readonly T[]): Map<string, T> {
+  return new Map(series.map((one) => [keyOf(one.labels), one]))
 }
 
 /** The parser reuses its objects of labels from one scrape to the next. */

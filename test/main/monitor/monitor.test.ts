@@ -3,6 +3,8 @@ import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
+import { TooLarge } from '../../../src/main/monitor/limits.ts'
+import { reasonOf } from '../../../src/main/monitor/reason.ts'
 import { serve } from '../../support/answering-server.ts'
 import { certificates } from '../../support/certificates.ts'
 import { listen, monitorOf, valuesOf } from './monitored.ts'
@@ -64,6 +66,10 @@ describe('a faulty exporter', () => {
     expect((await monitor.read()).text).toContain('larger than 20 MB')
     expect(valuesOf(await monitor.read())).toEqual(VALUES)
     expect(monitor.intervalMs).toBe(1000)
+  })
+
+  test('that is too large is called so, even if the time was up meanwhile', () => {
+    expect(reasonOf(new TooLarge('too large'), AbortSignal.abort())).toBe('too large')
   })
 
   test('that closes an idle connection as it is used again causes no gap', async () => {
