@@ -16,7 +16,7 @@ import type { Fields } from '../task-files/sources/task-source.ts'
 import { looksLikeTask } from './find-files.ts'
 import { encodedLike, inside, readInside } from './folder-files.ts'
 import { listedSpec, sourceOf, UNKNOWN_LOAD, type OpenedFile } from './read-file.ts'
-import { only, without, withoutRepeats } from './task-parts.ts'
+import { only, usedEnvNames, without, withoutRepeats } from './task-parts.ts'
 import { withoutSecrets } from './task-secrets.ts'
 import { formatOf, write, type Writing, type Written } from './write-task.ts'
 import { fieldsOf } from '../../shared/environments/task-urls.ts'
@@ -98,7 +98,10 @@ async function writeSettings(
   if (ofTransport.length === 0) delete changed['transport']
   else changed['transport'] = only(transport, ...ofTransport, ...Object.keys(fieldsOf(written['transport'])))
   const { task: settings, secrets } = withoutSecrets(changed, written)
-  secrets.env = { ...spec.env, ...spec.script.env, ...secrets.env }
+  const used = Object.entries(spec.env ?? {}).filter(
+    ([name, value]) => value !== '' && usedEnvNames(after).includes(name),
+  )
+  secrets.env = { ...Object.fromEntries(used), ...spec.script.env, ...secrets.env }
   const hasTaskFile = file !== null && file.path !== main
   const isListed = file !== null || looksLikeTask(main, spec.script.modules[spec.script.file] ?? '')
   if (Object.keys(settings).length === 0 && isListed) return { path: file?.path ?? main, secrets }

@@ -24,6 +24,9 @@ export function parseWrittenTask(input: unknown, environments: readonly Environm
   const examples = exampleValues(environments)
   const added: Record<VariableKind, Fields> = { vars: {}, env: {} }
   for (const [kind, name] of undefinedVariables(written)) if (examples.has(name)) added[kind][name] = examples.get(name)
+  // Monitors keep the variables in their hosts, so they are checked with the values of the task.
+  for (const [kind, name] of undefinedVariables({ monitors: written['monitors'] }))
+    if (fieldsOf(written[kind])[name] === '' && examples.has(name)) added[kind][name] = examples.get(name)
   const forHosts = (kind: VariableKind): Fields =>
     Object.fromEntries(
       Object.entries(fieldsOf(written[kind]))
@@ -34,7 +37,10 @@ export function parseWrittenTask(input: unknown, environments: readonly Environm
   if (!parsed.ok) return parsed
   const spec = withWrittenUrls(parsed.value, written)
   const own = (kind: VariableKind): Record<string, string> | undefined => {
-    const entries = Object.entries(spec[kind] ?? {}).filter(([name]) => !Object.hasOwn(added[kind], name))
+    const entries = Object.entries(spec[kind] ?? {}).flatMap(([name, value]): [string, string][] => {
+      if (!Object.hasOwn(added[kind], name)) return [[name, value]]
+      return Object.hasOwn(fieldsOf(written[kind]), name) ? [[name, '']] : []
+    })
     return entries.length === 0 ? undefined : Object.fromEntries(entries)
   }
   return { ...parsed, value: defined<TaskSpec>({ ...spec, vars: own('vars'), env: own('env') }) }

@@ -64,3 +64,10 @@ test('the public host of a monitor needs consent, but not that of the nodes that
   await guardTargets(resolve)(spec, ['db.example'])
   await nodeGuard(async () => [], resolve)(spec)
 })
+
+test('a run of one scenario keeps the monitors and their thresholds', async () => {
+  const fields = { monitors: [{ name: 'db', url }], thresholds: ['db: monitor.host.cpu.max<80%'] }
+  const { root } = await openProject({ 'a.json': JSON.stringify({ scenarios: { a: task, b: task }, ...fields }) })
+  const { spec } = await readTask(join(root, 'a.json'), { keepalive: true, color: false, scenario: 'a' }, entries)
+  expect(spec).toMatchObject(fields)
+})

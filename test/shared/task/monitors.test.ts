@@ -89,6 +89,7 @@ describe('the monitors of a task', () => {
 test('tracing is a switch, or has a share and a link', () => {
   const read = (tracing: unknown): unknown => requireTaskSpec({ ...task, tracing }).tracing
   expect([true, false, { sampled: '7%' }].map(read)).toEqual([{}, undefined, { sampled: 0.07 }])
+  expect(taskCommand(requireTaskSpec({ ...task, tracing: true }))).toContain('--traceparent')
   expect(() => read({ sampled: 10 })).toThrow('tracing.sampled')
   for (const link of ['javascript:{traceId}', url]) expect(() => read({ link })).toThrow('tracing.link')
 })
@@ -173,4 +174,11 @@ test('the monitors in the file of the environments name secrets, but do not cont
   expect(() => read({ auth: { type: 'bearer', token: 'a' } })).toThrow('qa.monitors[0].auth.token')
   expect(() => read({ headers: { authorization: 'a' } })).toThrow('cannot store this secret')
   expect(() => read({ url: '' })).toThrow('monitors[0].url')
+})
+
+test('the address of a monitor can be a variable that only an environment gives a value', () => {
+  const environment = { name: 'qa', variables: { DB: url } }
+  const saved = requireParsed(parseWrittenTask({ ...task, env: { DB: '' }, monitors: ['{{env.DB}}'] }, [environment]))
+  expect(saved.env).toEqual({ DB: '' })
+  expect(filledMonitors(applyEnvironment(saved, environment))).toEqual([{ name: 'DB', url }])
 })

@@ -23,7 +23,12 @@ export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: 
     throw new AppError('bad-input', `The task has no scenario ${name}.`, { hint: didYouMean(name, names) })
   const { startAfter: _, ...load } = chosen.spec.load
   const ofTask = spec.thresholds.flatMap((expression) => forScenario(expression, { name, load }, names, notes))
-  const alone = { ...chosen.spec, load, thresholds: [...new Set([...chosen.spec.thresholds, ...ofTask])] }
+  const alone = {
+    ...chosen.spec,
+    load,
+    ...(spec.monitors && { monitors: spec.monitors }),
+    thresholds: [...new Set([...chosen.spec.thresholds, ...ofTask])],
+  }
   if (alone.script === undefined) return alone
   const { wholeThresholds: __, ...script } = alone.script
   return { ...alone, script }

@@ -15,7 +15,7 @@ const SWITCHES = [
 const SUPPORTED = {
   // The command reads `env` from its environment. `cookies` and `stepOrder` have no effect without steps.
   task: new Set(
-    'schema name request load transport checks thresholds abortOnFail tags vars env cookies stepOrder monitors'.split(
+    'schema name request load transport checks thresholds abortOnFail tags vars env cookies stepOrder monitors tracing'.split(
       ' ',
     ),
   ),
@@ -38,6 +38,7 @@ export function taskCommand(spec: TaskSpec, shell: Shell = 'posix'): string | nu
   const parts = request.multipart?.map(partText) ?? []
   const fields = fieldsOf(request.form ?? {})
   const hasNoFlags =
+    spec.tracing?.sampled !== undefined ||
     (transport.proxy !== undefined && (transport.noProxy ?? []).length > 0) ||
     fields.some(([name]) => name === '' || name.includes('=')) ||
     (request.form !== undefined && fields.length === 0) ||
@@ -76,6 +77,8 @@ export function taskCommand(spec: TaskSpec, shell: Shell = 'posix'): string | nu
     ...Object.entries(vars ?? {}).map(([key, value]) => ['--var', `${key}=${value}`] as const),
     ...Object.entries(spec.tags).map(([key, value]) => ['--tag', `${key}=${value}`] as const),
     ...(spec.monitors ?? []).map((one) => ['--monitor', `${one.name}=${one.url}`] as const),
+    ...(spec.tracing === undefined ? [] : [['--traceparent'] as const]),
+    ...valued('--trace-link', spec.tracing?.link),
     ...checks.map((check) => ['--check', check] as const),
     ...thresholds.map((threshold) => ['--threshold', threshold] as const),
     ...(spec.abortOnFail === true ? [['--abort-on-fail'] as const] : []),

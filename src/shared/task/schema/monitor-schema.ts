@@ -29,13 +29,14 @@ import { readPem, transportObject, withSeparateKey } from './transport-schema.ts
 const MAX_LABELS = 20
 const MAX_TEXT = 2000
 const TEXTS_META = { type: 'object', additionalProperties: { type: ['string', 'number', 'boolean'] } }
+const METRICS_URL = 'http://localhost:9100/metrics'
 const TRACE_LINK = 'http://localhost:16686/trace/{traceId}'
 
 export const MONITOR_URL_META = {
   type: 'string',
   minLength: 1,
   description: 'Address that returns Prometheus or OpenMetrics text, or that of a Prometheus server.',
-  examples: ['http://localhost:9100/metrics'],
+  examples: [METRICS_URL],
 }
 
 const seriesObject = z.strictObject({
@@ -147,7 +148,8 @@ function readUrl(value: unknown, refuse: Refuse): string | undefined {
   if (/^[^@]*\{\{[^@]*$/.test(hostPart(text))) return readLine('url', MAX_TEXT)(text, refuse)
   const variables = maskVariables(text)
   const read = readTargetUrl(variables.text)
-  return read.ok ? variables.restore(read.url) : refuse(read.message, read.hint)
+  if (read.ok) return variables.restore(read.url)
+  return refuse(read.message, text === '' ? msg('monitors.example', { example: METRICS_URL }) : read.hint)
 }
 
 function readLabels(value: unknown, refuse: Refuse): Record<string, string> | undefined {
