@@ -100,7 +100,10 @@ class IterationRecorder implements IterationSink {
     return checks.refusesStatus(status) && this.#recorder.wantsSample(status, `${name}: ${statusText(status)}`)
   }
 
-  sent({ dueAt, sentAt: before, stepDueAt, stepSentAt }: Iteration, sentAt: number, bytes: number): void {
+  sent(iteration: Iteration, sentAt: number, bytes: number): void {
+    const { dueAt, sentAt: before, stepDueAt, stepSentAt } = iteration
+    const { secrets } = this.#steps[iteration.step]!
+    for (let i = 0; i < secrets.length; i++) iteration.sentSecrets[i] = iteration.values[secrets[i]!]
     if (before === 0) return this.#recorder.sent(dueAt, sentAt, bytes)
     this.#recorder.sentFurther(dueAt, sentAt, bytes)
     // Redirects are part of their step.
@@ -213,6 +216,7 @@ class IterationRecorder implements IterationSink {
   #keep(iteration: Iteration, now: number): void {
     const { step, stepDueAt, stepStatus, values } = iteration
     const { name, request, url, secrets } = this.#steps[step]!
+    const extracted = [...iteration.sentSecrets, ...secrets.map((place) => values[place])]
     this.#recorder
       .tallyFor(iteration.dueAt)
       .tracing.keep(step, name, iteration.details, {
@@ -224,7 +228,7 @@ class IterationRecorder implements IterationSink {
         status: stepStatus,
         failed: iteration.failure !== null,
         written: { method: request.method, url },
-        secrets: [...this.#recorder.rowSecrets(iteration.n), ...secretsOfValues(secrets.map((place) => values[place]))],
+        secrets: [...this.#recorder.rowSecrets(iteration.n), ...secretsOfValues(extracted)],
       })
   }
 

@@ -91,6 +91,8 @@ export class Iteration {
   redirects = 0
   /** Of the last request of the step. */
   readonly details = new ExchangeDetails()
+  /** The secret values when the step was sent. Its response may replace them. */
+  readonly sentSecrets: (string | null | undefined)[] = []
 
   constructor(slot: number) {
     this.slot = slot

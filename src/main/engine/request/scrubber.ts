@@ -76,12 +76,13 @@ export function secretsOfValues(values: readonly (string | null | undefined)[]):
 }
 
 export function scrubberFor(secrets: () => string[], tokens = (): readonly string[] => NO_TOKENS): Scrub {
-  // Built on first use: most runs keep no sample.
+  // Built on first use, because many scrubbers are never used.
   let known: Spellings[] | null = null
   let present = { texts: NO_TOKENS, spellings: [] as Spellings[] }
   return (text, isCut = false) => {
     known ??= spellingsOf(secrets())
-    if (present.texts !== tokens()) present = { texts: tokens(), spellings: spellingsOf([...tokens()]) }
+    if (tokens().some((token, i) => token !== present.texts[i]))
+      present = { texts: [...tokens()], spellings: spellingsOf(tokens()) }
     return [...known, ...present.spellings].reduce((clean, spellings) => spellings.maskIn(clean, isCut), text)
   }
 }

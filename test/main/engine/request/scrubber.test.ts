@@ -92,3 +92,11 @@ describe('masking secrets in responses', () => {
     expect(scrub('anything', true, {})).toBe('anything')
   })
 })
+
+test('an access token that is renewed after the first use is masked', () => {
+  const tokens = ['first-token']
+  const clean = scrubberOf(specOf({}), () => tokens)
+  expect(clean('first-token')).toBe('•••')
+  tokens.unshift('second-token')
+  expect(clean('first-token second-token')).toBe('••• •••')
+})
