@@ -5,7 +5,6 @@ import { TranslatableError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/scrape.ts'
 import type { MonitorSpec } from '../../shared/task/monitor.ts'
 import { secureContextOf } from '../engine/transport/common/tls-context.ts'
-import { VERSION } from '../version.ts'
 import { MAX_MEGABYTES, TooLarge } from './limits.ts'
 
 export interface MonitorRequest {
@@ -87,7 +86,7 @@ function exchange(
   const headers = {
     accept,
     'accept-encoding': 'gzip',
-    'user-agent': `stampede/${VERSION}`,
+    'user-agent': 'stampede',
     ...(form === undefined ? {} : { 'content-type': 'application/x-www-form-urlencoded' }),
     ...ownHeaders,
   }
