@@ -1,7 +1,7 @@
 import { OWN_FAULTS } from '../../errors.ts'
 import type { LoadCurve } from '../../results/diagnosis.ts'
 import type { SeriesInfo } from '../../results/monitoring.ts'
-import type { Point, Summary } from '../../results/summary.ts'
+import { MAX_STEPS_PER_POINT, type Point, type Summary } from '../../results/summary.ts'
 import { stepsIn } from '../../results/views/step-seconds.ts'
 import { sum } from './statistics.ts'
 
@@ -37,13 +37,15 @@ export interface LoadAxis {
   loadOf: (point: Point) => number
 }
 
-/** Longer runs are sampled, which bounds the time that a diagnosis takes. */
+/** Longer runs are sampled, and those with many steps sooner. That bounds the time that a diagnosis takes. */
 export const MAX_SECONDS = 3600
 
 export function timelineOf(summary: Summary, { unit, loadOf }: LoadAxis): Timeline {
   const endMs = summary.events.find(({ kind, detail }) => kind === 'stop-requested' && !('scenario' in detail))?.atMs
   const points = summary.points.filter(({ warmup, atMs }) => !warmup && atMs <= (endMs ?? summary.run.durationMs))
-  const stride = Math.ceil(points.length / MAX_SECONDS)
+  const middle = points[points.length >> 1]
+  const weight = Math.max(1, (middle === undefined ? 0 : stepsIn(middle, false).length) / MAX_STEPS_PER_POINT)
+  const stride = Math.ceil((weight * points.length) / MAX_SECONDS)
   const seconds = points
     .filter((_, i) => i % stride === 0)
     .map((point) => ({ ...secondOf(point, loadOf(point)), ...stepsOf(point, summary) }))
