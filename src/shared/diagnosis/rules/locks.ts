@@ -22,13 +22,14 @@ export const locks: Rule = {
       const isSlow = pileUp(overload, active) || (waits.low >= 1 && gotSlower(queries))
       if (!isMost && !(isFrequent && isSlow)) return []
       return {
-        sentence: isMost
-          ? msg('finding.locks', { source: waits.source, count: count(waits.max) })
-          : msg('finding.locksOften', {
-              source: waits.source,
-              share: percent(seenIn(overload.knee.after)),
-              count: count(active.max),
-            }),
+        sentence:
+          isMost || active.index < 0
+            ? msg('finding.locks', { source: waits.source, count: count(waits.max) })
+            : msg('finding.locksOften', {
+                source: waits.source,
+                share: percent(seenIn(overload.knee.after)),
+                count: count(active.max),
+              }),
         evidence: [waits, active],
       }
     }),
