@@ -24,6 +24,7 @@ import { unknown } from './rules/unknown.ts'
 import { workers } from './rules/workers.ts'
 import { mean, median } from './evidence/statistics.ts'
 import type { Second, Timeline } from './evidence/timeline.ts'
+import { busiestCore } from './rules/busiest-core.ts'
 
 export const MAX_FINDINGS = 3
 
@@ -45,6 +46,7 @@ const RULES: readonly Rule[] = [
   queue,
   downstream,
   serverTiming,
+  busiestCore,
   lateRefusals,
   unknown,
 ]

@@ -11,13 +11,21 @@ const FOLDER = new URL('recorded/', import.meta.url)
  * `node scripts/findings-fixture.ts RESULT.json NAME`.
  */
 const RUNS: [name: string, rules: string[], partOfText: string][] = [
+  ['dokuwiki-fpm-children', ['workers'], 'All workers of "php" (1) were busy'],
   ['dokuwiki-limit-req', ['refusals'], 'with status 503'],
-  ['gitea-pgbouncer-pool', ['pool'], '(2) were in use and up to 195 requests waited'],
+  ['gitea-one-core', ['busiest-core'], 'One CPU core of "host"'],
+  ['gitea-pgbouncer-pool', ['pool'], '(2) were in use and up to 236 requests waited'],
   ['gitea-row-lock', ['locks'], 'first in "rename label"'],
-  ['hotrod-customer-service', ['downstream'], '"hotrod / customer" took 1.45 s'],
-  // Other programs left it less than a third of its core.
-  ['node-red-one-core', ['event-loop'], 'too little CPU'],
+  ['hotrod-customer-service', ['downstream'], '"hotrod / customer" took 1.54 s'],
+  ['httpbin-apache-workers', ['workers'], 'All workers of "apache" (8) were busy'],
+  ['node-red-one-core', ['one-core'], 'from 43% to 100% of a core'],
+  // Other programs kept the host's CPU busy. Node-RED got less than a third of its core.
+  ['gitea-row-lock-busy-host', ['locks'], 'first in "rename label"'],
+  ['node-red-one-core-busy-host', ['event-loop'], 'too little CPU'],
 ]
+
+/** The same services without a limit, or below it. */
+const HEALTHY = readdirSync(FOLDER).flatMap((file) => /^healthy-[\w-]+/.exec(file) ?? [])
 
 const read = (name: string): Timeline => JSON.parse(readFileSync(new URL(`${name}.json`, FOLDER), 'utf8')) as Timeline
 
@@ -33,7 +41,13 @@ describe('recorded runs of real services', () => {
     expect(rulesOf({ ...timeline, seconds: timeline.seconds.filter(({ atMs }) => atMs < kneeMs) })).toEqual([])
   })
 
+  it.each(HEALTHY)('%s gives no finding', (name) => {
+    expect(rulesOf(read(name))).toEqual([])
+  })
+
   it('are all in the table', () => {
-    expect(readdirSync(FOLDER).sort()).toEqual(RUNS.map(([name]) => `${name}.json`).sort())
+    expect(readdirSync(FOLDER).sort()).toEqual(
+      [...RUNS.map(([name]) => name), ...HEALTHY].map((name) => `${name}.json`).sort(),
+    )
   })
 })

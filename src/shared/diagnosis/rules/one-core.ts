@@ -1,4 +1,3 @@
-import { percent } from '../../format.ts'
 import { msg } from '../../messages/en/findings.ts'
 import { reached } from '../evidence/overload.ts'
 import type { Rule } from './rule.ts'
@@ -19,7 +18,12 @@ export const oneCore: Rule = {
         cpu.after <= 1.08 &&
         overload.all('host.busiest_core').some((core) => reached(core, 1, 0.97))
       if (!staysAtOne && !(needsOne && (isLagging || fillsCore))) return []
-      const figures = { source: cpu.source, before: percent(cpu.before), after: percent(cpu.after) }
+      const figures = { source: cpu.source, before: ofCore(cpu.before), after: ofCore(cpu.after) }
       return { sentence: msg('finding.oneCore', figures), evidence: [cpu, lag] }
     }),
+}
+
+/** Helper threads can take a process above 100 %. */
+function ofCore(cores: number): string {
+  return Number.isNaN(cores) ? '–' : `${Math.round(100 * cores)}%`
 }

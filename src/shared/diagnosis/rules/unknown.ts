@@ -8,7 +8,11 @@ import { TOTAL_TIME } from './server-timing.ts'
 
 /** For each area its signal, and when a series is clearly fine. Between that and a finding, nothing is claimed. */
 const AREAS = [
-  ['hostCpu', 'host.cpu', ({ after }) => after < 0.75],
+  [
+    'hostCpu',
+    'host.cpu',
+    (cpu, overload) => cpu.after < 0.75 && !(overload.beside(cpu, 'host.busiest_core').after > 0.9),
+  ],
   ['processCpu', 'process.cpu', ({ after }) => after < 0.2],
   ['pool', 'pool.waiting', ({ max }) => max < 1],
   ['workers', 'workers.busy', (busy, overload) => busy.max < 0.8 * overload.beside(busy, 'workers.size').after],

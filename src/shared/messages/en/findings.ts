@@ -21,6 +21,8 @@ export const findings = {
   'finding.refusals': 'The target refused {share} of the requests from then on, with status {status}.',
   'finding.throttled': '"{source}" was throttled by its CPU limit in {share} of the periods.',
   'finding.cpuLimit': '"{source}" was at its CPU limit: it used {used} cores of {limit}.',
+  'finding.busiestCore':
+    'One CPU core of "{source}" was fully used, up from {before}, while the whole host was at {whole}.',
   'finding.oneCore': '"{source}" was limited by one CPU core: its usage went from {before} to {after} of a core.',
   'finding.hostCpu': 'The host "{source}" ran out of CPU: its usage rose from {before} to {after}.',
   'finding.disk': 'A disk of "{source}" was busy {after} of the time, up from {before}.',

@@ -20,6 +20,7 @@ export const findings: Record<keyof typeof english, string> = {
   'finding.refusals': '此后被测服务以状态码 {status} 拒绝了 {share} 的请求。',
   'finding.throttled': '“{source}”在 {share} 的周期内因 CPU 限额被节流。',
   'finding.cpuLimit': '“{source}”达到 CPU 上限：已用 {used} 核，上限 {limit} 核。',
+  'finding.busiestCore': '“{source}”的一个 CPU 核心已用满（此前为 {before}），而整机使用率为 {whole}。',
   'finding.oneCore': '“{source}”受限于单个 CPU 核心：单核使用率从 {before} 变为 {after}。',
   'finding.hostCpu': '主机“{source}”的 CPU 已耗尽：使用率从 {before} 升至 {after}。',
   'finding.disk': '“{source}”的磁盘繁忙时间占比从 {before} 升至 {after}。',
