@@ -251,7 +251,7 @@ async function openContext(options: AppOptions): Promise<Context> {
 }
 
 function apiParts(
-  { options, hub, backend, tasks, background, secrets, allowedHosts, stages }: Context,
+  { options, hub, board, backend, tasks, background, secrets, allowedHosts, stages }: Context,
   nodeId: string,
   demo: DemoTargets,
   others: OtherProcesses | null,
@@ -265,7 +265,7 @@ function apiParts(
     cluster,
     live,
     viewOfOtherProcess: (runId) => others?.view(runId) ?? null,
-    ...environmentParts({ options, hub, backend, secrets }),
+    ...environmentParts({ options, hub, board, backend, secrets }),
     settings: local,
     thisNode: { id: nodeId, mode, address, namespace, secured },
     capabilities: capabilitiesOf(options.host ?? 'console', secrets),
@@ -311,9 +311,13 @@ function apiParts(
 function environmentParts({
   options,
   hub,
+  board,
   backend,
   secrets,
-}: Pick<Context, 'options' | 'hub' | 'backend' | 'secrets'>): Pick<ApiParts, 'environmentStore' | 'environments'> {
+}: Pick<Context, 'options' | 'hub' | 'board' | 'backend' | 'secrets'>): Pick<
+  ApiParts,
+  'environmentStore' | 'environments'
+> {
   const environmentStore = new Environments({
     settings: backend.local,
     secrets,
@@ -322,7 +326,9 @@ function environmentParts({
   })
   return {
     environmentStore,
-    environments: taskEnvironments(environmentStore, options.entries.process, options.environment),
+    environments: taskEnvironments(environmentStore, options.entries.process, options.environment, (text) =>
+      board.notify('warn', text),
+    ),
   }
 }
 

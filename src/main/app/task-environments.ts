@@ -8,6 +8,8 @@ import type { TaskSpec } from '../../shared/task/task.ts'
 import type { TaskEnvironments } from '../api/environment-commands.ts'
 import type { Environments } from './environments.ts'
 import { copyLocalParts } from '../task-files/scripts/local-scripts.ts'
+import type { Message } from '../../shared/messages/message.ts'
+import { msg as monitorMsg } from '../../shared/messages/en/monitor-fields.ts'
 
 /**
  * Applies environments to the tasks that are started or tried.
@@ -18,6 +20,7 @@ export function taskEnvironments(
   store: Environments | null,
   process: URL,
   fallback: ResolvedEnvironment | null = null,
+  warn?: (text: Message) => void,
 ): TaskEnvironments {
   return {
     known: async () => (await store?.all().catch(() => null)) ?? [],
@@ -29,6 +32,9 @@ export function taskEnvironments(
       const reread = await withScriptOptions(saved, environment, process)
       const spec = reread === saved ? applied : applyEnvironment(reread, environment)
       copyLocalParts(saved, spec)
+      const kept = new Set(spec.monitors?.map((monitor) => monitor.name))
+      for (const monitor of saved.monitors ?? [])
+        if (!kept.has(monitor.name)) warn?.(monitorMsg('monitors.leftOut', { name: monitor.name }))
       return { spec, environment: environment.name }
     },
   }

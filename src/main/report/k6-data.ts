@@ -3,7 +3,7 @@ import type { Distribution, MetricResult, StepResult, Summary } from '../../shar
 import { ITERATION_DURATION } from '../../shared/results/counting/iterations.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { scenarioName, SCRIPT_METHOD } from '../../shared/task/script.ts'
-import type { Threshold } from '../../shared/task/thresholds/threshold.ts'
+import { formatMetric, type Threshold } from '../../shared/task/thresholds/threshold.ts'
 import { parseThreshold } from '../../shared/task/thresholds/threshold-parser.ts'
 import { checkGroupsOf, exportedGroup, type CheckGroup } from './check-groups.ts'
 import { responsesWithStatus } from './k6-statuses.ts'
@@ -11,6 +11,7 @@ import { withScriptValues, withWrittenNames, type K6Metric } from './k6-script-d
 import { withoutScenario, withScenario } from '../../shared/task/thresholds/scenario-thresholds.ts'
 import { initialGauges, usersIn } from '../../shared/results/counting/user-gauges.ts'
 import { parseTaggedMetric } from '../../shared/task/thresholds/tagged-metric.ts'
+import { seriesThresholdOf } from '../../shared/task/thresholds/series-threshold.ts'
 
 /** The results of a run or of one of its scenarios. */
 type Results = Omit<Summary, 'schema' | 'version' | 'points' | 'nodes'>
@@ -44,8 +45,26 @@ export function k6DataOf(summary: Summary, spec: TaskSpec | null = null): K6Data
       noColor: true,
     },
     state: { isStdOutTTY: false, isStdErrTTY: false, testRunDurationMs: summary.run.durationMs },
-    metrics: withWrittenNames(metrics, thresholds, only),
+    metrics: { ...withWrittenNames(metrics, thresholds, only), ...monitoredGauges(summary) },
   }
+}
+
+/** A gauge for each threshold on a monitored series, so that a tool which reads this format sees it fail. */
+function monitoredGauges({ thresholds }: Summary): K6Data['metrics'] {
+  const gauges: K6Data['metrics'] = {}
+  for (const { expression, ok, value } of thresholds) {
+    const threshold = seriesThresholdOf(expression)
+    if (threshold === null) continue
+    const name = formatMetric(threshold)
+    const values = { value: value ?? 0, min: value ?? 0, max: value ?? 0 }
+    gauges[name] = {
+      type: 'gauge',
+      contains: 'default',
+      values,
+      thresholds: { ...gauges[name]?.thresholds, [expression]: { ok } },
+    }
+  }
+  return gauges
 }
 
 /**

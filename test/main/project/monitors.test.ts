@@ -6,6 +6,7 @@ import { readTask } from '../../../src/main/task-files/read-task.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { entries } from '../../support/entries.ts'
 import { openProject } from '../../support/project-folder.ts'
+import { taskEnvironments } from '../../../src/main/app/task-environments.ts'
 
 const url = 'http://db.test/metrics'
 const auth = { type: 'bearer', token: 's3cret' } as const
@@ -70,4 +71,13 @@ test('a run of one scenario keeps the monitors and their thresholds', async () =
   const { root } = await openProject({ 'a.json': JSON.stringify({ scenarios: { a: task, b: task }, ...fields }) })
   const { spec } = await readTask(join(root, 'a.json'), { keepalive: true, color: false, scenario: 'a' }, entries)
   expect(spec).toMatchObject(fields)
+})
+
+test('a saved task warns of a monitor that cannot follow it into an environment', async () => {
+  const warnings: string[] = []
+  const environments = taskEnvironments(null, entries.process, { name: 'qa', target: 'http://qa.test' }, ({ text }) =>
+    warnings.push(text),
+  )
+  await environments.apply(requireTaskSpec({ ...task, monitors: ['shop.test:9100/m', { name: 'db', url }] }))
+  expect(warnings).toEqual([expect.stringContaining('"db" is left out')])
 })

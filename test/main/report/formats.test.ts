@@ -181,3 +181,14 @@ test.each(['md', 'html'] as const)(
     expect(await shown({ health, ledger, errors: [] })).not.toMatch(/were fast enough|There were no errors/)
   },
 )
+
+test('the format of k6 has the thresholds on monitored series', async () => {
+  const expression = 'monitor.host.cpu.mean<80%'
+  const thresholds = [{ expression, value: 93, unit: '%' as const, ok: false, failingSinceMs: 0 }]
+  const { metrics } = JSON.parse(await exportAs('k6', { thresholds }))
+  expect(Object.keys(metrics).filter((name) => metrics[name].thresholds)).toEqual(['monitor.host.cpu.mean'])
+  expect(metrics['monitor.host.cpu.mean']).toMatchObject({
+    values: { value: 93 },
+    thresholds: { [expression]: { ok: false } },
+  })
+})

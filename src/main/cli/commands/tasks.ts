@@ -24,6 +24,7 @@ import {
 import { taskOf } from '../../task-files/read-task.ts'
 import type { Entries } from '../../app/single-run/open-app.ts'
 import { withEnvironment } from '../../app/single-run/chosen-environment.ts'
+import { warn } from '../../app/cluster-config.ts'
 
 export interface RateFlags extends StoreFlags {
   /** Name of the only scenario to change. */
@@ -83,7 +84,7 @@ export async function create(
 export async function start(id: string, given: StoreFlags, entries: Entries): Promise<number> {
   const flags = await withEnvironment(given)
   const { taskEnvironments } = await import('../../app/task-environments.ts')
-  const environments = taskEnvironments(null, entries.process, flags.resolvedEnvironment)
+  const environments = taskEnvironments(null, entries.process, flags.resolvedEnvironment, warn)
   const started = await withAccess({ ...flags, environments }, async ({ store, cluster, commands }) => {
     const task = await findTask(store, id)
     if (cluster === null || commands === null) return task.id
