@@ -47,7 +47,16 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
     app: 'all',
     'task-files': 'all',
   },
-  project: { shared: 'all', data: 'all', proto: 'all', script: 'all', backend: 'all', api: 'all', 'task-files': 'all' },
+  project: {
+    content: 'all',
+    shared: 'all',
+    data: 'all',
+    proto: 'all',
+    script: 'all',
+    backend: 'all',
+    api: 'all',
+    'task-files': 'all',
+  },
   app: {
     monitor: 'all',
     project: 'all',

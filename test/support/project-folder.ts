@@ -10,10 +10,10 @@ import { entries } from './entries.ts'
 import { until } from './until.ts'
 
 /** An app with an open project folder that has these files. `../name` is a file beside the folder. */
-export async function openProject(files: Record<string, string> = {}) {
+export async function openProject(files: Record<string, string | Buffer> = {}) {
   const temporary = temporaryFolder()
   const [root, dataDir] = [join(temporary.path, 'project'), join(temporary.path, 'data')]
-  const write = (path: string, text: string): void => {
+  const write = (path: string, text: string | Buffer): void => {
     mkdirSync(dirname(join(root, path)), { recursive: true })
     writeFileSync(join(root, path), text)
   }

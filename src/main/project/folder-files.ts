@@ -92,11 +92,3 @@ export function numberedPath(path: string, fits: (path: string) => boolean): str
 export function isFree(root: string, path: string): boolean {
   return fs.lstatSync(resolve(root, path), { throwIfNoEntry: false }) === undefined
 }
-
-/** Encodes a text with the byte order mark and the line ends of the file that it replaces. */
-export function encodedLike(former: Buffer | null, text: string): Buffer {
-  const encoding = former?.[0] === 0xff && former[1] === 0xfe ? 'utf16le' : 'utf8'
-  const old = former?.toString(encoding) ?? ''
-  const lines = old.includes('\r\n') && !text.includes('\r') ? text.replaceAll('\n', '\r\n') : text
-  return Buffer.from(old.startsWith('\uFEFF') ? `\uFEFF${lines}` : lines, encoding)
-}

@@ -1,5 +1,6 @@
-import { renameSync, rmSync, statSync, symlinkSync } from 'node:fs'
+import { readFileSync, renameSync, rmSync, statSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
+import iconv from 'iconv-lite'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { readTask } from '../../../src/main/task-files/read-task.ts'
 import { MASK } from '../../../src/shared/task/masking.ts'
@@ -43,6 +44,27 @@ describe('a project folder', () => {
       'only the scenario smoke',
     )
     expect(files()).toEqual([])
+  })
+
+  test.each([
+    ['windows-1252', '# Größe der Bestellung\n'],
+    ['gbk', '# 这是商店的压力测试\n'],
+    ['utf-16le', '\uFEFF# Größe\n'],
+    ['utf-16be', '\uFEFF# Größe\n'],
+  ])('keeps the encoding %s', async (encoding, comment) => {
+    const { get, save, root } = await openProject({ 'shop.yaml': iconv.encode(comment + SHOP, encoding) })
+    const saved = await save(await get('shop.yaml'), { name: 'store' })
+    expect(readFileSync(join(root, 'shop.yaml'))).toEqual(
+      iconv.encode(comment + SHOP.replace('shop', 'store'), encoding),
+    )
+    expect((await save(saved, { name: '가게' })).spec.name).toBe('가게')
+  })
+
+  test('does not save a file of which it could not read all characters', async () => {
+    const bytes = Buffer.concat([Buffer.from('# Größe '), Buffer.of(0xff), Buffer.from(`\n${SHOP}`)])
+    const { get, save, root } = await openProject({ 'shop.yaml': bytes })
+    await expect(save(await get('shop.yaml'), { name: 'store' })).rejects.toThrow('would lose characters')
+    expect(readFileSync(join(root, 'shop.yaml'))).toEqual(bytes)
   })
 
   test('keeps comments, CRLF and the byte order mark, and replaces the file in one step', async () => {

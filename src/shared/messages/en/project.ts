@@ -15,6 +15,7 @@ export const project = {
   'project.oneScenario':
     'This task executes only the scenario {scenario} of its script. As a file, it would execute all of them.',
   'project.allScenarios': 'Import the whole script instead.',
+  'project.encodingUnknown': 'Saving would lose characters that could not be read. Convert the file to UTF-8 first.',
   'project.exists': '{path} already exists with other content.',
   'project.notWritten': '{path} cannot be written: {reason}.',
   'project.reserved': '{path} belongs to another program, so it is not changed.',

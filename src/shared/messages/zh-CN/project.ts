@@ -12,6 +12,7 @@ export const project: Record<keyof typeof english, string> = {
   'project.gone': '此任务的文件不在打开的文件夹中。',
   'project.oneScenario': '此任务只执行脚本中的场景 {scenario}，保存为文件后会执行全部场景。',
   'project.allScenarios': '请改为导入整个脚本。',
+  'project.encodingUnknown': '保存会丢失无法读取的字符。请先将文件转换为 UTF-8。',
   'project.exists': '{path}已存在，且内容不同。',
   'project.notWritten': '无法写入{path}：{reason}。',
   'project.reserved': '{path}属于其他程序，因此不会被修改。',
