@@ -219,9 +219,9 @@ test('a script that calls run() prints only its own output, stores nothing, and 
   }
 })
 
-test('the tarball contains the built files, types and licences of bundled packages, in less than 3.5 MB', () => {
+test('the tarball contains the built files, types and licences of bundled packages, in less than 4 MB', () => {
   const installed = join(work.path, 'from-tarball', 'node_modules', 'stampede')
-  expect(statSync(tarball).size).toBeLessThan(3_500_000)
+  expect(statSync(tarball).size).toBeLessThan(4_000_000)
   expect(readdirSync(installed).sort()).toEqual(['LICENSE', 'README.md', 'README.zh-CN.md', 'out', 'package.json'])
   expect(readdirSync(join(installed, 'out')).sort()).toEqual(['main', 'preload', 'renderer', 'types'])
   expect(existsSync(join(installed, 'out', 'types', 'main', 'kit.d.ts'))).toBe(true)

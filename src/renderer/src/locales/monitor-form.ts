@@ -51,7 +51,7 @@ export const monitorFormText = {
   'monitorForm.replaced': { en: 'In "{name}", {url} is read instead.', 'zh-CN': '在“{name}”中改为读取 {url}。' },
   'monitorForm.added': { en: 'The environment "{name}" adds: {names}', 'zh-CN': '环境“{name}”还会添加：{names}' },
   'monitorForm.tracing': { en: 'Tracing', 'zh-CN': '链路追踪' },
-  'monitorForm.sendTrace': { en: 'Send a trace ID with each request', 'zh-CN': '随每个请求发送 Trace ID' },
+  'monitorForm.sendTrace': { en: 'Send a trace ID with each request', 'zh-CN': '随每个请求发送追踪 ID' },
   'monitorForm.sendTraceNote': {
     en: 'The W3C header traceparent lets you find the slowest requests in your tracing tool.',
     'zh-CN': '通过 W3C 请求头 traceparent，可在追踪工具中找到最慢的请求。',
