@@ -15,11 +15,16 @@ describe('the knee', () => {
     ['after a cold start', (i) => (i < 5 ? { p50: 900 } : queueing(i))],
     ['after a passing stall', (i) => (i >= 5 && i < 9 ? { p50: 900 } : queueing(i))],
     ['before a ramp-down', (i) => (i > 21 ? { load: 300 - 10 * i } : queueing(i))],
-    ['after a change of the rate', (i) => ({ ...queueing(i), load: i < KNEE ? 50 : 150 })],
-    ['if only the slowest requests suffer', (i) => i >= KNEE && { p95: 900, serviceP99: 950 }],
     ['if requests fail', (i) => i >= KNEE && { failed: 40 }],
     ['if the target hangs', (i) => i >= KNEE && { completed: 0, p50: null, inFlight: 500 }],
   ])('is found %s', (_, change) => {
+    expect(diagnose(ramp(change)).curve?.knee).toEqual({ load: 140, atMs: 15_000 })
+  })
+
+  it.each<Row>([
+    ['after a change of the rate', (i) => ({ ...queueing(i), load: i < KNEE ? 50 : 150 })],
+    ['if only the slowest requests suffer', (i) => i >= KNEE && { p95: 900, serviceP99: 950 }],
+  ])('is at the first slow rate %s', (_, change) => {
     expect(diagnose(ramp(change)).curve?.knee).toEqual({ load: 150, atMs: 15_000 })
   })
 

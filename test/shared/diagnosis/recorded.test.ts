@@ -41,6 +41,14 @@ describe('recorded runs of real services', () => {
     expect(rulesOf({ ...timeline, seconds: timeline.seconds.filter(({ atMs }) => atMs < kneeMs) })).toEqual([])
   })
 
+  // These capacities follow from the configuration.
+  it.each([
+    ['hotrod-customer-service', 1 / 0.1],
+    ['httpbin-apache-workers', 8 / 0.204],
+  ])('%s has its knee at the capacity', (name, capacity) => {
+    expect(diagnose(read(name)).curve!.knee!.load / capacity).toBeCloseTo(1, 1)
+  })
+
   it.each(HEALTHY)('%s gives no finding', (name) => {
     expect(rulesOf(read(name))).toEqual([])
   })

@@ -1,7 +1,7 @@
 import { atLowLoad, MIN_BASELINE } from './load-curve.ts'
 import { highest, median, shareOf, split } from './statistics.ts'
 import { symptomsOf, type Symptom } from './symptoms.ts'
-import type { Second, Timeline } from './timeline.ts'
+import { throughputOf, type Second, type Timeline } from './timeline.ts'
 
 /** Where a symptom began, with the seconds to compare. */
 export interface Knee {
@@ -16,13 +16,28 @@ export interface Knee {
 }
 
 const MIN_OVERLOAD = 4
+const BACKLOG_MS = 3000
 /** If the target has carried the highest load for so long, the load does not explain a later problem. */
 const CARRIED_MS = 60_000
 
 /** The earliest symptom that begins under a rising load, and lasts. The seconds must not include ramp-downs. */
 export function findKnee(timeline: Timeline): Knee | null {
   const knees = symptomsOf(timeline).flatMap((symptom) => kneeOf(timeline.seconds, symptom) ?? [])
-  return earliest(knees, ({ at }) => at.atMs, 1000)
+  const knee = earliest(knees, ({ at }) => at.atMs, 1000)
+  if (knee === null || timeline.unit === 'users') return knee
+  return { ...knee, at: { ...knee.at, load: rateOfKnee(knee, timeline.seconds) } }
+}
+
+/**
+ * A backlog takes a moment to show, and a steep ramp is then already above the rate that the target can handle. Within
+ * that moment, the throughput says where the knee is.
+ */
+function rateOfKnee({ at, after }: Knee, seconds: readonly Second[]): number {
+  const earlier = seconds.find(({ atMs }) => atMs >= at.atMs - BACKLOG_MS)!.load
+  const isJump = earlier < 0.75 * at.load
+  const lastHealthy = seconds[seconds.indexOf(at) - 1]!
+  const handled = Math.max(throughputOf([lastHealthy]), throughputOf(after.slice(0, MIN_OVERLOAD)))
+  return isJump ? at.load : Math.min(at.load, Math.max(earlier, handled))
 }
 
 /** @param tolerance knees whose positions differ by at most this much count as simultaneous. */
