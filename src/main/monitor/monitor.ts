@@ -1,4 +1,3 @@
-import { parseDuration } from '../../shared/duration.ts'
 import { TranslatableError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/scrape.ts'
 import type { Message } from '../../shared/messages/message.ts'
@@ -9,6 +8,7 @@ import { MonitorClient } from './monitor-client.ts'
 import { failedReading, type Reading } from './readings.ts'
 import { reasonOf } from './reason.ts'
 import type { Source, SourceValues } from './source.ts'
+import { intervalOf } from '../../shared/task/monitors/monitor-interval.ts'
 
 /** A response that is too large costs both sides much CPU time, so it is not requested again at once. */
 const TOO_LARGE_PAUSE_MS = 30_000
@@ -30,7 +30,7 @@ export class Monitor {
 
   /** The time from the start of the last read to that of the next. */
   get intervalMs(): number {
-    const usual = parseDuration(this.#spec.interval ?? '') ?? (this.#spec.type === 'prometheus' ? 5000 : 1000)
+    const usual = intervalOf(this.#spec)
     return this.#wasTooLarge ? Math.max(usual, TOO_LARGE_PAUSE_MS) : usual
   }
 

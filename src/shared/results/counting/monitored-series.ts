@@ -1,4 +1,3 @@
-import { parseDuration } from '../../duration.ts'
 import { count } from '../../format.ts'
 import { msg } from '../../messages/en/monitored.ts'
 import { Message, type MessageData } from '../../messages/message.ts'
@@ -11,6 +10,7 @@ import { MAX_SERIES, type Monitoring, type MonitorState, type SeriesInfo } from 
 import type { Point } from '../summary.ts'
 import { SeriesStatistics, type SavedStatistics } from './series-statistics.ts'
 import { SeriesTable } from './series-table.ts'
+import { intervalOf } from '../../task/monitors/monitor-interval.ts'
 
 /** What one read of a monitor has returned. */
 export interface MonitorReading {
@@ -143,8 +143,9 @@ export class MonitoredSeries {
   }
 }
 
-function unread({ name, type, interval }: MonitorSpec): Watched {
-  const intervalMs = parseDuration(interval ?? '') ?? (type === 'prometheus' ? 5000 : 1000)
+function unread(spec: MonitorSpec): Watched {
+  const { name } = spec
+  const intervalMs = intervalOf(spec)
   const omitted = { series: 0, thresholds: [] }
   return { name, intervalMs, recognized: [], reads: 0, failedReads: 0, seconds: 0, missed: 0, omitted }
 }
