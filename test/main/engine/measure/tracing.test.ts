@@ -108,3 +108,9 @@ test('only http and https addresses with a valid id become links', () => {
     expect(traceUrl(link, id)).toBeUndefined()
   expect(traceUrl('https://t.example/{traceId}', '../x')).toBeUndefined()
 })
+
+test('the sum of a Server-Timing header that was cut is marked', () => {
+  const live = new LiveTracing()
+  for (const queries of [63, 100]) live.record(0, '', 1, { serverTiming: 'db;dur=1,'.repeat(queries) })
+  expect(JSON.stringify(live.drain()).match(/"db[^"]*"/g)).toEqual(['"db"', '"db (first 64)"'])
+})

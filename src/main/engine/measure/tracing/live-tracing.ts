@@ -6,7 +6,7 @@ import type { Scrub } from '../../request/scrubber.ts'
 import type { ExchangeDetails } from '../../transport/common/exchange-details.ts'
 import { traceIn } from '../../transport/common/traceparent.ts'
 import { LogMasking } from '../log/log-masking.ts'
-import { parseServerTiming } from './server-timing.ts'
+import { MAX_ENTRIES, parseServerTiming } from './server-timing.ts'
 import { shortLabel, slowRequestOf, type Candidate, type EndedRequest } from './slow-request.ts'
 
 /**
@@ -60,10 +60,12 @@ export class LiveTracing {
   /** A name that a response repeats, such as one for each query, counts once with the sum. */
   #recordTimings(step: string, header: string): void {
     const sums = new Map<string, number>()
-    for (const { name, ms } of parseServerTiming(header))
-      if (ms !== undefined) sums.set(name, (sums.get(name) ?? 0) + ms)
+    const entries = parseServerTiming(header)
+    // These sums may be too low, so they get rows of their own.
+    const mark = entries.length < MAX_ENTRIES ? '' : ` (first ${MAX_ENTRIES})`
+    for (const { name, ms } of entries) if (ms !== undefined) sums.set(name, (sums.get(name) ?? 0) + ms)
     for (const [name, ms] of sums)
-      this.#timings.timesOf(step, shortLabel(this.#masking.text(name, [])))?.record(roundedMicros(ms))
+      this.#timings.timesOf(step, shortLabel(this.#masking.text(name, []) + mark))?.record(roundedMicros(ms))
   }
 }
 

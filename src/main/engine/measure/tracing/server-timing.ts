@@ -2,7 +2,7 @@ import type { ServerTimingEntry } from '../../../../shared/results/tracing.ts'
 import { TOKEN } from '../../request/http-syntax.ts'
 
 /** Limit of the metrics that are read from one response. */
-const MAX_ENTRIES = 64
+export const MAX_ENTRIES = 64
 /** A day. Larger numbers are instants, not durations. */
 const MAX_MS = 86_400_000
 
