@@ -83,7 +83,7 @@ export async function readTask(
     throw new AppError('bad-input', 'Nothing was sent. The task has problems:', { problems: all })
   if (environment !== null) copyLocalParts(raw as object, parsed.value)
   requireEnabled(parsed.value, flags.scenario)
-  const spec = chosenScenario(enabledSpec(parsed.value), flags.scenario, notes)
+  const spec = chosenScenario(withoutDisabled(parsed.value, notes), flags.scenario, notes)
   return {
     spec,
     withDisabled: parsed.value,
@@ -95,6 +95,26 @@ export async function readTask(
     ],
     moved: placed?.moved ?? moved,
   }
+}
+
+/** Names the thresholds that go with the disabled parts, because a pipeline would otherwise pass without them unnoticed. */
+function withoutDisabled(spec: TaskSpec, notes: Problem[]): TaskSpec {
+  const enabled = enabledSpec(spec)
+  const kept = new Set(thresholdsOf(enabled))
+  const skipped = thresholdsOf(spec).filter((threshold) => !kept.has(threshold))
+  if (skipped.length > 0)
+    notes.push({
+      path: 'thresholds',
+      message: `Not checked, because what they measure is disabled: ${skipped.join(', ')}.`,
+    })
+  return enabled
+}
+
+function thresholdsOf({ thresholds, scenarios = {} }: TaskSpec): string[] {
+  const ofScenarios = Object.entries(scenarios).flatMap(([name, scenario]) =>
+    (scenario.thresholds ?? []).map((threshold) => `${name}: ${threshold}`),
+  )
+  return [...thresholds, ...ofScenarios]
 }
 
 /** Refuses the flags of k6 unless the task is a script. `--config` is also allowed for Artillery. */
