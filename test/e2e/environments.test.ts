@@ -1,8 +1,10 @@
 import { expect, onTestFinished, test } from 'vitest'
+import { closing } from '../support/closing.ts'
 import { startCountingTarget } from '../support/counting-target.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
 import { dropFiles } from './drop.ts'
+import { holdAnswer } from './held-answer.ts'
 import { open } from './host.ts'
 
 test('a variable sets the server in the editor, and a new environment switches Try once and the run', async () => {
@@ -43,4 +45,31 @@ test('a variable sets the server in the editor, and a new environment switches T
   await page.getByTestId('filter-environment').click()
   await page.getByRole('option', { name: 'No environment' }).click()
   await page.getByRole('table').waitFor({ state: 'detached' })
+})
+
+test('the user can leave the page or go on typing while an environment is being saved', async () => {
+  const { page } = closing(await open('console', { locale: 'en' }))
+  async function beginSaving(name: string) {
+    await page.getByRole('link', { name: 'Environments' }).click()
+    await page.getByTestId('environment-new').click()
+    await page.getByTestId('environment-name').fill(name)
+    const answer = await holdAnswer(page, 'environment.save')
+    await page.getByTestId('environment-save').click()
+    await answer.executed
+    return answer
+  }
+
+  const first = await beginSaving('staging')
+  await page.getByRole('link', { name: 'History' }).click()
+  first.release()
+  await page.waitForURL(/history/)
+
+  const second = await beginSaving('test')
+  await page.getByTestId('environment-target').fill('https://test.example')
+  second.release()
+  await page.getByRole('button', { name: 'Delete' }).waitFor()
+  expect(await page.getByTestId('environment-target').inputValue()).toBe('https://test.example')
+  await page.getByTestId('environment-save').dblclick()
+  await page.getByRole('button', { name: 'test https://test.example' }).waitFor()
+  expect(await page.locator('form').getByRole('alert').count()).toBe(0)
 })

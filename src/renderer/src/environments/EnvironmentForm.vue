@@ -2,6 +2,7 @@
 import { computed, nextTick, ref, shallowRef, watch } from 'vue'
 import type { Environment } from '../../../shared/environments/environment.ts'
 import type { AppError } from '../../../shared/errors.ts'
+import { SerialQueue } from '../../../shared/serial-queue.ts'
 import AppButton from '../components/AppButton.vue'
 import FieldFrame from '../components/FieldFrame.vue'
 import { createFieldProblems, provideFieldProblems } from '../editor/fields/field-problems.ts'
@@ -34,27 +35,40 @@ function reset(): void {
   form.value = unchanged()
   error.value = null
 }
-watch(name, reset)
+watch(name, (next) => next === base.value?.name || reset())
 watch(stored, () => isEdited.value || reset())
 
-/** Resolves with whether the form is saved. */
-async function save(replaces = base.value): Promise<boolean> {
+const saves = new SerialQueue()
+
+/**
+ * Resolves with whether the form is saved. It waits for an earlier save, which it would otherwise conflict with.
+ * @param overwrites also replaces a version that was changed elsewhere.
+ */
+function saveEdits(overwrites = false): Promise<boolean> {
+  return saves.run(async () => !isEdited.value || send(overwrites ? stored.value : base.value))
+}
+
+async function send(replaces: Environment | undefined): Promise<boolean> {
   if (repeated.value !== undefined) return false
   const change = changeOf(form.value, isOutdated.value && stored.value === undefined ? undefined : replaces)
+  const sent = JSON.stringify(form.value)
   try {
     await store.save(change)
-    name.value = change.environment.name
-    reset()
-    return true
   } catch (thrown) {
     error.value = asAppError(thrown)
     await store.load().catch(() => undefined) // The first error is the one to show.
     return false
   }
+  base.value = store.all.find((one) => one.name === change.environment.name)
+  name.value = change.environment.name
+  error.value = null
+  // What the user has typed in the meantime stays.
+  if (JSON.stringify(form.value) === sent) form.value = unchanged()
+  await nextTick() // The parent passes the new name.
+  return true
 }
 const problemAt = (field: string): string =>
   messageText(error.value?.problems.find(({ path }) => path.startsWith(`environment.${field}`)))
-const saveEdits = async (): Promise<boolean> => !isEdited.value || save()
 defineExpose({ isEdited, saveEdits })
 
 const fields = createFieldProblems(
@@ -67,14 +81,12 @@ provideFieldProblems(fields)
 
 /** Secrets can only be used once they are stored. */
 async function testContext(): Promise<TestContext | null> {
-  if (!(await saveEdits())) return null
-  await nextTick()
-  return { environment: name.value }
+  return (await saveEdits()) ? { environment: name.value } : null
 }
 </script>
 
 <template>
-  <form class="card" :aria-label="t('environments.one')" @submit.prevent="save(stored)">
+  <form class="card" :aria-label="t('environments.one')" @submit.prevent="saveEdits(true)">
     <div class="top">
       <FieldFrame :label="t('environments.name')" :problem="problemAt('name')">
         <input

@@ -45,13 +45,19 @@ export const useEnvironments = defineStore('environments', () => {
     }
   }
 
+  /** An answer to an earlier `load` may still arrive, and lacks the change. */
+  function showChanged(changed: EnvironmentList): void {
+    requested++
+    list.value = changed
+  }
+
   async function save(change: EnvironmentChange): Promise<void> {
-    list.value = await bridge.invoke('environment.save', change)
+    showChanged(await bridge.invoke('environment.save', change))
     if (selected.value === change.replaces?.name) selected.value = change.environment.name
   }
 
   async function remove(name: string): Promise<void> {
-    list.value = await bridge.invoke('environment.delete', { name })
+    showChanged(await bridge.invoke('environment.delete', { name }))
     if (selected.value === name) selected.value = ''
   }
 
