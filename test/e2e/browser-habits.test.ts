@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { closing, portOf } from '../support/closing.ts'
 import { open, type Host } from './host.ts'
 import { TIMEOUT } from '../support/until.ts'
+import { holdAnswer, type HeldAnswer } from './held-answer.ts'
 
 /** The console with many tabs, input methods, reloads, slow replies, and without HTTPS. */
 
@@ -45,21 +46,10 @@ async function openTask(name: string, query = ''): Promise<string> {
   return id
 }
 
-/** Holds back the next call of a command. Returns a function that waits for the call, and one that lets it pass. */
-async function holdBack(name: string) {
-  const held = Promise.withResolvers<() => Promise<void>>()
-  await host.page.route(`**/${name}`, (route) => held.resolve(() => route.continue()), { times: 1 })
-  return {
-    called: () => held.promise,
-    async pass() {
-      const response = host.page.waitForResponse(`**/${name}`)
-      await (
-        await held.promise
-      )()
-      await (await response).finished()
-      await command('task.list', {})
-    },
-  }
+/** The further command gives the page time to handle the answer. */
+async function deliver(answer: HeldAnswer): Promise<void> {
+  await answer.release()
+  await command('task.list', {})
 }
 
 /** In a headless browser, all tabs count as visible. */
@@ -97,24 +87,58 @@ test('the Enter that confirms the text of an input method sends no request', asy
 })
 
 test('a request from the menu is not repeated by a reload, and its late result is not shown for another task', async () => {
-  const attempt = await holdBack('task.tryOnce')
+  const attempt = await holdAnswer(host.page, 'task.tryOnce')
   await openTask('slow', '?try=1')
-  await attempt.called()
+  await attempt.executed
   expect(host.page.url()).not.toContain('try')
   await openTask('other')
-  await attempt.pass()
+  await deliver(attempt)
   expect(await host.page.locator('main').innerText()).not.toMatch(/refused/i)
 })
 
 test('what is typed during a slow save survives a reload', async () => {
   await openTask('saving')
-  const save = await holdBack('task.update')
+  const save = await holdAnswer(host.page, 'task.update')
   await host.page.getByLabel('Task name').fill('renamed')
-  await save.called()
+  await save.executed
   await urlField().fill('http://127.0.0.1:1/{{unknown}}')
-  await save.pass()
+  await deliver(save)
   await host.page.reload()
   await expect.poll(() => urlField().inputValue(), TIMEOUT).toContain('{{unknown}}')
+})
+
+test('a task that is still loading has no form, and a key for it waits', async () => {
+  await openTask('former')
+  const { id } = await command('task.create', { spec: specOf('wanted') })
+  const task = await holdAnswer(host.page, 'task.get')
+  await host.page.goto(`${origin}/#/tasks/${id}`)
+  await urlField().waitFor({ state: 'detached' })
+  await host.page.keyboard.press('ControlOrMeta+Shift+Enter')
+  await deliver(task)
+  await expect.poll(() => tried, TIMEOUT).toEqual(['http://127.0.0.1:1/wanted'])
+})
+
+test('a task that arrives late does not replace the one that was opened after it', async () => {
+  const { id } = await command('task.create', { spec: specOf('late') })
+  const late = await holdAnswer(host.page, 'task.get')
+  await host.page.goto(`${origin}/#/tasks/${id}`)
+  await late.executed
+  await openTask('chosen')
+  await deliver(late)
+  expect(await urlField().inputValue()).toContain('chosen')
+})
+
+test('a new task does not begin with the draft of one that is still being saved', async () => {
+  const { page } = host
+  await page.goto(`${origin}/#/tasks/new`)
+  await expect.poll(() => urlField().inputValue(), TIMEOUT).toBe('')
+  const created = await holdAnswer(page, 'task.create')
+  await urlField().fill('http://127.0.0.1:1/once')
+  await page.goto(`${origin}/#/history`)
+  await urlField().waitFor({ state: 'detached' })
+  await page.goto(`${origin}/#/tasks/new`)
+  await deliver(created)
+  expect(await urlField().inputValue()).toBe('')
 })
 
 test('looking at an old draft does not overwrite newer changes', async () => {

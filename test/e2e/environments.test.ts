@@ -61,12 +61,12 @@ test('the user can leave the page or go on typing while an environment is being 
 
   const first = await beginSaving('staging')
   await page.getByRole('link', { name: 'History' }).click()
-  first.release()
+  await first.release()
   await page.waitForURL(/history/)
 
   const second = await beginSaving('test')
   await page.getByTestId('environment-target').fill('https://test.example')
-  second.release()
+  await second.release()
   await page.getByRole('button', { name: 'Delete' }).waitFor()
   expect(await page.getByTestId('environment-target').inputValue()).toBe('https://test.example')
   await page.getByTestId('environment-save').dblclick()

@@ -3,7 +3,8 @@ import type { Page } from 'playwright-core'
 export interface HeldAnswer {
   /** Resolves when the console has executed the command. */
   executed: Promise<void>
-  release: () => void
+  /** Resolves when the page has the answer. */
+  release: () => Promise<void>
 }
 
 /** Keeps the next answer to a command from the page, as a slow connection does. */
@@ -18,5 +19,12 @@ export async function holdAnswer(page: Page, command: string): Promise<HeldAnswe
     await released.promise
     await route.fulfill({ response })
   })
-  return { executed: executed.promise, release: released.resolve }
+  return {
+    executed: executed.promise,
+    async release() {
+      const response = page.waitForResponse(`**/api/${command}`)
+      released.resolve()
+      await (await response).finished()
+    },
+  }
 }

@@ -26,3 +26,15 @@ test('allowing hosts keeps the changes of another window', async () => {
   await Promise.all([store.setHostAllowed('b.example', true), store.setHostAllowed('c.example', true)])
   expect(store.settings.allowedHosts).toEqual(['a.example', 'b.example', 'c.example'])
 })
+
+test('the answer to one change does not take back the next', async () => {
+  const bridge = createScriptedBridge(emptyScript(0))
+  const app = createApp({}).provide(BRIDGE, bridge).use(createPinia())
+  setActivePinia(app.config.globalProperties.$pinia)
+  const store = useSettings()
+  vi.spyOn(bridge, 'invoke')
+    .mockResolvedValueOnce({ ...store.settings, theme: 'light' })
+    .mockReturnValueOnce(new Promise(() => {}))
+  await Promise.race([store.change({ theme: 'light' }), store.change({ language: 'zh-CN' })])
+  expect([store.theme, store.language]).toEqual(['light', 'zh-CN'])
+})

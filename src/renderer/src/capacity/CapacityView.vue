@@ -26,7 +26,11 @@ onMounted(() => {
   stop = capacity.listen()
   void capacity.load().catch(notices.showError)
 })
-onBeforeUnmount(() => stop?.())
+onBeforeUnmount(() => {
+  stop?.()
+  // Without events, the list gets outdated.
+  capacity.loaded = false
+})
 </script>
 
 <template>

@@ -57,13 +57,13 @@ async function start(): Promise<void> {
     const holdMs = parseDuration(hold.value)
     if (holdMs === null || holdMs < 1000) throw new AppError('bad-input', t('capacity.wrongHold'))
     const [fromRate, highest] = [rateOf(from.value), rateOf(ceiling.value)]
+    capacity.entered = { taskId: taskId.value, from: from.value, ceiling: ceiling.value, hold: hold.value }
     await capacity.start({
       id: taskId.value,
       holdMs,
       ...(fromRate === undefined ? {} : { fromRate }),
       ...(highest === undefined ? {} : { ceiling: highest }),
     })
-    capacity.entered = { taskId: taskId.value, from: from.value, ceiling: ceiling.value, hold: hold.value }
     emit('started')
   } catch (error) {
     notices.showError(error)

@@ -30,12 +30,16 @@ const problem = shallowRef('')
 const sharing = shallowRef(false)
 
 async function load(): Promise<void> {
+  const { ids } = props
+  const isWanted = (): boolean => ids.join() === props.ids.join()
   try {
     problem.value = ''
-    comparison.value = await bridge.invoke('run.compare', { ids: props.ids })
-    results.value = await Promise.all(props.ids.map((id) => bridge.invoke('run.summary', { id })))
+    const compared = await bridge.invoke('run.compare', { ids })
+    if (isWanted()) comparison.value = compared
+    const summaries = await Promise.all(ids.map((id) => bridge.invoke('run.summary', { id })))
+    if (isWanted()) results.value = summaries
   } catch (error) {
-    problem.value = fieldText(asAppError(error), 'message')
+    if (isWanted()) problem.value = fieldText(asAppError(error), 'message')
   }
 }
 onMounted(load)

@@ -66,11 +66,12 @@ const starting = ref(false)
 /** Why the task cannot be opened. */
 const missing = ref<string | null>(null)
 const root = useTemplateRef<HTMLElement>('root')
+let opened = Promise.resolve()
 
 watch(
   () => props.id,
   (id) => {
-    if (id === null || id !== draft.id) void open(id)
+    if (id === null || id !== draft.id || draft.isLoading) opened = open(id)
   },
   { immediate: true },
 )
@@ -97,26 +98,34 @@ watch(
 watch(
   () => tasks.pasted,
   () => {
-    if (props.id === draft.id && draft.id === (tasks.pasted?.updates ?? null)) importPasted()
+    if (!draft.isLoading && props.id === draft.id && draft.id === (tasks.pasted?.updates ?? null)) importPasted()
   },
 )
 onBeforeUnmount(() => void draft.leave())
 useShortcuts({
-  'mod+Enter': () => void run(),
-  'mod+shift+Enter': () => void sendOnce(),
+  'mod+Enter': () => void whenOpen(run),
+  'mod+shift+Enter': () => void whenOpen(sendOnce),
   'mod+.': stopStarting,
-  'mod+l': () => void jumpTo('request.url'),
+  'mod+l': () => void whenOpen(() => jumpTo('request.url')),
 })
+
+/** A key can be pressed before the task has arrived. */
+async function whenOpen(action: () => Promise<void>): Promise<void> {
+  const { id } = props
+  if (draft.isLoading) await opened.then(() => nextTick())
+  if (id === props.id && root.value !== null) await action()
+}
 
 async function open(id: string | null): Promise<void> {
   imports.close()
   forgetAttempt()
   try {
     await draft.open(id, tasks.pasted !== null)
+    if (id !== props.id) return
     missing.value = null
     script.restart()
   } catch (error) {
-    missing.value = text.fieldText(asAppError(error), 'message')
+    if (id === props.id) missing.value = text.fieldText(asAppError(error), 'message')
     return
   }
   // Changes within the tick in which a task opens are not saved.
@@ -230,7 +239,7 @@ async function drop(event: DragEvent): Promise<void> {
   <EmptyState v-if="missing" :title="t('editor.missing')" :text="missing">
     <AppButton @click="router.push({ name: 'tasks' })">{{ t('history.toTasks') }}</AppButton>
   </EmptyState>
-  <div v-else ref="root" class="editor" @drop="drop">
+  <div v-else-if="!draft.isLoading" ref="root" class="editor" @drop="drop">
     <EditorHeader :draft="draft" :trying="trying" :starting="starting" @try="sendOnce" @run="run" @stop="stopStarting"
       ><UndoButtons :draft="draft" :tree="tree"
     /></EditorHeader>

@@ -10,6 +10,8 @@ import { createEditedFile, type EditedFile } from './edited-file.ts'
 import { snapshotOf } from './form-snapshot.ts'
 
 const SAVE_AFTER_MS = 600
+/** The saves of tasks that the user has left, by id. The next editor of such a task waits for its save. */
+const lastSaves = new Map<string | null, Promise<unknown>>()
 
 /**
  * Loads tasks into the form and saves every change. A change is stored at once as a draft in the browser. A moment
@@ -22,10 +24,9 @@ export function createAutosave(
   spec: Readonly<Ref<TaskSpec | null>>,
   onOpen: (isSame: boolean) => void,
 ) {
-  const tasks = useTasks()
   const file = createEditedFile()
   const saving = createSaving(form, spec, file)
-  const { id, state, saveError, known, saveSoon, cancelSave, flush } = saving
+  const { id, state, saveError, known, saveSoon, flush } = saving
   let isOpening = false
   /** The form shows an earlier draft of a stored task, and the user has not changed it since. */
   let isOldDraft = false
@@ -43,21 +44,6 @@ export function createAutosave(
 
   const showNewer = (task: Task): void => show(task, null, true)
   followOtherChanges(saving, file, showNewer)
-
-  /**
-   * Loads a stored task into the form, including its unsaved draft. If `taskId` is null, opens a new task.
-   * @param isForImport whether an import is about to fill the new task. An existing draft is then set aside.
-   */
-  async function open(taskId: string | null, isForImport = false): Promise<void> {
-    if (state.value === 'edited' || state.value === 'saving') await leave()
-    cancelSave()
-    if (taskId === null && isForImport) {
-      setDraftAside()
-      return show(null, null)
-    }
-    const task = taskId === null ? null : await tasks.get(taskId)
-    show(task, loadDraft(taskId, task === null ? null : taskForm(task.spec)))
-  }
 
   function show(task: Task | null, draft: TaskForm | null, isSame = false): void {
     file.follow(task, draft !== null)
@@ -77,14 +63,50 @@ export function createAutosave(
    * user has only looked at is not saved, because it could overwrite newer changes to the task.
    */
   async function leave(): Promise<void> {
-    if (!isOldDraft) await flush().catch(() => null)
+    if (isOldDraft) return
+    const [taskId, saved] = [id.value, flush().catch(() => null)]
+    lastSaves.set(taskId, saved)
+    await saved
+    if (lastSaves.get(taskId) === saved) lastSaves.delete(taskId)
   }
 
   const ofFile = { ...file.shown, ...fileActions(saving, file, spec, showNewer) }
-  return { ...ofFile, id, state, saveError, open, leave, flush, keepDraft: () => storeDraft(id.value, form) }
+  const opening = createOpening(saving, leave, show)
+  return { ...ofFile, ...opening, id, state, saveError, leave, flush, keepDraft: () => storeDraft(id.value, form) }
 }
 
 type Saving = ReturnType<typeof createSaving>
+
+function createOpening(
+  { state, cancelSave }: Saving,
+  leave: () => Promise<void>,
+  show: (task: Task | null, draft: TaskForm | null) => void,
+) {
+  const tasks = useTasks()
+  /** The form does not hold the wanted task yet, so it must not be edited or run. */
+  const isLoading = ref(false)
+  let requested = 0
+
+  /**
+   * Loads a stored task into the form, including its unsaved draft. If `taskId` is null, opens a new task.
+   * @param isForImport whether an import is about to fill the new task. An existing draft is then set aside.
+   */
+  async function open(taskId: string | null, isForImport = false): Promise<void> {
+    const number = ++requested
+    isLoading.value = true
+    if (state.value === 'edited' || state.value === 'saving') await leave()
+    cancelSave()
+    if (lastSaves.has(taskId)) await lastSaves.get(taskId)
+    const task = taskId === null ? null : await tasks.get(taskId)
+    if (number !== requested) return
+    isLoading.value = false
+    if (task !== null || !isForImport) return show(task, loadDraft(taskId, task && taskForm(task.spec)))
+    setDraftAside()
+    show(null, null)
+  }
+
+  return { isLoading, open }
+}
 
 /** Shows changes from another window or program, because a run uses the saved task and not this form. */
 function followOtherChanges({ id, state, known }: Saving, file: EditedFile, show: (task: Task) => void): void {

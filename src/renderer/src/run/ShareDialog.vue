@@ -9,6 +9,7 @@ import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
+import { SerialQueue } from '../../../shared/serial-queue.ts'
 
 /**
  * Shares a run, or a comparison of runs, with people who do not have Stampede. It offers a file, and also a link if the
@@ -21,6 +22,8 @@ const [bridge, notices, settings] = [useBridge(), useNotices(), useSettings()]
 const { t } = useText()
 const save = useReport()
 const share = shallowRef<Share | null>(null)
+/** In order, so that a late list does not hide a link that was just created. */
+const commands = new SerialQueue()
 const sharing = computed(() => settings.capabilities?.sharing)
 /** Links use this page's origin. If that is a loopback address, the server's network address is preferred. */
 const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname)
@@ -50,7 +53,7 @@ const revoke = (): Promise<void> =>
   })
 
 async function reportErrors(work: () => Promise<void>): Promise<void> {
-  await work().catch(notices.showError)
+  await commands.run(work).catch(notices.showError)
 }
 </script>
 

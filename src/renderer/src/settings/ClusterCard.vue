@@ -31,14 +31,14 @@ const modes = computed(() => [
 const place = computed(() => t(`cluster.${settings.value.keptIn}`))
 /** Whether the saved settings differ from those in use. */
 const differs = computed(() => {
-  const now = cluster.view
-  if (now === null || (settings.value.mode === 'redis' && settings.value.address === '')) return false
+  const [now, saved] = [cluster.view, store.saved.cluster]
+  if (now === null || (saved.mode === 'redis' && saved.address === '')) return false
   return (
-    now.mode !== settings.value.mode ||
+    now.mode !== saved.mode ||
     (now.mode === 'redis' &&
-      (settings.value.hasChanges === true ||
-        plain(now.address ?? '') !== plain(settings.value.address) ||
-        now.namespace !== settings.value.namespace))
+      (saved.hasChanges === true ||
+        plain(now.address ?? '') !== plain(saved.address) ||
+        now.namespace !== saved.namespace))
   )
 })
 const changing = ref(false)
@@ -50,6 +50,7 @@ function plain(address: string): string {
 
 async function changeOver(): Promise<void> {
   changing.value = true
+  await store.settled()
   await cluster
     .changeOver()
     .then(() => store.load())

@@ -4,10 +4,11 @@ import type { ConnectionStep } from '../../../shared/contract/contract.ts'
 import { asAppError, useBridge } from '../stores/bridge.ts'
 import AppButton from '../components/AppButton.vue'
 import { useText } from '../locales/use-text.ts'
+import { useSettings } from '../stores/settings.ts'
 
 /** Tests the connection to Redis step by step, with advice for the first step that fails. */
 const props = defineProps<{ disabled: boolean }>()
-const bridge = useBridge()
+const [bridge, settings] = [useBridge(), useSettings()]
 const { t, sentenceText, messageText } = useText()
 const MARKS: Record<ConnectionStep['state'], string> = { ok: '✓', warning: '▲', failed: '✕', skipped: '–' }
 const steps = ref<ConnectionStep[]>([])
@@ -20,6 +21,7 @@ async function test(): Promise<void> {
   problem.value = ''
   steps.value = []
   try {
+    await settings.settled()
     steps.value = await bridge.invoke('settings.testRedis', {})
   } catch (error) {
     problem.value = messageText(asAppError(error))

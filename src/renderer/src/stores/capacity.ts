@@ -23,7 +23,12 @@ export const useCapacity = defineStore('capacity', () => {
   const running = computed(() => searches.value.find(({ status }) => status === 'running') ?? null)
 
   async function load(): Promise<void> {
-    searches.value = await bridge.invoke('capacity.list', {})
+    const before = new Set(searches.value)
+    const listed = await bridge.invoke('capacity.list', {})
+    // What events have brought in the meantime is newer than the list.
+    const changed = searches.value.filter((search) => !before.has(search))
+    searches.value = listed
+    for (const search of changed.toReversed()) update(search)
     loaded.value = true
   }
 
@@ -37,7 +42,8 @@ export const useCapacity = defineStore('capacity', () => {
   }
 
   async function start(input: CapacityInput): Promise<void> {
-    update(await bridge.invoke('capacity.start', { ...input, ...useEnvironments().choice }))
+    const started = await bridge.invoke('capacity.start', { ...input, ...useEnvironments().choice })
+    if (!searches.value.some(({ id }) => id === started.id)) update(started)
   }
 
   return {

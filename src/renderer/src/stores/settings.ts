@@ -1,6 +1,6 @@
 import type { Language } from '../../../shared/messages/message.ts'
 import { defineStore } from 'pinia'
-import { computed, ref } from 'vue'
+import { computed, ref, shallowRef } from 'vue'
 import type { Capabilities, Settings, SettingsChange } from '../../../shared/contract/contract.ts'
 import { DEFAULT_SETTINGS } from '../../../shared/contract/default-settings.ts'
 import { SerialQueue } from '../../../shared/serial-queue.ts'
@@ -9,9 +9,7 @@ import { useBridge } from './bridge.ts'
 /** The user's settings and the capabilities of this host. Changes are saved at once. */
 export const useSettings = defineStore('settings', () => {
   const bridge = useBridge()
-  const settings = ref<Settings>(DEFAULT_SETTINGS)
-  /** The settings as the backend last confirmed them. */
-  let saved = DEFAULT_SETTINGS
+  const { settings, saved, read, change, settled } = createSavedSettings()
   const capabilities = ref<Capabilities | null>(null)
   /** A cluster that a link asks to join. Nothing changes until the user agrees. */
   const offer = ref<{ address: string; namespace: string } | null>(null)
@@ -28,26 +26,7 @@ export const useSettings = defineStore('settings', () => {
   })
 
   async function load(): Promise<void> {
-    const [loaded, able] = await Promise.all([bridge.invoke('settings.get', {}), bridge.invoke('app.capabilities', {})])
-    settings.value = saved = loaded
-    capabilities.value = able
-  }
-
-  /** Shows the new value at once, then saves it. If it is refused, the saved one is shown again. */
-  async function change(wanted: SettingsChange): Promise<void> {
-    const { password: _, secret: __, ...cluster } = wanted.cluster ?? {}
-    settings.value = {
-      ...settings.value,
-      ...wanted,
-      limits: { ...settings.value.limits, ...wanted.limits },
-      retention: { ...settings.value.retention, ...wanted.retention },
-      cluster: { ...settings.value.cluster, ...cluster },
-    }
-    try {
-      saved = await bridge.invoke('settings.set', wanted)
-    } finally {
-      settings.value = saved
-    }
+    await Promise.all([read(), refreshCapabilities()])
   }
 
   const hostChanges = new SerialQueue()
@@ -66,6 +45,8 @@ export const useSettings = defineStore('settings', () => {
 
   return {
     settings,
+    saved,
+    settled,
     offer,
     capabilities,
     theme,
@@ -78,3 +59,46 @@ export const useSettings = defineStore('settings', () => {
     refreshCapabilities,
   }
 })
+
+function createSavedSettings() {
+  const bridge = useBridge()
+  /** Includes the changes that are still being saved. */
+  const settings = ref<Settings>(DEFAULT_SETTINGS)
+  /** The settings as the backend last confirmed them. */
+  const saved = shallowRef(DEFAULT_SETTINGS)
+  const queue = new SerialQueue()
+  let unanswered = 0
+
+  async function send(command: () => Promise<Settings>): Promise<void> {
+    unanswered++
+    try {
+      saved.value = await queue.run(command)
+    } finally {
+      if (--unanswered === 0) settings.value = saved.value
+    }
+  }
+
+  return {
+    settings,
+    saved,
+    read: (): Promise<void> => send(() => bridge.invoke('settings.get', {})),
+    /** Shows the new value at once, then saves it. If it is refused, the saved one is shown again. */
+    change: (wanted: SettingsChange): Promise<void> => {
+      settings.value = changed(settings.value, wanted)
+      return send(() => bridge.invoke('settings.set', wanted))
+    },
+    /** Commands that use the settings wait for this, because the click on their button also saves the last field. */
+    settled: (): Promise<unknown> => queue.settled(),
+  }
+}
+
+function changed(settings: Settings, wanted: SettingsChange): Settings {
+  const { password: _, secret: __, ...cluster } = wanted.cluster ?? {}
+  return {
+    ...settings,
+    ...wanted,
+    limits: { ...settings.limits, ...wanted.limits },
+    retention: { ...settings.retention, ...wanted.retention },
+    cluster: { ...settings.cluster, ...cluster },
+  }
+}
