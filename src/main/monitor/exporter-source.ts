@@ -14,16 +14,18 @@ export function exporterSource(spec: MonitorSpec, client: MonitorClient): Source
   const reader = new SeriesReader(spec)
   const labelSets = new LabelSets(spec.labels)
   return async (signal) => {
+    const began = performance.now()
     const response = await client.send({ url, accept: ACCEPT, signal })
     if (response.statusCode !== 200) throw statusError(response)
     const at = Date.now()
+    const tookMs = performance.now() - began
     // Rates need a clock that is never set back.
-    const steadyAt = performance.timeOrigin + performance.now()
+    const steadyAt = performance.timeOrigin + began + tookMs
     const isOpenMetrics = /^application\/openmetrics-text/i.test(response.headers['content-type'] ?? '')
     const parser = new TextParser(reader.names, labelSets, isOpenMetrics)
     await readBody(response, (chunk) => parser.write(chunk))
     // A body without a length seems complete when the timeout closes its connection.
     signal.throwIfAborted()
-    return { at, ...reader.read({ at: steadyAt, ...parser.end() }) }
+    return { at, ...reader.read({ at: steadyAt, tookMs, ...parser.end() }) }
   }
 }

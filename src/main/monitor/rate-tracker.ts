@@ -7,22 +7,44 @@ interface Tracked extends RawSeries {
   seenAt: number
 }
 
+interface Read {
+  at: number
+  tookMs: number
+  series: Map<string, Tracked[]>
+}
+
+/** A rate spans further reads, up to `MAX_READS`, until slow answers can change it by no more than this share. */
+const MAX_ERROR = 0.1
+const MAX_READS = 10
 /** How long a sample with its own timestamp is repeated: twice Prometheus's default scrape interval. */
 const STALE_MS = 120_000
 
 /** Computes rates for each series by itself, because a sum would hide the reset of one counter. */
 export class RateTracker {
-  private previous = new Map<string, Tracked[]>()
+  /** The newest first. */
+  private reads: Read[] = []
+  private fastestMs = Infinity
   private readonly discarded = new WeakSet<RawSeries>()
 
   next(scrape: Scrape, keep: (name: string, labels: Labels) => boolean): Metrics {
+    const { at, tookMs = 0 } = scrape
+    this.fastestMs = Math.min(this.fastestMs, tookMs)
+    const before = this.startOfRates(at, tookMs)?.series
     const present = new Map<string, Tracked[]>()
     for (const [name, samples] of scrape.samples) {
       const kept = samples.filter(({ labels }) => keep(name, labels))
-      if (kept.length > 0) present.set(name, this.track(this.previous.get(name) ?? [], kept, scrape.at))
+      if (kept.length > 0) present.set(name, this.track(before?.get(name) ?? [], kept, at))
     }
-    this.previous = present
+    this.reads = [{ at, tookMs, series: present }, ...this.reads].slice(0, MAX_READS)
     return present
+  }
+
+  /** An overloaded target answers late, so the time at which it read its counters is known only roughly. */
+  private startOfRates(at: number, tookMs: number): Read | undefined {
+    const errors = this.reads.map((read) =>
+      Math.max(MAX_ERROR, (Math.max(read.tookMs, tookMs) - this.fastestMs) / Math.max(1, at - read.at)),
+    )
+    return this.reads[errors.indexOf(Math.min(...errors))]
   }
 
   private track(before: readonly Tracked[], samples: readonly MetricSample[], now: number): Tracked[] {

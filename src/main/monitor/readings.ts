@@ -1,21 +1,12 @@
 import { msg } from '../../shared/messages/en/scrape.ts'
-import type { MessageData, Text } from '../../shared/messages/message.ts'
+import type { Text } from '../../shared/messages/message.ts'
 import type { MonitorSpec } from '../../shared/task/monitor.ts'
-import type { SeriesValue } from './samples.ts'
+import type { MonitorReading } from '../../shared/results/monitoring.ts'
 
 /** The result of reading a monitor once. */
-export interface Reading {
-  monitor: string
+export interface Reading extends MonitorReading {
   /** When the response began, ms since the epoch. */
   at: number
-  /** Empty if the read failed. */
-  values: SeriesValue[]
-  recognized: string[]
-  failed: boolean
-  /** Only the first problem of a monitor is reported. A read that partly succeeded can have one too. */
-  problem?: MessageData
-  /** The problem in English. */
-  text?: string
 }
 
 export interface Watching {

@@ -12,6 +12,8 @@ export interface MetricSample {
 export interface Scrape {
   /** ms since the epoch. */
   at: number
+  /** How long the answer took. Its values were measured at some time within that. */
+  tookMs?: number
   /** By the name of the sample, such as `http_seconds_sum`. */
   samples: ReadonlyMap<string, readonly MetricSample[]>
   /** The declared types, such as `counter`, by the name of the metric. */

@@ -16,25 +16,6 @@ export function watchMonitors(
   monitors: readonly MonitorSpec[],
   onReading: (reading: Reading) => void,
 ): Watching {
-  const warned = new Set<string>()
-  return readInThread(entry, monitors, (reading) => {
-    const { problem, text: _, ...withoutProblem } = reading
-    onReading(warned.has(reading.monitor) ? withoutProblem : reading)
-    if (problem !== undefined) warned.add(reading.monitor)
-  })
-}
-
-/** Tests a monitor. It is read twice, so that counters have a rate. Never rejects. */
-export function probeMonitor(entry: URL, spec: MonitorSpec): Promise<Reading> {
-  return new Promise((resolve) => {
-    let reads = 0
-    const watching = readInThread(entry, [{ ...spec, interval: '1s' }], (reading) => {
-      if (reading.failed || ++reads === 2) resolve(watching.stop().then(() => reading))
-    })
-  })
-}
-
-function readInThread(entry: URL, monitors: readonly MonitorSpec[], onReading: (reading: Reading) => void): Watching {
   let isStopped = false
   let worker: Worker | undefined
   const report = (reading: Reading): void => {
@@ -57,4 +38,14 @@ function readInThread(entry: URL, monitors: readonly MonitorSpec[], onReading: (
       await worker?.terminate()
     },
   }
+}
+
+/** Tests a monitor. It is read twice, so that counters have a rate. Never rejects. */
+export function probeMonitor(entry: URL, spec: MonitorSpec): Promise<Reading> {
+  return new Promise((resolve) => {
+    let reads = 0
+    const watching = watchMonitors(entry, [{ ...spec, interval: '1s' }], (reading) => {
+      if (reading.failed || ++reads === 2) resolve(watching.stop().then(() => reading))
+    })
+  })
 }

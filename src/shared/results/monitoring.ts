@@ -35,3 +35,16 @@ export interface MonitorState {
   /** The first problem, if there was one. */
   problem?: MessageData
 }
+
+/** What one read of a monitor has returned. */
+export interface MonitorReading {
+  monitor: string
+  /** Empty if the read failed. */
+  values: (Omit<SeriesInfo, 'monitor'> & { value: number | null })[]
+  recognized: string[]
+  failed: boolean
+  /** A read that partly succeeded can have one too. Only the first of a monitor is reported. */
+  problem?: MessageData
+  /** The problem in English. */
+  text?: string
+}

@@ -11,6 +11,16 @@ describe('rates', () => {
     expect(overTime('db.rate', table)).toEqual([null, 110, 103])
   })
 
+  it.each(['before', 'after'])('stay within 10 %% if a busy target delays its answers %s measuring', (when) => {
+    const reader = new SeriesReader({ name: 'shop', url: 'http://shop.test/metrics' })
+    const rates = [...Array(10).fill(5), 450, 20, 700, 300, 800, 5, 5].map((tookMs, second) => {
+      const value = second + (when === 'before' ? tookMs / 1000 : 0)
+      const samples = new Map([['process_cpu_seconds_total', [{ labels: {}, value }]]])
+      return reader.read({ at: second * 1000 + tookMs, tookMs, samples, types: new Map() }).values[0]!.value!
+    })
+    expect(rates.slice(1).filter((cores) => Math.abs(cores - 1) > 0.1)).toEqual([])
+  })
+
   it('do not take a small step back for a reset', () => {
     expect(overTime('process.cpu', 'process_cpu_seconds_total 5000 4999 5000')).toEqual([null, null, 1])
   })

@@ -8,7 +8,7 @@ import { refusingUrl } from '../../support/refusing-port.ts'
 import { until, wait } from '../../support/until.ts'
 import { listen, valuesOf } from './monitored.ts'
 
-test('a monitor that is down has one problem, and one that hangs does not hold up the others', async () => {
+test('a monitor that is down has a problem, and one that hangs does not hold up the others', async () => {
   const urls = {
     hanging: await listen(() => {}),
     down: await refusingUrl(),
@@ -25,7 +25,7 @@ test('a monitor that is down has one problem, and one that hangs does not hold u
   expect(readings).toHaveLength(count)
   expect(of('up').map(valuesOf)).toContainEqual({ 'process.files': 7 })
   expect(of('down').every(({ failed }) => failed)).toBe(true)
-  expect(of('down').flatMap(({ problem }) => problem ?? [])).toMatchObject([{ params: { monitor: 'down' } }])
+  expect(of('down')[0]!.problem).toMatchObject({ params: { monitor: 'down' } })
 })
 
 test('a probe reads twice, so that counters have a rate', async () => {

@@ -1,27 +1,16 @@
 import { count } from '../../format.ts'
 import { msg } from '../../messages/en/monitored.ts'
-import { Message, type MessageData } from '../../messages/message.ts'
+import { Message } from '../../messages/message.ts'
 import { exact } from '../../quantity.ts'
 import type { MonitorSpec } from '../../task/monitor.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { inUnitOf, isAbout, seriesThresholdOf } from '../../task/thresholds/series-threshold.ts'
 import { formatThreshold, holds, type SeriesThreshold } from '../../task/thresholds/threshold.ts'
-import { MAX_SERIES, type Monitoring, type MonitorState, type SeriesInfo } from '../monitoring.ts'
+import { MAX_SERIES, type Monitoring, type MonitorReading, type MonitorState, type SeriesInfo } from '../monitoring.ts'
 import type { Point } from '../summary.ts'
 import { SeriesStatistics, type SavedStatistics } from './series-statistics.ts'
 import { SeriesTable } from './series-table.ts'
 import { intervalOf } from '../../task/monitors/monitor-interval.ts'
-
-/** What one read of a monitor has returned. */
-export interface MonitorReading {
-  monitor: string
-  values: readonly (Omit<SeriesInfo, 'monitor'> & { value: number | null })[]
-  recognized: readonly string[]
-  failed: boolean
-  problem?: MessageData | undefined
-  /** The problem in English. */
-  text?: string | undefined
-}
 
 interface Watched extends MonitorState {
   intervalMs: number

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest'
 import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
-import type { MonitorReading } from '../../../../src/shared/results/counting/monitored-series.ts'
 import type { Summary } from '../../../../src/shared/results/summary.ts'
 import { summarize } from '../../../../src/shared/results/verdict/summarize.ts'
 import { shownResult } from '../../../../src/shared/results/verdict/threshold-value.ts'
@@ -9,6 +8,7 @@ import { SIGNALS, type Signal } from '../../../../src/shared/task/signals.ts'
 import type { TaskSpec } from '../../../../src/shared/task/task.ts'
 import { taskLoad } from '../../../../src/shared/task/workload/task-load.ts'
 import { monitoredTask } from '../../../support/monitored-task.ts'
+import type { MonitorReading } from '../../../../src/shared/results/monitoring.ts'
 
 /** By `name` or `name/subject`. */
 type Values = Record<string, number | null>
