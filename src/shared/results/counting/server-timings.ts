@@ -5,17 +5,20 @@ import type { ServerTimingPoint, ServerTimingResult, TracingTally } from '../tra
 import { shownMs } from './figures.ts'
 import { OTHER_NAMES } from './found-names.ts'
 
+/** No metric can have this name, because it contains a space. */
+const OTHER_TIMINGS = 'other metrics'
+
 /** The durations of `Server-Timing` by step and name. Their number is limited, whatever the target sends. */
 export class ServerTimings {
   readonly #steps = new Map<string, Map<string, Histogram>>()
   #rows = 0
 
-  /** Null if the step has too many names. Steps beyond the limit of rows are counted together. */
-  timesOf(step: string, name: string): Histogram | null {
+  /** Names and steps beyond their limits are counted together. */
+  timesOf(step: string, name: string): Histogram {
     const names = this.#steps.get(step)
     const known = names?.get(name)
     if (known !== undefined) return known
-    if (names?.size === MAX_TIMING_NAMES) return null
+    if ((names?.size ?? 0) >= MAX_TIMING_NAMES && name !== OTHER_TIMINGS) return this.timesOf(step, OTHER_TIMINGS)
     if (this.#rows >= MAX_TIMING_ROWS && step !== OTHER_NAMES.requests) return this.timesOf(OTHER_NAMES.requests, name)
     const times = new Histogram('sparse')
     this.#steps.set(step, (names ?? new Map<string, Histogram>()).set(name, times))

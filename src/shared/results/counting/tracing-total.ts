@@ -12,7 +12,7 @@ export class TracingTotal {
   add(tally: TracingTally | undefined): void {
     if (tally === undefined) return
     const rows = tally.serverTiming.map((row) => ({ ...row, cells: readCells(row.times) }))
-    for (const { step, name, cells } of rows) this.#timings.timesOf(step, name)?.mergeCells(cells)
+    for (const { step, name, cells } of rows) this.#timings.timesOf(step, name).mergeCells(cells)
     if (tally.slowest.length > 0) this.#slowest = keepSlowest([...this.#slowest, ...tally.slowest])
   }
 

@@ -114,3 +114,10 @@ test('the sum of a Server-Timing header that was cut is marked', () => {
   for (const queries of [63, 100]) live.record(0, '', 1, { serverTiming: 'db;dur=1,'.repeat(queries) })
   expect(JSON.stringify(live.drain()).match(/"db[^"]*"/g)).toEqual(['"db"', '"db (first 64)"'])
 })
+
+test('names after the twelfth of a step share a row', () => {
+  const live = new LiveTracing()
+  const serverTiming = Array.from({ length: 12 }, (_, i) => `m${i};dur=1`).join() + ',db;dur=900,mail;dur=100'
+  live.record(0, '', 1, { serverTiming })
+  expect(timingsIn(live.drain().tracing).slice(12)).toEqual([{ name: 'other metrics', count: 2, mean: 500, max: 900 }])
+})

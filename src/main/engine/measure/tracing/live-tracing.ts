@@ -65,7 +65,7 @@ export class LiveTracing {
     const mark = entries.length < MAX_ENTRIES ? '' : ` (first ${MAX_ENTRIES})`
     for (const { name, ms } of entries) if (ms !== undefined) sums.set(name, (sums.get(name) ?? 0) + ms)
     for (const [name, ms] of sums)
-      this.#timings.timesOf(step, shortLabel(this.#masking.text(name, []) + mark))?.record(roundedMicros(ms))
+      this.#timings.timesOf(step, shortLabel(this.#masking.text(name, []) + mark)).record(roundedMicros(ms))
   }
 }
 
