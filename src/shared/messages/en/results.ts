@@ -109,6 +109,8 @@ export const results = {
   'warning.not-comparable': 'Nothing was compared with the baseline. {reason}',
   'warning.cannot-tell':
     'There is too little data to tell whether the response times are worse than those of the baseline. Run the test for longer.',
+  'warning.short':
+    'Only {achieved} of {target} were handled. The generator fell behind at times, so the target may not be the cause.',
   'warning.bound': 'The target handled only {achieved} of {target}; the generator was fast enough.',
   'warning.connections':
     'The target handled only {achieved} of {target}, because all {connections} connections were waiting for it. If it can handle more at once, allow more with --connections (load.connections).',

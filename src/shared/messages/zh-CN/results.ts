@@ -93,6 +93,7 @@ export const results: Record<keyof typeof english, string> = {
   'warning.no-baseline': '尚无基线，因此未做任何对比。',
   'warning.not-comparable': '未与基线做任何对比。{reason}',
   'warning.cannot-tell': '数据太少，无法判断响应时间是否比基线更差。请延长测试时间。',
+  'warning.short': '仅处理了 {achieved}（目标 {target}）。发压端在部分时间内滞后，因此原因不一定在被测服务。',
   'warning.bound': '被测服务仅处理了 {achieved}（目标 {target}）；发压端运行正常。',
   'warning.connections':
     '仅处理了 {achieved}（目标 {target}），全部 {connections} 个连接都在等待被测服务。若被测服务能同时处理更多请求，可用 --connections（load.connections）增加连接数。',

@@ -1,7 +1,7 @@
 import { count, elapsed, latency, percent, rate } from '../../format.ts'
 import { OWN_FAULTS } from '../../errors.ts'
 import { isRemainder } from '../counting/error-groups.ts'
-import { doubtOf, longestProblem } from './doubt.ts'
+import { doubtOf, longestProblem, wereGeneratorsHealthy } from './doubt.ts'
 import { fallsShort, type Evidence, type JudgedThreshold } from './evidence.ts'
 import type { Summary } from '../summary.ts'
 import { shownThreshold } from './threshold-value.ts'
@@ -240,6 +240,7 @@ export function shortOfRateText(key: 'warning' | 'live', evidence: Evidence): Me
     return msg(`${key}.connections`, { ...figures, connections: count(limits.connections) })
   if (limits.ofNode !== null) return msg(`${key}.node-limit`, { ...figures, iterations: count(limits.ofNode) })
   if (limits.iterations !== null) return msg(`${key}.iterations`, { ...figures, iterations: count(limits.iterations) })
+  if (!wereGeneratorsHealthy(evidence)) return msg('warning.short', figures)
   return key === 'live'
     ? msg('live.bound', { ...figures, waiting: count(evidence.queued + evidence.totals.inFlight) })
     : msg(`${key}.bound`, figures)

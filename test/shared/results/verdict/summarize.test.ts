@@ -188,6 +188,13 @@ describe('summarize', () => {
     },
   )
 
+  it('does not blame the target for a low rate if a saturated generator is allowed', () => {
+    const each = (): Counts => ({ response: times(70, 4_000_000), dropped: 30 })
+    const summary = summaryOf({ each, bad: [2, 3, 4, 5, 6, 7], meta: { allowSaturated: true } })
+    expect(summary.health.ok).toBe(false)
+    expect(endingText(summary)).toContain('Only 70 req/s of 100 req/s were handled. The generator fell behind')
+  })
+
   it('names the target as the cause if it is slow and the generator is idle', () => {
     const slow = (): Counts => ({ response: times(70, 4_000_000), dropped: 30 })
     expect(summaryOf({ each: slow })).toMatchObject({
