@@ -7,6 +7,8 @@ import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/environments.ts'
 import { editedText } from '../../shared/task-text/edit-text.ts'
 import { writeAtomically } from '../project/folder-files.ts'
+import { decodeText } from '../../shared/task/data/encoding.ts'
+import { encodedLike } from '../project/file-encoding.ts'
 
 /** Environments as they were read, and the way to store changes to them. */
 export interface EnvironmentSource {
@@ -19,31 +21,30 @@ const MAX_BYTES = 4_000_000
 /** Reads the environments of a project. Throws AppError `bad-input` for a broken file, so that it is never written. */
 export async function readEnvironmentsFile(folder: string): Promise<EnvironmentSource> {
   const path = join(folder, file)
-  const { text, document } = await readYaml(path)
+  const { bytes, text, document } = await readYaml(path)
   const environments = document === null ? [] : parseEnvironments(document, file)
-  return {
-    environments,
-    write: async (changed) =>
-      writeAtomically(
-        folder,
-        file,
-        document === null
-          ? `${text.replace(/[^\n]$/, '$&\n')}${stringify(documentOf(changed))}`
-          : editedText(text, 'yaml', documentOf(environments), documentOf(changed)),
-      ),
-  }
+  const textOf = (changed: readonly Environment[]): string =>
+    document === null
+      ? `${text.replace(/[^\n]$/, '$&\n')}${stringify(documentOf(changed))}`
+      : editedText(text, 'yaml', documentOf(environments), documentOf(changed))
+  return { environments, write: async (changed) => writeAtomically(folder, file, encodedLike(bytes, textOf(changed))) }
 }
 
-async function readYaml(path: string): Promise<{ text: string; document: unknown }> {
+async function readYaml(path: string): Promise<{ bytes: Buffer | null; text: string; document: unknown }> {
   try {
     const found = await lstat(path)
     // A link could lead out of the project.
     if (!found.isFile() || found.size > MAX_BYTES) throw new AppError('bad-input', msg('environment.notFile'))
-    const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(await readFile(path))
+    const bytes = await readFile(path)
+    const text = decodeText(bytes)
     // Values stay as they are written: `007` and `1.10` are not numbers here.
-    return { text, document: parse(text, { schema: 'failsafe', customTags: ['null'], merge: true, logLevel: 'error' }) }
+    return {
+      bytes,
+      text,
+      document: parse(text, { schema: 'failsafe', customTags: ['null'], merge: true, logLevel: 'error' }),
+    }
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return { text: '', document: null }
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return { bytes: null, text: '', document: null }
     const reason =
       error instanceof YAMLError ? msg('environment.notYaml', { line: error.linePos?.[0].line ?? 1 }) : reasonOf(error)
     throw new AppError('bad-input', msg('environment.fileBroken', { file, reason }))

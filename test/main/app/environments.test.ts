@@ -1,5 +1,6 @@
 import { mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import iconv from 'iconv-lite'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { Environments } from '../../../src/main/app/environments.ts'
 import { secretsIn } from '../../../src/main/app/stored-data.ts'
@@ -22,7 +23,7 @@ environments:
     secrets: [TOKEN]
 `
 
-function project(content?: string): { store: Environments; path: string; text: () => string } {
+function project(content?: string | Buffer): { store: Environments; path: string; text: () => string } {
   const folder = mkdtempSync(join(root.path, 'project-'))
   const path = join(folder, ENVIRONMENTS_FILE)
   if (content !== undefined) writeFileSync(path, content)
@@ -38,6 +39,20 @@ test('one changed value is one changed line, and an outdated edit is refused', a
   expect(text()).toBe(FILE.replace('region: eu', 'region: us'))
   await expect(store.save(change)).rejects.toMatchObject({ code: 'conflict' })
   await expect(store.save({ environment: { name: 'staging' } })).rejects.toThrow('already')
+})
+
+test.each([
+  ['windows-1252', '', 'Größe der Bestellung'],
+  ['gbk', '', '这是商店的压力测试'],
+  ['utf-8', '\uFEFF', 'Größe'],
+  ['utf-16le', '\uFEFF', 'Größe'],
+])('a file in %s with CRLF is read, and keeps both', async (encoding, mark, agent) => {
+  const text = mark + FILE.replace('007', agent).replaceAll('\n', '\r\n')
+  const { store, path } = project(iconv.encode(text, encoding))
+  const replaces = (await store.all())[0]!
+  expect(replaces.variables).toEqual({ agent, region: 'eu' })
+  await store.save({ replaces, environment: { ...replaces, variables: { agent, region: 'us' } } })
+  expect(readFileSync(path)).toEqual(iconv.encode(text.replace('region: eu', 'region: us'), encoding))
 })
 
 test('secrets follow a renamed environment, stay in their project, and are deleted with it', async () => {
