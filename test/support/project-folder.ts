@@ -8,6 +8,7 @@ import type { Task, TaskSpec } from '../../src/shared/task/task.ts'
 import { temporaryFolder } from './cli.ts'
 import { entries } from './entries.ts'
 import { until } from './until.ts'
+import { translate } from '../../src/shared/locales/translate.ts'
 
 /** An app with an open project folder that has these files. `../name` is a file beside the folder. */
 export async function openProject(files: Record<string, string | Buffer> = {}) {
@@ -34,8 +35,11 @@ export async function openProject(files: Record<string, string | Buffer> = {}) {
   })
   const { api } = app
   const list = async (): Promise<Task[]> => (await api['task.list']({})).map(({ task }) => task)
+  const notices: string[] = []
+  app.on('notice', ({ sentence }) => notices.push(translate('en', sentence)))
   return {
     api,
+    notices,
     root,
     dataDir,
     write,

@@ -105,7 +105,7 @@ async function searchedTask(
 ): Promise<{ task: Task; saved: TaskSpec }> {
   const task = await existing(tasks, id)
   const saved = enabledSpec(task.spec)
-  return { task: { ...task, ...(await environments.apply(saved, environment)) }, saved }
+  return { task: { ...task, ...(await environments.apply(task.spec, environment)) }, saved }
 }
 
 function inEnvironment(commands: HoldCommands, { environment }: CapacityInput): HoldCommands {

@@ -2,12 +2,16 @@ import type { EnvironmentApi, EnvironmentChange, EnvironmentList } from '../../s
 import { applyEnvironment } from '../../shared/environments/apply-environment.ts'
 import type { Environment, ResolvedEnvironment } from '../../shared/environments/environment.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
+import { enabledSpec } from '../../shared/task/scenarios/enabled-spec.ts'
 
 /** What the commands for tasks need of environments. */
 export interface TaskEnvironments {
   /** Empty if they cannot be read. */
   known(): Promise<Environment[]>
-  /** The task as it is executed, and the name to record with its run. Throws `not-found` and `bad-input`. */
+  /**
+   * The task as it is executed, without its disabled parts, and the name to record with its run. Warns of thresholds and
+   * monitors that are left out. Throws `not-found` and `bad-input`.
+   */
   apply(spec: TaskSpec, name?: string): Promise<{ spec: TaskSpec; environment?: string }>
 }
 
@@ -22,7 +26,7 @@ export interface EnvironmentStore {
 
 export const NO_ENVIRONMENTS: TaskEnvironments = {
   known: async () => [],
-  apply: async (spec) => ({ spec: applyEnvironment(spec, null) }),
+  apply: async (spec) => ({ spec: applyEnvironment(enabledSpec(spec), null) }),
 }
 
 export function environmentCommands(store: EnvironmentStore): EnvironmentApi {

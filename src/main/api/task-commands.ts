@@ -59,7 +59,7 @@ export function taskCommands(
     'task.restore': async ({ id }) => masked(await tasks.restore(id)),
     'task.start': async ({ id, environment }) => {
       const task = await existing(tasks, id)
-      const applied = await environments.apply(enabledSpec(task.spec), environment)
+      const applied = await environments.apply(task.spec, environment)
       await admit(applied.spec)
       await checkMasterVersion(cluster, applied)
       const problems = await startProblems(applied.spec)

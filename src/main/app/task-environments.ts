@@ -10,6 +10,7 @@ import type { Environments } from './environments.ts'
 import { copyLocalParts } from '../task-files/scripts/local-scripts.ts'
 import type { Message } from '../../shared/messages/message.ts'
 import { msg as monitorMsg } from '../../shared/messages/en/monitor-fields.ts'
+import { withoutDisabled } from '../../shared/task/scenarios/enabled-spec.ts'
 
 /**
  * Applies environments to the tasks that are started or tried.
@@ -24,7 +25,8 @@ export function taskEnvironments(
 ): TaskEnvironments {
   return {
     known: async () => (await store?.all().catch(() => null)) ?? [],
-    async apply(saved, name) {
+    async apply(written, name) {
+      const saved = withoutDisabled(written, warn)
       const environment = name === undefined || store === null ? fallback : await store.resolve(name)
       if (environment === null) return { spec: applyEnvironment(saved, null) }
       // Applied before the script is read, so that a missing secret is reported as such.

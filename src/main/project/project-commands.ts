@@ -12,9 +12,10 @@ import { idleTask, type TaskStore } from '../backend/task-store.ts'
 import type { Entry } from './folder-index.ts'
 import type { ProjectMemory } from './project-memory.ts'
 import type { FileTask, TaskFolder } from './task-folder.ts'
-import { mapPlaces, without } from './task-parts.ts'
+import { without } from './task-parts.ts'
 import { fieldsOf } from '../../shared/environments/task-urls.ts'
 import { nextName } from '../../shared/task/next-name.ts'
+import { mapParts } from '../../shared/environments/task-urls.ts'
 
 export interface Folders {
   readonly root: string | null
@@ -119,7 +120,7 @@ export class ProjectCommands {
       if (this.#project.memory.isOfFile(id)) return folder.open(id)
       const { spec } = idleTask(await existing(this.#tasks, id), 'changed')
       // What the setup of the last run has extracted is often a token.
-      return folder.create(folder.parsed(mapPlaces(spec, (part) => without(part, 'values'))), id)
+      return folder.create(folder.parsed(mapParts(spec, (part) => without(part, 'values'))), id)
     })
   }
 

@@ -78,6 +78,7 @@ export class Project implements Folders {
         this.memory,
         // The first scan finds all tasks; one event is enough for that.
         (id) => this.#timer !== undefined && this.#hub?.emit('task:changed', { id }),
+        (sentence) => this.#hub?.emit('notice', { id: sentence.text, level: 'warn', sentence }),
       )
     })
   }

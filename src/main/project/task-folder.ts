@@ -19,6 +19,8 @@ import { MAX_FILE_BYTES, type ScriptSpec } from '../../shared/task/script.ts'
 import { invalidTask } from '../api/task-commands.ts'
 import { filesNamedBy } from './find-files.ts'
 import { defaultTaskSpec } from '../../shared/task/schema/task-schema.ts'
+import { plainSecretsIn } from './plain-secrets.ts'
+import type { Message } from '../../shared/messages/message.ts'
 
 export interface FileTask {
   entry: Entry
@@ -27,19 +29,23 @@ export interface FileTask {
 
 /** How many opened tasks are kept in memory. */
 const MAX_OPENED = 20
+/** How many secrets a warning names. */
+const MAX_NAMED = 10
 
 /** The tasks of one open folder. Calls must not overlap. */
 export class TaskFolder {
   readonly index: FolderIndex
   readonly reading: Reading
   readonly #memory: ProjectMemory
+  readonly #warn: (text: Message) => void
   /** The last valid state of recent tasks. It has the values behind an editor's masks, even if the file is gone. */
   readonly #opened = new Map<string, FileTask>()
   /** New tasks that were saved before they had a name. Until their first run, the file is named after the task. */
   readonly unnamed = new Set<string>()
   readonly #deleted = new Map<string, { path: string; content: Buffer }>()
 
-  constructor(reading: Reading, memory: ProjectMemory, changed: (id: string) => void) {
+  constructor(reading: Reading, memory: ProjectMemory, changed: (id: string) => void, warn: (text: Message) => void) {
+    this.#warn = warn
     this.reading = reading
     this.#memory = memory
     this.index = new FolderIndex(reading, memory, changed)
@@ -202,12 +208,23 @@ export class TaskFolder {
       if (this.#memory.idOf(path) !== id) this.#memory.assign(path, id)
       if (former !== undefined && former.path !== path) await this.index.read(former.path)
       const entry = await this.index.read(path)
-      if (spec === null || !hasScript(spec) || entry?.source?.script == null) return await this.open(id)
+      const before = this.#opened.get(id)
       // Saving does not execute a script: it may be half typed.
-      return this.#keep(entry, { ...entry.source, spec })
+      const saved =
+        spec !== null && hasScript(spec) && entry?.source?.script != null
+          ? this.#keep(entry, { ...entry.source, spec })
+          : await this.open(id)
+      this.#warnOfNewSecrets(saved.file, before?.file)
+      return saved
     } finally {
       changes.takeBack()
     }
+  }
+
+  #warnOfNewSecrets({ path, spec }: OpenedFile, before?: OpenedFile): void {
+    const known = new Set(before && plainSecretsIn(before.spec))
+    const names = plainSecretsIn(spec).filter((name) => !known.has(name))
+    if (names.length > 0) this.#warn(msg('project.plainSecrets', { path, names: names.slice(0, MAX_NAMED).join(', ') }))
   }
 
   #keep(entry: Entry, file: OpenedFile): FileTask {

@@ -1,23 +1,10 @@
-import { isRecord, ofEach } from '../../shared/records.ts'
+import { isRecord } from '../../shared/records.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
 import { undefinedVariables } from '../../shared/environments/variables.ts'
-import { fieldsOf } from '../../shared/environments/task-urls.ts'
-
-/** Changes a task, its scenarios and their steps. `place` holds the names of the scenario and the step. */
-export function mapPlaces(task: object, change: (part: Fields, place: string[]) => Fields, at: string[] = []): Fields {
-  const part = change({ ...task }, at)
-  const { steps, scenarios } = part
-  const mapped = (one: unknown, name: unknown): unknown =>
-    isRecord(one) ? mapPlaces(one, change, [...at, String(name)]) : one
-  return {
-    ...part,
-    ...(Array.isArray(steps) && { steps: steps.map((step, i) => mapped(step, fieldsOf(step)['name'] ?? i + 1)) }),
-    ...(isRecord(scenarios) && { scenarios: ofEach(scenarios, mapped) }),
-  }
-}
+import { fieldsOf, mapParts } from '../../shared/environments/task-urls.ts'
 
 export function mapRequests(task: object, change: (request: Fields, place: string) => Fields): Fields {
-  return mapPlaces(task, (part, place) =>
+  return mapParts(task, (part, place) =>
     isRecord(part['request']) ? { ...part, request: change(part['request'], place.join('/')) } : part,
   )
 }
@@ -33,7 +20,7 @@ export function requestsOf(task: object): Fields[] {
 
 /** Removes what a parsed task repeats of its first step, first scenario or script. */
 export function withoutRepeats(spec: object): Fields {
-  return mapPlaces(spec, (part) => {
+  return mapParts(spec, (part) => {
     if (part['scenarios'] !== undefined) return without(part, 'request', 'load')
     return (part['steps'] ?? part['script']) === undefined ? part : without(part, 'request')
   })

@@ -5,8 +5,8 @@ import { withNames } from '../../shared/task/monitors/monitor-names.ts'
 import { hostPart } from '../../shared/task/request/url-host.ts'
 import { MASK } from '../../shared/task/masking.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
-import { listOf, mapPlaces, without, usedEnvNames } from './task-parts.ts'
-import { fieldsOf } from '../../shared/environments/task-urls.ts'
+import { listOf, without, usedEnvNames } from './task-parts.ts'
+import { fieldsOf, mapParts } from '../../shared/environments/task-urls.ts'
 
 /** What belongs to a task, but not into its file. */
 export interface TaskSecrets {
@@ -50,7 +50,7 @@ export function withoutSecrets(task: Fields, written: Fields = {}): { task: Fiel
     return `{{env.${name}}}`
   }
   const transport: TaskSecrets['transport'] = {}
-  const cleaned = mapPlaces(without(task, 'env'), (part, place) => {
+  const cleaned = mapParts(without(task, 'env'), (part, place) => {
     const result = mapSecrets(part, reference)
     const keys = keysOf(result).filter(([, value]) => !literals.has(value))
     if (keys.length === 0) return result
@@ -67,7 +67,7 @@ export function withoutSecrets(task: Fields, written: Fields = {}): { task: Fiel
 
 /** Adds the stored connection settings. The login of a proxy applies only while the file names that proxy. */
 export function withStoredKeys(task: Fields, { transport }: TaskSecrets): Fields {
-  return mapPlaces(task, (part, place) => {
+  return mapParts(task, (part, place) => {
     if (!Object.hasOwn(transport, place.join('/'))) return part
     const { proxy, ...keys } = transport[place.join('/')]!
     const own = fieldsOf(part['transport'])
@@ -94,7 +94,7 @@ export function withoutMasks(task: Fields, written: Fields): Fields {
 function mapMaskable(task: Fields, change: ChangeAt): Fields {
   const isSecret = (group: string, name: string): boolean =>
     group === 'env' || (group === 'auth' ? AUTH_SECRETS : ['key', 'pfx', 'passphrase', 'proxy']).includes(name)
-  return mapPlaces(mapMonitorLogins(task, change), (part, place) =>
+  return mapParts(mapMonitorLogins(task, change), (part, place) =>
     ofEach(part, (fields, group) =>
       isRecord(fields) && ['env', 'auth', 'transport'].includes(group)
         ? ofEach(fields, (value, name) =>
@@ -140,7 +140,7 @@ function keysOf({ transport }: Fields): [name: string, value: string][] {
 
 function literalsIn(written: Fields): Set<string> {
   const found = new Set<string>()
-  mapPlaces(written, (part) => {
+  mapParts(written, (part) => {
     for (const [, value] of keysOf(part)) found.add(value)
     return mapSecrets(part, (value) => {
       found.add(String(value))
@@ -171,9 +171,15 @@ const XML_FIELD = /(<(?:\w{1,30}:)?([\w.-]{1,100})(?:\s[^<>]{0,300})?>)([^<>&"'\
 /** Shorter values are settings, such as `max_tokens=100`, unless their name says password. */
 const MIN_TOKEN = 8
 
+/** The fields of a request that can hold named values. */
+export const REQUEST_TEXTS: readonly string[] = ['url', 'form', 'body', 'send', 'message']
+
+export function isSecretField(name: string, value: string): boolean {
+  return isPasswordName(name) || (isSecretName(name) && value.length >= MIN_TOKEN)
+}
+
 function mapRequest(request: Fields, replace: Replace): Fields {
-  const field: Replace = (value, name) =>
-    isPasswordName(name) || (isSecretName(name) && String(value).length >= MIN_TOKEN) ? replace(value, name) : value
+  const field: Replace = (value, name) => (isSecretField(name, String(value)) ? replace(value, name) : value)
   const inText = (text: string, pattern: RegExp): string =>
     text.replace(pattern, (_, start: string, name: string, value: string) => start + String(field(value, name)))
   return ofEach(request, (value, key) => {
@@ -182,7 +188,7 @@ function mapRequest(request: Fields, replace: Replace): Fields {
       return listOf(value).map((one) =>
         'value' in one ? { ...one, value: field(one['value'], String(one['name'])) } : one,
       )
-    if (!['url', 'form', 'body', 'send', 'message'].includes(key)) return value
+    if (!REQUEST_TEXTS.includes(key)) return value
     if (isRecord(value)) return mapNamed(value, isSecretName, field)
     return typeof value === 'string' ? [PARAMETER, JSON_FIELD, XML_FIELD].reduce(inText, value) : value
   })

@@ -1,6 +1,6 @@
 import { protocolOf } from '../../shared/task/protocol.ts'
 import { isRecord } from '../../shared/records.ts'
-import { AppError, explanationOf, type Problem } from '../../shared/errors.ts'
+import { AppError, problem, explanationOf, type Problem } from '../../shared/errors.ts'
 import { english } from '../../shared/messages/message.ts'
 import { joinPath } from '../../shared/plain-input.ts'
 import { wordsOf } from '../../shared/task/expressions/generated-values.ts'
@@ -34,7 +34,7 @@ import { serverText } from '../../shared/environments/servers.ts'
 import { valuesOf } from '../../shared/environments/environment.ts'
 import { environmentOf, inEnvironment, withHosts } from './fields/environment.ts'
 import { copyLocalParts } from './scripts/local-scripts.ts'
-import { enabledSpec, requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
+import { requireEnabled, withoutDisabled } from '../../shared/task/scenarios/enabled-spec.ts'
 import { applyTracingFlags } from './fields/tracing.ts'
 
 /**
@@ -83,7 +83,8 @@ export async function readTask(
     throw new AppError('bad-input', 'Nothing was sent. The task has problems:', { problems: all })
   if (environment !== null) copyLocalParts(raw as object, parsed.value)
   requireEnabled(parsed.value, flags.scenario)
-  const spec = chosenScenario(withoutDisabled(parsed.value, notes), flags.scenario, notes)
+  const enabled = withoutDisabled(parsed.value, (text) => notes.push(problem('thresholds', text)))
+  const spec = chosenScenario(enabled, flags.scenario, notes)
   return {
     spec,
     withDisabled: parsed.value,
@@ -95,26 +96,6 @@ export async function readTask(
     ],
     moved: placed?.moved ?? moved,
   }
-}
-
-/** Names the thresholds that go with the disabled parts, because a pipeline would otherwise pass without them unnoticed. */
-function withoutDisabled(spec: TaskSpec, notes: Problem[]): TaskSpec {
-  const enabled = enabledSpec(spec)
-  const kept = new Set(thresholdsOf(enabled))
-  const skipped = thresholdsOf(spec).filter((threshold) => !kept.has(threshold))
-  if (skipped.length > 0)
-    notes.push({
-      path: 'thresholds',
-      message: `Not checked, because what they measure is disabled: ${skipped.join(', ')}.`,
-    })
-  return enabled
-}
-
-function thresholdsOf({ thresholds, scenarios = {} }: TaskSpec): string[] {
-  const ofScenarios = Object.entries(scenarios).flatMap(([name, scenario]) =>
-    (scenario.thresholds ?? []).map((threshold) => `${name}: ${threshold}`),
-  )
-  return [...thresholds, ...ofScenarios]
 }
 
 /** Refuses the flags of k6 unless the task is a script. `--config` is also allowed for Artillery. */

@@ -109,7 +109,7 @@ function movedScript(spec: TaskSpec, script: ScriptSpec, environment: ResolvedEn
   const moves = movesOf(environment, places)
   const moved = <T>(env: T): T =>
     mapStrings(env, (value, name) => (Object.hasOwn(values, name) ? values[name]! : movedUrl(value, moves)))
-  const withScenarios = mapParts({ ...spec }, (part) => {
+  const withScenarios = mapParts(spec, (part) => {
     const { script: ofPart } = part
     return isRecord(ofPart) && isRecord(ofPart['env'])
       ? { ...part, script: { ...ofPart, env: moved(ofPart['env']) } }

@@ -1,19 +1,22 @@
-import { isRecord } from '../records.ts'
+import { isRecord, ofEach } from '../records.ts'
 
 /** Finds and changes the URLs of a task, which need not be valid yet. */
 
 export type Fields = Record<string, unknown>
 
-/** Applies a change to a task, to each of its scenarios and to each step. Each of these can have a `request`. */
-export function mapParts(task: Fields, change: (part: Fields) => Fields): Fields {
-  const { steps, scenarios } = task
-  const mapped = (part: unknown): unknown => (isRecord(part) ? mapParts(part, change) : part)
+/**
+ * Applies a change to a task, to each of its scenarios and to each step. Each of these can have a `request`.
+ * `place` holds the names of the scenario and the step.
+ */
+export function mapParts(task: object, change: (part: Fields, place: string[]) => Fields, at: string[] = []): Fields {
+  const part = change({ ...task }, at)
+  const { steps, scenarios } = part
+  const mapped = (one: unknown, name: unknown): unknown =>
+    isRecord(one) ? mapParts(one, change, [...at, String(name)]) : one
   return {
-    ...change(task),
-    ...(Array.isArray(steps) ? { steps: steps.map(mapped) } : {}),
-    ...(isRecord(scenarios)
-      ? { scenarios: Object.fromEntries(Object.entries(scenarios).map(([name, one]) => [name, mapped(one)])) }
-      : {}),
+    ...part,
+    ...(Array.isArray(steps) && { steps: steps.map((step, i) => mapped(step, fieldsOf(step)['name'] ?? i + 1)) }),
+    ...(isRecord(scenarios) && { scenarios: ofEach(scenarios, mapped) }),
   }
 }
 

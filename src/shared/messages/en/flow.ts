@@ -6,6 +6,7 @@ export const flow = {
   'disabled.allScenarios': 'All scenarios are disabled.',
   'disabled.allSteps': 'No step of the iteration is enabled.',
   'disabled.enableOne': 'Enable at least one.',
+  'disabled.thresholds': 'Not checked, because what they measure is disabled: {thresholds}.',
   'disabled.scenario': 'The scenario "{name}" is disabled.',
   'disabled.invalid': '{value} is neither true nor false.',
   'flow.tryStopped': 'Stopped after {count} steps. A run would continue with the rest of the flow.',

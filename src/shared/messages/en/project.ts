@@ -5,6 +5,8 @@ import { common } from './common.ts'
 export const project = {
   'project.outside': '{path} is outside of the project folder.',
   'project.copyInside': 'Copy the file into the folder, and name it by a relative path.',
+  'project.plainSecrets':
+    '{path} was saved with values that look like secrets: {names}. Replace them with secret variables before you commit the folder.',
   'project.notFolder': '{path} is not a folder.',
   'project.notFile': 'There is no file {path}.',
   'project.notOpen': 'No project folder is open.',

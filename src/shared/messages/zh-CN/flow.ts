@@ -4,6 +4,7 @@ export const flow: Record<keyof typeof english, string> = {
   'disabled.allScenarios': '所有场景均已禁用。',
   'disabled.allSteps': '迭代中没有启用的步骤。',
   'disabled.enableOne': '请至少启用一个。',
+  'disabled.thresholds': '以下阈值的测量对象已禁用，因此不作检查：{thresholds}。',
   'disabled.scenario': '场景“{name}”已禁用。',
   'disabled.invalid': '{value}既不是 true 也不是 false。',
   'flow.tryStopped': '已在{count}个步骤后停止。正式运行会继续执行流程的其余部分。',

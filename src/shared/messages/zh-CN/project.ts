@@ -3,6 +3,7 @@ import type { project as english } from '../en/project.ts'
 export const project: Record<keyof typeof english, string> = {
   'project.outside': '{path}在项目文件夹之外。',
   'project.copyInside': '请把该文件复制到文件夹内，并使用相对路径。',
+  'project.plainSecrets': '{path}中保存了疑似机密的值：{names}。提交文件夹之前，请改用机密变量。',
   'project.notFolder': '{path}不是文件夹。',
   'project.notFile': '文件{path}不存在。',
   'project.notOpen': '没有打开的项目文件夹。',

@@ -8,6 +8,7 @@ import { withOwnAuth } from '../request/auth-texts.ts'
 import { extractsAuth } from './scenarios.ts'
 import { AppError } from '../../errors.ts'
 import { msg } from '../../messages/en/flow.ts'
+import type { Message } from '../../messages/message.ts'
 
 /**
  * The task as it is executed: without its disabled scenarios, blocks and steps, and without their thresholds. A task
@@ -33,6 +34,22 @@ export function enabledSpec(spec: TaskSpec, paths: WrittenPaths = new Map()): Ta
   const logins = all.filter(([, scenario]) => extractsAuth(scenario, spec.auth))
   const task = logins.length > 0 && logins.every(([name]) => gone.includes(name)) ? withOwnAuth(spec, 'none') : spec
   return { ...task, load, request, thresholds, scenarios: Object.fromEntries(kept) }
+}
+
+/** Like {@link enabledSpec}, but names the thresholds that are left out, so that no run passes without them unnoticed. */
+export function withoutDisabled(spec: TaskSpec, warn?: (text: Message) => void): TaskSpec {
+  const enabled = enabledSpec(spec)
+  const kept = new Set(thresholdsOf(enabled))
+  const skipped = thresholdsOf(spec).filter((threshold) => !kept.has(threshold))
+  if (skipped.length > 0) warn?.(msg('disabled.thresholds', { thresholds: skipped.join(', ') }))
+  return enabled
+}
+
+function thresholdsOf({ thresholds, scenarios = {} }: TaskSpec): string[] {
+  const ofScenarios = Object.entries(scenarios).flatMap(([name, scenario]) =>
+    (scenario.thresholds ?? []).map((threshold) => `${name}: ${threshold}`),
+  )
+  return [...thresholds, ...ofScenarios]
 }
 
 /** Throws AppError `bad-input` if the scenario that the user has chosen is disabled. */

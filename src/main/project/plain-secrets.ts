@@ -1,0 +1,39 @@
+import { fieldsOf, mapParts, mapStrings } from '../../shared/environments/task-urls.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
+import { only } from './task-parts.ts'
+import { isSecretField, REQUEST_TEXTS } from './task-secrets.ts'
+
+/** Groups: name, start of the value. */
+const PAIRS = [
+  // JSON and JavaScript
+  /(?<![\w-])([\w-]{1,100})["']?\s{0,9}[:=]\s{0,9}["'`]([^"'`\s][^"'`\n]{0,99})/g,
+  // Queries and forms
+  /(?:^|[?&])([\w.[\]%-]{1,100})=([^&#"'`\s]{1,100})/g,
+  // XML
+  /<([\w.:-]{1,100})(?:\s[^<>]{0,300})?>([^<\s][^<]{0,99})/g,
+  /\b(Bearer) ([\w.~+/-]{20})/g,
+]
+/** A variable, or an address as in `tokenUrl`. */
+const NO_SECRET = /\{\{|\$\{|^(?:https?:)?\//
+
+/**
+ * The names of values that look like secrets, in a task as it is saved. These are in places where a reference could
+ * change what is sent: `vars`, scripts, body files, and values with escapes.
+ */
+export function plainSecretsIn(spec: TaskSpec): string[] {
+  const names = new Set<string>()
+  const check = (name = '', value = ''): void => {
+    if (value !== '' && !NO_SECRET.test(value) && (name === 'Bearer' || isSecretField(name, value))) names.add(name)
+  }
+  const search = (text: string): string => {
+    for (const pattern of PAIRS) for (const [, name, value] of text.matchAll(pattern)) check(name, value)
+    return text
+  }
+  mapStrings(spec.script?.modules, search)
+  mapParts(spec, (part) => {
+    for (const [name, value] of Object.entries(fieldsOf(part['vars']))) check(name, String(value))
+    mapStrings(only(fieldsOf(part['request']), ...REQUEST_TEXTS), search)
+    return part
+  })
+  return [...names]
+}
