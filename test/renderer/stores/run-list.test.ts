@@ -71,3 +71,15 @@ test('older runs stay in the list when it is loaded again, until the filter chan
   await runs.loadList({})
   expect([runs.list.length, runs.more]).toEqual([100, true])
 })
+
+test('a list that arrives late does not take back a new baseline', async () => {
+  const [old, late] = [useRuns().list, Promise.withResolvers<never>()]
+  vi.spyOn(bridge, 'invoke').mockImplementation(async (command) =>
+    command === 'run.list' ? late.promise : { ...old[1]!, baseline: true },
+  )
+  const done = Promise.all([useRuns().loadList(), useRuns().setBaseline(old[1]!, true)])
+  await vi.advanceTimersByTimeAsync(0)
+  late.resolve(old.with(0, { ...old[0]!, baseline: true }) as never)
+  await done
+  expect(useRuns().list.filter(({ baseline }) => baseline)).toMatchObject([{ id: 'b' }])
+})

@@ -21,9 +21,11 @@ export const useCluster = defineStore('cluster', () => {
   const { trends, remember, nameOf, follow } = createNodeMemory()
 
   async function load(): Promise<void> {
+    const [rowsBefore, viewBefore] = [nodes.value, view.value]
     const [rows, cluster] = await Promise.all([bridge.invoke('node.list', {}), bridge.invoke('cluster.get', {})])
-    showNodes(rows)
-    showView(cluster)
+    // An event that arrived in the meantime is newer than the reply.
+    if (nodes.value === rowsBefore) showNodes(rows)
+    if (view.value === viewBefore) showView(cluster)
   }
   /** Loaded only for the screen that shows the log, and again when the master changes. */
   async function loadElections(): Promise<void> {

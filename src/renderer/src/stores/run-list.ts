@@ -3,6 +3,7 @@ import type { RunFilter } from '../../../shared/results/views/run-filter.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { ScreenBridge } from './bridge.ts'
 import { UNDO_MS } from './notices.ts'
+import { SerialQueue } from '../../../shared/serial-queue.ts'
 
 /** Rows that are loaded at a time. */
 const PAGE = 100
@@ -23,23 +24,33 @@ export function createRunList(bridge: ScreenBridge, onDelete: (id: string) => vo
   let filter: RunFilter = {}
   /** Number of rows that the user has asked for. */
   let size = PAGE
+  /** In order, so that a late answer does not take back a newer change. */
+  const updates = new SerialQueue()
 
   /** Loads the first page of runs that match a filter. Without an argument, reloads the pages that are shown. */
-  async function loadList(wanted: RunFilter = filter): Promise<void> {
+  function loadList(wanted: RunFilter = filter): Promise<void> {
     size = wanted === filter ? Math.min(size, MAX_RELOADED) : PAGE
     filter = wanted
-    const count = size
-    const page = await bridge.invoke('run.list', { ...wanted, limit: count + 1 })
-    if (filter !== wanted) return // The filter has changed in the meantime.
-    show([], page, count)
-    listed.value = true
+    return updates.run(async () => {
+      const count = size
+      const page = filter === wanted ? await bridge.invoke('run.list', { ...wanted, limit: count + 1 }) : []
+      if (filter !== wanted) return // The filter has changed in the meantime.
+      show([], page, count)
+      listed.value = true
+    })
   }
 
-  async function loadMore(): Promise<void> {
-    const last = list.value.at(-1)
-    if (last === undefined) return
-    show(list.value, await bridge.invoke('run.list', { ...filter, before: last.startedAt, limit: PAGE + 1 }), PAGE)
-    size += PAGE
+  function loadMore(): Promise<void> {
+    return updates.run(async () => {
+      const last = list.value.at(-1)
+      if (last === undefined) return
+      show(list.value, await bridge.invoke('run.list', { ...filter, before: last.startedAt, limit: PAGE + 1 }), PAGE)
+      size += PAGE
+    })
+  }
+
+  function changeRows(change: (run: Run) => Run): Promise<void> {
+    return updates.run(async () => void (list.value = list.value.map(change)))
   }
 
   function show(before: readonly Run[], page: readonly Run[], count: number): void {
@@ -65,7 +76,7 @@ export function createRunList(bridge: ScreenBridge, onDelete: (id: string) => vo
     }
   }
 
-  return { list, listed, more, loadList, loadMore, remove }
+  return { list, listed, more, loadList, loadMore, changeRows, remove }
 }
 
 /** Calls `action` after the undo period, or earlier if the page is closed or reloaded. Returns a cancel function. */

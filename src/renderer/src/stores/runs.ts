@@ -34,7 +34,7 @@ export const useRuns = defineStore('runs', () => {
   const bridge = useBridge()
   const { open, views, watchRun, refresh, remember, addPoint } = createOpenRuns(bridge)
   const tasks = useTasks()
-  const runList = createRunList(bridge, forget)
+  const { changeRows, ...runList } = createRunList(bridge, forget)
 
   /** Forgets a deleted run. Reloads the tasks if a row shows it, because no event reports the deletion. */
   function forget(id: string): void {
@@ -68,22 +68,23 @@ export const useRuns = defineStore('runs', () => {
   }
 
   async function annotate(id: string, notes: RunNotes): Promise<void> {
-    replace(await bridge.invoke('run.annotate', { id, ...notes }))
+    await replace(await bridge.invoke('run.annotate', { id, ...notes }))
   }
 
   /** Marks a run as the baseline of its task, which has at most one per environment. */
   async function setBaseline(run: Run, on: boolean): Promise<void> {
-    const changed = await bridge.invoke('run.setBaseline', { id: run.id, on })
-    for (const other of [...runList.list.value, ...[...views.values()].map((view) => view.run)])
-      if (other.taskId === run.taskId && other.environment === run.environment && other.baseline === true)
-        replace({ ...other, baseline: false })
-    replace(changed)
+    await replace(await bridge.invoke('run.setBaseline', { id: run.id, on }))
   }
 
-  function replace(run: Run): void {
-    runList.list.value = runList.list.value.map((other) => (other.id === run.id ? run : other))
-    const view = views.get(run.id)
-    if (view !== undefined) remember({ ...view, run })
+  /** Shows a changed run. If it is the baseline, the former one no longer is. */
+  function replace(run: Run): Promise<void> {
+    const updated = (other: Run): Run => {
+      if (other.id === run.id) return run
+      const isReplaced = run.baseline === true && other.taskId === run.taskId && other.environment === run.environment
+      return isReplaced && other.baseline === true ? { ...other, baseline: false } : other
+    }
+    for (const view of views.values()) if (updated(view.run) !== view.run) remember({ ...view, run: updated(view.run) })
+    return changeRows(updated)
   }
 
   const counterpart = (run: Run): Promise<Run | undefined> => counterpartOf(bridge, run)
