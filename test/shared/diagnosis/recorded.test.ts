@@ -24,6 +24,9 @@ const RUNS: [name: string, rules: string[], partOfText: string][] = [
   ['node-red-one-core-busy-host', ['event-loop'], 'too little CPU'],
 ]
 
+/** Constant load on a flow that keeps 10 kB of every request. */
+const LEAK = 'node-red-leak'
+
 /** The same services without a limit, or below it. */
 const HEALTHY = readdirSync(FOLDER).flatMap((file) => /^healthy-[\w-]+/.exec(file) ?? [])
 
@@ -49,13 +52,17 @@ describe('recorded runs of real services', () => {
     expect(diagnose(read(name)).curve!.knee!.load / capacity).toBeCloseTo(1, 1)
   })
 
+  it('a leak is found without a knee', () => {
+    expect(rulesOf(read(LEAK))).toEqual(['memory-growth'])
+  })
+
   it.each(HEALTHY)('%s gives no finding', (name) => {
     expect(rulesOf(read(name))).toEqual([])
   })
 
   it('are all in the table', () => {
     expect(readdirSync(FOLDER).sort()).toEqual(
-      [...RUNS.map(([name]) => name), ...HEALTHY].map((name) => `${name}.json`).sort(),
+      [...RUNS.map(([name]) => name), LEAK, ...HEALTHY].map((name) => `${name}.json`).sort(),
     )
   })
 })
