@@ -141,6 +141,21 @@ test('a new task does not begin with the draft of one that is still being saved'
   expect(await urlField().inputValue()).toBe('')
 })
 
+test('a changed option of a script is applied although its first analysis arrives last', async () => {
+  const { page } = host
+  const source = "export const options = { vus: 2, duration: '5s' }\nexport default function () {}"
+  const { spec } = await command('import.script', { script: { file: 'a.js', modules: { 'a.js': source } } })
+  const { id } = await command('task.create', { spec })
+  const first = await holdAnswer(page, 'import.script')
+  await page.goto(`${origin}/#/tasks/${id}`)
+  await first.executed
+  const second = await holdAnswer(page, 'import.script')
+  await page.locator('.cm-content').fill(source.replace('vus: 2', 'vus: 3'))
+  await deliver(second)
+  await deliver(first)
+  await expect.poll(() => page.locator('[data-path="load.connections"]').inputValue(), TIMEOUT).toBe('3')
+})
+
 test('looking at an old draft does not overwrite newer changes', async () => {
   const { page } = host
   const id = await openTask('shared')

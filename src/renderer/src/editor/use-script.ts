@@ -38,6 +38,7 @@ export function useScript(draft: Draft) {
   /** Call this when another task has been loaded into the form. */
   function restart(): void {
     opened++
+    last = Promise.resolve()
     ;[known, readText, problems.value] = [null, '', []]
     readSoon()
   }
@@ -51,7 +52,7 @@ export function useScript(draft: Draft) {
 
   async function read(text: string): Promise<void> {
     readText = text
-    const [{ script }, task] = [draft.form, opened]
+    const [{ script }, task, earlier] = [draft.form, opened, last]
     if (script === null) return void (problems.value = [])
     // If `options` is missing, the script has never been read successfully. Once it is, its options replace every
     // setting that the user has not changed in the meantime.
@@ -63,6 +64,8 @@ export function useScript(draft: Draft) {
         script: given,
         ...(draft.id === null ? {} : { id: draft.id }),
       })
+      // Changes are found by comparing with the first result, which may arrive later.
+      if (known === null) await earlier
       if (task !== opened) return
       const settings = settingsOf(taskForm(spec))
       if (content.value === text) accept(spec.script!, settings)
