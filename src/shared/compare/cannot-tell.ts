@@ -8,7 +8,7 @@ export type ComparedParts = Pick<Comparison, 'metrics' | 'scenarios' | 'steps'>
 export type ComparedPart = PartName & { metrics: readonly ComparedMetric[] }
 
 /** A difference of the error shares that deserves a mention even if it cannot be judged. */
-const MANY_ERRORS = 0.05
+export const MANY_ERRORS = 0.05
 
 /** The whole run, its scenarios and its steps. */
 export function partsOf({ metrics, scenarios = [], steps = [] }: ComparedParts): ComparedPart[] {

@@ -58,10 +58,11 @@ export function changeFigure(unit: ComparedMetric['unit'], change: number | null
  */
 export function changeText(
   { unit, metric }: Pick<ComparedMetric, 'unit'> & { metric?: Metric },
-  { change, noise, verdict, unsteady }: ComparedFigure,
+  { change, noise, verdict, unsteady, moreErrors }: ComparedFigure,
   words: ComparisonWords,
 ): string {
   const figure = changeFigure(unit, change, words)
+  if (moreErrors === true) return words('change.moreErrors', { change: figure })
   if (unsteady === true) return words('change.unsteady', { change: figure })
   if (noise === null && change !== null && metric !== undefined && !NEVER_JUDGED.has(metric))
     return words('change.few', { change: figure })

@@ -23,6 +23,8 @@ export interface ComparedFigure {
   verdict: Change
   /** Set if it is not judged because even a doubling of the value could be chance. */
   unsteady?: true
+  /** Set if it is not judged because it only looks better: many more requests have failed. */
+  moreErrors?: true
 }
 
 export interface ComparedMetric {

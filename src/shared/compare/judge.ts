@@ -4,6 +4,7 @@ import type { Measurements } from './measurements.ts'
 import { shareOf, unitOf, type Metric } from './metrics.ts'
 import { errorNoise, percentileNoise, rateNoise, throughputNoise, widerFor } from './noise.ts'
 import { rankNoise, shareNoise } from './rank-test.ts'
+import { MANY_ERRORS } from './cannot-tell.ts'
 
 /** Decides whether one figure has changed, by the more sensitive of `noise.ts` and `rank-test.ts`. */
 
@@ -52,11 +53,19 @@ export function judge(metric: Metric, base: Measurements, run: Measurements, com
   const random = Math.max(Math.min(bySeconds ?? Infinity, exact ?? Infinity), floorOf(metric, lower))
   const noise = withDelay(random, from, value, [base.delay(metric), run.delay(metric)])
   const figure = { value, change, noise, verdict: verdictOf(metric, change, noise) }
+  if (figure.verdict === 'better' && metric !== 'errors' && hasManyMoreErrors(base, run, comparisons))
+    return { ...figure, verdict: 'not-judged', moreErrors: true }
   if (figure.verdict !== 'within-noise') return figure
   const isUseful = noise <= USEFUL_NOISE[unitOf(metric)]
   if (bySeconds !== null && metric !== 'errors')
     return isUseful ? figure : { ...figure, verdict: 'not-judged', unsteady: true }
   return isUseful && hasBeyond(MIN_BEYOND, metric, [base, run]) ? figure : notJudged(value, change)
+}
+
+/** Failed requests are often quick and end their iteration, which lowers the times and raises the rate. */
+function hasManyMoreErrors(base: Measurements, run: Measurements, comparisons: number): boolean {
+  const { verdict, change } = judge('errors', base, run, comparisons)
+  return verdict === 'worse' && (change ?? 0) > MANY_ERRORS
 }
 
 /** Relative change: 0.31 means 31 % more. For errors, the difference of the shares. Null if it cannot be computed. */

@@ -49,6 +49,7 @@ export class Level<M extends Metric> {
 
   add(run: Observed): ComparedFigure {
     const figure = this.#judge(run)
+    if (figure.moreErrors === true) return figure
     const { verdict } = figure
     this.#unjudged = verdict === 'not-judged' ? run : null
     // Too little data says nothing about the level.
@@ -70,7 +71,7 @@ export class Level<M extends Metric> {
   /** A first run that is too short or too unsteady would hide all later changes, so a later run can take its place. */
   #judge({ measured, comparisons }: Observed): ComparedFigure {
     const figure = judge(this.metric, this.#first.measured, measured, comparisons)
-    if (figure.verdict !== 'not-judged' || this.#unjudged === null) return figure
+    if (figure.verdict !== 'not-judged' || figure.moreErrors === true || this.#unjudged === null) return figure
     const again = judge(this.metric, this.#unjudged.measured, measured, comparisons)
     if (again.verdict === 'not-judged') return figure
     this.#first = this.#unjudged

@@ -19,8 +19,8 @@ export const trendText = {
     'zh-CN': '其余指标没有超出噪声范围的变化。',
   },
   'trend.undecided': {
-    en: '{metric}: cannot tell for {count} of {total} runs (too little data, or too unsteady)',
-    'zh-CN': '{metric}：{total} 次运行中有 {count} 次无法判断（数据太少或波动太大）',
+    en: '{metric}: cannot tell for {count} of {total} runs (too little data, too unsteady, or more errors)',
+    'zh-CN': '{metric}：{total} 次运行中有 {count} 次无法判断（数据太少、波动太大或错误更多）',
   },
   'trend.someParts': { en: 'Some steps or scenarios', 'zh-CN': '部分步骤或场景' },
   'trend.single': { en: 'There are no comparable runs yet.', 'zh-CN': '还没有两次可以比较的运行。' },

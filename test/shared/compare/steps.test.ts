@@ -131,7 +131,21 @@ test('a trend finds 33 to 410 ms in small runs, also after a first run that is t
 test('a trend says which figures it could not judge', () => {
   const trend = trendOf([1, 2, 3].map((seed) => shop(2, seed, { perSecond: 0.1 })))
   expect(undecidedTexts(trend, ['p50', 'p99'], words)).toEqual([
-    'p99: cannot tell for 2 of 3 runs (too little data, or too unsteady)',
-    'Some steps or scenarios: cannot tell for 2 of 3 runs (too little data, or too unsteady)',
+    'p99: cannot tell for 2 of 3 runs (too little data, too unsteady, or more errors)',
+    'Some steps or scenarios: cannot tell for 2 of 3 runs (too little data, too unsteady, or more errors)',
+  ])
+})
+
+test('a step that is quick because it fails is not better, and its repair is not slower', () => {
+  const [works, refused] = [{ medianMs: 200 }, { medianMs: 5, errors: 0.9 }]
+  const runs = [works, refused, refused, works].map((last, seed) => shop(3, seed + 1, last))
+  const { metrics } = compared(runs[0]!, runs[1]!).steps!.at(-1)!
+  expect(metrics.slice(0, 2).map(({ figures }) => figures[1])).toMatchObject([
+    { verdict: 'worse' },
+    { verdict: 'not-judged', moreErrors: true },
+  ])
+  expect(trendOf(runs).partChanges).toMatchObject([
+    { metric: 'errors', verdict: 'worse' },
+    { metric: 'errors', verdict: 'better' },
   ])
 })

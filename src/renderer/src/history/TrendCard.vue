@@ -58,13 +58,15 @@ watch(
 
 const dateOf = (run: TrendRun): string => moment(Date.parse(run.startedAt), language.value)
 const options = computed(() => TREND_METRICS.map((value) => ({ value, label: metricName(value, t) })))
-/** The changes of the run, then those of its steps and scenarios; the newest first. */
+/** The changes of the run, then those of its steps and scenarios; the newest first. Errors are always included. */
 const changes = computed(() => {
   const found = trend.value
   if (found === null) return []
   return [
-    found.changes.filter((change) => change.metric === metric.value),
-    distinctPartChanges(found, metric.value).filter((change) => unitOf(change.metric) === unitOf(metric.value)),
+    found.changes.filter((change) => [metric.value, 'errors'].includes(change.metric)),
+    distinctPartChanges(found, metric.value).filter(
+      (change) => change.metric === 'errors' || unitOf(change.metric) === unitOf(metric.value),
+    ),
   ]
     .flatMap((list) => list.toReversed().slice(0, MAX_SENTENCES))
     .map((change) => ({ ...change, text: trendChangeText(change, found, dateOf, t) }))
