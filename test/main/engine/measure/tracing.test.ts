@@ -119,5 +119,7 @@ test('names after the twelfth of a step share a row', () => {
   const live = new LiveTracing()
   const serverTiming = Array.from({ length: 12 }, (_, i) => `m${i};dur=1`).join() + ',db;dur=900,mail;dur=100'
   live.record(0, '', 1, { serverTiming })
-  expect(timingsIn(live.drain().tracing).slice(12)).toEqual([{ name: 'other metrics', count: 2, mean: 500, max: 900 }])
+  expect(timingsIn(live.drain().tracing).slice(12)).toEqual([
+    { name: 'other metrics', count: 1, mean: 1000, max: 1000 },
+  ])
 })

@@ -8,6 +8,7 @@ import { traceIn } from '../../transport/common/traceparent.ts'
 import { LogMasking } from '../log/log-masking.ts'
 import { MAX_ENTRIES, parseServerTiming } from './server-timing.ts'
 import { shortLabel, slowRequestOf, type Candidate, type EndedRequest } from './slow-request.ts'
+import type { Histogram } from '../../../../shared/results/histogram.ts'
 
 /**
  * Records Server-Timing and the slowest requests of a thread. A response without that header costs two comparisons,
@@ -57,15 +58,18 @@ export class LiveTracing {
     return unlessEmpty({ serverTiming, slowest })
   }
 
-  /** A name that a response repeats, such as one for each query, counts once with the sum. */
+  /** Metrics of a response that share a row, such as one for each query, count once with their sum. */
   #recordTimings(step: string, header: string): void {
-    const sums = new Map<string, number>()
+    const sums = new Map<Histogram, number>()
     const entries = parseServerTiming(header)
     // These sums may be too low, so they get rows of their own.
     const mark = entries.length < MAX_ENTRIES ? '' : ` (first ${MAX_ENTRIES})`
-    for (const { name, ms } of entries) if (ms !== undefined) sums.set(name, (sums.get(name) ?? 0) + ms)
-    for (const [name, ms] of sums)
-      this.#timings.timesOf(step, shortLabel(this.#masking.text(name, []) + mark)).record(roundedMicros(ms))
+    for (const { name, ms } of entries) {
+      if (ms === undefined) continue
+      const row = this.#timings.timesOf(step, shortLabel(this.#masking.text(name, []) + mark))
+      sums.set(row, (sums.get(row) ?? 0) + ms)
+    }
+    for (const [row, ms] of sums) row.record(roundedMicros(ms))
   }
 }
 
