@@ -17,6 +17,7 @@ import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import PlainField from './PlainField.vue'
 import EnvironmentSelect from '../components/EnvironmentSelect.vue'
+import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 
 /** The form for a new capacity search: the task, the range of rates, and how long to test each rate. */
 const props = defineProps<{ task: string | null }>()
@@ -35,7 +36,7 @@ const known = (id: string | null | undefined): string | undefined =>
 const taskId = ref(known(props.task) ?? known(capacity.searches[0]?.taskId) ?? options.value[0]?.value ?? '')
 const spec = computed(() => tasks.rows.find(({ task }) => task.id === taskId.value)?.task.spec)
 const unit = computed(() => (spec.value === undefined ? 'req/s' : rateUnit(spec.value)))
-const thresholds = computed(() => spec.value && capacityThresholds(spec.value.thresholds).join(', '))
+const thresholds = computed(() => spec.value && capacityThresholds(enabledSpec(spec.value).thresholds).join(', '))
 const entered = capacity.entered?.taskId === taskId.value ? capacity.entered : null
 const [from, ceiling, hold] = [ref(''), ref(entered?.ceiling ?? ''), ref(entered?.hold ?? '20s')]
 watch(
