@@ -4,6 +4,10 @@
 export const MAX_TIMING_NAMES = 12
 /** Limit of Server-Timing names of all steps together. */
 export const MAX_TIMING_ROWS = 500
+/** Limit of the Server-Timing metrics that are read from one response. */
+export const MAX_TIMING_ENTRIES = 64
+/** Ends the names from a response that has reached this limit, because their sums may be too low. */
+export const CUT_MARK: string = ` (first ${MAX_TIMING_ENTRIES})`
 export const SLOWEST_PER_STEP = 5
 /** Limit of the slowest requests of all steps together. */
 export const MAX_SLOWEST = 250

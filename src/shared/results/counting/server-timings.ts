@@ -1,6 +1,6 @@
 import { significant } from '../../format.ts'
 import { Histogram, readCells } from '../histogram.ts'
-import { MAX_TIMING_NAMES, MAX_TIMING_ROWS } from '../tracing.ts'
+import { CUT_MARK, MAX_TIMING_NAMES, MAX_TIMING_ROWS } from '../tracing.ts'
 import type { ServerTimingPoint, ServerTimingResult, TracingTally } from '../tracing.ts'
 import { shownMs } from './figures.ts'
 import { OTHER_NAMES } from './found-names.ts'
@@ -18,7 +18,8 @@ export class ServerTimings {
     const names = this.#steps.get(step)
     const known = names?.get(name)
     if (known !== undefined) return known
-    if ((names?.size ?? 0) >= MAX_TIMING_NAMES && name !== OTHER_TIMINGS) return this.timesOf(step, OTHER_TIMINGS)
+    const other = name.endsWith(CUT_MARK) ? OTHER_TIMINGS + CUT_MARK : OTHER_TIMINGS
+    if ((names?.size ?? 0) >= MAX_TIMING_NAMES && name !== other) return this.timesOf(step, other)
     if (this.#rows >= MAX_TIMING_ROWS && step !== OTHER_NAMES.requests) return this.timesOf(OTHER_NAMES.requests, name)
     const times = new Histogram('sparse')
     this.#steps.set(step, (names ?? new Map<string, Histogram>()).set(name, times))

@@ -123,3 +123,12 @@ test('names after the twelfth of a step share a row', () => {
     { name: 'other metrics', count: 1, mean: 1000, max: 1000 },
   ])
 })
+
+test('the mark of a header that was cut stays on a long name and on the row of other metrics', () => {
+  const live = new LiveTracing()
+  const serverTiming = Array.from({ length: 100 }, (_, i) => `m${i}${'x'.repeat(60)};dur=1`).join()
+  live.record(0, '', 1, { serverTiming })
+  const names = timingsIn(live.drain().tracing).map(({ name }) => name)
+  expect(names.slice(12)).toEqual(['other metrics (first 64)'])
+  expect(names.filter((name) => name.length > 48 || !name.endsWith(' (first 64)'))).toEqual([])
+})

@@ -1,12 +1,12 @@
 import { ServerTimings } from '../../../../shared/results/counting/server-timings.ts'
 import { keepSlowest, unlessEmpty } from '../../../../shared/results/counting/tracing-total.ts'
 import type { Tally } from '../../../../shared/results/sample.ts'
-import { SLOWEST_PER_STEP } from '../../../../shared/results/tracing.ts'
+import { CUT_MARK, MAX_TIMING_ENTRIES, SLOWEST_PER_STEP } from '../../../../shared/results/tracing.ts'
 import type { Scrub } from '../../request/scrubber.ts'
 import type { ExchangeDetails } from '../../transport/common/exchange-details.ts'
 import { traceIn } from '../../transport/common/traceparent.ts'
 import { LogMasking } from '../log/log-masking.ts'
-import { MAX_ENTRIES, parseServerTiming } from './server-timing.ts'
+import { parseServerTiming } from './server-timing.ts'
 import { shortLabel, slowRequestOf, type Candidate, type EndedRequest } from './slow-request.ts'
 import type { Histogram } from '../../../../shared/results/histogram.ts'
 
@@ -60,16 +60,17 @@ export class LiveTracing {
 
   /** Metrics of a response that share a row, such as one for each query, count once with their sum. */
   #recordTimings(step: string, header: string): void {
-    const sums = new Map<Histogram, number>()
     const entries = parseServerTiming(header)
-    // These sums may be too low, so they get rows of their own.
-    const mark = entries.length < MAX_ENTRIES ? '' : ` (first ${MAX_ENTRIES})`
-    for (const { name, ms } of entries) {
-      if (ms === undefined) continue
-      const row = this.#timings.timesOf(step, shortLabel(this.#masking.text(name, []) + mark))
-      sums.set(row, (sums.get(row) ?? 0) + ms)
+    const mark = entries.length < MAX_TIMING_ENTRIES ? '' : CUT_MARK
+    // A name that is repeated is masked only once.
+    const byName = new Map<string, number>()
+    for (const { name, ms } of entries) if (ms !== undefined) byName.set(name, (byName.get(name) ?? 0) + ms)
+    const byRow = new Map<Histogram, number>()
+    for (const [name, ms] of byName) {
+      const row = this.#timings.timesOf(step, shortLabel(this.#masking.text(name, []), mark))
+      byRow.set(row, (byRow.get(row) ?? 0) + ms)
     }
-    for (const [row, ms] of sums) row.record(roundedMicros(ms))
+    for (const [row, ms] of byRow) row.record(roundedMicros(ms))
   }
 }
 

@@ -1,8 +1,6 @@
-import type { ServerTimingEntry } from '../../../../shared/results/tracing.ts'
+import { MAX_TIMING_ENTRIES, type ServerTimingEntry } from '../../../../shared/results/tracing.ts'
 import { TOKEN } from '../../request/http-syntax.ts'
 
-/** Limit of the metrics that are read from one response. */
-export const MAX_ENTRIES = 64
 /** A day. Larger numbers are instants, not durations. */
 const MAX_MS = 86_400_000
 
@@ -18,7 +16,7 @@ export function parseServerTiming(text: string): ServerTimingEntry[] {
   do {
     const entry = readEntry(reader)
     if (entry.name !== '') entries.push(entry)
-  } while (entries.length < MAX_ENTRIES && reader.skipTo(','))
+  } while (entries.length < MAX_TIMING_ENTRIES && reader.skipTo(','))
   return entries
 }
 

@@ -56,8 +56,8 @@ export function slowRequestOf({ request, details, ...known }: Candidate, masking
   }
 }
 
-export function shortLabel(text: string): string {
-  return shortened(text, MAX_LABEL_CHARACTERS)
+export function shortLabel(text: string, ending = ''): string {
+  return shortened(text, MAX_LABEL_CHARACTERS - ending.length) + ending
 }
 
 function requestLineOf({ target, message }: Candidate['details']): EndedRequest['written'] | null {
