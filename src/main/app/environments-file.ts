@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { lstat, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parse, stringify, YAMLError } from 'yaml'
@@ -7,7 +8,7 @@ import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/environments.ts'
 import { editedText } from '../../shared/task-text/edit-text.ts'
 import { writeAtomically } from '../project/folder-files.ts'
-import { decodeText } from '../../shared/task/data/encoding.ts'
+import { decodeText, unreadableIn } from '../../shared/task/data/encoding.ts'
 import { encodedLike } from '../project/file-encoding.ts'
 
 /** Environments as they were read, and the way to store changes to them. */
@@ -37,6 +38,8 @@ async function readYaml(path: string): Promise<{ bytes: Buffer | null; text: str
     if (!found.isFile() || found.size > MAX_BYTES) throw new AppError('bad-input', msg('environment.notFile'))
     const bytes = await readFile(path)
     const text = decodeText(bytes)
+    if (!isUtf8(bytes) && unreadableIn(text).length > 0)
+      throw new AppError('bad-input', msg('environment.badCharacters'))
     // Values stay as they are written: `007` and `1.10` are not numbers here.
     return {
       bytes,

@@ -55,6 +55,12 @@ test.each([
   expect(readFileSync(path)).toEqual(iconv.encode(text.replace('region: eu', 'region: us'), encoding))
 })
 
+test('a file with an unreadable character is refused, so that no wrong value is sent', async () => {
+  const bytes = Buffer.from(FILE.replace('007', 'Größe ~'))
+  bytes[bytes.indexOf('~')] = 0xff
+  await expect(project(bytes).store.resolve('staging')).rejects.toMatchObject({ code: 'bad-input' })
+})
+
 test('secrets follow a renamed environment, stay in their project, and are deleted with it', async () => {
   const { store } = project()
   const [old, renamed] = [

@@ -27,6 +27,7 @@ export const environments = {
   'environment.create': 'Create it under Environments in the app, or in {file}.',
   'environment.fileBroken': '{file} cannot be read. {reason}',
   'environment.notYaml': 'Line {line} is not valid YAML.',
+  'environment.badCharacters': 'It has characters that cannot be read. Save it as UTF-8.',
   'environment.notFile': 'It must be a regular file of at most 4 MB, not a link.',
   'environment.notPostman': 'This file is not an exported Postman environment.',
 } as const

@@ -25,6 +25,7 @@ export const environments: Record<keyof typeof english, string> = {
   'environment.create': '请在应用的“环境”页面或 {file} 中创建。',
   'environment.fileBroken': '无法读取 {file}。{reason}',
   'environment.notYaml': '第 {line} 行不是有效的 YAML。',
+  'environment.badCharacters': '其中有无法读取的字符。请保存为 UTF-8。',
   'environment.notFile': '它必须是不超过 4 MB 的普通文件，不能是链接。',
   'environment.notPostman': '该文件不是导出的 Postman 环境。',
 }
