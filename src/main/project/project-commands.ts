@@ -13,9 +13,8 @@ import type { Entry } from './folder-index.ts'
 import type { ProjectMemory } from './project-memory.ts'
 import type { FileTask, TaskFolder } from './task-folder.ts'
 import { without } from './task-parts.ts'
-import { fieldsOf } from '../../shared/environments/task-urls.ts'
+import { fieldsOf, mapParts } from '../../shared/environments/task-urls.ts'
 import { nextName } from '../../shared/task/next-name.ts'
-import { mapParts } from '../../shared/environments/task-urls.ts'
 
 export interface Folders {
   readonly root: string | null

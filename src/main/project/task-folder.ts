@@ -222,8 +222,10 @@ export class TaskFolder {
   }
 
   #warnOfNewSecrets({ path, spec }: OpenedFile, before?: OpenedFile): void {
+    const found = plainSecretsIn(spec)
+    if (found.length === 0) return
     const known = new Set(before && plainSecretsIn(before.spec))
-    const names = plainSecretsIn(spec).filter((name) => !known.has(name))
+    const names = found.filter((name) => !known.has(name))
     if (names.length > 0) this.#warn(msg('project.plainSecrets', { path, names: names.slice(0, MAX_NAMED).join(', ') }))
   }
 
