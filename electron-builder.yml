@@ -5,7 +5,10 @@ productName: Stampede
 copyright: MIT licence, the Stampede authors
 directories: { output: dist, buildResources: resources }
 files: [out/**, package.json, '!node_modules', '!**/*.map', '!out/.stamp', '!out/types']
-extraResources: [{ from: resources/bin, to: bin }, { from: resources/task.schema.json, to: task.schema.json }]
+extraResources:
+  - { from: resources/bin, to: bin }
+  - { from: resources/task.schema.json, to: task.schema.json }
+  - { from: resources/icons/128x128.png, to: icon.png }
 afterPack: ./scripts/windows-launcher.mjs
 asar: true
 npmRebuild: false
@@ -26,6 +29,8 @@ linux:
   target: [AppImage, deb]
   # The command line is the `stampede` of a terminal, so the window's program has another name.
   executableName: stampede-app
+  # Icon themes look only for the sizes from 16 to 512 pixels.
+  icon: resources/icons
   category: Development
   maintainer: The Stampede authors <stampede@example.invalid>
   synopsis: Load tests that hold their rate

@@ -73,7 +73,7 @@ export default defineConfig({
           engine: resolve('src/main/engine/engine-thread.ts'),
           ticker: resolve('src/main/engine/ticker-thread.ts'),
           'engine-process': resolve('src/main/engine/engine-process.ts'),
-          importer: resolve('src/main/imports/import-thread.ts'),
+          importer: resolve('src/main/task-files/import-thread.ts'),
           monitor: resolve('src/main/monitor/monitor-thread.ts'),
           'code-cache': resolve('src/main/system/code-cache.ts'),
         },
@@ -93,7 +93,9 @@ export default defineConfig({
       // A sandboxed preload must be CommonJS.
       rollupOptions: {
         checks,
-        input: { index: resolve('src/preload/index.ts'), login: resolve('src/preload/login.ts') },
+        input: Object.fromEntries(
+          ['index', 'form', 'toolbar', 'site'].map((name) => [name, resolve(`src/preload/${name}.ts`)]),
+        ),
         output: { format: 'cjs', entryFileNames: '[name].cjs' },
       },
     },

@@ -3,7 +3,7 @@ import tseslint from 'typescript-eslint'
 
 const noElectron = {
   paths: [
-    { name: 'electron', message: 'Only src/main/desktop, src/main/index.ts and src/preload may import electron.' },
+    { name: 'electron', message: 'Only the desktop app and its preload scripts may import electron.' },
   ],
 }
 

@@ -10,7 +10,7 @@ import { exitCodeOf, root, say } from './process.mjs'
 export function findDesktop() {
   const display = process.platform !== 'linux' || Boolean(process.env.DISPLAY || process.env.WAYLAND_DISPLAY)
   if (!display) return { binary: null, display, reason: 'This machine has no display.' }
-  const binary = installedBinary() ?? fetchBinary()
+  const binary = pinnedElectron() ?? downloadPinnedElectron()
   return {
     binary,
     display,
@@ -53,7 +53,8 @@ function causeIn(errors) {
   return library === undefined ? null : `the library ${library} is missing.`
 }
 
-function installedBinary() {
+/** The binary of the Electron in package.json; null if it has not been downloaded. */
+export function pinnedElectron() {
   const folder = join(root, 'node_modules', 'electron')
   const pathFile = join(folder, 'path.txt')
   const name = existsSync(pathFile) ? readFileSync(pathFile, 'utf8').trim() : 'electron'
@@ -64,8 +65,8 @@ function installedBinary() {
 /**
  * The package of Electron does not contain its binary (100 MB from github.com or ELECTRON_MIRROR), so it is downloaded.
  */
-function fetchBinary() {
+export function downloadPinnedElectron() {
   say('Downloading Electron …')
   spawnSync(modernNode(), [join(root, 'node_modules', 'electron', 'install.js')], { stdio: 'ignore', timeout: 120_000 })
-  return installedBinary()
+  return pinnedElectron()
 }

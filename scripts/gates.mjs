@@ -5,8 +5,9 @@ import { constants, getPriority, setPriority } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { modernNode } from './node.mjs'
 import { child, quietChild, root, say } from './process.mjs'
-import { haveTestTools } from './ready.mjs'
-import { lastLines, resultsOf } from './test-results.mjs'
+import { DESKTOP_TOOLS, haveTestTools, TOOLS } from './ready.mjs'
+import { installedElectron, installElectron } from './test-electron.mjs'
+import { lastLines, resultsOf, slowestFiles } from './test-results.mjs'
 
 const modules = join(root, 'node_modules')
 const oxlint = [join(modules, 'oxlint', 'bin', 'oxlint')]
@@ -34,6 +35,9 @@ const oxfmt = [join(modules, 'oxfmt', 'bin', 'oxfmt'), '--check']
 const typesOfMain = [join(modules, 'typescript-native', 'bin', 'tsc'), '-p', 'tsconfig.node.json']
 const typesOfRenderer = [...V8_FLAGS, join(modules, 'vue-tsc', 'bin', 'vue-tsc.js'), '-p', 'tsconfig.web.json']
 
+const VITEST = join(modules, 'vitest', 'vitest.mjs')
+const PROGRESS = join(root, 'scripts', 'progress-reporter.mjs')
+
 const MISSING_TOOLS = { name: 'Installation of the programs that the tests need' }
 
 /**
@@ -41,7 +45,7 @@ const MISSING_TOOLS = { name: 'Installation of the programs that the tests need'
  * @param complete whether to test clusters of real processes and the packages too.
  */
 export async function runChecks({ complete }) {
-  if (!haveTestTools()) return conclude({ passed: 0, failures: [...(await staticGates()), MISSING_TOOLS] })
+  if (!havePrograms()) return conclude({ passed: 0, failures: [...(await staticGates()), MISSING_TOOLS] })
   // Exits after the other listeners have passed the signal on to vitest.
   process.once('SIGTERM', () => setImmediate(() => process.exit(143)))
   const { failedGates, results } = await (complete ? allChecks() : fasterChecks())
@@ -49,7 +53,22 @@ export async function runChecks({ complete }) {
     passed: results.reduce((total, { passed }) => total + passed, 0),
     failures: [...failedGates, ...results.flatMap(({ failures }) => failures)],
     retried: results.flatMap(({ retried }) => retried),
+    notes: [...slowestFiles(results.flatMap(({ files }) => files)), electronNote()],
   })
+}
+
+/** Installs what is missing. Returns whether the tests can run; without an Electron, most of them can. */
+function havePrograms() {
+  const needsDisplay = installElectron() !== null && process.platform === 'linux'
+  say(electronNote())
+  return haveTestTools({ ...TOOLS, ...(needsDisplay && DESKTOP_TOOLS) })
+}
+
+function electronNote() {
+  const electron = installedElectron()
+  return electron === null
+    ? "Skipped: the tests of the desktop app, its package and Electron's Node. No Electron could be installed."
+    : `The desktop tests use ${electron.name}.`
 }
 
 /**
@@ -61,7 +80,7 @@ async function allChecks() {
   lowerPriority()
   const packages = vitest(['--project=package'], 'package')
   const failedGates = await staticGates()
-  return { failedGates, results: [await otherTests(), await clusters, await packages] }
+  return { failedGates, results: [await otherTests(), ...(await onElectronsNode()), await clusters, await packages] }
 }
 
 /** Lint and type checks get a lower priority, so that they use the CPU while tests wait. */
@@ -76,6 +95,14 @@ function otherTests() {
   return vitest(['--project=!cluster', '--project=!package'], 'others')
 }
 
+/** Every installed command and worker runs on this Node, which has another TLS library and another heap. */
+async function onElectronsNode(args = [], reporter = undefined) {
+  const node = installedElectron()?.binary
+  return node === undefined
+    ? []
+    : [await vitest(args, 'electron', { reporter, node, env: { ELECTRON_RUN_AS_NODE: '1' } })]
+}
+
 /** Programs that are started afterwards inherit the lower priority. */
 function lowerPriority() {
   setPriority(Math.min(constants.priority.PRIORITY_LOW, getPriority() + constants.priority.PRIORITY_BELOW_NORMAL))
@@ -83,7 +110,20 @@ function lowerPriority() {
 
 /** Runs only the tests selected by the arguments of vitest, without the other checks. */
 export async function testSome(args) {
-  return conclude(haveTestTools() ? await vitest(args, 'some', 'default') : { passed: 0, failures: [MISSING_TOOLS] })
+  if (!havePrograms()) return conclude({ passed: 0, failures: [MISSING_TOOLS] })
+  const [results = { passed: 0, failures: [] }] = /--project[= ]electron\b/.test(args.join(' '))
+    ? await onElectronsNode(args, 'default')
+    : [await vitest(args, 'some', { reporter: 'default' })]
+  return conclude({ ...results, notes: [electronNote()] })
+}
+
+/** Runs the tests that need no build and no other program. The arguments are those of vitest, such as `--watch`. */
+export async function testQuick(args) {
+  const quick = ['--mode=quick', ...args]
+  if (args.includes('--watch')) return child(modernNode(), [VITEST, ...quick], { cwd: root })
+  const results = await vitest(quick, 'quick', args.length === 0 ? {} : { reporter: 'default' })
+  const hint = `No quick test matches. For those that need a build or another program, use: npm test -- ${args.join(' ')}`
+  return conclude({ ...results, notes: results.files.length === 0 ? [hint] : [] })
 }
 
 /** Runs two checks at a time, because the smallest machines have two cores. Resolves with those that failed. */
@@ -108,22 +148,22 @@ async function gate(name, args) {
 /**
  * Runs vitest with these arguments. Resolves with its {@link resultsOf results}.
  * @param name of the report
- * @param reporter writes the output
+ * @param options the `reporter` that writes the output, and the `node` that runs vitest, with further variables
  */
-async function vitest(args, name, reporter = join(root, 'scripts', 'progress-reporter.mjs')) {
+async function vitest(args, name, { reporter = PROGRESS, node = modernNode(), env = {} } = {}) {
   const report = join(modules, '.cache', `vitest-${name}.json`)
   mkdirSync(join(modules, '.cache'), { recursive: true })
   rmSync(report, { force: true })
   const reporters = [`--reporter=${reporter}`, '--reporter=json', `--outputFile.json=${report}`]
   // Puts the modern Node first in PATH, for every program that a test starts as "node".
   const PATH = [join(modules, '.bin'), process.env.PATH ?? '', '/usr/sbin'].join(delimiter)
-  const code = await child(modernNode(), [join(modules, 'vitest', 'vitest.mjs'), 'run', ...reporters, ...args], {
+  const code = await child(node, [VITEST, 'run', ...reporters, ...args], {
     cwd: root,
-    env: { ...process.env, PATH },
+    env: { ...process.env, ...env, PATH },
   })
   const results = existsSync(report)
-    ? resultsOf(JSON.parse(readFileSync(report, 'utf8')))
-    : { passed: 0, failures: [], retried: [] }
+    ? resultsOf(JSON.parse(readFileSync(report, 'utf8')), name === 'electron' ? " on Electron's Node" : '')
+    : { passed: 0, failures: [], retried: [], files: [] }
   // An error outside of any test, or a crash, fails the run without an entry in the report.
   if (code !== 0 && results.failures.length === 0)
     results.failures.push({ name: `vitest ${args.join(' ')}`, reasons: [`Exit code ${code}; see its output above.`] })

@@ -6,8 +6,13 @@ import { chromium } from 'playwright-core'
 import { chromiumPath } from './chromium.mjs'
 import { root } from './process.mjs'
 
-/** Files and their sizes, px: the image from which electron-builder makes all app icons, and the two tray icons. */
-const ICONS = { 'resources/icon.png': 1024, 'src/renderer/public/tray.png': 16, 'src/renderer/public/tray@2x.png': 32 }
+/** Files and their sizes, px: the source of the icons for Windows and macOS, those for Linux, and those of the tray. */
+const ICONS = {
+  'resources/icon.png': 1024,
+  ...Object.fromEntries([16, 24, 32, 48, 64, 128, 256, 512].map((px) => [`resources/icons/${px}x${px}.png`, px])),
+  'src/renderer/public/tray.png': 16,
+  'src/renderer/public/tray@2x.png': 32,
+}
 
 const svg = readFileSync(join(root, 'resources', 'icon.svg'), 'utf8')
 const browser = await chromium.launch({ executablePath: chromiumPath(), args: ['--no-sandbox'] })

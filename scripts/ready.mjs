@@ -1,7 +1,7 @@
 // Sets up what is needed to run: packages, the built product, and the programs for the tests.
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { isAbsolute, join } from 'node:path'
 import { hasCurrentBuild, hashOfSources } from './build-stamp.mjs'
 import { writeKitTypes } from './kit-types.mjs'
 import { modernNode } from './node.mjs'
@@ -78,7 +78,7 @@ function attempt(step) {
 }
 
 /** Programs that the tests start, and the Debian packages that contain them. */
-const TOOLS = {
+export const TOOLS = {
   'redis-server': 'redis-server',
   'chromium-headless-shell': 'chromium-headless-shell',
   nginx: 'nginx-light',
@@ -91,6 +91,15 @@ const TOOLS = {
   'prometheus-redis-exporter': 'prometheus-redis-exporter',
 }
 
+/** The same for the desktop app on Linux: a display, its window manager, two tools for it, and the library GTK. */
+export const DESKTOP_TOOLS = {
+  Xvfb: 'xvfb',
+  openbox: 'openbox',
+  xdotool: 'xdotool',
+  xprop: 'x11-utils',
+  'gtk-launch': 'libgtk-3-bin',
+}
+
 /**
  * Installs missing programs if this is Debian and the user is root; otherwise prints what to install. Returns whether
  * all are there.
@@ -98,7 +107,8 @@ const TOOLS = {
 export function haveTestTools(tools = TOOLS) {
   const hasChromium = Boolean(process.env.CHROMIUM_PATH) || which('chromium') !== null
   const missing = Object.keys(tools).filter(
-    (tool) => which(tool) === null && !(tool === 'chromium-headless-shell' && hasChromium),
+    (tool) =>
+      !(isAbsolute(tool) ? existsSync(tool) : which(tool)) && !(tool === 'chromium-headless-shell' && hasChromium),
   )
   if (missing.length === 0) return true
   const packages = missing.map((tool) => tools[tool])

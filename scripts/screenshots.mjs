@@ -1,6 +1,6 @@
-// `npm run screenshots`: takes the pictures for the docs from the built product during real runs. Needs Chromium,
-// redis-server and a Chinese font (Debian: fonts-noto-cjk). On a busy machine, the pictures show its warnings.
-// `node scripts/screenshots.mjs findings` takes only the picture of docs/findings.md.
+// `npm run screenshots`: takes the pictures for the docs from the built product during real runs. Needs the programs
+// of `npm test`, ImageMagick and a Chinese font (Debian: fonts-noto-cjk). On a busy machine, the pictures show its warnings.
+// `node scripts/screenshots.mjs findings` takes only the picture of docs/findings.md, and `… window` that of the README.
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -12,6 +12,10 @@ import { pathToFileURL } from 'node:url'
 import { chromium } from 'playwright-core'
 import { chromiumPath } from './chromium.mjs'
 import { root, say } from './process.mjs'
+import { installElectron } from './test-electron.mjs'
+import { ownDisplay } from '../test/support/display.ts'
+import { ELECTRON_FLAGS } from '../test/support/electron.ts'
+import { startApp } from '../test/support/started-app.ts'
 
 const images = join(root, 'docs', 'images')
 const cli = join(root, 'out', 'main', 'cli.js')
@@ -58,6 +62,8 @@ async function take(page, name, theme, prepare = async () => {}) {
 
 async function main() {
   mkdirSync(images, { recursive: true })
+  if (process.argv[2] !== 'findings') await takeWindow()
+  if (process.argv[2] === 'window') return
   const browser = await chromium.launch({ executablePath: chromiumPath(), args: ['--no-sandbox'] })
   await takeFindings(browser)
   if (process.argv[2] === 'findings') return browser.close()
@@ -65,6 +71,31 @@ async function main() {
   for (const language of ['en', 'zh-CN']) await takeTutorial(browser, language)
   await takeApp(browser)
   await browser.close()
+}
+
+/** The window of the desktop app with its frame and menu, as the display shows it. */
+async function takeWindow() {
+  const env = { ...process.env, ...(await ownDisplay()), GTK_THEME: 'Adwaita:dark', STAMPEDE_NODE_NAME: 'laptop' }
+  const app = await startApp(installElectron().binary, [...ELECTRON_FLAGS, root, `--data-dir=${join(work, 'app')}`], {
+    env,
+  })
+  const page = await app.connect()
+  await page.emulateMedia({ colorScheme: 'dark' })
+  await page.getByRole('button', { name: /^Run 30 s/ }).click()
+  await raiseRate(page)
+  const id = execFileSync('xdotool', ['getactivewindow'], { env, encoding: 'utf8' }).trim()
+  execFileSync('import', ['-frame', '-window', id, '-strip', join(images, 'live-dark.png')], { env })
+  say('docs/images/live-dark.png')
+  process.kill(app.pid, 'SIGKILL')
+}
+
+async function raiseRate(page) {
+  await rehearse(page)
+  await page.waitForTimeout(12_000) // wait for a visible curve
+  await page.keyboard.press('r')
+  await page.keyboard.type('800')
+  await page.keyboard.press('Enter')
+  await page.waitForTimeout(8000)
 }
 
 /** The run of `stampede demo --bottleneck`, from the verdict down to the charts of its finding. */
@@ -125,13 +156,7 @@ async function takeApp(browser) {
   await run.click({ trial: true }) // waits until the URL is filled in
   await take(page, 'first-run-light', 'light')
   await run.click()
-  await rehearse(page)
-  await page.waitForTimeout(12_000) // wait for a visible curve
-  await page.keyboard.press('r')
-  await page.keyboard.type('800')
-  await page.keyboard.press('Enter')
-  await page.waitForTimeout(8000)
-  await take(page, 'live-dark', 'dark')
+  await raiseRate(page)
   await take(page, 'live-light', 'light')
   await take(page, 'nodes-dark', 'dark', () => page.getByRole('link', { name: /^Nodes/ }).click())
   await takeStates(page)

@@ -9,13 +9,15 @@ const MAX_LISTED = 20
 const MAX_REASON_LENGTH = 300
 
 /**
- * The number of passed tests, the failures, and the tests that passed only at the second attempt.
+ * The number of passed tests, the failures, the tests that passed only at the second attempt, and the time of each file.
  * @param report the JSON report of vitest
+ * @param where follows the name of each file
  */
-export function resultsOf({ numPassedTests, testResults }) {
-  const results = { passed: numPassedTests, failures: [], retried: [] }
-  for (const { name: file, status, message, assertionResults: tests } of testResults) {
-    const path = relative(root, file)
+export function resultsOf({ numPassedTests, testResults }, where = '') {
+  const results = { passed: numPassedTests, failures: [], retried: [], files: [] }
+  for (const { name: file, status, message, startTime, endTime, assertionResults: tests } of testResults) {
+    const path = relative(root, file) + where
+    results.files.push({ path, ms: endTime - startTime })
     // The report keeps the errors of all attempts.
     for (const test of tests.filter(({ failureMessages }) => failureMessages?.length > 0)) {
       const list = test.status === 'passed' ? results.retried : results.failures
@@ -38,13 +40,20 @@ function reasonOf(error, file) {
   return line === undefined ? first : `${first} (line ${line})`
 }
 
-/** The tests that needed a second attempt, the failures, and then the line that scripts read. */
-export function lastLines({ passed, failures, retried = [] }) {
+/** Lines that name the ten files that took longest, from the start of their first test to the end of their last. */
+export function slowestFiles(files) {
+  const slowest = files.toSorted((one, other) => other.ms - one.ms).slice(0, 10)
+  return ['The slowest files:', ...slowest.map(({ path, ms }) => `${(ms / 1000).toFixed(0).padStart(5)} s  ${path}`)]
+}
+
+/** Notes, the tests that needed a second attempt, the failures, and then the line that scripts read. */
+export function lastLines({ passed, failures, retried = [], notes = [] }) {
   const list = (label, entries) =>
     entries
       .slice(0, MAX_LISTED)
       .flatMap(({ name, reasons = [] }) => [`${label}: ${name}`, ...[...new Set(reasons)].map((text) => `  ${text}`)])
   return [
+    ...notes,
     ...list('Passed only at the second attempt', retried),
     ...list('Failed', failures),
     `${passed} passed, ${failures.length} failed`,

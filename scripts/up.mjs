@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { findDesktop, runDesktop } from './desktop.mjs'
-import { conclude, runChecks, testSome } from './gates.mjs'
+import { conclude, runChecks, testQuick, testSome } from './gates.mjs'
 import { nodeCommand } from './node-snapshot.mjs'
 import { isModern, modernNode } from './node.mjs'
 import { child, root, say } from './process.mjs'
@@ -20,6 +20,7 @@ const modes = {
   build: () => 0,
   prepare: () => 0,
   test: () => (args.length > 0 ? testSome(args) : runChecks({ complete: false })),
+  'test:quick': () => testQuick(args),
   /**
    * Runs several hundred thousand random sequences of faults, with --processes on real processes; see
    * test/cluster/chaos.ts for the flags.
@@ -30,6 +31,7 @@ const modes = {
       ...args,
     ]),
   'test:k6': () => child(modernNode(), [join(root, 'test', 'k6', 'run.ts'), ...args]),
+  'test:deb': () => child(modernNode(), [join(root, 'test', 'deb', 'run.ts')]),
   'test:windows': () => child(modernNode(), [join(root, 'test', 'windows', 'run.ts'), ...args]),
   check: () => runChecks({ complete: true }),
   /** Builds packages for this system, or as the flags of electron-builder say. */
@@ -77,7 +79,7 @@ if (run === null) {
 const isInstalled = mode === 'prepare' || installPackages()
 // npm starts this script with the Node in node_modules, which `npm ci` removes. Start again with the Node of the system.
 if (isInstalled && !existsSync(process.execPath)) process.exit(await child('node', process.argv.slice(1)))
-const isReady = isInstalled && (await (mode === 'prepare' ? prepare() : build()))
+const isReady = isInstalled && (mode === 'test:quick' || (await (mode === 'prepare' ? prepare() : build())))
 const isTest = mode === 'test' || mode === 'check'
 const code = isReady ? await run() : isTest ? conclude({ passed: 0, failures: [{ name: 'Installation or build' }] }) : 1
 if (code !== undefined) process.exitCode = code

@@ -58,6 +58,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
     'task-files': 'all',
   },
   app: {
+    data: 'all',
     monitor: 'all',
     project: 'all',
     ahead: 'all',

@@ -1,4 +1,4 @@
-# The suite on the three systems. On Linux it also runs the desktop suite on a real Electron under xvfb.
+# The suite on the three systems. On Linux it also runs the desktop suite on the pinned Electron.
 name: ci
 on: { push: { branches: [main] }, pull_request: {}, workflow_call: {} }
 permissions: { contents: read }
@@ -13,8 +13,10 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: 24, cache: npm }
       - run: npm ci && npx install-electron
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq nghttp2-server prometheus prometheus-node-exporter prometheus-redis-exporter xvfb
-      - run: xvfb-run -a npm run check
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq nghttp2-server prometheus prometheus-node-exporter prometheus-redis-exporter xvfb openbox xdotool x11-utils libgtk-3-bin
+      # Chromium's sandbox needs user namespaces.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: npm run check
   # The oldest version that package.json allows, and the newest.
   other-nodes:
     strategy: { fail-fast: false, matrix: { node: ['22.19.0', latest] } }
@@ -26,7 +28,7 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: '${{ matrix.node }}', cache: npm }
       - run: npm ci
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq nghttp2-server prometheus prometheus-node-exporter prometheus-redis-exporter
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq nghttp2-server prometheus prometheus-node-exporter prometheus-redis-exporter xvfb openbox xdotool x11-utils libgtk-3-bin
       - run: npm test -- test/cli test/released test/main/system test/main/backend
   # The action of this repository, as others use it.
   action:

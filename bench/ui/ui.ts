@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util'
-import { plainRow, outcomeOf, type Row } from '../row.ts'
+import { emptyRow, plainRow, outcomeOf, type Row } from '../row.ts'
 import { rowLine } from '../report.ts'
 import { withFullStore } from './full-store.ts'
 import { openGallery, sendNothing, sendSecond, writeSeconds, type GalleryPage } from './gallery-page.ts'
@@ -7,9 +7,11 @@ import { atRest } from './rest.ts'
 import { writeUiReport } from './ui-report.ts'
 import { ofALargeTree } from './large-tree.ts'
 import { openFolder } from './project-folder.ts'
+import { ofTheWindow } from './window.ts'
+import { installElectron } from '../../scripts/test-electron.mjs'
 
 /**
- * `npm run bench:ui [-- --rounds N --out FILE]`: measures the resources of the screens during a run of one hour, and
+ * `npm run bench:ui [-- GROUP … --rounds N --out FILE]`: measures the resources of the screens during a run of one hour, and
  * after its end. CPU time is used, because other programs affect it little. Without a graphics card it includes the
  * painting by Chromium.
  */
@@ -30,17 +32,33 @@ const wait = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(
 async function main(): Promise<void> {
   const {
     values: { rounds, out },
-  } = parseArgs({ options: { rounds: { type: 'string', default: '3' }, out: { type: 'string' } } })
-  const rows = [
-    ...(await ofTheRunScreen(Number(rounds))),
-    ...(await afterARun()),
-    ...(await ofALargeTree()),
-    ...(await ofAFolder(Number(rounds))),
-    ...(await ofAFullStore()),
-  ]
+    positionals,
+  } = parseArgs({
+    allowPositionals: true,
+    options: { rounds: { type: 'string', default: '3' }, out: { type: 'string' } },
+  })
+  // `store` is last, because it binds this process to one core.
+  const groups = {
+    window: ofTheApp,
+    run: ofTheRunScreen,
+    rest: afterARun,
+    tree: ofALargeTree,
+    folder: ofAFolder,
+    store: ofAFullStore,
+  }
+  const unknown = positionals.find((name) => !Object.hasOwn(groups, name))
+  if (unknown !== undefined) throw new Error(`"${unknown}" is not one of ${Object.keys(groups).join(', ')}.`)
+  const rows: Row[] = []
+  for (const [name, measure] of Object.entries(groups))
+    if (positionals.length === 0 || positionals.includes(name)) rows.push(...(await measure(Number(rounds))))
   for (const row of rows) process.stdout.write(`${rowLine(row)}\n`)
   if (out !== undefined) await writeUiReport(out, rows, `npm run bench:ui -- --rounds ${rounds} --out ${out}`)
   process.exitCode = rows.some((row) => outcomeOf(row) === 'not met') ? 1 : 0
+}
+
+async function ofTheApp(rounds: number): Promise<Row[]> {
+  const electron = installElectron()
+  return electron === null ? [emptyRow('desktop app', '', null, 'no Electron')] : ofTheWindow(electron.binary, rounds)
 }
 
 async function ofTheRunScreen(rounds: number): Promise<Row[]> {

@@ -9,10 +9,10 @@ import { InstalledProgram } from './installed-program.ts'
 const REQUESTS = 50
 const NO_DISPLAY = { DISPLAY: undefined, WAYLAND_DISPLAY: undefined }
 
-const [command, redis] = process.argv.slice(2)
-if (command === undefined || redis === undefined) throw new Error('Usage: check-command.ts COMMAND REDIS_URL')
+const [command, redis, ...flags] = process.argv.slice(2)
+if (command === undefined || redis === undefined) throw new Error('Usage: check-command.ts COMMAND REDIS_URL [FLAG …]')
 
-await new InstalledProgram(command, ['doctor', '--self-test'], NO_DISPLAY).succeeds()
+await new InstalledProgram(command, [...flags, 'doctor', '--self-test'], NO_DISPLAY).succeeds()
 
 let received = 0
 const target = createServer((_, response) => response.end(String(++received))).listen(0, '127.0.0.1')
@@ -24,11 +24,11 @@ const env = {
   STAMPEDE_NAMESPACE: `release-${randomUUID().slice(0, 8)}`,
   STAMPEDE_SECRET: randomUUID(),
 }
-const worker = new InstalledProgram(command, ['worker', '--may-lead'], env)
+const worker = new InstalledProgram(command, [...flags, 'worker', '--may-lead'], env)
 try {
   await worker.prints(/joined \S+ as/)
   const load = ['-c', '2', '-n', String(REQUESTS), '--workers', '1', '--no-local-load', '--allow-saturated']
-  await new InstalledProgram(command, ['run', url, ...load], env).succeeds()
+  await new InstalledProgram(command, [...flags, 'run', url, ...load], env).succeeds()
   if (received !== REQUESTS) throw new Error(`The worker sent ${received} requests instead of ${REQUESTS}.`)
   console.log(`The worker sent all ${REQUESTS} requests.`)
 } finally {

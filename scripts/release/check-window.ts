@@ -4,11 +4,11 @@ import { InstalledProgram } from './installed-program.ts'
 
 const timeout = 90_000
 
-const [path] = process.argv.slice(2)
-if (path === undefined) throw new Error('Usage: check-window.ts PROGRAM')
+const [path, ...flags] = process.argv.slice(2)
+if (path === undefined) throw new Error('Usage: check-window.ts PROGRAM [FLAG …]')
 
 // Playwright's launcher for Electron needs --inspect, which the fuses turn off. The keychain of macOS would ask a user.
-const app = new InstalledProgram(path, ['--remote-debugging-port=0', '--use-mock-keychain'])
+const app = new InstalledProgram(path, [...flags, '--remote-debugging-port=0', '--use-mock-keychain'])
 try {
   const [, address] = await app.prints(/DevTools listening on (ws:\S+)\s/)
   const browser = await chromium.connectOverCDP(address!, { timeout })

@@ -1,7 +1,9 @@
-import { contextBridge, ipcRenderer, type IpcRendererEvent } from 'electron'
+import { contextBridge, ipcRenderer, webUtils, type IpcRendererEvent } from 'electron'
 import type { Opened } from '../shared/contract/deep-link.ts'
 import type { CommandName, EventName } from '../shared/contract/contract.ts'
 import { CHANNELS, type MenuAction, type Reply } from '../shared/contract/desktop-channels.ts'
+
+const askedFor = new Set<EventName>()
 
 /**
  * Exposes the Bridge, the only API that the page gets. A failed command rejects with plain data, because an Error loses
@@ -15,6 +17,8 @@ contextBridge.exposeInMainWorld('stampede', {
     return reply.ok ? reply.value : Promise.reject(reply.error)
   },
   on(event: EventName, listener: (fact: unknown) => void): () => void {
+    if (!askedFor.has(event)) void ipcRenderer.invoke(CHANNELS.listen, event)
+    askedFor.add(event)
     return listen(CHANNELS.fact, (name, fact) => {
       if (name === event) listener(fact)
     })
@@ -26,6 +30,16 @@ contextBridge.exposeInMainWorld('stampede', {
   },
   async showData(): Promise<void> {
     await ipcRenderer.invoke(CHANNELS.showData)
+  },
+  // Takes a file and not a path, because a page cannot make up a file that is on the disk.
+  pathOf(file: File): string | undefined {
+    const path = webUtils.getPathForFile(file)
+    if (path === '') return undefined
+    void ipcRenderer.invoke(CHANNELS.chosen, path)
+    return path
+  },
+  async save(name: string, content: ArrayBuffer): Promise<string | null> {
+    return (await ipcRenderer.invoke(CHANNELS.save, { name, content })) as string | null
   },
   onMenu(listener: (action: MenuAction) => void): () => void {
     return listen(CHANNELS.menu, (action) => listener(action as MenuAction))

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { parse } from 'yaml'
 import type { Summary } from '../../src/shared/results/summary.ts'
-import { temporaryFolder } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { startCountingTarget } from '../support/counting-target.ts'
 import { holdRefusingPort } from '../support/refusing-port.ts'
 

@@ -1,7 +1,8 @@
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { startCli, summaryOf, temporaryFolder, type Started } from '../support/cli.ts'
+import { startCli, summaryOf, type Started } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 import { freePort, startRedis } from '../support/redis.ts'
 

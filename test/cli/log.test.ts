@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { runCli, startCli, summaryOf, temporaryFolder } from '../support/cli.ts'
+import { runCli, startCli, summaryOf } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { startCountingTarget } from '../support/counting-target.ts'
 import { holdRefusingPort } from '../support/refusing-port.ts'
 

@@ -12,7 +12,8 @@ import {
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { startCli, summaryOf, temporaryFolder } from '../support/cli.ts'
+import { startCli, summaryOf } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { closing, portOf } from '../support/closing.ts'
 import { runCommand } from '../support/command.ts'
 

@@ -1,7 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { runCli, summaryOf, temporaryFolder } from '../support/cli.ts'
+import { runCli, summaryOf } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 
 const folder = temporaryFolder()
@@ -20,6 +21,7 @@ test('a run writes every result format, and --baseline last compares it with the
     ndjson: '{"atMs"',
     k6: '{',
     hgrm: '       Value',
+    stampede: '{"schema":"stampede.run/1"',
   }
   const outs = Object.keys(forms).flatMap((form) => ['-o', `${form}=${file(`out.${form}`)}`])
   const first = await runCommand(['demo', '-r', '100', '-d', '3s', '-Q', '--lang', 'en', ...outs], { dataDir })
@@ -34,6 +36,16 @@ test('a run writes every result format, and --baseline last compares it with the
   expect(readFileSync(file('second.md'), 'utf8')).toContain('| Baseline ')
   const stored = await runCommand(['report', 'demo', '--format', 'html', '--lang', 'zh-CN'], { dataDir })
   expect([stored.code, stored.stdout.includes('<html lang="zh-CN">')]).toEqual([0, true])
+})
+
+test('a stored run becomes a .stampede file, from which another machine makes reports; a results file does not', async () => {
+  expect(await runCommand(['report', 'demo', '-o', file('run.stampede')], { dataDir })).toMatchObject({ code: 0 })
+  const elsewhere = await runCommand(['report', file('run.stampede'), '--format', 'json'], { dataDir: file('other') })
+  expect(summaryOf(elsewhere)).toEqual(summaryOf(await runCommand(['report', 'demo', '--format', 'json'], { dataDir })))
+  expect(await runCommand(['report', file('out.json'), '-o', file('no.stampede')], { dataDir })).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('Name a stored run'),
+  })
 })
 
 test('a missing baseline is reported before the run starts', async () => {

@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join, parse } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { runCli, temporaryFolder } from '../support/cli.ts'
+import { runCli } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { foldersOf, readScriptFile } from '../../src/main/script/load/script-folders.ts'
 
 test('a script that is started in the root folder runs, and reads its files', async () => {

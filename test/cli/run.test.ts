@@ -1,7 +1,8 @@
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
 import type { Summary } from '../../src/shared/results/summary.ts'
-import { runCli, startCli, summaryOf, temporaryFolder } from '../support/cli.ts'
+import { runCli, startCli, summaryOf } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { startNginx } from '../support/nginx.ts'
 import { startTarget } from '../support/scripted-target.ts'
 

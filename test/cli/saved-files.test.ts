@@ -4,7 +4,8 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { temporaryFolder, type Ended } from '../support/cli.ts'
+import type { Ended } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 
 const folder = temporaryFolder()

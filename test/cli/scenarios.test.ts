@@ -3,7 +3,8 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { summaryOf, temporaryFolder } from '../support/cli.ts'
+import { summaryOf } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 
 /** Starts a server that counts requests. Writes the task file, replacing `https://shop.example` with its address. */

@@ -2,7 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { startCli, temporaryFolder } from '../support/cli.ts'
+import { startCli } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { closing, portOf } from '../support/closing.ts'
 
 async function run(script: string, env = {}) {

@@ -5,7 +5,8 @@ import { dirname, join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { WebSocketServer } from 'ws'
 import { grpcServer, SHOP_PROTO } from '../support/grpc-server.ts'
-import { startCli, summaryOf, temporaryFolder } from '../support/cli.ts'
+import { startCli, summaryOf } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 
 /** Starts a target that counts requests. Writes the files to a new folder, replacing `TARGET` with its address. */

@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
-import { startCli, temporaryFolder } from '../support/cli.ts'
+import { startCli } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { responseOf, startRawServer } from '../support/raw-server.ts'
 
 const folder = temporaryFolder()

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { runCli, summaryOf, temporaryFolder } from '../support/cli.ts'
+import { runCli, summaryOf } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { startTarget } from '../support/scripted-target.ts'
 
 /** Allows 10% below the exact value, but 50% above it, because a busy machine adds its own delays. */

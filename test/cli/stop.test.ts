@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { startCli, temporaryFolder } from '../support/cli.ts'
+import { startCli } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 import { holdRefusingPort } from '../support/refusing-port.ts'
 

@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { runCli, summaryOf, temporaryFolder, type Ended } from '../support/cli.ts'
+import { runCli, summaryOf, type Ended } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { connectionLog } from '../support/connection-log.ts'
 
 const folder = temporaryFolder()

@@ -5,7 +5,8 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { ClusterProcesses } from '../support/cluster.ts'
-import { runCli, summaryOf, temporaryFolder } from '../support/cli.ts'
+import { runCli, summaryOf } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 
 const folder = temporaryFolder()

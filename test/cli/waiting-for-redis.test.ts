@@ -1,6 +1,7 @@
 import { Redis } from 'ioredis'
 import { afterAll, describe, expect, test } from 'vitest'
-import { startCli, temporaryFolder, type Started } from '../support/cli.ts'
+import { startCli, type Started } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 import { startRedis } from '../support/redis.ts'
 import { holdRefusingPort } from '../support/refusing-port.ts'

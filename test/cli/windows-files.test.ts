@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { temporaryFolder } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 
 const folder = temporaryFolder()

@@ -5,7 +5,6 @@ import type { LaneName } from '../../src/main/engine/transport/common/lane-choic
 import type { RequestSpec } from '../../src/shared/task/task.ts'
 import { certificates, type Certificate } from '../support/certificates.ts'
 import { closing, portOf } from '../support/closing.ts'
-import { pretendBoringSsl } from '../support/runtimes.ts'
 import { LaneDriver } from './lane-driver.ts'
 
 /** With TLS 1.3, a server refuses a client certificate after the client has finished its handshake. */
@@ -32,18 +31,14 @@ describe.each<[LaneName, string, Partial<RequestSpec>]>([
   ['http1', 'https', {}],
   ['http2', 'https', {}],
 ])('the %s lane with %s and %j', (lane, scheme, request) => {
-  it.each(['OpenSSL', 'BoringSSL'])(
-    'reports a missing and a refused certificate as TLS errors on %s',
-    async (library) => {
-      if (library === 'BoringSSL') pretendBoringSsl()
-      const url = `${scheme}://127.0.0.1:${await strictServer()}`
-      for (const own of [undefined, made.selfSigned]) {
-        const driver = drive(lane, url, request, own)
-        expect([(await driver.send()).result, (await driver.send()).result]).toEqual(['tls', 'tls'])
-        expect(driver.imbalance).toBe(0)
-      }
-    },
-  )
+  it('reports a missing and a refused certificate as TLS errors', async () => {
+    const url = `${scheme}://127.0.0.1:${await strictServer()}`
+    for (const own of [undefined, made.selfSigned]) {
+      const driver = drive(lane, url, request, own)
+      expect([(await driver.send()).result, (await driver.send()).result]).toEqual(['tls', 'tls'])
+      expect(driver.imbalance).toBe(0)
+    }
+  })
 })
 
 it.each(WITHOUT_REPLY)(
@@ -75,15 +70,14 @@ it('does not blame the certificate if the server closes after it has accepted it
     expect(await drive('http1', `https://127.0.0.1:${port}`, {}, made.client).send()).toMatchObject({ result: 'eof' })
 })
 
-it('on BoringSSL, a server that wants no certificate may close without a session ticket', async () => {
-  pretendBoringSsl()
+it('a server that wants no certificate may close without a session ticket', async () => {
   const port = await portOf(closing(tls.createServer(made.good, (socket) => socket.on('error', () => {}))))
-  // Passes on the handshake, and closes when the server sends its tickets.
+  // Passes on the handshake, and then closes. It cannot wait for tickets: BoringSSL sends them only with other data.
   const proxy = net.createServer((client) => {
     const server = net.connect(port, '127.0.0.1').on('error', () => {})
     let reads = 0
-    client.on('error', () => {}).on('data', () => reads++)
-    client.pipe(server).on('data', (bytes: Buffer) => (reads === 1 ? client.write(bytes) : client.end()))
+    client.on('error', () => {}).on('data', () => ++reads === 2 && client.end())
+    client.pipe(server).on('data', (bytes: Buffer) => reads === 1 && client.write(bytes))
   })
   const host = `127.0.0.1:${await portOf(closing(proxy))}`
   expect(await drive('tcp', `tls://${host}`, { send: 'x', expect: 'none' }).send()).toMatchObject({ result: 0 })

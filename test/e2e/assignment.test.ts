@@ -1,13 +1,14 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { runCli, startCli, summaryOf, temporaryFolder } from '../support/cli.ts'
+import { runCli, startCli, summaryOf } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { closing } from '../support/closing.ts'
 import { startRedis } from '../support/redis.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { startWiki, useWiki } from '../support/wiki-app.ts'
 import * as tester from './assignment.ts'
-import { HOSTS, IS_STANDIN, open, type HostName } from './host.ts'
+import { HOSTS, open, type HostName } from './host.ts'
 import { headlessBrowserIn } from './recording.ts'
 
 /** The log of the wiki after one run. */
@@ -46,7 +47,7 @@ async function prepare(name: HostName, folder: string, url: string, stagingUrl: 
   return { host, url, stagingUrl, redisUrl: redis.url, browserFolder, visit: useWiki, startWorker }
 }
 
-test.each(HOSTS.filter((name) => name === 'console' || IS_STANDIN))(
+test.each(HOSTS)(
   '%s: a whole assignment is done on the screens, and its folder sends the same requests from the command line',
   { timeout: 360_000 },
   async (name) => {

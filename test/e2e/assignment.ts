@@ -1,5 +1,7 @@
+import { join } from 'node:path'
 import type { Locator, Page } from 'playwright-core'
 import type { Host } from './host.ts'
+import { answer } from './native.ts'
 import { startRecording } from './recording.ts'
 
 /** A tester's whole job on a wiki with the links "Recent Changes" and "Sitemap". Each part uses only the screens. */
@@ -155,14 +157,15 @@ export async function compare({ host: { page }, onScreen }: Assignment): Promise
 }
 
 /** Returns the path of the report of the second run. */
-export async function exportReport({ host: { page }, onScreen }: Assignment): Promise<string> {
+export async function exportReport({ host: { page, app, dataDir }, onScreen }: Assignment): Promise<string> {
   await goTo(page, 'History')
   await page.getByTestId('history-row').nth(1).waitFor()
   await onScreen?.('history')
   await page.getByTestId('history-row').first().getByRole('button').click()
-  const [download] = await Promise.all([
-    page.waitForEvent('download'),
-    page.getByRole('menuitem', { name: /Download report/ }).click(),
-  ])
-  return download.path()
+  const download = app === null ? page.waitForEvent('download') : null
+  await page.getByRole('menuitem', { name: /Download report/ }).click()
+  if (download !== null) return (await download).path()
+  await answer(app!, join(dataDir, 'report.html'))
+  await page.getByText('Saved as').waitFor()
+  return join(dataDir, 'report.html')
 }

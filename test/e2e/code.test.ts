@@ -2,12 +2,12 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { temporaryFolder } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { startCountingTarget } from '../support/counting-target.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
 import { dropFiles } from './drop.ts'
-import { open, type Host } from './host.ts'
+import { desktopTest, open, type Host } from './host.ts'
 
 let host: Host
 let target: Awaited<ReturnType<typeof startCountingTarget>>
@@ -104,7 +104,7 @@ export function teardown() {
   expect(await exported('edit-me.js', 'Export the script')).toEqual(['edit-me.js', `${script}// end\r\n`])
 })
 
-test('the YAML view of a project edits the text of the file, with its comments and line ends', async () => {
+desktopTest('the YAML view of a project edits the text of the file, with its comments and line ends', async () => {
   const folder = temporaryFolder()
   onTestFinished(() => folder.remove())
   const file = join(folder.path, 'shop.yaml')

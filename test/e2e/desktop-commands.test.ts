@@ -3,16 +3,17 @@ import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { startRedis } from '../support/redis.ts'
 import { until } from '../support/until.ts'
-import { ELECTRON, PRODUCT } from './host.ts'
+import { ELECTRON } from '../support/electron.ts'
+import { desktopTest as test, PRODUCT } from './host.ts'
 
 /** Starts the program of the desktop app as the AppImage does, on a machine without a display. */
 function startApp(...args: string[]) {
   const dataDir = mkdtempSync(join(tmpdir(), 'stampede-e2e-'))
-  const env = { ...process.env, DISPLAY: '', WAYLAND_DISPLAY: '', STANDIN_NO_DISPLAY: '1', STAMPEDE_DATA_DIR: dataDir }
-  const child = spawn(ELECTRON, ['--no-sandbox', '.', ...args], { cwd: PRODUCT, env })
+  const env = { ...process.env, DISPLAY: '', WAYLAND_DISPLAY: '', STAMPEDE_DATA_DIR: dataDir }
+  const child = spawn(ELECTRON!.binary, ['--no-sandbox', '.', ...args], { cwd: PRODUCT, env })
   const exitCode = once(child, 'close').then(([code]) => code as number)
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += String(chunk)))
@@ -24,7 +25,7 @@ function startApp(...args: string[]) {
   return { child, exitCode, output: () => output }
 }
 
-test.skipIf(process.platform === 'win32')(
+test.runIf(process.platform !== 'win32')(
   'the app runs as a worker without a display, and leaves on SIGTERM',
   async () => {
     const redis = await startRedis()

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { temporaryFolder } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { open } from './host.ts'
 import { TIMEOUT } from '../support/until.ts'
 

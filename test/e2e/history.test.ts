@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { runCli, temporaryFolder } from '../support/cli.ts'
+import { runCli } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { startCountingTarget } from '../support/counting-target.ts'
 import { violations } from './axe.ts'
 import { open } from './host.ts'

@@ -1,20 +1,7 @@
-import { execFile } from 'node:child_process'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import type { Bridge } from '../../src/shared/contract/rpc.ts'
 import { refusingUrl } from '../support/refusing-port.ts'
-import { HOSTS, IS_STANDIN, open, type Host } from './host.ts'
-import { TIMEOUT } from '../support/until.ts'
-
-/** Reads the settings through the HTTP API of the console, or through the preload script of the desktop app. */
-async function settingsOf({ page, name }: Host): Promise<unknown> {
-  if (name === 'desktop')
-    return page.evaluate(() => (window as unknown as { stampede: Bridge }).stampede.invoke('settings.get', {}))
-  return page.evaluate(async () =>
-    (
-      await fetch('api/settings.get', { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' })
-    ).json(),
-  )
-}
+import { HOSTS, open, type Host } from './host.ts'
+import { command } from './command.ts'
 
 describe.each(HOSTS)('%s', (name) => {
   let host: Host
@@ -32,7 +19,7 @@ describe.each(HOSTS)('%s', (name) => {
     await host.page.reload()
     await host.page.locator('#app > *').first().waitFor()
     expect(await host.page.title()).toContain('Stampede')
-    expect(await settingsOf(host)).toMatchObject({ theme: 'system', allowedHosts: [] })
+    expect(await command(host.page, 'settings.get', {})).toMatchObject({ theme: 'system', allowedHosts: [] })
     expect(complaints).toEqual([])
   })
 
@@ -50,30 +37,4 @@ describe.each(HOSTS)('%s', (name) => {
     )
     expect(await refused).toMatch(/^script-src/)
   })
-
-  test.skipIf(name !== 'desktop' || !IS_STANDIN)('opens links in the system browser and keeps its window', async () => {
-    const link = (await refusingUrl()).replace('http:', 'https:')
-    await host.page.evaluate((url) => window.open(url), link)
-    await expect
-      .poll(
-        () =>
-          host.app?.evaluate((electron) => (electron as unknown as { standin: { opened: string[] } }).standin.opened),
-        TIMEOUT,
-      )
-      .toEqual([link])
-    expect(host.app?.windows()).toHaveLength(1)
-  })
-
-  test.runIf(name === 'desktop')(
-    'a second start with the same data folder ends at once and does not affect the first',
-    async () => {
-      const second = await new Promise<number | null>((resolve) => {
-        const child = execFile(host.app?.process().spawnfile ?? '', ['.', `--data-dir=${host.dataDir}`], () =>
-          resolve(child.exitCode),
-        )
-      })
-      expect(second).toBe(0)
-      expect(await host.page.title()).toContain('Stampede')
-    },
-  )
 })

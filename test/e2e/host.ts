@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,19 +13,24 @@ import {
   type ElectronApplication,
   type Page,
 } from 'playwright-core'
+import { test } from 'vitest'
 import { nodeCommand } from '../../scripts/node-snapshot.mjs'
 import { CHROMIUM } from '../support/chromium.ts'
 import { endWithTests } from '../support/end-with-tests.ts'
+import { ownDisplay } from '../support/display.ts'
+import { ELECTRON, ELECTRON_FLAGS } from '../support/electron.ts'
+import { TIMEOUT } from '../support/until.ts'
+import { agreeToAll, answer, clickMenu, watchNative } from './native.ts'
 
 /** The desktop app, and the console in a browser, with the same screens. */
-export const HOSTS = ['desktop', 'console'] as const
-export type HostName = (typeof HOSTS)[number]
+export type HostName = 'desktop' | 'console'
+export const HOSTS: HostName[] = ELECTRON === null ? ['console'] : ['desktop', 'console']
+
+export const desktopTest = ELECTRON === null ? Object.assign(test.skip, { runIf: () => test.skip }) : test
 
 export interface Host {
   name: HostName
   page: Page
-  /** Version of the browser or Electron, e.g. `Electron 45.4.1` or `stand-in on Chromium`. */
-  what: string
   dataDir: string
   /** Main process of the desktop app. Null for the console. */
   app: ElectronApplication | null
@@ -36,25 +40,30 @@ export interface Host {
   kill(): Promise<void>
 }
 
+export type Desktop = Host & { app: ElectronApplication }
+
 export interface HostOptions {
   /** Data folder to use and keep. Default: a new one, removed at the end. */
   dataDir?: string
-  /** Project folder to open. The desktop app opens it through its menu, which needs the stand-in. */
+  /** Project folder to open. The desktop app opens it through its menu. */
   folder?: string
   colorScheme?: 'dark' | 'light'
   /** Locale of the system, e.g. `zh-CN`. */
   locale?: string
+  /** Further arguments of the desktop app. */
+  args?: string[]
 }
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 export const PRODUCT = process.env['STAMPEDE_PRODUCT'] ?? root
 const SIZE = { width: 1440, height: 900 }
 
-/** Opens the built product (`out/`) and prints whether it runs on Electron or on the replacement. */
+/** Opens the built product (`out/`). */
+export async function open(name: 'desktop', options?: HostOptions): Promise<Desktop>
+export async function open(name: HostName, options?: HostOptions): Promise<Host>
 export async function open(name: HostName, options: HostOptions = {}): Promise<Host> {
   const dataDir = options.dataDir ?? (await mkdtemp(join(tmpdir(), 'stampede-e2e-')))
   const host = await (name === 'desktop' ? openDesktop(dataDir, options) : openConsole(dataDir, options))
-  console.log(`${name} host: ${host.what}`)
   const close = async (): Promise<void> => {
     await host.close()
     if (options.dataDir === undefined)
@@ -63,51 +72,46 @@ export async function open(name: HostName, options: HostOptions = {}): Promise<H
   return { name, dataDir, ...host, close }
 }
 
-/** Returns the binary that `npx install-electron` downloads, or null if it is not installed. */
-function electronBinary(): string | null {
-  const folder = join(root, 'node_modules', 'electron')
-  if (!existsSync(join(folder, 'path.txt'))) return null
-  const binary = join(folder, 'dist', readFileSync(join(folder, 'path.txt'), 'utf8').trim())
-  return existsSync(binary) ? binary : null
-}
-
-/** Whether the desktop app runs on the stand-in, which alone lets tests see and answer native dialogs and menus. */
-export const IS_STANDIN = electronBinary() === null
-
-export const ELECTRON = electronBinary() ?? join(root, 'test', 'standin', 'electron-bin')
-
 type Opened = Omit<Host, 'name' | 'dataDir'>
 
-async function openDesktop(dataDir: string, { colorScheme, locale, folder }: HostOptions): Promise<Opened> {
+async function openDesktop(dataDir: string, { colorScheme, locale, folder, args = [] }: HostOptions): Promise<Opened> {
+  const language = locale === undefined ? {} : { LANGUAGE: locale.replace('-', '_') }
   const app = await _electron.launch({
-    executablePath: ELECTRON,
-    args: ['.', `--data-dir=${dataDir}`, ...(locale === undefined ? [] : [`--lang=${locale}`])],
+    executablePath: ELECTRON!.binary,
+    args: [
+      ...ELECTRON_FLAGS,
+      '--password-store=basic',
+      '.',
+      `--data-dir=${dataDir}`,
+      ...(locale === undefined ? [] : [`--lang=${locale}`]),
+      ...args,
+    ],
     cwd: PRODUCT,
-    env: { ...(process.env as Record<string, string>), ...(locale === undefined ? {} : { STANDIN_LOCALE: locale }) },
-    timeout: 30_000,
-    acceptDownloads: true,
+    env: { ...(process.env as Record<string, string>), ...(await ownDisplay()), ...language },
+    colorScheme: colorScheme ?? null,
+    ...TIMEOUT,
   })
-  const page = await app.firstWindow()
-  await page.waitForURL((url) => url.protocol !== 'about:')
-  await page.emulateMedia({ colorScheme: colorScheme ?? null })
-  await page.setViewportSize(SIZE)
-  if (folder !== undefined)
-    await app.evaluate((electron, path) => {
-      const { standin, Menu } = electron as typeof electron & { standin: { answers: unknown[] } }
-      standin.answers.push({ canceled: false, filePaths: [path] })
-      Menu.getApplicationMenu()?.getMenuItemById('open-folder')?.click()
-    }, folder)
-  const what = IS_STANDIN
-    ? 'stand-in on Chromium'
-    : `Electron ${await app.evaluate(() => process.versions.electron ?? '?')}`
+  const child = endWithTests(app.process())
+  const ended = once(child, 'exit')
+  app.context().setDefaultTimeout(TIMEOUT.timeout)
+  const page = await app.firstWindow(TIMEOUT)
+  await watchNative(app)
+  await page.getByRole('navigation').waitFor()
+  if (folder !== undefined) {
+    await clickMenu(app, 'open-folder')
+    await answer(app, folder)
+  }
   return {
     page,
-    what,
     app,
-    close: () => app.close(),
-    kill: async () => {
-      app.process().kill('SIGKILL')
-      await once(app.process(), 'exit')
+    async close() {
+      await agreeToAll(app).catch(() => undefined) // the test has ended the app
+      await app.close()
+      await ended
+    },
+    async kill() {
+      child.kill('SIGKILL')
+      await ended
     },
   }
 }
@@ -126,7 +130,6 @@ async function openConsole(dataDir: string, { colorScheme, locale, folder }: Hos
   const { page, context } = await openPage(await linkOf(server.stdout), { colorScheme, locale })
   return {
     page,
-    what: `Chromium ${context.browser()?.version()}`,
     app: null,
     async close() {
       await context.close()

@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { FileChooser, Page } from 'playwright-core'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { open, type Host } from './host.ts'
+import { desktopTest, open, type Host } from './host.ts'
 import { TIMEOUT } from '../support/until.ts'
 
 const MAX_TABS = 80
@@ -84,7 +84,7 @@ function collectionOf(address: string): string {
 const textOf = (page: Page, id: string): Promise<string> => page.getByTestId(id).first().innerText()
 
 describe('with only the keyboard', () => {
-  test('a task can be created, tried, run, changed, read as a table and stopped', async () => {
+  desktopTest('a task can be created, tried, run, changed, read as a table and stopped', async () => {
     host = await open('desktop')
     const { page } = host
     await page.getByTestId('run-button').waitFor(TIMEOUT)
@@ -204,22 +204,25 @@ describe('with only the keyboard', () => {
     expect(await textOf(page, 'capacity-holds')).toContain('Stopped')
   })
 
-  test('Ctrl+Enter in a body runs the task and leaves the text unchanged; JSON gets its Content-Type', async () => {
-    host = await open('desktop')
-    const { page } = host
-    await page.getByTestId('run-button').waitFor(TIMEOUT)
-    await page.keyboard.press('ControlOrMeta+n')
-    await page.getByTestId('url-input').fill(url)
-    await page.getByRole('tab', { name: /Body/ }).click()
-    const body = page.locator('[data-path="request.body"] .cm-content')
-    await body.fill('{"a": 1}')
-    await body.press('ControlOrMeta+Enter')
-    await page.getByTestId('stop-button').waitFor(TIMEOUT)
-    await expect.poll(() => [...contentTypes], TIMEOUT).toEqual(['application/json'])
-    await page.keyboard.press('ControlOrMeta+.')
-    await page.getByTestId('rerun-button').waitFor(TIMEOUT)
-    await page.goBack()
-    await page.getByRole('tab', { name: /Body/ }).click()
-    expect(await page.locator('[data-path="request.body"] .cm-content').innerText()).toBe('{"a": 1}')
-  })
+  desktopTest(
+    'Ctrl+Enter in a body runs the task and leaves the text unchanged; JSON gets its Content-Type',
+    async () => {
+      host = await open('desktop')
+      const { page } = host
+      await page.getByTestId('run-button').waitFor(TIMEOUT)
+      await page.keyboard.press('ControlOrMeta+n')
+      await page.getByTestId('url-input').fill(url)
+      await page.getByRole('tab', { name: /Body/ }).click()
+      const body = page.locator('[data-path="request.body"] .cm-content')
+      await body.fill('{"a": 1}')
+      await body.press('ControlOrMeta+Enter')
+      await page.getByTestId('stop-button').waitFor(TIMEOUT)
+      await expect.poll(() => [...contentTypes], TIMEOUT).toEqual(['application/json'])
+      await page.keyboard.press('ControlOrMeta+.')
+      await page.getByTestId('rerun-button').waitFor(TIMEOUT)
+      await page.goBack()
+      await page.getByRole('tab', { name: /Body/ }).click()
+      expect(await page.locator('[data-path="request.body"] .cm-content').innerText()).toBe('{"a": 1}')
+    },
+  )
 })

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { runCli, temporaryFolder } from '../support/cli.ts'
+import { runCli } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { startNginx } from '../support/nginx.ts'
 import { open } from './host.ts'
 import { TIMEOUT } from '../support/until.ts'

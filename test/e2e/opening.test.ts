@@ -8,7 +8,8 @@ import { element, group, http, plan, rawBody } from '../main/imports/jmeter/plan
 import { violations } from './axe.ts'
 import { refusingUrl } from '../support/refusing-port.ts'
 import { dropFiles } from './drop.ts'
-import { HOSTS, IS_STANDIN, open, type Host } from './host.ts'
+import { desktopTest, HOSTS, open, type Host } from './host.ts'
+import { answer, clickMenu } from './native.ts'
 import { paste } from './paste.ts'
 import { TIMEOUT } from '../support/until.ts'
 
@@ -29,7 +30,7 @@ async function drop(host: Host, name: string, text: string): Promise<void> {
   await dropFiles(host.page, { [name]: text })
 }
 
-test('links only fill in a form, and files opened by the system become a task', async () => {
+desktopTest('links only fill in a form, and files opened by the system become a task', async () => {
   host = await open('desktop')
   const { page, app } = host
   await page.getByTestId('run-button').waitFor(TIMEOUT)
@@ -66,17 +67,15 @@ test('links only fill in a form, and files opened by the system become a task', 
   expect(runs).toEqual([])
 })
 
-test.skipIf(!IS_STANDIN)('the menu item Open shows a file dialog and opens the chosen files', async () => {
+desktopTest('the menu item Open shows a file dialog and opens the chosen files with those that they name', async () => {
   host = await open('desktop', { locale: 'en' })
   const { page, app } = host
   await page.getByTestId('run-button').waitFor(TIMEOUT)
   await writeFile(join(folder, 'chosen.curl'), 'curl http://127.0.0.1:9/chosen')
-  const choose = (filePaths: string[]): Promise<void> =>
-    app!.evaluate((electron, paths) => {
-      const { standin, Menu } = electron as typeof electron & { standin: { answers: unknown[] } }
-      standin.answers.push({ canceled: paths.length === 0, filePaths: paths })
-      Menu.getApplicationMenu()?.getMenuItemById('open-files')?.click()
-    }, filePaths)
+  const choose = async (paths: string[]): Promise<void> => {
+    await clickMenu(app!, 'open-files')
+    await answer(app!, ...paths)
+  }
   await choose([])
   await choose([join(folder, 'chosen.curl')])
   await expect.poll(() => page.getByTestId('url-input').inputValue(), TIMEOUT).toBe('http://127.0.0.1:9/chosen')
@@ -87,6 +86,23 @@ test.skipIf(!IS_STANDIN)('the menu item Open shows a file dialog and opens the c
   await truncate(join(folder, 'huge.stampede'), 201 * 2 ** 20)
   await choose([join(folder, 'huge.stampede')])
   await page.getByText('huge.stampede is larger than 200 MiB').waitFor(TIMEOUT)
+
+  await writeFile(join(folder, 'lib.js'), 'export const vus = 7')
+  const script =
+    "import { vus } from './lib.js'\nexport const options = { vus, duration: '5s' }\nexport default () => {}"
+  await writeFile(join(folder, 'main.js'), script)
+  await choose([join(folder, 'main.js')])
+  await expect.poll(() => page.getByTestId('import-strip').innerText()).toMatch(/main\.js.* 7 /)
+
+  // The page's own picker, like a drop, hands over a file and not a path.
+  await writeFile(join(folder, 'users.csv'), 'name,pin\nAda,1\n')
+  const csv = element('CSVDataSet', 'Users', { filename: 'users.csv', variableNames: '' })
+  await writeFile(join(folder, 'plan.jmx'), plan({}, group({}, csv, http('Login', 'POST /login', rawBody('${name}')))))
+  await page.keyboard.press('ControlOrMeta+1')
+  await page.getByTestId('record').waitFor()
+  await page.locator('input[type=file]').first().setInputFiles(join(folder, 'plan.jmx'))
+  await page.getByRole('tab', { name: /^Data/ }).click()
+  await page.getByText('Ada', { exact: true }).waitFor()
 })
 
 test.each(HOSTS)(

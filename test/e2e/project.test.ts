@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { temporaryFolder } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
-import { IS_STANDIN, open } from './host.ts'
+import { desktopTest, open } from './host.ts'
 
 const SHOP = '# ours\nname: shop\nload: { rate: 5/s, duration: 60s }\nrequest:\n  url: http://127.0.0.1:9/a\n'
 
@@ -46,7 +46,7 @@ test('the editor follows its file, asks in a conflict, and shows the error of a 
   expect(await violations(page)).toEqual([])
 })
 
-test.runIf(IS_STANDIN)('the desktop app remembers its folder until it is closed', async () => {
+desktopTest('the desktop app remembers its folder until it is closed', async () => {
   const data = temporaryFolder()
   onTestFinished(() => data.remove())
   const first = await open('desktop', { dataDir: data.path, folder: project().folder })

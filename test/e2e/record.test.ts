@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { temporaryFolder } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { closing } from '../support/closing.ts'
 import { startNotesApp } from '../support/notes-app.ts'
 import { useNotes } from '../support/notes-user.ts'

@@ -3,6 +3,7 @@ import { delimiter, join } from 'node:path'
 import { chromium, type Page } from 'playwright-core'
 import { CHROMIUM } from '../support/chromium.ts'
 import { keepPopupsPaused } from '../support/paused-popups.ts'
+import { until } from '../support/until.ts'
 import type { Host } from './host.ts'
 
 /** Puts a browser that needs no display into the folder. Returns the environment variables with which a console finds it. */
@@ -16,9 +17,9 @@ export function headlessBrowserIn(folder: string): Record<string, string> {
 export async function startRecording({ app, page }: Host, url: string, browserFolder: string): Promise<Page> {
   await page.getByTestId('record').click()
   await page.getByTestId('record-url').fill(url)
-  const [window] = await Promise.all([app?.waitForEvent('window'), page.getByTestId('record-start').click()])
+  await page.getByTestId('record-start').click()
   await page.getByTestId('record-stop').waitFor()
-  if (window !== undefined) return window
+  if (app !== null) return until('the site', async () => app.windows().find((one) => one.url().startsWith('http')))
   const profile = /--user-data-dir=(.*)/.exec(readFileSync(join(browserFolder, 'arguments'), 'utf8'))![1]!
   const [port, path] = readFileSync(join(profile, 'DevToolsActivePort'), 'utf8').split('\n')
   const browser = await chromium.connectOverCDP(await keepPopupsPaused(`ws://127.0.0.1:${port}${path}`))

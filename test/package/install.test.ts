@@ -15,7 +15,7 @@ import { join, relative } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Summary } from '../../src/shared/results/summary.ts'
-import { temporaryFolder } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { startCountingTarget } from '../support/counting-target.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))

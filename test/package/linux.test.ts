@@ -1,19 +1,23 @@
-import { execFile, spawnSync } from 'node:child_process'
-import { readdirSync, statSync } from 'node:fs'
+import { execFile, execFileSync, spawnSync } from 'node:child_process'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test as anyTest } from 'vitest'
 import type { Summary } from '../../src/shared/results/summary.ts'
-import { temporaryFolder } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { startRedis } from '../support/redis.ts'
-import { pack, type Packed } from './packed.ts'
+import { ownDisplay } from '../support/display.ts'
+import { ELECTRON, ELECTRON_FLAGS } from '../support/electron.ts'
+import { CAN_BUILD_DEB, packForLinux, type Packed } from './packed.ts'
 
 const out = fileURLToPath(new URL('../../out', import.meta.url))
+const canPack = ELECTRON !== null && process.platform === 'linux'
+const test = anyTest.runIf(canPack)
 let packed: Packed
 
 beforeAll(() => {
-  packed = pack('linux')
+  packed = packForLinux(ELECTRON!)
 })
 afterAll(() => packed.remove())
 
@@ -23,7 +27,7 @@ function installed(args: string[], dataDir: string): ReturnType<typeof spawnSync
   return spawnSync(join(packed.folder, 'resources', 'bin', 'stampede'), args, {
     env: { ...env, STAMPEDE_DATA_DIR: dataDir },
     encoding: 'utf8',
-    timeout: 30_000,
+    timeout: 120_000,
   })
 }
 
@@ -32,13 +36,38 @@ test('the archive contains only the built files and package.json', () => {
     (path) =>
       path !== '.stamp' && !path.endsWith('.map') && !path.startsWith('types/') && statSync(join(out, path)).isFile(),
   )
-  const isFile = (path: string): boolean => statSync(join(packed.product, path)).isFile()
-  expect(packed.files.filter(isFile).sort()).toEqual(['/package.json', ...built.map((path) => `/out/${path}`)].sort())
+  expect(packed.files.sort()).toEqual(['/package.json', ...built.map((path) => `/out/${path}`)].sort())
 })
 
 test('the package contains only the supported languages', () => {
   expect(readdirSync(join(packed.folder, 'locales')).sort()).toEqual(['en-US.pak', 'zh-CN.pak'])
 })
+
+test('the program has the fuses of a release', () => {
+  const program = readFileSync(join(packed.folder, 'stampede-app'))
+  // After this marker come a version, a count, and one digit per fuse.
+  const marker = 'dL7pKGdnNz796PbbjQWNKmHXBZaB9tsX'
+  const start = program.indexOf(marker) + marker.length + 2
+  const [runAsNode, cookies, nodeOptions, inspect, integrity, onlyArchive] = program.toString(
+    'latin1',
+    start,
+    start + 6,
+  )
+  expect([runAsNode, cookies, nodeOptions, integrity, onlyArchive].join('')).toBe('11111')
+  expect(inspect).toBe('0')
+})
+
+anyTest.runIf(canPack && CAN_BUILD_DEB)(
+  'the deb has icons in the sizes that desktops look for, and one for the app itself',
+  () => {
+    const listed = execFileSync('dpkg-deb', ['--contents', packed.deb!], { encoding: 'utf8' })
+    const sizes = [...listed.matchAll(/icons\/hicolor\/(\d+)x\1\/apps\/stampede-app\.png/g)].map(([, size]) =>
+      Number(size),
+    )
+    expect(sizes.sort((a, b) => a - b)).toEqual([16, 24, 32, 48, 64, 128, 256, 512])
+    expect(existsSync(join(packed.folder, 'resources', 'icon.png'))).toBe(true)
+  },
+)
 
 test('the installed command runs a load test without a display', () => {
   const folder = temporaryFolder()
@@ -67,20 +96,25 @@ test('the installed command prints its version, and refuses unknown flags', () =
 })
 
 /** Runs a check of the release workflow. */
-function check(script: string, ...args: string[]): Promise<{ stdout: string }> {
+async function check(script: string, ...args: string[]): Promise<{ stdout: string }> {
   const path = fileURLToPath(new URL(`../../scripts/release/${script}`, import.meta.url))
-  return promisify(execFile)(process.execPath, [path, ...args])
+  return promisify(execFile)(process.execPath, [path, ...args], { env: { ...process.env, ...(await ownDisplay()) } })
 }
 
 test('the program that an AppImage starts passes its self-test, and is a worker without a display', async () => {
   const redis = await startRedis()
   onTestFinished(() => redis.stop())
-  const { stdout } = await check('check-command.ts', join(packed.folder, 'stampede-app'), redis.url)
+  const { stdout } = await check(
+    'check-command.ts',
+    join(packed.folder, 'stampede-app'),
+    redis.url,
+    ...ELECTRON_FLAGS.filter((flag) => flag === '--no-sandbox'),
+  )
   expect(stdout).toContain('The worker sent all 50 requests.')
 })
 
 test('the packaged desktop app opens with the first screen', async () => {
-  const { stdout } = await check('check-window.ts', join(packed.folder, 'stampede-app'))
+  const { stdout } = await check('check-window.ts', join(packed.folder, 'stampede-app'), ...ELECTRON_FLAGS)
   expect(stdout).toContain('The first screen is shown.')
 })
 

@@ -1,85 +1,59 @@
 import { execFileSync } from 'node:child_process'
-import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { extractAll, listPackage } from '@electron/asar'
-
-const root = fileURLToPath(new URL('../..', import.meta.url))
-const modules = join(root, 'node_modules')
+import { delimiter, dirname, join } from 'node:path'
+import { listPackage, statFile } from '@electron/asar'
+import { root, which } from '../../scripts/process.mjs'
+import type { TestElectron } from '../../scripts/test-electron.mjs'
 
 export interface Packed {
   /** The unpacked application, as an installer would install it. */
   folder: string
-  /** Paths in the archive, with `/`. */
+  /** Paths of the files in the archive, with `/`. */
   files: string[]
-  /**
-   * Folder with the extracted archive, which the replacement for Electron runs, because only Electron can read
-   * archives.
-   */
-  product: string
+  deb: string | undefined
   remove(): void
 }
 
-/**
- * Runs electron-builder on the built `out/`. Uses a replacement for the files of Electron, which cannot be downloaded
- * everywhere.
- */
-export function pack(system: 'linux' | 'win'): Packed {
-  const work = mkdtempSync(join(tmpdir(), 'stampede-package-'))
-  const [electron, dist] = [join(work, 'electron'), join(work, 'dist')]
-  const product = join(work, 'product')
-  layOutElectron(electron, system, product)
-  const flags = [
-    `--${system}`,
-    'dir',
-    '--x64',
-    '--publish',
-    'never',
-    `-c.electronDist=${electron}`,
-    `-c.directories.output=${dist}`,
-    ...(system === 'win' ? ['-c.win.signAndEditExecutable=false'] : []),
-  ]
-  execFileSync(process.execPath, [join(modules, 'electron-builder', 'cli.js'), ...flags], {
-    cwd: root,
-    stdio: ['ignore', 'pipe', 'pipe'],
-  })
-  const folder = join(dist, `${system}-unpacked`)
-  const archive = join(folder, 'resources', 'app.asar')
-  const files = listPackage(archive, { isPack: false }).map((path) => path.replaceAll('\\', '/'))
-  extractAll(archive, product)
-  return {
-    folder,
-    files,
-    product,
-    remove: () => rmSync(work, { recursive: true, force: true, maxRetries: 5, retryDelay: 100 }),
-  }
+export const CAN_BUILD_DEB = which('dpkg-deb') !== null
+
+/** Packs the built `out/` as a release does: with a real Electron, the archive and the fuses. */
+export function packForLinux({ binary, version }: TestElectron): Packed {
+  return pack(() => [
+    ...['--linux', CAN_BUILD_DEB ? 'deb' : 'dir', '--config', 'electron-builder.release.yml'],
+    ...[`-c.electronDist=${dirname(binary)}`, `-c.electronVersion=${version}`],
+  ])
 }
 
-/**
- * Creates the files that electron-builder needs, with a program that runs the extracted product in Node or the
- * replacement for Electron.
- */
-function layOutElectron(folder: string, system: 'linux' | 'win', product: string): void {
-  mkdirSync(join(folder, 'locales'), { recursive: true })
-  mkdirSync(join(folder, 'resources'))
-  for (const name of [
-    'chrome-sandbox',
-    'LICENSE',
-    'LICENSES.chromium.html',
-    'version',
-    'locales/en-US.pak',
-    'locales/zh-CN.pak',
-    'locales/de.pak',
-  ])
-    writeFileSync(join(folder, name), 'stand-in\n')
-  if (system === 'win') return copyFileSync(someWindowsProgram(), join(folder, 'electron.exe'))
-  writeFileSync(
-    join(folder, 'electron'),
-    `#!/bin/sh\nexec '${process.execPath}' '${join(root, 'test', 'standin', 'packaged.mjs')}' '${product}' "$@"\n`,
-  )
-  chmodSync(join(folder, 'electron'), 0o755)
+/** Packs everything except Electron for Windows, which cannot be downloaded everywhere. */
+export function packForWindows(): Packed {
+  return pack((work) => {
+    const electron = join(work, 'electron')
+    for (const name of ['locales', 'resources']) mkdirSync(join(electron, name), { recursive: true })
+    copyFileSync(someWindowsProgram(), join(electron, 'electron.exe'))
+    return ['--win', 'dir', '--x64', `-c.electronDist=${electron}`, '-c.win.signAndEditExecutable=false']
+  })
+}
+
+function pack(flagsIn: (work: string) => string[]): Packed {
+  const work = mkdtempSync(join(tmpdir(), 'stampede-package-'))
+  const dist = join(work, 'dist')
+  const builder = join(root, 'node_modules', 'electron-builder', 'cli.js')
+  const env = { ...process.env, USE_SYSTEM_FPM: 'true', PATH: import.meta.dirname + delimiter + process.env['PATH'] }
+  const flags = [...flagsIn(work), '--publish', 'never', `-c.directories.output=${dist}`]
+  execFileSync(process.execPath, [builder, ...flags], { cwd: root, env, encoding: 'utf8', stdio: 'pipe' })
+  const made = readdirSync(dist).map((name) => join(dist, name))
+  const folder = made.find((path) => path.endsWith('-unpacked'))!
+  const archive = join(folder, 'resources', 'app.asar')
+  return {
+    folder,
+    files: listPackage(archive, { isPack: false })
+      .filter((path) => !('files' in statFile(archive, path.slice(1))))
+      .map((path) => path.replaceAll('\\', '/')),
+    deb: made.find((path) => path.endsWith('.deb')),
+    remove: () => rmSync(work, { recursive: true, force: true, maxRetries: 5, retryDelay: 100 }),
+  }
 }
 
 /**

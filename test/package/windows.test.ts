@@ -3,12 +3,12 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { which } from '../../scripts/process.mjs'
 import { COMPILER } from '../../scripts/windows-launcher.mjs'
-import { pack, type Packed } from './packed.ts'
+import { packForWindows, type Packed } from './packed.ts'
 
 let packed: Packed
 
 beforeAll(() => {
-  packed = pack('win')
+  packed = packForWindows()
 })
 afterAll(() => packed.remove())
 

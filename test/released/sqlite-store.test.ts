@@ -5,7 +5,7 @@ import { openSqliteTaskStore } from '../../src/main/backend/sqlite/task-store.ts
 import type { LocalTaskStore } from '../../src/main/backend/task-store.ts'
 import type { Run } from '../../src/shared/results/run.ts'
 import type { Summary } from '../../src/shared/results/summary.ts'
-import { temporaryFolder } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 import { RELEASES } from './samples.ts'
 

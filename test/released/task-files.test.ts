@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
 import { openSqliteTaskStore } from '../../src/main/backend/sqlite/task-store.ts'
 import type { TaskSpec } from '../../src/shared/task/task.ts'
-import { temporaryFolder } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 import { RELEASES } from './samples.ts'
 

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { splitModule } from '../../scripts/cached-chunks.ts'
-import { temporaryFolder } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 
 const LOADER = new URL('../../src/main/system/code-cache.ts', import.meta.url).href
 

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { temporaryFolder } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
 
 test('in Git Bash, the launcher runs the command line on Stampede.exe', () => {
   const { path, remove } = temporaryFolder()

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { lastLines, resultsOf } from '../../scripts/test-results.mjs'
+import { lastLines, resultsOf, slowestFiles } from '../../scripts/test-results.mjs'
 
 const file = join(import.meta.dirname, 'shop.test.ts')
 const path = join('test', 'scripts', 'shop.test.ts')
@@ -41,4 +41,16 @@ test('of many failures, 20 are listed and all are counted', () => {
   const lines = linesOf(0, { status: 'failed', assertionResults })
   expect(lines.filter((line) => line.startsWith('Failed'))).toHaveLength(20)
   expect(lines.at(-1)).toBe('0 passed, 50 failed')
+})
+
+test('the ten slowest files come before the last line', () => {
+  const testResults = Array.from({ length: 12 }, (_, i) => ({
+    name: file,
+    startTime: 500,
+    endTime: 500 + i * 1000,
+    assertionResults: [],
+  }))
+  const results = resultsOf({ numPassedTests: 3, testResults })
+  const lines = lastLines({ ...results, notes: slowestFiles(results.files) })
+  expect([lines[1], ...lines.slice(10)]).toEqual([`   11 s  ${path}`, `    2 s  ${path}`, '3 passed, 0 failed'])
 })

@@ -1,7 +1,4 @@
 import { spawn, type ChildProcess } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { nodeCommand } from '../../scripts/node-snapshot.mjs'
 import type { Summary } from '../../src/shared/results/summary.ts'
@@ -36,12 +33,6 @@ export interface Started {
   ended: Promise<Ended>
   /** Resolves when stdout or stderr contains the text. */
   waitForOutput(text: RegExp): Promise<void>
-}
-
-/** Creates a temporary folder. */
-export function temporaryFolder(): { path: string; remove(): void } {
-  const path = mkdtempSync(join(tmpdir(), 'stampede-test-'))
-  return { path, remove: () => rmSync(path, { recursive: true, force: true }) }
 }
 
 /** The original environment of this process. `runCommand` replaces `process.env` while a command runs. */

@@ -1,6 +1,7 @@
 import { Redis } from 'ioredis'
 import type { NodeInfo } from '../../src/shared/cluster/cluster.ts'
-import { startCli, temporaryFolder } from './cli.ts'
+import { startCli } from './cli.ts'
+import { temporaryFolder } from './folder.ts'
 import { startFaultProxy, type FaultProxy } from './fault-proxy.ts'
 import { nodeOf, serveOf, type NodeProcess, type ServeProcess } from './node-process.ts'
 import { startRedis, type RedisServer } from './redis.ts'

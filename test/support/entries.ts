@@ -18,7 +18,7 @@ export const entries = {
   thread: entry('engine', 'engine/engine-thread'),
   ticker: entry('ticker', 'engine/ticker-thread'),
   process: entry('engine-process', 'engine/engine-process'),
-  importer: entry('importer', 'imports/import-thread'),
+  importer: entry('importer', 'task-files/import-thread'),
   monitor: entry('monitor', 'monitor/monitor-thread'),
 }
 

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { dirname, join } from 'node:path'
 import { onTestFinished } from 'vitest'
-import { temporaryFolder } from './cli.ts'
+import { temporaryFolder } from './folder.ts'
 import { closing, portOf } from './closing.ts'
 import { runCommand } from './command.ts'
 

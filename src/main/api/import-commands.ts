@@ -19,10 +19,10 @@ export function importCommands({
       const known = { ownEnvironments: await environments.known() }
       return importText({ ...input, ...known })
     },
-    'import.script': async ({ script, id }) => {
+    'import.script': async ({ script, id, path }) => {
       const stored = id === undefined ? null : (await existing(tasks, id)).spec
       const { script: whole } = unmasked({ script }, stored) as { script: ScriptSpec }
-      const imported = await importScript(whole)
+      const imported = await importScript(whole, path)
       return stored === null ? imported : { ...imported, spec: maskStored(imported.spec, stored) }
     },
   }

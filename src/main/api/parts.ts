@@ -27,6 +27,7 @@ import type { EnvironmentStore, TaskEnvironments } from './environment-commands.
 
 /** A finished run, with the additional data that its report shows. */
 export interface ReportSource extends ComparableRun {
+  run: Run | null
   baseline: ComparableRun | null
   note: string
   tags: Record<string, string>
@@ -57,7 +58,7 @@ export interface ApiParts {
   probeMonitor: (monitor: MonitorSpec) => Promise<Reading>
   importText: (input: ImportInput) => Promise<Imported>
   /** Throws `bad-input` with the places of errors in the script. */
-  importScript: (script: ScriptSpec) => Promise<Imported>
+  importScript: (script: ScriptSpec, path?: string) => Promise<Imported>
   /** Throws `bad-input` for files that define no service. */
   readProto: (files: readonly { name: string; text: string }[]) => Promise<{ descriptor: string; methods: string[] }>
   demoTarget: () => Promise<{ url: string }>
@@ -87,8 +88,7 @@ export interface ApiParts {
   /** Publishes the progress of a search for capacity. */
   publishCapacity: (view: CapacityView) => void
   recordings: Recordings
-  /** Publishes the state of the recording, or null once the recording has been saved or discarded. */
-  publishRecording: (view: RecordingView | null) => void
+  recording: CurrentRecording
   /** Keeps the store open for work that continues after its command has returned. `work` must not reject. */
   continueInBackground: (work: Promise<void>) => void
 }
@@ -101,6 +101,18 @@ export interface Recordings {
   open: (url: string, options: VisitOptions) => Promise<Visit>
   /** Reads the text of a HAR file. Throws `bad-input` if it is not JSON. */
   read: (text: string, options: VisitOptions) => Promise<Visit>
+}
+
+/** The one recording of a node. */
+export interface CurrentRecording {
+  /** Throws `conflict` if there is one already. */
+  begin: (open: () => Promise<Visit>) => Promise<RecordingView>
+  discard: () => Promise<void>
+  /** Throws `not-found` if there is none. */
+  existing: () => Visit
+  /** Notifies the screens. */
+  changed: () => void
+  view: () => RecordingView | null
 }
 
 interface VisitOptions {

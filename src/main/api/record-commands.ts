@@ -6,7 +6,7 @@ import { masked } from '../../shared/task/secrets/mask-spec.ts'
 import { readTargetUrl } from '../../shared/task/request/target-url.ts'
 import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
-import type { ApiParts, Visit } from './parts.ts'
+import type { ApiParts, CurrentRecording, Visit } from './parts.ts'
 
 type RecordCommand = Extract<keyof Api, `record.${string}`>
 
@@ -18,10 +18,10 @@ const EVENT_EVERY_MS = 250
  * @param admit throws unless the user may send requests to the hosts of a task.
  */
 export function recordCommands(
-  { recordings, tasks, publishRecording }: Pick<ApiParts, 'recordings' | 'tasks' | 'publishRecording'>,
+  { recordings, tasks, recording }: Pick<ApiParts, 'recordings' | 'tasks' | 'recording'>,
   admit: (spec: TaskSpec) => Promise<void>,
 ): Pick<Api, RecordCommand> {
-  const { begin, discard, existing, changed, view } = currentRecording(publishRecording)
+  const { begin, discard, existing, changed, view } = recording
   const edit = (change: (visit: Visit) => void): RecordingView => {
     change(existing())
     return existing().view
@@ -64,7 +64,7 @@ export function recordCommands(
 }
 
 /** Holds the current recording, and notifies the screens when it changes. */
-function currentRecording(publish: ApiParts['publishRecording']) {
+export function currentRecording(publish: (view: RecordingView | null) => void): CurrentRecording {
   let current: Visit | null = null
   /** Pending while a new recording is being opened, so that no second one can start meanwhile. */
   let opening: Promise<Visit> | null = null

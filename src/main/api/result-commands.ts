@@ -26,6 +26,7 @@ const MEDIA: Record<ExportFormat, [ending: string, type: string]> = {
   json: ['json', 'application/json'],
   k6: ['json', 'application/json'],
   hgrm: ['hgrm', 'text/plain'],
+  stampede: ['stampede', 'application/x-stampede'],
 }
 /** Limit for reading the baselines of one task; there is normally only one. */
 const MAX_BASELINES = 1000
@@ -56,7 +57,7 @@ async function report(parts: Parts, id: string, format: ExportFormat, language: 
   const [ending, mediaType] = MEDIA[format]
   const text = await parts.exportRun(
     format,
-    { ...result, baseline, note: run?.note ?? '', tags: run?.tags ?? {} },
+    { ...result, run, baseline, note: run?.note ?? '', tags: run?.tags ?? {} },
     language,
   )
   return { text, mediaType, fileName: `${fileNameOf(result.summary.run.name)}-${id.slice(-8)}.${ending}` }

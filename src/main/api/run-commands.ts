@@ -1,7 +1,6 @@
 import { msg } from '../../shared/messages/en/api.ts'
 import type { Api, Output } from '../../shared/contract/contract.ts'
 import type { RunFilter } from '../../shared/results/views/run-filter.ts'
-import type { RunBundle } from '../../shared/results/run-bundle.ts'
 import type { Run, RunView } from '../../shared/results/run.ts'
 import { AppError } from '../../shared/errors.ts'
 import { nullIfUnavailable } from '../../shared/null-if.ts'
@@ -9,7 +8,7 @@ import { masked } from '../../shared/task/secrets/mask-spec.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
 import { matchesFilter } from '../../shared/results/views/run-filter.ts'
 import { newRun, viewOfEnded, viewOfNotStarted, viewWithoutResults } from '../../shared/results/views/run-view.ts'
-import { BUNDLE_SCHEMA, parseRunBundle } from '../../shared/results/run-bundle.ts'
+import { bundleOf, parseRunBundle } from '../../shared/results/run-bundle.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { PointPage } from '../backend/task-store.ts'
 import type { ApiParts } from './parts.ts'
@@ -39,7 +38,8 @@ export function runCommands(parts: Parts, stops: Stops): Pick<Api, RunCommand> {
     },
     'run.points': ({ id, afterMs = 0, limit }) => pointsOf(parts, id, { afterMs, limit: limit ?? ALL_POINTS }),
     'run.summary': async ({ id }) => withoutLog(await summaryOf(parts, id)),
-    'run.export': ({ id }) => bundleOf(parts, id),
+    'run.export': async ({ id }) =>
+      bundleOf((await tasks.run(id)) ?? unknown(id), (await tasks.summary(id)) ?? (await noSummary(parts, id))),
     'run.import': async ({ text }) => {
       const { run, summary } = parseRunBundle(text)
       return { id: run.id, known: !(await parts.keepRun(run, summary)) }
@@ -73,13 +73,6 @@ async function summaryOf(parts: Parts, id: string): ReturnType<Api['run.summary'
   // A store that cannot be reached is reported elsewhere, and must not hide the verdict.
   const stored = (await parts.tasks.summary(id).catch(() => null))?.points ?? []
   return { ...summary, points: stored.filter(({ atMs }) => atMs < firstMs).concat(summary.points) }
-}
-
-async function bundleOf(parts: Parts, id: string): Promise<RunBundle> {
-  // `onlyNodeId` is not part of the file format. An import takes it from the summary.
-  const { onlyNodeId: _, ...run } = (await parts.tasks.run(id)) ?? unknown(id)
-  const summary = (await parts.tasks.summary(id)) ?? (await noSummary(parts, id))
-  return { schema: BUNDLE_SCHEMA, run: masked(run), summary: withoutLog(summary) }
 }
 
 function newestFirst(runs: Run[], { limit = DEFAULT_LIMIT }: RunFilter): Run[] {

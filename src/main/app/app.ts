@@ -9,7 +9,8 @@ import type { RunView } from '../../shared/results/run.ts'
 import { createApi } from '../api/api.ts'
 import { EventHub, NoticeSender, type On } from '../api/events.ts'
 import { withChangeListener, feedCluster, feedRuns, feedTasks } from '../api/feeds.ts'
-import type { ApiParts, SecretStore } from '../api/parts.ts'
+import type { ApiParts, CurrentRecording, SecretStore } from '../api/parts.ts'
+import { currentRecording } from '../api/record-commands.ts'
 import { applyRetention, readSettings } from '../api/settings.ts'
 import { guardTargets, nodeGuard } from '../api/target-guard.ts'
 import { openBackend, type Backend } from '../backend/open/backend.ts'
@@ -70,6 +71,10 @@ export interface AppOptions extends OwnNodeOptions {
   host?: Capabilities['host']
   /** Opens a window in which a visit is recorded. By default a browser of this machine. */
   openRecordedWindow?: OpenRecordedWindow
+  /** Holds the recording, if that must outlive this instance of the app. Its owner then discards it. */
+  recording?: CurrentRecording
+  /** The paths of the files that the user has chosen in the desktop app. Their imports may read from the disk. */
+  chosenFiles?: ReadonlySet<string>
   /** Extra permissions for the runs that this process starts: public hosts to load, and whether scripts may run. */
   allowForOwnRuns?: { hosts: readonly string[]; scripts: boolean }
   /** In a cluster, the runs that this process starts are stopped above this error rate, whichever node is master. */
@@ -150,7 +155,7 @@ export async function createApp(options: AppOptions): Promise<App> {
     suspend: node.suspend,
     resume: node.resume,
     async close(hurry) {
-      await api['record.close']({})
+      if (options.recording === undefined) await api['record.close']({})
       await endSearches(api)
       context.ownRuns.close()
       await endRuns(backend, node.id, api)
@@ -279,9 +284,7 @@ function apiParts(
     tryOnce: async (spec, allowedNow = []) => tryOnce(spec, options, [...(await allowedHosts()), ...allowedNow]),
     probeMonitor: async (spec) => (await import('../monitor/watch.ts')).probeMonitor(options.entries.monitor, spec),
     readProto: async (files) => (await import('./proto-files.ts')).readProtoFiles(files),
-    importText: async (input) =>
-      (await import('../imports/in-thread.ts')).importInThread(options.entries.importer, input),
-    importScript: async (script) => (await import('./import-script.ts')).importScript(options.entries.process, script),
+    ...importParts(options),
     demoTarget: () => demo.target(),
     testRedis: async (connection) => {
       const [{ probeRedis }, { sentinelLoginOf }] = await Promise.all([
@@ -303,8 +306,23 @@ function apiParts(
     startAfterSetup: (...args) => stages.startAfterSetup(...args),
     publishCapacity: (view) => hub.emit('capacity:changed', view),
     recordings: recordingsWith(options.openRecordedWindow),
-    publishRecording: (view) => hub.emit('record:changed', view),
+    recording: options.recording ?? currentRecording((view) => hub.emit('record:changed', view)),
     continueInBackground: (work) => background.add(work),
+  }
+}
+
+function importParts({ entries, dataDir, chosenFiles }: AppOptions): Pick<ApiParts, 'importText' | 'importScript'> {
+  const isChosen = (path?: string): path is string => path !== undefined && chosenFiles?.has(path) === true
+  const reading = { ...entries, dataDir: dataDirOf(dataDir) }
+  return {
+    importText: async ({ path, ...input }) =>
+      isChosen(path)
+        ? (await import('./chosen-files.ts')).importChosenFile(input, path, reading)
+        : (await import('../imports/in-thread.ts')).importInThread(entries.importer, input),
+    importScript: async (script, path) =>
+      isChosen(path)
+        ? (await import('./chosen-files.ts')).importChosenScript(script, path, reading)
+        : (await import('./import-script.ts')).importScript(entries.process, script),
   }
 }
 

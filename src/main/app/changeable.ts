@@ -5,6 +5,7 @@ import type { Api, CommandName } from '../../shared/contract/contract.ts'
 import { AppError, explanationOf } from '../../shared/errors.ts'
 import { SerialQueue } from '../../shared/serial-queue.ts'
 import { EventHub, NoticeSender } from '../api/events.ts'
+import { currentRecording } from '../api/record-commands.ts'
 import type { Patience } from '../backend/cluster-state.ts'
 import { delayBefore } from '../backend/redis/backend.ts'
 import { resolveCluster, type ClusterConfig } from '../config/cluster.ts'
@@ -13,7 +14,7 @@ import { createApp, type App, type AppOptions } from './app.ts'
 import { connectToCluster } from './cluster-client.ts'
 import { hasUnreadableSecrets, readStoredCluster, secretsIn, storePathOf } from './stored-data.ts'
 
-export interface ChangeableOptions extends Omit<AppOptions, 'cluster' | 'events' | 'changeOver'> {
+export interface ChangeableOptions extends Omit<AppOptions, 'cluster' | 'events' | 'recording' | 'changeOver'> {
   /** Flags, environment variables and configuration file for the cluster. They take precedence over the settings. */
   sources: ValueSources
   /**
@@ -30,6 +31,7 @@ export interface ChangeableOptions extends Omit<AppOptions, 'cluster' | 'events'
 export async function createChangeableApp(options: ChangeableOptions): Promise<App> {
   const hub = new EventHub()
   const events = { hub, board: new NoticeSender(hub) }
+  const recording = currentRecording((view) => hub.emit('record:changed', view))
   let changeOver = async (): Promise<void> => undefined
   const { patience, ...others } = options
   const open = (cluster: ClusterConfig, waits?: Patience): Promise<App> =>
@@ -37,6 +39,7 @@ export async function createChangeableApp(options: ChangeableOptions): Promise<A
       ...others,
       cluster,
       events,
+      recording,
       changeOver: () => changeOver(),
       ...(waits === undefined ? {} : { patience: waits }),
     })
@@ -158,6 +161,7 @@ class ChangeableApp implements App {
 
   async close(hurry?: AbortSignal): Promise<void> {
     await this.#changing
+    await this.#app.api['record.close']({})
     await this.#app.close(hurry)
   }
 

@@ -8,6 +8,7 @@ import type { TaskStore } from '../backend/task-store.ts'
 import type { NodeConfig } from '../config/cluster.ts'
 import { createEngine } from '../engine/engine.ts'
 import type { EngineEntries, ThreadSupply } from '../engine/threads/thread-supply.ts'
+import { countWindowAsOwn } from '../engine/threads/vitals.ts'
 import { newBoot } from '../node/common/process.ts'
 import type { NodeLimits, NodeNotice } from '../node/common/driver.ts'
 import { startNode, type RunningNode } from '../node/node.ts'
@@ -35,6 +36,8 @@ export interface OwnNodeOptions {
   /** False if only the other nodes of the cluster generate load. */
   carriesLoad?: boolean
   requestLog?: NodeLog | undefined
+  /** CPU time that the processes of the desktop app's window have used so far, ms. */
+  windowCpuMs?: () => number
 }
 
 export interface OwnNodeParts {
@@ -61,6 +64,7 @@ const PRIORITY = 5
 export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts): Promise<OwnNode> {
   const { backend, tasks, config, limits, admit, allowedHosts, onNotice } = parts
   useLocalIps(config?.localIps)
+  if (options.windowCpuMs !== undefined) countWindowAsOwn(options.windowCpuMs)
   const boot = newBoot()
   const nodeId = await idOf(parts, boot)
   const vitals = createVitals(options.stays === true ? {} : { detailAfterMs: Infinity })

@@ -430,7 +430,7 @@ function addResults(program: Command, _entries: Entries, done: (code: number) =>
     )
   add('report <run>', 'export a stored run or a results file')
     .option('-o, --out <file>', 'output file (default: stdout)')
-    .option('--format <form>', 'html, md, junit, csv, json, k6 or hgrm (default: by file extension)')
+    .option('--format <form>', 'html, md, junit, csv, json, k6, hgrm or stampede (default: by extension)')
     .option('--baseline <run>', 'compare with a run or a results file')
     .action(async (wanted: string, flags: ReportFlags) =>
       done(await (await import('./commands/results.ts')).report(wanted, flags)),

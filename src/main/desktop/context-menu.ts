@@ -1,12 +1,13 @@
-import { app, Menu, type ContextMenuParams, type MenuItemConstructorOptions } from 'electron'
+import { app, BrowserWindow, Menu, type ContextMenuParams, type MenuItemConstructorOptions } from 'electron'
 import type { Words } from './words.ts'
 
-/** Gives all windows that open from here on a right-click menu for text. Electron has none of its own. */
+/** Gives all pages that open from here on a right-click menu for text. Electron has none of its own. */
 export function addContextMenus(words: () => Words): void {
-  app.on('browser-window-created', (_created, window) => {
-    window.webContents.on('context-menu', (_event, clicked) => {
+  app.on('web-contents-created', (_created, contents) => {
+    contents.on('context-menu', (_event, clicked) => {
       const items = itemsFor(clicked, words())
-      if (items.length > 0) Menu.buildFromTemplate(items).popup({ window })
+      const window = BrowserWindow.fromWebContents(contents)
+      if (items.length > 0 && window !== null) Menu.buildFromTemplate(items).popup({ window })
     })
   })
 }

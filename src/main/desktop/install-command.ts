@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { app, dialog } from 'electron'
+import { app } from 'electron'
+import type { Dialogs } from './dialogs.ts'
 import type { Words } from './words.ts'
 
 /** In the PATH of every terminal on macOS. */
@@ -16,18 +17,18 @@ const SCRIPT = [
 ]
 
 /** Makes the command line of this app available in terminals, on macOS. */
-export async function installCommand(text: Words): Promise<void> {
+export async function installCommand(dialogs: Dialogs, text: Words): Promise<void> {
   // Outside the Applications folder, macOS runs an app from a temporary location, so the link would break.
-  if (!app.isInApplicationsFolder()) return void dialog.showMessageBox({ message: text.moveToApplications })
+  if (!app.isInApplicationsFolder()) return dialogs.tell('info', text.moveToApplications)
   try {
     await promisify(execFile)('/usr/bin/osascript', [
       ...SCRIPT.flatMap((line) => ['-e', line]),
       join(process.resourcesPath, 'bin', 'stampede'),
     ])
-    await dialog.showMessageBox({ message: text.commandInstalled })
+    await dialogs.tell('info', text.commandInstalled)
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error)
     // -128: the user has cancelled
-    if (!reason.includes('-128')) await dialog.showMessageBox({ message: text.commandNotInstalled, detail: reason })
+    if (!reason.includes('-128')) await dialogs.tell('error', text.commandNotInstalled, reason)
   }
 }

@@ -9,7 +9,8 @@ import { rateShort } from '../../shared/format.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import type { On } from '../api/events.ts'
 import { languageOf } from './settings.ts'
-import { ownWindows } from './window.ts'
+import { OUT } from './files.ts'
+import { mainWindow, showMainWindow } from './window.ts'
 import type { Words } from './words.ts'
 
 /** The live runs, for the parts of the desktop app that react to them. */
@@ -56,7 +57,8 @@ export function showRunsInSystem(runs: LiveRunList, settings: () => Settings): v
       powerSaveBlocker.stop(blocker)
       blocker = null
     }
-    for (const window of ownWindows()) showProgress(window, live)
+    const window = mainWindow()
+    if (window !== null) showProgress(window, live)
     if (changed.run.endedAt !== null && settings().notifications) notify(changed, languageOf(settings()))
   })
 }
@@ -73,13 +75,13 @@ function showProgress(window: BrowserWindow, live: readonly RunView[]): void {
 }
 
 function notify({ run, sentence, elapsedMs }: RunView, language: Language): void {
-  const watched = ownWindows().find((window) => window.isFocused())
-  if ((watched !== undefined && elapsedMs <= LONG_RUN_MS) || !Notification.isSupported()) return
+  const isWatched = mainWindow()?.isFocused() === true
+  if ((isWatched && elapsedMs <= LONG_RUN_MS) || !Notification.isSupported()) return
   // The teardown has only just begun.
   const warnings = run.ending?.warnings.filter(({ kind }) => kind !== 'teardown-missing') ?? []
   const lines = [translate(language, sentence), ...warnings.map((warning) => translateField(language, warning, 'text'))]
   const notification = new Notification({ title: run.taskName, body: lines.join('\n') })
-  notification.on('click', () => ownWindows()[0]?.show())
+  notification.on('click', showMainWindow)
   notification.show()
 }
 
@@ -92,7 +94,7 @@ interface TrayParts {
 }
 
 /** Drawn by scripts/icon.mjs. Electron finds the version for high-resolution displays next to it. */
-const ICON = join(import.meta.dirname, '../renderer/tray.png')
+const ICON = join(OUT, 'renderer', 'tray.png')
 
 /** The tray icon while a run is live: shows its progress, and offers to stop it, to open the window, and to quit. */
 export class RunTray {

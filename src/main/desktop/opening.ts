@@ -2,7 +2,6 @@ import { openAsBlob } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { basename, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { dialog } from 'electron'
 import { parseDeepLink, type Opened } from '../../shared/contract/deep-link.ts'
 import { AppError } from '../../shared/errors.ts'
 import { textOfFile } from '../../shared/imports/file-text.ts'
@@ -10,7 +9,7 @@ import { checkRunSize, OPENABLE } from '../../shared/imports/openable-files.ts'
 import { CHANNELS } from '../../shared/contract/desktop-channels.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
 import { decodeText } from '../../shared/task/data/encoding.ts'
-import { ownWindows } from './window.ts'
+import { mainWindow } from './window.ts'
 
 const KNOWN = new RegExp(`\\.(${OPENABLE.join('|')})$`, 'i')
 
@@ -19,50 +18,29 @@ const KNOWN = new RegExp(`\\.(${OPENABLE.join('|')})$`, 'i')
  * command line, a second instance or macOS events, and may arrive before there is a window.
  */
 export class Opening {
-  #waiting: Opened[] = []
+  readonly #waiting: Opened[] = []
+  /** The paths of the files that the user has opened, dropped or picked. */
+  readonly chosen = new Set<string>()
 
   /** @param args command line arguments; those that are neither links nor known files are ignored. */
   addArguments(args: readonly string[], workingDirectory: string = '.'): void {
-    for (const argument of args) {
-      if (/^stampede:\/\//i.test(argument)) this.addLink(argument)
-      else if (!argument.startsWith('-') && KNOWN.test(argument))
-        this.addFile(resolve(workingDirectory, pathOf(argument)))
-    }
+    const links = args.filter((argument) => /^stampede:\/\//i.test(argument))
+    for (const link of links) this.addLink(link)
+    const files = args.filter(
+      (argument) => !links.includes(argument) && !argument.startsWith('-') && KNOWN.test(argument),
+    )
+    void this.addFiles(files.map((file) => resolve(workingDirectory, pathOf(file))))
   }
 
   addLink(text: string): void {
     const link = parseDeepLink(text)
-    if (link !== null) this.#add({ kind: 'link', link })
+    if (link !== null) this.#add([{ kind: 'link', link }])
   }
 
-  /** A file that cannot be read is reported on the screen. */
-  addFile(path: string): void {
-    this.#read(path).catch((cause: unknown) => {
-      const name = basename(path)
-      const error =
-        cause instanceof AppError
-          ? cause
-          : new AppError('bad-input', msg('file.readIncomplete', { name }), { hint: msg('file.chooseAnother'), cause })
-      this.#add({ kind: 'refused', error: error.toJSON() })
-    })
-  }
-
-  async #read(path: string): Promise<void> {
-    const name = basename(path)
-    const isRun = /\.stampede$/i.test(name)
-    const { size } = await stat(path)
-    if (isRun) checkRunSize(name, size)
-    const text = isRun ? decodeText(await readFile(path)) : await textOfFile(await openAsBlob(path), name)
-    this.#add({ kind: 'file', name, text })
-  }
-
-  /** Lets the user choose files. @param kinds label of the file types in the dialog. */
-  async choose(kinds: string): Promise<void> {
-    const { filePaths } = await dialog.showOpenDialog({
-      properties: ['openFile', 'multiSelections'],
-      filters: [{ name: kinds, extensions: OPENABLE }],
-    })
-    for (const path of filePaths) this.addFile(path)
+  /** The page gets them at once, because they can belong together, like a collection and its environment. */
+  async addFiles(paths: readonly string[]): Promise<void> {
+    for (const path of paths) this.chosen.add(path)
+    if (paths.length > 0) this.#add(await Promise.all(paths.map(read)))
   }
 
   /** Returns the waiting links and files, and clears the list. */
@@ -70,9 +48,25 @@ export class Opening {
     return this.#waiting.splice(0)
   }
 
-  #add(opened: Opened): void {
-    this.#waiting.push(opened)
-    ownWindows()[0]?.webContents.send(CHANNELS.opened)
+  #add(opened: Opened[]): void {
+    this.#waiting.push(...opened)
+    mainWindow()?.webContents.send(CHANNELS.opened)
+  }
+}
+
+async function read(path: string): Promise<Opened> {
+  const name = basename(path)
+  const isRun = /\.stampede$/i.test(name)
+  try {
+    if (isRun) checkRunSize(name, (await stat(path)).size)
+    const text = isRun ? decodeText(await readFile(path)) : await textOfFile(await openAsBlob(path), name)
+    return { kind: 'file', name, text, path }
+  } catch (cause) {
+    const error =
+      cause instanceof AppError
+        ? cause
+        : new AppError('bad-input', msg('file.readIncomplete', { name }), { hint: msg('file.chooseAnother'), cause })
+    return { kind: 'refused', error: error.toJSON() }
   }
 }
 

@@ -1,20 +1,19 @@
 import { msg } from '../../shared/messages/en/api.ts'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { BrowserWindow, ipcMain, session, shell, type IpcMainInvokeEvent, type WebContents } from 'electron'
+import { app, BrowserWindow, ipcMain, session, type IpcMainInvokeEvent, type WebContents } from 'electron'
 import type { Api } from '../../shared/contract/contract.ts'
-import type { Opened } from '../../shared/contract/deep-link.ts'
 import { CHANNELS, type Reply } from '../../shared/contract/desktop-channels.ts'
 import { EVENT_NAMES } from '../../shared/contract/event-names.ts'
 import { dispatch } from '../../shared/contract/rpc.ts'
 import { AppError } from '../../shared/errors.ts'
 import { CONTENT_POLICY } from '../api/content-policy.ts'
 import type { On } from '../api/events.ts'
+import { OUT } from './files.ts'
 
-/** The build writes out/main, out/preload and out/renderer next to each other. */
-const page = join(import.meta.dirname, '../renderer/index.html')
+const page = join(OUT, 'renderer', 'index.html')
 
-export const PRELOAD = join(import.meta.dirname, '../preload/index.cjs')
+export const PRELOAD = join(OUT, 'preload', 'index.cjs')
 
 /** The built page, or that of the development server during `npm run dev`. */
 export const PAGE_URL = process.env['ELECTRON_RENDERER_URL'] ?? pathToFileURL(page).href
@@ -40,6 +39,17 @@ export function restrictPage(): void {
   })
 }
 
+/**
+ * Otherwise each session downloads a dictionary from Google, even if the spell checker is off. Call this before the app
+ * is ready.
+ */
+export function switchOffSpellChecker(): void {
+  app.on('session-created', (created) => {
+    created.setSpellCheckerEnabled(false)
+    created.setSpellCheckerLanguages([])
+  })
+}
+
 /** Handles commands from our own pages, and refuses them from any other page that a window may show. */
 export function handleCommands(api: Api): void {
   ipcMain.handle(CHANNELS.invoke, async (event, command: unknown, input: unknown): Promise<Reply> => {
@@ -57,16 +67,9 @@ export function handleCommands(api: Api): void {
   })
 }
 
-/** Passes links and files opened by the system to our own page. */
-export function handleOpened(take: () => Opened[]): void {
-  ipcMain.handle(CHANNELS.opened, (event) => (isOurs(event) ? take() : []))
-}
-
-/** Opens the data folder. The page cannot choose another one. */
-export function handleShowData(folder: string): void {
-  ipcMain.handle(CHANNELS.showData, async (event) => {
-    if (isOurs(event)) await shell.openPath(folder)
-  })
+/** Answers our own page on one of the other channels. */
+export function handle(channel: keyof typeof CHANNELS, answer: (sent: unknown, page: WebContents) => unknown): void {
+  ipcMain.handle(CHANNELS[channel], (event, sent: unknown) => (isOurs(event) ? answer(sent, event.sender) : null))
 }
 
 /** Whether the sender is the top frame of one of our windows and shows our own page. */
@@ -80,12 +83,19 @@ function isOurs({ sender, senderFrame }: IpcMainInvokeEvent): boolean {
 }
 
 /**
- * Forwards every event to a window until it is closed. Subscribes only after the page has loaded, because a new
- * listener receives the stored notices at once.
+ * Forwards each kind of event from the moment when the page asks for it. Its messages arrive in order, so it misses no
+ * change after a command that it sends later. It also gets the stored notices only when it can show them.
  */
-export function forwardEvents(contents: WebContents, on: On): void {
-  contents.once('did-finish-load', () => {
-    const stops = EVENT_NAMES.map((name) => on(name, (fact) => contents.send(CHANNELS.fact, name, fact)))
-    contents.once('destroyed', () => stops.forEach((stop) => stop()))
+export function forwardEvents(on: On): void {
+  const stops = new Map<string, () => void>()
+  handle('listen', (asked, page) => {
+    const name = EVENT_NAMES.find((known) => known === asked)
+    if (name === undefined) return
+    // There is one page at a time, so an earlier listener belongs to a page that is gone.
+    stops.get(name)?.()
+    stops.set(
+      name,
+      on(name, (fact) => page.isDestroyed() || page.isCrashed() || page.send(CHANNELS.fact, name, fact)),
+    )
   })
 }

@@ -1,9 +1,10 @@
 import { app } from 'electron'
+import { ICON } from './files.ts'
 
 /** Tells the system about the app, where the installer does not. */
 export function registerApp(): void {
   // On Linux, the About dialog shows only what is set here.
-  app.setAboutPanelOptions({ applicationName: 'Stampede', applicationVersion: app.getVersion() })
+  app.setAboutPanelOptions({ applicationName: 'Stampede', applicationVersion: app.getVersion(), iconPath: ICON })
   if (process.platform !== 'win32') return
   // Windows shows notifications only if this id matches the app's Start menu entry (appId in electron-builder.yml).
   app.setAppUserModelId('io.stampede.app')

@@ -1,6 +1,6 @@
-import { app, BrowserWindow, nativeTheme, screen, session, shell } from 'electron'
-import type { On } from '../api/events.ts'
-import { forwardEvents, isOurPage, PAGE_URL, PRELOAD } from './page.ts'
+import { app, BrowserWindow, nativeTheme, screen, shell } from 'electron'
+import { WINDOW_ICON } from './files.ts'
+import { isOurPage, PAGE_URL, PRELOAD } from './page.ts'
 import { readWindowState, SMALLEST, writeWindowState } from './window-state.ts'
 
 /** Colour `bg` of both themes, shown until the page has painted, so that the window does not flash. */
@@ -8,13 +8,21 @@ const BACKGROUND = { dark: '#0D1014', light: '#F4F5F7' }
 
 const MAX_RELOADS_A_MINUTE = 3
 
+let current: BrowserWindow | null = null
+
+/** Null before it is opened, and on macOS after the user has closed it. */
+export function mainWindow(): BrowserWindow | null {
+  return current
+}
+
 /** Opens the main window at its last position, and shows it when it is ready. */
-export function openWindow(on: On, statePath: string): BrowserWindow {
+export function openWindow(statePath: string): BrowserWindow {
   const state = readWindowState(
     statePath,
     screen.getAllDisplays().map((display) => display.workArea),
   )
   const window = new BrowserWindow({
+    ...WINDOW_ICON,
     ...(state.position ?? {}),
     width: state.width,
     height: state.height,
@@ -25,12 +33,13 @@ export function openWindow(on: On, statePath: string): BrowserWindow {
     backgroundColor: nativeTheme.shouldUseDarkColors ? BACKGROUND.dark : BACKGROUND.light,
     webPreferences: { preload: PRELOAD, sandbox: true, contextIsolation: true, nodeIntegration: false },
   })
+  current = window
+  window.once('closed', () => (current = null))
   if (state.maximized) window.maximize()
   window.once('ready-to-show', () => window.show())
   window.on('close', () => remember(window, statePath))
   stayOnOurPage(window)
   reloadAfterCrash(window)
-  forwardEvents(window.webContents, on)
   void window.loadURL(PAGE_URL)
   return window
 }
@@ -42,7 +51,8 @@ function reloadAfterCrash(window: BrowserWindow): void {
     if (reason === 'clean-exit' || window.isDestroyed()) return
     const now = Date.now()
     reloads = [...reloads.filter((at) => now - at < 60_000), now]
-    if (reloads.length <= MAX_RELOADS_A_MINUTE) window.webContents.reload()
+    // A reload inside this event would crash the main process, and the run with it.
+    if (reloads.length <= MAX_RELOADS_A_MINUTE) setImmediate(() => window.isDestroyed() || window.webContents.reload())
   })
 }
 
@@ -71,25 +81,16 @@ function stayOnOurPage({ webContents }: BrowserWindow): void {
 export function isFirstInstance(onSecond: (args: readonly string[], folder: string) => void): boolean {
   if (!app.requestSingleInstanceLock()) return false
   app.on('second-instance', (_event, args, folder) => {
-    showFirstWindow()
+    showMainWindow()
     onSecond(args, folder)
   })
   return true
 }
 
-/** The windows of the app itself. Windows of recorded sites have a session of their own, and dialogs a parent. */
-export function ownWindows(): BrowserWindow[] {
-  return BrowserWindow.getAllWindows().filter(
-    (window) => window.webContents.session === session.defaultSession && window.getParentWindow() === null,
-  )
-}
-
-/** Brings the window to the front, also if it was hidden. Returns false if there is none. */
-export function showFirstWindow(): boolean {
-  const [window] = ownWindows()
-  if (window === undefined) return false
-  if (window.isMinimized()) window.restore()
-  window.show()
-  window.focus()
-  return true
+/** Brings the window to the front, also if it was hidden. */
+export function showMainWindow(): BrowserWindow | null {
+  if (current?.isMinimized() === true) current.restore()
+  current?.show()
+  current?.focus()
+  return current
 }

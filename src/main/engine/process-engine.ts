@@ -10,6 +10,7 @@ import { threadsFor } from './thread-plans.ts'
 import { UNSHARED_THREADS } from './threads/shared-threads.ts'
 import type { EngineEntries } from './threads/thread-supply.ts'
 import { findClockAddon } from './threads/ticker-clock.ts'
+import { appCpuMeter } from './threads/vitals.ts'
 
 /** The fraction of this machine's memory that a run may use; the rest is left for the node and other programs. */
 const MEMORY_SHARE = 0.5
@@ -46,12 +47,13 @@ export function createProcessEngine(
       const runId = wholeOf(plan.runId)?.id ?? plan.runId
       const isScenario = runId !== plan.runId
       const clockAddon = isScenario || plan.load.model === 'open' ? findClockAddon(entries.ticker.href) : undefined
+      const appPercent = appCpuMeter()
       const process =
         [...processes].find(([one, id]) => isScenario && id === runId && one.takesRuns)?.[0] ??
         new RunProcess(
           restrictedProcess({ entry: entries.process, threads: true, addon: clockAddon }),
           initLimitMs(plan.spec.script?.modules, initMs),
-          () => reportSiblings(processes),
+          () => reportSiblings(processes, appPercent()),
         )
       processes.set(process, runId)
       const threads = threadsFor(plan)
@@ -88,9 +90,9 @@ function limitsOf(threads: number, isScenario: boolean): Pick<ProcessInput, 'hea
   return { heapMb: threadHeapMb(memoryMb, expected), memoryMb, cores }
 }
 
-/** Forgets the processes that have ended, and tells each of the others how much CPU the rest uses. */
-function reportSiblings(processes: Map<RunProcess, string>): void {
+/** Forgets the processes that have ended, and tells each of the others how much CPU the rest of the node uses. */
+function reportSiblings(processes: Map<RunProcess, string>, appPercent: number): void {
   for (const process of processes.keys()) if (process.isOver) processes.delete(process)
-  const total = [...processes.keys()].reduce((sum, { cpuPercent }) => sum + cpuPercent, 0)
+  const total = [...processes.keys()].reduce((sum, { cpuPercent }) => sum + cpuPercent, appPercent)
   for (const process of processes.keys()) process.setSiblings(total - process.cpuPercent)
 }

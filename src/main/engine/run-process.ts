@@ -50,7 +50,7 @@ export class RunProcess {
     return Math.max(0, ...begun.map((run) => run.cpuPercent ?? 100 * run.threads))
   }
 
-  /** Tells the process the CPU use of the node's other script processes, so that they are not "other programs". */
+  /** Tells the process the CPU use of the node's other processes, so that they are not "other programs". */
   setSiblings(cpuPercent: number): void {
     if (cpuPercent !== this.#siblingsPercent) this.#process.send({ type: 'siblings', cpuPercent })
     this.#siblingsPercent = cpuPercent

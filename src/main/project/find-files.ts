@@ -1,5 +1,5 @@
 import { readdir } from 'node:fs/promises'
-import { join, posix } from 'node:path'
+import { join, posix, relative } from 'node:path'
 import { isForeignPlan } from '../../shared/imports/foreign-plan.ts'
 import { isScriptName } from '../../shared/imports/k6-script.ts'
 import { isReallyWithin } from '../script/load/project-folder.ts'
@@ -53,14 +53,15 @@ const NAMED_FILE = /\b(?:from|import|require\(|open\()\s*['"`]([^'"`\n:]+\.\w+)[
 /**
  * The files of the folder that modules import or open by a literal path, also through other modules. Executes nothing.
  * @param modules source texts by path.
+ * @param outer a folder around the root, whose files count too.
  */
-export function filesNamedBy(root: string, modules: Record<string, string>): string[] {
+export function filesNamedBy(root: string, modules: Record<string, string>, outer: string = root): string[] {
   const texts = new Map(Object.entries(modules))
   for (const [module, text] of texts)
     for (const [, name] of text.matchAll(NAMED_FILE)) {
       const path = posix.join(posix.dirname(module), name!)
-      if (texts.has(path) || !isReallyWithin(join(root, path), root) || !statOf(join(root, path))?.isFile()) continue
-      texts.set(path, isScriptName(path) ? String(readInside(root, path)) : '')
+      if (texts.has(path) || !isReallyWithin(join(root, path), outer) || !statOf(join(root, path))?.isFile()) continue
+      texts.set(path, isScriptName(path) ? String(readInside(outer, relative(outer, join(root, path)))) : '')
     }
   return [...texts.keys()].filter((path) => !Object.hasOwn(modules, path))
 }

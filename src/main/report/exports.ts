@@ -3,6 +3,7 @@ import type { ComparableRun, Comparison } from '../../shared/compare/compare.ts'
 import { EXPORT_FORMATS, type ExportFormat } from '../../shared/contract/contract.ts'
 import { AppError } from '../../shared/errors.ts'
 import type { Language } from '../../shared/messages/message.ts'
+import type { Run } from '../../shared/results/run.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { ReportInput } from './page/data.ts'
@@ -13,6 +14,8 @@ export interface ExportSource {
   spec: TaskSpec | null
   /** The run to compare with; null for none. */
   baseline: ComparableRun | null
+  /** The entry of the history. A results file has none. */
+  run?: Run | null
   note?: string
   tags?: Record<string, string>
 }
@@ -44,7 +47,15 @@ export async function exportRun(format: ExportFormat, source: ExportSource, opti
       return (await import('./k6-data.ts')).k6SummaryOf(summary, source.spec)
     case 'hgrm':
       return (await import('./tool-formats.ts')).hgrmOf(summary)
+    case 'stampede':
+      return runFileOf(source)
   }
+}
+
+async function runFileOf({ run, spec, summary }: ExportSource): Promise<string> {
+  if (run == null) throw new AppError('bad-input', msg('bundle.needsRun'), { hint: msg('bundle.nameRun') })
+  const { bundleOf } = await import('../../shared/results/run-bundle.ts')
+  return `${JSON.stringify(bundleOf({ ...run, spec: spec ?? run.spec }, summary))}\n`
 }
 
 /** Exports an HTML file that compares two to four runs with the first one. */

@@ -7,6 +7,10 @@ declare global {
     /** Set by the preload script of the desktop app. Missing in a browser. */
     stampede?: Bridge & {
       onMenu(listener: (action: MenuAction) => void): () => void
+      /** The path of a file that the user has dropped or picked; undefined if it is not on the disk. */
+      pathOf(file: File): string | undefined
+      /** Asks where to save a file. Resolves with its path, or with null if it was not saved. */
+      save(name: string, content: ArrayBuffer): Promise<string | null>
       showData(): Promise<void>
       onOpened(listener: (opened: Opened[]) => void): () => void
     }

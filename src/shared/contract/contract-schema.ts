@@ -181,6 +181,7 @@ export const inputSchemas = {
       .array(z.strictObject({ name: z.string().max(1000), text: z.string().max(MAX_OF_DATA_FILE) }))
       .max(20)
       .optional(),
+    path: z.string().max(MAX_URL).optional(),
   }),
   'import.script': z.strictObject({
     script: z.strictObject({
@@ -191,6 +192,7 @@ export const inputSchemas = {
       scenario: z.string().max(1000).optional(),
     }),
     id: idText.optional(),
+    path: z.string().max(MAX_URL).optional(),
   }),
   'proto.read': z.strictObject({
     files: z

@@ -276,7 +276,7 @@ export interface TaskRow {
  * Export formats for finished runs: HTML, Markdown, JUnit, CSV, JSON, the summary format of k6, and the text format of
  * HdrHistogram.
  */
-export const EXPORT_FORMATS = ['html', 'md', 'junit', 'csv', 'json', 'k6', 'hgrm'] as const
+export const EXPORT_FORMATS = ['html', 'md', 'junit', 'csv', 'json', 'k6', 'hgrm', 'stampede'] as const
 export type ExportFormat = (typeof EXPORT_FORMATS)[number]
 
 export interface RunReport {
@@ -392,6 +392,11 @@ export interface ImportInput {
   environment?: string
   /** The data files that the plan uses, or just their beginnings. The plan may use their column names as variables. */
   dataFiles?: FileBeside[]
+  /**
+   * Where the text comes from, so that the files that it names can be read. It is ignored unless the user has chosen
+   * this file in the desktop app.
+   */
+  path?: string
 }
 
 export interface ScriptInput {
@@ -399,6 +404,8 @@ export interface ScriptInput {
   script: Pick<ScriptSpec, 'file' | 'modules' | 'files' | 'env' | 'scenario'>
   /** The id of the stored task that has the real values of the masked entries in `script.env`. */
   id?: string
+  /** See {@link ImportInput.path}. */
+  path?: string
 }
 
 export interface Imported {

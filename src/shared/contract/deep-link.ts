@@ -18,7 +18,7 @@ export type DeepLink =
 /** A link or file that the operating system opens with the app. */
 export type Opened =
   | { kind: 'link'; link: DeepLink }
-  | { kind: 'file'; name: string; text: string }
+  | { kind: 'file'; name: string; text: string; path: string }
   /** A file that cannot be read. */
   | { kind: 'refused'; error: WireError }
 

@@ -2,6 +2,8 @@
 export const CHANNELS = {
   /** (command, input) → Reply */
   invoke: 'stampede:invoke',
+  /** (event) asks for the events of this name. */
+  listen: 'stampede:listen',
   /** (event, data), sent to the window. */
   fact: 'stampede:fact',
   /** (action), sent to the window when a menu item was chosen. */
@@ -10,6 +12,10 @@ export const CHANNELS = {
   opened: 'stampede:opened',
   /** () opens the data folder in the file manager. */
   showData: 'stampede:show-data',
+  /** (path) of a file that the user has dropped or picked. Imports may then read the files that it names. */
+  chosen: 'stampede:chosen',
+  /** ({ name, content }) → the path under which the user has saved it, or null. */
+  save: 'stampede:save',
 } as const
 
 /** Electron's IPC keeps only the message of an Error, so errors are sent as data. */

@@ -6,6 +6,8 @@ import { parseTaskSpec } from '../task/schema/task-schema.ts'
 import type { Run } from './run.ts'
 import type { Summary } from './summary.ts'
 import { endingSchema, monitoredSchema, monitoringSchema } from './summary-schema.ts'
+import { masked } from '../task/secrets/mask-spec.ts'
+import { withoutLog } from './run-log.ts'
 
 /**
  * A stored run as a file (`.stampede`), to open on another machine: the run with its task, and the summary with its
@@ -109,6 +111,11 @@ const bundle = z.strictObject({
       .optional(),
   }),
 })
+
+/** Masks the secrets. `onlyNodeId` is not part of the file format: an import takes it from the summary. */
+export function bundleOf({ onlyNodeId: _, ...run }: Run, summary: Summary): RunBundle {
+  return { schema: BUNDLE_SCHEMA, run: masked(run), summary: withoutLog(summary) }
+}
 
 /** Parses an exported run. Throws AppError `bad-input` if the file is not a valid one. */
 export function parseRunBundle(written: string): RunBundle {

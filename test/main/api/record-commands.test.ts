@@ -1,5 +1,5 @@
 import { beforeEach, expect, test, vi } from 'vitest'
-import { recordCommands } from '../../../src/main/api/record-commands.ts'
+import { currentRecording, recordCommands } from '../../../src/main/api/record-commands.ts'
 import type { Visit } from '../../../src/main/api/parts.ts'
 import type { RecordingView } from '../../../src/shared/contract/recording.ts'
 import { AppError } from '../../../src/shared/errors.ts'
@@ -48,7 +48,7 @@ function commands(admit: (spec: TaskSpec) => Promise<void> = async () => undefin
     {
       recordings: { canOpen: async () => true, open, read: open },
       tasks,
-      publishRecording: (view) => ofThisTest.push(view),
+      recording: currentRecording((view) => ofThisTest.push(view)),
     },
     admit,
   )

@@ -6,7 +6,7 @@ import { Environments } from '../../../src/main/app/environments.ts'
 import { secretsIn } from '../../../src/main/app/stored-data.ts'
 import { openSqliteTaskStore } from '../../../src/main/backend/sqlite/task-store.ts'
 import { ENVIRONMENTS_FILE } from '../../../src/shared/environments/environment.ts'
-import { temporaryFolder } from '../../support/cli.ts'
+import { temporaryFolder } from '../../support/folder.ts'
 
 const root = temporaryFolder()
 const settings = openSqliteTaskStore(':memory:')

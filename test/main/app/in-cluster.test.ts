@@ -258,7 +258,7 @@ describe.concurrent('two apps in one cluster', () => {
 })
 
 describe.concurrent('cluster settings', () => {
-  test('are applied at the next start; cluster.changeOver leaves the cluster and keeps event listeners', async ({
+  test('are applied at the next start; cluster.changeOver leaves the cluster and keeps listeners and a recording', async ({
     place,
   }) => {
     const dataDir = await place.newFolder()
@@ -279,7 +279,9 @@ describe.concurrent('cluster settings', () => {
     expect(await second.api['task.list']({})).toHaveLength(1)
     await until('the event for the cluster arrives', async () => modes.includes('redis'))
     await second.api['settings.set']({ cluster: { mode: 'local' } })
+    const recording = await second.api['record.read']({ text: '{}' })
     await second.api['cluster.changeOver']({})
+    expect(await second.api['record.get']({})).toEqual(recording)
     expect((await second.api['cluster.get']({})).mode).toBe('local')
     expect(await second.api['task.list']({})).toHaveLength(1)
     await until('the event for the single machine arrives', async () => modes.at(-1) === 'local')

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { temporaryFolder } from '../../support/cli.ts'
+import { temporaryFolder } from '../../support/folder.ts'
 import { runCommand } from '../../support/command.ts'
 import { holdRefusingPort, type RefusingPort } from '../../support/refusing-port.ts'
 

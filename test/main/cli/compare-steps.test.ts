@@ -4,7 +4,7 @@ import { afterAll, expect, test } from 'vitest'
 import { baselineLines } from '../../../src/main/cli/output/comparison.ts'
 import { compareRuns } from '../../../src/shared/compare/compare.ts'
 import { runOfSteps, stepsOf } from '../../shared/compare/simulated-steps.ts'
-import { temporaryFolder } from '../../support/cli.ts'
+import { temporaryFolder } from '../../support/folder.ts'
 import { runCommand } from '../../support/command.ts'
 
 const folder = temporaryFolder()

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { parse } from 'yaml'
-import { temporaryFolder } from '../../support/cli.ts'
+import { temporaryFolder } from '../../support/folder.ts'
 import { runCommand } from '../../support/command.ts'
 
 const folder = temporaryFolder()

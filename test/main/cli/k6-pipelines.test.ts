@@ -12,7 +12,7 @@ import { collectorOfK6 } from '../../../src/main/cli/output/otlp-settings.ts'
 import { ScriptLog } from '../../../src/main/cli/output/script-log.ts'
 import { LogPipes, piecesOf } from '../../../src/main/system/log-pipe.ts'
 import { secretName } from '../../../src/shared/task/secret-sources.ts'
-import { temporaryFolder } from '../../support/cli.ts'
+import { temporaryFolder } from '../../support/folder.ts'
 
 const folder = temporaryFolder()
 

@@ -6,7 +6,8 @@ import { dirname, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { build } from 'vite'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { temporaryFolder, type Ended } from '../../support/cli.ts'
+import type { Ended } from '../../support/cli.ts'
+import { temporaryFolder } from '../../support/folder.ts'
 import { runCommand } from '../../support/command.ts'
 
 const folder = temporaryFolder()

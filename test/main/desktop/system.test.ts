@@ -1,47 +1,70 @@
-// eslint-disable-next-line no-restricted-imports -- only the types, for the stand-in
-import type * as Electron from 'electron'
+import { existsSync } from 'node:fs'
 import { afterEach, expect, test, vi } from 'vitest'
 import { keychain } from '../../../src/main/desktop/keychain.ts'
 import { registerApp } from '../../../src/main/desktop/registration.ts'
 
-vi.mock('electron', () => vi.importActual('../../standin/electron.js'))
+/** For what a real Electron on Linux cannot show: other systems, and keyrings. */
+const { app, safeStorage } = vi.hoisted(() => ({
+  app: {
+    isPackaged: false,
+    getAppPath: () => process.cwd(),
+    getVersion: () => '1.2.3',
+    setAboutPanelOptions: vi.fn(),
+    setAppUserModelId: vi.fn(),
+    setAsDefaultProtocolClient: vi.fn(),
+  },
+  safeStorage: {},
+}))
+vi.mock('electron', () => ({ app, safeStorage }))
 
-const { app, safeStorage, standin } = await vi.importActual<typeof Electron & { standin: { protocols: object } }>(
-  '../../standin/electron.js',
-)
+/** @param tag what the encrypted bytes begin with; null if the keyring refuses. */
+function useKeyring(system: string, backend: string, tag: string | null): void {
+  setPlatform(system)
+  Object.assign(safeStorage, {
+    getSelectedStorageBackend: () => backend,
+    encryptStringAsync: async (text: string) =>
+      tag === null ? Promise.reject(new Error('locked')) : Buffer.from(tag + text),
+    decryptStringAsync: async (bytes: Buffer) => ({ result: bytes.subarray(3).toString() }),
+  })
+}
+
 const { platform } = process
 const setPlatform = (value: string): unknown => Object.defineProperty(process, 'platform', { value })
 
-afterEach(() => {
-  setPlatform(platform)
-  vi.unstubAllEnvs()
-})
-
-test.each(['linux', 'darwin', 'win32'])(
-  'on %s, the keychain opens its own secrets and those of 0.1.0',
-  async (system) => {
-    setPlatform(system)
-    const cipher = (await keychain())!
-    expect(await cipher.open(await cipher.seal('new 密码'))).toBe('new 密码')
-    expect(await cipher.open(safeStorage.encryptString('old').toString('base64'))).toBe('old')
-  },
-)
+afterEach(() => void setPlatform(platform))
 
 test.each([
-  ['linux', 'none'],
-  ['linux', 'locked'],
-  ['darwin', 'locked'],
-])('on %s with the keyring %s, there is no keychain, so secrets stay in their file', async (system, keyring) => {
-  setPlatform(system)
-  vi.stubEnv('STANDIN_KEYRING', keyring)
+  ['linux', 'v11'],
+  ['darwin', 'v10'],
+  ['win32', 'v10'],
+])('on %s, the keychain opens its own secrets and those of 0.1.0', async (system, tag) => {
+  useKeyring(system, 'gnome_libsecret', tag)
+  const cipher = (await keychain())!
+  expect(await cipher.open(await cipher.seal('new 密码'))).toBe('new 密码')
+  expect(await cipher.open(btoa(`${tag}old`))).toBe('old')
+})
+
+test.each([
+  ['linux', 'basic_text', 'v10'],
+  ['linux', 'gnome_libsecret', 'v10'],
+  ['darwin', '', null],
+])('on %s with a missing or locked keyring %s, secrets stay in their file', async (system, backend, tag) => {
+  useKeyring(system, backend, tag)
   expect(await keychain()).toBeNull()
+})
+
+test('About shows the name, the version and the icon', () => {
+  registerApp()
+  const { iconPath, ...texts } = app.setAboutPanelOptions.mock.lastCall![0]
+  expect(texts).toEqual({ applicationName: 'Stampede', applicationVersion: '1.2.3' })
+  expect(existsSync(iconPath)).toBe(true)
 })
 
 test('on Windows, the installed app registers for stampede:// links, and a checkout does not', () => {
   setPlatform('win32')
   registerApp()
-  expect(standin.protocols).toEqual({})
-  Object.assign(app, { isPackaged: true })
+  expect(app.setAsDefaultProtocolClient).not.toHaveBeenCalled()
+  app.isPackaged = true
   registerApp()
-  expect(standin.protocols).toEqual({ stampede: [process.execPath, '--'] })
+  expect(app.setAsDefaultProtocolClient).toHaveBeenCalledWith('stampede', process.execPath, ['--'])
 })

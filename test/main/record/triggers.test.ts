@@ -84,3 +84,17 @@ test('steps beyond the limit of transactions are kept', () => {
   )
   expect([transactionsIn(flow).length, stepsIn(flow)]).toEqual([100, steps])
 })
+
+test('an icon that is redirected to the login page is no step, also if it arrives while the user types', () => {
+  const asIcon = ({ request, ...others }: ReturnType<typeof entry>) => ({
+    ...others,
+    _resourceType: 'other',
+    request: { ...request, headers: [{ name: 'Accept', value: 'image/avif,image/webp,*/*;q=0.8' }] },
+  })
+  const icon = [entry(2, '/favicon.ico', { to: '/login' }), entry(2, '/login', { title: 'Login' })].map(asIcon)
+  const entries = [entry(0, '/login', { title: 'Login' }), ...icon, entry(5, '/notes', { title: 'Notes' })]
+  expect(flowOf({ entries, _actions: [did(1, 'user', 'input'), did(5, 'Log in')] })).toEqual([
+    { transaction: 'Login', do: ['login'] },
+    { transaction: 'Log in', do: ['notes'] },
+  ])
+})

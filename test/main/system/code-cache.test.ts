@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { CachedFile } from '../../../src/main/system/code-cache.ts'
-import { temporaryFolder } from '../../support/cli.ts'
+import { temporaryFolder } from '../../support/folder.ts'
 
 let files = 0
 

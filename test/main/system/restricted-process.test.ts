@@ -8,7 +8,6 @@ import { prepareForForeignCode } from '../../../src/main/system/foreign-code.ts'
 import { programFolder, threadRights } from '../../../src/main/system/rights.ts'
 import { restrictedProcess } from '../../../src/main/system/restricted-process.ts'
 import { english } from '../../../src/shared/messages/message.ts'
-import { pretendElectron } from '../../support/runtimes.ts'
 
 const entry = new URL('../../support/restricted-actions.ts', import.meta.url)
 let folder
@@ -156,14 +155,16 @@ test('relative paths of certificates are made absolute', async () => {
   expect(Object.values(reply)).toEqual([join(process.cwd(), 'company.pem')])
 })
 
-test('in Electron, linked bindings are permitted, and native addons stay refused', async () => {
-  pretendElectron()
-  expect(threadRights(entry)).toEqual(expect.arrayContaining(['--allow-addons', '--no-addons']))
-  const one = start({ threads: false })
-  expect(await one.attempt({ what: 'addon', with: file })).toEqual({ refused: 'ERR_DLOPEN_DISABLED' })
-  const code = 'return [process.permission.has("addon"), typeof process._linkedBinding]'
-  expect(await one.attempt({ what: 'evaluate', with: code })).toEqual({ result: 'true,undefined' })
-})
+test.runIf('electron' in process.versions)(
+  'in Electron, linked bindings are permitted, and native addons stay refused',
+  async () => {
+    expect(threadRights(entry)).toEqual(expect.arrayContaining(['--allow-addons', '--no-addons']))
+    const one = start({ threads: false })
+    expect(await one.attempt({ what: 'addon', with: file })).toEqual({ refused: 'ERR_DLOPEN_DISABLED' })
+    const code = 'return [process.permission.has("addon"), typeof process._linkedBinding]'
+    expect(await one.attempt({ what: 'evaluate', with: code })).toEqual({ result: 'true,undefined' })
+  },
+)
 
 test('an addon can be loaded only by the main thread, which then refuses untrusted code', async () => {
   const one = start({ addon: file })

@@ -94,11 +94,7 @@ export async function report(wanted: string, flags: ReportFlags): Promise<number
   const names = flags.baseline === undefined ? [wanted] : [wanted, flags.baseline]
   const [source, baseline = null] = await readRuns(names, flags)
   if (source === undefined) return 0
-  const text = await exportRun(
-    format,
-    { summary: source.summary, spec: source.spec, baseline, ...(source.run === null ? {} : { tags: source.run.tags }) },
-    { language: languageOf(flags.lang) },
-  )
+  const text = await exportRun(format, { ...source, baseline }, { language: languageOf(flags.lang) })
   if (out === '-') process.stdout.write(text)
   else await writeReport(out, text)
   return 0
@@ -108,7 +104,7 @@ function formatOfPath(path: string): ExportFormat {
   const format = extensionOf(path) === '' ? 'html' : formatOfFile(path)
   if (format !== undefined) return format
   throw new AppError('bad-input', `The name ${path} does not show which format to write.`, {
-    hint: 'Add --format with html, md, junit, csv, json, k6 or hgrm.',
+    hint: 'Add --format with html, md, junit, csv, json, k6, hgrm or stampede.',
   })
 }
 

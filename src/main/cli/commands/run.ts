@@ -117,7 +117,8 @@ async function follow(app: App, taskId: string, flags: RunFlags, outputs: Output
       }
       if ((signal ?? signals.received()) === null && gate?.needsAnotherRun(summary) === true) continue
       const printed = hasScript(spec) ? await summaryOfScript(app, spec.script, runId, summary) : null
-      const isWritten = await outputs.summary({ summary, spec, baseline }, language, flags.color, printed)
+      const run = (await app.api['run.get']({ id: runId }).catch(() => null))?.run ?? null
+      const isWritten = await outputs.summary({ summary, spec, run, baseline }, language, flags.color, printed)
       if (printed !== null) await printProblems(summary, language)
       gate?.explain()
       saveCompiledCode('run')

@@ -157,12 +157,12 @@ export function onlyOne<T>(all: readonly T[], wanted: string, { idOf, names, kin
 
 /** A run with its results, from the store or from a file. */
 interface RunSource extends ComparableRun {
-  /** Null for a file. */
+  /** Null for a results file. */
   run: Run | null
 }
 
 /**
- * Reads each argument as a results file written by `--json`, or as a stored run. Opens the store only for stored runs.
+ * Reads each argument as a results file, a .stampede file or a stored run. Opens the store only for stored runs.
  */
 export async function readRuns(wanted: readonly string[], flags: StoreFlags): Promise<RunSource[]> {
   if (wanted.every(isFile)) return Promise.all(wanted.map(runInFile))
@@ -182,13 +182,16 @@ async function readRun(wanted: string, store: RunFinder & Pick<TaskStore, 'summa
 }
 
 function isFile(wanted: string): boolean {
-  return /\.json$/i.test(wanted) || (/[./\\]/.test(wanted) && existsSync(wanted))
+  return /\.(?:json|stampede)$/i.test(wanted) || (/[./\\]/.test(wanted) && existsSync(wanted))
 }
 
 async function runInFile(path: string): Promise<RunSource> {
   if (!existsSync(path)) throw new AppError('not-found', `There is no file ${path}.`, { hint: 'Check the path.' })
   // Windows PowerShell writes `--json > result.json` as UTF-16.
-  return { run: null, spec: null, summary: parseSummary(decodeText(await readBytes(path, 'result file')), path) }
+  const text = decodeText(await readBytes(path, 'result file'))
+  if (!/\.stampede$/i.test(path)) return { run: null, spec: null, summary: parseSummary(text, path) }
+  const { run, summary } = (await import('../../../shared/results/run-bundle.ts')).parseRunBundle(text)
+  return { run, summary, spec: run.spec, tags: run.tags }
 }
 
 /** How many of the newest runs are searched for a baseline. */

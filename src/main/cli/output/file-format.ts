@@ -9,6 +9,7 @@ const FORMAT_OF_EXTENSION = new Map<string, ExportFormat>([
   ['csv', 'csv'],
   ['json', 'json'],
   ['hgrm', 'hgrm'],
+  ['stampede', 'stampede'],
 ])
 
 /** Returns the format of a result file from its extension; undefined if the extension is unknown. */

@@ -51,25 +51,38 @@ export class VitalsMeter {
   }
 }
 
+/** CPU time that the processes of the desktop app's window have used so far, ms. */
+let windowCpuMs = (): number => 0
+
+/** Makes the processes of a window count as Stampede's own, and not as other programs. */
+export function countWindowAsOwn(cpuMs: () => number): void {
+  windowCpuMs = cpuMs
+}
+
 /** Creates a meter that returns the CPU use of the whole process since its last call, % of one core. */
 export function processCpuMeter(): () => number {
   return meterOf(ownMs, percentOfCore)
 }
 
+/** Like {@link processCpuMeter}, including the window. */
+export function appCpuMeter(): () => number {
+  return meterOf(() => ownMs() + windowCpuMs(), percentOfCore)
+}
+
 /**
  * Creates a meter that returns how much CPU other programs have used since its last call, % of the whole machine; null
  * where the system does not report it.
- * @param siblingsPercent CPU use of the node's other script processes, % of one core. They are not other programs.
+ * @param siblingsPercent in the process of a script: CPU use of the node's other processes, % of one core.
  */
 export function otherProgramsMeter(
   siblingsPercent = (): number => 0,
   machineTimes = processorTimes,
 ): () => number | null {
   return meterOf(
-    () => ({ ...machineTimes(), own: ownMs() }),
-    (from, to, windowMs) => {
+    () => ({ ...machineTimes(), own: ownMs() + windowCpuMs() }),
+    (from, to, periodMs) => {
       const total = to.total - from.total
-      const others = to.busy - from.busy - (to.own - from.own) - (siblingsPercent() / 100) * windowMs
+      const others = to.busy - from.busy - (to.own - from.own) - (siblingsPercent() / 100) * periodMs
       return total > 0 ? Math.max(0, (100 * others) / total) : null
     },
   )

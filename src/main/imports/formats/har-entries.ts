@@ -125,12 +125,16 @@ export function unsendable({ method, url, status, headers }: HarEntry): PlainRea
   return status === 0 ? 'unanswered' : null
 }
 
-export function isStatic({ method, url, resourceType, answerType }: HarEntry): boolean {
+export function isStatic({ method, url, resourceType, answerType, headers }: HarEntry): boolean {
   if (resourceType === 'document') return false
   // Some pages load their static files with scripts, so the recorded type does not reveal them.
   if (resourceType === 'xhr' || resourceType === 'fetch')
     return method === 'GET' && STATIC_ENDINGS.test(url.pathname) && STATIC_TYPES.test(answerType)
+  // A site's icon has the type `other`. Many sites redirect it to their login page, and only Accept still shows what it is.
+  const isIcon =
+    resourceType === 'other' && headers.some(([name, value]) => /^accept$/i.test(name) && value.startsWith('image/'))
   return (
+    isIcon ||
     STATIC_RESOURCES.has(resourceType) ||
     STATIC_TYPES.test(answerType) ||
     (method === 'GET' && STATIC_ENDINGS.test(url.pathname))

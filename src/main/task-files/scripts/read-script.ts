@@ -30,6 +30,8 @@ export interface ScriptReading {
   secrets?: Record<string, string>
   /** If set, the script can read only this folder. */
   root?: string | undefined
+  /** Replaces the current folder. */
+  current?: string | undefined
   /** The source of the script, if it was read already. */
   text?: string | undefined
   /** The content of the file, if it is an archive of k6. */
@@ -49,7 +51,7 @@ export async function readScript(
     options.archive &&
     (await (await import('../../script/load/k6-archive.ts')).readArchive(options.archive, basename(path)))
   const { folders, file } =
-    archive ?? (options.root === undefined ? foldersOf(path) : confinedFolders(path, options.root))
+    archive ?? (options.root === undefined ? foldersOf(path, options.current) : confinedFolders(path, options.root))
   const remote = new RemoteModules(join(options.dataDir, 'modules'), fetchWithSystemTrust)
   const cache = cacheOf(options.dataDir, folders.root, file)
   const { script, modules, refused: refusedModules } = await collectModules(file, folders, remote, options.text, cache)

@@ -55,6 +55,7 @@ export async function readScriptTask(
     process: entries.process,
     dataDir: dataDirOf(flags.dataDir),
     root,
+    current: entries.current,
     text: task[SCRIPT_TEXT],
     archive: task[SCRIPT_ARCHIVE] ?? (/\.tar$/i.test(path) ? await readBytes(path, 'script') : undefined),
     env: { ...given, ...(server === null ? {} : { TARGET: serverText(server) }) },

@@ -75,7 +75,7 @@ async function download(url: string): Promise<string> {
  * from somebody else must not be able to read just any file. A downloaded document may read only from its own server. A
  * local one may read JSON and YAML files below its folder or the current folder, unless they are hidden.
  */
-export function partsOf(source: string): ReadPart {
+export function partsOf(source: string, current = '.'): ReadPart {
   if (isUrl(source))
     return async (path) => {
       const url = new URL(path, source)
@@ -86,7 +86,7 @@ export function partsOf(source: string): ReadPart {
     const file = await realpath(resolve(dirname(source), path.replaceAll('%20', ' '))).catch((cause: unknown) => {
       throw new Error(reasonOf(cause), { cause })
     })
-    const folders = await Promise.all([dirname(source), '.'].map((folder) => realpath(folder)))
+    const folders = await Promise.all([dirname(source), current].map((folder) => realpath(folder)))
     if (!folders.some((folder) => isVisibleIn(folder, file)))
       throw new Error('it is hidden, or outside the folder of the document and the current folder')
     if (!/\.(?:json|ya?ml)$/i.test(file)) throw new Error('it is neither JSON nor YAML')

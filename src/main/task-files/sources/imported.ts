@@ -2,10 +2,11 @@ import { createHash } from 'node:crypto'
 import { existsSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
-import { AppError, type Problem } from '../../../shared/errors.ts'
-import type { FileBeside } from '../../../shared/imports/data-files.ts'
+import { AppError, inputError, type Problem } from '../../../shared/errors.ts'
+import { fileNamed, type FileBeside } from '../../../shared/imports/data-files.ts'
 import { notesByReason } from '../../../shared/imports/notes-by-reason.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
+import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { resolveWritten } from '../../data/written-path.ts'
 import type { ReadFile } from '../../imports/common/notes.ts'
@@ -82,6 +83,28 @@ export async function importedFrom(
   const known = Object.fromEntries(given.map((name) => [name, values.get(name)!]))
   const skipped = imported.skipped.filter(({ sentence }) => !known[String(sentence.params['name'])])
   return { ...imported, skipped, spec: { ...imported.spec, env: { ...imported.spec.env, ...known } } }
+}
+
+/**
+ * Imports a file that the user has opened in the desktop app, with the files that it names. They are looked up only from
+ * its folder, because nobody chooses the current folder of an app. A missing data file can be chosen in the editor.
+ */
+export async function importWithFiles(input: ImportInput, source: string): Promise<Imported> {
+  const folder = dirname(source)
+  const { importText } = await import('../../imports/import-text.ts')
+  const imported = await importText(input, (path, max) => readNamed(resolveWritten(folder, path), max), {
+    readPart: partsOf(source, folder),
+  })
+  const { spec, format } = imported
+  if (format === undefined || spec.data === undefined) return imported
+  const beside = Object.entries(spec.data).filter(([, { csv, jsonl }]) => {
+    const path = csv ?? jsonl ?? ''
+    return fileNamed(path, input.dataFiles ?? []) === undefined && existsSync(resolveWritten(folder, path))
+  })
+  const problems: Problem[] = []
+  const read = await (await import('../../data/read-data.ts')).readData(Object.fromEntries(beside), folder, problems)
+  if (problems[0] !== undefined) throw inputError([problems[0], ...problems.slice(1)])
+  return { ...imported, spec: requireTaskSpec({ ...spec, data: { ...spec.data, ...read } }) }
 }
 
 /** Returns a small stand-in for a data file: its column names with one empty row. The import needs no more. */

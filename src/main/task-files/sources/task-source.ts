@@ -38,6 +38,8 @@ export interface RawTask extends Fields {
 /** The entry point of the process that executes a script's init code. */
 export interface ScriptEntries {
   process: URL
+  /** Replaces the current folder, which the script can read. */
+  current?: string
   /** For a project folder: the script can read only this folder and these environment variables. */
   confined?: { root: string; variables: Record<string, string | undefined> }
 }

@@ -2,12 +2,27 @@ import { useText } from '../locales/use-text.ts'
 import type { TextKey } from '../locales/index.ts'
 import { useNotices } from '../stores/notices.ts'
 
-/** Offers a file: as a download in the browser, with a save dialog on the desktop. */
-export function download(content: string | Blob, mediaType: string, fileName: string): void {
-  const link = Object.assign(document.createElement('a'), {
-    href: URL.createObjectURL(new Blob([content], { type: mediaType })),
-    download: fileName,
-  })
+/**
+ * Returns a function that offers a file: as a download in the browser, with a save dialog on the desktop. It resolves
+ * with false if the user has not saved the file.
+ */
+export function useSave(): (content: string | Blob, mediaType: string, fileName: string) => Promise<boolean> {
+  const notices = useNotices()
+  const { t } = useText()
+  return async (content, mediaType, fileName) => {
+    const file = new Blob([content], { type: mediaType })
+    if (window.stampede === undefined) {
+      download(file, fileName)
+      return true
+    }
+    const path = await window.stampede.save(fileName, await file.arrayBuffer())
+    if (path !== null) notices.show({ level: 'info', text: t('shell.saved', { path }) }, 6000)
+    return path !== null
+  }
+}
+
+function download(file: Blob, fileName: string): void {
+  const link = Object.assign(document.createElement('a'), { href: URL.createObjectURL(file), download: fileName })
   link.click()
   setTimeout(() => URL.revokeObjectURL(link.href), 10_000)
 }

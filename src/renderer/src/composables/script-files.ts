@@ -5,6 +5,8 @@ export interface ScriptFile {
   name: string
   text?: string
   base64?: string
+  /** Only the desktop app knows it. */
+  path?: string | undefined
 }
 
 /** Combines several files into one script. The entry file is the one that no other file imports. */
@@ -18,6 +20,13 @@ export function scriptOf(files: readonly ScriptFile[], isScript: (file: ScriptFi
     modules: Object.fromEntries(files.flatMap(({ name, text }) => (text === undefined ? [] : [[name, text]]))),
     files: Object.fromEntries(files.flatMap(({ name, base64 }) => (base64 === undefined ? [] : [[name, base64]]))),
   }
+}
+
+/** Like {@link scriptOf}, with the path of the entry file if that is known. */
+export function scriptInputOf(files: readonly ScriptFile[], isScript: (file: ScriptFile) => boolean): ScriptInput {
+  const script = scriptOf(files, isScript)
+  const path = files.find(({ name }) => name === script.file)?.path
+  return path === undefined ? { script } : { script, path }
 }
 
 function escaped(name: string): string {

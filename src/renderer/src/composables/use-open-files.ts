@@ -10,7 +10,7 @@ import { useBridge } from '../stores/bridge.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useOpening, type Progress } from '../stores/opening.ts'
 import { useTasks } from '../stores/tasks.ts'
-import { scriptOf, type ScriptFile } from './script-files.ts'
+import { scriptInputOf, type ScriptFile } from './script-files.ts'
 import { isCommand, usePaste } from './use-paste.ts'
 
 const STORED_RUN = /\.stampede$/i
@@ -25,6 +25,8 @@ interface ReadFile {
   text: string
   /** The original file. For a recording, the responses are only in the file, not in `text`. */
   file?: File
+  /** Only the desktop app knows it. */
+  path?: string | undefined
 }
 
 /**
@@ -42,7 +44,7 @@ export function useOpenFiles(): {
   /** Postman environments are kept, so that they apply to a collection opened with, before or after them. */
   async function openRead(read: readonly ReadFile[], { signal, converting }: Progress): Promise<void> {
     converting()
-    if (read.some(isScript)) return reportErrors(signal, () => openScript(scriptOf(read, isScript), signal))
+    if (read.some(isScript)) return reportErrors(signal, () => openScript(scriptInputOf(read, isScript), signal))
     const environments = read.filter(({ text }) => isPostmanEnvironmentText(text)).map(({ text }) => text)
     const all = read.filter(({ text }) => !environments.includes(text))
     const rows = all.filter(({ name }) => isRowsName(name))
@@ -73,7 +75,7 @@ export function useOpenFiles(): {
   async function openWithScript(list: readonly File[], { signal }: Progress): Promise<boolean> {
     const read = await Promise.all(list.map(readForScript))
     if (!read.some(isScript)) return false
-    await reportErrors(signal, () => openScript(scriptOf(read, isScript), signal))
+    await reportErrors(signal, () => openScript(scriptInputOf(read, isScript), signal))
     return true
   }
 
@@ -97,12 +99,12 @@ function useOpenOne() {
 
   /** @param beside the data files that were opened together with this file. */
   async function openOne(
-    { name, text, file }: ReadFile,
+    { name, text, file, path }: ReadFile,
     beside: readonly ReadFile[],
     signal: AbortSignal,
   ): Promise<void> {
     if (STORED_RUN.test(name)) await openRun(text, signal)
-    else if (!(await openText(text, { beside, file, signal })))
+    else if (!(await openText(text, { beside, file, path, signal })))
       notices.show({ level: 'info', text: t(isRowsName(name) ? 'drop.dataFile' : 'drop.unknown', { name }) }, 6000)
   }
 
@@ -118,7 +120,8 @@ function useOpenOne() {
 
 async function readFile(file: File, progress: Progress): Promise<ReadFile> {
   const { name } = file
-  if (!STORED_RUN.test(name)) return { name, text: await textOfFile(progress.reading(file), name), file }
+  if (!STORED_RUN.test(name))
+    return { name, text: await textOfFile(progress.reading(file), name), file, path: window.stampede?.pathOf(file) }
   checkRunSize(name, file.size)
   return { name, text: await file.text() }
 }
@@ -127,7 +130,7 @@ async function readFile(file: File, progress: Progress): Promise<ReadFile> {
 async function readForScript(file: File): Promise<ScriptFile> {
   const { name } = file
   return isScriptName(name)
-    ? { name, text: (await file.text()).replace(/^\uFEFF/, '') }
+    ? { name, text: (await file.text()).replace(/^\uFEFF/, ''), path: window.stampede?.pathOf(file) }
     : { name, base64: toBase64(new Uint8Array(await file.arrayBuffer())) }
 }
 

@@ -48,6 +48,8 @@ interface Source {
   /** Data files that were opened with the text. */
   beside?: readonly FileBeside[]
   file?: File | undefined
+  /** Where the file is. Only the desktop app knows that. */
+  path?: string | undefined
   /** If it is aborted, nothing is opened. */
   signal?: AbortSignal
 }
@@ -66,21 +68,21 @@ function hasChoice({ requests = [], servers = [], namedEnvironments = [] }: Impo
 export function usePaste(): {
   fromClipboard: () => Promise<void>
   openText: (text: string, from?: Source) => Promise<boolean>
-  openScript: (script: ScriptInput['script'], signal?: AbortSignal) => Promise<void>
+  openScript: (script: ScriptInput, signal?: AbortSignal) => Promise<void>
   parseText: (text: string) => Promise<Pasted | null>
 } {
   const [tasks, notices, router, opening] = [useTasks(), useNotices(), useRouter(), useOpening()]
   const { parseText, readScript } = useParsing()
   const { t } = useText()
 
-  async function openScript(script: ScriptInput['script'], signal?: AbortSignal): Promise<void> {
+  async function openScript(script: ScriptInput, signal?: AbortSignal): Promise<void> {
     const parsed = await readScript(script)
     signal?.throwIfAborted()
     await open(parsed, true)
   }
 
-  async function openText(text: string, { beside = [], file, signal }: Source = {}): Promise<boolean> {
-    const parsed = await parseText(text, beside)
+  async function openText(text: string, { beside = [], file, path, signal }: Source = {}): Promise<boolean> {
+    const parsed = await parseText(text, beside, path)
     signal?.throwIfAborted()
     if (parsed === null) return isPostmanEnvironmentText(text)
     if (file !== undefined && parsed.format === 'har' && hasResponses(text)) parsed.recording = file
@@ -121,13 +123,16 @@ function useParsing() {
   const { t } = useText()
 
   /** Returns null if there is nothing to open in the text. Throws AppError `bad-input` if its content is invalid. */
-  async function parseText(text: string, beside: readonly FileBeside[] = []): Promise<Pasted | null> {
+  async function parseText(text: string, beside: readonly FileBeside[] = [], path?: string): Promise<Pasted | null> {
     if (text.trim() === '') return null
     const read = /\s/.test(text.trim()) || /^[{[]/.test(text.trim()) ? null : readTaskUrl(text.trim())
     if (read?.ok === true) return { spec: defaultTaskSpec(read.url), taken: [], skipped: [] }
     if (isPostmanEnvironmentText(text)) return withEnvironment(text)
-    if (isK6Script(text)) return readScript({ file: 'script.js', modules: { 'script.js': text } })
-    const known = tasks.environments.length === 0 ? {} : { environments: tasks.environments }
+    if (isK6Script(text)) return readScript({ script: { file: 'script.js', modules: { 'script.js': text } } })
+    const known = {
+      ...(tasks.environments.length > 0 && { environments: tasks.environments }),
+      ...(path !== undefined && { path }),
+    }
     const imported = await bridge
       .invoke('import.parse', { format: 'auto', text, ...known, ...withStartsOf(beside) })
       .catch(nullIfUnknownFormat)
@@ -144,12 +149,12 @@ function useParsing() {
   }
 
   /** A script with errors is opened too, because the editor shows the errors next to its source. */
-  async function readScript(script: ScriptInput['script']): Promise<Pasted> {
+  async function readScript(input: ScriptInput): Promise<Pasted> {
     try {
-      return await bridge.invoke('import.script', { script })
+      return await bridge.invoke('import.script', input)
     } catch (error) {
       if (!(error instanceof AppError) || error.problems.length === 0) throw error
-      const spec = requireTaskSpec({ name: script.file, load: ONE_ITERATION, script })
+      const spec = requireTaskSpec({ name: input.script.file, load: ONE_ITERATION, script: input.script })
       return { spec, whole: true, taken: [], skipped: [] }
     }
   }

@@ -3,7 +3,7 @@ import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useRuns } from '../stores/runs.ts'
-import { download } from './export-text.ts'
+import { useSave } from './export-text.ts'
 import { useShortcuts } from './use-keys.ts'
 
 /** Commands for the open or selected run once it has ended. Buttons, shortcuts and the menu share them. */
@@ -24,18 +24,18 @@ export function useRunCommands(of: () => Run | undefined): { save: () => void; t
   return { save, toggleBaseline }
 }
 
-/** Saves a run, or the comparison of several, as one HTML file in the current language. */
-export function useReport(): (runIds: readonly string[]) => Promise<void> {
-  const [bridge, notices] = [useBridge(), useNotices()]
+/** Saves a run, or the comparison of several, as one file. A report has the current language. */
+export function useReport(): (runIds: readonly string[], format?: 'html' | 'stampede') => Promise<void> {
+  const [bridge, notices, save] = [useBridge(), useNotices(), useSave()]
   const { language } = useText()
-  return async ([id = '', ...others]) => {
+  return async ([id = '', ...others], format = 'html') => {
     const wanted = { language: language.value }
     try {
       const { text, fileName, mediaType } =
         others.length === 0
-          ? await bridge.invoke('run.report', { id, format: 'html', ...wanted })
+          ? await bridge.invoke('run.report', { id, format, ...wanted })
           : await bridge.invoke('run.compareReport', { ids: [id, ...others], ...wanted })
-      download(text, mediaType, fileName)
+      await save(text, mediaType, fileName)
     } catch (error) {
       notices.showError(error)
     }

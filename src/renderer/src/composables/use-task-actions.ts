@@ -6,7 +6,7 @@ import { taskCommand } from '../../../shared/task/commands/task-command.ts'
 import { toCurl } from '../../../shared/task/commands/to-curl.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
-import { download, useCopy } from './export-text.ts'
+import { useCopy, useSave } from './export-text.ts'
 import { useText } from '../locales/use-text.ts'
 import { exportedTask, type TaskFormat } from './exported-task.ts'
 
@@ -14,6 +14,7 @@ import { exportedTask, type TaskFormat } from './exported-task.ts'
 export function useTaskActions() {
   const [tasks, notices, router] = [useTasks(), useNotices(), useRouter()]
   const copy = useCopy()
+  const save = useSave()
   const { t } = useText()
 
   async function clone(task: Task): Promise<void> {
@@ -54,7 +55,7 @@ export function useTaskActions() {
     try {
       const { spec } = await tasks.get(id)
       const { name, mediaType, content, entry } = await exportedTask(spec, format)
-      download(content, mediaType, name)
+      if (!(await save(content, mediaType, name))) return
       if (entry !== undefined) notices.show({ level: 'info', text: t('export.scriptOnly', { file: entry }) }, UNDO_MS)
       if (JSON.stringify(spec).includes(MASK)) notices.show({ level: 'info', text: t('tasks.exportedMasked') }, UNDO_MS)
     } catch (error) {

@@ -5,7 +5,8 @@ import type { Pasted } from '../stores/tasks.ts'
 /** Adds data files to an import, and removes the import notes that report these files as missing. */
 export function withFiles(parsed: Pasted, beside: readonly FileBeside[]): Pasted {
   const isThere = ({ what, sentence }: Imported['skipped'][number]): boolean =>
-    sentence.key === 'imports.skipped.choose-data' && fileNamed(what, beside) !== undefined
+    ['imports.skipped.choose-data', 'imports.skipped.data-file'].includes(sentence.key) &&
+    fileNamed(what, beside) !== undefined
   return {
     ...parsed,
     spec: withDataFiles(parsed.spec, beside),

@@ -155,6 +155,12 @@ export const listText = {
     en: 'One HTML file that opens in any browser, without Stampede. Secrets are masked.',
     'zh-CN': '单个 HTML 文件，无需 Stampede，用任意浏览器即可打开。密钥已隐去。',
   },
+  'share.run': { en: 'For another Stampede', 'zh-CN': '分享给其他 Stampede' },
+  'share.runNote': {
+    en: 'A .stampede file adds this run to the history there, where it can be compared. Secrets are masked.',
+    'zh-CN': '打开 .stampede 文件后，这次运行会加入对方的历史，可用于比较。密钥已隐去。',
+  },
+  'share.saveRun': { en: 'Download run', 'zh-CN': '下载运行' },
   'share.link': { en: 'As a link', 'zh-CN': '以链接分享' },
   'share.linkNote': {
     en: 'Anyone with the link can see this result without signing in. They cannot see anything else or make changes.',

@@ -41,8 +41,8 @@ export const recordText = {
     'zh-CN': '请完成压测用户要做的操作。如果他们需要登录，也请登录。',
   },
   'record.visitEnd': {
-    en: 'When you have finished, close the window or press Stop.',
-    'zh-CN': '完成后，关闭该窗口或按“停止”。',
+    en: 'When you have finished, press Stop or close the window of the site.',
+    'zh-CN': '完成后，按“停止”或关闭网站所在的窗口。',
   },
   'record.stop': { en: 'Stop', 'zh-CN': '停止' },
   'record.recording': { en: 'Recording', 'zh-CN': '正在录制' },

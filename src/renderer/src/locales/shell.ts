@@ -15,6 +15,7 @@ export const shellText = {
   'shell.disconnected': { en: 'Unreachable', 'zh-CN': '无法连接' },
   'shell.master': { en: 'master {name}, {epoch}', 'zh-CN': '主节点 {name}，{epoch}' },
   'shell.copy': { en: 'Copy', 'zh-CN': '复制' },
+  'shell.saved': { en: 'Saved as {path}', 'zh-CN': '已保存为 {path}' },
   'shell.copied': { en: 'Copied', 'zh-CN': '已复制' },
   'shell.copyFailed': {
     en: 'Could not copy. Select the text and copy it yourself.',

@@ -12,8 +12,7 @@ import { useSettings } from '../stores/settings.ts'
 import { SerialQueue } from '../../../shared/serial-queue.ts'
 
 /**
- * Shares a run, or a comparison of runs, with people who do not have Stampede. It offers a file, and also a link if the
- * UI comes from a server.
+ * Shares a run, or a comparison of runs. It offers files, and also a link if the UI comes from a server.
  * `ids`: the ids of the runs, in order.
  */
 const props = defineProps<{ ids: readonly string[] }>()
@@ -68,6 +67,11 @@ async function reportErrors(work: () => Promise<void>): Promise<void> {
       <h3>{{ t('share.file') }}</h3>
       <p>{{ t('share.fileNote') }}</p>
       <AppButton data-testid="report-button" @click="save(ids)">{{ t('run.report') }}</AppButton>
+    </section>
+    <section v-if="ids.length === 1">
+      <h3>{{ t('share.run') }}</h3>
+      <p>{{ t('share.runNote') }}</p>
+      <AppButton data-testid="run-file-button" @click="save(ids, 'stampede')">{{ t('share.saveRun') }}</AppButton>
     </section>
     <section v-if="sharing">
       <h3>{{ t('share.link') }}</h3>

@@ -16,6 +16,8 @@ const MAX_ENVIRONMENTS = 5
 /** An imported task. The source `text` is kept if the user can still choose among its requests or servers. */
 export interface Pasted extends Imported {
   text?: string
+  /** The path of the imported file, in the desktop app. */
+  path?: string
   /** The id of the task that the user has chosen to update with this import. */
   updates?: string
   /** The Postman environments that were used for the import. */

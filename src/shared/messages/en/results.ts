@@ -186,6 +186,8 @@ export const results = {
   'ledger.started': 'started {started}, but completed {completed} + cancelled {cancelled}',
   'bundle.noRun': 'This file does not contain a Stampede run.',
   'bundle.openExported': 'Open a .stampede file that was exported from the history.',
+  'bundle.needsRun': 'A .stampede file contains the task too, but only the results are known.',
+  'bundle.nameRun': 'Name a stored run instead. To list them, run: stampede history',
   'bundle.taskInvalid': 'The task in this file has problems.',
   'ledger.profile': 'the load has {held} iterations, but the nodes planned {planned}',
   'summary.invalid': '{name} does not contain run results: {path}{reason}.',

@@ -159,6 +159,8 @@ export const results: Record<keyof typeof english, string> = {
   'ledger.started': '启动{started}，但完成{completed} + 取消{cancelled}',
   'bundle.noRun': '此文件不含 Stampede 的运行数据。',
   'bundle.openExported': '请打开从历史中导出的 .stampede 文件。',
+  'bundle.needsRun': '.stampede 文件还包含任务，但目前只有结果。',
+  'bundle.nameRun': '请改为指定已保存的运行。列出运行：stampede history',
   'bundle.taskInvalid': '此文件中的任务存在问题。',
   'ledger.profile': '负载含{held}次迭代，而各节点计划了{planned}次',
   'summary.invalid': '{name}不含运行结果：{path}{reason}。',

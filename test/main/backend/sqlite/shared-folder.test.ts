@@ -6,7 +6,8 @@ import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { storePathOf } from '../../../../src/main/app/stored-data.ts'
 import { openSqliteTaskStore } from '../../../../src/main/backend/sqlite/task-store.ts'
 import { openRunOf, specOf } from '../../../contract/fixtures.ts'
-import { runCli, temporaryFolder } from '../../../support/cli.ts'
+import { runCli } from '../../../support/cli.ts'
+import { temporaryFolder } from '../../../support/folder.ts'
 
 /** Several processes use one data folder. */
 

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { RunFlags } from '../../../../src/main/task-files/sources/run-flags.ts'
 import { openOutputs } from '../../../../src/main/cli/output/outputs.ts'
-import { temporaryFolder } from '../../../support/cli.ts'
+import { temporaryFolder } from '../../../support/folder.ts'
 
 let folder: ReturnType<typeof temporaryFolder>
 beforeEach(() => {

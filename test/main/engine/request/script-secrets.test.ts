@@ -6,7 +6,8 @@ import { ThresholdMetrics } from '../../../../src/main/engine/script/threshold-m
 import { secretsOfScript } from '../../../../src/shared/task/secrets/script-secrets.ts'
 import { scrubberOf } from '../../../../src/main/engine/request/scrubber.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
-import { summaryOf, temporaryFolder } from '../../../support/cli.ts'
+import { summaryOf } from '../../../support/cli.ts'
+import { temporaryFolder } from '../../../support/folder.ts'
 import { closing, portOf } from '../../../support/closing.ts'
 import { runCommand } from '../../../support/command.ts'
 

@@ -1,6 +1,11 @@
 import { performance } from 'node:perf_hooks'
-import { afterEach, expect, test, vi } from 'vitest'
-import { otherProgramsMeter, VitalsMeter } from '../../../../src/main/engine/threads/vitals.ts'
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
+import {
+  appCpuMeter,
+  countWindowAsOwn,
+  otherProgramsMeter,
+  VitalsMeter,
+} from '../../../../src/main/engine/threads/vitals.ts'
 import { Histogram } from '../../../../src/shared/results/histogram.ts'
 
 afterEach(() => vi.restoreAllMocks())
@@ -42,4 +47,15 @@ test('the other processes of the same node are not other programs', () => {
   // Two busy cores: 50 % of a core for this process, 130 % for its siblings, and 20 % for other programs.
   Object.assign(clock, { ms: 1000, ownMs: 500, busy: 2000, total: 2000 })
   expect(othersPercent()).toBe(10)
+})
+
+test('the window of the desktop app is not another program', () => {
+  const clock = { ms: 0, ownMs: 0, windowMs: 0, busy: 0, total: 0 }
+  vi.spyOn(performance, 'now').mockImplementation(() => clock.ms)
+  vi.spyOn(process, 'cpuUsage').mockImplementation(() => ({ user: clock.ownMs * 1000, system: 0 }))
+  countWindowAsOwn(() => clock.windowMs)
+  onTestFinished(() => countWindowAsOwn(() => 0))
+  const [othersPercent, appPercent] = [otherProgramsMeter(undefined, () => clock), appCpuMeter()]
+  Object.assign(clock, { ms: 1000, ownMs: 500, windowMs: 1300, busy: 2000, total: 2000 })
+  expect([othersPercent(), appPercent()]).toEqual([10, 180])
 })

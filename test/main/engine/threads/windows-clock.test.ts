@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { askForFineClock, findClockAddon } from '../../../../src/main/engine/threads/ticker-clock.ts'
-import { temporaryFolder } from '../../../support/cli.ts'
+import { temporaryFolder } from '../../../support/folder.ts'
 
 test('the Windows clock is set to ticks of 1 ms, also for background processes, and reset afterwards', () => {
   const calls: [name: string, ...values: unknown[]][] = []

@@ -5,7 +5,7 @@ import { collectModules } from '../../../../src/main/script/load/collect-modules
 import { CompileCache } from '../../../../src/main/script/load/compile-cache.ts'
 import { RemoteModules } from '../../../../src/main/script/load/remote-modules.ts'
 import { foldersOf } from '../../../../src/main/script/load/script-folders.ts'
-import { temporaryFolder } from '../../../support/cli.ts'
+import { temporaryFolder } from '../../../support/folder.ts'
 
 function project() {
   const folder = temporaryFolder()

@@ -61,9 +61,10 @@ export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): T
 const PASSPHRASE_HINT = msg('tls.passphraseWays')
 /**
  * The errors with which OpenSSL reports a wrong passphrase. In about one of 250 cases, a wrong passphrase decrypts the key
- * to garbage. OpenSSL then reports `unsupported` or `asn1`, so these words count too.
+ * to garbage. OpenSSL then reports `unsupported` or `asn1`, and BoringSSL `DECODE_ERROR`, so these words count too.
  */
-const WRONG_PASSPHRASE = /decrypt|mac[ _]verify|password|passphrase|interrupted or cancelled|bad pass|unsupported|asn1/i
+const WRONG_PASSPHRASE =
+  /decrypt|mac[ _]verify|password|passphrase|interrupted or cancelled|bad pass|unsupported|asn1|decode_error/i
 
 /** Replaces an OpenSSL error with one that says which file is wrong and what to do. */
 function refusal(

@@ -62,7 +62,8 @@ function mark(marked: readonly string[], on: boolean): void {
 async function confirm(): Promise<void> {
   reading.value = true
   try {
-    const { text = '', environments, recording, beside = [] } = props.imported
+    const { text = '', environments, recording, path, beside = [] } = props.imported
+    const source = path === undefined ? {} : { path }
     const imported = await bridge.invoke('import.parse', {
       ...inputOf(props.imported, {
         chosen: chosen.value,
@@ -71,9 +72,11 @@ async function confirm(): Promise<void> {
         environment: environment.value,
       }),
       ...withStartsOf(beside),
+      ...source,
     })
     emit('choose', {
       ...withFiles(imported, beside),
+      ...source,
       text,
       ...(environments === undefined ? {} : { environments }),
       ...(recording === undefined ? {} : { recording }),

@@ -1,0 +1,93 @@
+import { BrowserWindow } from 'electron'
+import { z } from 'zod'
+import type { FormChannel, PromptChannel } from '../../../shared/contract/recording-channels.ts'
+import { SerialQueue } from '../../../shared/serial-queue.ts'
+import type { BasicLogin } from '../../record/browser/basic-logins.ts'
+import { WINDOW_ICON } from '../files.ts'
+import type { Words } from '../words.ts'
+import { loadPage, loginPage, promptPage, sandboxed } from './pages.ts'
+import type { SiteWindow } from './site-window.ts'
+
+/** The dialogs that a browser shows for a site, and that Electron lacks. */
+
+const loginSchema = z.object({ username: z.string(), password: z.string() })
+const promptSchema = z.object({ text: z.string() })
+/** Chromium cuts the texts of `prompt()` at about this length too. */
+const MAX_PROMPT = 2000
+
+/**
+ * Asks the user when a site or proxy wants a name and password. One dialog is open at a time, and answers all requests
+ * that wait for the same login.
+ */
+export function askForLogins(
+  { window, site }: SiteWindow,
+  text: Words,
+  onBasicLogin: (login: BasicLogin) => void,
+): void {
+  const dialogs = new SerialQueue()
+  const waiting = new Map<string, Promise<unknown>>()
+  site.on('login', (event, { url, firstAuthAttempt }, { isProxy, scheme, host, port, realm }, answer) => {
+    event.preventDefault()
+    const address = isProxy ? `${host}:${port}` : new URL(url).origin
+    const key = `${address} ${realm}`
+    const asked =
+      waiting.get(key) ??
+      dialogs
+        .run(() => showForm(window, loginPage({ address, isProxy, isRetry: !firstAuthAttempt }, text), 310))
+        .finally(() => waiting.delete(key))
+    waiting.set(key, asked)
+    void asked.then((fields) => {
+      const login = loginSchema.safeParse(fields).data
+      if (login === undefined) return answer()
+      if (!isProxy && scheme === 'basic') onBasicLogin({ url, ...login })
+      answer(login.username, login.password)
+    })
+  })
+}
+
+/** Asks the user when a site calls `prompt()`. */
+export function askForPrompts({ window, site }: SiteWindow, text: Words, onEntered: (entered: string) => void): void {
+  const dialogs = new SerialQueue()
+  const cut = (sent: unknown): string => (typeof sent === 'string' ? sent.slice(0, MAX_PROMPT) : '')
+  site.ipc.on('stampede:prompt' satisfies PromptChannel, (event, message: unknown, value: unknown) => {
+    const page = promptPage(event.senderFrame?.origin ?? '', cut(message), cut(value), text)
+    void dialogs
+      .run(() => showForm(window, page, 210))
+      .then((fields) => {
+        const entered = promptSchema.safeParse(fields).data?.text ?? null
+        if (entered !== null) onEntered(entered)
+        event.returnValue = entered
+      })
+  })
+}
+
+/** Resolves with the fields of the form, or with null if the user cancels or the parent is closed. */
+async function showForm(parent: BrowserWindow, url: string, height: number): Promise<unknown> {
+  if (parent.isDestroyed()) return null
+  const dialog = new BrowserWindow({
+    ...WINDOW_ICON,
+    parent,
+    modal: true,
+    width: 440,
+    height,
+    useContentSize: true,
+    resizable: false,
+    minimizable: false,
+    maximizable: false,
+    show: false,
+    webPreferences: sandboxed('form'),
+  })
+  if (process.platform !== 'darwin') dialog.removeMenu()
+  const { promise, resolve } = Promise.withResolvers<unknown>()
+  const cancel = (): void => resolve(null)
+  parent.once('closed', cancel)
+  dialog.once('closed', cancel)
+  dialog.webContents.once('render-process-gone', cancel)
+  loadPage(dialog.webContents, url, 'stampede:form' satisfies FormChannel, resolve)
+    .then(() => dialog.show())
+    .catch(cancel)
+  const fields = await promise
+  parent.off('closed', cancel)
+  if (!dialog.isDestroyed()) dialog.close()
+  return fields
+}

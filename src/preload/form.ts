@@ -1,0 +1,17 @@
+import { ipcRenderer } from 'electron'
+import type { FormChannel } from '../shared/contract/recording-channels.ts'
+
+// Sends the form of a dialog. The page itself has no script, and gets no API.
+const CHANNEL: FormChannel = 'stampede:form'
+const cancel = (): void => ipcRenderer.send(CHANNEL, null)
+
+window.addEventListener('DOMContentLoaded', () => document.querySelector('input')?.select())
+window.addEventListener('submit', (event) => {
+  event.preventDefault()
+  const fields = Array.from(document.querySelectorAll('input'), ({ name, value }) => [name, value])
+  ipcRenderer.send(CHANNEL, Object.fromEntries(fields))
+})
+window.addEventListener('reset', cancel)
+window.addEventListener('keydown', ({ key, isComposing }) => {
+  if (key === 'Escape' && !isComposing) cancel()
+})

@@ -1,0 +1,24 @@
+/**
+ * The IPC channels of the windows of a recording. They are only types, and each use repeats the name, because sandboxed
+ * preload scripts cannot load a module that they share.
+ */
+
+/** A dialog sends the fields of its form, or null for Cancel. */
+export type FormChannel = 'stampede:form'
+
+/** The toolbar sends a {@link ToolbarCommand}, and receives its {@link ToolbarState} or `'focus'` for the address. */
+export type ToolbarChannel = 'stampede:toolbar'
+
+/** A site sends the two arguments of `prompt()`, and waits for the text or null. */
+export type PromptChannel = 'stampede:prompt'
+
+export type ToolbarCommand = 'back' | 'forward' | 'reload' | { address: string }
+
+export interface ToolbarState {
+  address: string
+  canGoBack: boolean
+  canGoForward: boolean
+  isLoading: boolean
+  /** Shown in place of the site. */
+  failure: { message: string; hint: string } | null
+}
