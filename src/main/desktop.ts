@@ -19,7 +19,7 @@ import { installCommand } from './desktop/install-command.ts'
 import { registerApp } from './desktop/registration.ts'
 import { Opening } from './desktop/opening.ts'
 import { isFirstInstance, openWindow, showMainWindow } from './desktop/window.ts'
-import { windowCpuClock } from './desktop/window-processes.ts'
+import { lowerWindowPriority, windowCpuClock } from './desktop/window-processes.ts'
 import { words, type Words } from './desktop/words.ts'
 import { secretsIn } from './app/stored-data.ts'
 import { Project } from './project/project.ts'
@@ -80,6 +80,7 @@ async function start(): Promise<void> {
   handle('chosen', (path) => void opening.chosen.add(String(path)))
   handle('save', (file) => saveFile(file, dialogs, text()))
   handle('showData', system.showData)
+  runs.onChange(lowerWindowPriority)
   showRunsInSystem(runs, () => settings)
   show().once('ready-to-show', () => saveCompiledCode('desktop'))
   app.on('activate', show)

@@ -1,5 +1,6 @@
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
+import { getPriority } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished } from 'vitest'
 import { temporaryFolder } from '../support/folder.ts'
@@ -149,7 +150,7 @@ test('settings for notifications and sleep apply at once, and the data folder ca
   expect((await nativeOf(app)).notifications).toEqual([])
 })
 
-test('the page reloads after a crash, and goes on showing the run', async () => {
+test('the page reloads after a crash, and goes on showing the run at a lower priority than the load', async () => {
   const host = await openDesktop()
   const { runId } = await startRun(host)
   // Playwright cannot use a page again that has crashed.
@@ -160,4 +161,12 @@ test('the page reloads after a crash, and goes on showing the run', async () => 
     return webContents.executeJavaScript(`new Promise((resolve) => stampede.on('run:point', resolve))`)
   })
   expect(point).toMatchObject({ runId })
+
+  const [own, page] = await host.app.evaluate(({ BrowserWindow }) => [
+    process.pid,
+    BrowserWindow.fromId(1)!.webContents.getOSProcessId(),
+  ])
+  const threads = (): number[] =>
+    process.platform === 'linux' ? readdirSync(`/proc/${page}/task`).map(Number) : [page!]
+  await expect.poll(() => Math.min(...threads().map((id) => getPriority(id)))).toBe(Math.min(19, getPriority(own) + 10))
 })

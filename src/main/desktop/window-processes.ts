@@ -1,8 +1,30 @@
+import { readdirSync } from 'node:fs'
+import { constants, getPriority, setPriority } from 'node:os'
 import { app, type ProcessMetric } from 'electron'
 
 /** The processes that Chromium starts for pages, drawing and the network. The load is sent by none of them. */
 function windowProcesses(): ProcessMetric[] {
   return app.getAppMetrics().filter(({ pid }) => pid !== process.pid)
+}
+
+/**
+ * Lets the load go before the drawing of its charts. Call it again during a run: pages can start later, and Chromium
+ * sets priorities itself when a window is hidden or shown.
+ *
+ * Linux's class SCHED_IDLE would delay requests less. But it gets almost no CPU while all cores are busy, so the Stop
+ * button would freeze, and an ordinary user cannot leave that class again.
+ */
+export function lowerWindowPriority(): void {
+  const { PRIORITY_BELOW_NORMAL, PRIORITY_LOW } = constants.priority
+  const lower = Math.min(PRIORITY_LOW, getPriority() + PRIORITY_BELOW_NORMAL)
+  for (const { pid } of windowProcesses())
+    try {
+      // On Linux, each thread has a priority of its own.
+      const ids = process.platform === 'linux' ? readdirSync(`/proc/${pid}/task`).map(Number) : [pid]
+      for (const id of ids) if (getPriority(id) < lower) setPriority(id, lower)
+    } catch {
+      // The process or one of its threads has just ended.
+    }
 }
 
 /** Returns a function for the CPU time that these processes have used so far, ms. Those that have ended still count. */
