@@ -5,7 +5,8 @@ import { dirname, join, sep } from 'node:path'
 const TESTS = join(import.meta.dirname, '..', 'test')
 
 /** Starts other programs, or the threads and processes of the product, which are slow without a build. */
-const NEEDS_MORE = /from '(?:node:child_process|playwright-core|[./\w]*\/entries\.ts)'|['/]out\/main/
+const NEEDS_MORE =
+  /from '(?:node:child_process|node:worker_threads|playwright-core|vite|[./\w]*\/entries\.ts)'|['/]out\/main/
 
 /** The files that match, except those that need a build or another program, also through a helper. */
 export function quickTests(include: string[], exclude: string[]): string[] {

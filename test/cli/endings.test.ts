@@ -102,7 +102,10 @@ async function expectEverywhere(row: Row, ending) {
   const allowSaturated = row.isStrict !== true
   const outputs = ['json', 'md', 'html', 'xml'].flatMap((type) => ['-o', `result.${type}`])
   const flags = [...outputs, ...(allowSaturated ? ['--allow-saturated'] : []), ...(row.flags ?? [])]
-  const { code, stdout, stderr } = await runCommand(['run', file, '-Q', ...flags], options)
+  const { code, stdout, stderr } = await runCommand(['run', file, '-Q', ...flags], {
+    ...options,
+    fromSource: 'fault' in row,
+  })
   expect(code, stdout + stderr).toBe(row.code)
   const [json, md, html, xml] = ['json', 'md', 'html', 'xml'].map((type) => read(`result.${type}`))
   expectOutputs(row, ending, { terminal: stdout, json, md, html, xml })

@@ -56,6 +56,8 @@ export interface HostOptions {
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 export const PRODUCT = process.env['STAMPEDE_PRODUCT'] ?? root
+/** A page of a test is closed before optimized code pays off. */
+const NO_OPTIMIZING = '--js-flags=--no-opt --no-maglev --single-threaded-gc'
 const SIZE = { width: 1440, height: 900 }
 
 /** Opens the built product (`out/`). */
@@ -148,7 +150,10 @@ async function openConsole(dataDir: string, { colorScheme, locale, folder }: Hos
 let running: Promise<Browser> | null = null
 
 export function browser(): Promise<Browser> {
-  return (running ??= chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox'] }))
+  return (running ??= chromium.launch({
+    executablePath: CHROMIUM,
+    args: ['--no-sandbox', '--disable-gpu', NO_OPTIMIZING],
+  }))
 }
 
 /** Opens a page with the sign-in link of a console, with its own cookies and storage. */

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
@@ -31,6 +31,7 @@ export function packForWindows(): Packed {
   return pack((work) => {
     const electron = join(work, 'electron')
     for (const name of ['locales', 'resources']) mkdirSync(join(electron, name), { recursive: true })
+    writeFileSync(join(electron, 'locales', 'en-US.pak'), '')
     copyFileSync(someWindowsProgram(), join(electron, 'electron.exe'))
     return ['--win', 'dir', '--x64', `-c.electronDist=${electron}`, '-c.win.signAndEditExecutable=false']
   })

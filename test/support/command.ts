@@ -1,7 +1,14 @@
+import { readdirSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { Readable } from 'node:stream'
-import { runCommandLine } from '../../src/main/cli/program.ts'
+import type * as Program from '../../src/main/cli/program.ts'
 import type { CliOptions, Ended } from './cli.ts'
 import { entries } from './entries.ts'
+
+interface CommandOptions extends Omit<CliOptions, 'cli'> {
+  /** For a test that spies on the source. Otherwise the build is used if it is current, because it loads much faster. */
+  fromSource?: boolean
+}
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
@@ -15,7 +22,7 @@ let last: Promise<unknown> = Promise.resolve()
  * Use it wherever a separate process would behave the same. Tests of signals, terminals, pipes, and of variables that
  * Node itself reads, use `runCli`.
  */
-export function runCommand(args: string[], options: Omit<CliOptions, 'cli'>): Promise<Ended> {
+export function runCommand(args: string[], options: CommandOptions): Promise<Ended> {
   const ended = last.then(() => execute(args, options))
   last = ended.catch(() => undefined)
   return ended
@@ -23,8 +30,9 @@ export function runCommand(args: string[], options: Omit<CliOptions, 'cli'>): Pr
 
 async function execute(
   args: string[],
-  { dataDir, env = {}, input = '', cwd }: Omit<CliOptions, 'cli'>,
+  { dataDir, env = {}, input = '', cwd, fromSource = false }: CommandOptions,
 ): Promise<Ended> {
+  const { runCommandLine } = await loadProgram(fromSource)
   const output = { stdout: '', stderr: '' }
   const before = { env: process.env, stdin: Object.getOwnPropertyDescriptor(process, 'stdin')!, cwd: process.cwd() }
   const listeners = SIGNALS.map((signal) => process.listeners(signal))
@@ -47,6 +55,12 @@ async function execute(
       for (const listener of process.listeners(signal))
         if (!listeners[index]!.includes(listener)) process.off(signal, listener)
   }
+}
+
+async function loadProgram(fromSource: boolean): Promise<typeof Program> {
+  if (fromSource || entries.cli.href.endsWith('.ts')) return import('../../src/main/cli/program.ts')
+  const chunk = readdirSync(new URL('chunks', entries.cli)).find((name) => name.startsWith('program-'))
+  return createRequire(entries.cli)(`./chunks/${chunk}`)
 }
 
 /** Passes everything that is written to this stream to `add`, until the returned function is called. */

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { importScript } from '../../../src/main/app/import-script.ts'
+import { entries } from '../../support/entries.ts'
 
-const entry = new URL('../../../src/main/engine/engine-process.ts', import.meta.url)
+const entry = entries.process
 
 test('a script from the UI is read with all of its scenarios, or with the one that was chosen before', async () => {
   const text = `import http from 'k6/http'

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { ScriptStages } from '../../../src/main/app/script-stages.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
+import { entries } from '../../support/entries.ts'
 
 test('a token that setup() logs and then returns is masked in the log of the run', async () => {
   const source = `export function setup() {
@@ -9,7 +10,7 @@ test('a token that setup() logs and then returns is masked in the log of the run
     return { token }
   }
   export default () => {}`
-  const entry = new URL('../../../src/main/engine/engine-process.ts', import.meta.url)
+  const entry = entries.process
   const scripts = new ScriptStages({ entry, allowedHosts: async () => [], onLog: () => {} })
   const script = { file: 'a.js', modules: { 'a.js': source } }
   await scripts.setUp(requireTaskSpec({ load: { connections: 1, requests: 1 }, script }), 'run')

@@ -3,18 +3,25 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { build } from 'vite'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { prepareForForeignCode } from '../../../src/main/system/foreign-code.ts'
 import { programFolder, threadRights } from '../../../src/main/system/rights.ts'
 import { restrictedProcess } from '../../../src/main/system/restricted-process.ts'
 import { english } from '../../../src/shared/messages/message.ts'
 
-const entry = new URL('../../support/restricted-actions.ts', import.meta.url)
+let entry
 let folder
 let file
 const running = []
-beforeAll(() => {
+beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'stampede-rights-'))
+  // Built once, because a restricted process has no cache and would need most of a second to strip the types.
+  const outDir = join(folder, 'program')
+  const ssr = join(import.meta.dirname, '../../support/restricted-actions.ts')
+  await build({ configFile: false, logLevel: 'error', build: { ssr, outDir } })
+  writeFileSync(join(outDir, 'package.json'), '{ "type": "module" }')
+  entry = pathToFileURL(join(outDir, 'restricted-actions.js'))
   file = join(folder, 'private.txt')
   writeFileSync(file, 'private')
   process.env.STAMPEDE_TEST_SECRET = 'secret'

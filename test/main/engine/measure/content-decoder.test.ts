@@ -1,5 +1,5 @@
 import { english } from '../../../../src/shared/messages/message.ts'
-import { brotliCompressSync, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib'
+import { brotliCompressSync, constants, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
 import type { Exchange } from '../../../../src/main/engine/measure/checks.ts'
 import { ContentDecoder } from '../../../../src/main/engine/measure/content-decoder.ts'
@@ -70,7 +70,7 @@ describe('ContentDecoder', () => {
   it.each<[string, (content: Buffer) => Buffer]>([
     ['gzip', gzipSync],
     ['deflate', deflateSync],
-    ['br', brotliCompressSync],
+    ['br', (content) => brotliCompressSync(content, { params: { [constants.BROTLI_PARAM_QUALITY]: 4 } })],
     ['zstd', zstdCompressSync],
   ])('limits the decoded size of %s, and decodes the beginning of a truncated body', (coding, encode) => {
     const long = Buffer.from(Array.from({ length: 200_000 }, (_, i) => String((i * 7919) % 100_003)).join(' '))

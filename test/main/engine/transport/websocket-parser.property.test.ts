@@ -85,17 +85,17 @@ describe('WebSocket parser with any input', () => {
 
 describe('encodeFrame', () => {
   it('masks the payload with a new key for each frame', () => {
+    const long = fc
+      .tuple(fc.integer({ min: 65_530, max: 65_540 }), fc.uint8Array({ minLength: 251, maxLength: 251 }))
+      .map(([length, pattern]) => Buffer.alloc(length, pattern))
     fc.assert(
-      fc.property(
-        fc.oneof(fc.uint8Array({ maxLength: 300 }), fc.uint8Array({ minLength: 65_530, maxLength: 65_540 })),
-        (sent) => {
-          const bytes = encodeFrame(BINARY, sent)
-          const start = bytes.length - sent.length
-          const key = bytes.subarray(start - 4, start)
-          expect(bytes[1]! & 0x80).toBe(0x80)
-          expect(Buffer.from(bytes.subarray(start).map((byte, i) => byte ^ key[i & 3]!))).toEqual(Buffer.from(sent))
-        },
-      ),
+      fc.property(fc.oneof(fc.uint8Array({ maxLength: 300 }), long), (sent) => {
+        const bytes = encodeFrame(BINARY, sent)
+        const start = bytes.length - sent.length
+        const key = bytes.subarray(start - 4, start)
+        expect(bytes[1]! & 0x80).toBe(0x80)
+        expect(Buffer.from(bytes.subarray(start).map((byte, i) => byte ^ key[i & 3]!)).equals(sent)).toBe(true)
+      }),
       { numRuns: 200 },
     )
     const keys = Array.from({ length: 2000 }, () => encodeFrame(TEXT, Buffer.alloc(0)).readUInt32BE(2))
