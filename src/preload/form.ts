@@ -5,7 +5,10 @@ import type { FormChannel } from '../shared/contract/recording-channels.ts'
 const CHANNEL: FormChannel = 'stampede:form'
 const cancel = (): void => ipcRenderer.send(CHANNEL, null)
 
-window.addEventListener('DOMContentLoaded', () => document.querySelector('input')?.select())
+window.addEventListener('DOMContentLoaded', () => {
+  document.querySelector<HTMLElement>('input, [type=submit]')?.focus()
+  document.querySelector('input')?.select()
+})
 window.addEventListener('submit', (event) => {
   event.preventDefault()
   const fields = Array.from(document.querySelectorAll('input'), ({ name, value }) => [name, value])

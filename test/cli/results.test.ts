@@ -4,6 +4,7 @@ import { afterAll, expect, test } from 'vitest'
 import { runCli, summaryOf } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
+import { refusingUrl } from '../support/refusing-port.ts'
 
 const folder = temporaryFolder()
 const dataDir = folder.path
@@ -45,6 +46,21 @@ test('a stored run becomes a .stampede file, from which another machine makes re
   expect(await runCommand(['report', file('out.json'), '-o', file('no.stampede')], { dataDir })).toMatchObject({
     code: 2,
     stderr: expect.stringContaining('Name a stored run'),
+  })
+})
+
+test('a .stampede file masks what a report masks, and can still be read', async () => {
+  writeFileSync(file('users.csv'), 'name,password\nada,hidden-1\n')
+  const request = { url: `${await refusingUrl()}?token=hidden-2`, headers: { authorization: 'Bearer hidden-3' } }
+  const one = { request, load: { connections: 1, requests: 1 } }
+  writeFileSync(
+    file('task.json'),
+    JSON.stringify({ data: { users: { csv: 'users.csv' } }, scenarios: { a: one, b: one } }),
+  )
+  await runCommand(['run', file('task.json'), '-Q', '-o', file('masked.stampede')], { dataDir })
+  expect(readFileSync(file('masked.stampede'), 'utf8').match(/.{0,80}hidden-\d/g)).toBeNull()
+  expect(await runCommand(['report', file('masked.stampede'), '--format', 'md'], { dataDir })).toMatchObject({
+    code: 0,
   })
 })
 

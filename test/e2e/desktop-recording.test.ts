@@ -137,7 +137,7 @@ test('prompt() asks the user, and its text is recorded as typed', async () => {
   const visited = await siteAt('/')
   const clicked = visited.getByText('Rename').click()
   const dialog = await own('dialog')
-  expect(await dialog.getByRole('heading').innerText()).toBe(`${origin} asks`)
+  expect(await dialog.getByRole('heading').innerText()).toBe(`${origin} says`)
   expect(await dialog.getByLabel('New <name>?').inputValue()).toBe('old')
   await dialog.getByLabel('New <name>?').fill('Minutes')
   await closeWith(dialog, 'Enter')
@@ -150,6 +150,26 @@ test('prompt() asks the user, and its text is recorded as typed', async () => {
   await expect
     .poll(async () => (await command(host.page, 'record.get', {}))!.result?.review)
     .toContainEqual(expect.objectContaining({ value: 'Minutes', origin: 'typed' }))
+})
+
+test('confirm() works in a frame too, and an open alert() closes with the recording', async () => {
+  await record('/')
+  const visited = await siteAt('/')
+  await visited.waitForLoadState()
+  await visited.evaluate(
+    () => void document.body.append(Object.assign(document.createElement('iframe'), { src: '/frame' })),
+  )
+  const frame = visited.frameLocator('iframe').getByText('Next')
+  for (const key of ['Enter', 'Escape']) {
+    const confirmed = frame.evaluate(() => confirm('Delete?'))
+    await closeWith(await own('dialog'), key)
+    expect(await confirmed).toBe(key === 'Enter')
+  }
+  await visited.evaluate(() => void fetch('/delete').then(() => alert('Deleted')))
+  expect(await (await own('dialog')).getByRole('button').innerText()).toBe('OK')
+  await host.page.getByTestId('record-stop').click()
+  await host.page.getByTestId('record-send').waitFor()
+  await expect.poll(() => host.app.windows().length).toBe(1)
 })
 
 test('a pop-up has the size that it asks for, no window covers its opener, and all are recorded', async () => {

@@ -106,11 +106,13 @@ test('the question about quitting closes when the run ends, and a report that ca
   expect(readFileSync(join(folder, 'report.html'), 'utf8')).toContain('long one')
 
   await page.getByRole('button', { name: 'Share' }).click()
+  await page.getByTestId('run-file-button').press('ControlOrMeta+Enter')
   await page.getByTestId('run-file-button').click()
   const file = (await nextDialog(app)).defaultPath!
   expect(file).toBe(join(folder, `long-one-${runId.slice(-8)}.stampede`))
   await answer(app, file)
   await page.getByText(`Saved as ${file}`).waitFor()
+  expect(await command(page, 'run.list', {}), 'a shortcut in a dialog starts no run').toHaveLength(1)
   const colleague = await openDesktop({ args: [file] })
   await expect
     .poll(() => colleague.page.getByTestId('verdict').innerText())

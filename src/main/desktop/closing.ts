@@ -28,6 +28,8 @@ type Choice = 'stop' | 'leave' | 'hide'
 
 /** How long the app waits for the results of stopped runs, ms. Scripts finish their iterations for up to 30 s. */
 const STOPPING_MS = 45_000
+/** A page that hangs must not keep the app open. */
+const PAGE_CLOSING_MS = 3000
 
 /**
  * Loses no work when the user closes the window or quits. During a run, the window is only hidden until the run has
@@ -60,7 +62,7 @@ export class Closing {
   guard(window: BrowserWindow): void {
     let mayClose = false
     window.on('close', (event) => {
-      if (mayClose || this.#state === 'closed') return
+      if (mayClose || this.#state !== 'open') return
       event.preventDefault()
       if (this.#liveNames().length > 0) return this.#hide()
       if (process.platform !== 'darwin') return app.quit()
@@ -113,6 +115,7 @@ export class Closing {
     this.#state = 'closing'
     for (const window of BrowserWindow.getAllWindows()) window.hide() // closing takes a few seconds
     try {
+      await closeMainWindow()
       if (choice === 'stop') await this.#stopRuns()
       await this.#parts.close()
     } finally {
@@ -146,6 +149,15 @@ export class Closing {
     const message = unsavedRecording(URL.parse(recording.url)?.host ?? recording.url)
     return (await dialogs.ask({ message, detail: saveRecordingFirst, buttons: { discard } })) !== null
   }
+}
+
+/** The page sends commands when it is closed, such as a deletion that could still be undone. So it goes first. */
+async function closeMainWindow(): Promise<void> {
+  const window = mainWindow()
+  if (window === null) return
+  const closed = new Promise<void>((resolve) => window.once('closed', () => resolve()))
+  window.close()
+  await Promise.race([closed, sleep(PAGE_CLOSING_MS)])
 }
 
 /** Offers to leave the runs to the cluster only if another node can be master. @param nodes null if unknown. */

@@ -9,8 +9,9 @@ export type FormChannel = 'stampede:form'
 /** The toolbar sends a {@link ToolbarCommand}, and receives its {@link ToolbarState} or `'focus'` for the address. */
 export type ToolbarChannel = 'stampede:toolbar'
 
-/** A site sends the two arguments of `prompt()`, and waits for the text or null. */
+/** A site sends the name of the function and its arguments. It waits for the entered text, or null for Cancel. */
 export type PromptChannel = 'stampede:prompt'
+export type PromptKind = 'alert' | 'confirm' | 'prompt'
 
 export type ToolbarCommand = 'back' | 'forward' | 'reload' | { address: string }
 

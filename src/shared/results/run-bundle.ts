@@ -6,7 +6,7 @@ import { parseTaskSpec } from '../task/schema/task-schema.ts'
 import type { Run } from './run.ts'
 import type { Summary } from './summary.ts'
 import { endingSchema, monitoredSchema, monitoringSchema } from './summary-schema.ts'
-import { masked } from '../task/secrets/mask-spec.ts'
+import { archivedSpec } from '../task/secrets/mask-spec.ts'
 import { withoutLog } from './run-log.ts'
 
 /**
@@ -112,9 +112,9 @@ const bundle = z.strictObject({
   }),
 })
 
-/** Masks the secrets. `onlyNodeId` is not part of the file format: an import takes it from the summary. */
+/** Masks secrets as a report does. `onlyNodeId` is not part of the file format: an import takes it from the summary. */
 export function bundleOf({ onlyNodeId: _, ...run }: Run, summary: Summary): RunBundle {
-  return { schema: BUNDLE_SCHEMA, run: masked(run), summary: withoutLog(summary) }
+  return { schema: BUNDLE_SCHEMA, run: { ...run, spec: archivedSpec(run.spec) }, summary: withoutLog(summary) }
 }
 
 /** Parses an exported run. Throws AppError `bad-input` if the file is not a valid one. */

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { nativeTheme, type WebContents, type WebPreferences } from 'electron'
+import type { PromptKind } from '../../../shared/contract/recording-channels.ts'
 import tokens from '../../../shared/tokens.css?raw'
 import { html, Markup } from '../../report/page/markup.ts'
 import { OUT } from '../files.ts'
@@ -52,19 +53,23 @@ export interface Challenge {
 export function loginPage({ address, isProxy, isRetry }: Challenge, text: Words): string {
   const fields = html`<p>${isProxy ? text.proxyAsks(address) : text.siteAsks(address)}</p>
     ${isRetry && html`<p role="alert">${text.loginRefused}</p>`}
-    <label>${text.username}<input name="username" autofocus></label>
+    <label>${text.username}<input name="username"></label>
     <label>${text.password}<input name="password" type="password"></label>`
-  return dialogPage(text.logIn, fields, text.logIn, text)
+  return dialogPage(text.logIn, fields, [text.cancel, text.logIn], text)
 }
 
-export function promptPage(origin: string, message: string, value: string, text: Words): string {
-  const field = html`<label>${message}<input name="text" value="${value}" autofocus></label>`
-  return dialogPage(text.sitePrompts(origin), field, text.ok, text)
+export function promptPage(
+  origin: string,
+  { kind, message, value }: { kind: PromptKind; message: string; value: string },
+  text: Words,
+): string {
+  const field = html`<label>${message}${kind === 'prompt' && html`<input name="text" value="${value}">`}</label>`
+  return dialogPage(text.siteSays(origin), field, [kind !== 'alert' && text.cancel, text.ok], text)
 }
 
-function dialogPage(title: string, fields: Markup, submit: string, text: Words): string {
-  const form = html`<form id="dialog"><h1>${title}</h1>${fields}
-    <footer><button type="reset">${text.cancel}</button><button type="submit">${submit}</button></footer></form>`
+function dialogPage(title: string, fields: Markup, [cancel, submit]: [string | false, string], text: Words): string {
+  const form = html`<form id="dialog"><h1>${title}</h1>${fields}<footer>
+    ${cancel && html`<button type="reset">${cancel}</button>`}<button type="submit">${submit}</button></footer></form>`
   return pageUrl(title, form, text)
 }
 

@@ -8,12 +8,16 @@ import type { Words } from '../words.ts'
 import { loadPage, loginPage, promptPage, sandboxed } from './pages.ts'
 import type { SiteWindow } from './site-window.ts'
 
-/** The dialogs that a browser shows for a site, and that Electron lacks. */
+/** The dialogs that a browser shows for a site. */
 
 const loginSchema = z.object({ username: z.string(), password: z.string() })
-const promptSchema = z.object({ text: z.string() })
-/** Chromium cuts the texts of `prompt()` at about this length too. */
-const MAX_PROMPT = 2000
+const promptSchema = z.object({
+  kind: z.enum(['alert', 'confirm', 'prompt']),
+  // Browsers cut long messages too. The page of the dialog is a URL, which has at most 2 MB.
+  message: z.string().transform((message) => message.slice(0, 2000)),
+  value: z.string().transform((value) => value.slice(0, 100_000)),
+})
+const answerSchema = z.object({ text: z.string().default('') })
 
 /**
  * Asks the user when a site or proxy wants a name and password. One dialog is open at a time, and answers all requests
@@ -45,16 +49,17 @@ export function askForLogins(
   })
 }
 
-/** Asks the user when a site calls `prompt()`. */
+/** Asks the user when a site calls `alert()`, `confirm()` or `prompt()`. */
 export function askForPrompts({ window, site }: SiteWindow, text: Words, onEntered: (entered: string) => void): void {
   const dialogs = new SerialQueue()
-  const cut = (sent: unknown): string => (typeof sent === 'string' ? sent.slice(0, MAX_PROMPT) : '')
-  site.ipc.on('stampede:prompt' satisfies PromptChannel, (event, message: unknown, value: unknown) => {
-    const page = promptPage(event.senderFrame?.origin ?? '', cut(message), cut(value), text)
+  site.ipc.on('stampede:prompt' satisfies PromptChannel, (event, sent: unknown) => {
+    const asked = promptSchema.safeParse(sent).data
+    if (asked === undefined) return void (event.returnValue = null)
+    const page = promptPage(event.senderFrame?.origin ?? '', asked, text)
     void dialogs
       .run(() => showForm(window, page, 210))
       .then((fields) => {
-        const entered = promptSchema.safeParse(fields).data?.text ?? null
+        const entered = answerSchema.safeParse(fields).data?.text ?? null
         if (entered !== null) onEntered(entered)
         event.returnValue = entered
       })

@@ -25,6 +25,8 @@ export function useShortcuts(shortcuts: Shortcuts): void {
     const action = shortcuts[comboOf(event)]
     if (action === undefined || event.defaultPrevented) return false
     event.preventDefault()
+    // Shortcuts with Enter send requests. In a dialog, the user means the dialog and not the screen behind it.
+    if (event.key === 'Enter' && document.querySelector('[role="dialog"]') !== null) return true
     action()
     return true
   }

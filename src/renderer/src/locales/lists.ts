@@ -157,8 +157,9 @@ export const listText = {
   },
   'share.run': { en: 'For another Stampede', 'zh-CN': '分享给其他 Stampede' },
   'share.runNote': {
-    en: 'A .stampede file adds this run to the history there, where it can be compared. Secrets are masked.',
-    'zh-CN': '打开 .stampede 文件后，这次运行会加入对方的历史，可用于比较。密钥已隐去。',
+    en: 'A .stampede file adds this run to the history there. It includes the task with its data and script. Secrets are masked, except those written in a script.',
+    'zh-CN':
+      '打开 .stampede 文件后，这次运行会加入对方的历史。文件包含任务及其数据和脚本。密钥已隐去，直接写在脚本中的除外。',
   },
   'share.saveRun': { en: 'Download run', 'zh-CN': '下载运行' },
   'share.link': { en: 'As a link', 'zh-CN': '以链接分享' },
