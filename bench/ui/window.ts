@@ -53,9 +53,11 @@ export async function ofTheWindow(electron: string, rounds: number): Promise<Row
 
 function lagRows(rounds: Round[], machine: string): Row[] {
   const lagOf = ({ scheduleLag }: Summary): number => scheduleLag.p99!
-  const ratios = rounds.map((round) => lagOf(round.window) / lagOf(round.command))
+  // Noise only adds lag. In a ratio per round, a disturbed command would make the window look good.
+  const lowest = (way: 'window' | 'command'): number => Math.min(...rounds.map((round) => lagOf(round[way])))
+  const [ratio, note] = [lowest('window') / lowest('command'), `the lowest of each; 1,000/s for ${LOAD.duration}`]
   return [
-    plainRow(`schedule lag p99, window / command, ${machine}`, 'ratio', 1.5, ratios, `1,000/s for ${LOAD.duration}`),
+    plainRow(`schedule lag p99, window / command, ${machine}`, 'ratio', 1.5, [ratio], note),
     ...(['window', 'command'] as const).map((way) => {
       const runs = rounds.map((round) => round[way])
       const trusted = runs.filter(({ verdict }) => verdict !== 'not-trustworthy').length
