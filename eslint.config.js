@@ -2,9 +2,7 @@ import vue from 'eslint-plugin-vue'
 import tseslint from 'typescript-eslint'
 
 const noElectron = {
-  paths: [
-    { name: 'electron', message: 'Only the desktop app and its preload scripts may import electron.' },
-  ],
+  paths: [{ name: 'electron', message: 'Only the desktop app and its preload scripts may import electron.' }],
 }
 
 /** Checks Vue components and JavaScript. Oxlint (`.oxlintrc.json`) checks TypeScript with the same rules, ten times as fast. */
