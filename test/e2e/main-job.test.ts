@@ -65,21 +65,18 @@ describe.each(HOSTS)('first run on the %s', (name) => {
     expect(await textOf(host, 'tile-p99')).toBe(p99)
   })
 
-  test.runIf(name === 'console')(
-    'a run whose process was killed is shown as aborted with the recorded results',
-    async () => {
-      host = await open(name, { dataDir })
-      await startFirstRun(host)
-      await expect.poll(async () => /\d/.test(await textOf(host as Host, 'tile-p99')), TIMEOUT).toBe(true)
-      await host.kill()
+  test('a run whose process was killed is shown as aborted with the recorded results', async () => {
+    host = await open(name, { dataDir })
+    await startFirstRun(host)
+    await expect.poll(async () => /\d/.test(await textOf(host as Host, 'tile-p99')), TIMEOUT).toBe(true)
+    await host.kill()
 
-      host = await open(name, { dataDir })
-      await host.page.getByRole('link', { name: 'History' }).click()
-      await host.page.getByTestId('history-row').first().click()
-      await expect.poll(() => textOf(host as Host, 'run-state'), TIMEOUT).toContain('Aborted')
-      expect(await textOf(host, 'tile-p99')).toMatch(/\d/)
-    },
-  )
+    host = await open(name, { dataDir })
+    await host.page.getByRole('link', { name: 'History' }).click()
+    await host.page.getByTestId('history-row').first().click()
+    await expect.poll(() => textOf(host as Host, 'run-state'), TIMEOUT).toContain('Aborted')
+    expect(await textOf(host, 'tile-p99')).toMatch(/\d/)
+  })
 })
 
 test('a pasted cURL command fills in the task, and Run with an invalid URL focuses that field and sends nothing', async () => {

@@ -2,6 +2,12 @@ import { readdirSync } from 'node:fs'
 import { constants, getPriority, setPriority } from 'node:os'
 import { app, type ProcessMetric } from 'electron'
 
+/**
+ * On Linux, this leaves the window a quarter of a core that it shares with the load. With a tenth, it reacts many seconds
+ * late on an overloaded machine. Windows has no smaller step than "below normal".
+ */
+const LOWER_BY = process.platform === 'win32' ? constants.priority.PRIORITY_BELOW_NORMAL : 5
+
 /** The processes that Chromium starts for pages, drawing and the network. The load is sent by none of them. */
 function windowProcesses(): ProcessMetric[] {
   return app.getAppMetrics().filter(({ pid }) => pid !== process.pid)
@@ -15,8 +21,7 @@ function windowProcesses(): ProcessMetric[] {
  * button would freeze, and an ordinary user cannot leave that class again.
  */
 export function lowerWindowPriority(): void {
-  const { PRIORITY_BELOW_NORMAL, PRIORITY_LOW } = constants.priority
-  const lower = Math.min(PRIORITY_LOW, getPriority() + PRIORITY_BELOW_NORMAL)
+  const lower = Math.min(constants.priority.PRIORITY_LOW, getPriority() + LOWER_BY)
   for (const { pid } of windowProcesses())
     try {
       // On Linux, each thread has a priority of its own.
