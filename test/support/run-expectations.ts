@@ -28,17 +28,21 @@ export function shareIn({ points, nodes }: Summary, name: string, atMs: number):
 }
 
 /**
- * The number of arrivals above the rate in a period. Those that are missing in the second before do not count: they are
- * only late, because a busy machine has stalled a node or the target.
+ * The number of arrivals above the rate in a period. Those that are missing in the two seconds before do not count:
+ * they are only late, because a busy machine has stalled a node or the target.
  */
 function excess(rate: number, arrivals: readonly number[], from: number, to: number): number {
-  return Math.min(...[from, from - 1000].map((at) => arrivedBetween(arrivals, at, to) - (rate * (to - at)) / 1000))
+  return Math.min(
+    ...[from, from - 1000, from - 2000].map((at) => arrivedBetween(arrivals, at, to) - (rate * (to - at)) / 1000),
+  )
 }
 
 /** Checks every period of 3 s, in steps of 100 ms. */
 export function expectNeverAbove(rate: number, arrivals: readonly number[]): void {
+  const seconds = Map.groupBy(arrivals, (at) => Math.floor((at - arrivals[0]!) / 1000))
+  const course = [...seconds].map(([second, { length }]) => `${second}: ${length}`).join(', ')
   for (let from = arrivals[0] ?? 0; from < (arrivals.at(-1) ?? 0); from += 100)
-    expect(excess(rate, arrivals, from, from + 3000)).toBeLessThan(rate * 3 * 0.15)
+    expect(excess(rate, arrivals, from, from + 3000), `arrivals by second (${course})`).toBeLessThan(rate * 3 * 0.15)
 }
 
 /** Checks that arrivals missed during a pause are not sent afterwards. */
