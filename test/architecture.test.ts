@@ -48,6 +48,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
     'task-files': 'all',
   },
   project: {
+    system: 'all',
     content: 'all',
     shared: 'all',
     data: 'all',

@@ -77,6 +77,7 @@ export function capacityCommands(
         lookEveryMs,
       )
       current = run
+      parts.publishCapacity(run.view)
       parts.continueInBackground(
         run
           .run(saved)

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs'
 import { dirname, posix } from 'node:path'
 import type { Imported, ImportInput } from '../../shared/contract/contract.ts'
 import { fieldsOf } from '../../shared/environments/task-urls.ts'
@@ -9,8 +8,6 @@ import { decodeText } from '../../shared/task/data/encoding.ts'
 import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import { TASK_SCHEMA } from '../../shared/task/task.ts'
-import { readData } from '../data/read-data.ts'
-import { resolveWritten } from '../data/written-path.ts'
 import { importInThread } from '../imports/in-thread.ts'
 import { filesNamedBy, looksLikeTask } from '../project/find-files.ts'
 import { UNKNOWN_LOAD } from '../project/read-file.ts'
@@ -22,6 +19,8 @@ import { fieldsOfFiles } from '../task-files/scripts/script-files.ts'
 import { readScriptTask } from '../task-files/scripts/script.ts'
 import type { RawTask } from '../task-files/sources/task-source.ts'
 import { importScript } from './import-script.ts'
+import { isRecord } from '../../shared/records.ts'
+import { withDataBeside } from '../task-files/sources/imported.ts'
 
 /**
  * Imports a file that the user has chosen in the desktop app. Unlike a browser, the app knows the path, so it reads the
@@ -39,7 +38,8 @@ interface Reading {
 export async function importChosenFile(input: ImportInput, path: string, reading: Reading): Promise<Imported> {
   if (!looksLikeTask(path, input.text)) return importInThread(reading.importer, { ...input, path })
   const written = fieldsOf(await readYaml(input.text.replace(/\r\n?/g, '\n'), path))
-  const task = { schema: TASK_SCHEMA, ...(await withFiles(written, path, reading)) }
+  const task: RawTask = { schema: TASK_SCHEMA, ...(await withFiles(written, path, reading)) }
+  if (isRecord(task['data'])) task['data'] = await withDataBeside(task['data'], dirname(path), input)
   return importInThread(reading.importer, { ...input, text: JSON.stringify(task) })
 }
 
@@ -51,13 +51,6 @@ async function withFiles(written: RawTask, path: string, { process, dataDir }: R
       : written
   const problems: Problem[] = []
   await readRequestFiles(task, folder, problems)
-  // A missing data file can be chosen in the editor.
-  const data = fieldsOf(task['data'])
-  const beside = Object.entries(data).filter(([, entry]) => {
-    const { csv, jsonl = csv } = fieldsOf(entry)
-    return typeof jsonl === 'string' && existsSync(resolveWritten(folder, jsonl))
-  })
-  Object.assign(data, await readData(Object.fromEntries(beside), folder, problems))
   if (problems[0] !== undefined) throw inputError([problems[0], ...problems.slice(1)])
   return task
 }

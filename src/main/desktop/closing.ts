@@ -107,8 +107,6 @@ export class Closing {
   }
 
   async #quit(): Promise<void> {
-    // A search that has just begun has sent no event yet.
-    for (const search of await this.#parts.api['capacity.list']({}).catch(() => [])) this.#noteSearch(search)
     const choice = this.#liveNames().length === 0 ? 'leave' : await this.#askAboutRuns()
     if (choice === 'hide') return this.#hide()
     if (choice === null || !(await this.#mayDiscardRecording())) return

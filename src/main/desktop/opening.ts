@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { parseDeepLink, type Opened } from '../../shared/contract/deep-link.ts'
 import { AppError } from '../../shared/errors.ts'
 import { textOfFile } from '../../shared/imports/file-text.ts'
-import { checkRunSize, OPENABLE } from '../../shared/imports/openable-files.ts'
+import { checkRunSize, isStoredRunName, OPENABLE } from '../../shared/imports/openable-files.ts'
 import { CHANNELS } from '../../shared/contract/desktop-channels.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
 import { decodeText } from '../../shared/task/data/encoding.ts'
@@ -56,7 +56,7 @@ export class Opening {
 
 async function read(path: string): Promise<Opened> {
   const name = basename(path)
-  const isRun = /\.stampede$/i.test(name)
+  const isRun = isStoredRunName(name)
   try {
     if (isRun) checkRunSize(name, (await stat(path)).size)
     const text = isRun ? decodeText(await readFile(path)) : await textOfFile(await openAsBlob(path), name)

@@ -1,6 +1,6 @@
-import { writeFile } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { z } from 'zod'
+import { replaceFile } from '../system/replace-file.ts'
 import type { Dialogs } from './dialogs.ts'
 import type { Words } from './words.ts'
 
@@ -16,7 +16,7 @@ export async function saveFile(sent: unknown, dialogs: Dialogs, text: Words): Pr
     const path = await dialogs.choosePath(basename(name))
     if (path === null) return null
     try {
-      await writeFile(path, new Uint8Array(content))
+      replaceFile(path, new Uint8Array(content))
       return path
     } catch (error) {
       const detail = reasonOf(error as NodeJS.ErrnoException, text)

@@ -1,9 +1,9 @@
-import { randomUUID } from 'node:crypto'
 import * as fs from 'node:fs'
-import { basename, dirname, join, posix, resolve } from 'node:path'
+import { dirname, posix, resolve } from 'node:path'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/project.ts'
 import { isReallyWithin } from '../script/load/project-folder.ts'
+import { replaceFile } from '../system/replace-file.ts'
 
 /** All access to the files of a project. `root` is the real path of its folder; other paths are relative to it. */
 
@@ -39,22 +39,17 @@ export function isForeignFolder(name: string): boolean {
   return name.startsWith('.') || name === 'node_modules'
 }
 
-/** Other programs see the old content or the new one, never a part. An existing file keeps its permissions. */
+/** Throws AppError `bad-input` for a path that must not be written, or `store-unavailable`. */
 export function writeAtomically(root: string, path: string, content: string | Uint8Array, mode = 0o666): void {
   const named = inside(root, path)
   const former = statOf(named)
   const target = former === undefined ? named : fs.realpathSync.native(named)
   if (dirname(target).slice(root.length).split(/[\\/]/).some(isForeignFolder))
     throw new AppError('bad-input', msg('project.reserved', { path }))
-  const fresh = join(dirname(target), `.${basename(target)}.${randomUUID()}.tmp`)
   try {
     fs.mkdirSync(dirname(target), { recursive: true })
-    if (former !== undefined) fs.accessSync(target, fs.constants.W_OK)
-    fs.writeFileSync(fresh, content, { flag: 'wx', mode: former?.mode ?? mode, flush: true })
-    if (former !== undefined) fs.chmodSync(fresh, former.mode)
-    fs.renameSync(fresh, target)
+    replaceFile(target, content, mode)
   } catch (cause) {
-    if (fs.existsSync(fresh)) fs.rmSync(fresh)
     const reason = String((cause as NodeJS.ErrnoException).code)
     throw new AppError('store-unavailable', msg('project.notWritten', { path, reason }), { cause })
   }

@@ -30,3 +30,7 @@ export function checkRunSize(name: string, bytes: number): void {
   if (bytes > MAX_RUN_BYTES)
     throw new AppError('bad-input', msg('file.runTooLarge', { name, most: MAX_RUN_BYTES / 2 ** 20 }))
 }
+
+export function isStoredRunName(name: string): boolean {
+  return /\.stampede$/i.test(name)
+}

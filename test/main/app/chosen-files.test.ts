@@ -5,6 +5,7 @@ import { createApp, type App } from '../../../src/main/app/app.ts'
 import { temporaryFolder } from '../../support/folder.ts'
 import { entries } from '../../support/entries.ts'
 import { element, group, http, plan, rawBody } from '../imports/jmeter/plan-text.ts'
+import { withDataFiles } from '../../../src/shared/imports/data-files.ts'
 
 const folder = temporaryFolder()
 const chosenFiles = new Set<string>()
@@ -94,4 +95,13 @@ test('nothing is read beside a file that the user has not chosen', async () => {
   expect(JSON.stringify(await importText(choose('chosen.curl', command)))).toContain('sku')
   expect(JSON.stringify(await importText(write('other.curl', command)).catch(String))).not.toContain('sku')
   await expect(importScript(write('other.js', SCRIPT))).rejects.toMatchObject({ code: 'bad-input' })
+})
+
+test('a data file that was chosen with a task is not replaced by the one beside it', async () => {
+  const text = `data: { users: { csv: users.csv } }
+load: { rate: 1, duration: 1s }
+request: { url: 'http://127.0.0.1:9/{{users.name}}' }`
+  const dataFiles = [{ name: 'users.csv', text: 'name\nGrace\n' }]
+  const { spec } = await app.api['import.parse']({ format: 'auto', text, path: choose('own.yaml', text), dataFiles })
+  expect(withDataFiles(spec, dataFiles).data!['users']!.content).toContain('Grace')
 })

@@ -117,7 +117,7 @@ async function follow(app: App, taskId: string, flags: RunFlags, outputs: Output
       }
       if ((signal ?? signals.received()) === null && gate?.needsAnotherRun(summary) === true) continue
       const printed = hasScript(spec) ? await summaryOfScript(app, spec.script, runId, summary) : null
-      const run = (await app.api['run.get']({ id: runId }).catch(() => null))?.run ?? null
+      const run = outputs.needsRun ? ((await app.api['run.get']({ id: runId }).catch(() => null))?.run ?? null) : null
       const isWritten = await outputs.summary({ summary, spec, run, baseline }, language, flags.color, printed)
       if (printed !== null) await printProblems(summary, language)
       gate?.explain()

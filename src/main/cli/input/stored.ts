@@ -14,6 +14,7 @@ import { clusterOf, warn } from '../../app/cluster-config.ts'
 import { readBytes } from '../../task-files/sources/named-files.ts'
 import type { TaskEnvironments } from '../../api/environment-commands.ts'
 import { withoutLog } from '../../../shared/results/run-log.ts'
+import { isStoredRunName } from '../../../shared/imports/openable-files.ts'
 
 export interface StoreFlags extends ClusterFlags {
   json?: boolean
@@ -189,7 +190,7 @@ async function runInFile(path: string): Promise<RunSource> {
   if (!existsSync(path)) throw new AppError('not-found', `There is no file ${path}.`, { hint: 'Check the path.' })
   // Windows PowerShell writes `--json > result.json` as UTF-16.
   const text = decodeText(await readBytes(path, 'result file'))
-  if (!/\.stampede$/i.test(path)) return { run: null, spec: null, summary: parseSummary(text, path) }
+  if (!isStoredRunName(path)) return { run: null, spec: null, summary: parseSummary(text, path) }
   const { run, summary } = (await import('../../../shared/results/run-bundle.ts')).parseRunBundle(text)
   return { run, summary, spec: run.spec, tags: run.tags }
 }
@@ -217,8 +218,9 @@ export async function readBaseline(
         .filter((id) => id.toLowerCase().endsWith(ending.toLowerCase())),
     summary: (id: string) => api['run.summary']({ id }).catch(orNone),
   }
-  if (/\.json$/i.test(wanted) && !existsSync(wanted)) {
-    process.stderr.write(`There is no baseline yet: ${wanted} does not exist. Create it with: -o json=${wanted}\n`)
+  if (isFile(wanted) && !existsSync(wanted)) {
+    const output = isStoredRunName(wanted) ? wanted : `json=${wanted}`
+    process.stderr.write(`There is no baseline yet: ${wanted} does not exist. Create it with: -o ${output}\n`)
     return null
   }
   if (wanted !== 'last') return ofEnvironment(await readRun(wanted, store), environment)

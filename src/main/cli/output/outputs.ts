@@ -14,6 +14,8 @@ import { languageOf } from '../../config/language.ts'
 
 /** The outputs of a run. */
 export interface Outputs {
+  /** Whether an output holds the stored run, besides its results. */
+  needsRun: boolean
   /** Receives each new state of the run. */
   view(view: RunView): void
   point(point: Point): void
@@ -55,6 +57,7 @@ export function openOutputs(flags: RunFlags): Outputs {
   }
   const all = printed === null ? others : [printed, ...others]
   return {
+    needsRun: wanted.some(({ name }) => name === 'stampede'),
     view: (view) => all.forEach((output) => output.view?.(view)),
     point: (point) => all.forEach((output) => output.point?.(point)),
     async summary(source, language, color, own = null) {

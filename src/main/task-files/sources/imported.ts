@@ -14,6 +14,7 @@ import { flaggedData, type DataFlags, type FlaggedData } from './data-flags.ts'
 import { isUrl, partsOf, readSource } from './import-source.ts'
 import { readNamed, reasonOf } from './named-files.ts'
 import { environmentValue } from './windows.ts'
+import { fieldsOf } from '../../../shared/environments/task-urls.ts'
 
 /**
  * Imports files of other tools, so that they can be run like a task file. Any files that they refer to are looked up in
@@ -97,14 +98,20 @@ export async function importWithFiles(input: ImportInput, source: string): Promi
   })
   const { spec, format } = imported
   if (format === undefined || spec.data === undefined) return imported
-  const beside = Object.entries(spec.data).filter(([, { csv, jsonl }]) => {
-    const path = csv ?? jsonl ?? ''
-    return fileNamed(path, input.dataFiles ?? []) === undefined && existsSync(resolveWritten(folder, path))
+  const data = await withDataBeside(spec.data, folder, input)
+  return { ...imported, spec: requireTaskSpec({ ...spec, data }) }
+}
+
+/** Reads the data files that exist, unless the user has chosen another file of that name. Throws AppError `bad-input`. */
+export async function withDataBeside(data: object, folder: string, { dataFiles = [] }: ImportInput): Promise<object> {
+  const beside = Object.entries(data).filter(([, entry]) => {
+    const { csv, jsonl: path = csv } = fieldsOf(entry)
+    return typeof path === 'string' && !fileNamed(path, dataFiles) && existsSync(resolveWritten(folder, path))
   })
   const problems: Problem[] = []
   const read = await (await import('../../data/read-data.ts')).readData(Object.fromEntries(beside), folder, problems)
   if (problems[0] !== undefined) throw inputError([problems[0], ...problems.slice(1)])
-  return { ...imported, spec: requireTaskSpec({ ...spec, data: { ...spec.data, ...read } }) }
+  return { ...data, ...read }
 }
 
 /** Returns a small stand-in for a data file: its column names with one empty row. The import needs no more. */

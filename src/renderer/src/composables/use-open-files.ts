@@ -3,7 +3,7 @@ import { toBase64 } from '../../../shared/base64.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { isRowsName } from '../../../shared/imports/data-files.ts'
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
-import { checkRunSize } from '../../../shared/imports/openable-files.ts'
+import { checkRunSize, isStoredRunName } from '../../../shared/imports/openable-files.ts'
 import { isPostmanEnvironmentText } from '../../../shared/imports/postman-environment.ts'
 import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
@@ -12,8 +12,6 @@ import { useOpening, type Progress } from '../stores/opening.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { scriptInputOf, type ScriptFile } from './script-files.ts'
 import { isCommand, usePaste } from './use-paste.ts'
-
-const STORED_RUN = /\.stampede$/i
 
 /** A file that is named like a script may instead contain requests copied from a browser. */
 function isScript({ name, text = '' }: ScriptFile): boolean {
@@ -103,7 +101,7 @@ function useOpenOne() {
     beside: readonly ReadFile[],
     signal: AbortSignal,
   ): Promise<void> {
-    if (STORED_RUN.test(name)) await openRun(text, signal)
+    if (isStoredRunName(name)) await openRun(text, signal)
     else if (!(await openText(text, { beside, file, path, signal })))
       notices.show({ level: 'info', text: t(isRowsName(name) ? 'drop.dataFile' : 'drop.unknown', { name }) }, 6000)
   }
@@ -120,7 +118,7 @@ function useOpenOne() {
 
 async function readFile(file: File, progress: Progress): Promise<ReadFile> {
   const { name } = file
-  if (!STORED_RUN.test(name))
+  if (!isStoredRunName(name))
     return { name, text: await textOfFile(progress.reading(file), name), file, path: window.stampede?.pathOf(file) }
   checkRunSize(name, file.size)
   return { name, text: await file.text() }
