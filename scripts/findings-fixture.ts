@@ -1,12 +1,12 @@
 /**
  * Reduces the result file of `stampede run --json` to what a diagnosis reads, and prints its findings. With a name, it
- * saves that as a fixture for test/shared/diagnosis/recorded.test.ts.
+ * saves that as a fixture for test/main/core/diagnosis/recorded.test.ts.
  *
  *     node scripts/findings-fixture.ts RESULT.json [NAME]
  */
 import { readFileSync, writeFileSync } from 'node:fs'
-import { diagnose } from '../src/shared/diagnosis/diagnose.ts'
-import { timelineOf, type LoadAxis, type Timeline } from '../src/shared/diagnosis/evidence/timeline.ts'
+import { diagnose } from '../src/main/core/diagnosis/diagnose.ts'
+import { timelineOf, type LoadAxis, type Timeline } from '../src/main/core/diagnosis/evidence/timeline.ts'
 import { parseSummary } from '../src/shared/results/summary-schema.ts'
 
 const [file, name] = process.argv.slice(2)
@@ -26,6 +26,6 @@ const rounded = (_: string, value: unknown): unknown =>
 const json = JSON.stringify(timelineOf(summary, axis), rounded).replaceAll('{"atMs"', '\n{"atMs"')
 
 if (name !== undefined)
-  writeFileSync(new URL(`../test/shared/diagnosis/recorded/${name}.json`, import.meta.url), `${json}\n`)
+  writeFileSync(new URL(`../test/main/core/diagnosis/recorded/${name}.json`, import.meta.url), `${json}\n`)
 const lines = diagnose(JSON.parse(json) as Timeline).findings.map(({ rule, text }) => `${rule}: ${text}`)
 process.stdout.write(`${lines.join('\n') || 'no finding'}\n`)

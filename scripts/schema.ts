@@ -2,7 +2,7 @@
 // the task format.
 import { writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { taskFileSchema } from '../src/shared/task/schema/task-file-schema.ts'
+import { taskFileSchema } from '../src/main/core/task/schema/task-file-schema.ts'
 
 const file = fileURLToPath(new URL('../resources/task.schema.json', import.meta.url))
 writeFileSync(file, `${JSON.stringify(taskFileSchema(), null, 2)}\n`)

@@ -10,6 +10,7 @@ import { startChunks } from '../scripts/start-chunks.ts'
 /** Import directions as in ARCHITECTURE.md. `type`: only types may be imported. */
 const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   shared: {},
+  core: { shared: 'all' },
   data: { shared: 'all' },
   content: { shared: 'all' },
   proto: { shared: 'all' },
@@ -109,6 +110,23 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   renderer: { shared: 'all' },
 }
 
+const TASK_LAYERS = [
+  '',
+  'request',
+  'expressions',
+  'thresholds',
+  'data',
+  'load',
+  'workload',
+  'scenarios',
+  'running',
+  'monitors',
+  'secrets',
+  'commands',
+  'schema',
+]
+const RESULT_LAYERS = ['', 'counting', 'verdict', 'views', 'scenarios']
+
 /** Folders in order: each may import those before it. '' stands for the files beside the folders. */
 const LAYERS: Record<string, string[]> = {
   'main/engine/': ['json', 'schedule', 'transport', 'request', 'measure', 'iteration', 'script', 'threads', 'try', ''],
@@ -120,7 +138,7 @@ const LAYERS: Record<string, string[]> = {
   'main/task-files/': ['sources', 'fields', 'scripts', ''],
   'main/cli/': ['input', 'output', 'commands', ''],
   'main/record/': ['browser', ''],
-  'main/report/': ['page', 'client', ''],
+  'main/report/': ['locales', 'page', 'client', ''],
   'shared/': [
     'messages',
     '',
@@ -130,29 +148,17 @@ const LAYERS: Record<string, string[]> = {
     'imports',
     'task-text',
     'results',
-    'diagnosis',
     'cluster',
     'charts',
     'compare',
     'contract',
   ],
-  'shared/task/': [
-    '',
-    'request',
-    'expressions',
-    'thresholds',
-    'data',
-    'load',
-    'workload',
-    'scenarios',
-    'running',
-    'monitors',
-    'secrets',
-    'commands',
-    'schema',
-  ],
-  'shared/diagnosis/': ['evidence', 'rules', ''],
-  'shared/results/': ['', 'counting', 'verdict', 'views', 'scenarios'],
+  'shared/task/': TASK_LAYERS,
+  'main/core/': ['', 'task', 'environments', 'results', 'diagnosis', 'cluster'],
+  'main/core/task/': TASK_LAYERS,
+  'main/core/results/': RESULT_LAYERS,
+  'main/core/diagnosis/': ['evidence', 'rules', ''],
+  'shared/results/': RESULT_LAYERS,
   'main/node/': ['shares', 'common', 'leadership', 'worker', 'master', 'run', 'coordinator', 'jobs', ''],
   'renderer/src/': [
     'locales',
@@ -195,7 +201,11 @@ const LAYERS: Record<string, string[]> = {
 }
 
 /** Parts that may use only these packages. All others may use any. */
-const PACKAGES: Record<string, string[]> = { shared: ['zod', 'fastest-levenshtein', 'yaml'], preload: ['electron'] }
+const PACKAGES: Record<string, string[]> = {
+  shared: ['zod', 'fastest-levenshtein', 'yaml'],
+  core: ['zod'],
+  preload: ['electron'],
+}
 
 const source = fileURLToPath(new URL('../src/', import.meta.url))
 
@@ -288,6 +298,7 @@ function folderOf(path: string): string {
 
 function allowed(from: string, to: string, typeOnly: boolean): boolean {
   if (from === to) return true
+  if (to === 'core') return !['shared', 'preload', 'renderer'].includes(from)
   const right = MAY_IMPORT[from]?.[to]
   return right === 'all' || (right === 'type' && typeOnly)
 }

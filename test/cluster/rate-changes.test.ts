@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { ClusterState } from '../../src/main/backend/cluster-state.ts'
 import { randomOf, VirtualTime } from '../main/node/virtual-time.ts'
-import { decorated } from '../../src/shared/decorated.ts'
+import { decorated } from '../../src/main/core/decorated.ts'
 import { Fleet } from './fleet.ts'
 import { withFleet } from './simulate.ts'
 import { SimulatedUser } from './simulated-user.ts'

@@ -1,6 +1,6 @@
 import type { ClusterState } from '../../src/main/backend/cluster-state.ts'
 import type { TaskStore } from '../../src/main/backend/task-store.ts'
-import { partIds } from '../../src/shared/task/scenarios/scenario-parts.ts'
+import { partIds } from '../../src/main/core/task/scenarios/scenario-parts.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../src/shared/task/task.ts'
 import { specOf } from '../contract/fixtures.ts'
 import type { User } from './faults.ts'

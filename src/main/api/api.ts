@@ -1,5 +1,5 @@
 import type { Api, CommandName } from '../../shared/contract/contract.ts'
-import { parseInput } from '../../shared/contract/contract-schema.ts'
+import { parseInput } from './contract-schema.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { capacityCommands } from './capacity.ts'
 import { clusterCommands, nodeCommands } from './cluster-commands.ts'

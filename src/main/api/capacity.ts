@@ -4,7 +4,7 @@ import { Message, textOf } from '../../shared/messages/message.ts'
 import type { Api, CapacityInput } from '../../shared/contract/contract.ts'
 import { formatDuration } from '../../shared/duration.ts'
 import { AppError, detailedReasonOf } from '../../shared/errors.ts'
-import { nullIf } from '../../shared/null-if.ts'
+import { nullIf } from '../core/null-if.ts'
 import {
   CapacitySearch,
   type CapacityHold,
@@ -24,17 +24,17 @@ import { withoutStartTime } from '../../shared/task/load/script-load.ts'
 import { hasScenarios } from '../../shared/task/scenarios/scenarios.ts'
 import { rateUnit } from '../../shared/task/workload/steps.ts'
 import type { LoadSpec, Task, TaskSpec } from '../../shared/task/task.ts'
-import { isLive } from '../../shared/task/running/transition.ts'
+import { isLive } from '../core/task/running/transition.ts'
 import { hasClearlyFailed, lacksOnlySeries } from './failed-hold.ts'
 import type { ApiParts } from './parts.ts'
 import { existing } from './task-commands.ts'
 import { CAUSES } from '../../shared/results/ending.ts'
-import { isSuccess } from '../../shared/results/verdict/decide-ending.ts'
+import { isSuccess } from '../core/results/verdict/decide-ending.ts'
 import { causeOfLoad, endedWithoutResponse, endingOf } from '../../shared/results/verdict/outcome.ts'
 import { NO_ENVIRONMENTS } from './environment-commands.ts'
 import { enabledSpec } from '../../shared/task/scenarios/enabled-spec.ts'
-import { timelineOf } from '../../shared/diagnosis/evidence/timeline.ts'
-import { diagnoseSearch, type TestedRate } from '../../shared/diagnosis/search.ts'
+import { timelineOf } from '../core/diagnosis/evidence/timeline.ts'
+import { diagnoseSearch, type TestedRate } from '../core/diagnosis/search.ts'
 
 type CapacityCommand = Extract<keyof Api, `capacity.${string}`>
 

@@ -1,5 +1,5 @@
 import type { EnvironmentApi, EnvironmentChange, EnvironmentList } from '../../shared/contract/environments.ts'
-import { applyEnvironment } from '../../shared/environments/apply-environment.ts'
+import { applyEnvironment } from '../core/environments/apply-environment.ts'
 import type { Environment, ResolvedEnvironment } from '../../shared/environments/environment.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { enabledSpec } from '../../shared/task/scenarios/enabled-spec.ts'

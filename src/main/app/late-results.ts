@@ -3,13 +3,7 @@ import type { Summary, SummaryWithoutPoints } from '../../shared/results/summary
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { withStageResults, type Stages } from './stage-results.ts'
-import {
-  decideEnding,
-  judgedBy,
-  warning,
-  type AfterLoad,
-  type Judged,
-} from '../../shared/results/verdict/decide-ending.ts'
+import { decideEnding, judgedBy, warning, type AfterLoad, type Judged } from '../core/results/verdict/decide-ending.ts'
 import { logFrom, mergeLogs, type WithLog } from '../../shared/results/run-log.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import { msg } from '../../shared/messages/en/monitored.ts'

@@ -1,5 +1,5 @@
 import { compileLoad } from '../../shared/task/load/load.ts'
-import { userOffsets } from '../../shared/task/scenarios/scenario-users.ts'
+import { userOffsets } from '../core/task/scenarios/scenario-users.ts'
 import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import { mentions, scenarioOptions, withoutRunData, type ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'

@@ -1,4 +1,4 @@
-import { applyEnvironment } from '../../shared/environments/apply-environment.ts'
+import { applyEnvironment } from '../core/environments/apply-environment.ts'
 import { valuesOf, type ResolvedEnvironment } from '../../shared/environments/environment.ts'
 import { scriptVariables } from '../../shared/environments/variables.ts'
 import { isSame } from '../../shared/plain-input.ts'

@@ -6,7 +6,7 @@ import type { DataSpec, TaskSpec } from '../../shared/task/task.ts'
 import { RowScanner } from './row-scanner.ts'
 import { RowIndex, type SharedRows } from './row-table.ts'
 import { keepScanned, scanFile, scannedBefore, type ScannedFile } from './scan-file.ts'
-import { uploadsOf } from '../../shared/task/request/uploads.ts'
+import { uploadsOf } from '../core/task/request/uploads.ts'
 import { verifyUploads } from './upload-files.ts'
 
 /**

@@ -3,7 +3,7 @@ import type { Api, Input, TaskRow } from '../../shared/contract/contract.ts'
 import type { ResolvedConflict } from '../../shared/contract/project.ts'
 import { AppError } from '../../shared/errors.ts'
 import { isSame } from '../../shared/plain-input.ts'
-import { isLive } from '../../shared/task/running/transition.ts'
+import { isLive } from '../core/task/running/transition.ts'
 import { maskSpec } from '../../shared/task/secrets/mask-spec.ts'
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import { withStoredSecrets } from '../api/monitor-commands.ts'
@@ -14,7 +14,7 @@ import type { ProjectMemory } from './project-memory.ts'
 import type { FileTask, TaskFolder } from './task-folder.ts'
 import { without } from './task-parts.ts'
 import { fieldsOf, mapParts } from '../../shared/environments/task-urls.ts'
-import { nextName } from '../../shared/task/next-name.ts'
+import { nextName } from '../core/task/next-name.ts'
 
 export interface Folders {
   readonly root: string | null

@@ -1,6 +1,6 @@
-import { editedTask } from '../../shared/task-text/edit-task.ts'
+import { editedTask } from './edit-task.ts'
 import { isSame } from '../../shared/plain-input.ts'
-import { editedText } from '../../shared/task-text/edit-text.ts'
+import { editedText } from './edit-text.ts'
 import { taskYaml } from '../../shared/task-text/task-yaml.ts'
 import { maskProblems } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'

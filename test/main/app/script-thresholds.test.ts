@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { taskOfScript } from '../../../src/main/task-files/scripts/script-task.ts'
-import { RunAggregate } from '../../../src/shared/results/counting/aggregate.ts'
+import { RunAggregate } from '../../../src/main/core/results/counting/aggregate.ts'
 import { compileLoad } from '../../../src/shared/task/load/load.ts'
-import { unsupportedByMaster, unsupportedByWorker } from '../../../src/shared/task/running/unsupported.ts'
+import { unsupportedByMaster, unsupportedByWorker } from '../../../src/main/core/task/running/unsupported.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
-import { mayAbort } from '../../../src/shared/task/thresholds/abort-rules.ts'
+import { mayAbort } from '../../../src/main/core/task/thresholds/abort-rules.ts'
 import { sample, times } from '../../shared/samples.ts'
 
 function specOf(options) {

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import type { AggregateCommit } from '../../../src/main/backend/cluster-state.ts'
-import { decorated } from '../../../src/shared/decorated.ts'
+import { decorated } from '../../../src/main/core/decorated.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
 import { leaveBacklog, responseMsAt } from '../../support/backlog.ts'
 import { until } from '../../support/until.ts'

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { executeOnce } from '../../../src/main/engine/try/try-once.ts'
 import { createPlayer } from '../../../src/main/record/player.ts'
 import { correlateRecording, readRecording, taskOf } from '../../../src/main/record/recorded-task.ts'
-import { applyEnvironment } from '../../../src/shared/environments/apply-environment.ts'
+import { applyEnvironment } from '../../../src/main/core/environments/apply-environment.ts'
 import { startSite } from '../../support/site.ts'
 import { Visitor } from '../../support/visitor.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { addressAt, addressCount, parseAddressRanges } from '../../../src/shared/task/request/address-ranges.ts'
+import { addressAt, addressCount, parseAddressRanges } from '../../../src/main/core/task/request/address-ranges.ts'
 
 test.each([
   ['10.0.0.1, 10.0.0.9', 2n, '10.0.0.1', '10.0.0.9'],

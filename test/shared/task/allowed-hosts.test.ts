@@ -1,7 +1,7 @@
 import { BlockList, isIPv6 } from 'node:net'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { isAllowed, isPrivateTarget, isPrivateAddress } from '../../../src/shared/task/request/allowed-hosts.ts'
+import { isAllowed, isPrivateTarget, isPrivateAddress } from '../../../src/main/core/task/request/allowed-hosts.ts'
 
 const PRIVATE = new BlockList()
 for (const [network, prefix] of [

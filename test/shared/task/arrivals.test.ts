@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { UniformArrivals, PoissonArrivals } from '../../../src/shared/task/load/arrivals.ts'
-import type { ArrivalStream } from '../../../src/shared/task/load/arrivals.ts'
+import { UniformArrivals, PoissonArrivals } from '../../../src/main/core/task/load/arrivals.ts'
+import type { ArrivalStream } from '../../../src/main/core/task/load/arrivals.ts'
 
 function positions(stream: ArrivalStream): number[] {
   const all: number[] = []

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { binomial } from '../../../src/shared/task/load/arrivals.ts'
+import { binomial } from '../../../src/main/core/task/load/arrivals.ts'
 import { randomOf } from '../../main/node/virtual-time.ts'
 
 test.each([

@@ -7,7 +7,7 @@ import {
   withRate,
   type LoadProfile,
 } from '../../../src/shared/task/load/load.ts'
-import { ascending, withOldPiecesMerged } from '../../../src/shared/task/load/merged-profile.ts'
+import { ascending, withOldPiecesMerged } from '../../../src/main/core/task/load/merged-profile.ts'
 import { constant, profiles } from '../../support/profiles.ts'
 
 const HOUR = 3_600_000

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { applyEnvironment } from '../../../src/shared/environments/apply-environment.ts'
-import { parseEnvironments } from '../../../src/shared/environments/environment-schema.ts'
+import { applyEnvironment } from '../../../src/main/core/environments/apply-environment.ts'
+import { parseEnvironments } from '../../../src/main/core/environments/environment-schema.ts'
 import { ENVIRONMENTS_SCHEMA, type ResolvedEnvironment } from '../../../src/shared/environments/environment.ts'
 import { parseWrittenTask } from '../../../src/shared/environments/written-task.ts'
 import { taskCommand } from '../../../src/shared/task/commands/task-command.ts'

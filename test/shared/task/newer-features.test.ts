@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { newerFeatureOf, newerThresholdOf } from '../../../src/shared/task/running/newer-features.ts'
+import { newerFeatureOf, newerThresholdOf } from '../../../src/main/core/task/running/newer-features.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const url = 'http://shop.test/'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { isExempt } from '../../../src/shared/task/request/allowed-hosts.ts'
+import { isExempt } from '../../../src/main/core/task/request/allowed-hosts.ts'
 
 describe('isExempt', () => {
   it.each<[string, string, number, boolean]>([

@@ -6,7 +6,7 @@ import {
   sendingEndMs,
   targetRate,
   type RateBasis,
-} from '../../../src/shared/task/load/run-rates.ts'
+} from '../../../src/main/core/task/load/run-rates.ts'
 
 const load = compileLoad({ rate: 1000, duration: '10s' })
 const basis = (more: Partial<RateBasis>): RateBasis => ({

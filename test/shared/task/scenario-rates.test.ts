@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { rateChangeOf } from '../../../src/shared/task/scenarios/scenario-rates.ts'
+import { rateChangeOf } from '../../../src/main/core/task/scenarios/scenario-rates.ts'
 import { defaultTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
-import { transition } from '../../../src/shared/task/running/transition.ts'
+import { transition } from '../../../src/main/core/task/running/transition.ts'
 import type { LoadSpec, Task, TaskSpec } from '../../../src/shared/task/task.ts'
 
 function specOf(loads: Record<string, LoadSpec>): TaskSpec {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { userOffsets } from '../../../src/shared/task/scenarios/scenario-users.ts'
+import { userOffsets } from '../../../src/main/core/task/scenarios/scenario-users.ts'
 
 const users = (connections: number, duration: string, startAfter = '0s') => ({ connections, duration, startAfter })
 

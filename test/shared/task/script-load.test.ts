@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { taskOfScript } from '../../../src/main/task-files/scripts/script-task.ts'
-import { lastMsOf, MissingUsers } from '../../../src/shared/results/counting/missing-users.ts'
+import { lastMsOf, MissingUsers } from '../../../src/main/core/results/counting/missing-users.ts'
 import { usersAt } from '../../../src/shared/task/load/load.ts'
 import { withoutStartTime } from '../../../src/shared/task/load/script-load.ts'
-import { unsupportedByMaster } from '../../../src/shared/task/running/unsupported.ts'
+import { unsupportedByMaster } from '../../../src/main/core/task/running/unsupported.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { taskLoad } from '../../../src/shared/task/workload/task-load.ts'
 

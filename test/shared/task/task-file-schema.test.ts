@@ -3,7 +3,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseAllDocuments } from 'yaml'
-import { taskFileSchema } from '../../../src/shared/task/schema/task-file-schema.ts'
+import { taskFileSchema } from '../../../src/main/core/task/schema/task-file-schema.ts'
 import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const schema = taskFileSchema()

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { AppError } from '../../../src/shared/errors.ts'
 import { defaultTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
-import { isLive, transition } from '../../../src/shared/task/running/transition.ts'
+import { isLive, transition } from '../../../src/main/core/task/running/transition.ts'
 import type { Task, TaskEvent, TaskReport } from '../../../src/shared/task/task.ts'
 
 const draft: Task = {

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { urlPattern } from '../../../src/shared/task/request/url-pattern.ts'
+import { urlPattern } from '../../../src/main/core/task/request/url-pattern.ts'
 
 describe('urlPattern', () => {
   it.each([

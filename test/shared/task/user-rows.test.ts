@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { partsOf } from '../../../src/shared/task/scenarios/scenario-parts.ts'
+import { partsOf } from '../../../src/main/core/task/scenarios/scenario-parts.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { Task } from '../../../src/shared/task/task.ts'
 import { taskLoad } from '../../../src/shared/task/workload/task-load.ts'

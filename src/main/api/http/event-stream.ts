@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { EventName, Notice } from '../../../shared/contract/contract.ts'
-import { EVENT_NAMES } from '../../../shared/contract/event-names.ts'
+import { EVENT_NAMES } from '../event-names.ts'
 import type { On } from '../events.ts'
 
 /** Number of events kept for clients that reconnect. A client that missed more must reload the state. */

@@ -134,7 +134,7 @@ export class HttpExchange {
       return this.#methodIs('GET') ? this.#server.events.open(this.#request, this.#response) : undefined
     if (name === 'openapi.json') {
       if (!this.#methodIs('GET')) return
-      const { openApi } = await import('../../../shared/contract/contract-schema.ts')
+      const { openApi } = await import('../contract-schema.ts')
       return this.#text(JSON.stringify(openApi()), 'application/json')
     }
     if (!this.#methodIs('POST')) return

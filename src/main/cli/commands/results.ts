@@ -7,7 +7,7 @@ import { comparisonText as comparisonWords } from '../../../shared/locales/compa
 import { wordsIn } from '../../../shared/locales/words.ts'
 import { outcomeOf } from '../../../shared/results/verdict/outcome.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import { extensionOf } from '../../../shared/task/request/file-type.ts'
+import { extensionOf } from '../../core/task/request/file-type.ts'
 import { masked } from '../../../shared/task/secrets/mask-spec.ts'
 import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import { exportComparison, exportFormat, exportRun } from '../../report/exports.ts'

@@ -25,7 +25,7 @@ import type { Credential, ValueSources } from './variables.ts'
 import { SignedValues } from './signing.ts'
 import { typeNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { sentLength } from '../transport/common/upload.ts'
-import { uploadsOf } from '../../../shared/task/request/uploads.ts'
+import { uploadsOf } from '../../core/task/request/uploads.ts'
 import { inputError, problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/data.ts'
 

@@ -1,7 +1,7 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import { without } from '../../../shared/cluster/share.ts'
-import { owns } from '../../../shared/cluster/split.ts'
-import { ENDLESS, mergeProgress, progressOf, usersIn, type UserRange } from '../../../shared/cluster/user-progress.ts'
+import { without } from '../../core/cluster/share.ts'
+import { owns } from '../../core/cluster/split.ts'
+import { ENDLESS, mergeProgress, progressOf, usersIn, type UserRange } from '../../core/cluster/user-progress.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
 

@@ -1,6 +1,6 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import { without } from '../../../shared/cluster/share.ts'
-import { userCount } from '../../../shared/cluster/user-progress.ts'
+import { without } from '../../core/cluster/share.ts'
+import { userCount } from '../../core/cluster/user-progress.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import { UserIds } from './virtual-users.ts'
 

@@ -8,11 +8,11 @@ import {
 import { ofEach } from '../../../shared/records.ts'
 import { MASK } from '../../../shared/task/masking.ts'
 import { scenarioName, scenarioOptions } from '../../../shared/task/script.ts'
-import { parseTaggedMetric, type TaggedMetric } from '../../../shared/task/thresholds/tagged-metric.ts'
+import { parseTaggedMetric, type TaggedMetric } from '../../core/task/thresholds/tagged-metric.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import type { ScriptMetric, ScriptTags } from '../../script/host.ts'
-import { writtenThresholds } from '../../../shared/task/thresholds/written-thresholds.ts'
+import { writtenThresholds } from '../../core/task/thresholds/written-thresholds.ts'
 
 /** These are always measured, also without a threshold. */
 const KNOWN = new Set([FAILED_REQUESTS, ITERATION_DURATION, 'vus', 'vus_max'])

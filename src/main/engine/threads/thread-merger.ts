@@ -1,4 +1,4 @@
-import { mergeProgress } from '../../../shared/cluster/user-progress.ts'
+import { mergeProgress } from '../../core/cluster/user-progress.ts'
 import type { AppError } from '../../../shared/errors.ts'
 import { Histogram } from '../../../shared/results/histogram.ts'
 import type {

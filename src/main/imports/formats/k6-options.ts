@@ -9,8 +9,8 @@ import { formatThreshold } from '../../../shared/task/thresholds/threshold.ts'
 import { list, number, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { k6Duration } from '../../../shared/task/k6-duration.ts'
-import { scriptThresholds } from '../../../shared/task/thresholds/written-thresholds.ts'
-import { rulesIn } from '../../../shared/task/thresholds/abort-rules.ts'
+import { scriptThresholds } from '../../core/task/thresholds/written-thresholds.ts'
+import { rulesIn } from '../../core/task/thresholds/abort-rules.ts'
 
 /** Converts k6 options, from a script or from JSON, to the load, thresholds and connection settings of a task. */
 

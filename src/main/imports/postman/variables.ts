@@ -1,4 +1,4 @@
-import { javaScriptText } from '../../../shared/javascript-text.ts'
+import { javaScriptText } from '../../core/javascript-text.ts'
 import { MASK, maskNamed } from '../../../shared/task/masking.ts'
 import { columnsOf } from '../common/data-sets.ts'
 import { list, literally, record, text } from '../common/foreign.ts'

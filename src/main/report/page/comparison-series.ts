@@ -2,7 +2,7 @@ import { RUN_COLOURS, RUN_LETTERS } from '../../../shared/compare/run-colours.ts
 import type { ComparedSeries } from '../../../shared/compare/series.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
-import { meanAndMax, seriesRows, type SeriesRow } from '../../../shared/charts/series-rows.ts'
+import { meanAndMax, seriesRows, type SeriesRow } from './series-rows.ts'
 import { overlayPlot } from './comparison-charts.ts'
 import type { ComparisonData } from './comparison-data.ts'
 import { card, html, table, type Markup } from './markup.ts'

@@ -1,5 +1,5 @@
 import { write } from '../../../shared/messages/message.ts'
-import { chartsOfFinding } from '../../../shared/charts/series-rows.ts'
+import { chartsOfFinding } from './series-rows.ts'
 import { card, html, type Markup } from './markup.ts'
 import { chartId, targetCharts } from './monitored.ts'
 import type { ReportView } from './view.ts'

@@ -1,7 +1,7 @@
 import { TIME_INSET, xWithin } from '../../../shared/charts/plot-box.ts'
 import type { SeriesChart } from '../../../shared/charts/series-charts.ts'
 import { count } from '../../../shared/format.ts'
-import { chartsOfFinding, evidenceFirst, seriesRows } from '../../../shared/charts/series-rows.ts'
+import { chartsOfFinding, evidenceFirst, seriesRows } from './series-rows.ts'
 import { seriesSource, seriesValue } from '../../../shared/results/views/series-text.ts'
 import { html, table, type Markup } from './markup.ts'
 import { rangeAt } from './monitored-data.ts'

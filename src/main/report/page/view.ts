@@ -5,15 +5,15 @@ import { flagsOf, type Flag } from '../../../shared/charts/flag-marks.ts'
 import { latencyScale, type LatencyScale } from '../../../shared/charts/latency-scale.ts'
 import { chartText } from '../../../shared/locales/charts.ts'
 import { comparisonText } from '../../../shared/locales/comparison.ts'
-import { reportText } from '../../../shared/locales/report.ts'
+import { reportText } from '../locales/report.ts'
 import { runText } from '../../../shared/locales/run.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { wordsIn, type Words } from '../../../shared/locales/words.ts'
 import type { ChartPoint, Point, Summary } from '../../../shared/results/summary.ts'
 import { latencyThresholds } from '../../../shared/results/views/labels.ts'
 import { secondsIn, type ReportData } from './data.ts'
-import { overviewText } from '../../../shared/locales/overview.ts'
-import { targetReportText } from '../../../shared/locales/target-report.ts'
+import { overviewText } from '../locales/overview.ts'
+import { targetReportText } from '../locales/target-report.ts'
 
 /** Everything that is needed to render a report in one language. */
 export interface ReportView {

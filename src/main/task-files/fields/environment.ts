@@ -1,4 +1,4 @@
-import { withServers } from '../../../shared/environments/apply-environment.ts'
+import { withServers } from '../../core/environments/apply-environment.ts'
 import { valuesOf, type ResolvedEnvironment } from '../../../shared/environments/environment.ts'
 import { fillHosts } from '../../../shared/environments/host-variables.ts'
 import { serverText } from '../../../shared/environments/servers.ts'

@@ -9,7 +9,7 @@ import type { InspectedScript } from '../../engine/script/call-script.ts'
 import { initLimitMs, tookTooLong } from '../../engine/init-limit.ts'
 import { limitWork } from '../../system/work-clock.ts'
 import { shareCompiled, type CompiledMessage } from '../../engine/share-compiled.ts'
-import type { LogLevel } from '../../../shared/contract/script-log.ts'
+import type { LogLevel } from '../../core/script-log.ts'
 
 /** How often the time limit is checked, ms. */
 const CHECK_MS = 50

@@ -10,7 +10,7 @@ import { ImportNotes } from '../../imports/common/notes.ts'
 import { isSet, k6Load, k6Tags, k6Thresholds, k6Transport, noteThresholds } from '../../imports/formats/k6-options.ts'
 import type { ReadScript } from './read-script.ts'
 import { lineFinder, optionProblems } from './script-options.ts'
-import { divideThresholds, joinThresholds } from '../../../shared/task/thresholds/scenario-thresholds.ts'
+import { divideThresholds, joinThresholds } from '../../core/task/thresholds/scenario-thresholds.ts'
 import { k6Duration } from '../../../shared/task/k6-duration.ts'
 import { K6_OPTION_NAMES } from '../../../shared/task/k6-option-names.ts'
 

@@ -5,7 +5,7 @@ import { ExchangeDetails } from '../../../../src/main/engine/transport/common/ex
 import { Tracer, traceIn } from '../../../../src/main/engine/transport/common/traceparent.ts'
 import { Http1Parser, type ParserHandler } from '../../../../src/main/engine/transport/http1/http1-parser.ts'
 import { bytesToJson } from '../../../../src/shared/base64.ts'
-import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
+import { RunAggregate } from '../../../../src/main/core/results/counting/aggregate.ts'
 import { timingsIn, timingsOfPoint } from '../../../../src/shared/results/counting/server-timings.ts'
 import { traceUrl } from '../../../../src/shared/results/views/tracing-tables.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'

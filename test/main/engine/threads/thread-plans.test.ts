@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { keepingUsers, threadPlans, threadsFor, warmConnections } from '../../../../src/main/engine/thread-plans.ts'
 import type { EnginePlan } from '../../../../src/main/engine/plan.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
-import { measure } from '../../../../src/shared/cluster/split.ts'
+import { measure } from '../../../../src/main/core/cluster/split.ts'
 import type { LoadSpec, TaskSpec } from '../../../../src/shared/task/task.ts'
 
 const planOf = (load: LoadSpec, threads = 0): EnginePlan => ({

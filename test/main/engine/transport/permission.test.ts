@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import { isPrivateTarget } from '../../../../src/shared/task/request/allowed-hosts.ts'
+import { isPrivateTarget } from '../../../../src/main/core/task/request/allowed-hosts.ts'
 import { checkPermission, hostForbidden } from '../../../../src/main/engine/transport/common/permission.ts'
 import { Resolver } from '../../../../src/main/engine/transport/common/resolver.ts'
 import { TIMEOUT } from '../../../support/until.ts'

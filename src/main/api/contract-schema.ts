@@ -1,0 +1,353 @@
+import { msg } from '../../shared/messages/en/api.ts'
+import { z } from 'zod'
+import { AppError, inputError } from '../../shared/errors.ts'
+import { MAX_OF_DATA_FILE } from '../../shared/imports/data-files.ts'
+import { plainInput } from '../../shared/plain-input.ts'
+import { priority, redisTest, settingsChange } from './settings-schema.ts'
+import { field, readRate } from '../../shared/task/schema/task-fields.ts'
+import { toProblems } from '../../shared/task/schema/task-problems.ts'
+import { taskSchema } from '../../shared/task/schema/task-schema.ts'
+import { EXPORT_FORMATS, IMPORT_FORMATS } from '../../shared/contract/contract.ts'
+import type { CommandName, Input } from '../../shared/contract/contract.ts'
+import { VALUE_CHOICES } from '../../shared/contract/recording.ts'
+import { OUTCOMES } from '../../shared/results/ending.ts'
+import { environmentName, environmentSchema } from '../core/environments/environment-schema.ts'
+
+/**
+ * Schemas for the input of commands, from which the OpenAPI document is also generated. For a task spec they check only
+ * that it is present, because `parseTaskSpec` validates it with more helpful messages.
+ */
+
+/** Limit for imported text, in characters. Recordings are large. */
+const MAX_IMPORT = 33_554_432
+const MAX_ENVIRONMENT = 4_194_304
+/** Limit for a recording with responses, in characters. */
+const MAX_RECORDING = 67_108_864
+/** Limit for one .proto file, in characters. */
+const MAX_PROTO = 4 * 1024 * 1024
+const MAX_SELECTED = 1000
+/** Limit for an exported run, in characters; enough for a run of a day. */
+const MAX_BUNDLE = 268_435_456
+const MAX_LISTED = 1000
+/** Limit for the name of a scenario or a user, in characters. */
+const MAX_NAME = 200
+const MAX_URL = 8192
+/** Limit for the name of a task, in characters. */
+const MAX_TASK_NAME = 200
+/** Limit for the runs of a trend. */
+const MAX_TREND = 200
+
+const empty = z.strictObject({})
+const tagsSchema = z
+  .record(z.string().min(1).max(100), z.string().max(200))
+  .refine((tags) => Object.keys(tags).length <= 50, { params: { message: msg('input.tooManyTags') } })
+const ID = /^[\w.:-]{1,128}$/
+const idText = z
+  .string()
+  .meta({ pattern: ID.source })
+  .refine((text) => ID.test(text), { params: { hint: msg('input.idExample') } })
+const byId = z.strictObject({ id: idText })
+const instant = z.number().min(0)
+const spec = z
+  .unknown()
+  .refine((value) => value !== undefined, {
+    params: { message: msg('input.taskMissing'), hint: msg('input.taskExample') },
+  })
+
+const perSecond = field((value, refuse) => readRate(value, refuse), {
+  type: ['number', 'string'],
+  description: 'Iterations per second of all nodes together.',
+})
+
+const environment = environmentName.meta({ description: 'Name of the environment to apply.' }).optional()
+const environmentOfRuns = z.string().max(MAX_NAME).meta({ description: 'Empty: runs without one.' }).optional()
+
+export const inputSchemas = {
+  'app.capabilities': empty,
+  'task.list': empty,
+  'task.get': byId,
+  'task.create': z.strictObject({ spec }),
+  'task.update': z.strictObject({ id: idText, spec }),
+  'task.clone': byId,
+  'task.delete': byId,
+  'task.restore': byId,
+  'task.start': z.strictObject({ id: idText, environment }),
+  'task.stop': byId,
+  'task.setRate': z.strictObject({
+    id: idText,
+    rate: perSecond,
+    scenario: z
+      .string()
+      .max(MAX_NAME)
+      .meta({ description: 'Change only this scenario. Without it, all scenarios keep their present proportion.' })
+      .optional(),
+  }),
+  'task.tryOnce': z.strictObject({
+    spec,
+    environment,
+    id: idText.optional(),
+    scenario: z.string().max(MAX_NAME).meta({ description: 'The scenario to try. Default: the first.' }).optional(),
+    allow: z
+      .array(z.string().max(MAX_NAME))
+      .max(100)
+      .meta({ description: 'Public hosts that are allowed for this request only.' })
+      .optional(),
+  }),
+  'monitor.test': z.strictObject({
+    monitor: z.unknown().meta({ description: 'One of the monitors of a task.' }),
+    vars: z.record(z.string(), z.string()).optional(),
+    env: z.record(z.string(), z.string()).optional(),
+    environment,
+    id: idText.optional(),
+    allow: z.array(z.string().max(MAX_NAME)).max(100).optional(),
+  }),
+  'run.list': z.strictObject({
+    taskId: idText.optional(),
+    taskName: z.string().max(MAX_TASK_NAME).optional(),
+    limit: z.int().min(1).max(MAX_LISTED).optional(),
+    before: instant.optional(),
+    from: instant.optional(),
+    verdict: z.enum(['passed', 'failed', 'no-thresholds', 'not-trustworthy']).optional(),
+    outcome: z.enum(OUTCOMES).optional(),
+    text: z.string().max(200).optional(),
+    tag: z.string().max(200).optional(),
+    baseline: z.boolean().optional(),
+    environment: environmentOfRuns,
+    live: z.boolean().optional(),
+  }),
+  'run.get': byId,
+  'run.points': z.strictObject({
+    id: idText,
+    afterMs: instant.optional(),
+    limit: z.int().min(1).max(86_400).meta({ description: 'The most seconds to return. Default: all.' }).optional(),
+  }),
+  'run.summary': byId,
+  'run.export': byId,
+  'run.import': z.strictObject({ text: z.string().max(MAX_BUNDLE) }),
+  'run.delete': byId,
+  'run.report': z.strictObject({
+    id: idText,
+    format: z.enum(EXPORT_FORMATS).optional(),
+    language: z.enum(['en', 'zh-CN']).optional(),
+  }),
+  'run.compare': z.strictObject({ ids: z.array(idText).min(2).max(4) }),
+  'run.trend': z.strictObject({
+    taskId: idText.optional(),
+    taskName: z.string().max(MAX_TASK_NAME).optional(),
+    environment: environmentOfRuns,
+    limit: z.int().min(1).max(MAX_TREND).optional(),
+  }),
+  'run.compareReport': z.strictObject({
+    ids: z.array(idText).min(2).max(4),
+    language: z.enum(['en', 'zh-CN']).optional(),
+  }),
+  'run.setBaseline': z.strictObject({ id: idText, on: z.boolean().optional() }),
+  'run.annotate': z.strictObject({
+    id: idText,
+    note: z.string().max(2000).optional(),
+    tags: tagsSchema.optional(),
+    pinned: z.boolean().optional(),
+  }),
+  'run.stopAll': empty,
+  'environment.list': empty,
+  'environment.save': z.strictObject({
+    environment: environmentSchema,
+    replaces: environmentSchema.optional(),
+    secretValues: z.record(z.string(), z.string().max(65_536)).optional(),
+  }),
+  'environment.delete': z.strictObject({ name: environmentName }),
+  'environment.import': z.strictObject({ text: z.string().max(MAX_ENVIRONMENT) }),
+  'share.list': empty,
+  'share.create': z.strictObject({ ids: z.array(idText).min(1).max(4) }),
+  'share.revoke': z.strictObject({ ids: z.array(idText).min(1).max(4) }),
+  'node.list': empty,
+  'node.drain': byId,
+  'node.resume': byId,
+  'node.setPriority': z.strictObject({ id: idText, priority }),
+  'node.makeMaster': z.strictObject({ id: idText, reason: z.string().max(200).optional() }),
+  'node.markLost': byId,
+  'cluster.get': empty,
+  'cluster.changeOver': empty,
+  'cluster.elections': empty,
+  'import.parse': z.strictObject({
+    format: z.enum([...IMPORT_FORMATS, 'auto']),
+    text: z.string().max(MAX_IMPORT),
+    server: z.string().max(2000).optional(),
+    select: z.array(z.string().max(2000)).max(MAX_SELECTED).optional(),
+    thinkTime: z.boolean().optional(),
+    environments: z.array(z.string().max(MAX_ENVIRONMENT)).max(20).optional(),
+    environment: z.string().max(200).optional(),
+    dataFiles: z
+      .array(z.strictObject({ name: z.string().max(1000), text: z.string().max(MAX_OF_DATA_FILE) }))
+      .max(20)
+      .optional(),
+    path: z.string().max(MAX_URL).optional(),
+  }),
+  'import.script': z.strictObject({
+    script: z.strictObject({
+      file: z.string().min(1).max(1000),
+      modules: z.record(z.string(), z.string()),
+      files: z.record(z.string(), z.string()).optional(),
+      env: z.record(z.string(), z.string()).optional(),
+      scenario: z.string().max(1000).optional(),
+    }),
+    id: idText.optional(),
+    path: z.string().max(MAX_URL).optional(),
+  }),
+  'proto.read': z.strictObject({
+    files: z
+      .array(z.strictObject({ name: z.string().min(1).max(1000), text: z.string().max(MAX_PROTO) }))
+      .min(1)
+      .max(200),
+  }),
+  'capacity.start': z.strictObject({
+    id: idText,
+    environment,
+    fromRate: perSecond.optional(),
+    ceiling: perSecond.optional(),
+    holdMs: z.int().min(1000).max(3_600_000).optional(),
+  }),
+  'capacity.stop': byId,
+  'capacity.list': empty,
+  'record.start': z.strictObject({ url: z.string().max(MAX_URL), insecure: z.boolean().optional() }),
+  'record.read': z.strictObject({ text: z.string().max(MAX_RECORDING), insecure: z.boolean().optional() }),
+  'record.get': empty,
+  'record.stop': empty,
+  'record.correlate': z.strictObject({
+    user: z.strictObject({ name: z.string().max(MAX_NAME), password: z.string().max(MAX_NAME) }).optional(),
+    thinkTime: z.boolean().optional(),
+  }),
+  'record.choose': z.strictObject({ id: idText, as: z.enum(VALUE_CHOICES) }),
+  'record.check': z.strictObject({ id: idText, isOn: z.boolean() }),
+  'record.accounts': z.strictObject({ text: z.string().max(2 ** 20) }),
+  'record.save': empty,
+  'record.close': empty,
+  'project.get': empty,
+  'project.preview': empty,
+  'project.open': empty,
+  'project.close': empty,
+  'project.save': z.strictObject({ id: idText, version: z.string().max(MAX_NAME), spec }),
+  'project.saveText': z.strictObject({
+    id: idText,
+    version: z.string().max(MAX_NAME),
+    text: z.string().max(MAX_IMPORT),
+  }),
+  'project.resolve': z.strictObject({ id: idText, spec, keep: z.enum(['file', 'edit']) }),
+  'project.move': byId,
+  'settings.get': empty,
+  'settings.set': settingsChange,
+  'settings.testRedis': redisTest,
+  'demo.target': empty,
+} satisfies Record<CommandName, z.ZodType>
+
+/**
+ * Validates the input of a command; missing input counts as `{}`. Throws AppError `bad-input` with all problems, or
+ * `not-found` for an unknown command.
+ */
+export function parseInput<C extends CommandName>(command: C, input: unknown): Input<C> {
+  if (!Object.hasOwn(inputSchemas, command))
+    throw new AppError('not-found', msg('input.commandUnknown', { command: JSON.stringify(command) }))
+  const schema: z.ZodObject = inputSchemas[command]
+  const plain = plainInput(input ?? {})
+  if (!plain.ok) throw inputError([plain.problem])
+  const parsed = schema.safeParse(plain.value, { reportInput: true })
+  if (parsed.success) return parsed.data
+  const problems = parsed.error.issues.flatMap((issue) =>
+    toProblems(issue, { '': Object.keys(schema.shape) }, msg('input.ofCommand', { command })),
+  )
+  const [first, ...others] = problems
+  throw first === undefined ? new AppError('bad-input', msg('input.invalid')) : inputError([first, ...others])
+}
+
+/** The HTTP API as an OpenAPI 3.1 document. */
+export function openApi(): object {
+  return {
+    openapi: '3.1.0',
+    info: {
+      title: 'Stampede',
+      version: '1',
+      description:
+        'Every command takes one JSON object and answers with one JSON value. Facts arrive as server-sent events at /api/events.',
+    },
+    security: [{ token: [] }],
+    paths: Object.fromEntries(
+      Object.entries(inputSchemas).map(([command, schema]) => [
+        `/api/${command}`,
+        { post: operation(command, schema) },
+      ]),
+    ),
+    components: {
+      securitySchemes: { token: { type: 'http', scheme: 'bearer' } },
+      schemas: { TaskSpec: jsonSchema(taskSchema), Error: ERROR },
+      responses: {
+        Refusal: { description: 'The command was refused.', content: json({ $ref: '#/components/schemas/Error' }) },
+      },
+    },
+  }
+}
+
+function operation(command: string, schema: z.ZodType): object {
+  const refusal = { $ref: '#/components/responses/Refusal' }
+  return {
+    operationId: command,
+    tags: [command.split('.')[0]],
+    requestBody: { required: true, content: json(withTaskSpec(jsonSchema(schema))) },
+    responses: {
+      200: { description: 'Done.', content: json({}) },
+      400: refusal,
+      401: refusal,
+      404: refusal,
+      409: refusal,
+    },
+  }
+}
+
+function jsonSchema(schema: z.ZodType): Record<string, unknown> {
+  const { $schema: _, ...document } = z.toJSONSchema(schema, { io: 'input' })
+  return document
+}
+
+/** Refers to the common schema of tasks instead of repeating it. */
+function withTaskSpec(document: Record<string, unknown>): Record<string, unknown> {
+  const properties = document['properties'] as Record<string, unknown> | undefined
+  if (properties?.['spec'] === undefined) return document
+  const required = new Set([...((document['required'] as string[] | undefined) ?? []), 'spec'])
+  return {
+    ...document,
+    properties: { ...properties, spec: { $ref: '#/components/schemas/TaskSpec' } },
+    required: [...required],
+  }
+}
+
+function json(schema: object): object {
+  return { 'application/json': { schema } }
+}
+
+const MESSAGES = {
+  type: 'object',
+  description: 'Translatable form of the texts in this object: for each field, the key of the message and its values.',
+} as const
+
+const ERROR = {
+  type: 'object',
+  required: ['code', 'message'],
+  properties: {
+    code: { type: 'string' },
+    message: { type: 'string', description: 'What is wrong.' },
+    hint: { type: 'string', description: 'How to correct it.' },
+    messages: MESSAGES,
+    problems: {
+      type: 'array',
+      items: {
+        type: 'object',
+        required: ['path', 'message'],
+        properties: {
+          path: { type: 'string' },
+          message: { type: 'string' },
+          hint: { type: 'string' },
+          messages: MESSAGES,
+        },
+      },
+    },
+  },
+}

@@ -1,0 +1,161 @@
+import { count } from '../../../../shared/format.ts'
+import { msg } from '../../../../shared/messages/en/monitored.ts'
+import { Message } from '../../../../shared/messages/message.ts'
+import { exact } from '../../../../shared/quantity.ts'
+import type { MonitorSpec } from '../../../../shared/task/monitor.ts'
+import type { TaskSpec } from '../../../../shared/task/task.ts'
+import { inUnitOf, isAbout, seriesThresholdOf } from '../../../../shared/task/thresholds/series-threshold.ts'
+import { formatThreshold, holds, type SeriesThreshold } from '../../../../shared/task/thresholds/threshold.ts'
+import {
+  MAX_SERIES,
+  type Monitoring,
+  type MonitorReading,
+  type MonitorState,
+  type SeriesInfo,
+} from '../../../../shared/results/monitoring.ts'
+import type { Point } from '../../../../shared/results/summary.ts'
+import { SeriesStatistics, type SavedStatistics } from './series-statistics.ts'
+import { SeriesTable } from './series-table.ts'
+import { intervalOf } from '../../task/monitors/monitor-interval.ts'
+
+interface Watched extends MonitorState {
+  intervalMs: number
+  /** The problem in English. */
+  text?: string
+  /** The closed seconds, and those of them without a reading. */
+  seconds: number
+  missed: number
+  /** How many series of its latest reading are not stored, and the thresholds that limit some of them. */
+  omitted: { series: number; thresholds: string[] }
+}
+
+export interface SavedMonitored {
+  series: SeriesInfo[]
+  monitors: Watched[]
+  statistics: SavedStatistics
+}
+
+/** A reading that is taken this soon after a second describes that second more than the next one, ms. */
+const AFTER_SECOND_MS = 500
+/** The next reading may be this late without causing a gap, ms. */
+const JITTER_MS = 250
+/** Limit for the readings of a monitor that wait for their seconds, as during an outage of Redis. */
+const MAX_WAITING = 600
+/** Until a monitor has been read this often, the shares of the series may still change. */
+const SETTLED_READS = 3
+/** Gaps give a warning if they are longer than both of these. */
+const TOLERATED = { seconds: 3, share: 0.25 }
+const DIGITS = 6
+
+/**
+ * What the monitors of a run have seen. A second never waits for a monitor: it gets the latest reading that has arrived
+ * when it is closed, unless that is older than the monitor's interval.
+ */
+export class MonitoredSeries {
+  readonly #thresholds: SeriesThreshold[]
+  readonly #monitors: Watched[]
+  readonly #table: SeriesTable
+  readonly #statistics: SeriesStatistics
+  readonly #waiting = new Map<Watched, { atMs: number; values: [index: number, value: number][] }[]>()
+
+  constructor({ monitors = [], thresholds }: Pick<TaskSpec, 'monitors' | 'thresholds'>, saved?: SavedMonitored) {
+    this.#thresholds = thresholds.flatMap((text) => seriesThresholdOf(text) ?? [])
+    this.#monitors = saved?.monitors ?? monitors.map(unread)
+    this.#table = new SeriesTable(monitors, this.#thresholds, saved?.series ?? [])
+    this.#statistics = new SeriesStatistics(saved?.statistics)
+  }
+
+  /** @param atMs when it was taken, ms of the run. */
+  add({ monitor: name, values, recognized, failed, problem, text }: MonitorReading, atMs: number): void {
+    const monitor = this.#monitors.find((one) => one.name === name)
+    if (monitor === undefined) return
+    const offered = values.map(({ value, ...info }) => ({ info: { monitor: name, ...info }, value: rounded(value) }))
+    const omitted = this.#table.add(name, offered)
+    const affected = this.#thresholds.filter((threshold) => omitted.some((info) => isAbout(threshold, info)))
+    monitor.reads++
+    if (failed) monitor.failedReads++
+    else monitor.omitted = { series: omitted.length, thresholds: affected.map(formatThreshold) }
+    monitor.recognized = [...new Set([...monitor.recognized, ...recognized])]
+    if (problem !== undefined && monitor.problem === undefined) Object.assign(monitor, { problem, text })
+    const stored = offered.flatMap(({ info, value }): [number, number][] => {
+      const index = this.#table.indexOf(info)
+      return index === undefined || value === null ? [] : [[index, value]]
+    })
+    this.#waiting.set(monitor, [...(this.#waiting.get(monitor) ?? []), { atMs, values: stored }].slice(-MAX_WAITING))
+  }
+
+  /** Returns the values of a second, and counts them for the thresholds. Seconds must be closed in order. */
+  closeSecond({ atMs: endMs, warmup }: Pick<Point, 'atMs' | 'warmup'>): Pick<Point, 'monitored'> {
+    const values = this.#monitors.flatMap((monitor) => {
+      const readings = this.#waiting.get(monitor) ?? []
+      const latest = readings.findLastIndex(({ atMs }) => atMs < endMs + AFTER_SECOND_MS)
+      readings.splice(0, Math.max(0, latest))
+      monitor.seconds++
+      if (latest >= 0 && endMs - readings[0]!.atMs < monitor.intervalMs + JITTER_MS) return readings[0]!.values
+      monitor.missed++
+      return []
+    })
+    if (values.length === 0) return {}
+    const { series } = this.#table
+    const monitored = series.map((): number | null => null)
+    for (const [index, value] of values) {
+      monitored[index] = value
+      if (!warmup && this.#thresholds.some((threshold) => isAbout(threshold, series[index]!)))
+        this.#statistics.record(index, value)
+    }
+    return { monitored }
+  }
+
+  /** The worst value among the series of a threshold, in the unit of its limit. Null if it is not known. */
+  figureOf(threshold: SeriesThreshold): number | null {
+    const { statistic, operator, limit } = threshold
+    const values = this.#table.series.flatMap((info, index) =>
+      isAbout(threshold, info) ? (this.#statistics.of(index, statistic) ?? []) : [],
+    )
+    if (values.length === 0) return null
+    const worst = exact(inUnitOf(threshold, operator.startsWith('<') ? Math.max(...values) : Math.min(...values)))
+    // A series that was left out may be worse.
+    const isPartial = this.#monitors.some(({ omitted }) => omitted.thresholds.includes(formatThreshold(threshold)))
+    return isPartial && holds(worst, operator, limit) ? null : worst
+  }
+
+  monitoring(ended: boolean): Monitoring {
+    const monitors = this.#monitors.map((monitor) => {
+      const { name, recognized, reads, failedReads, intervalMs } = monitor
+      const problem = problemOf(monitor, ended)
+      return { name, recognized, reads, failedReads, intervalMs, ...(problem === null ? {} : { problem }) }
+    })
+    return { series: [...this.#table.series], monitors }
+  }
+
+  /** For the end of the run: at most one for each monitor. */
+  problems(): Message[] {
+    return this.#monitors.flatMap((monitor) => problemOf(monitor, true) ?? [])
+  }
+
+  save(): SavedMonitored {
+    return { series: this.#table.series, monitors: this.#monitors, statistics: this.#statistics.save() }
+  }
+}
+
+function unread(spec: MonitorSpec): Watched {
+  const { name } = spec
+  const intervalMs = intervalOf(spec)
+  const omitted = { series: 0, thresholds: [] }
+  return { name, intervalMs, recognized: [], reads: 0, failedReads: 0, seconds: 0, missed: 0, omitted }
+}
+
+function problemOf({ name, problem, text, reads, seconds, missed, omitted }: Watched, ended: boolean): Message | null {
+  if (problem !== undefined) return new Message(problem, text ?? problem.key)
+  if (!ended && reads < SETTLED_READS) return null
+  if (reads === 0) return msg('monitored.noAnswer', { name })
+  if (omitted.series > 0) return msg('monitored.tooMany', { name, most: MAX_SERIES, n: count(omitted.series) })
+  const hasGaps = ended && missed > Math.max(TOLERATED.seconds, TOLERATED.share * seconds)
+  return hasGaps ? msg('monitored.gaps', { name, missed: count(missed), seconds: count(seconds) }) : null
+}
+
+/** Values are stored as JSON for every second, so fractions are shortened. */
+function rounded(value: number | null): number | null {
+  if (value === null || !Number.isFinite(value)) return null
+  return Number.isInteger(value) ? value : Number(value.toPrecision(DIGITS))
+}

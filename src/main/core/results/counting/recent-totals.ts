@@ -1,0 +1,49 @@
+import type { RunTotals } from '../../../../shared/results/run.ts'
+import { roundedRate } from '../../../../shared/format.ts'
+import { Histogram, readCells, type Cells } from '../../../../shared/results/histogram.ts'
+import { timesOf, type MergedSecond } from './open-second.ts'
+import type { Point } from '../../../../shared/results/summary.ts'
+import { answeredInAll } from '../../../../shared/results/counting/answers.ts'
+
+/** Results of a few closed seconds: counts are added, histograms merged. `open`: the run has a target rate. */
+export function recentTotals(seconds: readonly MergedSecond[], open: boolean): RunTotals {
+  const sum = (of: (point: Point) => number): number => seconds.reduce((total, { point }) => total + of(point), 0)
+  const perSecond = (n: number): number => roundedRate(n / Math.max(1, seconds.length))
+  const completed = sum((point) => point.completed)
+  const failed = sum((point) => point.failed)
+  return {
+    targetRate: open ? perSecond(sum((point) => point.target)) : null,
+    achievedRate: perSecond(answeredInAll(seconds.map(({ point }) => point))),
+    ...(seconds.every(({ point }) => point.requests === undefined)
+      ? {}
+      : { requestRate: perSecond(sum((point) => point.requests ?? 0)) }),
+    planned: sum((point) => point.planned),
+    started: sum((point) => point.started),
+    completed,
+    failed,
+    dropped: sum((point) => point.dropped),
+    errorRate: completed === 0 ? null : failed / completed,
+    ...timesOf(merged(seconds, 'response'), merged(seconds, 'service'), merged(seconds, 'lag')),
+    inFlight: seconds.at(-1)?.point.inFlight ?? 0,
+    bytesReceived: sum((point) => point.bytesReceived),
+  }
+}
+
+/** Reused, because creating a histogram takes longer than filling it. */
+const recent = { response: new Histogram(), service: new Histogram(), lag: new Histogram() }
+
+function merged(seconds: readonly MergedSecond[], name: keyof typeof recent): Histogram {
+  const histogram = recent[name]
+  histogram.clear()
+  for (const second of seconds) histogram.mergeCells(cellsOf(second[name]))
+  return histogram
+}
+
+/** Caches decoded histograms, because each second is merged several times and decoding is slower than merging. */
+const decoded = new WeakMap<Uint8Array, Cells>()
+
+function cellsOf(bytes: Uint8Array): Cells {
+  const cells = decoded.get(bytes) ?? readCells(bytes)
+  decoded.set(bytes, cells)
+  return cells
+}

@@ -1,0 +1,186 @@
+import { roundedFigure, statMs } from '../../../../shared/results/counting/figures.ts'
+import type { RunEvent, ThresholdResult } from '../../../../shared/results/summary.ts'
+import type { TallyTotal } from '../../../../shared/results/counting/tally-total.ts'
+import {
+  failsOnlyAtEnd,
+  holdsUnmeasured,
+  formatPlainThreshold,
+  formatThreshold,
+  judge,
+  type StepFigures,
+  type Threshold,
+  type MetricFigures,
+  type ThresholdFigures,
+} from '../../../../shared/task/thresholds/threshold.ts'
+import { FAILED_REQUESTS } from '../../../../shared/task/thresholds/k6-metrics.ts'
+import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
+import { ITERATION_DURATION } from '../../../../shared/results/counting/iterations.ts'
+import { metricFigures } from './metric-results.ts'
+import { NO_STEP, placeOfPart, type MeasuredPart } from '../../../../shared/results/counting/measured-parts.ts'
+import type { StepTotal } from '../../../../shared/results/counting/step-total.ts'
+import { statusFigures } from '../../../../shared/results/counting/status-results.ts'
+import { isIncomplete } from '../../../../shared/results/counting/unreported.ts'
+import { streamFigures } from '../../../../shared/results/counting/stream-total.ts'
+
+interface Watched {
+  threshold: Threshold
+  expression: string
+  failingSinceMs: number | null
+}
+
+/**
+ * Evaluates the thresholds of a run after each closed second, on the whole run so far, and remembers since when each
+ * one has been failing.
+ */
+export class ThresholdWatch {
+  readonly #watched: Watched[]
+  readonly #isScript: boolean
+
+  /** @param expressions from a validated task. Throws for an invalid one. */
+  constructor(
+    expressions: readonly string[],
+    { isScript = false, failingSinceMs = [] }: { isScript?: boolean; failingSinceMs?: readonly (number | null)[] } = {},
+  ) {
+    this.#isScript = isScript
+    this.#watched = expressions.map((text, i) => watched(text, failingSinceMs[i] ?? null))
+  }
+
+  /**
+   * Returns an event for each threshold that started to fail or recovered. A threshold without a value keeps its state,
+   * and one that can fail only at the end causes no events.
+   */
+  judge(figures: ThresholdFigures, atMs: number): RunEvent[] {
+    const events: RunEvent[] = []
+    for (const watched of this.#watched) {
+      const { value, unit, ok } = judge(watched.threshold, figures)
+      if (value === null || failsOnlyAtEnd(watched.threshold) || ok === (watched.failingSinceMs === null)) continue
+      watched.failingSinceMs = ok ? null : atMs
+      events.push({
+        atMs,
+        kind: ok ? 'threshold-recovered' : 'threshold-crossed',
+        detail: { expression: watched.expression, value: roundedFigure(value, unit), unit },
+      })
+    }
+    return events
+  }
+
+  /**
+   * Returns the result of each threshold. While the run is going on, a threshold does not fail just because it has no
+   * value yet, or has not reached its minimum yet.
+   * @param without the same figures, with the delay that the generators caused taken out.
+   */
+  results(figures: ThresholdFigures, without: ThresholdFigures, ended: boolean): ThresholdResult[] {
+    return this.#watched.map(({ threshold, expression, failingSinceMs }) => {
+      const { value, unit, ok, incomplete } = judge(threshold, figures)
+      if (incomplete) return { expression, value, unit, ok, failingSinceMs, incomplete }
+      const other = judge(threshold, threshold.metric === 'monitor' ? figures : without)
+      const isPending = !ok && !ended && failsOnlyAtEnd(threshold)
+      const holds =
+        ok || isPending || (value === null && (!ended || (this.#isScript && holdsUnmeasured(threshold, figures))))
+      return {
+        expression: withUnit(threshold, expression, unit),
+        value: roundedFigure(value, unit),
+        unit,
+        ok: holds,
+        failingSinceMs: holds ? null : failingSinceMs,
+        ...(isPending ? { pending: true as const } : {}),
+        ...(other.ok === ok || isPending ? {} : { withoutDelay: roundedFigure(other.value, unit) }),
+      }
+    })
+  }
+
+  /** Whether at least one threshold is currently failing. */
+  get isFailing(): boolean {
+    return this.#watched.some(({ failingSinceMs }) => failingSinceMs !== null)
+  }
+
+  save(): (number | null)[] {
+    return this.#watched.map(({ failingSinceMs }) => failingSinceMs)
+  }
+}
+
+/** The threshold as it is shown. If its metric is not a time, the limit has no unit: `basket_size: p(95)<300`. */
+export function withUnit(threshold: Threshold, expression: string, unit: ThresholdResult['unit']): string {
+  return 'stat' in threshold && unit === '' ? formatPlainThreshold(threshold) : expression
+}
+
+function watched(text: string, failingSinceMs: number | null): Watched {
+  const parsed = parseThreshold(text)
+  if (!parsed.ok) throw new Error(`threshold of a parsed task: ${parsed.problem.message}`)
+  return { threshold: parsed.threshold, expression: formatThreshold(parsed.threshold), failingSinceMs }
+}
+
+/**
+ * The unrounded values that thresholds are compared with.
+ * @param rates `ofTarget`: null without a target rate. `achieved`: iterations per second. `seconds`: run duration.
+ * @param parts the step or transaction for each element of `steps`.
+ */
+export function figuresOf(
+  { counts, checks, times, steps, metrics, statuses, unreported, unanswered, stream }: TallyTotal,
+  rates: { ofTarget: number | null; achieved: number; seconds?: number; hasSteps?: boolean; isScript?: boolean },
+  parts: readonly MeasuredPart[] = [],
+): ThresholdFigures {
+  const passed = checks.reduce((sum, check) => sum + check.passed, 0)
+  const judged = checks.reduce((sum, check) => sum + check.passed + check.failed, 0)
+  const ofRequests = (): StepTotal[] => steps.filter((_, place) => parts[place]?.transaction !== true)
+  const figures: ThresholdFigures = {
+    responseMs: (stat) => statMs(times.response, stat),
+    serviceMs: (stat) => statMs(times.service, stat),
+    firstByteMs: (stat) => statMs(times.firstByte, stat),
+    lagMs: (stat) => statMs(times.lag, stat),
+    errorRate: counts.completed === 0 ? null : counts.failed / counts.completed,
+    rateOfTarget: rates.ofTarget,
+    checksRate: judged === 0 ? null : passed / judged,
+    iterations: counts.completed,
+    dropped: counts.dropped,
+    requests: counts.requests,
+    ...streamFigures(stream),
+    perSecond(count, of) {
+      const { achieved, seconds = 0, hasSteps = false, isScript = false } = rates
+      if (counts.completed === 0) return null
+      // As in k6, the rates of a script include failures and refer to the whole run.
+      const isOfWholeRun = isScript || of === 'dropped' || of === 'stream' || (of !== 'iterations' && hasSteps)
+      if (isOfWholeRun) return seconds > 0 ? count / seconds : null
+      return (achieved * count) / Math.max(1, counts.completed - (of === 'responses' ? unanswered : 0))
+    },
+    isIncomplete: (threshold) => isIncomplete(threshold, unreported, figures),
+    ofStatus(filter) {
+      const ended = parts.length === 0 ? counts.completed : ofRequests().reduce((sum, step) => sum + step.requests, 0)
+      return statusFigures(filter, times.response, ended, statuses)
+    },
+    ofStep(name) {
+      const place = placeOfPart(parts, name)
+      return place < 0 ? null : stepFigures(steps[place] ?? NO_STEP, parts[place]!)
+    },
+    ofMetric(name) {
+      if (name === FAILED_REQUESTS) return failedRequests(ofRequests())
+      const metric = metrics.get(name)
+      if (metric !== null) return metricFigures(metric, rates.seconds ?? 0)
+      // If every iteration is a single request, its duration is the response time.
+      const isRequest = name === ITERATION_DURATION.name && parts.length === 0 && times.response.count > 0
+      return isRequest ? { unit: 'ms', stat: (stat) => statMs(times.response, stat), figure: () => null } : null
+    },
+  }
+  return figures
+}
+
+function failedRequests(requests: readonly StepTotal[]): MetricFigures | null {
+  const all = requests.reduce((sum, step) => sum + step.requests, 0)
+  const failed = requests.reduce((sum, step) => sum + step.failed, 0)
+  if (all === 0) return null
+  return { unit: '', stat: () => null, figure: (name) => (name === 'rate' ? failed / all : null) }
+}
+
+function stepFigures(
+  { requests, failed, response, service, stream }: StepTotal,
+  { transaction }: MeasuredPart,
+): StepFigures {
+  return {
+    responseMs: (stat) => statMs(response, stat),
+    serviceMs: (stat) => statMs(service, stat),
+    errorRate: requests === 0 ? null : failed / requests,
+    requests,
+    ...streamFigures(stream),
+    ...(transaction ? {} : { ofStatus: (filter: string) => statusFigures(filter, response, requests) }),
+  }
+}

@@ -1,0 +1,41 @@
+import { mostUsers } from '../../task/scenarios/scenario-users.ts'
+import { scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
+import { scenarioOptions } from '../../../../shared/task/script.ts'
+import type { TaskSpec } from '../../../../shared/task/task.ts'
+import type { ThresholdFigures } from '../../../../shared/task/thresholds/threshold.ts'
+import type { Point } from '../../../../shared/results/summary.ts'
+
+/** The gauges of k6: the users in the latest second that had any, and the users that were created. */
+export type UserGauges = Record<'vus' | 'vus_max', number>
+
+/** The gauges before the first second; undefined without a script. */
+export function initialGauges(spec: TaskSpec): UserGauges | undefined {
+  if (spec.script === undefined) return undefined
+  const parts = spec.scenarios === undefined ? [spec] : scenarioTasks(spec).map((scenario) => scenario.spec)
+  const loads = parts.map(({ load, script }) => ({
+    ...load,
+    maxInFlight: Number(scenarioOptions(script!)['preAllocatedVUs']) || 1,
+  }))
+  return { vus: 0, vus_max: mostUsers(loads) }
+}
+
+export function gaugesAfter(gauges: UserGauges, point: Point): UserGauges {
+  const vus = usersIn(point)
+  return vus === 0 ? gauges : { vus, vus_max: Math.max(gauges.vus_max, vus) }
+}
+
+export function usersIn({ inFlight, queued }: Point): number {
+  return inFlight + queued
+}
+
+/** Lets thresholds name the gauges like metrics of the script. */
+export function withGauges(gauges: UserGauges | undefined, figures: ThresholdFigures): ThresholdFigures {
+  if (gauges === undefined) return figures
+  return {
+    ...figures,
+    ofMetric: (name) =>
+      name === 'vus' || name === 'vus_max'
+        ? { unit: '', stat: () => null, figure: (figure) => (figure === 'value' ? gauges[name] : null) }
+        : figures.ofMetric(name),
+  }
+}

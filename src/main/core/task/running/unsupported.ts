@@ -1,0 +1,113 @@
+import { parseCheck } from '../../../../shared/task/expressions/check.ts'
+import { parseExtraction } from '../../../../shared/task/expressions/extraction.ts'
+import { hasVariables, parseTemplate } from '../../../../shared/task/expressions/template-text.ts'
+import { protocolOf } from '../../../../shared/task/protocol.ts'
+import { authTexts } from '../../../../shared/task/request/auth-texts.ts'
+import { contentTypeOf, sentCharset } from '../../../../shared/task/request/charset.ts'
+import { scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
+import type { RequestSpec, StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
+import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
+import { templatesOf } from '../../../../shared/task/workload/template-problems.ts'
+import { unknownField } from './known-fields.ts'
+import { firstOf, newerFeatureOf, newerThresholdOf } from './newer-features.ts'
+import { blocksIn } from '../../../../shared/task/workload/flow.ts'
+import { abortRulesOf } from '../thresholds/abort-rules.ts'
+import { isSecretOfSource } from '../../../../shared/task/secret-sources.ts'
+import { rpsOf, startTimeOf } from '../../../../shared/task/load/script-load.ts'
+import { scenarioOptions } from '../../../../shared/task/script.ts'
+import { withoutMonitors } from '../../../../shared/task/scenarios/without-monitors.ts'
+
+/**
+ * What older nodes of a cluster cannot execute. Before protocol 1.2, a node ignores what it does not know, and so sends
+ * other requests or skips a check without anyone noticing.
+ */
+
+/** A field or expression of the task that a worker with this minor version of the protocol does not know, or null. */
+export function unsupportedByWorker(task: TaskSpec, minor: number): string | null {
+  const spec = withoutMonitors(task)
+  return (
+    (minor < 1 ? newerFeatureOf(spec) : null) ??
+    unknownField(spec, minor) ??
+    (minor < 2 ? firstOf(workloadsOf(spec), newInVersion2) : null) ??
+    null
+  )
+}
+
+/** The same for a master, which also judges the thresholds and divides a task into its scenarios. */
+export function unsupportedByMaster(spec: TaskSpec, minor: number): string | null {
+  const feature = unsupportedByWorker(spec, minor) ?? (minor < 1 ? newerThresholdOf(spec) : null)
+  if (feature !== null || minor >= 2) return feature
+  if (Object.values(spec.scenarios ?? {}).some(({ auth }) => auth === 'none')) return 'auth: none'
+  if (workloadsOf(spec).some((one) => abortRulesOf(one).isDetailed)) return 'abortOnFail, delayAbortEval'
+  if (startTimeOf(spec) !== undefined) return 'startTime'
+  const ofUsers = spec.script && spec.thresholds.find((expression) => /^"vus(_max)?"/.test(expression))
+  return ofUsers ?? thresholdWith(spec, 'status') ?? thresholdWith(spec, 'monitor') ?? null
+}
+
+function workloadsOf(spec: TaskSpec): TaskSpec[] {
+  return [spec, ...scenarioTasks(spec).map((scenario) => scenario.spec)]
+}
+
+function thresholdWith(spec: TaskSpec, kind: 'status' | 'stream' | 'monitor'): string | undefined {
+  return workloadsOf(spec)
+    .flatMap(({ thresholds }) => thresholds)
+    .find((expression) => {
+      const parsed = parseThreshold(expression)
+      return parsed.ok && (kind === 'status' ? parsed.threshold.status !== undefined : parsed.threshold.metric === kind)
+    })
+}
+
+/** New values of fields that protocol 1.1 already has. */
+function newInVersion2(spec: TaskSpec): string | undefined {
+  const { steps = [], data = {}, draw = {} } = spec
+  const requests = [spec, ...steps].map(({ request }) => request)
+  const templates = [...requests.flatMap(templatesOf), ...authTexts(spec.auth)].map(({ text }) => text)
+  if (Object.keys(spec.script?.env ?? {}).some(isSecretOfSource)) return '--secret-source'
+  if (rpsOf(spec.script) !== null) return 'rps'
+  if (spec.script && scenarioOptions(spec.script)['gracefulRampDown'] != null) return 'gracefulRampDown'
+  if (Object.values(data).some(({ mode }) => mode === 'user')) return 'mode: user'
+  if (spec.auth?.type === 'oauth2' && hasVariables(spec.auth.tokenUrl)) return 'tokenUrl: {{…}}'
+  // Older nodes guess the type of an extracted value.
+  if (templates.some((text) => /\{\{\s*json\s+step\./.test(text))) return '{{json step.…}}'
+  if ([...templates, ...Object.values(draw)].some(hasHash)) return '{{sha256 …}}'
+  return (
+    firstOf(steps, newInStep) ??
+    firstOf(requests, newInRequest) ??
+    [spec, ...steps].flatMap(({ checks = [] }) => checks).find(isNewCheck) ??
+    blocksIn(spec.flow)
+      .flatMap((block) => ('if' in block ? [block.if] : []))
+      .find((condition) => !condition.startsWith('step.') || hasVariables(condition)) ??
+    thresholdWith(spec, 'stream')
+  )
+}
+
+function newInStep({ request, extract = {} }: StepSpec): string | undefined {
+  if (protocolOf(request.url) !== 'http') return 'steps: WebSocket'
+  return request.stream === undefined ? Object.values(extract).find(isNewExtraction) : 'steps: stream'
+}
+
+function newInRequest({ expect = '', multipart = [], headers, body, form }: RequestSpec): string | undefined {
+  const charset = (body ?? form) === undefined ? null : sentCharset(contentTypeOf(headers), body)
+  if (charset !== null) return `charset=${charset.encoding}`
+  return [expect, ...multipart.map(({ filename = '' }) => filename)].find(hasVariables)
+}
+
+function isNewCheck(expression: string): boolean {
+  const parsed = parseCheck(expression)
+  if (!parsed.ok || hasVariables(expression)) return true
+  const { check } = parsed
+  return check.subject === 'markup' || (check.subject === 'json' && check.path.query !== undefined)
+}
+
+function isNewExtraction(expression: string): boolean {
+  const parsed = parseExtraction(expression)
+  if (!parsed.ok || hasVariables(expression) || /\b(?:before|after) step\./.test(expression)) return true
+  const { extraction } = parsed
+  if ('which' in extraction && extraction.which === 'all') return true
+  return extraction.source === 'markup' || (extraction.source === 'json' && extraction.path.query !== undefined)
+}
+
+function hasHash(text: string): boolean {
+  const parsed = hasVariables(text) ? parseTemplate(text) : null
+  return parsed?.ok === true && parsed.parts.some((part) => typeof part !== 'string' && 'algorithm' in part)
+}

@@ -1,0 +1,78 @@
+import { defined, isRecord } from '../../shared/records.ts'
+import { defaultMethod } from '../../shared/task/schema/request-schema.ts'
+import type { RequestSpec, TaskSpec } from '../../shared/task/task.ts'
+import { changedText } from './edit-text.ts'
+import { mergeChanges } from '../../shared/task-text/merge-changes.ts'
+import { writtenTask } from '../../shared/task-text/task-yaml.ts'
+import type { TextFormat } from '../../shared/task-text/text-writer.ts'
+import { isSame } from '../../shared/plain-input.ts'
+import { scenariosIn, withSharedFields } from '../../shared/task/schema/scenario-schema.ts'
+import { defaultStepName } from '../../shared/task/schema/step-schema.ts'
+
+type Fields = Record<string, unknown>
+
+/**
+ * Writes the changes of a task into the text of its file, and leaves the rest of the text as it is.
+ * @param before the task that was read from the text.
+ */
+export function editedTask(text: string, format: TextFormat, before: TaskSpec, after: TaskSpec): string {
+  return changedText(text, format, (written) => {
+    const merged = repeatsRequest(written)
+      ? mergeChanges(written, before, after)
+      : mergeChanges(unshared(written as Fields, before, after), writtenTask(before), writtenTask(after))
+    return withImplied(merged as Fields, after)
+  })
+}
+
+/** A task that was exported as JSON repeats its first request in `request`. */
+function repeatsRequest(task: unknown): boolean {
+  if (!isRecord(task)) return false
+  const { request, steps, scenarios } = task
+  return (
+    (request !== undefined && steps !== undefined) ||
+    Object.values(scenarios ?? {}).some(repeatsRequest) ||
+    (scenarios !== undefined && task['load'] !== undefined)
+  )
+}
+
+/** Fields that a file can write once for all scenarios. In a parsed task, each scenario has a copy. */
+const SHARED = ['request', 'steps', 'stepOrder', 'flow', 'cookies', 'pacing', 'relogin'] as const
+
+/** Moves the shared fields into the scenarios, if an edit makes them differ. */
+function unshared(task: Fields, before: TaskSpec, after: TaskSpec): Fields {
+  const scenarios = scenariosIn(task)
+  const shared = SHARED.filter((field) => field in task)
+  const copies = ({ scenarios: all = {} }: TaskSpec): unknown =>
+    Object.fromEntries(Object.entries(all).map(([name, one]) => [name, shared.map((field) => one[field])]))
+  if (scenarios === null || isSame(copies(before), copies(after))) return task
+  const withValues = (fields: Fields, values: Fields): Fields =>
+    defined({ ...fields, ...Object.fromEntries(shared.map((field) => [field, values[field]])) })
+  const separate = scenarios.map(([name, own]) => [name, withValues(own, withSharedFields(task, own))] as const)
+  return { ...withValues(task, {}), scenarios: Object.fromEntries(separate) }
+}
+
+/**
+ * Keeps what follows from the position or from other fields: a step without a name keeps its name when it moves, and a
+ * request without a method keeps its method when it gets a body. Scenarios get the order of the edited task.
+ */
+function withImplied(written: Fields, spec: Partial<Pick<TaskSpec, 'request' | 'steps' | 'scenarios'>>): Fields {
+  const { request, steps, scenarios } = written
+  const task = { ...written }
+  if (isRecord(request) && spec.request !== undefined && spec.scenarios === undefined)
+    task['request'] = withMethod(request, spec.request)
+  if (Array.isArray(steps) && spec.steps !== undefined)
+    task['steps'] = spec.steps.map((step, index) => {
+      const own = withImplied(steps[index] as Fields, step)
+      return 'name' in own || step.name === defaultStepName(index) ? own : { name: step.name, ...own }
+    })
+  if (isRecord(scenarios) && spec.scenarios !== undefined)
+    task['scenarios'] = Object.fromEntries(
+      Object.entries(spec.scenarios).map(([name, one]) => [name, withImplied(scenarios[name] as Fields, one)]),
+    )
+  return task
+}
+
+function withMethod(written: Fields, request: RequestSpec): Fields {
+  const implied = 'bodyFile' in written ? 'POST' : defaultMethod(request)
+  return 'method' in written || request.method === implied ? written : { method: request.method, ...written }
+}

@@ -1,8 +1,0 @@
-import type { RequestSpec, UploadSpec } from '../task.ts'
-
-/** The large files that the request or the steps of a task send. */
-export function uploadsOf(task: { request?: RequestSpec; steps?: readonly { request: RequestSpec }[] }): UploadSpec[] {
-  return [task, ...(task.steps ?? [])]
-    .flatMap(({ request }) => [request, ...(request?.multipart ?? [])])
-    .flatMap((holder) => holder?.upload ?? [])
-}
