@@ -3,7 +3,8 @@ import { join, posix, relative } from 'node:path'
 import { isForeignPlan } from '../../shared/imports/foreign-plan.ts'
 import { isScriptName } from '../../shared/imports/k6-script.ts'
 import { isReallyWithin } from '../script/load/project-folder.ts'
-import { isForeignFolder, readInside, statOf } from './folder-files.ts'
+import { isForeignFolder } from './file-ids.ts'
+import { readInside, statOf } from './folder-files.ts'
 
 /** The files whose names allow a task. Links are not followed. */
 export async function candidatesIn(root: string, folder = ''): Promise<string[]> {

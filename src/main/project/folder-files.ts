@@ -4,6 +4,7 @@ import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/project.ts'
 import { isReallyWithin } from '../script/load/project-folder.ts'
 import { replaceFile } from '../system/replace-file.ts'
+import { isForeignFolder } from './file-ids.ts'
 
 /** All access to the files of a project. `root` is the real path of its folder; other paths are relative to it. */
 
@@ -32,11 +33,6 @@ export function statOf(path: string): fs.Stats | undefined {
 export function stampOf(root: string, path: string): string {
   const stats = statOf(resolve(root, path))
   return stats === undefined ? '' : `${stats.ino} ${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`
-}
-
-/** Folders of other programs, such as `.git`. They contain no tasks, and are never written to. */
-export function isForeignFolder(name: string): boolean {
-  return name.startsWith('.') || name === 'node_modules'
 }
 
 /** Throws AppError `bad-input` for a path that must not be written, or `store-unavailable`. */

@@ -1,21 +1,12 @@
-import { hash } from 'node:crypto'
-import { mkdirSync, readFileSync, realpathSync } from 'node:fs'
+import { mkdirSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { isSame } from '../../shared/plain-input.ts'
 import type { SecretStore } from '../api/parts.ts'
+import { FILE_ID_PREFIX, fileIds, PROJECTS_FILE, readKnownProjects, type KnownProjects } from './file-ids.ts'
 import { writeAtomically } from './folder-files.ts'
 import { NO_SECRETS, type TaskSecrets } from './task-secrets.ts'
 
-const FILE = 'projects.json'
-const PREFIX = 'file-'
-
-const remembered = z.object({
-  /** The folder that the desktop app opens at its start. */
-  open: z.string().nullable(),
-  /** Absolute paths by task id, for tasks that were moved to a folder or renamed. */
-  paths: z.record(z.string(), z.string()),
-})
 const secretsById = z.record(
   z.string(),
   z.object({
@@ -28,8 +19,8 @@ const secretsById = z.record(
 export class ProjectMemory {
   readonly #dataDir: string
   readonly #store: SecretStore
-  #known: z.output<typeof remembered> = { open: null, paths: {} }
-  #ids = new Map<string, string>()
+  #known: KnownProjects = { open: null, folders: [], paths: {} }
+  #idOf = fileIds({})
   #secrets: Record<string, TaskSecrets> = {}
   #root = ''
 
@@ -50,16 +41,13 @@ export class ProjectMemory {
   /** Sets the folder to which paths and secrets belong. */
   async enter(root: string): Promise<void> {
     this.#root = root
+    this.#load()
+    if (!this.#known.folders.includes(root)) this.#change(() => this.#known.folders.push(root))
     this.#secrets = secretsById.catch({}).parse(JSON.parse((await this.#store.get(`project:${root}`)) ?? '{}'))
   }
 
   idOf(path: string): string {
-    let id = join(this.#root, path)
-    if (this.#ids.has(id)) return this.#ids.get(id)!
-    // A renamed file has taken the id of its former path along.
-    do id = PREFIX + hash('sha256', id).slice(0, 20)
-    while (Object.hasOwn(this.#known.paths, id))
-    return id
+    return this.#idOf(join(this.#root, path))
   }
 
   assign(path: string, id: string): void {
@@ -71,7 +59,7 @@ export class ProjectMemory {
 
   /** Whether a task belongs to a file, in whichever folder. The store has only a copy of it. */
   isOfFile(id: string): boolean {
-    return id.startsWith(PREFIX) || Object.hasOwn(this.#known.paths, id)
+    return id.startsWith(FILE_ID_PREFIX) || Object.hasOwn(this.#known.paths, id)
   }
 
   secretsOf(id: string): TaskSecrets {
@@ -87,12 +75,8 @@ export class ProjectMemory {
   }
 
   #load(): void {
-    try {
-      this.#known = remembered.parse(JSON.parse(readFileSync(join(this.#dataDir, FILE), 'utf8')))
-    } catch {
-      // Nothing is remembered yet.
-    }
-    this.#ids = new Map(Object.entries(this.#known.paths).map(([id, path]) => [path, id]))
+    this.#known = readKnownProjects(this.#dataDir)
+    this.#idOf = fileIds(this.#known.paths)
   }
 
   /** Reads the file first, because other processes can use the same data folder. */
@@ -100,7 +84,7 @@ export class ProjectMemory {
     this.#load()
     change()
     mkdirSync(this.#dataDir, { recursive: true })
-    writeAtomically(realpathSync.native(this.#dataDir), FILE, JSON.stringify(this.#known))
+    writeAtomically(realpathSync.native(this.#dataDir), PROJECTS_FILE, JSON.stringify(this.#known))
     this.#load()
   }
 }
