@@ -272,6 +272,29 @@ describe('source code', () => {
     expect(found).toEqual(['shared/results/verdict/older-endings.ts'])
   })
 
+  test('starts and tries only the tasks that one function has prepared', () => {
+    const having = (pattern: RegExp): string[] =>
+      files.filter((path) => pattern.test(readFileSync(join(source, path), 'utf8'))).sort()
+    expect(having(/\bas PreparedTask\b/)).toEqual(['main/task-files/prepare-run.ts'])
+    expect(having(/\{ type: 'start', runId/)).toEqual(['main/api/runner.ts'])
+    const importers = (file: string): string[] =>
+      imports.filter(({ to, typeOnly }) => to === file && !typeOnly).map(({ from }) => from)
+    expect(
+      importers('main/engine/try/try-once.ts').filter((path) => !/^main\/(?:engine|app\/try-)/.test(path)),
+    ).toEqual([])
+    expect(having(/export async function try\w+\(\s*[^,]*: TaskSpec/).filter((path) => partOf(path) === 'app')).toEqual(
+      [],
+    )
+    expect(having(/stderr\.write.*warning/).filter((path) => ['app', 'task-files'].includes(partOf(path)))).toEqual([])
+  })
+
+  test('has in shared only what the screens need too', () => {
+    const reached = new Set(files.filter((path) => ['renderer', 'preload'].includes(partOf(path))))
+    const next = Map.groupBy(imports, ({ from }) => from)
+    for (const path of reached) for (const { to } of next.get(path) ?? []) reached.add(to)
+    expect(files.filter((path) => partOf(path) === 'shared' && !reached.has(path))).toEqual([])
+  })
+
   test('has no import cycles', () => {
     expect(cyclesIn(imports.filter(({ local }) => local))).toEqual([])
   })

@@ -59,10 +59,17 @@ export interface Problem extends Translatable {
   hint?: string
   /** The invalid value. Set only if a screen can offer an action for it, such as allowing a host. */
   value?: string
+  /** For a warning: the run sends another load, or is judged otherwise, than the task says. */
+  changesResult?: true
 }
 
 export function problem(path: string, message: Text, hint?: Text, value?: string): Problem {
   return { path, ...texts({ message, hint }), ...(value === undefined ? {} : { value }) }
+}
+
+/** Marks a warning that makes the headline of the run amber. Others are shown as advice. */
+export function changingResult(warning: Problem): Problem {
+  return { ...warning, changesResult: true }
 }
 
 /** The result of a parser for invalid text. The problem's path is empty, because only the caller knows it. */

@@ -5,7 +5,7 @@ import { capacityCommands } from './capacity.ts'
 import { clusterCommands, nodeCommands } from './cluster-commands.ts'
 import { ClusterWatch } from './cluster-watch.ts'
 import { importCommands } from './import-commands.ts'
-import type { ApiParts } from './parts.ts'
+import type { ApiParts, Runner } from './parts.ts'
 import { recordCommands } from './record-commands.ts'
 import { resultCommands } from './result-commands.ts'
 import { runCommands } from './run-commands.ts'
@@ -16,21 +16,25 @@ import { taskCommands } from './task-commands.ts'
 import { environmentCommands } from './environment-commands.ts'
 import { monitorCommands } from './monitor-commands.ts'
 import { WITHOUT_PROJECT } from './project-commands.ts'
+import { taskRunner, type RunnerParts } from './runner.ts'
 
 /** Builds the commands of the product. They validate their input, so IPC, HTTP and the command line need not. */
-export function createApi(parts: ApiParts): Api {
+export function createApi(parts: ApiParts): { api: Api; runner: Runner } {
   const stops = new Stops(parts)
   const allowedHosts = async (): Promise<string[]> => (await readSettings(parts)).allowedHosts
   const admit = async (spec: TaskSpec, allowedNow: readonly string[] = []): Promise<void> =>
     parts.admit(spec, [...(await allowedHosts()), ...allowedNow])
-  const tasks = taskCommands(parts, stops, admit)
+  const ofTasks = taskRunner(parts, stops, admit)
+  const tasks = taskCommands(parts, stops, ofTasks)
   const runs = runCommands(parts, stops)
+  const { search, ...capacity } = capacityCommands(parts, { ...ofTasks, ...tasks, ...runs })
+  const runner = { ...ofTasks, search }
   const commands: Api = {
     ...tasks,
     ...runs,
     ...resultCommands(parts),
     ...shareCommands(parts, runs['run.delete']),
-    ...capacityCommands(parts, { ...tasks, ...runs }),
+    ...capacity,
     ...clusterCommands(parts, new ClusterWatch(parts.cluster, parts.thisNode), stops),
     ...settingsCommands(parts),
     ...environmentCommands(parts.environmentStore),
@@ -41,11 +45,10 @@ export function createApi(parts: ApiParts): Api {
     'proto.read': ({ files }) => parts.readProto(files),
     'demo.target': () => parts.demoTarget(),
   }
-  const guarded = Object.entries({ ...commands, ...parts.projectCommands?.(commands) }).map(([name, command]) => [
-    name,
-    withValidInput(name as CommandName, command),
-  ])
-  return Object.fromEntries(guarded) as Api
+  const guarded = Object.entries({ ...commands, ...parts.projectCommands?.(commands, runner) }).map(
+    ([name, command]) => [name, withValidInput(name as CommandName, command)],
+  )
+  return { api: Object.fromEntries(guarded) as Api, runner }
 }
 
 type Command = (input: unknown) => Promise<unknown>
@@ -60,26 +63,24 @@ function withValidInput<C extends CommandName>(name: C, command: Api[C]): Api[C]
  * The part of the API that a short-lived CLI command can use without joining the cluster. It validates its input like
  * the full API.
  */
-export type ClientApi = Pick<
-  Api,
-  'task.start' | 'task.stop' | 'task.setRate' | 'node.list' | 'node.drain' | 'node.resume'
->
+export type ClientApi = Pick<Runner, 'start'> &
+  Pick<Api, 'task.stop' | 'task.setRate' | 'node.list' | 'node.drain' | 'node.resume'>
 
-type Parts = Pick<
-  ApiParts,
-  'tasks' | 'cluster' | 'tryOnce' | 'startProblems' | 'startAfterSetup' | 'newId' | 'thisNode'
-> & {
-  live: StopParts['live']
-  environments?: ApiParts['environments']
-  /** Throws unless the user may send load to the target. */
-  admit: (spec: TaskSpec) => Promise<void>
-}
+type Parts = Omit<RunnerParts, 'prepare' | 'tryOnce'> &
+  Pick<ApiParts, 'thisNode'> & {
+    live: StopParts['live']
+    /** Throws unless the user may send load to the target. */
+    admit: (spec: TaskSpec) => Promise<void>
+  }
 
 export function createClientApi(parts: Parts): ClientApi {
-  const tasks = taskCommands(parts, new Stops(parts), parts.admit)
+  const stops = new Stops(parts)
+  const unused = (): Promise<never> => Promise.reject(new TypeError('A client only starts prepared tasks.'))
+  const runner = taskRunner({ ...parts, prepare: unused, tryOnce: unused }, stops, parts.admit)
+  const tasks = taskCommands(parts, stops, runner)
   const nodes = nodeCommands(parts, new ClusterWatch(parts.cluster, parts.thisNode))
   return {
-    'task.start': withValidInput('task.start', tasks['task.start']),
+    start: runner.start,
     'task.stop': withValidInput('task.stop', tasks['task.stop']),
     'task.setRate': withValidInput('task.setRate', tasks['task.setRate']),
     'node.list': withValidInput('node.list', nodes['node.list']),

@@ -23,18 +23,18 @@ import { rateStages } from '../../shared/task/load/load.ts'
 import { withoutStartTime } from '../../shared/task/load/script-load.ts'
 import { hasScenarios } from '../../shared/task/scenarios/scenarios.ts'
 import { rateUnit } from '../../shared/task/workload/steps.ts'
-import type { LoadSpec, Task, TaskSpec } from '../../shared/task/task.ts'
+import type { LoadSpec, TaskSpec } from '../../shared/task/task.ts'
 import { isLive } from '../core/task/running/transition.ts'
 import { hasClearlyFailed, lacksOnlySeries } from './failed-hold.ts'
-import type { ApiParts } from './parts.ts'
-import { existing } from './task-commands.ts'
+import type { ApiParts, Runner } from './parts.ts'
+import { existing, prepareStored } from './task-commands.ts'
 import { CAUSES } from '../../shared/results/ending.ts'
 import { isSuccess } from '../core/results/verdict/decide-ending.ts'
 import { causeOfLoad, endedWithoutResponse, endingOf } from '../../shared/results/verdict/outcome.ts'
-import { NO_ENVIRONMENTS } from './environment-commands.ts'
 import { enabledSpec } from '../../shared/task/scenarios/enabled-spec.ts'
 import { timelineOf } from '../core/diagnosis/evidence/timeline.ts'
 import { diagnoseSearch, type TestedRate } from '../core/diagnosis/search.ts'
+import { preparationOf, type PreparedTask } from '../core/task/running/prepared-task.ts'
 
 type CapacityCommand = Extract<keyof Api, `capacity.${string}`>
 
@@ -48,45 +48,40 @@ export function capacityCommands(
   parts: ApiParts,
   commands: HoldCommands,
   lookEveryMs = LOOK_EVERY_MS,
-): Pick<Api, CapacityCommand> {
+): Pick<Api, CapacityCommand> & Pick<Runner, 'search'> {
   let current: CapacityRun | null = null
-  /** True while the task of a new search is being read, so that no second search can start meanwhile. */
-  let beginning = false
 
   const stored = async (): Promise<CapacityView[]> =>
     JSON.parse((await parts.settings.setting(KEY)) ?? '[]') as CapacityView[]
   const keep = async (view: CapacityView): Promise<void> =>
     parts.settings.setSetting(KEY, JSON.stringify([view, ...(await stored())].slice(0, KEPT)))
 
+  const search: Runner['search'] = async (input, prepared) => {
+    const { spec } = prepared
+    const saved = enabledSpec((await existing(parts.tasks, input.id)).spec)
+    if (current !== null) throw new AppError('conflict', msg('capacity.running'), { hint: msg('capacity.stopFirst') })
+    if (hasScenarios(spec))
+      throw new AppError('bad-input', msg('capacity.hasScenarios', { name: spec.name }), {
+        hint: msg('capacity.oneScenario'),
+      })
+    const rates = new CapacitySearch(boundsOf(spec, input))
+    const run = new CapacityRun(parts, commands, firstView(parts.newId(), prepared, input, rates), rates, lookEveryMs)
+    current = run
+    parts.publishCapacity(run.view)
+    parts.continueInBackground(
+      run
+        // The task of the holds is made from the stored one, so that no secret of the environment stays in it.
+        .run({ ...prepared, saved })
+        .then(keep)
+        .catch((error: unknown) => process.emitWarning(error as Error))
+        .finally(() => (current = null)),
+    )
+    return run.view
+  }
+
   return {
-    'capacity.start': async (input) => {
-      if (beginning || current !== null)
-        throw new AppError('conflict', msg('capacity.running'), { hint: msg('capacity.stopFirst') })
-      beginning = true
-      const { task, saved } = await searchedTask(parts, input).finally(() => (beginning = false))
-      if (hasScenarios(task.spec))
-        throw new AppError('bad-input', msg('capacity.hasScenarios', { name: task.spec.name }), {
-          hint: msg('capacity.oneScenario'),
-        })
-      const search = new CapacitySearch(boundsOf(task.spec, input))
-      const run = new CapacityRun(
-        parts,
-        inEnvironment(commands, input),
-        firstView(parts.newId(), task, input, search),
-        search,
-        lookEveryMs,
-      )
-      current = run
-      parts.publishCapacity(run.view)
-      parts.continueInBackground(
-        run
-          .run(saved)
-          .then(keep)
-          .catch((error: unknown) => process.emitWarning(error as Error))
-          .finally(() => (current = null)),
-      )
-      return run.view
-    },
+    search,
+    'capacity.start': async (input) => search(input, await prepareStored(parts.tasks, parts, input)),
     'capacity.stop': async ({ id }) => {
       if (current?.view.id !== id) throw new AppError('not-found', msg('capacity.notRunning', { id }))
       await current.stop()
@@ -99,22 +94,6 @@ export function capacityCommands(
   }
 }
 
-/** `task` is as it is executed. The holds are made from `saved`, so that no secret of the environment is stored with them. */
-async function searchedTask(
-  { tasks, environments = NO_ENVIRONMENTS }: Pick<ApiParts, 'tasks'> & Partial<ApiParts>,
-  { id, environment }: CapacityInput,
-): Promise<{ task: Task; saved: TaskSpec }> {
-  const task = await existing(tasks, id)
-  const saved = enabledSpec(task.spec)
-  return { task: { ...task, ...(await environments.apply(task.spec, environment)) }, saved }
-}
-
-function inEnvironment(commands: HoldCommands, { environment }: CapacityInput): HoldCommands {
-  return environment === undefined
-    ? commands
-    : { ...commands, 'task.start': ({ id }) => commands['task.start']({ id, environment }) }
-}
-
 function boundsOf(
   { load }: TaskSpec,
   { fromRate, ceiling }: CapacityInput,
@@ -125,16 +104,18 @@ function boundsOf(
 
 function firstView(
   id: string,
-  { id: taskId, spec, environment }: Task,
-  { holdMs = DEFAULT_HOLD_MS }: CapacityInput,
+  prepared: PreparedTask,
+  { id: taskId, holdMs = DEFAULT_HOLD_MS }: CapacityInput,
   { next: rate, bounds }: CapacitySearch,
 ): CapacityView {
+  const { spec, environment } = prepared
   return {
     id,
     taskId,
     taskName: spec.name,
     ...(environment === undefined ? {} : { environment }),
     target: maskUrl(spec.request.url),
+    preparation: preparationOf(prepared),
     unit: rateUnit(spec),
     thresholds: capacityThresholds(spec.thresholds),
     holdMs,
@@ -147,8 +128,8 @@ function firstView(
   }
 }
 
-/** The ordinary API commands with which the search runs each rate. */
-export type HoldCommands = Pick<Api, 'task.start' | 'task.stop' | 'run.summary' | 'run.get'>
+/** The ordinary commands with which the search runs each rate. */
+export type HoldCommands = Pick<Runner, 'start'> & Pick<Api, 'task.stop' | 'run.summary' | 'run.get'>
 
 /** Length of the warm-up at each rate, ms. It opens the connections and lets V8 compile the code. */
 const SETTLE_MS = 3000
@@ -188,10 +169,10 @@ class CapacityRun {
   }
 
   /** Searches to the end. An error becomes the status `failed` of the view; it does not reject the promise. */
-  async run(spec: TaskSpec): Promise<CapacityView> {
+  async run(task: PreparedTask): Promise<CapacityView> {
     try {
       for (let rate = this.#search.next; rate !== null && !this.#stopped; rate = this.#search.next)
-        await this.#hold(spec, rate)
+        await this.#hold(task, rate)
       const diagnosis = diagnoseSearch(this.#tested)
       if (diagnosis !== null) this.#view = { ...this.#view, diagnosis }
       this.#update(
@@ -212,9 +193,10 @@ class CapacityRun {
     if (this.#holder !== null) await this.#commands['task.stop']({ id: this.#holder }).catch(() => undefined)
   }
 
-  async #hold(spec: TaskSpec, rate: number): Promise<void> {
-    const taskId = await this.#prepare(spec, rate)
-    const started = await this.#commands['task.start']({ id: taskId }).catch((error: unknown) => {
+  async #hold(task: PreparedTask, rate: number): Promise<void> {
+    const taskId = await this.#store(this.#atRate(task.saved, rate))
+    const held = { ...task, spec: this.#atRate(task.spec, rate) }
+    const started = await this.#commands.start(taskId, held).catch((error: unknown) => {
       this.#stopped ||= error instanceof AppError && error.messages?.['message']?.key === 'task.stoppedInSetup'
       if (this.#stopped) return null
       throw error
@@ -260,17 +242,20 @@ class CapacityRun {
     if (isUnmeasured && this.#search.bounds.holds === null) throw new AppError('cannot-start', sentence)
   }
 
-  /** Creates or updates a separate task for the holds, so that the original task is not changed. */
-  async #prepare(spec: TaskSpec, rate: number): Promise<string> {
+  #atRate(spec: TaskSpec, rate: number): TaskSpec {
     // The search decides when iterations start, and when a hold ends.
     const { abortOnFail: _, pacing: __, ...kept } = withoutStartTime(spec)
-    const held: TaskSpec = {
+    return {
       ...kept,
       name: `${spec.name} · capacity`.slice(0, 200),
       load: loadOf(spec.load, rate, this.#view.holdMs),
       thresholds: this.#view.thresholds,
       tags: { ...spec.tags, capacity: this.#view.id },
     }
+  }
+
+  /** Creates or updates a separate task for the holds, so that the original task is not changed. */
+  async #store(held: TaskSpec): Promise<string> {
     if (this.#holder === null) this.#holder = (await this.#parts.tasks.create(held)).id
     else await this.#parts.tasks.update(this.#holder, held)
     return this.#holder

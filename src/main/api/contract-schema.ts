@@ -71,6 +71,7 @@ export const inputSchemas = {
   'task.clone': byId,
   'task.delete': byId,
   'task.restore': byId,
+  'task.prepare': z.strictObject({ id: idText, environment }),
   'task.start': z.strictObject({ id: idText, environment }),
   'task.stop': byId,
   'task.setRate': z.strictObject({
@@ -192,6 +193,7 @@ export const inputSchemas = {
       scenario: z.string().max(1000).optional(),
     }),
     id: idText.optional(),
+    environment,
     path: z.string().max(MAX_URL).optional(),
   }),
   'proto.read': z.strictObject({

@@ -1,5 +1,5 @@
 import type { MonitorApi, MonitorTestInput } from '../../shared/contract/monitors.ts'
-import { withVariables } from '../../shared/environments/variables.ts'
+import { requireSecrets, withVariables } from '../../shared/environments/variables.ts'
 import { MAX_SERIES } from '../../shared/results/monitoring.ts'
 import { filledMonitors } from '../../shared/task/monitors/filled-monitors.ts'
 import { defaultTaskSpec, parseTaskSpec } from '../../shared/task/schema/task-schema.ts'
@@ -18,9 +18,9 @@ export function monitorCommands(
         id === undefined ? input : withStoredSecrets(input, (await existing(tasks, id)).spec)
       // As part of a task, the monitor gets the checks of a run. The request is never sent.
       const task = { ...defaultTaskSpec('http://127.0.0.1/'), ...values, monitors: [monitor] }
-      const parsed = parseTaskSpec(
-        environment === undefined ? task : withVariables(task, await environmentStore.resolve(environment)),
-      )
+      const chosen = environment === undefined ? null : await environmentStore.resolve(environment)
+      if (chosen !== null) requireSecrets(task, chosen)
+      const parsed = parseTaskSpec(chosen === null ? task : withVariables(task, chosen))
       const problems = parsed.ok ? maskProblems(parsed.value) : parsed.problems
       if (!parsed.ok || problems.length > 0) throw invalidTask(problems)
       await admit(parsed.value, allow)

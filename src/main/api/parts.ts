@@ -4,6 +4,8 @@ import type { ComparableRun } from '../../shared/compare/compare.ts'
 import type {
   Api,
   Capabilities,
+  CapacityInput,
+  Input,
   ConnectionStep,
   ImportInput,
   Imported,
@@ -23,7 +25,9 @@ import type { ProbeOptions } from '../backend/redis/probe.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import type { Reading } from '../monitor/readings.ts'
 import type { ThisNode } from './cluster-watch.ts'
-import type { EnvironmentStore, TaskEnvironments } from './environment-commands.ts'
+import type { EnvironmentStore } from './environment-commands.ts'
+import type { PreparedTask, WrittenTask } from '../core/task/running/prepared-task.ts'
+import type { Environment } from '../../shared/environments/environment.ts'
 
 /** A finished run, with the additional data that its report shows. */
 export interface ReportSource extends ComparableRun {
@@ -45,16 +49,18 @@ export interface ApiParts {
   settings: Pick<TaskStore, 'setting' | 'setSetting'>
   secrets: SecretStore
   /** Returns the commands of the project folder, which replace some of the given ones. */
-  projectCommands?: (commands: Api) => Partial<Api> | undefined
+  projectCommands?: (commands: Api, runner: Runner) => Partial<Api> | undefined
   environmentStore: EnvironmentStore
-  environments: TaskEnvironments
+  /** The environments; none if they cannot be read. */
+  knownEnvironments: () => Promise<Environment[]>
+  prepare: TaskRunner['prepare']
   cluster: Pick<ClusterState, 'node' | 'nodes' | 'master' | 'request' | 'stop' | 'sentinels'>
   live: Pick<LiveRuns, 'view' | 'views' | 'summary' | 'points'>
   capabilities: Omit<Capabilities, 'measuredRate' | 'mostRate' | 'data' | 'recording'>
   /** The current state of the data folder. */
   data: () => Capabilities['data']
   thisNode: ThisNode
-  tryOnce: (spec: TaskSpec, allowedNow?: readonly string[]) => Promise<TryResult>
+  tryOnce: (task: PreparedTask, allowedNow?: readonly string[]) => Promise<TryResult>
   probeMonitor: (monitor: MonitorSpec) => Promise<Reading>
   importText: (input: ImportInput) => Promise<Imported>
   /** Throws `bad-input` with the places of errors in the script. */
@@ -91,6 +97,19 @@ export interface ApiParts {
   recording: CurrentRecording
   /** Keeps the store open for work that continues after its command has returned. `work` must not reject. */
   continueInBackground: (work: Promise<void>) => void
+}
+
+/** The ways to send requests. Each takes a prepared task. `id` is the stored task to which the runs belong. */
+export interface TaskRunner {
+  /** Throws AppError `not-found` for an unknown environment, and `bad-input`. */
+  prepare: (task: WrittenTask, environment?: string) => Promise<PreparedTask>
+  start: (id: string, task: PreparedTask) => Promise<{ runId: string }>
+  tryOnce: (task: PreparedTask, choice: Pick<Input<'task.tryOnce'>, 'scenario' | 'allow'>) => Promise<TryResult>
+}
+
+export interface Runner extends TaskRunner {
+  /** Starts a search for capacity. */
+  search: (input: CapacityInput, task: PreparedTask) => Promise<CapacityView>
 }
 
 /** Records visits to sites. */

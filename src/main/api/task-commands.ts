@@ -1,79 +1,54 @@
 import { msg } from '../../shared/messages/en/api.ts'
-import { msg as clusterMsg } from '../../shared/messages/en/cluster.ts'
-import type { Api, TaskRow } from '../../shared/contract/contract.ts'
+import type { Api, Input, TaskRow } from '../../shared/contract/contract.ts'
 import { AppError, type Problem } from '../../shared/errors.ts'
 import { endedWithoutResponse, outcomeOf } from '../../shared/results/verdict/outcome.ts'
 import { maskProblems, masked, unmasked } from '../../shared/task/secrets/mask-spec.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
-import { rateChangeOf, unknownScenario } from '../core/task/scenarios/scenario-rates.ts'
-import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
-import { hasStages } from '../../shared/task/workload/steps.ts'
+import { rateChangeOf } from '../core/task/scenarios/scenario-rates.ts'
+import { hasScenarios } from '../../shared/task/scenarios/scenarios.ts'
 import { nextName } from '../core/task/next-name.ts'
-import { transition } from '../core/task/running/transition.ts'
-import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
+import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import type { TaskStore } from '../backend/task-store.ts'
-import type { ApiParts } from './parts.ts'
+import type { ApiParts, TaskRunner } from './parts.ts'
 import type { Stops } from './stops.ts'
 import { withWriter } from './written-json.ts'
-import { unsupportedByMaster } from '../core/task/running/unsupported.ts'
 import { savedTask } from '../../shared/task/running/saved-task.ts'
-import { NO_ENVIRONMENTS, type TaskEnvironments } from './environment-commands.ts'
-import { enabledSpec, requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
+import { requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
+import { preparationOf, type PreparedTask } from '../core/task/running/prepared-task.ts'
 
 /** Number of recent runs in a row of the task list. */
 const RECENT_RUNS = 8
 
-type Start = Extract<TaskEvent, { type: 'start' }>
 type TaskCommand = Extract<keyof Api, `task.${string}`>
-type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'tryOnce' | 'startProblems' | 'startAfterSetup' | 'newId'> & {
-  live: Pick<ApiParts['live'], 'view'>
-  environments?: TaskEnvironments
-}
+type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'newId'> &
+  Partial<Pick<ApiParts, 'knownEnvironments'>> & { live: Pick<ApiParts['live'], 'view'> }
 
 /**
  * Task commands. A command changes the desired state in the store and notifies the master. Events report the outcome
  * later.
- * @param admit throws unless the user may send load to the target. Its `allowedNow` lists additional hosts that are
- * allowed for this call only.
  */
 export function taskCommands(
-  { tasks, cluster, live, tryOnce, startProblems, startAfterSetup, newId, environments = NO_ENVIRONMENTS }: Parts,
+  { tasks, cluster, live, newId, knownEnvironments }: Parts,
   stops: Stops,
-  admit: (spec: TaskSpec, allowedNow?: readonly string[]) => Promise<void>,
+  runner: TaskRunner,
 ): Pick<Api, TaskCommand> {
-  const notifyMaster = (): Promise<void> => cluster.request({ id: newId(), op: 'look' })
   return {
     'task.list': async () => {
       const rows = await Promise.all((await tasks.tasks()).map((task) => rowOf(tasks, task)))
       return withWriter(rows, () => `[${rows.map(rowJson).join()}]`)
     },
     'task.get': async ({ id }) => masked(await existing(tasks, id)),
-    'task.create': async ({ spec }) => masked(await tasks.create(await parsed(environments, spec))),
+    'task.create': async ({ spec }) => masked(await tasks.create(await parsed(knownEnvironments, spec))),
     'task.update': async ({ id, spec }) =>
-      masked(await tasks.update(id, await parsed(environments, spec, (await existing(tasks, id)).spec))),
+      masked(await tasks.update(id, await parsed(knownEnvironments, spec, (await existing(tasks, id)).spec))),
     'task.clone': async ({ id }) => masked(await clone(tasks, id)),
     'task.delete': async ({ id }) => {
       await tasks.delete(id)
       return {}
     },
     'task.restore': async ({ id }) => masked(await tasks.restore(id)),
-    'task.start': async ({ id, environment }) => {
-      const task = await existing(tasks, id)
-      const applied = await environments.apply(task.spec, environment)
-      await admit(applied.spec)
-      await checkMasterVersion(cluster, applied)
-      const problems = await startProblems(applied.spec)
-      if (problems.length > 0) throw invalidTask(problems)
-      const runId = newId()
-      const isAsSaved = applied.spec === task.spec && applied.environment === undefined
-      const start: Start = { type: 'start', runId, ...(isAsSaved ? {} : applied) }
-      if (hasStages(applied.spec)) await startWithSetup({ tasks, startAfterSetup }, stops, task, start)
-      else if (applied.spec.monitors === undefined) await tasks.change(id, start)
-      // There is no setup, but this process then completes the result with a warning if nothing was watched.
-      else await startAfterSetup({ ...task, ...applied }, runId, async () => void (await tasks.change(id, start)))
-      await notifyMaster()
-      return { runId }
-    },
+    'task.prepare': async (input) => preparationOf(await prepareStored(tasks, runner, input)),
+    'task.start': async (input) => runner.start(input.id, await prepareStored(tasks, runner, input)),
     'task.stop': ({ id }) => stops.stop(id),
     'task.setRate': async ({ id, rate, scenario }) => {
       const task = await executedTask(tasks, id)
@@ -81,76 +56,29 @@ export function taskCommands(
         ? (live.view(task.runId ?? '')?.elapsedMs ?? (await elapsedOf(tasks, task)))
         : null
       await tasks.change(id, rateChangeOf(task, { rate, scenario, elapsedMs }))
-      await notifyMaster()
+      await cluster.request({ id: newId(), op: 'look' })
       return {}
     },
-    'task.tryOnce': async ({ spec, id, scenario, allow, environment }) => {
-      const task = await parsed(environments, spec, id === undefined ? null : (await existing(tasks, id)).spec)
-      requireEnabled(task, scenario)
-      const { monitors: _, ...tried } = workloadOf(
-        (await environments.apply(enabledSpec(task), environment)).spec,
-        scenario,
-      )
-      await admit(tried, allow)
-      return tryOnce(tried, allow)
+    'task.tryOnce': async ({ spec, id, environment, ...choice }) => {
+      const fields = await parsed(knownEnvironments, spec, id === undefined ? null : (await existing(tasks, id)).spec)
+      requireEnabled(fields, choice.scenario)
+      return runner.tryOnce(await runner.prepare({ fields }, environment), choice)
     },
   }
+}
+
+export async function prepareStored(
+  tasks: TaskStore,
+  { prepare }: Pick<TaskRunner, 'prepare'>,
+  { id, environment }: Input<'task.start'>,
+): Promise<PreparedTask> {
+  return prepare({ fields: (await existing(tasks, id)).spec }, environment)
 }
 
 async function clone(tasks: TaskStore, id: string): Promise<Task> {
   const { spec } = await existing(tasks, id)
   const names = (await tasks.tasks()).map((task) => task.spec.name)
   return tasks.create({ ...spec, name: nextName(spec.name, names) })
-}
-
-/** Throws AppError `conflict` if the task is stopped or changed during its setup. Its teardown is still executed. */
-async function startWithSetup(
-  { tasks, startAfterSetup }: Pick<Parts, 'tasks' | 'startAfterSetup'>,
-  stops: Stops,
-  task: Task,
-  start: Start,
-): Promise<void> {
-  const { id } = task
-  const { name } = task.spec
-  // Throws if the task is running already, so that the setup is not executed in that case.
-  transition(task, start, 0)
-  await stops.duringSetup(task, (stopped) =>
-    startAfterSetup({ ...task, spec: start.spec ?? task.spec }, start.runId, async (spec) => {
-      if (JSON.stringify((await existing(tasks, id)).spec) !== JSON.stringify(task.spec))
-        throw new AppError('conflict', msg('task.changedInSetup', { name }))
-      if (start.spec === undefined) await tasks.update(id, spec)
-      if (stopped.aborted) throw new AppError('conflict', msg('task.stoppedInSetup', { name }))
-      await tasks.change(id, start.spec === undefined ? start : { ...start, spec })
-    }),
-  )
-}
-
-/** Throws AppError `cannot-start` if the master runs an older release of Stampede and the task needs a newer one. */
-async function checkMasterVersion(
-  cluster: Parts['cluster'],
-  { spec, environment }: Pick<Task, 'spec' | 'environment'>,
-): Promise<void> {
-  const lease = await cluster.master()
-  const master = lease === null ? null : await cluster.node(lease.nodeId)
-  if (master === null) return
-  const { minor } = master.protocol
-  // An older master would not record the environment, and so mix the run with others.
-  const feature = environment !== undefined && minor < 2 ? 'environment' : unsupportedByMaster(spec, minor)
-  if (feature !== null)
-    throw new AppError('cannot-start', clusterMsg('run.masterTooOld', { name: master.name, feature }), {
-      hint: clusterMsg('run.replaceMaster'),
-    })
-}
-
-/**
- * Returns the named scenario (default: the first) as an ordinary task, or the task itself if it has no scenarios.
- * Throws AppError `bad-input` for an unknown name.
- */
-function workloadOf(task: TaskSpec, scenario: string | undefined): TaskSpec {
-  const scenarios = scenarioTasks(task)
-  const found = scenario === undefined ? scenarios[0] : scenarios.find(({ name }) => name === scenario)
-  if (found === undefined && scenario !== undefined) throw unknownScenario(task, scenario)
-  return found?.spec ?? task
 }
 
 /** The task as the user saved it. Throws AppError `not-found`. */
@@ -207,11 +135,11 @@ async function rowOf(tasks: ApiParts['tasks'], task: Task): Promise<TaskRow> {
 
 /** @param stored the spec whose secrets replace the masks. */
 async function parsed(
-  environments: TaskEnvironments,
+  environments: Parts['knownEnvironments'],
   spec: unknown,
   stored: TaskSpec | null = null,
 ): Promise<TaskSpec> {
-  const result = parseWrittenTask(unmasked(spec, stored), await environments.known())
+  const result = parseWrittenTask(unmasked(spec, stored), await environments?.())
   const problems = result.ok ? maskProblems(result.value) : result.problems
   if (result.ok && problems.length === 0) return result.value
   throw invalidTask(problems)

@@ -4,12 +4,12 @@ import type { Api, Capabilities, Settings, TryResult } from '../../shared/contra
 import { decorated } from '../core/decorated.ts'
 import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
-import { english } from '../../shared/messages/message.ts'
+import type { Text } from '../../shared/messages/message.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import { createApi } from '../api/api.ts'
 import { EventHub, NoticeSender, type On } from '../api/events.ts'
 import { withChangeListener, feedCluster, feedRuns, feedTasks } from '../api/feeds.ts'
-import type { ApiParts, CurrentRecording, SecretStore } from '../api/parts.ts'
+import type { ApiParts, CurrentRecording, Runner, SecretStore } from '../api/parts.ts'
 import { currentRecording } from '../api/record-commands.ts'
 import { applyRetention, readSettings } from '../api/settings.ts'
 import { guardTargets, nodeGuard } from '../api/target-guard.ts'
@@ -38,12 +38,14 @@ import { secretsIn, storedIn, storePathOf } from './stored-data.ts'
 import { TemporaryTasks } from './temporary-tasks.ts'
 import type { BaselineResult } from '../core/results/verdict/decide-ending.ts'
 import { requireFiles } from '../task-files/scripts/local-scripts.ts'
-import type { ResolvedEnvironment } from '../../shared/environments/environment.ts'
 import { Environments } from './environments.ts'
-import { taskEnvironments } from './task-environments.ts'
 import type { Project } from '../project/project.ts'
 import { hasScript } from '../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
+import type { PreparedTask } from '../core/task/running/prepared-task.ts'
+import { prepareRun } from '../task-files/prepare-run.ts'
+import { projectTaskOf, storeCopy } from '../project/stored-copy.ts'
+import { nullIf } from '../core/null-if.ts'
 
 export interface AppOptions extends OwnNodeOptions {
   /**
@@ -83,12 +85,18 @@ export interface AppOptions extends OwnNodeOptions {
   requiredWorkers?: number
   /** In a cluster, the tasks that this process creates are removed when it closes. Their runs stay. */
   temporaryTasks?: boolean
-  /** Applies to every start that names no environment. */
-  environment?: ResolvedEnvironment
+  /** Receives the warnings that arise while the app closes. */
+  warn?: (text: Text) => void
 }
 
 export interface App {
   readonly api: Api
+  readonly runner: Runner
+  /**
+   * Stores a task for a single run, and resolves with its id. If `target` is a file of a project, that is the file's
+   * task, unless it is running.
+   */
+  store(task: PreparedTask, target?: unknown): Promise<string>
   readonly on: On
   readonly nodeId: string
   /** The address of Redis, without user and password; null on a single machine. */
@@ -142,10 +150,13 @@ export async function createApp(options: AppOptions): Promise<App> {
     context.ownRuns.requireWorkers({ count: options.requiredWorkers, startedBy: node.id })
   const demo = new DemoTargets(options.entries.cli, backend.local)
   const others = options.stays === true ? await followOtherProcesses(context, limits) : null
-  const api = limits.following(createApi(apiParts(context, node.id, demo, others)))
+  const { api: commands, runner } = createApi(apiParts(context, node.id, demo, others))
+  const api = limits.following(commands)
   const stopFeeds = startFeeds(context, api)
   return {
     api,
+    runner,
+    store: (task, target) => storeTask(context, task, target),
     on: hub.on,
     nodeId: node.id,
     address: backend.address,
@@ -160,7 +171,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       context.ownRuns.close()
       await endRuns(backend, node.id, api)
       const warnings = await context.temporary?.remove((id) => api['task.stop']({ id }))
-      for (const text of warnings ?? []) process.stderr.write(`warning: ${english(text)}\n`)
+      for (const text of warnings ?? []) options.warn?.(text)
       await node.close(hurry)
       stopFeeds()
       others?.close()
@@ -255,8 +266,22 @@ async function openContext(options: AppOptions): Promise<Context> {
   }
 }
 
+async function storeTask(
+  { options, tasks, backend, board, temporary }: Context,
+  { saved }: PreparedTask,
+  target: unknown,
+): Promise<string> {
+  const isKept = typeof target === 'string' && temporary === null && options.memoryStore !== true
+  const id = isKept ? await projectTaskOf(target, dataDirOf(options.dataDir)) : null
+  // After a crash, the file's task would look as if it were still running.
+  if (id !== null) await closeOrphanedRuns(backend, board)
+  return id !== null && (await storeCopy(tasks, id, saved).catch(nullIf('conflict')))
+    ? id
+    : (await tasks.create(saved)).id
+}
+
 function apiParts(
-  { options, hub, board, backend, tasks, background, secrets, allowedHosts, stages }: Context,
+  { options, hub, backend, tasks, background, secrets, allowedHosts, stages }: Context,
   nodeId: string,
   demo: DemoTargets,
   others: OtherProcesses | null,
@@ -270,7 +295,7 @@ function apiParts(
     cluster,
     live,
     viewOfOtherProcess: (runId) => others?.view(runId) ?? null,
-    ...environmentParts({ options, hub, board, backend, secrets }),
+    ...environmentParts({ options, hub, backend, secrets }),
     settings: local,
     thisNode: { id: nodeId, mode, address, namespace, secured },
     capabilities: capabilitiesOf(options.host ?? 'console', secrets),
@@ -281,7 +306,7 @@ function apiParts(
       await guard?.(spec, allowed)
       await demo.restart(spec.request.url)
     },
-    tryOnce: async (spec, allowedNow = []) => tryOnce(spec, options, [...(await allowedHosts()), ...allowedNow]),
+    tryOnce: async ({ spec }, allowedNow = []) => tryOnce(spec, options, [...(await allowedHosts()), ...allowedNow]),
     probeMonitor: async (spec) => (await import('../monitor/watch.ts')).probeMonitor(options.entries.monitor, spec),
     readProto: async (files) => (await import('./proto-files.ts')).readProtoFiles(files),
     ...importParts(options),
@@ -297,7 +322,7 @@ function apiParts(
     keepRun: (run, summary) => local.keepRun(run, summary),
     ...(backend.combined === null ? {} : { keepCopy: backend.combined.keepCopy, clusterTasks: backend.tasks }),
     newId: ulid,
-    projectCommands: (commands) => options.project?.commands(commands, tasks, hub),
+    projectCommands: (commands, runner) => options.project?.commands(commands, runner, tasks, hub),
     exportRun: async (format, source, language) =>
       (await import('../report/exports.ts')).exportRun(format, source, { language }),
     exportComparison: async (runs, language) =>
@@ -322,19 +347,18 @@ function importParts({ entries, dataDir, chosenFiles }: AppOptions): Pick<ApiPar
     importScript: async (script, path) =>
       isChosen(path)
         ? (await import('./chosen-files.ts')).importChosenScript(script, path, reading)
-        : (await import('./import-script.ts')).importScript(entries.process, script),
+        : (await import('../task-files/scripts/import-script.ts')).importScript(entries.process, script),
   }
 }
 
 function environmentParts({
   options,
   hub,
-  board,
   backend,
   secrets,
-}: Pick<Context, 'options' | 'hub' | 'board' | 'backend' | 'secrets'>): Pick<
+}: Pick<Context, 'options' | 'hub' | 'backend' | 'secrets'>): Pick<
   ApiParts,
-  'environmentStore' | 'environments'
+  'environmentStore' | 'knownEnvironments' | 'prepare'
 > {
   const environmentStore = new Environments({
     settings: backend.local,
@@ -344,9 +368,11 @@ function environmentParts({
   })
   return {
     environmentStore,
-    environments: taskEnvironments(environmentStore, options.entries.process, options.environment, (text) =>
-      board.notify('warn', text),
-    ),
+    knownEnvironments: () => environmentStore.all().catch(() => []),
+    prepare: async (task, name) => {
+      const environment = name === undefined ? null : await environmentStore.resolve(name)
+      return prepareRun(task, { environment, process: options.entries.process, dataDir: options.dataDir })
+    },
   }
 }
 

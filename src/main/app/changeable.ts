@@ -139,6 +139,14 @@ class ChangeableApp implements App {
     return this.#app.address
   }
 
+  get runner(): App['runner'] {
+    return this.#app.runner
+  }
+
+  store(...args: Parameters<App['store']>): Promise<string> {
+    return this.#app.store(...args)
+  }
+
   get scripts(): App['scripts'] {
     return this.#app.scripts
   }

@@ -5,12 +5,10 @@ import { AppError, inputError, type Problem } from '../../shared/errors.ts'
 import { isScriptName } from '../../shared/imports/k6-script.ts'
 import { readYaml } from '../../shared/task-text/read-yaml.ts'
 import { decodeText } from '../../shared/task/data/encoding.ts'
-import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import { TASK_SCHEMA } from '../../shared/task/task.ts'
 import { importInThread } from '../imports/in-thread.ts'
 import { filesNamedBy, looksLikeTask } from '../project/find-files.ts'
-import { UNKNOWN_LOAD } from '../project/read-file.ts'
 import { foldersOf, readScriptFile, RefusedRead } from '../script/load/script-folders.ts'
 import { readRequestFiles } from '../task-files/fields/request.ts'
 import { requireFiles } from '../task-files/scripts/local-scripts.ts'
@@ -18,9 +16,10 @@ import { readScript } from '../task-files/scripts/read-script.ts'
 import { fieldsOfFiles } from '../task-files/scripts/script-files.ts'
 import { readScriptTask } from '../task-files/scripts/script.ts'
 import type { RawTask } from '../task-files/sources/task-source.ts'
-import { importScript } from './import-script.ts'
+import { importScript } from '../task-files/scripts/import-script.ts'
 import { isRecord } from '../../shared/records.ts'
 import { withDataBeside } from '../task-files/sources/imported.ts'
+import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
 
 /**
  * Imports a file that the user has chosen in the desktop app. Unlike a browser, the app knows the path, so it reads the
@@ -44,10 +43,10 @@ export async function importChosenFile(input: ImportInput, path: string, reading
 }
 
 async function withFiles(written: RawTask, path: string, { process, dataDir }: Reading): Promise<RawTask> {
-  const [folder, flags] = [dirname(path), { keepalive: true, color: false, dataDir }]
+  const folder = dirname(path)
   const task =
     typeof written['script'] === 'string'
-      ? (await readScriptTask(written, folder, flags, { process, current: dirname(path) }, [])).raw
+      ? (await readScriptTask(written, { folder, process, dataDir, current: folder }, [])).raw
       : written
   const problems: Problem[] = []
   await readRequestFiles(task, folder, problems)
@@ -75,17 +74,12 @@ export async function importChosenScript(given: ScriptSpec, path: string, readin
   }
   return importScript(reading.process, script).catch((error: unknown) => {
     if (!(error instanceof AppError) || error.problems.length === 0) throw error
-    return {
-      spec: requireTaskSpec({ name: given.file, load: UNKNOWN_LOAD, script }),
-      whole: true,
-      taken: [],
-      skipped: [],
-    }
+    return { spec: unreadScriptTask(script), whole: true, taken: [], skipped: [] }
   })
 }
 
 /** For a script whose init code fails, for example without a variable: reads the files that it names literally. */
-function withoutExecuting(path: string): ScriptSpec {
+export function withoutExecuting(path: string): ScriptSpec {
   const { folders, file } = foldersOf(path, dirname(path))
   const modules = { [file]: decodeText(readScriptFile(folders, file)) }
   const files: Record<string, Uint8Array> = {}

@@ -18,7 +18,6 @@ import type { RedisAccess } from '../core/cluster/redis-access.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { startProblems } from './start-problems.ts'
 import { requireFiles } from '../task-files/scripts/local-scripts.ts'
-import { NO_ENVIRONMENTS, type TaskEnvironments } from '../api/environment-commands.ts'
 
 /** A cluster connection for short CLI commands. It can read data and send commands, but is not a node. */
 export interface ClusterClient {
@@ -44,7 +43,6 @@ export async function connectToCluster(
   redis: RedisAccess,
   onNotice: (text: Text) => void,
   allowedHosts: () => Promise<readonly string[]> = async () => [],
-  environments: TaskEnvironments = NO_ENVIRONMENTS,
 ): Promise<ClusterClient> {
   const { openRedisBackend } = await import('../backend/redis/backend.ts')
   const { cluster, tasks, link } = await openRedisBackend({ ...redis, name: 'stampede-command' }, { onNotice })
@@ -52,13 +50,11 @@ export async function connectToCluster(
     cluster,
     tasks,
     live: NOTHING_FOLLOWED,
-    environments,
     thisNode: { id: '', mode: 'redis', address: link.label, namespace: redis.namespace, secured: redis.secret !== '' },
     admit: async (spec) => {
       requireFiles(spec, true)
       await guardTargets()(spec, await allowedHosts())
     },
-    tryOnce: async (spec) => (await import('../engine/try/try-once.ts')).tryOnce(spec),
     startProblems,
     startAfterSetup: async ({ spec }, _runId, start) => start(withoutStages(spec)),
     newId: ulid,

@@ -1,21 +1,16 @@
 import { AppError } from '../../shared/errors.ts'
-import { english, type Text } from '../../shared/messages/message.ts'
 import { CLUSTER_KEYS, dataDirOf, readConfigFile, type ClusterValues, type ValueSources } from '../config/sources.ts'
 import { resolveCluster, type ClusterConfig } from '../config/cluster.ts'
 import { GIVE_REDIS, type NodeFlags } from '../config/node-flags.ts'
 import { checkLocalIps } from '../system/local-ips.ts'
+import { warningPrinter } from '../config/print-warning.ts'
 
 /** Finds the cluster by flags, environment and configuration file. `redis` is null if none is configured. */
 export async function clusterOf(flags: NodeFlags, env: NodeJS.ProcessEnv = process.env): Promise<ClusterConfig> {
   const config = resolveCluster(await sourcesOf(flags, env))
-  config.warnings.forEach(warn)
+  config.warnings.forEach(warningPrinter())
   await checkLocalIps(config.node.localIps)
   return config
-}
-
-/** Prints a warning on stderr. */
-export function warn(text: Text): void {
-  process.stderr.write(`warning: ${english(text)}\n`)
 }
 
 /** Like {@link clusterOf}, for a command that needs a cluster: throws AppError `bad-input` if none is configured. */

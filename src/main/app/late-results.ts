@@ -7,6 +7,9 @@ import { decideEnding, judgedBy, warning, type AfterLoad, type Judged } from '..
 import { logFrom, mergeLogs, type WithLog } from '../../shared/results/run-log.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import { msg } from '../../shared/messages/en/monitored.ts'
+import { mergeServers } from '../../shared/results/reached-servers.ts'
+import type { Preparation } from '../../shared/task/preparation.ts'
+import { withStartWarnings } from '../core/results/verdict/start-warnings.ts'
 
 /** How many completed summaries are kept in memory; older ones are read from the store. */
 const MAX_RUNS = 20
@@ -57,12 +60,17 @@ export class LateResults {
   }
 
   /** Errors of the store are ignored here, because the master reports such problems. */
-  async add(runId: string, after: AfterLoad, stages: Stages | null = null): Promise<void> {
+  async add(runId: string, after: AfterLoad, stages: Stages | null = null, preparation?: Preparation): Promise<void> {
     const summary = this.live.summary(runId) ?? (await this.#tasks.summary(runId).catch(() => null))
     if (summary === null) return
-    const measured = stages === null ? summary : withStageResults(withStageLogs(summary, stages), stages)
+    const measured =
+      stages === null ? summary : withStageResults(withStageServers(withStageLogs(summary, stages), stages), stages)
     const load = judgedBy(measured)
-    const decision = decideEnding(this.#withUnwatched(load, summary), after)
+    // A master of an older release ignores the preparation.
+    const decision = decideEnding(
+      withStartWarnings(this.#withUnwatched(load, summary), preparation, summary.run),
+      after,
+    )
     if (measured === summary && isDeepStrictEqual(decision, decideEnding(load))) return
     const complete = { ...measured, ...decision }
     await this.#tasks.closeRun(runId, complete).catch(() => undefined)
@@ -93,4 +101,9 @@ function withStageLogs(summary: Summary, { setup, teardown }: Stages): Summary {
     ...summary,
     ...mergeLogs([logFrom({ stage: 'setup' }, setup), summary, logFrom({ stage: 'teardown' }, teardown)]),
   }
+}
+
+function withStageServers(summary: Summary, { setup, teardown }: Stages): Summary {
+  const { servers } = mergeServers([summary.run, setup, teardown])
+  return servers?.length === summary.run.servers?.length ? summary : { ...summary, run: { ...summary.run, servers } }
 }

@@ -30,6 +30,7 @@ export class RunStages {
   readonly #waiting = new Map<string, { taskId: string; stopWatching: () => void }>()
   /** Runs that were started here, each with its teardown once that has begun. */
   readonly #teardowns = new Map<string, Promise<Error | null> | null>()
+  readonly #preparations = new Map<string, Task['preparation']>()
   /** Runs whose teardown has ended. They are forgotten when the next run starts. */
   readonly #done: string[] = []
 
@@ -41,6 +42,7 @@ export class RunStages {
   async startAfterSetup(task: Task, runId: string, start: (spec: TaskSpec) => Promise<void>): Promise<void> {
     for (const id of this.#done.splice(0)) this.#teardowns.delete(id)
     this.#teardowns.set(runId, null)
+    this.#preparations.set(runId, task.preparation)
     const starting = this.#start(task, runId, start)
     this.#starts.add(starting)
     await starting.finally(() => this.#starts.delete(starting))
@@ -62,7 +64,13 @@ export class RunStages {
     const { scripts, steps, results } = this.#parts
     const [{ stages, error }, failedSteps] = await Promise.all([scripts.tearDown(runId), steps.tearDown(runId)])
     const markedAsFailed = stages?.setup.failure ?? stages?.teardown.failure
-    await results.add(runId, { markedAsFailed, teardown: { failure: failureOf(error), failedSteps } }, stages)
+    await results.add(
+      runId,
+      { markedAsFailed, teardown: { failure: failureOf(error), failedSteps } },
+      stages,
+      this.#preparations.get(runId),
+    )
+    this.#preparations.delete(runId)
     this.#done.push(runId)
     return error
   }

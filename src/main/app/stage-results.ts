@@ -185,5 +185,5 @@ function judgedWith(summary: Summary, thresholds: readonly ThresholdResult[]): J
     ...(unmeasured === null ? [] : [warning('threshold-not-measured', unmeasured)]),
   ]
   if (!isByThresholds(before.cause)) return { ...before, warnings }
-  return { ...judgeWhole(byThresholds(all, summary.ledger.completed), thresholds, scenarios), warnings }
+  return { ...before, ...judgeWhole(byThresholds(all, summary.ledger.completed), thresholds, scenarios), warnings }
 }

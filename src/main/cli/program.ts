@@ -1,7 +1,6 @@
 import { Command, CommanderError, Option } from 'commander'
 import { AppError } from '../../shared/errors.ts'
 import { VERSION } from '../version.ts'
-import type { CapacityFlags } from './commands/capacity.ts'
 import type { DemoFlags } from './commands/demo.ts'
 import type { DemoServerFlags } from './commands/demo-server.ts'
 import { addHealthFlags } from './commands/health.ts'
@@ -27,7 +26,6 @@ import { EXIT, exitCodeOfError } from './output/exit-codes.ts'
 import { printFailure, setLogFormat } from './output/json-log.ts'
 import { languageOf } from '../config/language.ts'
 import { LOG_TEXT } from './input/run-flag-groups.ts'
-import type { TryFlags } from './commands/try.ts'
 
 const DATA_DIR = 'folder for tasks and runs'
 
@@ -120,13 +118,23 @@ function addRun(program: Command, entries: Entries, done: (code: number) => void
         'after',
         '\nWith a k6 script, the flags of `k6 run` work too, such as --config and --no-thresholds.',
       ),
-  ).action(async (target: string | undefined, flags: RunFlags, command: Command) =>
+  ).action(orExplain(entries, done, async () => (await import('./commands/run.ts')).run))
+}
+
+/** The action of a command that takes a task. With `--explain`, the command itself is not even loaded. */
+function orExplain<F extends RunFlags>(
+  entries: Entries,
+  done: (code: number) => void,
+  load: () => Promise<(target: string | undefined, flags: F, entries: Entries) => Promise<number>>,
+): (target: string | undefined, flags: F, command: Command) => Promise<void> {
+  return async (target, flags, command) =>
     done(
       flags.explain === true
         ? await (await import('./commands/explain.ts')).explain(target, command, entries)
-        : await (await import('./commands/run.ts')).run(target, flags, entries),
-    ),
-  )
+        : await (
+            await load()
+          )(target, flags, entries),
+    )
 }
 
 function addTry(program: Command, entries: Entries, done: (code: number) => void): void {
@@ -138,9 +146,7 @@ function addTry(program: Command, entries: Entries, done: (code: number) => void
       .option('--full', 'print up to 64 KiB of each body')
       .option('--show-tokens', 'do not mask cookies, tokens and other fields because of their names')
       .option('--allow-host <host>', 'allow redirects to this public host, * for any; repeatable', collect),
-  ).action(async (target: string | undefined, flags: TryFlags) =>
-    done(await (await import('./commands/try.ts')).tryCommand(target, flags, entries)),
-  )
+  ).action(orExplain(entries, done, async () => (await import('./commands/try.ts')).tryCommand))
 }
 
 function addDemo(program: Command, entries: Entries, done: (code: number) => void): void {
@@ -149,7 +155,12 @@ function addDemo(program: Command, entries: Entries, done: (code: number) => voi
       .command('demo')
       .description('run a test against a built-in demo target')
       .option('--bottleneck', 'ramp up until a small shop gets slow, and show why'),
-  ).action(async (flags: DemoFlags) => done(await (await import('./commands/demo.ts')).demo(flags, entries)))
+  ).action(async (flags: DemoFlags, command: Command) => {
+    const { demo, demoTask } = await import('./commands/demo.ts')
+    if (flags.explain !== true) return done(await demo(flags, entries))
+    const { explain } = await import('./commands/explain.ts')
+    done(await explain(undefined, command, entries, () => demoTask('http://127.0.0.1:7411/', flags, entries)))
+  })
   program
     .command('demo-server')
     .description('start only the demo target, a small shop with a login, to try your own tasks on it')
@@ -166,9 +177,7 @@ function addCapacity(program: Command, entries: Entries, done: (code: number) =>
       .description('find the highest rate that meets the thresholds, starting at --rate')
       .option('--ceiling <rate>', 'highest rate to try')
       .option('--hold <time>', 'how long to test each rate', '20s'),
-  ).action(async (target: string | undefined, flags: CapacityFlags) =>
-    done(await (await import('./commands/capacity.ts')).capacity(target, flags, entries)),
-  )
+  ).action(orExplain(entries, done, async () => (await import('./commands/capacity.ts')).capacity))
 }
 
 function addInit(program: Command, _entries: Entries, done: (code: number) => void): void {

@@ -1,22 +1,18 @@
-import { AppError, explanationOf } from '../../shared/errors.ts'
+import { AppError } from '../../shared/errors.ts'
 import { translate } from '../../shared/locales/translate.ts'
 import { english } from '../../shared/messages/message.ts'
 import { plainInput } from '../../shared/plain-input.ts'
 import type { Summary } from '../../shared/results/summary.ts'
-import type { TaskSpec } from '../../shared/task/task.ts'
 import type { App } from '../app/app.ts'
 import { withApp, type Entries } from '../app/single-run/open-app.ts'
-import { RunWatch } from '../app/single-run/run-watch.ts'
-import { readTask } from '../task-files/read-task.ts'
+import { RunWatch, type SingleTask } from '../app/single-run/run-watch.ts'
 import { textOfError } from '../core/error-text.ts'
 import { groupFields, ungroupedPath } from './url-task.ts'
 import type { RunOptions } from './run-types.ts'
 import type { NodeLog } from '../app/request-log.ts'
-import { withEnvironment } from '../app/single-run/chosen-environment.ts'
-import type { RunFlags } from '../task-files/sources/run-flags.ts'
-
-/** The default flags, as for a command line that sets none. */
-const FLAGS = { keepalive: true, color: false }
+import { NO_FLAGS, type RunFlags } from '../task-files/sources/run-flags.ts'
+import { prepareTarget } from '../app/single-run/prepare-target.ts'
+import { warningText, type PreparedTask } from '../core/task/running/prepared-task.ts'
 
 /**
  * Runs a task to its end, as the command line does, but without output. Rejects with an AppError whose message lists
@@ -31,8 +27,8 @@ export async function execute(
 ): Promise<Summary> {
   options.signal?.throwIfAborted()
   const { redis, workers, secret, namespace, signal } = options
-  const given = {
-    ...FLAGS,
+  const flags = {
+    ...NO_FLAGS,
     ...(options.environment === undefined ? {} : { environment: options.environment }),
     allowSaturated,
     // Without these options the run stays on this machine, also if a cluster is configured.
@@ -49,13 +45,12 @@ export async function execute(
   let requestLog: NodeLog | undefined
   let hasRun = false
   try {
-    const flags = await withEnvironment(given, task)
     requestLog = await openLog(options.requestLog)
     const summary = await withApp(
       flags,
       entries,
       () => read(task, flags, entries),
-      (app, spec) => follow(app, spec, options, stopped),
+      async (app, prepared) => follow(app, { id: await app.store(prepared, task), prepared }, options, stopped),
       { memoryStore: store === false, env, signal, silent: true, requestLog },
     )
     hasRun = true
@@ -74,7 +69,7 @@ async function openLog(wanted: RunOptions['requestLog']): Promise<NodeLog | unde
   return openRequestLog(typeof wanted === 'string' ? { file: wanted } : wanted, () => undefined)
 }
 
-async function read(task: unknown, { resolvedEnvironment }: RunFlags, entries: Entries): Promise<TaskSpec> {
+async function read(task: unknown, flags: RunFlags, entries: Entries): Promise<PreparedTask> {
   const plain = plainInput(task)
   if (!plain.ok) throw new AppError('bad-input', 'The task cannot be read:', { problems: [plain.problem] })
   const { value } = plain
@@ -84,13 +79,9 @@ async function read(task: unknown, { resolvedEnvironment }: RunFlags, entries: E
     })
   const isShort = typeof value === 'object' && 'url' in value
   try {
-    const { spec, warnings } = await readTask(
-      isShort ? groupFields(value) : (value as string),
-      { ...FLAGS, ...(resolvedEnvironment && { resolvedEnvironment }) },
-      entries,
-    )
-    for (const warning of warnings) warn(`${warning.path}: ${english(explanationOf(warning))}`)
-    return spec
+    const prepared = await prepareTarget(isShort ? groupFields(value) : (value as string), flags, entries)
+    for (const warning of prepared.warnings) warn(english(warningText(warning)))
+    return prepared
   } catch (error) {
     if (!isShort || !(error instanceof AppError) || error.problems.length === 0) throw error
     const problems = error.problems.map((problem) => ({ ...problem, path: ungroupedPath(problem.path, value) }))
@@ -100,12 +91,11 @@ async function read(task: unknown, { resolvedEnvironment }: RunFlags, entries: E
 
 async function follow(
   app: App,
-  spec: TaskSpec,
+  task: SingleTask,
   { signal, onSecond }: RunOptions,
   stopped: AbortSignal,
 ): Promise<Summary> {
-  const { id } = await app.api['task.create']({ spec })
-  const watch = new RunWatch(app, id)
+  const watch = new RunWatch(app, task)
   // Errors are ignored, because a run that has ended cannot be stopped any more.
   const stop = (): void => void watch.stop().catch(() => undefined)
   const reasons: unknown[] = []

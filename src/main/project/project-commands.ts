@@ -15,6 +15,10 @@ import type { FileTask, TaskFolder } from './task-folder.ts'
 import { without } from './task-parts.ts'
 import { fieldsOf, mapParts } from '../../shared/environments/task-urls.ts'
 import { nextName } from '../core/task/next-name.ts'
+import { preparationOf, type PreparedTask, type WrittenTask } from '../core/task/running/prepared-task.ts'
+import type { Runner } from '../api/parts.ts'
+import { storeCopy } from './stored-copy.ts'
+import { requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
 
 export interface Folders {
   readonly root: string | null
@@ -27,15 +31,17 @@ export interface Folders {
   use<T>(work: (folder: TaskFolder) => Promise<T>): Promise<T>
 }
 
-/** The task commands for files. Before a task is executed, the store gets a copy, which also holds its status. */
+/** The task commands for files. */
 export class ProjectCommands {
   readonly #project: Folders
   readonly #stored: Api
+  readonly #runner: Runner
   readonly #tasks: TaskStore
 
-  constructor(project: Folders, stored: Api, tasks: TaskStore) {
+  constructor(project: Folders, stored: Api, runner: Runner, tasks: TaskStore) {
     this.#project = project
     this.#stored = stored
+    this.#runner = runner
     this.#tasks = tasks
   }
 
@@ -60,8 +66,16 @@ export class ProjectCommands {
       'task.clone': async (input) => this.#intoFolder(await ofFile(stored['task.clone'], clone)(input)),
       'task.delete': ({ id }) => (project.memory.isOfFile(id) ? this.#delete(id) : stored['task.delete']({ id })),
       'task.restore': ofFile(stored['task.restore'], (folder, { id }) => folder.restore(id)),
-      'task.start': (input) => this.#store(input.id, runnable).then(() => stored['task.start'](input)),
-      'capacity.start': (input) => this.#store(input.id, runnable).then(() => stored['capacity.start'](input)),
+      'task.prepare': async (input) =>
+        project.memory.isOfFile(input.id) ? preparationOf(await this.#prepare(input)) : stored['task.prepare'](input),
+      'task.start': async (input) =>
+        project.memory.isOfFile(input.id)
+          ? this.#runner.start(input.id, await this.#runnable(input))
+          : stored['task.start'](input),
+      'capacity.start': async (input) =>
+        project.memory.isOfFile(input.id)
+          ? this.#runner.search(input, await this.#runnable(input))
+          : stored['capacity.start'](input),
       'task.tryOnce': (input) => this.#tryOnce(input),
       'monitor.test': (input) => this.#testMonitor(input),
       'import.script': (input) => this.#importScript(input),
@@ -138,11 +152,34 @@ export class ProjectCommands {
     const project = this.#project
     if (id === undefined ? project.root === null : !project.memory.isOfFile(id))
       return this.#stored['task.tryOnce']({ ...input, ...(id !== undefined && { id }) })
-    const spec = await project.use(async (folder) => {
+    const task = await project.use(async (folder) => {
       const file = id === undefined ? null : (await folder.current(id)).file
-      return withoutUnset(folder.parsed(input.spec, file), file?.written ?? fieldsOf(input.spec))
+      const spec = folder.parsed(input.spec, file)
+      requireEnabled(spec, input.scenario)
+      return file !== null && isSame(spec, file.spec)
+        ? this.#written(folder, id!)
+        : { fields: withoutUnset(spec, file?.written ?? fieldsOf(input.spec)) }
     })
-    return this.#stored['task.tryOnce']({ ...input, spec })
+    return this.#runner.tryOnce(await this.#runner.prepare(task, input.environment), input)
+  }
+
+  async #written(folder: TaskFolder, id: string): Promise<WrittenTask> {
+    const { writtenFile } = await import('./written-file.ts')
+    return writtenFile(folder.reading, (await folder.current(id)).file, this.#project.memory.secretsOf(id))
+  }
+
+  /** The folder is not held meanwhile, because the init code of a script can take long. */
+  async #prepare({ id, environment }: Input<'task.start'>): Promise<PreparedTask> {
+    return this.#runner.prepare(await this.#project.use((folder) => this.#written(folder, id)), environment)
+  }
+
+  async #runnable(input: Input<'task.start'>): Promise<PreparedTask> {
+    const prepared = await this.#prepare(input)
+    await this.#store(input.id, (folder, id) => {
+      folder.unnamed.delete(id)
+      return folder.current(id)
+    })
+    return prepared
   }
 
   async #testMonitor(given: Input<'monitor.test'>): ReturnType<Api['monitor.test']> {
@@ -165,23 +202,11 @@ export class ProjectCommands {
   /** Copies the task of a file to the store. Does nothing for other tasks. */
   async #store(id: string | undefined, read: (folder: TaskFolder, id: string) => Promise<FileTask>): Promise<void> {
     if (id === undefined || !this.#project.memory.isOfFile(id)) return
-    const tasks = this.#tasks
     await this.#project.use(async (folder) => {
-      const { entry, file } = await read(folder, id)
-      const spec = withoutUnset(file.spec, file.written)
-      const stored = (await tasks.task(id)) ?? (await tasks.restore(id).catch(() => null))
-      const { file: _, ...task } = taskOf(entry, spec)
-      if (stored === null) await tasks.putBack(task)
-      else if (!isLive(stored.status) && !isSame(stored.spec, spec)) await tasks.update(id, spec)
+      const { file } = await read(folder, id)
+      await storeCopy(this.#tasks, id, withoutUnset(file.spec, file.written))
     })
   }
-}
-
-async function runnable(folder: TaskFolder, id: string): Promise<FileTask> {
-  const task = await folder.open(id)
-  if (task.file.scriptError !== undefined) throw task.file.scriptError
-  folder.unnamed.delete(id)
-  return task
 }
 
 async function clone(folder: TaskFolder, { id }: { id: string }): Promise<FileTask> {

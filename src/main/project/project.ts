@@ -7,7 +7,7 @@ import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/project.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { SerialQueue } from '../../shared/serial-queue.ts'
-import type { SecretStore } from '../api/parts.ts'
+import type { Runner, SecretStore } from '../api/parts.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { statOf } from './folder-files.ts'
 import { ProjectCommands, type Folders } from './project-commands.ts'
@@ -56,11 +56,11 @@ export class Project implements Folders {
   }
 
   /** Returns the commands that replace those of the stored tasks. */
-  commands(commands: Api, tasks: TaskStore, hub: EventHub): Partial<Api> {
+  commands(commands: Api, runner: Runner, tasks: TaskStore, hub: EventHub): Partial<Api> {
     this.#commands = commands
     this.#hub = hub
     void this.scanned()
-    return { ...new ProjectCommands(this, commands, tasks).all(), ...this.#folderCommands() }
+    return { ...new ProjectCommands(this, commands, runner, tasks).all(), ...this.#folderCommands() }
   }
 
   /** Throws AppError `bad-input` unless the path is a folder. */

@@ -18,8 +18,9 @@ import { listOf, mapRequests, only, requestsOf, usedEnvNames } from './task-part
 import { withStoredKeys, type TaskSecrets } from './task-secrets.ts'
 import { fieldsOf } from '../../shared/environments/task-urls.ts'
 import { readYaml } from '../../shared/task-text/read-yaml.ts'
+import { UNKNOWN_LOAD } from '../../shared/task/schema/unread-script.ts'
 
-/** Reads a task as `stampede run` does, but only from the files of the folder. */
+/** Reads a task for the list and the editor, only from the files of the folder. Runs use `written-file.ts`. */
 
 export interface Reading {
   root: string
@@ -44,8 +45,6 @@ export interface Source {
 
 export interface OpenedFile extends Source {
   spec: TaskSpec
-  /** Why the script cannot run. It can be edited nevertheless. */
-  scriptError?: AppError
 }
 
 /** Throws AppError `bad-input` for wrong syntax, and for paths that lead out of the folder. */
@@ -107,19 +106,14 @@ export async function openFile(reading: Reading, source: Source, secrets: TaskSe
 async function openScript(reading: Reading, source: Source, secrets: TaskSecrets): Promise<OpenedFile> {
   const { root, dataDir, process, variables } = reading
   const { readScriptTask } = await import('../task-files/scripts/script.ts')
-  const flags = {
-    keepalive: true,
-    color: false,
-    dataDir,
-    env: Object.entries(secrets.env).map((pair) => pair.join('=')),
-  }
+  const files = { folder: dirname(join(root, source.path)), confined: { root, variables }, scriptEnv: secrets.env }
   try {
-    const entries = { process, confined: { root, variables } }
-    const { raw } = await readScriptTask(source.written, dirname(join(root, source.path)), flags, entries, [])
+    const { raw } = await readScriptTask(source.written, { ...files, process, dataDir }, [])
     return { ...source, spec: parsed(reading, source, raw, secrets) }
   } catch (error) {
     if (!(error instanceof AppError)) throw error
-    return { ...openWithoutExecuting(reading, source, secrets), scriptError: error }
+    // It can be edited nevertheless, and may only lack the variables of an environment.
+    return openWithoutExecuting(reading, source, secrets)
   }
 }
 
@@ -128,9 +122,6 @@ function openWithoutExecuting(reading: Reading, source: Source, secrets: TaskSec
   const task = unreadScript(source, (path) => decodeText(readInside(reading.root, path) ?? Buffer.of()), secrets.env)
   return { ...source, spec: parsed(reading, source, task, secrets) }
 }
-
-/** The load of a script whose options are not known: one iteration, as in k6. */
-export const UNKNOWN_LOAD = { connections: 1, requests: 1 }
 
 function unreadScript({ written, script, uses }: Source, read: (path: string) => string, env = {}): Fields {
   const modules = Object.fromEntries([script!, ...uses.filter(isScriptName)].map((path) => [path, read(path)]))

@@ -11,16 +11,17 @@ import type { ScriptSpec } from '../../shared/task/script.ts'
 import { isPasswordName } from '../../shared/task/secret-names.ts'
 import { TASK_SCHEMA, type TaskSpec } from '../../shared/task/task.ts'
 import { isRemote } from '../script/load/read-modules.ts'
-import { taskOfScript } from '../task-files/scripts/script-task.ts'
+import { taskOfOptions } from '../task-files/scripts/script-task.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
 import { looksLikeTask } from './find-files.ts'
 import { inside, readInside } from './folder-files.ts'
 import { encodedLike } from './file-encoding.ts'
-import { listedSpec, sourceOf, UNKNOWN_LOAD, type OpenedFile } from './read-file.ts'
+import { listedSpec, sourceOf, type OpenedFile } from './read-file.ts'
 import { only, usedEnvNames, without, withoutRepeats } from './task-parts.ts'
 import { withoutSecrets } from './task-secrets.ts'
 import { formatOf, write, type Writing, type Written } from './write-task.ts'
 import { fieldsOf } from '../../shared/environments/task-urls.ts'
+import { UNKNOWN_LOAD } from '../../shared/task/schema/unread-script.ts'
 
 /** A script is saved as its own files. Settings that differ from its options go into a task file beside it. */
 
@@ -132,13 +133,7 @@ function settingsOf(spec: TaskSpec): Fields {
 
 /** What the options say that the editor has last read from the script. Executes nothing. */
 function settingsOfOptions({ parse }: Writing, script: ScriptSpec): Fields {
-  const { options } = script
-  const name = posix.basename(script.file)
-  const functions = Object.values(fieldsOf(options?.['scenarios'])).map((one) => String(fieldsOf(one)['exec']))
-  const task =
-    options === undefined
-      ? { name, script, load: UNKNOWN_LOAD }
-      : taskOfScript({ script, options, functions: ['default', ...functions], metrics: [] }, { name }).task
-  const parsed = parse(task)
+  const unread = { name: posix.basename(script.file), script, load: UNKNOWN_LOAD }
+  const parsed = parse(script.options === undefined ? unread : taskOfOptions(script).task)
   return parsed.ok ? settingsOf(parsed.value) : {}
 }

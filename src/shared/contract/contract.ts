@@ -16,6 +16,7 @@ import type { EnvironmentApi } from './environments.ts'
 import type { MonitorApi } from './monitors.ts'
 import type { ProjectApi } from './project.ts'
 import type { SentRequest, TryResult, TryStep } from './try-event.ts'
+import type { Preparation } from '../task/preparation.ts'
 
 /**
  * The API of the product: all commands ({@link Api}) and events ({@link Events}) for screens, the command line and
@@ -36,6 +37,8 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, Mon
   'task.clone'(input: { id: string }): Promise<Task>
   'task.delete'(input: { id: string }): Promise<Empty>
   'task.restore'(input: { id: string }): Promise<Task>
+  /** The servers and warnings that a start would have. Sends nothing. */
+  'task.prepare'(input: { id: string; environment?: string }): Promise<Preparation>
   /** `environment`: its addresses and variables apply to this run. The stored task stays as it is. */
   'task.start'(input: { id: string; environment?: string }): Promise<{ runId: string }>
   /** `queued`: the cluster cannot be reached at the moment; the stop is sent as soon as it can. */
@@ -404,6 +407,8 @@ export interface ScriptInput {
   script: Pick<ScriptSpec, 'file' | 'modules' | 'files' | 'env' | 'scenario'>
   /** The id of the stored task that has the real values of the masked entries in `script.env`. */
   id?: string
+  /** A script that needs its variables has no errors. It is returned without its options, which are those of one run. */
+  environment?: string
   /** See {@link ImportInput.path}. */
   path?: string
 }

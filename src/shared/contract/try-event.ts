@@ -1,5 +1,6 @@
 import type { Text, Translatable } from '../messages/message.ts'
 import type { WithLog } from '../results/run-log.ts'
+import type { Preparation } from '../task/preparation.ts'
 
 /** Something that happens while a task is tried, in the order in which it happens. */
 export type TryEvent =
@@ -23,6 +24,8 @@ export interface TriedScript extends WithLog {
 }
 
 export interface TryResult {
+  /** The servers and warnings that a run would have. */
+  preparation?: Preparation
   lane: { lane: string; reason: string } & Translatable
   ok: boolean
   status: number | null

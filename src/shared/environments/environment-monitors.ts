@@ -8,12 +8,9 @@ import { mentions, type ScriptSpec } from '../task/script.ts'
 import { valuesOf, type ResolvedEnvironment } from './environment.ts'
 import { fillHosts } from './host-variables.ts'
 import { scriptPlaces } from './script-servers.ts'
-import { isSamePlace, listedMoves, mainPlaces, movedUrl, placeOf, type Place } from './servers.ts'
+import { ADDRESS, isSamePlace, listedMoves, mainPlaces, movedUrl, placeOf, type Place } from './servers.ts'
 import { fieldsOf, mapUrls, requestUrls, type Fields } from './task-urls.ts'
 import { undefinedVariables } from './variables.ts'
-
-/** A URL, a host name with a dot, an IP address, or a host with a port. */
-const ADDRESS = /:\/\/|^[\w.-]+(?:\.[a-z]{2,}|(?:\.\d+){3}|:\d+)(?:\/|$)/i
 
 /**
  * The monitors of a task in an environment. If the load goes to another system, monitors that cannot follow it are left

@@ -69,7 +69,7 @@ export function withSharedRequests(task: Fields, scenario: Fields): Fields {
   return { ...Object.fromEntries(Object.entries(task).filter(([name]) => names.includes(name))), ...scenario }
 }
 
-function filledUrl(url: string, values: Record<string, Fields>): string {
+export function filledUrl(url: string, values: Record<string, Fields>): string {
   const host = hostPart(url)
   const filled = host.replace(VARIABLE, (variable, kind: string, name: string) => {
     const value = values[kind]?.[name]

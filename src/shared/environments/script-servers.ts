@@ -1,6 +1,6 @@
-import type { ScriptSpec } from '../task/script.ts'
+import { mentions, type ScriptSpec } from '../task/script.ts'
 import { withoutSourceSecrets } from '../task/secret-sources.ts'
-import { movedUrl, placeOf, type Moves, type Place } from './servers.ts'
+import { busiestOn, movedUrl, placeOf, type Moves, type Place } from './servers.ts'
 
 /** The requests of a script are only known while it runs, so its servers are looked for in its source text. */
 
@@ -9,6 +9,7 @@ const SERVERS =
   /(?<!\b(?:import|from)\s*['"]|\b(?:import|require)\s*\(\s*['"])(?<=['"`])(?:https?|wss?):\/\/[^\s/?#'"`$\\]+/gi
 /** The address of a gRPC server: `'shop.example:50051'`. */
 const GRPC_SERVERS = /(?<=['"`])(?:[\w.-]+|\[[\da-f:]+\]):\d{2,5}(?=['"`])/gi
+const DEFAULT_VALUE = /__ENV\.(\w+)\s*(?:\|\||\?\?)\s*['"`][^'"`]*['"`]/g
 
 /** Whether the script uses `__ENV.TARGET`, and so needs no change for another main server. */
 export function readsTarget(script: ScriptSpec): boolean {
@@ -17,13 +18,29 @@ export function readsTarget(script: ScriptSpec): boolean {
 
 /** The servers in the source text and in the given variables, one per host. */
 export function scriptPlaces(script: ScriptSpec, env: Record<string, string>): Place[] {
-  const texts = ownModules(script)
-  const urls = [
-    ...texts.flatMap(([, text]) => text.match(SERVERS) ?? []),
+  const places = urlsIn(
+    ownModules(script).map(([, text]) => text),
+    env,
+  ).map(placeOf)
+  return [...new Set(places.map(({ host }) => host))].map((host) => busiestOn(host, places))
+}
+
+/** The addresses that a script is likely to use. A default, as in `__ENV.BASE || 'http://localhost'`, counts only if it applies. */
+export function scriptUrls(script: ScriptSpec): string[] {
+  const { env = {} } = script
+  const texts = ownModules(script).map(([, text]) =>
+    text.replace(DEFAULT_VALUE, (all, name: string) => (env[name] ? '' : all)),
+  )
+  const read = Object.entries(env).filter(([name]) => /^\w+$/.test(name) && mentions(script, name))
+  return urlsIn(texts, Object.fromEntries(read))
+}
+
+function urlsIn(texts: readonly string[], env: Record<string, string>): string[] {
+  return [
+    ...texts.flatMap((text) => text.match(SERVERS) ?? []),
     ...Object.values(withoutSourceSecrets(env)).filter((value) => /^(?:https?|wss?):\/\//i.test(value)),
-    ...texts.flatMap(([, text]) => grpcServers(text)).map((address) => `tcp://${address}`),
+    ...texts.flatMap(grpcServers).map((address) => `tcp://${address}`),
   ]
-  return [...Map.groupBy(urls.map(placeOf), ({ host }) => host).values()].map(([first]) => first!)
 }
 
 export function movedModules(script: ScriptSpec, moves: Moves): ScriptSpec['modules'] {

@@ -12,6 +12,8 @@ export interface Place {
 }
 
 const URL_PARTS = /^([a-z][a-z0-9+.-]*):\/\/([^/?#]*)([^]*)$/i
+/** A URL, a host name with a dot, an IP address, or a host with a port. */
+export const ADDRESS = /:\/\/|^[\w.-]+(?:\.[a-z]{2,}|(?:\.\d+){3}|:\d+)(?:\/|$)/i
 const USUAL_PORTS: Readonly<Record<string, string>> = { http: '80', ws: '80', https: '443', wss: '443', grpcs: '443' }
 
 /** Returns the replacement for a server, or undefined if it stays. */
@@ -32,14 +34,34 @@ export function serverText(server: URL): string {
 }
 
 /**
- * The server that most requests go to; several if there is a tie. The setup and the teardown do not count, because they
- * often go to another server, such as a login.
+ * The server that most requests of the iterations go to; several if hosts tie. Logins only decide a tie, and the setup
+ * and the teardown do not count, because they often go to another server.
  */
 export function mainPlaces(task: Fields): Place[] {
-  const places = requestUrls(task, (step) => !isStage(step)).map(placeOf)
-  const byHost = [...Map.groupBy(places, ({ host }) => host).values()]
-  const most = Math.max(...byHost.map(({ length }) => length))
-  return byHost.filter(({ length }) => length === most).map(([first]) => first!)
+  const repeated = requestUrls(task, ({ once }) => once === undefined).map(placeOf)
+  const all = requestUrls(task, (step) => !isStage(step)).map(placeOf)
+  const hosts = mostFrequent(repeated.length > 0 ? repeated : all, 'host')
+  return mostFrequent(
+    all.filter(({ host }) => hosts.includes(host)),
+    'host',
+  ).map((host) => busiestOn(host, repeated.length > 0 ? repeated : all))
+}
+
+/** The port of a host that occurs most often, or the first of these. */
+export function busiestOn(host: string, places: readonly Place[]): Place {
+  return {
+    host,
+    port: mostFrequent(
+      places.filter((one) => one.host === host),
+      'port',
+    )[0]!,
+  }
+}
+
+function mostFrequent(places: readonly Place[], part: keyof Place): string[] {
+  const groups = [...Map.groupBy(places, (place) => place[part])]
+  const most = Math.max(...groups.map(([, { length }]) => length))
+  return groups.filter(([, { length }]) => length === most).map(([value]) => value)
 }
 
 /** Moves the URLs of a valid task. Also Host, Origin and Referer, which servers compare with their own address. */
@@ -88,6 +110,17 @@ export function placeOf(url: string): Place {
   const [, scheme = '', authority = ''] = URL_PARTS.exec(url) ?? []
   const [, host = '', port = ''] = /^(.*?)(?::(\d+))?$/.exec(authority) ?? []
   return { host: host.toLowerCase(), port: port === USUAL_PORTS[scheme.toLowerCase()] ? '' : port }
+}
+
+/** The host of an address with or without a scheme, and its port unless that is the usual one. Never with a login. */
+export function hostOf(address: string): string {
+  const { host, port } = placeOf(address.includes('://') ? address : `https://${address}`)
+  return `${host.replace(/^.*@/, '')}${port && `:${port}`}`
+}
+
+/** Scheme, host and port. */
+export function originOf(url: string): string {
+  return `${url.slice(0, url.indexOf('://')).toLowerCase()}://${hostOf(url)}`
 }
 
 export function isSamePlace(one: Place, other: Place): boolean {

@@ -5,6 +5,7 @@ import { EXPRESSIONS } from '../task/masking.ts'
 import { ENVIRONMENT_SOURCE, secretName } from '../task/secret-sources.ts'
 import { valuesOf, type ResolvedEnvironment } from './environment.ts'
 import { fieldsOf, mapParts, mapStrings, type Fields } from './task-urls.ts'
+import { mentions, type ScriptSpec } from '../task/script.ts'
 
 /** Gives a task the variables of an environment. */
 
@@ -35,15 +36,11 @@ export function undefinedVariables(task: Fields): [VariableKind, string][] {
   return found
 }
 
-/**
- * Sets the variables that the task uses. A secret always becomes a variable of `env`, because only those are masked.
- * Throws AppError `bad-input` if the task uses a secret without a value.
- */
+/** Sets the variables that the task uses. A secret always becomes a variable of `env`, because only those are masked. */
 export function withVariables(task: Fields, environment: ResolvedEnvironment): Fields {
   const values = valuesOf(environment)
   const used: Record<VariableKind, Fields> = { vars: {}, env: {} }
   const renamed = mapVariables(task, (written, name) => {
-    requireValue(environment, name)
     const kind = environment.secrets?.includes(name) === true ? 'env' : written
     if (Object.hasOwn(values, name)) used[kind][name] = values[name]
     return kind
@@ -61,9 +58,17 @@ export function withValues(task: Fields, values: Partial<Record<VariableKind, Fi
   return { ...task, ...Object.fromEntries(changed) }
 }
 
-/** The task's own value is no substitute for a missing secret, because it belongs to another system. */
-export function requireValue({ name, secrets = [], secretValues = {} }: ResolvedEnvironment, secret: string): void {
-  if (secrets.includes(secret) && !Object.hasOwn(secretValues, secret))
+/**
+ * Throws AppError `bad-input` if the task uses a secret without a value. The task's own value is no substitute, because it
+ * belongs to another system.
+ */
+export function requireSecrets(task: { script?: ScriptSpec }, environment: ResolvedEnvironment): void {
+  const { name, secrets = [], secretValues = {} } = environment
+  const isUsed = (one: string): boolean =>
+    (task.script !== undefined && mentions(task.script, one)) ||
+    undefinedVariables({ ...task, vars: {}, env: {} }).some(([, used]) => used === one)
+  const secret = secrets.find((one) => !Object.hasOwn(secretValues, one) && isUsed(one))
+  if (secret !== undefined)
     throw new AppError('bad-input', msg('environment.secretMissing', { name, secret }), {
       hint: msg('environment.setSecret', { secret }),
     })

@@ -10,7 +10,7 @@ const MISSING = /\.(?:no-value|no-property)$/
 export function notesByReason(
   skipped: readonly ({ what: string; sentence: MessageData } & Translatable)[],
   language: Language,
-): { what: string; sentence: string }[] {
+): { what: string; sentence: string; message: MessageData }[] {
   const groups = Map.groupBy(skipped, ({ sentence }) =>
     MISSING.test(sentence.key) ? sentence.key : JSON.stringify(sentence),
   )
@@ -19,6 +19,7 @@ export function notesByReason(
     // An item such as `+75` stands for that many others.
     const others = names.slice(MAX_LISTED).reduce((sum, name) => sum + (/^\+\d+$/.test(name) ? Number(name) : 1), 0)
     const more = others > 0 ? `, +${others}` : ''
-    return { what: names.slice(0, MAX_LISTED).join(', ') + more, sentence: translate(language, items[0]!.sentence) }
+    const message = items[0]!.sentence
+    return { message, what: names.slice(0, MAX_LISTED).join(', ') + more, sentence: translate(language, message) }
   })
 }

@@ -6,6 +6,7 @@ import type { LoadSpec } from '../task/task.ts'
 import { failsOnlyAtEnd, formatThreshold, type Threshold } from '../task/thresholds/threshold.ts'
 import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
 import type { SearchDiagnosis } from './diagnosis.ts'
+import type { Preparation } from '../task/preparation.ts'
 
 /**
  * Capacity: the highest target rate at which all thresholds of a task are met. The search first increases the rate
@@ -131,6 +132,8 @@ export interface CapacityView {
   taskName: string
   /** Name of the environment in which the task is executed, if any. */
   environment?: string
+  /** Missing in searches of older versions. */
+  preparation?: Preparation
   target: string
   /** Unit of all rates in this view. */
   unit: RateUnit

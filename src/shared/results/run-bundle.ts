@@ -92,6 +92,7 @@ const bundle = z.strictObject({
     taskId: z.string().regex(/^[\w.:-]{1,128}$/),
     taskName: text,
     environment: text.optional(),
+    servers: z.array(text).optional(),
     spec: z.unknown(),
     status: z.enum(['finished', 'failed', 'aborted']),
     verdict: z.enum(['passed', 'failed', 'no-thresholds', 'not-trustworthy']).nullable(),

@@ -6,6 +6,7 @@ import type { WithLog } from './run-log.ts'
 import type { Monitoring } from './monitoring.ts'
 import type { Diagnosis } from './diagnosis.ts'
 import type { WithTracing } from './tracing.ts'
+import type { Preparation } from '../task/preparation.ts'
 
 /** One execution of a task. */
 export interface Run {
@@ -33,6 +34,10 @@ export interface Run {
   tags: Record<string, string>
   /** Name of the environment in which the task was executed, if any. */
   environment?: string
+  /** The servers that get requests. For a script, they are known only at the end. Missing in runs of older versions. */
+  servers?: string[]
+  /** Removed at the end, when its warnings are part of the ending. */
+  preparation?: Preparation
   /** The node that sent all the load; null if several did. Missing until the end, and in runs of older releases. */
   onlyNodeId?: string | null
   /** The failed threshold that is stopping the run (`abortOnFail`). Removed at the end, when the run has its verdict. */

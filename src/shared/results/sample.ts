@@ -4,12 +4,13 @@ import type { ErrorKind } from '../errors.ts'
 import type { DurationSums } from '../task/load/duration-trend.ts'
 import type { WithLog } from './run-log.ts'
 import type { TracingTally } from './tracing.ts'
+import type { WithServers } from './reached-servers.ts'
 
 /**
  * A sample: the measurements of one node in one second of a run. Plain data that can be merged in any order without
  * loss. Histograms are encoded (`encode` in `histogram.ts`), counts are exact.
  */
-export interface Sample extends WithLog {
+export interface Sample extends WithServers, WithLog {
   runId: string
   /**
    * Index of the second. It covers [second × 1000, (second + 1) × 1000) ms since the start of the run, including the

@@ -194,6 +194,7 @@ const results = {
     model: z.enum(['open', 'closed']),
     users: count.optional(),
     environment: text.optional(),
+    servers: z.array(text).optional(),
   }),
   status: z.enum(['finished', 'aborted', 'failed']),
   verdict: z.enum(['passed', 'failed', 'no-thresholds', 'not-trustworthy']),

@@ -313,6 +313,8 @@ export interface Summary extends WithLog, WithTracing {
     users?: number | undefined
     /** Name of the environment in which the task was executed, if any. */
     environment?: string | undefined
+    /** The servers of the task's requests, or those that a script has reached. Missing in older results. */
+    servers?: string[] | undefined
   }
   status: 'finished' | 'aborted' | 'failed'
   verdict: Verdict

@@ -21,6 +21,8 @@ export interface ScriptSpec {
   localEnv?: Record<string, string>
   /** The options of the run: those that the script exports, changed by flags. */
   options?: Record<string, unknown>
+  /** The fields that a task file has set, so that the options do not change them in an environment. Never executed. */
+  overridden?: string[]
   /** Which of `options.scenarios` is executed. */
   scenario?: string
   /** Name of the exported function that an iteration calls. Default: `default`. */
@@ -38,6 +40,9 @@ export interface ScriptSpec {
   /** Set only while a scenario runs: the part of the option `rps` that it brings to its nodes, 0–1. */
   rpsShare?: number
 }
+
+/** The fields of a task that come from the options of its script. */
+export const FROM_OPTIONS = ['load', 'scenarios', 'thresholds', 'abortOnFail', 'transport', 'tags'] as const
 
 /** Removes the values that were created for one run. They often contain tokens and passwords. */
 export function withoutRunData({

@@ -3,6 +3,7 @@ import type { Problem } from '../errors.ts'
 import type { ScriptSpec } from './script.ts'
 import type { SocketIoSpec } from './socket-io.ts'
 import type { MonitorSpec, TracingSpec } from './monitor.ts'
+import type { Preparation } from './preparation.ts'
 
 /**
  * A task: what to send, how much of it, and which results are good.
@@ -470,6 +471,8 @@ export interface Task {
   savedSpec?: TaskSpec
   /** Name of the environment of the run in progress. */
   environment?: string
+  /** Applies only to the run with this id. Removed at its end. */
+  preparation?: Preparation & { runId: string }
   status: TaskStatus
   /** Increases by one with every change of spec, status or requested rate. */
   revision: number
@@ -511,9 +514,10 @@ export type TaskEvent =
       stopAtErrors?: number
       requiredWorkers?: RequiredWorkers
       allowSaturated?: boolean
-      /** What to execute instead of the saved spec. */
+      /** What to execute. Default: the saved spec. */
       spec?: TaskSpec
       environment?: string
+      preparation?: Preparation
     }
   /** `rates`: how the rate is divided among the scenarios of the task. Scenarios not listed keep their rate. */
   | { type: 'change-rate'; rate: number; rates?: Record<string, number> }

@@ -10,6 +10,7 @@ import type { Summary } from '../../../src/shared/results/summary.ts'
 import { defaultTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
 import { measuredPoints } from '../../support/measured-points.ts'
+import { prepared } from '../../support/prepared.ts'
 
 /** Returns the result of a hold, or null if the hold keeps running until it is stopped. */
 type OutcomeOf = (
@@ -43,9 +44,7 @@ function capacityApi(
       ? { verdict: untilThen, status: 'finished', stopped: true }
       : outcomeOf(started[Number(id)]!.spec, Number(id))
   const commands: HoldCommands = {
-    'task.start': async ({ id }) => ({
-      runId: String(started.push({ spec: (await tasks.task(id))!.spec, stops: 0 }) - 1),
-    }),
+    start: async (_id, { spec }) => ({ runId: String(started.push({ spec, stops: 0 }) - 1) }),
     'task.stop': async () => {
       started.at(-1)!.stops++
       return { queued: false }
@@ -85,6 +84,7 @@ function capacityApi(
     {
       tasks,
       settings: tasks,
+      prepare: ({ fields }) => prepared(fields),
       newId: () => `s${ids++}`,
       publishCapacity: (view: CapacityView) => views.push(view),
       continueInBackground: () => undefined,

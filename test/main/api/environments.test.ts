@@ -1,12 +1,10 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { resultCommands } from '../../../src/main/api/result-commands.ts'
 import { readTrend } from '../../../src/main/api/run-trend.ts'
-import { taskCommands } from '../../../src/main/api/task-commands.ts'
-import { taskEnvironments } from '../../../src/main/app/task-environments.ts'
 import { openSqliteTaskStore } from '../../../src/main/backend/sqlite/task-store.ts'
 import type { TaskStore } from '../../../src/main/backend/task-store.ts'
 import { openRunOf, specOf, summaryOf } from '../../contract/fixtures.ts'
-import { entries } from '../../support/entries.ts'
+import { commandsWith, prepared } from '../../support/prepared.ts'
 
 function openStore(): TaskStore {
   const store = openSqliteTaskStore(':memory:')
@@ -19,17 +17,13 @@ test('the host guard sees the replaced address, and users see the saved task dur
   const master = { name: 'old', protocol: { minor: 1 } }
   const parts = {
     tasks,
-    environments: taskEnvironments(null, entries.process, { name: 'qa', target: 'http://127.0.0.1:2' }),
+    prepare: ({ fields }) => prepared(fields, { name: 'qa', target: 'http://127.0.0.1:2' }),
     cluster: { master: async () => ({}), node: async () => master, request: async () => undefined },
     startProblems: async () => [],
     tryOnce: async () => ({}),
     newId: () => 'run',
   }
-  const api = taskCommands(
-    parts as never,
-    {} as never,
-    async ({ request }) => void guarded.push(new URL(request.url).host),
-  )
+  const api = commandsWith(parts, async ({ request }) => void guarded.push(new URL(request.url).host))
   const { id, spec } = await tasks.create(specOf())
   await api['task.tryOnce']({ spec })
   await expect(api['task.start']({ id })).rejects.toThrow('environment')

@@ -3,7 +3,6 @@ import { importCommands } from '../../../src/main/api/import-commands.ts'
 import type { ScriptSpec } from '../../../src/shared/task/script.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { MemoryTaskStore } from '../../cluster/memory-task-store.ts'
-import { NO_ENVIRONMENTS } from '../../../src/main/api/environment-commands.ts'
 
 const script = { file: 'a.js', modules: { 'a.js': 'export default () => {}' } }
 const specWith = (env: Record<string, string>) =>
@@ -14,7 +13,7 @@ test('import.script reads the script with the stored values of its environment, 
   const { id } = await tasks.create(specWith({ TOKEN: 'secret' }))
   const read: ScriptSpec[] = []
   const commands = importCommands({
-    environments: NO_ENVIRONMENTS,
+    knownEnvironments: async () => [],
     tasks,
     importText: () => Promise.reject(new Error('not used')),
     importScript: async (given) => {

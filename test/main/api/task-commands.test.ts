@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { guardTargets } from '../../../src/main/api/target-guard.ts'
-import { taskCommands } from '../../../src/main/api/task-commands.ts'
 import { jsonOf } from '../../../src/main/api/written-json.ts'
 import { openSqliteTaskStore } from '../../../src/main/backend/sqlite/task-store.ts'
 import { MemoryClusterState } from '../../../src/main/backend/memory/cluster-state.ts'
 import { nodeOf, openRunOf, specOf } from '../../contract/fixtures.ts'
+import { commandsWith } from '../../support/prepared.ts'
 
 const SHOP = {
   name: 'shop',
@@ -16,11 +16,8 @@ const SHOP = {
 
 test('task.tryOnce sends the request of the named scenario, or of the first', async () => {
   const tried: string[] = []
-  const parts = {
-    admit: async () => undefined,
-    tryOnce: async ({ request }: { request: { url: string } }) => void tried.push(request.url),
-  }
-  const commands = taskCommands(parts as never, {} as never, parts.admit as never)
+  const parts = { tryOnce: async ({ spec }) => void tried.push(spec.request.url) }
+  const commands = commandsWith(parts)
   await commands['task.tryOnce']({ spec: SHOP, scenario: 'buy' })
   await commands['task.tryOnce']({ spec: SHOP })
   expect(tried).toEqual(['http://h/cart', 'http://h/products'])
@@ -29,15 +26,13 @@ test('task.tryOnce sends the request of the named scenario, or of the first', as
 
 test('task.tryOnce sends to a public host that is allowed for this request', async () => {
   const guard = guardTargets(async () => ['93.184.216.34'])
-  const commands = taskCommands({ tryOnce: async () => 'sent' } as never, {} as never, (spec, allowed = []) =>
-    guard(spec, allowed),
-  )
+  const commands = commandsWith({ tryOnce: async () => ({ ok: true }) }, (spec, allowed = []) => guard(spec, allowed))
   const spec = { load: { rate: 1, duration: '1s' }, request: { url: 'http://shop.example/' } }
   await expect(commands['task.tryOnce']({ spec })).rejects.toMatchObject({
     code: 'target-not-allowed',
     problems: [{ value: 'shop.example' }],
   })
-  expect(await commands['task.tryOnce']({ spec, allow: ['shop.example'] })).toBe('sent')
+  expect(await commands['task.tryOnce']({ spec, allow: ['shop.example'] })).toMatchObject({ ok: true })
 })
 
 test('task.list sends the same JSON as the rows that it returns, without secrets', async () => {
@@ -46,7 +41,7 @@ test('task.list sends the same JSON as the rows that it returns, without secrets
   await store.create(specOf({ name: 'never started' }))
   await store.change(id, { type: 'start', runId: 'r' })
   await store.openRun(openRunOf('r', id))
-  const commands = taskCommands({ tasks: store } as never, {} as never, async () => undefined)
+  const commands = commandsWith({ tasks: store })
   for (const name of ['first', 'new name']) {
     const rows = await commands['task.list']({})
     // Both can have changed in the same millisecond, so their order is not tested here.
@@ -67,7 +62,7 @@ test('task.start refuses a task that a master of an older release would execute 
   await cluster.heartbeat(nodeOf('m', { name: 'old', protocol: { major: 1, minor: 0 } }), { epoch: 0, revision: 0 })
   await cluster.acquire('m', 0, 'token')
   const parts = { tasks, cluster, startProblems: async () => [], newId: () => 'run' }
-  const commands = taskCommands(parts as never, {} as never, async () => undefined)
+  const commands = commandsWith(parts)
   const start = async (changes) => commands['task.start'](await tasks.create(specOf(changes)))
 
   await expect(start({ draw: { id: '{{seq}}' } })).rejects.toMatchObject({
@@ -88,6 +83,6 @@ test('task.list marks the runs that got no response', async () => {
     tasks: async () => [{ id: 't', runId: 'r', spec: specOf() }],
     runs: async () => [run('verdict.no-response'), run('verdict.done')],
   }
-  const [row] = await taskCommands({ tasks } as never, {} as never, async () => undefined)['task.list']({})
+  const [row] = await commandsWith({ tasks })['task.list']({})
   expect(row!.recent.map(({ noResponse }) => noResponse)).toEqual([true, undefined])
 })

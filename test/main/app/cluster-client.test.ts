@@ -5,6 +5,7 @@ import { openRedisClusterState } from '../../../src/main/backend/redis/cluster-s
 import { nodeOf, specOf } from '../../contract/fixtures.ts'
 import { documentedUser } from '../../support/documented-user.ts'
 import { startRedis, type RedisServer } from '../../support/redis.ts'
+import { prepared } from '../../support/prepared.ts'
 
 const cluster = { namespace: 'default', secret: 'secret' }
 let redis: RedisServer
@@ -68,7 +69,7 @@ test('a command that does not wait for the run refuses a task with a setup or te
     { name: 'list', request },
   ]
   const { id } = await client.tasks.create({ ...spec, request, steps })
-  await expect(client.api['task.start']({ id })).rejects.toMatchObject({
+  await expect(client.api.start(id, await prepared({ ...spec, request, steps }))).rejects.toMatchObject({
     code: 'conflict',
     message: 'The task has steps for setup or teardown, which this command cannot execute.',
   })

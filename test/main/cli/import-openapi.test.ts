@@ -116,7 +116,7 @@ test('--target gives a file without a host its server, and its path is added onc
   received.length = 0
   for (const file of ['api/openapi.yaml', 'shop.json']) {
     const { stdout, stderr } = await stampede(['run', file, '--target', `${origin}/preview`, '-c', '1', '-n', '1'])
-    expect(stdout + stderr).toContain(`Target: 1 request sent to ${origin}/preview.`)
+    expect(stdout + stderr).toContain(`Requests go to ${origin}.`)
   }
   expect(received).toEqual(['POST /preview/v2/orders?shop=7', 'POST /preview/orders'])
 })

@@ -2,11 +2,11 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { guardTargets, nodeGuard } from '../../../src/main/api/target-guard.ts'
 import { withMasks, withoutMasks } from '../../../src/main/project/task-secrets.ts'
-import { readTask } from '../../../src/main/task-files/read-task.ts'
+import { prepareTarget } from '../../../src/main/app/single-run/prepare-target.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { entries } from '../../support/entries.ts'
 import { openProject } from '../../support/project-folder.ts'
-import { taskEnvironments } from '../../../src/main/app/task-environments.ts'
+import { prepared } from '../../support/prepared.ts'
 
 const url = 'http://db.test/metrics'
 const auth = { type: 'bearer', token: 's3cret' } as const
@@ -50,7 +50,7 @@ test.each([task, { script: 'a.js' }])(
       target: 'http://qa.test',
       monitor: ['db=b:1/m', 'http://c/m?a=b'],
     }
-    const { spec, warnings } = await readTask(join(root, 'a.json'), flags, entries)
+    const { spec, warnings } = await prepareTarget(join(root, 'a.json'), flags, entries)
     expect(spec.monitors!.map((one) => one.url)).toEqual(['http://qa.test:9100/m', 'http://b:1/m', 'http://c/m?a=b'])
     expect(warnings.filter(({ path }) => path === 'monitors').map(({ message }) => message)).toEqual([
       expect.stringContaining('"cache" is left out'),
@@ -69,15 +69,12 @@ test('the public host of a monitor needs consent, but not that of the nodes that
 test('a run of one scenario keeps the monitors and their thresholds', async () => {
   const fields = { monitors: [{ name: 'db', url }], thresholds: ['db: monitor.host.cpu.max<80%'] }
   const { root } = await openProject({ 'a.json': JSON.stringify({ scenarios: { a: task, b: task }, ...fields }) })
-  const { spec } = await readTask(join(root, 'a.json'), { keepalive: true, color: false, scenario: 'a' }, entries)
+  const { spec } = await prepareTarget(join(root, 'a.json'), { keepalive: true, color: false, scenario: 'a' }, entries)
   expect(spec).toMatchObject(fields)
 })
 
 test('a saved task warns of a monitor that cannot follow it into an environment', async () => {
-  const warnings: string[] = []
-  const environments = taskEnvironments(null, entries.process, { name: 'qa', target: 'http://qa.test' }, ({ text }) =>
-    warnings.push(text),
-  )
-  await environments.apply(requireTaskSpec({ ...task, monitors: ['shop.test:9100/m', { name: 'db', url }] }))
-  expect(warnings).toEqual([expect.stringContaining('"db" is left out')])
+  const monitors = ['shop.test:9100/m', { name: 'db', url }]
+  const { warnings } = await prepared({ ...task, monitors }, { name: 'qa', target: 'http://qa.test' })
+  expect(warnings).toMatchObject([{ message: expect.stringContaining('"db" is left out'), changesResult: true }])
 })

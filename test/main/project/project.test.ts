@@ -2,7 +2,7 @@ import { readFileSync, renameSync, rmSync, statSync, symlinkSync } from 'node:fs
 import { join } from 'node:path'
 import iconv from 'iconv-lite'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { readTask } from '../../../src/main/task-files/read-task.ts'
+import { prepareTarget } from '../../../src/main/app/single-run/prepare-target.ts'
 import { MASK } from '../../../src/shared/task/masking.ts'
 import { serve } from '../../support/answering-server.ts'
 import { runCli } from '../../support/cli.ts'
@@ -317,7 +317,7 @@ describe('a script', () => {
     expect((await api['task.get']({ id: task.id })).spec.script!.modules['lib.js']).toBe('half(')
     await save(task, { script: spec.script!, ...FASTER })
     expect(await list()).toMatchObject([{ id: task.id, file: { path: 't.yaml' } }])
-    const ofCommandLine = await readTask(join(root, 't.yaml'), { dataDir, keepalive: true, color: false }, entries)
+    const ofCommandLine = await prepareTarget(join(root, 't.yaml'), { dataDir, keepalive: true, color: false }, entries)
     expect(ofCommandLine.spec).toEqual({ ...spec, ...FASTER })
     expect((await api['task.get']({ id: task.id })).spec).toEqual(ofCommandLine.spec)
   })

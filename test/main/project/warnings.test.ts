@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest'
-import { serve } from '../../support/answering-server.ts'
 import { openProject } from '../../support/project-folder.ts'
 
 const load = { connections: 1, requests: 1 }
@@ -28,12 +27,4 @@ test.each([
   const { api, notices } = await openProject()
   await api['task.create']({ spec: { load, ...task } })
   expect(notices).toEqual([])
-})
-
-test('a start warns of the thresholds of a disabled step', async () => {
-  const [{ api, run, notices }, { url, seen }] = [await openProject(), await serve()]
-  const steps = [{ request: { url } }, { name: 'pay', request: { url }, disabled: true }]
-  await run(await api['task.create']({ spec: { load, steps, thresholds: ['pay: p95<100ms'] } }))
-  expect(notices).toContain('Not checked, because what they measure is disabled: pay: p95<100ms.')
-  expect(seen).toHaveLength(1)
 })

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest'
 import { executeOnce } from '../../../src/main/engine/try/try-once.ts'
 import { createPlayer } from '../../../src/main/record/player.ts'
 import { correlateRecording, readRecording, taskOf } from '../../../src/main/record/recorded-task.ts'
-import { applyEnvironment } from '../../../src/main/core/environments/apply-environment.ts'
 import { startSite } from '../../support/site.ts'
 import { Visitor } from '../../support/visitor.ts'
+import { executed } from '../../support/prepared.ts'
 
 /** Writes its own address into links and redirects, and accepts forms only from its own pages. */
 async function startBoard(id: number, shared: string) {
@@ -34,6 +34,6 @@ test('an environment sends a recorded task to another server, although the pages
   await visitor.send('POST', `${url}/n`, { form, headers: { origin: url } })
   for (const path of ['/list', '/n/501', '/k7Qx501Zp9w']) await visitor.send('GET', `${url}${path}`)
   const { spec } = taskOf(await correlateRecording(readRecording(visitor.har), { play: createPlayer() }))
-  await executeOnce(applyEnvironment(spec, { name: 'staging', target: staging.url }), [])
+  await executeOnce(await executed(spec, { name: 'staging', target: staging.url }), [])
   expect(staging.seen).toEqual(['POST /n', 'GET /list', 'GET /n/701', 'GET /k7Qx701Zp9w'])
 })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { readTask } from '../../../src/main/task-files/read-task.ts'
+import { prepareTarget } from '../../../src/main/app/single-run/prepare-target.ts'
 import { entries } from '../../support/entries.ts'
 
 const request = { url: 'http://shop.test/' }
@@ -13,7 +13,7 @@ test.each([
   [{ load, steps, thresholds: ['pay: p95<100ms', 'errors<1%'] }],
   [{ scenarios: { home: { load, request }, pay: { load, request, thresholds: ['p95<100ms'], disabled: true } } }],
 ])('warns of the thresholds of a disabled part (%#)', async (task) => {
-  const { warnings } = await readTask(task, { keepalive: true, color: false }, entries)
+  const { warnings } = await prepareTarget(task, { keepalive: true, color: false }, entries)
   expect(warnings.map(({ message }) => message)).toContain(
     'Not checked, because what they measure is disabled: pay: p95<100ms.',
   )

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { readTask } from '../../../src/main/task-files/read-task.ts'
+import { prepareTarget } from '../../../src/main/app/single-run/prepare-target.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const request = { url: 'http://127.0.0.1/' }
@@ -11,7 +11,7 @@ const steps = [
 ]
 
 function read(task: object, flags: object) {
-  return readTask({ ...task }, { keepalive: true, color: false, ...flags }, { process: new URL('file:///none') })
+  return prepareTarget({ ...task }, { keepalive: true, color: false, ...flags }, { process: new URL('file:///none') })
 }
 
 test.each([[{ rate: '9' }], [{ stage: ['5s:9'] }]])(

@@ -3,9 +3,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
 import type { RunFlags } from '../../../src/main/task-files/sources/run-flags.ts'
-import { moveScript } from '../../../src/main/task-files/scripts/script-target.ts'
-import { readTask } from '../../../src/main/task-files/read-task.ts'
+import { prepareTarget } from '../../../src/main/app/single-run/prepare-target.ts'
 import { reachedHosts } from '../../../src/shared/task/running/route.ts'
+import { withServers } from '../../../src/main/core/environments/apply-environment.ts'
+import { unreadScriptTask } from '../../../src/shared/task/schema/unread-script.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'stampede-target-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -21,8 +22,8 @@ async function moved(urls: string[], target: string | undefined, more: object = 
   const sent = urls.length === 1 ? { request: { url: urls[0] } } : { steps: urls.map((url) => ({ request: { url } })) }
   const task = file('task.json', { schema: 'stampede.task/1', ...sent, ...more })
   const flags = { keepalive: true, color: false, ...(target === undefined ? {} : { target }) } as RunFlags
-  const { spec, moved: sentence } = await readTask(task, flags, { process: new URL('file:///none') })
-  return { spec, sentence, urls: spec.steps?.map(({ request }) => request.url) ?? [spec.request.url] }
+  const { spec, warnings } = await prepareTarget(task, flags, { process: new URL('file:///none') })
+  return { spec, warnings, urls: spec.steps?.map(({ request }) => request.url) ?? [spec.request.url] }
 }
 
 const SHOP = 'https://shop.example/orders/{{seq}}?page=2'
@@ -38,7 +39,7 @@ describe('--target', () => {
   })
 
   it('moves the requests for the main host of the task, and reports which hosts are not moved', async () => {
-    const { urls, sentence, spec } = await moved(
+    const { urls, warnings, spec } = await moved(
       ['https://login.example/token', SHOP, 'https://SHOP.example:443/pay', 'https://shop.example:9000/admin'],
       'http://127.0.0.1:8081',
     )
@@ -48,11 +49,19 @@ describe('--target', () => {
       'http://127.0.0.1:8081/pay',
       'https://127.0.0.1:9000/admin',
     ])
-    expect(sentence).toBe(
-      'Target: 3 requests moved from shop.example to http://127.0.0.1:8081. Requests to login.example are not moved.',
-    )
+    expect(warnings).toMatchObject([
+      { message: 'Requests stay on https://login.example, which --target does not mention.', changesResult: true },
+    ])
     // A list of allowed hosts is checked against the new host, not the original one.
     expect(reachedHosts(spec).map(({ host }) => host)).toEqual(['login.example', '127.0.0.1'])
+  })
+
+  it('moves the server of the iterations, however many requests the login has', async () => {
+    const login = { once: 'user', request: { url: 'https://login.example/' } }
+    const steps = [login, login, { request: { url: 'https://shop.example/' } }]
+    const { urls, warnings } = await moved([], 'http://127.0.0.1:81', { steps })
+    expect(urls).toEqual([login.request.url, login.request.url, 'http://127.0.0.1:81/'])
+    expect(warnings.map(({ changesResult }) => changesResult)).toEqual([undefined])
   })
 
   it('keeps the protocol of WebSocket, gRPC and TCP addresses, with TLS as in the target', async () => {
@@ -87,7 +96,7 @@ describe('--target', () => {
     for (const target of ['ftp://x.example', 'http://a:b@x.example', 'http://x.example/?a=1', ''])
       await expect(moved([SHOP], target)).rejects.toMatchObject({ code: 'bad-input', message: /^--target: / })
     await expect(moved([SHOP, 'https://login.example/'], 'http://127.0.0.1:81')).rejects.toMatchObject({
-      message: '--target: it is not clear which requests to move: as many go to shop.example as to login.example.',
+      message: 'It is not clear which server --target should replace: shop.example, login.example.',
     })
   })
 })
@@ -97,9 +106,9 @@ describe('{{env.TARGET}} in the host', () => {
 
   it('is the value of --target, and then only these requests are moved', async () => {
     vi.stubEnv('TARGET', 'http://127.0.0.1:1')
-    const { urls: sent, sentence } = await moved(urls, 'http://127.0.0.1:81/')
+    const { urls: sent, warnings } = await moved(urls, 'http://127.0.0.1:81/')
     expect(sent).toEqual(['http://127.0.0.1:81/orders', ...urls.slice(1)])
-    expect(sentence).toBeNull()
+    expect(warnings).toMatchObject([{ message: expect.stringContaining('stay on https://shop.example,') }])
   })
 
   it('is a value of the environment or of the task; without one the task is refused', async () => {
@@ -117,8 +126,9 @@ describe('{{env.TARGET}} in the host', () => {
 })
 
 describe('--target of a script', () => {
-  const to = new URL('http://127.0.0.1:81/')
-  const move = (text: string, env = {}) => moveScript({ file: 'a.js', modules: { 'a.js': text }, env }, to)
+  const environment = { name: '', target: 'http://127.0.0.1:81', hasTargetFlag: true }
+  const move = (text: string, env = {}, variables = {}) =>
+    withServers(unreadScriptTask({ file: 'a.js', modules: { 'a.js': text }, env }), { ...environment, variables }, {})
   const textOf = (text: string): string | undefined => move(text)?.script.modules['a.js']
 
   it('changes the addresses in its text, but not those of imported modules', () => {
@@ -132,16 +142,21 @@ describe('--target of a script', () => {
     expect(
       textOf("import grpc from 'k6/net/grpc'\nclient.connect('shop.example:50051', { plaintext: true })"),
     ).toContain("connect('127.0.0.1:81', {")
-    expect(move('http.get(__ENV.BASE)', { BASE: 'https://shop.example/a' })?.script.env).toEqual({
+    expect(move('http.get(__ENV.BASE)', { BASE: 'https://shop.example/a' })?.script.env).toMatchObject({
       BASE: 'http://127.0.0.1:81/a',
     })
   })
 
+  it('overrides the server that a variable of the environment names', () => {
+    const { script } = move("http.get(__ENV.BASE || 'https://shop.example')", {}, { BASE: 'https://qa.example/a' })
+    expect(script.env).toMatchObject({ BASE: 'http://127.0.0.1:81/a' })
+  })
+
   it('leaves a script that uses __ENV.TARGET as it is, and refuses one whose server is not clear', () => {
-    expect(move("http.get(`${__ENV.TARGET}/a`); http.get('https://login.example/')")).toBeNull()
+    expect(textOf("http.get(`${__ENV.TARGET}/a`); http.get('https://login.example/')")).toContain('login.example')
     expect(() => move("http.get('https://login.example/'); http.get('https://shop.example/')")).toThrow(
-      '--target: the script uses several servers: login.example, shop.example.',
+      'which server --target should replace: login.example, shop.example.',
     )
-    expect(() => move('http.get(`http://${host}/`)')).toThrow('does not contain a server address')
+    expect(() => move('http.get(`http://${host}/`)')).toThrow('contains no address')
   })
 })

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { readTask } from '../../../src/main/task-files/read-task.ts'
+import { prepareTarget } from '../../../src/main/app/single-run/prepare-target.ts'
 import type { RunFlags } from '../../../src/main/task-files/sources/run-flags.ts'
 import type { AppError } from '../../../src/shared/errors.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
@@ -19,7 +19,7 @@ function file(name: string, content: string | Buffer): string {
 }
 
 async function read(flags: Partial<RunFlags>, target = URL): Promise<TaskSpec> {
-  return (await readTask(target, { keepalive: true, color: false, ...flags })).spec
+  return (await prepareTarget(target, { keepalive: true, color: false, ...flags }, {})).spec
 }
 
 async function problems(flags: Partial<RunFlags>, target = URL): Promise<string[]> {

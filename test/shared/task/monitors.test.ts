@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest'
-import { applyEnvironment } from '../../../src/main/core/environments/apply-environment.ts'
 import { parseEnvironments } from '../../../src/main/core/environments/environment-schema.ts'
 import { ENVIRONMENTS_SCHEMA, type ResolvedEnvironment } from '../../../src/shared/environments/environment.ts'
 import { parseWrittenTask } from '../../../src/shared/environments/written-task.ts'
@@ -13,6 +12,7 @@ import {
   shareableSpec,
   unmasked,
 } from '../../../src/shared/task/secrets/mask-spec.ts'
+import { executed } from '../../support/prepared.ts'
 
 const load = { rate: 1, duration: '1s' }
 const task = { load, request: { url: 'https://shop.test/' } }
@@ -137,30 +137,33 @@ describe.each([
 ])('in an environment, the monitors of a task with %s', (_, sends) => {
   const [host, target] = ['http://shop.test:9100/metrics', 'https://qa.test']
   const moved = 'http://qa.test:9100/metrics'
-  const urls = (fields: Partial<ResolvedEnvironment>, db = url): string[] => {
+  const urls = async (fields: Partial<ResolvedEnvironment>, db = url) => {
     const environment = { name: 'qa', ...fields }
     const saved = requireParsed(
       parseWrittenTask({ ...sends, monitors: [host, { name: 'db', url: db }] }, [environment]),
     )
-    return filledMonitors(applyEnvironment(saved, environment)).map((one) => one.url)
+    return filledMonitors(await executed(saved, environment)).map((one) => one.url)
   }
 
-  test('stay while the load stays', () => {
-    expect(urls({ target: 'https://shop.test', variables: { size: '1.5' } })).toEqual([host, url])
+  test('stay while the load stays', async () => {
+    expect(await urls({ target: 'https://shop.test', variables: { size: '1.5' } })).toEqual([host, url])
   })
 
-  test('follow the load, or are left out', () => {
-    expect(urls({ target })).toEqual([moved])
-    expect(urls({ servers: { 'https://shop.test': target, 'db.test:9187': 'http://b:1' } })).toEqual([
+  test('follow the load, or are left out', async () => {
+    expect(await urls({ target })).toEqual([moved])
+    expect(await urls({ servers: { 'https://shop.test': target, 'db.test:9187': 'http://b:1' } })).toEqual([
       'http://b:1/metrics',
     ])
-    expect(urls({ target, variables: { db: 'b:1' } }, '{{vars.db}}/m')).toEqual([moved, 'http://b:1/m'])
-    expect(urls({ variables: { base: target } })).toEqual(sends === task ? [host, url] : [])
+    expect(await urls({ target, variables: { db: 'b:1' } }, '{{vars.db}}/m')).toEqual([moved, 'http://b:1/m'])
+    expect(await urls({ variables: { base: target } })).toEqual(sends === task ? [host, url] : [])
   })
 
-  test('are replaced by name, with the secrets of the environment', () => {
+  test('are replaced by name, with the secrets of the environment', async () => {
     const monitors = [{ name: 'db', url: 'http://b/?key={{vars.KEY}}' }]
-    expect(urls({ target, monitors, secrets: ['KEY'], secretValues: { KEY: 'k' } })).toEqual([moved, 'http://b/?key=k'])
+    expect(await urls({ target, monitors, secrets: ['KEY'], secretValues: { KEY: 'k' } })).toEqual([
+      moved,
+      'http://b/?key=k',
+    ])
   })
 })
 
@@ -176,9 +179,9 @@ test('the monitors in the file of the environments name secrets, but do not cont
   expect(() => read({ url: '' })).toThrow('monitors[0].url')
 })
 
-test('the address of a monitor can be a variable that only an environment gives a value', () => {
+test('the address of a monitor can be a variable that only an environment gives a value', async () => {
   const environment = { name: 'qa', variables: { DB: url } }
   const saved = requireParsed(parseWrittenTask({ ...task, env: { DB: '' }, monitors: ['{{env.DB}}'] }, [environment]))
   expect(saved.env).toEqual({ DB: '' })
-  expect(filledMonitors(applyEnvironment(saved, environment))).toEqual([{ name: 'DB', url }])
+  expect(filledMonitors(await executed(saved, environment))).toEqual([{ name: 'DB', url }])
 })

@@ -6,7 +6,8 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { App, AppOptions } from '../app.ts'
 import { configuresNode, GIVE_REDIS, mayHaveCluster } from '../../config/node-flags.ts'
 import { parseThreads, type RunFlags } from '../../task-files/sources/run-flags.ts'
-import { languageOf } from '../../config/language.ts'
+import { warningPrinter } from '../../config/print-warning.ts'
+import { warningText, type PreparedTask } from '../../core/task/running/prepared-task.ts'
 
 /**
  * URLs of the bundled entry points. Only the main entry file can resolve them, because the bundler may place other
@@ -31,18 +32,20 @@ interface Embedding extends Pick<AppOptions, 'memoryStore' | 'requestLog'> {
   silent?: boolean
   /** A script runs in a process of its own, so no engine threads are started for it. */
   isScript?: boolean
+  /** The user has not typed the task, so it gets no permission for its hosts. */
+  isStored?: boolean
 }
 
 /**
  * Opens the app for one task, and closes it when `use` has ended. The engine threads start while the task is read, so
  * that the first request leaves sooner.
  */
-export async function withApp<T extends TaskSpec | string, R>(
+export async function withApp<R>(
   flags: RunFlags,
   entries: Entries,
-  read: () => Promise<T>,
-  use: (app: App, task: T) => Promise<R>,
-  { env = process.env, signal, silent = false, isScript = false, ...storage }: Embedding = {},
+  read: () => Promise<PreparedTask>,
+  use: (app: App, task: PreparedTask) => Promise<R>,
+  { env = process.env, signal, silent = false, isScript = false, isStored = false, ...storage }: Embedding = {},
 ): Promise<R> {
   const threads = parseThreads(flags.threads)
   const required = await requiredNodesOf(flags)
@@ -50,7 +53,7 @@ export async function withApp<T extends TaskSpec | string, R>(
   const ahead = isScript ? null : startAhead(entries, flags.connections === undefined || flags.rate !== undefined)
   try {
     const task = await read()
-    const environment = flags.resolvedEnvironment
+    const warn = silent ? (): void => undefined : warningPrinter(flags)
     const [place, { createApp }] = [await clusterOptionsOf(flags, env), await import('../app.ts')]
     const app = await createApp({
       entries,
@@ -60,26 +63,25 @@ export async function withApp<T extends TaskSpec | string, R>(
       targetConsent: true,
       temporaryTasks: flags.removeTask === true,
       carriesLoad: flags.localLoad !== false,
-      ...(typeof task === 'string' ? {} : { allowForOwnRuns: permissionsFor(task) }),
-      // A task that was read here has the values of its environment already, so only the name is left to record.
-      ...(environment && { environment: typeof task === 'string' ? environment : { name: environment.name } }),
+      ...(isStored ? {} : { allowForOwnRuns: permissionsFor(task.spec) }),
+      warn,
       ...place,
       ...storage,
       ...(flags.dataDir === undefined ? {} : { dataDir: flags.dataDir }),
     })
     try {
-      if (app.address !== null) {
-        if (required.wanted > 0 && !silent)
-          process.stderr.write(
-            `Waiting for ${required.wanted} ${required.wanted === 1 ? 'worker' : 'workers'} at ${app.address}.\n`,
-          )
-        const { warnOfNoSuccessor, warnOfOldMaster } = await import('./workers.ts')
-        const earlier = await app.api['node.list']({}).catch(() => [])
-        await waitForNodes(app, required, signal)
-        if (!silent) await warnOfNoSuccessor(app.api, earlier, languageOf(flags.lang))
-        if (!silent) await warnOfOldMaster(app.api, flags)
-      }
-      return await use(app, task)
+      if (app.address === null) return await use(app, task)
+      if (required.wanted > 0 && !silent)
+        process.stderr.write(
+          `Waiting for ${required.wanted} ${required.wanted === 1 ? 'worker' : 'workers'} at ${app.address}.\n`,
+        )
+      const { oldMasterWarnings, warnOfNoSuccessor } = await import('./workers.ts')
+      const earlier = await app.api['node.list']({}).catch(() => [])
+      await waitForNodes(app, required, signal)
+      if (!silent) await warnOfNoSuccessor(app.api, earlier, warn)
+      const ofMaster = await oldMasterWarnings(app.api, flags)
+      ofMaster.map(warningText).forEach(warn)
+      return await use(app, { ...task, warnings: [...task.warnings, ...ofMaster] })
     } finally {
       await app.close()
     }

@@ -3,8 +3,17 @@ import type { Events, Notice } from '../../../shared/contract/contract.ts'
 import { textOf, type Text } from '../../../shared/messages/message.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type { App } from '../app.ts'
+import type { PreparedTask } from '../../core/task/running/prepared-task.ts'
 
 type Update = { view: RunView } | { point: Events['run:point'] }
+
+/** What a command runs, and the stored task to which its runs belong. */
+export interface SingleTask {
+  id: string
+  prepared: PreparedTask
+  /** The user has named this task, so no other may take its place. */
+  isStored?: boolean
+}
 
 interface RunListener {
   view(view: RunView): void
@@ -25,7 +34,8 @@ const OPENED_WITHIN_MS = 3000
  */
 export class RunWatch {
   readonly #app: App
-  readonly #taskId: string
+  readonly #task: SingleTask
+  #isStopping = false
   readonly #early: Update[] = []
   readonly #stops: (() => void)[]
   readonly #opened = Promise.withResolvers<void>()
@@ -34,12 +44,12 @@ export class RunWatch {
   #hasSeenRun = false
   #receive: (update: Update) => void = (update) => void this.#early.push(update)
 
-  constructor(app: App, taskId: string) {
+  constructor(app: App, task: SingleTask) {
     this.#app = app
-    this.#taskId = taskId
+    this.#task = task
     this.#stops = [
       app.on('run:changed', (view) => {
-        if (view.run.taskId !== taskId) return
+        if (view.run.taskId !== task.id) return
         this.#opened.resolve()
         this.#receive({ view })
       }),
@@ -49,7 +59,19 @@ export class RunWatch {
 
   /** Starts the task. Resolves with undefined if it is stopped during its setup. */
   start(): Promise<{ runId: string } | undefined> {
-    return Promise.race([this.#app.api['task.start']({ id: this.#taskId }), this.#stopped.promise])
+    return Promise.race([this.#start(), this.#stopped.promise])
+  }
+
+  /** A task has one run at a time. If another process has just started the same file, this run gets its own task. */
+  async #start(): Promise<{ runId: string }> {
+    const [app, task] = [this.#app, this.#task]
+    try {
+      return await app.runner.start(task.id, task.prepared)
+    } catch (error) {
+      if (task.isStored || this.#isStopping || !(error instanceof AppError) || error.code !== 'conflict') throw error
+      task.id = await app.store(task.prepared)
+      return app.runner.start(task.id, task.prepared)
+    }
   }
 
   /**
@@ -79,8 +101,9 @@ export class RunWatch {
 
   /** Stops the run. Waits until the master has opened it first, because an earlier stop would leave no result. */
   async stop(): Promise<void> {
+    this.#isStopping = true
     await Promise.race([this.#opened.promise, new Promise((resolve) => setTimeout(resolve, OPENED_WITHIN_MS).unref())])
-    await this.#app.api['task.stop']({ id: this.#taskId })
+    await this.#app.api['task.stop']({ id: this.#task.id })
     this.#stopped.resolve(undefined)
   }
 
@@ -129,7 +152,7 @@ export class RunWatch {
 
   /** Why the task has failed or was aborted; undefined if it has not. */
   async #endReason(): Promise<Text | undefined> {
-    const task = await this.#app.api['task.get']({ id: this.#taskId }).catch(() => null)
+    const task = await this.#app.api['task.get']({ id: this.#task.id }).catch(() => null)
     return task === null ? undefined : textOf(task, 'reason')
   }
 }

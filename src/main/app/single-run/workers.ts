@@ -2,12 +2,11 @@ import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
 import { ConfirmedNodes } from '../../core/cluster/membership.ts'
 import type { Api, NodeRow } from '../../../shared/contract/contract.ts'
 import { formatDuration, parseDuration } from '../../../shared/duration.ts'
-import { AppError } from '../../../shared/errors.ts'
+import { AppError, changingResult, problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { QUIET_MS } from '../../core/cluster/timings.ts'
 import { isSuccessor, lacksSuccessor } from '../../../shared/contract/successors.ts'
-import { translate } from '../../../shared/locales/translate.ts'
-import type { Language } from '../../../shared/messages/message.ts'
+import type { Text } from '../../../shared/messages/message.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 
 /** How often to poll the list of nodes, ms. */
@@ -54,25 +53,30 @@ export async function waitForOwnNode(api: List): Promise<void> {
   }
 }
 
-/** Prints a warning if the master's version is too old to apply a run's `--stop-at-errors` or `--workers`. */
-export async function warnOfOldMaster(
+/** Warns if the master's version is too old to apply a run's `--stop-at-errors` or `--workers`. */
+export async function oldMasterWarnings(
   api: List,
   { stopAtErrors, workers }: Pick<RunFlags, 'stopAtErrors' | 'workers'>,
-): Promise<void> {
+): Promise<Problem[]> {
   const master = (await api['node.list']({})).find(({ isMaster }) => isMaster)?.info
-  if (master === undefined) return
-  if (Number(workers) > 0 && master.protocol.minor < 2)
-    process.stderr.write(`warning: ${msg('run.workersUnchecked', { name: master.name }).text}\n`)
-  if (stopAtErrors !== undefined && isFirstRelease(master))
-    process.stderr.write(`warning: ${msg('run.errorLimitUnknown', { name: master.name }).text}\n`)
+  if (master === undefined) return []
+  const { name } = master
+  return [
+    ...(Number(workers) > 0 && master.protocol.minor < 2 ? [msg('run.workersUnchecked', { name })] : []),
+    ...(stopAtErrors !== undefined && isFirstRelease(master) ? [msg('run.errorLimitUnknown', { name })] : []),
+  ].map((text) => changingResult(problem('', text)))
 }
 
 /**
- * Prints a warning if no other node could finish the run. Dead nodes stay registered for a while, so a successor must
+ * Warns if no other node could finish the run. Dead nodes stay registered for a while, so a successor must
  * send a heartbeat first.
  * @param earlier the nodes as they were listed before.
  */
-export async function warnOfNoSuccessor(api: List, earlier: readonly NodeRow[], language: Language): Promise<void> {
+export async function warnOfNoSuccessor(
+  api: List,
+  earlier: readonly NodeRow[],
+  warn: (text: Text) => void,
+): Promise<void> {
   const alive = new ConfirmedNodes()
   alive.read(earlier.map(({ info }) => info))
   const deadline = performance.now() + QUIET_MS
@@ -83,8 +87,7 @@ export async function warnOfNoSuccessor(api: List, earlier: readonly NodeRow[], 
     if (!rows.some(isSuccessor) || performance.now() > deadline) break
     await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
   }
-  const sentences = [msg('run.noSuccessor'), msg('run.noSuccessor.effect')].map((text) => translate(language, text))
-  process.stderr.write(`warning: ${sentences.join(' ')}\n`)
+  warn(msg('text.sentences', { first: msg('run.noSuccessor'), second: msg('run.noSuccessor.effect') }))
 }
 
 /** Parses the time to wait. Throws `bad-input`. */

@@ -98,6 +98,7 @@ export const sampleShape = z.looseObject({
   scriptLog: z
     .looseObject({ lines: z.array(z.looseObject({ level: text, text: z.string() })), dropped: whole })
     .optional(),
+  servers: z.array(text).optional(),
   vitals: z.looseObject({}),
   tally: z.looseObject({
     planned: finite,
@@ -132,6 +133,7 @@ export const taskShape = z.looseObject({
   spec: specShape,
   savedSpec: specShape.optional(),
   environment: text.optional(),
+  preparation: z.looseObject({ servers: z.array(text), warnings: z.array(z.looseObject({ text })) }).optional(),
   status: taskStatus,
   revision: whole,
   runId: text.nullable(),

@@ -3,7 +3,7 @@ import { EXECUTED_COLUMN, WANTED_RATES_COLUMN, type SqliteDatabase } from './dat
 
 /** Stores the fields that most tasks lack. Their columns are added on first use. @param task without large texts. */
 export function writeAddedColumns(database: SqliteDatabase, task: Task): void {
-  const { id, runId, spec, savedSpec, environment, wantedRates } = task
+  const { id, runId, spec, savedSpec, environment, preparation, wantedRates } = task
   const write = (column: string, definition: string, value: object | undefined): void => {
     const exists = database.get("SELECT 1 FROM pragma_table_info('tasks') WHERE name = ?", column) !== undefined
     if (!exists && value === undefined) return
@@ -11,5 +11,9 @@ export function writeAddedColumns(database: SqliteDatabase, task: Task): void {
     database.run(`UPDATE tasks SET ${column} = ? WHERE id = ?`, value === undefined ? null : JSON.stringify(value), id)
   }
   if (wantedRates !== undefined) write('wanted_rates', WANTED_RATES_COLUMN, wantedRates)
-  write('executed', EXECUTED_COLUMN, savedSpec && { runId, spec, environment })
+  write(
+    'executed',
+    EXECUTED_COLUMN,
+    (savedSpec ?? preparation) && { runId, spec: savedSpec && spec, environment, preparation },
+  )
 }

@@ -277,7 +277,7 @@ export const LARGE_TEXT_TABLES: readonly string[] = [
  * `user_version`, so that earlier releases can still open the file.
  */
 export const WANTED_RATES_COLUMN = 'ALTER TABLE tasks ADD COLUMN wanted_rates TEXT'
-/** Added in the same way. Holds what the run in progress executes, if that is not the saved spec. */
+/** Added in the same way. Holds the preparation of the run in progress, and what it executes if that is not the saved spec. */
 export const EXECUTED_COLUMN = 'ALTER TABLE tasks ADD COLUMN executed TEXT'
 
 /** A row. The tables are STRICT, so columns have the declared types. */
@@ -286,9 +286,9 @@ export type Row = Record<string, unknown>
 export function taskOf(row: Row): Task {
   const task = savedTaskOf(row)
   if (typeof row['executed'] !== 'string' || !isLive(task.status)) return task
-  const executed = JSON.parse(row['executed']) as Pick<Task, 'runId' | 'spec' | 'environment'>
+  const executed = JSON.parse(row['executed']) as Partial<Task>
   // An older release does not clear the column when it starts the task again.
-  return executed.runId === task.runId ? { ...task, ...executed, savedSpec: task.spec } : task
+  return executed.runId === task.runId ? { ...task, ...executed, ...(executed.spec && { savedSpec: task.spec }) } : task
 }
 
 function savedTaskOf(row: Row): Task {

@@ -7,7 +7,6 @@ import { parseDecimal } from '../../../shared/quantity.ts'
 import type { CapacityHold, CapacityView } from '../../../shared/results/capacity.ts'
 import type { App } from '../../app/app.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
-import { taskOf } from '../../task-files/read-task.ts'
 import { EXIT } from '../output/exit-codes.ts'
 import { pad, painter } from '../output/terminal.ts'
 import { languageOf } from '../../config/language.ts'
@@ -15,8 +14,12 @@ import { words } from '../output/words.ts'
 import { withApp, type Entries } from '../../app/single-run/open-app.ts'
 import { stopOnSignal } from './signals.ts'
 import { withRequestLog } from '../output/request-log.ts'
-import { withEnvironment } from '../../app/single-run/chosen-environment.ts'
 import { diagnosisRows } from '../output/target-rows.ts'
+import { prepareTarget } from '../../app/single-run/prepare-target.ts'
+import type { PreparedTask } from '../../core/task/running/prepared-task.ts'
+import { announced } from '../output/preparation.ts'
+import type { CapacityInput } from '../../../shared/contract/contract.ts'
+import { parseInput } from '../../api/contract-schema.ts'
 
 export interface CapacityFlags extends RunFlags {
   ceiling?: string
@@ -24,19 +27,18 @@ export interface CapacityFlags extends RunFlags {
 }
 
 /** `stampede capacity`: prints one line per rate on stderr and the result on stdout. Resolves with the exit code. */
-export async function capacity(target: string | undefined, given: CapacityFlags, entries: Entries): Promise<number> {
-  const flags = await withEnvironment(given, target)
+export async function capacity(target: string | undefined, flags: CapacityFlags, entries: Entries): Promise<number> {
   const bounds = boundsOf(flags)
   warnOfUnusedFlags(flags)
   return withRequestLog(flags, (requestLog) =>
     withApp(
       flags,
       entries,
-      () => taskOf(target, flags, entries),
-      async (app, spec) => {
-        const { id } = await app.api['task.create']({ spec })
+      async () => announced(await prepareTarget(target, flags, entries), flags),
+      async (app, task) => {
+        const input = parseInput('capacity.start', { id: await app.store(task, target), ...bounds })
         const language = languageOf(flags.lang)
-        const view = await search(app, id, bounds, (hold, unit) => {
+        const view = await search(app, input, task, (hold, unit) => {
           if (flags.quiet !== true) process.stderr.write(`${holdLine(hold, unit, language, flags.color)}\n`)
         })
         process.stdout.write(
@@ -78,8 +80,8 @@ function warnOfUnusedFlags({ out = [], ndjson, summaryExport, baseline, failOn }
 /** Runs a search to its end. The first Ctrl-C stops it cleanly. */
 async function search(
   app: App,
-  id: string,
-  bounds: { ceiling?: number; holdMs: number },
+  input: CapacityInput,
+  task: PreparedTask,
   print: (hold: CapacityHold, unit: RateUnit) => void,
 ): Promise<CapacityView> {
   const { promise, resolve } = Promise.withResolvers<CapacityView>()
@@ -90,7 +92,7 @@ async function search(
     printed = judged.length
     if (view.status !== 'running') resolve(view)
   })
-  const { id: searchId } = await app.api['capacity.start']({ id, ...bounds })
+  const { id: searchId } = await app.runner.search(input, task)
   const signals = stopOnSignal(() => app.api['capacity.stop']({ id: searchId }))
   try {
     return await Promise.race([

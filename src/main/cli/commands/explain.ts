@@ -6,19 +6,25 @@ import { clusterSources } from '../../config/cluster.ts'
 import { CLUSTER_KEYS } from '../../config/sources.ts'
 import { sourcesOf } from '../../app/cluster-config.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
-import { taskOf } from '../../task-files/read-task.ts'
-import type { ScriptEntries } from '../../task-files/sources/task-source.ts'
-import { withEnvironment } from '../../app/single-run/chosen-environment.ts'
+import { prepareTarget } from '../../app/single-run/prepare-target.ts'
+import { announced } from '../output/preparation.ts'
+import type { Entries } from '../../app/single-run/open-app.ts'
+import type { PreparedTask } from '../../core/task/running/prepared-task.ts'
 
 const SOURCES: Record<string, string> = { cli: 'flag', env: 'environment', default: 'default' }
 
 /** Cluster flags. They are printed separately, because the environment or the configuration file can also set them. */
 const CLUSTER = new Set<string>([...CLUSTER_KEYS, 'allowHost'])
 
-/** `run --explain`: prints every value and its source (flag > environment > task file > default). Sends nothing. */
-export async function explain(target: string | undefined, command: Command, entries: ScriptEntries): Promise<number> {
+/** `--explain`: prints every value and its source (flag > environment > task file > default). Sends nothing. */
+export async function explain(
+  target: string | undefined,
+  command: Command,
+  entries: Entries,
+  prepare = (flags: RunFlags): Promise<PreparedTask> => prepareTarget(target, flags, entries),
+): Promise<number> {
   const flags: RunFlags = command.opts()
-  const spec = await taskOf(target, await withEnvironment(flags, target), entries)
+  const { spec } = announced(await prepare(flags), flags)
   for (const option of command.options.filter((candidate) => !candidate.hidden)) {
     const name = option.attributeName()
     const value: unknown = command.getOptionValue(name)

@@ -7,10 +7,11 @@ import { AppError } from '../../../shared/errors.ts'
 import { bytes, latency, percent, rate } from '../../../shared/format.ts'
 import { wholeOf } from '../../core/task/scenarios/scenario-parts.ts'
 import type { ClusterClient } from '../../app/cluster-client.ts'
-import { clusterRequired, warn } from '../../app/cluster-config.ts'
+import { clusterRequired } from '../../app/cluster-config.ts'
 import { onlyOne, type StoreFlags } from '../input/stored.ts'
 import { displayWidth, pad } from '../output/terminal.ts'
 import { LOOK_EVERY_MS, parseWait, waitForWorkers } from '../../app/single-run/workers.ts'
+import { warningPrinter } from '../../config/print-warning.ts'
 
 /**
  * How long to listen for heartbeats, ms. Nodes send one every second, so this is enough to recognise dead nodes
@@ -32,7 +33,7 @@ export async function nodes(flags: NodesFlags): Promise<number> {
   const wanted = flags.wait === undefined ? 0 : parseWanted(flags.wait)
   const withinMs = parseWait(flags.timeout, '--timeout')
   return withCluster(flags, 'stampede nodes', async (client) => {
-    client.notices.forEach(warn)
+    client.notices.forEach(warningPrinter())
     if (wanted > 0) await waitForWorkers(client.api, wanted, withinMs)
     const facts = await readNodes(client)
     process.stdout.write(flags.json === true ? `${JSON.stringify(facts)}\n` : render(facts))
@@ -47,7 +48,7 @@ async function withCluster(
 ): Promise<number> {
   const { redis } = await clusterRequired(flags, command)
   const { connectToCluster } = await import('../../app/cluster-client.ts')
-  const client = await connectToCluster(redis, warn)
+  const client = await connectToCluster(redis, warningPrinter())
   try {
     await use(client)
     return 0

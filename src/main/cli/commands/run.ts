@@ -4,18 +4,16 @@ import { msg } from '../../../shared/messages/en/cluster.ts'
 import { english, type Language } from '../../../shared/messages/message.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { hasScript } from '../../../shared/task/workload/steps.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { App } from '../../app/app.ts'
 import { saveCompiledCode } from '../../system/code-cache.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
-import { taskOf } from '../../task-files/read-task.ts'
 import { isScript as namesScript } from '../../task-files/sources/task-source.ts'
 import { EXIT, exitCodeOf, exitCodeOfSignal } from '../output/exit-codes.ts'
 import { openOutputs, withAllOutputs, type Outputs } from '../output/outputs.ts'
 import { painter } from '../output/terminal.ts'
 import { languageOf } from '../../config/language.ts'
 import { withApp, type Entries } from '../../app/single-run/open-app.ts'
-import { RunWatch } from '../../app/single-run/run-watch.ts'
+import { RunWatch, type SingleTask } from '../../app/single-run/run-watch.ts'
 import { stopOnSignal } from './signals.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { outcomeOf } from '../../../shared/results/verdict/outcome.ts'
@@ -25,29 +23,31 @@ import { msg as storeMsg } from '../../../shared/messages/en/store.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { msg as scriptMsg } from '../../../shared/messages/en/script.ts'
 import { withScriptLog } from '../output/with-script-log.ts'
-import { withEnvironment } from '../../app/single-run/chosen-environment.ts'
 import { localPartsOf } from '../../task-files/scripts/local-scripts.ts'
+import { prepareTarget } from '../../app/single-run/prepare-target.ts'
+import type { PreparedTask } from '../../core/task/running/prepared-task.ts'
+import { announced } from '../output/preparation.ts'
+import { maskSpec } from '../../../shared/task/secrets/mask-spec.ts'
 
 /**
  * `stampede run`: runs one task, on this machine or on a cluster. The result goes to stdout, progress to stderr.
  * Resolves with the exit code.
  */
 export async function run(target: string | undefined, flags: RunFlags, entries: Entries): Promise<number> {
-  return execute(
-    (all) => taskOf(target, all, entries),
-    await withEnvironment(flags, target),
-    entries,
-    target !== undefined && namesScript(target),
-  )
+  return execute((all) => prepareTarget(target, all, entries), flags, entries, { target })
 }
 
-/** Reads a task and runs it to its end. Also used by `demo`. */
+/**
+ * Prepares a task and runs it to its end. Also used by `demo` and `task start`.
+ * @param source what the user has named, or the id of the stored task.
+ */
 export async function execute(
-  read: (flags: RunFlags) => Promise<TaskSpec>,
+  prepare: (flags: RunFlags) => Promise<PreparedTask>,
   given: RunFlags,
   entries: Entries,
-  isScript = false,
+  { target, id }: { target?: string | undefined; id?: string } = {},
 ): Promise<number> {
+  const [isScript, isStored] = [target !== undefined && namesScript(target), id !== undefined]
   const flags = withAllOutputs(given, isScript)
   const outputs = openOutputs(flags)
   try {
@@ -55,9 +55,10 @@ export async function execute(
       withApp(
         flags,
         entries,
-        () => read(flags),
-        async (app, spec) => follow(app, (await app.api['task.create']({ spec })).id, flags, outputs),
-        { isScript, requestLog },
+        async () => announced(await prepare(flags), flags),
+        async (app, prepared) =>
+          follow(app, { id: id ?? (await app.store(prepared, target)), prepared, isStored }, flags, outputs),
+        { isScript, isStored, requestLog },
       ),
     )
   } finally {
@@ -65,28 +66,14 @@ export async function execute(
   }
 }
 
-/** Runs a stored task to its end. */
-export async function executeTask(taskId: string, given: RunFlags, entries: Entries): Promise<number> {
-  const flags = withAllOutputs(given, false)
-  return withLogs(flags, (requestLog) =>
-    withApp(
-      flags,
-      entries,
-      async () => taskId,
-      (app) => follow(app, taskId, flags, openOutputs(flags)),
-      { requestLog },
-    ),
-  )
-}
-
 function withLogs(flags: RunFlags, command: Parameters<typeof withRequestLog>[1]): Promise<number> {
   return withRequestLog(flags, (log) => withScriptLog(flags, () => command(log)))
 }
 
 /** Runs the task, and repeats it if `--fail-on worse` needs more runs to decide. Resolves with the exit code. */
-async function follow(app: App, taskId: string, flags: RunFlags, outputs: Outputs): Promise<number> {
+async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outputs): Promise<number> {
   const language = languageOf(flags.lang)
-  const { spec } = await app.api['task.get']({ id: taskId })
+  const spec = maskSpec(task.prepared.spec)
   if (app.address !== null && (flags.requestLog ?? flags.measurementLogs?.[0]) !== undefined && flags.quiet !== true)
     process.stderr.write(`${translate(language, storeMsg('requestLog.ownOnly'))}\n`)
   if (app.address !== null && spec.script?.withheldEnv !== undefined) {
@@ -99,10 +86,10 @@ async function follow(app: App, taskId: string, flags: RunFlags, outputs: Output
       ? null
       : await (
           await import('../input/stored.ts')
-        ).readBaseline(flags.baseline, spec.name, app.api, flags.resolvedEnvironment?.name)
+        ).readBaseline(flags.baseline, spec.name, app.api, task.prepared.environment)
   const gate = flags.failOn === undefined ? null : (await import('./baseline-gate.ts')).openGate(flags, baseline)
   for (;;) {
-    const ended = await runOnce(app, taskId, spec, flags, outputs)
+    const ended = await runOnce(app, task, flags, outputs)
     if (typeof ended === 'number') return ended
     const { runId, signal } = ended
     // The run is over, so ignore a single Ctrl-C or SIGTERM: it would only lose the result.
@@ -148,15 +135,9 @@ interface EndedRun {
  * Starts a run and shows it to its end. The progress view is loaded after the start, so that it does not delay the first
  * request. Resolves with an exit code if the run was stopped before it began.
  */
-async function runOnce(
-  app: App,
-  taskId: string,
-  spec: TaskSpec,
-  flags: RunFlags,
-  outputs: Outputs,
-): Promise<EndedRun | number> {
+async function runOnce(app: App, task: SingleTask, flags: RunFlags, outputs: Outputs): Promise<EndedRun | number> {
   const language = languageOf(flags.lang)
-  const watch = new RunWatch(app, taskId)
+  const watch = new RunWatch(app, task)
   const stop = (): Promise<void> => watch.stop()
   const signals = stopOnSignal(stop)
   try {
@@ -169,10 +150,10 @@ async function runOnce(
     const { openProgress } = await import('../output/progress.ts')
     const progress = await openProgress({
       quiet: flags.quiet === true,
-      hasScript: hasScript(spec),
+      hasScript: hasScript(task.prepared.spec),
       color: flags.color,
       language,
-      setRate: (rate) => app.api['task.setRate']({ id: taskId, rate }),
+      setRate: (rate) => app.api['task.setRate']({ id: task.id, rate }),
       stop,
     })
     const ended = watch.follow(runId, {

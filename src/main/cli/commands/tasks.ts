@@ -21,10 +21,14 @@ import {
   type StoreAccess,
   type StoreFlags,
 } from '../input/stored.ts'
-import { taskOf } from '../../task-files/read-task.ts'
 import type { Entries } from '../../app/single-run/open-app.ts'
-import { withEnvironment } from '../../app/single-run/chosen-environment.ts'
-import { warn } from '../../app/cluster-config.ts'
+import { chosenEnvironment } from '../../app/single-run/prepare-target.ts'
+import { warningText, type PreparedTask } from '../../core/task/running/prepared-task.ts'
+import { announced } from '../output/preparation.ts'
+import { warningPrinter } from '../../config/print-warning.ts'
+import { prepareRun } from '../../task-files/prepare-run.ts'
+import { NO_FLAGS } from '../../task-files/sources/run-flags.ts'
+import { savedTask } from '../../../shared/task/running/saved-task.ts'
 
 export interface RateFlags extends StoreFlags {
   /** Name of the only scenario to change. */
@@ -68,9 +72,13 @@ export async function create(
   entries: Entries,
 ): Promise<number> {
   const folder = flags.dataDir === undefined ? {} : { dataDir: flags.dataDir }
-  const spec = await taskOf(file, { keepalive: true, color: true, monitor: flags.monitor ?? [], ...folder }, entries, {
-    keepsDisabled: true,
-  })
+  const { readToSave } = await import('../../app/saved-file.ts')
+  const { spec, warnings } = await readToSave(
+    file,
+    { ...NO_FLAGS, monitor: flags.monitor ?? [], ...folder },
+    entries.process,
+  )
+  warnings.map(warningText).forEach(warningPrinter())
   const task = await withStore(flags, (store) => store.create(spec))
   if (flags.json === true) return printJson(masked(task))
   process.stdout.write(`Created ${task.id}. Run it: stampede task start ${shortId(task.id)}\n`)
@@ -81,21 +89,23 @@ export async function create(
  * On this machine: runs a stored task in this process, with the same view and exit code as `run`. On a cluster: sends
  * the command to the master.
  */
-export async function start(id: string, given: StoreFlags, entries: Entries): Promise<number> {
-  const flags = await withEnvironment(given)
-  const { taskEnvironments } = await import('../../app/task-environments.ts')
-  const environments = taskEnvironments(null, entries.process, flags.resolvedEnvironment, warn)
-  const started = await withAccess({ ...flags, environments }, async ({ store, cluster, commands }) => {
+export async function start(id: string, flags: StoreFlags, entries: Entries): Promise<number> {
+  const environment = await chosenEnvironment(flags)
+  const prepare = (task: Task): Promise<PreparedTask> =>
+    prepareRun({ fields: savedTask(task).spec }, { environment, process: entries.process })
+  const local = await withAccess(flags, async ({ store, cluster, commands }) => {
     const task = await findTask(store, id)
-    if (cluster === null || commands === null) return task.id
-    const { runId } = await commands['task.start']({ id: task.id })
+    if (cluster === null || commands === null) return task
+    const { runId } = await commands.start(task.id, announced(await prepare(task), {}))
     if (flags.json === true) printJson({ taskId: task.id, runId })
     else process.stdout.write(`Starting ${task.spec.name} on the cluster, run ${runId}.${await masterNote(cluster)}\n`)
     return null
   })
-  if (started === null) return 0
-  const { executeTask } = await import('./run.ts')
-  return executeTask(started, { keepalive: true, color: true, ...flags, local: true }, entries)
+  if (local === null) return 0
+  const { execute } = await import('./run.ts')
+  return execute(() => prepare(local), { keepalive: true, color: true, ...flags, local: true }, entries, {
+    id: local.id,
+  })
 }
 
 export async function stop(id: string, flags: StoreFlags): Promise<number> {

@@ -1,14 +1,14 @@
-import { english } from '../../../shared/messages/message.ts'
 import { tryTask } from '../../app/try-task.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
-import { taskOf } from '../../task-files/read-task.ts'
 import { EXIT } from '../output/exit-codes.ts'
 import { painter } from '../output/terminal.ts'
 import { languageOf } from '../../config/language.ts'
 import { eventLines, resultLine } from '../output/try-text.ts'
 import { permissionsFor, type Entries } from '../../app/single-run/open-app.ts'
 import { withScriptLog } from '../output/with-script-log.ts'
-import { withEnvironment } from '../../app/single-run/chosen-environment.ts'
+import { prepareTarget } from '../../app/single-run/prepare-target.ts'
+import { announced } from '../output/preparation.ts'
+import { warningPrinter } from '../../config/print-warning.ts'
 
 export interface TryFlags extends RunFlags {
   full?: boolean
@@ -21,7 +21,7 @@ export async function tryCommand(target: string | undefined, flags: TryFlags, en
 }
 
 async function tryOnce(target: string | undefined, flags: TryFlags, entries: Entries): Promise<number> {
-  const spec = await taskOf(target, await withEnvironment(flags, target), entries)
+  const { spec } = announced(await prepareTarget(target, flags, entries), flags)
   const language = languageOf(flags.lang)
   const showsTokens = flags.showTokens === true
   const style = { language, showsTokens, isFull: flags.full === true, paint: painter(process.stdout, flags.color) }
@@ -30,7 +30,7 @@ async function tryOnce(target: string | undefined, flags: TryFlags, entries: Ent
     allowedHosts: [...permissionsFor(spec).hosts, ...(flags.allowHost ?? [])],
     showsTokens,
     listener: (event) => process.stdout.write(`${eventLines(event, style).join('\n')}\n`),
-    warn: (text) => process.stderr.write(`warning: ${english(text)}\n`),
+    warn: warningPrinter(flags),
   })
   process.stdout.write(`\n${resultLine(hasPassed, style)}\n`)
   return hasPassed ? EXIT.passed : EXIT.thresholdFailed

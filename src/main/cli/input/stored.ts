@@ -10,11 +10,13 @@ import type { Task } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../app/app.ts'
 import type { ClusterClient } from '../../app/cluster-client.ts'
 import type { ClusterFlags } from '../../config/node-flags.ts'
-import { clusterOf, warn } from '../../app/cluster-config.ts'
+import { clusterOf } from '../../app/cluster-config.ts'
 import { readBytes } from '../../task-files/sources/named-files.ts'
-import type { TaskEnvironments } from '../../api/environment-commands.ts'
 import { withoutLog } from '../../../shared/results/run-log.ts'
 import { isStoredRunName } from '../../../shared/imports/openable-files.ts'
+import { warningPrinter } from '../../config/print-warning.ts'
+
+const warn = warningPrinter()
 
 export interface StoreFlags extends ClusterFlags {
   json?: boolean
@@ -36,19 +38,14 @@ export interface StoreAccess {
 }
 
 /** Opens the task store of the cluster, or of this machine if no cluster is configured, for one command. */
-export async function withAccess<T>(
-  flags: StoreFlags & { environments?: TaskEnvironments },
-  use: (access: StoreAccess) => Promise<T>,
-): Promise<T> {
+export async function withAccess<T>(flags: StoreFlags, use: (access: StoreAccess) => Promise<T>): Promise<T> {
   const { redis, node } = await clusterOf(flags)
   if (redis === null) return withLocal(flags, (store) => use({ store, cluster: null, commands: null }))
   const { connectToCluster } = await import('../../app/cluster-client.ts')
-  const client = await connectToCluster(
-    redis,
-    warn,
-    async () => [...node.allowHosts, ...(await hostsOfSettings(flags))],
-    flags.environments,
-  )
+  const client = await connectToCluster(redis, warn, async () => [
+    ...node.allowHosts,
+    ...(await hostsOfSettings(flags)),
+  ])
   try {
     return await use({ store: client.tasks, cluster: client.cluster, commands: client.api })
   } finally {

@@ -33,6 +33,7 @@ import { CAUSES, OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { tokenSpeedTexts } from '../../../shared/results/views/token-speed.ts'
 import { targetRows } from './target-rows.ts'
 import { tracingRows } from './tracing-rows.ts'
+import { furtherServers } from '../../../shared/results/reached-servers.ts'
 
 type Paint = ReturnType<typeof painter>
 
@@ -48,12 +49,14 @@ export function renderSummary(
   const word = words(language)
   const row = (label: Word | '', ...cells: string[]): string =>
     `   ${paint('dim', pad(label === '' ? '' : word(label), 12))}${cells.join('')}`
+  const servers = summary.scenarios === undefined ? furtherServers(summary) : (summary.run.servers ?? [])
   const against = baseline === null ? null : { baseline, words: wordsIn(language, comparisonText) }
   const lines = [
     '',
     headline(summary, language, paint),
     '',
     ` ${paint('bold', summary.run.name)}  ${subject(summary, word)}  ${elapsed(summary.run.durationMs)}  ${paint('dim', `run ${summary.run.id}`)}`,
+    ...servers.map((server, i) => row(i === 0 ? 'servers' : '', visible(server))),
     ...countRows(summary, row, word),
     ...statusRows(summary, row, word, paint),
     ...(summary.responseTime.max === null

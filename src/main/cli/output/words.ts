@@ -26,6 +26,7 @@ const WORDS = {
   resent: { en: 'sent again, because the server had closed the connection', 'zh-CN': '因服务器已关闭连接而重发' },
   status: { en: 'status', 'zh-CN': '状态码' },
   unanswered: { en: 'no response', 'zh-CN': '无响应' },
+  servers: { en: 'servers', 'zh-CN': '服务器' },
   received: { en: 'received', 'zh-CN': '已接收' },
   thresholds: { en: 'thresholds', 'zh-CN': '通过标准' },
   checks: { en: 'checks', 'zh-CN': '检查' },

@@ -1,11 +1,4 @@
-import { AppError } from '../../../shared/errors.ts'
-import { msg } from '../../../shared/messages/en/environments.ts'
-import { isRecord } from '../../../shared/records.ts'
-import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
-import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import { valuesOf, type ResolvedEnvironment } from '../../../shared/environments/environment.ts'
-import { monitorsIn } from '../../../shared/environments/environment-monitors.ts'
 import { fillHosts, hasHostVariables, namesTarget, urlsSetBy } from '../../../shared/environments/host-variables.ts'
 import { movedModules, readsTarget, scriptPlaces } from '../../../shared/environments/script-servers.ts'
 import {
@@ -18,65 +11,79 @@ import {
   type Moves,
   type Place,
 } from '../../../shared/environments/servers.ts'
-import { mapParts, mapStrings, type Fields } from '../../../shared/environments/task-urls.ts'
-import {
-  requireValue,
-  scriptVariables,
-  undefinedVariables,
-  withVariables,
-} from '../../../shared/environments/variables.ts'
+import { mapParts, mapStrings, requestUrls, type Fields } from '../../../shared/environments/task-urls.ts'
+import { scriptVariables } from '../../../shared/environments/variables.ts'
+import { AppError, inputError, problem } from '../../../shared/errors.ts'
+import { msg } from '../../../shared/messages/en/environments.ts'
+import type { Text } from '../../../shared/messages/message.ts'
+import { isRecord } from '../../../shared/records.ts'
+import { protocolOf } from '../../../shared/task/protocol.ts'
+import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
+import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
 
-/**
- * Returns a saved task as it is executed, or the same object if there is nothing to replace. Throws AppError `bad-input`
- * if a value is missing, or if it is not clear which server to replace.
- */
-export function applyEnvironment(spec: TaskSpec, environment: ResolvedEnvironment | null): TaskSpec {
-  const written = { ...spec }
-  if (environment !== null && Object.keys(environment).some((field) => field !== 'name')) {
-    const monitors = monitorsIn(written, environment)?.monitors
-    const filled = valid(
-      fillHosts(withVariables({ ...written, ...(monitors && { monitors }) }, environment)),
-      environment,
-    )
-    return withServers(filled, environment, written)
-  }
-  if (hasHostVariables(written)) return valid(fillHosts(written), environment)
-  if (undefinedVariables(written).length > 0) valid(written, environment)
-  return spec
+/** Gives a task the servers of its environment. All functions throw AppError `bad-input`. */
+
+/** The environment of one run. That of `--target` has an empty name. */
+export interface RunEnvironment extends ResolvedEnvironment {
+  /** `target` comes from the flag, so it also replaces a server that a variable of the environment has set. */
+  hasTargetFlag?: boolean
+}
+
+/** Replaces the variables in the hosts of a task that has their values. */
+export function withHosts(spec: TaskSpec, environment: RunEnvironment | null): TaskSpec {
+  return hasHostVariables({ ...spec }) ? valid(fillHosts({ ...spec }), environment) : spec
 }
 
 /**
- * Replaces the servers of a valid task. A script also gets the variables.
+ * Replaces the servers of a task. A script also gets the variables.
  * @param written the task with the variables in its hosts. Servers that the environment has set through them stay.
  */
-export function withServers(spec: TaskSpec, environment: ResolvedEnvironment, written: Fields): TaskSpec {
+export function withServers(spec: TaskSpec, environment: RunEnvironment, written: Fields): TaskSpec {
   if (spec.script !== undefined) return valid(movedScript(spec, spec.script, environment), environment)
-  const placed = urlsSetBy(written, valuesOf(environment)).map(placeOf)
+  if ((environment.target ?? environment.servers) === undefined) return spec
+  const isOverridden = environment.hasTargetFlag === true && !namesTarget(written)
+  const placed = isOverridden ? [] : urlsSetBy(written, valuesOf(environment)).map(placeOf)
   const isOpen = (place: Place): boolean => !placed.some((one) => isSamePlace(one, place))
   const all = movesOf(environment, namesTarget(written) ? [] : mainPlaces({ ...spec }).filter(isOpen))
   const moves: Moves = (place) => (isOpen(place) ? all(place) : undefined)
+  for (const url of requestUrls({ ...spec })) refusePath(url, moves, environment)
   return valid(movedContent(movedTask({ ...spec }, moves), moves), environment)
 }
 
-function valid(task: Fields, environment: ResolvedEnvironment | null): TaskSpec {
+/** How messages call an environment. */
+export function sourceOf({ name }: Pick<RunEnvironment, 'name'>): Text {
+  return name === '' ? '--target' : msg('environment.named', { name })
+}
+
+function valid(task: Fields, environment: RunEnvironment | null): TaskSpec {
   const parsed = parseTaskSpec(task)
   if (parsed.ok) return parsed.value
   const message =
-    environment === null ? msg('environment.needed') : msg('environment.taskInvalid', { name: environment.name })
+    environment === null ? msg('environment.needed') : msg('environment.taskInvalid', { source: sourceOf(environment) })
   throw new AppError('bad-input', message, { problems: parsed.problems })
 }
 
 /** Listed servers take precedence over the target. @param candidates the servers that could be the main one. */
-function movesOf({ name, target, servers = {} }: ResolvedEnvironment, candidates: readonly Place[]): Moves {
+function movesOf({ name, target, servers = {} }: RunEnvironment, candidates: readonly Place[]): Moves {
   const ofList = listedMoves(servers)
   const [main, ...others] = candidates.length === 1 ? candidates : candidates.filter((one) => ofList(one) === undefined)
   if (target === undefined || main === undefined) return ofList
   const to = new URL(target)
   if (others.length === 0) return (place) => ofList(place) ?? { from: main, to }
   const hosts = [main, ...others].map(({ host }) => host).join(', ')
-  throw new AppError('bad-input', msg('environment.mainUnclear', { name, hosts }), {
+  throw new AppError('bad-input', msg('environment.mainUnclear', { source: sourceOf({ name }), hosts }), {
     hint: msg('environment.listServers'),
   })
+}
+
+/** The path of a gRPC call is its method, and TCP has none. */
+function refusePath(url: string, moves: Moves, { hasTargetFlag }: RunEnvironment): void {
+  const move = moves(placeOf(url))
+  if (move === undefined || !isSamePlace(move.from, placeOf(url)) || !['grpc', 'tcp'].includes(protocolOf(url))) return
+  const path = move.to.pathname
+  if (path.length > 1)
+    throw inputError([problem(hasTargetFlag ? '--target' : 'target', msg('environment.noPath', { url, path }))])
 }
 
 const ADDRESS = /https?:\/\/[\w.-]+(?::\d+)?/gi
@@ -100,26 +107,29 @@ function movedContent(task: Fields, moves: Moves): Fields {
   })
 }
 
-function movedScript(spec: TaskSpec, script: ScriptSpec, environment: ResolvedEnvironment): Fields {
-  for (const name of environment.secrets ?? []) if (mentions(script, name)) requireValue(environment, name)
+function movedScript(spec: TaskSpec, script: ScriptSpec, environment: RunEnvironment): Fields {
   const values = valuesOf(environment)
   const own = Object.fromEntries(Object.entries(script.env ?? {}).filter(([name]) => !Object.hasOwn(values, name)))
   const needsMove = environment.target !== undefined && !readsTarget(script)
-  const places = needsMove ? scriptPlaces(script, own) : []
-  const readsAddress = Object.entries(values).some(([name, value]) => value.includes('://') && mentions(script, name))
-  if (needsMove && places.length === 0 && !readsAddress)
-    throw new AppError('bad-input', msg('environment.noServer', { name: environment.name }), {
+  const addresses = Object.entries(values).filter(
+    ([name, value]) => name !== 'TARGET' && value.includes('://') && mentions(script, name),
+  )
+  const overridden = needsMove && environment.hasTargetFlag === true ? Object.fromEntries(addresses) : {}
+  const ofOverridden = scriptPlaces({ ...script, modules: {} }, overridden)
+  const places = ofOverridden.length > 0 || !needsMove ? ofOverridden : scriptPlaces(script, own)
+  if (needsMove && places.length === 0 && addresses.length === 0)
+    throw new AppError('bad-input', msg('environment.noServer', { source: sourceOf(environment) }), {
       hint: msg('environment.useTarget'),
     })
   const moves = movesOf(environment, places)
-  const moved = <T>(env: T): T =>
-    mapStrings(env, (value, name) => (Object.hasOwn(values, name) ? values[name]! : movedUrl(value, moves)))
+  const moved = <T>(texts: T): T => mapStrings(texts, (value) => movedUrl(value, moves))
+  const given = { ...scriptVariables(environment), ...moved(overridden) }
   const withScenarios = mapParts(spec, (part) => {
     const { script: ofPart } = part
-    return isRecord(ofPart) && isRecord(ofPart['env'])
-      ? { ...part, script: { ...ofPart, env: moved(ofPart['env']) } }
-      : part
+    if (!isRecord(ofPart) || !isRecord(ofPart['env'])) return part
+    const env = mapStrings(ofPart['env'], (value, name) => (Object.hasOwn(given, name) ? given[name]! : moved(value)))
+    return { ...part, script: { ...ofPart, env } }
   })
-  const env = { ...moved(own), ...scriptVariables(environment) }
-  return { ...withScenarios, script: { ...script, modules: movedModules(script, moves), env } }
+  const [modules, options] = [movedModules(script, moves), moved(script.options)]
+  return { ...withScenarios, script: { ...script, modules, options, env: { ...moved(own), ...given } } }
 }

@@ -22,6 +22,7 @@ import type { LogBuffer } from './log-buffer.ts'
 import type { WithLog } from '../../../shared/results/run-log.ts'
 import { ExchangeDetails } from '../transport/common/exchange-details.ts'
 import type { EndedRequest } from './tracing/slow-request.ts'
+import { MAX_SERVERS, type WithServers } from '../../../shared/results/reached-servers.ts'
 
 const SAMPLE_HEAD_CHARACTERS = 2048
 /** Arrivals with a smaller delay count as on time, µs. */
@@ -77,6 +78,7 @@ export class Recorder implements LaneSink {
   /** Removes secrets from the parts of an error sample. */
   readonly scrub: Scrub
   readonly #options: RecorderOptions
+  readonly #servers = new Set<string>()
   readonly #main: LiveTally
   readonly #warmup: LiveTally | null
   readonly #quota = new SampleQuota()
@@ -307,8 +309,14 @@ export class Recorder implements LaneSink {
     this.onIdle(now)
   }
 
+  /** Notes a server to which a script has sent a request. */
+  reached(server: string): void {
+    if (this.#servers.size < MAX_SERVERS) this.#servers.add(server)
+  }
+
   /** Returns the results since the last call. */
-  drain(): { tally: Tally; warmup: Tally | null; errorSamples: ErrorSample[]; failure?: ScriptFailure } & WithLog {
+  drain(): { tally: Tally; warmup: Tally | null; errorSamples: ErrorSample[]; failure?: ScriptFailure } & WithLog &
+    WithServers {
     const errorSamples = this.#samples
     this.#samples = []
     const warmup = this.#warmup === null || this.#warmup.empty ? null : this.#warmup.drain()
@@ -318,6 +326,7 @@ export class Recorder implements LaneSink {
       warmup,
       errorSamples,
       ...this.log?.drain(),
+      ...(this.#servers.size > 0 && { servers: [...this.#servers] }),
       ...(failure === undefined ? {} : { failure }),
     }
   }

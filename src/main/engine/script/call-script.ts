@@ -28,6 +28,7 @@ import { TallyTotal } from '../../../shared/results/counting/tally-total.ts'
 import type { WithLog } from '../../../shared/results/run-log.ts'
 import { keptLog } from './limited-log.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
+import type { WithServers } from '../../../shared/results/reached-servers.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
 
@@ -98,7 +99,7 @@ export interface ScriptCall {
 }
 
 /** What `setup()` or `teardown()` of a script has measured. */
-export interface StageResults extends WithLog {
+export interface StageResults extends WithLog, WithServers {
   /** Their names are prefixed with the name of the function, as in k6. */
   checks: Summary['checks']
   /** The script's own metrics, the metrics that its thresholds name, and the rate of failed requests. */
@@ -162,7 +163,8 @@ export async function callScript(
     onCall()
     lane.send(performance.now())
     const { failsRun, ...end } = await ended.promise
-    const results = { ...resultsIn(recorder.drain().tally, namedInThresholds(spec)), ...kept.drain() }
+    const { tally, servers } = recorder.drain()
+    const results = { ...resultsIn(tally, namedInThresholds(spec)), ...(servers && { servers }), ...kept.drain() }
     if (failsRun !== undefined) results.failure = scrub(failsRun)
     return { ...withPlainValue(name, withoutSecrets(end, scrub)), results }
   } finally {

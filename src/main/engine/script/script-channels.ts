@@ -148,7 +148,10 @@ export class ScriptChannels {
     const opener = new SocketOpener(
       { ...origin, alpn: ['h2'] },
       { timeoutMs, mayReach, forbidden: hostForbidden },
-      (dnsMs, connectMs, tlsMs) => recorder.connected(dnsMs, connectMs, tlsMs),
+      (dnsMs, connectMs, tlsMs) => {
+        recorder.reached(`${tls === null ? 'grpc' : 'grpcs'}://${url.host}`)
+        recorder.connected(dnsMs, connectMs, tlsMs)
+      },
     )
     const server = { opener, authority: authority ?? address }
     this.#servers.set(key, server)

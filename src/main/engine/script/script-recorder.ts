@@ -60,6 +60,11 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     this.transferred(user!, bytes, 0)
     tally.lag.record(micros(sentAt - dueAt))
     this.#recorder.lastSentAt = sentAt
+    if (exchange.target !== null) this.reached(exchange.target.origin)
+  }
+
+  reached(server: string): void {
+    this.#recorder.reached(server)
   }
 
   resent(exchange: Exchange, bytes: number): void {

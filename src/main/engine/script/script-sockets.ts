@@ -97,7 +97,10 @@ export class ScriptSockets {
     const opener = new SocketOpener(
       { ...target, alpn: ['http/1.1'] },
       { timeoutMs, mayReach, forbidden: hostForbidden },
-      (dnsMs, connectMs, tlsMs) => recorder.connected(dnsMs, connectMs, tlsMs),
+      (dnsMs, connectMs, tlsMs) => {
+        recorder.reached(url.origin)
+        recorder.connected(dnsMs, connectMs, tlsMs)
+      },
     )
     this.#openers.set(key, opener)
     return opener

@@ -16,6 +16,7 @@ import { errorKey } from '../../../shared/results/counting/error-groups.ts'
 import { SampleQuota } from '../measure/tally.ts'
 import type { ThreadSecond } from './thread-messages.ts'
 import { mergeLogs } from '../../../shared/results/run-log.ts'
+import { mergeServers } from '../../../shared/results/reached-servers.ts'
 
 /** Merges the seconds of all threads into one Sample per second, in order and without gaps. */
 export class ThreadMerger {
@@ -106,6 +107,7 @@ export class ThreadMerger {
       ...(sleptMs === undefined ? {} : { sleptMs }),
       ...activeUsersOf(parts),
       ...mergeLogs(parts),
+      ...mergeServers(parts),
       ...this.#users(parts),
       errorSamples: parts.flatMap(({ errorSamples }) => errorSamples).filter((sample) => this.#admits(sample)),
       last,

@@ -19,6 +19,7 @@ import type { LeaseEnd } from './run-lease.ts'
 import type { TickerLink } from './ticker.ts'
 import type { LogSettings } from '../measure/log/request-log.ts'
 import type { WithLog } from '../../../shared/results/run-log.ts'
+import type { WithServers } from '../../../shared/results/reached-servers.ts'
 
 /** Messages between the engine and its threads. */
 
@@ -97,7 +98,7 @@ export type ThreadReport =
   | ({ type: 'log'; text: string } & Translatable)
 
 /** What one thread measured in one second of the run: its part of a Sample. */
-export interface ThreadSecond extends WithLog {
+export interface ThreadSecond extends WithServers, WithLog {
   second: number
   tally: Tally
   warmup: Tally | null

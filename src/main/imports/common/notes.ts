@@ -60,7 +60,7 @@ export interface Found {
 type Key = keyof typeof imports
 type Suffix<P extends string> = Key extends infer K ? (K extends `${P}${infer Rest}` ? Rest : never) : never
 type TakenKey = Suffix<'imports.taken.'>
-type SkippedKey = Suffix<'imports.skipped.'>
+export type SkippedKey = Suffix<'imports.skipped.'>
 
 /** The reasons for `skip` whose messages have no placeholders. */
 export type PlainReason = {

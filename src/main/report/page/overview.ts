@@ -11,6 +11,7 @@ import { stepRowsOf, type StepRow } from '../../../shared/results/views/step-row
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { html, type Markup } from './markup.ts'
 import type { ReportView, ReportWords } from './view.ts'
+import { furtherServers } from '../../../shared/results/reached-servers.ts'
 
 /** How many steps, goals or scenarios a sentence names. */
 const MAX_NAMED = 3
@@ -25,6 +26,7 @@ export function overviewOf(
   return (
     [
       { label: words('overview.tested'), text: tested(summary, steps.length, words) },
+      { label: words('overview.servers'), text: listOf(furtherServers(summary), words) },
       { label: words('overview.load'), text: load(summary, words) },
       { label: words('overview.goals'), text: goals(summary, words) },
       { label: words('overview.slowest'), text: slowest(steps, words) },

@@ -1,12 +1,14 @@
-import type { Problem } from '../../../shared/errors.ts'
+import { AppError, problem, type Problem } from '../../../shared/errors.ts'
 import { isExempt } from '../../core/task/request/allowed-hosts.ts'
 import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
-import type { TaskSpec, TransportSpec } from '../../../shared/task/task.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { endpointOf } from '../../../shared/task/request/url-host.ts'
 import { certificatesOf } from './credentials.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { assignDefined, type Fields, type RawTask } from '../sources/task-source.ts'
+import { msg } from '../../../shared/messages/en/start.ts'
+import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 
 /** Flags override the connection settings of the task file. Returns the fields that they have set. */
 export async function applyConnectionFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): Promise<string[]> {
@@ -46,15 +48,15 @@ interface Found {
   proxy: string
 }
 
-/** The proxy settings for `--proxy env`. Empty if the environment names no proxy for the targets of the task. */
-export function proxyOfEnvironment(
-  spec: TaskSpec,
-  env: NodeJS.ProcessEnv,
-  problems: Problem[],
-): Pick<TransportSpec, 'proxy' | 'noProxy'> {
-  const found = spec.transport.proxy === undefined ? proxiesFor(spec, env) : []
+/** Applies `--proxy env`. The choice of the proxy depends on the servers of the task. Throws AppError `bad-input`. */
+export function withProxy(spec: TaskSpec, flags: RunFlags | undefined): TaskSpec {
+  const found = flags?.proxy === 'env' && spec.transport.proxy === undefined ? proxiesFor(spec, process.env) : []
   const [first] = found
-  if (first === undefined) return {}
+  if (first === undefined) return spec
+  const noProxy = exemptIn(process.env)
+  const settings = { proxy: first.proxy, ...(noProxy.length === 0 ? {} : { noProxy }) }
+  const parsed = parseTaskSpec({ ...spec, transport: { ...spec.transport, ...settings } })
+  const problems: Problem[] = parsed.ok ? [] : parsed.problems.map((one) => ({ ...one, path: '--proxy' }))
   const other = found.find(({ proxy }) => proxy !== first.proxy)
   if (other !== undefined)
     problems.push({
@@ -62,22 +64,14 @@ export function proxyOfEnvironment(
       message: `${first.name} and ${other.name} contain different proxies, but a task can use only one.`,
       hint: 'Choose one, e.g. --proxy http://proxy.example:3128.',
     })
-  const noProxy = exemptIn(env)
-  return { proxy: first.proxy, ...(noProxy.length === 0 ? {} : { noProxy }) }
+  if (parsed.ok && other === undefined) return parsed.value
+  throw new AppError('bad-input', 'Nothing was sent.', { problems })
 }
 
 /** Returns a warning if the environment names a proxy. Other HTTP clients would use it, but this run does not. */
 export function unusedProxy(spec: TaskSpec, env: NodeJS.ProcessEnv): Problem[] {
   const [first] = spec.transport.proxy === undefined ? proxiesFor(spec, env) : []
-  return first === undefined
-    ? []
-    : [
-        {
-          path: first.name,
-          message: 'This proxy is not used: requests are sent directly to the target.',
-          hint: 'To use it, add --proxy env.',
-        },
-      ]
+  return first === undefined ? [] : [problem(first.name, msg('start.proxyUnused'), msg('start.useProxy'))]
 }
 
 /** Returns the proxies that the environment sets for the task's URLs, leaving out hosts in NO_PROXY. */

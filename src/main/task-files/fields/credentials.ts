@@ -1,10 +1,12 @@
 import { X509Certificate } from 'node:crypto'
-import type { Problem } from '../../../shared/errors.ts'
+import { problem, type Problem } from '../../../shared/errors.ts'
 import { isVariableName } from '../../../shared/task/schema/names-schema.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { readBytes, readSecretFile, reasonOf } from '../sources/named-files.ts'
 import type { Fields } from '../sources/task-source.ts'
 import { defined } from '../../../shared/records.ts'
+import { msg } from '../../../shared/messages/en/start.ts'
+import { undefinedVariables } from '../../../shared/environments/variables.ts'
 
 /** Used when no flag names a source for the secret. */
 const AUTH_SECRET_VARIABLE = 'STAMPEDE_AUTH_SECRET'
@@ -188,8 +190,6 @@ async function secretOf(
       message: `the environment variable ${name} is not set.`,
       hint: `Set it before you run the command, e.g. export ${name}=…`,
     })
-  // An empty secret is allowed: some APIs take the API key as the user name, and no password.
-  else if (process.env[name] === '') process.stderr.write(`warning: ${name} is empty, so an empty secret is used.\n`)
   return isVariableName(name) ? `{{env.${name}}}` : undefined
 }
 
@@ -202,4 +202,12 @@ async function secretInFile(path: string, flag: string, problems: Problem[]): Pr
     problems.push({ path: flag, message: `cannot read ${path}: ${reasonOf(cause)}.`, hint: 'Check the path.' })
     return undefined
   }
+}
+
+/** An empty secret is allowed: some APIs take the API key as the user name, and no password. */
+export function emptySecrets({ auth, transport }: Fields, flags: RunFlags): Problem[] {
+  const names = [flags.authSecretEnv ?? AUTH_SECRET_VARIABLE, flags.keyPassEnv ?? PASSPHRASE_VARIABLE]
+  return undefinedVariables({ auth, transport })
+    .filter(([, name]) => names.includes(name) && process.env[name] === '')
+    .map(([, name]) => problem('', msg('start.emptySecret', { name })))
 }

@@ -1,9 +1,10 @@
 import { parseDuration } from '../../../shared/duration.ts'
-import type { Problem } from '../../../shared/errors.ts'
+import { problem, type Problem } from '../../../shared/errors.ts'
 import { shortStage, withoutShortForm } from '../../../shared/task/schema/load-schema.ts'
 import { isRecord } from '../../../shared/records.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { assignDefined, type Fields, type RawTask } from '../sources/task-source.ts'
+import { msg } from '../../../shared/messages/en/start.ts'
 
 const DEFAULT_DURATION = '10s'
 
@@ -48,8 +49,8 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
 function lostLength(duration: unknown, requests: unknown): Problem[] {
   const [flag, length] = duration === undefined ? ['--requests', requests] : ['--duration', duration]
   if ((typeof length !== 'string' && typeof length !== 'number') || length === DEFAULT_DURATION) return []
-  const message = `This also replaces the task's length, so the run lasts ${DEFAULT_DURATION}.`
-  return [{ path: '--rate', message, hint: `To keep its length, add ${flag} ${length}.` }]
+  const message = msg('start.lengthReplaced', { duration: DEFAULT_DURATION })
+  return [problem('--rate', message, msg('start.keepLength', { flag, length }))]
 }
 
 function unclearScenario(flag: string): Problem {
@@ -137,9 +138,5 @@ function renewUsers(task: RawTask, notes: Problem[]): void {
   )
   if (Array.isArray(flow))
     task['flow'] = [...first.map(({ name }) => name).filter((name) => !flow.includes(name)), ...(flow as unknown[])]
-  notes.push({
-    path: 'load',
-    message: `With a rate, each iteration is a new user, without cookies or cached files${first.length === 0 ? '' : '. It also executes the steps with "once: user"'}.`,
-    hint: 'To keep users logged in, set their number with --user-pool.',
-  })
+  notes.push(problem('load', msg(first.length === 0 ? 'start.newUsers' : 'start.newLogins'), msg('start.usePool')))
 }

@@ -1,7 +1,7 @@
 import { monitorsIn } from '../../../shared/environments/environment-monitors.ts'
 import type { ResolvedEnvironment } from '../../../shared/environments/environment.ts'
-import { serverText } from '../../../shared/environments/servers.ts'
-import { problem, type Problem } from '../../../shared/errors.ts'
+import { fieldsOf } from '../../../shared/environments/task-urls.ts'
+import { changingResult, problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/monitor-fields.ts'
 import type { MonitorSpec } from '../../../shared/task/monitor.ts'
 import { mergedMonitors } from '../../../shared/task/monitors/monitor-names.ts'
@@ -9,8 +9,6 @@ import { monitorList } from '../../../shared/task/schema/monitor-schema.ts'
 import { toProblems } from '../../../shared/task/schema/task-problems.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import type { RawTask } from '../sources/task-source.ts'
-import { environmentOf } from './environment.ts'
-import { parseTarget } from './target.ts'
 
 /** Reads `--monitor [NAME=]URL`. */
 function flaggedMonitors({ monitor = [] }: RunFlags, problems: Problem[]): MonitorSpec[] {
@@ -25,26 +23,24 @@ function flaggedMonitors({ monitor = [] }: RunFlags, problems: Problem[]): Monit
   return parsed.data ?? []
 }
 
-/**
- * Gives a task its monitors for the environment or `--target`, and those of the flags.
- * @param written the task before its servers were replaced.
- */
+/** Gives a task its monitors for the environment, and those of the flags. Its servers must not be replaced yet. */
 export function applyMonitors(
   raw: RawTask,
-  written: RawTask,
-  flags: RunFlags,
+  { environment, flags, variables }: { environment: ResolvedEnvironment | null; flags: RunFlags; variables: object },
   problems: Problem[],
-  notes: Problem[],
+  warnings: Problem[],
 ): void {
   const flagged = flaggedMonitors(flags, problems)
-  const environment: ResolvedEnvironment = environmentOf(flags) ?? {
-    name: '',
-    ...(flags.target && { target: serverText(parseTarget(flags.target)) }),
-  }
-  if (flagged.length > 0) environment.monitors = mergedMonitors(environment.monitors ?? [], flagged)
-  const placed = monitorsIn(written, environment)
+  if (environment === null && flagged.length === 0) return
+  const added = flagged.length > 0 && { monitors: mergedMonitors(environment?.monitors ?? [], flagged) }
+  const placed = monitorsIn(
+    { ...raw, env: { ...variables, ...fieldsOf(raw['env']) } },
+    { name: '', ...environment, ...added },
+  )
   if (placed === null) return
   raw['monitors'] = placed.monitors
   for (const name of placed.leftOut)
-    notes.push(problem('monitors', msg('monitors.leftOut', { name }), msg('monitors.giveAddress', { name })))
+    warnings.push(
+      changingResult(problem('monitors', msg('monitors.leftOut', { name }), msg('monitors.giveAddress', { name }))),
+    )
 }

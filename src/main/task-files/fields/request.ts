@@ -15,10 +15,16 @@ import type { RunFlags } from '../sources/run-flags.ts'
 import { reasonOf } from '../sources/named-files.ts'
 import { assignDefined, type Fields, type RawTask } from '../sources/task-source.ts'
 import type { UploadSpec } from '../../../shared/task/task.ts'
-import { mapParts } from '../../../shared/environments/task-urls.ts'
+import { fieldsOf, mapParts } from '../../../shared/environments/task-urls.ts'
+import { filledUrl } from '../../../shared/environments/host-variables.ts'
 
-/** Flags override the request of the task file. */
-export async function applyRequestFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): Promise<void> {
+/** Flags override the request of the task file. @param given the values of the environment. */
+export async function applyRequestFlags(
+  raw: RawTask,
+  flags: RunFlags,
+  given: Fields,
+  problems: Problem[],
+): Promise<void> {
   const request = isRecord(raw.request) ? { ...raw.request } : {}
   const headers = flags.header === undefined ? null : parseHeaders(flags.header, problems)
   if (headers !== null) request['headers'] = withHeaders(request['headers'], headers)
@@ -38,7 +44,7 @@ export async function applyRequestFlags(raw: RawTask, flags: RunFlags, problems:
   else {
     const { header: _, ...others } = flags
     refuseRequestFlags(raw, others, problems)
-    if (headers !== null) Object.assign(raw, withHeadersInAll(raw, headers))
+    if (headers !== null) Object.assign(raw, withHeadersInAll(raw, headers, given))
   }
 }
 
@@ -78,10 +84,14 @@ function withHeaders(written: unknown, flagged: Record<string, string | string[]
 }
 
 /** Adds headers to all requests of a task, except those over TCP, which has no headers. */
-function withHeadersInAll(task: RawTask, flagged: Record<string, string | string[]>): Fields {
+function withHeadersInAll(task: RawTask, flagged: Record<string, string | string[]>, given: Fields): Fields {
+  const values = {
+    env: { ...process.env, ...fieldsOf(task['env']), ...given },
+    vars: { ...fieldsOf(task['vars']), ...given },
+  }
   return mapParts(task, (part) => {
     const { request } = part
-    if (!isRecord(request) || protocolOf(String(request['url'])) === 'tcp') return part
+    if (!isRecord(request) || protocolOf(filledUrl(String(request['url']), values)) === 'tcp') return part
     return { ...part, request: { ...request, headers: withHeaders(request['headers'], flagged) } }
   })
 }

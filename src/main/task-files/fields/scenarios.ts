@@ -1,4 +1,4 @@
-import { AppError, type Problem } from '../../../shared/errors.ts'
+import { AppError, changingResult, problem, type Problem } from '../../../shared/errors.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
 import { isClosed } from '../../../shared/task/load/load.ts'
 import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
@@ -8,6 +8,10 @@ import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser
 import { isRecord } from '../../../shared/records.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { parsePairs, type Fields, type RawTask } from '../sources/task-source.ts'
+import { msg } from '../../../shared/messages/en/start.ts'
+import type { Text } from '../../../shared/messages/message.ts'
+import { parseWrittenTask } from '../../../shared/environments/written-task.ts'
+import { requireParsed } from '../../../shared/task/schema/task-schema.ts'
 
 /**
  * Returns the chosen scenario as a task of its own, without its start delay. Returns the whole task if none is chosen.
@@ -29,9 +33,8 @@ export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: 
     ...(spec.monitors && { monitors: spec.monitors }),
     thresholds: [...new Set([...chosen.spec.thresholds, ...ofTask])],
   }
-  if (alone.script === undefined) return alone
-  const { wholeThresholds: __, ...script } = alone.script
-  return { ...alone, script }
+  const { wholeThresholds: __, ...script } = { ...alone.script }
+  return requireParsed(parseWrittenTask({ ...alone, ...(alone.script && { script }) }))
 }
 
 /** Adapts a task-level threshold to a run of just one scenario. Returns an empty list if it does not apply. */
@@ -44,15 +47,17 @@ function forScenario(
   const parsed = parseThreshold(expression)
   if (!parsed.ok) return []
   const { step, ...threshold } = parsed.threshold
-  // Virtual users have no target rate to compare with.
-  if (threshold.metric === 'rate' && isClosed(chosen.load)) return []
+  const leftOut = (why: Text): [] => {
+    notes.push(changingResult(problem(expression, why)))
+    return []
+  }
+  if (step !== undefined && step !== chosen.name && names.includes(step)) return []
+  if (threshold.metric === 'rate' && isClosed(chosen.load)) return leftOut(msg('start.thresholdOfRate'))
   if (step === chosen.name) return [formatThreshold(threshold)]
-  if (step !== undefined && names.includes(step)) return []
   if (threshold.metric !== 'requests' && threshold.metric !== 'iterations') return [expression]
   // What limits a status in all scenarios together also limits it in one.
   if (threshold.status !== undefined && !failsOnlyAtEnd(threshold)) return [expression]
-  notes.push({ path: expression, message: 'This threshold counts all scenarios together, so it is left out.' })
-  return []
+  return leftOut(msg('start.thresholdOfAll'))
 }
 
 /**

@@ -1,4 +1,4 @@
-import { AppError, type Problem } from '../../../shared/errors.ts'
+import { AppError, problem, type Problem } from '../../../shared/errors.ts'
 import { K6_OPTION_NAMES, withUsualNames } from '../../../shared/task/k6-option-names.ts'
 import { isRecord } from '../../../shared/records.ts'
 import type { ReadScript } from './read-script.ts'
@@ -33,7 +33,7 @@ export function k6SettingsOf(flags: K6Flags = {}, env: NodeJS.ProcessEnv, notes:
     const texts = flags[name] ?? [env[variable]?.trim() || []].flat()
     if (texts.length === 0) continue
     const source = flags[name] === undefined ? variable : longFlag(setting.flags!)
-    if (ignored === 'warning') notes.push({ path: source, message: msg('k6.noEffect').text })
+    if (ignored === 'warning') notes.push(problem(source, msg('k6.noEffect')))
     if (ignored !== undefined) continue
     settings.values[name] = valueOf(setting, texts, source)
     settings.sources[name] = source
@@ -87,7 +87,7 @@ async function configuredOptions(text: string, path: string, notes: Problem[]): 
   if (isRecord(content)) {
     const options = withUsualNames(withoutNulls(content))
     for (const [name, value] of Object.entries(options))
-      if (isSet(value) && !K6_OPTION_NAMES.includes(name)) notes.push({ path: name, message: msg('k6.noEffect').text })
+      if (isSet(value) && !K6_OPTION_NAMES.includes(name)) notes.push(problem(name, msg('k6.noEffect')))
     return onlyOptions(options)
   }
   throw new AppError('bad-input', `${path} does not contain k6 options.`, {

@@ -1,4 +1,4 @@
-import type { Problem } from '../../../shared/errors.ts'
+import { problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { K6_SETTINGS } from '../sources/k6-flags.ts'
@@ -21,7 +21,7 @@ export function unusedSettings({ env: read = {} }: ScriptSpec, flags: RunFlags, 
         K6_SETTINGS.some(({ variable }) => variable === name)
   const unused = Object.keys(env).filter((name) => name.startsWith('K6_') && env[name] !== '' && !isUsed(name))
   return [
-    ...unused.map((path) => ({ path, message: msg('k6.noEffect').text })),
-    ...(flags.hasRpsFlag === true ? [{ path: '--rps', message: msg('k6.rpsFlag').text }] : []),
+    ...unused.map((path) => problem(path, msg('k6.noEffect'))),
+    ...(flags.hasRpsFlag === true ? [problem('--rps', msg('k6.rpsFlag'))] : []),
   ]
 }

@@ -28,6 +28,8 @@ export interface ScriptReading {
   environment: NodeJS.ProcessEnv
   /** From `--secret-source`. Only a script that imports `k6/secrets` gets them. */
   secrets?: Record<string, string>
+  /** Sees the source before it is executed, and can throw. */
+  check?: (script: ScriptSpec) => void
   /** If set, the script can read only this folder. */
   root?: string | undefined
   /** Replaces the current folder. */
@@ -55,6 +57,7 @@ export async function readScript(
   const remote = new RemoteModules(join(options.dataDir, 'modules'), fetchWithSystemTrust)
   const cache = cacheOf(options.dataDir, folders.root, file)
   const { script, modules, refused: refusedModules } = await collectModules(file, folders, remote, options.text, cache)
+  options.check?.({ file, modules })
   rememberCompiled({ file, modules }, script)
   const { named, others: localEnv } = divideVariables(modules, { ...archive?.env, ...options.environment })
   const env = { ...named, ...options.env, ...(mentions({ file, modules }, 'k6/secrets') && options.secrets) }

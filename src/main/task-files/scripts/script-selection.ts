@@ -1,9 +1,10 @@
-import { AppError, type Problem } from '../../../shared/errors.ts'
+import { AppError, problem, type Problem } from '../../../shared/errors.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
 import { withoutScenario } from '../../core/task/thresholds/scenario-thresholds.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import type { Fields } from '../sources/task-source.ts'
+import { msg } from '../../../shared/messages/en/start.ts'
 
 /** `--scenario` and `--once` for scripts. All functions throw AppError `bad-input`. */
 
@@ -31,7 +32,7 @@ export function withChosenScenarios(
   const isLeftOut = (name: string | null): boolean => name !== null && Object.hasOwn(all, name) && !names.includes(name)
   const thresholds = { ...(Object(options['thresholds']) as Fields) }
   for (const metric of Object.keys(thresholds).filter((one) => isLeftOut(withoutScenario(one).scenario))) {
-    notes.push({ path: metric, message: 'This threshold is left out, because its scenario does not run.' })
+    notes.push(problem(metric, msg('start.thresholdOfOther')))
     delete thresholds[metric]
   }
   const scenarios = Object.fromEntries(Object.entries(all).filter(([name]) => !isLeftOut(name)))

@@ -65,6 +65,15 @@ export function taskOfScript(
   return { task: { name, ...workload, transport }, notes }
 }
 
+/** Like {@link taskOfScript}, with the options that were last read from a script. Executes nothing. */
+export function taskOfOptions(script: ScriptSpec): ReturnType<typeof taskOfScript> {
+  const { options = {}, file } = script
+  const scenarios = scenariosOf(options)
+  const functions = ['default', ...Object.values(scenarios).map((one) => String(one['exec']))]
+  const scenario = Object.keys(scenarios).find((name) => name === script.scenario)
+  return taskOfScript({ script, options, functions, metrics: [] }, { name: file.split('/').at(-1)!, scenario })
+}
+
 function refuseBrowser(name: string, scenario: Fields | undefined): void {
   if (!(Object(scenario?.['options']) as Fields)['browser']) return
   throw new AppError('bad-input', compileMsg('compile.noBrowser'), {

@@ -1,16 +1,13 @@
 import { basename } from 'node:path'
-import type { Problem } from '../../../shared/errors.ts'
+import { problem, type Problem } from '../../../shared/errors.ts'
 import { isRecord } from '../../../shared/records.ts'
-import { translate } from '../../../shared/locales/translate.ts'
 import { readScript } from './read-script.ts'
 import { checkOptions, taskOfScript } from './script-task.ts'
 import { dataDirOf } from '../../config/sources.ts'
 import { resolveWritten } from '../../data/written-path.ts'
 import { isSet } from '../../imports/formats/k6-options.ts'
 import { combinedOptions, k6SettingsOf } from './k6-settings.ts'
-import type { RunFlags } from '../sources/run-flags.ts'
-import { moveScript } from './script-target.ts'
-import { parseTarget } from '../fields/target.ts'
+import { NO_FLAGS, type RunFlags } from '../sources/run-flags.ts'
 import {
   assignDefined,
   envOf,
@@ -19,7 +16,6 @@ import {
   SCRIPT_TEXT,
   type Fields,
   type RawTask,
-  type ScriptEntries,
 } from '../sources/task-source.ts'
 import { keepLocalParts } from './local-scripts.ts'
 import { readSecretSources } from './secret-sources.ts'
@@ -28,46 +24,56 @@ import { knownScenario, withChosenScenarios, withOneIteration } from './script-s
 import { unusedSettings } from './k6-unused.ts'
 import { SUMMARY_METRICS } from '../../../shared/task/thresholds/k6-metrics.ts'
 import { mapParts } from '../../../shared/environments/task-urls.ts'
-import { serverText } from '../../../shared/environments/servers.ts'
-import { scriptVariables } from '../../../shared/environments/variables.ts'
-import { environmentOf } from '../fields/environment.ts'
+import { requireSecrets, scriptVariables } from '../../../shared/environments/variables.ts'
+import { msg } from '../../../shared/messages/en/start.ts'
+import { scriptWarnings } from '../sources/left-out.ts'
+import { FROM_OPTIONS, mentions } from '../../../shared/task/script.ts'
+import type { ResolvedEnvironment } from '../../../shared/environments/environment.ts'
+import type { TaskFiles } from '../../core/task/running/prepared-task.ts'
+
+export interface ScriptFileReading extends TaskFiles {
+  /** Entry of the process that executes the init code. */
+  process: URL
+  dataDir: string | undefined
+  /** Replaces the current folder, which the script can read. */
+  current?: string
+  flags?: RunFlags
+  environment?: ResolvedEnvironment | null
+}
 
 /**
  * Reads the k6 script that a task names. Its options become the load, thresholds and connection settings, unless the
  * task sets them. Also returns the flags that remain to be applied.
- * @param folder base of the script's path.
  */
 export async function readScriptTask(
   task: RawTask,
-  folder: string,
-  flags: RunFlags,
-  entries: ScriptEntries,
+  reading: ScriptFileReading,
   notes: Problem[],
-): Promise<{ raw: RawTask; flags: RunFlags; moved: string | null; unmoved: RawTask }> {
-  const path = resolveWritten(folder, String(task['script']))
-  const { root, variables = process.env } = entries.confined ?? {}
-  const environment = environmentOf(flags)
-  const given = { ...envOf(flags), ...(environment && scriptVariables(environment)) }
-  const server = flags.target === undefined ? null : parseTarget(flags.target)
+): Promise<{ raw: RawTask; flags: RunFlags }> {
+  const { flags = NO_FLAGS, environment } = reading
+  const path = resolveWritten(reading.folder, String(task['script']))
+  const { root, variables = process.env } = reading.confined ?? {}
   const settings = k6SettingsOf(flags.k6, variables, notes)
   const hasThresholds = settings.values['noThresholds'] !== true
   const written = await readScript(path, {
-    process: entries.process,
-    dataDir: dataDirOf(flags.dataDir),
+    process: reading.process,
+    dataDir: dataDirOf(reading.dataDir),
     root,
-    current: entries.current,
+    current: reading.current,
     text: task[SCRIPT_TEXT],
     archive: task[SCRIPT_ARCHIVE] ?? (/\.tar$/i.test(path) ? await readBytes(path, 'script') : undefined),
-    env: { ...given, ...(server === null ? {} : { TARGET: serverText(server) }) },
+    env: { ...reading.scriptEnv, ...envOf(flags), ...(environment && scriptVariables(environment)) },
+    // The init code would fail with a less helpful message.
+    check: (script) => environment && requireSecrets({ script }, environment),
     secrets: await readSecretSources(flags.k6?.['secretSource'] ?? [variables['K6_SECRET_SOURCE'] || []].flat()),
     environment: settings.values['includeSystemEnvVars'] === false ? {} : variables,
   })
   checkOptions(written)
-  const placed = server === null || environment !== null ? null : moveScript(written.script, server)
   const combined = await combinedOptions(written, settings, notes)
   const { options, ...replaced } = applyFlags(combined, flags, settings.values, task, notes, variables)
-  const onServer = <T>(values: T): T => placed?.movedValues(values) ?? values
-  const read = { ...written, options: onServer(options), script: placed?.script ?? written.script }
+  const overridden = FROM_OPTIONS.filter((name) => name !== 'transport' && task[name] !== undefined)
+  const canDiffer = overridden.length > 0 && mentions(written.script, '__ENV')
+  const read = { ...written, options, script: { ...written.script, ...(canDiffer && { overridden }) } }
   keepLocalParts(read.script, written.local)
   notes.push(...written.refused, ...unusedSettings(written.script, flags, variables))
   const scenarios = isRecord(task['scenarios']) ? task['scenarios'] : null
@@ -80,14 +86,12 @@ export async function readScriptTask(
     load: replaced.load ?? (hasSeveral && isRecord(task.load) ? task.load : null),
     scenarios,
   })
-  for (const { what, sentence } of found.skipped) notes.push({ path: what, message: translate('en', sentence) })
+  notes.push(...scriptWarnings(found.skipped))
   const { script: _, transport, ...others } = hasThresholds ? task : mapParts(task, withoutThresholds)
   return {
-    raw: { ...raw, ...onServer(others), transport: { ...raw.transport, ...Object(transport) } as Fields },
+    raw: { ...raw, ...others, transport: { ...raw.transport, ...Object(transport) } as Fields },
     // Like `--insecure`, this setting also overrides a task file.
     flags: settings.values['insecureSkipTLSVerify'] === true ? { ...replaced.flags, insecure: true } : replaced.flags,
-    moved: placed?.moved ?? null,
-    unmoved: { ...task, script: written.script },
   }
 }
 
@@ -111,7 +115,7 @@ function applyFlags(
   for (const feature of (settings['features'] ?? []) as string[])
     if (feature === 'merge-run-tags')
       options['tags'] = { ...Object(written['tags']), ...Object(options['tags']) } as Fields
-    else notes.push({ path: feature, message: 'This experimental feature of k6 has no effect here.' })
+    else notes.push(problem(feature, msg('start.k6Feature')))
   return { ...replaced, options }
 }
 

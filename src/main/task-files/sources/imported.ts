@@ -4,7 +4,6 @@ import { dirname, relative } from 'node:path'
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
 import { AppError, inputError, type Problem } from '../../../shared/errors.ts'
 import { fileNamed, type FileBeside } from '../../../shared/imports/data-files.ts'
-import { notesByReason } from '../../../shared/imports/notes-by-reason.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -15,6 +14,7 @@ import { isUrl, partsOf, readSource } from './import-source.ts'
 import { readNamed, reasonOf } from './named-files.ts'
 import { environmentValue } from './windows.ts'
 import { fieldsOf } from '../../../shared/environments/task-urls.ts'
+import { importWarnings } from './left-out.ts'
 
 /**
  * Imports files of other tools, so that they can be run like a task file. Any files that they refer to are looked up in
@@ -171,7 +171,9 @@ export async function readPlan(
           ? `Add the exported environment (--env FILE), ${imported.format === 'postman' ? 'a data file (--csv FILE), ' : ''}or single values: --env ${missing[0]}=VALUE`
           : `Add the values: --env ${missing[0]}=VALUE`,
     })
-  for (const { what, sentence } of notesByReason(imported.skipped, 'en')) notes.push({ path: what, message: sentence })
+  const isGiven = ({ sentence }: Imported['skipped'][number]): boolean =>
+    /\.no-(?:value|property)$/.test(sentence.key) && environmentValue(String(sentence.params['name'])) !== undefined
+  notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one))))
   // With `-c`, drop the default rate of an import; otherwise `-c` would limit connections, not set virtual users.
   const load = imported.whole === true || flags.connections === undefined ? spec.load : {}
   // Variables without a value are dropped here, so that they are read from the environment.

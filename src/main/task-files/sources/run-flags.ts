@@ -2,7 +2,6 @@ import { AppError } from '../../../shared/errors.ts'
 import type { NodeFlags } from '../../config/node-flags.ts'
 import type { DataFlags } from './data-flags.ts'
 import type { K6Flags } from './k6-flags.ts'
-import type { ResolvedEnvironment } from '../../../shared/environments/environment.ts'
 
 /**
  * Flags of `run` and `demo` as commander returns them. They stay text, so that parseTaskSpec validates them like a task
@@ -96,8 +95,6 @@ export interface RunFlags extends NodeFlags, DataFlags, RequestLogFlags {
   target?: string
   /** Name of the environment whose addresses and variables apply. */
   environment?: string
-  /** That environment, once it has been looked up. */
-  resolvedEnvironment?: ResolvedEnvironment
   /** Base URL for a file of another tool, instead of the one in the file. */
   server?: string
   /** The requests to send from a file of another tool. Default: all. */
@@ -118,6 +115,9 @@ export interface RunFlags extends NodeFlags, DataFlags, RequestLogFlags {
   localLoad?: boolean
   removeTask?: boolean
 }
+
+/** As for a command line that sets none. */
+export const NO_FLAGS: RunFlags = { keepalive: true, color: false }
 
 /** Parses `--threads`. 0 lets the engine choose. */
 export function parseThreads(value: string | undefined): number {

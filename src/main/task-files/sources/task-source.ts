@@ -16,6 +16,7 @@ import type { RunFlags } from './run-flags.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { decodeText } from '../../../shared/task/data/encoding.ts'
 import { readYaml } from '../../../shared/task-text/read-yaml.ts'
+import type { WrittenTask } from '../../core/task/running/prepared-task.ts'
 
 /** Part of a task before it is validated. */
 export type Fields = Record<string, unknown>
@@ -33,15 +34,6 @@ export interface RawTask extends Fields {
   request?: unknown
   auth?: unknown
   transport?: unknown
-}
-
-/** The entry point of the process that executes a script's init code. */
-export interface ScriptEntries {
-  process: URL
-  /** Replaces the current folder, which the script can read. */
-  current?: string
-  /** For a project folder: the script can read only this folder and these environment variables. */
-  confined?: { root: string; variables: Record<string, string | undefined> }
 }
 
 /** What `run` executes: a URL, the path of a task file, `-` for standard input, or the fields of a task. */
@@ -80,9 +72,15 @@ export function envOf({ env = [] }: RunFlags): Record<string, string> {
 }
 
 /** Reads the task from its target, or from a cURL command. */
-export async function readTarget(target: Target, flags: RunFlags, notes: Problem[]): Promise<RawTask> {
+export async function readTarget(target: Target, flags: RunFlags): Promise<WrittenTask> {
+  const warnings: Problem[] = []
+  return { fields: await fieldsOfTarget(target, flags, warnings), warnings, files: { folder: folderOf(target) } }
+}
+
+async function fieldsOfTarget(target: Target, flags: RunFlags, notes: Problem[]): Promise<RawTask> {
   if (typeof target === 'object') return { ...target }
-  if (flags.curl !== undefined) return withOwnFlags(await fromCurl(flags.curl, target), 'this is a cURL command', flags)
+  if (flags.curl !== undefined)
+    return withOwnFlags(await fromCurl(flags.curl, target, notes), 'this is a cURL command', flags)
   if (target === undefined)
     throw new AppError('bad-input', 'The test target is missing.', {
       hint: 'Add a URL, a task file or --curl, e.g. stampede run http://localhost:8080/ -r 500 -d 30s',
@@ -115,13 +113,13 @@ function withOwnFlags(task: RawTask, what: string, flags: RunFlags): RawTask {
   return { ...task, env: { ...(isRecord(task['env']) ? task['env'] : {}), ...envOf(flags) } }
 }
 
-async function fromCurl(command: string, target: string | undefined): Promise<RawTask> {
+async function fromCurl(command: string, target: string | undefined, notes: Problem[]): Promise<RawTask> {
   const { parseCurl } = await import('../../imports/curl/curl.ts')
   const {
     spec: { request, ...spec },
     skipped,
   } = parseCurl(command === '-' ? decodeText(await buffer(process.stdin)) : command, { readFile: readNamed })
-  for (const { what } of skipped) process.stderr.write(`cURL: left out ${what}\n`)
+  notes.push(...(await import('./left-out.ts')).importWarnings(skipped))
   if (spec.steps === undefined)
     return { ...spec, load: {}, request: target === undefined ? request : { ...request, url: target } }
   if (target !== undefined)
@@ -215,7 +213,7 @@ function nameOf(url: string): string {
 }
 
 /** The base of relative paths in a task: the folder of the task file, otherwise the current folder. */
-export function folderOf(target: Target): string {
+function folderOf(target: Target): string {
   return typeof target === 'string' && target !== '-' && !isScript(target) && looksLikeFile(target)
     ? dirname(resolve(target))
     : process.cwd()

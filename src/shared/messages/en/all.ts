@@ -21,6 +21,7 @@ import { results } from './results.ts'
 import { scrape } from './scrape.ts'
 import { script } from './script.ts'
 import { sockets } from './sockets.ts'
+import { start } from './start.ts'
 import { store } from './store.ts'
 import { task } from './task.ts'
 import { values } from './values.ts'
@@ -51,6 +52,7 @@ export const english = {
   ...scrape,
   ...script,
   ...sockets,
+  ...start,
   ...store,
   ...task,
   ...values,

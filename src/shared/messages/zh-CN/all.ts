@@ -22,6 +22,7 @@ import { results } from './results.ts'
 import { scrape } from './scrape.ts'
 import { script } from './script.ts'
 import { sockets } from './sockets.ts'
+import { start } from './start.ts'
 import { store } from './store.ts'
 import { task } from './task.ts'
 import { values } from './values.ts'
@@ -52,6 +53,7 @@ export const chinese: Record<MessageKey, string> = {
   ...scrape,
   ...script,
   ...sockets,
+  ...start,
   ...store,
   ...task,
   ...values,

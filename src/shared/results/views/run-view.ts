@@ -20,7 +20,7 @@ import { stepsWithRates } from './step-rows.ts'
 
 /** Creates the record of a run that is about to start. */
 export function newRun(
-  { id: taskId, spec, environment }: Pick<Task, 'id' | 'spec' | 'environment'>,
+  { id: taskId, spec, environment, preparation }: Pick<Task, 'id' | 'spec' | 'environment' | 'preparation'>,
   id: string,
   startedAt: number,
 ): Run {
@@ -37,13 +37,19 @@ export function newRun(
     headline: null,
     tags: spec.tags,
     ...(environment === undefined ? {} : { environment }),
+    // The runs of scenarios have other ids, so only the whole run gets it.
+    ...(preparation?.runId === id && {
+      preparation,
+      ...(spec.script === undefined && { servers: preparation.servers }),
+    }),
   }
 }
 
 /** Updates the record of a run with its final results. */
-export function endedRun({ stoppedBy: _, ...run }: Run, summary: SummaryWithoutPoints): Run {
+export function endedRun({ stoppedBy: _, preparation: __, ...run }: Run, summary: SummaryWithoutPoints): Run {
   return {
     ...run,
+    ...(summary.run.servers && { servers: summary.run.servers }),
     status: summary.status,
     verdict: summary.verdict,
     sentence: summary.sentence,

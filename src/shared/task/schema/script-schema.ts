@@ -3,7 +3,7 @@ import { problem, type Problem } from '../../errors.ts'
 import { z } from 'zod'
 import type { Text } from '../../messages/message.ts'
 import { show } from '../../suggest.ts'
-import { MAX_FILE_BYTES, MAX_SCRIPT_ENTRIES, SCRIPT_METHOD, type ScriptSpec } from '../script.ts'
+import { FROM_OPTIONS, MAX_FILE_BYTES, MAX_SCRIPT_ENTRIES, SCRIPT_METHOD, type ScriptSpec } from '../script.ts'
 import type { RequestSpec } from '../task.ts'
 import { field, type Refuse } from './task-fields.ts'
 import { isRecord } from '../../records.ts'
@@ -23,6 +23,7 @@ const KEYS = [
   'env',
   ...WITHHELD,
   'options',
+  'overridden',
   'scenario',
   'exec',
   'setupData',
@@ -65,6 +66,11 @@ export const scriptField = field(readScript, {
       description: 'Hashed names of the environment variables that are not in env. Set when the script is read.',
     },
     options: { type: 'object', description: 'The options that the script exports.' },
+    overridden: {
+      type: 'array',
+      items: { type: 'string' },
+      description: 'The fields of the task that do not follow the options. Set when the script is read.',
+    },
     scenario: { type: 'string', description: 'Which of its scenarios is executed.' },
     exec: { type: 'string', description: 'Exported function that an iteration calls. Default: default.' },
     setupData: { type: 'string', description: 'What setup() returned, as JSON. Set when the run starts.' },
@@ -130,6 +136,7 @@ function readScript(script: unknown, refuse: Refuse): ScriptSpec | undefined {
   if (setupData !== undefined && !isJson(setupData))
     return refuse(msg('script.setupDataInvalid'), msg('hint.remove'), ['setupData'])
   if (!isWithinLimits({ modules, files, env }, refuse)) return undefined
+  const overridden = FROM_OPTIONS.filter((name) => [script['overridden']].flat().includes(name))
   return {
     file,
     modules,
@@ -137,6 +144,7 @@ function readScript(script: unknown, refuse: Refuse): ScriptSpec | undefined {
     ...(Object.keys(env).length === 0 ? {} : { env }),
     ...Object.fromEntries(withheld),
     ...(Object.keys(options).length === 0 ? {} : { options }),
+    ...(overridden.length === 0 ? {} : { overridden }),
     ...(scenario === undefined ? {} : { scenario }),
     ...(functionName === 'default' ? {} : { exec: functionName }),
     ...(setupData === undefined ? {} : { setupData: setupData as string }),

@@ -58,7 +58,7 @@ function requestWarnings(request: RequestSpec, writtenUrl: string): Problem[] {
       url.fragment !== '' &&
       problem(
         'request.url',
-        msg('warning.fragment', { fragment: url.fragment.slice(0, 60) }),
+        msg('warning.fragment', { fragment: url.fragment.replace(/=.+/s, '=…').slice(0, 60) }),
         msg('warning.fragmentRemoved'),
       ),
     hasBody(request) &&

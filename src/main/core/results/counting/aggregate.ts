@@ -74,6 +74,7 @@ import { durationTrend } from '../../../../shared/task/load/duration-trend.ts'
 import { answeredIn } from '../../../../shared/results/counting/answers.ts'
 import { RunGauges, type SavedGauges } from './run-gauges.ts'
 import { logFrom, mergeLogs, type WithLog } from '../../../../shared/results/run-log.ts'
+import { mergeServers, type WithServers } from '../../../../shared/results/reached-servers.ts'
 
 const RECENT_SECONDS = 5
 /** During a run, this many iterations can be in progress by chance, without the target falling behind. */
@@ -93,7 +94,7 @@ export interface Measured {
 }
 
 /** The saved state, as written by {@link RunAggregate.serialize}. The load is stored separately. */
-interface Saved extends SavedComparison, SavedGauges, SavedLimits, WithLog {
+interface Saved extends SavedComparison, SavedGauges, SavedLimits, WithLog, WithServers {
   total: SavedTotal
   errors: ErrorGroup[]
   health: HealthRange[]
@@ -151,6 +152,7 @@ export class RunAggregate implements MeasuredRun {
   /** Set when the script has marked the run as failed. */
   scriptFailure: ScriptFailure | null = null
   log: WithLog = {}
+  reached: WithServers = {}
 
   constructor(task: TaskSpec, load: LoadPlan) {
     const spec = iterationSpec(task)
@@ -178,6 +180,7 @@ export class RunAggregate implements MeasuredRun {
     this.samples++
     if (failure !== undefined && this.scriptFailure?.endsRun !== true) this.scriptFailure = failure
     if (sample.scriptLog !== undefined) this.log = mergeLogs([this.log, logFrom({ nodeId, second }, sample)])
+    if (sample.servers !== undefined) this.reached = mergeServers([this.reached, sample])
     this.#delay.add(sample)
     this.#limits.addSample(sample)
     const node = this.#node(nodeId)
@@ -533,6 +536,7 @@ export class RunAggregate implements MeasuredRun {
       delay: this.#delay.save(),
       ...this.#limits.save(),
       ...this.log,
+      ...this.reached,
       ...(this.scriptFailure === null ? {} : { scriptFailure: this.scriptFailure }),
     } satisfies Saved)
   }
@@ -567,6 +571,7 @@ export class RunAggregate implements MeasuredRun {
     this.#limits = newLimits(spec, saved)
     this.scriptFailure = saved.scriptFailure ?? null
     this.log = mergeLogs([saved])
+    this.reached = mergeServers([saved])
   }
 
   get #recent(): MergedSecond[] {

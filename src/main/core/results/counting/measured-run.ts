@@ -19,6 +19,7 @@ import type { TallyTotal, TimeName } from '../../../../shared/results/counting/t
 import type { PercentileDelays } from '../../../../shared/results/counting/without-delay.ts'
 import type { WithLog } from '../../../../shared/results/run-log.ts'
 import type { RunGauges } from './run-gauges.ts'
+import type { WithServers } from '../../../../shared/results/reached-servers.ts'
 
 /** The results of a run that its summary and its live view are created from. */
 export interface MeasuredRun {
@@ -69,6 +70,7 @@ export interface MeasuredRun {
   /** Set when the script has marked the run as failed. */
   readonly scriptFailure: ScriptFailure | null
   readonly log: WithLog
+  readonly reached: WithServers
   readonly gauges: RunGauges
   /** How much of the response times may be delay caused by the generators. */
   ownDelay(): PercentileDelays

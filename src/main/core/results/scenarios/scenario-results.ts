@@ -47,6 +47,7 @@ import { wholeLoad } from '../../../../shared/task/load/whole-load.ts'
 import { stoppingThreshold } from '../counting/threshold-stop.ts'
 import { RunGauges, type SavedGauges } from '../counting/run-gauges.ts'
 import { logFrom, mergeLogs, type WithLog } from '../../../../shared/results/run-log.ts'
+import { mergeServers, type WithServers } from '../../../../shared/results/reached-servers.ts'
 
 /**
  * How the master computes the results of the whole run from the scenario runs:
@@ -318,6 +319,10 @@ export class ScenarioResults implements MeasuredRun {
 
   get log(): WithLog {
     return mergeLogs(this.#scenarios.map(({ name, aggregate }) => logFrom({ scenario: name }, aggregate.log)))
+  }
+
+  get reached(): WithServers {
+    return mergeServers(this.#scenarios.map(({ aggregate }) => aggregate.reached))
   }
 
   get scriptFailure(): ScriptFailure | null {

@@ -23,6 +23,8 @@ import { decideEnding, warning, type Judged } from './decide-ending.ts'
 import { requestMetricsOf } from '../counting/request-metrics.ts'
 import { namedInThresholds } from '../../../../shared/results/counting/found-names.ts'
 import { withLiveErrors } from './live-errors.ts'
+import { mergeServers } from '../../../../shared/results/reached-servers.ts'
+import { withStartWarnings } from './start-warnings.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
@@ -30,7 +32,19 @@ const TOLERANCE_MS = 1e-6
 /** Data about the run that the aggregate does not contain. */
 export interface SummaryMeta {
   version: string
-  run: Pick<Run, 'id' | 'taskId' | 'taskName' | 'spec' | 'startedAt' | 'stoppedBy' | 'scenarioOf' | 'environment'>
+  run: Pick<
+    Run,
+    | 'id'
+    | 'taskId'
+    | 'taskName'
+    | 'spec'
+    | 'startedAt'
+    | 'stoppedBy'
+    | 'scenarioOf'
+    | 'environment'
+    | 'servers'
+    | 'preparation'
+  >
   lane: string
   /** `failed`: the run could not be executed, see `failure`. `aborted`: it ended early. */
   status: Summary['status']
@@ -60,7 +74,8 @@ export function summarize(aggregate: MeasuredRun, meta: SummaryMeta): Summary {
   const evidence = evidenceOf(aggregate, meta, imbalance)
   const results = resultsOf(aggregate, meta, evidence)
   const { schema, version, run, status, ...figures } = results
-  return { schema, version, run, status, ...decideEnding(judge(aggregate, meta, evidence, results)), ...figures }
+  const judged = withStartWarnings(judge(aggregate, meta, evidence, results), meta.run.preparation, run)
+  return { schema, version, run, status, ...decideEnding(judged), ...figures }
 }
 
 function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence): WarningInput['results'] {
@@ -134,6 +149,7 @@ function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summar
     model: aggregate.load.model,
     ...(aggregate.load.model === 'closed' ? { users: aggregate.load.connections } : {}),
     ...(run.environment === undefined ? {} : { environment: run.environment }),
+    ...mergeServers([run, aggregate.reached]),
   }
 }
 

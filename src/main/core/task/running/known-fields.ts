@@ -56,7 +56,7 @@ const BLOCK: Versions<Spec.FlowBlock> = {
   ...since(2, 'disabled until while forEach as limit'),
 }
 const PART: Versions<Spec.PartSpec> = { ...since(0, 'name value base64 filename contentType'), ...since(2, 'upload') }
-const SCRIPT: Versions<ScriptSpec> = {
+const SCRIPT: Versions<Omit<ScriptSpec, 'overridden'>> = {
   ...since(1, 'file modules files env options scenario exec setupData sharedArrays wholeThresholds userOffset'),
   ...since(2, 'rpsShare withheldEnv localEnv withheldFiles localFiles plannedUsers'),
 }

@@ -6,6 +6,7 @@ import { dividedRate } from '../scenarios/scenario-rates.ts'
 import { hasScenarios } from '../../../../shared/task/scenarios/scenarios.ts'
 import type { Task, TaskEvent, TaskStatus } from '../../../../shared/task/task.ts'
 import { savedTask } from '../../../../shared/task/running/saved-task.ts'
+import { isSame } from '../../../../shared/plain-input.ts'
 
 /**
  * The states of a task and the transitions between them, as a pure function that all stores use.
@@ -68,7 +69,15 @@ function isAboutAnotherRun({ runId }: Task, event: TaskEvent): boolean {
 
 function start(
   task: Task,
-  { runId, stopAtErrors, requiredWorkers, allowSaturated, spec, environment }: Extract<TaskEvent, { type: 'start' }>,
+  {
+    runId,
+    stopAtErrors,
+    requiredWorkers,
+    allowSaturated,
+    spec = task.spec,
+    environment,
+    preparation,
+  }: Extract<TaskEvent, { type: 'start' }>,
 ): Partial<Task> {
   if (isLive(task.status))
     throw conflict(
@@ -81,9 +90,9 @@ function start(
   const workers = requiredWorkers === undefined ? {} : { requiredWorkers: { ...requiredWorkers, runId } }
   const saturated = allowSaturated === true ? { allowSaturatedIn: runId } : {}
   const executed =
-    (spec ?? environment) === undefined
+    environment === undefined && isSame(spec, task.spec)
       ? {}
-      : { spec: spec ?? task.spec, savedSpec: task.spec, ...(environment === undefined ? {} : { environment }) }
+      : { spec, savedSpec: task.spec, ...(environment === undefined ? {} : { environment }) }
   return {
     status: 'pending-run',
     runId,
@@ -93,6 +102,7 @@ function start(
     ...workers,
     ...saturated,
     ...executed,
+    ...(preparation && { preparation: { ...preparation, runId } }),
   }
 }
 

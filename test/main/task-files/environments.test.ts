@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest'
-import { applyEnvironment } from '../../../../src/main/core/environments/apply-environment.ts'
-import type { Environment } from '../../../../src/shared/environments/environment.ts'
-import { requestUrls } from '../../../../src/shared/environments/task-urls.ts'
-import { parseWrittenTask } from '../../../../src/shared/environments/written-task.ts'
-import { toCurl } from '../../../../src/shared/task/commands/to-curl.ts'
-import { maskSpec } from '../../../../src/shared/task/secrets/mask-spec.ts'
-import { secretsOfScript } from '../../../../src/shared/task/secrets/script-secrets.ts'
-import type { TaskSpec } from '../../../../src/shared/task/task.ts'
+import type { Environment } from '../../../src/shared/environments/environment.ts'
+import { requestUrls } from '../../../src/shared/environments/task-urls.ts'
+import { parseWrittenTask } from '../../../src/shared/environments/written-task.ts'
+import { toCurl } from '../../../src/shared/task/commands/to-curl.ts'
+import { maskSpec } from '../../../src/shared/task/secrets/mask-spec.ts'
+import { secretsOfScript } from '../../../src/shared/task/secrets/script-secrets.ts'
+import type { TaskSpec } from '../../../src/shared/task/task.ts'
+import { executed } from '../../support/prepared.ts'
 
 const load = { connections: 1, requests: 1 }
 const staging = { name: 'staging', target: 'https://staging.test' }
@@ -22,33 +22,33 @@ function saved(task: object, ...environments: Environment[]): TaskSpec {
 }
 
 describe('a variable as the server', () => {
-  test('stays in the saved task, and sets the server of the run', () => {
+  test('stays in the saved task, and sets the server of the run', async () => {
     const scenarios = { buy: { load, steps: stepsTo('{{vars.base}}/audit', 'http://shop.test/') } }
     const spec = saved({ vars: { base: 'http://audit.test/' }, scenarios })
     expect(urlsOf(spec)[0]).toBe('{{vars.base}}/audit')
     expect(toCurl({ ...spec, vars: { base: 'http://audit.test' } })).toContain('http://audit.test/audit')
     expect(toCurl({ ...spec, vars: {} })).toContain('{{vars.base}}/audit')
-    expect(urlsOf(applyEnvironment(spec, null))).toEqual(['http://audit.test/audit', 'http://shop.test/'])
-    expect(applyEnvironment(spec, { name: 'b', variables: { base: 'http://b.test' } }).request.url).toBe(
+    expect(urlsOf(await executed(spec, null))).toEqual(['http://audit.test/audit', 'http://shop.test/'])
+    expect((await executed(spec, { name: 'b', variables: { base: 'http://b.test' } })).request.url).toBe(
       'http://b.test/audit',
     )
   })
 
-  test('can differ between scenarios that share their steps', () => {
+  test('can differ between scenarios that share their steps', async () => {
     const scenarios = { eu: { load, vars: { base: 'http://eu.test' } }, us: { load, vars: { base: 'http://us.test' } } }
     const spec = saved({ steps: stepsTo('{{vars.base}}/'), scenarios })
-    expect(urlsOf(applyEnvironment(spec, null))).toEqual(['http://eu.test/', 'http://us.test/'])
-    const other = applyEnvironment(spec, { name: 'b', variables: { base: 'http://b.test' } })
+    expect(urlsOf(await executed(spec, null))).toEqual(['http://eu.test/', 'http://us.test/'])
+    const other = await executed(spec, { name: 'b', variables: { base: 'http://b.test' } })
     expect(urlsOf(other)).toEqual(['http://b.test/', 'http://b.test/'])
   })
 
-  test('needs a value in the task or in an environment', () => {
+  test('needs a value in the task or in an environment', async () => {
     const task = { steps: stepsTo('{{env.TARGET}}/a', 'http://cdn.test/', 'http://cdn.test/') }
     expect(() => saved(task)).toThrow('has no value')
     const spec = saved(task, staging)
     expect(spec.env).toBeUndefined()
-    expect(() => applyEnvironment(spec, null)).toThrow('Choose an environment')
-    expect(urlsOf(applyEnvironment(spec, staging))).toEqual([
+    await expect(executed(spec, null)).rejects.toThrow('Choose an environment')
+    expect(urlsOf(await executed(spec, staging))).toEqual([
       'https://staging.test/a',
       'http://cdn.test/',
       'http://cdn.test/',
@@ -57,28 +57,28 @@ describe('a variable as the server', () => {
 })
 
 describe('addresses', () => {
-  test('do not replace a server that a variable of the same environment has set', () => {
+  test('do not replace a server that a variable of the same environment has set', async () => {
     const preview = { name: 'preview', target: 'https://a.test/pr-1', variables: { base: 'https://a.test/pr-1/api' } }
     const spec = saved({ request: { url: '{{vars.base}}/orders' } }, preview)
-    expect(applyEnvironment(spec, preview).request.url).toBe('https://a.test/pr-1/api/orders')
+    expect((await executed(spec, preview)).request.url).toBe('https://a.test/pr-1/api/orders')
   })
 
-  test('replace the server of a recorded request in its URL, headers, query and form', () => {
+  test('replace the server of a recorded request in its URL, headers, query and form', async () => {
     const requestTo = (site: string): object => ({
       method: 'POST',
       url: `${site}/login?next=${encodeURIComponent(`${site}/cart`)}`,
       headers: { Origin: site, Referer: `${site}/` },
       form: { back: `${site}/home`, other: 'http://shop.test.other.test/' },
     })
-    expect(applyEnvironment(saved({ request: requestTo('http://shop.test:81') }), staging).request).toEqual(
+    expect((await executed(saved({ request: requestTo('http://shop.test:81') }), staging)).request).toEqual(
       requestTo(staging.target),
     )
   })
 
-  test('replace each server once, and refuse to guess the main one', () => {
+  test('replace each server once, and refuse to guess the main one', async () => {
     const spec = saved({ steps: stepsTo('https://shop.test/', 'https://login.test/') })
-    expect(() => applyEnvironment(spec, staging)).toThrow('shop.test, login.test')
-    const listed = applyEnvironment(spec, { ...staging, servers: { 'login.test': 'https://shop.test/sso' } })
+    await expect(executed(spec, staging)).rejects.toThrow('shop.test, login.test')
+    const listed = await executed(spec, { ...staging, servers: { 'login.test': 'https://shop.test/sso' } })
     expect(urlsOf(listed)).toEqual(['https://staging.test/', 'https://shop.test/sso/'])
   })
 })
@@ -86,20 +86,20 @@ describe('addresses', () => {
 describe('secrets', () => {
   const environment = { ...staging, secrets: ['pin', 'unused'], secretValues: { pin: 'correct-horse' } }
 
-  test('are masked also if the task uses them as vars, and never fall back to the value in the task', () => {
+  test('are masked also if the task uses them as vars, and never fall back to the value in the task', async () => {
     const spec = saved({ vars: { pin: 'own' }, request: { url: 'http://shop.test/?p={{vars.pin}}' } })
-    const applied = applyEnvironment(spec, environment)
+    const applied = await executed(spec, environment)
     expect([applied.request.url, applied.env]).toEqual([
       'https://staging.test/?p={{env.pin}}',
       { pin: 'correct-horse' },
     ])
     expect(JSON.stringify(maskSpec(applied))).not.toContain('correct-horse')
-    expect(() => applyEnvironment(spec, { ...environment, secretValues: {} })).toThrow('The secret pin')
+    await expect(executed(spec, { ...environment, secretValues: {} })).rejects.toThrow('The secret pin')
   })
 
-  test('reach a script, and are masked whatever their name', () => {
+  test('reach a script, and are masked whatever their name', async () => {
     const modules = { 'a.js': "export default () => get('http://shop.test/', __ENV.pin)" }
-    const script = applyEnvironment(saved({ script: { file: 'a.js', modules } }), environment).script!
+    const script = (await executed(saved({ script: { file: 'a.js', modules } }), environment)).script!
     expect(script.modules['a.js']).toContain("'https://staging.test/'")
     expect(script.env).toMatchObject({ pin: 'correct-horse' })
     expect(secretsOfScript(script).certain).toContain('correct-horse')

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { importScript } from '../../../src/main/app/import-script.ts'
+import { importScript } from '../../../src/main/task-files/scripts/import-script.ts'
 import { entries } from '../../support/entries.ts'
 
 const entry = entries.process

@@ -1,9 +1,9 @@
-import type { Imported } from '../../shared/contract/contract.ts'
-import { hasScenarios } from '../../shared/task/scenarios/scenarios.ts'
-import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
-import type { ScriptSpec } from '../../shared/task/script.ts'
-import { inScriptProcess } from '../task-files/scripts/script-process.ts'
-import { checkOptions, taskOfScript } from '../task-files/scripts/script-task.ts'
+import type { Imported } from '../../../shared/contract/contract.ts'
+import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
+import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
+import type { ScriptSpec } from '../../../shared/task/script.ts'
+import { inScriptProcess } from './script-process.ts'
+import { checkOptions, taskOfScript } from './script-task.ts'
 
 /** The init code is executed again while the user edits the script, so it must end soon. */
 const INIT_LIMIT_MS = 20_000

@@ -1,0 +1,107 @@
+import { AppError } from '../../shared/errors.ts'
+import { msg } from '../../shared/messages/en/api.ts'
+import { msg as clusterMsg } from '../../shared/messages/en/cluster.ts'
+import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
+import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
+import { hasStages } from '../../shared/task/workload/steps.ts'
+import { preparationOf } from '../core/task/running/prepared-task.ts'
+import { transition } from '../core/task/running/transition.ts'
+import { unsupportedByMaster } from '../core/task/running/unsupported.ts'
+import { unknownScenario } from '../core/task/scenarios/scenario-rates.ts'
+import type { ApiParts, TaskRunner } from './parts.ts'
+import type { Stops } from './stops.ts'
+import { existing, invalidTask } from './task-commands.ts'
+
+type Start = Extract<TaskEvent, { type: 'start' }>
+export type RunnerParts = Pick<
+  ApiParts,
+  'tasks' | 'cluster' | 'prepare' | 'tryOnce' | 'startProblems' | 'startAfterSetup' | 'newId'
+>
+
+/**
+ * Starts and tries prepared tasks.
+ * @param admit throws unless the user may send load to the target. Its `allowedNow` lists additional hosts that are
+ * allowed for this call only.
+ */
+export function taskRunner(
+  parts: RunnerParts,
+  stops: Stops,
+  admit: (spec: TaskSpec, allowedNow?: readonly string[]) => Promise<void>,
+): TaskRunner {
+  const { tasks, cluster, newId } = parts
+  return {
+    prepare: parts.prepare,
+    async start(id, prepared) {
+      const { spec, environment } = prepared
+      const task = await existing(tasks, id)
+      await admit(spec)
+      await checkMasterVersion(cluster, prepared)
+      const problems = await parts.startProblems(spec)
+      if (problems.length > 0) throw invalidTask(problems)
+      const [runId, preparation] = [newId(), preparationOf(prepared)]
+      const start: Start = { type: 'start', runId, spec, preparation, ...(environment && { environment }) }
+      // Throws if the task is running already, so that the setup is not executed in that case.
+      const started = transition(task, start, 0)
+      const begin = async (): Promise<void> => void (await tasks.change(id, start))
+      if (hasStages(spec)) await startWithSetup(parts, stops, task, started, start)
+      else if (spec.monitors === undefined && preparation.warnings.length === 0) await begin()
+      // There is no setup, but this process then adds to the result what an older master leaves out.
+      else await parts.startAfterSetup(started, runId, begin)
+      await cluster.request({ id: newId(), op: 'look' })
+      return { runId }
+    },
+    async tryOnce(prepared, { scenario, allow }) {
+      const { monitors: _, ...spec } = workloadOf(prepared.spec, scenario)
+      await admit(spec, allow)
+      return { ...(await parts.tryOnce({ ...prepared, spec }, allow)), preparation: preparationOf(prepared) }
+    },
+  }
+}
+
+/** Throws AppError `conflict` if the task is stopped or changed during its setup. Its teardown is still executed. */
+async function startWithSetup(
+  { tasks, startAfterSetup }: RunnerParts,
+  stops: Stops,
+  task: Task,
+  started: Task,
+  start: Start,
+): Promise<void> {
+  const { id } = task
+  const { name } = task.spec
+  await stops.duringSetup(task, (stopped) =>
+    startAfterSetup(started, start.runId, async (spec) => {
+      if (JSON.stringify((await existing(tasks, id)).spec) !== JSON.stringify(task.spec))
+        throw new AppError('conflict', msg('task.changedInSetup', { name }))
+      if (stopped.aborted) throw new AppError('conflict', msg('task.stoppedInSetup', { name }))
+      await tasks.change(id, { ...start, spec })
+    }),
+  )
+}
+
+/** Throws AppError `cannot-start` if the master runs an older release of Stampede and the task needs a newer one. */
+async function checkMasterVersion(
+  cluster: ApiParts['cluster'],
+  { spec, environment }: Pick<Task, 'spec' | 'environment'>,
+): Promise<void> {
+  const lease = await cluster.master()
+  const master = lease === null ? null : await cluster.node(lease.nodeId)
+  if (master === null) return
+  const { minor } = master.protocol
+  // An older master would not record the environment, and so mix the run with others.
+  const feature = environment !== undefined && minor < 2 ? 'environment' : unsupportedByMaster(spec, minor)
+  if (feature !== null)
+    throw new AppError('cannot-start', clusterMsg('run.masterTooOld', { name: master.name, feature }), {
+      hint: clusterMsg('run.replaceMaster'),
+    })
+}
+
+/**
+ * Returns the named scenario (default: the first) as an ordinary task, or the task itself if it has no scenarios.
+ * Throws AppError `bad-input` for an unknown name.
+ */
+function workloadOf(task: TaskSpec, scenario: string | undefined): TaskSpec {
+  const scenarios = scenarioTasks(task)
+  const found = scenario === undefined ? scenarios[0] : scenarios.find(({ name }) => name === scenario)
+  if (found === undefined && scenario !== undefined) throw unknownScenario(task, scenario)
+  return found?.spec ?? task
+}

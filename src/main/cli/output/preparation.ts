@@ -1,0 +1,21 @@
+import { translate } from '../../../shared/locales/translate.ts'
+import { msg } from '../../../shared/messages/en/start.ts'
+import { serversText } from '../../../shared/task/running/servers-text.ts'
+import { hasScript } from '../../../shared/task/workload/steps.ts'
+import { languageOf } from '../../config/language.ts'
+import { warningPrinter } from '../../config/print-warning.ts'
+import { warningText, type PreparedTask } from '../../core/task/running/prepared-task.ts'
+import type { RunFlags } from '../../task-files/sources/run-flags.ts'
+
+/** Prints the servers and the warnings on stderr. With `--quiet`, the servers are named only if they were replaced. */
+export function announced(prepared: PreparedTask, flags: Pick<RunFlags, 'lang' | 'quiet' | 'target'>): PreparedTask {
+  const { spec, servers, environment, warnings } = prepared
+  const sentences = [
+    ...(environment === undefined ? [] : [msg('start.environment', { name: environment })]),
+    serversText(servers, hasScript(spec)),
+  ]
+  if (flags.quiet !== true || (environment ?? flags.target) !== undefined)
+    process.stderr.write(`${sentences.map((one) => translate(languageOf(flags.lang), one)).join(' ')}\n`)
+  warnings.map(warningText).forEach(warningPrinter(flags))
+  return prepared
+}

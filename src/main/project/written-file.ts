@@ -1,0 +1,27 @@
+import { dirname, join } from 'node:path'
+import { fieldsOf } from '../../shared/environments/task-urls.ts'
+import type { Problem } from '../../shared/errors.ts'
+import { isScriptName } from '../../shared/imports/k6-script.ts'
+import type { WrittenTask } from '../core/task/running/prepared-task.ts'
+import { savedText } from '../task-files/sources/task-source.ts'
+import { readInside } from './folder-files.ts'
+import { requireInside, withRequestFiles, type Reading, type Source } from './read-file.ts'
+import { only, usedEnvNames } from './task-parts.ts'
+import { withStoredKeys, type TaskSecrets } from './task-secrets.ts'
+
+/** A file as `prepareRun` takes it: with its stored secrets, and confined to the folder. Throws AppError `bad-input`. */
+export async function writtenFile(
+  { root, variables }: Reading,
+  source: Source,
+  secrets: TaskSecrets,
+): Promise<WrittenTask> {
+  const { path, written } = source
+  requireInside(root, path, written)
+  const warnings: Problem[] = []
+  if (!isScriptName(path)) savedText(readInside(root, path) ?? Buffer.of(), path, warnings)
+  const task = withStoredKeys(await withRequestFiles(root, source), secrets)
+  const env = { ...only(secrets.env, ...usedEnvNames(task)), ...fieldsOf(task['env']) }
+  const set = Object.fromEntries(Object.entries(variables).filter(([, value]) => value !== ''))
+  const files = { folder: dirname(join(root, path)), confined: { root, variables: set }, scriptEnv: secrets.env }
+  return { fields: { ...task, env }, warnings, files }
+}

@@ -1,0 +1,77 @@
+import type { ResolvedEnvironment } from '../../shared/environments/environment.ts'
+import { requestUrls } from '../../shared/environments/task-urls.ts'
+import { requireSecrets, undefinedVariables } from '../../shared/environments/variables.ts'
+import { changingResult, explanationOf, problem, type Problem } from '../../shared/errors.ts'
+import { english, mapText } from '../../shared/messages/message.ts'
+import { isSame } from '../../shared/plain-input.ts'
+import { defined } from '../../shared/records.ts'
+import { requireEnabled, withoutDisabled } from '../../shared/task/scenarios/enabled-spec.ts'
+import type { ScriptSpec } from '../../shared/task/script.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
+import { withHosts, withServers, type RunEnvironment } from '../core/environments/apply-environment.ts'
+import { loadedServers } from '../core/environments/loaded-servers.ts'
+import type { PreparedTask, WrittenTask } from '../core/task/running/prepared-task.ts'
+import { scrubberOf, scrubberOfScript } from '../engine/request/scrubber.ts'
+import { environmentOf } from './fields/environment.ts'
+import { withProxy } from './fields/connection.ts'
+import { flagWarnings } from './fields/flag-warnings.ts'
+import { chosenScenario } from './fields/scenarios.ts'
+import { readTask, type Reading } from './read-task.ts'
+import { copyLocalParts } from './scripts/local-scripts.ts'
+
+export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'> {
+  environment?: ResolvedEnvironment | null
+}
+
+/**
+ * The one way from a written task to a run, for the command line, the library and the screens. Flags override the
+ * environment, which overrides the task. Sends nothing. Throws AppError `bad-input`.
+ */
+export async function prepareRun(task: WrittenTask, preparing: Preparing): Promise<PreparedTask> {
+  const { flags } = preparing
+  const environment = environmentOf(preparing.environment ?? null, flags)
+  const { spec: whole, warnings } = await readTask(task, { ...preparing, environment })
+  requireEnabled(whole, flags?.scenario)
+  const written = withoutDisabled(whole, (text) => warnings.push(changingResult(problem('thresholds', text))))
+  if (environment !== null) requireSecrets(written, environment)
+  const filled = withHosts(written, environment)
+  const placed = withProxy(environment === null ? filled : withServers(filled, environment, { ...written }), flags)
+  if (placed !== whole) copyLocalParts(whole, placed)
+  const spec = chosenScenario(placed, flags?.scenario, warnings)
+  const servers = loadedServers({ written, filled, spec }, environment)
+  warnings.push(...servers.warnings, ...(flags === undefined ? [] : flagWarnings(placed, flags)))
+  const keepsVariables = filled !== written && isSame(filled, placed)
+  return {
+    ...servers,
+    spec: forNodes(spec, written, environment),
+    saved: keepsVariables ? chosenScenario(written, flags?.scenario, []) : spec,
+    ...(environment?.name && { environment: environment.name }),
+    warnings: withoutSecrets(warnings, placed),
+  } as PreparedTask
+}
+
+/** Removes what only the preparation needs. Values of `env` are masked in results, which would hide the server's name. */
+function forNodes(spec: TaskSpec, written: TaskSpec, environment: RunEnvironment | null): TaskSpec {
+  if (spec.script?.overridden !== undefined)
+    return { ...spec, script: defined<ScriptSpec>({ ...spec.script, overridden: undefined }) }
+  if (spec.env === undefined) return spec
+  const namesIn = (part: object): string[] => undefinedVariables({ ...part, env: {} }).map(([, name]) => name)
+  const [inUrls, needed] = [namesIn(requestUrls({ ...written })), [...namesIn(spec), ...(environment?.secrets ?? [])]]
+  const isServer = (value: string): boolean => /^(?:\w+:\/\/)?[^/?]+\/?$/.test(value)
+  const env = Object.entries(spec.env).filter(
+    ([name, value]) => needed.includes(name) || !inUrls.includes(name) || !isServer(value),
+  )
+  return defined<TaskSpec>({ ...spec, env: env.length === 0 ? undefined : Object.fromEntries(env) })
+}
+
+/** Warnings quote parts of the task, and get into its reports. Each is kept once. */
+function withoutSecrets(warnings: readonly Problem[], spec: TaskSpec): Problem[] {
+  const scrub = spec.script === undefined ? scrubberOf(spec) : scrubberOfScript(spec.script)
+  const byText = new Map(warnings.map((one) => [`${one.path} ${one.message}`, one]))
+  return [...byText.values()].map((one) => {
+    const text = explanationOf(one)
+    if ([one.path, english(text)].every((part) => scrub(part) === part)) return one
+    const clean = problem(scrub(one.path), mapText(text, scrub))
+    return one.changesResult ? changingResult(clean) : clean
+  })
+}

@@ -1,0 +1,69 @@
+import { valuesOf, type ResolvedEnvironment } from '../../../shared/environments/environment.ts'
+import { requireSecrets, scriptVariables } from '../../../shared/environments/variables.ts'
+import { AppError, type Problem } from '../../../shared/errors.ts'
+import { isSame } from '../../../shared/plain-input.ts'
+import { defined } from '../../../shared/records.ts'
+import { scriptField } from '../../../shared/task/schema/script-schema.ts'
+import { FROM_OPTIONS, mentions, type ScriptSpec } from '../../../shared/task/script.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
+import { scriptWarnings } from '../sources/left-out.ts'
+import type { RawTask } from '../sources/task-source.ts'
+import { importScript } from './import-script.ts'
+import { taskOfOptions } from './script-task.ts'
+import { unreadScriptTask } from '../../../shared/task/schema/unread-script.ts'
+
+/**
+ * Reads a task that contains its script. A script can compute its options from variables, as in `vus: __ENV.USERS`, so
+ * in an environment its init code is executed again. Throws AppError `bad-input`.
+ */
+export async function readStoredScript(
+  task: RawTask,
+  environment: ResolvedEnvironment | null,
+  process: URL,
+  warnings: Problem[],
+): Promise<RawTask> {
+  const script = scriptField.safeParse(task['script']).data
+  if (script === undefined) return task
+  const canDiffer = environment !== null && Object.keys(valuesOf(environment)).length > 0 && mentions(script, '__ENV')
+  if (!canDiffer || script.withheldFiles !== undefined) {
+    warnings.push(...warningsOfOptions(script))
+    return task
+  }
+  requireSecrets({ script }, environment)
+  const { file, modules, files, scenario } = script
+  const read = (env: ScriptSpec['env']): ReturnType<typeof importScript> =>
+    importScript(process, defined<ScriptSpec>({ file, modules, files, scenario, env }))
+  const { spec: after, skipped } = await read({ ...script.env, ...scriptVariables(environment) })
+  warnings.push(...scriptWarnings(skipped))
+  if (isSame(after.script!.options, script.options)) return task
+  const before = await read(script.env).catch(() => null)
+  return withOptionsOf(after, before?.spec ?? null, task, script)
+}
+
+/**
+ * What a task file, a flag or a user has set stays: the fields that the task lists, and those that differ from the options.
+ * @param before the task of the script without the environment; null if it cannot be read there.
+ */
+function withOptionsOf(after: TaskSpec, before: TaskSpec | null, task: RawTask, script: ScriptSpec): RawTask {
+  const { options, exec } = after.script!
+  if (before !== null && isSame(options, before.script!.options)) return task
+  const own = before ?? unreadScriptTask(script)
+  const following = FROM_OPTIONS.filter((name) => !script.overridden?.includes(name) && isSame(own[name], task[name]))
+  const flagged = Object.entries(script.options ?? {}).filter(
+    ([name, value]) => before !== null && !isSame(value, before.script!.options?.[name]),
+  )
+  const changed: RawTask = { ...task, ...Object.fromEntries(following.map((name) => [name, after[name]])) }
+  // As in a task file, a load of its own replaces the scenarios of the script.
+  if (task['scenarios'] === undefined && !following.includes('load')) delete changed['scenarios']
+  if (changed['scenarios'] !== undefined) delete changed.load
+  return { ...changed, script: { ...script, exec, options: { ...options, ...Object.fromEntries(flagged) } } }
+}
+
+function warningsOfOptions(script: ScriptSpec): Problem[] {
+  try {
+    return scriptWarnings(taskOfOptions(script).notes.skipped)
+  } catch (error) {
+    if (error instanceof AppError) return [] // the task has replaced the options that cannot be used
+    throw error
+  }
+}

@@ -1,0 +1,68 @@
+import type { Imported } from '../../../shared/contract/contract.ts'
+import { changingResult, problem, type Problem } from '../../../shared/errors.ts'
+import { notesByReason } from '../../../shared/imports/notes-by-reason.ts'
+import { translate } from '../../../shared/locales/translate.ts'
+import { Message, type MessageData } from '../../../shared/messages/message.ts'
+import type { SkippedKey } from '../../imports/common/notes.ts'
+
+/** Turns what an import has left out into the warnings of a run. */
+
+/** With these, the same load is sent and judged as the user expects. Any other reason counts as a change. */
+const HARMLESS: readonly string[] = [
+  'automatic',
+  'browser',
+  'conditional',
+  'connect-timeout',
+  'deprecated',
+  'disabled',
+  'disabled-field',
+  'environment',
+  'expect-ignored',
+  'jar',
+  'k6-inner',
+  'local',
+  'no-header',
+  'no-request',
+  'not-proxied',
+  'not-selected',
+  'not-strict',
+  'optional',
+  'other-host',
+  'output',
+  'overridden',
+  'preflight',
+  'proxied',
+  'removed',
+  'rows-saved',
+  'saved-answers',
+  'static',
+  'stored-cookies',
+  'tail',
+  'tunnel',
+  'webhook',
+  'at-most',
+] satisfies SkippedKey[]
+
+/** Of the options of a script, these concern its load or its thresholds. The script itself is executed whole. */
+const OF_LOAD: readonly string[] = ['abort', 'executor', 'metric', 'one-scenario', 'submetric'] satisfies SkippedKey[]
+
+export function importWarnings(skipped: Imported['skipped']): Problem[] {
+  return notesByReason(skipped, 'en').map(({ what, message }) =>
+    warningOf(what, message, !HARMLESS.includes(reasonIn(message))),
+  )
+}
+
+export function scriptWarnings(skipped: Imported['skipped']): Problem[] {
+  return skipped.map(({ what, sentence }) =>
+    warningOf(what, sentence, OF_LOAD.includes(reasonIn(sentence)) || /^(?:executionSegment|hosts)\b/.test(what)),
+  )
+}
+
+function warningOf(what: string, sentence: MessageData, changesResult: boolean): Problem {
+  const found = problem(what, new Message(sentence, translate('en', sentence)))
+  return changesResult ? changingResult(found) : found
+}
+
+function reasonIn({ key }: MessageData): string {
+  return key.slice(key.lastIndexOf('.') + 1)
+}

@@ -1,0 +1,17 @@
+import type { Translatable } from '../messages/message.ts'
+
+/** What is known about a run before it starts. It is shown then, and stored with the run. */
+export interface Preparation {
+  /** The servers that get requests, such as `https://shop.example`. A script can reach others than these. */
+  servers: string[]
+  /** Only for a script: the hosts and ports that its environment names. Reaching others gives a warning. */
+  environmentHosts?: string[]
+  warnings: StartWarning[]
+}
+
+export interface StartWarning extends Translatable {
+  /** In English; `messages.text` can be translated. */
+  text: string
+  /** It makes the headline amber. Without this, it is advice. */
+  changesResult?: true
+}
