@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { TranslatableError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/scrape.ts'
 import type { MonitorSpec } from '../../shared/task/monitor.ts'
+import { echoesOf } from '../../shared/task/secrets/secret-fields.ts'
 import { spellingsOf } from '../../shared/task/secrets/secret-spellings.ts'
 import { MAX_SAMPLES, TooLarge } from './limits.ts'
 import { type MonitorClient, readBody, statusError } from './monitor-client.ts'
@@ -78,7 +79,7 @@ function parseAnswer(text: string): z.infer<typeof answer> | null {
 function safeText(text: string, { auth, headers = {}, url }: MonitorSpec): string {
   const { password, searchParams } = new URL(url)
   const secrets = [
-    auth?.type === 'basic' ? auth.password : (auth?.token ?? ''),
+    ...echoesOf('auth', auth ?? {}),
     password,
     ...searchParams.values(),
     ...Object.values(headers).flatMap((value) => value.split(' ')),

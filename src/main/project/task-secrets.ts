@@ -1,5 +1,5 @@
-import { isRecord, ofEach } from '../../shared/records.ts'
-import { SECRET_FIELDS } from '../../shared/task/request/auth-texts.ts'
+import { defined, isRecord, ofEach } from '../../shared/records.ts'
+import { holdsSecret, secretFieldsIn, secretKindOf, type SecretGroup } from '../../shared/task/secrets/secret-fields.ts'
 import { isPasswordName, isSecretHeader, isSecretName } from '../../shared/task/secret-names.ts'
 import { withNames } from '../../shared/task/monitors/monitor-names.ts'
 import { hostPart } from '../../shared/task/request/url-host.ts'
@@ -56,8 +56,8 @@ export function withoutSecrets(task: Fields, written: Fields = {}): { task: Fiel
     if (keys.length === 0) return result
     transport[place.join('/')] = Object.fromEntries(keys)
     const rest = without(fieldsOf(result['transport']), ...keys.map(([name]) => name))
-    for (const [name, value] of keys) if (name === 'proxy') rest[name] = value.replace(PROXY_LOGIN, '')
-    return { ...result, transport: rest }
+    const visible = defined<Fields>(ofEach(Object.fromEntries(keys), publicPart))
+    return { ...result, transport: { ...rest, ...visible } }
   })
   return {
     task: { ...cleaned, ...(kept.length > 0 && { env: Object.fromEntries(kept) }) },
@@ -69,17 +69,19 @@ export function withoutSecrets(task: Fields, written: Fields = {}): { task: Fiel
 export function withStoredKeys(task: Fields, { transport }: TaskSecrets): Fields {
   return mapParts(task, (part, place) => {
     if (!Object.hasOwn(transport, place.join('/'))) return part
-    const { proxy, ...keys } = transport[place.join('/')]!
     const own = fieldsOf(part['transport'])
-    const isSameProxy = typeof proxy === 'string' && proxy.replace(PROXY_LOGIN, '') === own['proxy']
-    return { ...part, transport: { ...keys, ...own, ...(isSameProxy && { proxy }) } }
+    const fitting = Object.entries(transport[place.join('/')]!).filter(
+      ([name, value]) => publicPart(String(value), name) === own[name],
+    )
+    return { ...part, transport: { ...own, ...Object.fromEntries(fitting) } }
   })
 }
 
 /** Masks what `maskSpec` masks, in the fields of a file. */
 export function withMasks(written: Fields): Fields {
-  return mapMaskable(written, (value, _, name) => {
-    const isVisible = name === 'proxy' ? !PROXY_LOGIN.test(String(value)) : /^(?:\{\{[^{}]*\}\})*$/.test(String(value))
+  return mapMaskable(written, (value, place, name) => {
+    const part = /(?:^|\/)transport\/\w+$/.test(place) ? secretKindOf('transport', name)?.part : undefined
+    const isVisible = part === undefined ? /^(?:\{\{[^{}]*\}\})*$/.test(String(value)) : !part.test(String(value))
     return isVisible ? value : MASK
   })
 }
@@ -92,13 +94,13 @@ export function withoutMasks(task: Fields, written: Fields): Fields {
 }
 
 function mapMaskable(task: Fields, change: ChangeAt): Fields {
-  const isSecret = (group: string, name: string): boolean =>
-    group === 'env' || (group === 'auth' ? AUTH_SECRETS : ['key', 'pfx', 'passphrase', 'proxy']).includes(name)
   return mapParts(mapMonitorLogins(task, change), (part, place) =>
     ofEach(part, (fields, group) =>
-      isRecord(fields) && ['env', 'auth', 'transport'].includes(group)
+      isRecord(fields) && (group === 'env' || group === 'auth' || group === 'transport')
         ? ofEach(fields, (value, name) =>
-            isSecret(group, name) ? change(value, [...place, group, name].join('/'), name) : value,
+            group === 'env' || secretKindOf(group, name) !== undefined
+              ? change(value, [...place, group, name].join('/'), name)
+              : value,
           )
         : fields,
     ),
@@ -119,7 +121,7 @@ function mapMonitorLogins(task: Fields, change: ChangeAt): Fields {
 }
 
 function mapLogin(monitor: Fields, replace: Replace): Fields {
-  return mapNamed(mapSecrets(monitor, replace), (name) => name === 'key', replace)
+  return mapNamed(mapSecrets(monitor, replace), takesVariables('monitor'), replace)
 }
 
 function mapMonitor(monitor: unknown, replace: Replace): unknown {
@@ -128,14 +130,21 @@ function mapMonitor(monitor: unknown, replace: Replace): unknown {
     : mapRequest({ url: monitor }, replace)['url']
 }
 
-/** Of all types, because a file can spell its type in several ways. */
-const AUTH_SECRETS = Object.values(SECRET_FIELDS).flat()
-const PROXY_LOGIN = /(?<=\/\/)[^:@/]*:[^@/]*@/
+function takesVariables(group: SecretGroup): (name: string) => boolean {
+  return (name) => secretKindOf(group, name)?.takesVariables === true
+}
 
+/** The secret connection settings for which no reference can stand. */
 function keysOf({ transport }: Fields): [name: string, value: string][] {
-  return Object.entries(fieldsOf(transport))
-    .map(([name, value]): [string, string] => [name, String(value)])
-    .filter(([name, value]) => name === 'key' || name === 'pfx' || (name === 'proxy' && PROXY_LOGIN.test(value)))
+  return secretFieldsIn('transport', fieldsOf(transport))
+    .filter(({ kind, value }) => !kind.takesVariables && holdsSecret(kind, value))
+    .map(({ name, value }) => [name, value])
+}
+
+/** What the file gets of such a setting. */
+function publicPart(value: string, name: string): string | undefined {
+  const part = secretKindOf('transport', name)?.part
+  return part && value.replace(part, '')
 }
 
 function literalsIn(written: Fields): Set<string> {
@@ -155,8 +164,8 @@ function mapSecrets(part: Fields, replace: Replace): Fields {
   const inAuth: Replace = (value, name) => replace(value, name === 'value' ? 'API_KEY' : name)
   return {
     ...part,
-    ...(isRecord(auth) && { auth: mapNamed(auth, (name) => AUTH_SECRETS.includes(name), inAuth) }),
-    ...(isRecord(transport) && { transport: mapNamed(transport, (name) => name === 'passphrase', replace) }),
+    ...(isRecord(auth) && { auth: mapNamed(auth, takesVariables('auth'), inAuth) }),
+    ...(isRecord(transport) && { transport: mapNamed(transport, takesVariables('transport'), replace) }),
     ...(isRecord(request) && { request: mapRequest(request, replace) }),
     ...(Array.isArray(monitors) && {
       monitors: monitors.map((one) => mapMonitor(one, (value, name) => replace(value, `MONITOR_${name}`))),

@@ -1,10 +1,11 @@
 import { unescape } from 'node:querystring'
 import { mapText, textOf, texts } from '../../../shared/messages/message.ts'
 import type { SentRequest, TryResult, TryStep } from '../../../shared/contract/contract.ts'
-import { authTexts, SECRET_FIELDS } from '../../../shared/task/request/auth-texts.ts'
+import { authTexts } from '../../../shared/task/request/auth-texts.ts'
 import { MASK } from '../../../shared/task/secrets/mask-spec.ts'
 import { maskNamed, maskHeader, secretsInBody } from '../../../shared/task/masking.ts'
 import { spellingsOf, type Spellings } from '../../../shared/task/secrets/secret-spellings.ts'
+import { echoesOf } from '../../../shared/task/secrets/secret-fields.ts'
 import { secretValues, withNamedSecrets } from '../../../shared/task/secrets/secret-columns.ts'
 import type { TaskSpec, AuthSpec, StepSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { basicOf } from '../transport/common/compiled-request.ts'
@@ -110,9 +111,9 @@ function secretsOf({
     ...Object.values(env),
     ...found.flatMap(({ certain, possible }) => [...certain, ...possible]),
     ...Object.values(data).map(withNamedSecrets).flatMap(secretValues).slice(0, MAX_OF_DATA),
-    constant(transport.passphrase ?? ''),
+    ...echoesOf('transport', transport, constant),
     ...authsOf(auth, steps).flatMap((one) => secretsOfAuth(one, constant)),
-    ...proxySecrets(transport.proxy),
+    ...proxyCredentials(transport.proxy),
     ...named.filter(({ length }) => length >= MIN_NAMED),
   ]
 }
@@ -122,9 +123,11 @@ function authsOf(ofTask: AuthSpec | undefined, steps: readonly StepSpec[]): Auth
 }
 
 function secretsOfAuth(auth: AuthSpec, constant: (text: string) => string): string[] {
-  const of = (name: string): string => constant(authTexts(auth).find(({ path }) => path === `auth.${name}`)?.text ?? '')
-  const basic = auth.type === 'basic' ? [Buffer.from(`${of('username')}:${of('password')}`).toString('base64')] : []
-  return [...SECRET_FIELDS[auth.type].map(of), ...basic]
+  const basic =
+    auth.type === 'basic'
+      ? [Buffer.from(`${constant(auth.username)}:${constant(auth.password)}`).toString('base64')]
+      : []
+  return [...echoesOf('auth', auth, constant), ...basic]
 }
 
 /** Values in headers, URL and body whose names say that they are secret. */
@@ -150,11 +153,10 @@ function namedIn({ headers, url, form = {}, multipart = [], body, message, send,
   ]
 }
 
-function proxySecrets(proxy: string | undefined): string[] {
+/** The login of a proxy as it is sent. */
+function proxyCredentials(proxy: string | undefined): string[] {
   const url = proxy === undefined ? null : URL.parse(proxy)
-  return url === null || url.password === ''
-    ? []
-    : [decodeURIComponent(url.password), basicOf(url).replace(/^Basic /, '')]
+  return url === null || url.password === '' ? [] : [basicOf(url).replace(/^Basic /, '')]
 }
 
 /** Removes the secrets of a task from the result of `tryOnce`, because the person who sees it may not know them. */

@@ -1,5 +1,6 @@
 import { maskScript, unmaskedScript } from '../../../shared/task/secrets/mask-script.ts'
-import { MASK, maskProxy } from '../../../shared/task/secrets/mask-spec.ts'
+import { MASK } from '../../../shared/task/masking.ts'
+import { maskFields, secretKindOf, unmaskedFields } from '../../../shared/task/secrets/secret-fields.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { TransportSpec } from '../../../shared/task/task.ts'
 import { draftKey as keyOf } from '../stores/draft-key.ts'
@@ -142,17 +143,18 @@ function withStepSecrets({ steps }: Pick<TaskForm, 'steps'>, stored: TaskForm['s
   }))
 }
 
-function withoutKeys({ key: _, pfx: __, passphrase: ___, ...transport }: TransportSpec): TransportSpec {
-  return transport.proxy === undefined ? transport : { ...transport, proxy: maskProxy(transport.proxy) }
+/** Fields with a public part are masked; the other secrets are left out. */
+function withoutKeys(transport: TransportSpec): TransportSpec {
+  const kept = Object.entries(transport).filter(([name]) => !isLeftOut(name))
+  return maskFields('transport', Object.fromEntries(kept) as TransportSpec)
 }
 
 function withKeys(draft: TransportSpec, stored: TransportSpec | null | undefined): TransportSpec {
-  const { key, pfx, passphrase, proxy } = stored ?? {}
-  return {
-    ...draft,
-    ...(proxy !== undefined && maskProxy(proxy) === draft.proxy ? { proxy } : {}),
-    ...(key === undefined ? {} : { key }),
-    ...(pfx === undefined ? {} : { pfx }),
-    ...(passphrase === undefined ? {} : { passphrase }),
-  }
+  const leftOut = Object.entries(stored ?? {}).filter(([name]) => isLeftOut(name))
+  return { ...unmaskedFields('transport', draft, stored ?? {}), ...Object.fromEntries(leftOut) }
+}
+
+function isLeftOut(name: string): boolean {
+  const kind = secretKindOf('transport', name)
+  return kind !== undefined && kind.part === undefined
 }

@@ -1,13 +1,5 @@
 import type { AuthSpec, TaskSpec } from '../task.ts'
 
-/** Secret fields of each type of auth; their values are masked. */
-export const SECRET_FIELDS: Record<AuthSpec['type'], readonly string[]> = {
-  basic: ['password'],
-  bearer: ['token'],
-  'api-key': ['value'],
-  oauth2: ['clientSecret'],
-}
-
 /** A task with the authentication of one of its scenarios or steps. @param own undefined: that of the task applies. */
 export function withOwnAuth(task: TaskSpec, own: AuthSpec | 'none' | undefined): TaskSpec {
   if (own === undefined) return task

@@ -1,19 +1,15 @@
-import { MASK, MASKED_KEY, maskHeader, maskUrl, type IsVisible } from '../masking.ts'
+import { MASK, maskHeader, maskUrl, type IsVisible } from '../masking.ts'
 import type { MonitorSpec } from '../monitor.ts'
 import { filledUrl, type MonitorValues } from '../monitors/filled-monitors.ts'
 import { hostPart } from '../request/url-host.ts'
 import type { TaskSpec } from '../task.ts'
-import { isReference, maskAuth, unmaskedAuth } from './mask-auth.ts'
+import { maskFields, unmaskedFields } from './secret-fields.ts'
 import { ofEach } from '../../records.ts'
 import { objectOf, type Plain } from './masked-values.ts'
 
 export function maskMonitor(monitor: MonitorSpec): MonitorSpec {
-  const { auth, key } = monitor
-  return {
-    ...monitor,
-    ...(auth && { auth: maskAuth(auth) }),
-    ...(key !== undefined && !isReference(key) && { key: MASKED_KEY }),
-  }
+  const { auth } = monitor
+  return { ...maskFields('monitor', monitor), ...(auth && { auth: maskFields('auth', auth) }) }
 }
 
 /** Masks the headers and parameters whose names suggest a secret, as in the requests of a report. */
@@ -41,9 +37,8 @@ export function unmaskedMonitor(given: unknown, values: Plain, stored: TaskSpec)
   const former = same.find(({ name }) => name === monitor['name']) ?? (renamed.length === 1 ? renamed[0] : undefined)
   const auth = objectOf(monitor['auth'])
   return {
-    ...monitor,
-    ...(auth && former?.auth && { auth: unmaskedAuth(auth, former.auth) }),
-    ...(monitor['key'] === MASKED_KEY && former?.key !== undefined && { key: former.key }),
+    ...unmaskedFields('monitor', monitor, former ?? {}),
+    ...(auth && former?.auth && { auth: unmaskedFields('auth', auth, former.auth) }),
   }
 }
 

@@ -1,15 +1,14 @@
 import { msg } from '../../messages/en/task.ts'
 import { problem, type Problem } from '../../errors.ts'
 import { joinPath } from '../../plain-input.ts'
-import { SECRET_FIELDS } from '../request/auth-texts.ts'
 import { dataPath } from '../data/data-text.ts'
 import type { AuthSpec, DataSpec, TaskSpec, RequestSpec, ScenarioSpec, StepSpec, TransportSpec } from '../task.ts'
-import { isReference, maskAuth, maskText, unmaskedAuth } from './mask-auth.ts'
+import { isReference, maskedFields, maskFields, maskProxy, secretFieldsIn, unmaskedFields } from './secret-fields.ts'
 import { maskMonitor, maskMonitorRequest, unmaskedMonitor } from './mask-monitors.ts'
 import { maskScript, masksOfScript, unmaskedScript } from './mask-script.ts'
 import { ofEach } from '../../records.ts'
 import { maskAllValues, masksIn, objectOf, unmaskedValues, type Plain } from './masked-values.ts'
-import { MASK, MASKED_KEY, maskBody, maskHeader, maskNamed, maskUrl, type IsVisible } from '../masking.ts'
+import { MASK, maskBody, maskHeader, maskNamed, maskUrl, type IsVisible } from '../masking.ts'
 import { hasMasks, maskColumns, unmaskColumns, withNamedSecrets } from './secret-columns.ts'
 import { authOfStep, secretsOfScenario, secretsOfTask, type Secrets } from './stored-scenario.ts'
 import { mapSocketIoTexts } from '../socket-io.ts'
@@ -20,7 +19,7 @@ import { savedTask } from '../running/saved-task.ts'
  * private key, the password of its proxy, the secret columns of its data, and what a script got from its environment and
  * its `setup()`. When a masked task is sent back, each mask is replaced by the stored value.
  */
-export { MASK }
+export { MASK, maskProxy }
 const NOT_HERE = msg('mask.unknown')
 
 export function maskSpec(spec: TaskSpec): TaskSpec {
@@ -29,9 +28,9 @@ export function maskSpec(spec: TaskSpec): TaskSpec {
     ...spec,
     ...(spec.steps === undefined ? {} : { steps: spec.steps.map(maskStep) }),
     ...(data === undefined ? {} : { data: ofEach(data, maskColumns) }),
-    transport: maskTransport(transport),
+    transport: maskFields('transport', transport),
     ...(spec.monitors && { monitors: spec.monitors.map(maskMonitor) }),
-    ...(auth === undefined ? {} : { auth: maskAuth(auth) }),
+    ...(auth === undefined ? {} : { auth: maskFields('auth', auth) }),
     ...(env === undefined ? {} : { env: maskAllValues(env) }),
     ...(script === undefined ? {} : { script: maskScript(script) }),
     ...(scenarios === undefined ? {} : { scenarios: ofEach(scenarios, maskScenario) }),
@@ -43,26 +42,15 @@ function maskScenario(scenario: ScenarioSpec): ScenarioSpec {
   return {
     ...scenario,
     ...(scenario.steps === undefined ? {} : { steps: scenario.steps.map(maskStep) }),
-    ...(transport === undefined ? {} : { transport: maskTransport(transport) }),
-    ...(typeof auth === 'object' ? { auth: maskAuth(auth) } : {}),
+    ...(transport === undefined ? {} : { transport: maskFields('transport', transport) }),
+    ...(typeof auth === 'object' ? { auth: maskFields('auth', auth) } : {}),
     ...(script?.env === undefined ? {} : { script: { ...script, env: maskAllValues(script.env) } }),
   }
 }
 
 /** Also removes the values that the setup has extracted, because they are often tokens. */
 export function maskStep<Step extends Partial<StepSpec>>({ values: _, ...step }: Step): Omit<Step, 'values'> {
-  return typeof step.auth === 'object' ? { ...step, auth: maskAuth(step.auth) } : step
-}
-
-function maskTransport(transport: TransportSpec): TransportSpec {
-  const { key, pfx, passphrase, proxy } = transport
-  return {
-    ...transport,
-    ...(key === undefined ? {} : { key: MASKED_KEY }),
-    ...(pfx === undefined ? {} : { pfx: MASK }),
-    ...(passphrase === undefined ? {} : { passphrase: maskText(passphrase) }),
-    ...(proxy === undefined ? {} : { proxy: maskProxy(proxy) }),
-  }
+  return typeof step.auth === 'object' ? { ...step, auth: maskFields('auth', step.auth) } : step
 }
 
 /**
@@ -124,13 +112,13 @@ function unmaskedWorkload(given: Plain, stored: Secrets, allSteps: readonly Step
   return {
     ...given,
     ...(script === null ? {} : { script: unmaskedScript(script, stored.script) }),
-    ...(auth === null || typeof stored.auth !== 'object' ? {} : { auth: unmaskedAuth(auth, stored.auth) }),
+    ...(auth === null || typeof stored.auth !== 'object' ? {} : { auth: unmaskedFields('auth', auth, stored.auth) }),
     ...(Array.isArray(given['steps'])
       ? { steps: given['steps'].map((step) => unmaskedStep(step, stored.steps ?? [], allSteps)) }
       : {}),
     ...(transport === null || stored.transport === undefined
       ? {}
-      : { transport: unmaskedTransport(transport, stored.transport) }),
+      : { transport: unmaskedFields('transport', transport, stored.transport) }),
   }
 }
 
@@ -156,7 +144,7 @@ export function maskProblems({ env = {}, scenarios = {}, data = {}, ...task }: T
   )
   const ofData = Object.entries(data).flatMap(([name, one]) => (hasMasks(one) ? [dataPath(name)] : []))
   const ofMonitors = (task.monitors ?? []).flatMap((one, i) =>
-    [...masksOf(one), ...(one.key === MASKED_KEY ? ['key'] : [])].map((path) => `monitors[${i}].${path}`),
+    [...masksOf(one), ...maskedFields('monitor', one)].map((path) => `monitors[${i}].${path}`),
   )
   return [...masksIn(env, 'env'), ...ofData, ...ofMonitors, ...masksOf(task), ...ofScenarios].map((path) =>
     problem(path, NOT_HERE, msg('mask.writeValue')),
@@ -170,37 +158,10 @@ function masksOf({
   auth,
   transport = {},
 }: Pick<ScenarioSpec, 'script' | 'auth' | 'steps'> & { transport?: Partial<TransportSpec> }): string[] {
-  const fields =
-    typeof auth !== 'object'
-      ? []
-      : SECRET_FIELDS[auth.type]
-          .filter((field) => (auth as unknown as Plain)[field] === MASK)
-          .map((field) => `auth.${field}`)
-  const keys = (['pfx', 'passphrase'] as const)
-    .filter((name) => transport[name] === MASK)
-    .map((name) => `transport.${name}`)
-  const ways = [
-    ...(transport.key === MASKED_KEY ? ['transport.key'] : []),
-    ...keys,
-    ...(transport.proxy?.includes(`:${MASK}@`) === true ? ['transport.proxy'] : []),
-  ]
+  const fields = typeof auth === 'object' ? maskedFields('auth', auth).map((name) => `auth.${name}`) : []
+  const ways = maskedFields('transport', transport).map((name) => `transport.${name}`)
   const ofSteps = steps.flatMap((step, i) => masksOf(step).map((path) => `steps[${i}].${path}`))
   return [...masksOfScript(script), ...ofSteps, ...fields, ...ways]
-}
-
-function unmaskedTransport(transport: Plain, { key, pfx, passphrase, proxy }: TransportSpec): Plain {
-  return {
-    ...transport,
-    ...(transport['key'] === MASKED_KEY && key !== undefined ? { key } : {}),
-    ...(transport['pfx'] === MASK && pfx !== undefined ? { pfx } : {}),
-    ...(transport['passphrase'] === MASK && passphrase !== undefined ? { passphrase } : {}),
-    ...(proxy !== undefined && transport['proxy'] === maskProxy(proxy) ? { proxy } : {}),
-  }
-}
-
-/** The URL of a proxy with its password masked. */
-export function maskProxy(proxy: string): string {
-  return proxy.replace(/^([^/]*\/\/[^:@/]*):[^@/]*@/, `$1:${MASK}@`)
 }
 
 /** A task as it may appear in a report for other people: all secrets are masked, but it still shows what was sent. */
@@ -254,7 +215,7 @@ function shareableWorkload({
 }
 
 function shareableAuth(auth: AuthSpec): AuthSpec {
-  return { ...auth, ...Object.fromEntries(SECRET_FIELDS[auth.type].map((field) => [field, MASK])) }
+  return { ...auth, ...Object.fromEntries(secretFieldsIn('auth', auth).map(({ name }) => [name, MASK])) }
 }
 
 /** Masks a request for a report. Also omits the gRPC descriptor, which is long and of no use to a reader. */
@@ -267,19 +228,19 @@ function shareableRequest({ descriptor: _, ...given }: RequestSpec): RequestSpec
 /** Masks the values whose names suggest a secret. */
 function maskRequest(request: RequestSpec, spares?: IsVisible): RequestSpec {
   const { url, headers, body, send, socketio, message, form, multipart } = request
-  const maskFields = (fields: RequestSpec['headers'], mask: typeof maskNamed): RequestSpec['headers'] =>
+  const maskEach = (fields: RequestSpec['headers'], mask: typeof maskNamed): RequestSpec['headers'] =>
     ofEach(fields, (value, name) =>
       Array.isArray(value) ? value.map((one) => mask(name, one, spares)) : mask(name, value, spares),
     )
   return {
     ...request,
     url: maskUrl(url, spares),
-    headers: maskFields(headers, maskHeader),
+    headers: maskEach(headers, maskHeader),
     ...(body === undefined ? {} : { body: maskBody(body, spares) }),
     ...(send === undefined ? {} : { send: maskBody(send, spares) }),
     ...(socketio === undefined ? {} : { socketio: mapSocketIoTexts(socketio, (text) => maskBody(text, spares)) }),
     ...(message === undefined ? {} : { message: maskBody(message, spares) }),
-    ...(form === undefined ? {} : { form: maskFields(form, maskNamed) }),
+    ...(form === undefined ? {} : { form: maskEach(form, maskNamed) }),
     ...(multipart === undefined
       ? {}
       : {

@@ -1,6 +1,6 @@
 import { MASK } from '../../../../shared/task/masking.ts'
 import { AUTH_TYPES } from '../../../../shared/task/schema/auth-schema.ts'
-import { SECRET_FIELDS } from '../../../../shared/task/request/auth-texts.ts'
+import { SECRET_FIELDS } from '../../../../shared/task/secrets/secret-fields.ts'
 import type { AuthSpec } from '../../../../shared/task/task.ts'
 
 /**
@@ -47,7 +47,7 @@ const FIELDS: Record<AuthSpec['type'], readonly (keyof AuthForm)[]> = {
   oauth2: ['tokenUrl', 'clientId', 'clientSecret', 'scope', 'audience', 'credentialsIn'],
 }
 const OPTIONAL: ReadonlySet<keyof AuthForm> = new Set(['scope', 'audience'])
-const SECRETS = Object.values(SECRET_FIELDS).flat() as (keyof AuthForm)[]
+const SECRETS = Object.keys(SECRET_FIELDS.auth) as (keyof AuthForm)[]
 
 export function authForm(auth: AuthSpec | undefined): AuthForm {
   return { ...EMPTY, ...auth }
