@@ -1,6 +1,7 @@
 import { defined, isRecord, ofEach } from '../../shared/records.ts'
 import { holdsSecret, secretFieldsIn, secretKindOf, type SecretGroup } from '../../shared/task/secrets/secret-fields.ts'
 import { isPasswordName, isSecretHeader, isSecretName } from '../../shared/task/secret-names.ts'
+import { secretVariableName } from '../../shared/task/secrets/system-variables.ts'
 import { withNames } from '../../shared/task/monitors/monitor-names.ts'
 import { hostPart } from '../../shared/task/request/url-host.ts'
 import { MASK } from '../../shared/task/masking.ts'
@@ -36,12 +37,13 @@ export function withoutSecrets(task: Fields, written: Fields = {}): { task: Fiel
   const reference: Replace = (typed, field) => {
     const value = typeof typed === 'number' ? String(typed) : typed
     if (typeof value !== 'string' || value === '' || value.includes('{{') || literals.has(value)) return typed
-    const base =
+    const base = secretVariableName(
       field
         .toUpperCase()
         .replace(/\W+/g, '_')
         .replace(/^[\d_]+|_+$/g, '')
-        .slice(0, 50) || 'SECRET'
+        .slice(0, 50) || 'SECRET',
+    )
     let name = names.get(value) ?? base
     for (let n = 2; taken.has(name) && env[name] !== value; n++) name = `${base}_${n}`
     taken.add(name)

@@ -5,6 +5,7 @@ const OTHER_SECRET = /token|secret|credential|signature|jwt|(?:api|access|privat
 
 /** In responses these names stay visible, because they often explain an error. */
 const ONLY_IN_PARAMETERS = /key(?!word)|auth(?!ors?$)|session|^sig$|^code$|(?:^|_)(?:pass|pw)_/i
+const ONLY_IN_VARIABLES = /passw|auth(?!or(?!i[sz]))/i
 const ONLY_IN_HEADERS =
   /^(?:(?:proxy-)?authorization|(?:set-)?cookie|www-authenticate|authentication-info)$|^x-auth|session|(?<!idempotency|websocket|surrogate|cache)-key$/i
 
@@ -20,6 +21,11 @@ export function isSecretName(name: string): boolean {
 /** For variables, query parameters and the fields of a request body. */
 export function isSecretParameter(name: string): boolean {
   return isSecretName(name) || ONLY_IN_PARAMETERS.test(name)
+}
+
+/** For imported variables and columns. Unlike masking, this takes a value out of the task, so `sortKey` is none. */
+export function isSecretVariable(name: string): boolean {
+  return isSecretName(name) || ONLY_IN_VARIABLES.test(name)
 }
 
 export function isSecretHeader(name: string): boolean {

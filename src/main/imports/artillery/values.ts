@@ -1,3 +1,5 @@
+import { isSecretVariable } from '../../../shared/task/secret-names.ts'
+import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'
 import { member, record, text, type Foreign } from '../common/foreign.ts'
 import { VariableNames } from '../common/names.ts'
 import type { ImportNotes } from '../common/notes.ts'
@@ -174,8 +176,9 @@ export class ScriptValues {
       return written
     }
     // Usually a function of the script sets it.
-    this.#sources.notes.skip(written, 'no-property', { name: ours })
-    return { ...this.#fromEnvironment(ours), kind: 'unknown' }
+    const name = isSecretVariable(ours) ? secretVariableName(ours) : ours
+    this.#sources.notes.skip(written, 'no-property', { name })
+    return { ...this.#fromEnvironment(name), kind: 'unknown' }
   }
 
   #fromEnvironment(name: string, fallback = ''): Value {

@@ -1,3 +1,5 @@
+import { isSecretVariable } from '../../../shared/task/secret-names.ts'
+import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { encoded, templateOf, type Part, hashed } from '../common/template-parts.ts'
 import { VariableNames } from '../common/names.ts'
@@ -300,7 +302,7 @@ export class PlanValues {
 
   /** A property that the user sets when starting JMeter. */
   #fromUser(name: string): Part {
-    const ours = this.nameOf(name)
+    const ours = this.nameOf(isSecretVariable(name) ? secretVariableName(name) : name)
     const value = this.#context.given.get(name)
     if (value === undefined) this.#notes.skip(`\${__P(${name})}`, 'no-property', { name: ours })
     this.env[ours] ??= value ?? ''

@@ -1,4 +1,5 @@
 import type { AuthSpec } from '../../../shared/task/task.ts'
+import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { OpenApiDocument } from './document.ts'
@@ -69,7 +70,7 @@ export class Security {
 
   /** Returns an environment variable for a secret that the document lists as a parameter. `value` is its default. */
   placeholder(parameter: string, value: string): string {
-    const name = variableFor(parameter)
+    const name = secretVariableName(variableFor(parameter))
     this.env[name] ??= value
     this.#notes.skip(`{{env.${name}}}`, 'made-up', { name })
     return `{{env.${name}}}`
@@ -110,7 +111,8 @@ export class Security {
     }
   }
 
-  #env(name: string): string {
+  #env(wanted: string): string {
+    const name = secretVariableName(wanted)
     this.env[name] = ''
     this.#notes.skip(`{{env.${name}}}`, 'no-property', { name })
     return `{{env.${name}}}`

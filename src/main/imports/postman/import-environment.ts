@@ -5,10 +5,12 @@ import { AppError } from '../../../shared/errors.ts'
 import { isPostmanEnvironmentText } from '../../../shared/imports/postman-environment.ts'
 import { msg } from '../../../shared/messages/en/environments.ts'
 import { defined } from '../../../shared/records.ts'
+import { isSecretVariable } from '../../../shared/task/secret-names.ts'
+import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'
 import { list, record, text } from '../common/foreign.ts'
 import { uniqueName } from '../common/names.ts'
 import { ImportNotes } from '../common/notes.ts'
-import { PostmanVariables, SECRET, taskVariableName } from './variables.ts'
+import { PostmanVariables, taskVariableName } from './variables.ts'
 
 /** Usual names of the variable that holds the server of a collection. */
 const SERVER = /^(?:api_?)?(?:base_?)?(?:ur[il]|host|server|endpoint|base)$/i
@@ -23,7 +25,7 @@ export function importEnvironment(content: string, existing: readonly Environmen
   const document = record(JSON.parse(content))
   const name = uniqueName(text(document['name']) ?? '', [], 'Postman')
   const replaces = existing.find((one) => one.name === name)
-  const entries = entriesOf(document['values'])
+  const entries = entriesOf(document['values'], replaces?.secrets ?? [])
   const secrets = new Set([
     ...(replaces?.secrets ?? []),
     ...entries.filter((one) => one.isSecret).map((one) => one.name),
@@ -48,21 +50,28 @@ export function importEnvironment(content: string, existing: readonly Environmen
   })
 }
 
-function entriesOf(values: unknown): { name: string; value: string; isSecret: boolean }[] {
+function entriesOf(
+  values: unknown,
+  formerSecrets: readonly string[],
+): { name: string; value: string; isSecret: boolean }[] {
   const enabled = list(values)
     .map(record)
     .filter((one) => one['enabled'] !== false && (text(one['key']) ?? '') !== '')
   const [all, visible] = [new PostmanVariables(new ImportNotes()), new PostmanVariables(new ImportNotes())]
   all.declare('environment', enabled)
-  const harmless = enabled.filter(({ key, type }) => type !== 'secret' && !SECRET.test(text(key)!))
+  const harmless = enabled.filter(({ key, type }) => type !== 'secret' && !isSecretVariable(text(key)!))
   visible.declare('environment', harmless)
-  return enabled.map((entry) => {
+  return enabled.flatMap((entry) => {
     const key = text(entry['key'])!
     const variable = `{{${key}}}`
     const value = all.resolved(variable)
     // A value that is made from a secret is one too.
     const isSecret =
       !harmless.includes(entry) || value !== visible.resolved(variable) || Boolean(URL.parse(value)?.password)
-    return { name: taskVariableName(key), value: value === variable ? '' : value, isSecret }
+    const plain = taskVariableName(key)
+    const names = new Set([harmless.includes(entry) ? plain : secretVariableName(plain)])
+    // Collections use the plain name if they were imported earlier, or without knowing that the value is secret.
+    if (formerSecrets.includes(plain) || !isSecretVariable(key)) names.add(plain)
+    return [...names].map((name) => ({ name, value: value === variable ? '' : value, isSecret }))
   })
 }

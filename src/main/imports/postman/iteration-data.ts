@@ -2,8 +2,9 @@ import { AppError } from '../../../shared/errors.ts'
 import { MAX_OF_DATA_FILE, rowsFormatOf, type FileBeside } from '../../../shared/imports/data-files.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { readDataText } from '../../../shared/task/data/data-text.ts'
+import { isSecretVariable } from '../../../shared/task/secret-names.ts'
 import { dataName, type DataSets } from '../common/data-sets.ts'
-import { SECRET, type PostmanVariables } from './variables.ts'
+import type { PostmanVariables } from './variables.ts'
 
 /**
  * Makes the columns of a data file available as variables, as the collection runner of Postman does. Each iteration gets
@@ -19,6 +20,6 @@ export function declareData(file: FileBeside | undefined, variables: PostmanVari
     throw new AppError('bad-input', msg('postman.dataInvalid', { name: file.name }), { problems: read.problems })
   const name = dataName(file.name, {})
   variables.declareColumns(name, read.columns)
-  const secret = read.columns.filter((column) => SECRET.test(column))
+  const secret = read.columns.filter((column) => isSecretVariable(column))
   return { data: { [name]: { [format]: file.name, ...(secret.length === 0 ? {} : { secret }) } } }
 }

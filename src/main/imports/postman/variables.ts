@@ -1,5 +1,7 @@
 import { javaScriptText } from '../../core/javascript-text.ts'
 import { MASK, maskNamed } from '../../../shared/task/masking.ts'
+import { isSecretVariable } from '../../../shared/task/secret-names.ts'
+import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'
 import { columnsOf } from '../common/data-sets.ts'
 import { list, literally, record, text } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
@@ -13,7 +15,6 @@ import { NOTHING, type ScriptValue, type TextPart } from './script-values.ts'
  * (response values) or `draw` (random values and dates).
  */
 
-export const SECRET = /token|secret|passw|pwd|api[-_]?key|credential|auth/i
 const MAX_NESTING = 10
 /** In the order in which a variable is looked for. */
 const SCOPES: readonly VariableScope[] = ['local', 'data', 'environment', 'collection', 'globals']
@@ -73,7 +74,7 @@ export class PostmanVariables {
       if (name === '' || disabled === true || enabled === false || this.#scopes[scope].has(name)) continue
       this.#scopes[scope].set(name, {
         value: javaScriptText(value === undefined ? '' : value),
-        secret: type === 'secret' || SECRET.test(name),
+        secret: type === 'secret' || isSecretVariable(name),
         typed: type === 'string' ? undefined : value,
       })
     }
@@ -106,7 +107,7 @@ export class PostmanVariables {
     if (isNumber && this.#firstUse.get(name) === 'read' && this.resolved(`{{${name}}}`) !== parts.join(''))
       this.#notes.skip(`{{${name}}}`, 'script-counter')
     this.#firstUse.set(name, 'set')
-    if (isText) this.#scopes[scope].set(name, { value: parts.join(''), secret: SECRET.test(name), typed })
+    if (isText) this.#scopes[scope].set(name, { value: parts.join(''), secret: isSecretVariable(name), typed })
     else this.#scopes[scope].set(name, { parts: this.#stored(name, parts) })
   }
 
@@ -247,8 +248,9 @@ export class PostmanVariables {
     const isKnown = value !== '' && !value.includes('{{')
     const place = known !== undefined && !known.secret && isKnown ? 'vars' : 'env'
     const fixed = isKnown ? value : ''
+    const base = (known?.secret ?? isSecretVariable(name)) ? secretVariableName(this.#nameOf(name)) : this.#nameOf(name)
     // A script can give a variable another value later.
-    const ours = free(this.#nameOf(name), (one) => (this[place][one] ?? fixed) !== fixed)
+    const ours = free(base, (one) => (this[place][one] ?? fixed) !== fixed)
     if (!isKnown) this.#notes.skip(`{{${name}}}`, 'no-value', { name: ours })
     this[place][ours] = fixed
     return `{{${place}.${ours}}}`

@@ -171,6 +171,8 @@ export const task = {
   'warning.removeFromFlow': 'Remove it from the flow. Each user then executes it once, before the flow.',
   'warning.notReplaced': 'Variables are not replaced here, so {variable} is used as text.',
   'warning.largeFile': 'The file is larger than 4 MiB, so it is sent as it is. Variables in it are not replaced.',
+  'warning.systemVariable': 'The shell or the system sets {name} too, so its value can be sent instead of your secret.',
+  'warning.renameVariable': 'Rename the variable, for example to {name}.',
   'warning.useDraw': 'To build a value from variables, use draw.',
   'warning.writeValue': 'Write the value itself.',
   'warning.noContentType': 'The body looks like JSON, but the request has no Content-Type.',

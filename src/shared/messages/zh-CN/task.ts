@@ -167,6 +167,8 @@ export const task: Record<keyof typeof english, string> = {
   'warning.removeFromFlow': '请将它从流程中移除。每个用户会在流程之前执行它一次。',
   'warning.notReplaced': '此处不会替换变量，因此 {variable} 会被当作文本。',
   'warning.largeFile': '该文件大于 4 MiB，因此按原样发送，其中的变量不会被替换。',
+  'warning.systemVariable': 'shell 或系统也会设置 {name}，发送的可能是它的值，而不是你的机密。',
+  'warning.renameVariable': '请重命名该变量，例如改为 {name}。',
   'warning.useDraw': '要用变量组成一个值，请使用 draw。',
   'warning.writeValue': '请直接写出这个值。',
   'warning.noContentType': '请求体看起来是 JSON，但请求没有 Content-Type。',

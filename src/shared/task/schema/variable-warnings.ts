@@ -3,6 +3,9 @@ import { msg } from '../../messages/en/task.ts'
 import { joinPath } from '../../plain-input.ts'
 import { hasVariables, parseTemplate } from '../expressions/template-text.ts'
 import { EXPRESSIONS } from '../masking.ts'
+import { isPasswordName, isSecretHeader } from '../secret-names.ts'
+import { secretKindOf } from '../secrets/secret-fields.ts'
+import { isSystemVariable, secretVariableName } from '../secrets/system-variables.ts'
 import type { TaskSpec } from '../task.ts'
 import { expressionWarnings } from '../workload/expression-variables.ts'
 import { knownNames } from '../workload/template-problems.ts'
@@ -19,7 +22,7 @@ const CONTENT = /^(?:env|script|scenarios|setupValues|steps\[\d+\]\.values|data\
 /** Names that are only shown. Imported ones often contain the variables of another tool. */
 const LABEL = /^(?:name|description|steps\[\d+\]\.name|flow.*|thresholds.*)$/
 
-/** Warns of braces that are taken as text. */
+/** Warns of braces that are taken as text, and of secrets that would get their value from the shell. */
 export function variableWarnings(spec: TaskSpec): Problem[] {
   // In a task with steps, `request` repeats the first one. The default name repeats the URL.
   const fields = {
@@ -30,16 +33,46 @@ export function variableWarnings(spec: TaskSpec): Problem[] {
   return [...expressionWarnings(spec, knownNames(spec)), ...warningsIn(fields, '')]
 }
 
-function warningsIn(value: unknown, path: string): Problem[] {
+/** @param isSecret whether the field holds a secret. */
+function warningsIn(value: unknown, path: string, isSecret = false): Problem[] {
   if (CONTENT.test(path)) return []
   if (typeof value === 'string' && /(?:bodyBase64|\]\.base64)$/.test(path))
     return notReplaced(variableInFile(value), path)
-  if (typeof value === 'string') return hasVariables(value) && !isReplaced(value, path) ? notReplaced(value, path) : []
-  if (Array.isArray(value)) return value.flatMap((item, i) => warningsIn(item, `${path}[${i}]`))
+  if (typeof value === 'string') {
+    if (!hasVariables(value)) return []
+    return isReplaced(value, path) ? systemSecrets(value, path, isSecret) : notReplaced(value, path)
+  }
+  if (Array.isArray(value)) return value.flatMap((item, i) => warningsIn(item, `${path}[${i}]`, isSecret))
   return Object.entries(value ?? {}).flatMap(([name, inner]) => [
     ...notReplaced(name, path),
-    ...warningsIn(inner, joinPath(path, name)),
+    ...warningsIn(inner, joinPath(path, name), isSecretPlace(value, path, name)),
   ])
+}
+
+function isSecretPlace(holder: unknown, path: string, name: string): boolean {
+  const [, group] = /(?:^|\.)(auth|transport|monitor|multipart|headers|form)(?:s?\[\d+\])?$/.exec(path) ?? []
+  if (group === 'auth' || group === 'transport' || group === 'monitor') return secretKindOf(group, name) !== undefined
+  return group !== undefined && isSecretHeader(group === 'multipart' ? (holder as { name: string }).name : name)
+}
+
+/** The name of the field whose value begins here, in a query, a form, JSON or XML. */
+const FIELD_BEFORE = /([\w.[\]-]+)\\?["']?\s*[=:>]\s*\\?["']?$/
+
+function systemSecrets(text: string, path: string, isSecret: boolean): Problem[] {
+  const names = [...text.matchAll(EXPRESSIONS)].flatMap(({ 0: expression, index }) => {
+    const field = (): string => FIELD_BEFORE.exec(text.slice(Math.max(0, index - 100), index))?.[1] ?? ''
+    const used: string[] = expression.match(/(?<=(?<![\w.-])env\.)\w+/g) ?? []
+    return used.filter(
+      (name) => isSystemVariable(name) && (isSecret || isPasswordName(name) || isSecretHeader(field())),
+    )
+  })
+  return [...new Set(names)].map((name) =>
+    problem(
+      path,
+      msg('warning.systemVariable', { name }),
+      msg('warning.renameVariable', { name: secretVariableName(name) }),
+    ),
+  )
 }
 
 /** The first variable near the start of a file that is sent as bytes; empty if there is none. Other braces may be chance. */
