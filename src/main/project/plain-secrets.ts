@@ -1,7 +1,8 @@
 import { fieldsOf, mapParts, mapStrings } from '../../shared/environments/task-urls.ts'
+import { isSecretField } from '../../shared/task/secret-names.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { only } from './task-parts.ts'
-import { isSecretField, REQUEST_TEXTS } from './task-secrets.ts'
+import { REQUEST_TEXTS } from './task-secrets.ts'
 
 /** Groups: name, start of the value. */
 const PAIRS = [

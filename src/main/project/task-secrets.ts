@@ -1,6 +1,6 @@
 import { defined, isRecord, ofEach } from '../../shared/records.ts'
 import { holdsSecret, secretFieldsIn, secretKindOf, type SecretGroup } from '../../shared/task/secrets/secret-fields.ts'
-import { isPasswordName, isSecretHeader, isSecretName } from '../../shared/task/secret-names.ts'
+import { isSecretField, isSecretHeader, isSecretName } from '../../shared/task/secret-names.ts'
 import { secretVariableName } from '../../shared/task/secrets/system-variables.ts'
 import { withNames } from '../../shared/task/monitors/monitor-names.ts'
 import { hostPart } from '../../shared/task/request/url-host.ts'
@@ -179,15 +179,9 @@ function mapSecrets(part: Fields, replace: Replace): Fields {
 const PARAMETER = /((?:^|[?&])([\w.[\]-]{1,100})=)([\w.~-]+)(?=$|[&#])/g
 const JSON_FIELD = /("([^"\\]{1,100})"\s*:\s*")([^"\\]+)(?=")/g
 const XML_FIELD = /(<(?:\w{1,30}:)?([\w.-]{1,100})(?:\s[^<>]{0,300})?>)([^<>&"'\s]+)(?=<\/)/g
-/** Shorter values are settings, such as `max_tokens=100`, unless their name says password. */
-const MIN_TOKEN = 8
 
 /** The fields of a request that can hold named values. */
 export const REQUEST_TEXTS: readonly string[] = ['url', 'form', 'body', 'send', 'message']
-
-export function isSecretField(name: string, value: string): boolean {
-  return isPasswordName(name) || (isSecretName(name) && value.length >= MIN_TOKEN)
-}
 
 function mapRequest(request: Fields, replace: Replace): Fields {
   const field: Replace = (value, name) => (isSecretField(name, String(value)) ? replace(value, name) : value)

@@ -9,6 +9,11 @@ const ONLY_IN_VARIABLES = /passw|auth(?!or(?!i[sz]))/i
 const ONLY_IN_HEADERS =
   /^(?:(?:proxy-)?authorization|(?:set-)?cookie|www-authenticate|authentication-info)$|^x-auth|session|(?<!idempotency|websocket|surrogate|cache)-key$/i
 
+const MIN_TOKEN = 8
+/** Unlike `token_type`, these name the secret itself. */
+const SECRET_ITSELF = /(?:token|secret|key|jwt)\]?$/i
+const SETTING = /^(?:.{0,3}|\d{1,5}|true|false|null|none|auto)$/i
+
 export function isPasswordName(name: string): boolean {
   return PASSWORD.test(name)
 }
@@ -16,6 +21,12 @@ export function isPasswordName(name: string): boolean {
 /** Whether a name means a secret wherever it stands. */
 export function isSecretName(name: string): boolean {
   return PASSWORD.test(name) || OTHER_SECRET.test(name)
+}
+
+/** Whether a value must stay out of files and logs. Short values can be settings: `max_tokens=100`, `use_token=true`. */
+export function isSecretField(name: string, value: string): boolean {
+  if (isPasswordName(name)) return true
+  return isSecretName(name) && (value.length >= MIN_TOKEN || (SECRET_ITSELF.test(name) && !SETTING.test(value)))
 }
 
 /** For variables, query parameters and the fields of a request body. */

@@ -1,6 +1,6 @@
 import { isProblem, LOG_PART_SIZE, sizeOf, type RunLogLine, type WithLog } from '../../../shared/results/run-log.ts'
-import { maskResponseBody } from '../../../shared/task/masking.ts'
 import type { Scrub } from '../request/scrubber.ts'
+import { maskLog } from './mask-log.ts'
 
 const MAX_CHARACTERS = 2000
 
@@ -20,10 +20,7 @@ export class LogBuffer {
     const part = isProblem(level) ? 'problems' : 'others'
     if (this.#used[part] >= LOG_PART_SIZE) return void this.#dropped++
     const isCut = text.length > MAX_CHARACTERS
-    const line = {
-      level,
-      text: maskResponseBody(this.#scrub(text.slice(0, MAX_CHARACTERS), isCut)) + (isCut ? '…' : ''),
-    }
+    const line = { level, text: maskLog(this.#scrub(text.slice(0, MAX_CHARACTERS), isCut)) + (isCut ? '…' : '') }
     this.#used[part] += sizeOf(line)
     this.#lines.push(line)
   }

@@ -1,6 +1,7 @@
 import type { ScriptHost } from '../../script/host.ts'
 import type { Scrub } from '../request/scrubber.ts'
 import { LogBuffer } from '../measure/log-buffer.ts'
+import { maskLog } from '../measure/mask-log.ts'
 
 const MAX_LINES = 100
 const MAX_CHARACTERS = 1000
@@ -14,8 +15,8 @@ export function limitedLog(scrub: Scrub, write: (text: string) => void): ScriptH
   return (level, message) => {
     if (level === 'debug' || lines > MAX_LINES) return
     const text = level === 'info' ? message : `${level}: ${message}`
-    if (++lines <= MAX_LINES)
-      write(text.length <= MAX_CHARACTERS ? scrub(text) : `${scrub(text.slice(0, MAX_CHARACTERS), true)}…`)
+    const isCut = text.length > MAX_CHARACTERS
+    if (++lines <= MAX_LINES) write(maskLog(scrub(text.slice(0, MAX_CHARACTERS), isCut)) + (isCut ? '…' : ''))
     else write(`Only the first ${MAX_LINES} lines are shown.`)
   }
 }
