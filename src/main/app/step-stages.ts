@@ -2,16 +2,28 @@ import { randomInt } from 'node:crypto'
 import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/task.ts'
 import { english, textOf, type Text } from '../../shared/messages/message.ts'
-import type { TryStep } from '../../shared/contract/contract.ts'
+import type { TryResult, TryStep } from '../../shared/contract/contract.ts'
 import { parseExtraction } from '../../shared/task/expressions/extraction.ts'
 import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import { hasSteps, setupValues } from '../../shared/task/workload/steps.ts'
 import type { StepSpec, TaskSpec } from '../../shared/task/task.ts'
-import type { TryListener } from '../../shared/contract/try-event.ts'
+import type { Scrub } from '../engine/request/scrubber.ts'
 import type { NodeLog } from './request-log.ts'
 import { typeNamesUsed } from '../../shared/task/workload/template-problems.ts'
 
 type StepTask = TaskSpec & { steps: StepSpec[] }
+
+/** A setup or teardown that was executed. */
+export interface ExecutedStage {
+  stage: 'setup' | 'teardown'
+  scenario: string | undefined
+  /** Contains secrets. */
+  result: TryResult
+  /** Masks the secrets that are not written in the task. */
+  scrub: Scrub
+}
+
+type StageListener = (executed: ExecutedStage) => void
 
 interface Part {
   spec: StepTask
@@ -35,7 +47,7 @@ interface StartedRun {
 export class StepStages {
   readonly #allowedHosts: () => Promise<readonly string[]>
   readonly #warn: (text: Text) => void
-  readonly #listener: TryListener | undefined
+  readonly #listener: StageListener | undefined
   readonly #requestLog: NodeLog | undefined
   /** Runs that were started here. Those that have ended are kept until the next one starts. */
   readonly #runs = new Map<string, StartedRun>()
@@ -44,7 +56,7 @@ export class StepStages {
   constructor(
     allowedHosts: () => Promise<readonly string[]>,
     warn: (text: Text) => void,
-    listener?: TryListener,
+    listener?: StageListener,
     requestLog?: NodeLog,
   ) {
     this.#requestLog = requestLog
@@ -78,7 +90,7 @@ export class StepStages {
     return ready
   }
 
-  /** To be called when the run has ended. Resolves with the errors of its teardown, which are also printed. */
+  /** To be called when the run has ended. Resolves with the errors of its teardown, which are also reported at once. */
   async tearDown(runId: string): Promise<Text[]> {
     const run = this.#runs.get(runId)
     return run === undefined ? [] : (run.teardown ??= this.#tearDown(run.parts))
@@ -103,7 +115,9 @@ export class StepStages {
       try {
         await this.#execute(part, 'teardown')
       } catch (error) {
-        process.stderr.write(`warning: ${english(reasonOf(error))}\n`)
+        // If the run has never begun, there is no result to hold this, and the command line shows no notices yet.
+        if (this.#listener === undefined) process.stderr.write(`warning: ${english(reasonOf(error))}\n`)
+        else this.#warn(reasonOf(error))
         errors.push(reasonOf(error))
       }
     }
@@ -118,14 +132,9 @@ export class StepStages {
     const log = this.#requestLog?.target({ run: runId, scenario: scenario ?? null, stage })
     const types = Object.fromEntries(typeNamesUsed(spec).map((name) => [name, null]))
     const known = { setupValues: stage === 'setup' ? types : setupValues(spec.steps) }
-    const { steps: results = [] } = await executeOnce(
-      { ...task, steps, ...known },
-      await this.#allowedHosts(),
-      seed,
-      log,
-    )
-    this.#listener?.({ type: 'stage', stage, scenario })
-    for (const step of results) this.#listener?.({ type: 'request', step })
+    const { scrub, ...result } = await executeOnce({ ...task, steps, ...known }, await this.#allowedHosts(), seed, log)
+    this.#listener?.({ stage, scenario, result, scrub })
+    const { steps: results = [] } = result
     const failed = results.find(
       ({ name, ok }) => !ok && steps.find((step) => step.name === name)?.onFailure !== 'continue',
     )

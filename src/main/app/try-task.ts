@@ -1,22 +1,30 @@
-import type { TryListener } from '../../shared/contract/try-event.ts'
-import type { Text } from '../../shared/messages/message.ts'
+import type { TryListener, TryResult } from '../../shared/contract/try-event.ts'
+import { textOf, type Text } from '../../shared/messages/message.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
-import { hasScript, iterationSpec } from '../../shared/task/workload/steps.ts'
+import { hasScript } from '../../shared/task/workload/steps.ts'
 import {
   scrubberOf,
   scrubberOfScript,
   scrubberOfValues,
   secretStepValues,
+  stepWithoutSecrets,
   type Scrub,
 } from '../engine/request/scrubber.ts'
 import { tryOnce } from '../engine/try/try-once.ts'
 import { inScriptProcess, type ScriptProcessOptions } from '../task-files/scripts/script-process.ts'
 import { ScriptStages } from './script-stages.ts'
+import { FAILED_REQUESTS } from '../../shared/task/thresholds/k6-metrics.ts'
+import type { StageResults } from '../engine/script/call-script.ts'
 import { StepStages } from './step-stages.ts'
 import { scrubbedEvent } from '../engine/try/scrubbed-event.ts'
 import { msg as flowMsg } from '../../shared/messages/en/flow.ts'
+
+/** What the events do not say about a setup, an iteration or a teardown. */
+export interface TriedStage extends Pick<TryResult, 'lane' | 'ok' | 'visits' | 'stoppedAfter'> {
+  stage: 'setup' | 'iteration' | 'teardown'
+}
 
 export interface TryOptions {
   /** Entry of the process that executes scripts. */
@@ -25,6 +33,8 @@ export interface TryOptions {
   /** Do not mask the tokens that steps extract. The secrets of the task itself are always masked. */
   showsTokens: boolean
   listener: TryListener
+  /** Without a script: gets the result of the setup, of each iteration and of the teardown. */
+  onResult?: (result: TriedStage) => void
   warn: (text: Text) => void
   onLog?: ScriptProcessOptions['onLog']
   /** Time limit for an iteration of a script. */
@@ -42,7 +52,11 @@ const ITERATION_LIMIT_MS = 600_000
 export async function tryTask(task: TaskSpec, options: TryOptions): Promise<boolean> {
   const listener = withoutSecrets(task, options)
   const allowedHosts = async (): Promise<readonly string[]> => options.allowedHosts
-  const steps = new StepStages(allowedHosts, options.warn, listener)
+  const steps = new StepStages(allowedHosts, options.warn, ({ stage, scenario, result, scrub }) => {
+    listener({ type: 'stage', stage, scenario })
+    for (const step of result.steps ?? []) listener({ type: 'request', step: stepWithoutSecrets(step, scrub) })
+    options.onResult?.({ stage, lane: result.lane, ok: result.ok })
+  })
   const scripts = new ScriptStages({ entry: options.entry, allowedHosts, listener, onLog: options.onLog })
   const ready = await scripts.setUp(await steps.setUp(task, RUN_ID), RUN_ID)
   const passed: boolean[] = []
@@ -63,33 +77,37 @@ function workloadsOf(spec: TaskSpec): { name?: string; spec: TaskSpec }[] {
 
 async function tryIteration(spec: TaskSpec, options: TryOptions): Promise<boolean> {
   const { entry, allowedHosts, listener, onLog, limitMs = ITERATION_LIMIT_MS } = options
-  if (!hasScript(spec)) return tryRequests(spec, allowedHosts, listener)
-  let hasPassed = true
-  const watch: TryListener = (event) => {
-    if (event.type === 'check') hasPassed &&= event.ok
-    if (event.type === 'request') hasPassed &&= event.step.ok
-    listener(event)
-  }
+  if (!hasScript(spec)) return tryRequests(spec, options)
   const { end } = await inScriptProcess(
     entry,
     { type: 'call', spec, name: null, allowedHosts, isWatched: true },
     'called',
-    { limitMs, onLog, listener: watch },
+    { limitMs, onLog, listener },
   )
   const message = end?.abort ?? end?.error ?? end?.results.failure
   if (message !== undefined) listener({ type: 'error', message })
-  return hasPassed && message === undefined
+  return message === undefined && (end === null || !hasFailures(end.results))
 }
 
-async function tryRequests(spec: TaskSpec, allowedHosts: readonly string[], listener: TryListener): Promise<boolean> {
-  const result = await tryOnce(iterationSpec(spec), allowedHosts)
+/** Whether the engine has counted a failed check or request, each of which fails the iteration of a script. */
+function hasFailures({ checks, metrics }: StageResults): boolean {
+  return (
+    checks.some(({ failed }) => failed > 0) ||
+    metrics.some((metric) => metric.name === FAILED_REQUESTS && metric.type === 'rate' && metric.passed > 0)
+  )
+}
+
+async function tryRequests(spec: TaskSpec, { allowedHosts, listener, onResult }: TryOptions): Promise<boolean> {
+  const result = await tryOnce(spec, allowedHosts)
   const { method, url } = result.sent ?? spec.request
   const steps = result.steps ?? [{ ...result, name: '', method, url: maskUrl(url), extracted: {} }]
   for (const step of steps) listener({ type: 'request', step })
   if (result.stoppedAfter !== undefined)
     listener({ type: 'note', message: flowMsg('flow.tryStopped', { count: result.stoppedAfter }) })
-  const mayFail = (name: string): boolean => spec.steps?.find((step) => step.name === name)?.onFailure === 'continue'
-  return steps.every(({ ok, name }) => ok || mayFail(name))
+  if (result.error !== null && result.error.message !== steps.at(-1)?.error?.message)
+    listener({ type: 'error', message: textOf(result.error, 'message') })
+  onResult?.({ ...result, stage: 'iteration' })
+  return result.ok
 }
 
 /** Returns a listener that masks the secrets of the task, and the tokens that its steps have extracted so far. */

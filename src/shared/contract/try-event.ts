@@ -27,6 +27,7 @@ export interface TryResult {
   /** The servers and warnings that a run would have. */
   preparation?: Preparation
   lane: { lane: string; reason: string } & Translatable
+  /** With steps: the setup, the iteration and the teardown have passed, by the rules of a run. */
   ok: boolean
   status: number | null
   /** Unparsed response head. */

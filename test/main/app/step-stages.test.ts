@@ -9,7 +9,7 @@ import { createApp, type App } from '../../../src/main/app/app.ts'
 import { RunStages } from '../../../src/main/app/run-stages.ts'
 import { ScriptStages } from '../../../src/main/app/script-stages.ts'
 import { StepStages } from '../../../src/main/app/step-stages.ts'
-import { tryOnce } from '../../../src/main/engine/try/try-once.ts'
+import { tryForScreen } from '../../../src/main/app/try-for-screen.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { MemoryTaskStore } from '../../cluster/memory-task-store.ts'
 import { entries } from '../../support/entries.ts'
@@ -106,7 +106,10 @@ test('a warning names the cookies of the setup, and how to send them; trying the
   expect(plain.notices).toEqual([
     expect.stringMatching(/: sid\. .*"session: cookie sid".*"Cookie: sid={{step.session}}"/),
   ])
-  expect(await tryOnce(requireTaskSpec(taskWith({}, {})))).toMatchObject({ ok: false, status: 401 })
+  expect(await tryForScreen(requireTaskSpec(taskWith({}, {})), entries.process, [])).toMatchObject({
+    ok: false,
+    status: 401,
+  })
 
   const shared = await run(taskWith({ extract: { session: 'cookie sid' } }, { Cookie: 'sid={{step.session}}' }))
   expect([shared.summary.statusCodes, shared.notices]).toEqual([{ 200: 2 }, []])

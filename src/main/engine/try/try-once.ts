@@ -3,7 +3,7 @@ import { texts } from '../../../shared/messages/message.ts'
 import type { TryResult } from '../../../shared/contract/contract.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { checksOf } from '../../../shared/task/expressions/check.ts'
-import { hasSteps } from '../../../shared/task/workload/steps.ts'
+import { hasSteps, iterationSpec } from '../../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { openData } from '../../data/open-data.ts'
 import { Checks } from '../measure/checks.ts'
@@ -13,7 +13,7 @@ import { compileRequest } from '../request/compile-request.ts'
 import { mayLoadFor, mayReachFor } from '../request/destination.ts'
 import { withDrawn, requestValues } from '../request/drawn-values.ts'
 import { withDescriptor } from '../request/reflection.ts'
-import { withoutSecrets, scrubberOf, secretsOfRows } from '../request/scrubber.ts'
+import { withoutSecrets, scrubberFor, scrubberOf, secretsOfRows, type Scrub } from '../request/scrubber.ts'
 import { cursorsOf, type ValueSources } from '../request/variables.ts'
 import { withRedirects } from '../iteration/create-iteration-lane.ts'
 import { decideLane } from '../transport/choose-lane.ts'
@@ -52,19 +52,21 @@ interface Report {
  * Sends the request of a task once, or each of its steps once without think times, over the lanes that a run would use,
  * and returns all details. Nothing is recorded. A failed request is a normal result. Throws AppError only if the task
  * cannot be sent at all: `bad-input`, or `cannot-start` without an access token.
+ * The setup and the teardown are left to the caller, see `app/try-task.ts`.
  * @param allowedHosts public hosts that redirects may lead to, in addition to those in the task.
  */
 export async function tryOnce(spec: TaskSpec, allowedHosts: readonly string[] = []): Promise<TryResult> {
   const token = await tokenFor(spec)
   const data = cursorsOf(await openData(spec), 0)
   return withoutSecrets(
-    await attempt(spec, { token, data }, allowedHosts),
+    await attempt(iterationSpec(spec), { token, data }, allowedHosts),
     scrubberOf(spec, undefined, [token, ...secretsOfRows(spec, data, FIRST)]),
   )
 }
 
 /**
- * Like {@link tryOnce}, for Stampede's own use: secrets are not removed from the result.
+ * Like {@link tryOnce}, for Stampede's own use: secrets are not removed from the result. Its `scrub` masks those that
+ * the caller cannot find in the task: the access token, and the secret columns of the rows that were used.
  * @param seed calls with the same seed get the same values in `draw`. Other random values are new each time.
  */
 export async function executeOnce(
@@ -72,13 +74,14 @@ export async function executeOnce(
   allowedHosts: readonly string[],
   seed: number = randomInt(2 ** 32),
   logTo?: LogTarget,
-): Promise<TryResult> {
+): Promise<TryResult & { scrub: Scrub }> {
   const { vars = {}, env = {} } = spec
   const token = await tokenFor(spec, logTo)
   const { data } = withDrawn(spec, { vars, env, seed, data: cursorsOf(await openData(spec), 0) })
   const tokens = [token]
   const log = logTo && (await import('../threads/thread-log.ts')).openThreadLog(logTo, spec, data, () => tokens)
-  return attempt(spec, { token, data }, allowedHosts, log?.steps).finally(() => log?.close())
+  const result = await attempt(spec, { token, data }, allowedHosts, log?.steps).finally(() => log?.close())
+  return { ...result, scrub: scrubberFor(() => [token, ...secretsOfRows(spec, data, FIRST)]) }
 }
 
 async function tokenFor(spec: TaskSpec, logTo?: LogTarget): Promise<string> {

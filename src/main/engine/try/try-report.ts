@@ -1,7 +1,7 @@
 import { texts, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { msg as expressionMsg } from '../../../shared/messages/en/expressions.ts'
-import type { TryResult } from '../../../shared/contract/contract.ts'
+import type { TryResult, TryStep } from '../../../shared/contract/contract.ts'
 import { examinesBody, formatCheck } from '../../../shared/task/expressions/check.ts'
 import type { Check } from '../../../shared/task/expressions/check.ts'
 import type { JsonPath } from '../../../shared/task/expressions/json-path.ts'
@@ -18,6 +18,26 @@ import { withBodyLimit } from '../measure/unread-body.ts'
 export const SHOWN_BODY_BYTES = 65_536
 /** Limit of the text shown for a check, characters. */
 const SHOWN_ACTUAL = 120
+
+/** The fields of a result that has no single response to describe. */
+export const NO_RESPONSE: Omit<TryResult, 'lane' | 'ok'> = {
+  status: null,
+  head: '',
+  body: '',
+  bodyBytes: 0,
+  truncated: false,
+  timings: { dnsMs: null, connectMs: null, tlsMs: null, firstByteMs: null, totalMs: 0 },
+  checks: [],
+  error: null,
+}
+
+/** The fields of a result that describe the last of its steps. */
+export function lastResponse(steps: readonly TryStep[]): typeof NO_RESPONSE {
+  const last = steps.at(-1)
+  if (last === undefined) return NO_RESPONSE
+  const { status, head, body, bodyBytes, truncated, timings, checks, error, sent } = last
+  return { status, head, body, bodyBytes, truncated, timings, checks, error, ...(sent && { sent }) }
+}
 
 /** Sums the durations of a connection phase, such as TLS, over several connections. Ignores NaN. */
 export function added(sum: number | null, ms: number): number | null {

@@ -1,7 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { texts } from '../../../shared/messages/message.ts'
 import type { TryResult, TryStep } from '../../../shared/contract/contract.ts'
-import { AppError } from '../../../shared/errors.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { checksOf, type Check } from '../../../shared/task/expressions/check.ts'
 import { MAX_STEPS, stepTasks } from '../../../shared/task/workload/steps.ts'
@@ -16,7 +15,7 @@ import { ContentDecoder } from '../measure/content-decoder.ts'
 import type { ValueSources } from '../request/variables.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { describeSent, urlOf, watchRequests } from './sent-request.ts'
-import { SHOWN_BODY_BYTES, added, judge, bodyOf } from './try-report.ts'
+import { SHOWN_BODY_BYTES, added, judge, bodyOf, lastResponse } from './try-report.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { blocksIn, stepsIn } from '../../../shared/task/workload/flow.ts'
 import { tracedFlow, traceOf, type FlowTrace } from './flow-trace.ts'
@@ -28,7 +27,7 @@ type Phases = Pick<TryResult['timings'], 'dnsMs' | 'connectMs' | 'tlsMs'>
 
 /** The result of one step. */
 interface Seen {
-  /** The checks of the step, with the values that they had. */
+  /** The checks of the step, with the values that they had. Empty if the response was not checked. */
   filled: (Check | null)[]
   step: number
   place: string | undefined
@@ -45,17 +44,15 @@ interface Seen {
 
 /**
  * Executes one iteration without think times. If a run would execute only one of the steps (weighted order), all are
- * executed. A flow is followed as in the first iteration of a run, up to `MAX_STEPS` requests. Throws AppError `bad-input`.
+ * executed. A flow is followed as in the first iteration of a run, up to `MAX_STEPS` requests. The result is `ok` unless
+ * a run would count the iteration as failed. Throws AppError `bad-input`.
  */
 export async function trySteps(
-  given: TaskSpec & { steps: StepSpec[] },
+  spec: TaskSpec & { steps: StepSpec[] },
   data: ValueSources['data'],
   token: string,
   guards: Pick<IterationOptions, 'mayReach' | 'mayLoadFrom' | 'watch'>,
 ): Promise<TryResult> {
-  // The login is new, so a refused request is a failure.
-  const { relogin: _, ...task } = given
-  const spec = { ...task, steps: withSetup(given.steps) }
   const lanes = await decideStepLanes(spec)
   const traced = { ...spec, ...(spec.flow && { flow: tracedFlow(spec.flow) }) }
   const prepared = prepareSteps(traced, { seed: randomInt(2 ** 32), data, token: () => token })
@@ -63,16 +60,13 @@ export async function trySteps(
   const seen: Seen[] = []
   const trace = compiled.program && traceOf(compiled.program, () => seen.length >= MAX_STEPS)
   const path: Pick<TryResult, 'visits' | 'stoppedAfter'> = trace ? { visits: trace.visits } : {}
-  const lastOfSetup = given.steps.filter(({ once }) => once === 'setup').length - 1
   const next = (iteration: Iteration): number => {
-    // As in a run, the cookies of the setup are not passed on.
-    if (iteration.step === lastOfSetup) iteration.jar?.clear()
     const step = compiled.next(iteration)
     if (step < 0 || seen.length < MAX_STEPS) return step
     path.stoppedAfter = seen.length
     return -1
   }
-  const { promise: over, resolve } = Promise.withResolvers<void>()
+  const { promise: over, resolve } = Promise.withResolvers<boolean>()
   const options = {
     maxConnections: 1,
     maxInFlight: 1,
@@ -100,41 +94,20 @@ export async function trySteps(
     clearInterval(timer)
     lane.close()
   }
-  addLoopFailure(seen, prepared.iterations[0]?.loopFailure ?? null)
   const steps = seen.map((one) => {
     const sent = one.sent && describeSent(one.sent, lanes.steps[one.step]!)
     return { ...stepResultOf(spec, one), ...(sent === undefined ? {} : { sent }) }
   })
-  return { lane: lanes.choice, ...lastResponse(steps), ok: steps.every(({ ok }) => ok), steps, ...path }
+  const result = { lane: lanes.choice, ...lastResponse(steps), ok: await over, steps, ...path }
+  return withLoopFailure(result, prepared.iterations[0]?.loopFailure ?? null)
 }
 
-function lastResponse(steps: readonly TryStep[]): Omit<TryResult, 'lane'> {
-  const {
-    place: _place,
-    name: _name,
-    method: _method,
-    url: _url,
-    extracted: _extracted,
-    cookieNames: _cookies,
-    ...last
-  } = steps.at(-1)!
-  return last
-}
-
-/** Shows the failure of a loop at the last step. Throws AppError `bad-input` if no step was executed. */
-function addLoopFailure(seen: readonly Seen[], message: Iteration['loopFailure']): void {
-  if (message === null) return
-  const last = seen.at(-1)
-  if (last === undefined) throw new AppError('bad-input', message)
-  last.failure ??= { kind: 'check', status: 0, message, hasNoResponse: false }
-}
-
-/** The steps of the setup come first, and those of the teardown are left out. */
-function withSetup(steps: readonly StepSpec[]): StepSpec[] {
-  return [
-    ...steps.flatMap((step) => (step.once === 'setup' ? [{ ...step, once: 'user' as const }] : [])),
-    ...steps.filter(({ once }) => once !== 'setup' && once !== 'teardown'),
-  ]
+/** Makes the failure of a loop the error of the result, and of the last step unless that has its own. */
+function withLoopFailure(result: TryResult & { steps: TryStep[] }, message: Iteration['loopFailure']): TryResult {
+  if (message === null) return result
+  const error = { kind: 'check', ...texts({ message }) }
+  const last = result.steps.slice(-1).map((step) => ({ ...step, ok: false, error: step.error ?? error }))
+  return { ...result, error, steps: [...result.steps.slice(0, -1), ...last] }
 }
 
 /** Removes the pauses, except in loops that wait for a condition: they would reach their limit at once. */
@@ -151,9 +124,9 @@ function atOnce(compiled: CompiledSteps, spec: TaskSpec & { steps: StepSpec[] })
 
 /** Stores all results. Head and body are copied, because they are valid only during the call. */
 function watch(
-  { compiled, requests }: PreparedSteps,
+  { specs, compiled, requests }: PreparedSteps,
   seen: Seen[],
-  over: () => void,
+  over: (hasPassed: boolean) => void,
   trace?: FlowTrace,
 ): IterationSink {
   /** The requests of each iteration, by its slot. */
@@ -167,14 +140,16 @@ function watch(
     const { step, failure, stepSentAt, stepHeadAt, stepDueAt } = iteration
     const firstByteMs = exchange === null ? null : stepHeadAt - stepSentAt
     const timings = { ...phases, firstByteMs, totalMs: now - stepDueAt }
+    const isRefused = isRefusal(compiled, iteration, exchange)
     seen.push({
-      filled,
+      filled: isRefused ? [] : filled,
       step,
-      place: trace?.place,
+      // A new login interrupts the flow, and is not part of it.
+      place: specs[step]!.once === undefined ? trace?.place : undefined,
       exchange,
       failure,
       ...targetOf(compiled, iteration),
-      extracted: extractedBy(compiled, iteration),
+      extracted: isRefused ? {} : extractedBy(compiled, iteration),
       cookieNames: iteration.jar?.names ?? [],
       timings,
       sent: sent.has(iteration.slot) ? withSentTrace(sent.get(iteration.slot)!, iteration.details) : undefined,
@@ -193,7 +168,7 @@ function watch(
     },
     responded: (iteration, exchange, now) => {
       const shown = { ...exchange, head: copyOf(exchange.head), body: copyOf(exchange.body) }
-      if (!compiled.steps[iteration.step]!.readsBody) decoder.decode(shown)
+      if (!compiled.steps[iteration.step]!.readsBody || isRefusal(compiled, iteration, exchange)) decoder.decode(shown)
       see(iteration, shown, now)
     },
     stepEnded: (iteration, now) => {
@@ -205,12 +180,17 @@ function watch(
       page.failure = failure
       page.timings.totalMs = now - stepDueAt
     },
-    ended: over,
-    cancelled: over,
-    dropped: over,
+    ended: ({ failed }) => over(!failed),
+    cancelled: () => over(false),
+    dropped: () => over(false),
     idle: () => {},
     connected: (dnsMs, connectMs, tlsMs) => void (phases = withConnection(phases, dnsMs, connectMs, tlsMs)),
   }
+}
+
+/** Whether a response says that the login has expired. It is neither decoded nor checked then. */
+function isRefusal({ relogin }: CompiledSteps, iteration: Iteration, exchange: Exchange | null): boolean {
+  return exchange !== null && relogin?.isRefusal(iteration, exchange.status) === true
 }
 
 function withConnection(phases: Phases, dnsMs: number, connectMs: number, tlsMs: number): Phases {

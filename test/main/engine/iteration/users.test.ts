@@ -1,8 +1,6 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 
 /** A shop whose pages need the cookie and the token of a login. Some logins can be refused. */
@@ -110,13 +108,4 @@ describe('cookies', () => {
     await runFlow({ load: { connections: 1, requests: 10 }, cookies, steps: [{ request }, { request }] })
     expect(sent.filter((cookie) => cookie === '')).toHaveLength(visitors)
   })
-})
-
-it('"Try once" executes the setup and the login before the other steps', async () => {
-  const { login, page, url } = await shop()
-  const prepare = { name: 'prepare', once: 'setup', request: { url: `${url}/login` }, extract: { id: '$.token' } }
-  const clean = { name: 'clean', once: 'teardown', request: { url: `${url}/clean/{{step.id}}` } }
-  const steps = [page('list'), login, prepare, clean]
-  const { ok, steps: tried } = await tryOnce(requireTaskSpec({ load, steps }))
-  expect([ok, tried!.map(({ name }) => name)]).toEqual([true, ['prepare', 'login', 'list']])
 })

@@ -1,0 +1,91 @@
+import type { TryResult, TryStep } from '../../shared/contract/contract.ts'
+import type { TryEvent } from '../../shared/contract/try-event.ts'
+import { AppError, explanationOf, reasonOf } from '../../shared/errors.ts'
+import type { Text } from '../../shared/messages/message.ts'
+import type { ScriptSpec } from '../../shared/task/script.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
+import { hasScript, hasSteps } from '../../shared/task/workload/steps.ts'
+import { LogBuffer } from '../engine/measure/log-buffer.ts'
+import { scrubberOfScript } from '../engine/request/scrubber.ts'
+import { lastResponse, NO_RESPONSE } from '../engine/try/try-report.ts'
+import { tryTask, type TriedStage } from './try-task.ts'
+
+/** Each request can bring 128 KiB of bodies. */
+const MAX_EVENTS = 300
+/** A screen waits for the result, and an endless loop must not block it for long. */
+const ITERATION_LIMIT_MS = 120_000
+
+/**
+ * *Try once*: executes a task without scenarios as `stampede try` does, and collects what happens in one result.
+ * @param entry of the process that executes scripts.
+ */
+export async function tryForScreen(spec: TaskSpec, entry: URL, allowedHosts: readonly string[]): Promise<TryResult> {
+  return hasScript(spec) ? tryScript(spec, entry, allowedHosts) : tryRequests(spec, entry, allowedHosts)
+}
+
+/** Screens show failures at their steps, so this throws AppError for a failure that belongs to no step. */
+async function tryRequests(spec: TaskSpec, entry: URL, allowedHosts: readonly string[]): Promise<TryResult> {
+  const steps: TryStep[] = []
+  const stages: TriedStage[] = []
+  let problem: Text = ''
+  const ok = await tryTask(spec, {
+    entry,
+    allowedHosts,
+    showsTokens: true,
+    listener: (event) => {
+      if (event.type === 'request') steps.push(event.step)
+      if (event.type === 'error') problem = event.message
+    },
+    onResult: (stage) => stages.push(stage),
+    warn: (text) => (problem = text),
+  }).catch((error: unknown) => {
+    if (stages.some((tried) => tried.stage === 'setup' && !tried.ok)) return false
+    throw error
+  })
+  if (!ok && steps.every((step) => step.ok)) throw new AppError('bad-input', problem)
+  const { lane, visits, stoppedAfter } = stages.find(({ stage }) => stage === 'iteration') ?? stages[0]!
+  return {
+    lane,
+    ok,
+    ...lastResponse(steps),
+    ...(hasSteps(spec) && { steps }),
+    ...(visits && { visits }),
+    ...(stoppedAfter !== undefined && { stoppedAfter }),
+  }
+}
+
+/** If the script fails, the result has the error and everything that happened before it. */
+export async function tryScript(
+  spec: TaskSpec & { script: ScriptSpec },
+  entry: URL,
+  allowedHosts: readonly string[],
+): Promise<TryResult> {
+  const log = new LogBuffer(scrubberOfScript(spec.script))
+  const events: TryEvent[] = []
+  let droppedEvents = 0
+  const listener = (event: TryEvent): void => {
+    if (events.length < MAX_EVENTS || event.type === 'error') events.push(event)
+    else droppedEvents++
+  }
+  const startedAt = performance.now()
+  const ok = await tryTask(spec, {
+    entry,
+    allowedHosts,
+    showsTokens: false,
+    limitMs: ITERATION_LIMIT_MS,
+    listener,
+    warn: (message) => listener({ type: 'error', message }),
+    onLog: (level, text) => log.add(level, text),
+  }).catch((error: unknown) => {
+    if (!(error instanceof AppError)) throw error
+    for (const message of [reasonOf(error), ...error.problems.map(explanationOf)]) listener({ type: 'error', message })
+    return false
+  })
+  return {
+    ...NO_RESPONSE,
+    ok,
+    script: { events, droppedEvents, ...log.drain() },
+    timings: { ...NO_RESPONSE.timings, totalMs: performance.now() - startedAt },
+    lane: { lane: 'script', reason: '' },
+  }
+}
