@@ -1,6 +1,6 @@
 import { ulid } from 'ulid'
 import type { RedisAccess } from '../core/cluster/redis-access.ts'
-import type { Api, Capabilities, Settings, TryResult } from '../../shared/contract/contract.ts'
+import type { Api, Capabilities, Settings } from '../../shared/contract/contract.ts'
 import { decorated } from '../core/decorated.ts'
 import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
@@ -40,8 +40,6 @@ import type { BaselineResult } from '../core/results/verdict/decide-ending.ts'
 import { requireFiles } from '../task-files/scripts/local-scripts.ts'
 import { Environments } from './environments.ts'
 import type { Project } from '../project/project.ts'
-import { hasScript } from '../../shared/task/workload/steps.ts'
-import type { TaskSpec } from '../../shared/task/task.ts'
 import type { PreparedTask } from '../core/task/running/prepared-task.ts'
 import { prepareRun } from '../task-files/prepare-run.ts'
 import { projectTaskOf, storeCopy } from '../project/stored-copy.ts'
@@ -306,7 +304,11 @@ function apiParts(
       await guard?.(spec, allowed)
       await demo.restart(spec.request.url)
     },
-    tryOnce: async ({ spec }, allowedNow = []) => tryOnce(spec, options, [...(await allowedHosts()), ...allowedNow]),
+    tryOnce: async (task, allowedNow = []) =>
+      (await import('./try-for-screen.ts')).tryForScreen(task, options.entries.process, [
+        ...(await allowedHosts()),
+        ...allowedNow,
+      ]),
     probeMonitor: async (spec) => (await import('../monitor/watch.ts')).probeMonitor(options.entries.monitor, spec),
     readProto: async (files) => (await import('./proto-files.ts')).readProtoFiles(files),
     ...importParts(options),
@@ -374,11 +376,6 @@ function environmentParts({
       return prepareRun(task, { environment, process: options.entries.process, dataDir: options.dataDir })
     },
   }
-}
-
-async function tryOnce(spec: TaskSpec, { entries }: AppOptions, allowedHosts: string[]): Promise<TryResult> {
-  if (hasScript(spec)) return (await import('./try-script.ts')).tryScript(spec, entries.process, allowedHosts)
-  return (await import('../engine/try/try-once.ts')).tryOnce(spec, allowedHosts)
 }
 
 /** Starts the watchers of tasks, runs and nodes, which emit the events. Returns the function that stops them. */
