@@ -78,15 +78,21 @@ function workloadsOf(spec: TaskSpec): { name?: string; spec: TaskSpec }[] {
 async function tryIteration(spec: TaskSpec, options: TryOptions): Promise<boolean> {
   const { entry, allowedHosts, listener, onLog, limitMs = ITERATION_LIMIT_MS } = options
   if (!hasScript(spec)) return tryRequests(spec, options)
+  // Stricter than a run, which leaves it to the script to judge a refused WebSocket.
+  let requestsPassed = true
+  const watch: TryListener = (event) => {
+    if (event.type === 'request') requestsPassed &&= event.step.ok
+    listener(event)
+  }
   const { end } = await inScriptProcess(
     entry,
     { type: 'call', spec, name: null, allowedHosts, isWatched: true },
     'called',
-    { limitMs, onLog, listener },
+    { limitMs, onLog, listener: watch },
   )
   const message = end?.abort ?? end?.error ?? end?.results.failure
   if (message !== undefined) listener({ type: 'error', message })
-  return message === undefined && (end === null || !hasFailures(end.results))
+  return requestsPassed && message === undefined && (end === null || !hasFailures(end.results))
 }
 
 /** Whether the engine has counted a failed check or request, each of which fails the iteration of a script. */
