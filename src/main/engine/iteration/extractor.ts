@@ -184,7 +184,7 @@ function finderOf(extraction: Extraction, path: string, { json, seed, sources, l
     case 'cookie':
       return (exchange, jar) => cookieOf(exchange, extraction.name, jar)
     case 'status':
-      return ({ status }) => String(status)
+      return ({ status }) => (status === 0 ? null : String(status))
   }
 }
 

@@ -318,6 +318,7 @@ export class IterationLane implements Lane {
     const { failure, whole } = iteration
     const step = this.#stepOf(iteration)
     ;(whole ?? iteration).isUnderway = true
+    if (failure?.hasNoResponse === true) this.#responses.extractNothing(iteration)
     this.#parts.sink.stepEnded(iteration, now)
     iteration.details.clear()
     const pauseMs = iteration.isRefused ? 0 : step.thinkMs(iteration.seedNumber)

@@ -10,6 +10,7 @@ import type { PageLoader } from './page-loader.ts'
 import { followRedirect, isRedirect } from './redirects.ts'
 
 const SETS_COOKIES = /\nset-cookie:/i
+const NO_RESPONSE: Exchange = { n: 0, status: 0, head: null, body: null, bytesReceived: 0, responseTimeMs: 0 }
 
 export interface StepResponsesParts {
   compiled: CompiledSteps
@@ -78,7 +79,9 @@ export class StepResponses {
     }
     if (isRefusal) {
       compiled.relogin!.refused(iteration, status)
-      return sink.responded(iteration, exchange, now, iteration.failure)
+      sink.responded(iteration, exchange, now, iteration.failure)
+      if (iteration.failure !== null) this.extractNothing(iteration)
+      return
     }
     const { readsBody, checks, embedded } = this.#stepOf(iteration)
     const undecoded = readsBody ? (this.#parts.decoder?.decode(exchange) ?? null) : null
@@ -87,21 +90,30 @@ export class StepResponses {
       return
     }
     const wrong = sink.judge(iteration, exchange)
-    const missing = this.#extract(iteration)
+    const missing = this.#extract(iteration, exchange)
     if (wrong !== null) iteration.failure = { kind: 'check', ...wrong, hasNoResponse: false }
     else if (missing !== null) iteration.failure = { kind: 'check', status: 0, message: missing, hasNoResponse: false }
     sink.responded(iteration, exchange, now, iteration.failure)
     if (embedded !== null) iteration.loading = this.#loader!.filesOf(iteration, exchange)
   }
 
+  /**
+   * For a step that has failed without a response to extract from. Its values count as not found, because later steps
+   * would otherwise send those of an earlier repetition.
+   */
+  extractNothing(iteration: Iteration): void {
+    this.#parts.compiled.enter?.(iteration)
+    this.#extract(iteration, NO_RESPONSE)
+  }
+
   /** Extracts all values. Returns the error message of the first one that was not found, or null. */
-  #extract(iteration: Iteration): Text | null {
+  #extract(iteration: Iteration, exchange: Exchange): Text | null {
     let failure: Text | null = null
     for (const { extractor, place } of this.#stepOf(iteration).extracts) {
-      const found = extractor.find(this.#exchange, iteration.jar, iteration.seedNumber, iteration.n)
+      const found = extractor.find(exchange, iteration.jar, iteration.seedNumber, iteration.n)
       if (found === null) {
-        const mayBeUnread = extractor.readsBody && this.#exchange.unread != null
-        const problem = mayBeUnread ? withBodyLimit(extractor.notFound, this.#exchange) : extractor.failure
+        const mayBeUnread = extractor.readsBody && exchange.unread != null
+        const problem = mayBeUnread ? withBodyLimit(extractor.notFound, exchange) : extractor.failure
         if (problem === null) continue
         failure ??= problem
         if (iteration.values[place] !== null) iteration.noteMissing(place)
