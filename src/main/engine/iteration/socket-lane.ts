@@ -105,14 +105,14 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     return true
   }
 
-  /** Closes the WebSockets that last for one iteration. */
+  /** Closes the WebSockets that last for one iteration, and forgets those that are closed. */
   iterationEnded(slot: number): void {
     const { user } = this.#parts.iterations[slot]!
     for (const kind of this.#kinds) {
       const socket = socketOf(user, kind)
       if (socket === undefined) continue
       socket.inbox?.clear()
-      if (!kind.lasts) {
+      if (!kind.lasts || (socket.isClosed && socket.unreportedLoss === null)) {
         user.detach(kind)
         socket.close()
       } else if (socket.unreportedLoss !== null && !kind.isUsedAgain) user.mustPrepare = true
@@ -149,7 +149,8 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
 
   replied(exchange: StepExchange, head: Buffer, body: Buffer, status: number = SWITCHING): void {
     if (!this.#exchanges.delete(exchange)) return
-    const { dueAt, sentAt, socket, slot } = exchange
+    const { dueAt, sentAt, socket, slot, plan } = exchange
+    if (plan.closes && this.#parts.specs[plan.step]!.once === undefined) this.#restoreLater(exchange)
     const now = performance.now()
     this.#sink.done(dueAt, sentAt, now, now, status, socket.takeReceived(), head, body, slot)
     this.#sink.idle(now)
@@ -157,9 +158,8 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
 
   failed(exchange: StepExchange, { kind, message }: Failure, refusal?: Refusal): void {
     if (!this.#exchanges.has(exchange)) return
-    const { dueAt, sentAt, socket, slot, plan } = exchange
-    // The server has forgotten what the `once: user` steps did on this WebSocket, such as subscriptions.
-    if (socket.isClosed && plan.kind.lasts) this.#parts.iterations[slot]!.user.mustPrepare = true
+    const { dueAt, sentAt, socket, slot } = exchange
+    if (socket.isClosed) this.#restoreLater(exchange)
     if (refusal !== undefined) return this.replied(exchange, refusal.head, refusal.body, refusal.status)
     this.#exchanges.delete(exchange)
     const now = performance.now()
@@ -238,6 +238,11 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     return joins.get(joiner)!
   }
 
+  /** With a WebSocket, the server forgets what the `once: user` steps did on it, such as subscriptions. */
+  #restoreLater({ plan, slot }: StepExchange): void {
+    if (plan.kind.lasts) this.#parts.iterations[slot]!.user.mustPrepare = true
+  }
+
   #expire(exchange: StepExchange): void {
     const { socket, frame, plan, sentAt } = exchange
     // A late reply could be taken for that to the next message. Only acknowledgements say what they answer.
@@ -249,6 +254,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     const { dueAt, sentAt, socket, slot } = exchange
     this.#exchanges.delete(exchange)
     socket.close()
+    this.#restoreLater(exchange)
     if (sentAt === 0) this.#sink.dropped(dueAt, slot)
     else this.#sink.cancelled(dueAt, sentAt, slot)
   }

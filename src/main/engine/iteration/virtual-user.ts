@@ -85,11 +85,15 @@ export class VirtualUser {
     this.#attachments?.delete(key)
   }
 
-  /** Closes what the user holds open. It keeps its values and cookies, because a later ramp may bring it back. */
+  /**
+   * Closes what the user holds open. A later ramp may bring it back, so it stays logged in, unless its `once: user`
+   * steps have to restore an attachment.
+   */
   leave(): void {
     this.connections.close()
     const attachments = this.#attachments
     this.#attachments = null
+    if (attachments !== null && attachments.size > 0) this.mustPrepare = true
     for (const attachment of attachments?.values() ?? []) attachment.close()
   }
 }
