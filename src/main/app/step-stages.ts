@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/task.ts'
-import { english, textOf, type Text } from '../../shared/messages/message.ts'
+import { textOf, type Text } from '../../shared/messages/message.ts'
 import type { TryResult, TryStep } from '../../shared/contract/contract.ts'
 import { parseExtraction } from '../../shared/task/expressions/extraction.ts'
 import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
@@ -10,6 +10,7 @@ import type { StepSpec, TaskSpec } from '../../shared/task/task.ts'
 import type { Scrub } from '../engine/request/scrubber.ts'
 import type { NodeLog } from './request-log.ts'
 import { typeNamesUsed } from '../../shared/task/workload/template-problems.ts'
+import { warningPrinter } from '../config/print-warning.ts'
 
 type StepTask = TaskSpec & { steps: StepSpec[] }
 
@@ -116,7 +117,7 @@ export class StepStages {
         await this.#execute(part, 'teardown')
       } catch (error) {
         // If the run has never begun, there is no result to hold this, and the command line shows no notices yet.
-        if (this.#listener === undefined) process.stderr.write(`warning: ${english(reasonOf(error))}\n`)
+        if (this.#listener === undefined) warningPrinter()(reasonOf(error))
         else this.#warn(reasonOf(error))
         errors.push(reasonOf(error))
       }

@@ -2,13 +2,12 @@ import type { TryResult, TryStep } from '../../shared/contract/contract.ts'
 import type { TryEvent } from '../../shared/contract/try-event.ts'
 import { AppError, explanationOf, reasonOf } from '../../shared/errors.ts'
 import type { Text } from '../../shared/messages/message.ts'
-import type { ScriptSpec } from '../../shared/task/script.ts'
-import type { TaskSpec } from '../../shared/task/task.ts'
 import { hasScript, hasSteps } from '../../shared/task/workload/steps.ts'
 import { LogBuffer } from '../engine/measure/log-buffer.ts'
 import { scrubberOfScript } from '../engine/request/scrubber.ts'
 import { lastResponse, NO_RESPONSE } from '../engine/try/try-report.ts'
 import { tryTask, type TriedStage } from './try-task.ts'
+import type { PreparedTask } from '../core/task/running/prepared-task.ts'
 
 /** Each request can bring 128 KiB of bodies. */
 const MAX_EVENTS = 300
@@ -19,16 +18,20 @@ const ITERATION_LIMIT_MS = 120_000
  * *Try once*: executes a task without scenarios as `stampede try` does, and collects what happens in one result.
  * @param entry of the process that executes scripts.
  */
-export async function tryForScreen(spec: TaskSpec, entry: URL, allowedHosts: readonly string[]): Promise<TryResult> {
-  return hasScript(spec) ? tryScript(spec, entry, allowedHosts) : tryRequests(spec, entry, allowedHosts)
+export async function tryForScreen(
+  task: PreparedTask,
+  entry: URL,
+  allowedHosts: readonly string[],
+): Promise<TryResult> {
+  return hasScript(task.spec) ? tryScript(task, entry, allowedHosts) : tryRequests(task, entry, allowedHosts)
 }
 
 /** Screens show failures at their steps, so this throws AppError for a failure that belongs to no step. */
-async function tryRequests(spec: TaskSpec, entry: URL, allowedHosts: readonly string[]): Promise<TryResult> {
+async function tryRequests(task: PreparedTask, entry: URL, allowedHosts: readonly string[]): Promise<TryResult> {
   const steps: TryStep[] = []
   const stages: TriedStage[] = []
   let problem: Text = ''
-  const ok = await tryTask(spec, {
+  const ok = await tryTask(task, {
     entry,
     allowedHosts,
     showsTokens: true,
@@ -48,19 +51,15 @@ async function tryRequests(spec: TaskSpec, entry: URL, allowedHosts: readonly st
     lane,
     ok,
     ...lastResponse(steps),
-    ...(hasSteps(spec) && { steps }),
+    ...(hasSteps(task.spec) && { steps }),
     ...(visits && { visits }),
     ...(stoppedAfter !== undefined && { stoppedAfter }),
   }
 }
 
 /** If the script fails, the result has the error and everything that happened before it. */
-export async function tryScript(
-  spec: TaskSpec & { script: ScriptSpec },
-  entry: URL,
-  allowedHosts: readonly string[],
-): Promise<TryResult> {
-  const log = new LogBuffer(scrubberOfScript(spec.script))
+export async function tryScript(task: PreparedTask, entry: URL, allowedHosts: readonly string[]): Promise<TryResult> {
+  const log = new LogBuffer(scrubberOfScript(task.spec.script!))
   const events: TryEvent[] = []
   let droppedEvents = 0
   const listener = (event: TryEvent): void => {
@@ -68,7 +67,7 @@ export async function tryScript(
     else droppedEvents++
   }
   const startedAt = performance.now()
-  const ok = await tryTask(spec, {
+  const ok = await tryTask(task, {
     entry,
     allowedHosts,
     showsTokens: false,

@@ -20,6 +20,7 @@ import type { StageResults } from '../engine/script/call-script.ts'
 import { StepStages } from './step-stages.ts'
 import { scrubbedEvent } from '../engine/try/scrubbed-event.ts'
 import { msg as flowMsg } from '../../shared/messages/en/flow.ts'
+import type { PreparedTask } from '../core/task/running/prepared-task.ts'
 
 /** What the events do not say about a setup, an iteration or a teardown. */
 export interface TriedStage extends Pick<TryResult, 'lane' | 'ok' | 'visits' | 'stoppedAfter'> {
@@ -49,7 +50,7 @@ const ITERATION_LIMIT_MS = 600_000
  * Executes the setup of a task, one iteration of each scenario, and the teardown. Resolves with whether all of it has
  * passed. Throws AppError if the setup fails.
  */
-export async function tryTask(task: TaskSpec, options: TryOptions): Promise<boolean> {
+export async function tryTask({ spec: task }: PreparedTask, options: TryOptions): Promise<boolean> {
   const listener = withoutSecrets(task, options)
   const allowedHosts = async (): Promise<readonly string[]> => options.allowedHosts
   const steps = new StepStages(allowedHosts, options.warn, ({ stage, scenario, result, scrub }) => {

@@ -5,6 +5,7 @@ import { AppError } from '../../../src/shared/errors.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { specOf } from '../../contract/fixtures.ts'
 import { MemoryTaskStore } from '../../cluster/memory-task-store.ts'
+import { prepared } from '../../support/prepared.ts'
 
 /** The API commands on stores in memory. No node runs, so commands are only stored. */
 function createCommands(isAllowed: boolean) {
@@ -18,7 +19,6 @@ function createCommands(isAllowed: boolean) {
     admit: async () => {
       if (!isAllowed) throw new AppError('target-not-allowed', 'Not from here.')
     },
-    tryOnce: () => Promise.reject(new Error('not used')),
     startProblems: async () => [],
     startAfterSetup: async ({ spec }, _runId, start) => {
       setups.push(spec.script?.file ?? '')
@@ -26,20 +26,21 @@ function createCommands(isAllowed: boolean) {
     },
     newId: () => 'run-1',
   })
-  return { tasks, commands, setups }
+  const start = async (id: string) => commands.start(id, await prepared((await tasks.task(id))!.spec))
+  return { tasks, start, commands, setups }
 }
 
 test('task.start refuses a target that may not be loaded from this machine', async () => {
-  const { tasks, commands } = createCommands(false)
+  const { tasks, start } = createCommands(false)
   const { id } = await tasks.create(specOf())
-  await expect(commands['task.start']({ id })).rejects.toMatchObject({ code: 'target-not-allowed' })
+  await expect(start(id)).rejects.toMatchObject({ code: 'target-not-allowed' })
   expect((await tasks.task(id))?.status).toBe('draft')
 })
 
 test('commands validate their input and are stored for the master', async () => {
-  const { tasks, commands } = createCommands(true)
+  const { tasks, start, commands } = createCommands(true)
   const { id } = await tasks.create(specOf())
-  expect(await commands['task.start']({ id })).toEqual({ runId: 'run-1' })
+  expect(await start(id)).toEqual({ runId: 'run-1' })
   expect((await tasks.task(id))?.status).toBe('pending-run')
   await expect(commands['task.setRate']({ id, rate: -1 })).rejects.toMatchObject({ code: 'bad-input' })
   expect(await commands['task.stop']({ id })).toEqual({ queued: false })
@@ -47,14 +48,14 @@ test('commands validate their input and are stored for the master', async () => 
 })
 
 test('task.setRate changes all scenarios in proportion, or one of them', async () => {
-  const { tasks, commands } = createCommands(true)
+  const { tasks, start, commands } = createCommands(true)
   const scenarios = {
     browse: { load: { rate: 30, duration: '1m' } },
     buy: { load: { rate: 10, duration: '1m' } },
     admin: { load: { connections: 2, duration: '1m' } },
   }
-  const { id } = await tasks.create(specOf({ scenarios }))
-  await commands['task.start']({ id })
+  const { id } = await tasks.create(requireTaskSpec({ request: specOf().request, scenarios }))
+  await start(id)
   await tasks.change(id, { type: 'started' })
   await commands['task.setRate']({ id, rate: 80 })
   expect((await tasks.task(id))?.wantedRates).toMatchObject({ browse: { rate: 60 }, buy: { rate: 20 } })
@@ -67,14 +68,14 @@ test('task.setRate changes all scenarios in proportion, or one of them', async (
 })
 
 test('task.start executes setup() of a script once, and gives its result to the run', async () => {
-  const { tasks, commands, setups } = createCommands(true)
+  const { tasks, start, setups } = createCommands(true)
   const script = { file: 'a.js', modules: { 'a.js': '' } }
   const { id } = await tasks.create(requireTaskSpec({ load: { connections: 1, requests: 1 }, script }))
-  await commands['task.start']({ id })
+  await start(id)
   expect(await tasks.task(id)).toMatchObject({
     status: 'pending-run',
     spec: { script: { setupData: '{"token":"abc"}' } },
   })
-  await expect(commands['task.start']({ id })).rejects.toMatchObject({ code: 'conflict' })
+  await expect(start(id)).rejects.toMatchObject({ code: 'conflict' })
   expect(setups).toEqual(['a.js'])
 })

@@ -13,6 +13,7 @@ import { tryForScreen } from '../../../src/main/app/try-for-screen.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { MemoryTaskStore } from '../../cluster/memory-task-store.ts'
 import { entries } from '../../support/entries.ts'
+import { prepared } from '../../support/prepared.ts'
 
 /** A shop that creates and deletes accounts. `refuses`: the path that it answers with 503. */
 async function shop(refuses = '', beforeAnswer = async (): Promise<unknown> => null) {
@@ -106,7 +107,7 @@ test('a warning names the cookies of the setup, and how to send them; trying the
   expect(plain.notices).toEqual([
     expect.stringMatching(/: sid\. .*"session: cookie sid".*"Cookie: sid={{step.session}}"/),
   ])
-  expect(await tryForScreen(requireTaskSpec(taskWith({}, {})), entries.process, [])).toMatchObject({
+  expect(await tryForScreen(await prepared(taskWith({}, {})), entries.process, [])).toMatchObject({
     ok: false,
     status: 401,
   })

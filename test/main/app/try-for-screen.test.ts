@@ -5,6 +5,7 @@ import type { TryEvent } from '../../../src/shared/contract/try-event.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { entries } from '../../support/entries.ts'
 import { startSite } from '../../support/site.ts'
+import { prepared } from '../../support/prepared.ts'
 
 const ACCESS_TOKEN = 'token-of-the-client'
 
@@ -25,11 +26,11 @@ async function site(statuses: Record<string, number> = {}) {
       request: { url: `${url}/${name}${path}` },
       ...more,
     }),
-    onScreen: (task: object) => tryForScreen(specOf(task), entries.process, []),
+    onScreen: async (task: object) => tryForScreen(await prepared(specOf(task)), entries.process, []),
     inTerminal: async (task: object) => {
       const events: TryEvent[] = []
       const options = { entry: entries.process, allowedHosts: [], showsTokens: false, warn: () => {} }
-      const ok = await tryTask(specOf(task), { ...options, listener: (event) => events.push(event) })
+      const ok = await tryTask(await prepared(specOf(task)), { ...options, listener: (event) => events.push(event) })
       return { ok, text: JSON.stringify(events) }
     },
   }

@@ -21,13 +21,13 @@ export async function tryCommand(target: string | undefined, flags: TryFlags, en
 }
 
 async function tryOnce(target: string | undefined, flags: TryFlags, entries: Entries): Promise<number> {
-  const { spec } = announced(await prepareTarget(target, flags, entries), flags)
+  const task = announced(await prepareTarget(target, flags, entries), flags)
   const language = languageOf(flags.lang)
   const showsTokens = flags.showTokens === true
   const style = { language, showsTokens, isFull: flags.full === true, paint: painter(process.stdout, flags.color) }
-  const hasPassed = await tryTask(spec, {
+  const hasPassed = await tryTask(task, {
     entry: entries.process,
-    allowedHosts: [...permissionsFor(spec).hosts, ...(flags.allowHost ?? [])],
+    allowedHosts: [...permissionsFor(task.spec).hosts, ...(flags.allowHost ?? [])],
     showsTokens,
     listener: (event) => process.stdout.write(`${eventLines(event, style).join('\n')}\n`),
     warn: warningPrinter(flags),
