@@ -42,7 +42,7 @@ describe.each(RELEASES)('release $release', ({ release, copySample }) => {
     const tasks = Object.values(await parts.link.commands.hgetall(key('tasks'))).map((text) =>
       written<{ id: string }>(text),
     )
-    expect(tasks).toHaveLength({ '00ce4e2': 4, c9ef0b4: 3 }[release])
+    expect(tasks).toHaveLength({ '00ce4e2': 4, c9ef0b4: 3, f02daeb: 2 }[release])
     expect((await parts.tasks.tasks()).sort(byId)).toEqual(tasks.sort(byId))
     const runs = await parts.tasks.runs({})
     expect(runs).toHaveLength(2)
@@ -57,7 +57,7 @@ describe.each(RELEASES)('release $release', ({ release, copySample }) => {
     expect(notices).toEqual([])
   })
 
-  test.runIf(release !== '00ce4e2')('a task has its large data file, which is stored separately', async () => {
+  test.runIf(release === 'c9ef0b4')('a task has its large data file, which is stored separately', async () => {
     const { id } = (await parts.tasks.tasks()).find(({ spec }) => spec.name === 'many rows')!
     expect((await parts.tasks.task(id))?.spec.data?.['rows']?.content?.trimEnd().split('\n')).toHaveLength(5001)
   })

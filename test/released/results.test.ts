@@ -1,7 +1,4 @@
-import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
 import { createApp } from '../../src/main/app/app.ts'
@@ -13,19 +10,18 @@ import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 import { entries } from '../support/entries.ts'
 import { RELEASES } from './samples.ts'
+import { serve } from '../support/answering-server.ts'
 
-describe.each(RELEASES)('release $release', ({ release, sample, sampleJson }) => {
+describe.each(RELEASES)('release $release', ({ release, summaries, sample, sampleJson }) => {
   const folder = temporaryFolder()
   const dataDir = folder.path
   afterAll(() => folder.remove())
 
-  test.each(['flow', 'failing', 'closed'])('report reads all data of %s.summary.json', async (name) => {
-    const { code, stdout } = await runCommand(['report', sample(`${name}.summary.json`), '--format', 'json'], {
-      dataDir,
-    })
-    expect([code, JSON.parse(stdout)]).toEqual([0, sampleJson(`${name}.summary.json`)])
-    const page = await runCommand(['report', sample(`${name}.summary.json`), '--format', 'html'], { dataDir })
-    expect(page.stdout).toContain(sampleJson<Summary>(`${name}.summary.json`).run.name)
+  test.each(summaries)('report reads all data of %s', async (name) => {
+    const { code, stdout } = await runCommand(['report', sample(name), '--format', 'json'], { dataDir })
+    expect([code, JSON.parse(stdout)]).toEqual([0, sampleJson(name)])
+    const page = await runCommand(['report', sample(name), '--format', 'html'], { dataDir })
+    expect(page.stdout).toContain(sampleJson<Summary>(name).run.name)
   })
 
   test('compare reads released result files', async () => {
@@ -44,11 +40,13 @@ describe.each(RELEASES)('release $release', ({ release, sample, sampleJson }) =>
   })
 
   test('results still have all fields that they had: in the summary, in the lines and in each second', async () => {
+    const { url } = await serve('', { 'server-timing': 'db;dur=1' })
     const lines = join(folder.path, 'points.ndjson')
     const now = summaryOf(
       await runCommand(
         [
-          'demo',
+          'run',
+          url,
           '-r',
           '50',
           '-d',
@@ -72,8 +70,14 @@ describe.each(RELEASES)('release $release', ({ release, sample, sampleJson }) =>
     const [releasedFirst] = readFileSync(sample('stages.ndjson'), 'utf8')
       .split('\n')
       .map((line) => (line === '' ? {} : (JSON.parse(line) as Point)))
-    // From the second release on, this sample is the result of a script.
-    const fields = fieldsOf(release === '00ce4e2' ? now : await resultOfScript(dataDir))
+    // Each release has made this sample with another kind of run.
+    const alike = {
+      '00ce4e2': async () => now,
+      c9ef0b4: () => resultOfScript(dataDir, url),
+      f02daeb: async () =>
+        summaryOf(await runCommand(['run', url, '-c', '2', '-n', '40', '--json', '-Q'], { dataDir })),
+    }
+    const fields = fieldsOf(await alike[release]())
     expect(fieldsOf(sampleJson('closed.summary.json')).filter((field) => !fields.includes(field))).toEqual([])
     expect(fieldsOf(releasedFirst).filter((field) => !fieldsOf(first).includes(field))).toEqual([])
     expect(rest.at(-1)).toEqual(now)
@@ -81,9 +85,7 @@ describe.each(RELEASES)('release $release', ({ release, sample, sampleJson }) =>
 })
 
 /** Runs a script with a group, a check, a threshold and each type of metric. */
-async function resultOfScript(dataDir: string): Promise<Summary> {
-  const server = createServer((_, response) => response.end()).listen(0, '127.0.0.1')
-  await once(server, 'listening')
+async function resultOfScript(dataDir: string, url: string): Promise<Summary> {
   const file = join(dataDir, 'script.js')
   writeFileSync(
     file,
@@ -94,15 +96,11 @@ async function resultOfScript(dataDir: string): Promise<Summary> {
     export const options = { vus: 2, iterations: 4, thresholds: { orders: ['count>0'] } }
     export function setup() {}
     export default function () {
-      group('checkout', () => check(http.get('http://127.0.0.1:${(server.address() as AddressInfo).port}'), { ok: true }))
+      group('checkout', () => check(http.get('${url}'), { ok: true }))
       for (const metric of metrics) metric.add(1)
     }`,
   )
-  try {
-    return summaryOf(await runCli(['run', file, '--json', '-Q'], { dataDir }))
-  } finally {
-    server.close()
-  }
+  return summaryOf(await runCli(['run', file, '--json', '-Q'], { dataDir }))
 }
 
 /**

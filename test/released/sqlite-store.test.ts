@@ -9,7 +9,7 @@ import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 import { RELEASES } from './samples.ts'
 
-describe.each(RELEASES)('release $release', ({ release, copySample, sampleJson }) => {
+describe.each(RELEASES)('release $release', ({ release, summaries, copySample, sampleJson }) => {
   const folder = temporaryFolder()
   let store: LocalTaskStore
   beforeAll(() => {
@@ -35,7 +35,7 @@ describe.each(RELEASES)('release $release', ({ release, copySample, sampleJson }
     const written = rows('tasks').map(({ id, spec, status }) => [id, { status, spec: JSON.parse(spec!) as object }])
     const found = (await store.tasks()).map(({ id, spec, status }) => [id, { status, spec }])
     expect(Object.fromEntries(found)).toEqual(Object.fromEntries(written))
-    expect(found).toHaveLength({ '00ce4e2': 6, c9ef0b4: 8 }[release])
+    expect(found).toHaveLength({ '00ce4e2': 6, c9ef0b4: 8, f02daeb: 6 }[release])
   })
 
   test('all runs can be read with their summary, seconds and events', async () => {
@@ -45,14 +45,14 @@ describe.each(RELEASES)('release $release', ({ release, copySample, sampleJson }
         .map(({ run }) => JSON.parse(run!) as Run)
         .sort((one, other) => other.startedAt - one.startedAt),
     )
-    for (const name of ['flow', 'failing', 'closed']) {
-      const printed = sampleJson<Summary>(`${name}.summary.json`)
+    for (const name of summaries) {
+      const printed = sampleJson<Summary>(name)
       expect(await store.summary(printed.run.id), name).toEqual(printed)
       expect(await store.events(printed.run.id)).toEqual(printed.events)
     }
   })
 
-  test.runIf(release !== '00ce4e2')('a task has its large data file, which is stored separately', async () => {
+  test.runIf(release === 'c9ef0b4')('a task has its large data file, which is stored separately', async () => {
     const { id } = (await store.tasks()).find(({ spec }) => spec.name === 'many rows')!
     expect((await store.task(id))?.spec.data?.['rows']?.content).toBe(JSON.parse(rows('large_texts')[0]!['text']!))
   })

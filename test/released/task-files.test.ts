@@ -26,6 +26,8 @@ describe.each(RELEASES)('release $release', ({ copySample, sample }) => {
     copySample('stampede.db', released)
     const before = await stored(released, name)
     expect(before).toBeDefined()
+    // A run stores the values of its setup steps in the task. They do not come from the file.
+    for (const step of Object.values(before?.scenarios ?? {}).flatMap(({ steps = [] }) => steps)) delete step.values
     expect(await runCommand(['task', 'create', sample(file)], { dataDir: folder.path })).toMatchObject({ code: 0 })
     expect(await stored(join(folder.path, 'stampede.db'), name)).toEqual(before)
   })
