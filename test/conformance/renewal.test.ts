@@ -67,11 +67,11 @@ describe.each(['http1', 'http2'] as const)('%s lane when the address of the targ
     return new LaneDriver(
       name,
       { url: `http://moving.test:${port[name === 'http2' ? 'http2' : 'http1']}/`, transport },
-      connectionAgeMs === undefined ? {} : { connectionAgeMs },
+      connectionAgeMs === undefined ? {} : { transport: { connectionAge: `${connectionAgeMs}ms` } },
     )
   }
 
-  it('connects to the new address after connectionAgeMs, without a failed request', async () => {
+  it('connects to the new address after connectionAge, without a failed request', async () => {
     const driver = drive(AGE_MS)
     const results = new Set([(await driver.send()).result])
     address = NEW
@@ -90,7 +90,7 @@ describe.each(['http1', 'http2'] as const)('%s lane when the address of the targ
     await vi.waitFor(() => expect(driver.lane.connections).toBeLessThanOrEqual(1), TIMEOUT)
   })
 
-  it('keeps its connections without connectionAgeMs', async () => {
+  it('keeps its connections without connectionAge', async () => {
     const driver = drive()
     await driver.send()
     address = NEW
@@ -100,9 +100,9 @@ describe.each(['http1', 'http2'] as const)('%s lane when the address of the targ
 })
 
 it('renewalAt spreads renewals over the second half of the maximum age', () => {
-  const instants = Array.from({ length: 1000 }, () => renewalAt({ connectionAgeMs: 30_000 }, 1000))
+  const instants = Array.from({ length: 1000 }, () => renewalAt(30_000, 1000))
   expect(Math.min(...instants)).toBeGreaterThanOrEqual(16_000)
   expect(Math.max(...instants)).toBeLessThanOrEqual(31_000)
   expect(new Set(instants.map((at) => Math.floor(at / 1000))).size).toBeGreaterThan(10)
-  expect(renewalAt({}, 1000)).toBe(Infinity)
+  expect(renewalAt(Infinity, 1000)).toBe(Infinity)
 })

@@ -84,8 +84,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
     maxInFlight: plan.maxInFlight,
     timeoutMs: parseDuration(spec.transport.timeout) ?? 10_000,
     keepAlive: spec.transport.keepAlive,
-    resumesTls: spec.transport.tlsResumption,
-    ...connectionAgeOf(spec),
+    transport: spec.transport,
     tracer: tracerOf(spec),
     connectsPerTurn: CONNECTS_PER_TURN,
     maySend: (now) => lease.holds(now),
@@ -146,11 +145,6 @@ function watchPauses(hosted: Hosted): RunPauses {
   const pauses = new RunPauses()
   pausesOfRuns.push(pauses)
   return pauses
-}
-
-function connectionAgeOf({ transport }: TaskSpec): Pick<LaneOptions, 'connectionAgeMs'> {
-  const ms = parseDuration(transport.connectionAge ?? '')
-  return ms === null ? {} : { connectionAgeMs: ms }
 }
 
 function userPlanOf({ spec, load, share }: ThreadPlan): UserPlan {

@@ -135,21 +135,15 @@ function laneOptions(
   { maxBodyBytes }: CompiledSteps,
   { perUser = 1, targets = 1 }: { perUser?: number; targets?: number },
 ): LaneOptions {
-  const { timeoutMs, keepAlive, resumesTls, connectionAgeMs, connectsPerTurn, maySend } = whole
+  // Only the lanes for redirects and files ask `mayReach`, see `withGuard`.
+  const { maxConnections: _, mayReach: __, ...same } = whole
   return {
     get maxConnections() {
       return Math.max(1, Math.floor((whole.maxConnections * perUser) / targets))
     },
+    ...same,
     maxInFlight: Infinity,
-    timeoutMs,
-    keepAlive,
-    resumesTls,
-    connectsPerTurn,
     maxBodyBytes,
-    ...(connectionAgeMs === undefined ? {} : { connectionAgeMs }),
-    noteLane: whole.noteLane,
-    tracer: whole.tracer,
-    ...(maySend === undefined ? {} : { maySend }),
   }
 }
 

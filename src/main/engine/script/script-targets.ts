@@ -166,26 +166,21 @@ export class ScriptTargets {
   #optionsFor(timeoutMs: number): LaneOptions {
     const { spec, options, mayReach, perUser, connectionsOf } = this.#parts
     const lanes = this.#lanes
-    const { keepAlive, connectionAgeMs, connectsPerTurn, maySend } = options
+    const { maxConnections: _, ...same } = options
     return {
       get maxConnections() {
         if (perUser !== null) return options.maxConnections * perUser
         const targets = spec.load.connections === undefined ? 1 : Math.max(1, lanes.size)
         return Math.max(1, Math.floor(options.maxConnections / targets))
       },
+      ...same,
       maxInFlight: Infinity,
       timeoutMs,
-      keepAlive,
-      resumesTls: spec.transport.tlsResumption,
-      connectsPerTurn,
+      transport: spec.transport,
       maxBodyBytes: MAX_BODY_BYTES,
       mayReach,
       forbidden: hostForbidden,
       ...(this.#isPerUser ? { connectionsOf, watchMs: WATCH_MS } : {}),
-      ...(connectionAgeMs === undefined ? {} : { connectionAgeMs }),
-      noteLane: options.noteLane,
-      tracer: options.tracer,
-      ...(maySend === undefined ? {} : { maySend }),
     }
   }
 }

@@ -8,6 +8,7 @@ import { proxyFailure } from './proxy.ts'
 import { Resolver } from './resolver.ts'
 import type { Address } from './resolver.ts'
 import { localIpCount } from '../../../system/local-ips.ts'
+import { parseDuration } from '../../../../shared/duration.ts'
 
 export interface ConnectorOwner {
   /** An attempt begins; it must succeed before `deadline`. */
@@ -18,10 +19,7 @@ export interface ConnectorOwner {
   mayOpen(): void
 }
 
-type ConnectorOptions = Pick<
-  LaneOptions,
-  'timeoutMs' | 'connectsPerTurn' | 'connectionAgeMs' | 'mayReach' | 'forbidden'
->
+type ConnectorOptions = Pick<LaneOptions, 'timeoutMs' | 'connectsPerTurn' | 'transport' | 'mayReach' | 'forbidden'>
 
 /**
  * How long to wait for the TCP connection while other addresses are left, so that one unreachable address does not use up
@@ -60,7 +58,7 @@ export class Connector {
     this.timeoutMs = options.timeoutMs
     this.budget = new ConnectBudget(options.connectsPerTurn)
     this.resolver = new Resolver(route.addresses ?? route.host, (error) => this.resolved(error), {
-      ...(options.connectionAgeMs === undefined ? {} : { freshMs: RENEWED_NAME_MS }),
+      ...(maxAgeOf(options) === Infinity ? {} : { freshMs: RENEWED_NAME_MS }),
       ...(options.mayReach === undefined ? {} : { guard: (find) => checkPermission(destination, options, find) }),
     })
   }
@@ -214,8 +212,13 @@ export class ConnectBudget {
  * When to replace a connection opened now, `performance.now()` ms: a random time in the second half of the maximum age,
  * so that connections opened together are not replaced together.
  */
-export function renewalAt({ connectionAgeMs }: Pick<LaneOptions, 'connectionAgeMs'>, now: number): number {
-  return connectionAgeMs === undefined ? Infinity : now + connectionAgeMs * (0.5 + Math.random() / 2)
+export function renewalAt(maxAgeMs: number, now: number): number {
+  return now + maxAgeMs * (0.5 + Math.random() / 2)
+}
+
+/** The age at which connections are replaced, ms. Infinity if they are kept as long as they last. */
+export function maxAgeOf({ transport }: Pick<LaneOptions, 'transport'>): number {
+  return parseDuration(transport?.connectionAge ?? '') ?? Infinity
 }
 
 /**

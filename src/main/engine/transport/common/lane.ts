@@ -10,6 +10,7 @@ import type { ModelAnswer } from '../../../../shared/results/counting/stream-tot
 import type { LaneName } from './lane-choice.ts'
 import type { ExchangeDetails } from './exchange-details.ts'
 import type { Tracer } from './traceparent.ts'
+import type { TransportSpec } from '../../../../shared/task/task.ts'
 
 /**
  * A lane is one way to send iterations over the network, such as raw HTTP/1.1 or WebSocket. It lives in one engine
@@ -151,15 +152,10 @@ export interface LaneOptions {
    * its user, unless `maxConnections` is too low for all users. By default all iterations share the connections.
    */
   connectionsOf?: ((n: number) => UserConnections) | undefined
-  /** New connections resume the TLS session of their user, or that of the lane if connections are shared. */
-  resumesTls?: boolean | undefined
+  /** The task's settings, for all that has no option here. A lane reads what it needs once, when it is created. */
+  transport?: Partial<Omit<TransportSpec, 'timeout' | 'keepAlive'>>
   /** HTTP/2 and gRPC: limit of concurrent requests on a connection. */
   maxStreams?: number
-  /**
-   * Connections older than this are replaced between requests, and names are looked up again; by default connections
-   * are kept as long as they last.
-   */
-  connectionAgeMs?: number
   /** Limit of a collected body, bytes; the rest is only counted. */
   maxBodyBytes: number
   /**

@@ -10,6 +10,7 @@ import { CollectorPool } from './response-collector.ts'
 import type { ResponseCollector } from './response-collector.ts'
 import { TlsSessions } from './tls-sessions.ts'
 import type { LaneUser, UserLane } from './user-connections.ts'
+import { maxAgeOf } from './connector.ts'
 
 /** What the lane needs of a connection, apart from exchanges. */
 interface LaneConnection extends Pooled {
@@ -27,6 +28,7 @@ export abstract class PooledLane<C extends LaneConnection & { above: C | null; b
   readonly userOf: ((n: number) => LaneUser<C>) | null
 
   protected readonly options: LaneOptions
+  protected readonly maxAgeMs: number
   protected readonly sink: LaneSink
   protected readonly pool: ConnectionPool<C>
   protected readonly queue: IterationQueue
@@ -39,7 +41,9 @@ export abstract class PooledLane<C extends LaneConnection & { above: C | null; b
   constructor(destination: Destination, options: LaneOptions, sink: LaneSink) {
     this.options = options
     this.sink = sink
-    const { connectionsOf, keepAlive, resumesTls = false } = options
+    const { connectionsOf, keepAlive, transport } = options
+    const resumesTls = transport?.tlsResumption === true
+    this.maxAgeMs = maxAgeOf(options)
     this.userOf = connectionsOf === undefined || !(keepAlive || resumesTls) ? null : (n) => connectionsOf(n).on(this)
     this.pool = new ConnectionPool(options.watchMs ?? options.timeoutMs)
     this.queue = new IterationQueue(this, destination, options, sink)

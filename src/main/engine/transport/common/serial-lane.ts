@@ -146,7 +146,7 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
 
   opened(connection: SerialConnection, connectMs: number, tlsMs: number): void {
     this.admit(connection)
-    connection.renewAt = renewalAt(this.options, performance.now())
+    connection.renewAt = renewalAt(this.maxAgeMs, performance.now())
     this.queue.opened(connection.address, connectMs, tlsMs)
     if (connection.user === null && this.unfinished.length + this.queue.size === 0) this.pool.keepUnused(connection)
     else if (this.unfinished.length === 0 || !this.resume(connection)) this.free(connection)

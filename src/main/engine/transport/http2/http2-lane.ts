@@ -99,7 +99,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   tick(now: number): void {
     this.pool.sweep(now, this.expireConnection)
     this.wheel.sweep(now, this.expireStream)
-    if (this.options.connectionAgeMs !== undefined) this.renew(now)
+    if (this.maxAgeMs !== Infinity) this.renew(now)
     this.queue.tick(now)
   }
 
@@ -138,7 +138,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   opened(connection: Http2Connection, connectMs: number, tlsMs: number): void {
     connection.phase = 'busy'
     connection.deadline = Infinity
-    connection.renewAt = renewalAt(this.options, performance.now())
+    connection.renewAt = renewalAt(this.maxAgeMs, performance.now())
     this.admit(connection)
     this.queue.opened(connection.address, connectMs, tlsMs)
     this.spread?.opened()
