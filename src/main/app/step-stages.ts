@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/task.ts'
-import { textOf, type Text } from '../../shared/messages/message.ts'
+import { english, textOf, type Text } from '../../shared/messages/message.ts'
 import type { TryResult, TryStep } from '../../shared/contract/contract.ts'
 import { parseExtraction } from '../../shared/task/expressions/extraction.ts'
 import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'

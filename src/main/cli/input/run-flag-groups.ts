@@ -1,4 +1,5 @@
 import { REQUEST_LOG_FLAGS } from './request-log-flags.ts'
+import { CONNECTION_FLAGS } from '../../../shared/task/commands/connection-flags.ts'
 
 export interface FlagRow {
   flags: string
@@ -143,35 +144,14 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--audience <text>', text: 'oauth2 audience' },
     { flags: '--credentials-in <place>', text: 'oauth2: send the credentials in the header or body' },
   ],
-  'Connections:': [
-    { flags: '--timeout <time>', text: 'longest time for one request (default: 10s)' },
-    { flags: '--follow', text: 'follow redirects, at most 10' },
-    { flags: '--http2', text: 'use HTTP/2' },
-    { flags: '--http1', text: 'use HTTP/1.1' },
-    { flags: '--no-keepalive', text: 'open a new connection for every request' },
-    { flags: '--connection-age <time>', text: 'replace connections older than this, with a new DNS lookup' },
-    { flags: '--connection-scope <scope>', text: 'who owns a connection: shared, user or iteration' },
-    { flags: '--tls-resumption', text: 'new connections of a user resume its TLS session' },
-    { flags: '--proxy <url>', text: 'HTTP proxy; env uses HTTP_PROXY, HTTPS_PROXY or ALL_PROXY' },
-    {
-      flags: '--resolve <host:port:address>',
-      text: 'use this address for a host instead of DNS; repeatable',
-      many: true,
-    },
-    {
-      flags: '--connect-to <host:port:host2:port2>',
-      text: 'connect to host2; TLS and headers still use host; repeatable',
-      many: true,
-    },
-  ],
+  'Connections:': CONNECTION_FLAGS.filter(({ isTls }) => !isTls),
   'TLS:': [
-    { flags: '-k, --insecure', text: 'accept any certificate' },
+    ...CONNECTION_FLAGS.filter(({ isTls }) => isTls),
     { flags: '--cacert <file>', text: 'CA certificate (PEM)' },
     { flags: '--cert <file>', text: 'client certificate: PEM (with the key, unless --key is given), .pfx or .p12' },
     { flags: '--key <file>', text: 'client key (PEM)' },
     { flags: '--key-pass-env <name>', text: 'variable with the key passphrase (default: STAMPEDE_KEY_PASSPHRASE)' },
     { flags: '--key-pass-file <file>', text: 'passphrase file; - for stdin' },
-    { flags: '--sni <name>', text: 'server name for TLS' },
   ],
   'WebSocket, TCP, gRPC and streams:': [
     { flags: '--send <text>', text: 'message to send over ws:// or tcp://; without it, only connections are opened' },

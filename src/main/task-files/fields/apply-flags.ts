@@ -10,6 +10,7 @@ import { authOf, emptySecrets } from './credentials.ts'
 import { applyRequestFlags } from './request.ts'
 import { preferFlags } from './scenarios.ts'
 import { applyTracingFlags } from './tracing.ts'
+import { CONNECTION_FLAG_OF_PATH } from '../../../shared/task/commands/connection-flags.ts'
 
 /** Applies the flags that say what to send and how to judge it. @param given the values of the environment. */
 export async function applyFlags(
@@ -76,19 +77,13 @@ const FLAG_OF_PATH: [prefix: string, flag: keyof RunFlags, name: string][] = [
   ['request.expect', 'expect', '--expect'],
   ['request.message', 'message', '--message'],
   ['request.proto', 'proto', '--proto'],
-  ['transport.timeout', 'timeout', '--timeout'],
-  ['transport.connectionAge', 'connectionAge', '--connection-age'],
-  ['transport.connectionScope', 'connectionScope', '--connection-scope'],
-  ['transport.proxy', 'proxy', '--proxy'],
+  ...CONNECTION_FLAG_OF_PATH,
   ['transport.cert', 'cert', '--cert'],
   ['transport.key', 'key', '--key'],
   ['transport.key', 'cert', '--cert'],
   ['transport.passphrase', 'keyPassEnv', '--key-pass-env'],
   ['transport.passphrase', 'keyPassFile', '--key-pass-file'],
   ['transport.cacert', 'cacert', '--cacert'],
-  ['transport.sni', 'sni', '--sni'],
-  ['transport.resolve', 'resolve', '--resolve'],
-  ['transport.connectTo', 'connectTo', '--connect-to'],
   ['auth.type', 'auth', '--auth'],
   ['auth.username', 'user', '--user'],
   ['auth.clientId', 'user', '--user'],

@@ -6,9 +6,10 @@ import { isRecord } from '../../../shared/records.ts'
 import { endpointOf } from '../../../shared/task/request/url-host.ts'
 import { certificatesOf } from './credentials.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
-import { assignDefined, type Fields, type RawTask } from '../sources/task-source.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
+import type { RawTask } from '../sources/task-source.ts'
+import { transportOfFlags } from '../../../shared/task/commands/connection-flags.ts'
 
 /** Flags override the connection settings of the task file. Returns the fields that they have set. */
 export async function applyConnectionFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): Promise<string[]> {
@@ -19,23 +20,11 @@ export async function applyConnectionFlags(raw: RawTask, flags: RunFlags, proble
       message: '--http1 and --http2 cannot be used together.',
       hint: 'Remove one of them.',
     })
-  const flagged: Fields = {}
-  assignDefined(flagged, {
-    timeout: flags.timeout,
-    connectionAge: flags.connectionAge,
-    connectionScope: flags.connectionScope,
-    tlsResumption: flags.tlsResumption,
-    insecure: flags.insecure,
-    follow: flags.follow,
-    proxy: flags.proxy === 'env' ? undefined : flags.proxy,
-    sni: flags.sni,
-    resolve: flags.resolve,
-    connectTo: flags.connectTo,
-  })
-  if (flags.proxy === 'env') delete transport['proxy']
-  if (flags.http2 === true) flagged['protocol'] = 'http2'
-  if (flags.http1 === true) flagged['protocol'] = 'http1'
-  if (!flags.keepalive) flagged['keepAlive'] = false
+  const flagged = transportOfFlags(flags)
+  if (flags.proxy === 'env') {
+    delete flagged['proxy']
+    delete transport['proxy']
+  }
   Object.assign(flagged, await certificatesOf({ ...transport, ...flagged }, flags, problems))
   raw.transport = { ...transport, ...flagged }
   return Object.keys(flagged)

@@ -1,4 +1,5 @@
 import { AppError } from '../../../shared/errors.ts'
+import type { ConnectionFlags } from '../../../shared/task/commands/connection-flags.ts'
 import type { NodeFlags } from '../../config/node-flags.ts'
 import type { DataFlags } from './data-flags.ts'
 import type { K6Flags } from './k6-flags.ts'
@@ -7,7 +8,7 @@ import type { K6Flags } from './k6-flags.ts'
  * Flags of `run` and `demo` as commander returns them. They stay text, so that parseTaskSpec validates them like a task
  * file.
  */
-export interface RunFlags extends NodeFlags, DataFlags, RequestLogFlags {
+export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, RequestLogFlags {
   rate?: string
   connections?: string
   duration?: string
@@ -34,25 +35,11 @@ export interface RunFlags extends NodeFlags, DataFlags, RequestLogFlags {
   proto?: string
   protoPath?: string[]
   curl?: string
-  http2?: boolean
-  http1?: boolean
-  insecure?: boolean
   cert?: string
   key?: string
   keyPassEnv?: string
   keyPassFile?: string
   cacert?: string
-  sni?: string
-  timeout?: string
-  /** `--no-keepalive` sets it to false. */
-  keepalive: boolean
-  connectionAge?: string
-  connectionScope?: string
-  tlsResumption?: boolean
-  follow?: boolean
-  proxy?: string
-  resolve?: string[]
-  connectTo?: string[]
   auth?: string
   user?: string
   authSecretEnv?: string

@@ -3,13 +3,7 @@ import { shellCommand, type Shell } from '../../shell-command.ts'
 import { fieldsOf, partText } from '../request/form-text.ts'
 import { rateStages, userStages } from '../load/load.ts'
 import type { RequestSpec, TaskSpec } from '../task.ts'
-
-/** Boolean transport fields and their command line flags. */
-const SWITCHES = [
-  ['insecure', '-k'],
-  ['follow', '--follow'],
-  ['tlsResumption', '--tls-resumption'],
-] as const
+import { CONNECTION_FLAGS, flagsOfTransport } from './connection-flags.ts'
 
 /** The fields that a command can express. A task with any other field gets no command, so that nothing is lost. */
 const SUPPORTED = {
@@ -22,11 +16,7 @@ const SUPPORTED = {
   request: new Set('method url headers body form multipart send sendHex stream expect'.split(' ')),
   monitor: new Set(['name', 'url']),
   load: new Set('rate stages connections duration requests ramp warmup arrivals maxInFlight'.split(' ')),
-  transport: new Set(
-    'protocol timeout keepAlive connectionAge connectionScope tlsResumption insecure follow proxy noProxy sni resolve connectTo'.split(
-      ' ',
-    ),
-  ),
+  transport: new Set(['noProxy', ...CONNECTION_FLAGS.map(({ field }) => field)]),
 }
 
 /**
@@ -64,16 +54,7 @@ export function taskCommand(spec: TaskSpec, shell: Shell = 'posix'): string | nu
     ...valued('--warmup', load.warmup),
     ...valued('--arrivals', load.arrivals),
     ...valued('--max-in-flight', load.maxInFlight),
-    ...(transport.protocol === 'auto' ? [] : [[`--${transport.protocol}`] as const]),
-    ...(transport.timeout === '10s' ? [] : [['--timeout', transport.timeout] as const]),
-    ...SWITCHES.flatMap(([field, flag]) => (transport[field] ? [[flag] as const] : [])),
-    ...(transport.keepAlive ? [] : [['--no-keepalive'] as const]),
-    ...valued('--connection-age', transport.connectionAge),
-    ...valued('--connection-scope', transport.connectionScope),
-    ...valued('--proxy', transport.proxy),
-    ...valued('--sni', transport.sni),
-    ...(transport.resolve ?? []).map((rule) => ['--resolve', rule] as const),
-    ...(transport.connectTo ?? []).map((rule) => ['--connect-to', rule] as const),
+    ...flagsOfTransport(transport),
     ...Object.entries(vars ?? {}).map(([key, value]) => ['--var', `${key}=${value}`] as const),
     ...Object.entries(spec.tags).map(([key, value]) => ['--tag', `${key}=${value}`] as const),
     ...(spec.monitors ?? []).map((one) => ['--monitor', `${one.name}=${one.url}`] as const),
