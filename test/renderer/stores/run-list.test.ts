@@ -83,3 +83,15 @@ test('a list that arrives late does not take back a new baseline', async () => {
   await done
   expect(useRuns().list.filter(({ baseline }) => baseline)).toMatchObject([{ id: 'b' }])
 })
+
+test.each([
+  ['loadList', 'loadMore'],
+  ['loadMore', 'loadList'],
+] as const)('%s and %s at the same time show each run once', async (first, second) => {
+  bridge.script.runs = Array.from({ length: 150 }, (_, i) => ({ ...run, id: `r${i}`, startedAt: 1000 - i }))
+  const runs = useRuns()
+  await runs.loadList()
+  bridge.script.runs.unshift({ ...run, id: 'new', startedAt: 2000 })
+  await Promise.all([runs[first](), runs[second]()])
+  expect(listed()).toEqual(stored())
+})

@@ -38,3 +38,17 @@ test('the answer to one change does not take back the next', async () => {
   await Promise.race([store.change({ theme: 'light' }), store.change({ language: 'zh-CN' })])
   expect([store.theme, store.language]).toEqual(['light', 'zh-CN'])
 })
+
+test('settings that were read before a change do not take it back', async () => {
+  const bridge = createScriptedBridge(emptyScript(0))
+  const app = createApp({}).provide(BRIDGE, bridge).use(createPinia())
+  setActivePinia(app.config.globalProperties.$pinia)
+  const store = useSettings()
+  const [old, late] = [store.saved, Promise.withResolvers<never>()]
+  vi.spyOn(bridge, 'invoke').mockReturnValueOnce(late.promise)
+  const loading = store.load()
+  await store.change({ language: 'zh-CN' })
+  late.resolve(old as never)
+  await loading
+  expect(store.language).toBe('zh-CN')
+})

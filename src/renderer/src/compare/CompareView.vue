@@ -18,6 +18,7 @@ import CompareTable from './CompareTable.vue'
 import TimeOverlays from './TimeOverlays.vue'
 import { comparedStepTables } from '../../../shared/compare/step-changes.ts'
 import StepTable from '../components/StepTable.vue'
+import { createReads } from '../stores/reads.ts'
 
 /** Compares two to four runs against the first of them. Shows the differences in settings, then in results. */
 const props = defineProps<{ ids: string[] }>()
@@ -28,19 +29,19 @@ const results = shallowRef<Summary[]>([])
 const points = computed(() => results.value.map((result) => result.points))
 const problem = shallowRef('')
 const sharing = shallowRef(false)
+const reads = createReads()
 
 async function load(): Promise<void> {
   const { ids } = props
-  const isWanted = (): boolean => ids.join() === props.ids.join()
-  try {
-    problem.value = ''
-    const compared = await bridge.invoke('run.compare', { ids })
-    if (isWanted()) comparison.value = compared
-    const summaries = await Promise.all(ids.map((id) => bridge.invoke('run.summary', { id })))
-    if (isWanted()) results.value = summaries
-  } catch (error) {
-    if (isWanted()) problem.value = fieldText(asAppError(error), 'message')
-  }
+  reads.outdate()
+  problem.value = ''
+  const compared = bridge.invoke('run.compare', { ids })
+  if (!(await reads.read(compared, (found) => (comparison.value = found), showProblem))) return
+  const summaries = Promise.all(ids.map((id) => bridge.invoke('run.summary', { id })))
+  await reads.read(summaries, (found) => (results.value = found), showProblem)
+}
+function showProblem(error: unknown): void {
+  problem.value = fieldText(asAppError(error), 'message')
 }
 onMounted(load)
 watch(() => props.ids.join(), load)

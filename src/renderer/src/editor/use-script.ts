@@ -7,6 +7,7 @@ import { asAppError, useBridge } from '../stores/bridge.ts'
 import type { Draft } from './draft.ts'
 import { taskForm } from './task-form.ts'
 import { settingsOf, updateSettings, type ScriptSettings } from './script-settings.ts'
+import { createReads } from '../stores/reads.ts'
 
 const READ_AFTER_MS = 700
 
@@ -21,8 +22,7 @@ export function useScript(draft: Draft) {
   let known: ScriptSettings | null = null
   let timer: ReturnType<typeof setTimeout> | undefined
   let last: Promise<void> = Promise.resolve()
-  /** Incremented when another task is loaded into the form, so that replies for the previous one are ignored. */
-  let opened = 0
+  const reads = createReads()
   /** The script content that was last read, or is being read now. */
   let readText = ''
   const content = computed(() => (draft.form.script === null ? '' : contentOf(draft.form.script)))
@@ -37,7 +37,7 @@ export function useScript(draft: Draft) {
 
   /** Call this when another task has been loaded into the form. */
   function restart(): void {
-    opened++
+    reads.outdate()
     last = Promise.resolve()
     ;[known, readText, problems.value] = [null, '', []]
     readSoon()
@@ -52,28 +52,25 @@ export function useScript(draft: Draft) {
 
   async function read(text: string): Promise<void> {
     readText = text
-    const [{ script }, task, earlier] = [draft.form, opened, last]
+    const [{ script }, earlier] = [draft.form, last]
     if (script === null) return void (problems.value = [])
     // If `options` is missing, the script has never been read successfully. Once it is, its options replace every
     // setting that the user has not changed in the meantime.
     if (known === null && script.options === undefined) known = settingsOf(draft.form)
-    const { file, modules, files, env, scenario } = script
-    const given = { file, modules, ...(files && { files }), ...(env && { env }), ...(scenario && { scenario }) }
-    try {
-      const { spec } = await bridge.invoke('import.script', {
-        script: given,
-        ...(draft.id === null ? {} : { id: draft.id }),
-      })
+    const answer = bridge.invoke('import.script', importInput(script, draft.id))
+    await reads.read(
       // Changes are found by comparing with the first result, which may arrive later.
-      if (known === null) await earlier
-      if (task !== opened) return
-      const settings = settingsOf(taskForm(spec))
-      if (content.value === text) accept(spec.script!, settings)
-      // The script was edited during the read. These settings are not applied, only compared with the next result.
-      else known ??= settings
-    } catch (error) {
-      if (content.value === text) problems.value = problemsOf(error)
-    }
+      answer.then((imported) => (known === null ? earlier.then(() => imported) : imported)),
+      ({ spec }) => {
+        const settings = settingsOf(taskForm(spec))
+        if (content.value === text) accept(spec.script!, settings)
+        // The script was edited during the read. These settings are not applied, only compared with the next result.
+        else known ??= settings
+      },
+      (error) => {
+        if (content.value === text) problems.value = problemsOf(error)
+      },
+    )
   }
 
   function accept(script: ScriptSpec, settings: ScriptSettings): void {
@@ -87,6 +84,11 @@ export function useScript(draft: Draft) {
   }
 
   return reactive({ problems, restart, settled, ...scriptFiles(draft) })
+}
+
+function importInput({ file, modules, files, env, scenario }: ScriptSpec, id: string | null) {
+  const script = { file, modules, ...(files && { files }), ...(env && { env }), ...(scenario && { scenario }) }
+  return { script, ...(id === null ? {} : { id }) }
 }
 
 function scriptFiles(draft: Draft) {

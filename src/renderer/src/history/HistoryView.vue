@@ -17,6 +17,7 @@ import { useRuns } from '../stores/runs.ts'
 import HistoryRow from './HistoryRow.vue'
 import TrendCard from './TrendCard.vue'
 import { useHistoryFilter } from './use-history-filter.ts'
+import { reloadOnce } from '../stores/reload-once.ts'
 
 /** Every stored run, newest first, with search, notes, comparison and deletion. */
 const [runs, notices, router] = [useRuns(), useNotices(), useRouter()]
@@ -36,7 +37,8 @@ const { seen, more } = useRowsAsSeen(() => runs.list)
 
 /** The run to share, while the dialog is open. */
 const shared = shallowRef<string[]>([])
-const load = (): void => void runs.loadList(filter.value).catch(notices.showError)
+/** Keys that are typed during a search cause only one more. */
+const load = reloadOnce(() => runs.loadList(filter.value).catch(notices.showError))
 onMounted(load)
 watch(filter, load)
 // With several runs selected, the commands would be ambiguous.

@@ -20,6 +20,7 @@ import { useNotices } from '../stores/notices.ts'
 import { useRuns } from '../stores/runs.ts'
 import { useTasks } from '../stores/tasks.ts'
 import TrendChart from './TrendChart.vue'
+import { createReads } from '../stores/reads.ts'
 
 /** The trend of one figure over the runs of a task, and the runs at which it became worse or better. */
 const props = defineProps<{ task: Pick<RunFilter, 'taskId' | 'taskName' | 'environment'> }>()
@@ -29,6 +30,7 @@ const { t, language } = useText()
 const MAX_SENTENCES = 3
 const trend = shallowRef<Trend | null>(null)
 const metric = ref<TrendMetric>('p95')
+const reads = createReads()
 
 /** The newest finished runs. When one ends, the trend is read again. */
 const newest = computed(() =>
@@ -44,14 +46,8 @@ const newestListed = computed(
 watch(
   [() => JSON.stringify(props.task), newest, newestListed],
   async (_is, _was, onCleanup) => {
-    let stale = false
-    onCleanup(() => (stale = true))
-    try {
-      const found = await bridge.invoke('run.trend', props.task)
-      if (!stale) trend.value = found
-    } catch (error) {
-      notices.showError(error)
-    }
+    onCleanup(reads.outdate)
+    await reads.read(bridge.invoke('run.trend', props.task), (found) => (trend.value = found), notices.showError)
   },
   { immediate: true },
 )

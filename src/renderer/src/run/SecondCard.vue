@@ -15,6 +15,7 @@ import { useCluster } from '../stores/cluster.ts'
 import { useNotices } from '../stores/notices.ts'
 import { partName } from '../../../shared/compare/change-text.ts'
 import { partAt } from '../charts/chart-selection.ts'
+import { createReads } from '../stores/reads.ts'
 
 /** Explains how the second that the user clicked in a chart differs from the rest of the run. */
 const props = defineProps<{ view: RunView }>()
@@ -24,30 +25,29 @@ const { t, fieldText, language } = useText()
 const second = shallowRef<Point | null>(null)
 /** Computed once when a second is selected, not on every update of a live run. */
 const findings = shallowRef<Finding[]>([])
+const reads = createReads()
 
 watch(
   charts.second,
   async (atMs, _, onCleanup) => {
     if (atMs === null) return
-    let stale = false
-    onCleanup(() => (stale = true))
-    try {
-      const { points } = await bridge.invoke('run.points', { id: props.view.run.id, afterMs: atMs - 1, limit: 1 })
-      if (stale) return
-      second.value = points[0] ?? null
-      findings.value =
-        second.value === null
-          ? []
-          : [
-              ...explainSecond(second.value, charts.seconds.value, props.view.scenarios !== undefined),
-              ...unusualSeries(second.value, charts.seconds.value, props.view.monitoring?.series ?? []),
-            ]
-    } catch (error) {
-      notices.showError(error)
-    }
+    onCleanup(reads.outdate)
+    const answer = bridge.invoke('run.points', { id: props.view.run.id, afterMs: atMs - 1, limit: 1 })
+    await reads.read(answer, ({ points }) => show(points[0] ?? null), notices.showError)
   },
   { immediate: true },
 )
+
+function show(point: Point | null): void {
+  second.value = point
+  findings.value =
+    point === null
+      ? []
+      : [
+          ...explainSecond(point, charts.seconds.value, props.view.scenarios !== undefined),
+          ...unusualSeries(point, charts.seconds.value, props.view.monitoring?.series ?? []),
+        ]
+}
 
 // The chart that was clicked can be far from this card.
 const card = useTemplateRef<{ $el: HTMLElement }>('card')

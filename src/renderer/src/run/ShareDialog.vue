@@ -10,6 +10,7 @@ import { useBridge } from '../stores/bridge.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
 import { SerialQueue } from '../../../shared/serial-queue.ts'
+import { createReads } from '../stores/reads.ts'
 
 /**
  * Shares a run, or a comparison of runs. It offers files, and also a link if the UI comes from a server.
@@ -21,8 +22,7 @@ const [bridge, notices, settings] = [useBridge(), useNotices(), useSettings()]
 const { t } = useText()
 const save = useReport()
 const share = shallowRef<Share | null>(null)
-/** In order, so that a late list does not hide a link that was just created. */
-const commands = new SerialQueue()
+const [reads, writes] = [createReads(), new SerialQueue()]
 const sharing = computed(() => settings.capabilities?.sharing)
 /** Links use this page's origin. If that is a loopback address, the server's network address is preferred. */
 const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname)
@@ -34,25 +34,26 @@ watch(
   async (isOpen) => {
     if (!isOpen || sharing.value === undefined) return
     share.value = null
-    await reportErrors(async () => {
-      const all = await bridge.invoke('share.list', {})
-      share.value = all.find((one) => one.ids.join() === ids.value.join()) ?? null
-    })
+    await reads.read(
+      bridge.invoke('share.list', {}),
+      (all) => (share.value = all.find((one) => one.ids.join() === ids.value.join()) ?? null),
+      notices.showError,
+    )
   },
   { immediate: true },
 )
 
 const create = (): Promise<void> =>
-  reportErrors(async () => void (share.value = await bridge.invoke('share.create', { ids: ids.value })))
+  write(async () => void (share.value = await bridge.invoke('share.create', { ids: ids.value })))
 const revoke = (): Promise<void> =>
-  reportErrors(async () => {
+  write(async () => {
     await bridge.invoke('share.revoke', { ids: ids.value })
     share.value = null
     notices.show({ level: 'info', text: t('share.revoked') }, 4000)
   })
 
-async function reportErrors(work: () => Promise<void>): Promise<void> {
-  await commands.run(work).catch(notices.showError)
+async function write(work: () => Promise<void>): Promise<void> {
+  await writes.run(work).then(reads.outdate, notices.showError)
 }
 </script>
 

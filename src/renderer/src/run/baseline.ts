@@ -10,6 +10,7 @@ import { moment } from '../labels/time-text.ts'
 import { useText } from '../locales/use-text.ts'
 import { useBridge, type ScreenBridge } from '../stores/bridge.ts'
 import { baselineFor } from '../stores/comparable-run.ts'
+import { createReads } from '../stores/reads.ts'
 
 interface Baseline {
   view: RunView
@@ -53,13 +54,13 @@ export function useBaseline(
  */
 export function followBaseline(bridge: Pick<ScreenBridge, 'invoke'>, view: () => RunView): ShallowRef<Baseline | null> {
   const baseline = shallowRef<Baseline | null>(null)
+  const reads = createReads()
   watch(
     [() => view().run.id, () => view().run.endedAt, () => view().run.baseline],
     async (_is, _was, onCleanup) => {
-      let stale = false
-      onCleanup(() => (stale = true))
-      const found = await baselineOf(bridge, view().run).catch(() => null) // Without a baseline the tiles show no comparison.
-      if (!stale) baseline.value = found
+      onCleanup(reads.outdate)
+      const answer = baselineOf(bridge, view().run).catch(() => null) // Without a baseline the tiles show no comparison.
+      await reads.read(answer, (found) => (baseline.value = found))
     },
     { immediate: true },
   )

@@ -4,6 +4,7 @@ import type { CapacityView } from '../../../shared/results/capacity.ts'
 import type { CapacityInput } from '../../../shared/contract/contract.ts'
 import { useBridge } from './bridge.ts'
 import { useEnvironments } from './environments.ts'
+import { createReads } from './reads.ts'
 
 /** The fields of the form, as typed. */
 export interface CapacityForm {
@@ -21,15 +22,13 @@ export const useCapacity = defineStore('capacity', () => {
   /** The form input of the last search, restored when the screen is opened again. */
   const entered = shallowRef<CapacityForm | null>(null)
   const running = computed(() => searches.value.find(({ status }) => status === 'running') ?? null)
+  const reads = createReads()
 
   async function load(): Promise<void> {
-    const before = new Set(searches.value)
-    const listed = await bridge.invoke('capacity.list', {})
-    // What events have brought in the meantime is newer than the list.
-    const changed = searches.value.filter((search) => !before.has(search))
-    searches.value = listed
-    for (const search of changed.toReversed()) update(search)
-    loaded.value = true
+    await reads.read(bridge.invoke('capacity.list', {}), (listed) => {
+      searches.value = listed
+      loaded.value = true
+    })
   }
 
   bridge.onReset?.(() => void load().catch(() => undefined))
@@ -43,7 +42,9 @@ export const useCapacity = defineStore('capacity', () => {
 
   async function start(input: CapacityInput): Promise<void> {
     const started = await bridge.invoke('capacity.start', { ...input, ...useEnvironments().choice })
-    if (!searches.value.some(({ id }) => id === started.id)) update(started)
+    reads.patch(() => {
+      if (!searches.value.some(({ id }) => id === started.id)) update(started)
+    })
   }
 
   return {
@@ -54,6 +55,6 @@ export const useCapacity = defineStore('capacity', () => {
     load,
     start,
     stop: (id: string) => bridge.invoke('capacity.stop', { id }),
-    listen: () => bridge.on('capacity:changed', update),
+    listen: () => bridge.on('capacity:changed', (view) => reads.patch(() => update(view))),
   }
 })

@@ -3,6 +3,7 @@ import { computed, ref, shallowReactive, shallowRef } from 'vue'
 import type { ClusterView, ElectionView, NodeRow } from '../../../shared/contract/contract.ts'
 import { distinctNames } from '../../../shared/cluster/node-names.ts'
 import { useBridge, type ScreenBridge } from './bridge.ts'
+import { createReads } from './reads.ts'
 
 /** Number of CPU values in a node's trend. */
 const TREND_LENGTH = 12
@@ -18,21 +19,31 @@ export const useCluster = defineStore('cluster', () => {
    * durations that they report.
    */
   const receivedAt = ref(Date.now())
-  const { trends, remember, nameOf, follow } = createNodeMemory()
+  const { follow, ...memory } = createNodeMemory()
+  const [nodeReads, viewReads, electionReads] = [createReads(), createReads(), createReads()]
 
   async function load(): Promise<void> {
-    const [rowsBefore, viewBefore] = [nodes.value, view.value]
-    const [rows, cluster] = await Promise.all([bridge.invoke('node.list', {}), bridge.invoke('cluster.get', {})])
-    // An event that arrived in the meantime is newer than the reply.
-    if (nodes.value === rowsBefore) showNodes(rows)
-    if (view.value === viewBefore) showView(cluster)
+    const both = Promise.all([bridge.invoke('node.list', {}), bridge.invoke('cluster.get', {})])
+    await Promise.all([
+      nodeReads.read(both, ([rows]) => showNodes(rows)),
+      viewReads.read(both, ([, cluster]) => showView(cluster)),
+    ])
   }
   /** Loaded only for the screen that shows the log, and again when the master changes. */
   async function loadElections(): Promise<void> {
-    elections.value = await bridge.invoke('cluster.elections', {})
+    await electionReads.read(bridge.invoke('cluster.elections', {}), (log) => (elections.value = log))
   }
   function listen(): () => void {
-    const stops = [bridge.on('node:changed', showNodes), bridge.on('cluster:changed', showView)]
+    const stops = [
+      bridge.on('node:changed', (rows) => {
+        nodeReads.outdate()
+        showNodes(rows)
+      }),
+      bridge.on('cluster:changed', (cluster) => {
+        viewReads.outdate()
+        showView(cluster)
+      }),
+    ]
     return () => stops.forEach((stop) => stop())
   }
   function showNodes(rows: NodeRow[]): void {
@@ -54,18 +65,18 @@ export const useCluster = defineStore('cluster', () => {
     epoch: computed(() => view.value?.master?.epoch ?? null),
     working: computed(() => nodes.value.filter(canWork).length),
     /** Iterations that all nodes together start per second. */
-    sentPerSecond: computed(() =>
-      nodes.value.reduce((sum, { info, silentMs }) => sum + (silentMs === null ? info.startedPerSecond : 0), 0),
-    ),
-    trends,
-    remember,
-    nameOf,
+    sentPerSecond: computed(() => startedPerSecond(nodes.value)),
+    ...memory,
     load,
     loadElections,
     listen,
     ...nodeCommands(bridge),
   }
 })
+
+function startedPerSecond(nodes: readonly NodeRow[]): number {
+  return nodes.reduce((sum, { info, silentMs }) => sum + (silentMs === null ? info.startedPerSecond : 0), 0)
+}
 
 /** Returns true if a node can generate load. */
 function canWork({ info, state }: NodeRow): boolean {

@@ -3,6 +3,7 @@ import { computed, ref, shallowRef, watch } from 'vue'
 import type { EnvironmentChange, EnvironmentList } from '../../../shared/contract/environments.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 import { useBridge } from './bridge.ts'
+import { createReads } from './reads.ts'
 
 const KEY = 'stampede.environment'
 /** Many tasks can change at once. The environments are read once for all of them, after this many ms. */
@@ -20,12 +21,12 @@ export const useEnvironments = defineStore('environments', () => {
   const choice = computed<{ environment?: string }>(() =>
     selected.value === '' ? {} : { environment: selected.value },
   )
-  let requested = 0
+  const reads = createReads()
 
   async function load(): Promise<void> {
-    const number = ++requested
-    const found = await bridge.invoke('environment.list', {})
-    if (number === requested && !isSame(found, list.value)) list.value = found
+    await reads.read(bridge.invoke('environment.list', {}), (found) => {
+      if (!isSame(found, list.value)) list.value = found
+    })
   }
 
   /** Opening a project and editing its files also change the environments. */
@@ -47,7 +48,7 @@ export const useEnvironments = defineStore('environments', () => {
 
   /** An answer to an earlier `load` may still arrive, and lacks the change. */
   function showChanged(changed: EnvironmentList): void {
-    requested++
+    reads.outdate()
     list.value = changed
   }
 

@@ -3,6 +3,7 @@ import { ref, shallowRef } from 'vue'
 import type { Input } from '../../../shared/contract/contract.ts'
 import type { RecordingView, ValueChoice } from '../../../shared/contract/recording.ts'
 import { useBridge } from './bridge.ts'
+import { createReads } from './reads.ts'
 
 /** The state of this node's site recording, from the visit in the browser until the task is saved. */
 export const useRecording = defineStore('recording', () => {
@@ -17,20 +18,18 @@ export const useRecording = defineStore('recording', () => {
   const reading = ref(false)
   /** Accounts that were entered in the review, but not applied yet. */
   const typedAccounts = ref('')
-  let events = 0
+  const reads = createReads()
 
   function listen(): () => void {
     return bridge.on('record:changed', (changed) => {
-      events++
+      reads.outdate()
       view.value = changed
     })
   }
 
   /** Shows the reply, unless an event has brought a newer state meanwhile. */
   async function show(reply: Promise<RecordingView | null>): Promise<void> {
-    const before = events
-    const received = await reply
-    if (events === before) view.value = received
+    await reads.read(reply, (received) => (view.value = received))
     loaded.value = true
   }
 
@@ -42,6 +41,7 @@ export const useRecording = defineStore('recording', () => {
 
   async function close(): Promise<void> {
     await bridge.invoke('record.close', {})
+    reads.outdate()
     view.value = null
     replaced.value = null
     typedAccounts.value = ''

@@ -3,7 +3,7 @@ import type { RunFilter } from '../../../shared/results/views/run-filter.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { ScreenBridge } from './bridge.ts'
 import { UNDO_MS } from './notices.ts'
-import { SerialQueue } from '../../../shared/serial-queue.ts'
+import { createReads } from './reads.ts'
 
 /** Rows that are loaded at a time. */
 const PAGE = 100
@@ -24,38 +24,39 @@ export function createRunList(bridge: ScreenBridge, onDelete: (id: string) => vo
   let filter: RunFilter = {}
   /** Number of rows that the user has asked for. */
   let size = PAGE
-  /** In order, so that a late answer does not take back a newer change. */
-  const updates = new SerialQueue()
+  const reads = createReads()
+  /** The last read, after whose rows the next page starts. */
+  let lastRead: Promise<unknown> = Promise.resolve()
 
   /** Loads the first page of runs that match a filter. Without an argument, reloads the pages that are shown. */
-  function loadList(wanted: RunFilter = filter): Promise<void> {
-    size = wanted === filter ? Math.min(size, MAX_RELOADED) : PAGE
+  async function loadList(wanted: RunFilter = filter): Promise<void> {
+    if (wanted !== filter) reads.outdate()
+    const count = wanted === filter ? Math.min(size, MAX_RELOADED) : PAGE
+    size = count
     filter = wanted
-    return updates.run(async () => {
-      const count = size
-      const page = filter === wanted ? await bridge.invoke('run.list', { ...wanted, limit: count + 1 }) : []
-      if (filter !== wanted) return // The filter has changed in the meantime.
-      show([], page, count)
-      listed.value = true
-    })
+    lastRead = reads.read(bridge.invoke('run.list', { ...wanted, limit: count + 1 }), (page) => show([], page, count))
+    await lastRead
   }
 
-  function loadMore(): Promise<void> {
-    return updates.run(async () => {
-      const last = list.value.at(-1)
-      if (last === undefined) return
-      show(list.value, await bridge.invoke('run.list', { ...filter, before: last.startedAt, limit: PAGE + 1 }), PAGE)
-      size += PAGE
-    })
+  async function loadMore(): Promise<void> {
+    size += PAGE
+    lastRead = reads.read(lastRead.then(nextPage, nextPage), (page) => show(list.value, page, PAGE))
+    await lastRead
   }
 
-  function changeRows(change: (run: Run) => Run): Promise<void> {
-    return updates.run(async () => void (list.value = list.value.map(change)))
+  function nextPage(): Promise<Run[]> {
+    const last = list.value.at(-1)
+    return bridge.invoke('run.list', { ...filter, ...(last && { before: last.startedAt }), limit: PAGE + 1 })
+  }
+
+  function changeRows(change: (run: Run) => Run): void {
+    reads.patch(() => (list.value = list.value.map(change)))
   }
 
   function show(before: readonly Run[], page: readonly Run[], count: number): void {
     list.value = [...before, ...page.slice(0, count)].filter(({ id }) => !deleting.has(id))
     more.value = page.length > count
+    listed.value = true
   }
 
   /** Removes runs from the list at once, but deletes them only after the undo period. Returns the undo function. */

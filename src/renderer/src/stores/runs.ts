@@ -11,6 +11,7 @@ import { reuseEqual } from './reuse-equal.ts'
 import { PointSeries } from './point-series.ts'
 import { createRunList } from './run-list.ts'
 import { useTasks } from './tasks.ts'
+import { createReads, type Reads } from './reads.ts'
 
 /** A run that is open on a screen. */
 export interface LiveRun {
@@ -32,7 +33,7 @@ const KEPT_RUNS = 4
 /** The list of stored runs, and the runs that are open on a screen. */
 export const useRuns = defineStore('runs', () => {
   const bridge = useBridge()
-  const { open, views, watchRun, refresh, remember, addPoint } = createOpenRuns(bridge)
+  const { open, views, watchRun, refresh, peek, remember, addPoint } = createOpenRuns(bridge)
   const tasks = useTasks()
   const { changeRows, ...runList } = createRunList(bridge, forget)
 
@@ -60,31 +61,24 @@ export const useRuns = defineStore('runs', () => {
     if (runList.listed.value) void runList.loadList().catch(() => undefined)
   }
 
-  /** Loads the state of a run that is listed but not open, such as one in the sidebar. */
-  async function peek(id: string): Promise<void> {
-    if (views.has(id)) return
-    const view = await bridge.invoke('run.get', { id })
-    if (!views.has(id)) remember(view)
-  }
-
   async function annotate(id: string, notes: RunNotes): Promise<void> {
-    await replace(await bridge.invoke('run.annotate', { id, ...notes }))
+    replace(await bridge.invoke('run.annotate', { id, ...notes }))
   }
 
   /** Marks a run as the baseline of its task, which has at most one per environment. */
   async function setBaseline(run: Run, on: boolean): Promise<void> {
-    await replace(await bridge.invoke('run.setBaseline', { id: run.id, on }))
+    replace(await bridge.invoke('run.setBaseline', { id: run.id, on }))
   }
 
   /** Shows a changed run. If it is the baseline, the former one no longer is. */
-  function replace(run: Run): Promise<void> {
+  function replace(run: Run): void {
     const updated = (other: Run): Run => {
       if (other.id === run.id) return run
       const isReplaced = run.baseline === true && other.taskId === run.taskId && other.environment === run.environment
       return isReplaced && other.baseline === true ? { ...other, baseline: false } : other
     }
     for (const view of views.values()) if (updated(view.run) !== view.run) remember({ ...view, run: updated(view.run) })
-    return changeRows(updated)
+    changeRows(updated)
   }
 
   const counterpart = (run: Run): Promise<Run | undefined> => counterpartOf(bridge, run)
@@ -93,9 +87,8 @@ export const useRuns = defineStore('runs', () => {
 
 /** The open runs with their points, and the newest state of every known run. */
 function createOpenRuns(bridge: ScreenBridge) {
-  const cluster = useCluster()
   const open = shallowReactive(new Map<string, LiveRun>())
-  const views = shallowReactive(new Map<string, RunView>())
+  const { views, loadView, peek, remember } = createViews(bridge, open)
   const loading = new Map<string, Promise<void>>()
 
   /** Returns the run with its points. The first call loads them. */
@@ -119,16 +112,6 @@ function createOpenRuns(bridge: ScreenBridge) {
     }
   }
 
-  /** Loads the run's view and shows it without waiting for the points, which take longer for a long run. */
-  async function loadView({ id }: LiveRun): Promise<void> {
-    const before = views.get(id)
-    const view = await bridge.invoke('run.get', { id })
-    // An event that arrived in the meantime is newer than the reply.
-    if (views.get(id) === before) remember(view)
-    // Only finished runs add node names, because the nodes of a live run are still known to the cluster.
-    if (view.run.endedAt !== null) cluster.remember(view.nodes)
-  }
-
   /** Loads the seconds that are missing. Concurrent calls for the same run share one load. */
   function loadPoints({ id, series }: LiveRun): Promise<void> {
     const known = loading.get(id)
@@ -141,13 +124,6 @@ function createOpenRuns(bridge: ScreenBridge) {
     return loaded
   }
 
-  function remember(update: RunView): void {
-    const view = reuseEqual(views.get(update.run.id), update)
-    views.set(view.run.id, view)
-    const live = open.get(view.run.id)
-    if (live !== undefined) live.view = view
-  }
-
   function addPoint({ runId, point }: Events['run:point']): void {
     const live = open.get(runId)
     if (live === undefined) return
@@ -155,7 +131,48 @@ function createOpenRuns(bridge: ScreenBridge) {
     else void refresh(live)
   }
 
-  return { open, views, watchRun, refresh, remember, addPoint }
+  return { open, views, watchRun, refresh, peek, remember, addPoint }
+}
+
+function createViews(bridge: ScreenBridge, open: ReadonlyMap<string, LiveRun>) {
+  const cluster = useCluster()
+  const views = shallowReactive(new Map<string, RunView>())
+  const readsByRun = new Map<string, Reads>()
+
+  async function read(id: string): Promise<RunView> {
+    const reads = readsByRun.get(id) ?? createReads()
+    readsByRun.set(id, reads)
+    const answer = bridge.invoke('run.get', { id })
+    await reads.read(answer, show)
+    return answer
+  }
+
+  /** Loads the run's view and shows it without waiting for the points, which take longer for a long run. */
+  async function loadView({ id }: LiveRun): Promise<void> {
+    const view = await read(id)
+    // Only finished runs add node names, because the nodes of a live run are still known to the cluster.
+    if (view.run.endedAt !== null) cluster.remember(view.nodes)
+  }
+
+  /** Loads the state of a run that is listed but not open, such as one in the sidebar. */
+  async function peek(id: string): Promise<void> {
+    if (!views.has(id)) await read(id)
+  }
+
+  /** Shows the state that an event or a write has brought. */
+  function remember(view: RunView): void {
+    readsByRun.get(view.run.id)?.outdate()
+    show(view)
+  }
+
+  function show(update: RunView): void {
+    const view = reuseEqual(views.get(update.run.id), update)
+    views.set(view.run.id, view)
+    const live = open.get(view.run.id)
+    if (live !== undefined) live.view = view
+  }
+
+  return { views, loadView, peek, remember }
 }
 
 /** Requests page by page, so that a long run does not block the server. */

@@ -5,6 +5,7 @@ import type { Capabilities, Settings, SettingsChange } from '../../../shared/con
 import { DEFAULT_SETTINGS } from '../../../shared/contract/default-settings.ts'
 import { SerialQueue } from '../../../shared/serial-queue.ts'
 import { useBridge } from './bridge.ts'
+import { createReads } from './reads.ts'
 
 /** The user's settings and the capabilities of this host. Changes are saved at once. */
 export const useSettings = defineStore('settings', () => {
@@ -38,9 +39,10 @@ export const useSettings = defineStore('settings', () => {
     })
   }
 
+  const capabilityReads = createReads()
   /** Loads the capabilities again, because the highest measured rate can rise with every run. */
   async function refreshCapabilities(): Promise<void> {
-    capabilities.value = await bridge.invoke('app.capabilities', {})
+    await capabilityReads.read(bridge.invoke('app.capabilities', {}), (found) => (capabilities.value = found))
   }
 
   return {
@@ -66,29 +68,37 @@ function createSavedSettings() {
   const settings = ref<Settings>(DEFAULT_SETTINGS)
   /** The settings as the backend last confirmed them. */
   const saved = shallowRef(DEFAULT_SETTINGS)
-  const queue = new SerialQueue()
-  let unanswered = 0
+  const [reads, writes] = [createReads(), new SerialQueue()]
+  /** The changes that are being saved, oldest first. */
+  const unsaved: SettingsChange[] = []
 
-  async function send(command: () => Promise<Settings>): Promise<void> {
-    unanswered++
+  function show(confirmed = saved.value): void {
+    saved.value = confirmed
+    settings.value = unsaved.reduce<Settings>(changed, confirmed)
+  }
+
+  async function save(wanted: SettingsChange): Promise<void> {
     try {
-      saved.value = await queue.run(command)
+      saved.value = await bridge.invoke('settings.set', wanted)
+      reads.outdate()
     } finally {
-      if (--unanswered === 0) settings.value = saved.value
+      unsaved.shift()
+      show()
     }
   }
 
   return {
     settings,
     saved,
-    read: (): Promise<void> => send(() => bridge.invoke('settings.get', {})),
+    read: () => reads.read(bridge.invoke('settings.get', {}), show),
     /** Shows the new value at once, then saves it. If it is refused, the saved one is shown again. */
     change: (wanted: SettingsChange): Promise<void> => {
-      settings.value = changed(settings.value, wanted)
-      return send(() => bridge.invoke('settings.set', wanted))
+      unsaved.push(wanted)
+      show()
+      return writes.run(() => save(wanted))
     },
     /** Commands that use the settings wait for this, because the click on their button also saves the last field. */
-    settled: (): Promise<unknown> => queue.settled(),
+    settled: (): Promise<unknown> => writes.settled(),
   }
 }
 

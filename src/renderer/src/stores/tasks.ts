@@ -7,6 +7,8 @@ import { useBridge } from './bridge.ts'
 import { useEnvironments } from './environments.ts'
 import { useNotices } from './notices.ts'
 import type { ProjectView } from '../../../shared/contract/project.ts'
+import { createReads } from './reads.ts'
+import { reloadOnce } from './reload-once.ts'
 
 const LIVE: ReadonlySet<TaskStatus> = new Set(['pending-run', 'running', 'pending-rate-change', 'pending-stop'])
 
@@ -102,23 +104,23 @@ function createList() {
   const rows = shallowRef<TaskRow[]>([])
   const project = shallowRef<ProjectView>({ folder: null, canChoose: false, broken: [] })
   const loaded = ref(false)
-  let [requested, received] = [0, 0]
+  const reads = createReads()
+  let isFirstLoad = true
 
   async function load(): Promise<void> {
-    const number = ++requested
-    if (number === 1) void preview().catch(() => undefined)
-    const [list, folder] = await Promise.all([bridge.invoke('task.list', {}), bridge.invoke('project.get', {})])
-    if (number < received) return // A newer request was faster.
-    received = number
-    rows.value = list
-    project.value = folder
-    loaded.value = true
+    if (isFirstLoad) void preview().catch(() => undefined)
+    isFirstLoad = false
+    const both = Promise.all([bridge.invoke('task.list', {}), bridge.invoke('project.get', {})])
+    await reads.read(both, ([list, folder]) => {
+      rows.value = list
+      project.value = folder
+      loaded.value = true
+    })
   }
 
   /** Shows the first tasks of a large project folder while the others are being read. */
   async function preview(): Promise<void> {
-    const first = await bridge.invoke('project.preview', {})
-    if (!loaded.value) rows.value = first
+    await reads.read(bridge.invoke('project.preview', {}), (first) => (rows.value = first))
   }
 
   return { rows, project, loaded, load }
@@ -127,24 +129,4 @@ function createList() {
 /** Returns the time at which a task was last run or changed, ms since 1970. */
 function usedAt(row: TaskRow): number {
   return Math.max(row.recent[0]?.startedAt ?? 0, row.task.updatedAt)
-}
-
-/**
- * Returns a function that requests a reload. Calls that arrive together, such as the three when a run starts, cause
- * only one reload. A call during a reload causes another, because the first may have missed the change.
- */
-function reloadOnce(load: () => Promise<void>): () => void {
-  let [isStale, isLoading] = [false, false]
-  async function reload(): Promise<void> {
-    isStale = true
-    if (isLoading) return
-    isLoading = true
-    await Promise.resolve() // Collects the changes of the same tick.
-    while (isStale) {
-      isStale = false
-      await load().catch(() => undefined)
-    }
-    isLoading = false
-  }
-  return () => void reload()
 }

@@ -18,6 +18,7 @@ import { useTasks } from '../stores/tasks.ts'
 import { durationLabel } from '../labels/task-text.ts'
 import { thresholdLabel } from '../../../shared/results/views/labels.ts'
 import { useProjectActions } from '../project/use-project.ts'
+import { createReads } from '../stores/reads.ts'
 
 /** The screen for the first start. It offers a task for the built-in demo target that runs with one key press. */
 const [bridge, tasks, notices, router, { start }] = [useBridge(), useTasks(), useNotices(), useRouter(), useStart()]
@@ -66,13 +67,12 @@ async function paste(event: ClipboardEvent): Promise<void> {
 }
 const focusRun = (): void => void nextTick(() => button.value?.$el.focus())
 
-onMounted(async () => {
-  try {
-    url.value = demoUrl.value = (await bridge.invoke('demo.target', {})).url
-  } catch (error) {
-    notices.showError(error)
-  }
-})
+const reads = createReads()
+// The demo target takes a moment to start. An address that was typed meanwhile stays.
+watch(url, reads.outdate)
+onMounted(() =>
+  reads.read(bridge.invoke('demo.target', {}), (demo) => (url.value = demoUrl.value = demo.url), notices.showError),
+)
 watch(demoUrl, focusRun)
 useShortcuts({ 'mod+Enter': () => void run() })
 </script>

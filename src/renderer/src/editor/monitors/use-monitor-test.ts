@@ -3,6 +3,7 @@ import type { MonitorTest, MonitorTestInput } from '../../../../shared/contract/
 import type { AppError } from '../../../../shared/errors.ts'
 import { asAppError, useBridge } from '../../stores/bridge.ts'
 import { monitorInput, type MonitorForm } from './monitor-form.ts'
+import { createReads } from '../../stores/reads.ts'
 
 /** Where the variables and secrets of a monitor come from. */
 export type TestContext = Omit<MonitorTestInput, 'monitor' | 'allow'>
@@ -23,17 +24,19 @@ export function useMonitorTest(
 ): { state: ComputedRef<TestState | null>; test: (allow?: string[]) => Promise<void> } {
   const bridge = useBridge()
   const last = shallowRef<TestState & { of: string }>()
+  const reads = createReads()
 
   async function test(allow: string[] = []): Promise<void> {
     const values = await context()
     if (values === null) return
     const started = { of: JSON.stringify(form()) }
     last.value = started
-    const ended = await bridge.invoke('monitor.test', { ...values, monitor: monitorInput(form()), allow }).then(
-      (result) => ({ result }),
-      (thrown: unknown) => ({ error: asAppError(thrown) }),
+    reads.outdate()
+    await reads.read(
+      bridge.invoke('monitor.test', { ...values, monitor: monitorInput(form()), allow }),
+      (result) => (last.value = { ...started, result }),
+      (thrown) => (last.value = { ...started, error: asAppError(thrown) }),
     )
-    if (last.value === started) last.value = { ...started, ...ended }
   }
 
   return { state: computed(() => (last.value?.of === JSON.stringify(form()) ? last.value : null)), test }

@@ -5,6 +5,7 @@ import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { refusedHost } from '../../composables/use-allow-host.ts'
 import { asAppError } from '../../stores/bridge.ts'
 import { useTasks } from '../../stores/tasks.ts'
+import { createReads } from '../../stores/reads.ts'
 
 /** The result of a test iteration, or why there is none. */
 export interface Attempt {
@@ -20,8 +21,7 @@ export function useAttempt() {
   const tasks = useTasks()
   const attempt = shallowRef<Attempt | null>(null)
   const trying = ref(false)
-  /** The number of the attempt whose result is to be shown. */
-  let latest = 0
+  const reads = createReads()
 
   /**
    * @param id the id of the stored task, which holds the secrets that are masked in the spec.
@@ -34,32 +34,35 @@ export function useAttempt() {
     scenario: string | undefined,
     allow: string[] = [],
   ): Promise<void> {
-    const number = ++latest
-    let ended: Attempt
+    const at = Date.now()
+    reads.outdate()
     trying.value = true
-    try {
-      ended = { at: Date.now(), result: await tasks.tryOnce(spec, id, scenario, allow), error: null }
-    } catch (thrown) {
-      const error = asAppError(thrown)
-      const host = error.code === 'target-not-allowed' ? refusedHost(error, spec.request.url) : null
-      const again = (): Promise<void> => tryOnce(spec, id, scenario, [...allow, host!])
-      ended = {
-        at: Date.now(),
-        result: null,
-        error,
-        ...(host === null || allow.includes(host) ? {} : { ask: { host, send: again } }),
-      }
-    }
-    if (number !== latest) return
+    await reads.read(
+      tasks.tryOnce(spec, id, scenario, allow),
+      (result) => show({ at, result, error: null }),
+      (thrown) => {
+        const error = asAppError(thrown)
+        const host = error.code === 'target-not-allowed' ? refusedHost(error, spec.request.url) : null
+        const again = (): Promise<void> => tryOnce(spec, id, scenario, [...allow, host!])
+        show({
+          at: Date.now(),
+          result: null,
+          error,
+          ...(host === null || allow.includes(host) ? {} : { ask: { host, send: again } }),
+        })
+      },
+    )
+  }
+
+  function show(ended: Attempt | null): void {
     attempt.value = ended
     trying.value = false
   }
 
   /** Removes the result, and ignores one that has not arrived yet. */
   function forgetAttempt(): void {
-    latest++
-    attempt.value = null
-    trying.value = false
+    reads.outdate()
+    show(null)
   }
 
   return { attempt, trying, tryOnce, forgetAttempt }
