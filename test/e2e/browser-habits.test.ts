@@ -5,6 +5,7 @@ import { closing, portOf } from '../support/closing.ts'
 import { open, type Host } from './host.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { holdAnswer, type HeldAnswer } from './held-answer.ts'
+import { paste } from './paste.ts'
 
 /** The console with many tabs, input methods, reloads, slow replies, and without HTTPS. */
 
@@ -126,6 +127,29 @@ test('a task that arrives late does not replace the one that was opened after it
   await openTask('chosen')
   await deliver(late)
   expect(await urlField().inputValue()).toContain('chosen')
+})
+
+test('a command that was pasted into one task does not fill the next', async () => {
+  await openTask('left')
+  const late = await holdAnswer(host.page, 'import.parse')
+  await urlField().focus()
+  await paste(host.page, 'curl http://127.0.0.1:1/pasted')
+  await late.executed
+  await openTask('next')
+  await deliver(late)
+  expect(await urlField().inputValue()).toContain('next')
+})
+
+test('the address of the demo does not replace one that was typed on the first screen', async () => {
+  const { page } = closing(await open('console', { locale: 'en' }))
+  const field = page.getByTestId('url-input')
+  await expect.poll(() => field.inputValue(), TIMEOUT).not.toBe('')
+  const late = await holdAnswer(page, 'demo.target')
+  await page.reload()
+  await late.executed
+  await field.fill('http://127.0.0.1:1/typed')
+  await deliver(late)
+  expect(await field.inputValue()).toBe('http://127.0.0.1:1/typed')
 })
 
 test('a new task does not begin with the draft of one that is still being saved', async () => {

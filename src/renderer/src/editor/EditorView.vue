@@ -36,6 +36,7 @@ import SuccessorBanner from '../components/SuccessorBanner.vue'
 import { applyText } from './open-text.ts'
 import FileConflict from '../project/FileConflict.vue'
 import ScriptAttempt from './try/ScriptAttempt.vue'
+import { createReads } from '../stores/reads.ts'
 
 /** The task editor: a script, or steps and the settings that they share. Changes are saved automatically. */
 const props = defineProps<{ id: string | null }>()
@@ -66,6 +67,7 @@ const starting = ref(false)
 /** Why the task cannot be opened. */
 const missing = ref<string | null>(null)
 const root = useTemplateRef<HTMLElement>('root')
+const reads = createReads()
 let opened = Promise.resolve()
 
 watch(
@@ -117,17 +119,16 @@ async function whenOpen(action: () => Promise<void>): Promise<void> {
 }
 
 async function open(id: string | null): Promise<void> {
-  imports.close()
+  imports.forget()
   forgetAttempt()
-  try {
-    await draft.open(id, tasks.pasted !== null)
-    if (id !== props.id) return
-    missing.value = null
-    script.restart()
-  } catch (error) {
-    if (id === props.id) missing.value = text.fieldText(asAppError(error), 'message')
-    return
-  }
+  reads.outdate()
+  const isOpen = await reads.read(
+    draft.open(id, tasks.pasted !== null),
+    () => (missing.value = null),
+    (error) => (missing.value = text.fieldText(asAppError(error), 'message')),
+  )
+  if (!isOpen) return
+  script.restart()
   // Changes within the tick in which a task opens are not saved.
   if (tasks.pasted?.updates !== undefined) await nextTick()
   if (route.query.focus === 'thresholds') draft.page = 'load'

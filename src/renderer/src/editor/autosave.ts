@@ -8,6 +8,7 @@ import { loadDraft, removeDraft, setDraftAside, storeDraft } from './draft-stora
 import { emptyForm, taskForm, type TaskForm } from './task-form.ts'
 import { createEditedFile, type EditedFile } from './edited-file.ts'
 import { snapshotOf } from './form-snapshot.ts'
+import { createReads } from '../stores/reads.ts'
 
 const SAVE_AFTER_MS = 600
 /** The saves of tasks that the user has left, by id. The next editor of such a task waits for its save. */
@@ -85,22 +86,32 @@ function createOpening(
   const tasks = useTasks()
   /** The form does not hold the wanted task yet, so it must not be edited or run. */
   const isLoading = ref(false)
-  let requested = 0
+  const reads = createReads()
+  const isUnsaved = (): boolean => state.value === 'edited' || state.value === 'saving'
 
   /**
    * Loads a stored task into the form, including its unsaved draft. If `taskId` is null, opens a new task.
    * @param isForImport whether an import is about to fill the new task. An existing draft is then set aside.
    */
   async function open(taskId: string | null, isForImport = false): Promise<void> {
-    const number = ++requested
+    reads.outdate()
+    cancelSave()
+    // With nothing to wait for, a new task is there when the editor is first drawn.
+    if (taskId === null && !isUnsaved() && !lastSaves.has(null)) return showOpened(null, isForImport)
     isLoading.value = true
-    if (state.value === 'edited' || state.value === 'saving') await leave()
+    await reads.read(savedTask(taskId), (task) => showOpened(task, isForImport))
+  }
+
+  async function savedTask(taskId: string | null): Promise<Task | null> {
+    if (isUnsaved()) await leave()
     cancelSave()
     if (lastSaves.has(taskId)) await lastSaves.get(taskId)
-    const task = taskId === null ? null : await tasks.get(taskId)
-    if (number !== requested) return
+    return taskId === null ? null : tasks.get(taskId)
+  }
+
+  function showOpened(task: Task | null, isForImport: boolean): void {
     isLoading.value = false
-    if (task !== null || !isForImport) return show(task, loadDraft(taskId, task && taskForm(task.spec)))
+    if (task !== null || !isForImport) return show(task, loadDraft(task?.id ?? null, task && taskForm(task.spec)))
     setDraftAside()
     show(null, null)
   }
@@ -112,6 +123,8 @@ function createOpening(
 function followOtherChanges({ id, state, known }: Saving, file: EditedFile, show: (task: Task) => void): void {
   const tasks = useTasks()
   const listed = (): Task | undefined => tasks.rows.find(({ task }) => task.id === id.value)?.task
+  const reads = createReads()
+  watch([id, known, file.base], reads.outdate, { flush: 'sync' })
   watch(
     () => listed()?.file?.version ?? listed()?.updatedAt,
     async (version) => {
@@ -119,12 +132,13 @@ function followOtherChanges({ id, state, known }: Saving, file: EditedFile, show
       const { isFileLost } = file.shown
       if (version !== undefined) isFileLost.value = false
       if (taskId === null || version === base?.version || (version !== undefined && state.value !== 'saved')) return
-      const task = await tasks.get(taskId).catch(() => null)
-      if (id.value !== taskId || known.value !== before || file.base.value !== base) return
-      if (task === null) return void (isFileLost.value = base !== undefined && listed() === undefined)
-      const isChanged =
-        task.file === undefined ? JSON.stringify(task.spec) !== before : task.file.version !== base?.version
-      if (isChanged && state.value === 'saved') show(task)
+      const answer = tasks.get(taskId).catch(() => null)
+      await reads.read(answer, (task) => {
+        if (task === null) return void (isFileLost.value = base !== undefined && listed() === undefined)
+        const isChanged =
+          task.file === undefined ? JSON.stringify(task.spec) !== before : task.file.version !== base?.version
+        if (isChanged && state.value === 'saved') show(task)
+      })
     },
   )
 }

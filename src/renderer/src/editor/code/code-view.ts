@@ -9,6 +9,7 @@ import { LANGUAGES, type CodeLanguage } from './languages.ts'
 import { withChanges } from './line-ends.ts'
 import { theme } from './theme.ts'
 import { variables, type VariableSource } from './variables.ts'
+import { createReads } from '../../stores/reads.ts'
 
 export interface LineProblem {
   /** Counted from 1. */
@@ -32,7 +33,7 @@ export class CodeView {
   readonly #parts = { history: new Compartment(), language: new Compartment(), labels: new Compartment() }
   /** With its original line ends. */
   #text: string
-  #language: CodeLanguage = 'text'
+  readonly #languageReads = createReads()
 
   /** @param source null for scripts, which have no variables in braces. */
   constructor(parent: HTMLElement, text: string, source: VariableSource | null, onEdit: (text: string) => void) {
@@ -66,10 +67,12 @@ export class CodeView {
   }
 
   async setLanguage(name: CodeLanguage): Promise<void> {
-    this.#language = name
+    this.#languageReads.outdate()
     // Without its colours, the text can still be edited.
-    const language = await LANGUAGES[name]().catch(() => [])
-    if (name === this.#language) this.#view.dispatch({ effects: this.#parts.language.reconfigure(language) })
+    const loaded = LANGUAGES[name]().catch(() => [])
+    await this.#languageReads.read(loaded, (language) =>
+      this.#view.dispatch({ effects: this.#parts.language.reconfigure(language) }),
+    )
   }
 
   setLabels(labels: CodeLabels): void {

@@ -9,6 +9,7 @@ import SearchField from '../../components/SearchField.vue'
 import { useText } from '../../locales/use-text.ts'
 import type { Pasted } from '../../stores/tasks.ts'
 import { AS_WRITTEN, ELSEWHERE, MAX_TAKEN, NO_ENVIRONMENT, inputOf } from './import-choice.ts'
+import { createReads } from '../../stores/reads.ts'
 
 /**
  * A dialog for choosing which requests of a file to import, and the server to send them to. Nothing changes until the
@@ -39,11 +40,12 @@ const environments = computed(() => [
   ...(props.imported.namedEnvironments ?? []).map((name) => ({ value: name, label: name })),
 ])
 const tooMany = computed(() => chosen.value.size > MAX_TAKEN)
+const reads = createReads()
 
 watch(
   open,
   (now) => {
-    if (!now) return
+    if (!now) return reads.outdate()
     chosen.value = new Set(props.imported.chosen ?? requests.value)
     ;[typed.value, problem.value] = ['', '']
   },
@@ -61,30 +63,32 @@ function mark(marked: readonly string[], on: boolean): void {
 
 async function confirm(): Promise<void> {
   reading.value = true
-  try {
-    const { text = '', environments, recording, path, beside = [] } = props.imported
-    const source = path === undefined ? {} : { path }
-    const imported = await bridge.invoke('import.parse', {
-      ...inputOf(props.imported, {
-        chosen: chosen.value,
-        server: server.value,
-        address: address.value,
-        environment: environment.value,
-      }),
-      ...withStartsOf(beside),
-      ...source,
-    })
-    emit('choose', {
-      ...withFiles(imported, beside),
-      ...source,
-      text,
-      ...(environments === undefined ? {} : { environments }),
-      ...(recording === undefined ? {} : { recording }),
-    })
-    open.value = false
-  } catch (error) {
-    problem.value = messageText(asAppError(error))
-  }
+  const { text = '', environments, recording, path, beside = [] } = props.imported
+  const source = path === undefined ? {} : { path }
+  const answer = bridge.invoke('import.parse', {
+    ...inputOf(props.imported, {
+      chosen: chosen.value,
+      server: server.value,
+      address: address.value,
+      environment: environment.value,
+    }),
+    ...withStartsOf(beside),
+    ...source,
+  })
+  await reads.read(
+    answer,
+    (imported) => {
+      emit('choose', {
+        ...withFiles(imported, beside),
+        ...source,
+        text,
+        ...(environments === undefined ? {} : { environments }),
+        ...(recording === undefined ? {} : { recording }),
+      })
+      open.value = false
+    },
+    (error) => (problem.value = messageText(asAppError(error))),
+  )
   reading.value = false
 }
 </script>

@@ -2,6 +2,7 @@ import { ref, shallowRef, watch } from 'vue'
 import { usePaste } from '../../composables/use-paste.ts'
 import { useNotices } from '../../stores/notices.ts'
 import type { Pasted } from '../../stores/tasks.ts'
+import { createReads } from '../../stores/reads.ts'
 
 /**
  * Applies imports to the editor's form, and lets the user undo the last one.
@@ -12,6 +13,7 @@ import type { Pasted } from '../../stores/tasks.ts'
 export function useImport(form: object, isNew: () => boolean, fill: (imported: Pasted, wasNew: boolean) => () => void) {
   const { parseText } = usePaste()
   const notices = useNotices()
+  const reads = createReads()
   /** The last import, while its message is shown. */
   const reported = shallowRef<Pasted | null>(null)
   /** False once the user has changed the task, because Undo would discard those changes too. */
@@ -61,13 +63,14 @@ export function useImport(form: object, isNew: () => boolean, fill: (imported: P
 
   /** Imports a command or an export that was pasted. */
   async function paste(text: string): Promise<void> {
-    try {
-      const imported = await parseText(text)
-      if (imported !== null) accept(imported)
-    } catch (error) {
-      notices.showError(error)
-    }
+    await reads.read(parseText(text), (imported) => imported !== null && accept(imported), notices.showError)
   }
 
-  return { reported, canUndo, accept, replace, undo, close, paste, intoNewTask: () => wasNew }
+  /** Call this when another task is opened, which must not get what was pasted into this one. */
+  function forget(): void {
+    reads.outdate()
+    close()
+  }
+
+  return { reported, canUndo, accept, replace, undo, close, forget, paste, intoNewTask: () => wasNew }
 }

@@ -8,6 +8,7 @@ import CodeEditor from '../code/CodeEditor.vue'
 import FieldProblem from '../fields/FieldProblem.vue'
 import { formatJson, jsonFault } from '../fields/json-text.ts'
 import { calledMethod, withMethod, type RequestForm } from './request-form.ts'
+import { createReads } from '../../stores/reads.ts'
 
 /**
  * Edits a gRPC call: the service definition, and the message as JSON. The definition comes from server reflection, or
@@ -24,9 +25,14 @@ const hasDefinition = computed(() => props.request.descriptor !== '')
 const methods = ref<string[]>([])
 /** Why the chosen files cannot be used. */
 const problem = ref('')
+const reads = createReads()
 watch(
   () => props.request,
-  () => ([methods.value, problem.value] = [[], '']),
+  () => {
+    reads.outdate()
+    methods.value = []
+    problem.value = ''
+  },
 )
 const method = computed({
   get: () => calledMethod(props.request.url),
@@ -37,20 +43,22 @@ const methodOptions = computed(() =>
 )
 
 async function read(chosen: File[]): Promise<void> {
-  const files = await Promise.all(chosen.map(async (file) => ({ name: file.name, text: await file.text() })))
-  try {
-    const found = await bridge.invoke('proto.read', { files })
-    methods.value = found.methods
-    props.request.proto = files.map(({ name }) => name).join(', ')
-    props.request.descriptor = found.descriptor
-    if (!found.methods.includes(method.value)) method.value = found.methods[0] ?? method.value
-    problem.value = ''
-  } catch (error) {
-    problem.value = messageText(asAppError(error))
-  }
+  const texts = Promise.all(chosen.map(async (file) => ({ name: file.name, text: await file.text() })))
+  await reads.read(
+    texts.then((files) => bridge.invoke('proto.read', { files })),
+    (found) => {
+      methods.value = found.methods
+      props.request.proto = chosen.map(({ name }) => name).join(', ')
+      props.request.descriptor = found.descriptor
+      if (!found.methods.includes(method.value)) method.value = found.methods[0] ?? method.value
+      problem.value = ''
+    },
+    (error) => (problem.value = messageText(asAppError(error))),
+  )
 }
 
 function useReflection(): void {
+  reads.outdate()
   props.request.proto = props.request.descriptor = ''
   methods.value = []
 }
