@@ -40,7 +40,8 @@ function tasksWith(group: string, fields: Record<string, string> = {}): Record<s
   return {
     task: { load, request, ...own },
     scenario: { scenarios: { a: { load, request, ...own }, b: { load, request } } },
-    ...(group === 'auth' && { step: { load, steps: [{ name: 'one', request, ...own }] } }),
+    ...(group === 'auth' &&
+      fields['type'] !== 'oauth2' && { step: { load, steps: [{ name: 'one', request, ...own }] } }),
     ...(/^(?:basic|bearer)$/.test(fields['type'] ?? '') && monitored(own)),
   }
 }

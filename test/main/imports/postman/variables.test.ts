@@ -64,5 +64,5 @@ it('does not write a secret into the body', async () => {
     variable: [{ key: 'privateKey', value: 'a\\nb' }],
     item: [item('/', { body })],
   })
-  expect(spec.request.body).toBe('{"pem":"{{vars.privateKey}}"}')
+  expect(spec.request.body).toBe('{"pem":"{{env.privateKey}}"}')
 })
