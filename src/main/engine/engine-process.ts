@@ -7,6 +7,7 @@ import { createThreadEngine } from './engine.ts'
 import type { Engine, EnginePlan, EngineRun } from './plan.ts'
 import { clockLead } from './process-messages.ts'
 import type { ProcessCommand, ProcessInput, ProcessReport, ScriptCommand, ScriptReport } from './process-messages.ts'
+import { maskLog } from './measure/mask-log.ts'
 import { scrubberOfScript, type Scrub } from './request/scrubber.ts'
 import { prepareThread } from './script/prepare-thread.ts'
 import { ThreadSupply } from './threads/thread-supply.ts'
@@ -116,7 +117,7 @@ function usedBytes(): number {
 async function executeScript(command: ScriptCommand): Promise<void> {
   scrub = scrubberOf(command)
   if ('spec' in command) await compile(command.spec.script)
-  const log = pipedLog(scrub, (level, text) => node.send({ type: 'log', level, text }))
+  const log = pipedLog(scrub, (level, text) => node.send({ type: 'log', level, text: maskLog(text) }))
   if (command.type === 'read') {
     const { readGivenScript } = await import('../script/load/given-script.ts')
     prepareThread()
