@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { temporaryFolder } from '../support/folder.ts'
@@ -44,6 +44,24 @@ test('the editor follows its file, asks in a conflict, and shows the error of a 
   await page.getByTestId('broken-file').getByText('line 6').waitFor()
   await page.getByTestId('file-conflict').waitFor()
   expect(await violations(page)).toEqual([])
+})
+
+test('the console offers to link a folder that resembles a missing one', async () => {
+  const [data, former] = [temporaryFolder(), project().folder]
+  onTestFinished(() => data.remove())
+  const first = await open('console', { dataDir: data.path, folder: former })
+  await first.page
+    .getByTestId('task-row')
+    .waitFor()
+    .finally(() => first.close())
+  rmSync(former, { recursive: true })
+  const second = await open('console', { dataDir: data.path, folder: project().folder, locale: 'en' })
+  onTestFinished(() => second.close())
+  const offer = second.page.getByTestId('possible-move')
+  expect(await offer.innerText()).toContain(former)
+  expect(await violations(second.page)).toEqual([])
+  await offer.getByRole('button', { name: 'Link' }).click()
+  await offer.waitFor({ state: 'detached' })
 })
 
 desktopTest('the desktop app remembers its folder until it is closed', async () => {

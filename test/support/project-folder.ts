@@ -13,12 +13,16 @@ import { translate } from '../../src/shared/locales/translate.ts'
 /** An app with an open project folder that has these files. `../name` is a file beside the folder. */
 export async function openProject(files: Record<string, string | Buffer> = {}) {
   const temporary = temporaryFolder()
-  const [root, dataDir] = [join(temporary.path, 'project'), join(temporary.path, 'data')]
+  onTestFinished(() => temporary.remove())
+  return openFolder(join(temporary.path, 'project'), join(temporary.path, 'data'), files)
+}
+
+export async function openFolder(root: string, dataDir: string, files: Record<string, string | Buffer> = {}) {
   const write = (path: string, text: string | Buffer): void => {
     mkdirSync(dirname(join(root, path)), { recursive: true })
     writeFileSync(join(root, path), text)
   }
-  mkdirSync(root)
+  mkdirSync(root, { recursive: true })
   for (const [path, text] of Object.entries(files)) write(path, text)
   const project = new Project({
     dataDir,
@@ -28,17 +32,20 @@ export async function openProject(files: Record<string, string | Buffer> = {}) {
   })
   await project.open(root)
   const app = await createApp({ entries, dataDir, project, allowSaturated: true })
-  onTestFinished(async () => {
+  let closed: Promise<void> | undefined
+  const stop = (): Promise<void> => {
     project.close()
-    await app.close()
-    temporary.remove()
-  })
+    return (closed ??= app.close())
+  }
+  onTestFinished(stop)
   const { api } = app
   const list = async (): Promise<Task[]> => (await api['task.list']({})).map(({ task }) => task)
   const notices: string[] = []
   app.on('notice', ({ sentence }) => notices.push(translate('en', sentence)))
   return {
     api,
+    on: app.on,
+    stop,
     notices,
     root,
     dataDir,

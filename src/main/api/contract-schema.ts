@@ -236,6 +236,7 @@ export const inputSchemas = {
   }),
   'project.resolve': z.strictObject({ id: idText, spec, keep: z.enum(['file', 'edit']) }),
   'project.move': byId,
+  'project.link': z.strictObject({ from: z.string(), to: z.string(), isSame: z.boolean() }),
   'settings.get': empty,
   'settings.set': settingsChange,
   'settings.testRedis': redisTest,

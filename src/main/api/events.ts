@@ -8,6 +8,11 @@ export type On = <E extends EventName>(event: E, listener: (fact: Events[E]) => 
 /** How many notices are kept for later listeners. */
 const MAX_KEPT_NOTICES = 20
 
+/** Whether clients that connect later, as after a reload, get the notice too. */
+export function isKept({ isBrief, isOnce }: Notice): boolean {
+  return isBrief !== true && isOnce !== true
+}
+
 /**
  * Delivers events to listeners in this process; the bridges (IPC and HTTP) forward them to clients. An error in a
  * listener does not affect the others or the run. Notices are kept, and a new listener receives the earlier ones at
@@ -42,7 +47,7 @@ export class EventHub {
   }
 
   #remember(notice: Events['notice']): void {
-    if (notice.isBrief === true) return
+    if (!isKept(notice)) return
     this.#notices.set(notice.id, notice)
     const oldest = this.#notices.keys().next().value
     if (this.#notices.size > MAX_KEPT_NOTICES && oldest !== undefined) this.#notices.delete(oldest)

@@ -15,4 +15,5 @@ export const WITHOUT_PROJECT: ProjectApi<never> = {
   'project.saveText': notOpen,
   'project.resolve': notOpen,
   'project.move': notOpen,
+  'project.link': notOpen,
 }

@@ -366,7 +366,9 @@ function environmentParts({
     settings: backend.local,
     secrets,
     folder: () => options.project?.root ?? null,
+    dataDir: options.dataDir,
     changed: () => hub.emit('environment:changed', {}),
+    notify: (notice) => hub.emit('notice', notice),
   })
   return {
     environmentStore,

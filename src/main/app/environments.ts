@@ -1,18 +1,25 @@
+import type { Notice } from '../../shared/contract/contract.ts'
 import type { EnvironmentChange, EnvironmentList } from '../../shared/contract/environments.ts'
 import { documentOf, parseEnvironments } from '../core/environments/environment-schema.ts'
 import { ENVIRONMENTS_FILE, type Environment, type ResolvedEnvironment } from '../../shared/environments/environment.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/environments.ts'
+import { msg as projectMsg } from '../../shared/messages/en/project.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { SerialQueue } from '../../shared/serial-queue.ts'
 import type { EnvironmentStore } from '../api/environment-commands.ts'
 import type { ApiParts, SecretName } from '../api/parts.ts'
+import { dataDirOf } from '../config/sources.ts'
+import { readRecord } from '../project/folder-record.ts'
 import type { EnvironmentSource } from './environments-file.ts'
 
 interface Parts extends Pick<ApiParts, 'settings' | 'secrets'> {
   /** The real path of the open project; null if there is none. */
   folder: () => string | null
+  /** Undefined for the default one. */
+  dataDir: string | undefined
   changed?: () => void
+  notify?: (notice: Notice) => void
 }
 
 const SETTING = 'environments'
@@ -70,6 +77,7 @@ export class Environments implements EnvironmentStore {
         former === undefined ? [...others, environment] : others.with(others.indexOf(former), environment),
       )
       if (former !== undefined && former.name !== name) await this.#store(former.name, [])
+      if (this.#parts.folder() !== null) await this.#warnOfNewSecrets(environment, former)
     })
   }
 
@@ -93,6 +101,15 @@ export class Environments implements EnvironmentStore {
     this.#parts.changed?.()
   }
 
+  async #warnOfNewSecrets({ variables = {} }: Environment, former?: Environment): Promise<void> {
+    const { isPlainSecret } = await import('../project/plain-secrets.ts')
+    const added = Object.entries(variables).filter(([name, value]) => value !== former?.variables?.[name])
+    const names = added.flatMap(([name, value]) => (isPlainSecret(name, value) ? name : [])).join(', ')
+    if (names === '') return
+    const sentence = projectMsg('project.plainVariables', { path: ENVIRONMENTS_FILE, names })
+    this.#parts.notify?.({ id: sentence.text, level: 'warn', sentence, isOnce: true })
+  }
+
   async #read(): Promise<EnvironmentSource> {
     const [{ settings }, folder] = [this.#parts, this.#parts.folder()]
     if (folder !== null) return (await import('./environments-file.ts')).readEnvironmentsFile(folder)
@@ -111,18 +128,26 @@ export class Environments implements EnvironmentStore {
   }
 
   async #stored(name: string): Promise<Record<string, string>> {
-    return JSON.parse((await this.#parts.secrets.get(this.#keyOf(name))) ?? '{}') as Record<string, string>
+    const values: Record<string, string> = {}
+    for (const key of this.#keysOf(name).toReversed())
+      Object.assign(values, JSON.parse((await this.#parts.secrets.get(key)) ?? '{}'))
+    return values
   }
 
   async #store(name: string, values: readonly [string, string][]): Promise<void> {
     const text = values.length === 0 ? null : JSON.stringify(Object.fromEntries(values))
-    const [{ secrets }, key] = [this.#parts, this.#keyOf(name)]
-    if (text !== (await secrets.get(key))) await secrets.set(key, text)
+    const { secrets } = this.#parts
+    for (const [i, key] of this.#keysOf(name).entries()) {
+      const value = i === 0 ? text : null
+      if (value !== (await secrets.get(key))) await secrets.set(key, value)
+    }
   }
 
-  /** Includes the folder, so that no project gets the secrets of another. */
-  #keyOf(name: string): SecretName {
-    return `environment:${JSON.stringify([this.#parts.folder(), name])}`
+  /** They include the folder, so that no project gets the secrets of another. All but the first are from before a move. */
+  #keysOf(name: string): SecretName[] {
+    const folder = this.#parts.folder()
+    const scopes = folder === null ? [null] : readRecord(dataDirOf(this.#parts.dataDir), folder).secretScopes
+    return scopes.map((scope): SecretName => `environment:${JSON.stringify([scope, name])}`)
   }
 }
 

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { isAbsolute, join, relative, sep } from 'node:path'
 import { isRecord } from '../../shared/records.ts'
+import { isNewFile, isThere, marksOf, pairFiles, readRecord, SAME_FILE } from './folder-record.ts'
 
 /** Which task a file is. The command line asks before each run, so this module imports little. */
 
@@ -21,7 +22,22 @@ export interface KnownProjects {
 /** The id that the app gives this file. Null unless a project that has been opened would list it. */
 export function taskIdOfFile(dataDir: string, realPath: string): string | null {
   const { folders, paths } = readKnownProjects(dataDir)
-  return folders.some((folder) => isListedIn(folder, realPath)) ? fileIds(paths)(realPath) : null
+  const roots = folders.filter((folder) => isListedIn(folder, realPath))
+  if (roots.length === 0) return null
+  return roots.flatMap((root) => idBeforeMove(dataDir, root, realPath) ?? [])[0] ?? fileIds(paths)(realPath)
+}
+
+/** For a file that was moved since its folder was last open. */
+function idBeforeMove(dataDir: string, root: string, realPath: string): string | undefined {
+  try {
+    const { files } = readRecord(dataDir, root)
+    const marks = marksOf(root, relative(root, realPath).replaceAll(sep, '/'))
+    if (marks === null || !isNewFile(marks, files)) return undefined
+    const gone = files.filter(({ path }) => !isThere(join(root, path)))
+    return [...pairFiles(gone, [marks], SAME_FILE).keys()][0]?.id
+  } catch {
+    return undefined
+  }
 }
 
 export function readKnownProjects(dataDir: string): KnownProjects {
@@ -54,14 +70,14 @@ export function isForeignFolder(name: string): boolean {
   return name.startsWith('.') || name === 'node_modules'
 }
 
-export function isListedIn(folder: string, path: string): boolean {
+function isListedIn(folder: string, path: string): boolean {
   const within = relative(folder, path)
   // `..` begins with a dot too.
   return within !== '' && !isAbsolute(within) && !within.split(sep).some(isForeignFolder)
 }
 
 /** Empty if the file is missing or damaged. */
-export function readJson(path: string): Record<string, unknown> {
+function readJson(path: string): Record<string, unknown> {
   try {
     const value: unknown = JSON.parse(readFileSync(path, 'utf8'))
     return isRecord(value) ? value : {}

@@ -3,12 +3,15 @@ import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { AppError, reasonOf } from '../../shared/errors.ts'
 import { isScriptName } from '../../shared/imports/k6-script.ts'
+import { msg } from '../../shared/messages/en/project.ts'
 import { decodeText } from '../../shared/task/data/encoding.ts'
 import { maskSpec } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { lightSpec } from '../../shared/task/workload/large-texts.ts'
 import { candidatesIn, looksLikeTask } from './find-files.ts'
 import { readInside, stampOf, statOf } from './folder-files.ts'
+import { isMissing } from './folder-record.ts'
+import { Moves, type ListedFile } from './moves.ts'
 import type { ProjectMemory } from './project-memory.ts'
 import { listedSpec, sourceOf, type Reading, type Source } from './read-file.ts'
 
@@ -23,6 +26,8 @@ export interface Entry {
   source: Source | null
   /** The masked task for the list, or what is wrong. */
   listed: TaskSpec | AppError
+  /** Why the file could not be read after it had changed. The other fields are outdated then. */
+  unreadable?: AppError
 }
 
 /** Larger files are results or data. */
@@ -32,16 +37,20 @@ const SLICE_MS = 4
 
 /** Knows which files of a folder are tasks. A file is read again only if it has changed. */
 export class FolderIndex {
+  readonly moves: Moves
   readonly #reading: Reading
   readonly #memory: ProjectMemory
   readonly #stamps = new Map<string, string>()
   readonly #entries = new Map<string, Entry>()
   readonly #changed: (id: string) => void
+  /** Whether `moves` knows the entries as they are now. */
+  #isFollowed = false
 
   constructor(reading: Reading, memory: ProjectMemory, changed: (id: string) => void) {
     this.#reading = reading
     this.#memory = memory
     this.#changed = changed
+    this.moves = new Moves(reading.root, memory)
   }
 
   /** A script that a task file names is part of that task. */
@@ -60,34 +69,57 @@ export class FolderIndex {
     for (const path of this.#entries.keys()) this.#stamps.delete(path)
   }
 
+  /** Remembers the folder, and takes over what it had at a former path. */
+  async enter(): Promise<void> {
+    const former = ifPossible(() => {
+      this.#memory.register()
+      return this.moves.findFormerFolder()
+    })
+    if (former === undefined) return
+    await this.scan()
+    await this.#memory.takeOver(former, [...this.#entries.keys()])
+    this.invalidate()
+  }
+
   async scan(): Promise<void> {
     const before = new Map(this.#entries)
     const paths = new Set([...(await candidatesIn(this.#reading.root)), ...before.keys()])
     let since = performance.now()
     for (const path of this.#stamps.size === 0 ? this.#newestFirst([...paths]) : paths) {
       if (this.#stamps.get(path) !== this.#stampOf([path, ...(before.get(path)?.source?.uses ?? [])]))
-        await this.read(path)
+        await this.#read(path)
       if (performance.now() - since < SLICE_MS) continue
       await setImmediate()
       since = performance.now()
     }
-    for (const gone of before.values()) {
-      if (this.#entries.has(gone.path) || gone.source === null) continue
-      const renamed = [...this.#entries.values()].find(
-        ({ path, source }) => !before.has(path) && source?.text === gone.source?.text,
-      )
-      if (renamed === undefined) continue
-      before.set(renamed.path, renamed)
-      this.#memory.assign(renamed.path, gone.id)
-      await this.read(renamed.path)
-    }
+    // If the whole folder is gone, its record must stay as it is, to recognize it elsewhere.
+    if (this.#isFollowed || statOf(this.#reading.root) === undefined) return
+    const offers = this.moves.offers.length
+    ifPossible(() => {
+      this.moves.follow([...this.#entries.values()].map(listedFile))
+      this.#isFollowed = true
+    })
+    for (const { id, path } of [...this.#entries.values()]) if (id !== this.#memory.idOf(path)) await this.#read(path)
+    if (this.moves.offers.length !== offers) this.#changed('project')
   }
 
-  /** Reads a file now. Undefined if it is gone, or no task. */
+  /** Reads a file that the app has changed. Undefined if it is gone, or no task. */
   async read(path: string): Promise<Entry | undefined> {
+    const entry = await this.#read(path)
+    if (entry !== undefined) ifPossible(() => this.moves.note(listedFile(entry)))
+    return entry
+  }
+
+  async #read(path: string): Promise<Entry | undefined> {
     const former = this.#entries.get(path)
     const stamp = this.#stampOf([path])
     const text = this.#textOf(path)
+    if (text instanceof AppError) {
+      // On Windows, another program can have the file locked for a moment.
+      this.#stamps.delete(path)
+      if (former !== undefined) this.#entries.set(path, { ...former, unreadable: text })
+      return undefined
+    }
     // A task that loses its fields is shown as broken; it does not just vanish.
     const entry =
       text !== null && (former !== undefined || looksLikeTask(path, text)) ? await this.#entryOf(path, text) : undefined
@@ -95,13 +127,18 @@ export class FolderIndex {
     if (entry === undefined) this.#entries.delete(path)
     else this.#entries.set(path, entry)
     const stateOf = (one?: Entry): string => `${one?.id} ${one?.version} ${one?.listed instanceof AppError}`
-    if (stateOf(entry) !== stateOf(former)) this.#changed((entry ?? former)!.id)
+    if ((entry ?? former) !== undefined) this.#isFollowed = false
+    if (stateOf(entry) === stateOf(former)) return entry
+    // A file that the task uses may have been locked, so an error is checked once more.
+    if (entry?.listed instanceof AppError) this.#stamps.delete(path)
+    this.#changed((entry ?? former)!.id)
     return entry
   }
 
   /** Whether the files of an entry are still as they were read. */
   isCurrent({ path, source, version }: Entry): boolean {
-    return version === this.#versionOf(this.#textOf(path) ?? '', source)
+    const text = this.#textOf(path)
+    return !(text instanceof AppError) && version === this.#versionOf(text ?? '', source)
   }
 
   /** The order of the list, whose top is shown before all files are read. */
@@ -125,13 +162,16 @@ export class FolderIndex {
     return { id, path, version: this.#versionOf(text, source), changedAt, source, listed }
   }
 
-  #textOf(path: string): string | null {
+  /** Null if there is no file that could be a task; an error if there is one that cannot be read. */
+  #textOf(path: string): string | AppError | null {
     const { root } = this.#reading
     try {
       const bytes = (statOf(join(root, path))?.size ?? 0) > MAX_BYTES ? null : readInside(root, path)
       return bytes && decodeText(bytes)
-    } catch {
-      return null
+    } catch (error) {
+      if (error instanceof AppError || isMissing(error)) return null
+      const reason = String((error as NodeJS.ErrnoException).code)
+      return new AppError('store-unavailable', msg('project.notRead', { path, reason }))
     }
   }
 
@@ -141,5 +181,19 @@ export class FolderIndex {
 
   #stampOf(paths: readonly string[]): string {
     return paths.map((path) => `${stampOf(this.#reading.root, path)};`).join('')
+  }
+}
+
+function listedFile({ id, path, version, changedAt, listed }: Entry): ListedFile {
+  return { id, path, version: `${version} ${changedAt}`, name: listed instanceof AppError ? '' : listed.name }
+}
+
+/** Tasks can be listed and saved even while the data folder is full or locked. Only moves are not noticed then. */
+function ifPossible<T>(remember: () => T): T | undefined {
+  try {
+    return remember()
+  } catch (error) {
+    if (error instanceof Error && 'code' in error) return undefined
+    throw error
   }
 }

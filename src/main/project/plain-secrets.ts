@@ -17,6 +17,10 @@ const PAIRS = [
 /** A variable, or an address as in `tokenUrl`. */
 const NO_SECRET = /\{\{|\$\{|^(?:https?:)?\//
 
+export function isPlainSecret(name: string, value: string): boolean {
+  return value !== '' && !NO_SECRET.test(value) && (name === 'Bearer' || isSecretField(name, value))
+}
+
 /**
  * The names of values that look like secrets, in a task as it is saved. These are in places where a reference could
  * change what is sent: `vars`, scripts, body files, and values with escapes.
@@ -24,7 +28,7 @@ const NO_SECRET = /\{\{|\$\{|^(?:https?:)?\//
 export function plainSecretsIn(spec: TaskSpec): string[] {
   const names = new Set<string>()
   const check = (name = '', value = ''): void => {
-    if (value !== '' && !NO_SECRET.test(value) && (name === 'Bearer' || isSecretField(name, value))) names.add(name)
+    if (isPlainSecret(name, value)) names.add(name)
   }
   const search = (text: string): string => {
     for (const pattern of PAIRS) for (const [, name, value] of text.matchAll(pattern)) check(name, value)

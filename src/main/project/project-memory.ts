@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { mkdirSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
@@ -5,6 +6,7 @@ import { isSame } from '../../shared/plain-input.ts'
 import type { SecretStore } from '../api/parts.ts'
 import { FILE_ID_PREFIX, fileIds, PROJECTS_FILE, readKnownProjects, type KnownProjects } from './file-ids.ts'
 import { writeAtomically } from './folder-files.ts'
+import { readRecord, recordPath, type FolderRecord, type SeenFile } from './folder-record.ts'
 import { NO_SECRETS, type TaskSecrets } from './task-secrets.ts'
 
 const secretsById = z.record(
@@ -14,6 +16,8 @@ const secretsById = z.record(
     transport: z.record(z.string(), z.record(z.string(), z.unknown())),
   }),
 )
+
+type FileId = Pick<SeenFile, 'id' | 'path'>
 
 /** What this machine knows about project folders. It is in the data folder, so nothing of it gets into git. */
 export class ProjectMemory {
@@ -38,12 +42,64 @@ export class ProjectMemory {
     this.#change(() => (this.#known.open = folder))
   }
 
+  /** The folders that have been opened. */
+  get folders(): readonly string[] {
+    return this.#known.folders
+  }
+
   /** Sets the folder to which paths and secrets belong. */
   async enter(root: string): Promise<void> {
     this.#root = root
     this.#load()
-    if (!this.#known.folders.includes(root)) this.#change(() => this.#known.folders.push(root))
-    this.#secrets = secretsById.catch({}).parse(JSON.parse((await this.#store.get(`project:${root}`)) ?? '{}'))
+    await this.#loadSecrets()
+  }
+
+  /** Adds the folder to {@link folders}. */
+  register(): void {
+    if (!this.folders.includes(this.#root)) this.#change(() => this.#known.folders.push(this.#root))
+  }
+
+  recordOf(folder: string): FolderRecord {
+    return readRecord(this.#dataDir, folder)
+  }
+
+  changeRecord(change: (record: FolderRecord) => Partial<FolderRecord>, folder = this.#root): FolderRecord {
+    this.#load()
+    const before = this.recordOf(folder)
+    const after = { ...before, ...change(before) }
+    if (!isSame(before, after)) this.#write(recordPath(folder), after)
+    return after
+  }
+
+  /**
+   * Gives the folder the tasks and secrets that it had at its former path. The secrets keep their names, because the
+   * desktop app and the console each have a store that the other cannot change.
+   * @param paths further files that have come along.
+   */
+  async takeOver(former: string, paths: readonly string[] = []): Promise<void> {
+    const { files, secretScopes } = this.recordOf(former)
+    this.changeRecord((own) => ({ secretScopes: [...new Set([...own.secretScopes, ...secretScopes])] }))
+    const known = new Set(files.map(({ path }) => path))
+    const further = paths.filter((path) => !known.has(path) && this.idOf(path).startsWith(FILE_ID_PREFIX))
+    // Of two records with the same path, the first is the newer.
+    await this.link([...further.map((path) => ({ path, id: this.#idOf(join(former, path)) })), ...files.toReversed()])
+    this.changeRecord(() => ({ files }))
+    // Another project may be put at the former path.
+    this.changeRecord(() => ({ identity: '', files: [], secretScopes: [randomUUID()] }), former)
+    this.#change(() => (this.#known.folders = this.folders.filter((path) => path !== former)))
+  }
+
+  /** Gives files their former ids. Secrets that were entered in the meantime stay. */
+  async link(files: readonly FileId[]): Promise<void> {
+    await this.#loadSecrets()
+    for (const { path, id } of files) {
+      const [old, recent] = [this.secretsOf(id), this.secretsOf(this.idOf(path))]
+      await this.keepSecrets(id, {
+        env: { ...old.env, ...recent.env },
+        transport: { ...old.transport, ...recent.transport },
+      })
+    }
+    this.assignAll(files)
   }
 
   idOf(path: string): string {
@@ -51,9 +107,15 @@ export class ProjectMemory {
   }
 
   assign(path: string, id: string): void {
+    this.assignAll([{ path, id }])
+  }
+
+  assignAll(files: readonly FileId[]): void {
     this.#change(() => {
-      delete this.#known.paths[id]
-      this.#known.paths[id] = join(this.#root, path)
+      for (const { path, id } of files) {
+        delete this.#known.paths[id]
+        this.#known.paths[id] = join(this.#root, path)
+      }
     })
   }
 
@@ -68,9 +130,18 @@ export class ProjectMemory {
 
   async keepSecrets(id: string, secrets: TaskSecrets): Promise<void> {
     if (isSame(secrets, this.secretsOf(id))) return
-    await this.enter(this.#root)
+    await this.#loadSecrets()
     const all = { ...this.#secrets, [id]: secrets }
-    await this.#store.set(`project:${this.#root}`, JSON.stringify(all))
+    const [own, ...former] = this.recordOf(this.#root).secretScopes
+    await this.#store.set(`project:${own}`, JSON.stringify(all))
+    this.#secrets = all
+    for (const scope of former) await this.#store.set(`project:${scope}`, null)
+  }
+
+  async #loadSecrets(): Promise<void> {
+    const all: Record<string, TaskSecrets> = {}
+    for (const scope of this.recordOf(this.#root).secretScopes.toReversed())
+      Object.assign(all, secretsById.catch({}).parse(JSON.parse((await this.#store.get(`project:${scope}`)) ?? '{}')))
     this.#secrets = all
   }
 
@@ -83,8 +154,12 @@ export class ProjectMemory {
   #change(change: () => void): void {
     this.#load()
     change()
-    mkdirSync(this.#dataDir, { recursive: true })
-    writeAtomically(realpathSync.native(this.#dataDir), PROJECTS_FILE, JSON.stringify(this.#known))
+    this.#write(PROJECTS_FILE, this.#known)
     this.#load()
+  }
+
+  #write(path: string, content: object): void {
+    mkdirSync(this.#dataDir, { recursive: true })
+    writeAtomically(realpathSync.native(this.#dataDir), path, JSON.stringify(content))
   }
 }

@@ -73,13 +73,15 @@ export class Project implements Folders {
     await this.#queue.run(async () => {
       this.close()
       await this.memory.enter(root)
-      this.#folder = new TaskFolder(
+      const folder = new TaskFolder(
         { ...this.#options, root, variables, parse: (input) => parseWrittenTask(input, this.#environments) },
         this.memory,
         // The first scan finds all tasks; one event is enough for that.
         (id) => this.#timer !== undefined && this.#hub?.emit('task:changed', { id }),
-        (sentence) => this.#hub?.emit('notice', { id: sentence.text, level: 'warn', sentence }),
+        (sentence) => this.#hub?.emit('notice', { id: sentence.text, level: 'warn', sentence, isOnce: true }),
       )
+      await folder.index.enter()
+      this.#folder = folder
     })
   }
 
@@ -134,18 +136,26 @@ export class Project implements Folders {
       const broken = this.entries().flatMap(({ id, path, listed }) =>
         listed instanceof AppError ? [{ id, path, error: listed.toJSON() }] : [],
       )
-      return { folder: this.root, canChoose: choose !== undefined, broken }
+      const moves = this.#folder?.index.moves.offers ?? []
+      return { folder: this.root, canChoose: choose !== undefined, broken, ...(moves.length > 0 && { moves }) }
     }
-    const change = async (path: string | null): Promise<ProjectView> => {
-      await (path === null ? this.#queue.run(async () => this.close()) : this.open(path))
-      this.memory.lastFolder = this.root
+    const announce = (): Promise<ProjectView> => {
       this.#hub?.emit('task:changed', { id: 'project' })
       this.#hub?.emit('environment:changed', {})
       return view()
     }
-    if (choose === undefined) return { 'project.get': view }
-    return {
+    const change = async (path: string | null): Promise<ProjectView> => {
+      await (path === null ? this.#queue.run(async () => this.close()) : this.open(path))
+      this.memory.lastFolder = this.root
+      return announce()
+    }
+    const always: Partial<Api> = {
       'project.get': view,
+      'project.link': (move) => this.use((folder) => folder.link(move, move.isSame)).then(announce),
+    }
+    if (choose === undefined) return always
+    return {
+      ...always,
       'project.open': () => choose().then((path) => (path === null ? view() : change(path))),
       'project.close': () => change(null),
     }

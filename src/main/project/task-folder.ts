@@ -1,5 +1,6 @@
 import { renameSync, rmSync } from 'node:fs'
 import { posix } from 'node:path'
+import type { PossibleMove } from '../../shared/contract/project.ts'
 import { AppError } from '../../shared/errors.ts'
 import { fileNameOf } from '../../shared/file-name.ts'
 import { isScriptName } from '../../shared/imports/k6-script.ts'
@@ -108,7 +109,10 @@ export class TaskFolder {
 
   /** @param version if the files have another one, nothing is written, and AppError `conflict` is thrown. */
   async save(id: string, edit: { spec?: unknown; text?: string | undefined }, version?: string): Promise<FileTask> {
-    const now = await this.#entry(id).catch(() => null)
+    const now = await this.#entry(id).catch((error: unknown) => {
+      if (error instanceof AppError && error.code === 'not-found') return null
+      throw error
+    })
     if (version !== undefined && now?.version !== version) throw conflict(now)
     const { entry, file } = await this.current(id)
     const { text } = edit
@@ -180,12 +184,23 @@ export class TaskFolder {
     return this.open(id)
   }
 
+  /** Throws AppError `not-found` unless this move is offered. */
+  async link({ from, to }: PossibleMove, isSame: boolean): Promise<void> {
+    const { moves } = this.index
+    if (!moves.offers.some((one) => one.from === from && one.to === to))
+      throw new AppError('not-found', msg('project.notOffered', { path: from }))
+    await moves.answer({ from, to }, isSame)
+    this.index.invalidate()
+    await this.index.scan()
+  }
+
   async #entry(id: string): Promise<Entry> {
     const known = this.index.find(id)
     if (known !== undefined && this.index.isCurrent(known)) return known
     await this.index.scan()
     const entry = this.index.find(id)
     if (entry === undefined) throw new AppError('not-found', msg('project.gone'))
+    if (entry.unreadable !== undefined) throw entry.unreadable
     return entry
   }
 

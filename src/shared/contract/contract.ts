@@ -225,6 +225,8 @@ export interface Notice {
   sentence: MessageData
   /** Shown only for a few seconds. Clients that connect later do not get it. */
   isBrief?: boolean
+  /** About something that was just done. It stays until it is dismissed, but clients that connect later do not get it. */
+  isOnce?: boolean
   /** A line that a script has logged. Screens show it in the log of its run instead. */
   isLog?: boolean
 }

@@ -20,6 +20,14 @@ export interface ProjectApi<Row> {
   'project.resolve'(input: { id: string; spec: unknown; keep: 'file' | 'edit' }): Promise<ResolvedConflict>
   /** Moves a stored task to the folder. It keeps its id, and so its runs. */
   'project.move'(input: { id: string }): Promise<Task>
+  /** Answers one of the `moves` of the view. With `isSame`, the runs and secrets of `from` go to `to`. */
+  'project.link'(input: PossibleMove & { isSame: boolean }): Promise<ProjectView>
+}
+
+/** A missing task file or project folder, and the one that resembles it. The paths of folders are absolute. */
+export interface PossibleMove {
+  from: string
+  to: string
 }
 
 export interface ProjectView {
@@ -29,6 +37,8 @@ export interface ProjectView {
   canChoose: boolean
   /** Task files that cannot be read. They are not in `task.list`. */
   broken: { id: string; path: string; error: WireError }[]
+  /** Moves that are not certain enough to be followed without asking. */
+  moves?: PossibleMove[]
 }
 
 export interface ResolvedConflict {

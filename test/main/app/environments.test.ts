@@ -27,7 +27,12 @@ function project(content?: string | Buffer): { store: Environments; path: string
   const folder = mkdtempSync(join(root.path, 'project-'))
   const path = join(folder, ENVIRONMENTS_FILE)
   if (content !== undefined) writeFileSync(path, content)
-  const store = new Environments({ settings, secrets: secretsIn({ dataDir: root.path }), folder: () => folder })
+  const store = new Environments({
+    settings,
+    secrets: secretsIn({ dataDir: root.path }),
+    dataDir: root.path,
+    folder: () => folder,
+  })
   return { store, path, text: () => readFileSync(path, 'utf8') }
 }
 

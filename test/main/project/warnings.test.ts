@@ -28,3 +28,30 @@ test.each([
   await api['task.create']({ spec: { load, ...task } })
   expect(notices).toEqual([])
 })
+
+test('the warning does not return for a screen that connects later', async () => {
+  const { api, on, notices } = await openProject()
+  await api['task.create']({ spec: { load, request: { url }, vars: { password: 'hunter2' } } })
+  const later: unknown[] = []
+  on('notice', (notice) => later.push(notice))
+  expect([notices.length, later]).toEqual([1, []])
+})
+
+test('a secret among the variables of an environment gives one warning', async () => {
+  const { api, notices } = await openProject()
+  const variables = { password: 'pw', api_key: 'abc123', max_tokens: '100', tokenUrl: 'https://a.test/' }
+  const environment = { name: 'staging', variables }
+  await api['environment.save']({ environment })
+  await api['environment.save']({ environment: { ...environment, name: 'test' }, replaces: environment })
+  expect(notices).toEqual([expect.stringContaining('look like secrets: password, api_key.')])
+})
+
+test('short tokens become references, and settings stay', async () => {
+  const { api } = await openProject()
+  const settings = 'max_tokens=100&max_tokens=128000&token_type=Bearer&use_token=false'
+  const { file } = await api['task.create']({
+    spec: { load, request: { url: `${url}?token=abc123&api_key=1234567&${settings}` } },
+  })
+  expect(file!.text).toContain(`?token={{env.TOKEN}}&api_key={{env.API_KEY}}&${settings}`)
+  expect(file!.text).not.toContain('abc123')
+})

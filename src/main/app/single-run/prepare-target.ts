@@ -45,7 +45,7 @@ export async function environmentsNear(target: Target, flags: Flags): Promise<En
     return store.setting(key).finally(() => store.close())
   }
   const settings = { setting, setSetting: () => Promise.reject(new TypeError('The environments are only read here.')) }
-  return new Environments({ settings, secrets: secretsIn(flags), folder: () => folder })
+  return new Environments({ settings, secrets: secretsIn(flags), dataDir: flags.dataDir, folder: () => folder })
 }
 
 function projectOf(folder: string): string | null {

@@ -15,6 +15,14 @@ export const projectText = {
   },
   'folder.moveAll': { en: 'Move to the project folder', 'zh-CN': '移到项目文件夹' },
   'folder.notInFolder': { en: 'not in the folder', 'zh-CN': '不在文件夹中' },
+  'folder.wasMoved': { en: 'Was this folder moved from {from}?', 'zh-CN': '此文件夹是从 {from} 移来的吗？' },
+  'folder.fileWasMoved': { en: 'Was {from} moved to {to}?', 'zh-CN': '{from} 是否已移到 {to}？' },
+  'folder.linkHint': {
+    en: 'If you link them, it gets the earlier runs, baselines and secrets.',
+    'zh-CN': '关联后，它将获得之前的运行、基线和机密。',
+  },
+  'folder.link': { en: 'Link', 'zh-CN': '关联' },
+  'folder.keepApart': { en: 'Keep separate', 'zh-CN': '不关联' },
   'folder.moved': {
     en: '1 task was moved to the folder, with its history. | {n} tasks were moved to the folder, with their history.',
     'zh-CN': '已将 {n} 个任务连同历史移到文件夹。',

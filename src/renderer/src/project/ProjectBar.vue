@@ -10,6 +10,8 @@ import { useProjectActions } from './use-project.ts'
 /** The open folder above the list of tasks. */
 const [tasks, actions, { t }] = [useTasks(), useProjectActions(), useText()]
 const stored = computed(() => tasks.resting.map(({ task }) => task).filter(({ file }) => file === undefined))
+/** One question at a time. */
+const move = computed(() => tasks.project.moves?.[0])
 </script>
 
 <template>
@@ -24,6 +26,21 @@ const stored = computed(() => tasks.resting.map(({ task }) => task).filter(({ fi
       <AppButton v-if="tasks.project.canChoose" small data-testid="close-folder" @click="actions.close">
         {{ t('folder.close') }}
       </AppButton>
+    </BannerLine>
+    <BannerLine
+      v-if="move"
+      icon="tasks"
+      tone="pending"
+      :lead="
+        move.to === tasks.project.folder
+          ? t('folder.wasMoved', { from: move.from })
+          : t('folder.fileWasMoved', { ...move })
+      "
+      :rest="t('folder.linkHint')"
+      data-testid="possible-move"
+    >
+      <AppButton small @click="actions.link(move, true)">{{ t('folder.link') }}</AppButton>
+      <AppButton small @click="actions.link(move, false)">{{ t('folder.keepApart') }}</AppButton>
     </BannerLine>
     <BrokenFiles :files="tasks.project.broken" />
   </template>

@@ -1,6 +1,7 @@
 import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
+import type { PossibleMove } from '../../../shared/contract/project.ts'
 import type { Task } from '../../../shared/task/task.ts'
 
 /** Opens and closes the project folder, and moves stored tasks into it. */
@@ -18,5 +19,7 @@ export function useProjectActions() {
     open: (): void => void bridge.invoke('project.open', {}).catch(notices.showError),
     close: (): void => void bridge.invoke('project.close', {}).catch(notices.showError),
     move,
+    link: ({ from, to }: PossibleMove, isSame: boolean): void =>
+      void bridge.invoke('project.link', { from, to, isSame }).catch(notices.showError),
   }
 }

@@ -7,6 +7,8 @@ export const project = {
   'project.copyInside': 'Copy the file into the folder, and name it by a relative path.',
   'project.plainSecrets':
     '{path} was saved with values that look like secrets: {names}. Replace them with secret variables before you commit the folder.',
+  'project.plainVariables':
+    '{path} was saved with variables that look like secrets: {names}. Move them to Secrets before you commit the folder.',
   'project.notFolder': '{path} is not a folder.',
   'project.notFile': 'There is no file {path}.',
   'project.notOpen': 'No project folder is open.',
@@ -19,6 +21,8 @@ export const project = {
   'project.allScenarios': 'Import the whole script instead.',
   'project.encodingUnknown': 'Saving would lose characters that could not be read. Convert the file to UTF-8 first.',
   'project.exists': '{path} already exists with other content.',
+  'project.notRead': '{path} cannot be read: {reason}.',
+  'project.notOffered': 'There is no offer to link {path}.',
   'project.notWritten': '{path} cannot be written: {reason}.',
   'project.reserved': '{path} belongs to another program, so it is not changed.',
 } as const
