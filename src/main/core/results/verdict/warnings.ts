@@ -87,6 +87,7 @@ function manyErrors({ cause, evidence: { thresholds, totals, responses } }: Warn
 /**
  * Whether a threshold has judged the errors of the run. One on a step, on checks or on a metric of a script counts only
  * if it has failed or accepted many: `http_req_failed`, for example, knows nothing of failed checks and exceptions.
+ * A limit on a number accepts no share, because it was set for some size of run.
  */
 export function judgesErrors({ expression, value, ok }: JudgedThreshold): boolean {
   const parsed = parseThreshold(expression)
@@ -97,11 +98,11 @@ export function judgesErrors({ expression, value, ok }: JudgedThreshold): boolea
   if (threshold.metric === 'errors') return threshold.step === undefined ? value > 0 : isMany(value / 100)
   if (threshold.metric === 'requests' && threshold.status !== undefined) {
     if (!isUpperLimit) return threshold.unit === '%' && isMany(1 - value / 100)
-    return /^[45]/.test(threshold.status) && (threshold.unit === '%' ? isMany(value / 100) : value > 0)
+    return /^[45]/.test(threshold.status) && (threshold.unit === '%' ? isMany(value / 100) : !ok)
   }
   if (threshold.metric === 'checks') return isMany(1 - value / 100)
   if (threshold.metric !== 'custom' || threshold.figure === 'value') return false
-  return threshold.figure === 'rate' ? isMany(isUpperLimit ? value : 1 - value) : isUpperLimit && value > 0
+  return threshold.figure === 'rate' ? isMany(isUpperLimit ? value : 1 - value) : isUpperLimit && !ok
 }
 
 /** A request that hangs until the end of the run is neither an error nor a slow response. */

@@ -82,6 +82,8 @@ test.each([
   ['login: errors<1%', 0.1, false],
   ['checks>99%', 99.9, false],
   ['requests{status:5xx}<1%', 0.1, false],
+  ['requests{status:500}<1000', 40, false],
+  ['failures: count<1000', 40, false],
   ['logins_ok: rate>0.99', 0.999, false],
   ['errors<5%', 2, true],
   ['checks>50%', 80, true],
