@@ -56,6 +56,15 @@ export function describeLargeTexts(name: string, open: () => Promise<TextsUnderT
       expect([next.spec, next.savedSpec, next.environment]).toEqual([LARGE, undefined, undefined])
     })
 
+    test('the preparation of a run stays with its task until the end', async () => {
+      const { id, spec } = await store.create(specOf())
+      const preparation = { servers: ['https://qa.test'], warnings: [{ text: 'Left out.' }] }
+      await store.change(id, { type: 'start', runId: 'run', spec, preparation })
+      expect(await store.pending()).toMatchObject([{ spec, preparation: { ...preparation, runId: 'run' } }])
+      await store.change(id, { type: 'finished' })
+      expect(await store.task(id)).not.toHaveProperty('preparation')
+    })
+
     test('stores each text once for all tasks and runs, and returns complete tasks', async () => {
       const [task, other] = [await store.create(LARGE), await store.create({ ...LARGE, name: 'other' })]
       expect(task.spec).toEqual(LARGE)

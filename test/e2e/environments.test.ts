@@ -1,3 +1,5 @@
+import { readdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { closing } from '../support/closing.ts'
 import { startCountingTarget } from '../support/counting-target.ts'
@@ -6,6 +8,8 @@ import { violations } from './axe.ts'
 import { dropFiles } from './drop.ts'
 import { holdAnswer } from './held-answer.ts'
 import { open } from './host.ts'
+import { serve } from '../support/answering-server.ts'
+import { temporaryFolder } from '../support/folder.ts'
 
 test('a variable sets the server in the editor, and a new environment switches Try once and the run', async () => {
   const [own, staging] = await Promise.all([startCountingTarget(), startCountingTarget()])
@@ -34,6 +38,7 @@ test('a variable sets the server in the editor, and a new environment switches T
   await expect.poll(() => own.count('own'), TIMEOUT).toBe(1)
   await page.getByTestId('environment-select').click()
   await page.getByRole('option', { name: 'staging' }).click()
+  await page.getByTestId('loaded-servers').getByText(new URL(staging.url).origin).waitFor()
   await page.getByTestId('try-button').click()
   await expect.poll(() => staging.count('correct-horse'), TIMEOUT).toBe(1)
   await page.getByTestId('run-button').click()
@@ -72,4 +77,25 @@ test('the user can leave the page or go on typing while an environment is being 
   await page.getByTestId('environment-save').dblclick()
   await page.getByRole('button', { name: 'test https://test.example' }).waitFor()
   expect(await page.locator('form').getByRole('alert').count()).toBe(0)
+})
+
+test('the editor tries and runs a script that needs the variables of its environment, also to find a file', async () => {
+  const [{ url, seen }, folder] = [await serve(), temporaryFolder()]
+  onTestFinished(() => folder.remove())
+  const files = {
+    'a.js': "import http from 'k6/http'\nconst base = open(__ENV.STAGE + '.txt')\nexport default () => http.get(base)",
+    'qa.txt': url,
+    'stampede.environments.yaml': 'schema: stampede.environments/1\nenvironments: { qa: { variables: { STAGE: qa } } }',
+  }
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder.path, name), text)
+  const { page } = closing(await open('console', { locale: 'en', folder: folder.path }))
+  await page.getByTestId('task-row').click()
+  await page.getByText('undefined.txt').first().waitFor()
+  await page.getByTestId('environment-select').click()
+  await page.getByRole('option', { name: 'qa' }).click()
+  await page.getByTestId('try-button').click()
+  await expect.poll(() => seen.length, TIMEOUT).toBe(1)
+  await page.getByTestId('run-button').click()
+  await page.getByText(`a.js → ${new URL(url).origin}`).waitFor()
+  expect([seen.length, readdirSync(folder.path).sort()]).toEqual([2, Object.keys(files)])
 })

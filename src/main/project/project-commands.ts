@@ -19,6 +19,7 @@ import { preparationOf, type PreparedTask, type WrittenTask } from '../core/task
 import type { Runner } from '../api/parts.ts'
 import { storeCopy } from './stored-copy.ts'
 import { requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
+import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
 
 export interface Folders {
   readonly root: string | null
@@ -156,7 +157,7 @@ export class ProjectCommands {
       const file = id === undefined ? null : (await folder.current(id)).file
       const spec = folder.parsed(input.spec, file)
       requireEnabled(spec, input.scenario)
-      return file !== null && isSame(spec, file.spec)
+      return file !== null && sendsTheSame(spec, file.spec)
         ? this.#written(folder, id!)
         : { fields: withoutUnset(spec, file?.written ?? fieldsOf(input.spec)) }
     })
@@ -192,11 +193,20 @@ export class ProjectCommands {
   /** An edited script can import and open further files of the folder. */
   async #importScript(input: Input<'import.script'>): ReturnType<Api['import.script']> {
     let { script } = input
+    let isSaved = false
     await this.#store(input.id, async (folder, id) => {
       script = folder.withNamedFiles(script)
-      return folder.current(id)
+      const task = await folder.current(id)
+      isSaved = isSame(script.modules, task.file.spec.script?.modules)
+      return task
     })
-    return this.#stored['import.script']({ ...input, script })
+    return this.#stored['import.script']({ ...input, script }).catch(async (error: unknown) => {
+      const { id, environment } = input
+      if (!isSaved || id === undefined || environment === undefined) throw error
+      // The variables of the environment can choose files, which only the folder has.
+      await this.#prepare({ id, environment })
+      return { spec: unreadScriptTask(script), whole: true, taken: [], skipped: [] }
+    })
   }
 
   /** Copies the task of a file to the store. Does nothing for other tasks. */
@@ -207,6 +217,17 @@ export class ProjectCommands {
       await storeCopy(this.#tasks, id, withoutUnset(file.spec, file.written))
     })
   }
+}
+
+/** The editor reads a script in its own way, so the fields that only result from reading it are not compared. */
+function sendsTheSame(edited: TaskSpec, saved: TaskSpec): boolean {
+  const sent = ({ script, transport, scenarios }: TaskSpec): unknown => [
+    script?.modules,
+    script?.env ?? {},
+    transport,
+    scenarios ?? {},
+  ]
+  return edited.script === undefined ? isSame(edited, saved) : isSame(sent(edited), sent(saved))
 }
 
 async function clone(folder: TaskFolder, { id }: { id: string }): Promise<FileTask> {

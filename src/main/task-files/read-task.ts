@@ -1,8 +1,7 @@
 import { valuesOf, type Environment } from '../../shared/environments/environment.ts'
-import { fieldsOf } from '../../shared/environments/task-urls.ts'
 import { undefinedVariables, withVariables } from '../../shared/environments/variables.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
-import { AppError, type Problem } from '../../shared/errors.ts'
+import { AppError, changingResult, type Problem } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/environments.ts'
 import { isRecord } from '../../shared/records.ts'
 import { maskProblems } from '../../shared/task/secrets/mask-spec.ts'
@@ -53,7 +52,19 @@ export async function readTask(task: WrittenTask, reading: Reading): Promise<{ s
   const parsed = parseWrittenTask(environment === null ? raw : withVariables(raw, environment), environments)
   problems.push(...(parsed.ok ? maskProblems(parsed.value) : parsed.problems.map((one) => asFlag(one, flags))))
   if (!parsed.ok || problems.length > 0) throw refusal(raw, reading, problems)
-  return { spec: parsed.value, warnings: [...warnings, ...parsed.warnings] }
+  return {
+    spec: parsed.value,
+    warnings: [...warnings, ...parsed.warnings.flatMap((one) => weighed(one, parsed.value, given))],
+  }
+}
+
+/** The parser warns of a secret such as `{{env.PWD}}`, but cannot see whether the value really is that of the shell. */
+function weighed(warning: Problem, { env = {} }: TaskSpec, given: Record<string, string>): Problem[] {
+  const message = warning.messages?.['message']
+  if (message?.key !== 'warning.systemVariable') return [warning]
+  const name = String(message.params['name'])
+  if (Object.hasOwn(given, name)) return []
+  return [env[name] === process.env[name] ? changingResult(warning) : warning]
 }
 
 /** Executes the init code of a script, whose options can depend on variables. Also returns the flags that remain. */
@@ -73,7 +84,7 @@ async function withScript(
 }
 
 function refusal(raw: RawTask, { flags, environment }: Reading, problems: Problem[]): AppError {
-  const lacksValues = (): boolean => undefinedVariables(fieldsOf(raw)).length > 0
+  const lacksValues = (): boolean => undefinedVariables(raw).length > 0
   const message =
     flags === undefined && environment != null
       ? msg('environment.taskInvalid', { source: sourceOf(environment) })

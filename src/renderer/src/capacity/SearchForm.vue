@@ -18,6 +18,7 @@ import { useTasks } from '../stores/tasks.ts'
 import PlainField from './PlainField.vue'
 import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
+import LoadedServers from '../components/LoadedServers.vue'
 
 /** The form for a new capacity search: the task, the range of rates, and how long to test each rate. */
 const props = defineProps<{ task: string | null }>()
@@ -102,6 +103,8 @@ async function start(): Promise<void> {
       {{ t('capacity.how') }}
       <span v-if="thresholds">{{ t('capacity.judgedBy', { thresholds }) }}</span>
     </p>
+    <!-- No script is executed only because it is the first of the list. -->
+    <LoadedServers v-if="!spec?.script || taskId !== options[0]?.value || task !== null" :id="taskId" class="servers" />
   </CardBox>
 </template>
 
@@ -123,6 +126,9 @@ async function start(): Promise<void> {
 /* Makes the fields as tall as the button beside them. */
 .form :deep(:is(.text-box, .trigger)) {
   height: 32px;
+}
+.servers {
+  margin: -8px 14px 10px;
 }
 p {
   padding: 10px 14px 12px;

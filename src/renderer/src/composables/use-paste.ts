@@ -8,7 +8,7 @@ import { isK6Script } from '../../../shared/imports/k6-script.ts'
 import { isPostmanEnvironmentText } from '../../../shared/imports/postman-environment.ts'
 import { hasResponses } from '../../../shared/imports/recording-filter.ts'
 import { AppError } from '../../../shared/errors.ts'
-import { defaultTaskSpec, requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
+import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import { readTaskUrl } from '../../../shared/task/request/target-url.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useTasks, type Pasted } from '../stores/tasks.ts'
@@ -17,6 +17,7 @@ import { readClipboard } from './export-text.ts'
 import { withFiles, withStartsOf } from './with-files.ts'
 import { useOpening } from '../stores/opening.ts'
 import { taskOfImport } from './reimport.ts'
+import { unreadScriptTask } from '../../../shared/task/schema/unread-script.ts'
 
 export function isCommand(text: string): boolean {
   return copiedCommand(text) !== null
@@ -53,9 +54,6 @@ interface Source {
   /** If it is aborted, nothing is opened. */
   signal?: AbortSignal
 }
-
-/** The placeholder load for a script whose options cannot be read because it has errors. */
-const ONE_ITERATION = { connections: 1, requests: 1 }
 
 function hasChoice({ requests = [], servers = [], namedEnvironments = [] }: Imported): boolean {
   return requests.length > 1 || servers.length > 1 || namedEnvironments.length > 0
@@ -154,8 +152,7 @@ function useParsing() {
       return await bridge.invoke('import.script', input)
     } catch (error) {
       if (!(error instanceof AppError) || error.problems.length === 0) throw error
-      const spec = requireTaskSpec({ name: input.script.file, load: ONE_ITERATION, script: input.script })
-      return { spec, whole: true, taken: [], skipped: [] }
+      return { spec: unreadScriptTask(input.script), whole: true, taken: [], skipped: [] }
     }
   }
 

@@ -37,6 +37,7 @@ import { applyText } from './open-text.ts'
 import FileConflict from '../project/FileConflict.vue'
 import ScriptAttempt from './try/ScriptAttempt.vue'
 import { createReads } from '../stores/reads.ts'
+import LoadedServers from '../components/LoadedServers.vue'
 
 /** The task editor: a script, or steps and the settings that they share. Changes are saved automatically. */
 const props = defineProps<{ id: string | null }>()
@@ -181,6 +182,8 @@ function stopStarting(): void {
 async function sendOnce(): Promise<void> {
   await script.settled()
   if (script.problems.length > 0) return jumpTo('script')
+  // A saved script of a project can open all files of its folder. The header shows a save that fails.
+  if (draft.form.script !== null && draft.id !== null) await draft.flush().catch(() => null)
   if (!(await applyText(draft)) || trying.value || !isComplete() || draft.spec === null) return
   draft.page = 'request'
   if (tried.value !== draft.scenario) attempt.value = null
@@ -244,6 +247,7 @@ async function drop(event: DragEvent): Promise<void> {
     <EditorHeader :draft="draft" :trying="trying" :starting="starting" @try="sendOnce" @run="run" @stop="stopStarting"
       ><UndoButtons :draft="draft" :tree="tree"
     /></EditorHeader>
+    <LoadedServers :id="script.problems.length > 0 ? null : draft.id" class="servers" />
     <SuccessorBanner />
     <FileConflict :draft="draft" />
     <ImportStrip
@@ -305,6 +309,10 @@ async function drop(event: DragEvent): Promise<void> {
   flex: 1 0 auto;
   flex-direction: column;
   padding-bottom: 14px;
+}
+/* In the free space at the bottom of the header. */
+.servers {
+  margin: -18px 0 4px;
 }
 .columns {
   flex: 1;

@@ -1,7 +1,5 @@
 import type { TaskForm } from './task-form.ts'
-
-/** The parts of the form that the options of a script fill in. */
-const FROM_OPTIONS = ['load', 'scenarios', 'thresholds', 'abortOnFail', 'transport', 'tags'] as const
+import { FROM_OPTIONS } from '../../../shared/task/script.ts'
 
 export type ScriptSettings = Pick<TaskForm, (typeof FROM_OPTIONS)[number]>
 

@@ -1,4 +1,4 @@
-import { computed, onBeforeUnmount, reactive, ref, watch } from 'vue'
+import { computed, onBeforeUnmount, reactive, ref, toRef, watch } from 'vue'
 import { toBase64 } from '../../../shared/base64.ts'
 import type { Problem } from '../../../shared/errors.ts'
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
@@ -8,6 +8,7 @@ import type { Draft } from './draft.ts'
 import { taskForm } from './task-form.ts'
 import { settingsOf, updateSettings, type ScriptSettings } from './script-settings.ts'
 import { createReads } from '../stores/reads.ts'
+import { useEnvironments } from '../stores/environments.ts'
 
 const READ_AFTER_MS = 700
 
@@ -16,7 +17,7 @@ const READ_AFTER_MS = 700
  * thresholds and tags from its options.
  */
 export function useScript(draft: Draft) {
-  const bridge = useBridge()
+  const [bridge, environments] = [useBridge(), useEnvironments()]
   const problems = ref<Problem[]>([])
   /** The settings from the script's options when they were last read. */
   let known: ScriptSettings | null = null
@@ -28,6 +29,8 @@ export function useScript(draft: Draft) {
   const content = computed(() => (draft.form.script === null ? '' : contentOf(draft.form.script)))
 
   watch(content, readSoon)
+  // A script can fail only because it lacks the variables of an environment.
+  watch(toRef(environments, 'selected'), () => problems.value.length > 0 && (last = read(content.value)))
   onBeforeUnmount(() => clearTimeout(timer))
 
   function readSoon(): void {
@@ -57,13 +60,13 @@ export function useScript(draft: Draft) {
     // If `options` is missing, the script has never been read successfully. Once it is, its options replace every
     // setting that the user has not changed in the meantime.
     if (known === null && script.options === undefined) known = settingsOf(draft.form)
-    const answer = bridge.invoke('import.script', importInput(script, draft.id))
+    const answer = bridge.invoke('import.script', { ...importInput(script, draft.id), ...environments.choice })
     await reads.read(
       // Changes are found by comparing with the first result, which may arrive later.
       answer.then((imported) => (known === null ? earlier.then(() => imported) : imported)),
       ({ spec }) => {
         const settings = settingsOf(taskForm(spec))
-        if (content.value === text) accept(spec.script!, settings)
+        if (content.value === text) accept(withKept(spec.script!, script), settings)
         // The script was edited during the read. These settings are not applied, only compared with the next result.
         else known ??= settings
       },
@@ -89,6 +92,10 @@ export function useScript(draft: Draft) {
 function importInput({ file, modules, files, env, scenario }: ScriptSpec, id: string | null) {
   const script = { file, modules, ...(files && { files }), ...(env && { env }), ...(scenario && { scenario }) }
   return { script, ...(id === null ? {} : { id }) }
+}
+
+function withKept(read: ScriptSpec, { overridden }: ScriptSpec): ScriptSpec {
+  return overridden === undefined ? read : { ...read, overridden }
 }
 
 function scriptFiles(draft: Draft) {

@@ -20,6 +20,7 @@ import RunProgress from './RunProgress.vue'
 import ShareDialog from './ShareDialog.vue'
 import StopButton from './StopButton.vue'
 import EnvironmentSelect from '../components/EnvironmentSelect.vue'
+import { furtherServers } from '../../../shared/results/reached-servers.ts'
 
 /** The name, state and progress of the run, and its actions. */
 const props = defineProps<{ view: RunView }>()
@@ -37,6 +38,13 @@ const justEnded = useJustEnded(() => live.value)
 const { toggleBaseline } = useRunCommands(() => run.value)
 /** The names of the scenarios. */
 const scenarios = computed(() => run.value.spec.scenarios && Object.keys(run.value.spec.scenarios))
+const target = computed(() => {
+  const { spec, servers = [] } = run.value
+  const named = scenarios.value?.join(', ') ?? spec.request.url
+  const further = furtherServers({ run: { servers, target: named } }).join(', ')
+  if (further === '') return named
+  return (spec.script ?? spec.scenarios) === undefined ? further : `${named} → ${further}`
+})
 /** The task of the run does not exist here, for example after an import or a capacity search. */
 const isTaskGone = computed(() => tasks.loaded && !tasks.rows.some(({ task }) => task.id === run.value.taskId))
 const forTask = computed(() => (isTaskGone.value ? { disabled: true, title: t('tasks.gone') } : {}))
@@ -72,14 +80,14 @@ useShortcuts({ 'mod+Enter': () => void (live.value ? undefined : rerun()) })
           data-testid="run-state"
         />
       </div>
-      <div class="url truncate" :title="scenarios?.join(', ') ?? run.spec.request.url">
+      <div class="url truncate" :title="target">
         <b v-if="run.environment" :title="t('environments.one')" data-testid="run-environment">{{
           `${run.environment} · `
         }}</b>
         <b v-if="scenarios">{{ t('tasks.scenarios', { n: scenarios.length }) }}</b
         ><b v-else-if="run.spec.steps">{{ t('tasks.steps', { n: run.spec.steps.length }) }}</b
         ><b v-else-if="protocolOf(run.spec.request.url) === 'http'">{{ run.spec.request.method }}</b>
-        {{ scenarios?.join(', ') ?? run.spec.request.url }}
+        {{ target }}
       </div>
     </div>
     <RunProgress :view="view" />

@@ -4,10 +4,14 @@ import type { Run } from '../../../shared/results/run.ts'
 import { notesOf } from '../../../shared/results/verdict/outcome.ts'
 import { useText } from '../locales/use-text.ts'
 
-/** The warnings and remarks of a run that has ended, each on a line of its own. */
+/** The warnings and remarks of a run, each on a line of its own. Until it has ended, the warnings from before its start. */
 const props = defineProps<{ run: Run }>()
 const { t, fieldText } = useText()
-const notes = computed(() => notesOf(props.run))
+const notes = computed(
+  () =>
+    props.run.preparation?.warnings.flatMap((one) => (one.changesResult ? { ...one, isWarning: true } : [])) ??
+    notesOf(props.run),
+)
 </script>
 
 <template>

@@ -3,7 +3,7 @@ import { common } from './common.ts'
 
 /** What is said about a task before it runs. */
 export const start = {
-  'start.more': '{n} more warnings were shown at the start.',
+  'start.more': '{n} more warnings are not stored. stampede run --explain lists all.',
   'start.servers': 'Requests go to {servers}.',
   'start.scriptServers': 'The script names {servers}. The result lists the servers that it reaches.',
   'start.scriptDecides': 'The script computes its servers. The result lists them.',

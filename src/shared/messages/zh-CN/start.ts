@@ -1,7 +1,7 @@
 import type { start as english } from '../en/start.ts'
 
 export const start: Record<keyof typeof english, string> = {
-  'start.more': '启动时还显示了另外 {n} 条警告。',
+  'start.more': '另有 {n} 条警告未保存。stampede run --explain 会列出全部警告。',
   'start.servers': '请求发往 {servers}。',
   'start.scriptServers': '脚本中写有 {servers}。结果会列出实际访问的服务器。',
   'start.scriptDecides': '脚本在运行时才确定服务器。结果会列出它们。',
