@@ -280,7 +280,9 @@ describe('source code', () => {
     const importers = (file: string): string[] =>
       imports.filter(({ to, typeOnly }) => to === file && !typeOnly).map(({ from }) => from)
     expect(
-      importers('main/engine/try/try-once.ts').filter((path) => !/^main\/(?:engine|app\/try-)/.test(path)),
+      importers('main/engine/try/try-once.ts').filter(
+        (path) => !/^main\/(?:engine|app\/(?:try-|step-stages))/.test(path),
+      ),
     ).toEqual([])
     expect(having(/export async function try\w+\(\s*[^,]*: TaskSpec/).filter((path) => partOf(path) === 'app')).toEqual(
       [],

@@ -57,7 +57,7 @@ export interface Problem extends Translatable {
   message: string
   /** How to correct it, e.g. `Did you mean "duration"?` */
   hint?: string
-  /** The invalid value. Set only if a screen can offer an action for it, such as allowing a host. */
+  /** The invalid value. Set only if code acts on it, such as a screen that offers to allow a host. */
   value?: string
   /** For a warning: the run sends another load, or is judged otherwise, than the task says. */
   changesResult?: true

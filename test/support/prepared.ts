@@ -3,8 +3,9 @@ import { taskCommands } from '../../src/main/api/task-commands.ts'
 import type { WrittenTask } from '../../src/main/core/task/running/prepared-task.ts'
 import { prepareRun } from '../../src/main/task-files/prepare-run.ts'
 import type { ResolvedEnvironment } from '../../src/shared/environments/environment.ts'
+import { entries } from './entries.ts'
 
-const process = new URL('../../src/main/engine/engine-process.ts', import.meta.url)
+const { process } = entries
 
 /** Prepares a task as if it were stored. */
 export const prepared = (fields: object, environment: ResolvedEnvironment | null = null) =>

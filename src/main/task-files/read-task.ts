@@ -15,6 +15,7 @@ import { readRequestFiles } from './fields/request.ts'
 import { readDataFiles, readVariables } from './fields/values.ts'
 import { NO_FLAGS, type RunFlags } from './sources/run-flags.ts'
 import type { RawTask } from './sources/task-source.ts'
+import { isSystemVariable } from '../../shared/task/secrets/system-variables.ts'
 
 export interface Reading {
   /** Entry of the process that executes a script's init code. */
@@ -60,9 +61,8 @@ export async function readTask(task: WrittenTask, reading: Reading): Promise<{ s
 
 /** The parser warns of a secret such as `{{env.PWD}}`, but cannot see whether the value really is that of the shell. */
 function weighed(warning: Problem, { env = {} }: TaskSpec, given: Record<string, string>): Problem[] {
-  const message = warning.messages?.['message']
-  if (message?.key !== 'warning.systemVariable') return [warning]
-  const name = String(message.params['name'])
+  const { value: name = '' } = warning
+  if (!isSystemVariable(name)) return [warning]
   if (Object.hasOwn(given, name)) return []
   return [env[name] === process.env[name] ? changingResult(warning) : warning]
 }

@@ -7,7 +7,7 @@ import { capacityThresholds, type CapacityView } from '../../../src/shared/resul
 import type { Run, RunView } from '../../../src/shared/results/run.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
-import { defaultTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
+import { defaultTaskSpec, requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
 import { measuredPoints } from '../../support/measured-points.ts'
 import { prepared } from '../../support/prepared.ts'
@@ -171,7 +171,7 @@ describe('capacity search', () => {
   test('refuses a task with several scenarios', async () => {
     const api = capacityApi(() => ({ verdict: 'passed', status: 'finished' }))
     const load = { rate: 10, duration: '10s' }
-    const spec = { ...defaultTaskSpec('http://a/'), scenarios: { browse: { load }, buy: { load } } }
+    const spec = requireTaskSpec({ request: { url: 'http://a/' }, scenarios: { browse: { load }, buy: { load } } })
     const { id } = await tasks.create(spec)
     await expect(api['capacity.start']({ id })).rejects.toMatchObject({
       code: 'bad-input',

@@ -24,7 +24,7 @@ test.each([[{ rate: '9' }], [{ stage: ['5s:9'] }]])(
       ['page', undefined, { cache: 'iteration' }],
     ])
     expect([spec.cookies, spec.flow]).toEqual([undefined, ['login', 'page', 'page']])
-    expect(warnings).toContainEqual({
+    expect(warnings.at(-1)).toMatchObject({
       path: 'load',
       hint: expect.stringContaining('--user-pool'),
       message: expect.stringContaining('each iteration is a new user'),

@@ -14,7 +14,7 @@ afterEach(() => void vi.unstubAllEnvs())
 test('what an import leaves out changes the result, unless the same is sent', async () => {
   const task = await prepareTarget(undefined, { ...NO_FLAGS, curl: 'curl https://shop.test/ -o a --ntlm' }, {})
   expect(seriousness(task)).toEqual([
-    ['-o a', false],
+    ['-o', false],
     ['--ntlm', true],
   ])
 })
@@ -67,7 +67,7 @@ test('the servers show where the connections go', async () => {
 })
 
 test('the stored warnings are few, begin with the serious ones, and contain no secret', async () => {
-  const step = { request: { url: `${request.url}#token=correct-horse` } }
+  const step = { request: { ...request, method: 'GET', body: 'a' } }
   const steps = [...Array.from({ length: 30 }, () => step), { name: 'pay', request, disabled: true }]
   const fields = { load, steps, thresholds: ['pay: p95<1s'], env: { KEY: 'battery-staple' } }
   const task = await prepareRun({ fields, warnings: [{ path: 'a', message: 'It has battery-staple.' }] }, {})
@@ -77,5 +77,6 @@ test('the stored warnings are few, begin with the serious ones, and contain no s
     true,
     expect.stringMatching(/^12 more/),
   ])
-  expect(JSON.stringify(warnings)).not.toMatch(/correct-horse|battery-staple/)
+  const ofUrl = await prepared({ load, request: { url: `${request.url}#token=correct-horse` } })
+  expect(JSON.stringify([warnings, ofUrl.warnings])).not.toMatch(/correct-horse|battery-staple/)
 })

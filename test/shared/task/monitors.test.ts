@@ -133,7 +133,13 @@ describe('the secrets of a monitor', () => {
 describe.each([
   ['requests', task],
   ['a variable as server', { load, vars: { base: 'https://shop.test' }, request: { url: '{{vars.base}}/' } }],
-  ['a script', { load, script: { file: 'a.js', modules: { 'a.js': "get(__ENV.base || 'https://shop.test/')" } } }],
+  [
+    'a script',
+    {
+      load,
+      script: { file: 'a.js', modules: { 'a.js': "export default () => get(__ENV.base || 'https://shop.test/')" } },
+    },
+  ],
 ])('in an environment, the monitors of a task with %s', (_, sends) => {
   const [host, target] = ['http://shop.test:9100/metrics', 'https://qa.test']
   const moved = 'http://qa.test:9100/metrics'

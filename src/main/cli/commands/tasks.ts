@@ -72,7 +72,7 @@ export async function create(
   entries: Entries,
 ): Promise<number> {
   const folder = flags.dataDir === undefined ? {} : { dataDir: flags.dataDir }
-  const { readToSave } = await import('../../app/saved-file.ts')
+  const { readToSave } = await import('../../app/single-run/saved-file.ts')
   const { spec, warnings } = await readToSave(
     file,
     { ...NO_FLAGS, monitor: flags.monitor ?? [], ...folder },

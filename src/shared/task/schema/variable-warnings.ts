@@ -71,6 +71,7 @@ function systemSecrets(text: string, path: string, isSecret: boolean): Problem[]
       path,
       msg('warning.systemVariable', { name }),
       msg('warning.renameVariable', { name: secretVariableName(name) }),
+      name,
     ),
   )
 }
