@@ -21,15 +21,7 @@ const modes = {
   prepare: () => 0,
   test: () => (args.length > 0 ? testSome(args) : runChecks({ complete: false })),
   'test:quick': () => testQuick(args),
-  /**
-   * Runs several hundred thousand random sequences of faults, with --processes on real processes; see
-   * test/cluster/chaos.ts for the flags.
-   */
-  'test:chaos': () =>
-    child(modernNode(), [
-      join(root, 'test', 'cluster', ...(args.includes('--processes') ? ['processes', 'chaos'] : []), 'chaos.ts'),
-      ...args,
-    ]),
+  'test:chaos': chaos,
   'test:k6': () => child(modernNode(), [join(root, 'test', 'k6', 'run.ts'), ...args]),
   'test:deb': () => child(modernNode(), [join(root, 'test', 'deb', 'run.ts')]),
   'test:windows': () => child(modernNode(), [join(root, 'test', 'windows', 'run.ts'), ...args]),
@@ -40,6 +32,17 @@ const modes = {
   bench: () => child(modernNode(), [join(root, 'bench', 'bench.ts'), ...args]),
   'bench:ui': () => child(modernNode(), [join(root, 'bench', 'ui', 'ui.ts'), ...args]),
   'bench:cluster': () => child(modernNode(), [join(root, 'bench', 'cluster', 'promises.ts'), ...args]),
+}
+
+/**
+ * Runs the long random tests: generated tasks, then faults in simulated clusters. Flags select one of them: --tasks the
+ * first, --processes faults in real processes, and any other the second. Each chaos.ts describes its flags.
+ */
+async function chaos() {
+  const runIn = (folder) => child(modernNode(), [join(root, 'test', folder, 'chaos.ts'), ...args])
+  if (args.length === 0) return (await runIn('generated')) || runIn('cluster')
+  if (args.some((arg) => /^--tasks(=|$)/.test(arg))) return runIn('generated')
+  return runIn(args.includes('--processes') ? 'cluster/processes/chaos' : 'cluster')
 }
 
 /**

@@ -1,0 +1,192 @@
+import type { FlowPart, StepSpec } from '../../src/shared/task/task.ts'
+import { diceOf, type Dice } from './dice.ts'
+
+/**
+ * Writes a random task, as a user would. Three conventions let the interpreter follow it:
+ * - A URL names the scenario and the step, and its query has the iteration, the rows and an extracted value.
+ * - Each list of the flow begins with a step of its own that needs no value, so the ledger shows random choices.
+ * - Parallel steps are named `parallel…`. The server sets no cookies for them, because their order is open.
+ */
+
+export interface Step extends Pick<StepSpec, 'name' | 'once' | 'extract' | 'checks' | 'onFailure' | 'thinkTime'> {
+  request: { method: 'POST'; url: string; headers?: { authorization: string } }
+}
+
+/** A scenario, or a task without any. */
+export interface Workload {
+  load: { connections?: number; rate?: number; requests?: number; userPool?: number; ramp?: string; stages?: string[] }
+  steps: Step[]
+  flow?: FlowPart[]
+  pacing?: string
+  cookies?: false | 'user'
+  relogin?: { status: number }
+  auth?: { type: 'bearer'; token: string }
+}
+
+/** It has one column, `id`, with the number of the row. */
+export interface DataFile {
+  csv: string
+  content: string
+  rows: number
+  mode: 'sequential' | 'random' | 'unique' | 'user'
+}
+
+export type Task = (Workload | { scenarios: Record<string, Workload> }) & {
+  data: Record<string, DataFile>
+  transport: object
+}
+
+/** Stands for the scenario in the URLs of a task without any. */
+export const NO_SCENARIO = 'main'
+
+const MAX_STEPS = 12
+const MAX_DEPTH = 3
+const LOADS: Workload['load'][] = [
+  { connections: 1, requests: 5 },
+  { connections: 3, requests: 7 },
+  { connections: 3, requests: 7, ramp: '100ms' },
+  { rate: 20, requests: 7, userPool: 4 },
+  { rate: 50, requests: 6 },
+  { stages: ['300ms:3users', '300ms:0users', '300ms:3users'] },
+]
+
+export function generateTask(seed: number, origin: string, protocol: 'http1' | 'http2'): Task {
+  const dice = diceOf(`task ${seed}`)
+  const data: Task['data'] = {}
+  const workload = (name: string): Workload => new WorkloadWriter(dice, origin, name).write(data)
+  const scope = dice.chance(0.5) && { connectionScope: dice.pick(['shared', 'iteration']) }
+  return {
+    ...(dice.chance(0.2) ? { scenarios: { one: workload('one'), two: workload('two') } } : workload(NO_SCENARIO)),
+    data,
+    transport: { follow: true, timeout: '60s', protocol, ...scope },
+  }
+}
+
+function dataFile(name: string, mode: DataFile['mode'], rows: number): DataFile {
+  const ids = Array.from({ length: rows }, (_, i) => i + 1)
+  return { csv: `${name}.csv`, content: ['id', ...ids].join('\n'), rows, mode }
+}
+
+class WorkloadWriter {
+  readonly #dice: Dice
+  readonly #origin: string
+  readonly #name: string
+  readonly #load: Workload['load']
+  readonly #hasUsers: boolean
+  /** How the steps send the token of the login; null without a login. */
+  readonly #token: 'auth' | 'header' | null
+  readonly #steps: Step[] = []
+
+  constructor(dice: Dice, origin: string, name: string) {
+    this.#dice = dice
+    this.#origin = origin
+    this.#name = name
+    this.#load = dice.pick(LOADS)
+    this.#hasUsers = this.#load.rate === undefined || this.#load.userPool !== undefined
+    this.#token = this.#hasUsers ? dice.pick([null, 'auth', 'header']) : null
+  }
+
+  /** Adds the files that it reads to `data`: one with the name of the scenario, and `users`, which scenarios share. */
+  write(data: Task['data']): Workload {
+    const { chance, pick } = this.#dice
+    const mode = pick(['sequential', 'random', 'unique'])
+    data[this.#name] = dataFile(this.#name, mode, mode === 'unique' ? pick([4, 30]) : 4)
+    if (this.#hasUsers) data['users'] = dataFile('users', 'user', 8)
+    const known = [...(chance(0.25) ? this.#stages() : []), ...(this.#token === null ? [] : this.#login())]
+    const flow = this.#list(0, known)
+    return {
+      load: this.#load,
+      steps: this.#steps,
+      ...(flow.some((part) => typeof part !== 'string') && { flow }),
+      ...(this.#load.stages && { pacing: '200ms' }),
+      ...(chance(0.4) && { cookies: this.#hasUsers && pick([false, 'user']) }),
+      ...(this.#token !== null && chance(0.7) && { relogin: { status: 401 } }),
+      ...(this.#token === 'auth' && { auth: { type: 'bearer', token: '{{step.token}}' } }),
+    }
+  }
+
+  /** Adds a setup and a teardown. Returns the values that other steps can use. */
+  #stages(): string[] {
+    this.#add({ name: 'setup', once: 'setup', extract: { account: '$.value' } })
+    this.#add({ name: 'teardown', once: 'teardown' }, 'account')
+    return ['account']
+  }
+
+  /** Adds a login of one or two steps. Returns the values that other steps can use. */
+  #login(): string[] {
+    const hasForm = this.#dice.chance(0.5)
+    if (hasForm) this.#add({ name: 'form', once: 'user', extract: { csrf: '$.value' } })
+    this.#add({ name: 'login', once: 'user', extract: { token: '$.value' } }, hasForm ? 'csrf' : undefined)
+    return hasForm ? ['csrf'] : []
+  }
+
+  /** @param outer the values that every path to this list extracts. @param more for its first step to extract. */
+  #list(depth: number, outer: readonly string[], more: Step['extract'] = {}): FlowPart[] {
+    const { chance, pick } = this.#dice
+    const id = this.#steps.length
+    const extract = {
+      [`value${id}`]: pick(['$.value', '$.value', '$.value or keep', '$.value or "none"']),
+      [`flag${id}`]: '$.flag',
+      [`list${id}`]: pick(['$.list', '$.list or "[]"']),
+      ...more,
+    }
+    const parts: FlowPart[] = [this.#step('first', [], extract)]
+    const known = [...outer, `value${id}`]
+    for (let left = pick(depth === 0 ? [2, 3] : [0, 1, 1, 2]); left > 0 && this.#steps.length < MAX_STEPS; left--) {
+      if (depth < MAX_DEPTH && chance(0.65)) {
+        parts.push(this.#block(depth + 1, known, id))
+      } else {
+        const name = known.includes('csrf') && chance(0.3) ? 'csrf' : `value${this.#steps.length}`
+        parts.push(this.#step('step', known, { [name]: '$.value' }))
+        known.push(name)
+      }
+    }
+    return parts
+  }
+
+  /** @param id of the step whose flag or list the block depends on. */
+  #block(depth: number, known: readonly string[], id: number): FlowPart {
+    const { chance, pick } = this.#dice
+    const next = this.#steps.length
+    const list = (more?: Step['extract']): FlowPart[] => this.#list(depth, known, more)
+    const as = `item${next}`
+    return pick<() => FlowPart>([
+      () => ({ repeat: pick([2, '1-3', '0-2']), do: list() }),
+      () => ({ if: `step.flag${id} ${pick(['==', '!='])} "yes"`, do: list(), ...(chance(0.5) && { else: list() }) }),
+      () => ({ choose: [{ do: list() }, { do: chance(0.7) ? list() : [] }] }),
+      () => ({ transaction: `transaction${next}`, do: list() }),
+      () => ({ parallel: Array.from({ length: pick([2, 3]) }, () => this.#step('parallel', known)) }),
+      () => ({ until: `step.flag${next} == "yes"`, limit: pick([2, 4]), do: list() }),
+      () => ({ while: `step.flag${id} == "yes"`, limit: 3, do: list({ [`flag${id}`]: '$.flag' }) }),
+      () => ({ forEach: `step.list${id}`, as, limit: pick([2, 5]), do: this.#list(depth, [...known, as]) }),
+    ])()
+  }
+
+  /** Adds a step of the iterations, and returns its name. */
+  #step(kind: string, known: readonly string[], extract?: Step['extract']): string {
+    const { chance, pick } = this.#dice
+    const step: Omit<Step, 'request'> = {
+      name: `${kind}${this.#steps.length}`,
+      ...(extract && { extract }),
+      ...(chance(0.1) && { checks: ['$.flag == "yes"'] }),
+      ...(chance(0.75) && { onFailure: pick(['continue', 'continue', 'fail-at-end']) }),
+      ...(chance(0.2) && { thinkTime: '1ms-10ms' }),
+    }
+    this.#add(step, pick([undefined, known.at(-1), pick(known)]))
+    return step.name
+  }
+
+  #add(step: Omit<Step, 'request'>, value?: string): void {
+    const { name, once } = step
+    const ofIteration = once === undefined || once === 'user'
+    const query = [
+      ofIteration ? 'iteration={{seq}}' : 'stage',
+      ofIteration && this.#hasUsers && 'user={{users.id}}',
+      once === undefined && `row={{${this.#name}.id}}`,
+      value !== undefined && `value={{step.${value}}}`,
+    ]
+    const url = `${this.#origin}/${this.#name}/${name}?${query.filter(Boolean).join('&')}`
+    const headers = this.#token === 'header' && once === undefined && { authorization: 'Bearer {{step.token}}' }
+    this.#steps.push({ ...step, request: { method: 'POST', url, ...(headers && { headers }) } })
+  }
+}

@@ -1,0 +1,235 @@
+import { isDeepStrictEqual } from 'node:util'
+import type { FlowPart, Loop } from '../../src/shared/task/task.ts'
+import type { Step, Workload } from './generator.ts'
+import type { Answer, Entry } from './server.ts'
+
+/**
+ * The rules of docs/steps.md and docs/flow.md as a program, without any code of the engine. It executes a task with the
+ * answers in the server's ledger, and throws at the first request that is not the one that the manual prescribes.
+ */
+
+/** What the result of a run must say. */
+export interface Counts {
+  iterations: number
+  failed: number
+  relogins: number
+  /** The steps and transactions that were executed. */
+  parts: Record<string, { requests: number; failed: number }>
+}
+
+type Values = Record<string, string | undefined>
+
+interface User {
+  isLoggedIn: boolean
+  hasLostValue: boolean
+  values: Values
+  cookies: Map<string, string>
+}
+
+type Outcome = 'passed' | 'failed' | 'refused'
+
+const NO_ANSWER: Answer = { status: 0, body: {} }
+
+/** Ends an iteration early. */
+class Stop extends Error {}
+
+export function same(what: string, seen: unknown, expected: unknown): void {
+  if (!isDeepStrictEqual(seen, expected))
+    throw new Error(`${what}: ${JSON.stringify(seen)} instead of ${JSON.stringify(expected)}`)
+}
+
+/** @param ledger the requests of this workload. */
+export function interpret(workload: Workload, ledger: readonly Entry[]): Counts {
+  const entries = [...ledger]
+  const ofSetup: Values = {}
+  if (workload.steps.some(({ once }) => once === 'setup')) {
+    const [first, last] = [entries.shift(), entries.pop()]
+    same('first and last request', [first?.step, last?.step], ['setup', 'teardown'])
+    ofSetup['account'] = textOf(first!.answer, 'value')
+    same('value and cookies of the teardown', [last!.query.value, last!.cookies], [ofSetup['account'], []])
+  }
+  const counts: Counts = { iterations: 0, failed: 0, relogins: 0, parts: {} }
+  const users = new Map<string | undefined, User>()
+  for (const [number, requests] of Map.groupBy(entries, ({ query }) => query.iteration)) {
+    // At a rate without a pool, each iteration is a new user.
+    const id = requests[0]!.query.user ?? number
+    if (!users.has(id)) users.set(id, { isLoggedIn: false, hasLostValue: false, values: {}, cookies: new Map() })
+    new Iteration(workload, users.get(id)!, requests, counts).execute(ofSetup)
+  }
+  return counts
+}
+
+class Iteration {
+  readonly #workload: Workload
+  readonly #user: User
+  /** The requests of the iteration that no step has explained yet. */
+  readonly #left: Entry[]
+  readonly #counts: Counts
+  readonly #label: string
+  readonly #logins: Step[]
+  /** Names of the values that the user keeps. */
+  readonly #kept: string[]
+  readonly #transactions: { failed: boolean }[] = []
+  #failed = false
+
+  constructor(workload: Workload, user: User, requests: Entry[], counts: Counts) {
+    this.#workload = workload
+    this.#user = user
+    this.#left = requests
+    this.#counts = counts
+    this.#label = `iteration ${requests[0]!.query.iteration} of ${requests[0]!.scenario}`
+    this.#logins = workload.steps.filter(({ once }) => once === 'user')
+    this.#kept = this.#logins.flatMap(({ extract = {} }) => Object.keys(extract))
+  }
+
+  execute(ofSetup: Values): void {
+    const { steps, flow, cookies } = this.#workload
+    const user = this.#user
+    const mustLogIn = !user.isLoggedIn || user.hasLostValue
+    const kept = Object.entries(user.values).filter(([name]) => !mustLogIn && this.#kept.includes(name))
+    user.values = { ...ofSetup, ...Object.fromEntries(kept) }
+    user.hasLostValue = false
+    if (cookies !== 'user' && this.#logins.length === 0) user.cookies.clear()
+    try {
+      if (mustLogIn) this.#logIn()
+      this.#list(flow ?? steps.filter(({ once }) => once === undefined).map(({ name }) => name))
+    } catch (error) {
+      if (!(error instanceof Stop)) throw error
+    }
+    same(`request after the end of ${this.#label}`, this.#left[0]?.step, undefined)
+    this.#counts.iterations++
+    if (this.#failed) this.#counts.failed++
+  }
+
+  #logIn(): void {
+    this.#user.isLoggedIn = false
+    this.#user.cookies.clear()
+    for (const step of this.#logins) this.#together([step])
+    this.#user.isLoggedIn = true
+  }
+
+  #list(parts: readonly FlowPart[] = []): void {
+    const named = (name: string): Step => this.#workload.steps.find((step) => step.name === name)!
+    for (const part of parts) {
+      if (typeof part === 'string') this.#together([named(part)])
+      else if ('parallel' in part) this.#together(part.parallel.map(named))
+      else if ('if' in part) this.#list(this.#holds(part.if) ? part.do : part.else)
+      else if ('choose' in part) this.#list((part.choose.find((one) => this.#isNext(one.do)) ?? part.choose.at(-1)!).do)
+      else if ('transaction' in part) this.#transaction(part.transaction, part.do)
+      else if ('repeat' in part) this.#repeat(part.repeat, part.do)
+      else this.#loop(part)
+    }
+  }
+
+  /** Where the manual leaves a choice to chance, the ledger shows how it fell. */
+  #isNext([first]: readonly FlowPart[]): boolean {
+    return this.#left[0]?.step === first
+  }
+
+  #holds(condition: string): boolean {
+    return holds(condition, (name) => this.#user.values[name])
+  }
+
+  #repeat(times: number | string, parts: readonly FlowPart[]): void {
+    const [min = 0, max = min] = String(times).split('-').map(Number)
+    for (let done = 0; done < min || (done < max && this.#isNext(parts)); done++) this.#list(parts)
+  }
+
+  #loop(loop: Loop): void {
+    const { values } = this.#user
+    if ('forEach' in loop) {
+      const items = JSON.parse(values[loop.forEach.replace('step.', '')] ?? 'null') as string[] | null
+      if (items === null || items.length > loop.limit!) return this.#fail(['stop'])
+      for (const item of items) {
+        values[loop.as] = item
+        this.#list(loop.do)
+      }
+      return
+    }
+    for (let done = 0; 'until' in loop ? done === 0 || !this.#holds(loop.until) : this.#holds(loop.while); done++) {
+      if (done === loop.limit) return this.#fail(['stop'])
+      this.#list(loop.do)
+    }
+  }
+
+  #transaction(name: string, parts: readonly FlowPart[]): void {
+    this.#transactions.push({ failed: false })
+    try {
+      this.#list(parts)
+    } finally {
+      this.#count(name, this.#transactions.pop()!.failed)
+    }
+  }
+
+  /** Executes one step, or several in parallel. Those that are refused are repeated once, after a new login. */
+  #together(steps: readonly Step[], isRepeated = false): void {
+    const { failed = [], refused = [] } = Object.groupBy(steps, (step) => this.#step(step, steps, isRepeated))
+    for (const step of steps) this.#count(step.name, failed.includes(step))
+    if (failed.length > 0) this.#fail(failed.map(({ onFailure = 'stop' }) => onFailure))
+    if (refused.length === 0) return
+    this.#counts.relogins++
+    this.#logIn()
+    this.#together(refused, true)
+  }
+
+  #fail(rules: readonly Step['onFailure'][]): void {
+    for (const transaction of this.#transactions) transaction.failed = true
+    this.#failed ||= rules.some((rule) => rule !== 'continue')
+    if (rules.includes('stop')) throw new Stop()
+  }
+
+  #step(step: Step, group: readonly Step[], isRepeated: boolean): Outcome {
+    const needed = /{{step\.(\w+)}}/.exec(step.request.url)?.[1]
+    const value = needed && this.#user.values[needed]
+    const answer = needed !== undefined && value === undefined ? NO_ANSWER : this.#send(step, group, 'POST', value)
+    if (answer.status === this.#workload.relogin?.status && step.once === undefined && !isRepeated) return 'refused'
+    const found = Object.entries(step.extract ?? {}).map(([name, text]) => this.#extract(name, text, answer))
+    const checks = (step.checks ?? []).map((check) => holds(check, (field) => textOf(answer, field)))
+    return answer.status === 200 && [...found, ...checks].every(Boolean) ? 'passed' : 'failed'
+  }
+
+  /** Takes the request of a step from the ledger, compares it, and follows redirects. */
+  #send(step: Step, group: readonly Step[], method: string, value: string | undefined): Answer {
+    const { values, cookies } = this.#user
+    // Only requests of the other parallel steps may have arrived first.
+    const at = this.#left.findIndex((entry) => !group.some((other) => other !== step && other.name === entry.step))
+    same(`next request in ${this.#label}`, this.#left[at]?.step, step.name)
+    const { answer, ...sent } = this.#left.splice(at, 1)[0]!
+    const where = `of ${step.name} in ${this.#label}`
+    const sendsToken = this.#logins.length > 0 && step.once === undefined
+    same(`method ${where}`, sent.method, method)
+    same(`value ${where}`, sent.query.value, value)
+    same(`token ${where}`, sent.authorization, sendsToken ? `Bearer ${values['token']}` : undefined)
+    same(`cookies ${where}`, sent.cookies, [...cookies].map((pair) => pair.join('=')).sort())
+    if (answer.cookie !== undefined && this.#workload.cookies !== false) cookies.set(...answer.cookie)
+    if (answer.status === 302) return this.#send(step, group, 'GET', value)
+    return answer.status === 307 ? this.#send(step, group, method, value) : answer
+  }
+
+  /** Returns false if the step fails for lack of this value. */
+  #extract(name: string, extraction: string, answer: Answer): boolean {
+    const [, field = '', keep, otherwise] = /^\$\.(\w+)(?: or (?:(keep)|"(.*)"))?$/.exec(extraction)!
+    const value = textOf(answer, field) ?? otherwise
+    if (value === undefined && keep !== undefined) return true
+    if (value === undefined && this.#kept.includes(name)) this.#user.hasLostValue = true
+    this.#user.values[name] = value
+    return value !== undefined
+  }
+
+  #count(name: string, hasFailed: boolean): void {
+    const part = (this.#counts.parts[name] ??= { requests: 0, failed: 0 })
+    part.requests++
+    if (hasFailed) part.failed++
+  }
+}
+
+/** Evaluates a condition or a check. With a missing value, only `!=` holds. */
+function holds(comparison: string, valueOf: (name: string) => string | undefined): boolean {
+  const [, name = '', operator, text] = /^(?:step|\$)\.(\w+) ([=!]=) "(.*)"$/.exec(comparison)!
+  return (valueOf(name) === text) === (operator === '==')
+}
+
+function textOf({ body }: Answer, field: string): string | undefined {
+  const value = body[field]
+  return Array.isArray(value) ? JSON.stringify(value) : value
+}
