@@ -1,10 +1,12 @@
-import { parseDocument, visit, type Document } from 'yaml'
 import { AppError } from '../../shared/errors.ts'
-import { keepDigitsOfTask } from '../../shared/imports/yaml-numbers.ts'
 import { msg } from '../../shared/messages/en/task.ts'
 import { isSame } from '../../shared/plain-input.ts'
-import { mergeChanges } from '../../shared/task-text/merge-changes.ts'
-import { TextWriter, type TextFormat } from '../../shared/task-text/text-writer.ts'
+import { withAnchorsFirst, withoutAliases } from './text/anchors.ts'
+import { withLostComments } from './text/comments.ts'
+import { Layout } from './text/layout.ts'
+import { mergeChanges } from './text/merge-changes.ts'
+import { withOrigins, type Part } from './text/origins.ts'
+import { TextWriter, type Style, type TextFormat } from './text/text-writer.ts'
 
 /**
  * Writes the changes from `before` to `after` into the text of a valid YAML or JSON file. Everything else stays byte
@@ -24,49 +26,34 @@ export function changedText(text: string, format: TextFormat, change: (written: 
   // The yaml package does not read a lone CR as a line end.
   if (text.includes('\r') && !text.includes('\n'))
     return changedText(text.replaceAll('\r', '\n'), format, change).replaceAll('\n', '\r')
-  const file = read(text)
-  if (file !== null) {
-    const wanted: unknown = JSON.parse(JSON.stringify(change(file.value)))
-    const changed =
-      write(file, wanted, format, true) ??
-      // A block of text would swallow an indented comment below it.
-      write(file, wanted, format, false) ??
-      // If an anchor is removed, or moves behind its aliases, they need values of their own.
-      write(read(new TextWriter(text, format).withoutAliases(file.document)), wanted, format, false)
-    if (changed !== null) return changed
-  }
-  throw new AppError('bad-input', msg('text.notEditable'), { hint: msg('text.editDirectly') })
+  const file = Layout.of(text)
+  const written = file?.value()
+  if (file === null || written === undefined) throw notEditable()
+  const wanted = withOrigins(written, JSON.parse(JSON.stringify(change(written))))
+  const changed =
+    write(file, wanted, { format, blocks: true, moves: true }) ??
+    // A block of text would swallow an indented comment below it.
+    write(file, wanted, { format, blocks: false, moves: true }) ??
+    // Not every notation is valid in another place.
+    write(file, wanted, { format, blocks: false, moves: false }) ??
+    write(withoutAliases(file), wanted, { format, blocks: false, moves: false })
+  if (changed === null) throw notEditable()
+  const whole = withLostComments(changed, file, wanted)
+  if (whole !== changed.text && !isSame(Layout.of(whole)?.value(), wanted.value)) throw notEditable()
+  return whole
 }
 
-interface ReadText {
-  text: string
-  document: Document.Parsed
-  value: unknown
+/** A change within an anchor also changes its aliases. Further rounds give them their values back. */
+function write(file: Layout | null, wanted: Part, style: Style, rounds = 3): Layout | null {
+  if (file === null || rounds === 0) return null
+  const text = new TextWriter(file, style).withValue(wanted)
+  const result = text === file.text ? file : withAnchorsFirst(text, file)
+  const value = result?.value()
+  if (isSame(value, wanted.value)) return result
+  if (value === undefined || !/\*\S/.test(text)) return null
+  return write(result, withOrigins(value, wanted.value), style, rounds - 1)
 }
 
-/** Null if the text is not valid. */
-function read(text: string): ReadText | null {
-  const document = parseDocument(text, { merge: true, keepSourceTokens: true, logLevel: 'error' })
-  if (document.errors.length > 0) return null
-  keepDigitsOfTask(document, visit)
-  try {
-    return { text, document, value: document.toJS() }
-  } catch {
-    return null // an alias without its anchor
-  }
-}
-
-/** A change within an anchor also changes its aliases. The second round gives them their values back. */
-function write(
-  file: ReadText | null,
-  wanted: unknown,
-  format: TextFormat,
-  blocks: boolean,
-  isFirst = true,
-): string | null {
-  if (file === null) return null
-  const text = new TextWriter(file.text, format, blocks).withValue(file.document, file.value, wanted)
-  const result = text === file.text ? file : read(text)
-  if (isSame(result?.value, wanted)) return text
-  return isFirst && /\*\S/.test(text) ? write(result, wanted, format, blocks, false) : null
+function notEditable(): AppError {
+  return new AppError('bad-input', msg('text.notEditable'), { hint: msg('text.editDirectly') })
 }

@@ -1,10 +1,12 @@
-import { stringify } from 'yaml'
+import { stringify, type ToStringOptions } from 'yaml'
 import { defined } from '../records.ts'
 import { defaultTaskSpec } from '../task/schema/task-schema.ts'
 import type { RequestSpec, ScenarioSpec, TaskSpec, TransportSpec } from '../task/task.ts'
-import { YAML_STYLE } from './text-writer.ts'
 
 type Fields = Record<string, unknown>
+
+/** Long values stay on one line. */
+export const YAML_STYLE: ToStringOptions = { lineWidth: 0, doubleQuotedMinMultiLineLength: Infinity }
 
 /** A task as YAML, see {@link writtenTask}. */
 export function taskYaml(spec: TaskSpec): string {
