@@ -92,10 +92,11 @@ function shorten(path: string): string {
 
 /** Compares two values as JSON, regardless of the order of keys. They may contain non-JSON values such as bigints. */
 export function isSame(one: unknown, other: unknown): boolean {
-  return sorted(one) === sorted(other)
+  return sortedJson(one) === sortedJson(other)
 }
 
-function sorted(value: unknown): string {
+/** JSON that does not depend on the order of fields. */
+export function sortedJson(value: unknown): string {
   return JSON.stringify(value, (_, item: unknown) => {
     if (typeof item === 'bigint') return String(item)
     return typeof item === 'object' && item !== null && !Array.isArray(item)

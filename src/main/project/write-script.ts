@@ -106,7 +106,8 @@ async function writeSettings(
   secrets.env = { ...Object.fromEntries(used), ...spec.script.env, ...secrets.env }
   const hasTaskFile = file !== null && file.path !== main
   const isListed = file !== null || looksLikeTask(main, spec.script.modules[spec.script.file] ?? '')
-  if (Object.keys(settings).length === 0 && isListed) return { path: file?.path ?? main, secrets }
+  if (Object.keys(settings).length === 0 && isListed)
+    return hasTaskFile ? write(writing, file.path, file.text, secrets) : { path: main, secrets }
   const path = hasTaskFile ? file.path : writing.changes.freePath(main.replace(/\.\w+$/, '.yaml'))
   const former = { ...only(before, ...Object.keys(written)), ...only(written, 'transport') }
   const text = hasTaskFile

@@ -2,9 +2,10 @@ import { editedTask } from './edit-task.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { editedText } from './edit-text.ts'
 import { taskYaml } from '../../shared/task-text/task-yaml.ts'
+import { decodeText } from '../../shared/task/data/encoding.ts'
 import { maskProblems } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
-import { assignDefined } from '../task-files/sources/task-source.ts'
+import { assignDefined, type Fields } from '../task-files/sources/task-source.ts'
 import type { Changes } from './changes.ts'
 import { readInside } from './folder-files.ts'
 import { encodedLike } from './file-encoding.ts'
@@ -47,7 +48,8 @@ export async function writeEditedTask(
   if (path === file.path) linked.saveBodies(file.spec, spec)
   const before = withoutSecrets(linked.withPaths(file.spec), file.written).task
   const { task: after, secrets } = withoutSecrets(linked.withPaths(spec), file.written)
-  if (isSame(before, after)) return path === file.path ? { path, secrets } : write(writing, path, file.text, secrets)
+  const orderOf = (task: Fields): string[] => Object.keys(fieldsOf(task['scenarios']))
+  if (isSame([before, orderOf(before)], [after, orderOf(after)])) return write(writing, path, file.text, secrets)
   const text = editedTask(file.text, formatOf(path), before as unknown as TaskSpec, after as unknown as TaskSpec)
   await readAgain(writing, path, text, secrets)
   return write(writing, path, text, secrets)
@@ -92,6 +94,7 @@ async function readAgain(writing: Writing, path: string, text: string, secrets: 
 }
 
 export function write({ root, changes }: Writing, path: string, text: string, secrets: TaskSecrets): Written {
-  changes.replace(path, encodedLike(readInside(root, path), text))
+  const former = readInside(root, path)
+  if (former === null || decodeText(former) !== text) changes.replace(path, encodedLike(former, text))
   return { path, secrets }
 }
