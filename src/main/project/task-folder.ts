@@ -9,6 +9,7 @@ import { maskProblems, unmasked } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { hasScript } from '../../shared/task/workload/steps.ts'
 import { Changes, conflictPath } from './changes.ts'
+import { EarlierTexts } from './earlier-texts.ts'
 import { inside, isFree, numberedPath, readInside, statOf } from './folder-files.ts'
 import { FolderIndex, type Entry } from './folder-index.ts'
 import type { ProjectMemory } from './project-memory.ts'
@@ -43,6 +44,7 @@ export class TaskFolder {
   readonly #opened = new Map<string, FileTask>()
   /** New tasks that were saved before they had a name. Until their first run, the file is named after the task. */
   readonly unnamed = new Set<string>()
+  readonly #earlier = new EarlierTexts()
   readonly #deleted = new Map<string, { path: string; content: Buffer }>()
 
   constructor(reading: Reading, memory: ProjectMemory, changed: (id: string) => void, warn: (text: Message) => void) {
@@ -123,9 +125,31 @@ export class TaskFolder {
         (writing) => writeText(writing, file, text, this.#memory.secretsOf(id)),
         now ?? entry,
       )
-    const spec = this.parsed(edit.spec, file)
-    const saved = await this.#write(id, spec, (writing) => writeEdited(writing, file, spec), now ?? entry)
+    const saved = await this.#saveTask({ entry: now ?? entry, file }, edit.spec)
+    const { spec } = saved.file
     return this.unnamed.has(id) && !hasScript(spec) && spec.name !== file.spec.name ? this.#rename(saved) : saved
+  }
+
+  async #saveTask({ entry, file }: FileTask, masked: unknown): Promise<FileTask> {
+    const [{ id, path }, { reading }] = [entry, this]
+    const input = unmasked(masked, file.spec)
+    const wanted = reading.parse(input)
+    if (!wanted.ok) throw invalidTask(wanted.problems)
+    const earlier = await this.#earlier.find(reading, id, file, wanted.value, this.#memory.secretsOf(id))
+    // The earlier text also has the secrets of a step that comes back.
+    const spec = this.parsed(input, earlier ?? file)
+    const content = readInside(reading.root, path)
+    const write = async (writing: Writing): Promise<Written> => {
+      const written = await writeEdited(writing, earlier ?? file, spec)
+      // The edit that is undone may have changed the encoding.
+      if (earlier !== null && writing.changes.pending(path) === earlier.text)
+        writing.changes.replace(path, earlier.content)
+      return written
+    }
+    const saved = await this.#write(id, spec, write, entry)
+    if (content !== null && saved.file.path === path && !isScriptName(path))
+      this.#earlier.add(reading.root, id, { ...file, content }, spec, saved.file.text)
+    return saved
   }
 
   async #rename({ entry: { id, path }, file }: FileTask): Promise<FileTask> {

@@ -55,7 +55,7 @@ const EDITS: ((form: TaskForm) => void)[] = [
   },
 ]
 
-test('every task in the manual opens in the editor and is saved byte for byte, and one edit changes one line', async () => {
+test('every task in the manual opens in the editor and is saved byte for byte, one edit changes one line, and Undo restores it', async () => {
   const files = examples.flatMap(({ folder, text }) =>
     [['task.yaml', text], ...filesOf(text)].map(([path, content]) => [`${folder}/${path}`, content!] as const),
   )
@@ -68,6 +68,7 @@ test('every task in the manual opens in the editor and is saved byte for byte, a
     if (broken.some((one) => one.path === path)) continue
     let task = await project.get(path)
     const form = taskForm(task.spec)
+    const opened = structuredClone(form)
     const save = async (): Promise<string[]> => {
       const parsed = parseWrittenTask(specInput(form))
       if (!parsed.ok) throw new Error(`${path}: ${parsed.problems[0]!.message}`)
@@ -84,6 +85,11 @@ test('every task in the manual opens in the editor and is saved byte for byte, a
         .soft([lines.length, lines.filter((line, i) => line !== before[i])], path)
         .toEqual([before.length, [expect.any(String)]])
     }
+    form.tags.push({ name: 'added', value: 'x' })
+    form.thresholds = []
+    await save()
+    Object.assign(form, opened)
+    expect.soft((await save()).join('\n'), path).toBe(text)
   }
   const others = files.filter(([path]) => !path.endsWith('task.yaml'))
   expect(others.map(([path]) => [path, project.read(path)])).toEqual(others)
