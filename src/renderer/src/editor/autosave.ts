@@ -1,8 +1,8 @@
-import { nextTick, ref, watch, type Ref } from 'vue'
+import { nextTick, onScopeDispose, ref, watch, type Ref } from 'vue'
 import type { AppError } from '../../../shared/errors.ts'
 import { SerialQueue } from '../../../shared/serial-queue.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
-import { asAppError } from '../stores/bridge.ts'
+import { asAppError, useBridge } from '../stores/bridge.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { loadDraft, removeDraft, setDraftAside, storeDraft } from './draft-storage.ts'
 import { emptyForm, taskForm, type TaskForm } from './task-form.ts'
@@ -13,6 +13,8 @@ import { createReads } from '../stores/reads.ts'
 const SAVE_AFTER_MS = 600
 /** The saves of tasks that the user has left, by id. The next editor of such a task waits for its save. */
 const lastSaves = new Map<string | null, Promise<unknown>>()
+/** For tasks that the user has left while the server was away: the functions that end the wait for it, by id. */
+const waitingSaves = new Map<string | null, () => void>()
 
 /**
  * Loads tasks into the form and saves every change. A change is stored at once as a draft in the browser. A moment
@@ -27,9 +29,9 @@ export function createAutosave(
 ) {
   const file = createEditedFile()
   const saving = createSaving(form, spec, file)
-  const { id, state, saveError, known, saveSoon, flush } = saving
+  const { id, state, saveError, known, keepDraft, saveSoon, flush } = saving
   let isOpening = false
-  /** The form shows an earlier draft of a stored task, and the user has not changed it since. */
+  /** The form shows a draft of an earlier version of the task, and the user has not changed it since. */
   let isOldDraft = false
 
   watch(
@@ -38,25 +40,26 @@ export function createAutosave(
       if (isOpening) return
       isOldDraft = false
       state.value = 'edited'
-      storeDraft(id.value, form)
+      keepDraft()
       saveSoon()
     },
   )
 
   const showNewer = (task: Task): void => show(task, null, true)
   followOtherChanges(saving, file, showNewer)
+  saveOnReconnect(saving, leave)
 
   function show(task: Task | null, draft: TaskForm | null, isSame = false): void {
-    file.follow(task, draft !== null)
+    isOldDraft = !file.follow(task, draft !== null)
     id.value = task?.id ?? null
     known.value = JSON.stringify(task?.spec ?? null)
     saveError.value = null
     isOpening = true
-    isOldDraft = task !== null && draft !== null
     Object.assign(form, draft ?? (task === null ? emptyForm() : taskForm(task.spec)))
     onOpen(isSame)
     void nextTick(() => (isOpening = false))
     state.value = draft !== null ? 'edited' : task === null ? 'new' : 'saved'
+    if (draft !== null && !isOldDraft) saveSoon()
   }
 
   /**
@@ -73,10 +76,37 @@ export function createAutosave(
 
   const ofFile = { ...file.shown, ...fileActions(saving, file, spec, showNewer) }
   const opening = createOpening(saving, leave, show)
-  return { ...ofFile, ...opening, id, state, saveError, leave, flush, keepDraft: () => storeDraft(id.value, form) }
+  return { ...ofFile, ...opening, id, state, saveError, leave, flush, keepDraft }
 }
 
 type Saving = ReturnType<typeof createSaving>
+
+/** Saves the changes that were made while the server was away, even if the editor has been closed since. */
+function saveOnReconnect({ id, state, saveError }: Saving, save: () => Promise<void>): void {
+  const bridge = useBridge()
+  let isClosed = false
+  const isUnsaved = (): boolean => state.value === 'edited' || state.value === 'saving'
+  // A hidden tab has no connection for events. It gets a reset when it is shown again.
+  const listeners = [bridge.onConnection?.((now) => now === 'open' && saveAgain()), bridge.onReset?.(saveAgain)]
+
+  function saveAgain(): void {
+    // Changes that the server has refused are not saved behind the user's back.
+    if (isClosed ? saveError.value?.code === 'internal' : isUnsaved()) void save()
+    if (isClosed) stop()
+  }
+
+  function stop(): void {
+    for (const remove of listeners) remove?.()
+    if (waitingSaves.get(id.value) === stop) waitingSaves.delete(id.value)
+  }
+
+  onScopeDispose(() => {
+    isClosed = true
+    if (!isUnsaved()) return stop()
+    waitingSaves.set(id.value, stop)
+    void Promise.resolve(lastSaves.get(id.value)).then(() => saveError.value === null && stop())
+  })
+}
 
 function createOpening(
   { state, cancelSave }: Saving,
@@ -111,6 +141,7 @@ function createOpening(
 
   function showOpened(task: Task | null, isForImport: boolean): void {
     isLoading.value = false
+    waitingSaves.get(task?.id ?? null)?.()
     if (task !== null || !isForImport) return show(task, loadDraft(task?.id ?? null, task && taskForm(task.spec)))
     setDraftAside()
     show(null, null)
@@ -180,6 +211,13 @@ function createSaving(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>, file
   /** The task as it was opened or last saved here, as JSON. */
   const known = ref('')
 
+  const cancelSave = (): void => clearTimeout(timer)
+
+  function keepDraft(): void {
+    storeDraft(id.value, form)
+    if (id.value !== null) file.markDraft(id.value)
+  }
+
   function saveSoon(): void {
     clearTimeout(timer)
     timer = setTimeout(() => void save().catch(() => undefined), SAVE_AFTER_MS)
@@ -216,7 +254,7 @@ function createSaving(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>, file
       known.value = JSON.stringify(task.spec)
       saveError.value = null
       if (state.value === 'saving') state.value = 'saved'
-      else storeDraft(task.id, form) // the user has typed in the meantime
+      else keepDraft() // the user has typed in the meantime
       return task
     } catch (error) {
       state.value = 'edited'
@@ -225,5 +263,5 @@ function createSaving(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>, file
     }
   }
 
-  return { id, state, saveError, known, queue: saving, saveSoon, cancelSave: () => clearTimeout(timer), flush }
+  return { id, state, saveError, known, queue: saving, keepDraft, saveSoon, cancelSave, flush }
 }

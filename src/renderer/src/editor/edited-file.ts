@@ -1,7 +1,7 @@
 import { computed, ref, shallowRef } from 'vue'
 import type { Task } from '../../../shared/task/task.ts'
 import { asAppError, useBridge } from '../stores/bridge.ts'
-import { draftKey } from '../stores/draft-key.ts'
+import { setVersionOfDraft, versionOf, versionOfDraft } from './draft-version.ts'
 
 export type EditedFile = ReturnType<typeof createEditedFile>
 
@@ -21,14 +21,20 @@ export function createEditedFile() {
       : { path, text, format: /\.json$/i.test(path) ? ('json' as const) : ('yaml' as const) }
   })
 
-  /** @param hasDraft the form shows changes that may have been made to an earlier version. */
-  function follow(task: Task | null, hasDraft = false): void {
-    base.value = task?.file
-    hasConflict.value = isFileLost.value = false
-    if (task?.file === undefined) return
-    const version = versionOfDraft(task.id, task.file.version, hasDraft)
-    base.value = { ...task.file, version }
-    hasConflict.value = version !== task.file.version
+  /** The version of the task on which the form is based, also of a stored task. Empty if it is not known. */
+  let version = ''
+
+  /**
+   * Returns whether the form is based on this version of the task.
+   * @param hasDraft the form shows changes that may have been made to an earlier version.
+   */
+  function follow(task: Task | null, hasDraft = false): boolean {
+    const current = task === null ? '' : versionOf(task)
+    version = task !== null && hasDraft ? (versionOfDraft(task.id) ?? '') : current
+    base.value = task?.file && { ...task.file, version: version || current }
+    hasConflict.value = base.value?.version !== task?.file?.version
+    isFileLost.value = false
+    return version === current
   }
 
   async function save(id: string, edit: { spec: unknown } | { text: string }): Promise<Task> {
@@ -46,17 +52,6 @@ export function createEditedFile() {
 
   const resolve = (id: string, spec: unknown, keep: 'file' | 'edit') =>
     bridge.invoke('project.resolve', { id, spec, keep })
-  return { base, follow, save, resolve, shown: { file, path, hasConflict, isFileLost } }
-}
-
-/** Returns the version on which the draft is based. Without a draft, notes the current one for the next draft. */
-function versionOfDraft(id: string, current: string, hasDraft: boolean): string {
-  const key = `${draftKey(id)}.version`
-  try {
-    if (hasDraft) return localStorage.getItem(key) ?? current
-    localStorage.setItem(key, current)
-  } catch {
-    // Without storage there are no drafts.
-  }
-  return current
+  const markDraft = (id: string): void => setVersionOfDraft(id, version)
+  return { base, follow, markDraft, save, resolve, shown: { file, path, hasConflict, isFileLost } }
 }

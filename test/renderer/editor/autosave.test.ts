@@ -1,0 +1,76 @@
+import { createPinia, setActivePinia } from 'pinia'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { computed, createApp, effectScope, reactive } from 'vue'
+import { createAutosave } from '../../../src/renderer/src/editor/autosave.ts'
+import { emptyForm, specInput } from '../../../src/renderer/src/editor/task-form.ts'
+import { BRIDGE } from '../../../src/renderer/src/stores/bridge.ts'
+import { defaultTaskSpec, requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
+import type { TaskSpec } from '../../../src/shared/task/task.ts'
+
+/** A stored task that was renamed in an editor while the server was away. */
+async function editedOffline() {
+  vi.useFakeTimers()
+  const items = new Map<string, string>()
+  vi.stubGlobal('localStorage', {
+    getItem: (key: string) => items.get(key) ?? null,
+    setItem: items.set.bind(items),
+    removeItem: items.delete.bind(items),
+  })
+  onTestFinished(() => void vi.useRealTimers().unstubAllGlobals())
+  const server = { isUp: true, spec: defaultTaskSpec('http://a.test/') }
+  const listeners = new Set<(state: string) => void>()
+  const pinia = createPinia()
+  const app = createApp({}).use(pinia)
+  setActivePinia(pinia)
+  app.provide(BRIDGE as symbol, {
+    async invoke(_: string, { spec = server.spec }: { spec?: TaskSpec }) {
+      if (!server.isUp) throw new Error('no response')
+      return { id: 'a', spec: (server.spec = spec) }
+    },
+    onConnection(listener: (state: string) => void) {
+      listeners.add(listener)
+      return () => listeners.delete(listener)
+    },
+  })
+  async function openEditor() {
+    const [form, scope] = [reactive(emptyForm()), effectScope()]
+    const spec = computed(() => requireTaskSpec(specInput(form)))
+    await app.runWithContext(() => scope.run(() => createAutosave(form, spec, () => {}))!).open('a')
+    await vi.runAllTimersAsync()
+    return { form, scope }
+  }
+  async function reconnect(): Promise<void> {
+    for (const listener of listeners) listener('open')
+    await vi.runAllTimersAsync()
+  }
+  const { form, scope } = await openEditor()
+  server.isUp = false
+  form.name = 'mine'
+  await vi.runAllTimersAsync()
+  server.isUp = true
+  return { server, openEditor, reconnect, close: () => scope.stop() }
+}
+
+test.each(['open', 'closed'])('an edit is saved when the connection is back, with the editor %s', async (editor) => {
+  const { server, reconnect, close } = await editedOffline()
+  if (editor === 'closed') close()
+  await vi.runAllTimersAsync()
+  await reconnect()
+  expect(server.spec.name).toBe('mine')
+})
+
+test('a draft is saved when its task is opened again', async () => {
+  const { server, openEditor, close } = await editedOffline()
+  close()
+  await openEditor()
+  expect(server.spec.name).toBe('mine')
+})
+
+test('a draft does not overwrite a task that has changed since', async () => {
+  const { server, openEditor, reconnect, close } = await editedOffline()
+  close()
+  server.spec = { ...server.spec, name: 'theirs' }
+  expect((await openEditor()).form.name).toBe('mine')
+  await reconnect()
+  expect(server.spec.name).toBe('theirs')
+})
