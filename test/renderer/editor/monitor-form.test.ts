@@ -1,4 +1,7 @@
 import { expect, test } from 'vitest'
+import { reactive } from 'vue'
+import { thresholdRow } from '../../../src/renderer/src/editor/checks/threshold-form.ts'
+import { followMonitorNames } from '../../../src/renderer/src/editor/monitor-thresholds.ts'
 import { exampleLimit } from '../../../src/renderer/src/editor/checks/series-row.ts'
 import { withoutSecrets, withSecrets } from '../../../src/renderer/src/editor/draft-storage.ts'
 import { monitorForm, setMonitorUrl } from '../../../src/renderer/src/editor/monitors/monitor-form.ts'
@@ -16,6 +19,21 @@ test('a draft does not contain the secrets of monitors', () => {
   const form = { ...emptyForm(), monitors: [monitor] }
   expect(JSON.stringify(withoutSecrets(form))).not.toContain('s3cret')
   expect(withSecrets(withoutSecrets(form), form).monitors).toEqual([monitor])
+})
+
+test('thresholds follow the name of their monitor, also while it is empty or that of another one', () => {
+  const form = reactive({
+    monitors: ['db', 'web'].map((name) => monitorForm({ name, url })),
+    thresholds: ['db: ', 'web: ', 'd: ', ''].map((name) => thresholdRow(`${name}monitor.jobs.max<80`)),
+  })
+  followMonitorNames(form)
+  const [web, names] = [form.monitors[1]!, () => form.thresholds.map(({ monitored }) => monitored!.monitor)]
+  for (const typed of ['', 'd', 'db', 'db2']) web.name = typed
+  expect(names()).toEqual(['db', 'db2', 'd', ''])
+  web.name = ''
+  setMonitorUrl(web, 'http://other.test/')
+  form.monitors.splice(0, 1)
+  expect(names()).toEqual(['db', 'other.test', 'd', ''])
 })
 
 test('a monitor with another server asks for its secret again', () => {

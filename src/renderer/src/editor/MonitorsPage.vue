@@ -10,6 +10,7 @@ import type { Draft } from './draft.ts'
 import { named } from './fields/pairs.ts'
 import SectionTitle from './fields/SectionTitle.vue'
 import TextField from './fields/TextField.vue'
+import { followMonitorNames } from './monitor-thresholds.ts'
 import { monitorInput } from './monitors/monitor-form.ts'
 import MonitorList from './monitors/MonitorList.vue'
 import type { TestContext } from './monitors/use-monitor-test.ts'
@@ -19,6 +20,7 @@ import { specInput } from './task-form.ts'
 const props = defineProps<{ draft: Draft }>()
 const { t } = useText()
 const store = useEnvironments()
+followMonitorNames(props.draft.form)
 const LINK = 'http://localhost:16686/trace/{traceId}'
 const environment = computed(() => store.all.find(({ name }) => name === store.selected))
 /** Undefined for a monitor that is incomplete. */
