@@ -229,6 +229,7 @@ export const inputSchemas = {
   'project.open': empty,
   'project.close': empty,
   'project.save': z.strictObject({ id: idText, version: z.string().max(MAX_NAME), spec }),
+  'project.describeUpload': z.strictObject({ path: z.string().min(1).max(4096) }),
   'project.saveText': z.strictObject({
     id: idText,
     version: z.string().max(MAX_NAME),

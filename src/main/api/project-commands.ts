@@ -12,6 +12,7 @@ export const WITHOUT_PROJECT: ProjectApi<never> = {
   'project.open': fixed,
   'project.close': fixed,
   'project.save': notOpen,
+  'project.describeUpload': notOpen,
   'project.saveText': notOpen,
   'project.resolve': notOpen,
   'project.move': notOpen,

@@ -13,6 +13,7 @@ import type { Entry } from './folder-index.ts'
 import type { ProjectMemory } from './project-memory.ts'
 import type { FileTask, TaskFolder } from './task-folder.ts'
 import { without } from './task-parts.ts'
+import { uploadInside } from './uploads.ts'
 import { fieldsOf, mapParts } from '../../shared/environments/task-urls.ts'
 import { nextName } from '../core/task/next-name.ts'
 import { preparationOf, type PreparedTask, type WrittenTask } from '../core/task/running/prepared-task.ts'
@@ -83,6 +84,7 @@ export class ProjectCommands {
       'record.save': async (input) => this.#intoFolder(await stored['record.save'](input)),
       'project.save': ({ id, version, ...edit }) => this.#task((folder) => folder.save(id, edit, version)),
       'project.saveText': ({ id, version, ...edit }) => this.#task((folder) => folder.save(id, edit, version)),
+      'project.describeUpload': ({ path }) => uploadInside(project.root, path),
       'project.resolve': (input) => this.#resolve(input),
       'project.move': ({ id }) => this.#move(id),
     }

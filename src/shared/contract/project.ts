@@ -1,5 +1,5 @@
 import type { WireError } from '../errors.ts'
-import type { Task } from '../task/task.ts'
+import type { Task, UploadSpec } from '../task/task.ts'
 
 type Empty = Record<string, never>
 
@@ -18,6 +18,8 @@ export interface ProjectApi<Row> {
   'project.saveText'(input: { id: string; version: string; text: string }): Promise<Task>
   /** Ends a conflict. One side stays in the file, and the other is written to the files named in `copies`. */
   'project.resolve'(input: { id: string; spec: unknown; keep: 'file' | 'edit' }): Promise<ResolvedConflict>
+  /** Describes a file over 4 MiB as the `upload` of a request. `path` is relative to the folder, and cannot leave it. */
+  'project.describeUpload'(input: { path: string }): Promise<UploadSpec>
   /** Moves a stored task to the folder. It keeps its id, and so its runs. */
   'project.move'(input: { id: string }): Promise<Task>
   /** Answers one of the `moves` of the view. With `isSame`, the runs and secrets of `from` go to `to`. */

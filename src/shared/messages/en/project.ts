@@ -10,6 +10,7 @@ export const project = {
   'project.plainVariables':
     '{path} was saved with variables that look like secrets: {names}. Move them to Secrets before you commit the folder.',
   'project.notFolder': '{path} is not a folder.',
+  'project.smallFile': '{path} is not larger than 4 MiB. Choose it as a file instead of entering its path.',
   'project.notFile': 'There is no file {path}.',
   'project.notOpen': 'No project folder is open.',
   'project.fixed': 'The console cannot change its folder. Start it with stampede serve FOLDER.',
