@@ -26,10 +26,21 @@ export const stepText = {
   'body.addFile': { en: 'Add file…', 'zh-CN': '添加文件…' },
   'body.bytes': { en: 'binary data', 'zh-CN': '二进制内容' },
   'body.noFile': { en: 'no file selected', 'zh-CN': '未选择文件' },
-  'body.tooLarge': {
-    en: 'The file is larger than 4 MiB, the limit for a request body.',
-    'zh-CN': '文件超过 4 MiB，即请求体的上限。',
+  'body.large': {
+    en: '{name} is larger than 4 MiB, so it must be sent from a project folder.',
+    'zh-CN': '{name} 超过 4 MiB，只能从项目文件夹发送。',
   },
+  'body.putInFolder': { en: 'Put it into {folder} or a subfolder.', 'zh-CN': '请将它放入 {folder} 或其子文件夹。' },
+  'body.openFolder': {
+    en: 'Open a folder that contains it with File → Open Folder…, and choose it again.',
+    'zh-CN': '请通过“文件 → 打开文件夹…”打开它所在的文件夹，然后重新选择。',
+  },
+  'body.serveFolder': {
+    en: 'Start the console with a folder that contains it (stampede serve FOLDER), and choose it again.',
+    'zh-CN': '请用它所在的文件夹启动控制台（stampede serve FOLDER），然后重新选择。',
+  },
+  'body.path': { en: 'Path in the project folder', 'zh-CN': '项目文件夹中的路径' },
+  'body.useFile': { en: 'Use this file', 'zh-CN': '使用此文件' },
   'body.addType': { en: 'Add content-type: application/json', 'zh-CN': '添加 content-type: application/json' },
 
   'auth.type': { en: 'Type', 'zh-CN': '类型' },
