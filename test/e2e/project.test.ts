@@ -64,6 +64,37 @@ test('the console offers to link a folder that resembles a missing one', async (
   await offer.waitFor({ state: 'detached' })
 })
 
+test('Undo and Redo restore the bytes of the file', async () => {
+  const { folder, write, read } = project()
+  const text = readFileSync(new URL('../main/project/comments.yaml', import.meta.url), 'utf8')
+  write(text)
+  const host = await open('console', { folder })
+  onTestFinished(() => host.close())
+  const { page } = host
+  await page.getByTestId('task-row').click()
+  await page.getByRole('treeitem', { name: 'list' }).press('Delete')
+  await expect.poll(() => read(), TIMEOUT).not.toContain('# first')
+  const removed = read()
+  await page.getByTestId('undo-edit').click()
+  await expect.poll(() => read(), TIMEOUT).toBe(text)
+  await page.getByTestId('redo-edit').click()
+  await expect.poll(() => read(), TIMEOUT).toBe(removed)
+})
+
+test('a file over 4 MiB becomes the body by its path in the folder', async () => {
+  const { folder, write, read } = project()
+  write(`${SHOP}  bodyBase64: AAAA\n`)
+  writeFileSync(join(folder, 'video.mp4'), Buffer.alloc(5 * 1024 * 1024))
+  const host = await open('console', { folder, locale: 'en' })
+  onTestFinished(() => host.close())
+  const { page } = host
+  await page.getByTestId('task-row').click()
+  await page.getByRole('tab', { name: 'Body' }).click()
+  await page.getByTestId('body-file').setInputFiles(join(folder, 'video.mp4'))
+  await page.getByRole('button', { name: 'Use this file' }).click()
+  await expect.poll(() => read(), TIMEOUT).toBe(`${SHOP}  bodyFile: video.mp4\n`)
+})
+
 desktopTest('the desktop app remembers its folder until it is closed', async () => {
   const data = temporaryFolder()
   onTestFinished(() => data.remove())

@@ -1,4 +1,4 @@
-import { posix } from 'node:path'
+import { isAbsolute, posix } from 'node:path'
 import { fileNameOf } from '../../shared/file-name.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { ofEach } from '../../shared/records.ts'
@@ -24,6 +24,7 @@ const KINDS = [
   { written: ['bodyFile'], read: ['body', 'bodyBase64', 'upload'] },
   { written: ['proto', 'protoPath', 'descriptor'], read: ['proto', 'descriptor'] },
   { written: ['file'], read: ['base64', 'upload'] },
+  { written: ['upload'], read: ['upload'] },
 ]
 /** The fields of a data file that do not depend on its content. */
 const USAGE = ['mode', 'reuse', 'secret']
@@ -81,15 +82,25 @@ export class LinkedFiles {
   /** The task with paths. Edited rows go into their file, and new data into a file beside the task. */
   withPaths(spec: TaskSpec): Fields {
     const task = mapRequests(spec, (request) => ({
-      ...this.#named(request),
-      ...('multipart' in request && { multipart: listOf(request['multipart']).map((part) => this.#named(part)) }),
+      ...this.#named(request, 'bodyFile'),
+      ...('multipart' in request && {
+        multipart: listOf(request['multipart']).map((part) => this.#named(part, 'file')),
+      }),
     }))
     return spec.data === undefined ? task : { ...task, data: ofEach(spec.data, (one, name) => this.#data(one, name)) }
   }
 
-  #named(fields: Fields): Fields {
-    const link = this.#links.find(({ read }) => isSame(only(fields, ...Object.keys(read)), read))
-    return link === undefined ? fields : { ...without(fields, ...Object.keys(link.read)), ...link.written }
+  /** @param field names a file here: in a request, or in a part of its form. */
+  #named(fields: Fields, field: 'bodyFile' | 'file'): Fields {
+    const other = field === 'file' ? 'bodyFile' : 'file'
+    const link = this.#links.find(
+      ({ read, written }) => !(other in written) && isSame(only(fields, ...Object.keys(read)), read),
+    )
+    if (link !== undefined) return { ...without(fields, ...Object.keys(link.read)), ...link.written }
+    const { path } = fieldsOf(fields['upload'])
+    if (typeof path !== 'string' || !isAbsolute(path)) return fields
+    const inFolder = pathFrom(this.#changes.root, this.#path, path)
+    return { ...without(fields, 'upload'), [field]: posix.relative(posix.dirname(this.#path), inFolder) }
   }
 
   #data(data: DataSpec, name: string): Fields {

@@ -2,6 +2,7 @@
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { bytes } from '../../../../shared/format.ts'
 import { MAX_BODY_BYTES } from '../../../../shared/task/schema/body-schema.ts'
+import type { UploadSpec } from '../../../../shared/task/task.ts'
 import FilePicker from '../../components/FilePicker.vue'
 import SegmentedControl from '../../components/SegmentedControl.vue'
 import { useText } from '../../locales/use-text.ts'
@@ -10,6 +11,7 @@ import FieldProblem from '../fields/FieldProblem.vue'
 import { formatJson, jsonFault, looksLikeJson, withoutComma } from '../fields/json-text.ts'
 import PairTable from '../fields/PairTable.vue'
 import { base64Of, bytesIn } from '../fields/file-base64.ts'
+import LargeFile from './LargeFile.vue'
 import MultipartRows from './MultipartRows.vue'
 import { setBodyKind, type RequestForm } from './request-form.ts'
 
@@ -50,23 +52,28 @@ function addType(): void {
   props.request.headers.push({ name: 'Content-Type', value: 'application/json' })
 }
 
-// Body from a file, which is stored in the task and sent byte for byte.
+// Body from a file, which is sent byte for byte.
 const picker = useTemplateRef<{ open: () => void }>('picker')
 const fileName = ref('')
-const tooLarge = ref(false)
+/** The name of a chosen file that is too large to be stored in the task. */
+const large = ref('')
 watch(
   () => props.request,
-  () => ([fileName.value, tooLarge.value] = ['', false]),
+  () => ([fileName.value, large.value] = ['', '']),
 )
 
 function removeFile(): void {
   props.request.bodyBase64 = null
   delete props.request.upload
 }
+function setUpload(upload: UploadSpec): void {
+  Object.assign(props.request, { bodyBase64: null, upload })
+  large.value = ''
+}
 async function read([file]: File[]): Promise<void> {
   if (file === undefined) return
-  tooLarge.value = file.size > MAX_BODY_BYTES
-  if (tooLarge.value) return
+  large.value = file.size > MAX_BODY_BYTES ? file.name : ''
+  if (large.value !== '') return
   props.request.bodyBase64 = await base64Of(file)
   fileName.value = file.name
 }
@@ -128,7 +135,7 @@ async function read([file]: File[]): Promise<void> {
         </button>
         <FilePicker ref="picker" :aria-label="t('body.file')" data-testid="body-file" @choose="read" />
       </div>
-      <p v-if="tooLarge" class="bad" role="alert">{{ t('body.tooLarge') }}</p>
+      <LargeFile v-if="large" :key="large" :name="large" @found="setUpload" />
       <FieldProblem path="request.bodyBase64" />
     </template>
   </div>

@@ -1,27 +1,37 @@
 <script setup lang="ts">
-import { ref, useTemplateRef } from 'vue'
+import { shallowRef, useTemplateRef, watch } from 'vue'
 import { bytes } from '../../../../shared/format.ts'
 import { MAX_BODY_BYTES } from '../../../../shared/task/schema/body-schema.ts'
+import type { UploadSpec } from '../../../../shared/task/task.ts'
 import FilePicker from '../../components/FilePicker.vue'
 import IconButton from '../../components/IconButton.vue'
 import { useText } from '../../locales/use-text.ts'
 import TextField from '../fields/TextField.vue'
 import { base64Of, bytesIn } from '../fields/file-base64.ts'
+import LargeFile from './LargeFile.vue'
 import type { PartRow } from './request-form.ts'
 
 /** The parts of a multipart form: texts and files. */
 const props = defineProps<{ parts: PartRow[] }>()
 const { t } = useText()
 const picker = useTemplateRef<{ open: () => void }>('picker')
-/** Name of a chosen file that is too large. */
-const tooLarge = ref('')
+/** Chosen files that are too large to be stored in the task. */
+const large = shallowRef<File[]>([])
+watch(
+  () => props.parts,
+  () => (large.value = []),
+)
 
 function addText(): void {
   const name = `field${String(props.parts.length + 1)}`
   props.parts.push({ name, value: '', base64: null, filename: '', contentType: '' })
 }
+function addUpload(file: File, upload: UploadSpec): void {
+  props.parts.push({ name: 'file', value: '', base64: null, upload, filename: file.name, contentType: file.type })
+  large.value = large.value.filter((other) => other !== file)
+}
 async function addFiles(files: File[]): Promise<void> {
-  tooLarge.value = files.findLast(({ size }) => size > MAX_BODY_BYTES)?.name ?? ''
+  large.value = files.filter(({ size }) => size > MAX_BODY_BYTES)
   for (const file of files.filter(({ size }) => size <= MAX_BODY_BYTES)) {
     const base64 = await base64Of(file)
     props.parts.push({ name: 'file', value: '', base64, filename: file.name, contentType: file.type })
@@ -72,7 +82,7 @@ async function addFiles(files: File[]): Promise<void> {
       />
       <IconButton class="remove" icon="close" :label="t('editor.remove')" @click="parts.splice(i, 1)" />
     </div>
-    <p v-if="tooLarge" class="bad" role="alert"><b>{{ tooLarge }}:</b> {{ t('body.tooLarge') }}</p>
+    <LargeFile v-for="file in large" :key="file.name" :name="file.name" @found="addUpload(file, $event)" />
     <div class="add">
       <button type="button" class="link" data-path="request.multipart" @click="addText">{{ t('body.addText') }}</button>
       <button type="button" class="link" @click="picker?.open()">{{ t('body.addFile') }}</button>
@@ -104,9 +114,6 @@ async function addFiles(files: File[]): Promise<void> {
 }
 .add .link {
   font-weight: 550;
-}
-p {
-  font-size: 12px;
 }
 .remove {
   grid-area: 1 / 3;

@@ -14,7 +14,7 @@ export interface RequestForm extends FormAddress {
   body: string
   /** Content of a file. */
   bodyBase64: string | null
-  /** A large file of a task file. It is sent unless another file is chosen. */
+  /** A large file on the disk. It is sent unless another file is chosen. */
   upload?: RequestSpec['upload']
   form: Pair[]
   parts: PartRow[]

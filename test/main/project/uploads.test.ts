@@ -1,0 +1,33 @@
+import { symlinkSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { MAX_BODY_BYTES } from '../../../src/shared/task/schema/body-schema.ts'
+import { openProject } from '../../support/project-folder.ts'
+
+const LARGE = Buffer.alloc(MAX_BODY_BYTES + 1)
+const TASK = 'name: a\nload: { rate: 1, duration: 1s }\nrequest:\n  method: PUT\n  url: http://127.0.0.1:9/\n'
+
+test('a large file of the folder is saved by its relative path, as a body and as a part', async () => {
+  const { api, get, save, read } = await openProject({ 'tasks/a.yaml': TASK, 'files/video': LARGE })
+  const upload = await api['project.describeUpload']({ path: 'files\\video' })
+  const task = await get('tasks/a.yaml')
+  const { request } = task.spec
+  const asBody = await save(task, { request: { ...request, upload } })
+  expect(read('tasks/a.yaml')).toBe(`${TASK}  bodyFile: ../files/video\n`)
+  expect(asBody.spec.request.upload).toEqual(upload)
+  const multipart = [{ name: 'file', upload, filename: 'video' }]
+  expect((await save(asBody, { request: { ...request, multipart } })).spec.request).toEqual({ ...request, multipart })
+  expect(read('tasks/a.yaml')).toContain(' file: ../files/video\n')
+})
+
+test('only large files inside an open folder can be named', async () => {
+  const { api, root } = await openProject({ '../other': LARGE, small: 'x' })
+  symlinkSync(join(root, '../other'), join(root, 'link'))
+  const named = (path: string) => api['project.describeUpload']({ path })
+  for (const path of ['../other', '..\\other', 'link', join(root, '../other')])
+    await expect(named(path)).rejects.toThrow('outside of the project folder')
+  await expect(named('missing')).rejects.toThrow('There is no file missing.')
+  await expect(named('small')).rejects.toThrow('not larger than 4 MiB')
+  await api['project.close']({})
+  await expect(named('small')).rejects.toMatchObject({ code: 'not-found' })
+})
