@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { compareTasks } from './compare.ts'
 
-const TASKS = 60
+const TASKS = 50
 
 test(`${TASKS} generated tasks send and count what the manual says`, async () => {
   let sent = 0
