@@ -139,7 +139,6 @@ function watch(
   const see = (iteration: Iteration, exchange: Exchange | null, now: number): void => {
     const { step, failure, stepSentAt, stepHeadAt, stepDueAt } = iteration
     const firstByteMs = exchange === null ? null : stepHeadAt - stepSentAt
-    const timings = { ...phases, firstByteMs, totalMs: now - stepDueAt }
     const isRefused = isRefusal(compiled, iteration, exchange)
     seen.push({
       filled: isRefused ? [] : filled,
@@ -151,7 +150,7 @@ function watch(
       ...targetOf(compiled, iteration),
       extracted: isRefused ? {} : extractedBy(compiled, iteration),
       cookieNames: iteration.jar?.names ?? [],
-      timings,
+      timings: { ...phases, firstByteMs, totalMs: now - stepDueAt },
       sent: sent.has(iteration.slot) ? withSentTrace(sent.get(iteration.slot)!, iteration.details) : undefined,
     })
     sent.delete(iteration.slot)
