@@ -1,3 +1,4 @@
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { CapacityView } from '../../src/shared/results/capacity.ts'
@@ -49,10 +50,20 @@ describe.concurrent('stampede capacity', () => {
       [150, 'held'],
     ])
     expect(ended.stdout).not.toContain('hunter2')
-    expect(ended.stderr).toMatch(/capacity does not use --baseline[^]*✓ 100 req\/s/)
+    expect(ended.stderr).toMatch(/warning: --baseline: No effect[^]*✓ 100 req\/s/)
     expect(ended.code).toBe(0)
     const history = JSON.parse((await runCommand(['history', '--json'], options)).stdout) as { id: string }[]
     expect(history.map(({ id }) => id).sort()).toEqual(view.holds.map(({ runId }) => runId).sort())
+  })
+
+  test("writes the log of a script where k6's flags say", async () => {
+    const [script, log] = [join(folder.path, 'logs.js'), join(folder.path, 'console.log')]
+    writeFileSync(
+      script,
+      `import http from 'k6/http'\nexport default () => console.log(http.get('${nginx.url}').status)`,
+    )
+    await runCommand(['capacity', script, '-r', '5', '--ceiling', '5', '--console-output', log, ...BRIEF], newOptions())
+    expect(readFileSync(log, 'utf8')).toContain('level=info msg=200')
   })
 
   test('exits with 99 when the thresholds fail at every rate', async () => {

@@ -26,6 +26,8 @@ import { EXIT, exitCodeOfError } from './output/exit-codes.ts'
 import { printFailure, setLogFormat } from './output/json-log.ts'
 import { languageOf } from '../config/language.ts'
 import { LOG_TEXT } from './input/run-flag-groups.ts'
+import { hideUnusedFlags, unusedFlagWarnings } from './input/unused-flags.ts'
+import { warningPrinter } from '../config/print-warning.ts'
 
 const DATA_DIR = 'folder for tasks and runs'
 
@@ -100,10 +102,12 @@ export function buildProgram(entries: Entries, done: (code: number) => void, wan
   const only = COMMANDS.get(wanted)
   for (const add of only === undefined ? new Set(COMMANDS.values()) : [only]) add(program, entries, done)
   for (const command of program.commands) command.exitOverride()
+  hideUnusedFlags(program)
   program.hook('preAction', async (_, command) => {
     const { lang, log } = command.opts<{ lang?: string; log?: string }>()
     if (log !== undefined) setLogFormat(log, command.name())
     if (languageOf(lang) === 'zh-CN') await import('../../shared/locales/load-chinese.ts')
+    unusedFlagWarnings(command).forEach(warningPrinter(command.opts()))
   })
   return program
 }

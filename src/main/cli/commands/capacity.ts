@@ -14,6 +14,7 @@ import { words } from '../output/words.ts'
 import { withApp, type Entries } from '../../app/single-run/open-app.ts'
 import { stopOnSignal } from './signals.ts'
 import { withRequestLog } from '../output/request-log.ts'
+import { withScriptLog } from '../output/with-script-log.ts'
 import { diagnosisRows } from '../output/target-rows.ts'
 import { prepareTarget } from '../../app/single-run/prepare-target.ts'
 import type { PreparedTask } from '../../core/task/running/prepared-task.ts'
@@ -28,8 +29,11 @@ export interface CapacityFlags extends RunFlags {
 
 /** `stampede capacity`: prints one line per rate on stderr and the result on stdout. Resolves with the exit code. */
 export async function capacity(target: string | undefined, flags: CapacityFlags, entries: Entries): Promise<number> {
+  return withScriptLog(flags, () => findCapacity(target, flags, entries))
+}
+
+async function findCapacity(target: string | undefined, flags: CapacityFlags, entries: Entries): Promise<number> {
   const bounds = boundsOf(flags)
-  warnOfUnusedFlags(flags)
   return withRequestLog(flags, (requestLog) =>
     withApp(
       flags,
@@ -60,21 +64,6 @@ export function capacityText(
   const rows =
     diagnosis?.findings.length === 0 ? [] : diagnosisRows(diagnosis, language, painter(process.stdout, color))
   return `${[translate(language, sentence), ...rows].join('\n')}\n`
-}
-
-/** Warns about flags that `capacity` ignores, because they apply to the result of a single run. */
-function warnOfUnusedFlags({ out = [], ndjson, summaryExport, baseline, failOn }: CapacityFlags): void {
-  const unused = Object.entries({
-    '--out': out[0],
-    '--ndjson': ndjson,
-    '--summary-export': summaryExport,
-    '--baseline': baseline,
-    '--fail-on': failOn,
-  }).flatMap(([name, value]) => (value === undefined || value === false ? [] : [name]))
-  if (unused.length > 0)
-    process.stderr.write(
-      `capacity does not use ${unused.join(', ')}. Use --json for its result, and stampede report for an individual run.\n`,
-    )
 }
 
 /** Runs a search to its end. The first Ctrl-C stops it cleanly. */

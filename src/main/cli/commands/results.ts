@@ -12,6 +12,9 @@ import { masked } from '../../../shared/task/secrets/mask-spec.ts'
 import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import { exportComparison, exportFormat, exportRun } from '../../report/exports.ts'
 import { findRun, readRuns, shortId, withStore, type StoreFlags } from '../input/stored.ts'
+import { flagWarning } from '../input/unused-flags.ts'
+import { warningPrinter } from '../../config/print-warning.ts'
+import { msg } from '../../../shared/messages/en/flags.ts'
 import { compareView } from '../output/comparison.ts'
 import { EXIT } from '../output/exit-codes.ts'
 import { formatOfFile } from '../output/file-format.ts'
@@ -91,6 +94,10 @@ export interface ReportFlags extends StoreFlags {
 export async function report(wanted: string, flags: ReportFlags): Promise<number> {
   const out = flags.out ?? '-'
   const format = flags.format === undefined ? formatOfPath(out) : exportFormat(flags.format)
+  if (format !== 'html' && format !== 'md') {
+    const unused = (['baseline', 'lang'] as const).filter((name) => name in flags).map((name) => `--${name}`)
+    flagWarning(unused, msg('flags.format')).forEach(warningPrinter(flags))
+  }
   const names = flags.baseline === undefined ? [wanted] : [wanted, flags.baseline]
   const [source, baseline = null] = await readRuns(names, flags)
   if (source === undefined) return 0

@@ -13,6 +13,10 @@ import { dataDirOf } from '../../config/sources.ts'
 import { downloadSource, isUrl, readSource } from '../../task-files/sources/import-source.ts'
 import { importedFrom, withDataPaths, type ImportFlags as FileFlags } from '../../task-files/sources/imported.ts'
 import { languageOf } from '../../config/language.ts'
+import { warningPrinter } from '../../config/print-warning.ts'
+import { msg } from '../../../shared/messages/en/flags.ts'
+import type { Message } from '../../../shared/messages/message.ts'
+import { flagWarning } from '../input/unused-flags.ts'
 import { words } from '../output/words.ts'
 import { taskYaml } from '../../../shared/task-text/task-yaml.ts'
 
@@ -85,8 +89,26 @@ export async function importFile(words: readonly [string, string?], flags: Impor
   const text = taskYaml(spec)
   if (flags.output === undefined) process.stdout.write(text)
   else await writeTaskFile(flags.output, text, 'Choose another name, e.g. -o other.yaml')
+  unusedImportFlags(imported, flags).forEach(warningPrinter(flags))
   printNotes(imported, flags)
   return 0
+}
+
+/** The format is known only after reading the file. A task file has none. */
+function unusedImportFlags(
+  { format, spec }: Imported,
+  { csv, server, select, env, thinkTime }: ImportFlags,
+): Message[] {
+  const isOneOf = (...formats: Imported['format'][]): boolean => formats.includes(format)
+  const hasVariables = spec.env !== undefined || isOneOf('postman', 'insomnia', 'artillery', 'jmeter', 'taurus')
+  const unused = [
+    csv !== undefined && format !== 'postman' && '--csv',
+    server !== undefined && format === undefined && '--server',
+    select !== undefined && isOneOf(undefined, 'k6') && '--select',
+    env !== undefined && !hasVariables && '--env',
+    thinkTime === false && !isOneOf('har', 'artillery', 'jmeter', 'taurus') && '--no-think-time',
+  ].filter((flag) => flag !== false)
+  return flagWarning(unused, msg('flags.format'))
 }
 
 function knownFormat(format: string): ImportInput['format'] {

@@ -7,6 +7,7 @@ import { engine } from './engine.ts'
 import { environments } from './environments.ts'
 import { expressions } from './expressions.ts'
 import { findings } from './findings.ts'
+import { flags } from './flags.ts'
 import { flow } from './flow.ts'
 import { imports } from './imports.ts'
 import { lanes } from './lanes.ts'
@@ -38,6 +39,7 @@ export const english = {
   ...environments,
   ...expressions,
   ...findings,
+  ...flags,
   ...flow,
   ...imports,
   ...lanes,

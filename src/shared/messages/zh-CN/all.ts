@@ -8,6 +8,7 @@ import { engine } from './engine.ts'
 import { environments } from './environments.ts'
 import { expressions } from './expressions.ts'
 import { findings } from './findings.ts'
+import { flags } from './flags.ts'
 import { flow } from './flow.ts'
 import { imports } from './imports.ts'
 import { lanes } from './lanes.ts'
@@ -39,6 +40,7 @@ export const chinese: Record<MessageKey, string> = {
   ...environments,
   ...expressions,
   ...findings,
+  ...flags,
   ...flow,
   ...imports,
   ...lanes,
