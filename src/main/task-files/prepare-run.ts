@@ -39,7 +39,8 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   if (placed !== whole) copyLocalParts(whole, placed)
   const spec = chosenScenario(placed, flags?.scenario, warnings)
   const servers = loadedServers({ written, filled, spec }, environment)
-  warnings.push(...servers.warnings, ...(flags === undefined ? [] : flagWarnings(placed, flags)))
+  const origin = { fields: task.fields, written, environment }
+  warnings.push(...servers.warnings, ...(flags === undefined ? [] : flagWarnings(spec, flags, origin)))
   const keepsVariables = filled !== written && isSame(filled, placed)
   return {
     ...servers,

@@ -36,7 +36,7 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
   if (!isRecord(changed)) return
   const { duration, requests } = isRecord(changed['load']) ? changed['load'] : {}
   changeLoad(changed, flags, problems)
-  if (flags.rate !== undefined && (flags.duration ?? flags.requests ?? flags.stage) === undefined)
+  if (flags.rate !== undefined && (flags.duration ?? flags.requests ?? flags.stage ?? flags.hold) === undefined)
     notes.push(...lostLength(duration, requests))
   const { rate, stages, userPool } = changed['load'] as Fields
   const isRate = rate !== undefined || (stages !== undefined && !hasUserStages(stages))

@@ -95,6 +95,8 @@ export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, Request
   /** Flags of `k6 run` that apply only to scripts. */
   k6?: K6Flags
   explain?: boolean
+  /** Always set for `capacity`, whose search replaces the load of the task. */
+  hold?: string
   /** Number of other load nodes to wait for, and for how long. */
   workers?: string
   workersTimeout?: string
