@@ -1,25 +1,136 @@
+import { valuesOf, type ResolvedEnvironment } from '../../../shared/environments/environment.ts'
 import { problem, type Problem } from '../../../shared/errors.ts'
-import { msg } from '../../../shared/messages/en/start.ts'
+import { msg } from '../../../shared/messages/en/flags.ts'
+import { msg as startMsg } from '../../../shared/messages/en/start.ts'
+import type { Message } from '../../../shared/messages/message.ts'
+import { isClosed } from '../../../shared/task/load/load.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
+import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
+import { parsePairs } from '../sources/task-source.ts'
 import { unusedProxy } from './connection.ts'
 
+/** What a task was made from. */
+interface Origin {
+  /** As in its file. */
+  fields: object
+  /** With the flags applied, but still with all scenarios and with the variables in its hosts. */
+  written: TaskSpec
+  environment: ResolvedEnvironment | null
+}
+
+type Found = (Problem | false)[]
+
 /** Warns about flags that have no effect on this task, or that work differently than in curl. */
-export function flagWarnings(spec: TaskSpec, flags: RunFlags): Problem[] {
-  const { script, scenarios, request } = spec
+export function flagWarnings(spec: TaskSpec, flags: RunFlags, origin: Origin): Problem[] {
+  const { script, scenarios, data: files = {} } = origin.written
   const { data = '' } = flags
   return [
-    flags.var !== undefined && script !== undefined && problem('--var', msg('start.varInScript'), msg('start.useEnv')),
+    ...ofVariables(origin, flags),
     flags.scenario !== undefined &&
       (script ?? scenarios) === undefined &&
-      problem('--scenario', msg('start.noScenarios')),
+      problem('--scenario', startMsg('start.noScenarios')),
     /^@\S+$/.test(data) &&
-      problem('--data', msg('start.dataIsText', { data }), msg('start.useDataFile', { file: data.slice(1) })),
-    flags.proxy === 'env' &&
-      script === undefined &&
-      protocolOf(request.url) !== 'http' &&
-      problem('--proxy', msg('start.proxyOnlyHttp'), msg('start.nameProxy')),
-    ...(flags.proxy === 'env' ? [] : unusedProxy(spec, process.env)),
+      problem('--data', startMsg('start.dataIsText', { data }), startMsg('start.useDataFile', { file: data.slice(1) })),
+    Object.keys(files).length === 0 && ifGiven(flags, ['csvMode'], msg('flags.noData')),
+    ofAuth(origin.written, flags),
+    ...ofLoad(spec, flags),
+    ...ofConnections(spec, flags),
   ].filter((one) => one !== false)
+}
+
+/** Names those of these flags that are set. */
+function ifGiven(flags: RunFlags, keys: (keyof RunFlags)[], why: Message): Problem | false {
+  const given = keys.filter((key) => flags[key] !== undefined)
+  return (
+    given.length > 0 && problem(given.map((key) => `--${key.replace(/[A-Z]/g, '-$&').toLowerCase()}`).join(', '), why)
+  )
+}
+
+/** Any mention counts as a use, so that a variable with an effect is never named. */
+function ofVariables({ fields, written, environment }: Origin, flags: RunFlags): Found {
+  if ((flags.var ?? flags.env) === undefined) return []
+  const { script, env = {} } = written
+  const parts = [
+    { ...fields, data: null },
+    { ...written, data: null, script: null },
+    environment?.monitors,
+    flags.monitor,
+  ]
+  const used = new Set(JSON.stringify(parts).match(/(?:vars|env)\.[\w-]+/g))
+  // Both flags also replace the values of the environment, which reach the task in other ways.
+  const ofEnvironment = environment === null ? {} : valuesOf(environment)
+  const unused = (kind: string, pairs: string[] = []): string[] =>
+    Object.keys(parsePairs(pairs, '', '', [])).filter(
+      (name) => !used.has(`${kind}.${name}`) && !Object.hasOwn(ofEnvironment, name),
+    )
+  const vars = unused('vars', flags.var)
+  // An import writes most values straight into its requests. Those are not in `env`, and leave no trace of their use.
+  const envs = unused('env', flags.env).filter((name) =>
+    script === undefined ? Object.hasOwn(env, name) : !mayRead(script, name),
+  )
+  const why = (prefix: string, names: string[]): Message =>
+    msg('flags.variable', { names: names.map((name) => `${prefix}.${name}`).join(', ') })
+  return [
+    vars.length > 0 &&
+      (script === undefined
+        ? problem('--var', why('vars', vars))
+        : problem('--var', startMsg('start.varInScript'), startMsg('start.useEnv'))),
+    envs.length > 0 && problem('--env', why(script === undefined ? 'env' : '__ENV', envs)),
+  ]
+}
+
+/** A script can read a variable without naming it: through the whole of `__ENV`, or in a built-in library. */
+function mayRead(script: ScriptSpec, name: string): boolean {
+  return (
+    /\W/.test(name) || mentions(script, name) || mentions(script, /__ENV(?!\.\w+\b(?!\())|jslib\.k6\.io|k6\/secrets/)
+  )
+}
+
+const OF_AUTH_TYPE: Record<string, (keyof RunFlags)[]> = {
+  basic: ['user'],
+  'api-key': ['authName', 'authIn'],
+  oauth2: ['user', 'tokenUrl', 'scope', 'audience', 'credentialsIn'],
+}
+
+function ofAuth({ auth }: TaskSpec, flags: RunFlags): Problem | false {
+  if (auth === undefined) return false
+  const own = OF_AUTH_TYPE[auth.type] ?? []
+  const others = [...new Set(Object.values(OF_AUTH_TYPE).flat())].filter((key) => !own.includes(key))
+  return ifGiven(flags, others, msg('flags.authType', { type: auth.type }))
+}
+
+function ofLoad(spec: TaskSpec, flags: RunFlags): Found {
+  const parts = [spec, ...Object.values(spec.scenarios ?? {})]
+  const hasUsers = parts.some(({ load }) => isClosed(load))
+  if (flags.hold !== undefined) return [hasUsers && ifGiven(flags, ['connections'], msg('flags.searchUsers'))]
+  return [
+    hasUsers && ifGiven(flags, ['maxRate'], msg('flags.usersUnlimited')),
+    parts.every(({ thresholds = [] }) => thresholds.length === 0) &&
+      ifGiven(flags, ['abortOnFail'], msg('flags.noThresholds')),
+  ]
+}
+
+function ofConnections(spec: TaskSpec, flags: RunFlags): Found {
+  const isScript = spec.script !== undefined
+  return [
+    isScript && ifGiven(flags, ['follow'], msg('flags.scriptRedirects')),
+    neverUsesTls(spec) &&
+      ifGiven(flags, ['insecure', 'sni', 'cacert', 'cert', 'key', 'tlsResumption'], msg('flags.noTls')),
+    flags.proxy === 'env' &&
+      (isScript || protocolOf(spec.request.url) !== 'http') &&
+      problem(
+        '--proxy',
+        isScript ? msg('flags.scriptProxy') : startMsg('start.proxyOnlyHttp'),
+        startMsg('start.nameProxy'),
+      ),
+    ...(flags.proxy === 'env' ? [] : unusedProxy(spec, process.env)),
+  ]
+}
+
+/** Certain only for a single request that leads to no other server. */
+function neverUsesTls({ request, steps, scenarios, auth, transport }: TaskSpec): boolean {
+  const hasOthers = (steps ?? scenarios ?? transport.proxy) !== undefined || transport.follow || auth?.type === 'oauth2'
+  return !hasOthers && /^(?:http|ws|tcp|grpc):/.test(request.url)
 }
