@@ -80,7 +80,8 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
       boot,
       startedAt: Date.now(),
       role: 'auto',
-      priority: config?.priority ?? options.priority ?? PRIORITY,
+      // Without a cluster, no other node could lead if this one had priority 0.
+      priority: (backend.mode === 'local' ? null : config?.priority) ?? options.priority ?? PRIORITY,
       version: VERSION,
       runtime: process.versions.node,
     },

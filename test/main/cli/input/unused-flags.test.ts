@@ -98,3 +98,10 @@ test.each([
   const { stderr } = await runCommand(args, { dataDir: folder.path })
   expect(stderr.includes('warning: --baseline: No effect')).toBe(warns)
 })
+
+test('--priority 0 does not keep a run without a cluster from starting', async () => {
+  const args = ['demo', '-c', '1', '-n', '1', '--priority', '0', '--json']
+  const { stdout, stderr } = await runCommand(args, { dataDir: folder.path })
+  expect(stderr).toContain('warning: --priority: No effect')
+  expect(JSON.parse(stdout)).toMatchObject({ ledger: { completed: 1 } })
+})
