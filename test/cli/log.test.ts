@@ -24,7 +24,7 @@ test('run --log json writes each message as one JSON object, and the result as b
   await target.stop()
   expect(summaryOf(ended).ledger.completed).toBe(60)
   const entries = entriesIn(ended.stderr)
-  expect(entries[0]).toEqual({
+  expect(entries[1]).toEqual({
     time: expect.stringMatching(/^\d{4}-\d\d-\d\dT.*Z$/),
     level: 'info',
     message: expect.stringContaining('There is no baseline yet'),

@@ -276,12 +276,16 @@ test('a run of a project file belongs to the task of that file, and has its base
   expect(JSON.stringify(await api['run.report']({ id: last.id, format: 'md' }))).toContain('Since the baseline')
 })
 
-test('a file that is running can be run a second time', async () => {
+test('a file that is running shows its warnings, and can be run a second time', async () => {
   const long = task({ load: { rate: 1, duration: '2m' }, request: { url: OWN } })
-  const { api, root, dataDir, get } = await openProject({ 'a.yaml': long })
+  const { api, root, dataDir, get } = await openProject({ ...BESIDE, 'a.yaml': long })
   const { id } = await get('a.yaml')
-  await api['task.start']({ id })
+  const { runId } = await api['task.start']({ id, environment: 'staging' })
   const { stdout } = await runCommand(['run', 'a.yaml', '--json', '-n', '1'], { dataDir, cwd: root })
   expect(JSON.parse(stdout).requests.sent).toBe(1)
-  expect((await get('a.yaml')).status).toBe('running')
+  expect((await api['run.get']({ id: runId })).run).toMatchObject({
+    status: 'running',
+    environment: 'staging',
+    preparation: { warnings: [{ changesResult: true }] },
+  })
 })

@@ -12,6 +12,7 @@ import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import { MemoryTaskStore } from '../cluster/memory-task-store.ts'
 import { entries } from '../support/entries.ts'
 import type { Task } from './generator.ts'
+import { prepared } from '../support/prepared.ts'
 
 /** Gives generated tasks to the product. */
 
@@ -30,9 +31,9 @@ export function sharingEngine(): Engine {
 }
 
 /** Resolves with the verdict of `stampede try`. */
-export function tryGenerated(task: Task): Promise<boolean> {
+export async function tryGenerated(task: Task): Promise<boolean> {
   const options = { entry: entries.process, allowedHosts: [], showsTokens: false, listener: ignore, warn: ignore }
-  return tryTask(requireTaskSpec(task), options)
+  return tryTask(await prepared(task), options)
 }
 
 /** Executes the setup, all scenarios at once, and the teardown. Resolves with one result per scenario. */

@@ -28,9 +28,8 @@ export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'
  * environment, which overrides the task. Sends nothing. Throws AppError `bad-input`.
  */
 export async function prepareRun(task: WrittenTask, preparing: Preparing): Promise<PreparedTask> {
-  const { flags } = preparing
-  const environment = environmentOf(preparing.environment ?? null, flags)
-  const { spec: whole, warnings } = await readTask(task, { ...preparing, environment })
+  const environment = environmentOf(preparing.environment ?? null, preparing.flags)
+  const { spec: whole, warnings, flags } = await readTask(task, { ...preparing, environment })
   requireEnabled(whole, flags?.scenario)
   const written = withoutDisabled(whole, (text) => warnings.push(changingResult(problem('thresholds', text))))
   if (environment !== null) requireSecrets(written, environment)

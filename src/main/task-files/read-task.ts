@@ -29,12 +29,19 @@ export interface Reading {
   environments?: readonly Environment[]
 }
 
+interface ReadTask {
+  spec: TaskSpec
+  warnings: Problem[]
+  /** Without those that a script has used in k6's meaning, such as several names in `--scenario`. */
+  flags: RunFlags | undefined
+}
+
 /**
  * Combines a task with its files, the flags and the values of its environment. The result can be saved: it still has
  * its disabled parts, and the variables in its hosts. Throws AppError `bad-input` with all problems, each with its path
  * in the task or with the flag that caused it.
  */
-export async function readTask(task: WrittenTask, reading: Reading): Promise<{ spec: TaskSpec; warnings: Problem[] }> {
+export async function readTask(task: WrittenTask, reading: Reading): Promise<ReadTask> {
   const { files } = task
   const { environment = null, environments = environment === null ? [] : [environment] } = reading
   const warnings = [...(task.warnings ?? [])]
@@ -55,6 +62,7 @@ export async function readTask(task: WrittenTask, reading: Reading): Promise<{ s
   if (!parsed.ok || problems.length > 0) throw refusal(raw, reading, problems)
   return {
     spec: parsed.value,
+    flags: reading.flags && flags,
     warnings: [...warnings, ...parsed.warnings.flatMap((one) => weighed(one, parsed.value, given))],
   }
 }

@@ -59,7 +59,7 @@ test('the order of precedence is flags, environment variables, script options, c
     K6_BATCH_PER_HOST: '3',
     K6_NO_CONNECTION_REUSE: 'true',
   })
-  expect(stderr).toBe('')
+  expect(stderr).toBe('The script computes its servers. The result lists them.\n')
   const task = parse(stdout.slice(stdout.indexOf('schema:')))
   expect(task).toMatchObject({
     load: { connections: 2, requests: 2 },

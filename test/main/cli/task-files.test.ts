@@ -137,7 +137,7 @@ test('--target moves the load, even if more requests of the setup go to another 
   const task = `${ONCE}
 steps: [{ name: a, ${login} }, { name: b, ${login} }, { name: c, request: { url: 'http://shop.invalid/' } }]`
   const { stderr } = await run(task, ['--target', 'http://preview.invalid', '--explain'])
-  expect(stderr).toContain('1 request moved from shop.invalid')
+  expect(stderr).toContain('Requests go to http://login.invalid, http://preview.invalid.')
 })
 
 test('the rates in the format of k6 do not include the warm-up', async () => {

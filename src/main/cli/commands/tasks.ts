@@ -6,7 +6,7 @@ import { parseRate } from '../../../shared/task/schema/load-schema.ts'
 import { masked } from '../../../shared/task/secrets/mask-spec.ts'
 import { rateChangeOf } from '../../core/task/scenarios/scenario-rates.ts'
 import { hasScenarios, withoutRepeatedScenario } from '../../../shared/task/scenarios/scenarios.ts'
-import { rateUnit } from '../../../shared/task/workload/steps.ts'
+import { hasScript, rateUnit } from '../../../shared/task/workload/steps.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import { isLive } from '../../core/task/running/transition.ts'
 import { MASTER_MAY_TAKE_MS, stopWorkers } from '../../api/stops.ts'
@@ -29,6 +29,7 @@ import { warningPrinter } from '../../config/print-warning.ts'
 import { prepareRun } from '../../task-files/prepare-run.ts'
 import { NO_FLAGS } from '../../task-files/sources/run-flags.ts'
 import { savedTask } from '../../../shared/task/running/saved-task.ts'
+import { serversText } from '../../../shared/task/running/servers-text.ts'
 
 export interface RateFlags extends StoreFlags {
   /** Name of the only scenario to change. */
@@ -96,9 +97,15 @@ export async function start(id: string, flags: StoreFlags, entries: Entries): Pr
   const local = await withAccess(flags, async ({ store, cluster, commands }) => {
     const task = await findTask(store, id)
     if (cluster === null || commands === null) return task
-    const { runId } = await commands.start(task.id, announced(await prepare(task), {}))
-    if (flags.json === true) printJson({ taskId: task.id, runId })
-    else process.stdout.write(`Starting ${task.spec.name} on the cluster, run ${runId}.${await masterNote(cluster)}\n`)
+    // This command has no progress, so pipelines may take anything on stderr for a problem.
+    const prepared = announced(await prepare(task), { quiet: true })
+    const { runId } = await commands.start(task.id, prepared)
+    const { servers } = prepared
+    if (flags.json === true) printJson({ taskId: task.id, runId, servers })
+    else
+      process.stdout.write(
+        `Starting ${task.spec.name} on the cluster, run ${runId}. ${serversText(servers, hasScript(task.spec)).text}${await masterNote(cluster)}\n`,
+      )
     return null
   })
   if (local === null) return 0

@@ -7,11 +7,11 @@ import { useText } from '../locales/use-text.ts'
 /** The warnings and remarks of a run, each on a line of its own. Until it has ended, the warnings from before its start. */
 const props = defineProps<{ run: Run }>()
 const { t, fieldText } = useText()
-const notes = computed(
-  () =>
-    props.run.preparation?.warnings.flatMap((one) => (one.changesResult ? { ...one, isWarning: true } : [])) ??
-    notesOf(props.run),
-)
+const notes = computed(() => {
+  const { endedAt, preparation } = props.run
+  if (endedAt !== null) return notesOf(props.run)
+  return (preparation?.warnings ?? []).flatMap((one) => (one.changesResult ? { ...one, isWarning: true } : []))
+})
 </script>
 
 <template>

@@ -1,5 +1,5 @@
-import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
-import { waitForWorkers, warnOfOldMaster } from '../../../../src/main/app/single-run/workers.ts'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { waitForWorkers, oldMasterWarnings } from '../../../../src/main/app/single-run/workers.ts'
 import type { NodeRow } from '../../../../src/shared/contract/contract.ts'
 import { nodeOf } from '../../../contract/fixtures.ts'
 
@@ -62,23 +62,25 @@ test('waitForWorkers reports after the timeout which workers are not ready, and 
 test.each([
   [{ stopAtErrors: '50%' }, 1],
   [{ workers: '3' }, 2],
-])('warnOfOldMaster names only a master that cannot apply %o', async (flags, since) => {
+])('oldMasterWarnings names only a master that cannot apply %o', async (flags, since) => {
   const node = (minor: number, isMaster: boolean): NodeRow =>
     row('a', { isMaster, info: nodeOf('a', { protocol: { major: 1, minor } }) })
-  const written = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-  onTestFinished(() => written.mockRestore())
-  await warnOfOldMaster(
-    api(() => [node(since, true), node(0, false)]),
-    flags,
-  )
-  await warnOfOldMaster(
-    api(() => [node(0, true)]),
-    {},
-  )
-  expect(written).not.toHaveBeenCalled()
-  await warnOfOldMaster(
-    api(() => [node(since - 1, true)]),
-    flags,
-  )
-  expect(written).toHaveBeenCalledExactlyOnceWith(expect.stringMatching(/^warning: The master a has an older version/))
+  expect(
+    await oldMasterWarnings(
+      api(() => [node(since, true), node(0, false)]),
+      flags,
+    ),
+  ).toEqual([])
+  expect(
+    await oldMasterWarnings(
+      api(() => [node(0, true)]),
+      {},
+    ),
+  ).toEqual([])
+  expect(
+    await oldMasterWarnings(
+      api(() => [node(since - 1, true)]),
+      flags,
+    ),
+  ).toMatchObject([{ message: expect.stringMatching(/^The master a has an older version/), changesResult: true }])
 })

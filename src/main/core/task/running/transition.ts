@@ -34,7 +34,10 @@ export function transition(task: Task, event: TaskEvent, now: number): Task {
 
 /** Gives a task whose run has ended its saved spec back. Masters of older releases leave that to the next reader. */
 export function settled(task: Task): Task {
-  return isLive(task.status) ? task : savedTask(task)
+  if (isLive(task.status)) return task
+  if (task.preparation === undefined) return savedTask(task)
+  const { preparation: _, ...ended } = savedTask(task)
+  return ended
 }
 
 /** Whether a run of the task is starting, running or stopping. Such a task cannot be edited or deleted. */
