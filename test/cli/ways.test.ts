@@ -289,3 +289,27 @@ test('a file that is running shows its warnings, and can be run a second time', 
     preparation: { warnings: [{ changesResult: true }] },
   })
 })
+
+test('`task start` runs what a project file says now, without the flags of earlier runs', async () => {
+  const text = (path: string) => task({ name: 'a', request: { url: `${OWN}/${path}/{{env.PIN}}` } })
+  const { root, dataDir, write } = await openProject({ 'a.yaml': text('old') })
+  seen.length = 0
+  await runCommand(['run', 'a.yaml', '--target', STAGING, '-e', 'PIN=first'], { dataDir, cwd: root })
+  write('a.yaml', text('new'))
+  await runCommand(['task', 'start', 'a'], { dataDir, env: { PIN: 'second' } })
+  expect(seen).toEqual(['staging GET /old/first', 'own GET /new/second'])
+})
+
+test('the server variable of a collection follows the environment and --var', async () => {
+  const collection = {
+    info: { name: 'a', schema: 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json' },
+    item: [{ name: 'orders', request: { method: 'GET', url: '{{base}}/orders' } }],
+    variable: [{ key: 'base', value: OWN }],
+  }
+  const { root, dataDir } = await openProject({ ...BESIDE, 'a.json': JSON.stringify(collection) })
+  seen.length = 0
+  for (const flag of ['--environment=staging', `--var=base=${STAGING}`]) {
+    const { stderr } = await runCommand(['try', 'a.json', flag], { dataDir, cwd: root })
+    expect([seen.splice(0), printed(stderr)]).toEqual([ORDERS, []])
+  }
+})

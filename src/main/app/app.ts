@@ -42,8 +42,7 @@ import { Environments } from './environments.ts'
 import type { Project } from '../project/project.ts'
 import type { PreparedTask } from '../core/task/running/prepared-task.ts'
 import { prepareRun } from '../task-files/prepare-run.ts'
-import { projectTaskOf, storeCopy } from '../project/stored-copy.ts'
-import { nullIf } from '../core/null-if.ts'
+import { projectTaskOf, requireCopy } from '../project/stored-copy.ts'
 
 export interface AppOptions extends OwnNodeOptions {
   /**
@@ -272,9 +271,7 @@ async function storeTask(
   const id = isKept ? await projectTaskOf(target, dataDirOf(options.dataDir)) : null
   // After a crash, the file's task would look as if it were still running.
   if (id !== null) await closeOrphanedRuns(backend, board)
-  return id !== null && (await storeCopy(tasks, id, saved).catch(nullIf('conflict')))
-    ? id
-    : (await tasks.create(saved)).id
+  return id !== null && (await requireCopy(tasks, id, saved)) ? id : (await tasks.create(saved)).id
 }
 
 function apiParts(

@@ -1,18 +1,32 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { isSame } from '../../shared/plain-input.ts'
 import { decodeText } from '../../shared/task/data/encoding.ts'
-import type { TaskSpec } from '../../shared/task/task.ts'
+import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import { newTask, type TaskStore } from '../backend/task-store.ts'
 import { isLive } from '../core/task/running/transition.ts'
 import { taskIdOfFile } from './file-ids.ts'
 
-/** Before the task of a file is executed, the store gets a copy, which holds its status. False if the task is running. */
-export async function storeCopy(tasks: TaskStore, id: string, spec: TaskSpec): Promise<boolean> {
+/** Before the task of a file is executed, the store gets a copy, which holds its status. */
+export async function storeCopy(tasks: TaskStore, id: string, spec: TaskSpec): Promise<void> {
+  const stored = await copyIn(tasks, id, spec)
+  if (!isLive(stored.status) && !isSame(stored.spec, spec)) await tasks.update(id, spec)
+}
+
+/**
+ * For a command, whose flags and values apply only to its own run: it leaves a copy as it is, and a new one gets no
+ * values. Resolves with whether the task can be started.
+ */
+export async function requireCopy(tasks: TaskStore, id: string, { env: _, ...spec }: TaskSpec): Promise<boolean> {
+  const bare = spec.script === undefined ? spec : { ...spec, script: { ...spec.script, env: {} } }
+  return !isLive((await copyIn(tasks, id, bare)).status)
+}
+
+async function copyIn(tasks: TaskStore, id: string, spec: TaskSpec): Promise<Task> {
   const stored = (await tasks.task(id)) ?? (await tasks.restore(id).catch(() => null))
-  if (stored === null) await tasks.putBack({ ...newTask(spec, Date.now()), id })
-  else if (isLive(stored.status)) return false
-  else if (!isSame(stored.spec, spec)) await tasks.update(id, spec)
-  return true
+  if (stored !== null) return stored
+  const task = { ...newTask(spec, Date.now()), id }
+  await tasks.putBack(task)
+  return task
 }
 
 /** The id of the task that a project shows for what a command has named; null if there is none. */

@@ -11,7 +11,7 @@ import { withStoredKeys, type TaskSecrets } from './task-secrets.ts'
 
 /** A file as `prepareRun` takes it: with its stored secrets, and confined to the folder. Throws AppError `bad-input`. */
 export async function writtenFile(
-  { root, variables }: Reading,
+  { root, variables }: Pick<Reading, 'root' | 'variables'>,
   source: Source,
   secrets: TaskSecrets,
 ): Promise<WrittenTask> {

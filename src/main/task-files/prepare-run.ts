@@ -1,10 +1,10 @@
 import type { ResolvedEnvironment } from '../../shared/environments/environment.ts'
-import { requestUrls } from '../../shared/environments/task-urls.ts'
-import { requireSecrets, undefinedVariables } from '../../shared/environments/variables.ts'
+import { mapParts, requestUrls, type Fields } from '../../shared/environments/task-urls.ts'
+import { requireSecrets, scriptVariables, undefinedVariables } from '../../shared/environments/variables.ts'
 import { changingResult, explanationOf, problem, type Problem } from '../../shared/errors.ts'
 import { english, mapText } from '../../shared/messages/message.ts'
 import { isSame } from '../../shared/plain-input.ts'
-import { defined } from '../../shared/records.ts'
+import { defined, isRecord } from '../../shared/records.ts'
 import { requireEnabled, withoutDisabled } from '../../shared/task/scenarios/enabled-spec.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
@@ -40,14 +40,34 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   const servers = loadedServers({ written, filled, spec }, environment)
   const origin = { fields: task.fields, written, environment }
   warnings.push(...servers.warnings, ...(flags === undefined ? [] : flagWarnings(spec, flags, origin)))
-  const keepsVariables = filled !== written && isSame(filled, placed)
+  const isInPlace = filled === placed || isSame(filled, placed)
+  const saved = !isInPlace ? spec : spec === placed ? whole : chosenScenario(written, flags?.scenario, [])
   return {
     ...servers,
     spec: forNodes(spec, written, environment),
-    saved: keepsVariables ? chosenScenario(written, flags?.scenario, []) : spec,
+    saved: withoutSecretsOf(environment, saved),
     ...(environment?.name && { environment: environment.name }),
     warnings: withoutSecrets(warnings, placed),
   } as PreparedTask
+}
+
+/** A later start of the stored task may go to another system. */
+function withoutSecretsOf(environment: RunEnvironment | null, spec: TaskSpec): TaskSpec {
+  const secrets = scriptVariables({ name: '', secretValues: environment?.secretValues ?? {} })
+  if (Object.keys(secrets).length === 0) return spec
+  const cleaned = (holder: Fields): Fields =>
+    isRecord(holder['env'])
+      ? {
+          ...holder,
+          env: Object.fromEntries(Object.entries(holder['env']).filter(([name]) => !Object.hasOwn(secrets, name))),
+        }
+      : holder
+  return {
+    ...spec,
+    ...mapParts(spec, (part) =>
+      cleaned(isRecord(part['script']) ? { ...part, script: cleaned(part['script']) } : part),
+    ),
+  }
 }
 
 /** Removes what only the preparation needs. Values of `env` are masked in results, which would hide the server's name. */

@@ -80,3 +80,19 @@ test('the stored warnings are few, begin with the serious ones, and contain no s
   const ofUrl = await prepared({ load, request: { url: `${request.url}#token=correct-horse` } })
   expect(JSON.stringify([warnings, ofUrl.warnings])).not.toMatch(/correct-horse|battery-staple/)
 })
+
+test('the task to store cannot take a secret into another environment', async () => {
+  const qa = { name: 'qa', target: 'https://qa.test', secrets: ['KEY'], secretValues: { KEY: 'correct-horse' } }
+  const { saved } = await prepared({ load, request: { url: `${request.url}{{env.KEY}}` } }, qa)
+  expect(JSON.stringify(saved)).not.toContain('correct-horse')
+  await expect(prepared(saved, { name: 'other', target: request.url })).rejects.toThrow('cannot run')
+})
+
+test('a second port in a script is named before the start', async () => {
+  const script = {
+    file: 'a.js',
+    modules: { 'a.js': "const [login, api] = ['http://shop.test:81', 'http://shop.test:82']" },
+  }
+  const { warnings } = await prepared({ load, script }, { name: 'qa', target: 'http://shop.test:83' })
+  expect(warnings).toMatchObject([{ message: expect.stringContaining('also names http://shop.test:82,') }])
+})

@@ -17,7 +17,11 @@ export async function prepareTarget(
   { process }: { process: URL },
 ): Promise<PreparedTask> {
   const environment = await chosenEnvironment(flags, target)
-  return prepareRun(await readTarget(target, flags), { environment, flags, process })
+  return prepareRun(await readTarget(target, { ...flags, variables: environment?.variables }), {
+    environment,
+    flags,
+    process,
+  })
 }
 
 /** Looks up `--environment`. Throws AppError `not-found` and `bad-input`. */

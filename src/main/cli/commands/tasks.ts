@@ -30,6 +30,7 @@ import { prepareRun } from '../../task-files/prepare-run.ts'
 import { NO_FLAGS } from '../../task-files/sources/run-flags.ts'
 import { savedTask } from '../../../shared/task/running/saved-task.ts'
 import { serversText } from '../../../shared/task/running/servers-text.ts'
+import { dataDirOf } from '../../config/sources.ts'
 
 export interface RateFlags extends StoreFlags {
   /** Name of the only scenario to change. */
@@ -91,9 +92,12 @@ export async function create(
  * the command to the master.
  */
 export async function start(id: string, flags: StoreFlags, entries: Entries): Promise<number> {
-  const environment = await chosenEnvironment(flags)
-  const prepare = (task: Task): Promise<PreparedTask> =>
-    prepareRun({ fields: savedTask(task).spec }, { environment, process: entries.process })
+  const prepare = async (task: Task): Promise<PreparedTask> => {
+    const { writtenTaskOf } = await import('../../project/file-of-task.ts')
+    const written = await writtenTaskOf(savedTask(task), dataDirOf(flags.dataDir))
+    const environment = await chosenEnvironment(flags, written.file)
+    return prepareRun(written, { environment, process: entries.process, dataDir: flags.dataDir })
+  }
   const local = await withAccess(flags, async ({ store, cluster, commands }) => {
     const task = await findTask(store, id)
     if (cluster === null || commands === null) return task

@@ -38,8 +38,12 @@ export function loadedServers(
   const source = sourceOf(environment)
   if (!hasEffect(environment, placing, hosts))
     return { servers, warnings: [changingResult(problem('', msg('start.noChange', { source })))] }
-  if (spec.script !== undefined) return { servers, ...(hosts.length > 0 && { environmentHosts: hosts }), warnings: [] }
-  return { servers, warnings: otherServers(spec, environment, hosts) }
+  if (spec.script === undefined) return { servers, warnings: otherServers(spec, environment, hosts) }
+  // Only the run shows whether the script uses them, and its result then has the serious warning.
+  const others = [...new Set(urlsOf(spec).map(originOf))].filter((url) => !hosts.includes(hostOf(url)))
+  const named = problem('', msg('start.serversNamed', { servers: others.slice(0, MAX_SERVERS).join(', '), source }))
+  const warnings = environment.target === undefined || others.length === 0 ? [] : [named]
+  return { servers, ...(hosts.length > 0 && { environmentHosts: hosts }), warnings }
 }
 
 /** If `connectTo` or `resolve` sends the connections elsewhere, that address follows the server's name. */

@@ -10,6 +10,8 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { parsePairs } from '../sources/task-source.ts'
 import { unusedProxy } from './connection.ts'
+import { requestUrls } from '../../../shared/environments/task-urls.ts'
+import { hostOf } from '../../../shared/environments/servers.ts'
 
 /** What a task was made from. */
 interface Origin {
@@ -65,7 +67,12 @@ function ofVariables({ fields, written, environment }: Origin, flags: RunFlags):
     Object.keys(parsePairs(pairs, '', '', [])).filter(
       (name) => !used.has(`${kind}.${name}`) && !Object.hasOwn(ofEnvironment, name),
     )
-  const vars = unused('vars', flags.var)
+  // An import has written the address of a server into its requests.
+  const hosts = requestUrls({ ...written }).map(hostOf)
+  const vars = unused(
+    'vars',
+    flags.var?.filter((pair) => !hosts.includes(hostOf(pair.slice(pair.indexOf('=') + 1)))),
+  )
   // An import writes most values straight into its requests. Those are not in `env`, and leave no trace of their use.
   const envs = unused('env', flags.env).filter((name) =>
     script === undefined ? Object.hasOwn(env, name) : !mayRead(script, name),

@@ -17,6 +17,7 @@ import { isRecord } from '../../../shared/records.ts'
 import { decodeText } from '../../../shared/task/data/encoding.ts'
 import { readYaml } from '../../../shared/task-text/read-yaml.ts'
 import type { WrittenTask } from '../../core/task/running/prepared-task.ts'
+import { ADDRESS } from '../../../shared/environments/servers.ts'
 
 /** Part of a task before it is validated. */
 export type Fields = Record<string, unknown>
@@ -34,6 +35,11 @@ export interface RawTask extends Fields {
   request?: unknown
   auth?: unknown
   transport?: unknown
+}
+
+interface SourceFlags extends RunFlags {
+  /** Those of the environment. */
+  variables?: Record<string, string> | undefined
 }
 
 /** What `run` executes: a URL, the path of a task file, `-` for standard input, or the fields of a task. */
@@ -72,12 +78,12 @@ export function envOf({ env = [] }: RunFlags): Record<string, string> {
 }
 
 /** Reads the task from its target, or from a cURL command. */
-export async function readTarget(target: Target, flags: RunFlags): Promise<WrittenTask> {
+export async function readTarget(target: Target, flags: SourceFlags): Promise<WrittenTask> {
   const warnings: Problem[] = []
   return { fields: await fieldsOfTarget(target, flags, warnings), warnings, files: { folder: folderOf(target) } }
 }
 
-async function fieldsOfTarget(target: Target, flags: RunFlags, notes: Problem[]): Promise<RawTask> {
+async function fieldsOfTarget(target: Target, flags: SourceFlags, notes: Problem[]): Promise<RawTask> {
   if (typeof target === 'object') return { ...target }
   if (flags.curl !== undefined)
     return withOwnFlags(await fromCurl(flags.curl, target, notes), 'this is a cURL command', flags)
@@ -166,7 +172,7 @@ export function savedText(bytes: Uint8Array, source: string, notes: Problem[]): 
  * Reads a task, or a file of another tool.
  * @param source path of the file, or `-`.
  */
-async function taskIn(bytes: Uint8Array, source: string, flags: RunFlags, notes: Problem[]): Promise<RawTask> {
+async function taskIn(bytes: Uint8Array, source: string, flags: SourceFlags, notes: Problem[]): Promise<RawTask> {
   const name = source === '-' ? 'standard input' : source
   if (isTar(bytes))
     return withOwnFlags(
@@ -183,7 +189,15 @@ async function taskIn(bytes: Uint8Array, source: string, flags: RunFlags, notes:
   }
   if (isForeignPlan(content)) {
     const { readPlan } = await import('./imported.ts')
-    return readPlan(content, source, { ...flags, config: flags.k6?.['config']?.at(-1) }, notes)
+    // An import fills in the hosts, so it needs these values now. The others are applied to the task.
+    const pairs = [...Object.entries(flags.variables ?? {}).map((pair) => pair.join('=')), ...(flags.var ?? [])]
+    const addresses = pairs.filter((pair) => ADDRESS.test(/^[A-Za-z_][\w.-]*=(.*)/.exec(pair)?.[1] ?? ''))
+    return readPlan(
+      content,
+      source,
+      { ...flags, env: [...addresses, ...(flags.env ?? [])], config: flags.k6?.['config']?.at(-1) },
+      notes,
+    )
   }
   return withOwnFlags(await parseText(content, name), `${name} is a task`, flags)
 }

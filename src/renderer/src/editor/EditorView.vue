@@ -312,7 +312,7 @@ async function drop(event: DragEvent): Promise<void> {
 }
 /* In the free space at the bottom of the header. */
 .servers {
-  margin: -18px 0 4px;
+  margin: -18px 0 10px;
 }
 .columns {
   flex: 1;

@@ -43,7 +43,7 @@ const target = computed(() => {
   const named = scenarios.value?.join(', ') ?? spec.request.url
   const further = furtherServers({ run: { servers, target: named } }).join(', ')
   if (further === '') return named
-  return (spec.script ?? spec.scenarios) === undefined ? further : `${named} → ${further}`
+  return spec.script === undefined || spec.scenarios !== undefined ? further : `${named} → ${further}`
 })
 /** The task of the run does not exist here, for example after an import or a capacity search. */
 const isTaskGone = computed(() => tasks.loaded && !tasks.rows.some(({ task }) => task.id === run.value.taskId))

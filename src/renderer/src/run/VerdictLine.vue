@@ -26,13 +26,20 @@ const waiting = computed(() => {
     ? t('run.waitingFor', { names: pending.waitingFor.join(', ') })
     : ''
 })
+/** A live run is not green if it is already known to end with a warning. */
+const tone = computed(() => {
+  const { tone: own, run } = props.view
+  return own === 'ok' && run.endedAt === null && run.preparation?.warnings.some((one) => one.changesResult)
+    ? 'warn'
+    : own
+})
 const parts = computed(() => verdictParts(sentences([sentenceText(props.view.sentence), waiting.value])))
 const chips = computed(() => thresholdChips(props.view.thresholds, t))
 </script>
 
 <template>
-  <section class="verdict" :class="view.tone" :aria-label="t('run.verdict')" data-testid="verdict">
-    <AppIcon :name="ICONS[view.tone]" :size="18" class="icon" />
+  <section class="verdict" :class="tone" :aria-label="t('run.verdict')" data-testid="verdict">
+    <AppIcon :name="ICONS[tone]" :size="18" class="icon" />
     <p aria-live="polite"><b>{{ parts.lead }}</b><span>{{ parts.rest }}</span></p>
     <ul v-if="chips.length > 0" class="thresholds" :aria-label="t('run.thresholds')">
       <li v-for="chip in chips" :key="chip.key" :class="chip.state" :title="chip.since">

@@ -13,6 +13,8 @@ export const start = {
   'start.serversReached': 'The script sent requests to {servers}, which {source} does not mention.',
   'start.needsEnvironment':
     'The script is stored without its options, because it fails without an environment. {reason}',
+  'start.serversNamed': 'The script also names {servers}, which {source} does not replace.',
+  'start.onlyCopy': 'The file of this task is not on this machine, so a copy from an earlier start is executed.',
   'start.varInScript': 'A script cannot read this variable.',
   'start.useEnv': 'Use --env instead.',
   'start.noScenarios': 'The task has no scenarios, so all of it is executed.',

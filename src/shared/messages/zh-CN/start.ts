@@ -10,6 +10,8 @@ export const start: Record<keyof typeof english, string> = {
   'start.serversStay': '部分请求仍发往 {servers}，{source}未提及该地址。',
   'start.serversReached': '脚本向 {servers} 发送了请求，{source}未提及该地址。',
   'start.needsEnvironment': '脚本在没有环境时无法运行，因此保存时不含其选项。{reason}',
+  'start.serversNamed': '脚本中还写有 {servers}，{source}不会替换它。',
+  'start.onlyCopy': '此任务的文件不在本机，因此执行的是之前某次启动时的副本。',
   'start.varInScript': '脚本无法读取此变量。',
   'start.useEnv': '请改用 --env。',
   'start.noScenarios': '任务没有场景，因此将完整执行。',

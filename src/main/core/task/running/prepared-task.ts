@@ -29,7 +29,7 @@ export interface PreparedTask extends Omit<Preparation, 'warnings'> {
   readonly [PREPARED]: true
   /** What is executed. */
   spec: TaskSpec
-  /** What to store if the run needs a task of its own. It sends the same, and can keep variables as its servers. */
+  /** What to store if the run needs a task of its own. It has the same servers, but not the secrets of the environment. */
   saved: TaskSpec
   /** The name to record with the run. */
   environment?: string
