@@ -183,12 +183,14 @@ test('a changed option of a script is applied although its first analysis arrive
 test('looking at an old draft does not overwrite newer changes', async () => {
   const { page } = host
   const id = await openTask('shared')
-  await page.route('**/task.update', (route) => route.abort())
+  await page.route('**/task.update', (route) =>
+    route.request().postData()!.includes('/draft') ? route.abort() : route.continue(),
+  )
   await urlField().fill('http://127.0.0.1:1/draft')
+  await command('task.update', { id, spec: specOf('colleague') })
   await page.reload()
   await page.unroute('**/task.update')
   await expect.poll(() => urlField().inputValue(), TIMEOUT).toContain('draft')
-  await command('task.update', { id, spec: specOf('colleague') })
   await openTask('next')
   expect((await command('task.get', { id })).spec.name).toBe('colleague')
 })

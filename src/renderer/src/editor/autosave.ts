@@ -59,7 +59,8 @@ export function createAutosave(
     onOpen(isSame)
     void nextTick(() => (isOpening = false))
     state.value = draft !== null ? 'edited' : task === null ? 'new' : 'saved'
-    if (draft !== null && !isOldDraft) saveSoon()
+    // At once, while the task is still known to be unchanged.
+    if (draft !== null && !isOldDraft) void nextTick(leave)
   }
 
   /**

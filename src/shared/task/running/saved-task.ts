@@ -1,11 +1,11 @@
 import type { Task, TaskSpec } from '../task.ts'
 
-type WithSpecs = Pick<Task, 'spec' | 'savedSpec' | 'environment'>
+type WithSpecs = Pick<Task, 'spec' | 'savedSpec' | 'environment'> & { preparation?: unknown }
 
 /** A task as the user saved it, without what an environment has changed for the current run. */
 export function savedTask<T extends WithSpecs>(task: T): T {
   if (task.savedSpec === undefined) return task
-  const { savedSpec, environment: _, ...rest } = task
+  const { savedSpec, environment: _, preparation: __, ...rest } = task
   return { ...rest, spec: savedSpec } as T
 }
 

@@ -8,6 +8,7 @@ import { pathReader } from '../../../../src/renderer/src/editor/tree/tried-path.
 import type { TryEvent } from '../../../../src/shared/contract/try-event.ts'
 import { enabledSpec } from '../../../../src/shared/task/scenarios/enabled-spec.ts'
 import { editedTree, load, nameOf } from './edited-tree.ts'
+import { prepared } from '../../../support/prepared.ts'
 
 /** Starts a server, and returns a function that makes a step for it. */
 async function served(): Promise<(name: string, more?: object) => object> {
@@ -59,7 +60,7 @@ test.each([
 ])('a try says so only if it stops before the end: %i steps', async (repeat, last) => {
   const { opened } = editedTree({ load, steps: [(await served())('a')], flow: [{ repeat, do: ['a'] }] })
   const events: TryEvent[] = []
-  await tryTask(opened, {
+  await tryTask(await prepared(opened), {
     entry: new URL(import.meta.url),
     allowedHosts: [],
     showsTokens: false,
