@@ -38,6 +38,8 @@ export function isLive(task: Task): boolean {
 export const useTasks = defineStore('tasks', () => {
   const bridge = useBridge()
   const { rows, project, loaded, load } = createList()
+  // A draft can become a task before the page receives events, so creating one reloads the list too.
+  const reload = reloadOnce(load)
   /** A task that was pasted outside an editor. The next editor imports it. */
   const pasted = shallowRef<Pasted | null>(null)
   /**
@@ -69,10 +71,10 @@ export const useTasks = defineStore('tasks', () => {
     keepEnvironments,
     collection,
     load,
-    listen: () => bridge.on('task:changed', reloadOnce(load)),
+    listen: () => bridge.on('task:changed', reload),
     start,
     get: (id: string) => bridge.invoke('task.get', { id }),
-    create: (spec: unknown) => bridge.invoke('task.create', { spec }),
+    create: (spec: unknown) => bridge.invoke('task.create', { spec }).finally(reload),
     update: (id: string, spec: unknown) => bridge.invoke('task.update', { id, spec }),
     clone: (id: string) => bridge.invoke('task.clone', { id }),
     remove: (id: string) => bridge.invoke('task.delete', { id }),
