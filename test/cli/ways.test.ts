@@ -313,3 +313,14 @@ test('the server variable of a collection follows the environment and --var', as
     expect([seen.splice(0), printed(stderr)]).toEqual([ORDERS, []])
   }
 })
+
+test('the app searches the capacity of users who log in, in an environment', async () => {
+  const { api, get } = await openProject({
+    ...BESIDE,
+    'a.yaml': task({ steps: [step('login', OWN, { once: 'user' }), step('home')] }),
+  })
+  seen.length = 0
+  await api['capacity.start']({ id: (await get('a.yaml')).id, environment: 'moved', ceiling: 2, holdMs: 1000 })
+  await expect.poll(async () => (await api['capacity.list']({}))[0]!.status).toBe('finished')
+  expect(new Set(seen)).toEqual(new Set(['staging GET /login', 'staging GET /home']))
+})

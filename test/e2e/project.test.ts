@@ -5,6 +5,8 @@ import { temporaryFolder } from '../support/folder.ts'
 import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
 import { desktopTest, open } from './host.ts'
+import { serve } from '../support/answering-server.ts'
+import { runCli, summaryOf } from '../support/cli.ts'
 
 const SHOP = '# ours\nname: shop\nload: { rate: 5/s, duration: 60s }\nrequest:\n  url: http://127.0.0.1:9/a\n'
 
@@ -108,4 +110,22 @@ desktopTest('the desktop app remembers its folder until it is closed', async () 
   expect(await second.page.getByTestId('task-row').innerText()).toContain('shop.yaml')
   await second.page.getByTestId('close-folder').click()
   await second.page.getByTestId('task-row').waitFor({ state: 'detached' })
+})
+
+test('Rerun asks before it sends the load of a run with --target to the server in the file', async () => {
+  const [{ folder, write }, own, other] = [project(), await serve(), await serve()]
+  write(`load: { connections: 1, requests: 1 }\nrequest: { url: '${own.url}' }`)
+  const host = await open('console', { folder, locale: 'en' })
+  onTestFinished(() => host.close())
+  const { page, dataDir } = host
+  await page.getByTestId('task-row').waitFor()
+  const { run } = summaryOf(
+    await runCli(['run', join(folder, 'shop.yaml'), '--json', '--target', other.url], { dataDir }),
+  )
+  await page.evaluate((id) => (location.hash = `#/runs/${id}`), run.id)
+  await page.getByTestId('rerun-button').click()
+  await page.getByText(`but its file sends to ${new URL(own.url).origin}.`).waitFor()
+  expect(own.seen).toEqual([])
+  await page.getByRole('button', { name: 'Run the file' }).click()
+  await expect.poll(() => [own.seen.length, other.seen.length], TIMEOUT).toEqual([1, 1])
 })

@@ -1,11 +1,13 @@
 import { useRouter } from 'vue-router'
 import type { AppError } from '../../../shared/errors.ts'
 import { useText } from '../locales/use-text.ts'
-import { asAppError } from '../stores/bridge.ts'
+import { asAppError, useBridge } from '../stores/bridge.ts'
 import { hasDraft } from '../stores/draft-key.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { refusedHost, useAllowHost } from './use-allow-host.ts'
+import type { Run } from '../../../shared/results/run.ts'
+import { useEnvironments } from '../stores/environments.ts'
 
 type Choice = { environment?: string }
 
@@ -71,6 +73,35 @@ export function useStart() {
   }
 
   return { start, startTogether }
+}
+
+/**
+ * Returns the function that repeats a run. A command can have run the file of a project with `--target`, which the file
+ * does not remember. So if the load would now go elsewhere in the same environment, a notification asks first.
+ */
+export function useRerun(): (run: Run) => Promise<void> {
+  const [{ start }, tasks, notices, environments, bridge] = [
+    useStart(),
+    useTasks(),
+    useNotices(),
+    useEnvironments(),
+    useBridge(),
+  ]
+  const { t } = useText()
+  return async ({ taskId: id, spec, servers: before = [], environment }) => {
+    const { choice } = environments
+    const run = (): Promise<void> => start(id, spec.request.url, choice)
+    const isFile = tasks.rows.some(({ task }) => task.id === id && task.file !== undefined)
+    if (!isFile || before.length === 0 || environment !== choice.environment) return run()
+    // The start reports why a task cannot be prepared.
+    const { servers = [] } = (await bridge.invoke('task.prepare', { id, ...choice }).catch(() => null)) ?? {}
+    const added = servers.filter((server) => !before.includes(server))
+    // A script can name addresses that it never uses.
+    if (added.length === 0 || (spec.script !== undefined && before.every((server) => servers.includes(server))))
+      return run()
+    const text = t('tasks.otherServers', { before: before.join(', '), servers: servers.join(', ') })
+    notices.show({ level: 'warn', text, action: { label: t('tasks.runThere'), run: () => void run() } }, UNDO_MS)
+  }
 }
 
 /** Returns a function that says why a task was not started, and offers to run it as it was last saved. */

@@ -31,6 +31,11 @@ export const listText = {
     en: '{name} was not started: it has unsaved changes. Open the task to complete them.',
     'zh-CN': '{name} 未启动：它有尚未保存的更改。请打开任务并填写完整。',
   },
+  'tasks.otherServers': {
+    en: 'This run went to {before}, but its file sends to {servers}.',
+    'zh-CN': '这次运行发往 {before}，但其文件会发往 {servers}。',
+  },
+  'tasks.runThere': { en: 'Run the file', 'zh-CN': '运行该文件' },
   'tasks.runSaved': { en: 'Run without the changes', 'zh-CN': '不含这些更改运行' },
   'tasks.gone': { en: 'This run’s task is not stored here.', 'zh-CN': '此处未保存这次运行的任务。' },
   'tasks.open': { en: 'Open', 'zh-CN': '打开' },

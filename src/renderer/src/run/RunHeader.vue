@@ -9,7 +9,7 @@ import { viewState } from '../labels/run-state.ts'
 import { useJustEnded } from '../composables/use-just-ended.ts'
 import { keys, useShortcuts } from '../composables/use-keys.ts'
 import { useRunCommands } from '../composables/use-run-commands.ts'
-import { useStart } from '../composables/use-start.ts'
+import { useRerun } from '../composables/use-start.ts'
 import { useText } from '../locales/use-text.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useRuns } from '../stores/runs.ts'
@@ -27,7 +27,7 @@ const props = defineProps<{ view: RunView }>()
 const [tasks, runs] = [useTasks(), useRuns()]
 const notices = useNotices()
 const router = useRouter()
-const { start } = useStart()
+const repeat = useRerun()
 const { t } = useText()
 
 const run = computed(() => props.view.run)
@@ -52,7 +52,7 @@ const sharing = ref(false)
 const open = computed(() => ratePlan(props.view).length > 0)
 
 async function rerun(): Promise<void> {
-  if (!isTaskGone.value) await start(run.value.taskId, run.value.spec.request.url)
+  if (!isTaskGone.value) await repeat(run.value)
 }
 async function compare(): Promise<void> {
   try {
