@@ -58,7 +58,7 @@ async function tryRequests(task: PreparedTask, entry: URL, allowedHosts: readonl
 }
 
 /** If the script fails, the result has the error and everything that happened before it. */
-export async function tryScript(task: PreparedTask, entry: URL, allowedHosts: readonly string[]): Promise<TryResult> {
+async function tryScript(task: PreparedTask, entry: URL, allowedHosts: readonly string[]): Promise<TryResult> {
   const log = new LogBuffer(scrubberOfScript(task.spec.script!))
   const events: TryEvent[] = []
   let droppedEvents = 0

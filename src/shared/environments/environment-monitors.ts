@@ -10,7 +10,7 @@ import { fillHosts } from './host-variables.ts'
 import { scriptPlaces } from './script-servers.ts'
 import { ADDRESS, isSamePlace, listedMoves, mainPlaces, movedUrl, placeOf, type Place } from './servers.ts'
 import { fieldsOf, mapUrls, requestUrls, type Fields } from './task-urls.ts'
-import { undefinedVariables } from './variables.ts'
+import { usedVariables } from './variables.ts'
 
 /**
  * The monitors of a task in an environment. If the load goes to another system, monitors that cannot follow it are left
@@ -48,7 +48,7 @@ function placing(task: Fields, environment: ResolvedEnvironment): (monitor: Moni
   const ofTask: MonitorValues = { vars: ofEach(fieldsOf(task['vars']), String) }
   return (monitor) => {
     const { labels, series } = monitor
-    const used = undefinedVariables({ url: monitor.url, labels, series }).map(([, name]) => name)
+    const used = usedVariables({ url: monitor.url, labels, series })
     // A secret in the query is a login, and does not choose the system.
     const chooses = (name: string): boolean =>
       secrets.includes(name) ? hostPart(monitor.url).includes(name) : Object.hasOwn(values, name)

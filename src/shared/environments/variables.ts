@@ -36,6 +36,11 @@ export function undefinedVariables(task: Fields): [VariableKind, string][] {
   return found
 }
 
+/** The names of the variables that the task uses, whether it defines them or not. */
+export function usedVariables(task: object): string[] {
+  return undefinedVariables({ ...task, vars: {}, env: {} }).map(([, name]) => name)
+}
+
 /** Sets the variables that the task uses. A secret always becomes a variable of `env`, because only those are masked. */
 export function withVariables(task: Fields, environment: ResolvedEnvironment): Fields {
   const values = valuesOf(environment)
@@ -65,8 +70,7 @@ export function withValues(task: Fields, values: Partial<Record<VariableKind, Fi
 export function requireSecrets(task: { script?: ScriptSpec }, environment: ResolvedEnvironment): void {
   const { name, secrets = [], secretValues = {} } = environment
   const isUsed = (one: string): boolean =>
-    (task.script !== undefined && mentions(task.script, one)) ||
-    undefinedVariables({ ...task, vars: {}, env: {} }).some(([, used]) => used === one)
+    (task.script !== undefined && mentions(task.script, one)) || usedVariables(task).includes(one)
   const secret = secrets.find((one) => !Object.hasOwn(secretValues, one) && isUsed(one))
   if (secret !== undefined)
     throw new AppError('bad-input', msg('environment.secretMissing', { name, secret }), {

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { warningPrinter } from '../../config/print-warning.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { AppError } from '../../../shared/errors.ts'
 import type { RunView } from '../../../shared/results/run.ts'
@@ -8,9 +9,7 @@ import { comparisonOf, type ExportSource } from '../../report/exports.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { formatOfFile } from './file-format.ts'
 import { OUTPUTS, STDOUT, summaryExportOutput, type Output } from './output-table.ts'
-import { translate } from '../../../shared/locales/translate.ts'
 import { withK6Outputs } from '../input/k6-outputs.ts'
-import { languageOf } from '../../config/language.ts'
 
 /** The outputs of a run. */
 export interface Outputs {
@@ -37,7 +36,7 @@ interface WantedOutput {
 /** Applies the outputs of k6 to the flags, and prints the warnings about them. */
 export function withAllOutputs(given: RunFlags, isScript: boolean): RunFlags {
   const { flags, warnings } = withK6Outputs(given, process.env, isScript)
-  for (const text of warnings) process.stderr.write(`warning: ${translate(languageOf(flags.lang), text)}\n`)
+  warnings.forEach(warningPrinter(flags))
   return flags
 }
 

@@ -3,7 +3,7 @@ import { fillHosts } from '../../../shared/environments/host-variables.ts'
 import { scriptUrls } from '../../../shared/environments/script-servers.ts'
 import { ADDRESS, hostOf, originOf } from '../../../shared/environments/servers.ts'
 import { mapUrls, requestUrls } from '../../../shared/environments/task-urls.ts'
-import { undefinedVariables } from '../../../shared/environments/variables.ts'
+import { usedVariables } from '../../../shared/environments/variables.ts'
 import { changingResult, problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 import { endpointOf, hostPart } from '../../../shared/task/request/url-host.ts'
@@ -69,7 +69,7 @@ function hostsOf(environment: RunEnvironment, { written, filled, spec }: Placing
     (environment.secrets?.includes(name) ? /^(?:http|ws)s?:\/\// : ADDRESS).test(value) ? value : [],
   )
   const isSet = (url: string): boolean =>
-    undefinedVariables({ url: hostPart(url) }).some(([, name]) => Object.hasOwn(values, name))
+    usedVariables({ url: hostPart(url) }).some((name) => Object.hasOwn(values, name))
   const byVariables = requestUrls(fillHosts(mapUrls({ ...written }, (url) => (isSet(url) ? url : ''))))
   const before = new Set(urlsOf(filled).map(hostOf))
   const named = [...addresses, ...Object.values(environment.servers ?? {}), ...byVariables.filter(Boolean)].map(hostOf)
@@ -82,7 +82,7 @@ function hostsOf(environment: RunEnvironment, { written, filled, spec }: Placing
 /** An environment that names the server which the task has anyway describes the run correctly, so that counts. */
 function hasEffect(environment: RunEnvironment, { written, spec }: Placing, hosts: readonly string[]): boolean {
   const { script } = written
-  const used = undefinedVariables({ ...written, vars: {}, env: {} }).map(([, name]) => name)
+  const used = usedVariables(written)
   // A script can also compute the names of its variables.
   const isRead = (name: string): boolean =>
     used.includes(name) || (script !== undefined && (mentions(script, name) || mentions(script, /__ENV\s*\[[^'"]/)))
