@@ -9,7 +9,7 @@ import type { HeartbeatReply, LastHeartbeat } from '../../backend/cluster-state.
  * pieces are merged (`merged-profile.ts`). Since minor version 2, a master can judge thresholds by status and refuse
  * a run that too few workers accept, and nodes can read compressed points (`redis/stored-points.ts`).
  */
-export const PROTOCOL = { major: 1, minor: 2 }
+export const PROTOCOL = { major: 1, minor: 3 }
 
 /** Identifies one process of a node. After a restart, the node has the same id but a new boot id. */
 export interface Boot {
