@@ -1,0 +1,15 @@
+import type { TaskSpec } from '../task.ts'
+
+/** The tag in which an executed task records its factor. Nodes of every release store tags with the run. */
+export const SCALE_TAG = 'load_scale'
+
+/** A number of virtual users times a factor. No scenario loses its last user. */
+export function scaledUsers(users: number, factor: number): number {
+  return users === 0 ? 0 : Math.max(1, Math.round(users * factor))
+}
+
+/** The factor with which a task was started. Its load already includes it. */
+export function scaleOf({ tags }: Pick<TaskSpec, 'tags'>): number {
+  const factor = Number(tags[SCALE_TAG])
+  return factor > 0 && factor < Infinity ? factor : 1
+}
