@@ -16,9 +16,10 @@ export function significant(value: Figure): Figure {
   return value === null || !Number.isFinite(value) ? null : Number(value.toPrecision(3))
 }
 
-/** Rounds a rate for summaries to one decimal place, or to three significant digits if it is below 100. */
-export function roundedRate(perSecond: number): number {
-  return perSecond >= 100 ? Math.round(perSecond * 10) / 10 : significant(perSecond)
+/** Rounds a rate for summaries to one decimal place, or to three significant digits if it is below 100 in its period. */
+export function roundedRate(perSecond: number, period: RatePeriod = 's'): number {
+  const amount = perSecond * PERIOD_SECONDS[period]
+  return (amount >= 100 ? Math.round(amount * 10) / 10 : significant(amount)) / PERIOD_SECONDS[period]
 }
 
 /** For example `84 µs`, `0.84 ms`, `4.21 ms`, `112 ms`, `1.24 s`, `2m 05s`. */
@@ -47,21 +48,38 @@ function timeText(ms: number, digits: number): string {
 /** `iter/s` is used if an iteration can send several requests. */
 export type RateUnit = 'req/s' | 'iter/s'
 
-/** For example `11,964 req/s`, `49.5 iter/s`; `500/s` if it is unknown what is counted. */
-export function rate(perSecond: Figure, unit: RateUnit | '/s' = 'req/s'): string {
-  return present(perSecond) ? `${rateDigits(perSecond)}${unit === '/s' ? '' : ' '}${unit}` : MISSING
+export const PERIOD_SECONDS = { s: 1, m: 60, h: 3600 }
+export type RatePeriod = keyof typeof PERIOD_SECONDS
+
+/** A unit for display. The rates themselves are always per second. */
+export type ShownUnit = `${'req' | 'iter'}/${RatePeriod}`
+
+export function unitPer(unit: RateUnit, period: RatePeriod = 's'): ShownUnit {
+  return `${unit === 'req/s' ? 'req' : 'iter'}/${period}`
+}
+
+export function periodOf(unit: ShownUnit | `/${RatePeriod}`): RatePeriod {
+  return unit.at(-1) as RatePeriod
+}
+
+/** For example `11,964 req/s`, `600 iter/h`; `500/s` if it is unknown what is counted. */
+export function rate(perSecond: Figure, unit: ShownUnit | `/${RatePeriod}` = 'req/s'): string {
+  if (!present(perSecond)) return MISSING
+  return `${rateDigits(perSecond * PERIOD_SECONDS[periodOf(unit)])}${unit.startsWith('/') ? '' : ' '}${unit}`
 }
 
 /** A rate without a unit, as a whole number unless it is low: `1,200`, `19`, `2.5`, `0.25`. */
-export function rateNumber(perSecond: Figure): string {
-  if (!present(perSecond) || perSecond >= 10) return count(perSecond)
-  return String(Number(perSecond.toFixed(perSecond >= 1 ? 1 : 2)))
+export function rateNumber(perSecond: Figure, period: RatePeriod = 's'): string {
+  if (!present(perSecond)) return MISSING
+  const amount = perSecond * PERIOD_SECONDS[period]
+  return amount >= 10 ? count(amount) : amount >= 1 ? String(Number(amount.toFixed(1))) : rateDigits(amount)
 }
 
 /** For small spaces, without a unit: `12.0k`, `850`. */
-export function rateShort(perSecond: Figure): string {
+export function rateShort(perSecond: Figure, period: RatePeriod = 's'): string {
   if (!present(perSecond)) return MISSING
-  return Math.round(perSecond) < 1000 ? rateDigits(perSecond) : short(perSecond)
+  const amount = perSecond * PERIOD_SECONDS[period]
+  return Math.round(amount) < 1000 ? rateDigits(amount) : short(amount)
 }
 
 /** For example `1,765,012`. */
@@ -131,6 +149,7 @@ function present(value: Figure): value is number {
 
 function rateDigits(perSecond: number): string {
   if (perSecond >= 100) return grouped(Math.round(perSecond))
+  if (perSecond < 0.01) return String(Number(perSecond.toFixed(5)))
   return String(Number(perSecond.toFixed(perSecond >= 10 ? 1 : 2)))
 }
 

@@ -11,6 +11,7 @@ import { unknownScenario } from '../core/task/scenarios/scenario-rates.ts'
 import type { ApiParts, TaskRunner } from './parts.ts'
 import type { Stops } from './stops.ts'
 import { existing, invalidTask } from './task-commands.ts'
+import { withoutShownPer } from '../../shared/task/load/written-load.ts'
 
 type Start = Extract<TaskEvent, { type: 'start' }>
 export type RunnerParts = Pick<
@@ -32,10 +33,10 @@ export function taskRunner(
   return {
     prepare: parts.prepare,
     async start(id, prepared) {
-      const { spec, environment } = prepared
+      const { environment } = prepared
       const task = await existing(tasks, id)
-      await admit(spec)
-      await checkMasterVersion(cluster, prepared)
+      await admit(prepared.spec)
+      const spec = await forMaster(cluster, prepared)
       const problems = await parts.startProblems(spec)
       if (problems.length > 0) throw invalidTask(problems)
       const [runId, preparation] = [newId(), preparationOf(prepared)]
@@ -78,14 +79,14 @@ async function startWithSetup(
   )
 }
 
-/** Throws AppError `cannot-start` if the master runs an older release of Stampede and the task needs a newer one. */
-async function checkMasterVersion(
+/** The task as the master can execute it. Throws AppError `cannot-start` if it needs a newer release than the master's. */
+async function forMaster(
   cluster: ApiParts['cluster'],
   { spec, environment }: Pick<Task, 'spec' | 'environment'>,
-): Promise<void> {
+): Promise<TaskSpec> {
   const lease = await cluster.master()
   const master = lease === null ? null : await cluster.node(lease.nodeId)
-  if (master === null) return
+  if (master === null) return spec
   const { minor } = master.protocol
   // An older master would not record the environment, and so mix the run with others.
   const feature = environment !== undefined && minor < 2 ? 'environment' : unsupportedByMaster(spec, minor)
@@ -93,6 +94,7 @@ async function checkMasterVersion(
     throw new AppError('cannot-start', clusterMsg('run.masterTooOld', { name: master.name, feature }), {
       hint: clusterMsg('run.replaceMaster'),
     })
+  return minor < 3 ? withoutShownPer(spec) : spec
 }
 
 /**

@@ -27,7 +27,7 @@ export type StageInput = string | Loose<StageSpec> | Loose<UserStage>
 
 /** The fields of `load`. The defaults are those of the command line: 10 virtual users, 10 s. */
 export type LoadInput = {
-  [Field in Exclude<keyof LoadSpec, 'startAfter'>]?: Field extends 'stages'
+  [Field in Exclude<keyof LoadSpec, 'startAfter' | 'shownPer'> | 'users' | 'iterations']?: Field extends 'stages'
     ? StageInput[]
     : Field extends 'arrivals'
       ? LoadSpec[Field]

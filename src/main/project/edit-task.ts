@@ -8,6 +8,7 @@ import type { TextFormat } from './text/text-writer.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { scenariosIn, withSharedFields } from '../../shared/task/schema/scenario-schema.ts'
 import { defaultStepName } from '../../shared/task/schema/step-schema.ts'
+import { mapLoads, writtenLoad } from '../../shared/task/load/written-load.ts'
 
 type Fields = Record<string, unknown>
 
@@ -18,10 +19,33 @@ type Fields = Record<string, unknown>
 export function editedTask(text: string, format: TextFormat, before: TaskSpec, after: TaskSpec): string {
   return changedText(text, format, (written) => {
     const merged = repeatsRequest(written)
-      ? mergeChanges(written, before, after)
-      : mergeChanges(unshared(written as Fields, before, after), writtenTask(before), writtenTask(after))
+      ? mergeChanges(written, ...spelledLike(written, before, after))
+      : mergeChanges(
+          unshared(written as Fields, before, after),
+          ...spelledLike(written, writtenTask(before), writtenTask(after)),
+        )
     return withImplied(merged as Fields, after)
   })
+}
+
+/** Both tasks with the names that the file uses in its loads, such as `connections` for `users`. */
+function spelledLike(file: unknown, before: object, after: object): [before: object, after: object] {
+  const [inFile, former] = [loadsIn(file), loadsIn(before)]
+  const spelled = (load: Fields, path: string): Fields => {
+    // A scenario may have been renamed, or made from the task.
+    const origin = inFile.has(path) ? path : [...former].find(([, one]) => isSame(one, load))?.[0]
+    return writtenLoad(load, inFile.get(origin ?? '') ?? [...inFile.values()][0])
+  }
+  return [mapLoads(before, spelled), mapLoads(after, spelled)]
+}
+
+function loadsIn(task: unknown): Map<string, Fields> {
+  const loads = new Map<string, Fields>()
+  mapLoads(task, (load, path) => {
+    loads.set(path, load)
+    return load
+  })
+  return loads
 }
 
 /** A task that was exported as JSON repeats its first request in `request`. */

@@ -2,6 +2,7 @@ import { stringify, type ToStringOptions } from 'yaml'
 import { defined } from '../records.ts'
 import { defaultTaskSpec } from '../task/schema/task-schema.ts'
 import type { RequestSpec, ScenarioSpec, TaskSpec, TransportSpec } from '../task/task.ts'
+import { withWrittenLoads } from '../task/load/written-load.ts'
 
 type Fields = Record<string, unknown>
 
@@ -10,7 +11,7 @@ export const YAML_STYLE: ToStringOptions = { lineWidth: 0, doubleQuotedMinMultiL
 
 /** A task as YAML, see {@link writtenTask}. */
 export function taskYaml(spec: TaskSpec): string {
-  return stringify(writtenTask(spec), { ...YAML_STYLE, aliasDuplicateObjects: false })
+  return stringify(withWrittenLoads(writtenTask(spec)), { ...YAML_STYLE, aliasDuplicateObjects: false })
 }
 
 /** The fields that a task file needs: no default values, and no environment variables that have no value yet. */

@@ -32,10 +32,12 @@ export interface UserStage {
   users: number
 }
 
-/** How much load to send, and for how long. */
+/** How much load to send, and for how long. Files have other names for some fields, see `written-load.ts`. */
 export interface LoadSpec {
   /** Target rate of the whole cluster, in iterations per second (open model). Excludes `stages`. */
   rate?: number
+  /** The rates were written per minute or hour, and are shown so. Their numbers are per second all the same. */
+  shownPer?: 'm' | 'h'
   /**
    * Target rate (open model) or number of virtual users (closed model) that changes over time. Excludes `rate`,
    * `duration`, `requests`; stages of virtual users also exclude `connections`.

@@ -50,7 +50,9 @@ export async function withApp<R>(
   const threads = parseThreads(flags.threads)
   const required = await requiredNodesOf(flags)
   const { startAhead } = await import('../../ahead.ts')
-  const ahead = isScript ? null : startAhead(entries, flags.connections === undefined || flags.rate !== undefined)
+  const ahead = isScript
+    ? null
+    : startAhead(entries, (flags.users ?? flags.connections) === undefined || flags.rate !== undefined)
   try {
     const task = await read()
     const warn = silent ? (): void => undefined : warningPrinter(flags)

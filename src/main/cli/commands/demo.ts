@@ -54,7 +54,9 @@ export function demoTask(
 ): Promise<PreparedTask> {
   if (bottleneck === true) return prepareTarget(bottleneckTask(url, flags.duration), flags, entries)
   const { load, thresholds } = demoSpec(url)
-  const hasLoad = [flags.rate, flags.stage, flags.connections, flags.requests].some((flag) => flag !== undefined)
+  const hasLoad = [flags.rate, flags.stage, flags.users, flags.connections, flags.requests].some(
+    (flag) => flag !== undefined,
+  )
   const ownLoad = hasLoad ? {} : { rate: String(load.rate), duration: load.duration ?? '30s' }
   return prepareTarget(url, { name: DEMO_NAME, threshold: thresholds, ...ownLoad, ...flags }, entries)
 }

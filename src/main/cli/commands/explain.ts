@@ -10,6 +10,7 @@ import { prepareTarget } from '../../app/single-run/prepare-target.ts'
 import { announced } from '../output/preparation.ts'
 import type { Entries } from '../../app/single-run/open-app.ts'
 import type { PreparedTask } from '../../core/task/running/prepared-task.ts'
+import { withWrittenLoads } from '../../../shared/task/load/written-load.ts'
 
 const SOURCES: Record<string, string> = { cli: 'flag', env: 'environment', default: 'default' }
 
@@ -38,7 +39,7 @@ export async function explain(
     process.stdout.write(`${name} = ${value}  (${source})\n`)
   const { stringify } = await import('yaml')
   process.stdout.write(
-    `\nThe complete task (values without a flag come from ${target?.includes('://') === false ? 'the task file or ' : ''}the defaults):\n\n${stringify(readable(maskSpec(spec)), { aliasDuplicateObjects: false })}`,
+    `\nThe complete task (values without a flag come from ${target?.includes('://') === false ? 'the task file or ' : ''}the defaults):\n\n${stringify(withWrittenLoads(readable(maskSpec(spec))), { aliasDuplicateObjects: false })}`,
   )
   return 0
 }

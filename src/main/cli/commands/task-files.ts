@@ -32,7 +32,7 @@ schema: stampede.task/1
 name: my-first-task
 
 load:
-  rate: 100/s            # iterations per second, held exactly (open model)
+  rate: 100/s            # or 600/h: iterations, held exactly (open model)
   duration: 30s
   # ramp: 5s             # rise linearly to the rate at the start
   # warmup: 5s           # runs first, not counted in the result
@@ -40,7 +40,7 @@ load:
   # stages:              # instead of rate and duration
   #   - { duration: 10s, target: 500 }
   #   - { duration: 1m, target: 500 }    # or users: 50, for virtual users
-  # connections: 50      # without a rate: closed model with 50 virtual users
+  # users: 50            # instead of rate: 50 virtual users (closed model)
 
 request:
   method: GET

@@ -12,7 +12,8 @@ export function addRunFlags(command: Command): Command {
   addNodeFlags(command.optionsGroup(CLUSTER_GROUP), '--node-name')
   command.optionsGroup('Options:')
   for (const row of ROWS)
-    for (const alias of row.aliases ?? []) addAlias(command, alias, new Option(row.flags).attributeName())
+    for (const alias of row.aliases ?? []) addAlias(command, alias, row.key ?? new Option(row.flags).attributeName())
+  command.on('option:requests', () => command.setOptionValue('hasRequestsFlag', true))
   addK6Flags(command)
   return command
 }
@@ -31,7 +32,9 @@ export function addTryFlags(command: Command): Command {
 }
 
 function optionOf(row: FlagRow): Option {
-  const option = new Option(row.flags, row.text)
+  const option = new Option(row.flags, row.text).hideHelp(row.isHidden === true)
+  const { key } = row
+  if (key !== undefined) option.attributeName = () => key
   if (row.choices !== undefined) option.choices(row.choices)
   if (row.many) option.argParser(collect)
   else if (!option.negate) withVariable(option)

@@ -6,6 +6,10 @@ export interface FlagRow {
   text: string
   /** Names of the same flag in other tools. They work, but are not shown in the help. */
   aliases?: string[]
+  /** The key in `RunFlags`, if it is not the name of the flag. */
+  key?: string
+  /** An older name, which keeps its environment variable. */
+  isHidden?: true
   many?: true
   choices?: string[]
 }
@@ -20,16 +24,21 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
   'Common options:': [
     {
       flags: '-r, --rate <n>',
-      text: 'iterations per second, all nodes together (open model)',
+      text: 'iterations per second, or 600/h; all nodes together (open model)',
       aliases: ['-q, --qps <n>', '-R <n>', '--rps <n>'],
     },
     {
+      flags: '--users <n>',
+      text: 'number of virtual users (closed model); with a rate, they take turns and stay logged in',
+    },
+    {
       flags: '-c, --connections <n>',
-      text: 'number of virtual users (closed model); with --rate: maximum connections',
+      text: 'with a rate: maximum connections; otherwise the same as --users',
       aliases: ['--vus <n>'],
     },
     { flags: '-d, --duration <time>', text: 'length of the run: 30s, 1m30s, 1h', aliases: ['-z <time>'] },
-    { flags: '-n, --requests <n>', text: 'stop after n iterations', aliases: ['-i <n>', '--iterations <n>'] },
+    { flags: '--requests <n>', text: 'the same as --iterations', isHidden: true },
+    { flags: '-n, --iterations <n>', key: 'requests', text: 'stop after n iterations', aliases: ['-i <n>'] },
     { flags: '-X, --method <verb>', text: 'request method', aliases: ['-m <verb>', '--request <verb>'] },
     { flags: '-H, --header <line>', text: 'header `Name: value` for all requests; repeatable', many: true },
     { flags: '-b, --data <text>', text: 'request body', aliases: ['--body <text>'] },
@@ -60,7 +69,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--warmup <time>', text: 'warm up for this time first; not included in the result' },
     { flags: '--arrivals <spacing>', text: 'spacing of the iterations: uniform or poisson' },
     { flags: '--max-in-flight <n>', text: 'maximum iterations waiting or in flight; the rest are dropped and counted' },
-    { flags: '--user-pool <n>', text: 'with a rate: virtual users that take turns and stay logged in' },
+    { flags: '--user-pool <n>', text: 'with a rate: the same as --users', isHidden: true },
     { flags: '--threads <n>', text: 'number of engine threads (default: depends on rate and cores)' },
   ],
   'Request body:': [

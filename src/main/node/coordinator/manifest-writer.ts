@@ -7,6 +7,7 @@ import type { NodeSettings } from '../master/node-commands.ts'
 import type { ActiveRun } from '../run/active-run.ts'
 import { latestFromMs, latestShare } from '../shares/assignments.ts'
 import { withoutMonitors } from '../../../shared/task/scenarios/without-monitors.ts'
+import { withoutShownPer } from '../../../shared/task/load/written-load.ts'
 
 /** Composes the manifests of all nodes from the active runs, and writes them if they have changed. */
 export class ManifestWriter {
@@ -69,7 +70,7 @@ export class ManifestWriter {
     }
     for (const { id, boot } of this.#nodes.known()) manifestOf({ nodeId: id, boot })
     for (const run of runs) {
-      const spec = withoutMonitors(run.state.run.spec)
+      const spec = withoutShownPer(withoutMonitors(run.state.run.spec))
       for (const participant of run.assignedParticipants()) {
         const manifest = manifestOf(participant)
         if (manifest.boot === participant.boot)

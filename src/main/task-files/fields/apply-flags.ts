@@ -57,9 +57,11 @@ function applyResultFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): v
 /** Which flag sets the value at a path of the task. */
 const FLAG_OF_PATH: [prefix: string, flag: keyof RunFlags, name: string][] = [
   ['load.rate', 'rate', '--rate'],
+  ['load.users', 'users', '--users'],
   ['load.connections', 'connections', '--connections'],
   ['load.duration', 'duration', '--duration'],
-  ['load.requests', 'requests', '--requests'],
+  ['load.requests', 'hasRequestsFlag', '--requests'],
+  ['load.requests', 'requests', '--iterations'],
   ['load.stages', 'stage', '--stage'],
   ['load.ramp', 'ramp', '--ramp'],
   ['load.warmup', 'warmup', '--warmup'],

@@ -1,6 +1,6 @@
 import { parseDuration } from '../../../shared/duration.ts'
 import { problem, type Problem } from '../../../shared/errors.ts'
-import { shortStage, withoutShortForm } from '../../../shared/task/schema/load-schema.ts'
+import { ratesIn, shortStage, withoutShortForm } from '../../../shared/task/load/written-load.ts'
 import { isRecord } from '../../../shared/records.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { assignDefined, type Fields, type RawTask } from '../sources/task-source.ts'
@@ -10,9 +10,10 @@ const DEFAULT_DURATION = '10s'
 
 const LOAD_FLAGS = [
   ['rate', '--rate'],
+  ['users', '--users'],
   ['connections', '--connections'],
   ['duration', '--duration'],
-  ['requests', '--requests'],
+  ['requests', '--iterations'],
   ['stage', '--stage'],
   ['ramp', '--ramp'],
   ['warmup', '--warmup'],
@@ -24,7 +25,9 @@ const LOAD_FLAGS = [
 /** Changes the load of a task, or of the scenario that `--scenario` has chosen. */
 export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[], notes: Problem[]): void {
   const { scenarios } = raw
-  const given = LOAD_FLAGS.filter(([flag]) => flags[flag] !== undefined).map(([, name]) => name)
+  const given = LOAD_FLAGS.filter(([flag]) => flags[flag] !== undefined).map(([flag, name]) =>
+    flag === 'requests' && flags.hasRequestsFlag === true ? '--requests' : name,
+  )
   let changed: unknown = raw
   if (scenarios !== undefined) {
     if (given.length === 0) return
@@ -34,20 +37,20 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
     changed = new Map(Object.entries(Object(scenarios) as Fields)).get(flags.scenario)
   }
   if (!isRecord(changed)) return
-  const { duration, requests } = isRecord(changed['load']) ? changed['load'] : {}
+  const { duration, iterations, requests = iterations } = isRecord(changed['load']) ? changed['load'] : {}
   changeLoad(changed, flags, problems)
   if (flags.rate !== undefined && (flags.duration ?? flags.requests ?? flags.stage ?? flags.hold) === undefined)
     notes.push(...lostLength(duration, requests))
-  const { rate, stages, userPool } = changed['load'] as Fields
+  const { rate, stages, users, userPool = users } = changed['load'] as Fields
   const isRate = rate !== undefined || (stages !== undefined && !hasUserStages(stages))
   if (!isRate || (flags.rate ?? flags.stage) === undefined) return
   delete changed['pacing']
   if (userPool === undefined) renewUsers(changed, notes)
 }
 
-/** Returns a note that `--rate` has also replaced the task's duration or number of requests. */
+/** Returns a note that `--rate` has also replaced the task's duration or number of iterations. */
 function lostLength(duration: unknown, requests: unknown): Problem[] {
-  const [flag, length] = duration === undefined ? ['--requests', requests] : ['--duration', duration]
+  const [flag, length] = duration === undefined ? ['--iterations', requests] : ['--duration', duration]
   if ((typeof length !== 'string' && typeof length !== 'number') || length === DEFAULT_DURATION) return []
   const message = msg('start.lengthReplaced', { duration: DEFAULT_DURATION })
   return [problem('--rate', message, msg('start.keepLength', { flag, length }))]
@@ -62,22 +65,28 @@ function unclearScenario(flag: string): Problem {
 }
 
 /**
- * `--rate` and `--stage` replace the rate and the length of the task file. `--connections` replaces stages of virtual users. A
+ * `--rate` and `--stage` replace the rate and the length of the task file. `--users` replaces stages of virtual users. A
  * ramp that is longer than the new duration is left out.
  */
 function changeLoad(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
   const load = isRecord(raw.load) ? { ...raw.load } : {}
-  const replacesUsers = flags.connections !== undefined && hasUserStages(load['stages'])
+  const replacesUsers = (flags.users ?? flags.connections) !== undefined && hasUserStages(load['stages'])
   const replacesLoad = flags.rate !== undefined || flags.stage !== undefined || replacesUsers
-  if (replacesLoad) for (const key of ['rate', 'stages', 'duration', 'requests']) delete load[key]
+  if (replacesLoad)
+    for (const key of ['rate', 'shownPer', 'stages', 'duration', 'iterations', 'requests']) delete load[key]
   const duration = flags.duration ?? (replacesLoad && flags.requests === undefined ? DEFAULT_DURATION : undefined)
   if (flags.stage !== undefined || isLonger(load['ramp'], duration)) delete load['ramp']
   if (flags.duration !== undefined) delete load['requests']
+  if ((flags.duration ?? flags.requests) !== undefined) delete load['iterations']
   if (flags.requests !== undefined) delete load['duration']
   const stages = flags.stage?.flatMap((stage) => parseStage(stage, problems))
-  if (hasUserStages(stages)) for (const key of ['connections', 'arrivals', 'maxInFlight', 'userPool']) delete load[key]
+  if (hasUserStages(stages))
+    for (const key of ['users', 'connections', 'arrivals', 'maxInFlight', 'userPool']) delete load[key]
+  for (const key of replacedUsers(raw, flags, ratesIn({ rate: flags.rate, stages, ...load }).length > 0))
+    delete load[key]
   assignDefined(load, {
     rate: flags.rate,
+    users: flags.users,
     connections: flags.connections,
     duration: flags.duration,
     requests: flags.requests,
@@ -92,6 +101,15 @@ function changeLoad(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
   raw.load = load
 }
 
+/** The fields of the task that give the number of users under another name than a flag does. */
+function replacedUsers(raw: RawTask, flags: RunFlags, isRate: boolean): string[] {
+  const wasRate = isRecord(raw.load) && ratesIn(raw.load).length > 0
+  if (flags.users !== undefined) return [wasRate ? 'userPool' : 'connections']
+  // At a rate, a script starts as many users as it needs.
+  if (isRate && !wasRate && raw['script'] !== undefined) return ['users']
+  return (isRate ? flags.userPool : flags.connections) === undefined ? [] : ['users']
+}
+
 function isLonger(ramp: unknown, duration = ''): boolean {
   return (parseDuration(String(ramp)) ?? 0) > (parseDuration(duration) ?? Infinity)
 }
@@ -102,8 +120,9 @@ function hasUserStages(stages: unknown): boolean {
 
 /** Without a rate, the default is 10 virtual users (closed model). Without a duration or a count, it is 10 s. */
 function applyDefaults(load: Fields): void {
-  if (load['rate'] === undefined && load['stages'] === undefined) load['connections'] ??= 10
-  if (load['stages'] === undefined && load['requests'] === undefined) load['duration'] ??= DEFAULT_DURATION
+  if (['rate', 'stages', 'users'].every((key) => load[key] === undefined)) load['connections'] ??= 10
+  if (load['stages'] === undefined && (load['iterations'] ?? load['requests']) === undefined)
+    load['duration'] ??= DEFAULT_DURATION
 }
 
 /** Returns an empty list for an invalid stage, so that its parts are not reported as further problems. */

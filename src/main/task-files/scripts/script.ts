@@ -142,7 +142,7 @@ function withLoadVariables(flags: RunFlags, { scenarios }: Fields, env: NodeJS.P
     })
   // `K6_VUS` alone does not change the scenarios of a script, because each sets its own number of users.
   const keepsScenarios = isSet(scenarios) && !hasLength && Object.keys(given).length === 0
-  if (!keepsScenarios && [flags.connections, flags.user, flags.rate].every((flag) => flag === undefined))
+  if (!keepsScenarios && [flags.users, flags.connections, flags.user, flags.rate].every((flag) => flag === undefined))
     assignDefined(given, { connections: valueOf('VUS') })
   return { ...flags, ...given }
 }
@@ -160,22 +160,22 @@ interface FlaggedLoad {
  * it has a unit, as in `30s:500/s`.
  */
 function withLoadOf({ user, ...flags }: RunFlags, { vus, stages: written }: Fields): FlaggedLoad {
-  const users = flags.connections ?? user
-  const given = users === undefined ? flags : { ...flags, connections: users }
+  const users = flags.users ?? flags.connections ?? user
+  const given = users === undefined || flags.users !== undefined ? flags : { ...flags, connections: users }
   const first = String(users ?? (typeof vus === 'number' ? vus : 1))
   if (flags.stage !== undefined) {
     const stages = flags.stage
       .flatMap((list) => list.split(/,\s*(?=[^,:]+:)/))
       .map((stage) => (/:\s*[\d.,]+k?$/i.test(stage) ? `${stage}users` : stage))
     if (!stages.some((stage) => stage.endsWith('users'))) return { load: {}, flags: { ...given, stage: stages } }
-    const { connections: _, ...others } = given
+    const { connections: _, users: __, ...others } = given
     return { load: {}, flags: { ...others, stage: [`0s:${first}users`, ...stages] } }
   }
   if (flags.rate !== undefined) return { load: {}, flags: given }
   const isReplaced = flags.duration !== undefined || flags.requests !== undefined
   if (isReplaced) return { load: { connections: first }, flags: given }
   if (!isSet(written) || !/^\d+$/.test(users ?? '')) return { load: null, flags: given }
-  const { connections: _, ...others } = given
+  const { connections: _, users: __, ...others } = given
   return { load: null, flags: others, firstUsers: Number(users) }
 }
 
@@ -194,7 +194,7 @@ function withFlaggedOptions(written: Fields, { load, flags, firstUsers }: Flagge
   })
   for (const name of ['duration', 'iterations', 'stages']) delete options[name]
   assignDefined(options, {
-    vus: first?.target ?? whole(flags.connections),
+    vus: first?.target ?? whole(flags.users ?? flags.connections),
     duration: flags.duration,
     iterations: whole(flags.requests),
     stages: first && stages,

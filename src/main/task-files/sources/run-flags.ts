@@ -10,9 +10,13 @@ import type { K6Flags } from './k6-flags.ts'
  */
 export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, RequestLogFlags {
   rate?: string
+  users?: string
   connections?: string
   duration?: string
+  /** `--iterations`. */
   requests?: string
+  /** `requests` was given as `--requests`. */
+  hasRequestsFlag?: boolean
   stage?: string[]
   ramp?: string
   warmup?: string

@@ -4,6 +4,7 @@ import { isScriptName } from '../../../shared/imports/k6-script.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { zipOf } from './zip-writer.ts'
+import { withWrittenLoads } from '../../../shared/task/load/written-load.ts'
 
 export type TaskFormat = 'script' | 'yaml' | 'json'
 
@@ -23,7 +24,11 @@ export async function exportedTask(spec: TaskSpec, format: TaskFormat): Promise<
   const name = fileNameOf(spec.name)
   if (format === 'script' && spec.script !== undefined) return exportedScript(spec.script)
   if (format === 'json')
-    return { name: `${name}.json`, mediaType: 'application/json', content: `${JSON.stringify(spec, null, 2)}\n` }
+    return {
+      name: `${name}.json`,
+      mediaType: 'application/json',
+      content: `${JSON.stringify(withWrittenLoads(spec), null, 2)}\n`,
+    }
   const { taskYaml } = await import('../../../shared/task-text/task-yaml.ts')
   return { name: `${name}.yaml`, mediaType: 'application/yaml', content: taskYaml(spec) }
 }

@@ -15,9 +15,9 @@ export const findings = {
   'finding.generator.cpu': 'The load generator was short of CPU. Give it more cores or more nodes.',
   'finding.generator.sockets': 'The load generator ran out of ports or open files.',
   'finding.generator.waited':
-    'Requests waited before they were sent, and were then answered about as fast as before. Check connections and userPool in the load, and the time to connect.',
+    'Requests waited before they were sent, and were then answered about as fast as before. Check connections and users in the load, and the time to connect.',
   'finding.generator.dropped':
-    'The load generator dropped iterations although the target did not get slower. Check maxInFlight and userPool in the load, and the CPU of the generator.',
+    'The load generator dropped iterations although the target did not get slower. Check maxInFlight and users in the load, and the CPU of the generator.',
   'finding.refusals': 'The target refused {share} of the requests from then on, with status {status}.',
   'finding.throttled': '"{source}" was throttled by its CPU limit in {share} of the periods.',
   'finding.cpuLimit': '"{source}" was at its CPU limit: it used {used} cores of {limit}.',

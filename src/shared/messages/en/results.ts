@@ -117,14 +117,14 @@ export const results = {
   'warning.connections.busy':
     'All {connections} connections were waiting for the target. If it can handle more at once, allow more with --connections (load.connections).',
   'warning.iterations':
-    'Only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.userPool with a pool).',
+    'Only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.users with a pool).',
   'warning.node-limit':
     'Only {achieved} of {target} were reached, because a node allows only {iterations} iterations in progress. If the target can handle more at once, raise its --node-max-in-flight.',
   'remark.small-delay': '{name} was {value}, of which {delay} may be the generator’s own delay.',
   'live.connections':
     'The target handles only {achieved} of {target}, because all {connections} connections are waiting for it. If it can handle more at once, allow more with --connections (load.connections).',
   'live.iterations':
-    'Only {achieved} of {target} are reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.userPool with a pool).',
+    'Only {achieved} of {target} are reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.users with a pool).',
   'live.node-limit':
     'Only {achieved} of {target} are reached, because a node allows only {iterations} iterations in progress. If the target can handle more at once, raise its --node-max-in-flight.',
   'live.passing': 'All {n} thresholds are met so far.',
@@ -215,15 +215,15 @@ export const results = {
   'verdict.done.connections':
     'The target handled only {achieved} of {target}, because all {connections} connections were waiting for it. If it can handle more at once, allow more with --connections (load.connections). No thresholds were set.',
   'verdict.passed.iterations':
-    'The thresholds are met, but only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.userPool with a pool).',
+    'The thresholds are met, but only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.users with a pool).',
   'verdict.passed.node-limit':
     'The thresholds are met, but only {achieved} of {target} were reached, because a node allows only {iterations} iterations in progress. If the target can handle more at once, raise its --node-max-in-flight.',
   'verdict.failed.iterations':
-    '{name} was {value}, the threshold is {expression}. Only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.userPool with a pool).',
+    '{name} was {value}, the threshold is {expression}. Only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.users with a pool).',
   'verdict.failed.node-limit':
     '{name} was {value}, the threshold is {expression}. Only {achieved} of {target} were reached, because a node allows only {iterations} iterations in progress. If the target can handle more at once, raise its --node-max-in-flight.',
   'verdict.done.iterations':
-    'Only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.userPool with a pool). No thresholds were set.',
+    'Only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.users with a pool). No thresholds were set.',
   'verdict.done.node-limit':
     'Only {achieved} of {target} were reached, because a node allows only {iterations} iterations in progress. If the target can handle more at once, raise its --node-max-in-flight. No thresholds were set.',
   'verdict.scenario-stopped': '{name} was stopped at {at}. {sentence}',

@@ -33,7 +33,7 @@ export const start = {
   'start.newUsers': 'With a rate, each iteration is a new user, without cookies or cached files.',
   'start.newLogins':
     'With a rate, each iteration is a new user, without cookies or cached files. It also executes the steps with "once: user".',
-  'start.usePool': 'To keep users logged in, set their number with --user-pool.',
+  'start.usePool': 'To keep users logged in, set their number with --users.',
   'start.thresholdOfAll': 'This threshold counts all scenarios together, so it is left out.',
   'start.thresholdOfRate': 'This threshold is left out, because virtual users have no target rate.',
   'start.thresholdOfOther': 'This threshold is left out, because its scenario does not run.',

@@ -14,9 +14,9 @@ export const findings: Record<keyof typeof english, string> = {
   'finding.generator.cpu': '发压端的 CPU 不足。请增加核心或节点。',
   'finding.generator.sockets': '发压端的端口或文件描述符已耗尽。',
   'finding.generator.waited':
-    '请求在发出前等待，发出后的响应速度与之前相近。请检查负载中的 connections 和 userPool，以及建立连接的耗时。',
+    '请求在发出前等待，发出后的响应速度与之前相近。请检查负载中的 connections 和 users，以及建立连接的耗时。',
   'finding.generator.dropped':
-    '被测服务并未变慢，但发压端丢弃了迭代。请检查负载中的 maxInFlight 和 userPool，以及发压端的 CPU。',
+    '被测服务并未变慢，但发压端丢弃了迭代。请检查负载中的 maxInFlight 和 users，以及发压端的 CPU。',
   'finding.refusals': '此后被测服务以状态码 {status} 拒绝了 {share} 的请求。',
   'finding.throttled': '“{source}”在 {share} 的周期内因 CPU 限额被节流。',
   'finding.cpuLimit': '“{source}”达到 CPU 上限：已用 {used} 核，上限 {limit} 核。',

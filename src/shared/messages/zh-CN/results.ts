@@ -100,14 +100,14 @@ export const results: Record<keyof typeof english, string> = {
   'warning.connections.busy':
     '全部 {connections} 个连接都在等待被测服务。若被测服务能同时处理更多请求，可用 --connections（load.connections）增加连接数。',
   'warning.iterations':
-    '仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs；使用用户池时为 load.userPool）提高上限。',
+    '仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs；使用用户池时为 load.users）提高上限。',
   'warning.node-limit':
     '仅达到 {achieved}（目标 {target}），有节点最多只允许 {iterations} 次迭代同时进行。若被测服务能同时处理更多请求，请提高该节点的 --node-max-in-flight。',
   'remark.small-delay': '{name} 为 {value}，其中 {delay} 可能是发压端自身的延迟。',
   'live.connections':
     '仅处理了 {achieved}（目标 {target}），全部 {connections} 个连接都在等待被测服务。若被测服务能同时处理更多请求，可用 --connections（load.connections）增加连接数。',
   'live.iterations':
-    '仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs；使用用户池时为 load.userPool）提高上限。',
+    '仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs；使用用户池时为 load.users）提高上限。',
   'live.node-limit':
     '仅达到 {achieved}（目标 {target}），有节点最多只允许 {iterations} 次迭代同时进行。若被测服务能同时处理更多请求，请提高该节点的 --node-max-in-flight。',
   'live.passing': '目前全部 {n} 项通过标准均满足。',
@@ -186,15 +186,15 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.done.connections':
     '仅处理了 {achieved}（目标 {target}），全部 {connections} 个连接都在等待被测服务。若被测服务能同时处理更多请求，可用 --connections（load.connections）增加连接数。未设置通过标准。',
   'verdict.passed.iterations':
-    '满足通过标准，但仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs；使用用户池时为 load.userPool）提高上限。',
+    '满足通过标准，但仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs；使用用户池时为 load.users）提高上限。',
   'verdict.passed.node-limit':
     '满足通过标准，但仅达到 {achieved}（目标 {target}），有节点最多只允许 {iterations} 次迭代同时进行。若被测服务能同时处理更多请求，请提高该节点的 --node-max-in-flight。',
   'verdict.failed.iterations':
-    '{name}为 {value}，未满足通过标准 {expression}；仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs；使用用户池时为 load.userPool）提高上限。',
+    '{name}为 {value}，未满足通过标准 {expression}；仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs；使用用户池时为 load.users）提高上限。',
   'verdict.failed.node-limit':
     '{name}为 {value}，未满足通过标准 {expression}；仅达到 {achieved}（目标 {target}），有节点最多只允许 {iterations} 次迭代同时进行。若被测服务能同时处理更多请求，请提高该节点的 --node-max-in-flight。',
   'verdict.done.iterations':
-    '仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs；使用用户池时为 load.userPool）提高上限。未设置通过标准。',
+    '仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs；使用用户池时为 load.users）提高上限。未设置通过标准。',
   'verdict.done.node-limit':
     '仅达到 {achieved}（目标 {target}），有节点最多只允许 {iterations} 次迭代同时进行。若被测服务能同时处理更多请求，请提高该节点的 --node-max-in-flight。未设置通过标准。',
   'verdict.scenario-stopped': '场景 {name} 已在 {at} 停止。{sentence}',

@@ -28,7 +28,7 @@ export const start: Record<keyof typeof english, string> = {
   'start.keepLength': '要保留原有时长，请添加 {flag} {length}。',
   'start.newUsers': '按速率运行时，每次迭代都是新用户，没有 Cookie 和缓存文件。',
   'start.newLogins': '按速率运行时，每次迭代都是新用户，没有 Cookie 和缓存文件，并且会执行带有“once: user”的步骤。',
-  'start.usePool': '要让用户保持登录，请用 --user-pool 设置用户数。',
+  'start.usePool': '要让用户保持登录，请用 --users 设置用户数。',
   'start.thresholdOfAll': '此阈值统计的是所有场景的总和，因此被略去。',
   'start.thresholdOfRate': '虚拟用户没有目标速率，因此此阈值被略去。',
   'start.thresholdOfOther': '此阈值所属的场景不运行，因此被略去。',

@@ -1,9 +1,10 @@
 import { otherField } from '../../records.ts'
 import { shellCommand, type Shell } from '../../shell-command.ts'
 import { fieldsOf, partText } from '../request/form-text.ts'
-import { rateStages, userStages } from '../load/load.ts'
+import { rateStages, userStages, isClosed } from '../load/load.ts'
 import type { RequestSpec, TaskSpec } from '../task.ts'
 import { CONNECTION_FLAGS, flagsOfTransport } from './connection-flags.ts'
+import { writtenRate } from '../load/rate-text.ts'
 
 /** The fields that a command can express. A task with any other field gets no command, so that nothing is lost. */
 const SUPPORTED = {
@@ -15,7 +16,9 @@ const SUPPORTED = {
   ),
   request: new Set('method url headers body form multipart send sendHex stream expect'.split(' ')),
   monitor: new Set(['name', 'url']),
-  load: new Set('rate stages connections duration requests ramp warmup arrivals maxInFlight'.split(' ')),
+  load: new Set(
+    'rate shownPer stages userPool connections duration requests ramp warmup arrivals maxInFlight'.split(' '),
+  ),
   transport: new Set(['noProxy', ...CONNECTION_FLAGS.map(({ field }) => field)]),
 }
 
@@ -44,11 +47,14 @@ export function taskCommand(spec: TaskSpec, shell: Shell = 'posix'): string | nu
     ...valued('--send-hex', request.sendHex),
     ...valued('--stream', request.stream),
     ...valued('--expect', request.expect),
-    ...valued('-r', load.rate),
-    ...valued('-c', load.connections),
+    ...valued('-r', load.rate && writtenRate(load.rate, load.shownPer)),
+    ...valued(isClosed(load) ? '--users' : '-c', load.connections),
+    ...valued('--users', load.userPool),
     ...valued('-d', load.duration),
-    ...valued('-n', load.requests),
-    ...rateStages(load).map(({ duration, target }) => ['-s', `${duration}:${target}`] as const),
+    ...valued('--iterations', load.requests),
+    ...rateStages(load).map(
+      ({ duration, target }) => ['-s', `${duration}:${writtenRate(target, load.shownPer)}`] as const,
+    ),
     ...userStages(load).map(({ duration, users }) => ['-s', `${duration}:${users}users`] as const),
     ...valued('--ramp', load.ramp),
     ...valued('--warmup', load.warmup),

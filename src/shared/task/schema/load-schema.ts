@@ -1,7 +1,7 @@
 import { msg } from '../../messages/en/task.ts'
 import { problem, type Problem } from '../../errors.ts'
 import { z } from 'zod'
-import { parseDuration } from '../../duration.ts'
+import { parseDuration, formatDuration } from '../../duration.ts'
 import {
   countMeta,
   durationMeta,
@@ -15,6 +15,9 @@ import {
 import { show } from '../../suggest.ts'
 import { isClosed, rateStages, userStages } from '../load/load.ts'
 import type { LoadSpec, StageSpec, UserStage } from '../task.ts'
+import { synonymsIn, withoutShortForm } from '../load/written-load.ts'
+import { MIN_RATE } from '../load/rate-text.ts'
+import { rate as rateText } from '../../format.ts'
 
 /**
  * Reads the `load` of a task: its fields, which of them exclude each other, and whether any iteration would be due at
@@ -48,26 +51,17 @@ const stageObject = z
 /** Accepts a stage in the short form of the command line too: `30s:500`, `30s:50users`. */
 const stage = z.preprocess(withoutShortForm, stageObject)
 
-/** Converts a stage that is written as `duration:amount`. Returns other values as they are. */
-export function withoutShortForm(value: unknown): unknown {
-  const short = typeof value === 'string' ? /^([^:]*):([^:]*)$/.exec(value) : null
-  return short === null ? value : shortStage(short[1]!, short[2]!)
-}
-
-/** The stage that `duration:amount` stands for. The amount is a rate, or virtual users: `50users`. */
-export function shortStage(
-  duration: string,
-  amount: string,
-): { duration: string; target: string } | { duration: string; users: string } {
-  const users = /^(.*?)\s*users?\s*$/i.exec(amount)?.[1]
-  return users === undefined ? { duration, target: amount } : { duration, users }
-}
-
 export const loadShape = {
   rate: field(
     (value, refuse) => readRate(value, refuse),
-    rateMeta('Iterations per second of all nodes together (open model).', 0.1),
+    rateMeta('Iterations of all nodes together (open model): per second, or with /m or /h.', MIN_RATE),
   ).optional(),
+  shownPer: z
+    .enum(['m', 'h'])
+    .meta({
+      description: 'Follows from a rate such as 600/h. Only for display: a rate without a unit is always per second.',
+    })
+    .optional(),
   stages: z
     .array(stage)
     .min(1)
@@ -75,19 +69,24 @@ export const loadShape = {
     .meta({ description: 'Instead of rate and duration: stages with different rates or numbers of virtual users.' })
     .transform((stages) => stages as StageSpec[] | UserStage[])
     .optional(),
-  connections: field(
+  users: field(
     readCount(1, MAX_USERS),
     countMeta(
-      'Without a rate: number of virtual users, each with one iteration at a time (closed model). With a rate: highest number of open connections.',
+      'Number of virtual users, each with one iteration at a time. With a rate, they take turns and stay logged in.',
       MAX_USERS,
       [10],
     ),
   ).optional(),
-  duration: field(readDuration(1), durationMeta('Length of the run.', ['30s', '5m', '1h30m'])).optional(),
-  requests: field(
-    readCount(1, 1e12),
-    countMeta('Number of iterations. With a rate, use it instead of duration.', 1e12, [1000]),
+  connections: field(
+    readCount(1, MAX_USERS),
+    countMeta('With a rate: highest number of open connections. Without a rate: the same as users.', MAX_USERS, [10]),
   ).optional(),
+  duration: field(readDuration(1), durationMeta('Length of the run.', ['30s', '5m', '1h30m'])).optional(),
+  iterations: field(
+    readCount(1, 1e12),
+    countMeta('Number of iterations of all users together. With a rate, use it instead of duration.', 1e12, [1000]),
+  ).optional(),
+  requests: field(readCount(1, 1e12), countMeta('The same as iterations.', 1e12, [1000])).optional(),
   ramp: field(
     readDuration(0),
     durationMeta(
@@ -107,40 +106,39 @@ export const loadShape = {
     readCount(1, 10_000_000),
     countMeta('Most iterations that wait or are in flight. Further ones are dropped and counted.', 10_000_000, [1000]),
   ).optional(),
-  userPool: field(
-    readCount(1, MAX_USERS),
-    countMeta(
-      'With a rate: number of virtual users that take turns with the iterations, and stay logged in.',
-      MAX_USERS,
-      [200],
-    ),
-  ).optional(),
+  userPool: field(readCount(1, MAX_USERS), countMeta('With a rate: the same as users.', MAX_USERS, [200])).optional(),
 }
 
 /** The JSON Schema says which fields go together; {@link loadConflicts} reports violations with advice. */
 const LOAD_META = {
-  description: 'How much to send: a rate, stages, or a number of virtual users (connections).',
+  description: 'How much to send: a rate, stages, or a number of virtual users.',
   examples: [
     { rate: '500/s', duration: '30s' },
-    { connections: 50, requests: 10_000 },
+    { users: 50, iterations: 10_000 },
   ],
   oneOf: [
     {
       title: 'A rate',
       required: ['rate'],
-      not: { anyOf: [{ required: ['stages'] }, { required: ['duration', 'requests'] }] },
-      anyOf: [{ required: ['duration'] }, { required: ['requests'] }],
+      not: {
+        anyOf: [
+          { required: ['stages'] },
+          { required: ['duration', 'iterations'] },
+          { required: ['duration', 'requests'] },
+        ],
+      },
+      anyOf: [{ required: ['duration'] }, { required: ['iterations'] }, { required: ['requests'] }],
     },
     {
       title: 'Stages',
       required: ['stages'],
-      not: { anyOf: ['rate', 'duration', 'requests', 'ramp'].map((key) => ({ required: [key] })) },
+      not: { anyOf: ['rate', 'duration', 'iterations', 'requests', 'ramp'].map((key) => ({ required: [key] })) },
     },
     {
-      title: 'Connections alone',
-      required: ['connections'],
+      title: 'Virtual users',
+      oneOf: [{ required: ['users'] }, { required: ['connections'] }],
       not: { anyOf: ['rate', 'stages', 'arrivals', 'maxInFlight', 'userPool'].map((key) => ({ required: [key] })) },
-      anyOf: [{ required: ['duration'] }, { required: ['requests'] }],
+      anyOf: [{ required: ['duration'] }, { required: ['iterations'] }, { required: ['requests'] }],
     },
   ],
 }
@@ -170,7 +168,10 @@ export function loadConflicts(load: Record<string, unknown>): Problem[] {
     : has('rate')
       ? rateConflicts(has)
       : closedConflicts(has)
-  return found.filter((problem) => problem !== false)
+  const twice = synonymsIn(load)
+    .filter((names) => names.every((name) => Object.hasOwn(load, name)))
+    .map(([name, other]) => problem(`load.${other}`, msg('load.synonyms', { name, other }), msg('hint.remove')))
+  return [...twice, ...found.filter((problem) => problem !== false)]
 }
 
 function stageConflicts(has: (key: keyof LoadSpec) => boolean, stages: unknown): (Problem | false)[] {
@@ -255,7 +256,10 @@ export function loadInconsistencies(load: LoadSpec): Problem[] {
       path,
       msg('load.noIteration'),
       load.stages === undefined
-        ? msg('load.lengthen', { rate: load.rate ?? 0, seconds: 1 / (load.rate ?? 1) })
+        ? msg('load.lengthen', {
+            rate: rateText(load.rate ?? 0, `/${load.shownPer ?? 's'}`),
+            time: formatDuration(Math.round(1000 / (load.rate ?? 1))),
+          })
         : msg('load.stageExample'),
     ),
   ]

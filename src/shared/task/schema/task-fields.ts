@@ -3,8 +3,9 @@ import { english, textOf, type Text } from '../../messages/message.ts'
 import type { Problem } from '../../errors.ts'
 import { z } from 'zod'
 import { formatDuration, parseDuration } from '../../duration.ts'
-import { exact, parseDecimal } from '../../quantity.ts'
+import { parseDecimal } from '../../quantity.ts'
 import { show } from '../../suggest.ts'
+import { MIN_RATE, perSecondOf, writtenRate } from '../load/rate-text.ts'
 
 // By default zod compiles schemas with `new Function`. That pays off only after thousands of inputs, slows down every
 // start, and is forbidden on some hosts.
@@ -22,10 +23,8 @@ export function refuseAs(refuse: Refuse, problem: Problem, path?: (string | numb
   return refuse(textOf(problem, 'message'), textOf(problem, 'hint') ?? '', path)
 }
 
-const MIN_RATE = 0.1
 const MAX_RATE = 10_000_000
 const MAX_DURATION_MS = 7 * 24 * 3_600_000
-const RATE_UNITS: Record<string, number> = { s: 1, sec: 1, m: 60, min: 60, h: 3600 }
 
 /**
  * Defines a field with a reader function. The reader returns the value, or calls `refuse` at least once and returns
@@ -52,12 +51,12 @@ export function field<T>(read: (value: unknown, refuse: Refuse) => T | undefined
 
 /** Converts `500`, `500/s`, `30000/m`, `12k` or `1,200` to iterations per second, between `min` and ten million. */
 export function readRate(value: unknown, refuse: Refuse, min = MIN_RATE): number | undefined {
-  const rate = typeof value === 'string' ? rateOf(value) : value
+  const rate = typeof value === 'string' ? signed(value, perSecondOf) : value
   if (typeof rate !== 'number' || Number.isNaN(rate))
     return refuse(msg('load.rateInvalid', { value: show(value) }), msg('load.rateExample'))
   if (rate < min)
     return refuse(
-      msg('load.rateTooLow', { least: min }),
+      msg('load.rateTooLow', { least: min === 0 ? 0 : writtenRate(min, 'h') }),
       min === 0 ? msg('hint.zeroOrMore') : msg('load.rateLowExample'),
     )
   if (rate > MAX_RATE) return refuse(msg('load.rateTooHigh'), msg('load.checkUnit'))
@@ -107,16 +106,10 @@ export function readLine(what: Text, maxCharacters: number) {
   }
 }
 
-function rateOf(text: string): number {
-  const unit = /\s*(?:(?:req(?:uests)?)?\s?\/\s?(s|sec|m|min|h)|rps)$/i.exec(text)
-  const per = RATE_UNITS[unit?.[1]?.toLowerCase() ?? 's'] ?? 1
-  return exact(signed(unit === null ? text : text.slice(0, unit.index)) / per)
-}
-
 /** Parses a number with an optional minus sign; NaN if it is not a number. */
-function signed(text: string): number {
+function signed(text: string, parse = parseDecimal): number {
   const negative = /^\s*-/.test(text)
-  const number = parseDecimal(negative ? text.trim().slice(1) : text) ?? NaN
+  const number = parse(negative ? text.trim().slice(1) : text) ?? NaN
   return negative ? -number : number
 }
 
@@ -147,7 +140,7 @@ export function rateMeta(description: string, min: number) {
     maximum: 10_000_000,
     pattern: RATE,
     description,
-    examples: [500, '500/s', '12k', '30000/m'],
+    examples: [500, '500/s', '12k', '600/h'],
   }
 }
 

@@ -47,6 +47,7 @@ import type { LoadSpec, ParseResult, ReloginSpec, ScenarioSpec, TaskSpec } from 
 import { defined } from '../../records.ts'
 import { socketIoObject } from './socket-schema.ts'
 import { parseEnabledParts } from './disabled-problems.ts'
+import { withCanonicalLoads } from '../load/written-load.ts'
 
 /**
  * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all
@@ -111,7 +112,14 @@ type Parsed = z.output<typeof taskSchema>
 export function parseTaskSpec(input: unknown): ParseResult<TaskSpec> {
   const plain = plainInput(input)
   if (!plain.ok) return { ok: false, problems: [plain.problem], warnings: [] }
-  const written = withoutFirstScenario(withoutScriptRequest(plain.value))
+  const { task, writtenPaths } = withCanonicalLoads(plain.value)
+  const result = parseFields(withoutFirstScenario(withoutScriptRequest(task)))
+  const asWritten = (found: Problem): Problem => ({ ...found, path: writtenPaths.get(found.path) ?? found.path })
+  const warnings = result.warnings.map(asWritten)
+  return result.ok ? { ...result, warnings } : { ...result, problems: result.problems.map(asWritten), warnings }
+}
+
+function parseFields(written: unknown): ParseResult<TaskSpec> {
   const parsed = taskSchema.safeParse(written, { reportInput: true })
   const workloads = workloadsOf(written)
   const conflicts = [

@@ -16,6 +16,7 @@ import { isSecretOfSource } from '../../../../shared/task/secret-sources.ts'
 import { rpsOf, startTimeOf } from '../../../../shared/task/load/script-load.ts'
 import { scenarioOptions } from '../../../../shared/task/script.ts'
 import { withoutMonitors } from '../../../../shared/task/scenarios/without-monitors.ts'
+import { withoutShownPer } from '../../../../shared/task/load/written-load.ts'
 
 /**
  * What older nodes of a cluster cannot execute. Before protocol 1.2, a node ignores what it does not know, and so sends
@@ -24,7 +25,7 @@ import { withoutMonitors } from '../../../../shared/task/scenarios/without-monit
 
 /** A field or expression of the task that a worker with this minor version of the protocol does not know, or null. */
 export function unsupportedByWorker(task: TaskSpec, minor: number): string | null {
-  const spec = withoutMonitors(task)
+  const spec = withoutShownPer(withoutMonitors(task))
   return (
     (minor < 1 ? newerFeatureOf(spec) : null) ??
     unknownField(spec, minor) ??

@@ -1,0 +1,71 @@
+import type { FlowPart, StepSpec, TaskSpec } from '../task.ts'
+import { isLoop, repetitionsOf } from './flow.ts'
+import { parseThinkTime } from './steps.ts'
+
+/** What a task or scenario tells about the length of a visit (one iteration), before it has run. */
+export interface VisitLength {
+  /** Mean time from the start of a user's visit to the start of its next one: `busyMs`, or the pacing if that is longer. */
+  ms: number
+  /** Mean time of the pauses and the assumed responses. */
+  busyMs: number
+  pausesMs: number
+  /** The pacing determines `ms`. */
+  isPaced: boolean
+  /** The length depends on responses. Each loop is counted once, and each condition as true half of the time. */
+  isGuess: boolean
+}
+
+export type Visit = Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow' | 'pacing'> & { script?: unknown }
+
+/**
+ * Estimates the mean length of a visit, without disabled steps and those that run only once. Null for a script, whose
+ * pauses are known only when it runs.
+ * @param responseMs the time to assume for each response.
+ */
+export function visitLength(visit: Visit, responseMs = 0): VisitLength | null {
+  if (visit.script !== undefined) return null
+  const pauses = meanOfVisit(visit, ({ thinkTime }) => meanMs(thinkTime))
+  const busyMs = pauses.sum + responseMs * (visit.steps === undefined ? 1 : meanOfVisit(visit, () => 1).sum)
+  const { minMs, maxMs } = parseThinkTime(visit.pacing ?? '') ?? { minMs: 0, maxMs: 0 }
+  // With a range, a visit waits only if the pacing that it draws is longer than itself.
+  const waitMs =
+    busyMs >= maxMs ? 0 : busyMs <= minMs ? (minMs + maxMs) / 2 - busyMs : (maxMs - busyMs) ** 2 / (2 * (maxMs - minMs))
+  return { ms: busyMs + waitMs, busyMs, pausesMs: pauses.sum, isPaced: waitMs > 0, isGuess: pauses.isGuess }
+}
+
+/** The mean of a pause such as `1s-3s`; 0 if there is none. */
+export function meanMs(time = ''): number {
+  const range = parseThinkTime(time)
+  return range === null ? 0 : (range.minMs + range.maxMs) / 2
+}
+
+/** The mean sum of a cost over the steps of one visit. Of parallel steps, the highest counts. */
+export function meanOfVisit(
+  { steps = [], stepOrder, flow }: Visit,
+  costOf: (step: StepSpec) => number,
+): { sum: number; isGuess: boolean } {
+  const repeated = steps.filter(({ once, disabled }) => once === undefined && disabled !== true)
+  const costs = new Map(repeated.map((step) => [step.name, costOf(step)]))
+  let isGuess = false
+  const sumOf = (parts: readonly FlowPart[] = []): number => parts.reduce((sum, part) => sum + meanOf(part), 0)
+  function meanOf(part: FlowPart): number {
+    if (typeof part === 'string') return costs.get(part) ?? 0
+    if (part.disabled === true) return 0
+    if ('parallel' in part) return Math.max(0, ...part.parallel.map(meanOf))
+    if ('choose' in part) {
+      const weights = part.choose.reduce((sum, { weight = 1 }) => sum + weight, 0)
+      return part.choose.reduce((sum, { weight = 1, do: parts }) => sum + weight * sumOf(parts), 0) / (weights || 1)
+    }
+    const inner = sumOf(part.do)
+    if ('repeat' in part) {
+      const { min, max } = repetitionsOf(part.repeat)
+      return (inner * (min + max)) / 2
+    }
+    const other = 'if' in part ? sumOf(part.else) : inner
+    isGuess ||= inner !== other || (isLoop(part) && inner > 0)
+    return (inner + other) / 2
+  }
+  const choose = repeated.map(({ name, weight = 1 }) => ({ weight, do: [name] }))
+  const sum = sumOf(flow ?? (stepOrder === 'weighted' ? [{ choose }] : [...costs.keys()]))
+  return { sum, isGuess }
+}
