@@ -221,6 +221,14 @@ export const BY_WARNING: Record<string, Row> = {
     },
     says: /2 of 2 iterations took longer than their pacing/,
   },
+  'load-raised': {
+    ...warned,
+    path: '/500',
+    script: `import { sleep } from 'k6'
+      ${options({ thresholds: { http_req_failed: ['rate<=1'] } })}
+      export default function () { http.get(url).json().a.b; sleep(5) }`,
+    says: /Failures raised the load: 2 of 2/,
+  },
   'only-redirects': { ...warned, path: '/302', says: /All responses were redirects/ },
   'threshold-not-measured': {
     ...warned,

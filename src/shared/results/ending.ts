@@ -83,6 +83,7 @@ export type WarningKind =
   | 'errors'
   | 'cancelled'
   | 'pacing-missed'
+  | 'load-raised'
   | 'only-redirects'
   | 'threshold-not-measured'
   | 'threshold-incomplete'

@@ -6,11 +6,13 @@ export interface RareCounts {
   relogins?: number
   /** Iterations that took longer than `pacing`. */
   pacingMissed?: number
+  /** Iterations of a script that a failure has ended before a `sleep()`. */
+  pausesSkipped?: number
   /** WebSocket messages that matched `expect` although the request already had its reply. */
   extraReplies?: number
 }
 
-const NAMES = ['resent', 'relogins', 'pacingMissed', 'extraReplies'] as const
+const NAMES = ['resent', 'relogins', 'pacingMissed', 'pausesSkipped', 'extraReplies'] as const
 
 /** Returns the sums that are not zero. */
 export function rareCounts(one: RareCounts, other: RareCounts = {}): RareCounts {

@@ -220,6 +220,7 @@ const results = {
     resent: count.optional(),
     relogins: count.optional(),
     pacingMissed: count.optional(),
+    pausesSkipped: count.optional(),
     extraReplies: count.optional(),
   }),
   unanswered: count.optional(),

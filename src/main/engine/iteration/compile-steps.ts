@@ -17,7 +17,9 @@ import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { compilePattern, type Pattern } from '../transport/common/pattern.ts'
 import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
 import { compileExtractors, type Extractor } from './extractor.ts'
-import { chosen, FlowProgram } from './flow-program.ts'
+import { chosen } from './flow-instructions.ts'
+import { compileSkippedPauses, type SkippedPauses } from './skipped-pauses.ts'
+import { FlowProgram } from './flow-program.ts'
 import type { Iteration } from './iteration.ts'
 import { MAX_AT_ONCE } from './parallel-steps.ts'
 import { compilePacing, type Pacing } from './pacing.ts'
@@ -54,6 +56,7 @@ export interface CompiledSteps {
   /** To be called before the checks and extractions of a response. */
   enter?: IterationValues['enter']
   pacing?: Pacing | undefined
+  skippedPauses?: SkippedPauses | undefined
   relogin?: Relogin | undefined
 }
 
@@ -127,6 +130,7 @@ export function compileSteps(
   const cookies = spec.cookies !== false
   const ofUser = spec.steps.flatMap(({ once }, i) => (once === 'user' ? [i] : []))
   const keepsCookies = (spec.cookies ?? (ofUser.length > 0 ? 'user' : true)) === 'user'
+  const order = orderOf(spec, values, placeOf)
   const lasting = lastingValues(spec.steps)
   const readsBodies = steps.some(
     ({ extracts, embedded }) => embedded !== null || extracts.some(({ extractor }) => extractor.readsBody),
@@ -148,7 +152,8 @@ export function compileSteps(
     pacing: spec.pacing === undefined ? undefined : compilePacing(spec.pacing, sources.seed ?? 0),
     relogin:
       spec.relogin === undefined || ofUser.length === 0 ? undefined : new Relogin(spec.relogin, spec.steps, ofUser),
-    ...afterFirst(ofUser, keepsCookies, orderOf(spec, values, placeOf)),
+    skippedPauses: compileSkippedPauses(spec, steps, order),
+    ...afterFirst(ofUser, keepsCookies, order),
   }
 }
 

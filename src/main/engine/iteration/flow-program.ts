@@ -2,12 +2,14 @@ import { msg } from '../../../shared/messages/en/flow.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { isLoop, repetitionsOf, transactionsIn } from '../../../shared/task/workload/flow.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
-import { numberInTurn, seededRandom } from '../request/random-values.ts'
+import { numberInTurn } from '../request/random-values.ts'
 import type { Iteration } from './iteration.ts'
-import { compileLoop, type LoopTest } from './loops.ts'
+import { compileLoop } from './loops.ts'
 import type { ParallelStep } from './parallel-steps.ts'
 import { compileCondition, type IterationValues } from './conditions.ts'
 import { NO_VALUES } from '../request/expression-values.ts'
+import { chosen, Position, type Instruction } from './flow-instructions.ts'
+import { SkippedFlow } from './skipped-flow.ts'
 
 /** Nested loops whose steps are all skipped would otherwise block the thread. */
 const MAX_INSTRUCTIONS_PER_STEP = 1_000_000
@@ -52,10 +54,7 @@ export class FlowProgram {
 
   /** The first step of an iteration. */
   first(iteration: Iteration): number {
-    const position = (this.#positions[iteration.slot] ??= new Position(this.#instructions.length))
-    position.executions.fill(0)
-    position.steps = 0
-    const step = this.#stepFrom(0, position, iteration)
+    const step = this.#stepFrom(0, this.#atStart(iteration), iteration)
     if (step < 0 && iteration.loopFailure === null) fail(iteration, msg('loop.empty'))
     return step
   }
@@ -71,6 +70,27 @@ export class FlowProgram {
     if (interruption !== null && interruption.refused.length > 0) return interruption.refused
     const position = this.#positions[slot]!
     return group.map((step) => ({ step, seedNumber: numberInTurn(n, position.steps++) }))
+  }
+
+  /** The pauses after the current step of an iteration that has failed, or all if its flow has not begun, ms. */
+  skippedPauseMs(
+    iteration: Iteration,
+    hasBegun: boolean,
+    pauseOf: (step: number, seedNumber: number) => number,
+  ): number {
+    const position = hasBegun ? this.#positions[iteration.slot]! : this.#atStart(iteration)
+    const { n } = iteration
+    return new SkippedFlow(this.#instructions, position, n, (step) =>
+      pauseOf(step, numberInTurn(n, position.steps++)),
+    ).pauseMs()
+  }
+
+  #atStart({ slot }: Iteration): Position {
+    const position = (this.#positions[slot] ??= new Position(this.#instructions.length))
+    position.executions.fill(0)
+    position.steps = 0
+    position.at = -1
+    return position
   }
 
   #stepFrom(start: number, position: Position, iteration: Iteration): number {
@@ -98,43 +118,6 @@ export interface TransactionWatcher {
   end(iteration: Iteration, transaction: number): void
 }
 
-/** Where an iteration is in the program. Reused, like the iteration itself. */
-class Position {
-  at = 0
-  /** Number of steps executed so far, including the current one. */
-  steps = 0
-  /** By instruction: how often this iteration has executed it; only for random choices and the current loops. */
-  readonly executions: Uint32Array
-  /** For each instruction, how many repetitions of its block are left. */
-  readonly left: Uint32Array
-
-  constructor(instructions: number) {
-    this.executions = new Uint32Array(instructions)
-    this.left = new Uint32Array(instructions)
-  }
-
-  /** A random number in [0, 1), determined by the iteration, the instruction and its execution count. */
-  random(seed: number, at: number, n: number): number {
-    const execution = this.executions[at]!++
-    return seededRandom(seed ^ Math.imul(at + 1, 0x9e3779b1) ^ Math.imul(execution, 0x85ebca6b), n)
-  }
-}
-
-/** Jump targets (`end`, `repeat`, `otherwise`, `starts`, `to`) are indexes in the program. */
-type Instruction =
-  | { do: 'step'; step: number }
-  /** Determines how often the block up to `end` is executed, and skips it for 0. */
-  | { do: 'repeat'; min: number; max: number; seed: number; end: number }
-  /** Ends a repeated block. Jumps back to its start while repetitions are left. */
-  | { do: 'again'; repeat: number }
-  /** Begins each repetition of a loop, or leaves it. */
-  | { do: 'loop'; test: LoopTest; end: number }
-  | { do: 'if'; holds: (iteration: Iteration) => boolean; otherwise: number }
-  /** `ends` are the cumulated weights of the choices, `starts` their first instructions. */
-  | { do: 'choose'; ends: number[]; starts: number[]; seed: number }
-  | { do: 'go'; to: number }
-  | { do: 'begin' | 'end'; transaction: number }
-
 /** Returns the next instruction. */
 function follow(
   instruction: Exclude<Instruction, { do: 'step' }>,
@@ -153,13 +136,24 @@ function follow(
     case 'again':
       return --position.left[instruction.repeat]! > 0 ? instruction.repeat + 1 : at + 1
     case 'loop': {
-      const repeats = instruction.test(iteration, position.executions[at]!++)
-      if (repeats === true) return at + 1
-      position.executions[at] = 0
-      return repeats === false ? instruction.end : fail(iteration, repeats)
+      const done = position.executions[at]!
+      const repeats = instruction.test(iteration, done)
+      if (typeof repeats !== 'boolean') {
+        // What the iteration skips begins with this loop.
+        position.at = at - 1
+        return fail(iteration, repeats)
+      }
+      position.executions[at] = repeats ? done + 1 : 0
+      if (repeats) return at + 1
+      instruction.counts.passed++
+      instruction.counts.executed += done
+      return instruction.end
     }
     case 'if':
-      return instruction.holds(iteration) ? at + 1 : instruction.otherwise
+      instruction.counts.passed++
+      if (!instruction.holds(iteration)) return instruction.otherwise
+      instruction.counts.executed++
+      return at + 1
     case 'choose': {
       const { ends, starts, seed } = instruction
       return starts[chosen(ends, position.random(seed, at, n))]!
@@ -177,13 +171,6 @@ function fail(iteration: Iteration, reason: Text): number {
   iteration.failed = true
   iteration.loopFailure = reason
   return Infinity
-}
-
-/** The index of a random choice. @param ends cumulated weights. @param random in [0, 1). */
-export function chosen(ends: readonly number[], random: number): number {
-  const at = random * ends.at(-1)!
-  const found = ends.findIndex((end) => at < end)
-  return found < 0 ? ends.length - 1 : found
 }
 
 interface Names {
@@ -208,18 +195,24 @@ function compile(parts: readonly FlowPart[], program: Instruction[], names: Name
       repeat.end = program.push({ do: 'again', repeat: at })
     } else if (isLoop(part)) {
       const test = compileLoop(part, (name) => names.placeOf(name), names.conditionOf)
-      const loop = { do: 'loop' as const, test, end: 0 }
+      const loop = { do: 'loop' as const, test, end: 0, counts: { passed: 0, executed: 0 } }
       const at = program.push(loop) - 1
       compile(part.do, program, names)
       loop.end = program.push({ do: 'go', to: at })
     } else if ('if' in part) {
-      const branch = { do: 'if' as const, holds: names.conditionOf(part.if), otherwise: 0 }
+      const branch = {
+        do: 'if' as const,
+        holds: names.conditionOf(part.if),
+        otherwise: 0,
+        end: 0,
+        counts: { passed: 0, executed: 0 },
+      }
       program.push(branch)
       compile(part.do, program, names)
       const skip = { do: 'go' as const, to: 0 }
       branch.otherwise = program.push(skip)
       compile(part.else ?? [], program, names)
-      skip.to = program.length
+      branch.end = skip.to = program.length
     } else if ('transaction' in part) {
       const transaction = names.transactionOf(part.transaction)
       program.push({ do: 'begin', transaction })

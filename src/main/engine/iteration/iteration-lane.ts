@@ -346,16 +346,18 @@ export class IterationLane implements Lane {
   #continue(iteration: Iteration, pauseMs: number, stops: boolean, now: number): void {
     const { compiled, sink } = this.#parts
     const next = stops ? -1 : (compiled.relogin?.next(iteration) ?? compiled.next(iteration))
-    if (next < 0) return this.#end(iteration, now, pauseMs)
+    if (next < 0) return this.#end(iteration, now, pauseMs, stops)
     iteration.step = next
     if (pauseMs > 0) this.#thinking.add(iteration.slot, now + pauseMs)
     else this.#startNext(iteration, now, now)
     sink.idle(now)
   }
 
-  #end(iteration: Iteration, now: number, thinkMs: number): void {
-    const { sink, pausesUsers } = this.#parts
-    const pauseMs = this.#parts.compiled.pacing?.(iteration, now, thinkMs) ?? thinkMs
+  #end(iteration: Iteration, now: number, thinkMs: number, isStopped = false): void {
+    const { sink, pausesUsers, compiled } = this.#parts
+    const endsEarly = pausesUsers && (isStopped || iteration.loopFailure !== null)
+    const skippedMs = endsEarly ? (compiled.skippedPauses?.(iteration) ?? 0) : 0
+    const pauseMs = Math.max(thinkMs + skippedMs, compiled.pacing?.(iteration, now, thinkMs) ?? 0)
     sink.ended(iteration, now)
     if (this.#parts.disconnects === true) iteration.user.connections.close()
     iteration.isActive = false

@@ -32,6 +32,7 @@ import { inBackground } from './in-background.ts'
 import type { UserIterations } from '../schedule/user-iterations.ts'
 import { gracefulRampDownMs } from '../../../shared/task/load/script-load.ts'
 import { RampDown } from './ramp-down.ts'
+import { SkippedSleeps } from './skipped-sleeps.ts'
 
 export interface ScriptLaneParts extends Pick<
   ScriptRequestsParts<ScriptUser>,
@@ -81,6 +82,8 @@ export class ScriptLane implements Lane {
   /** Users that wait after an iteration that was shorter than `minIterationMs`. */
   readonly #waiting = new Set<ScriptUser>()
   readonly #rampDown: RampDown<ScriptUser> | null
+  /** Null with a rate, which failures cannot raise. */
+  readonly #skippedSleeps: SkippedSleeps | null
   #leaveCheckAt = 0
   /** When the load begins, ms since the epoch. */
   #loadStart: number | undefined
@@ -92,6 +95,7 @@ export class ScriptLane implements Lane {
     this.userIterations = parts.userIterations
     this.userIterations.onShare = (share) => this.setShare(share)
     this.#timers = timers
+    this.#skippedSleeps = parts.isScheduled ? null : new SkippedSleeps(parts.spec.script ?? { modules: {} })
     const graceMs = gracefulRampDownMs(parts.spec)
     this.#rampDown = graceMs === null ? null : new RampDown(graceMs)
     this.#recorder = new ScriptRecorder(recorder, names, new ThresholdMetrics(parts.spec), (user) => this.#cancel(user))
@@ -244,6 +248,8 @@ export class ScriptLane implements Lane {
     this.#recorder.ended(user, end, now)
     this.#release(user)
     const restMs = this.#parts.minIterationMs - (now - user.dueAt)
+    const hasSkipped = this.#skippedSleeps?.ended(user, end.error !== null) === true
+    if (hasSkipped && restMs <= 0 && end.abort === undefined) user.tally.pausesSkipped++
     if (restMs > 0 && !this.userIterations.hasNoneLeft(user.id)) inBackground(this.#wait(user, restMs))
     else this.#makeFree(user)
     if (end.abort !== undefined) this.cancel(now)

@@ -65,6 +65,8 @@ export class ScriptUser implements ScriptHost {
   /** How late the iteration began, ms. Reset to 0 by its first request, because the delay counts only for that one. */
   lateMs = 0
   pausedMs = 0
+  /** How often the script has paused in this iteration. */
+  sleeps = 0
   /** Until when the latest request of the user waits for `rps`. */
   limitedUntil = 0
   failed = false
@@ -94,6 +96,7 @@ export class ScriptUser implements ScriptHost {
     this.dueAt = dueAt
     this.lateMs = Math.max(0, now - dueAt)
     this.pausedMs = 0
+    this.sleeps = 0
     this.failed = false
     this.isUnanswered = false
     this.iterations++
@@ -120,6 +123,7 @@ export class ScriptUser implements ScriptHost {
   pause(ms: number): Promise<void> {
     // A `sleep()` in the init code would only delay the start.
     if (this.program === null) return Promise.resolve()
+    this.sleeps++
     return this.isActive ? this.#services.pause(this, ms) : never()
   }
 

@@ -29,6 +29,8 @@ export const flow = {
   'pacing.useUsers': 'Remove pacing, or use virtual users without a rate.',
   'pacing.missed':
     '{n} of {completed} iterations took longer than their pacing, so the users sent less load than planned.',
+  'users.loadRaised':
+    'Failures raised the load: {n} of {completed} iterations ended before a sleep(), and their users started again at once. To keep the pace, set the option minIterationDuration.',
   'relogin.empty': 'relogin needs a status, a time, or both.',
   'relogin.example': 'Example: "status: 401" or "after: 15m".',
   'relogin.needsLogin': 'There is no login to repeat.',

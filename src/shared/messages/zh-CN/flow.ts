@@ -26,6 +26,8 @@ export const flow: Record<keyof typeof english, string> = {
   'pacing.withRate': '目标速率已经决定了迭代何时开始。',
   'pacing.useUsers': '请删除 pacing，或使用不带速率的虚拟用户。',
   'pacing.missed': '{completed}次迭代中有{n}次超过了迭代间隔，因此用户发出的负载低于计划。',
+  'users.loadRaised':
+    '失败抬高了负载：{completed}次迭代中有{n}次在 sleep() 之前结束，其用户随即重新开始。要保持节奏，请设置 minIterationDuration 选项。',
   'relogin.empty': 'relogin 需要状态码或时间，也可以两者都写。',
   'relogin.example': '例如：“status: 401”或“after: 15m”。',
   'relogin.needsLogin': '没有可以重复的登录。',

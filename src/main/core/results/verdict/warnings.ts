@@ -15,6 +15,7 @@ import { groupedNames, incompleteThreshold } from './name-warnings.ts'
 import { shownThreshold } from '../../../../shared/results/verdict/threshold-value.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE } from './verdict.ts'
 import { pauseWarning } from '../../../../shared/results/verdict/paused.ts'
+import { raisedByFailures } from './user-warnings.ts'
 
 /** A run or a scenario that has ended. */
 export interface WarningInput {
@@ -37,6 +38,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['only-redirects', onlyRedirects],
   ['rate-not-reached', rateNotReached],
   ['pacing-missed', missedPacing],
+  ['load-raised', raisedByFailures],
   ['threshold-not-measured', ({ evidence }) => unmeasuredThresholds(evidence.thresholds)],
   ['threshold-incomplete', ({ results }) => incompleteThreshold(results)],
   ['names-grouped', ({ results }) => groupedNames(results)],

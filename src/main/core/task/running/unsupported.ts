@@ -10,13 +10,14 @@ import { parseThreshold } from '../../../../shared/task/thresholds/threshold-par
 import { templatesOf } from '../../../../shared/task/workload/template-problems.ts'
 import { unknownField } from './known-fields.ts'
 import { firstOf, newerFeatureOf, newerThresholdOf } from './newer-features.ts'
-import { blocksIn } from '../../../../shared/task/workload/flow.ts'
+import { blocksIn, loopsIn } from '../../../../shared/task/workload/flow.ts'
 import { abortRulesOf } from '../thresholds/abort-rules.ts'
 import { isSecretOfSource } from '../../../../shared/task/secret-sources.ts'
 import { rpsOf, startTimeOf } from '../../../../shared/task/load/script-load.ts'
 import { scenarioOptions } from '../../../../shared/task/script.ts'
 import { withoutMonitors } from '../../../../shared/task/scenarios/without-monitors.ts'
 import { withoutShownPer } from '../../../../shared/task/load/written-load.ts'
+import { isClosed } from '../../../../shared/task/load/load.ts'
 
 /**
  * What older nodes of a cluster cannot execute. Before protocol 1.2, a node ignores what it does not know, and so sends
@@ -30,6 +31,7 @@ export function unsupportedByWorker(task: TaskSpec, minor: number): string | nul
     (minor < 1 ? newerFeatureOf(spec) : null) ??
     unknownField(spec, minor) ??
     (minor < 2 ? firstOf(workloadsOf(spec), newInVersion2) : null) ??
+    (minor < 3 ? firstOf(workloadsOf(spec), newForUsers) : null) ??
     null
   )
 }
@@ -80,6 +82,22 @@ function newInVersion2(spec: TaskSpec): string | undefined {
       .find((condition) => !condition.startsWith('step.') || hasVariables(condition)) ??
     thresholdWith(spec, 'stream')
   )
+}
+
+/** What virtual users do differently since protocol 1.3. */
+function newForUsers(spec: TaskSpec): string | undefined {
+  return canSkipPauses(spec) ? 'thinkTime + onFailure: stop' : undefined
+}
+
+/** On older nodes, a user that fails skips its remaining pauses, and so multiplies the load. */
+function canSkipPauses({ load, steps = [], flow, stepOrder, pacing }: TaskSpec): boolean {
+  if (!isClosed(load) || pacing !== undefined) return false
+  const inOrder = ['user', undefined].flatMap((kind) => steps.filter(({ once }) => once === kind))
+  const stopsAt = inOrder.findIndex(
+    ({ once, onFailure = 'stop' }) => onFailure === 'stop' && (stepOrder !== 'weighted' || once === 'user'),
+  )
+  if (stopsAt < 0 && loopsIn(flow ?? []).length === 0) return false
+  return inOrder.slice(flow === undefined ? stopsAt + 1 : 0).some(({ thinkTime }) => thinkTime !== undefined)
 }
 
 function newInStep({ request, extract = {} }: StepSpec): string | undefined {

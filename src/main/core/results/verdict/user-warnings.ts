@@ -1,0 +1,22 @@
+import { count } from '../../../../shared/format.ts'
+import { msg } from '../../../../shared/messages/en/flow.ts'
+import type { Message } from '../../../../shared/messages/message.ts'
+import type { Summary } from '../../../../shared/results/summary.ts'
+import type { TaskSpec } from '../../../../shared/task/task.ts'
+import { lastingUsers } from '../../../../shared/task/workload/user-rows.ts'
+import { SIGNIFICANT_SHARE } from './verdict.ts'
+
+/** Warnings that virtual users have sent another load than the task describes. Each scenario has its own. */
+
+interface Ended {
+  spec: TaskSpec
+  results: Pick<Summary, 'requests' | 'ledger'>
+}
+
+export function raisedByFailures({ spec, results: { requests, ledger } }: Ended): Message | null {
+  const { pausesSkipped = 0 } = requests
+  if (spec.scenarios !== undefined || pausesSkipped <= SIGNIFICANT_SHARE * ledger.completed) return null
+  // No user has started again.
+  if (ledger.started <= lastingUsers(spec.load)) return null
+  return msg('users.loadRaised', { n: count(pausesSkipped), completed: count(ledger.completed) })
+}

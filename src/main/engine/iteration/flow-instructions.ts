@@ -1,0 +1,53 @@
+import { seededRandom } from '../request/random-values.ts'
+import type { Iteration } from './iteration.ts'
+import type { LoopTest } from './loops.ts'
+
+/** Where an iteration is in the program. Reused, like the iteration itself. */
+export class Position {
+  at = 0
+  /** Number of steps executed so far, including the current one. */
+  steps = 0
+  /** By instruction: how often this iteration has executed it; only for random choices and the current loops. */
+  readonly executions: Uint32Array
+  /** For each instruction, how many repetitions of its block are left. */
+  readonly left: Uint32Array
+
+  constructor(instructions: number) {
+    this.executions = new Uint32Array(instructions)
+    this.left = new Uint32Array(instructions)
+  }
+
+  /** A random number in [0, 1), determined by the iteration, the instruction and its execution count. */
+  random(seed: number, at: number, n: number): number {
+    const execution = this.executions[at]!++
+    return seededRandom(seed ^ Math.imul(at + 1, 0x9e3779b1) ^ Math.imul(execution, 0x85ebca6b), n)
+  }
+}
+
+/** Jump targets (`end`, `repeat`, `otherwise`, `starts`, `to`) are indexes in the program. */
+export type Instruction =
+  | { do: 'step'; step: number }
+  /** Determines how often the block up to `end` is executed, and skips it for 0. */
+  | { do: 'repeat'; min: number; max: number; seed: number; end: number }
+  /** Ends a repeated block. Jumps back to its start while repetitions are left. */
+  | { do: 'again'; repeat: number }
+  /** Begins each repetition of a loop, or leaves it. */
+  | { do: 'loop'; test: LoopTest; end: number; counts: BlockCounts }
+  | { do: 'if'; holds: (iteration: Iteration) => boolean; otherwise: number; end: number; counts: BlockCounts }
+  /** `ends` are the cumulated weights of the choices, `starts` their first instructions. */
+  | { do: 'choose'; ends: number[]; starts: number[]; seed: number }
+  | { do: 'go'; to: number }
+  | { do: 'begin' | 'end'; transaction: number }
+
+/** How often the iterations of this thread have passed a block, and how often they have executed its `do` in all. */
+export interface BlockCounts {
+  passed: number
+  executed: number
+}
+
+/** The index of a random choice. @param ends cumulated weights. @param random in [0, 1). */
+export function chosen(ends: readonly number[], random: number): number {
+  const at = random * ends.at(-1)!
+  const found = ends.findIndex((end) => at < end)
+  return found < 0 ? ends.length - 1 : found
+}

@@ -1,0 +1,116 @@
+import { onTestFinished, vi } from 'vitest'
+import { RunAggregate } from '../../src/main/core/results/counting/aggregate.ts'
+import { createRecordedLane } from '../../src/main/engine/iteration/iteration-recorder.ts'
+import { SYSTEM_TIMERS } from '../../src/main/engine/schedule/pacer.ts'
+import { ThreadRun, type ThreadRunParts } from '../../src/main/engine/threads/thread-run.ts'
+import * as http1 from '../../src/main/engine/transport/http1/http1-lane.ts'
+import type { Share } from '../../src/shared/cluster/cluster.ts'
+import type { Sample } from '../../src/shared/results/sample.ts'
+import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
+import { longestIterationMs } from '../../src/shared/task/workload/steps.ts'
+import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
+import { FakeTimers } from './fake-timers.ts'
+import { StepLane, type Answer } from './step-lane.ts'
+
+export const ALL: Share = [{ from: 0, to: 1 }]
+export const LIMITS = { maxConnections: 1000, maxInFlight: 1000 }
+const VITALS = { windowMs: 1000, cpuPercent: 10, busyPercent: 20, loopLagMs: 0, latenessMs: 0 }
+const GENERATOR = { processCpuPercent: 10, threadCpuPercent: 10, loopLagMs: 0, scheduleLagMs: 0, threads: 1 }
+
+export interface Seen {
+  at: number
+  step: string
+  user: number
+  n: number
+  text: string
+}
+
+/** A step whose path is its name. */
+export const step = (name: string, more: object = {}, query = '') => ({
+  name,
+  request: { url: `http://127.0.0.1/${name}?n={{seq}}${query}` },
+  ...more,
+})
+
+/**
+ * Executes a task with steps on a simulated clock, against a target that answers after 10 ms. Its users keep rows.
+ * @param answer returns null to break the connection.
+ */
+export async function simulateUsers(task: object, answer: (seen: Seen) => Partial<Answer> | null = () => ({})) {
+  const timers = new FakeTimers()
+  const seen: Seen[] = []
+  const spec = requireTaskSpec(task)
+  const { load } = taskLoad(spec)
+  const aggregate = new RunAggregate(spec, load)
+  const samples: Sample[] = []
+  onTestFinished(() => void vi.restoreAllMocks())
+  for (const name of ['now', 'set', 'clear'] as const)
+    vi.spyOn(SYSTEM_TIMERS, name).mockImplementation(timers[name].bind(timers))
+
+  async function addNode(share = ALL, parts: Partial<ThreadRunParts> = {}): Promise<ThreadRun> {
+    const userOfIteration = new Map<number, number>()
+    vi.spyOn(http1, 'createHttp1Lane').mockImplementation((request, _, sink) => {
+      const lane = new StepLane(Infinity, false, request.source!, sink, () => timers.now())
+      const send = lane.send.bind(lane)
+      lane.send = (dueAt, slot) => {
+        send(dueAt, slot)
+        const sent = lane.wire.at(-1)!
+        const [, name, n] = /\/(\w+)\?n=(\d+)/.exec(sent.text)!
+        const one = {
+          at: timers.now(),
+          step: name!,
+          n: Number(n),
+          user: userOfIteration.get(Number(n))!,
+          text: sent.text,
+        }
+        seen.push(one)
+        const given = answer(one)
+        const reply = given && { status: 200, fields: [], body: '{}', ...given }
+        timers.set(() => lane.wire.includes(sent) && lane.answer(lane.wire.indexOf(sent), () => reply), 10)
+        return true
+      }
+      return lane
+    })
+    const options = { ...LIMITS, timeoutMs: 10_000, keepAlive: true, connectsPerTurn: 8 }
+    const recorded = await createRecordedLane(
+      { ...spec, steps: spec.steps! },
+      {
+        load,
+        userPlan: { load, share, userPool: spec.load.userPool, userOfIteration },
+        seed: 1,
+        stepLanes: spec.steps!.map(() => 'http1'),
+        options,
+        data: new Map(),
+        tokens: () => [''],
+        log: () => {},
+      },
+    )
+    const run = new ThreadRun({
+      ...recorded,
+      plan: { load, share, seed: 1 },
+      limits: options,
+      ticker: null,
+      timers,
+      vitals: { tick: () => {}, drain: () => VITALS },
+      timeoutMs: longestIterationMs(spec),
+      emit: (second) => {
+        samples.push({ ...second, runId: 'run', vitals: GENERATOR, problems: [] })
+        aggregate.add(JSON.stringify(share), samples.at(-1)!)
+      },
+      ...parts,
+    })
+    run.begin(0)
+    return run
+  }
+
+  const of = (name: string): Seen[] => seen.filter((one) => one.step === name)
+  return { timers, seen, of, aggregate, samples, addNode, finish: () => timers.advanceTo(600_000) }
+}
+
+/** The same on one node, until the end. */
+export async function runUsers(...task: Parameters<typeof simulateUsers>) {
+  const simulation = await simulateUsers(...task)
+  await simulation.addNode()
+  simulation.finish()
+  return simulation
+}
