@@ -186,6 +186,7 @@ function scriptedApi(script: Script, send: ScriptedBridge['send']): Api {
     'task.restore': async ({ id }) => rowOf(id).task,
     'task.start': async ({ id }) => ({ runId: change(id, { status: 'pending-run', runId: 'r1' }).runId ?? '' }),
     'task.stop': async ({ id }) => stop(id),
+    'task.setLoad': async ({ id }) => (change(id, { status: 'pending-rate-change' }), {}),
     'task.setRate': async ({ id, rate }) => (change(id, { status: 'pending-rate-change', wantedRate: rate }), {}),
     'task.tryOnce': async () => script.tryResult ?? missing('answer'),
     'run.list': async (filter) => script.runs.filter((run) => matchesFilter(run, filter)).slice(0, filter.limit ?? 200),

@@ -64,7 +64,7 @@ function withValidInput<C extends CommandName>(name: C, command: Api[C]): Api[C]
  * the full API.
  */
 export type ClientApi = Pick<Runner, 'start'> &
-  Pick<Api, 'task.stop' | 'task.setRate' | 'node.list' | 'node.drain' | 'node.resume'>
+  Pick<Api, 'task.stop' | 'task.setRate' | 'task.setLoad' | 'node.list' | 'node.drain' | 'node.resume'>
 
 type Parts = Omit<RunnerParts, 'prepare' | 'tryOnce'> &
   Pick<ApiParts, 'thisNode'> & {
@@ -83,6 +83,7 @@ export function createClientApi(parts: Parts): ClientApi {
     start: runner.start,
     'task.stop': withValidInput('task.stop', tasks['task.stop']),
     'task.setRate': withValidInput('task.setRate', tasks['task.setRate']),
+    'task.setLoad': withValidInput('task.setLoad', tasks['task.setLoad']),
     'node.list': withValidInput('node.list', nodes['node.list']),
     'node.drain': withValidInput('node.drain', nodes['node.drain']),
     'node.resume': withValidInput('node.resume', nodes['node.resume']),

@@ -12,6 +12,7 @@ import type { CommandName, Input } from '../../shared/contract/contract.ts'
 import { VALUE_CHOICES } from '../../shared/contract/recording.ts'
 import { OUTCOMES } from '../../shared/results/ending.ts'
 import { environmentName, environmentSchema } from '../core/environments/environment-schema.ts'
+import { MAX_USERS } from '../../shared/task/schema/load-schema.ts'
 
 /**
  * Schemas for the input of commands, from which the OpenAPI document is also generated. For a task spec they check only
@@ -46,6 +47,11 @@ const idText = z
   .string()
   .meta({ pattern: ID.source })
   .refine((text) => ID.test(text), { params: { hint: msg('input.idExample') } })
+const changedScenario = z
+  .string()
+  .max(MAX_NAME)
+  .meta({ description: 'Change only this scenario. Without it, all scenarios keep their present proportion.' })
+  .optional()
 const byId = z.strictObject({ id: idText })
 const instant = z.number().min(0)
 const spec = z
@@ -74,14 +80,16 @@ export const inputSchemas = {
   'task.prepare': z.strictObject({ id: idText, environment }),
   'task.start': z.strictObject({ id: idText, environment }),
   'task.stop': byId,
-  'task.setRate': z.strictObject({
+  'task.setRate': z.strictObject({ id: idText, rate: perSecond, scenario: changedScenario }),
+  'task.setLoad': z.strictObject({
     id: idText,
-    rate: perSecond,
-    scenario: z
-      .string()
-      .max(MAX_NAME)
-      .meta({ description: 'Change only this scenario. Without it, all scenarios keep their present proportion.' })
+    users: z.int().min(0).max(MAX_USERS).meta({ description: 'The new number of virtual users.' }).optional(),
+    scale: z
+      .number()
+      .positive()
+      .meta({ description: "Instead of users: a factor for the task's own load." })
       .optional(),
+    scenario: changedScenario,
   }),
   'task.tryOnce': z.strictObject({
     spec,

@@ -1,6 +1,5 @@
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/api.ts'
-import { msg as clusterMsg } from '../../shared/messages/en/cluster.ts'
 import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
 import { hasStages } from '../../shared/task/workload/steps.ts'
@@ -10,7 +9,7 @@ import { unsupportedByMaster } from '../core/task/running/unsupported.ts'
 import { unknownScenario } from '../core/task/scenarios/scenario-rates.ts'
 import type { ApiParts, TaskRunner } from './parts.ts'
 import type { Stops } from './stops.ts'
-import { existing, invalidTask } from './task-commands.ts'
+import { existing, invalidTask, requireMaster } from './task-commands.ts'
 import { withoutShownPer } from '../../shared/task/load/written-load.ts'
 
 type Start = Extract<TaskEvent, { type: 'start' }>
@@ -84,16 +83,10 @@ async function forMaster(
   cluster: ApiParts['cluster'],
   { spec, environment }: Pick<Task, 'spec' | 'environment'>,
 ): Promise<TaskSpec> {
-  const lease = await cluster.master()
-  const master = lease === null ? null : await cluster.node(lease.nodeId)
-  if (master === null) return spec
-  const { minor } = master.protocol
   // An older master would not record the environment, and so mix the run with others.
-  const feature = environment !== undefined && minor < 2 ? 'environment' : unsupportedByMaster(spec, minor)
-  if (feature !== null)
-    throw new AppError('cannot-start', clusterMsg('run.masterTooOld', { name: master.name, feature }), {
-      hint: clusterMsg('run.replaceMaster'),
-    })
+  const minor = await requireMaster(cluster, (version) =>
+    environment !== undefined && version < 2 ? 'environment' : unsupportedByMaster(spec, version),
+  )
   return minor < 3 ? withoutShownPer(spec) : spec
 }
 

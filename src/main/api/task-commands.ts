@@ -15,6 +15,9 @@ import { withWriter } from './written-json.ts'
 import { savedTask } from '../../shared/task/running/saved-task.ts'
 import { requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
 import { preparationOf, type PreparedTask } from '../core/task/running/prepared-task.ts'
+import { loadChangeOf } from '../core/task/running/load-change.ts'
+import { requireChangeable } from '../core/task/running/transition.ts'
+import { msg as clusterMsg } from '../../shared/messages/en/cluster.ts'
 
 /** Number of recent runs in a row of the task list. */
 const RECENT_RUNS = 8
@@ -56,6 +59,17 @@ export function taskCommands(
         ? (live.view(task.runId ?? '')?.elapsedMs ?? (await elapsedOf(tasks, task)))
         : null
       await tasks.change(id, rateChangeOf(task, { rate, scenario, elapsedMs }))
+      await cluster.request({ id: newId(), op: 'look' })
+      return {}
+    },
+    'task.setLoad': async ({ id, ...wanted }) => {
+      const task = await executedTask(tasks, id)
+      requireChangeable(task)
+      await requireMaster(cluster, (minor) => (minor < 3 ? 'task.setLoad' : null))
+      const view = live.view(task.runId ?? '')
+      const elapsedMs = view?.elapsedMs ?? (await elapsedOf(tasks, task)) ?? 0
+      const ended = view?.scenarios?.filter(({ verdict }) => verdict != null).map(({ name }) => name) ?? []
+      await tasks.change(id, loadChangeOf(task, wanted, { elapsedMs, ended }))
       await cluster.request({ id: newId(), op: 'look' })
       return {}
     },
@@ -151,4 +165,22 @@ export function invalidTask(problems: readonly Problem[]): AppError {
     problems.length === 1 ? msg('task.oneProblem') : msg('task.problems', { count: problems.length }),
     { problems },
   )
+}
+
+/**
+ * Returns the minor version of the master's protocol. Throws AppError `cannot-start` if it is too old.
+ * @param lacking names a needed feature that a version lacks.
+ */
+export async function requireMaster(
+  cluster: Parts['cluster'],
+  lacking: (minor: number) => string | null,
+): Promise<number> {
+  const lease = await cluster.master()
+  const master = lease === null ? null : await cluster.node(lease.nodeId)
+  if (master === null) return Infinity
+  const feature = lacking(master.protocol.minor)
+  if (feature === null) return master.protocol.minor
+  throw new AppError('cannot-start', clusterMsg('run.masterTooOld', { name: master.name, feature }), {
+    hint: clusterMsg('run.replaceMaster'),
+  })
 }

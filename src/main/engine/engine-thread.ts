@@ -35,6 +35,8 @@ import { CommonParts } from './threads/common-parts.ts'
 import { SharedTicker, type ReadyTicker } from './threads/shared-ticker.ts'
 import { withMaxDuration } from '../../shared/task/load/script-load.ts'
 import { tracerOf } from './transport/common/traceparent.ts'
+import { numberInTask, OF_SCRIPT } from '../core/task/scenarios/user-numbers.ts'
+import type { UserNumbering } from '../../shared/task/load/load.ts'
 
 /**
  * Entry point of an engine thread: builds the parts of a run, then executes the commands of the engine. The scenarios of
@@ -76,7 +78,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
   const { send, lease } = hosted
   if (spec.script !== undefined) await (restricted ??= restrict())
   const userPlan = userPlanOf(plan)
-  const data = cursorsOf(plan.data, plan.seed, userPlan.userOfIteration)
+  const data = cursorsOf(plan.data, plan.seed, userPlan.userOfIteration, numberingsOf(plan))
   const requestLog = (hosted.requestLog = await requestLogOf(plan, data, hosted))
   const ticker = tickerOf(plan)
   const options: CommonOptions = {
@@ -145,6 +147,10 @@ function watchPauses(hosted: Hosted): RunPauses {
   const pauses = new RunPauses()
   pausesOfRuns.push(pauses)
   return pauses
+}
+
+function numberingsOf({ load }: ThreadPlan): Record<string, UserNumbering> {
+  return (load.model === 'closed' && load.numberings) || {}
 }
 
 function userPlanOf({ spec, load, share }: ThreadPlan): UserPlan {
@@ -247,7 +253,7 @@ async function laneForScript(
   const { msg: scriptMsg } = await import('../../shared/messages/en/script.ts')
   const asNotices = limitedLog(scrub, (text) => send(logReport(scriptMsg('script.logLine', { text }))))
   const { log, kept } = keptLog(scrub, pipedLog(scrub, asNotices))
-  const { userOffset = 0 } = spec.script
+  const numberOf = (id: number): number => numberInTask(id, spec.script.userOffset ?? 0, numberingsOf(plan)[OF_SCRIPT])
   const { preload } = await import('./script/preload.ts')
   const [program] = await Promise.all([programOf(spec, script!, log, scriptData), preload(spec)])
   const recorded = createScriptLane(spec, {
@@ -256,8 +262,8 @@ async function laneForScript(
     share,
     options,
     mayReach: mayReachFor(spec, allowedHosts),
-    watcher: requestLog?.script(),
-    createUser: (id, host) => program.createUser(id + userOffset, debugged(host, id + userOffset)),
+    watcher: requestLog?.script(numberOf),
+    createUser: (id, host) => program.createUser(numberOf(id), debugged(host, numberOf(id))),
     log,
   })
   recorded.recorder.log = kept

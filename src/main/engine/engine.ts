@@ -36,6 +36,7 @@ import { withScopeOfRequest } from '../core/task/running/connection-scope.ts'
 import { uploadsOf } from '../core/task/request/uploads.ts'
 import { compiledOf } from '../script/load/compiled-scripts.ts'
 import { threadsOfTasks } from './threads/shared-threads.ts'
+import { withUsers } from '../../shared/task/workload/changed-load.ts'
 
 /**
  * If the start time has already passed, the run begins after this delay, so that every thread gets the command in time.
@@ -226,8 +227,8 @@ class ThreadedRun implements EngineRun {
 
   setProfile(profile: LoadProfile): void {
     const { spec, load } = this.#plan
-    if (load.model === 'closed') return
-    this.#change({ load: withProfile(spec, load, profile) }, (limits) => ({ type: 'profile', profile, ...limits }))
+    const changed = load.model === 'closed' ? withUsers(load, profile) : withProfile(spec, load, profile)
+    this.#change({ load: changed }, (limits) => ({ type: 'profile', profile, ...limits }))
   }
 
   setShare(share: Share, fromMs: number, progress: UserProgress[] = []): void {

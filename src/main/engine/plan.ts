@@ -55,7 +55,7 @@ export interface EngineRun {
    * the same applies to iterations that became due while the process was suspended.
    */
   extendLease(untilMs: number): void
-  /** Changes the profile; takes effect where it differs from the current one. A higher rate can raise the limits. */
+  /** Changes the rates or the numbers of users, where they differ from the current ones. That can raise the limits. */
   setProfile(profile: LoadProfile): void
   /**
    * Changes this engine's share of the arrivals or virtual users, from `fromMs` of the run on. The limits of

@@ -13,6 +13,8 @@ import type { ThreadPlan } from './threads/thread-messages.ts'
 import type { LaneName } from './transport/common/lane-choice.ts'
 import { scenarioOptions } from '../../shared/task/script.ts'
 import { shareRequestLimit } from './schedule/request-limit.ts'
+import { addedUsers, plannedIn } from '../core/cluster/added-users.ts'
+import { wholeOf } from '../core/task/scenarios/scenario-parts.ts'
 
 /** What one engine thread can send per second, with some reserve. */
 const RATE_PER_THREAD = 25_000
@@ -68,7 +70,9 @@ export function threadPlans(
   const weights = shares.map((part) => (spec.load.userPool === undefined ? 1 : measure(part)))
   const limits =
     load.model === 'closed'
-      ? shares.map((part) => userLimits(load, part))
+      ? shares.map((part) =>
+          userLimits(load, part, roomForUsers(runId, load, share, maxInFlight ?? Infinity) / threads),
+        )
       : arrivalLimits(load, measure(share), weights, maxInFlight ?? Infinity)
   // Threads that are running see a change of this limit at once.
   const requestLimit = shareRequestLimit({ runId, spec, load }, share)
@@ -115,7 +119,7 @@ export function warmConnections({
 export function initialUserCount(plan: ThreadPart): number {
   const { spec, load, share, maxInFlight } = plan
   if (spec.script === undefined) return 0
-  if (load.model === 'closed') return userCount(load, share)
+  if (load.model === 'closed') return plannedIn(load, share)
   const preAllocated = Number(scenarioOptions(spec.script)['preAllocatedVUs']) || 0
   return Math.max(warmConnections(plan), Math.min(maxInFlight, Math.ceil(preAllocated * measure(share))))
 }
@@ -138,9 +142,15 @@ export function reachedLimit({ load, share, maxInFlight }: EnginePlan, sample: S
     : {}
 }
 
-/** Each virtual user has one connection and one iteration. */
-function userLimits(load: ClosedLoad, share: Share): Limits {
-  const users = Math.max(1, userCount(load, share))
+/** How many users a node may add. Scenarios that an older master has started cannot tell their added users apart. */
+function roomForUsers(runId: string, load: ClosedLoad, share: Share, limit: number): number {
+  return wholeOf(runId) !== null && load.numberings === undefined ? 0 : limit - plannedIn(load, share)
+}
+
+/** Each virtual user has one connection and one iteration. @param room how many users may be added. */
+function userLimits(load: ClosedLoad, share: Share, room: number): Limits {
+  const added = Math.min(addedUsers(load, share).length, Math.max(0, Math.floor(room)))
+  const users = Math.max(1, plannedIn(load, share) + added)
   return { maxConnections: users, maxInFlight: users }
 }
 

@@ -49,6 +49,16 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, Mon
    */
   'task.setRate'(input: { id: string; rate: number; scenario?: string | undefined }): Promise<Empty>
   /**
+   * Changes the load of a running task or of one `scenario`. `users` is the new total, which is then held. `scale`
+   * multiplies the task's own load, including its stages.
+   */
+  'task.setLoad'(input: {
+    id: string
+    users?: number | undefined
+    scale?: number | undefined
+    scenario?: string | undefined
+  }): Promise<Empty>
+  /**
    * Sends one request in the same way as a run would, and stores nothing. `scenario`: the one to try; default: the
    * first. `allow`: public hosts that the user allows for this one request.
    */

@@ -163,6 +163,7 @@ export const runText = {
   'node.hot': { en: 'overloaded', 'zh-CN': '过载' },
 
   'event.rate': { en: 'rate {from} → {to}', 'zh-CN': '速率 {from} → {to}' },
+  'event.users': { en: 'users {from} → {to}', 'zh-CN': '用户 {from} → {to}' },
   'event.rateTo': { en: 'rate → {to}', 'zh-CN': '速率 → {to}' },
   'event.nodeJoined': { en: '{node} joined', 'zh-CN': '{node} 加入' },
   'event.nodeLost': { en: '{node} lost', 'zh-CN': '{node} 离线' },

@@ -69,6 +69,8 @@ export interface RunView extends WithLog, WithTracing {
   plan: [number, number][]
   /** Corner points of the planned number of virtual users, `[[ms, users], …]`, if it changes. */
   users?: [number, number][]
+  /** Set while a factor that was given during the run applies: the load as a multiple of the task's own. */
+  scale?: number
   elapsedMs: number
   /** The transport implementation that the engine chose, and why. */
   lane: ({ lane: string; reason: string } & Translatable) | null
@@ -103,6 +105,7 @@ export interface RunView extends WithLog, WithTracing {
     waitingFor: string[]
     of: number
     toRate?: number
+    toUsers?: number
     users?: InitialUsers
   } | null
   events: RunEvent[]

@@ -100,6 +100,7 @@ const event = z.looseObject({
   atMs: number,
   kind: z.enum([
     'rate-changed',
+    'users-changed',
     'node-joined',
     'node-lost',
     'node-drained',

@@ -166,6 +166,8 @@ export interface RunEvent extends Translatable {
   atMs: number
   kind:
     | 'rate-changed'
+    /** Both have `from` and `to`. With `scale`, the rest of the planned load was multiplied by that. */
+    | 'users-changed'
     /** For events about nodes, `detail.node` is the name and `share` the node's share of all arrivals, 0–1. */
     | 'node-joined'
     | 'node-lost'

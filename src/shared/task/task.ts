@@ -69,6 +69,20 @@ export interface LoadSpec {
   userPool?: number
 }
 
+/** A change of the load during a run. It has one of `rate`, `users` and `scale`. */
+export interface LoadChange {
+  rate?: number
+  users?: number
+  /** A factor for the rest of the load with which the run was started. */
+  scale?: number
+  /** Only in a search: the time in which the users come or go, ms. */
+  overMs?: number
+  /** Only in a search: the load ends after this time unless it is changed again, so it cannot outlive the search, ms. */
+  forMs?: number
+  /** Only in a search: the master measures each period separately, from the first change with its number. */
+  period?: number
+}
+
 /** What to send. */
 export interface RequestSpec {
   method: string
@@ -484,6 +498,8 @@ export interface Task {
   wantedRate: number | null
   /** Rates requested for single scenarios during the run, with the revision of the task at that time. */
   wantedRates?: Record<string, { rate: number; revision: number }>
+  /** Other changes of the load, by scenario (`''` without scenarios). Each overrides a requested rate. */
+  wantedLoads?: Record<string, { change: LoadChange; revision: number }>
   /** The current run is stopped if its recent error rate exceeds this value, 0–1. Only a cluster's store saves it. */
   stopAtErrors?: number | null
   /** Applies only to the run with this id. Only a cluster's store saves it. */
@@ -506,7 +522,7 @@ export interface RequiredWorkers {
 }
 
 /**
- * Events that change the status of a task. Users cause `start`, `change-rate` and `stop`; the master reports the
+ * Events that change the status of a task. Users cause `start`, the changes and `stop`; the master reports the
  * others. A stop with a `runId` applies only to that run.
  */
 export type TaskEvent =
@@ -523,6 +539,7 @@ export type TaskEvent =
     }
   /** `rates`: how the rate is divided among the scenarios of the task. Scenarios not listed keep their rate. */
   | { type: 'change-rate'; rate: number; rates?: Record<string, number> }
+  | { type: 'change-load'; loads: Record<string, LoadChange> }
   | { type: 'stop'; runId?: string }
   | TaskReport
 
@@ -534,9 +551,9 @@ export type TaskReport = { runId?: string } & (
   | { type: 'started' }
   /**
    * `rate` is the rate that was applied, `rates` those of single scenarios. If the user has requested another rate since
-   * then, the report is ignored.
+   * then, or another load since `revision` of the task, the report is ignored.
    */
-  | { type: 'rate-changed'; rate?: number; rates?: Record<string, number> }
+  | { type: 'rate-changed'; rate?: number; rates?: Record<string, number>; revision?: number }
   | { type: 'finished' }
   | ({ type: 'failed'; reason: string } & Translatable)
   | ({ type: 'aborted'; reason: string } & Translatable)

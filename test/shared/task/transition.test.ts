@@ -111,13 +111,13 @@ describe('status changes of a task', () => {
       'a new rate before the start',
       [start],
       { type: 'change-rate', rate: 5 },
-      '"a" cannot change its rate: it is starting.',
+      '"a" cannot change its load: it is starting.',
     ],
     [
       'a new rate after the end',
       [start, finished],
       { type: 'change-rate', rate: 5 },
-      '"a" cannot change its rate: it has finished.',
+      '"a" cannot change its load: it has finished.',
     ],
     ['a report without a run', [], started, '"a" cannot be reported as started: it was never started.'],
     [

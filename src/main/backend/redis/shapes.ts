@@ -139,6 +139,7 @@ export const taskShape = z.looseObject({
   runId: text.nullable(),
   wantedRate: finite.nullable(),
   wantedRates: z.record(text, z.looseObject({ rate: finite, revision: whole })).optional(),
+  wantedLoads: z.record(text, z.looseObject({ change: z.looseObject({}), revision: whole })).optional(),
   stopAtErrors: finite.nullable().optional(),
   allowSaturatedIn: text.optional(),
   requiredWorkers: z.looseObject({ count: whole, startedBy: text, runId: text }).optional(),

@@ -3,7 +3,7 @@ import { EXECUTED_COLUMN, WANTED_RATES_COLUMN, type SqliteDatabase } from './dat
 
 /** Stores the fields that most tasks lack. Their columns are added on first use. @param task without large texts. */
 export function writeAddedColumns(database: SqliteDatabase, task: Task): void {
-  const { id, runId, spec, savedSpec, environment, preparation, wantedRates } = task
+  const { id, runId, spec, savedSpec, environment, preparation, wantedRates, wantedLoads } = task
   const write = (column: string, definition: string, value: object | undefined): void => {
     const exists = database.get("SELECT 1 FROM pragma_table_info('tasks') WHERE name = ?", column) !== undefined
     if (!exists && value === undefined) return
@@ -14,6 +14,12 @@ export function writeAddedColumns(database: SqliteDatabase, task: Task): void {
   write(
     'executed',
     EXECUTED_COLUMN,
-    (savedSpec ?? preparation) && { runId, spec: savedSpec && spec, environment, preparation },
+    (savedSpec ?? preparation ?? wantedLoads) && {
+      runId,
+      spec: savedSpec && spec,
+      environment,
+      preparation,
+      wantedLoads,
+    },
   )
 }

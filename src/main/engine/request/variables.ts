@@ -7,6 +7,8 @@ import { dateValue, randomValue, seededRandom } from './random-values.ts'
 import type { VariableValue } from './random-values.ts'
 import { binary, placeInBody, type Place } from './variable-places.ts'
 import { digestValue, type SignedValues } from './signing.ts'
+import { numberInTask } from '../../core/task/scenarios/user-numbers.ts'
+import type { UserNumbering } from '../../../shared/task/load/load.ts'
 
 /** Where the values of a task's variables come from. */
 export interface ValueSources {
@@ -201,13 +203,20 @@ export class DataCursor implements Rows {
   readonly #seed: number
   readonly #rows: number
   readonly #offset: number
+  readonly #numbering: UserNumbering | undefined
   readonly #userOfIteration: ReadonlyMap<number, number> | undefined
   /** The row returned last, cached because its columns are read one by one. */
   #n = -1
   #row: readonly string[] = []
 
   /** @param userOfIteration see `UserPlan`. Without it, iteration n belongs to user n. */
-  constructor(shared: SharedRows, seed: number, userOfIteration?: ReadonlyMap<number, number>) {
+  constructor(
+    shared: SharedRows,
+    seed: number,
+    userOfIteration?: ReadonlyMap<number, number>,
+    numbering?: UserNumbering,
+  ) {
+    this.#numbering = numbering
     this.#userOfIteration = shared.mode === 'user' ? userOfIteration : undefined
     this.#offset = shared.rowOffset ?? 0
     this.columns = shared.columns
@@ -219,7 +228,7 @@ export class DataCursor implements Rows {
   }
 
   row(iteration: number): readonly string[] {
-    const n = (this.#userOfIteration?.get(iteration) ?? iteration) + this.#offset
+    const n = numberInTask(this.#userOfIteration?.get(iteration) ?? iteration, this.#offset, this.#numbering)
     if (n !== this.#n) {
       this.#row = this.#table.row(
         this.#random ? Math.floor(seededRandom(this.#seed, n) * this.#rows) : (n - 1) % this.#rows,
@@ -235,11 +244,17 @@ export function cursorsOf(
   rows: readonly SharedRows[],
   seed: number,
   userOfIteration?: ReadonlyMap<number, number>,
+  numberings: Record<string, UserNumbering> = {},
 ): Map<string, DataCursor> {
   return new Map(
     rows.map((shared, place) => [
       shared.name,
-      new DataCursor(shared, seed ^ Math.imul(place + 101, 0x9e3779b1), userOfIteration),
+      new DataCursor(
+        shared,
+        seed ^ Math.imul(place + 101, 0x9e3779b1),
+        userOfIteration,
+        new Map(Object.entries(numberings)).get(shared.name),
+      ),
     ]),
   )
 }

@@ -9,11 +9,12 @@ import {
 } from '../../core/cluster/user-progress.ts'
 import { lastMsOf } from '../../core/results/counting/missing-users.ts'
 import type { Sample, UserProgress } from '../../../shared/results/sample.ts'
-import type { ClosedLoad } from '../../../shared/task/load/load.ts'
+import type { ClosedLoad, LoadProfile } from '../../../shared/task/load/load.ts'
 import type { Schedule } from './schedule.ts'
 import { UserTurns } from './user-turns.ts'
 import { ActiveUsers } from './virtual-users.ts'
 import type { UserIterations } from './user-iterations.ts'
+import { withUsers } from '../../../shared/task/workload/changed-load.ts'
 
 /** Starts an iteration. Returns false if it was dropped. @param n its number, counted over all nodes from 1. */
 export type StartIteration = (dueMs: number, n: number) => boolean
@@ -138,7 +139,9 @@ export class ClosedFeed implements Feed {
   userIterations: UserIterations | undefined
   /** See `Lane.keepUsers`. */
   keepUsers: (wanted: number) => number = () => 0
-  readonly #load: ClosedLoad
+  /** Users are added only up to this limit of the thread. */
+  limits: { readonly maxInFlight: number } = { maxInFlight: Infinity }
+  #load: ClosedLoad
   readonly #outstanding: () => number
   readonly #startIteration: StartIteration
   readonly #turns: UserTurns
@@ -146,6 +149,7 @@ export class ClosedFeed implements Feed {
   #hasStarted = false
   #isCutOff = false
   #endMs: number
+  #stopMs = Infinity
   #fromMs = 0
   #share: Share
   #shareFromMs = 0
@@ -171,7 +175,7 @@ export class ClosedFeed implements Feed {
     if (nowMs < this.#fromMs || nowMs >= beforeMs || nowMs >= this.#endMs) return
     this.#changeShares(nowMs)
     if (nowMs >= this.#load.warmupMs) this.#turns.startCounting()
-    const wanted = this.#active.at(nowMs)
+    const wanted = this.#usersAt(nowMs)
     let free = Math.min(wanted + this.keepUsers(wanted) - this.#outstanding(), this.laneUsers?.available ?? Infinity)
     while (free-- > 0 && this.#hasNext) {
       this.#hasStarted = true
@@ -186,7 +190,16 @@ export class ClosedFeed implements Feed {
   }
 
   limit(ms: number): void {
+    this.#stopMs = Math.min(this.#stopMs, ms)
     this.#endMs = Math.min(this.#endMs, ms)
+  }
+
+  /** Changes the number of users over time, and returns the new load. */
+  setUsers(users: LoadProfile): ClosedLoad {
+    this.#load = withUsers(this.#load, users)
+    this.#active = new ActiveUsers(this.#load, this.#share)
+    this.#endMs = Math.min(this.#stopMs, this.#load.durationMs ?? Infinity)
+    return this.#load
   }
 
   /** Virtual users do not catch up: they continue at `ms`. */
@@ -220,9 +233,13 @@ export class ClosedFeed implements Feed {
     // A node that is stopped before it could hand its users over has not finished: they continue elsewhere.
     const hasFinished = this.ended(atMs) && userCount(this.#load, this.#share) > 0 && this.#pendingShares.length === 0
     return {
-      ...(hasFinished ? {} : { activeUsers: atMs < this.#fromMs ? 0 : this.#active.at(atMs) }),
+      ...(hasFinished ? {} : { activeUsers: atMs < this.#fromMs ? 0 : this.#usersAt(atMs) }),
       ...(reportsProgress(this.#load) ? { users: { progress: this.#progress(), shareFromMs: this.#shareFromMs } } : {}),
     }
+  }
+
+  #usersAt(ms: number): number {
+    return Math.min(this.#active.at(ms), Math.max(this.#active.planned, this.limits.maxInFlight))
   }
 
   get #perUser(): UserIterations | null {

@@ -4,6 +4,7 @@ import { owns } from '../../core/cluster/split.ts'
 import { ENDLESS, mergeProgress, progressOf, usersIn, type UserRange } from '../../core/cluster/user-progress.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
+import { ownsUser, plannedCount } from '../../core/cluster/added-users.ts'
 
 /**
  * Counts the iterations of each virtual user of a script (`__ITER`), so that a user goes on counting when it moves to
@@ -16,20 +17,22 @@ export class UserIterations {
   onShare: (share: Share) => void = () => {}
   /** Only with {@link perUser}: the iterations that the users of this thread have not begun yet. */
   left = 0
-  /** 0 in a load with a rate. */
+  readonly #load: LoadPlan
+  /** The planned users, whose counts are handed over. 0 in a load with a rate. */
   readonly #users: number
   readonly #begun = new Map<number, number>()
   readonly #finished = new Set<number>()
   readonly #running = new Set<number>()
   #own: UserRange[] = []
-  /** With a rate: the users that may have run elsewhere. */
+  /** The users that may have run elsewhere. */
   #moved: Share = []
 
   constructor(load: LoadPlan, share: Share, perUser: number | null) {
     this.perUser = perUser
-    this.#users = load.model === 'closed' ? load.connections : 0
+    this.#load = load
+    this.#users = load.model === 'closed' ? plannedCount(load) : 0
     this.setShare(share)
-    this.noteShareAtRate(share, false)
+    this.noteShare(share, false)
   }
 
   /** How many users of this thread have ended their last iteration. */
@@ -41,11 +44,13 @@ export class UserIterations {
   get progress(): UserProgress[] {
     const { perUser } = this
     return mergeProgress(
-      [...this.#begun].map(([id, count]) => ({
-        first: id - 1,
-        end: id,
-        ...(perUser === null ? { round: 0, left: ENDLESS, begun: count } : { round: count, left: perUser - count }),
-      })),
+      [...this.#begun]
+        .filter(([id]) => id <= this.#users)
+        .map(([id, count]) => ({
+          first: id - 1,
+          end: id,
+          ...(perUser === null ? { round: 0, left: ENDLESS, begun: count } : { round: count, left: perUser - count }),
+        })),
     )
   }
 
@@ -60,7 +65,7 @@ export class UserIterations {
    */
   begin(id: number, n: number, isNewHere: boolean): number {
     // Arrivals cannot wait until a user is handed over. So it goes on from a number that no user can have reached.
-    const count = isNewHere && owns(this.#moved, id) ? n - 1 : this.#countOf(id)
+    const count = isNewHere && this.#hasUnknownCount(id) ? n - 1 : this.#countOf(id)
     this.#begun.set(id, count + 1)
     if (this.perUser === null) return count
     this.left--
@@ -95,9 +100,15 @@ export class UserIterations {
     this.onShare(share)
   }
 
-  /** Notes that all users outside this share can run elsewhere. Does nothing in the closed model. */
-  noteShareAtRate(share: Share, hasBegun: boolean): void {
-    if (this.#users === 0) this.#moved = without([{ from: 0, to: 1 }], hasBegun ? without(share, this.#moved) : share)
+  /** Notes that all users outside this share can run elsewhere. */
+  noteShare(share: Share, hasBegun: boolean): void {
+    this.#moved = without([{ from: 0, to: 1 }], hasBegun ? without(share, this.#moved) : share)
+  }
+
+  #hasUnknownCount(id: number): boolean {
+    const load = this.#load
+    if (load.model === 'open') return owns(this.#moved, id)
+    return id > this.#users && ownsUser(load, usersIn(this.#moved, load.connections), id)
   }
 
   #countOf(id: number): number {

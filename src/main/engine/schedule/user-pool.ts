@@ -3,6 +3,7 @@ import { without } from '../../core/cluster/share.ts'
 import { userCount } from '../../core/cluster/user-progress.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import { UserIds } from './virtual-users.ts'
+import { addedUsers, plannedIn } from '../../core/cluster/added-users.ts'
 
 /** Closed model: a user with a row may go on with its iteration for this long after it has moved elsewhere, ms. */
 export const FINISH_MS = 2000
@@ -36,8 +37,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
   readonly #ids: UserIds | null
   readonly #userOfIteration: Map<number, number> | undefined
   readonly #isClosedModel: boolean
-  /** The number of users of the whole load, if it is limited. */
-  readonly #total: number | undefined
+  #plan: UserPlan | undefined
   readonly #own = new Set<User>()
   /** Users that have moved during an iteration, with the time from which they must send nothing more. */
   readonly #moved = new Map<User, number>()
@@ -59,7 +59,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
     this.#ids = plan === undefined ? null : new UserIds(plan.load, plan.share, plan.userPool)
     this.#userOfIteration = plan?.userOfIteration
     this.#isClosedModel = plan?.load.model === 'closed'
-    this.#total = plan?.load.model === 'closed' ? plan.load.connections : plan?.userPool
+    this.#plan = plan
     this.#takesTurns = plan?.userPool !== undefined
     this.#share = plan?.share ?? []
     this.#limit = this.#limitOfShare()
@@ -109,6 +109,12 @@ export class UserPool<User extends PooledUser = PooledUser> {
     this.#unused = 0
   }
 
+  /** Makes room for the users that a change of the load adds. */
+  setLoad(load: LoadPlan): void {
+    this.#plan &&= { ...this.#plan, load }
+    this.#limit = Math.max(this.#own.size, this.#limitOfShare())
+  }
+
   /** Notes that users come from another thread or node at `at`. */
   expectMoved(at: number): void {
     if (this.#isClosedModel && this.#userOfIteration !== undefined) this.#arriveAt = at + ARRIVE_MS
@@ -139,9 +145,11 @@ export class UserPool<User extends PooledUser = PooledUser> {
   }
 
   #limitOfShare(): number {
-    return this.#total === undefined ? Infinity : userCount({ connections: this.#total }, this.#share)
+    const { load, userPool } = this.#plan ?? {}
+    if (load?.model === 'closed') return plannedIn(load, this.#share) + addedUsers(load, this.#share).length
+    return userPool === undefined ? Infinity : userCount({ connections: userPool }, this.#share)
   }
 }
 
 /** What a run needs to know of the users of its lane. */
-export type LaneUsers = Pick<UserPool, 'available' | 'setShare' | 'expectMoved' | 'tick'>
+export type LaneUsers = Pick<UserPool, 'available' | 'setShare' | 'setLoad' | 'expectMoved' | 'tick'>

@@ -1,7 +1,8 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { owns, positionOf } from '../../core/cluster/split.ts'
-import { userCount, usersIn, type UserRange } from '../../core/cluster/user-progress.ts'
+import { usersIn, type UserRange } from '../../core/cluster/user-progress.ts'
 import { usersAt, type ClosedLoad, type LoadPlan } from '../../../shared/task/load/load.ts'
+import { addedUsers, ownsUser, plannedCount, plannedIn } from '../../core/cluster/added-users.ts'
 
 /** Divides the virtual users of a closed load among threads and nodes. */
 
@@ -11,6 +12,8 @@ import { usersAt, type ClosedLoad, type LoadPlan } from '../../../shared/task/lo
  * of the active users, and all of its own users are active at the peak.
  */
 export class ActiveUsers {
+  /** The users of this share without those that were added during the run. */
+  readonly planned: number
   readonly #load: ClosedLoad
   /** Numbers of the users of this share, ascending. Empty if the number of users never changes. */
   readonly #own: Float64Array
@@ -20,9 +23,12 @@ export class ActiveUsers {
 
   constructor(load: ClosedLoad, share: Share) {
     this.#load = load
-    this.#own = load.users === undefined ? new Float64Array() : usersOf(share, load.connections)
-    this.#count = userCount(load, share)
-    this.#of = load.connections
+    const planned = plannedCount(load)
+    this.#own = Float64Array.from(
+      load.users === undefined ? [] : [...usersOf(share, planned), ...addedUsers(load, share)],
+    )
+    this.planned = this.#count = plannedIn(load, share)
+    this.#of = planned
   }
 
   at(ms: number): number {
@@ -49,6 +55,7 @@ function usersOf(share: Share, users: number): Float64Array {
  * same time. When load moves to another thread, its ids move with it.
  */
 export class UserIds {
+  readonly #load: LoadPlan
   readonly #users: number
   readonly #used = new Set<number>()
   #share: Share
@@ -57,11 +64,13 @@ export class UserIds {
 
   /** @param userPool the number of users of a load with a rate, if it is fixed. */
   constructor(load: LoadPlan, share: Share, userPool = 0) {
+    this.#load = load
     this.#users = load.model === 'closed' ? load.connections : userPool
     this.#share = share
     this.#ranges = usersIn(share, this.#users)
   }
 
+  /** Call it only if the share has users. */
   next(): number {
     do this.#last++
     while (this.#used.has(this.#last) || !this.owns(this.#last))
@@ -77,6 +86,7 @@ export class UserIds {
 
   /** False if another thread may use the id now. */
   owns(id: number): boolean {
+    if (this.#load.model === 'closed') return ownsUser(this.#load, this.#ranges, id)
     if (id > this.#users) return owns(this.#share, id)
     return this.#ranges.some(({ first, end }) => first < id && id <= end)
   }

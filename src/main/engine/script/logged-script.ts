@@ -10,7 +10,11 @@ import { LoggedMeasurements } from './logged-measurements.ts'
 type Exchange = ScriptExchange<ScriptUser>
 
 /** Logs the HTTP requests, WebSocket handshakes and gRPC calls of a script. */
-export function loggedScript(log: RequestLog, script: ScriptSpec): ScriptWatcher {
+export function loggedScript(
+  log: RequestLog,
+  script: ScriptSpec,
+  numberOf = (id: number): number => id,
+): ScriptWatcher {
   const inFlight = log.inFlight<Exchange>()
   const cleanName = cached(scrubberOfScript(script))
   const measurements = log.hasMeasurements ? new LoggedMeasurements(log, script) : undefined
@@ -20,7 +24,7 @@ export function loggedScript(log: RequestLog, script: ScriptSpec): ScriptWatcher
     if (earlier !== undefined) log.cancelled(earlier)
     const { user, target } = exchange
     const request = new LoggedRequest()
-    request.user = user!.id + (script.userOffset ?? 0)
+    request.user = numberOf(user!.id)
     request.iteration = user!.n
     request.step = cleanName(exchange.name)
     request.method = exchange.request.method

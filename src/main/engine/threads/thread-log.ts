@@ -16,7 +16,7 @@ export interface ThreadLog {
   /** For steps, and for a single request that follows redirects. */
   steps: IterationOptions['watch']
   request(create: CreateLane, recorder: Recorder): CreateLane
-  script(): ScriptWatcher
+  script(numberOf?: (id: number) => number): ScriptWatcher
   close(): void
 }
 
@@ -39,7 +39,7 @@ export function openThreadLog(
       recorder.onFailure = (kind, message) => (log.refusal = { kind, message })
       return spec.transport.follow ? create : loggedLane(create, log, spec.request.url, rowSecrets)
     },
-    script: () => loggedScript(log, spec.script!),
+    script: (numberOf) => loggedScript(log, spec.script!, numberOf),
     close: () => log.close(),
   }
 }

@@ -105,6 +105,7 @@ export class ThreadRun {
     this.#feed = this.#feedOf(parts.plan)
     if (this.#feed instanceof ClosedFeed) {
       this.#feed.laneUsers = parts.users
+      this.#feed.limits = parts.limits
       this.#feed.keepUsers = (wanted) => parts.lane.keepUsers?.(wanted, this.#passAt) ?? 0
       this.#feed.userIterations = parts.lane.userIterations
     }
@@ -123,7 +124,7 @@ export class ThreadRun {
     if (fromMs > 0) {
       this.#feed.skip(fromMs)
       this.#parts.users?.expectMoved(at + fromMs)
-      this.#parts.lane.userIterations?.noteShareAtRate([], true)
+      this.#parts.lane.userIterations?.noteShare([], true)
     }
     this.#passAt = this.#timers.now()
     this.#parts.recorder.begin(at)
@@ -137,6 +138,10 @@ export class ThreadRun {
   setProfile(profile: LoadProfile, limits?: Limits): void {
     if (limits !== undefined) this.#setLatestLimits(limits)
     if (this.#feed instanceof OpenFeed) this.#feed.schedule.setProfile(profile)
+    else if (this.#feed instanceof ClosedFeed) {
+      const load = this.#feed.setUsers(profile)
+      this.#parts.users?.setLoad(load)
+    }
     this.#pacer.wake()
   }
 
@@ -323,7 +328,7 @@ export class ThreadRun {
       if (mayStart) this.#feed.startDue(nowMs, fromMs)
       this.#limits.change(limits)
       this.#parts.users?.setShare(share, this.#startedAt + fromMs, fromMs > 0)
-      this.#parts.lane.userIterations?.noteShareAtRate(share, fromMs > 0 || this.#second > 0)
+      this.#parts.lane.userIterations?.noteShare(share, fromMs > 0 || this.#second > 0)
       this.#parts.lane.setShare?.(share)
     }
   }

@@ -12,7 +12,7 @@ import { bootKey } from '../common/process.ts'
 import type { ClusterNodes } from '../master/cluster-nodes.ts'
 import { ManifestCommits } from '../master/manifest-commits.ts'
 import type { NodeSettings } from '../master/node-commands.ts'
-import { executingParticipants } from '../run/active-run-state.ts'
+import { executingParticipants, hasApplied } from '../run/active-run-state.ts'
 import type { ActiveRun } from '../run/active-run.ts'
 import { Round } from '../run/round.ts'
 import type { RunClock } from '../run/run-clock.ts'
@@ -151,7 +151,7 @@ export class Distributor {
     for (const { manager, command } of commands) {
       keepNewest(manager, command)
       if (!this.#isChangeable(manager)) continue
-      if (command.status === 'pending-rate-change') manager.changeRate(command, round)
+      if (command.status === 'pending-rate-change') manager.changeLoad(command, round)
       if (command.status === 'pending-stop') manager.stop(command, round)
     }
   }
@@ -258,7 +258,7 @@ export class Distributor {
     if (commands.length === 0 || !commands.every(isCarriedOut) || this.#hasReported(task)) return
     if (task.status === 'pending-run') await this.#report(task, { type: 'started', ...runOf(task) })
     if (task.status === 'pending-rate-change')
-      await this.#report(task, { type: 'rate-changed', ...runOf(task), ...ratesOf(task) })
+      await this.#report(task, { type: 'rate-changed', ...runOf(task), ...ratesOf(task), revision: task.revision })
   }
 
   /**
@@ -296,9 +296,8 @@ function isRunOf({ taskId }: Run, { id }: Task): boolean {
 
 /** Whether all nodes follow the command. */
 function isCarriedOut({ manager, command }: { manager: RunManager; command: Task }): boolean {
-  const { command: pendingCommand, orderNo, wantedRate } = manager.run.state
-  if (pendingCommand !== null) return false
-  return command.status !== 'pending-rate-change' || (orderNo >= command.revision && wantedRate === command.wantedRate)
+  const { state } = manager.run
+  return state.command === null && (command.status !== 'pending-rate-change' || hasApplied(state, command))
 }
 
 function ratesOf({ wantedRate, wantedRates }: Task): { rate?: number; rates?: Record<string, number> } {

@@ -9,12 +9,13 @@ import type { Round } from '../run/round.ts'
  * Creates the state of a new run. Divides its load among the usable nodes, and adds an event for each node that is too
  * old for the task. Throws AppError `bad-input` if the load has no end, or if no node may execute any of it.
  */
-export function firstStateOf({ scenario, task }: TaskPart, wholeId: string, round: Round): ActiveRunState {
+export function firstStateOf({ scenario, task, numberings }: TaskPart, wholeId: string, round: Round): ActiveRunState {
   const opened = openedRun(task, task.runId ?? wholeId, round.now)
   const scenarioOf = scenario === null ? {} : { scenarioOf: { runId: wholeId, name: scenario } }
   const required = task.requiredWorkers?.runId === wholeId ? { requiredWorkers: task.requiredWorkers } : {}
-  const state = { ...opened, ...required, run: { ...opened.run, ...scenarioOf } }
-  const missingFeatures = round.tooOldFor(task.spec)
+  const load = numberings && opened.load.model === 'closed' ? { ...opened.load, numberings: numberings() } : opened.load
+  const state = { ...opened, ...required, load, run: { ...opened.run, ...scenarioOf } }
+  const missingFeatures = round.tooOldFor(task.spec, load)
   const nodes = round.usable().filter((node) => !missingFeatures.has(node))
   const tooOld = [...missingFeatures]
   if (tooOld.length > 0 && nodes.length === 0)

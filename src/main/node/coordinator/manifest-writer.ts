@@ -31,17 +31,18 @@ export class ManifestWriter {
 
   /**
    * A short text that changes whenever the manifests do. The task is left out, because it never changes. The load is
-   * represented by the number of the last command and the rate. The rate is needed because command numbers can repeat
+   * represented by the number of the last command and its change. That is needed because command numbers can repeat
    * after a store was restored from an older copy.
    */
   #fingerprint(runs: readonly ActiveRun[]): string {
     const outlines = runs.map((run) => {
-      const { run: record, orderNo, wantedRate, phase, startAt } = run.state
+      const { run: record, orderNo, wantedRate, load, phase, startAt } = run.state
       const participants = run.assignedParticipants()
       return [
         record.id,
         orderNo,
         wantedRate,
+        load.change,
         phase,
         startAt,
         participants.map((participant) => [

@@ -28,6 +28,7 @@ import {
   type ShareHolder,
   type Stamp,
 } from '../shares/assignments.ts'
+import { isSame } from '../../../shared/plain-input.ts'
 
 /**
  * Everything that a master knows about a run except the measurements. It is stored as plain JSON, so that the next
@@ -130,6 +131,7 @@ export interface Participant extends ShareHolder {
 export interface PendingCommand {
   readonly kind: 'start' | 'rate' | 'stop'
   readonly toRate?: number
+  readonly toUsers?: number
   /** Revision of the manifests that contain it; null: not written yet. */
   readonly revision: number | null
 }
@@ -194,6 +196,24 @@ export type NewNode = Pick<NodeInfo, 'id' | 'boot' | 'name'>
 export function runEvent(atMs: number, kind: RunEvent['kind'], detail: RunEvent['detail'], reason?: Text): RunEvent {
   const { messages, ...shown } = texts({ reason })
   return { atMs, kind, detail: { ...detail, ...shown }, ...(messages === undefined ? {} : { messages }) }
+}
+
+/** The command for a change of the load. @param event see `changeEvent`. */
+export function commandOf(event: RunEvent | null): PendingCommand {
+  const target = event && { [event.kind === 'users-changed' ? 'toUsers' : 'toRate']: event.detail['to'] }
+  return { kind: 'rate', ...target, revision: null }
+}
+
+/**
+ * Whether the change that a task requests is applied. It is compared as well as the command's number, because a task
+ * store restored from an older copy uses numbers again.
+ */
+export function hasApplied({ orderNo, wantedRate, load }: ActiveRunState, task: Task): boolean {
+  const change = task.wantedLoads?.['']?.change
+  if (orderNo < task.revision) return false
+  return change === undefined
+    ? wantedRate === task.wantedRate
+    : isSame({ ...load.change, atMs: 0 }, { ...change, atMs: 0 })
 }
 
 /** A participant that executes a share from the start. */

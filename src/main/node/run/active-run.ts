@@ -14,11 +14,10 @@ import type { UserProgress } from '../../../shared/results/sample.ts'
 import { endedRun } from '../../../shared/results/views/run-view.ts'
 import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
 import { TIMINGS } from '../../core/cluster/timings.ts'
-import { rateAt } from '../../../shared/task/load/load.ts'
+import type { OpenLoad } from '../../../shared/task/load/load.ts'
 import { withEarlierTotal, withOldPiecesMerged } from '../../core/task/load/merged-profile.ts'
 import { positionAfterChange } from '../../core/task/load/profile-arrivals.ts'
 import { seedOf } from '../../core/seed.ts'
-import { changedProfile, withProfile } from '../../../shared/task/workload/task-load.ts'
 import { sendingEndMs } from '../../core/task/load/run-rates.ts'
 import { longestIterationMs } from '../../../shared/task/workload/steps.ts'
 import { AFTER_LAST_MS, graceOf } from '../common/run-times.ts'
@@ -40,6 +39,7 @@ import {
   activeParticipants,
   aheadUntil,
   awaitsNodes,
+  commandOf,
   elapsedOf,
   executedAhead,
   fractionOf,
@@ -64,6 +64,8 @@ import {
 } from './active-run-state.ts'
 import { outcomeOfRun, type Outcome } from './run-outcome.ts'
 import { PAUSE_AFTER_MS } from '../../../shared/results/pauses.ts'
+import { changedLoad, changeEvent } from '../../../shared/task/workload/changed-load.ts'
+import type { LoadChange } from '../../../shared/task/task.ts'
 
 /** How many changes of the load profile are kept. */
 const KEPT_CHANGES = 8
@@ -209,29 +211,33 @@ export class ActiveRun {
   // ── Commands of the user ──
 
   /**
-   * Changes the rate `leadMs` from now. The number of arrivals due until then stays the same, and so do the shares. The
+   * Changes the load `leadMs` from now. The number of arrivals due until then stays the same, and so do the shares. The
    * load profile before `settledMs` of the run is compacted, because its details are no longer needed.
    */
-  changeRate(rate: number, orderNo: number, now: number, leadMs: number, settledMs = 0): void {
+  changeLoad(change: LoadChange, orderNo: number, now: number, leadMs: number, settledMs = 0): void {
     const state = this.#state
     const { load } = state
     state.orderNo = Math.max(state.orderNo, orderNo)
-    state.wantedRate = rate
-    if (load.model === 'open') {
-      const atMs = elapsedOf(state, now) + leadMs
-      const before = withOldPiecesMerged(load.profile, load.warmupMs, settledMs)
-      const { spec } = state.run
-      const changed = changedProfile(spec, before, atMs, rate)
-      const profile = load.arrivals === 'poisson' ? withEarlierTotal(changed, before, atMs) : changed
-      state.load = withProfile(spec, load, profile)
-      const seed = seedOf(state.run.id)
-      for (const participant of state.participants)
-        this.#set(participant, { sentAhead: positionAfterChange(participant.sentAhead, before, profile, seed) })
-      state.changes = [...state.changes, { atMs, before, writtenIn: null }].slice(-KEPT_CHANGES)
-      state.command = { kind: 'rate', toRate: rate, revision: null }
-      this.#reportWhenWritten(atMs, 'rate-changed', { from: rateAt(before, atMs), to: rate })
-    }
+    state.wantedRate = change.rate ?? null
+    const atMs = elapsedOf(state, now) + leadMs
+    if (load.model === 'open') this.#changeRates(load, change, atMs, settledMs)
+    else state.load = changedLoad(state.run.spec, load, atMs, change)
+    const event = changeEvent(load, state.load)
+    state.command = commandOf(event)
+    if (event !== null) state.staged = [...state.staged, event]
     this.#changed()
+  }
+
+  #changeRates(load: OpenLoad, change: LoadChange, atMs: number, settledMs: number): void {
+    const state = this.#state
+    const before = withOldPiecesMerged(load.profile, load.warmupMs, settledMs)
+    const changed = changedLoad(state.run.spec, { ...load, profile: before }, atMs, change) as OpenLoad
+    const profile = load.arrivals === 'poisson' ? withEarlierTotal(changed.profile, before, atMs) : changed.profile
+    state.load = { ...changed, profile }
+    const seed = seedOf(state.run.id)
+    for (const participant of state.participants)
+      this.#set(participant, { sentAhead: positionAfterChange(participant.sentAhead, before, profile, seed) })
+    state.changes = [...state.changes, { atMs, before, writtenIn: null }].slice(-KEPT_CHANGES)
   }
 
   /**

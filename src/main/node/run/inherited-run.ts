@@ -2,16 +2,18 @@ import type { Assignment, Manifest } from '../../../shared/cluster/cluster.ts'
 import { isSame } from '../../core/cluster/share.ts'
 import { reportsProgress, mergeProgress, progressAfterLoss } from '../../core/cluster/user-progress.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
-import { profileDuration, rateAt } from '../../../shared/task/load/load.ts'
+import { profileDuration, rateAt, type LoadPlan } from '../../../shared/task/load/load.ts'
 import { bootKey, type Boot } from '../common/process.ts'
 import { firstAssignment, fromManifest, isBefore, mayExecute, type Stamp } from '../shares/assignments.ts'
 import {
+  commandOf,
   elapsedOf,
   hasBegun,
   joiningParticipantOf,
   type ActiveRunState,
   type WritableRunState,
 } from './active-run-state.ts'
+import { changeEvent } from '../../../shared/task/workload/changed-load.ts'
 
 type WrittenAssignment = Assignment & Boot & { stamp: Stamp }
 
@@ -122,7 +124,10 @@ function inheritChanges(active: WritableRunState, newest: WrittenAssignment | un
   const isWritten = newest !== undefined && JSON.stringify(newest.load) === JSON.stringify(active.load)
   if (isWritten) {
     active.changes = active.changes.map((change) => ({ ...change, writtenIn: change.writtenIn ?? newest.stamp }))
-    active.events = [...active.events, ...active.staged.filter(({ kind }) => kind === 'rate-changed')]
+    active.events = [
+      ...active.events,
+      ...active.staged.filter(({ kind }) => kind === 'rate-changed' || kind === 'users-changed'),
+    ]
   }
   active.staged = []
   active.changes = active.changes.filter(({ writtenIn }) => writtenIn !== null)
@@ -178,21 +183,22 @@ function addUnsavedCommands(active: WritableRunState, before: ActiveRunState, wr
   else if (active.phase === 'stop') active.command = { kind: 'stop', revision: null }
   else if (active.command?.kind === 'stop') active.command = null
   if (active.phase === 'stop' && before.phase !== 'stop') addEvent(active, active.stopAtMs ?? 0, 'stop-requested', {})
-  if (
-    active.load.model === 'closed' ||
-    before.load.model === 'closed' ||
-    JSON.stringify(active.load) === JSON.stringify(before.load)
-  )
-    return
-  const [from, to] = [before.load.profile, active.load.profile].map((profile) =>
-    rateAt(profile, profileDuration(profile) - 1),
-  )
-  if (active.phase !== 'run' || from === undefined || to === undefined || active.orderNo <= before.orderNo) return
-  active.command ??= { kind: 'rate', toRate: to, revision: null }
-  active.wantedRate = to
-  const atMs = profileDuration(active.load.profile) - (active.load.profile.pieces.at(-1)?.durationMs ?? 0)
-  active.changes = [...active.changes, { atMs, before: before.load.profile, writtenIn }]
-  addEvent(active, atMs, 'rate-changed', { from, to })
+  const isNewer = active.orderNo > before.orderNo && JSON.stringify(active.load) !== JSON.stringify(before.load)
+  const change = active.phase === 'run' && isNewer ? latestChange(active.load, before.load) : undefined
+  if (change === undefined) return
+  const event = changeEvent(before.load, { ...active.load, change })
+  active.command ??= commandOf(event)
+  active.wantedRate = change.rate ?? null
+  if (before.load.model === 'open')
+    active.changes = [...active.changes, { atMs: change.atMs, before: before.load.profile, writtenIn }]
+  if (event !== null) active.events = [...active.events, event]
+}
+
+/** Masters of older releases do not note their changes, which are always a new constant rate. */
+function latestChange(load: LoadPlan, before: LoadPlan): LoadPlan['change'] {
+  if (load.model === 'closed' || load.change?.atMs !== before.change?.atMs) return load.change
+  const endMs = profileDuration(load.profile)
+  return { rate: rateAt(load.profile, endMs - 1), atMs: endMs - (load.profile.pieces.at(-1)?.durationMs ?? 0) }
 }
 
 function addEvent(active: WritableRunState, atMs: number, kind: RunEvent['kind'], detail: RunEvent['detail']): void {

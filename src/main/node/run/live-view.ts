@@ -16,6 +16,8 @@ import type { ActiveRun } from './active-run.ts'
 import type { RunResults } from './run-results.ts'
 import { laneOfRun } from './lane-of-run.ts'
 import { startingSentence, sumOfUsers } from '../../core/results/initial-users.ts'
+import { scaleOf } from '../../../shared/task/load/scaled-load.ts'
+import { significant } from '../../../shared/format.ts'
 
 /**
  * How many events are saved with a run's state and view, which are written each second. All events are in a separate
@@ -44,6 +46,7 @@ export function liveViewOf(
 ): RunView {
   const { state } = run
   const nodes = state.participants.map(nodeOf)
+  const scale = state.load.change?.scale
   const pending = pendingOf(run, epoch)
   const verdict = hasBegun(state)
     ? judgeLive(aggregate, { nodes, events }, queued)
@@ -51,6 +54,7 @@ export function liveViewOf(
   return {
     run: state.run,
     ...planOf(state.load),
+    ...(scale !== undefined && { scale: significant(scale * scaleOf(state.run.spec)) }),
     elapsedMs: elapsedOf(state, now),
     lane: laneOfRun(state.participants),
     ...verdict,
@@ -86,5 +90,6 @@ function pendingOf(run: ActiveRun, epoch: number): RunView['pending'] {
     waitingFor: late.map(({ name }) => name),
     of: participants.filter(({ status }) => status === 'in').length,
     ...(command.toRate === undefined ? {} : { toRate: command.toRate }),
+    ...(command.toUsers === undefined ? {} : { toUsers: command.toUsers }),
   }
 }

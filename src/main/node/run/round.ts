@@ -11,7 +11,7 @@ import type { Stamp } from '../shares/assignments.ts'
 import { firstShares } from '../shares/sharing.ts'
 import type { Strategy } from '../shares/strategies.ts'
 import { elapsedOf, fractionOf, type ActiveRunState, type Participant } from './active-run-state.ts'
-import { unsupportedByWorker } from '../../core/task/running/unsupported.ts'
+import { unsupportedByWorker, unsupportedLoad } from '../../core/task/running/unsupported.ts'
 import { PROTOCOL } from '../common/process.ts'
 
 interface RoundView {
@@ -68,26 +68,26 @@ export class Round {
   }
 
   /** Usable nodes that are too old for this task, each with a feature that it lacks. */
-  tooOldFor(spec: TaskSpec): Map<NodeInfo, string> {
+  tooOldFor(spec: TaskSpec, load: LoadPlan): Map<NodeInfo, string> {
     const older = this.usable().filter(({ protocol }) => protocol.minor < PROTOCOL.minor)
     return new Map(
       [...Map.groupBy(older, ({ protocol }) => protocol.minor)].flatMap(([minor, nodes]) => {
-        const feature = unsupportedByWorker(spec, minor)
+        const feature = unsupportedByWorker(spec, minor) ?? unsupportedLoad(load, minor)
         return feature === null ? [] : nodes.map((node) => [node, feature] as const)
       }),
     )
   }
 
   /** Usable nodes that can execute this task. */
-  usableFor(spec: TaskSpec): NodeInfo[] {
-    const tooOld = this.tooOldFor(spec)
+  usableFor({ run, load }: ActiveRunState): NodeInfo[] {
+    const tooOld = this.tooOldFor(run.spec, load)
     return this.usable().filter((node) => !tooOld.has(node))
   }
 
   /** Usable nodes that have not taken part in this run yet. A restarted node counts as new. */
-  newFor({ run, participants }: ActiveRunState): NodeInfo[] {
-    const known = new Set(participants.map(bootKey))
-    return this.usableFor(run.spec).filter(({ id, boot }) => !known.has(bootKey({ nodeId: id, boot })))
+  newFor(state: ActiveRunState): NodeInfo[] {
+    const known = new Set(state.participants.map(bootKey))
+    return this.usableFor(state).filter(({ id, boot }) => !known.has(bootKey({ nodeId: id, boot })))
   }
 
   /**
@@ -105,8 +105,11 @@ export class Round {
       )
   }
 
-  isDrained({ nodeId, boot }: Participant): boolean {
-    return this.#view.settings.of(nodeId, boot).drained || this.nodes.find(nodeId, boot)?.drained === true
+  /** Whether a node has to hand its share over. With `load`, also if the node is too old to follow its changes. */
+  isDrained({ nodeId, boot }: Participant, load?: LoadPlan): boolean {
+    const node = this.nodes.find(nodeId, boot)
+    if (load !== undefined && node !== null && unsupportedLoad(load, node.protocol.minor) !== null) return true
+    return this.#view.settings.of(nodeId, boot).drained || node?.drained === true
   }
 
   weights(nodes: readonly NodeInfo[]): number[] {

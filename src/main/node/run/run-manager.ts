@@ -10,7 +10,14 @@ import { isCounted } from '../../core/cluster/user-progress.ts'
 import { sendingEndMs } from '../../core/task/load/run-rates.ts'
 import type { Snapshot } from '../../backend/cluster-state.ts'
 import type { MasterDeps, RememberedRun } from '../common/driver.ts'
-import { elapsedOf, fractionOf, movingUntil, wasStoppedDirectly, type ActiveRunState } from './active-run-state.ts'
+import {
+  elapsedOf,
+  fractionOf,
+  hasApplied,
+  movingUntil,
+  wasStoppedDirectly,
+  type ActiveRunState,
+} from './active-run-state.ts'
 import { ActiveRun } from './active-run.ts'
 import type { Result } from './collector.ts'
 import { inheritRun } from './inherited-run.ts'
@@ -27,6 +34,7 @@ import type { ScenarioRun } from './whole-run.ts'
 import { laneOfRun } from './lane-of-run.ts'
 import { mayAbort } from '../../core/task/thresholds/abort-rules.ts'
 import { withDiagnosis } from '../../core/diagnosis/diagnose.ts'
+import { wantedChange } from '../../core/task/scenarios/scenario-parts.ts'
 
 /**
  * A node that has not received a manifest within this time has stopped sending, ms. It is more than twice the default
@@ -137,15 +145,12 @@ export class RunManager implements ScenarioRun {
 
   // ── Commands and steps, once in each round of distribution ──
 
-  /**
-   * Applies a change of rate, unless it is applied already. The rate is compared as well as the command's number,
-   * because a task store restored from an older copy uses numbers again.
-   */
-  changeRate({ revision, wantedRate }: Task, round: Round): void {
+  /** Applies a change of the load, unless it is applied already. */
+  changeLoad(task: Task, round: Round): void {
     const { state } = this.run
-    const isApplied = state.orderNo >= revision && state.wantedRate === wantedRate
-    if (wantedRate === null || isApplied || state.phase !== 'run' || state.command?.kind === 'start') return
-    this.run.changeRate(wantedRate, revision, round.now, this.#rateLeadMs(round), this.#settledMs(round))
+    const change = wantedChange(task)
+    if (change === null || hasApplied(state, task) || state.phase !== 'run' || state.command?.kind === 'start') return
+    this.run.changeLoad(change, task.revision, round.now, this.#rateLeadMs(round), this.#settledMs(round))
   }
 
   /**

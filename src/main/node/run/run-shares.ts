@@ -140,7 +140,7 @@ export class RunShares {
     // so do not wait for it.
     const moveAtMs = nextMoveAt(movingAtMs > nowMs + LONGEST_MOVE_MS ? 0 : movingAtMs, moment)
     if (this.#mayRelease(state, round) && moveAtMs !== null)
-      run.releaseDrained((participant) => round.isDrained(participant), round.now)
+      run.releaseDrained((participant) => round.isDrained(participant, state.load), round.now)
     run.finishLeaving(round.now)
     const participants = state.participants.filter(canHaveShare)
     const sharingNodes = sharingNodesOf(participants, state, round)
@@ -152,7 +152,7 @@ export class RunShares {
   /** Whether drained nodes may leave now. If all are drained, they wait briefly for a node that is getting ready. */
   #mayRelease(state: ActiveRunState, round: Round): boolean {
     const joining = state.participants.filter(
-      (participant) => participant.status === 'joining' && !round.isDrained(participant),
+      (participant) => participant.status === 'joining' && !round.isDrained(participant, state.load),
     )
     if (hasStayingNode(state, round) || joining.length === 0 || joining.some(isReady)) {
       this.#allDrainedSince = null
@@ -200,7 +200,7 @@ function missingFraction(state: ActiveRunState, round: Round): number {
 /** Whether a node still executes the run and is not about to leave. */
 function hasStayingNode(state: ActiveRunState, round: Round): boolean {
   return unfinishedParticipants(state).some(
-    (participant) => participant.status === 'in' && !round.isDrained(participant),
+    (participant) => participant.status === 'in' && !round.isDrained(participant, state.load),
   )
 }
 
@@ -231,7 +231,7 @@ function canHaveShare(participant: Participant): boolean {
 }
 
 function sharingNodesOf(participants: readonly Participant[], state: ActiveRunState, round: Round): SharingNode[] {
-  const usable = new Set(round.usable().map(({ id, boot }) => bootKey({ nodeId: id, boot })))
+  const usable = new Set(round.usableFor(state).map(({ id, boot }) => bootKey({ nodeId: id, boot })))
   const nodes = participants.map((participant) => round.nodes.find(participant.nodeId, participant.boot))
   const known = nodes.filter((node) => node !== null)
   const weights = new Map(round.weights(known).map((weight, index) => [known[index]!, weight]))

@@ -11,6 +11,7 @@ import type { NodeLimits } from '../common/driver.ts'
 import { unknownField } from '../../core/task/running/known-fields.ts'
 import { PROTOCOL } from '../common/process.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
+import { plannedCount } from '../../core/cluster/added-users.ts'
 
 export interface Admission {
   /** Display name of the node. */
@@ -72,7 +73,7 @@ function checkDuration({ maxDurationMs }: NodeLimits, load: LoadPlan): void {
  */
 function checkUsers({ maxInFlight }: NodeLimits, load: LoadPlan, share: Share): void {
   if (maxInFlight === null || load.model === 'open') return
-  const users = Math.ceil(load.connections * measure(share))
+  const users = Math.ceil(plannedCount(load) * measure(share))
   if (users > maxInFlight)
     throw new AppError('conflict', msg('admission.tooManyUsers', { most: maxInFlight, users }), {
       hint: msg('admission.raiseLimit'),

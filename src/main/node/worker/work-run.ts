@@ -311,7 +311,7 @@ export class WorkRun {
 
   #noteExecuted(): void {
     const { elapsed } = this
-    if (elapsed !== null && this.#inForce.profile !== '')
+    if (elapsed !== null && this.#assignment.load.model === 'open' && this.#inForce.profile !== '')
       this.#executed = Math.max(this.#executed, cumulative(JSON.parse(this.#inForce.profile) as LoadProfile, elapsed))
   }
 
@@ -327,9 +327,9 @@ export class WorkRun {
   #updateLoad(engine: EngineRun, wanted: Assignment, previous: Applied): void {
     const profile = profileOf(wanted)
     const share = JSON.stringify(wanted.share)
-    if (wanted.load.model === 'open' && profile !== this.#inForce.profile) {
+    if (profile !== '' && profile !== this.#inForce.profile) {
       this.#noteExecuted()
-      engine.setProfile(wanted.load.profile)
+      engine.setProfile(JSON.parse(profile) as LoadProfile)
     }
     if (!this.#begun) {
       const progress = this.#users.begin(wanted, this.#deps.now() - this.#deps.toLocal(wanted.startAt))
@@ -396,6 +396,6 @@ export class WorkRun {
   }
 }
 
-function profileOf(assignment: Assignment): string {
-  return assignment.load.model === 'open' ? JSON.stringify(assignment.load.profile) : ''
+function profileOf({ load }: Assignment): string {
+  return JSON.stringify(load.model === 'open' ? load.profile : load.users) ?? ''
 }

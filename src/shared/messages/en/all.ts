@@ -1,5 +1,6 @@
 import { common } from './common.ts'
 import { api } from './api.ts'
+import { loadChange } from './load-change.ts'
 import { cluster } from './cluster.ts'
 import { compile } from './compile.ts'
 import { data } from './data.ts'
@@ -32,6 +33,7 @@ import { yaml } from './yaml.ts'
 export const english = {
   ...common,
   ...api,
+  ...loadChange,
   ...cluster,
   ...compile,
   ...data,

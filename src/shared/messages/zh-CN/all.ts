@@ -1,6 +1,7 @@
 import type { MessageKey } from '../en/all.ts'
 import { common } from './common.ts'
 import { api } from './api.ts'
+import { loadChange } from './load-change.ts'
 import { cluster } from './cluster.ts'
 import { compile } from './compile.ts'
 import { data } from './data.ts'
@@ -33,6 +34,7 @@ import { yaml } from './yaml.ts'
 export const chinese: Record<MessageKey, string> = {
   ...common,
   ...api,
+  ...loadChange,
   ...cluster,
   ...compile,
   ...data,

@@ -92,6 +92,8 @@ function plainEventText({ kind, detail }: RunEvent, t: Words<RunTextKey>, nameOf
       return detail.from === undefined
         ? t('event.rateTo', { to: perSecond(detail.to ?? detail.rate) })
         : t('event.rate', { from: perSecond(detail.from), to: perSecond(detail.to ?? detail.rate) })
+    case 'users-changed':
+      return t('event.users', { from: word('from'), to: word('to') })
     case 'node-joined':
       return t('event.nodeJoined', { node })
     case 'node-lost':

@@ -1,17 +1,17 @@
 import { roundedRate } from '../../format.ts'
 import { msg } from '../../messages/en/results.ts'
-import { planBorders, profileDuration, type LoadPlan, type LoadProfile } from '../../task/load/load.ts'
-import { changedProfile, taskLoad } from '../../task/workload/task-load.ts'
+import { planBorders, profileDuration, type LoadPlan } from '../../task/load/load.ts'
 import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
 import { isSingleRequest, rateUnit } from '../../task/workload/steps.ts'
 import type { Task, TaskSpec } from '../../task/task.ts'
 import { wholeLoad } from '../../task/load/whole-load.ts'
 import { requestRateOf } from '../counting/iterations.ts'
 import type { Run, RunTotals, RunView, ScenarioView } from '../run.ts'
-import type { RunEvent, ScenarioSummary, Summary, SummaryWithoutPoints } from '../summary.ts'
+import type { ScenarioSummary, Summary, SummaryWithoutPoints } from '../summary.ts'
 import { OUTCOME_MARKS } from '../ending.ts'
 import { endingOf } from '../verdict/outcome.ts'
 import { stepsWithRates } from './step-rows.ts'
+import { loadAfterEvents } from '../../task/workload/changed-load.ts'
 
 /**
  * Views of runs that have not started yet or have ended. They are built only from stored data, so an ended run looks
@@ -230,7 +230,7 @@ function totalsOf({
 }
 
 /** The planned load, with every change made during the run. */
-function loadOf(spec: TaskSpec, summary?: Pick<Summary, 'events' | 'scenarios'>): LoadPlan {
+function loadOf(spec: TaskSpec, summary?: Pick<Summary, 'run' | 'events' | 'scenarios'>): LoadPlan {
   if (hasScenarios(spec))
     return wholeLoad(
       scenarioTasks(spec).map((scenario) =>
@@ -240,10 +240,7 @@ function loadOf(spec: TaskSpec, summary?: Pick<Summary, 'events' | 'scenarios'>)
         ),
       ),
     )
-  const { load } = taskLoad(spec)
-  const withChange = (profile: LoadProfile, { kind, atMs, detail: { to } }: RunEvent): LoadProfile =>
-    kind === 'rate-changed' && typeof to === 'number' ? changedProfile(spec, profile, atMs, to) : profile
-  return load.model === 'closed' ? load : { ...load, profile: (summary?.events ?? []).reduce(withChange, load.profile) }
+  return loadAfterEvents(spec, summary?.events ?? [], summary?.run.durationMs ?? 0)
 }
 
 /** What a view shows of the planned load. */

@@ -1,7 +1,7 @@
 import { msg } from '../../messages/en/task.ts'
 import { parseDuration } from '../../duration.ts'
 import { AppError } from '../../errors.ts'
-import type { LoadSpec, StageSpec, UserStage } from '../task.ts'
+import type { LoadChange, LoadSpec, StageSpec, UserStage } from '../task.ts'
 
 /**
  * A load profile: how many iterations are due by a given time.
@@ -42,8 +42,24 @@ export interface EarlierTotal {
 /** A LoadSpec compiled for execution. */
 export type LoadPlan = OpenLoad | ClosedLoad
 
+interface Changeable {
+  /** The latest change, and when it takes effect, ms of the run. */
+  change?: LoadChange & { atMs: number }
+  /** A capacity search sets this load, so it is not known how high it will get. */
+  isSearch?: true
+}
+
+/** What a scenario must know of the others to number the users that it adds, see `user-numbers.ts`. */
+export interface UserNumbering {
+  /** The planned users of each scenario that can add users, otherwise 0. */
+  counts: number[]
+  index: number
+  /** The highest number of a planned user. */
+  planned: number
+}
+
 /** Open model: iterations start at their planned instants, whether or not earlier ones have ended. */
-export interface OpenLoad {
+export interface OpenLoad extends Changeable {
   model: 'open'
   /** Includes the time before the load begins, and the warm-up. */
   profile: LoadProfile
@@ -57,15 +73,17 @@ export interface OpenLoad {
 }
 
 /** Closed model: each virtual user starts its next iteration when the previous one has ended. */
-export interface ClosedLoad {
+export interface ClosedLoad extends Changeable {
   model: 'closed'
-  /** Number of virtual users; if it changes, the highest. */
+  /** The highest planned number of virtual users. In a search: the places for users, see `added-users.ts`. */
   connections: number
   /**
    * The number of virtual users over time: a profile whose "rates" are numbers of users. Its last value stays in effect
    * after its end. Missing if the number never changes.
    */
   users?: LoadProfile
+  /** Only for a scenario. */
+  numberings?: Record<string, UserNumbering>
   /** As in k6, a user starts or stops only when `users` has reached the next whole number. */
   wholeSteps?: true
   /** Length of the run in ms, including the time before the load begins and the warm-up. Null: the run ends after `requests`. */
@@ -125,6 +143,19 @@ export function usersAt(
 ): number {
   if (users === undefined) return connections
   return Math.round(ms < profileDuration(users) ? rateAt(users, ms, wholeSteps) : (users.pieces.at(-1)?.target ?? 0))
+}
+
+/** The highest number of virtual users, including those that were added during the run. */
+export function peakUsers({ connections, users }: Pick<ClosedLoad, 'connections' | 'users'>): number {
+  return users === undefined ? connections : Math.round(peakRate(users))
+}
+
+/** The number of users as a profile that lasts at least `ms`. */
+export function usersUntil({ users, connections }: ClosedLoad, ms: number): LoadProfile {
+  const profile = users ?? { startRate: connections, pieces: [] }
+  const restMs = ms - profileDuration(profile)
+  const target = profile.pieces.at(-1)?.target ?? profile.startRate
+  return restMs <= 0 ? profile : { ...profile, pieces: [...profile.pieces, { durationMs: restMs, target }] }
 }
 
 /** Highest target rate between two instants, in iterations per second. */
@@ -340,7 +371,7 @@ function closedAfter(load: ClosedLoad, waitMs: number): ClosedLoad {
 }
 
 /** Cuts the profile off at `ms`. A jump exactly at `ms` is left out. */
-function until(profile: LoadProfile, ms: number): LoadProfile {
+export function until(profile: LoadProfile, ms: number): LoadProfile {
   const pieces: LoadProfile['pieces'] = []
   let left = ms
   let from = profile.startRate

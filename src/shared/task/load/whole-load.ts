@@ -1,4 +1,12 @@
-import { planBorders, profileDuration, type ClosedLoad, type LoadPlan, type LoadProfile } from './load.ts'
+import {
+  peakUsers,
+  planBorders,
+  profileDuration,
+  usersUntil,
+  type ClosedLoad,
+  type LoadPlan,
+  type LoadProfile,
+} from './load.ts'
 
 /**
  * The load of all scenarios together. It is open if all of them are, and then its rate is the sum of their rates.
@@ -20,7 +28,7 @@ export function wholeLoad(loads: readonly LoadPlan[]): LoadPlan {
   const ends = loads.map((load) => (load.model === 'open' ? profileDuration(load.profile) : load.durationMs))
   return {
     model: 'closed',
-    connections: sum(closed.map(({ connections }) => connections)),
+    connections: sum(closed.map(peakUsers)),
     ...(open.length === 0 ? usersOf(closed) : {}),
     durationMs: ends.some((end) => end === null) ? null : Math.max(...ends.map(Number)),
     requests: null,
@@ -32,21 +40,8 @@ export function wholeLoad(loads: readonly LoadPlan[]): LoadPlan {
 function usersOf(loads: readonly ClosedLoad[]): Pick<ClosedLoad, 'users'> {
   const timed = loads.filter((load): load is ClosedLoad & { durationMs: number } => load.durationMs !== null)
   if (timed.length < loads.length) return {}
-  const users = sumOfProfiles(
-    timed.map(({ users: changing, connections, durationMs }) =>
-      changing === undefined
-        ? { startRate: connections, pieces: [{ durationMs, target: connections }] }
-        : withLength(changing, durationMs),
-    ),
-  )
+  const users = sumOfProfiles(timed.map((load) => usersUntil(load, load.durationMs)))
   return users.pieces.every(({ target }) => target === users.startRate) ? {} : { users }
-}
-
-/** Holds the last value of a profile until it has this length. */
-function withLength(profile: LoadProfile, ms: number): LoadProfile {
-  const restMs = ms - profileDuration(profile)
-  const target = profile.pieces.at(-1)?.target ?? profile.startRate
-  return restMs <= 0 ? profile : { ...profile, pieces: [...profile.pieces, { durationMs: restMs, target }] }
 }
 
 /** Adds profiles. The sum is linear between their corner points, so it is computed only at those points. */

@@ -33,6 +33,11 @@ export function scenarioTasks(whole: TaskSpec): { name: string; spec: TaskSpec }
   })
 }
 
+/** The scenarios of a task, or else the task itself with an empty name. */
+export function workloadsIn(spec: TaskSpec): { name: string; spec: TaskSpec }[] {
+  return hasScenarios(spec) ? scenarioTasks(spec) : [{ name: '', spec }]
+}
+
 /** Whether a scenario extracts a value that the authentication needs. */
 export function extractsAuth({ steps = [] }: ScenarioSpec, auth: TaskSpec['auth']): boolean {
   const needed = valuesOfAuth(auth)

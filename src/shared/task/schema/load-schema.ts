@@ -25,7 +25,7 @@ import { rate as rateText } from '../../format.ts'
  */
 
 const MAX_STAGES = 1000
-const MAX_USERS = 1_000_000
+export const MAX_USERS = 1_000_000
 
 const stageObject = z
   .strictObject({

@@ -72,8 +72,13 @@ export function changedProfile(spec: TaskSpec, profile: LoadProfile, atMs: numbe
   const rows = limitingData(spec)?.rows ?? Infinity
   const planned = Math.min(requests, rows) === Infinity ? null : taskLoad(spec).load
   if (planned?.model !== 'open') return withRate(profile, atMs, rate)
-  const changed = withRate(profile, atMs, rate, profileDuration(planned.profile))
-  return withAtMost(changed, Math.min(rows, dueBefore(changed, planned.warmupMs) + requests))
+  return withinTotals(spec, withRate(profile, atMs, rate, profileDuration(planned.profile)), planned.warmupMs)
+}
+
+/** Ends a profile when it reaches the task's number of iterations or its last unique row. */
+export function withinTotals(spec: TaskSpec, profile: LoadProfile, warmupMs: number): LoadProfile {
+  const requests = dueBefore(profile, warmupMs) + (spec.load.requests ?? Infinity)
+  return withAtMost(profile, Math.min(limitingData(spec)?.rows ?? Infinity, requests))
 }
 
 /** The load after a change of its rate. The default `maxInFlight` grows with the rate, and never falls. */

@@ -53,6 +53,6 @@ test('users that share the iterations go on counting', () => {
 
 test('at a rate, only moved users skip ahead', () => {
   const node = new UserIterations(compileLoad({ rate: 10, duration: '1m' }), SECOND_HALF, null)
-  node.noteShareAtRate(ALL, true)
+  node.noteShare(ALL, true)
   expect(new Set([1, 2, 3, 4].map((id) => node.begin(id, 100, true)))).toEqual(new Set([0, 99]))
 })

@@ -37,8 +37,8 @@ test('manifests are written again when their content changes, even if the number
 
   expect(await written()).toEqual(['written', 1, 100])
   expect(await written()).toEqual(['unchanged', 1, 100])
-  run.changeRate(40, 4, 5000, 300)
+  run.changeLoad({ rate: 40 }, 4, 5000, 300)
   expect(await written()).toEqual(['written', 2, 40])
-  run.changeRate(70, 4, 6000, 300)
+  run.changeLoad({ rate: 70 }, 4, 6000, 300)
   expect(await written()).toEqual(['written', 3, 70])
 })

@@ -92,7 +92,7 @@ test('a node that was given up while it was joining goes on getting ready, witho
 
 test('another master can continue a run from its state as plain JSON', () => {
   const run = begun()
-  run.changeRate(40, 4, 11_000, 300)
+  run.changeLoad({ rate: 40 }, 4, 11_000, 300)
   const copy = new ActiveRun(JSON.parse(JSON.stringify(run.state)) as ActiveRunState)
   expect(copy.state).toEqual(run.state)
   copy.stop(5, 12_000, 300)
@@ -105,8 +105,8 @@ test.each([
   [{ maxInFlight: 50 }, { maxInFlight: 50, maxConnections: 4000 }],
 ])('with the limits %o, only default limits rise with the rate, and none falls with it', (limits, expected) => {
   const run = begun(runningTask({ spec: specOf({ load: { rate: 10, duration: '60s', ...limits } }) }))
-  run.changeRate(800, 4, 2000, 300)
-  run.changeRate(5, 5, 4000, 300)
+  run.changeLoad({ rate: 800 }, 4, 2000, 300)
+  run.changeLoad({ rate: 5 }, 5, 4000, 300)
   expect(run.state.load).toMatchObject(expected)
 })
 
@@ -123,7 +123,7 @@ describe.each([
 ])('a run that ends with %s', (_, task) => {
   const after = (...rates: number[]): number[] => {
     const run = begun(runningTask({ spec: specOf(task) }))
-    rates.forEach((rate, k) => run.changeRate(rate, 4 + k, run.state.startAt + 2000 * (k + 1), 0))
+    rates.forEach((rate, k) => run.changeLoad({ rate }, 4 + k, run.state.startAt + 2000 * (k + 1), 0))
     return [plannedTotal(run.state.load.profile), profileDuration(run.state.load.profile)]
   }
 
@@ -138,7 +138,7 @@ describe('a node that receives a lower rate late', () => {
     const run = begun(runningTask({ spec: specOf({ load: { rate: 30, duration: '60s' } }) }))
     const part = run.state.participants[0]!
     run.receiveReport(part, reportOf(2), 2000)
-    run.changeRate(10, 4, 2000, 1000)
+    run.changeLoad({ rate: 10 }, 4, 2000, 1000)
     run.markWritten({ epoch: 1, revision: 3 })
     return { run, part }
   }
@@ -155,7 +155,7 @@ describe('a node that receives a lower rate late', () => {
     run.receiveReport(part, reportOf(3), 7000)
     expect(aheadUntil(run.state, part, 7000)).toBeCloseTo(14_000)
     expect(aheadUntil(run.state, part, 15_000)).toBe(15_000)
-    run.changeRate(20, 5, 8000, 0)
+    run.changeLoad({ rate: 20 }, 5, 8000, 0)
     run.markWritten({ epoch: 1, revision: 4 })
     // At 7 s, 110 arrivals are due by the new profile. The other 70 that were executed take 3.5 s at 20 per second.
     expect(aheadUntil(run.state, part, 7000)).toBeCloseTo(10_500)

@@ -45,7 +45,7 @@ function inherited(state: ActiveRunState, manifests: readonly Manifest[]): Activ
 describe('after a change of master, a rate change', () => {
   test('that was saved and written is kept', () => {
     const run = begun()
-    run.changeRate(40, 4, 11_000, 300)
+    run.changeLoad({ rate: 40 }, 4, 11_000, 300)
     expect(inherited(saved(run), [manifestOf(run, 3)])).toMatchObject({
       changes: [{ atMs: 10_300, writtenIn: { epoch: 1, revision: 3 } }],
       events: [{ kind: 'rate-changed', detail: { from: 100, to: 40 } }],
@@ -56,7 +56,7 @@ describe('after a change of master, a rate change', () => {
   test('that was saved but not written is decided again', () => {
     const run = begun()
     const written = manifestOf(run, 2)
-    run.changeRate(40, 4, 11_000, 300)
+    run.changeLoad({ rate: 40 }, 4, 11_000, 300)
     const next = inherited(saved(run), [written])
     expect([next.changes, next.events, next.orderNo]).toEqual([[], [], 3])
     expect(next.load.model === 'open' && rateAt(next.load.profile, 20_000)).toBe(100)
@@ -65,7 +65,7 @@ describe('after a change of master, a rate change', () => {
   test('that was written but not saved is found in the manifests', () => {
     const run = begun()
     const state = saved(run)
-    run.changeRate(40, 4, 11_000, 300)
+    run.changeLoad({ rate: 40 }, 4, 11_000, 300)
     expect(inherited(state, [manifestOf(run, 3)])).toMatchObject({
       orderNo: 4,
       wantedRate: 40,

@@ -29,10 +29,10 @@ function world(changes: (state: ActiveRunState) => Partial<ActiveRunState> = () 
 test('a command is applied even if its number was used before, because the task store may be an older copy', () => {
   const { round, manager } = world()
   const { run } = manager
-  manager.changeRate(runningTask({ revision: 4, wantedRate: 40 }), round)
-  manager.changeRate(runningTask({ revision: 4, wantedRate: 40 }), round)
+  manager.changeLoad(runningTask({ revision: 4, wantedRate: 40 }), round)
+  manager.changeLoad(runningTask({ revision: 4, wantedRate: 40 }), round)
   expect(run.state.changes).toHaveLength(1)
-  manager.changeRate(runningTask({ revision: 4, wantedRate: 70 }), round)
+  manager.changeLoad(runningTask({ revision: 4, wantedRate: 70 }), round)
   expect([run.state.changes.length, run.state.wantedRate]).toEqual([2, 70])
   manager.stop(runningTask({ revision: 4, status: 'pending-stop' }), round)
   expect([run.state.phase, run.state.stopAtMs, run.state.orderNo]).toEqual(['stop', 10_300, 4])
@@ -43,6 +43,6 @@ test('a new rate takes effect after all planned changes of shares', () => {
   const { round, manager } = world(({ participants }) => ({
     participants: participants.map((part) => ({ ...part, shareAssignments: [...part.shareAssignments, move] })),
   }))
-  manager.changeRate(runningTask({ revision: 4, wantedRate: 140 }), round)
+  manager.changeLoad(runningTask({ revision: 4, wantedRate: 140 }), round)
   expect(manager.run.state.changes).toMatchObject([{ atMs: 12_500 }])
 })

@@ -9,7 +9,7 @@ const fieldsOf = (object: object) => Object.keys(object).sort().join(' ')
 test('the stored state has the fields that masters of other releases read, and is read back unchanged', () => {
   const run = new ActiveRun(runOf({ a: WHOLE }))
   run.begin(0, 1000)
-  run.changeRate(40, 2, 11_000, 300, 0)
+  run.changeLoad({ rate: 40 }, 2, 11_000, 300, 0)
   const stored = JSON.parse(JSON.stringify(toStored(run.state)))
   expect(fieldsOf(stored)).toBe(
     'changes deficit events freed ledSinceMs load openedAt order orderNo parts phase run sharers staged startAt stopAtMs wantedRate',

@@ -106,6 +106,7 @@ export class LoadComparison {
   closeSecond(second: number, reported: number, reportedShare: number): void {
     const { load, stoppedAtMs } = this.#plan
     const isAfterEnd = (second + 1) * 1000 > sendingEndMs(load, stoppedAtMs)
+    if (load.model === 'closed' && this.#missingUsers !== null) this.#missingUsers.load = load
     if (load.model === 'closed') return isAfterEnd ? undefined : this.#missingUsers?.close(second)
     const due = dueIn(load, second, stoppedAtMs)
     // Arrivals after a stop do not count as excess, because some nodes receive the stop a moment later than others.

@@ -22,7 +22,8 @@ export interface SavedMissingUsers {
  * nodes of an older release never send it.
  */
 export class MissingUsers {
-  readonly #load: ClosedLoad
+  /** Replaced when the number of users is changed. */
+  load: ClosedLoad
   readonly #open: Map<number, number>
   #planned: number
   #reported: number
@@ -33,7 +34,7 @@ export class MissingUsers {
     load: ClosedLoad,
     saved: SavedMissingUsers = { planned: 0, reported: 0, open: [], next: 0, until: null },
   ) {
-    this.#load = load
+    this.load = load
     this.#open = new Map(saved.open)
     this.#planned = saved.planned
     this.#reported = saved.reported
@@ -76,12 +77,12 @@ export class MissingUsers {
   #plannedIn(second: number): number {
     if (!this.#isCompared(second)) return 0
     // Workers of older releases ignore `wholeSteps`, so they stop each user half a step earlier.
-    const { wholeSteps: _, ...rounded } = this.#load
-    return Math.min(usersAt(this.#load, lastMsOf(second)), usersAt(rounded, lastMsOf(second)))
+    const { wholeSteps: _, ...rounded } = this.load
+    return Math.min(usersAt(this.load, lastMsOf(second)), usersAt(rounded, lastMsOf(second)))
   }
 
   #isCompared(second: number): boolean {
-    return second < this.#until && lastMsOf(second) >= this.#load.warmupMs
+    return second < this.#until && lastMsOf(second) >= this.load.warmupMs
   }
 }
 

@@ -1,4 +1,4 @@
-import { rateAt } from '../../../../shared/task/load/load.ts'
+import type { LoadPlan } from '../../../../shared/task/load/load.ts'
 import type { AssignmentPhase, Run, RunNode, RunView, ScenarioView } from '../../../../shared/results/run.ts'
 import { planOf } from '../../../../shared/results/views/run-view.ts'
 import { judgeLive, resultsSoFar } from '../verdict/summarize.ts'
@@ -12,6 +12,7 @@ import { joinLanes } from '../lane-names.ts'
 import { startingSentence, sumOfUsers } from '../initial-users.ts'
 import { withoutLog } from '../../../../shared/results/run-log.ts'
 import { tracingOfScenarios, withoutTracing } from '../../../../shared/results/counting/tracing-total.ts'
+import { amountAt } from '../../../../shared/task/workload/changed-load.ts'
 
 /** The view of a scenario run, which may have ended. */
 export interface ViewedScenario {
@@ -35,6 +36,7 @@ export function viewOfScenarios(
   return {
     run,
     ...planOf(results.load),
+    ...commonScale(views),
     elapsedMs: Math.max(...views.map(({ elapsedMs }) => elapsedMs)),
     lane: laneOf(views),
     ...judge(results, scenarios, { nodes, events }),
@@ -80,6 +82,11 @@ function judge(
   return judgeLiveWhole(own, results.thresholds(), judged)
 }
 
+function commonScale(views: readonly RunView[]): Pick<RunView, 'scale'> {
+  const [scale, ...others] = views.filter(({ run }) => run.endedAt === null).map((view) => view.scale)
+  return scale !== undefined && others.every((other) => other === scale) ? { scale } : {}
+}
+
 /** The transport, if all scenarios use the same one; otherwise all of them. */
 function laneOf(views: readonly RunView[]): RunView['lane'] {
   const lanes = views.flatMap(({ lane }) => (lane === null ? [] : [lane]))
@@ -92,16 +99,20 @@ function pendingOf(results: ScenarioResults, views: readonly RunView[]): RunView
   const pending = views.flatMap((view) => (view.pending === null ? [] : [view.pending]))
   const [first] = pending
   if (first === undefined) return null
-  const rates = results.scenarios.map(({ aggregate: { load } }, i) =>
-    load.model === 'closed' ? 0 : (views[i]?.pending?.toRate ?? rateAt(load.profile, views[i]?.elapsedMs ?? 0)),
-  )
+  const total = (field: 'toRate' | 'toUsers', model: LoadPlan['model']): object => {
+    const amounts = results.scenarios.map(({ aggregate: { load, ended } }, i) =>
+      load.model !== model || ended ? 0 : (views[i]?.pending?.[field] ?? amountAt(load, views[i]?.elapsedMs ?? 0)),
+    )
+    return pending.some((one) => field in one) ? { [field]: amounts.reduce((sum, amount) => sum + amount, 0) } : {}
+  }
   const users = sumOfUsers(pending.map((each) => each.users))
   return {
     ...(users.wanted > 0 ? { users } : {}),
     order: first.order,
     waitingFor: [...new Set(pending.flatMap(({ waitingFor }) => waitingFor))],
     of: Math.max(...pending.map(({ of }) => of)),
-    ...(first.toRate === undefined ? {} : { toRate: rates.reduce((sum, rate) => sum + rate, 0) }),
+    ...total('toRate', 'open'),
+    ...total('toUsers', 'closed'),
   }
 }
 

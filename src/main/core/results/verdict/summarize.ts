@@ -7,7 +7,7 @@ import type { Run } from '../../../../shared/results/run.ts'
 import { distributionOf } from '../../../../shared/results/counting/figures.ts'
 import { roundedRate, significant } from '../../../../shared/format.ts'
 import { english, texts, type Text } from '../../../../shared/messages/message.ts'
-import { arrivalsBetween } from '../../../../shared/task/load/load.ts'
+import { arrivalsBetween, peakUsers } from '../../../../shared/task/load/load.ts'
 import { isSingleRequest } from '../../../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { statusTimesOf } from '../../../../shared/results/counting/status-results.ts'
@@ -147,7 +147,7 @@ function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summar
     durationMs: Math.round(aggregate.atMs),
     lane,
     model: aggregate.load.model,
-    ...(aggregate.load.model === 'closed' ? { users: aggregate.load.connections } : {}),
+    ...(aggregate.load.model === 'closed' ? { users: peakUsers(aggregate.load) } : {}),
     ...(run.environment === undefined ? {} : { environment: run.environment }),
     ...mergeServers([run, aggregate.reached]),
   }

@@ -4,7 +4,7 @@ import { AppError } from '../../../../shared/errors.ts'
 import { isClosed } from '../../../../shared/task/load/load.ts'
 import { dividedRate } from '../scenarios/scenario-rates.ts'
 import { hasScenarios } from '../../../../shared/task/scenarios/scenarios.ts'
-import type { Task, TaskEvent, TaskStatus } from '../../../../shared/task/task.ts'
+import type { LoadChange, Task, TaskEvent, TaskStatus } from '../../../../shared/task/task.ts'
 import { savedTask } from '../../../../shared/task/running/saved-task.ts'
 import { isSame } from '../../../../shared/plain-input.ts'
 
@@ -52,6 +52,8 @@ function changeOf(task: Task, event: TaskEvent): Partial<Task> | null {
       return start(task, event)
     case 'change-rate':
       return changeRate(task, event)
+    case 'change-load':
+      return changeLoad(task, event.loads)
     case 'stop':
       return stop(task)
     case 'started':
@@ -109,22 +111,35 @@ function start(
   }
 }
 
-function noWantedRate({ wantedRates }: Task): Partial<Task> {
-  return { wantedRate: null, ...(wantedRates === undefined ? {} : { wantedRates: {} }) }
+function noWantedRate({ wantedRates, wantedLoads }: Task): Partial<Task> {
+  return { wantedRate: null, ...(wantedRates && { wantedRates: {} }), ...(wantedLoads && { wantedLoads: {} }) }
 }
 
 function changeRate(task: Task, event: Extract<TaskEvent, { type: 'change-rate' }>): Partial<Task> | null {
   const { rate } = event
   if (!hasScenarios(task.spec) && isClosed(task.spec.load)) throw conflict(task, 'task.noRate', msg('task.giveRate'))
-  if (task.status !== 'running' && task.status !== 'pending-rate-change')
-    throw conflict(
-      task,
-      'task.cannotChangeRate',
-      task.status === 'pending-run' ? msg('task.waitForStart') : msg('task.editAndStart'),
-    )
+  requireChangeable(task)
   const rates = hasScenarios(task.spec) ? (event.rates ?? dividedRate(task, rate)) : {}
-  if (task.status === 'pending-rate-change' && task.wantedRate === rate && isWanted(task, rates)) return null
-  return { status: 'pending-rate-change', wantedRate: rate, ...withRates(task, rates) }
+  const change = { status: 'pending-rate-change' as const, wantedRate: rate, ...withRates(task, rates) }
+  const loads = Object.entries(task.wantedLoads ?? {})
+  const kept = loads.filter(([name]) => name !== '' && !Object.hasOwn(rates, name))
+  if (kept.length < loads.length) return { ...change, wantedLoads: Object.fromEntries(kept) }
+  return task.status === 'pending-rate-change' && task.wantedRate === rate && isWanted(task, rates) ? null : change
+}
+
+function changeLoad(task: Task, loads: Record<string, LoadChange>): Partial<Task> {
+  requireChangeable(task)
+  const changed = Object.entries(loads).map(
+    ([name, change]) => [name, { change, revision: task.revision + 1 }] as const,
+  )
+  return { status: 'pending-rate-change', wantedLoads: { ...task.wantedLoads, ...Object.fromEntries(changed) } }
+}
+
+/** Throws AppError `conflict` unless the load of the task can be changed now. */
+export function requireChangeable(task: Task): void {
+  if (task.status === 'running' || task.status === 'pending-rate-change') return
+  const hint = task.status === 'pending-run' ? msg('task.waitForStart') : msg('task.editAndStart')
+  throw conflict(task, 'task.cannotChangeRate', hint)
 }
 
 function isWanted({ wantedRates = {} }: Task, rates: Record<string, number>): boolean {
@@ -137,11 +152,12 @@ function withRates({ wantedRates, revision }: Task, rates: Record<string, number
 }
 
 function rateChanged(task: Task, event: Extract<TaskEvent, { type: 'rate-changed' }>): Partial<Task> | null {
-  const { rate, rates = {} } = event
+  const { rate, rates = {}, revision = Infinity } = event
   const overtaken =
     requireLive(task, 'rate-changed').status !== 'pending-rate-change' ||
     (rate !== undefined && rate !== task.wantedRate) ||
-    !isWanted(task, rates)
+    !isWanted(task, rates) ||
+    (task.wantedLoads !== undefined && task.revision > revision)
   return overtaken ? null : { status: 'running' }
 }
 

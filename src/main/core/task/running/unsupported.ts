@@ -17,7 +17,7 @@ import { rpsOf, startTimeOf } from '../../../../shared/task/load/script-load.ts'
 import { scenarioOptions } from '../../../../shared/task/script.ts'
 import { withoutMonitors } from '../../../../shared/task/scenarios/without-monitors.ts'
 import { withoutShownPer } from '../../../../shared/task/load/written-load.ts'
-import { isClosed } from '../../../../shared/task/load/load.ts'
+import { isClosed, type LoadPlan } from '../../../../shared/task/load/load.ts'
 
 /**
  * What older nodes of a cluster cannot execute. Before protocol 1.2, a node ignores what it does not know, and so sends
@@ -45,6 +45,12 @@ export function unsupportedByMaster(spec: TaskSpec, minor: number): string | nul
   if (startTimeOf(spec) !== undefined) return 'startTime'
   const ofUsers = spec.script && spec.thresholds.find((expression) => /^"vus(_max)?"/.test(expression))
   return ofUsers ?? thresholdWith(spec, 'status') ?? thresholdWith(spec, 'monitor') ?? null
+}
+
+/** Before protocol 1.3, a worker keeps the virtual users with which it began. */
+export function unsupportedLoad({ model, change, isSearch }: LoadPlan, minor: number): string | null {
+  if (minor >= 3 || model === 'open') return null
+  return isSearch ? 'capacity --by users' : change === undefined ? null : 'stampede users'
 }
 
 function workloadsOf(spec: TaskSpec): TaskSpec[] {

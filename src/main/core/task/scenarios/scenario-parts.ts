@@ -1,8 +1,10 @@
 import { withRowOffsets } from '../../../../shared/task/workload/user-rows.ts'
 import { userOffsets, userShares } from './scenario-users.ts'
 import { hasScenarios, scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
-import type { Task, TaskSpec } from '../../../../shared/task/task.ts'
+import type { LoadChange, Task, TaskSpec } from '../../../../shared/task/task.ts'
 import { rpsOf } from '../../../../shared/task/load/script-load.ts'
+import type { UserNumbering } from '../../../../shared/task/load/load.ts'
+import { numberingsOf } from './user-numbers.ts'
 
 /**
  * While a task with scenarios runs, the master manages an ordinary task and run for each scenario. Their ids are the id
@@ -15,6 +17,8 @@ export interface TaskPart {
   /** Name of the scenario; null for an ordinary task. */
   scenario: string | null
   task: Task
+  /** Only for a scenario. */
+  numberings?: () => Record<string, UserNumbering>
 }
 
 export function partId(id: string, index: number): string {
@@ -36,6 +40,7 @@ export function partsOf(task: Task): TaskPart[] {
   const shares = rpsOf(task.spec.script) === null ? null : userShares(specs.map(({ load }) => load))
   return scenarios.map(({ name, spec }, index) => ({
     scenario: name,
+    numberings: () => numberingsOf(specs, index),
     task: {
       ...task,
       id: partId(task.id, index),
@@ -56,14 +61,21 @@ export function partsOf(task: Task): TaskPart[] {
  * The requested rate and the status of one scenario. A scenario whose rate was never changed stays `running` while
  * others change.
  */
-function wantedOf({ status, revision, wantedRates = {} }: Task, name: string): Partial<Task> {
-  const wanted = wantedRates[name]
+function wantedOf({ status, revision, wantedRates = {}, wantedLoads }: Task, name: string): Partial<Task> {
+  const load = wantedLoads?.[name]
+  const wanted = load ?? wantedRates[name]
   const isChanging = status === 'pending-rate-change'
   return {
-    wantedRate: wanted?.rate ?? null,
+    wantedRate: wantedRates[name]?.rate ?? null,
+    ...(wantedLoads && { wantedLoads: load === undefined ? {} : { '': load } }),
     status: isChanging && wanted === undefined ? 'running' : status,
     revision: isChanging && wanted !== undefined ? wanted.revision : revision,
   }
+}
+
+/** The latest change that was requested for an ordinary task or a part; null if there is none. */
+export function wantedChange({ wantedRate, wantedLoads }: Task): LoadChange | null {
+  return wantedLoads?.['']?.change ?? (wantedRate === null ? null : { rate: wantedRate })
 }
 
 /** Ids of the tasks that the nodes execute for a task. */

@@ -21,7 +21,7 @@ export interface WantedRate {
  * The event that changes the rate of a task or of one of its scenarios. Throws AppError `bad-input` if there is no such
  * scenario, and `conflict` if it has virtual users.
  */
-export function rateChangeOf(task: Pick<Task, 'spec' | 'wantedRates'>, wanted: WantedRate): RateChange {
+export function rateChangeOf(task: Pick<Task, 'spec' | 'wantedRates' | 'wantedLoads'>, wanted: WantedRate): RateChange {
   const { rate, scenario, elapsedMs } = wanted
   const { spec } = task
   if (scenario === undefined)
@@ -48,7 +48,7 @@ export function unknownScenario({ name, scenarios = {} }: TaskSpec, scenario: st
  * out, unless all are at 0. Throws AppError `conflict` if all scenarios use virtual users instead of a rate.
  */
 export function dividedRate(
-  task: Pick<Task, 'spec' | 'wantedRates'>,
+  task: Pick<Task, 'spec' | 'wantedRates' | 'wantedLoads'>,
   total: number,
   elapsedMs: number | null = null,
 ): Record<string, number> {
@@ -69,7 +69,7 @@ export function dividedRate(
 
 /** Present target rate of each scenario that has one. */
 function ratesNow(
-  { spec, wantedRates = {} }: Pick<Task, 'spec' | 'wantedRates'>,
+  { spec, wantedRates = {}, wantedLoads = {} }: Pick<Task, 'spec' | 'wantedRates' | 'wantedLoads'>,
   elapsedMs: number | null,
 ): Record<string, number> {
   return Object.fromEntries(
@@ -79,7 +79,8 @@ function ratesNow(
       const isIdle =
         elapsedMs !== null && (elapsedMs < (load.profile.waitMs ?? 0) || elapsedMs >= profileDuration(load.profile))
       const planned = elapsedMs === null ? peakRate(load.profile) : rateAt(load.profile, elapsedMs)
-      return [[name, isIdle ? 0 : (wantedRates[name]?.rate ?? planned)]]
+      const scale = wantedLoads[name]?.change.scale
+      return [[name, isIdle ? 0 : scale === undefined ? (wantedRates[name]?.rate ?? planned) : planned * scale]]
     }),
   )
 }

@@ -32,6 +32,26 @@ export function userOffsets(loads: readonly LoadSpec[]): number[] {
   return all.map((users) => offsets.get(users)!)
 }
 
+export function highestUserNumber(loads: readonly LoadSpec[]): number {
+  return Math.max(...userOffsets(loads).map((offset, i) => offset + usersOf(loads[i]!).count))
+}
+
+/**
+ * Divides users among scenarios as a common factor for their weights would (the Sainte-Laguë method). If there are
+ * enough, each scenario with a weight gets at least one.
+ */
+export function dividedUsers(total: number, weights: readonly number[]): number[] {
+  const sum = weights.reduce((all, weight) => all + weight, 0)
+  if (sum === 0) return weights.map(() => 0)
+  const sure = Math.max(0, total - 2 * weights.length)
+  const users = weights.map((weight) => Math.floor((sure * weight) / sum))
+  for (let left = total - users.reduce((all, own) => all + own, 0); left > 0; left--) {
+    const factors = weights.map((weight, i) => (users[i] === 0 && weight > 0 ? -weight : (users[i]! + 0.5) / weight))
+    users[factors.indexOf(Math.min(...factors))]!++
+  }
+  return users
+}
+
 /** The most users that the scenarios have at the same time. */
 export function mostUsers(loads: readonly LoadSpec[]): number {
   const all = loads.map(usersOf)

@@ -1,0 +1,59 @@
+import { isClosed, type UserNumbering } from '../../../../shared/task/load/load.ts'
+import type { TaskSpec } from '../../../../shared/task/task.ts'
+import { lastingUsers, usersReading } from '../../../../shared/task/workload/user-rows.ts'
+import { highestUserNumber } from './scenario-users.ts'
+
+/**
+ * Each scenario numbers its users from 1, but rows of accounts and `__VU` belong to the whole task. The planned users of a
+ * scenario have a range there. Users that are added during the run follow all ranges, in the order in which a rising
+ * factor would add them. So no two scenarios use the same number, and a factor for the whole load leaves none unused.
+ */
+
+/** The key of the numbering for `__VU`. The other keys are names of data. */
+export const OF_SCRIPT = ''
+
+/** The number of a scenario's user in the whole task. @param offset that of the planned users. */
+export function numberInTask(id: number, offset: number, numbering?: UserNumbering): number {
+  const own = numbering?.counts[numbering.index] ?? 0
+  if (numbering === undefined || own === 0 || id <= own) return id + offset
+  // User k of n is added at the factor (k − ½) / n. At the same factor, earlier scenarios come first.
+  return numbering.counts.reduce((number, count, index) => {
+    const reached = (2 * id - 1) * count + own - (index > numbering.index ? 1 : 0)
+    return number + Math.max(0, Math.floor(reached / (2 * own)) - count)
+  }, numbering.planned)
+}
+
+/** The numberings that one of the scenarios needs. */
+export function numberingsOf(scenarios: readonly TaskSpec[], index: number): Record<string, UserNumbering> {
+  const own = scenarios[index]!
+  const countsBy = (usersOf: (spec: TaskSpec) => number): number[] =>
+    scenarios.map((spec) => (isClosed(spec.load) ? usersOf(spec) : 0))
+  if (own.script !== undefined) {
+    const planned = highestUserNumber(scenarios.map(({ load }) => load))
+    return { [OF_SCRIPT]: { counts: countsBy(({ load }) => lastingUsers(load)), index, planned } }
+  }
+  const files = Object.entries(own.data ?? {}).filter(
+    ([name, { mode }]) => mode === 'user' && usersReading([own], name) > 0,
+  )
+  return Object.fromEntries(
+    files.map(([name]) => [
+      name,
+      { counts: countsBy((spec) => usersReading([spec], name)), index, planned: usersReading(scenarios, name) },
+    ]),
+  )
+}
+
+/** The accounts that run out if the scenarios have these numbers of users; null if there are enough. */
+export function missingAccounts(
+  scenarios: readonly TaskSpec[],
+  users: readonly number[],
+): { name: string; rows: number; needed: number } | null {
+  const lacking = scenarios.flatMap(({ data, script }, index) =>
+    Object.entries(script === undefined ? numberingsOf(scenarios, index) : {}).flatMap(([name, numbering]) => {
+      const { rows = Infinity, reuse = false } = data![name]!
+      const needed = numberInTask(users[index]!, 0, numbering)
+      return !reuse && needed > rows ? [{ name, rows, needed }] : []
+    }),
+  )
+  return lacking.sort((a, b) => b.needed - a.needed)[0] ?? null
+}
