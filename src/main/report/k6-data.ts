@@ -3,7 +3,7 @@ import type { Distribution, MetricResult, StepResult, Summary } from '../../shar
 import { ITERATION_DURATION } from '../../shared/results/counting/iterations.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { scenarioName, SCRIPT_METHOD } from '../../shared/task/script.ts'
-import { formatMetric, type Threshold } from '../../shared/task/thresholds/threshold.ts'
+import { EACH_TRANSACTION, formatMetric, type Threshold } from '../../shared/task/thresholds/threshold.ts'
 import { parseThreshold } from '../../shared/task/thresholds/threshold-parser.ts'
 import { checkGroupsOf, exportedGroup, type CheckGroup } from './check-groups.ts'
 import { responsesWithStatus } from './k6-statuses.ts'
@@ -150,11 +150,18 @@ function metricsOf(summary: Results, named: ReadonlySet<string | undefined> = ne
     ...statusMetrics(summary),
     ...Object.fromEntries((summary.metrics ?? []).map((metric) => [metric.name, ownMetric(metric)])),
   }
-  for (const { expression, ok } of summary.thresholds) {
+  for (const { expression, ok, value } of summary.thresholds) {
     const parsed = parseThreshold(expression)
     if (!parsed.ok || parsed.threshold.status !== undefined) continue
     const { step } = parsed.threshold
     const base = metricOf(parsed.threshold)
+    if (step === EACH_TRANSACTION || parsed.threshold.metric === 'succeeded') {
+      // k6 has no such metrics, so each becomes a gauge.
+      const name = `stampede_threshold{${expression}}`
+      const gauge = ownMetric({ name, type: 'gauge', value: value ?? 0, min: value ?? 0, max: value ?? 0 })
+      metrics[name] = { ...gauge, thresholds: { [expression]: { ok } } }
+      continue
+    }
     const isOfStep = summary.steps.some((one) => one.name === step)
     const ofRequest = `${base}{name:${step}}`
     if (!isOfStep && named.has(ofRequest)) metrics[ofRequest] ??= base === 'http_reqs' ? counter(0) : trend(NO_TIMES, 0)
@@ -307,6 +314,8 @@ function metricOf({ metric }: Threshold): string {
       return 'http_reqs'
     case 'iterations':
       return 'iterations'
+    case 'succeeded':
+      return 'stampede_succeeded'
     case 'dropped':
       return 'dropped_iterations'
     case 'firstByte':

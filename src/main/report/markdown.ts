@@ -93,7 +93,11 @@ function thresholdRows(summary: Summary, words: ReportWords): string {
   if (thresholds.length === 0) return ''
   return table(
     ['', words('report.threshold'), words('report.measured')],
-    thresholds.map((result) => [result.ok ? '✅' : '❌', plain(judgedLabel(result, words)), thresholdValue(result)]),
+    thresholds.map((result) => [
+      !result.ok ? '❌' : result.missedBy ? '⚠️' : '✅',
+      plain(judgedLabel(result, words)),
+      plain(thresholdValue(result)),
+    ]),
   )
 }
 

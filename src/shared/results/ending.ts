@@ -82,6 +82,7 @@ export type WarningKind =
   | 'rate-not-reached'
   | 'errors'
   | 'cancelled'
+  | 'slow-part'
   | 'pacing-missed'
   | 'load-raised'
   | 'only-redirects'

@@ -14,6 +14,7 @@ const number = z.number()
 const count = z.number().min(0)
 const ms = z.number().min(0).nullable()
 const text = z.string()
+const part = z.looseObject({ scenario: text.optional(), transaction: text.optional() })
 const counts = z.record(text, count)
 const times = z.looseObject({
   unit: z.literal('ms'),
@@ -240,7 +241,9 @@ const results = {
     z.looseObject({
       expression: text,
       value: number.nullable(),
-      unit: z.enum(['ms', '%', '/s', '']),
+      unit: z.enum(['ms', '%', '/s', '/m', '/h', '']),
+      worst: part.optional(),
+      missedBy: z.array(part.extend({ value: number.nullable() })).optional(),
       ok: z.boolean(),
       failingSinceMs: number.nullable(),
     }),

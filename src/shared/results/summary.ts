@@ -8,6 +8,7 @@ import type { WithLog } from './run-log.ts'
 import type { Monitoring } from './monitoring.ts'
 import type { Diagnosis } from './diagnosis.ts'
 import type { ServerTimingPoint, WithTracing } from './tracing.ts'
+import type { CountUnit, Part } from '../task/thresholds/threshold.ts'
 
 /**
  * Results of a run, as shown on screens, in the terminal, by `--json` and in the report. They are computed in
@@ -202,7 +203,7 @@ export interface ThresholdResult {
   /** Canonical form, e.g. `p99<200ms`. */
   expression: string
   value: number | null
-  unit: 'ms' | '%' | '/s' | ''
+  unit: 'ms' | '%' | CountUnit
   ok: boolean
   /** Since when it has been failing, in ms since the start of the run; null if it is met. */
   failingSinceMs: number | null
@@ -212,6 +213,10 @@ export interface ThresholdResult {
   pending?: true
   /** Nodes of an older version have not reported all that it needs. It then has no value, and is not met. */
   incomplete?: true
+  /** For a threshold on each transaction: the one that has this value. */
+  worst?: Part
+  /** For a time that the run as a whole meets: the transactions and scenarios that miss it, the slowest first. */
+  missedBy?: (Part & { value: number | null })[]
 }
 
 /** Failures with the same cause. */

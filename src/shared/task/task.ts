@@ -56,6 +56,8 @@ export interface LoadSpec {
   ramp?: string
   /** Length of the warm-up, which runs before the load at its first rate and is excluded from the result. */
   warmup?: string
+  /** Excludes the ramp, or the first stage, from the result. The warm-up then follows it. */
+  excludeRamp?: boolean
   /** Only in a scenario: time from the start of the run until this load begins. */
   startAfter?: string
   /** Spacing of arrivals; default: uniform. */

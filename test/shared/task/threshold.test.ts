@@ -10,6 +10,7 @@ const figures: ThresholdFigures = {
   firstByteMs: () => 3,
   lagMs: () => null,
   errorRate: 0.07,
+  succeeded: 372,
   rateOfTarget: 0.95,
   checksRate: 1,
   iterations: 400,
@@ -17,7 +18,10 @@ const figures: ThresholdFigures = {
   requests: 1200,
   perSecond: (count) => count / 10,
   ofStep: (name) =>
-    name === 'login' ? { responseMs: () => 300, serviceMs: () => 250, errorRate: 0.02, requests: 400 } : null,
+    name === 'login'
+      ? { responseMs: () => 300, serviceMs: () => 250, errorRate: 0.02, requests: 400, succeeded: 392 }
+      : null,
+  parts: () => [],
   ofMetric: () => null,
 }
 
@@ -126,7 +130,7 @@ describe('thresholds', () => {
     ['"login: p95<300ms', 'is not a valid threshold.', 'login: p95<300ms'],
     ['login: p95<300', 'is not a valid time.', 'p95<300ms'],
     ['requests>5%', 'is neither a number nor a rate.', 'requests>50/s'],
-    ['iterations>3000/min', 'is neither a number nor a rate.', 'iterations>1000 for a total'],
+    ['iterations>3000/day', 'is neither a number nor a rate.', 'iterations>1000 for a total'],
     [`requests>${'9'.repeat(40)}`, 'is neither a number nor a rate.', 'requests>1000'],
     ['rate>=50/s', 'is not a percentage of the target rate', 'iterations>=50/s'],
     ['login: iterations>5', 'iterations applies to the whole run', 'login: requests>1000'],

@@ -66,6 +66,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
       many: true,
     },
     { flags: '--ramp <time>', text: 'ramp up to the rate or to all virtual users in this time' },
+    { flags: '--exclude-ramp', text: 'leave the ramp or the first stage out of the result' },
     { flags: '--warmup <time>', text: 'warm up for this time first; not included in the result' },
     { flags: '--arrivals <spacing>', text: 'spacing of the iterations: uniform or poisson' },
     { flags: '--max-in-flight <n>', text: 'maximum iterations waiting or in flight; the rest are dropped and counted' },

@@ -209,7 +209,8 @@ function shownThresholds(view: RunView): JudgedThreshold[] {
 }
 
 function thresholdLine(threshold: JudgedThreshold, paint: ReturnType<typeof painter>): string {
-  const mark = threshold.pending === true ? '○' : threshold.ok ? paint('green', '✓') : paint('red', '✕')
+  const met = threshold.missedBy ? paint('yellow', '▲') : paint('green', '✓')
+  const mark = threshold.pending === true ? '○' : threshold.ok ? met : paint('red', '✕')
   const since = threshold.failingSinceMs === null ? '' : `  since ${elapsed(threshold.failingSinceMs)}`
   return `${mark} ${shownThreshold(threshold).expression}  ${thresholdValue(threshold)}${since}`
 }

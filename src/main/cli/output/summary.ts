@@ -358,7 +358,8 @@ function thresholdRows(summary: Summary, row: Row, word: Words<Word>, paint: Pai
       withoutDelay === undefined
         ? ''
         : `, ${word('withoutDelay')} ${thresholdValue({ ...threshold, value: withoutDelay })}`
-    const mark = doubt !== '' ? paint('yellow', '▲') : ok ? paint('green', '✓') : paint('red', '✕')
+    const mark =
+      doubt !== '' || (ok && threshold.missedBy) ? paint('yellow', '▲') : ok ? paint('green', '✓') : paint('red', '✕')
     return row(
       index === 0 ? 'thresholds' : '',
       `${mark} ${pad(shownThreshold(threshold).expression, width)} ${thresholdValue(threshold)}${doubt}`,

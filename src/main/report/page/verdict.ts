@@ -153,11 +153,12 @@ export function thresholdSection(view: ReportView): Markup {
 
 function rowOf(result: JudgedThreshold, { data: { baseline }, words }: ReportView): Markup[] {
   const { scenario, expression, ok, failingSinceMs } = result
-  const word = words(ok ? 'threshold.holds' : 'threshold.fails')
+  const word = words(!ok ? 'threshold.fails' : result.missedBy ? 'threshold.partly' : 'threshold.holds')
+  const { mark, tone } = OUTCOME_MARKS[!ok ? 'failed' : result.missedBy ? 'passed-with-warnings' : 'passed']
   const metric = baseline === null || scenario !== undefined ? null : metricOf(expression, baseline)
   const [before, now] = metric?.figures ?? []
   return [
-    html`<span class="mark ${ok ? 'ok' : 'bad'}" role="img" aria-label="${word}">${ok ? '✓' : '✕'}</span>${judgedLabel(result, words)}`,
+    html`<span class="mark ${tone}" role="img" aria-label="${word}">${mark}</span>${judgedLabel(result, words)}`,
     html`<b class="${ok ? '' : 'bad'}">${thresholdValue(result)}</b>`,
     html`${failingSinceMs === null ? '–' : elapsed(failingSinceMs)}`,
     ...(baseline === null

@@ -64,6 +64,7 @@ const FLAG_OF_PATH: [prefix: string, flag: keyof RunFlags, name: string][] = [
   ['load.requests', 'requests', '--iterations'],
   ['load.stages', 'stage', '--stage'],
   ['load.ramp', 'ramp', '--ramp'],
+  ['load.excludeRamp', 'excludeRamp', '--exclude-ramp'],
   ['load.warmup', 'warmup', '--warmup'],
   ['load.arrivals', 'arrivals', '--arrivals'],
   ['load.maxInFlight', 'maxInFlight', '--max-in-flight'],

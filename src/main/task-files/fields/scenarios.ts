@@ -2,8 +2,8 @@ import { AppError, changingResult, problem, type Problem } from '../../../shared
 import { didYouMean } from '../../../shared/suggest.ts'
 import { isClosed } from '../../../shared/task/load/load.ts'
 import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
-import type { LoadSpec, TaskSpec } from '../../../shared/task/task.ts'
-import { failsOnlyAtEnd, formatThreshold } from '../../../shared/task/thresholds/threshold.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
+import { EACH_TRANSACTION, failsOnlyAtEnd, formatThreshold } from '../../../shared/task/thresholds/threshold.ts'
 import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import { isRecord } from '../../../shared/records.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
@@ -12,6 +12,7 @@ import { msg } from '../../../shared/messages/en/start.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { parseWrittenTask } from '../../../shared/environments/written-task.ts'
 import { requireParsed } from '../../../shared/task/schema/task-schema.ts'
+import { mayHaveTransactions } from '../../../shared/task/workload/flow.ts'
 
 /**
  * Returns the chosen scenario as a task of its own, without its start delay. Returns the whole task if none is chosen.
@@ -26,7 +27,9 @@ export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: 
   if (chosen === undefined)
     throw new AppError('bad-input', `The task has no scenario ${name}.`, { hint: didYouMean(name, names) })
   const { startAfter: _, ...load } = chosen.spec.load
-  const ofTask = spec.thresholds.flatMap((expression) => forScenario(expression, { name, load }, names, notes))
+  const ofTask = spec.thresholds.flatMap((expression) =>
+    forScenario(expression, { ...chosen.spec, name, load }, names, notes),
+  )
   const alone = {
     ...chosen.spec,
     load,
@@ -38,12 +41,7 @@ export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: 
 }
 
 /** Adapts a task-level threshold to a run of just one scenario. Returns an empty list if it does not apply. */
-function forScenario(
-  expression: string,
-  chosen: { name: string; load: LoadSpec },
-  names: readonly string[],
-  notes: Problem[],
-): string[] {
+function forScenario(expression: string, chosen: TaskSpec, names: readonly string[], notes: Problem[]): string[] {
   const parsed = parseThreshold(expression)
   if (!parsed.ok) return []
   const { step, ...threshold } = parsed.threshold
@@ -54,7 +52,8 @@ function forScenario(
   if (step !== undefined && step !== chosen.name && names.includes(step)) return []
   if (threshold.metric === 'rate' && isClosed(chosen.load)) return leftOut(msg('start.thresholdOfRate'))
   if (step === chosen.name) return [formatThreshold(threshold)]
-  if (threshold.metric !== 'requests' && threshold.metric !== 'iterations') return [expression]
+  if (step === EACH_TRANSACTION) return mayHaveTransactions(chosen) ? [expression] : []
+  if (!['requests', 'iterations', 'succeeded'].includes(threshold.metric)) return [expression]
   // What limits a status in all scenarios together also limits it in one.
   if (threshold.status !== undefined && !failsOnlyAtEnd(threshold)) return [expression]
   return leftOut(msg('start.thresholdOfAll'))

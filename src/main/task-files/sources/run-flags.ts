@@ -19,6 +19,7 @@ export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, Request
   hasRequestsFlag?: boolean
   stage?: string[]
   ramp?: string
+  excludeRamp?: boolean
   warmup?: string
   arrivals?: string
   maxInFlight?: string

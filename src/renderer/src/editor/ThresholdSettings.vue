@@ -5,8 +5,7 @@ import { useEnvironments } from '../stores/environments.ts'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 import ThresholdsCard from './checks/ThresholdsCard.vue'
-import { EVERYTHING } from './checks/threshold-choices.ts'
-import { scopesOf } from './steps/threshold-scopes.ts'
+import { scopesOf, scopesOfRun } from './steps/threshold-scopes.ts'
 
 /** The thresholds of the task. With scenarios, one card for the selected scenario and one for the whole run. */
 const props = defineProps<{ draft: Draft }>()
@@ -32,11 +31,7 @@ const monitors = computed(() => [
     v-if="draft.scenario"
     v-model:abort-on-fail="draft.form.abortOnFail"
     :thresholds="draft.form.thresholds"
-    :scopes="
-      draft.form.script
-        ? null
-        : [EVERYTHING, ...draft.form.scenarios.map(({ name }) => ({ kind: 'scenario' as const, name }))]
-    "
+    :scopes="draft.form.script ? null : scopesOfRun(draft.form.scenarios)"
     :title="t('scenarios.thresholds')"
     :sub="t('scenarios.thresholdsSub')"
     :monitors="monitors"

@@ -13,7 +13,7 @@ export interface ThresholdChip {
   since: string | undefined
 }
 
-export const MARKS = { holds: '✓', fails: '✕', pending: '○', unknown: '○' } as const
+export const MARKS = { holds: '✓', partly: '▲', fails: '✕', pending: '○', unknown: '○' } as const
 
 export function thresholdChips(results: readonly ThresholdResult[], t: Text['t']): ThresholdChip[] {
   return results.map((result) => ({
@@ -25,7 +25,8 @@ export function thresholdChips(results: readonly ThresholdResult[], t: Text['t']
   }))
 }
 
-function stateOf({ value, ok, pending }: ThresholdResult): ThresholdChip['state'] {
+function stateOf({ value, ok, pending, missedBy }: ThresholdResult): ThresholdChip['state'] {
   if (value === null) return 'unknown'
+  if (ok && missedBy !== undefined) return 'partly'
   return pending === true ? 'pending' : ok ? 'holds' : 'fails'
 }

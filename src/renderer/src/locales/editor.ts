@@ -149,6 +149,7 @@ export const editorText = {
   'metric.of.firstByte': { en: '{stat} time to first byte', 'zh-CN': '{stat} 首字节时间' },
   'metric.of.lag': { en: '{stat} schedule lag', 'zh-CN': '{stat} 发送延迟' },
   'metric.checks': { en: 'Checks passed', 'zh-CN': '检查通过率' },
+  'metric.succeeded': { en: 'Successes', 'zh-CN': '成功次数' },
   'metric.requests': { en: 'Requests', 'zh-CN': '请求数' },
   'metric.iterations': { en: 'Iterations', 'zh-CN': '迭代数' },
   'metric.dropped': { en: 'Dropped iterations', 'zh-CN': '丢弃的迭代' },

@@ -108,6 +108,9 @@ li i {
 .holds i {
   color: var(--ok);
 }
+.partly i {
+  color: var(--warn);
+}
 .fails :is(i, b) {
   color: var(--bad);
 }

@@ -14,6 +14,7 @@ export const results = {
   'figure.checks': '{of}The share of passed checks',
   'figure.requests': '{of}The number of requests',
   'figure.iterations': '{of}The number of iterations',
+  'figure.succeeded': '{of}The number of successes',
   'figure.dropped': '{of}The number of dropped iterations',
   'verdict.failed': '{name} was {value}, the threshold is {expression}.',
   'verdict.failed.more': '{name} was {value}, the threshold is {expression}; {n} more failed.',
@@ -96,6 +97,10 @@ export const results = {
     'The script used too many different names, so further results are added up as {names}. Give similar requests the same name tag, and keep changing values out of the names of groups and checks.',
   'warning.threshold-incomplete':
     'The threshold {expression} cannot be judged, because a node with an older version of Stampede did not report all its values. Update all nodes.',
+  'warning.slow-part':
+    '{expression} is met overall, but {name} misses it with {value}. To fail such a run, add the threshold “{threshold}”.',
+  'warning.slow-parts':
+    '{expression} is met overall, but {name} ({value}) and {n} more miss it. To fail such a run, add the threshold “{threshold}”.',
   'warning.stopped': 'The run was stopped at {at}, before its planned end.',
   'warning.errors': 'The error rate was {errors}. To fail such a run, add a threshold such as errors<1%.',
   'warning.cancelled':

@@ -12,6 +12,7 @@ export const results: Record<keyof typeof english, string> = {
   'figure.checks': '{of}检查通过率',
   'figure.requests': '{of}请求数',
   'figure.iterations': '{of}迭代数',
+  'figure.succeeded': '{of}成功次数',
   'figure.dropped': '{of}丢弃的迭代数',
   'verdict.failed': '{name}为 {value}，未满足通过标准 {expression}。',
   'verdict.failed.more': '{name}为 {value}，未满足通过标准 {expression}；另有 {n} 项未满足。',
@@ -81,6 +82,10 @@ export const results: Record<keyof typeof english, string> = {
     '脚本使用的名称过多，其余结果已合并计入 {names}。请为同类请求设置相同的 name 标签，并避免在分组和检查的名称中使用变化的值。',
   'warning.threshold-incomplete':
     '有节点的 Stampede 版本较旧，未上报全部数据，因此无法判定通过标准 {expression}。请升级所有节点。',
+  'warning.slow-part':
+    '总体满足 {expression}，但 {name} 为 {value}，未达标。要让这样的运行失败，请添加通过标准“{threshold}”。',
+  'warning.slow-parts':
+    '总体满足 {expression}，但 {name}（{value}）和另外 {n} 项未达标。要让这样的运行失败，请添加通过标准“{threshold}”。',
   'warning.stopped': '运行在 {at} 被停止，早于计划的结束时间。',
   'warning.errors': '错误率为 {errors}。要让这样的运行失败，请添加 errors<1% 之类的通过标准。',
   'warning.cancelled':

@@ -3,6 +3,7 @@ import { fileParts } from '../../task/workload/steps.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { newStepTotal, type StepTotal } from './step-total.ts'
 import type { TallyTotal } from './tally-total.ts'
+import type { StepFigures, ThresholdFigures } from '../../task/thresholds/threshold.ts'
 
 /** Something that has its own results: a step, a transaction, or a script's requests with the same name. */
 export interface MeasuredPart {
@@ -41,4 +42,21 @@ export function foundParts({ names, steps, counts }: Pick<TallyTotal, 'names' | 
 export function placeOfPart(parts: readonly MeasuredPart[], name: string): number {
   const place = parts.findIndex((part) => part.name === name && part.transaction !== true)
   return place < 0 ? parts.findIndex((part) => part.name === name) : place
+}
+
+/** Lets thresholds find the values of steps and transactions. */
+export function figuresOfParts(
+  parts: readonly MeasuredPart[],
+  figuresAt: (part: MeasuredPart, place: number) => StepFigures,
+): Pick<ThresholdFigures, 'ofStep' | 'parts'> {
+  return {
+    ofStep(name) {
+      const place = placeOfPart(parts, name)
+      return place < 0 ? null : figuresAt(parts[place]!, place)
+    },
+    parts: () =>
+      parts.flatMap((part, place) =>
+        part.transaction ? [{ part: { transaction: part.name }, figures: figuresAt(part, place) }] : [],
+      ),
+  }
 }

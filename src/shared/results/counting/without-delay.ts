@@ -7,7 +7,7 @@ import { statMs } from './figures.ts'
 import type { GeneratorDelay } from './generator-delay.ts'
 import type { Histogram } from '../histogram.ts'
 import { ITERATION_DURATION } from './iterations.ts'
-import { NO_STEP, placeOfPart, type MeasuredPart } from './measured-parts.ts'
+import { NO_STEP, figuresOfParts, type MeasuredPart } from './measured-parts.ts'
 import type { ResponseTimes } from './response-times.ts'
 import { timesWithStatus } from './status-results.ts'
 import type { StepTotal } from './step-total.ts'
@@ -83,7 +83,8 @@ export function withoutDelay(
         ? shown.rateOfTarget
         : shown.rateOfTarget + heldBack / counts.planned,
     checksRate: shown.checksRate === null ? null : Math.min(1, shown.checksRate + slow / judged),
-    iterations: counts.completed + heldBack,
+    iterations: shown.iterations + heldBack,
+    succeeded: withHeldBack(Math.min(shown.iterations, shown.succeeded + delay.failures + slow)),
     dropped: Math.max(0, counts.dropped - heldBack),
     requests: withHeldBack(counts.requests),
     perSecond: (count, of) => shown.perSecond(count, of),
@@ -95,20 +96,16 @@ export function withoutDelay(
       if (metric === null || name !== ITERATION_DURATION.name || iterations == null) return metric
       return iterationsWithoutDelay(metric, iterations, delay.delays, maxRequests)
     },
-    ofStep(name) {
-      const place = placeOfPart(parts, name)
-      const part = parts[place]
-      if (part === undefined) return null
+    ...figuresOfParts(parts, (part, place) => {
       const within = part.transaction === true ? timed : timed.filter(({ step }) => step === place)
       const failed = within.reduce((sum, check) => sum + (checks[check.place]?.failed ?? 0), 0)
       const result = steps[place] ?? NO_STEP
+      const ofStep = part.transaction ? null : shown.ofStep(part.name)
       return {
-        ...stepWithoutDelay(result, part.maxRequests, failed, delay),
-        ...streamWithoutDelay(result.stream, delay.delays),
-        requests: withHeldBack(result.requests),
-        ...statusesWithoutDelay(shown.ofStep(name), result.response, delay.delays, fastestMs, withHeldBack),
+        ...stepWithoutDelay(result, part.maxRequests, failed, delay, withHeldBack),
+        ...statusesWithoutDelay(ofStep, result.response, delay.delays, fastestMs, withHeldBack),
       }
-    },
+    }),
   }
 }
 
@@ -144,17 +141,21 @@ function iterationsWithoutDelay(
  * @param slow number of failed checks on the response time.
  */
 function stepWithoutDelay(
-  { requests, failed, response, service }: StepTotal,
+  { requests, failed, response, service, stream }: StepTotal,
   maxRequests: number,
   slow: number,
   { delays, failures }: GeneratorDelay,
-): Omit<StepFigures, 'requests'> {
+  withHeldBack: (requests: number) => number,
+): StepFigures {
   const fastestMs = statMs(service, 'min') ?? 0
   const mayHavePassed = failures + Math.min(slow, delays.count)
   return {
     responseMs: (stat) => lowestMs(response, stat, delays, fastestMs, maxRequests),
     serviceMs: (stat) => lowestMs(service, stat, delays, fastestMs, maxRequests),
     errorRate: requests === 0 ? null : Math.max(0, failed - mayHavePassed) / requests,
+    requests: withHeldBack(requests),
+    succeeded: withHeldBack(requests - Math.max(0, failed - mayHavePassed)),
+    ...streamWithoutDelay(stream, delays),
   }
 }
 

@@ -1,14 +1,14 @@
 import { latency, percent, plainNumber, roundedRate } from '../../format.ts'
 import { msg } from '../../messages/en/results.ts'
 import type { Text } from '../../messages/message.ts'
-import { formatMetric, formatStepName, type Threshold } from '../../task/thresholds/threshold.ts'
+import { formatMetric, formatStepName, type Part, type Threshold } from '../../task/thresholds/threshold.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import type { JudgedThreshold } from './evidence.ts'
 import type { ThresholdResult } from '../summary.ts'
 import { seriesThresholdOf } from '../../task/thresholds/series-threshold.ts'
 
 /** Parameters for messages about a threshold: the name of its metric, the measured value and the whole expression. */
-export function shownThreshold({ scenario, expression, value, unit }: JudgedThreshold): {
+export function shownThreshold({ scenario, expression, value, unit, worst }: JudgedThreshold): {
   name: Text
   value: string
   expression: string
@@ -16,10 +16,16 @@ export function shownThreshold({ scenario, expression, value, unit }: JudgedThre
   const parsed = parseThreshold(expression)
   const of = scenario === undefined ? '' : `${scenario}: `
   return {
-    name: parsed.ok ? figureName(parsed.threshold, of) : `${of}${expression}`,
+    name: parsed.ok
+      ? figureName({ ...parsed.threshold, ...(worst && { step: partName(worst) }) }, of)
+      : `${of}${expression}`,
     value: shownResult({ expression, value, unit }),
     expression: `${of}${expression}`,
   }
+}
+
+export function partName({ scenario, transaction }: Part): string {
+  return [scenario, transaction].filter((name) => name !== undefined).join(' › ')
 }
 
 /** Names the figure of a threshold at the beginning of a sentence: `p99`, `login: The error rate`. */
@@ -50,5 +56,5 @@ function shownValue(value: number | null, unit: ThresholdResult['unit']): string
   if (value === null || unit === 'ms') return latency(value)
   if (unit === '%') return percent(value / 100)
   if (unit === '') return plainNumber(value)
-  return `${String(roundedRate(value))}/s`
+  return `${unit === '/s' ? String(roundedRate(value)) : plainNumber(value)}${unit}`
 }

@@ -1,10 +1,10 @@
 import { latency, percent, count, rate } from '../../format.ts'
 import type { JudgedThreshold } from '../verdict/evidence.ts'
 import type { ThresholdResult, RunEvent, ErrorGroup } from '../summary.ts'
-import { shownResult } from '../verdict/threshold-value.ts'
+import { partName, shownResult } from '../verdict/threshold-value.ts'
 import type { RunTextKey } from '../../locales/run.ts'
 import type { Words } from '../../locales/words.ts'
-import { formatMetric, formatStepName, type Threshold } from '../../task/thresholds/threshold.ts'
+import { EACH_TRANSACTION, formatMetric, formatStepName, type Threshold } from '../../task/thresholds/threshold.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { pauseLength } from '../pauses.ts'
 
@@ -20,7 +20,9 @@ export function thresholdLabel(expression: string, t: Words<RunTextKey>): string
   const parsed = parseThreshold(expression)
   if (!parsed.ok) return expression
   const { threshold } = parsed
-  const step = threshold.step === undefined ? '' : `${formatStepName(threshold.step)}: `
+  const nameOf = (name: string): string =>
+    name === EACH_TRANSACTION ? t('threshold.eachTransaction') : formatStepName(name)
+  const step = threshold.step === undefined ? '' : `${nameOf(threshold.step)}: `
   // A limit without a unit belongs to a metric that is not a time, see `withUnit` in `threshold-watch.ts`.
   const limit = PLAIN_LIMIT.test(expression) ? String(threshold.limit) : limitOf(threshold)
   const status = threshold.status === undefined ? '' : ` (HTTP ${threshold.status})`
@@ -39,9 +41,9 @@ function metricName(threshold: Threshold, t: Words<RunTextKey>): string {
   return threshold.metric === 'response' ? stat : t(`threshold.${threshold.metric}`, { stat })
 }
 
-/** The measured value with its unit. */
+/** The measured value with its unit, and the transaction that has it if the threshold applies to each. */
 export function thresholdValue(result: ThresholdResult): string {
-  return shownResult(result)
+  return result.worst === undefined ? shownResult(result) : `${shownResult(result)} (${partName(result.worst)})`
 }
 
 function limitOf(threshold: Threshold): string {

@@ -17,7 +17,9 @@ const SUPPORTED = {
   request: new Set('method url headers body form multipart send sendHex stream expect'.split(' ')),
   monitor: new Set(['name', 'url']),
   load: new Set(
-    'rate shownPer stages userPool connections duration requests ramp warmup arrivals maxInFlight'.split(' '),
+    'rate shownPer stages userPool connections duration requests ramp excludeRamp warmup arrivals maxInFlight'.split(
+      ' ',
+    ),
   ),
   transport: new Set(['noProxy', ...CONNECTION_FLAGS.map(({ field }) => field)]),
 }
@@ -57,6 +59,7 @@ export function taskCommand(spec: TaskSpec, shell: Shell = 'posix'): string | nu
     ),
     ...userStages(load).map(({ duration, users }) => ['-s', `${duration}:${users}users`] as const),
     ...valued('--ramp', load.ramp),
+    ...(load.excludeRamp === true ? [['--exclude-ramp']] : []),
     ...valued('--warmup', load.warmup),
     ...valued('--arrivals', load.arrivals),
     ...valued('--max-in-flight', load.maxInFlight),

@@ -273,9 +273,9 @@ const DEFAULT_MAX_CONNECTIONS = 4000
  */
 export function compileLoad(spec: LoadSpec, timeoutMs: number = DEFAULT_TIMEOUT_MS, thinkMs = 0): LoadPlan {
   const waitMs = lengthOf(spec.startAfter)
-  const warmupMs = lengthOf(spec.warmup)
+  const warmupMs = excludedRampMs(spec) + lengthOf(spec.warmup)
   if (isClosed(spec)) return closedAfter(closed(spec, warmupMs), waitMs)
-  const whole = after(warmedUp(spec.stages === undefined ? steady(spec) : staged(rateStages(spec)), warmupMs), waitMs)
+  const whole = after(warmedUp(spec.stages === undefined ? steady(spec) : staged(rateStages(spec)), spec), waitMs)
   // An arrival that is due exactly at the end of the warm-up counts towards `requests`.
   const profile = withAtMost(whole, dueBefore(whole, waitMs + warmupMs) + (spec.requests ?? Infinity))
   return {
@@ -289,7 +289,7 @@ export function compileLoad(spec: LoadSpec, timeoutMs: number = DEFAULT_TIMEOUT_
 }
 
 function closed(spec: LoadSpec, warmupMs: number): ClosedLoad {
-  if (spec.stages !== undefined) return closedInStages(userStages(spec), warmupMs)
+  if (spec.stages !== undefined) return closedInStages(spec, warmupMs)
   if (spec.duration === undefined && spec.requests === undefined) throw endless()
   const connections = spec.connections ?? DEFAULT_CONNECTIONS
   const rampMs = lengthOf(spec.ramp)
@@ -297,15 +297,15 @@ function closed(spec: LoadSpec, warmupMs: number): ClosedLoad {
   return {
     model: 'closed',
     connections,
-    ...(rampMs === 0 ? {} : { users: warmedUp(rise, warmupMs) }),
-    durationMs: spec.duration === undefined ? null : lengthOf(spec.duration) + warmupMs,
+    ...(rampMs === 0 ? {} : { users: warmedUp(rise, spec) }),
+    durationMs: spec.duration === undefined ? null : lengthOf(spec.duration) + lengthOf(spec.warmup),
     requests: spec.requests ?? null,
     warmupMs,
   }
 }
 
-function closedInStages(stages: readonly UserStage[], warmupMs: number): ClosedLoad {
-  const users = warmedUp(staged(stages.map(({ duration, users: target }) => ({ duration, target }))), warmupMs)
+function closedInStages(spec: LoadSpec, warmupMs: number): ClosedLoad {
+  const users = warmedUp(staged(userStages(spec).map(({ duration, users: target }) => ({ duration, target }))), spec)
   return {
     model: 'closed',
     connections: peakRate(users),
@@ -334,8 +334,17 @@ function steady(spec: LoadSpec): LoadProfile {
   return until(open, wantedMs ?? instantOf(open, requests ?? 0))
 }
 
-/** Puts the warm-up in front of the profile. The warm-up runs at the profile's first rate above 0. */
-function warmedUp(profile: LoadProfile, warmupMs: number): LoadProfile {
+/** Length of the ramp or first stage if it is excluded from the result, otherwise 0. */
+export function excludedRampMs({ excludeRamp, ramp, stages }: LoadSpec): number {
+  return excludeRamp === true ? lengthOf(ramp ?? stages?.[0]?.duration) : 0
+}
+
+/** Adds the warm-up: after an excluded ramp, or else in front of the profile, at its first rate above 0. */
+function warmedUp(profile: LoadProfile, spec: LoadSpec): LoadProfile {
+  const warmupMs = lengthOf(spec.warmup)
+  const [ramp, ...rest] = profile.pieces
+  if (warmupMs > 0 && ramp !== undefined && excludedRampMs(spec) > 0)
+    return { ...profile, pieces: [ramp, { durationMs: warmupMs, target: ramp.target }, ...rest] }
   const rate = profile.startRate > 0 ? profile.startRate : profile.pieces.find(({ target }) => target > 0)?.target
   if (warmupMs === 0 || rate === undefined) return profile
   return {

@@ -2,13 +2,14 @@ import { joinPath } from '../../plain-input.ts'
 import type { ScenarioSpec, TaskSpec } from '../task.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { enabledSteps, hasDisabledSteps, type WrittenPaths } from '../workload/enabled-steps.ts'
-import { transactionsIn } from '../workload/flow.ts'
+import { mayHaveTransactions, transactionsIn } from '../workload/flow.ts'
 import { fileParts } from '../workload/steps.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
 import { extractsAuth } from './scenarios.ts'
 import { AppError } from '../../errors.ts'
 import { msg } from '../../messages/en/flow.ts'
 import type { Message } from '../../messages/message.ts'
+import { EACH_TRANSACTION } from '../thresholds/threshold.ts'
 
 /**
  * The task as it is executed: without its disabled scenarios, blocks and steps, and without their thresholds. A task
@@ -28,6 +29,8 @@ export function enabledSpec(spec: TaskSpec, paths: WrittenPaths = new Map()): Ta
     return [[name, left]]
   })
   const gone = all.flatMap(([name, { disabled }]) => (disabled === true ? [name] : []))
+  if (mayHaveTransactions(spec) && !mayHaveTransactions({ ...spec, scenarios: Object.fromEntries(kept) }))
+    gone.push(EACH_TRANSACTION)
   const { load, request = spec.request } = kept[0]?.[1] ?? spec
   const thresholds = thresholdsWithout(gone, spec.thresholds, paths)
   // Scenarios without a login do not send its token, also if they are the only ones left.
@@ -63,6 +66,7 @@ function enabledWorkload<T extends ScenarioSpec>(workload: T, paths: WrittenPath
   const left: T = { ...workload, ...enabledSteps(workload, paths) }
   const names = new Set(measuredNames(left))
   const gone = measuredNames(workload).filter((name) => !names.has(name))
+  if (mayHaveTransactions(workload) && !mayHaveTransactions(left)) gone.push(EACH_TRANSACTION)
   if (left.thresholds !== undefined) left.thresholds = thresholdsWithout(gone, left.thresholds, paths)
   if (left.steps?.[0] !== undefined) left.request = left.steps[0].request
   if (logsIn(workload) && !logsIn(left)) delete left.relogin

@@ -13,7 +13,7 @@ import {
   type Refuse,
 } from './task-fields.ts'
 import { show } from '../../suggest.ts'
-import { isClosed, rateStages, userStages } from '../load/load.ts'
+import { excludedRampMs, isClosed, rateStages, userStages } from '../load/load.ts'
 import type { LoadSpec, StageSpec, UserStage } from '../task.ts'
 import { synonymsIn, withoutShortForm } from '../load/written-load.ts'
 import { MIN_RATE } from '../load/rate-text.ts'
@@ -98,6 +98,10 @@ export const loadShape = {
     readDuration(0),
     durationMeta('Send load for this time before the measurement starts.', ['10s']),
   ).optional(),
+  excludeRamp: z
+    .boolean()
+    .meta({ description: 'Leave the ramp, or the first stage, out of the result. A warm-up then follows it.' })
+    .optional(),
   arrivals: z
     .enum(['uniform', 'poisson'])
     .meta({ description: 'Start iterations at equal intervals (uniform, the default) or at random times (poisson).' })
@@ -243,6 +247,9 @@ export function loadInconsistencies(load: LoadSpec): Problem[] {
         msg('load.shortenRamp'),
       ),
     ]
+  const wholeMs = load.stages?.reduce((sum, { duration }) => sum + ms(duration), 0) ?? length
+  if (wholeMs > 0 && excludedRampMs(load) >= wholeMs)
+    return [problem('load.excludeRamp', msg('load.onlyRamp'), msg('load.holdAfterRamp'))]
   if (isClosed(load))
     return load.stages === undefined || hasUsers(userStages(load))
       ? []

@@ -1,13 +1,14 @@
 import { msg as expressionMsg } from '../../messages/en/expressions.ts'
 import { msg } from '../../messages/en/task.ts'
 import { problem, type Problem } from '../../errors.ts'
-import { transactionsIn } from '../workload/flow.ts'
+import { mayHaveTransactions, transactionsIn } from '../workload/flow.ts'
 import { ITERATION_DURATION, K6_METRICS } from '../thresholds/k6-metrics.ts'
 import { isClosed } from '../load/load.ts'
 import { fileParts } from '../workload/steps.ts'
 import { didYouMean, nearest, show } from '../../suggest.ts'
 import type { TaskSpec } from '../task.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
+import { EACH_TRANSACTION, type Threshold } from '../thresholds/threshold.ts'
 
 /** Checks the thresholds of a task against its steps or scenarios, and its load. */
 export function thresholdProblems(spec: TaskSpec): Problem[] {
@@ -25,6 +26,7 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
     const { metric, status } = parsed.threshold
     const step = parsed.threshold.step === ITERATION_DURATION ? undefined : parsed.threshold.step
     const path = `thresholds[${index}]`
+    if (step === EACH_TRANSACTION && !names.includes(step)) return eachProblems(path, parsed.threshold, spec)
     // The requests and groups of a script are only known while it runs.
     if (step !== undefined && spec.script === undefined && !names.includes(step))
       return [unknownStep(path, step, names, scenarios.length > 0)]
@@ -41,6 +43,20 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
       ? [problem(path, msg('threshold.needsRate', { threshold: expression }), msg('threshold.addRate'))]
       : []
   })
+}
+
+function eachProblems(path: string, threshold: Threshold, spec: TaskSpec): Problem[] {
+  if (threshold.status !== undefined || threshold.metric === 'custom' || threshold.metric === 'stream')
+    return [
+      problem(
+        path,
+        msg('threshold.notOfTransactions'),
+        expressionMsg('threshold.stepExample', { name: EACH_TRANSACTION }),
+      ),
+    ]
+  return mayHaveTransactions(spec)
+    ? []
+    : [problem(path, msg('threshold.noTransactions'), msg('threshold.addTransaction'))]
 }
 
 /** Reports an unknown step or scenario. The hint also considers k6 metrics, in case the name is a mistyped one. */

@@ -8,6 +8,7 @@ import {
   parseStat,
   refuseThreshold,
   type Bound,
+  type CountUnit,
   type ParsedThreshold,
   type Threshold,
 } from './threshold.ts'
@@ -22,14 +23,14 @@ import { parseSeriesThreshold } from './series-threshold.ts'
 const EXAMPLE = msg('threshold.example')
 const TIMES = { '': 'response', response: 'response', service: 'service', firstbyte: 'firstByte', lag: 'lag' } as const
 const SHARES = ['errors', 'rate', 'checks'] as const
-const COUNTS = ['requests', 'iterations', 'dropped'] as const
+const COUNTS = ['requests', 'iterations', 'succeeded', 'dropped'] as const
 /** The figures of metrics that a script has created, as k6 names them. */
 const METRIC_FIGURES = ['count', 'rate', 'value'] as const
 const MAX_COUNT = 1e15
 /** Statistics in k6's notation. A limit without a unit is then in ms. */
 const K6_STAT = /^(p\(.*\)|avg|med|min|max)$/i
 const PLAIN_NUMBER = /^\d{1,9}(?:\.\d{1,9})?$/
-const PER_SECOND = /\s*(?:req)?\s?\/\s?s$/i
+const PER_TIME = /\s*(?:req|iter)?\s?\/\s?(s|sec|m|min|h|hour)$/i
 /** `login: …`, `"Log in": …` or `'Log in': …` */
 const NAMED = /^(?:"([^"]{1,100})"|'([^']{1,100})'|([^\s:"'<>={}][^:"'<>={}]{0,99}))\s*:([^]*)$/
 /** `p95(login) < 300ms`: the name follows the metric. A number in the parentheses is a percentile: `p(95) < 300`. */
@@ -114,7 +115,7 @@ function parseLatency(name: string, operator: Bound, limit: string): ParsedThres
 
 function parseShare(metric: (typeof SHARES)[number] | 'requests', operator: Bound, limit: string): ParsedThreshold {
   const number = /^(\d{1,6}(?:\.\d{1,6})?)\s*%$/.exec(limit)?.[1]
-  if (metric === 'rate' && PER_SECOND.test(limit))
+  if (metric === 'rate' && PER_TIME.test(limit))
     return refuseThreshold(
       msg('threshold.rateOfTarget', { value: show(limit) }),
       msg('threshold.rateExample', { operator, limit }),
@@ -130,11 +131,11 @@ function parseShare(metric: (typeof SHARES)[number] | 'requests', operator: Boun
   return accept(metric === 'requests' ? { metric, unit: '%', ...bound } : { metric, ...bound })
 }
 
-/** Parses `1000` (how many in all) and `50/s`. */
+/** Parses `1000` (how many in all), `50/s` and `600/h`. */
 function parseCount(metric: (typeof COUNTS)[number], operator: Bound, limit: string): ParsedThreshold {
-  const number = parseDecimal(limit.replace(PER_SECOND, ''))
+  const number = parseDecimal(limit.replace(PER_TIME, ''))
   if (number === null || number > MAX_COUNT) return refuseCount(metric, operator, limit)
-  return accept({ metric, unit: PER_SECOND.test(limit) ? '/s' : '', operator, limit: number })
+  return accept({ metric, unit: unitOf(limit), operator, limit: number })
 }
 
 /** Parses `stream.gap.p99<1s`, `stream.tokensPerSecond.p50>30` and `stream.tokens>500/s`. */
@@ -151,12 +152,18 @@ function parseOfStream(name: string, operator: Bound, limit: string): ParsedThre
   const counted = STREAM_COUNTS.find((known) => known === written && rest === undefined)
   if (counted === undefined && (written !== 'tokenspersecond' || stat === null))
     return refuseThreshold(msg('threshold.metricUnknown', { metric: show(name) }), didYouMean(name, STREAM_METRICS))
-  const number = parseDecimal(limit.replace(PER_SECOND, ''))
-  if (number === null || number > MAX_COUNT) return refuseCount(name, operator, limit)
+  const number = parseDecimal(limit.replace(PER_TIME, ''))
+  const isWrongUnit = counted === undefined && !['', '/s'].includes(unitOf(limit))
+  if (isWrongUnit || number === null || number > MAX_COUNT) return refuseCount(name, operator, limit)
   const bound = { metric: 'stream', operator, limit: number } as const
   return counted === undefined
     ? accept({ ...bound, figure: 'tokensPerSecond', speed: stat!, unit: '' })
-    : accept({ ...bound, figure: counted, unit: PER_SECOND.test(limit) ? '/s' : '' })
+    : accept({ ...bound, figure: counted, unit: unitOf(limit) })
+}
+
+function unitOf(limit: string): CountUnit {
+  const period = PER_TIME.exec(limit)?.[1]
+  return period === undefined ? '' : (`/${period.charAt(0).toLowerCase()}` as CountUnit)
 }
 
 function refuseTime(metric: string, operator: Bound, limit: string): ParsedThreshold {

@@ -9,7 +9,15 @@ import type { StreamCount, StreamDistribution, StreamTime } from './stream-thres
 import { SIGNALS } from '../signals.ts'
 
 /** What a threshold can limit as a number or as a rate. */
-type Counted = 'requests' | 'responses' | 'iterations' | 'dropped' | 'stream'
+type Counted = 'requests' | 'responses' | 'iterations' | 'succeeded' | 'dropped' | 'stream'
+
+/** The units of rates, with their lengths in seconds. */
+const PERIODS = { '/s': 1, '/m': 60, '/h': 3600 } as const
+/** Empty for a total. */
+export type CountUnit = '' | keyof typeof PERIODS
+
+/** Written in place of a name, it applies a threshold to all transactions, and to all groups of a script. */
+export const EACH_TRANSACTION = 'each transaction'
 
 /**
  * A threshold: a condition that the results of a whole run must fulfil, or those of one step or transaction.
@@ -19,6 +27,7 @@ type Counted = 'requests' | 'responses' | 'iterations' | 'dropped' | 'stream'
  *     requests>1000 · requests>=50/s · iterations>1000 · iterations>=50/s · dropped<10
  *     stream.firstText.p95<1s · stream.tokensPerSecond.p50>30 · stream.tokens>=500/s
  *     login: p95<300ms · "Log in": errors<1% · p95(login)<300ms
+ *     succeeded>1000 · order: succeeded>=600/h · each transaction: p95<1s
  *     p95{status:200}<300ms · requests{status:5xx}<10 · login: requests{status:429}<1%
  *     monitor.host.cpu.mean<80% · db: monitor.pool.waiting.max{subject:shop}<5
  *
@@ -33,11 +42,11 @@ export type Threshold = {
 } & (
   | { metric: 'response' | 'service' | 'firstByte' | 'lag'; stat: Stat; operator: Bound; limit: number }
   | { metric: 'errors' | 'rate' | 'checks'; operator: Bound; limit: number }
-  | { metric: 'requests' | 'iterations' | 'dropped'; unit: '' | '/s'; operator: Bound; limit: number }
+  | { metric: 'requests' | 'iterations' | 'succeeded' | 'dropped'; unit: CountUnit; operator: Bound; limit: number }
   | { metric: 'requests'; unit: '%'; operator: Bound; limit: number }
   | { metric: 'stream'; figure: StreamTime; stat: Stat; operator: Bound; limit: number }
   | { metric: 'stream'; figure: 'tokensPerSecond'; speed: Stat; unit: ''; operator: Bound; limit: number }
-  | { metric: 'stream'; figure: StreamCount; unit: '' | '/s'; operator: Bound; limit: number }
+  | { metric: 'stream'; figure: StreamCount; unit: CountUnit; operator: Bound; limit: number }
   | { metric: 'custom'; figure: MetricFigure; unit: ''; operator: Bound; limit: number }
   | SeriesThreshold
 )
@@ -87,12 +96,25 @@ export interface ThresholdFigures extends StepFigures {
   perSecond(count: number, of: Counted): number | null
   /** The values of the step or transaction with this name; null if there is none. */
   ofStep(name: string): StepFigures | null
+  /** All transactions and scenarios. */
+  parts(): PartFigures[]
   /** The values of a metric that a script has created; null if there is none with this name. */
   ofMetric(name: string): MetricFigures | null
   /** The worst value among the monitored series of a threshold, in the unit of its limit. */
   ofSeries?(threshold: SeriesThreshold): number | null
   /** Whether some of the values that a threshold is about may be missing. */
   isIncomplete?(threshold: Threshold): boolean
+}
+
+/** A transaction, a scenario, or a transaction in a scenario. */
+export interface Part {
+  scenario?: string
+  transaction?: string
+}
+
+export interface PartFigures {
+  part: Part
+  figures: StepFigures
 }
 
 /** The values of the responses with one status, or one class of statuses. */
@@ -116,22 +138,26 @@ export interface StepFigures {
   errorRate: number | null
   /** Sent requests, including redirects; for a step those that have ended. */
   requests: number
+  /** Iterations, or executions of the step or transaction, that have ended without a failure. */
+  succeeded: number
   /** Missing if no response was streamed. */
   stream?: Record<StreamCount, number | null> & { stat: (name: StreamDistribution, stat: Stat) => number | null }
   /** Missing for a transaction, which has no status. */
   ofStatus?(filter: string): StatusFigures
-  /** Set only for a scenario, whose rates use its own duration. The rates of a step use the duration of its run. */
+  /** Set for a scenario and its transactions, whose rates use its duration. The rates of a step use the duration of its run. */
   perSecond?(count: number, of: Counted): number | null
 }
 
 export interface Judgement {
   /** Measured value in `unit`, or null. */
   value: number | null
-  unit: 'ms' | '%' | '/s' | ''
+  unit: 'ms' | '%' | CountUnit
   /** Whether the threshold is met. Also false without a value, so a live view must wait for the first one. */
   ok: boolean
   /** There is no value, because only a part of the measurements is known. */
   incomplete?: true
+  /** For a threshold on each transaction: the one with the worst value. */
+  worst?: Part
 }
 
 /** Writes a threshold in its canonical form, e.g. `service.p99<200ms`. */
@@ -190,6 +216,7 @@ function formatLimit(threshold: Threshold): string {
 
 /** Puts a name in quotes if it would otherwise be read as something else. */
 export function formatStepName(name: string): string {
+  if (name === EACH_TRANSACTION) return name
   return /^[^\s:"'<>={}]+$/.test(name) && !isK6Metric(name) ? name : quoted(name)
 }
 
@@ -203,6 +230,7 @@ const OF_STEP: ReadonlySet<Threshold['metric']> = new Set([
   'service',
   'errors',
   'requests',
+  'succeeded',
   'custom',
   'stream',
 ])
@@ -255,9 +283,29 @@ export function refuseThreshold(message: Text, hint: Text): ParsedThreshold {
 export function judge(threshold: Threshold, figures: ThresholdFigures): Judgement {
   if (figures.isIncomplete?.(threshold) === true)
     return { value: null, unit: unitOf(threshold), ok: false, incomplete: true }
+  if (threshold.step === EACH_TRANSACTION && figures.ofStep(EACH_TRANSACTION) === null) {
+    const worst = judgeParts(threshold, figures).find(({ part }) => part.transaction !== undefined)
+    if (worst !== undefined) return { ...judgement(threshold, worst.value, unitOf(threshold)), worst: worst.part }
+  }
   const metric = metricOf(threshold, figures)
   if (metric !== null) return judgeMetric(threshold, metric)
-  return judgement(threshold, valueOf(threshold, figures), unitOf(threshold))
+  const measured = threshold.step === undefined ? figures : figures.ofStep(threshold.step)
+  return judgement(threshold, measured && valueOf(threshold, measured, figures), unitOf(threshold))
+}
+
+/** Applies a threshold to each transaction and scenario that has a value. The worst comes first. */
+export function judgeParts(
+  threshold: Threshold,
+  figures: ThresholdFigures,
+): { part: Part; value: number; ok: boolean }[] {
+  const { operator, limit } = threshold
+  return figures
+    .parts()
+    .flatMap(({ part, figures: measured }) => {
+      const value = valueOf(threshold, measured, figures)
+      return value === null ? [] : [{ part, value, ok: holds(value, operator, limit) }]
+    })
+    .sort((a, b) => (operator.startsWith('<') ? b.value - a.value : a.value - b.value))
 }
 
 /** Judges a threshold that names a metric of a script. */
@@ -315,9 +363,13 @@ function unitOf(threshold: Threshold): Judgement['unit'] {
   return 'unit' in threshold ? threshold.unit : '%'
 }
 
-function valueOf(threshold: Threshold, figures: ThresholdFigures): number | null {
-  const measured = threshold.step === undefined ? figures : figures.ofStep(threshold.step)
-  if (measured === null) return null
+/** @param measured the values of the run, or of the part of it that the threshold applies to. */
+function valueOf(threshold: Threshold, measured: StepFigures, figures: ThresholdFigures): number | null {
+  const inUnit = (count: number | null, unit: CountUnit, of: Counted): number | null => {
+    if (count === null || unit === '') return count
+    const rate = measured.perSecond === undefined ? figures.perSecond(count, of) : measured.perSecond(count, of)
+    return rate === null ? null : exact(rate * PERIODS[unit])
+  }
   const ofStatus = threshold.status === undefined ? null : measured.ofStatus?.(threshold.status)
   if (ofStatus === undefined) return null
   switch (threshold.metric) {
@@ -335,29 +387,22 @@ function valueOf(threshold: Threshold, figures: ThresholdFigures): number | null
       return percent(figures.rateOfTarget)
     case 'checks':
       return percent(figures.checksRate)
-    case 'requests': {
+    case 'requests':
       if (threshold.unit === '%') return percent(ofStatus?.share ?? null)
-      const { requests } = ofStatus ?? measured
-      if (threshold.unit === '') return requests
-      const of = ofStatus === null ? 'requests' : 'responses'
-      return measured.perSecond === undefined ? figures.perSecond(requests, of) : measured.perSecond(requests, of)
-    }
-    case 'stream': {
-      const { figure } = threshold
-      if (figure !== 'chunks' && figure !== 'tokens') return measured.stream?.stat(figure, statOf(threshold)!) ?? null
-      const count = measured.stream?.[figure] ?? null
-      if (count === null || unitOf(threshold) === '') return count
-      return measured.perSecond === undefined ? figures.perSecond(count, 'stream') : measured.perSecond(count, 'stream')
-    }
+      return inUnit((ofStatus ?? measured).requests, threshold.unit, ofStatus === null ? 'requests' : 'responses')
+    case 'succeeded':
+      return inUnit(measured.succeeded, threshold.unit, 'iterations' in measured ? 'succeeded' : 'requests')
+    case 'stream':
+      if ('stat' in threshold || 'speed' in threshold)
+        return measured.stream?.stat(threshold.figure, statOf(threshold)!) ?? null
+      return inUnit(measured.stream?.[threshold.figure] ?? null, threshold.unit, 'stream')
     case 'monitor':
       return figures.ofSeries?.(threshold) ?? null
     case 'custom':
       return null
     case 'iterations':
     case 'dropped':
-      return threshold.unit === ''
-        ? figures[threshold.metric]
-        : figures.perSecond(figures[threshold.metric], threshold.metric)
+      return inUnit(figures[threshold.metric], threshold.unit, threshold.metric)
   }
 }
 

@@ -1,4 +1,4 @@
-import type { FlowBlock, FlowPart, Loop } from '../task.ts'
+import type { FlowBlock, FlowPart, Loop, ScenarioSpec, TaskSpec } from '../task.ts'
 
 /** What the flow of a task contains: steps, transactions, and how much one iteration can execute. */
 
@@ -90,4 +90,13 @@ export function sumOfFlow(
     if ('parallel' in part) return sum + sumOf(part.parallel)
     return sum + sumOf(part.do)
   }, 0)
+}
+
+/** Whether a task or one of its scenarios has transactions. The groups of a script are only known while it runs. */
+export function mayHaveTransactions({
+  flow = [],
+  script,
+  scenarios = {},
+}: Pick<ScenarioSpec, 'flow' | 'script'> & Pick<TaskSpec, 'scenarios'>): boolean {
+  return script !== undefined || transactionsIn(flow).length > 0 || Object.values(scenarios).some(mayHaveTransactions)
 }

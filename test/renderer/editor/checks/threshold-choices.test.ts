@@ -19,7 +19,7 @@ test('every figure of every step and transaction can have a threshold', () => {
     }),
   )
   const scopes = scopesOf(form)
-  expect(scopes.map(({ name }) => name)).toEqual(['', 'checkout', 'Pay: now', 'iteration_duration'])
+  expect(scopes.map(({ name }) => name)).toEqual(['', 'each transaction', 'checkout', 'Pay: now', 'iteration_duration'])
   for (const scope of scopes)
     for (const figure of FIGURES[scope.kind]) {
       const row = newThreshold('p99.9')

@@ -16,11 +16,19 @@ import { FAILED_REQUESTS } from '../../../../shared/task/thresholds/k6-metrics.t
 import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
 import { ITERATION_DURATION } from '../../../../shared/results/counting/iterations.ts'
 import { metricFigures } from './metric-results.ts'
-import { NO_STEP, placeOfPart, type MeasuredPart } from '../../../../shared/results/counting/measured-parts.ts'
+import { NO_STEP, figuresOfParts, type MeasuredPart } from '../../../../shared/results/counting/measured-parts.ts'
 import type { StepTotal } from '../../../../shared/results/counting/step-total.ts'
 import { statusFigures } from '../../../../shared/results/counting/status-results.ts'
 import { isIncomplete } from '../../../../shared/results/counting/unreported.ts'
 import { streamFigures } from '../../../../shared/results/counting/stream-total.ts'
+import { SlowParts } from './slow-parts.ts'
+import type { TaskSpec } from '../../../../shared/task/task.ts'
+
+interface WatchOptions {
+  isScript?: boolean
+  failingSinceMs?: readonly (number | null)[]
+  scenarios?: TaskSpec['scenarios']
+}
 
 interface Watched {
   threshold: Threshold
@@ -35,13 +43,12 @@ interface Watched {
 export class ThresholdWatch {
   readonly #watched: Watched[]
   readonly #isScript: boolean
+  readonly #slowParts: SlowParts
 
   /** @param expressions from a validated task. Throws for an invalid one. */
-  constructor(
-    expressions: readonly string[],
-    { isScript = false, failingSinceMs = [] }: { isScript?: boolean; failingSinceMs?: readonly (number | null)[] } = {},
-  ) {
+  constructor(expressions: readonly string[], { isScript = false, failingSinceMs = [], scenarios }: WatchOptions = {}) {
     this.#isScript = isScript
+    this.#slowParts = new SlowParts(expressions, scenarios)
     this.#watched = expressions.map((text, i) => watched(text, failingSinceMs[i] ?? null))
   }
 
@@ -71,7 +78,7 @@ export class ThresholdWatch {
    */
   results(figures: ThresholdFigures, without: ThresholdFigures, ended: boolean): ThresholdResult[] {
     return this.#watched.map(({ threshold, expression, failingSinceMs }) => {
-      const { value, unit, ok, incomplete } = judge(threshold, figures)
+      const { value, unit, ok, incomplete, worst } = judge(threshold, figures)
       if (incomplete) return { expression, value, unit, ok, failingSinceMs, incomplete }
       const other = judge(threshold, threshold.metric === 'monitor' ? figures : without)
       const isPending = !ok && !ended && failsOnlyAtEnd(threshold)
@@ -83,6 +90,8 @@ export class ThresholdWatch {
         unit,
         ok: holds,
         failingSinceMs: holds ? null : failingSinceMs,
+        ...(worst && { worst }),
+        ...(ok && this.#slowParts.of(threshold, figures, without)),
         ...(isPending ? { pending: true as const } : {}),
         ...(other.ok === ok || isPending ? {} : { withoutDelay: roundedFigure(other.value, unit) }),
       }
@@ -132,6 +141,7 @@ export function figuresOf(
     rateOfTarget: rates.ofTarget,
     checksRate: judged === 0 ? null : passed / judged,
     iterations: counts.completed,
+    succeeded: counts.completed - counts.failed,
     dropped: counts.dropped,
     requests: counts.requests,
     ...streamFigures(stream),
@@ -139,19 +149,19 @@ export function figuresOf(
       const { achieved, seconds = 0, hasSteps = false, isScript = false } = rates
       if (counts.completed === 0) return null
       // As in k6, the rates of a script include failures and refer to the whole run.
-      const isOfWholeRun = isScript || of === 'dropped' || of === 'stream' || (of !== 'iterations' && hasSteps)
+      const isOfWholeRun =
+        isScript || of === 'dropped' || of === 'stream' || (of !== 'iterations' && of !== 'succeeded' && hasSteps)
       if (isOfWholeRun) return seconds > 0 ? count / seconds : null
-      return (achieved * count) / Math.max(1, counts.completed - (of === 'responses' ? unanswered : 0))
+      return (
+        (achieved * count) / Math.max(1, counts.completed - (of === 'responses' || of === 'succeeded' ? unanswered : 0))
+      )
     },
     isIncomplete: (threshold) => isIncomplete(threshold, unreported, figures),
     ofStatus(filter) {
       const ended = parts.length === 0 ? counts.completed : ofRequests().reduce((sum, step) => sum + step.requests, 0)
       return statusFigures(filter, times.response, ended, statuses)
     },
-    ofStep(name) {
-      const place = placeOfPart(parts, name)
-      return place < 0 ? null : stepFigures(steps[place] ?? NO_STEP, parts[place]!)
-    },
+    ...figuresOfParts(parts, (part, place) => stepFigures(steps[place] ?? NO_STEP, part)),
     ofMetric(name) {
       if (name === FAILED_REQUESTS) return failedRequests(ofRequests())
       const metric = metrics.get(name)
@@ -180,6 +190,7 @@ function stepFigures(
     serviceMs: (stat) => statMs(service, stat),
     errorRate: requests === 0 ? null : failed / requests,
     requests,
+    succeeded: requests - failed,
     ...streamFigures(stream),
     ...(transaction ? {} : { ofStatus: (filter: string) => statusFigures(filter, response, requests) }),
   }

@@ -105,7 +105,11 @@ export class ScenarioResults implements MeasuredRun {
     this.#spec = spec
     this.gauges = new RunGauges(spec, gauges)
     this.#named = namedInThresholds(spec)
-    this.#watch = new ThresholdWatch(spec.thresholds, { isScript: this.isScript, failingSinceMs })
+    this.#watch = new ThresholdWatch(spec.thresholds, {
+      isScript: this.isScript,
+      failingSinceMs,
+      scenarios: spec.scenarios,
+    })
     this.#events = [...events]
     this.#next = next
     for (let second = Math.max(0, next - RECENT_SECONDS); second < next; second++) this.#keep(this.#merge(second))
@@ -462,6 +466,17 @@ export class ScenarioResults implements MeasuredRun {
         const place = this.#scenarios.findIndex(({ name }) => name === step)
         return (place < 0 ? whole.isIncomplete?.(threshold) : figuresAt(place).isIncomplete?.(ofScenario)) === true
       },
+      parts: () =>
+        this.#scenarios.flatMap(({ name: scenario }, place) => {
+          const own = figuresAt(place)
+          const transactions = own
+            .parts()
+            .map(({ part, figures }) => ({
+              part: { scenario, ...part },
+              figures: { ...figures, perSecond: own.perSecond.bind(own) },
+            }))
+          return [...transactions, { part: { scenario }, figures: own }]
+        }),
       ofStep: (name) => {
         const place = this.#scenarios.findIndex((scenario) => scenario.name === name)
         return place < 0 ? whole.ofStep(name) : figuresAt(place)

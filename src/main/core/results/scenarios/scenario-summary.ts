@@ -5,10 +5,11 @@ import type { ScenarioSummary, Summary } from '../../../../shared/results/summar
 import type { ScenarioResults } from './scenario-results.ts'
 import { groupNodes } from './whole-nodes.ts'
 import { decisiveThresholds, judgedScenario, judgeWhole, warningsOfWhole } from './whole-verdict.ts'
-import { decideEnding, judgedBy } from '../verdict/decide-ending.ts'
+import { decideEnding, judgedBy, warning } from '../verdict/decide-ending.ts'
 import { joinLanes } from '../lane-names.ts'
 import { withoutLog } from '../../../../shared/results/run-log.ts'
 import { tracingOfScenarios, withoutTracing } from '../../../../shared/results/counting/tracing-total.ts'
+import { slowPart } from '../verdict/name-warnings.ts'
 
 /** The result of a scenario run. */
 export interface EndedScenario {
@@ -42,7 +43,15 @@ export function summarizeScenarios(
     warnings: warningsOfWhole(own, whole.thresholds, judged, whole.status === 'failed' ? [] : separateStops(results)),
   })
   const tracing = tracingOfScenarios(scenarios.map(({ name, summary }) => [name, summary]))
-  return { ...whole, ...ending, ...tracing, scenarios: summaries }
+  return { ...whole, ...ending, ...tracing, scenarios: summaries.map((one) => withSlowPart(one, whole)) }
+}
+
+/** A scenario has not simply passed if it, or one of its transactions, misses a time of the whole run. */
+function withSlowPart(scenario: ScenarioSummary, { thresholds }: Summary): ScenarioSummary {
+  const text = slowPart(thresholds, scenario.name)
+  if (text === null) return scenario
+  const judged = judgedBy(scenario)
+  return { ...scenario, ...decideEnding({ ...judged, warnings: [...judged.warnings, warning('slow-part', text)] }) }
 }
 
 function nodesOf(results: ScenarioResults, scenarios: readonly EndedScenario[]): SummaryMeta['nodes'] {

@@ -71,6 +71,8 @@ export function warningsOfWhole(
   stoppedAtMs: readonly (number | null)[],
 ): Warning[] {
   const covered = new Set(own.warnings.map(({ kind }) => kind))
+  // That of a scenario is about other thresholds.
+  covered.delete('slow-part')
   if (thresholds.some(judgesErrors)) covered.add('errors')
   if (CAUSES[own.cause] === 'no-response') covered.add('no-response')
   const ofScenarios = scenarios.flatMap(({ name, cause, verdict, sentence, warnings }, place) =>

@@ -3,7 +3,10 @@ import type { Message } from '../../../../shared/messages/message.ts'
 import { OTHER_NAMES } from '../../../../shared/results/counting/found-names.ts'
 import { OLDER_MAX_NAMES } from '../../../../shared/results/counting/unreported.ts'
 import type { Summary } from '../../../../shared/results/summary.ts'
-import { shownThreshold } from '../../../../shared/results/verdict/threshold-value.ts'
+import { partName, shownThreshold } from '../../../../shared/results/verdict/threshold-value.ts'
+import { latency } from '../../../../shared/format.ts'
+import { EACH_TRANSACTION, formatStepName } from '../../../../shared/task/thresholds/threshold.ts'
+import type { JudgedThreshold } from '../../../../shared/results/verdict/evidence.ts'
 
 /** Reports that a script has used more names than get results of their own. */
 export function groupedNames({ steps, checks }: Pick<Summary, 'steps' | 'checks'>): Message | null {
@@ -23,4 +26,24 @@ export function incompleteThreshold({ thresholds }: Pick<Summary, 'thresholds'>)
   return first === undefined
     ? null
     : msg('warning.threshold-incomplete', { expression: shownThreshold(first).expression })
+}
+
+/** Names the slowest transaction or scenario that misses a time which the whole run meets. */
+export function slowPart(thresholds: readonly JudgedThreshold[], ofScenario?: string): Message | null {
+  for (const { expression, missedBy = [], scenario } of thresholds) {
+    const [slowest, ...others] = missedBy.filter((part) => ofScenario === undefined || part.scenario === ofScenario)
+    // A scenario reports its own thresholds.
+    if (slowest === undefined || scenario !== undefined) continue
+    const step = slowest.transaction === undefined ? formatStepName(partName(slowest)) : EACH_TRANSACTION
+    const figures = {
+      name: partName(slowest),
+      value: latency(slowest.value),
+      expression,
+      threshold: `${step}: ${expression}`,
+    }
+    return others.length === 0
+      ? msg('warning.slow-part', figures)
+      : msg('warning.slow-parts', { ...figures, n: others.length })
+  }
+  return null
 }

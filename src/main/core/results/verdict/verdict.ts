@@ -11,6 +11,8 @@ import type { Cause } from '../../../../shared/results/ending.ts'
 import type { Judged } from './decide-ending.ts'
 import { causeOfFailure } from '../../../../shared/results/verdict/older-endings.ts'
 import { missedInPause, pauseText } from '../../../../shared/results/verdict/paused.ts'
+import { slowPart } from './name-warnings.ts'
+import { thresholdValue } from '../../../../shared/results/views/labels.ts'
 
 export type Tone = 'ok' | 'bad' | 'warn' | 'pending' | 'plain'
 
@@ -153,10 +155,16 @@ function liveThresholds(evidence: Evidence): LiveVerdict {
     return { sentence: failedThresholdsText(thresholds, totals.completed), tone: 'bad' }
   if (failing !== undefined)
     return {
-      sentence: msg('live.failing', { ...shownThreshold(failing), since: elapsed(failing.failingSinceMs) }),
+      sentence: msg('live.failing', {
+        ...shownThreshold(failing),
+        value: thresholdValue(failing),
+        since: elapsed(failing.failingSinceMs),
+      }),
       tone: 'bad',
     }
   if (fallsShort(evidence)) return { sentence: shortOfRateText('live', evidence), tone: 'warn' }
+  const slow = slowPart(thresholds)
+  if (slow !== null) return { sentence: slow, tone: 'warn' }
   const [pending, ...others] = thresholds.filter((threshold) => threshold.pending === true)
   if (pending !== undefined)
     return {

@@ -11,7 +11,7 @@ import { CAUSES, type Cause, type Warning, type WarningKind } from '../../../../
 import type { Summary } from '../../../../shared/results/summary.ts'
 import { isSuccess, warning } from './decide-ending.ts'
 import { fallsShort, type Evidence, type JudgedThreshold } from '../../../../shared/results/verdict/evidence.ts'
-import { groupedNames, incompleteThreshold } from './name-warnings.ts'
+import { groupedNames, incompleteThreshold, slowPart } from './name-warnings.ts'
 import { shownThreshold } from '../../../../shared/results/verdict/threshold-value.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE } from './verdict.ts'
 import { pauseWarning } from '../../../../shared/results/verdict/paused.ts'
@@ -34,6 +34,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['nothing-sent', nothingSent],
   ['no-response', unansweredScript],
   ['errors', manyErrors],
+  ['slow-part', ({ results }) => slowPart(results.thresholds)],
   ['cancelled', manyCancelled],
   ['only-redirects', onlyRedirects],
   ['rate-not-reached', rateNotReached],

@@ -18,6 +18,7 @@ import { scenarioOptions } from '../../../../shared/task/script.ts'
 import { withoutMonitors } from '../../../../shared/task/scenarios/without-monitors.ts'
 import { withoutShownPer } from '../../../../shared/task/load/written-load.ts'
 import { isClosed, type LoadPlan } from '../../../../shared/task/load/load.ts'
+import { EACH_TRANSACTION } from '../../../../shared/task/thresholds/threshold.ts'
 
 /**
  * What older nodes of a cluster cannot execute. Before protocol 1.2, a node ignores what it does not know, and so sends
@@ -38,7 +39,10 @@ export function unsupportedByWorker(task: TaskSpec, minor: number): string | nul
 
 /** The same for a master, which also judges the thresholds and divides a task into its scenarios. */
 export function unsupportedByMaster(spec: TaskSpec, minor: number): string | null {
-  const feature = unsupportedByWorker(spec, minor) ?? (minor < 1 ? newerThresholdOf(spec) : null)
+  const feature =
+    unsupportedByWorker(spec, minor) ??
+    (minor < 1 ? newerThresholdOf(spec) : null) ??
+    (minor < 3 ? thresholdOfVersion3(spec) : null)
   if (feature !== null || minor >= 2) return feature
   if (Object.values(spec.scenarios ?? {}).some(({ auth }) => auth === 'none')) return 'auth: none'
   if (workloadsOf(spec).some((one) => abortRulesOf(one).isDetailed)) return 'abortOnFail, delayAbortEval'
@@ -55,6 +59,20 @@ export function unsupportedLoad({ model, change, isSearch }: LoadPlan, minor: nu
 
 function workloadsOf(spec: TaskSpec): TaskSpec[] {
   return [spec, ...scenarioTasks(spec).map((scenario) => scenario.spec)]
+}
+
+function thresholdOfVersion3(spec: TaskSpec): string | null {
+  const isNew = (expression: string): boolean => {
+    const parsed = parseThreshold(expression)
+    if (!parsed.ok) return false
+    const { metric, step } = parsed.threshold
+    return metric === 'succeeded' || step === EACH_TRANSACTION || /\/[mh]$/.test(expression)
+  }
+  return (
+    workloadsOf(spec)
+      .flatMap(({ thresholds }) => thresholds)
+      .find(isNew) ?? null
+  )
 }
 
 function thresholdWith(spec: TaskSpec, kind: 'status' | 'stream' | 'monitor'): string | undefined {

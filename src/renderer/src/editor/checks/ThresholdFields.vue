@@ -2,10 +2,11 @@
 import { computed } from 'vue'
 import type { TextKey } from '../../locales/index.ts'
 import { useText } from '../../locales/use-text.ts'
+import SwitchField from '../../components/SwitchField.vue'
 import FieldGrid from '../fields/FieldGrid.vue'
 import SelectField from '../fields/SelectField.vue'
 import TextField from '../fields/TextField.vue'
-import { FIGURES, metricParts, setMetric, takesStatus, type Scope } from './threshold-choices.ts'
+import { EACH, FIGURES, metricParts, setMetric, takesStatus, type Scope } from './threshold-choices.ts'
 import type { ThresholdRow } from './threshold-form.ts'
 
 /** What one threshold measures. `scopes` is null for a script, whose names are only known while it runs. */
@@ -42,14 +43,22 @@ const status = computed({
 })
 
 function scopeNamed(wanted: string): Scope {
+  if (wanted === EACH.name) return EACH
   return props.scopes?.find((one) => one.name === wanted) ?? { kind: wanted === '' ? 'all' : 'named', name: wanted }
 }
 </script>
 
 <template>
   <FieldGrid data-testid="threshold-fields">
-    <TextField
+    <SwitchField
       v-if="choices === undefined"
+      class="whole"
+      :model-value="scope === EACH"
+      :label="t('threshold.eachGroup')"
+      @update:model-value="name = $event ? EACH.name : ''"
+    />
+    <TextField
+      v-if="choices === undefined && scope !== EACH"
       v-model="name"
       class="whole"
       bare
@@ -58,7 +67,7 @@ function scopeNamed(wanted: string): Scope {
       :placeholder="t('threshold.all')"
     />
     <SelectField
-      v-else-if="choices.length > 1 || name !== ''"
+      v-else-if="choices && (choices.length > 1 || name !== '')"
       class="whole"
       :model-value="name || ALL"
       :options="choices"

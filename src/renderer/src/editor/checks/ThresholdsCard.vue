@@ -8,7 +8,7 @@ import type { TextKey } from '../../locales/index.ts'
 import { useText } from '../../locales/use-text.ts'
 import { useFieldProblems } from '../fields/field-problems.ts'
 import { newThreshold, splitMetric, thresholdRow, thresholdUnit, type ThresholdRow } from './threshold-form.ts'
-import type { Scope } from './threshold-choices.ts'
+import { EACH, type Scope } from './threshold-choices.ts'
 import { signalChoices } from '../monitors/signal-choices.ts'
 import type { MonitorChoice, SeriesParts } from './series-row.ts'
 import SeriesThresholdFields from './SeriesThresholdFields.vue'
@@ -64,7 +64,7 @@ async function add(row: ThresholdRow): Promise<void> {
 /** Returns a label such as `p99 response time` or `login: errors`. An unknown metric is shown as written. */
 function metricLabel(written: string): string {
   const { step, name: metric } = splitMetric(written)
-  return `${step}${labelOf(metric)}`
+  return `${step === `${EACH.name}: ` ? `${t('threshold.each')}: ` : step}${labelOf(metric)}`
 }
 
 function seriesLabel({ monitor, series, stat, subject }: SeriesParts): string {
@@ -77,7 +77,7 @@ function seriesLabel({ monitor, series, stat, subject }: SeriesParts): string {
 
 function labelOf(metric: string): string {
   if (metric === 'max' || metric === 'mean' || metric === 'min') return t(`metric.latency.${metric}`)
-  if (['errors', 'rate', 'checks', 'requests', 'iterations', 'dropped'].includes(metric))
+  if (['errors', 'rate', 'checks', 'requests', 'iterations', 'succeeded', 'dropped'].includes(metric))
     return t(`metric.${metric}` as TextKey)
   const [, group, stat = metric] = /^(?:(service|firstByte|lag)\.)?(p[\d.]+|min|mean|max)$/.exec(metric) ?? []
   if (group !== undefined) return t(`metric.of.${group}` as TextKey, { stat })

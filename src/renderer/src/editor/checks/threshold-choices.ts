@@ -1,10 +1,10 @@
 import { STREAM_COUNTS, STREAM_TIMES } from '../../../../shared/task/thresholds/stream-threshold.ts'
-import { formatStepName } from '../../../../shared/task/thresholds/threshold.ts'
+import { EACH_TRANSACTION, formatStepName } from '../../../../shared/task/thresholds/threshold.ts'
 import { newThreshold, splitMetric, type ThresholdRow } from './threshold-form.ts'
 
 /** What a threshold applies to. `named`: a request, group or metric of a script. */
 export interface Scope {
-  kind: 'all' | 'iteration' | 'step' | 'transaction' | 'scenario' | 'named'
+  kind: 'all' | 'iteration' | 'step' | 'transaction' | 'each' | 'scenario' | 'named'
   name: string
 }
 
@@ -17,17 +17,19 @@ export interface MetricParts {
 }
 
 export const EVERYTHING: Scope = { kind: 'all', name: '' }
+export const EACH: Scope = { kind: 'each', name: EACH_TRANSACTION }
 
 const OF_STREAMS = [...STREAM_TIMES, 'tokensPerSecond'].map((name) => `stream.${name}`)
 const DISTRIBUTIONS = ['response', 'service', 'firstByte', 'lag', ...OF_STREAMS]
 const STREAM = [...OF_STREAMS, ...STREAM_COUNTS.map((name) => `stream.${name}`)]
-const COMMON = ['response', 'errors', 'requests', 'service']
+const COMMON = ['response', 'errors', 'requests', 'succeeded', 'service']
 
 export const FIGURES: Record<Scope['kind'], readonly string[]> = {
   all: [...COMMON, 'rate', 'checks', 'iterations', 'dropped', 'firstByte', 'lag', ...STREAM],
   iteration: ['response'],
   step: [...COMMON, ...STREAM],
   transaction: COMMON,
+  each: COMMON,
   scenario: [...COMMON, ...STREAM],
   named: [...COMMON, 'count', 'rate', 'value', ...STREAM],
 }
@@ -40,7 +42,7 @@ export function metricParts(metric: string): MetricParts {
 }
 
 export function takesStatus({ kind }: Scope, figure: string): boolean {
-  return kind !== 'transaction' && kind !== 'iteration' && (figure === 'response' || figure === 'requests')
+  return !['transaction', 'each', 'iteration'].includes(kind) && (figure === 'response' || figure === 'requests')
 }
 
 /** Changes what a threshold measures. Its limit stays, unless the figure changes. */

@@ -16,12 +16,13 @@ export interface ThresholdRow {
 }
 
 const SHARES = new Set(['errors', 'rate', 'checks'])
-const COUNTS = new Set(['requests', 'iterations', 'dropped', 'count', 'value'])
+const COUNTS = new Set(['requests', 'iterations', 'succeeded', 'dropped', 'count', 'value'])
 const FIRST: Record<string, Pick<ThresholdRow, 'operator' | 'value'>> = {
   errors: { operator: '<', value: '1' },
   rate: { operator: '>=', value: '95' },
   checks: { operator: '>', value: '99' },
   requests: { operator: '>=', value: '50/s' },
+  succeeded: { operator: '>=', value: '600/h' },
   dropped: { operator: '<', value: '1' },
   iterations: { operator: '>=', value: '50/s' },
 }

@@ -2,7 +2,7 @@ import { ITERATION_DURATION } from '../../../../shared/task/thresholds/k6-metric
 import { fileParts } from '../../../../shared/task/workload/steps.ts'
 import { transactionNames } from './flow-form.ts'
 import type { StepsForm } from './step-form.ts'
-import { EVERYTHING, type Scope } from '../checks/threshold-choices.ts'
+import { EACH, EVERYTHING, type Scope } from '../checks/threshold-choices.ts'
 
 /** The scopes of a task or scenario. This works even while the form is incomplete. */
 export function scopesOf({ steps, stepwise, flow }: StepsForm): Scope[] {
@@ -12,6 +12,7 @@ export function scopesOf({ steps, stepwise, flow }: StepsForm): Scope[] {
   const pages = steps.filter(({ embedded }) => embedded.isOn)
   return [
     EVERYTHING,
+    ...(transactionNames(flow).length > 0 ? [EACH] : []),
     ...named('transaction', transactionNames(flow)),
     ...named(
       'step',
@@ -29,4 +30,10 @@ export function scopesOf({ steps, stepwise, flow }: StepsForm): Scope[] {
     ),
     { kind: 'iteration', name: ITERATION_DURATION },
   ]
+}
+
+/** The scopes of a whole run with scenarios. */
+export function scopesOfRun(scenarios: readonly (StepsForm & { name: string })[]): Scope[] {
+  const each = scenarios.some((scenario) => scopesOf(scenario).includes(EACH)) ? [EACH] : []
+  return [EVERYTHING, ...each, ...scenarios.map(({ name }): Scope => ({ kind: 'scenario', name }))]
 }

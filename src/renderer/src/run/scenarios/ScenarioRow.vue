@@ -149,6 +149,9 @@ small {
 .holds i {
   color: var(--ok);
 }
+.partly i {
+  color: var(--warn);
+}
 .fails :is(i, b) {
   color: var(--bad);
 }
