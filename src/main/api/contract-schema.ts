@@ -13,6 +13,8 @@ import { VALUE_CHOICES } from '../../shared/contract/recording.ts'
 import { OUTCOMES } from '../../shared/results/ending.ts'
 import { environmentName, environmentSchema } from '../core/environments/environment-schema.ts'
 import { MAX_USERS } from '../../shared/task/schema/load-schema.ts'
+import { PROFILES } from '../../shared/task/load/load-variant.ts'
+import { MAX_SCALE, MIN_SCALE } from '../../shared/task/schema/variant-fields.ts'
 
 /**
  * Schemas for the input of commands, from which the OpenAPI document is also generated. For a task spec they check only
@@ -67,6 +69,12 @@ const perSecond = field((value, refuse) => readRate(value, refuse), {
 
 const environment = environmentName.meta({ description: 'Name of the environment to apply.' }).optional()
 const environmentOfRuns = z.string().max(MAX_NAME).meta({ description: 'Empty: runs without one.' }).optional()
+const variant = z.strictObject({
+  profile: z.enum(PROFILES).meta({ description: "The kind of test to derive from the task's load." }).optional(),
+  scale: z.number().min(MIN_SCALE).max(MAX_SCALE).meta({ description: 'Factor for all users and rates.' }).optional(),
+  duration: z.string().max(MAX_NAME).meta({ description: 'Length of the profile, such as 30m.' }).optional(),
+})
+const variantOfRuns = variant.meta({ description: "Empty: runs with the task's own load." }).optional()
 
 export const inputSchemas = {
   'app.capabilities': empty,
@@ -77,8 +85,8 @@ export const inputSchemas = {
   'task.clone': byId,
   'task.delete': byId,
   'task.restore': byId,
-  'task.prepare': z.strictObject({ id: idText, environment }),
-  'task.start': z.strictObject({ id: idText, environment }),
+  'task.prepare': z.strictObject({ id: idText, environment, ...variant.shape }),
+  'task.start': z.strictObject({ id: idText, environment, ...variant.shape }),
   'task.stop': byId,
   'task.setRate': z.strictObject({ id: idText, rate: perSecond, scenario: changedScenario }),
   'task.setLoad': z.strictObject({
@@ -122,6 +130,7 @@ export const inputSchemas = {
     tag: z.string().max(200).optional(),
     baseline: z.boolean().optional(),
     environment: environmentOfRuns,
+    variant: variantOfRuns,
     live: z.boolean().optional(),
   }),
   'run.get': byId,
@@ -144,6 +153,7 @@ export const inputSchemas = {
     taskId: idText.optional(),
     taskName: z.string().max(MAX_TASK_NAME).optional(),
     environment: environmentOfRuns,
+    variant: variantOfRuns,
     limit: z.int().min(1).max(MAX_TREND).optional(),
   }),
   'run.compareReport': z.strictObject({

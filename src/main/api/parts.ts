@@ -28,6 +28,7 @@ import type { ThisNode } from './cluster-watch.ts'
 import type { EnvironmentStore } from './environment-commands.ts'
 import type { PreparedTask, WrittenTask } from '../core/task/running/prepared-task.ts'
 import type { Environment } from '../../shared/environments/environment.ts'
+import type { LoadVariant } from '../../shared/task/load/load-variant.ts'
 
 /** A finished run, with the additional data that its report shows. */
 export interface ReportSource extends ComparableRun {
@@ -102,7 +103,7 @@ export interface ApiParts {
 /** The ways to send requests. Each takes a prepared task. `id` is the stored task to which the runs belong. */
 export interface TaskRunner {
   /** Throws AppError `not-found` for an unknown environment, and `bad-input`. */
-  prepare: (task: WrittenTask, environment?: string) => Promise<PreparedTask>
+  prepare: (task: WrittenTask, environment?: string, variant?: LoadVariant) => Promise<PreparedTask>
   start: (id: string, task: PreparedTask) => Promise<{ runId: string }>
   tryOnce: (task: PreparedTask, choice: Pick<Input<'task.tryOnce'>, 'scenario' | 'allow'>) => Promise<TryResult>
 }

@@ -8,6 +8,7 @@ import type { ApiParts } from './parts.ts'
 import { readTrend } from './run-trend.ts'
 import { fileNameOf } from '../../shared/file-name.ts'
 import { withoutLog } from '../../shared/results/run-log.ts'
+import { peersOf } from '../../shared/results/views/run-filter.ts'
 
 type Parts = Pick<ApiParts, 'tasks' | 'live' | 'exportRun' | 'exportComparison'>
 type ResultCommand =
@@ -63,22 +64,17 @@ async function report(parts: Parts, id: string, format: ExportFormat, language: 
   return { text, mediaType, fileName: `${fileNameOf(result.summary.run.name)}-${id.slice(-8)}.${ending}` }
 }
 
-/** Removes the old baseline first, so that a task never has two in an environment. */
+/** Removes the old baseline first, so that a run never has two. */
 async function setBaseline(parts: Parts, id: string, on: boolean): Promise<Run> {
   const { run } = await resultOf(parts, id)
   if (run === null) throw new AppError('conflict', msg('run.notStored'), { hint: msg('run.tryAgain') })
-  const former = await parts.tasks.runs({
-    taskId: run.taskId,
-    environment: run.environment ?? '',
-    baseline: true,
-    limit: MAX_BASELINES,
-  })
+  const former = await parts.tasks.runs({ ...peersOf(run), baseline: true, limit: MAX_BASELINES })
   for (const other of former) if (other.id !== id) await parts.tasks.annotateRun(other.id, { baseline: false })
   return parts.tasks.annotateRun(id, { baseline: on })
 }
 
-async function baselineOf({ tasks }: Parts, { taskId, environment = '' }: Run): Promise<Run | null> {
-  return (await tasks.runs({ taskId, environment, baseline: true, limit: 1 }))[0] ?? null
+async function baselineOf({ tasks }: Parts, run: Run): Promise<Run | null> {
+  return (await tasks.runs({ ...peersOf(run), baseline: true, limit: 1 }))[0] ?? null
 }
 
 function resultsOf(parts: Parts, ids: readonly string[]): Promise<ComparableRun[]> {

@@ -3,6 +3,7 @@ import { TrendBuilder, type Trend } from '../../shared/compare/trend.ts'
 import type { RunFilter } from '../../shared/results/views/run-filter.ts'
 import type { Run } from '../../shared/results/run.ts'
 import type { TaskStore } from '../backend/task-store.ts'
+import { isOwnLoad, isSameVariant, variantOf, type LoadVariant } from '../../shared/task/load/load-variant.ts'
 
 /** How many runs a trend has by default. */
 const RUNS = 50
@@ -12,19 +13,38 @@ const RUNS = 50
  */
 const MAX_MS = 24 * 3_600_000
 
-/** Compares the newest finished runs of a task in one environment. Yields to the event loop after each run. */
+/** Compares the newest finished runs of a task in one environment and variant. Yields to the event loop after each run. */
 export async function readTrend(
   tasks: Pick<TaskStore, 'runs' | 'summary'>,
-  { limit = RUNS, ...task }: Pick<RunFilter, 'taskId' | 'taskName' | 'environment' | 'limit'>,
+  {
+    limit = RUNS,
+    variant: wanted,
+    ...task
+  }: Pick<RunFilter, 'taskId' | 'taskName' | 'environment' | 'variant' | 'limit'>,
 ): Promise<Trend> {
-  const environment = task.environment ?? (await tasks.runs({ ...task, limit: 1 }))[0]?.environment ?? ''
+  const [newest] = await tasks.runs({ ...task, ...(wanted && { variant: wanted }), limit: 1 })
+  const environment = task.environment ?? newest?.environment ?? ''
+  const variants = variantsIn([
+    ...(await tasks.runs({ ...task, environment, variant: {}, limit: 1 })),
+    ...(await tasks.runs({ ...task, environment, limit: RUNS })),
+  ])
+  const variant = wanted ?? variants[0] ?? {}
   const builder = new TrendBuilder()
-  for (const run of withinLimit(await tasks.runs({ ...task, environment, limit })).reverse()) {
+  for (const run of withinLimit(await tasks.runs({ ...task, environment, variant, limit })).reverse()) {
     const summary = await tasks.summary(run.id)
     if (summary !== null) builder.add({ summary, spec: null, tags: run.tags })
     await setImmediate()
   }
-  return { ...builder.result(), ...(environment === '' ? {} : { environment }) }
+  return {
+    ...builder.result(),
+    ...(environment === '' ? {} : { environment }),
+    ...(variants.every(isOwnLoad) ? {} : { variant, variants }),
+  }
+}
+
+function variantsIn(runs: readonly Run[]): LoadVariant[] {
+  const all = runs.map(({ spec }) => variantOf(spec)).map(({ duration: _, ...variant }) => variant)
+  return all.filter((one, i) => all.findIndex((other) => isSameVariant(one, other)) === i)
 }
 
 /**

@@ -11,6 +11,7 @@ import type { ApiParts, TaskRunner } from './parts.ts'
 import type { Stops } from './stops.ts'
 import { existing, invalidTask, requireMaster } from './task-commands.ts'
 import { withoutShownPer } from '../../shared/task/load/written-load.ts'
+import { variantOf } from '../../shared/task/load/load-variant.ts'
 
 type Start = Extract<TaskEvent, { type: 'start' }>
 export type RunnerParts = Pick<
@@ -84,8 +85,10 @@ async function forMaster(
   { spec, environment }: Pick<Task, 'spec' | 'environment'>,
 ): Promise<TaskSpec> {
   // An older master would not record the environment, and so mix the run with others.
+  // It would also keep the changed task in place of the saved one.
+  const [change] = environment === undefined ? Object.keys(variantOf(spec)) : ['environment']
   const minor = await requireMaster(cluster, (version) =>
-    environment !== undefined && version < 2 ? 'environment' : unsupportedByMaster(spec, version),
+    change !== undefined && version < 2 ? change : unsupportedByMaster(spec, version),
   )
   return minor < 3 ? withoutShownPer(spec) : spec
 }

@@ -14,10 +14,11 @@ import type { Stops } from './stops.ts'
 import { withWriter } from './written-json.ts'
 import { savedTask } from '../../shared/task/running/saved-task.ts'
 import { requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
-import { preparationOf, type PreparedTask } from '../core/task/running/prepared-task.ts'
 import { loadChangeOf } from '../core/task/running/load-change.ts'
 import { requireChangeable } from '../core/task/running/transition.ts'
 import { msg as clusterMsg } from '../../shared/messages/en/cluster.ts'
+import { previewOf, type PreparedTask } from '../core/task/running/prepared-task.ts'
+import { isOwnLoad, variantOf } from '../../shared/task/load/load-variant.ts'
 
 /** Number of recent runs in a row of the task list. */
 const RECENT_RUNS = 8
@@ -50,7 +51,7 @@ export function taskCommands(
       return {}
     },
     'task.restore': async ({ id }) => masked(await tasks.restore(id)),
-    'task.prepare': async (input) => preparationOf(await prepareStored(tasks, runner, input)),
+    'task.prepare': async (input) => previewOf(await prepareStored(tasks, runner, input)),
     'task.start': async (input) => runner.start(input.id, await prepareStored(tasks, runner, input)),
     'task.stop': ({ id }) => stops.stop(id),
     'task.setRate': async ({ id, rate, scenario }) => {
@@ -84,9 +85,9 @@ export function taskCommands(
 export async function prepareStored(
   tasks: TaskStore,
   { prepare }: Pick<TaskRunner, 'prepare'>,
-  { id, environment }: Input<'task.start'>,
+  { id, environment, profile, scale, duration }: Input<'task.start'>,
 ): Promise<PreparedTask> {
-  return prepare({ fields: (await existing(tasks, id)).spec }, environment)
+  return prepare({ fields: (await existing(tasks, id)).spec }, environment, { profile, scale, duration })
 }
 
 async function clone(tasks: TaskStore, id: string): Promise<Task> {
@@ -142,6 +143,7 @@ async function rowOf(tasks: ApiParts['tasks'], task: Task): Promise<TaskRow> {
     outcome: run.endedAt === null ? null : outcomeOf(run),
     p99: run.headline?.p99 ?? null,
     ...(run.environment === undefined ? {} : { environment: run.environment }),
+    ...(isOwnLoad(variantOf(run.spec)) ? {} : { variant: variantOf(run.spec) }),
     ...(run.verdict === 'no-thresholds' && endedWithoutResponse(run) ? { noResponse: true as const } : {}),
   }))
   return { task: maskedOnce(task), recent }

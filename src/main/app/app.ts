@@ -369,9 +369,9 @@ function environmentParts({
   return {
     environmentStore,
     knownEnvironments: () => environmentStore.all().catch(() => []),
-    prepare: async (task, name) => {
+    prepare: async (task, name, variant) => {
       const environment = name === undefined ? null : await environmentStore.resolve(name)
-      return prepareRun(task, { environment, process: options.entries.process, dataDir: options.dataDir })
+      return prepareRun(task, { environment, variant, process: options.entries.process, dataDir: options.dataDir })
     },
   }
 }

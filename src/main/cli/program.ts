@@ -25,7 +25,7 @@ import { textOfError } from '../core/error-text.ts'
 import { EXIT, exitCodeOfError } from './output/exit-codes.ts'
 import { printFailure, setLogFormat } from './output/json-log.ts'
 import { languageOf } from '../config/language.ts'
-import { LOG_TEXT } from './input/run-flag-groups.ts'
+import { LOG_TEXT, VARIANT_FLAGS } from './input/run-flag-groups.ts'
 import { hideUnusedFlags, unusedFlagWarnings } from './input/unused-flags.ts'
 import { warningPrinter } from '../config/print-warning.ts'
 
@@ -397,11 +397,16 @@ function addTasks(program: Command, entries: Entries, done: (code: number) => vo
   add(task, 'create <task.yaml>', 'store a task file', (tasks, [file = ''], flags) =>
     tasks.create(file, flags, entries),
   ).option('--monitor <[name=]url>', 'read the Prometheus metrics of the target during runs; repeatable', collect)
-  add(task, 'start <task>', 'run a stored task; on a cluster, do not wait for it to end', (tasks, [id = ''], flags) =>
-    tasks.start(id, flags, entries),
+  const start = add(
+    task,
+    'start <task>',
+    'run a stored task; on a cluster, do not wait for it to end',
+    (tasks, [id = ''], flags) => tasks.start(id, flags, entries),
   )
     .addOption(withVariable(new Option('--environment <name>', 'use the addresses and variables of this environment')))
     .option('--allow-host <host>', 'cluster: allow load on this public host, * for any; repeatable', collect)
+  for (const { flags, text } of VARIANT_FLAGS) start.addOption(withVariable(new Option(flags, text)))
+  start.option('-d, --duration <time>', 'length of the profile')
   add(task, 'stop <task>', 'stop a task', (tasks, [id = ''], flags) => tasks.stop(id, flags))
   add(task, 'rate <task> <n>', 'change the rate of a task', (tasks, [id = '', rate = ''], flags) =>
     tasks.rate(id, rate, flags),
@@ -460,6 +465,8 @@ function addResults(program: Command, _entries: Entries, done: (code: number) =>
     .option('--json', 'print JSON')
     .option('--limit <n>', 'number of runs, newest first', '50')
     .option('--environment <name>', 'only the runs in this environment (default: that of the newest run)')
+    .option('--profile <kind>', 'the runs with this profile')
+    .option('--scale <factor>', 'the runs with this factor')
     .option('--no-color', 'no colours')
     .action(async (task: string, flags: TrendFlags) =>
       done(await (await import('./commands/trend.ts')).trend(task, flags)),

@@ -13,6 +13,7 @@ import type {
   TransportSpec,
   UserStage,
 } from '../../shared/task/task.ts'
+import type { LoadVariant } from '../../shared/task/load/load-variant.ts'
 
 /**
  * Types for the library function `run`. A task has the same fields as in a task file, so most fields are optional, and
@@ -114,7 +115,7 @@ export interface ScenarioInput
 /** A task with one request in short form: the fields of `request`, `load` and `transport` are at the top level. */
 export type UrlInput = SharedFields & RequestInput & LoadInput & TransportInput
 
-export interface RunOptions {
+export interface RunOptions extends LoadVariant {
   /** Aborts the run. As with `fetch`, the promise then rejects with the signal's reason. */
   signal?: AbortSignal
   /** Called for each second of the run. If it throws or rejects, the run is stopped, and `run` rejects with the error. */

@@ -49,7 +49,7 @@ export async function execute(
     const summary = await withApp(
       flags,
       entries,
-      () => read(task, flags, entries),
+      () => read(task, flags, entries, options),
       async (app, prepared) => follow(app, { id: await app.store(prepared, task), prepared }, options, stopped),
       { memoryStore: store === false, env, signal, silent: true, requestLog },
     )
@@ -69,7 +69,7 @@ async function openLog(wanted: RunOptions['requestLog']): Promise<NodeLog | unde
   return openRequestLog(typeof wanted === 'string' ? { file: wanted } : wanted, () => undefined)
 }
 
-async function read(task: unknown, flags: RunFlags, entries: Entries): Promise<PreparedTask> {
+async function read(task: unknown, flags: RunFlags, entries: Entries, variant: RunOptions): Promise<PreparedTask> {
   const plain = plainInput(task)
   if (!plain.ok) throw new AppError('bad-input', 'The task cannot be read:', { problems: [plain.problem] })
   const { value } = plain
@@ -79,7 +79,7 @@ async function read(task: unknown, flags: RunFlags, entries: Entries): Promise<P
     })
   const isShort = typeof value === 'object' && 'url' in value
   try {
-    const prepared = await prepareTarget(isShort ? groupFields(value) : (value as string), flags, entries)
+    const prepared = await prepareTarget(isShort ? groupFields(value) : (value as string), flags, entries, variant)
     for (const warning of prepared.warnings) warn(english(warningText(warning)))
     return prepared
   } catch (error) {

@@ -16,7 +16,7 @@ import { without } from './task-parts.ts'
 import { uploadInside } from './uploads.ts'
 import { fieldsOf, mapParts } from '../../shared/environments/task-urls.ts'
 import { nextName } from '../core/task/next-name.ts'
-import { preparationOf, type PreparedTask, type WrittenTask } from '../core/task/running/prepared-task.ts'
+import { previewOf, type PreparedTask, type WrittenTask } from '../core/task/running/prepared-task.ts'
 import type { Runner } from '../api/parts.ts'
 import { storeCopy } from './stored-copy.ts'
 import { requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
@@ -69,7 +69,7 @@ export class ProjectCommands {
       'task.delete': ({ id }) => (project.memory.isOfFile(id) ? this.#delete(id) : stored['task.delete']({ id })),
       'task.restore': ofFile(stored['task.restore'], (folder, { id }) => folder.restore(id)),
       'task.prepare': async (input) =>
-        project.memory.isOfFile(input.id) ? preparationOf(await this.#prepare(input)) : stored['task.prepare'](input),
+        project.memory.isOfFile(input.id) ? previewOf(await this.#prepare(input)) : stored['task.prepare'](input),
       'task.start': async (input) =>
         project.memory.isOfFile(input.id)
           ? this.#runner.start(input.id, await this.#runnable(input))
@@ -172,8 +172,9 @@ export class ProjectCommands {
   }
 
   /** The folder is not held meanwhile, because the init code of a script can take long. */
-  async #prepare({ id, environment }: Input<'task.start'>): Promise<PreparedTask> {
-    return this.#runner.prepare(await this.#project.use((folder) => this.#written(folder, id)), environment)
+  async #prepare({ id, environment, profile, scale, duration }: Input<'task.start'>): Promise<PreparedTask> {
+    const written = await this.#project.use((folder) => this.#written(folder, id))
+    return this.#runner.prepare(written, environment, { profile, scale, duration })
   }
 
   async #runnable(input: Input<'task.start'>): Promise<PreparedTask> {

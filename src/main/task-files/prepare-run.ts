@@ -18,9 +18,14 @@ import { flagWarnings } from './fields/flag-warnings.ts'
 import { chosenScenario } from './fields/scenarios.ts'
 import { readTask, type Reading } from './read-task.ts'
 import { copyLocalParts } from './scripts/local-scripts.ts'
+import type { LoadVariant } from '../../shared/task/load/load-variant.ts'
+import { readVariant, type WrittenVariant } from '../../shared/task/schema/variant-fields.ts'
+import { applyVariant } from '../core/task/variants/apply-variant.ts'
 
 export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'> {
   environment?: ResolvedEnvironment | null
+  /** Default: that of the flags. */
+  variant?: WrittenVariant | undefined
 }
 
 /**
@@ -29,7 +34,8 @@ export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'
  */
 export async function prepareRun(task: WrittenTask, preparing: Preparing): Promise<PreparedTask> {
   const environment = environmentOf(preparing.environment ?? null, preparing.flags)
-  const { spec: whole, warnings, flags } = await readTask(task, { ...preparing, environment })
+  const { variant, ...reading } = withVariant(preparing)
+  const { spec: whole, warnings, flags } = await readTask(task, { ...reading, environment })
   requireEnabled(whole, flags?.scenario)
   const written = withoutDisabled(whole, (text) => warnings.push(changingResult(problem('thresholds', text))))
   if (environment !== null) requireSecrets(written, environment)
@@ -42,13 +48,23 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   warnings.push(...servers.warnings, ...(flags === undefined ? [] : flagWarnings(spec, flags, origin)))
   const isInPlace = filled === placed || isSame(filled, placed)
   const saved = !isInPlace ? spec : spec === placed ? whole : chosenScenario(written, flags?.scenario, [])
+  const executed = applyVariant({ spec, warnings }, variant)
   return {
     ...servers,
-    spec: forNodes(spec, written, environment),
+    spec: forNodes(executed.spec, written, environment),
     saved: withoutSecretsOf(environment, saved),
     ...(environment?.name && { environment: environment.name }),
-    warnings: withoutSecrets(warnings, placed),
+    warnings: withoutSecrets(executed.warnings, placed),
   } as PreparedTask
+}
+
+/** With a profile, `--duration` is its length, and no longer changes the task. */
+function withVariant(preparing: Preparing): Preparing & { variant: LoadVariant } {
+  const { flags, variant } = preparing
+  if (variant !== undefined || flags?.profile === undefined)
+    return { ...preparing, variant: readVariant(variant ?? { scale: flags?.scale }) }
+  const { duration: _, ...others } = flags
+  return { ...preparing, flags: others, variant: readVariant(flags) }
 }
 
 /** A later start of the stored task may go to another system. */

@@ -5,6 +5,7 @@ import { ITERATION_DURATION, rateUnitOf } from '../results/counting/iterations.t
 import { firstDelayedPercentile } from '../results/counting/without-delay.ts'
 import type { Summary } from '../results/summary.ts'
 import { protocolOf, type Protocol } from '../task/protocol.ts'
+import { variantName } from '../task/load/load-variant.ts'
 
 /** Target rates or numbers of virtual users that differ by more than this share count as different loads. */
 const SAME_LOAD = 0.05
@@ -37,6 +38,9 @@ export function findObstacles(summaries: readonly Summary[]): { obstacles: Messa
   const place = base.scenarios === undefined ? others.find((other) => !isSameRequest(base, other)) : undefined
   if (place !== undefined) obstacles.push(msg('compare.targets', { one: endpointOf(base), other: endpointOf(place) }))
   if (differs(({ run }) => run.model) !== undefined) obstacles.push(msg('compare.models'))
+  const kind = differs(({ run }) => run.profile)
+  if (kind !== undefined)
+    obstacles.push(msg('compare.profiles', { one: variantName(base.run), other: variantName(kind.run) }))
   const older = summaries.find(hasIterationTimes)
   if (older !== undefined && !summaries.every(hasIterationTimes))
     obstacles.push(msg('compare.iterations', { run: older.run.id.slice(-8) }))

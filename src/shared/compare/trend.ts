@@ -9,6 +9,7 @@ import { measurementsOf, stepMeasurementsOf, valueOf } from './measurements.ts'
 import { STEP_METRICS, unitOf } from './metrics.ts'
 import { isWholeRun, partKey, type PartName } from './part-name.ts'
 import { Level, type LevelChange, type Observed } from './trend-level.ts'
+import type { LoadVariant } from '../task/load/load-variant.ts'
 
 /**
  * Tracks the figures of a task from run to run, and finds lasting changes.
@@ -22,6 +23,9 @@ export type TrendMetric = (typeof TREND_METRICS)[number]
 export interface Trend {
   /** Name of the environment of all its runs, if they have one. */
   environment?: string
+  /** The profile and factor of all its runs, and those of the task's recent runs. Missing if none has any. */
+  variant?: LoadVariant
+  variants?: LoadVariant[]
   schema: 'stampede.trend/1'
   /** Oldest first. */
   runs: TrendRun[]

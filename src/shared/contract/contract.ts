@@ -16,7 +16,8 @@ import type { EnvironmentApi } from './environments.ts'
 import type { MonitorApi } from './monitors.ts'
 import type { ProjectApi } from './project.ts'
 import type { SentRequest, TryResult, TryStep } from './try-event.ts'
-import type { Preparation } from '../task/preparation.ts'
+import type { Preparation, Preview } from '../task/preparation.ts'
+import type { LoadVariant } from '../task/load/load-variant.ts'
 
 /**
  * The API of the product: all commands ({@link Api}) and events ({@link Events}) for screens, the command line and
@@ -37,10 +38,10 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, Mon
   'task.clone'(input: { id: string }): Promise<Task>
   'task.delete'(input: { id: string }): Promise<Empty>
   'task.restore'(input: { id: string }): Promise<Task>
-  /** The servers and warnings that a start would have. Sends nothing. */
-  'task.prepare'(input: { id: string; environment?: string }): Promise<Preparation>
-  /** `environment`: its addresses and variables apply to this run. The stored task stays as it is. */
-  'task.start'(input: { id: string; environment?: string }): Promise<{ runId: string }>
+  /** The servers, load and warnings that a start would have. Sends nothing. */
+  'task.prepare'(input: { id: string; environment?: string } & LoadVariant): Promise<Preview>
+  /** The environment, profile and factor apply to this run. The stored task stays as it is. */
+  'task.start'(input: { id: string; environment?: string } & LoadVariant): Promise<{ runId: string }>
   /** `queued`: the cluster cannot be reached at the moment; the stop is sent as soon as it can. */
   'task.stop'(input: { id: string }): Promise<{ queued: boolean }>
   /**
@@ -96,13 +97,14 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, Mon
    * Returns the figures of a task's last finished runs (default: 50), and the runs at which the figures became worse or
    * better. `taskName` selects the runs of all tasks with that name, because `stampede run` creates a task each time.
    * Only runs of one `environment` count; by default that of the newest run.
+   * The same goes for the `variant`, by default the task's own load.
    */
-  'run.trend'(input: Pick<RunFilter, 'taskId' | 'taskName' | 'environment' | 'limit'>): Promise<Trend>
+  'run.trend'(input: Pick<RunFilter, 'taskId' | 'taskName' | 'environment' | 'variant' | 'limit'>): Promise<Trend>
   /** The result of `run.compare` as one HTML file. */
   'run.compareReport'(input: { ids: string[]; language?: 'en' | 'zh-CN' }): Promise<RunReport>
   /**
-   * Sets the baseline with which later runs of the same task are compared. A task has at most one per environment;
-   * `on: false` removes it.
+   * Sets the baseline with which later runs of the same task are compared. A task has at most one per environment,
+   * profile and factor; `on: false` removes it.
    */
   'run.setBaseline'(input: { id: string; on?: boolean }): Promise<Run>
   /** Changes the note and tags of a run, and whether it is exempt from automatic deletion. */
@@ -284,6 +286,8 @@ export interface TaskRow {
     /** Set if the run had no thresholds, and none of its requests got a response. */
     noResponse?: true
     environment?: string
+    /** Missing for the task's own load. */
+    variant?: LoadVariant
   }[]
 }
 

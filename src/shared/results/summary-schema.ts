@@ -4,6 +4,7 @@ import { AppError, ERROR_KINDS } from '../errors.ts'
 import type { Summary } from './summary.ts'
 import { serverTimingSchema, tracingResultSchema } from './tracing-schema.ts'
 import { diagnosisSchema } from './diagnosis-schema.ts'
+import { PROFILES } from '../task/load/load-variant.ts'
 
 /**
  * Validates result files, which may come from anywhere, so that reports and comparisons can rely on their structure.
@@ -196,6 +197,8 @@ const results = {
     model: z.enum(['open', 'closed']),
     users: count.optional(),
     environment: text.optional(),
+    profile: z.enum(PROFILES).optional(),
+    scale: z.number().optional(),
     servers: z.array(text).optional(),
   }),
   status: z.enum(['finished', 'aborted', 'failed']),

@@ -9,6 +9,7 @@ import type { Monitoring } from './monitoring.ts'
 import type { Diagnosis } from './diagnosis.ts'
 import type { ServerTimingPoint, WithTracing } from './tracing.ts'
 import type { CountUnit, Part } from '../task/thresholds/threshold.ts'
+import type { ProfileName } from '../task/load/load-variant.ts'
 
 /**
  * Results of a run, as shown on screens, in the terminal, by `--json` and in the report. They are computed in
@@ -320,6 +321,9 @@ export interface Summary extends WithLog, WithTracing {
     users?: number | undefined
     /** Name of the environment in which the task was executed, if any. */
     environment?: string | undefined
+    /** The profile and the factor with which the run was started, if any. */
+    profile?: ProfileName | undefined
+    scale?: number | undefined
     /** The servers of the task's requests, or those that a script has reached. Missing in older results. */
     servers?: string[] | undefined
   }

@@ -9,6 +9,11 @@ export interface Preparation {
   warnings: StartWarning[]
 }
 
+export interface Preview extends Preparation {
+  /** The load in words: a title, and a line for the task or for each scenario. */
+  plan: ({ text: string } & Translatable)[]
+}
+
 export interface StartWarning extends Translatable {
   /** In English; `messages.text` can be translated. */
   text: string

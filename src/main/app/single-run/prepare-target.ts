@@ -7,6 +7,7 @@ import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { readTarget, type Target } from '../../task-files/sources/task-source.ts'
 import { environmentValue } from '../../task-files/sources/windows.ts'
 import type { Environments } from '../environments.ts'
+import type { LoadVariant } from '../../../shared/task/load/load-variant.ts'
 
 type Flags = Pick<RunFlags, 'environment' | 'dataDir'>
 
@@ -15,12 +16,14 @@ export async function prepareTarget(
   target: Target,
   flags: RunFlags,
   { process }: { process: URL },
+  variant?: LoadVariant,
 ): Promise<PreparedTask> {
   const environment = await chosenEnvironment(flags, target)
   return prepareRun(await readTarget(target, { ...flags, variables: environment?.variables }), {
     environment,
     flags,
     process,
+    variant,
   })
 }
 

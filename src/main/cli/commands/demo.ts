@@ -57,6 +57,6 @@ export function demoTask(
   const hasLoad = [flags.rate, flags.stage, flags.users, flags.connections, flags.requests].some(
     (flag) => flag !== undefined,
   )
-  const ownLoad = hasLoad ? {} : { rate: String(load.rate), duration: load.duration ?? '30s' }
+  const ownLoad = hasLoad ? {} : { rate: String(load.rate), ...(flags.profile === undefined && { duration: load.duration ?? '30s' }) }
   return prepareTarget(url, { name: DEMO_NAME, threshold: thresholds, ...ownLoad, ...flags }, entries)
 }

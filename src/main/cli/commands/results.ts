@@ -25,6 +25,7 @@ import { languageOf } from '../../config/language.ts'
 import { requireFailOn } from './baseline-gate.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { withoutLog } from '../../../shared/results/run-log.ts'
+import { isOwnLoad, tagsWith, variantName, variantOf } from '../../../shared/task/load/load-variant.ts'
 
 /** `stampede history`: lists the stored runs, newest first, or prints the summary of one run. */
 export async function history(
@@ -57,12 +58,13 @@ function runLine(run: Run): string {
   return `${mark} ${shortId(run.id)}  ${localTime(run.startedAt)}  ${figures}  ${run.taskName}${run.environment === undefined ? '' : ` [${run.environment}]`}${notesOf(run)}`
 }
 
-/** Formats what users can add to a run afterwards: the baseline mark, the pin, tags and a note. */
-function notesOf({ baseline, pinned, note = '', tags }: Run): string {
+/** Formats the profile and factor, and what users can add afterwards: the baseline mark, the pin, tags and a note. */
+function notesOf({ baseline, pinned, note = '', tags, spec }: Run): string {
   const marks = [
+    isOwnLoad(variantOf(spec)) ? '' : `[${variantName(variantOf(spec)).text}]`,
     baseline === true ? '★' : '',
     pinned === true ? '⚑' : '',
-    ...Object.entries(tags).map(([name, value]) => `${name}=${value}`),
+    ...Object.entries(tagsWith(tags, {})).map(([name, value]) => `${name}=${value}`),
     note,
   ].filter((part) => part !== '')
   return marks.length === 0 ? '' : `  ${marks.join(' ').replace(/\p{Cc}/gu, ' ')}`

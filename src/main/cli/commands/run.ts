@@ -28,6 +28,7 @@ import { prepareTarget } from '../../app/single-run/prepare-target.ts'
 import type { PreparedTask } from '../../core/task/running/prepared-task.ts'
 import { announced } from '../output/preparation.ts'
 import { maskSpec } from '../../../shared/task/secrets/mask-spec.ts'
+import { variantOf } from '../../../shared/task/load/load-variant.ts'
 
 /**
  * `stampede run`: runs one task, on this machine or on a cluster. The result goes to stdout, progress to stderr.
@@ -86,7 +87,7 @@ async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outp
       ? null
       : await (
           await import('../input/stored.ts')
-        ).readBaseline(flags.baseline, spec.name, app.api, task.prepared.environment)
+        ).readBaseline(flags.baseline, spec.name, app.api, task.prepared.environment, variantOf(spec))
   const gate = flags.failOn === undefined ? null : (await import('./baseline-gate.ts')).openGate(flags, baseline)
   for (;;) {
     const ended = await runOnce(app, task, flags, outputs)

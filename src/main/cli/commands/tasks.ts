@@ -24,7 +24,7 @@ import {
 import type { Entries } from '../../app/single-run/open-app.ts'
 import { chosenEnvironment } from '../../app/single-run/prepare-target.ts'
 import { warningText, type PreparedTask } from '../../core/task/running/prepared-task.ts'
-import { announced } from '../output/preparation.ts'
+import { announced, planLines } from '../output/preparation.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
 import { prepareRun } from '../../task-files/prepare-run.ts'
 import { NO_FLAGS } from '../../task-files/sources/run-flags.ts'
@@ -96,7 +96,7 @@ export async function start(id: string, flags: StoreFlags, entries: Entries): Pr
     const { writtenTaskOf } = await import('../../project/file-of-task.ts')
     const written = await writtenTaskOf(savedTask(task), dataDirOf(flags.dataDir))
     const environment = await chosenEnvironment(flags, written.file)
-    return prepareRun(written, { environment, process: entries.process, dataDir: flags.dataDir })
+    return prepareRun(written, { environment, variant: flags, process: entries.process, dataDir: flags.dataDir })
   }
   const local = await withAccess(flags, async ({ store, cluster, commands }) => {
     const task = await findTask(store, id)
@@ -108,7 +108,7 @@ export async function start(id: string, flags: StoreFlags, entries: Entries): Pr
     if (flags.json === true) printJson({ taskId: task.id, runId, servers })
     else
       process.stdout.write(
-        `Starting ${task.spec.name} on the cluster, run ${runId}. ${serversText(servers, hasScript(task.spec)).text}${await masterNote(cluster)}\n`,
+        `${planLines(prepared.spec, 'en')}Starting ${task.spec.name} on the cluster, run ${runId}. ${serversText(servers, hasScript(task.spec)).text}${await masterNote(cluster)}\n`,
       )
     return null
   })

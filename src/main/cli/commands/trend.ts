@@ -15,6 +15,9 @@ import { findTask, shortId, withStore, type StoreFlags } from '../input/stored.t
 import { EXIT } from '../output/exit-codes.ts'
 import { fit, localTime, pad, painter, visible } from '../output/terminal.ts'
 import { languageOf } from '../../config/language.ts'
+import { variantName } from '../../../shared/task/load/load-variant.ts'
+import { readVariant } from '../../../shared/task/schema/variant-fields.ts'
+import { translate } from '../../../shared/locales/translate.ts'
 
 export interface TrendFlags extends StoreFlags {
   limit: string
@@ -35,7 +38,11 @@ export async function trend(task: string, flags: TrendFlags): Promise<number> {
     throw new AppError('bad-input', `--limit: "${flags.limit}" is not a valid number of runs.`, {
       hint: `Write a whole number from 1 to ${MAX_RUNS}, e.g. --limit 50.`,
     })
-  const filter = { limit, ...(flags.environment === undefined ? {} : { environment: flags.environment }) }
+  const filter = {
+    limit,
+    ...(flags.environment === undefined ? {} : { environment: flags.environment }),
+    ...((flags.profile ?? flags.scale) === undefined ? {} : { variant: readVariant(flags) }),
+  }
   const found = await withStore(flags, async (store) => {
     const named = await readTrend(store, { taskName: task, ...filter })
     return named.runs.length > 0 ? named : readTrend(store, { taskId: (await findTask(store, task)).id, ...filter })
@@ -66,6 +73,7 @@ function view(found: Trend, task: string, { lang, color = true }: TrendFlags): s
   return `${[
     '',
     ...(found.environment === undefined ? [] : [` ${visible(`${task} [${found.environment}]`)}`]),
+    ...(found.variant === undefined ? [] : [` ${translate(languageOf(lang), variantName(found.variant))}`]),
     ` ${pad('', 33)}${pad('', 14)}${TREND_METRICS.map((metric) => metricName(metric, words).padStart(WIDTHS[metric])).join('')}`,
     ...found.runs.map(
       (run) =>

@@ -19,6 +19,12 @@ export const LOG_TEXT = 'json: write messages as JSON, one object per line'
 /** The heading under which `--help` also lists the flags that all nodes have. */
 export const CLUSTER_GROUP = 'Cluster and limits of this machine:'
 
+/** `task start` has these too. */
+export const VARIANT_FLAGS: FlagRow[] = [
+  { flags: '--scale <factor>', text: 'multiply all users and rates, e.g. 2 or 85%' },
+  { flags: '--profile <kind>', text: "derive a smoke, stress, spike or soak test from the task's load" },
+]
+
 /** The flags of `run`, `demo` and `capacity` by their heading, in the order in which `--help` lists them. */
 export const FLAG_GROUPS: Record<string, FlagRow[]> = {
   'Common options:': [
@@ -60,6 +66,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     },
   ],
   'Load:': [
+    ...VARIANT_FLAGS,
     {
       flags: '-s, --stage <time:rate>',
       text: 'ramp to a rate within a time, e.g. 30s:500, or to virtual users: 30s:50users; repeatable',

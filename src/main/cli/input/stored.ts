@@ -15,6 +15,14 @@ import { readBytes } from '../../task-files/sources/named-files.ts'
 import { withoutLog } from '../../../shared/results/run-log.ts'
 import { isStoredRunName } from '../../../shared/imports/openable-files.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
+import {
+  isOwnLoad,
+  isSameVariant,
+  variantName,
+  variantOf,
+  type LoadVariant,
+} from '../../../shared/task/load/load-variant.ts'
+import { msg } from '../../../shared/messages/en/start.ts'
 
 const warn = warningPrinter()
 
@@ -24,6 +32,9 @@ export interface StoreFlags extends ClusterFlags {
   allowHost?: string[]
   /** For `task start`, `history` and `trend`. */
   environment?: string
+  /** For `task start` and `trend`. */
+  profile?: string
+  scale?: string
 }
 
 /** The task store that a command works on, either this machine's or a cluster's. */
@@ -198,13 +209,14 @@ const MAX_RUNS = 1000
 /**
  * Reads the run for `--baseline`. `last` is the newest finished run of a task with this name; anything else is a run or a
  * file. Returns null if there is no such run or file yet, as in the first run of a pipeline. Throws AppError `not-found`
- * for an unknown run, and `bad-input` for one of another environment.
+ * for an unknown run, and `bad-input` for one of another environment, profile or factor.
  */
 export async function readBaseline(
   wanted: string,
   taskName: string,
   api: Pick<Api, 'run.get' | 'run.list' | 'run.summary'>,
   environment = '',
+  variant: LoadVariant = {},
 ): Promise<ComparableRun | null> {
   const store = {
     runs: (filter: RunFilter) => api['run.list'](filter),
@@ -220,13 +232,13 @@ export async function readBaseline(
     process.stderr.write(`There is no baseline yet: ${wanted} does not exist. Create it with: -o ${output}\n`)
     return null
   }
-  if (wanted !== 'last') return ofEnvironment(await readRun(wanted, store), environment)
-  const last = (await api['run.list']({ environment, limit: MAX_RUNS })).find(
+  if (wanted !== 'last') return ofVariant(ofEnvironment(await readRun(wanted, store), environment), variant)
+  const last = (await api['run.list']({ environment, variant, limit: MAX_RUNS })).find(
     (run) => run.taskName === taskName && run.status === 'finished',
   )
   if (last !== undefined) return readRun(last.id, store)
   process.stderr.write(
-    `There is no earlier run of "${taskName}"${environment && ` ${placeText(environment)}`} to compare with.\n`,
+    `There is no earlier run of "${taskName}"${isOwnLoad(variant) ? '' : ` (${variantName(variant).text})`}${environment && ` ${placeText(environment)}`} to compare with.\n`,
   )
   return null
 }
@@ -239,6 +251,14 @@ function ofEnvironment(baseline: ComparableRun, environment: string): Comparable
     `--baseline: that run was ${placeText(its)}, but this one is ${placeText(environment)}.`,
     { hint: 'Keep one baseline per environment. To compare two environments, use: stampede compare' },
   )
+}
+
+function ofVariant(baseline: ComparableRun, variant: LoadVariant): ComparableRun {
+  const its = baseline.spec === null ? baseline.summary.run : variantOf(baseline.spec)
+  if (isSameVariant(its, variant)) return baseline
+  throw new AppError('bad-input', msg('variant.otherBaseline', { its: variantName(its), own: variantName(variant) }), {
+    hint: msg('variant.ownBaseline'),
+  })
 }
 
 function placeText(environment: string): string {

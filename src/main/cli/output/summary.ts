@@ -34,6 +34,7 @@ import { tokenSpeedTexts } from '../../../shared/results/views/token-speed.ts'
 import { targetRows } from './target-rows.ts'
 import { tracingRows } from './tracing-rows.ts'
 import { furtherServers } from '../../../shared/results/reached-servers.ts'
+import { isOwnLoad, variantName } from '../../../shared/task/load/load-variant.ts'
 
 type Paint = ReturnType<typeof painter>
 
@@ -56,6 +57,7 @@ export function renderSummary(
     headline(summary, language, paint),
     '',
     ` ${paint('bold', summary.run.name)}  ${subject(summary, word)}  ${elapsed(summary.run.durationMs)}  ${paint('dim', `run ${summary.run.id}`)}`,
+    ...(isOwnLoad(summary.run) ? [] : [`   ${translate(language, variantName(summary.run))}`]),
     ...servers.map((server, i) => row(i === 0 ? 'servers' : '', visible(server))),
     ...countRows(summary, row, word),
     ...statusRows(summary, row, word, paint),

@@ -40,7 +40,10 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
   if (!isRecord(changed)) return
   const { duration, iterations, requests = iterations } = isRecord(changed['load']) ? changed['load'] : {}
   changeLoad(changed, flags, problems)
-  if (flags.rate !== undefined && (flags.duration ?? flags.requests ?? flags.stage ?? flags.hold) === undefined)
+  if (
+    flags.rate !== undefined &&
+    (flags.duration ?? flags.requests ?? flags.stage ?? flags.hold ?? flags.profile) === undefined
+  )
     notes.push(...lostLength(duration, requests))
   const { rate, stages, users, userPool = users } = changed['load'] as Fields
   const isRate = rate !== undefined || (stages !== undefined && !hasUserStages(stages))

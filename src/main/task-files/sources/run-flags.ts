@@ -24,6 +24,8 @@ export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, Request
   arrivals?: string
   maxInFlight?: string
   userPool?: string
+  scale?: string
+  profile?: string
   method?: string
   header?: string[]
   data?: string

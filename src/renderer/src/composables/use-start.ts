@@ -8,8 +8,9 @@ import { useTasks } from '../stores/tasks.ts'
 import { refusedHost, useAllowHost } from './use-allow-host.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import { useEnvironments } from '../stores/environments.ts'
+import { variantOf, type LoadVariant } from '../../../shared/task/load/load-variant.ts'
 
-type Choice = { environment?: string }
+type Choice = { environment?: string } & LoadVariant
 
 interface Startable {
   id: string
@@ -89,7 +90,7 @@ export function useRerun(): (run: Run) => Promise<void> {
   ]
   const { t } = useText()
   return async ({ taskId: id, spec, servers: before = [], environment }) => {
-    const { choice } = environments
+    const choice = { ...environments.choice, ...variantOf(spec) }
     const run = (): Promise<void> => start(id, spec.request.url, choice)
     const isFile = tasks.rows.some(({ task }) => task.id === id && task.file !== undefined)
     if (!isFile || before.length === 0 || environment !== choice.environment) return run()

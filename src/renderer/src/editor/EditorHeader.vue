@@ -15,7 +15,7 @@ import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 
 /** The folder and the name of the task, whether it is saved, and the buttons that try and run it. */
 const props = defineProps<{ draft: Draft; trying: boolean; starting: boolean }>()
-defineEmits<{ try: []; run: []; stop: [] }>()
+defineEmits<{ try: []; run: []; runAs: []; stop: [] }>()
 const { t, fieldText } = useText()
 const { names: folders } = useFolders()
 const tagged = computed(() => ({
@@ -86,6 +86,9 @@ const saved = computed(() => {
     <AppButton v-if="isInSetup" kind="stop" :keys="keys('.')" data-testid="stop-setup" @click="$emit('stop')">
       {{ t('run.stop') }}
     </AppButton>
+    <AppButton v-else aria-haspopup="dialog" data-testid="run-as" @click="$emit('runAs')">{{
+      t('runAs.open')
+    }}</AppButton>
     <AppButton kind="go" :keys="keys('Enter')" :disabled="starting" data-testid="run-button" @click="$emit('run')">
       {{ runLabel }}
     </AppButton>

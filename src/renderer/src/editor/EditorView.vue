@@ -38,6 +38,9 @@ import FileConflict from '../project/FileConflict.vue'
 import ScriptAttempt from './try/ScriptAttempt.vue'
 import { createReads } from '../stores/reads.ts'
 import LoadedServers from '../components/LoadedServers.vue'
+import type { LoadVariant } from '../../../shared/task/load/load-variant.ts'
+import RunOptions from './RunOptions.vue'
+import { useEnvironments } from '../stores/environments.ts'
 
 /** The task editor: a script, or steps and the settings that they share. Changes are saved automatically. */
 const props = defineProps<{ id: string | null }>()
@@ -65,6 +68,8 @@ const shownAttempt = computed(() => (tried.value?.name === draft.scenario?.name 
 const { tree, triedRows, expectPath, revealRow } = useTree(draft, attempt)
 const readRecording = useReadRecording()
 const starting = ref(false)
+const environments = useEnvironments()
+const isChoosingLoad = ref(false)
 /** Why the task cannot be opened. */
 const missing = ref<string | null>(null)
 const root = useTemplateRef<HTMLElement>('root')
@@ -155,8 +160,13 @@ async function findValues(file: File): Promise<void> {
   await readRecording(file, imports.intoNewTask() ? id : null)
 }
 
-/** Saves the task, then starts it. */
-async function run(): Promise<void> {
+function run(variant: LoadVariant = {}): Promise<void> {
+  return whenSaved((id) =>
+    start(id, draft.workload.steps[0]?.request.url ?? '', { ...environments.choice, ...variant }),
+  )
+}
+
+async function whenSaved(action: (id: string) => unknown): Promise<void> {
   if (!(await applyText(draft)) || starting.value || !isComplete()) return
   starting.value = true
   await script.settled()
@@ -166,7 +176,7 @@ async function run(): Promise<void> {
   }
   try {
     const id = await draft.flush()
-    if (id !== null) await start(id, draft.workload.steps[0]?.request.url ?? '')
+    if (id !== null) await action(id)
   } catch (error) {
     notices.showError(error)
   }
@@ -244,10 +254,18 @@ async function drop(event: DragEvent): Promise<void> {
     <AppButton @click="router.push({ name: 'tasks' })">{{ t('history.toTasks') }}</AppButton>
   </EmptyState>
   <div v-else-if="!draft.isLoading" ref="root" class="editor" @drop="drop">
-    <EditorHeader :draft="draft" :trying="trying" :starting="starting" @try="sendOnce" @run="run" @stop="stopStarting"
+    <EditorHeader
+      :draft="draft"
+      :trying="trying"
+      :starting="starting"
+      @try="sendOnce"
+      @run="run()"
+      @run-as="whenSaved(() => (isChoosingLoad = true))"
+      @stop="stopStarting"
       ><UndoButtons :draft="draft" :tree="tree"
     /></EditorHeader>
     <LoadedServers :id="script.problems.length > 0 ? null : draft.id" class="servers" />
+    <RunOptions v-if="isChoosingLoad && draft.id" :id="draft.id" @run="run" @close="isChoosingLoad = false" />
     <SuccessorBanner />
     <FileConflict :draft="draft" />
     <ImportStrip

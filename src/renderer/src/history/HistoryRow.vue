@@ -15,18 +15,23 @@ import { useText } from '../locales/use-text.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useRuns } from '../stores/runs.ts'
 import NoteEditor from './NoteEditor.vue'
+import { isOwnLoad, tagsWith, variantName, variantOf } from '../../../shared/task/load/load-variant.ts'
 
 const props = defineProps<{ run: Run; selected: boolean }>()
 const emit = defineEmits<{ select: [on: boolean]; remove: []; share: [] }>()
 const [runs, notices, router] = [useRuns(), useNotices(), useRouter()]
-const { t, sentenceText, language } = useText()
+const { t, sentenceText, sentenceText, language } = useText()
 const save = useReport()
 const state = computed(() => runState(props.run))
 const noting = ref(false)
 const ended = computed(() => props.run.endedAt !== null)
 const open = (): unknown => router.push({ name: 'run', params: { id: props.run.id } })
 const reportErrors = (change: Promise<void>): void => void change.catch(notices.showError)
-const tags = computed(() => tagTexts(props.run))
+const tags = computed(() => {
+  const variant = variantOf(props.run.spec)
+  const own = tagTexts({ tags: tagsWith(props.run.tags, {}) })
+  return isOwnLoad(variant) ? own : [sentenceText(variantName(variant)), ...own]
+})
 const menu = computed<MenuItem[]>(() => [
   { label: t('tasks.open'), run: () => void open() },
   { label: t('history.report'), disabled: !ended.value, run: () => void save([props.run.id]) },

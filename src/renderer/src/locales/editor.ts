@@ -1,6 +1,32 @@
 /** Texts of the task editor. */
 export const editorText = {
   'editor.run': { en: 'Run {duration}', 'zh-CN': '运行 {duration}' },
+  'runAs.open': { en: 'Run as…', 'zh-CN': '运行方式…' },
+  'runAs.title': { en: 'Run with another load', 'zh-CN': '以其他负载运行' },
+  'runAs.kind': { en: 'Kind of test', 'zh-CN': '测试类型' },
+  'runAs.scale': { en: 'Load factor', 'zh-CN': '负载倍数' },
+  'runAs.duration': { en: 'Duration', 'zh-CN': '时长' },
+  'runAs.automatic': { en: 'automatic', 'zh-CN': '自动' },
+  'runAs.own': {
+    en: 'The load of the task, times the factor. The task stays as it is.',
+    'zh-CN': '任务的负载乘以倍数。任务本身不变。',
+  },
+  'runAs.smoke': {
+    en: 'Does everything work? A few iterations at the lowest load.',
+    'zh-CN': '一切是否正常？以最低负载执行少量迭代。',
+  },
+  'runAs.stress': {
+    en: 'Is there a reserve? Rises in steps to twice the load.',
+    'zh-CN': '是否还有余量？逐级升至两倍负载。',
+  },
+  'runAs.spike': {
+    en: 'Does the target recover? Jumps to three times the load, and back.',
+    'zh-CN': '目标能否恢复？突增至三倍负载后回落。',
+  },
+  'runAs.soak': {
+    en: 'Does the target get worse over time? Holds the load for an hour or more.',
+    'zh-CN': '目标是否随时间变差？保持负载一小时或更久。',
+  },
   'editor.tryOnce': { en: 'Try once', 'zh-CN': '试发一次' },
   'editor.trying': { en: 'Trying…', 'zh-CN': '正在试发…' },
   'editor.missing': { en: 'This task cannot be opened', 'zh-CN': '无法打开此任务' },

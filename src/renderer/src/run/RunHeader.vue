@@ -21,6 +21,7 @@ import ShareDialog from './ShareDialog.vue'
 import StopButton from './StopButton.vue'
 import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 import { furtherServers } from '../../../shared/results/reached-servers.ts'
+import { isOwnLoad, variantName, variantOf } from '../../../shared/task/load/load-variant.ts'
 
 /** The name, state and progress of the run, and its actions. */
 const props = defineProps<{ view: RunView }>()
@@ -28,9 +29,10 @@ const [tasks, runs] = [useTasks(), useRuns()]
 const notices = useNotices()
 const router = useRouter()
 const repeat = useRerun()
-const { t } = useText()
+const { t, sentenceText } = useText()
 
 const run = computed(() => props.view.run)
+const variant = computed(() => variantOf(run.value.spec))
 const state = computed(() => viewState(props.view))
 const live = computed(() => run.value.endedAt === null)
 /** When the run ends, other buttons replace *Stop*. They ignore clicks for a moment. */
@@ -81,6 +83,7 @@ useShortcuts({ 'mod+Enter': () => void (live.value ? undefined : rerun()) })
         />
       </div>
       <div class="url truncate" :title="target">
+        <b v-if="!isOwnLoad(variant)" data-testid="run-variant">{{ `${sentenceText(variantName(variant))} · ` }}</b>
         <b v-if="run.environment" :title="t('environments.one')" data-testid="run-environment">{{
           `${run.environment} · `
         }}</b>

@@ -11,6 +11,8 @@ import { useText } from '../locales/use-text.ts'
 import { useBridge, type ScreenBridge } from '../stores/bridge.ts'
 import { baselineFor } from '../stores/comparable-run.ts'
 import { createReads } from '../stores/reads.ts'
+import { isClosed } from '../../../shared/task/load/load.ts'
+import { lastingUsers } from '../../../shared/task/workload/user-rows.ts'
 
 interface Baseline {
   view: RunView
@@ -20,7 +22,7 @@ interface Baseline {
 
 /**
  * Compares the figures of a run, or of one of its scenarios, with the baseline of its task. `changeOf` returns null if
- * the task has no baseline or if this run is the baseline.
+ * the task has no baseline, if this run is the baseline, or if its load is another.
  */
 export function useBaseline(
   view: () => RunView,
@@ -35,6 +37,7 @@ export function useBaseline(
       const now = run.endedAt === null ? recent : totals
       if (baseline.value === null) return null
       const { view: base, judged } = baseline.value
+      if (judged?.comparable === false || !hasSameLoad(view(), base)) return null
       if (scenario() === null) return tileChange(metric, now, base.totals, judged, t)
       const same = base.scenarios?.find(({ name }) => name === scenario())
       const sameJudged = judged?.scenarios?.find(({ name }) => name === scenario()) ?? null
@@ -73,6 +76,20 @@ async function baselineOf(bridge: Pick<ScreenBridge, 'invoke'>, run: RunView['ru
   const judged =
     run.endedAt === null ? null : await bridge.invoke('run.compare', { ids: [base.id, run.id] }).catch(() => null)
   return { view: await bridge.invoke('run.get', { id: base.id }), judged }
+}
+
+/** Whether two runs have the same users or rates all the time. Their lengths may differ. */
+export function hasSameLoad(...runs: [Pick<RunView, 'run' | 'events'>, Pick<RunView, 'run' | 'events'>]): boolean {
+  const [one, other] = runs.map(({ run: { spec }, events }) => [
+    spec.tags['capacity'],
+    events.filter(({ kind }) => kind === 'rate-changed').map(({ detail }) => detail['to']),
+    Object.values(spec.scenarios ?? [spec]).map(({ load, pacing }) => [
+      load.stages?.map(({ duration: _, ...level }) => level) ??
+        (isClosed(load) ? { users: lastingUsers(load) } : load.rate),
+      pacing,
+    ]),
+  ])
+  return JSON.stringify(one) === JSON.stringify(other)
 }
 
 /** The metrics that a tile compares with the baseline. */

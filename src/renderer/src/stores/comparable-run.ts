@@ -1,17 +1,13 @@
 import type { Run } from '../../../shared/results/run.ts'
 import type { ScreenBridge } from './bridge.ts'
+import { matchesFilter, peersOf } from '../../../shared/results/views/run-filter.ts'
 
-/** Returns the baseline of the run's task and environment; undefined if there is none, or if it is this run. */
+/** Returns the baseline for a run; undefined if there is none, or if it is this run. */
 export async function baselineFor(
   bridge: Pick<ScreenBridge, 'invoke'>,
-  run: Pick<Run, 'id' | 'taskId' | 'environment'>,
+  run: Pick<Run, 'id' | 'taskId' | 'environment' | 'spec'>,
 ): Promise<Run | undefined> {
-  const [base] = await bridge.invoke('run.list', {
-    taskId: run.taskId,
-    environment: run.environment ?? '',
-    baseline: true,
-    limit: 1,
-  })
+  const [base] = await bridge.invoke('run.list', { ...peersOf(run), baseline: true, limit: 1 })
   return base?.id === run.id ? undefined : base
 }
 
@@ -28,12 +24,12 @@ export async function counterpartOf(bridge: Pick<ScreenBridge, 'invoke'>, run: R
   )
 }
 
-/** Prefers runs of the same environment. @param runs newest first. */
+/** Prefers runs of the same environment, profile and factor. @param runs newest first. */
 function closest(run: Run, runs: readonly Run[]): Run | undefined {
   const others = runs.filter(
     ({ id, endedAt, taskName }) => id !== run.id && endedAt !== null && taskName === run.taskName,
   )
-  const alike = others.filter(({ environment }) => environment === run.environment)
+  const alike = others.filter((other) => matchesFilter(other, { ...peersOf(run), taskId: other.taskId }))
   const best = alike.length > 0 ? alike : others
   return best.find(({ startedAt }) => startedAt < run.startedAt) ?? best[0]
 }

@@ -12,6 +12,7 @@ import { PointSeries } from './point-series.ts'
 import { createRunList } from './run-list.ts'
 import { useTasks } from './tasks.ts'
 import { createReads, type Reads } from './reads.ts'
+import { matchesFilter, peersOf } from '../../../shared/results/views/run-filter.ts'
 
 /** A run that is open on a screen. */
 export interface LiveRun {
@@ -65,7 +66,7 @@ export const useRuns = defineStore('runs', () => {
     replace(await bridge.invoke('run.annotate', { id, ...notes }))
   }
 
-  /** Marks a run as the baseline of its task, which has at most one per environment. */
+  /** Marks a run as the baseline of its task, which has at most one per environment, profile and factor. */
   async function setBaseline(run: Run, on: boolean): Promise<void> {
     replace(await bridge.invoke('run.setBaseline', { id: run.id, on }))
   }
@@ -74,7 +75,7 @@ export const useRuns = defineStore('runs', () => {
   function replace(run: Run): void {
     const updated = (other: Run): Run => {
       if (other.id === run.id) return run
-      const isReplaced = run.baseline === true && other.taskId === run.taskId && other.environment === run.environment
+      const isReplaced = run.baseline === true && matchesFilter(other, peersOf(run))
       return isReplaced && other.baseline === true ? { ...other, baseline: false } : other
     }
     for (const view of views.values()) if (updated(view.run) !== view.run) remember({ ...view, run: updated(view.run) })

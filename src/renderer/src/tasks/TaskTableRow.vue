@@ -24,6 +24,7 @@ import { useText } from '../locales/use-text.ts'
 import { formatsOf } from '../composables/exported-task.ts'
 import { useProjectActions } from '../project/use-project.ts'
 import { useTasks } from '../stores/tasks.ts'
+import { isSameVariant } from '../../../shared/task/load/load-variant.ts'
 
 const props = defineProps<{ row: TaskRow; selected: boolean }>()
 const emit = defineEmits<{ select: [on: boolean]; move: [] }>()
@@ -40,7 +41,10 @@ const last = computed(() => props.row.recent[0])
 const state = computed(() => taskState(task.value.status, last.value))
 const trend = computed(() =>
   props.row.recent
-    .filter((run, _, [newest]) => run.environment === newest!.environment)
+    .filter(
+      (run, _, [newest]) =>
+        run.environment === newest!.environment && isSameVariant(run.variant ?? {}, newest!.variant ?? {}),
+    )
     .map(({ p99 }) => p99)
     .reverse(),
 )

@@ -175,6 +175,7 @@ export const results = {
     'The response times of run {run} contain the pauses of its iterations, because an older version measured them. Run it again to compare.',
   'compare.nothing': 'Run {run} has no responses, so there is nothing to compare.',
   'compare.delayed': 'In run {run}, {delay} of {name} may be the generator’s own delay.',
+  'compare.profiles': 'The runs are different kinds of test: {one} and {other}.',
   'compare.environments': 'The runs are from different environments: {one} and {other}.',
   'compare.untrusted': 'Run {run} is not trustworthy: its results include problems of the generator.',
   'compare.short':

@@ -149,6 +149,7 @@ export const results: Record<keyof typeof english, string> = {
   'compare.iterations': '运行 {run} 由旧版本测量，其响应时间包含迭代中的停顿，无法比较。请重新运行。',
   'compare.nothing': '运行 {run} 没有任何响应，无法比较。',
   'compare.delayed': '运行 {run} 的 {name} 中有 {delay} 可能是发压端自身的延迟。',
+  'compare.profiles': '这些运行的测试类型不同：{one} 和 {other}。',
   'compare.environments': '这些运行来自不同的环境：{one} 和 {other}。',
   'compare.untrusted': '运行 {run} 的结果不可信：其数据包含发压端自身的问题。',
   'compare.short': '仅 {seconds} 秒的运行过短，只有较大的变化才能与噪声区分。建议运行 30 秒以上。',

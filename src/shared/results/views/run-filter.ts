@@ -2,6 +2,7 @@ import type { Run } from '../run.ts'
 import type { Verdict } from '../summary.ts'
 import type { Outcome } from '../ending.ts'
 import { outcomeOf } from '../verdict/outcome.ts'
+import { isSameVariant, variantOf, type LoadVariant } from '../../task/load/load-variant.ts'
 
 export interface RunFilter {
   taskId?: string
@@ -22,12 +23,19 @@ export interface RunFilter {
   baseline?: boolean
   /** Name of an environment. Empty: only runs without one. */
   environment?: string
+  /** Profile and factor. Empty: only runs with the task's own load. */
+  variant?: LoadVariant
+}
+
+/** The runs that share their baseline with this one. */
+export function peersOf({ taskId, environment = '', spec }: Pick<Run, 'taskId' | 'environment' | 'spec'>): RunFilter {
+  return { taskId, environment, variant: variantOf(spec) }
 }
 
 /** Whether a run matches the filter. Used by all stores and for the list of live runs. */
 export function matchesFilter(
   run: Run,
-  { taskId, taskName, before, from, verdict, outcome, text, tag, baseline, environment }: RunFilter,
+  { taskId, taskName, before, from, verdict, outcome, text, tag, baseline, environment, variant }: RunFilter,
 ): boolean {
   if (taskId !== undefined && run.taskId !== taskId) return false
   if (taskName !== undefined && run.taskName !== taskName) return false
@@ -36,6 +44,7 @@ export function matchesFilter(
   if (verdict !== undefined && run.verdict !== verdict) return false
   if (outcome !== undefined && (run.endedAt === null || outcomeOf(run) !== outcome)) return false
   if (environment !== undefined && (run.environment ?? '') !== environment) return false
+  if (variant !== undefined && !isSameVariant(variantOf(run.spec), variant)) return false
   if (baseline !== undefined && (run.baseline === true) !== baseline) return false
   if (
     tag !== undefined &&
@@ -55,8 +64,11 @@ export function needsFullScan({
   tag,
   baseline,
   environment,
+  variant,
 }: RunFilter): boolean {
-  return [taskName, from, verdict, outcome, text, tag, baseline, environment].some((part) => part !== undefined)
+  return [taskName, from, verdict, outcome, text, tag, baseline, environment, variant].some(
+    (part) => part !== undefined,
+  )
 }
 
 function wordsOf({ id, taskName, environment = '', note = '', tags, spec: { request } }: Run): string {

@@ -25,6 +25,7 @@ import { namedInThresholds } from '../../../../shared/results/counting/found-nam
 import { withLiveErrors } from './live-errors.ts'
 import { mergeServers } from '../../../../shared/results/reached-servers.ts'
 import { withStartWarnings } from './start-warnings.ts'
+import { variantOf } from '../../../../shared/task/load/load-variant.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
@@ -136,6 +137,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
 }
 
 function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summary['run'] {
+  const { duration: _, ...variant } = variantOf(run.spec)
   return {
     id: run.id,
     taskId: run.taskId,
@@ -149,6 +151,7 @@ function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summar
     model: aggregate.load.model,
     ...(aggregate.load.model === 'closed' ? { users: peakUsers(aggregate.load) } : {}),
     ...(run.environment === undefined ? {} : { environment: run.environment }),
+    ...variant,
     ...mergeServers([run, aggregate.reached]),
   }
 }

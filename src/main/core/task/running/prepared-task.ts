@@ -1,8 +1,9 @@
 import { explanationOf, type Problem } from '../../../../shared/errors.ts'
 import { msg } from '../../../../shared/messages/en/start.ts'
 import { texts, type Text } from '../../../../shared/messages/message.ts'
-import type { Preparation } from '../../../../shared/task/preparation.ts'
+import type { Preparation, Preview } from '../../../../shared/task/preparation.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
+import { planText } from '../variants/plan-text.ts'
 
 /** A task as a file, a program or the store has it: unchecked, and without an environment. */
 export interface WrittenTask {
@@ -49,6 +50,10 @@ export function preparationOf({ servers, environmentHosts, warnings }: PreparedT
     }))
   const more = all.length > MAX_STORED ? [texts({ text: msg('start.more', { n: all.length - MAX_STORED }) })] : []
   return { servers, ...(environmentHosts && { environmentHosts }), warnings: [...stored, ...more] }
+}
+
+export function previewOf(prepared: PreparedTask): Preview {
+  return { ...preparationOf(prepared), plan: planText(prepared.spec).map((text) => texts({ text })) }
 }
 
 export function warningText(warning: Problem): Text {

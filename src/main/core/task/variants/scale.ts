@@ -1,0 +1,43 @@
+import { exact } from '../../../../shared/quantity.ts'
+import { defined } from '../../../../shared/records.ts'
+import { isClosed, rateStages, userStages } from '../../../../shared/task/load/load.ts'
+import { scaledUsers } from '../../../../shared/task/load/scaled-load.ts'
+import type { LoadSpec } from '../../../../shared/task/task.ts'
+
+/** A load times a factor. Its times stay the same. */
+export function scaledLoad(load: LoadSpec, factor: number): LoadSpec {
+  if (factor === 1) return load
+  const { rate, stages, connections, requests } = load
+  if (!isClosed(load))
+    return defined<LoadSpec>({
+      ...load,
+      ...scaledLimits(load, factor),
+      rate: rate && exact(rate * factor),
+      stages: stages && rateStages(load).map((stage) => ({ ...stage, target: exact(stage.target * factor) })),
+      requests: requests && scaledUsers(requests, factor),
+    })
+  const users = connections && scaledUsers(connections, factor)
+  return defined<LoadSpec>({
+    ...load,
+    connections: users,
+    stages: stages && userStages(load).map((stage) => ({ ...stage, users: scaledUsers(stage.users, factor) })),
+    // Follows the rounded users, so that each has as many iterations as before.
+    requests: requests && scaledUsers(requests, users === undefined ? factor : users / connections!),
+  })
+}
+
+/** What limits a rate. It is rounded up, so that it is never tighter than before. */
+export function scaledLimits({ connections, maxInFlight, userPool }: LoadSpec, factor: number): LoadSpec {
+  const scaled = (limit: number | undefined): number | undefined => limit && Math.ceil(exact(limit * factor))
+  return defined<LoadSpec>({
+    connections: scaled(connections),
+    maxInFlight: scaled(maxInFlight),
+    userPool: scaled(userPool),
+  })
+}
+
+/** The highest number of virtual users, or the highest rate. */
+export function peakOf(load: LoadSpec): number {
+  const levels = load.stages?.map((stage) => ('users' in stage ? stage.users : stage.target))
+  return levels === undefined ? (load.rate ?? load.connections!) : Math.max(...levels)
+}

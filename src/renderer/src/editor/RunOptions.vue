@@ -1,0 +1,132 @@
+<script setup lang="ts">
+import { computed, ref, shallowRef, watch } from 'vue'
+import type { AppError } from '../../../shared/errors.ts'
+import { PROFILES, variantName, type LoadVariant, type ProfileName } from '../../../shared/task/load/load-variant.ts'
+import type { Preview } from '../../../shared/task/preparation.ts'
+import { readVariant } from '../../../shared/task/schema/variant-fields.ts'
+import AppButton from '../components/AppButton.vue'
+import DialogBox from '../components/DialogBox.vue'
+import FieldFrame from '../components/FieldFrame.vue'
+import SegmentedControl from '../components/SegmentedControl.vue'
+import { useText } from '../locales/use-text.ts'
+import { asAppError, useBridge } from '../stores/bridge.ts'
+import { useEnvironments } from '../stores/environments.ts'
+import { createReads } from '../stores/reads.ts'
+
+/** Asks for the profile and the factor of one run of a saved task, and shows the resulting plan. */
+const props = defineProps<{ id: string }>()
+const emit = defineEmits<{ run: [variant: LoadVariant]; close: [] }>()
+/** Preparing a script executes its init code, so several keystrokes are waited for. */
+const READ_AFTER_MS = 200
+const [bridge, environments, reads] = [useBridge(), useEnvironments(), createReads()]
+const { t, sentenceText, fieldText, messageText } = useText()
+const kind = ref<ProfileName | 'own'>('own')
+const scale = ref('1')
+const duration = ref('')
+const kinds = computed(() =>
+  [undefined, ...PROFILES].map((profile) => ({
+    value: profile ?? ('own' as const),
+    label: sentenceText(variantName({ profile })),
+  })),
+)
+const shown = shallowRef<(Preview & { variant: LoadVariant }) | null>(null)
+const refusal = shallowRef<AppError | null>(null)
+const isOutdated = ref(true)
+
+watch(
+  [kind, scale, duration],
+  (_is, _was, onCleanup) => {
+    reads.outdate()
+    isOutdated.value = true
+    const timer = setTimeout(
+      () =>
+        void reads.read(
+          prepare(),
+          (found) => show(found, null),
+          (error) => show(null, asAppError(error)),
+        ),
+      READ_AFTER_MS,
+    )
+    onCleanup(() => clearTimeout(timer))
+  },
+  { immediate: true },
+)
+
+async function prepare(): Promise<typeof shown.value> {
+  const variant = readVariant({
+    scale: scale.value.trim() || undefined,
+    ...(kind.value !== 'own' && { profile: kind.value, duration: duration.value.trim() || undefined }),
+  })
+  return { ...(await bridge.invoke('task.prepare', { id: props.id, ...environments.choice, ...variant })), variant }
+}
+
+function show(found: typeof shown.value, error: AppError | null): void {
+  shown.value = found
+  refusal.value = error
+  isOutdated.value = false
+}
+
+function run(): void {
+  if (shown.value === null || isOutdated.value) return
+  emit('run', shown.value.variant)
+  emit('close')
+}
+</script>
+
+<template>
+  <DialogBox open :title="t('runAs.title')" :width="560" @update:open="emit('close')">
+    <form @submit.prevent="run" @keydown.ctrl.enter.stop.prevent="run" @keydown.meta.enter.stop.prevent="run">
+      <SegmentedControl v-model="kind" :options="kinds" :label="t('runAs.kind')" wide />
+      <p class="dim">{{ t(`runAs.${kind}`) }}</p>
+      <div class="fields">
+        <FieldFrame :label="t('runAs.scale')" unit="×">
+          <input v-model="scale" inputmode="decimal" autocomplete="off" data-testid="run-scale" />
+        </FieldFrame>
+        <FieldFrame v-if="kind !== 'own'" :label="t('runAs.duration')">
+          <input v-model="duration" autocomplete="off" :placeholder="t('runAs.automatic')" data-testid="run-length" />
+        </FieldFrame>
+      </div>
+      <div class="plan" :class="{ dim: isOutdated }" role="status" :aria-busy="isOutdated" data-testid="run-plan">
+        <p v-for="(line, i) in shown?.plan" :key="i" :class="{ title: i === 0 }">{{ fieldText(line, 'text') }}</p>
+        <p v-for="warning in shown?.warnings" :key="warning.text">
+          <span class="warn" aria-hidden="true">▲</span> {{ fieldText(warning, 'text') }}
+        </p>
+        <template v-if="refusal">
+          <p v-for="(one, i) in [refusal, ...refusal.problems]" :key="i" class="bad">{{ messageText(one) }}</p>
+        </template>
+      </div>
+      <AppButton kind="go" type="submit" class="start" :disabled="isOutdated || !shown" data-testid="run-as-start">
+        {{ t('tasks.run') }}
+      </AppButton>
+    </form>
+  </DialogBox>
+</template>
+
+<style scoped>
+form {
+  display: grid;
+  gap: 12px;
+}
+.fields {
+  display: grid;
+  grid-template-columns: 1fr 1fr;
+  gap: 12px;
+}
+.plan {
+  display: grid;
+  align-content: start;
+  gap: 6px;
+  height: 170px;
+  padding: 10px 12px;
+  border: 1px solid var(--border-2);
+  border-radius: var(--radius-control);
+  overflow: auto;
+  overflow-wrap: anywhere;
+}
+.title {
+  font-weight: 600;
+}
+.start {
+  justify-self: end;
+}
+</style>
