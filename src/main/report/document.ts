@@ -11,6 +11,7 @@ import { bodyOf } from './page/body.ts'
 import { packReport, type ReportInput, type TaskTexts } from './page/data.ts'
 import { viewReport } from './page/view.ts'
 import { notesOf } from '../../shared/results/verdict/outcome.ts'
+import { variantName } from '../../shared/task/load/load-variant.ts'
 
 /** Renders a run as a single HTML file. */
 export function renderReport(input: ReportInput): string {
@@ -18,6 +19,7 @@ export function renderReport(input: ReportInput): string {
   const parts = [input.summary, ...scenarios]
   const sentences = [
     ...[...parts, ...(diagnosis?.findings ?? [])].map(({ sentence }) => sentence),
+    variantName(input.summary.run),
     ...(input.baseline?.warnings ?? []),
   ]
   const failures = parts.flatMap(({ errors }) => errors.flatMap((group) => [group, ...group.samples]))

@@ -36,7 +36,7 @@ export function markdownOf(summary: Summary, baseline: Comparison | null, langua
       .map((note) => `- ${note.isWarning ? '⚠️ ' : ''}${plain(translateField(language, note, 'text'))}`)
       .join('\n'),
     `${summary.scenarios === undefined ? code(`${run.method} ${maskUrl(run.target)}`) : words('report.scenarioCount', { count: summary.scenarios.length })}, ${elapsed(run.durationMs)}, ${words('report.run', { id: run.id })}`,
-    overviewOf(summary, baseline, words)
+    overviewOf(summary, baseline, words, (message) => translate(language, message))
       .map(({ label, text }) => `- **${label}:** ${plain(text)}`)
       .join('\n'),
     findingRows(summary, words, language),

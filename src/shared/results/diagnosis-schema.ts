@@ -13,6 +13,8 @@ export function diagnosisSchema(sentence: z.ZodType): z.ZodType {
   })
   const curve = z.looseObject({
     unit: z.enum(['req/s', 'iter/s', 'users']),
+    shownPer: z.enum(['m', 'h']).optional(),
+    counts: z.literal('requests').optional(),
     levels: z.array(level),
     knee: z.looseObject({ load: number, atMs: number }).nullable(),
   })
@@ -24,5 +26,11 @@ export function diagnosisSchema(sentence: z.ZodType): z.ZodType {
     fromMs: number,
     toMs: number,
   })
-  return z.looseObject({ curve: curve.optional(), findings: z.array(finding) })
+  const goal = z.looseObject({ expression: z.string(), scenario: z.string().optional() })
+  const held = z.looseObject({
+    load: number.nullable(),
+    missed: goal.extend({ load: number }).nullable(),
+    notJudged: z.array(goal),
+  })
+  return z.looseObject({ curve: curve.optional(), held: held.optional(), findings: z.array(finding) })
 }

@@ -6,6 +6,25 @@ export interface Diagnosis {
   curve?: LoadCurve
   /** At most three, the most likely cause first. */
   findings: Finding[]
+  /** Only with a curve and thresholds. */
+  held?: HeldLoad
+}
+
+/** Up to which load the thresholds held, in the unit of the curve. */
+export interface HeldLoad {
+  /** Null if they held at no load. */
+  load: number | null
+  /** The first threshold to be missed, and from which load. Null if none was, so the limit may be higher. */
+  missed: (GoalName & { load: number }) | null
+  /** Thresholds that can only be judged for the whole run. */
+  notJudged: GoalName[]
+  /** The load rose too fast to show its whole effect. */
+  rough?: true
+}
+
+export interface GoalName {
+  expression: string
+  scenario?: string
 }
 
 /** The diagnosis of a capacity search. */
@@ -17,6 +36,10 @@ export interface SearchDiagnosis extends Diagnosis {
 /** Throughput and response time over load. */
 export interface LoadCurve {
   unit: 'req/s' | 'iter/s' | 'users'
+  /** Rates are per second, but are shown per minute or hour. */
+  shownPer?: 'm' | 'h'
+  /** Set if iterations take long. Throughput and errors then count requests. */
+  counts?: 'requests'
   /** By rising load. `throughput`: successful iterations per second. `errors`: share from 0 to 1. Times are in ms. */
   levels: { load: number; throughput: number; p50: number | null; p95: number | null; errors: number }[]
   /** The load from which the target got slower or failed, and when the run reached it. */

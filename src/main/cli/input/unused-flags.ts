@@ -42,7 +42,7 @@ export const UNUSED_FLAGS: readonly UnusedFlags[] = [
     flags: ['--out', '--ndjson', '--summary-export', '--baseline', '--fail-on', ...OF_K6_SUMMARY],
     why: msg('flags.searchOutput'),
   },
-  { commands: ['capacity'], flags: ['--profile'], why: msg('flags.searchStages') },
+  { commands: ['capacity'], flags: ['--profile'], why: msg('flags.searchProfile') },
   { commands: ['demo'], flags: ['--target', '--environment'], why: msg('flags.demo') },
   { commands: ['demo'], flags: ['--env', '--curl', '--server', '--select', '--config'], ...beside('--bottleneck') },
   {

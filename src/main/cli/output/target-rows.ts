@@ -1,17 +1,19 @@
 import type { Comparison } from '../../../shared/compare/compare.ts'
 import { RUN_LETTERS } from '../../../shared/compare/run-colours.ts'
-import { latency, rate } from '../../../shared/format.ts'
+import { latency } from '../../../shared/format.ts'
 import { targetReportText } from '../../report/locales/target-report.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { wordsIn } from '../../../shared/locales/words.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import type { Diagnosis, LoadCurve } from '../../../shared/results/diagnosis.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
-import { kneeText, loadText } from '../../../shared/results/views/knee-text.ts'
+import { kneeText, loadText, throughputText } from '../../../shared/results/views/knee-text.ts'
 import { seriesFigures } from '../../../shared/results/views/series-figures.ts'
 import { meanAndMax, seriesRows } from '../../report/page/series-rows.ts'
 import { seriesValue } from '../../../shared/results/views/series-text.ts'
 import { displayWidth, fitName, pad, sparkline, visible, type painter } from './terminal.ts'
+import { heldText } from '../../../shared/results/views/held-text.ts'
+import { runText } from '../../../shared/locales/run.ts'
 
 type Paint = ReturnType<typeof painter>
 
@@ -33,7 +35,9 @@ export function diagnosisRows(diagnosis: Diagnosis | undefined, language: Langua
   const words = wordsIn(language, targetReportText)
   const { curve, findings = [] } = diagnosis ?? {}
   const texts = findings.map(({ sentence, text }) => paint('bold', visible(translate(language, sentence, text))))
+  const held = visible(heldText(diagnosis, wordsIn(language, { ...runText, ...targetReportText })))
   return [
+    ...section(words('targetRow.held'), held === '' ? [] : [paint('bold', held)], paint),
     ...section(words('targetRow.curve'), curve === undefined ? [] : curveLines(curve, language), paint),
     ...section(words('targetRow.findings'), texts, paint),
   ]
@@ -73,16 +77,16 @@ function seriesLines({ monitoring, diagnosis, points }: Summary, language: Langu
 
 function curveLines(curve: LoadCurve, language: Language): string[] {
   const words = wordsIn(language, targetReportText)
-  const { levels, unit } = curve
+  const { levels } = curve
   const [first, last] = [levels[0], levels.at(-1)]
   if (first === undefined || last === undefined) return []
   return [
-    `${kneeText(curve, words)} (${loadText(first.load, unit, words)} → ${loadText(last.load, unit, words)})`,
+    `${kneeText(curve, words)} (${loadText(first.load, curve, words)} → ${loadText(last.load, curve, words)})`,
     ...aligned([
       [
         words('curve.throughput'),
         bars(levels.map(({ throughput }) => throughput)),
-        `${rate(first.throughput, '/s')} → ${rate(last.throughput, '/s')}`,
+        `${throughputText(first.throughput, curve)} → ${throughputText(last.throughput, curve)}`,
       ],
       ['p95', bars(levels.map(({ p95 }) => p95)), `${latency(first.p95)} → ${latency(last.p95)}`],
     ]),

@@ -7,16 +7,21 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import { finding, findingsOf, loadText, MAX_FINDINGS } from './findings.ts'
 import { findKnee, type Knee } from './evidence/knee.ts'
 import { loadAxisOf } from './evidence/load-axis.ts'
-import { atLowLoad, levelsOf, MIN_BASELINE, risingPart } from './evidence/load-curve.ts'
+import { atLowLoad, curveOf, MIN_BASELINE, risingPart } from './evidence/load-curve.ts'
 import { Overload } from './evidence/overload.ts'
 import { droppingSeconds, generatorProblem } from './rules/generator.ts'
 import { growthIn } from './rules/growth.ts'
 import { timelineOf, type Second, type Timeline } from './evidence/timeline.ts'
+import { heldLoad } from './goals/held-load.ts'
 
 /** Adds the diagnosis to a summary, if there is a curve or a finding. */
 export function withDiagnosis(summary: Summary, spec: TaskSpec, points: Point[] = summary.points): Summary {
   if (points.length <= MIN_BASELINE) return summary
-  const diagnosis = diagnose(timelineOf({ ...summary, points }, loadAxisOf(spec, summary)))
+  const whole = { ...summary, points }
+  const timeline = timelineOf(whole, loadAxisOf(spec, summary))
+  const diagnosis = diagnose(timeline)
+  const held = diagnosis.curve && heldLoad(whole, risingPart(timeline.seconds), diagnosis.findings)
+  if (held) diagnosis.held = held
   return diagnosis.curve === undefined && diagnosis.findings.length === 0 ? summary : { ...summary, diagnosis }
 }
 
@@ -24,7 +29,7 @@ export function withDiagnosis(summary: Summary, spec: TaskSpec, points: Point[] 
 export function diagnose(timeline: Timeline): Diagnosis {
   const rising = { ...timeline, seconds: risingPart(timeline.seconds) }
   const ofRamp =
-    atLowLoad(rising.seconds).length < MIN_BASELINE ? { findings: [] } : diagnoseKnee(rising, findKnee(rising))
+    atLowLoad(rising.seconds).length < MIN_BASELINE ? { findings: [] } : diagnoseKnee(rising, findKnee(rising), true)
   const growth = growthIn(timeline).map(({ rule, sentence, seconds, index }) =>
     finding(rule, sentence, seconds, [index]),
   )
@@ -32,11 +37,11 @@ export function diagnose(timeline: Timeline): Diagnosis {
 }
 
 /** @param timeline its seconds are ordered by rising load. */
-export function diagnoseKnee(timeline: Timeline, knee: Knee | null): Diagnosis {
-  const { unit, seconds } = timeline
-  const curve = { unit, levels: levelsOf(seconds), knee: null }
+export function diagnoseKnee(timeline: Timeline, knee: Knee | null, isRamp = false): Diagnosis {
+  const { seconds } = timeline
+  const curve = curveOf(timeline, isRamp)
   const ofGenerator = (reason: Message, { load }: Second, during: readonly Second[]): Finding[] => [
-    finding('generator', msg('finding.generator', { load: loadText(load, unit), reason }), during),
+    finding('generator', msg('finding.generator', { load: loadText(load, timeline), reason }), during),
   ]
   if (knee === null) {
     const dropping = droppingSeconds(seconds)
@@ -50,6 +55,6 @@ export function diagnoseKnee(timeline: Timeline, knee: Knee | null): Diagnosis {
   if (problem !== null) return { curve, findings: ofGenerator(problem, knee.at, knee.after) }
   return {
     curve: { ...curve, knee: { load: significant(knee.at.load), atMs: knee.at.atMs } },
-    findings: findingsOf(overload),
+    findings: findingsOf(overload, timeline),
   }
 }

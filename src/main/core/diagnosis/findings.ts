@@ -1,4 +1,4 @@
-import { count, latency, percent, rate, significant } from '../../../shared/format.ts'
+import { count, latency, percent, rate, significant, unitPer } from '../../../shared/format.ts'
 import { msg } from '../../../shared/messages/en/findings.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import type { Finding } from '../../../shared/results/diagnosis.ts'
@@ -26,6 +26,8 @@ import { mean, median } from './evidence/statistics.ts'
 import type { Second, Timeline } from './evidence/timeline.ts'
 import { busiestCore } from './rules/busiest-core.ts'
 
+type Units = Pick<Timeline, 'unit' | 'shownPer'>
+
 export const MAX_FINDINGS = 3
 
 /** Queues spread towards the caller, so each rule comes before those that would match its effects. */
@@ -52,7 +54,7 @@ const RULES: readonly Rule[] = [
 ]
 
 /** The first finding begins with the knee. */
-export function findingsOf(overload: Overload): Finding[] {
+export function findingsOf(overload: Overload, units: Units): Finding[] {
   const found: (Cause & { name: string })[] = []
   for (const { name, independentOf = [], find } of RULES) {
     const [cause] = found.every((earlier) => independentOf.includes(earlier.name)) ? find(overload) : []
@@ -61,7 +63,7 @@ export function findingsOf(overload: Overload): Finding[] {
   return found.slice(0, MAX_FINDINGS).map(({ name, sentence, evidence }, i) =>
     finding(
       name,
-      i === 0 ? msg('finding.sentences', { first: kneeText(overload), second: sentence }) : sentence,
+      i === 0 ? msg('finding.sentences', { first: kneeText(overload, units), second: sentence }) : sentence,
       overload.knee.after,
       evidence.map(({ index }) => index).filter((index) => index >= 0),
     ),
@@ -72,12 +74,14 @@ export function finding(rule: string, sentence: Message, seconds: readonly Secon
   return { rule, text: sentence.text, sentence, series, fromMs: seconds[0]!.atMs - 1000, toMs: seconds.at(-1)!.atMs }
 }
 
-export function loadText(load: number, unit: Timeline['unit']): Message | string {
-  return unit === 'users' ? msg('finding.users', { count: count(load) }) : rate(significant(load), unit)
+export function loadText(load: number, { unit, shownPer }: Units): Message | string {
+  return unit === 'users'
+    ? msg('finding.users', { count: count(load) })
+    : rate(shownPer === undefined ? significant(load) : load, unitPer(unit, shownPer))
 }
 
-function kneeText({ knee: { symptom, at, before, after, isFirst }, unit }: Overload): Message {
-  const from = loadText(at.load, unit)
+function kneeText({ knee: { symptom, at, before, after, isFirst } }: Overload, units: Units): Message {
+  const from = loadText(at.load, units)
   const { step } = symptom
   const load =
     step === undefined ? from : msg(isFirst === true ? 'finding.firstIn' : 'finding.alsoIn', { load: from, step })

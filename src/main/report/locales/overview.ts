@@ -3,6 +3,7 @@ export const overviewText = {
   'overview.title': { en: 'Summary', 'zh-CN': '摘要' },
   'overview.tested': { en: 'What was tested', 'zh-CN': '测试对象' },
   'overview.servers': { en: 'Servers', 'zh-CN': '服务器' },
+  'overview.kind': { en: 'Kind of test', 'zh-CN': '测试类型' },
   'overview.load': { en: 'Load', 'zh-CN': '负载' },
   'overview.goals': { en: 'Goals', 'zh-CN': '目标' },
   'overview.slowest': { en: 'Slowest steps', 'zh-CN': '最慢的步骤' },

@@ -12,6 +12,7 @@ export const targetReportText = {
   },
   'monitored.seen': { en: 'period of a finding', 'zh-CN': '诊断结论对应的时段' },
   'targetRow.curve': { en: 'load curve', 'zh-CN': '负载曲线' },
+  'targetRow.held': { en: 'load limit', 'zh-CN': '负载上限' },
   'targetRow.findings': { en: 'findings', 'zh-CN': '诊断结论' },
   'targetRow.monitors': { en: 'monitors', 'zh-CN': '目标指标' },
 } as const

@@ -1,8 +1,8 @@
 import { TIME_INSET } from '../../../shared/charts/plot-box.ts'
 import { linearTicks } from '../../../shared/charts/ticks.ts'
-import { latency, percent, rate, shortTick } from '../../../shared/format.ts'
+import { latency, percent, PERIOD_SECONDS, shortTick } from '../../../shared/format.ts'
 import type { LoadCurve } from '../../../shared/results/diagnosis.ts'
-import { kneeText, loadText } from '../../../shared/results/views/knee-text.ts'
+import { kneeText, loadLabel, loadText, throughputText } from '../../../shared/results/views/knee-text.ts'
 import { seriesTick } from '../../../shared/results/views/series-text.ts'
 import { html, table, type Markup } from './markup.ts'
 import { dotPath, linePath, plotOf, px, WIDTH } from './plot.ts'
@@ -16,14 +16,14 @@ export function loadCurveCard({ data, words }: ReportView): Markup | null {
   const curve = data.summary.diagnosis?.curve
   if (curve === undefined) return null
   const keys = legend([
-    { colour: 'throughput', name: `${words('curve.throughput')} (${words('curve.successful')})` },
+    { colour: 'throughput', name: `${words('curve.throughput')} (${words(`curve.${curve.counts ?? 'successful'}`)})` },
     { colour: 'p50', name: 'p50' },
     { colour: 'p95', name: 'p95' },
   ])
   const heads = [loadLabel(curve, words), words('curve.throughput'), 'p50', 'p95', words('report.errors')]
   const rows = curve.levels.map(({ load, throughput, p50, p95, errors }) => [
-    { shown: loadText(load, curve.unit, words), by: load },
-    { shown: rate(throughput, '/s'), by: throughput },
+    { shown: loadText(load, curve, words), by: load },
+    { shown: throughputText(throughput, curve), by: throughput },
     ...[p50, p95].map((by) => ({ shown: latency(by), by })),
     { shown: percent(errors), by: errors },
   ])
@@ -40,7 +40,8 @@ function curveChart(curve: LoadCurve, words: ReportWords): Markup {
   const plot = plotOf(HEIGHT, INSET, { fromMs: 0, toMs: maxLoad })
   const { box, xOf, yOf } = plot
   const right = box.left + box.width
-  const [loads, rates] = [linearTicks(maxLoad, 8), linearTicks(maxRate, 5)]
+  const period = PERIOD_SECONDS[curve.shownPer ?? 's']
+  const [loads, rates] = [linearTicks(maxLoad * period, 8).map((tick) => tick / period), linearTicks(maxRate, 5)]
   const upright = (load: number): string => `M${px(xOf(load))} ${box.top}v${box.height}`
   const grid = [...loads.map(upright), ...rates.map((value) => `M${box.left} ${px(yOf(value / maxRate))}h${box.width}`)]
   const line = (name: 'throughput' | 'p50' | 'p95', colour: string, max: number): Markup => {
@@ -58,15 +59,11 @@ function curveChart(curve: LoadCurve, words: ReportWords): Markup {
   const text = (x: number, y: number, anchor: string, label: string): Markup =>
     html`<text x="${px(x)}" y="${px(y)}" text-anchor="${anchor}">${label}</text>`
   return html`<svg viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${words('curve.label')}"><path class="grid" d="${grid.join('')}"/>
-    ${loads.map((load) => text(xOf(load), HEIGHT - 22, 'middle', shortTick(load)))}
+    ${loads.map((load) => text(xOf(load), HEIGHT - 22, 'middle', shortTick(load * period)))}
     ${rates.map((value) => text(box.left - 8, yOf(value / maxRate) + 4, 'end', shortTick(value)))}
     ${linearTicks(maxMs, 5).map((ms) => text(right + 8, yOf(ms / maxMs) + 4, 'start', seriesTick(ms, 'ms')))}
     ${text(14, 14, 'start', words('curve.throughput'))}${text(WIDTH - 14, 14, 'end', words('times.response'))}
     ${text(xOf(maxLoad / 2), HEIGHT - 5, 'middle', loadLabel(curve, words))}
     ${line('p50', 'p50', maxMs)}${line('p95', 'p95', maxMs)}${line('throughput', 'throughput', maxRate)}
     ${knee !== null && html`<path class="knee" d="${upright(knee.load)}"/><text class="name strong" x="${px(xOf(knee.load))}" y="${box.top - 4}" text-anchor="middle">${kneeText(curve, words)}</text>`}</svg>`
-}
-
-function loadLabel({ unit }: LoadCurve, words: ReportWords): string {
-  return words('curve.load', { unit: unit === 'users' ? words('curve.users') : unit })
 }

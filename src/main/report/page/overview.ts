@@ -12,6 +12,9 @@ import { maskUrl } from '../../../shared/task/masking.ts'
 import { html, type Markup } from './markup.ts'
 import type { ReportView, ReportWords } from './view.ts'
 import { furtherServers } from '../../../shared/results/reached-servers.ts'
+import { isOwnLoad, variantName } from '../../../shared/task/load/load-variant.ts'
+import { heldText } from '../../../shared/results/views/held-text.ts'
+import { english, type Message } from '../../../shared/messages/message.ts'
 
 /** How many steps, goals or scenarios a sentence names. */
 const MAX_NAMED = 3
@@ -21,14 +24,17 @@ export function overviewOf(
   summary: Summary,
   baseline: Comparison | null,
   words: ReportWords,
+  sentence: (message: Message) => string = english,
 ): { label: string; text: string }[] {
   const steps = stepRowsOf(summary).filter(({ transaction }) => transaction !== true)
   return (
     [
       { label: words('overview.tested'), text: tested(summary, steps.length, words) },
       { label: words('overview.servers'), text: listOf(furtherServers(summary), words) },
+      { label: words('overview.kind'), text: isOwnLoad(summary.run) ? '' : sentence(variantName(summary.run)) },
       { label: words('overview.load'), text: load(summary, words) },
       { label: words('overview.goals'), text: goals(summary, words) },
+      { label: words('held.title'), text: heldText(summary.diagnosis, words) },
       { label: words('overview.slowest'), text: slowest(steps, words) },
       { label: words('overview.failing'), text: failing(steps, words) },
       { label: words('overview.change'), text: change(baseline, words) },
@@ -39,8 +45,8 @@ export function overviewOf(
   )
 }
 
-export function overview({ data, seconds, words }: ReportView): Markup {
-  const lines = overviewOf({ ...data.summary, points: [...seconds] }, data.baseline, words)
+export function overview({ data, seconds, words, sentence }: ReportView): Markup {
+  const lines = overviewOf({ ...data.summary, points: [...seconds] }, data.baseline, words, sentence)
   return html`<section class="card" aria-label="${words('overview.title')}"><dl class="overview">${lines.map(({ label, text }) => html`<dt>${label}</dt><dd>${text}</dd>`)}</dl></section>`
 }
 

@@ -21,15 +21,30 @@ import { useRuns } from '../stores/runs.ts'
 import { useTasks } from '../stores/tasks.ts'
 import TrendChart from './TrendChart.vue'
 import { createReads } from '../stores/reads.ts'
+import { variantName, type LoadVariant } from '../../../shared/task/load/load-variant.ts'
+import ChoiceSelect from '../components/ChoiceSelect.vue'
 
 /** The trend of one figure over the runs of a task, and the runs at which it became worse or better. */
 const props = defineProps<{ task: Pick<RunFilter, 'taskId' | 'taskName' | 'environment'> }>()
 const [bridge, notices, runs, tasks] = [useBridge(), useNotices(), useRuns(), useTasks()]
-const { t, language } = useText()
+const { t, language, sentenceText } = useText()
 /** Number of changes that are described in words, for the run and for its parts. */
 const MAX_SENTENCES = 3
 const trend = shallowRef<Trend | null>(null)
 const metric = ref<TrendMetric>('p95')
+/** The profile and factor that the user has chosen, as JSON. */
+const chosen = ref<string | null>(null)
+const wanted = computed(() => ({
+  ...props.task,
+  ...(chosen.value && { variant: JSON.parse(chosen.value) as LoadVariant }),
+}))
+const variants = computed(() =>
+  (trend.value?.variants ?? []).map((one) => ({ value: JSON.stringify(one), label: sentenceText(variantName(one)) })),
+)
+watch(
+  () => JSON.stringify(props.task),
+  () => (chosen.value = null),
+)
 const reads = createReads()
 
 /** The newest finished runs. When one ends, the trend is read again. */
@@ -44,10 +59,10 @@ const newestListed = computed(
   () => runs.list.find(({ taskName, endedAt }) => taskName === props.task.taskName && endedAt !== null)?.id,
 )
 watch(
-  [() => JSON.stringify(props.task), newest, newestListed],
+  [() => JSON.stringify(wanted.value), newest, newestListed],
   async (_is, _was, onCleanup) => {
     onCleanup(reads.outdate)
-    await reads.read(bridge.invoke('run.trend', props.task), (found) => (trend.value = found), notices.showError)
+    await reads.read(bridge.invoke('run.trend', wanted.value), (found) => (trend.value = found), notices.showError)
   },
   { immediate: true },
 )
@@ -72,13 +87,20 @@ const undecided = computed(() => (trend.value === null ? [] : undecidedTexts(tre
 
 <template>
   <CardBox
-    v-if="trend && trend.runs.length > 1"
+    v-if="trend && (trend.runs.length > 1 || variants.length > 1)"
     class="trend"
     :title="t('history.trend')"
     :sub="[t('history.trendSub', { count: trend.runs.length }), trend.environment ?? []].flat().join(' · ')"
     data-testid="trend"
   >
     <template #right>
+      <ChoiceSelect
+        v-if="variants.length > 0"
+        :model-value="JSON.stringify(trend.variant)"
+        :options="variants"
+        :label="t('runAs.kind')"
+        @update:model-value="chosen = $event"
+      />
       <SegmentedControl v-model="metric" :options="options" :label="t('compare.figure')" />
     </template>
     <ul v-if="changes.length + undecided.length > 0" data-testid="trend-changes">
@@ -93,7 +115,7 @@ const undecided = computed(() => (trend.value === null ? [] : undecidedTexts(tre
     <p v-else data-testid="trend-changes">
       {{ hasComparableRuns(trend) ? t('trend.steady', { metric: metricName(metric, t) }) : t('trend.single') }}
     </p>
-    <TrendChart :trend="trend" :metric="metric" />
+    <TrendChart v-if="trend.runs.length > 1" :trend="trend" :metric="metric" />
   </CardBox>
 </template>
 

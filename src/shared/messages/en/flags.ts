@@ -8,6 +8,7 @@ export const flags = {
   'flags.noCluster': 'No effect without --redis or STAMPEDE_REDIS_URL.',
   'flags.searchLength': 'No effect on how a search tests each rate. Set the time for each with --hold.',
   'flags.searchStages': 'A search runs no stages, and only starts at their highest rate. Use --rate.',
+  'flags.searchProfile': 'No effect, because a search chooses its own loads.',
   'flags.searchAbort': 'No effect, because a search decides itself when a rate has failed.',
   'flags.searchOutput': 'No effect on a search. Use --json for its result, and stampede report for one of its runs.',
   'flags.searchUsers': 'A search tests rates, not numbers of virtual users. To limit the connections, add --rate.',

@@ -6,6 +6,7 @@ export const flags: Record<keyof typeof english, string> = {
   'flags.noCluster': '没有 --redis 或 STAMPEDE_REDIS_URL 时不起作用。',
   'flags.searchLength': '不影响容量搜索如何测试每个速率。请用 --hold 设置每个速率的时长。',
   'flags.searchStages': '容量搜索不执行阶段，只从其中的最高速率开始。请使用 --rate。',
+  'flags.searchProfile': '无效，因为容量搜索会自行选择负载。',
   'flags.searchAbort': '不起作用，因为容量搜索自行判断某个速率何时失败。',
   'flags.searchOutput': '对容量搜索不起作用。用 --json 获取搜索结果，用 stampede report 导出其中某次运行。',
   'flags.searchUsers': '容量搜索测试的是速率，而不是虚拟用户数。要限制连接数，请加上 --rate。',

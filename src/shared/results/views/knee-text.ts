@@ -1,15 +1,28 @@
-import { count, rate } from '../../format.ts'
+import { count, rate, unitPer } from '../../format.ts'
 import type { Words } from '../../locales/words.ts'
 import type { LoadCurve } from '../diagnosis.ts'
 
+type UserKey = 'curve.user' | 'curve.users'
+
 /** For example `140 req/s` or `25 users`. */
-export function loadText(load: number, unit: LoadCurve['unit'], words: Words<'curve.users'>): string {
-  return unit === 'users' ? `${count(load)} ${words('curve.users')}` : rate(load, unit)
+export function loadText(
+  load: number,
+  { unit, shownPer }: Pick<LoadCurve, 'unit' | 'shownPer'>,
+  words: Words<UserKey>,
+): string {
+  if (unit !== 'users') return rate(load, unitPer(unit, shownPer))
+  return `${count(load)} ${words(load === 1 ? 'curve.user' : 'curve.users')}`
 }
 
-export function kneeText(
-  { knee, unit }: LoadCurve,
-  words: Words<'curve.users' | 'curve.knee' | 'curve.noKnee'>,
-): string {
-  return knee === null ? words('curve.noKnee') : words('curve.knee', { load: loadText(knee.load, unit, words) })
+export function loadLabel({ unit, shownPer }: LoadCurve, words: Words<UserKey | 'curve.load'>): string {
+  return words('curve.load', { unit: unit === 'users' ? words('curve.users') : unitPer(unit, shownPer) })
+}
+
+export function throughputText(perSecond: number, { counts }: LoadCurve): string {
+  return rate(perSecond, counts === 'requests' ? 'req/s' : '/s')
+}
+
+export function kneeText(curve: LoadCurve, words: Words<UserKey | 'curve.knee' | 'curve.noKnee'>): string {
+  const { knee } = curve
+  return knee === null ? words('curve.noKnee') : words('curve.knee', { load: loadText(knee.load, curve, words) })
 }

@@ -11,7 +11,10 @@ import { pauseLength } from '../pauses.ts'
 const PLAIN_LIMIT = /\)[<>]=?[\d.]+$|\b(?:avg|min|max)[<>]=?[\d.]+$/
 
 /** Writes a threshold for display, with the name of its scenario if it has one: `browse: p99 < 100 ms`. */
-export function judgedLabel({ scenario, expression }: JudgedThreshold, t: Words<RunTextKey>): string {
+export function judgedLabel(
+  { scenario, expression }: Pick<JudgedThreshold, 'scenario' | 'expression'>,
+  t: Words<RunTextKey>,
+): string {
   return `${scenario === undefined ? '' : `${scenario}: `}${thresholdLabel(expression, t)}`
 }
 

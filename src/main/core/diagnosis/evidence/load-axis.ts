@@ -4,10 +4,13 @@ import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { rateUnit } from '../../../../shared/task/workload/steps.ts'
 import { sum } from './statistics.ts'
 import type { LoadAxis } from './timeline.ts'
+import { ratePeriod } from '../../../../shared/task/load/shown-unit.ts'
 
 /** What counts as the load of a run. If its scenarios have both virtual users and rates, the users count if they change. */
 export function loadAxisOf(spec: TaskSpec, { run, scenarios = [] }: Summary): LoadAxis {
-  if (run.model === 'open') return { unit: rateUnit(spec), loadOf: ({ target }) => target }
+  const shownPer = ratePeriod(spec)
+  const ofRates = { unit: rateUnit(spec), ...(shownPer !== 's' && { shownPer }) }
+  if (run.model === 'open') return { ...ofRates, loadOf: ({ target }) => target }
   const ended = scenarios.map((scenario) => ({ name: scenario.name, elapsedMs: scenario.run.durationMs }))
   const corners = plannedUsers(spec, undefined, ended)
   const isOpen = scenarios.map((scenario) => scenario.run.model === 'open')
@@ -15,7 +18,7 @@ export function loadAxisOf(spec: TaskSpec, { run, scenarios = [] }: Summary): Lo
   if (usersRise || !isOpen.includes(true))
     return { unit: 'users', loadOf: ({ atMs }) => Math.round(valueAt(corners, atMs - 500)) }
   return {
-    unit: rateUnit(spec),
+    ...ofRates,
     loadOf: ({ steps = [] }) => sum(steps.map(({ planned }, i) => (isOpen[i] === true ? planned : 0))),
   }
 }

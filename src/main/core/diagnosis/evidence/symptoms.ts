@@ -1,5 +1,5 @@
 import { mean, median, sum } from './statistics.ts'
-import { throughputOf, type Responses, type Second, type Timeline } from './timeline.ts'
+import { MIN_FOR_TAIL, throughputOf, type Responses, type Second, type Timeline } from './timeline.ts'
 
 /** A figure that rises when the target is overloaded. */
 export interface Symptom {
@@ -14,8 +14,6 @@ export interface Symptom {
   isClear: (before: readonly Second[], after: readonly Second[]) => boolean
 }
 
-/** With fewer responses in a second, p95 is just the slowest one. */
-const MIN_FOR_TAIL = 20
 const MIN_ADDED_MS = 20
 const MIN_FAILURES = 8
 

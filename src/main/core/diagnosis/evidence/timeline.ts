@@ -4,10 +4,12 @@ import type { SeriesInfo } from '../../../../shared/results/monitoring.ts'
 import { MAX_STEPS_PER_POINT, type Point, type Summary } from '../../../../shared/results/summary.ts'
 import { stepsIn } from '../../../../shared/results/views/step-seconds.ts'
 import { sum } from './statistics.ts'
+import { timedIn, timesIn } from './second-times.ts'
 
 /** All that a diagnosis reads of a run. */
 export interface Timeline {
   unit: LoadCurve['unit']
+  shownPer?: 'm' | 'h'
   series: SeriesInfo[]
   /** In order, without the warm-up. Of a long run there may be only a sample. */
   seconds: Second[]
@@ -26,6 +28,8 @@ export interface Second
   ownFaults?: number
   /** The generator had no CPU to spare. */
   saturated?: true
+  /** All response times, if they are too few for percentiles. */
+  times?: number[]
   /** By name. */
   steps?: Record<string, Responses>
   /** The means of `Server-Timing` by name, ms. */
@@ -34,13 +38,17 @@ export interface Second
 
 export interface LoadAxis {
   unit: Timeline['unit']
+  shownPer?: 'm' | 'h'
   loadOf: (point: Point) => number
 }
+
+/** With fewer responses in a second, p95 is just the slowest one. */
+export const MIN_FOR_TAIL = 20
 
 /** Longer runs are sampled, and those with many steps sooner. That bounds the time that a diagnosis takes. */
 export const MAX_SECONDS = 3600
 
-export function timelineOf(summary: Summary, { unit, loadOf }: LoadAxis): Timeline {
+export function timelineOf(summary: Summary, { loadOf, ...units }: LoadAxis): Timeline {
   const endMs = summary.events.find(({ kind, detail }) => kind === 'stop-requested' && !('scenario' in detail))?.atMs
   const points = summary.points.filter(({ warmup, atMs }) => !warmup && atMs <= (endMs ?? summary.run.durationMs))
   const middle = points[points.length >> 1]
@@ -49,7 +57,7 @@ export function timelineOf(summary: Summary, { unit, loadOf }: LoadAxis): Timeli
   const seconds = points
     .filter((_, i) => i % stride === 0)
     .map((point) => ({ ...secondOf(point, loadOf(point)), ...stepsOf(point, summary) }))
-  return { unit, series: summary.monitoring?.series ?? [], seconds: seconds.filter(({ load }) => load > 0) }
+  return { ...units, series: summary.monitoring?.series ?? [], seconds: seconds.filter(({ load }) => load > 0) }
 }
 
 function secondOf(point: Point, load: number): Second {
@@ -64,6 +72,9 @@ function secondOf(point: Point, load: number): Second {
     inFlight,
     loopLagMs,
     statuses,
+    ...(timedIn(point) < MIN_FOR_TAIL && {
+      times: timesIn(point).flatMap(({ ms, count }) => Array<number>(count).fill(ms)),
+    }),
     ...(ownFaults > 0 && { ownFaults }),
     ...(point.problems.includes('cpu') && { saturated: true }),
     ...(monitored && { monitored }),

@@ -15,7 +15,7 @@ import { scenarioName } from '../../../../shared/task/script.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
 import { failsOnlyAtEnd, holds } from '../../../../shared/task/thresholds/threshold.ts'
-import { longestThinkMs } from '../../../../shared/task/workload/steps.ts'
+import { visitLength } from '../../../../shared/task/workload/visit-length.ts'
 import { profileLoads, shortestMs } from './profiles.ts'
 import { scaledLoad } from './scale.ts'
 import { withLoadOptions } from './script-options.ts'
@@ -59,7 +59,7 @@ function loadsOf(task: TaskSpec, { profile: name, scale = 1, duration }: LoadVar
 
 /** Of a script, only the pauses that are written as numbers are known. */
 function visitMsOf(spec: TaskSpec): number {
-  if (spec.script === undefined) return longestThinkMs(spec)
+  if (spec.script === undefined) return visitLength(spec)!.ms
   const pauses = Object.values(spec.script.modules).flatMap((text) => [...text.matchAll(/\bsleep\((\d*\.?\d+)\)/g)])
   return pauses.reduce((sum, [, seconds]) => sum + 1000 * Number(seconds), 0)
 }
@@ -104,7 +104,7 @@ function needsOwnLoad(expression: string, { profile, scale = 1 }: LoadVariant): 
   const { metric, unit, operator, limit, status } = threshold
   const isLower = scale < 1 || profile === 'smoke'
   if (operator.startsWith('<')) {
-    const limitsLoad = (metric === 'requests' || metric === 'iterations') && status === undefined
+    const limitsLoad = ['requests', 'iterations', 'succeeded'].includes(metric) && status === undefined
     return limitsLoad && (scale > 1 || (profile !== undefined && profile !== 'smoke'))
   }
   // A share cannot be above 1, so this is the rate of a counter.

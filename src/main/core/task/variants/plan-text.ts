@@ -6,7 +6,7 @@ import { variantName, variantOf } from '../../../../shared/task/load/load-varian
 import { isClosed, lengthOf } from '../../../../shared/task/load/load.ts'
 import { hasScenarios, scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
-import { rateUnit } from '../../../../shared/task/workload/steps.ts'
+import { shownUnit } from '../../../../shared/task/load/shown-unit.ts'
 import { endOf } from './profiles.ts'
 import { peakOf } from './scale.ts'
 
@@ -59,6 +59,6 @@ function stageTexts(spec: TaskSpec): Message[] {
 }
 
 function amountText(amount: number, spec: TaskSpec): Text {
-  if (!isClosed(spec.load)) return rate(amount, rateUnit(spec))
+  if (!isClosed(spec.load)) return rate(amount, shownUnit(spec))
   return amount === 1 ? msg('plan.user') : msg('plan.users', { n: count(amount) })
 }

@@ -5,7 +5,7 @@ import type { ProfileName } from '../../../../shared/task/load/load-variant.ts'
 import { compileLoad, isClosed, lengthOf, profileDuration } from '../../../../shared/task/load/load.ts'
 import { scaledUsers } from '../../../../shared/task/load/scaled-load.ts'
 import type { LoadSpec } from '../../../../shared/task/task.ts'
-import { peakOf, scaledLimits, scaledLoad } from './scale.ts'
+import { peakOf, scaledLimits, scaledLoad, scaledRate } from './scale.ts'
 
 /** The load of a task or a scenario. */
 export interface Workload {
@@ -92,8 +92,15 @@ function totalOf(shape: Shape): number {
 
 /** The fields of a load that say neither how much is sent, nor for how long. */
 function settingsOf(load: LoadSpec): LoadSpec {
-  const { warmup, startAfter, arrivals } = load
-  return defined<LoadSpec>({ warmup, startAfter, arrivals, ...(isClosed(load) ? {} : scaledLimits(load, 1)) })
+  const { warmup, startAfter, arrivals, shownPer, excludeRamp } = load
+  return defined<LoadSpec>({
+    warmup,
+    startAfter,
+    arrivals,
+    shownPer,
+    excludeRamp,
+    ...(isClosed(load) ? {} : scaledLimits(load, 1)),
+  })
 }
 
 function inStages(load: LoadSpec, shape: Shape, lengthMs: number, scale: number): LoadSpec {
@@ -112,7 +119,7 @@ function inStages(load: LoadSpec, shape: Shape, lengthMs: number, scale: number)
       ...settingsOf(load),
     }
   return {
-    stages: stages.map(({ duration, factor }) => ({ duration, target: exact(peak * factor) })),
+    stages: stages.map(({ duration, factor }) => ({ duration, target: scaledRate(peak, factor, load) })),
     ...settingsOf(load),
     ...scaledLimits(load, Math.max(...stages.map(({ factor }) => factor))),
   }

@@ -3,6 +3,7 @@ import { defined } from '../../../../shared/records.ts'
 import { isClosed, rateStages, userStages } from '../../../../shared/task/load/load.ts'
 import { scaledUsers } from '../../../../shared/task/load/scaled-load.ts'
 import type { LoadSpec } from '../../../../shared/task/task.ts'
+import { PERIOD_SECONDS } from '../../../../shared/format.ts'
 
 /** A load times a factor. Its times stay the same. */
 export function scaledLoad(load: LoadSpec, factor: number): LoadSpec {
@@ -12,8 +13,8 @@ export function scaledLoad(load: LoadSpec, factor: number): LoadSpec {
     return defined<LoadSpec>({
       ...load,
       ...scaledLimits(load, factor),
-      rate: rate && exact(rate * factor),
-      stages: stages && rateStages(load).map((stage) => ({ ...stage, target: exact(stage.target * factor) })),
+      rate: rate && scaledRate(rate, factor, load),
+      stages: stages && rateStages(load).map((stage) => ({ ...stage, target: scaledRate(stage.target, factor, load) })),
       requests: requests && scaledUsers(requests, factor),
     })
   const users = connections && scaledUsers(connections, factor)
@@ -24,6 +25,11 @@ export function scaledLoad(load: LoadSpec, factor: number): LoadSpec {
     // Follows the rounded users, so that each has as many iterations as before.
     requests: requests && scaledUsers(requests, users === undefined ? factor : users / connections!),
   })
+}
+
+/** Rounds in the period of the load, so that twice `600/h` is exactly `1200/h`. */
+export function scaledRate(rate: number, factor: number, { shownPer = 's' }: LoadSpec): number {
+  return exact(rate * PERIOD_SECONDS[shownPer] * factor) / PERIOD_SECONDS[shownPer]
 }
 
 /** What limits a rate. It is rounded up, so that it is never tighter than before. */

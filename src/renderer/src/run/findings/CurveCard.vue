@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, ref, shallowRef } from 'vue'
-import { latency, percent, rate, rateNumber } from '../../../../shared/format.ts'
+import { latency, percent, rateNumber } from '../../../../shared/format.ts'
 import type { LoadCurve } from '../../../../shared/results/diagnosis.ts'
-import { kneeText, loadText } from '../../../../shared/results/views/knee-text.ts'
+import { kneeText, loadLabel, loadText, throughputText } from '../../../../shared/results/views/knee-text.ts'
 import { latencyAxis, seriesAxis } from '../../charts/value-axis.ts'
 import CardBox from '../../components/CardBox.vue'
 import IconButton from '../../components/IconButton.vue'
@@ -15,7 +15,6 @@ const props = defineProps<{ curve: LoadCurve }>()
 const { t } = useText()
 const asTable = ref(false)
 const pointed = shallowRef<LoadCurve['levels'][number] | null>(null)
-const unit = computed(() => (props.curve.unit === 'users' ? t('curve.users') : props.curve.unit))
 const rates = computed(() =>
   seriesAxis(
     '/s',
@@ -46,7 +45,7 @@ const times = computed(() =>
       <thead>
         <tr>
           <th
-            v-for="name in [t('curve.load', { unit }), t('curve.throughput'), 'p50', 'p95', t('chart.errors')]"
+            v-for="name in [loadLabel(curve, t), t('curve.throughput'), 'p50', 'p95', t('chart.errors')]"
             :key="name"
             scope="col"
           >
@@ -56,8 +55,8 @@ const times = computed(() =>
       </thead>
       <tbody>
         <tr v-for="(level, i) in curve.levels" :key="i">
-          <td>{{ rateNumber(level.load) }}</td>
-          <td>{{ rate(level.throughput, '/s') }}</td>
+          <td>{{ rateNumber(level.load, curve.shownPer) }}</td>
+          <td>{{ throughputText(level.throughput, curve) }}</td>
           <td>{{ latency(level.p50) }}</td>
           <td>{{ latency(level.p95) }}</td>
           <td>{{ percent(level.errors) }}</td>
@@ -67,8 +66,8 @@ const times = computed(() =>
     <div v-else role="img" :aria-label="t('curve.label')">
       <p>
         {{ t('curve.throughput') }}
-        <b v-if="pointed">{{ rate(pointed.throughput, '/s') }}</b>
-        <span v-else class="dim">{{ t('curve.successful') }}</span>
+        <b v-if="pointed">{{ throughputText(pointed.throughput, curve) }}</b>
+        <span v-else class="dim">{{ t(`curve.${curve.counts ?? 'successful'}`) }}</span>
         <span v-if="pointed?.errors">{{ t('chart.errors') }} <b>{{ percent(pointed.errors) }}</b></span>
       </p>
       <CurvePlot v-model="pointed" :curve="curve" :figures="['throughput']" :axis="rates" />
@@ -79,7 +78,7 @@ const times = computed(() =>
         </span>
       </p>
       <CurvePlot v-model="pointed" :curve="curve" :figures="['p50', 'p95']" :axis="times" />
-      <p class="load">{{ pointed ? loadText(pointed.load, curve.unit, t) : t('curve.load', { unit }) }}</p>
+      <p class="load">{{ pointed ? loadText(pointed.load, curve, t) : loadLabel(curve, t) }}</p>
     </div>
   </CardBox>
 </template>

@@ -2,7 +2,7 @@
 import { computed, useTemplateRef } from 'vue'
 import { plotBox } from '../../../../shared/charts/plot-box.ts'
 import { linearTicks } from '../../../../shared/charts/ticks.ts'
-import { shortTick } from '../../../../shared/format.ts'
+import { PERIOD_SECONDS, shortTick } from '../../../../shared/format.ts'
 import type { LoadCurve } from '../../../../shared/results/diagnosis.ts'
 import AxisLayer from '../../charts/AxisLayer.vue'
 import type { ValueAxis } from '../../charts/value-axis.ts'
@@ -14,8 +14,9 @@ const props = defineProps<{ curve: LoadCurve; figures: ('throughput' | 'p50' | '
 const pointed = defineModel<LoadCurve['levels'][number] | null>({ required: true })
 const { width, height } = useElementSize(useTemplateRef<HTMLElement>('surface'))
 const box = computed(() => plotBox(width.value, height.value, { left: 54, right: 16, top: 8, bottom: 22 }))
+const period = computed(() => PERIOD_SECONDS[props.curve.shownPer ?? 's'])
 const maxLoad = computed(
-  () => Math.max(1, props.curve.knee?.load ?? 0, ...props.curve.levels.map(({ load }) => load)) * 1.03,
+  () => Math.max(1 / period.value, props.curve.knee?.load ?? 0, ...props.curve.levels.map(({ load }) => load)) * 1.03,
 )
 const xOf = (load: number): number => box.value.left + (load / maxLoad.value) * box.value.width
 const yOf = (value: number): number => box.value.top + box.value.height * (1 - props.axis.heightOf(value))
@@ -43,7 +44,11 @@ function point({ offsetX }: PointerEvent): void {
 <template>
   <div ref="surface" class="plot" @pointermove="point" @pointerleave="pointed = null">
     <template v-if="width > 0">
-      <AxisLayer v-bind="{ box, width, height, xOf, levels }" :times="linearTicks(maxLoad, 6)" :x-label="shortTick" />
+      <AxisLayer
+        v-bind="{ box, width, height, xOf, levels }"
+        :times="linearTicks(maxLoad * period, 6).map((tick) => tick / period)"
+        :x-label="(load: number) => shortTick(load * period)"
+      />
       <svg :width="width" :height="height" aria-hidden="true">
         <g v-if="curve.knee" class="warn" data-testid="knee">
           <rect

@@ -1,20 +1,25 @@
 <script setup lang="ts">
-import { useId } from 'vue'
+import { computed, useId } from 'vue'
 import { translate } from '../../../../shared/locales/translate.ts'
 import type { Diagnosis, Finding } from '../../../../shared/results/diagnosis.ts'
 import { useText } from '../../locales/use-text.ts'
+import { heldText } from '../../../../shared/results/views/held-text.ts'
 
-/** Why the target got slow. It has none of the colours of a verdict, which findings never change. */
-defineProps<{ diagnosis: Diagnosis }>()
+/** Up to which load the goals held, and why the target got slow. It has none of the colours of a verdict, which findings never change. */
+const props = defineProps<{ diagnosis: Diagnosis }>()
 defineEmits<{ show: [finding: Finding] }>()
 const { t, language } = useText()
+const held = computed(() => heldText(props.diagnosis, t))
 const id = useId()
 </script>
 
 <template>
-  <section v-if="diagnosis.findings.length > 0" class="card findings" :aria-label="t('findings.title')">
+  <section v-if="held || diagnosis.findings.length > 0" class="card findings" :aria-label="t('findings.title')">
     <h2>{{ t('findings.title') }}</h2>
     <ul>
+      <li v-if="held" data-testid="held-load">
+        <p><b>{{ held }}</b></p>
+      </li>
       <li v-for="(finding, i) in diagnosis.findings" :key="i" data-testid="finding">
         <p :id="`${id}-${i}`">{{ translate(language, finding.sentence, finding.text) }}</p>
         <button
