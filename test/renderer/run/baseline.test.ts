@@ -1,6 +1,6 @@
 import { effectScope, nextTick, shallowRef } from 'vue'
 import { expect, test } from 'vitest'
-import { followBaseline, tileChange } from '../../../src/renderer/src/run/baseline.ts'
+import { followBaseline, hasSameLoad, tileChange } from '../../../src/renderer/src/run/baseline.ts'
 import { compareRuns } from '../../../src/shared/compare/compare.ts'
 import { comparisonText, type ComparisonTextKey } from '../../../src/shared/locales/comparison.ts'
 import type { RunView } from '../../../src/shared/results/run.ts'
@@ -70,4 +70,19 @@ test('judges a finished run by all seconds of both runs', () => {
   expect(tileChange('p50', base, base, judged, words)).toMatchObject({ figure: '+300%', verdict: 'worse' })
   expect(tileChange('p50', base, base, judged, words)?.words).toContain('beyond noise')
   expect(tileChange('p95', base, base, judged, words)).toMatchObject({ figure: '0%', verdict: 'within-noise' })
+})
+
+test('the tiles compare no runs of another load, and none of a capacity search', () => {
+  const load = { connections: 20, duration: '1m' }
+  const view = (fields: object, events: object[] = []) =>
+    ({ run: { spec: specOf({ load, ...fields }) }, events }) as RunView
+  expect(hasSameLoad(view({}), view({ load: { ...load, duration: '5m' } }))).toBe(true)
+  for (const other of [
+    view({ load: { stages: [{ users: 70, duration: '1m' }] } }),
+    view({ load: { stages: [{ users: 20, duration: '1m' }] } }),
+    view({ load: { rate: 20, duration: '1m' } }),
+    view({ tags: { capacity: 'search' } }),
+    view({}, [{ kind: 'users-changed', detail: { from: 20, to: 10 } }]),
+  ])
+    expect(hasSameLoad(view({}), other)).toBe(false)
 })

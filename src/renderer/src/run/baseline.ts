@@ -82,7 +82,7 @@ async function baselineOf(bridge: Pick<ScreenBridge, 'invoke'>, run: RunView['ru
 export function hasSameLoad(...runs: [Pick<RunView, 'run' | 'events'>, Pick<RunView, 'run' | 'events'>]): boolean {
   const [one, other] = runs.map(({ run: { spec }, events }) => [
     spec.tags['capacity'],
-    events.filter(({ kind }) => kind === 'rate-changed').map(({ detail }) => detail['to']),
+    events.filter(({ kind }) => ['rate-changed', 'users-changed'].includes(kind)).map(({ detail }) => detail['to']),
     Object.values(spec.scenarios ?? [spec]).map(({ load, pacing }) => [
       load.stages?.map(({ duration: _, ...level }) => level) ??
         (isClosed(load) ? { users: lastingUsers(load) } : load.rate),
