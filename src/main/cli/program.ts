@@ -75,6 +75,8 @@ const COMMANDS = new Map<string, AddCommands>([
   ['task', addTasks],
   ['stop', addTasks],
   ['rate', addTasks],
+  ['users', addTasks],
+  ['scale', addTasks],
   ['history', addHistory],
   ['report', addResults],
   ['compare', addResults],
@@ -418,6 +420,12 @@ function addTasks(program: Command, entries: Entries, done: (code: number) => vo
   )
   add(program, 'rate <run> <n>', 'change the rate of a running test', (tasks, [id = '', rate = ''], flags) =>
     tasks.rateOfRun(id, rate, flags),
+  ).option('--scenario <name>', ONE_SCENARIO)
+  add(program, 'users <run> <n>', 'change the virtual users of a running test', (tasks, words, flags) =>
+    tasks.changeLoad('users', words, flags),
+  ).option('--scenario <name>', ONE_SCENARIO)
+  add(program, 'scale <run> <factor>', 'multiply the planned load of a running test', (tasks, words, flags) =>
+    tasks.changeLoad('scale', words, flags),
   ).option('--scenario <name>', ONE_SCENARIO)
 }
 

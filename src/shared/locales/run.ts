@@ -4,8 +4,8 @@ export const runText = {
   'state.starting': { en: 'Starting', 'zh-CN': '正在启动' },
   'state.startingOf': { en: 'Starting ({ready} of {of} ready)', 'zh-CN': '正在启动（{ready}/{of} 就绪）' },
   'state.running': { en: 'Running', 'zh-CN': '运行中' },
-  'state.changingRate': { en: 'Changing rate', 'zh-CN': '正在调整速率' },
-  'state.changingRateOf': { en: 'Changing rate ({ready} of {of})', 'zh-CN': '正在调整速率（{ready}/{of}）' },
+  'state.changingRate': { en: 'Changing load', 'zh-CN': '正在调整负载' },
+  'state.changingRateOf': { en: 'Changing load ({ready} of {of})', 'zh-CN': '正在调整负载（{ready}/{of}）' },
   'state.stopping': { en: 'Stopping', 'zh-CN': '正在停止' },
   'state.stoppingOf': { en: 'Stopping ({left} of {of} left)', 'zh-CN': '正在停止（剩余 {left}/{of}）' },
 

@@ -8,7 +8,7 @@ import { rateChangeOf } from '../../core/task/scenarios/scenario-rates.ts'
 import { hasScenarios, withoutRepeatedScenario } from '../../../shared/task/scenarios/scenarios.ts'
 import { hasScript, rateUnit } from '../../../shared/task/workload/steps.ts'
 import type { Task } from '../../../shared/task/task.ts'
-import { isLive } from '../../core/task/running/transition.ts'
+import { isLive, requireChangeable } from '../../core/task/running/transition.ts'
 import { MASTER_MAY_TAKE_MS, stopWorkers } from '../../api/stops.ts'
 import { elapsedOf } from '../../api/task-commands.ts'
 import {
@@ -31,6 +31,8 @@ import { NO_FLAGS } from '../../task-files/sources/run-flags.ts'
 import { savedTask } from '../../../shared/task/running/saved-task.ts'
 import { serversText } from '../../../shared/task/running/servers-text.ts'
 import { dataDirOf } from '../../config/sources.ts'
+import { readWantedLoad } from '../input/wanted-load.ts'
+import { loadChangeOf } from '../../core/task/running/load-change.ts'
 
 export interface RateFlags extends StoreFlags {
   /** Name of the only scenario to change. */
@@ -157,6 +159,29 @@ export async function rateOfRun(id: string, value: string, flags: RateFlags): Pr
   return withAccess(flags, async (access) => changeRate(access, await taskOfRun(access.store, id), value, flags))
 }
 
+/** `stampede users` and `stampede scale`. */
+export async function changeLoad(
+  setting: 'users' | 'scale',
+  [id = '', value = '']: string[],
+  flags: RateFlags,
+): Promise<number> {
+  const wanted = { ...readWantedLoad(setting, value), scenario: flags.scenario }
+  return withAccess(flags, async ({ store, cluster, commands }) => {
+    const task = await taskOfRun(store, id)
+    requireChangeable(task)
+    const progress = { elapsedMs: (await elapsedOf(store, task)) ?? 0, ended: [] }
+    if (commands === null) await store.change(task.id, loadChangeOf(task, wanted, progress))
+    else await commands['task.setLoad']({ id: task.id, ...wanted })
+    const { users, scale } = wanted
+    const to = users === undefined ? `${scale} times its planned load` : `${users} ${users === 1 ? 'user' : 'users'}`
+    const of = flags.scenario === undefined ? '' : `${flags.scenario} of `
+    process.stdout.write(
+      `Changing ${of}${task.spec.name} to ${to}.${cluster === null ? '' : await masterNote(cluster)}\n`,
+    )
+    return 0
+  })
+}
+
 /**
  * Finds the task of a live run, by run id or task name. A name refers to the run in progress, which need not be the
  * newest. Throws `bad-input` if several match.
@@ -229,7 +254,7 @@ async function changeRate(
     )
   if (!hasScenarios(task.spec) && isClosed(task.spec.load))
     throw new AppError('conflict', `"${task.spec.name}" has virtual users, so it has no rate to change.`, {
-      hint: 'To control the rate, start it with a rate, e.g. --rate 500.',
+      hint: 'Change their number with stampede users, or start it with a rate, e.g. --rate 500.',
     })
   const { rate } = wanted
   if (commands !== null) await commands['task.setRate']({ id: task.id, rate, scenario })

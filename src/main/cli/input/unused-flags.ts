@@ -18,7 +18,7 @@ interface UnusedFlags {
 }
 
 const RUNS = ['run', 'demo', 'capacity']
-const CHANGES = ['stop', 'rate', 'task stop', 'task rate', 'task delete']
+const CHANGES = ['stop', 'rate', 'users', 'scale', 'task stop', 'task rate', 'task delete']
 const TASKS = ['task list', 'task show', 'task create', 'task start']
 const RESULTS = ['history', 'report', 'compare', 'trend']
 

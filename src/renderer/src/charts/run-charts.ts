@@ -22,6 +22,7 @@ import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
 import { createSelection, type ChartSelection } from './chart-selection.ts'
 import type { StepPlace } from '../../../shared/results/more-steps.ts'
+import { reuseEqual } from '../stores/reuse-equal.ts'
 
 export interface TimeRange {
   fromMs: number
@@ -110,7 +111,12 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
     inView,
     allInView,
     ...selection,
-    users: computed(() => plannedUsers(spec.value, scenarioName.value, live.value ? [] : view.value.scenarios)),
+    users: computed((before) =>
+      reuseEqual(
+        before,
+        plannedUsers(spec.value, scenarioName.value, live.value ? [] : view.value.scenarios, view.value),
+      ),
+    ),
     planned,
     showsRequests: computed(() => step.value === null && rateUnit(view.value.run.spec) === 'iter/s'),
     view,

@@ -93,7 +93,7 @@ export const shellText = {
   'keys.run': { en: 'Run or rerun', 'zh-CN': '运行或再次运行' },
   'keys.try': { en: 'Try once', 'zh-CN': '试发一次' },
   'keys.stop': { en: 'Stop this run', 'zh-CN': '停止当前运行' },
-  'keys.rate': { en: 'Change the rate, then press Enter', 'zh-CN': '修改速率，再按回车确认' },
+  'keys.rate': { en: 'Change the rate or the users, then press Enter', 'zh-CN': '修改速率或用户数，再按回车确认' },
   'keys.span': { en: 'Whole run / last 2 min', 'zh-CN': '全程 / 最近 2 分钟' },
   'keys.scale': { en: 'Logarithmic / linear scale', 'zh-CN': '对数 / 线性坐标' },
   'keys.cursor': { en: 'Previous / next second in a chart', 'zh-CN': '图表中的上一秒 / 下一秒' },

@@ -2,24 +2,28 @@ import { profileDuration, type ClosedLoad } from '../../task/load/load.ts'
 import { wholeLoad } from '../../task/load/whole-load.ts'
 import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../task/task.ts'
-import { taskLoad } from '../../task/workload/task-load.ts'
+import { loadAfterEvents } from '../../task/workload/changed-load.ts'
+import type { RunEvent } from '../summary.ts'
 import { planOf } from './run-view.ts'
 
 /**
  * The corners of the planned number of virtual users, `[[ms, users], …]`, of a task or of one of its scenarios. The
  * last number applies until the end of the run. Empty if all load has a target rate.
+ * Includes the changes that the `events` of the run record.
  * @param ended the scenarios of a run that has ended.
  */
 export function plannedUsers(
   spec: TaskSpec,
   scenario?: string,
   ended: readonly { name: string; elapsedMs: number }[] = [],
+  { events = [], elapsedMs = 0 }: { events?: readonly RunEvent[]; elapsedMs?: number } = {},
 ): [number, number][] {
   const parts = hasScenarios(spec)
     ? scenarioTasks(spec).filter(({ name }) => name === (scenario ?? name))
     : [{ name: '', spec }]
   const loads = parts.flatMap((part) => {
-    const { load } = taskLoad(part.spec)
+    const own = events.filter(({ detail }) => (detail['scenario'] ?? part.name) === part.name)
+    const load = loadAfterEvents(part.spec, own, elapsedMs)
     return load.model === 'closed' ? [withEnd(load, ended.find(({ name }) => name === part.name)?.elapsedMs)] : []
   })
   if (loads.length === 0) return []

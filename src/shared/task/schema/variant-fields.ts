@@ -9,11 +9,13 @@ import { readDuration, type Refuse } from './task-fields.ts'
 export const MIN_SCALE = 0.001
 export const MAX_SCALE = 10_000
 
-/** Reads a factor: `2`, `2x` or `85%`. Null if it is none. */
-export function parseScale(value: unknown): number | null {
+/** Reads a factor: `2`, `2x` or `85%`. */
+export function readScale(value: unknown, refuse: Refuse): number | undefined {
   const [, digits = '', unit] = /^[x×]?\s*([\d.]+)\s*([x×%])?$/.exec(String(value).trim()) ?? []
   const factor = exact((parseDecimal(digits) ?? 0) / (unit === '%' ? 100 : 1))
-  return factor >= MIN_SCALE && factor <= MAX_SCALE ? factor : null
+  return factor >= MIN_SCALE && factor <= MAX_SCALE
+    ? factor
+    : refuse(msg('variant.badScale', { value: show(value) }), msg('variant.scaleExample'))
 }
 
 export type WrittenVariant = Partial<Record<keyof LoadVariant, unknown>>
@@ -27,13 +29,11 @@ export function readVariant({ profile, scale, duration }: WrittenVariant): LoadV
       void problems.push(problem(path, message, hint))
   const variant = defined<LoadVariant>({
     profile: PROFILES.find((name) => name === profile),
-    scale: parseScale(scale) ?? undefined,
+    scale: scale === undefined ? undefined : readScale(scale, refusal('scale')),
     duration: duration === undefined ? undefined : readDuration(1)(duration, refusal('duration')),
   })
   if (profile !== variant.profile)
     refusal('profile')(msg('variant.unknown', { value: show(profile) }), didYouMean(String(profile), PROFILES))
-  if (scale !== undefined && variant.scale === undefined)
-    refusal('scale')(msg('variant.badScale', { value: show(scale) }), msg('variant.scaleExample'))
   if (duration !== undefined && profile === undefined)
     refusal('duration')(msg('variant.needsProfile'), msg('hint.remove'))
   if (problems.length > 0) throw new AppError('bad-input', msg('variant.invalid'), { problems })

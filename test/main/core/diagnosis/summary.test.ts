@@ -46,6 +46,12 @@ describe('the diagnosis of a summary', () => {
     )
   })
 
+  it('follows a change of the users during the run', () => {
+    const events: Summary['events'] = [{ kind: 'users-changed', atMs: 10_000, detail: { from: 30, to: 90 } }]
+    const { diagnosis } = withDiagnosis({ ...summary, events }, specOf({ load: { connections: 30, duration: '20s' } }))
+    expect(diagnosis?.curve).toMatchObject({ levels: [{ load: 30 }, { load: 90 }], knee: { load: 90 } })
+  })
+
   it('ignores the seconds after a stop', () => {
     const stopped: Summary = { ...summary, events: [{ kind: 'stop-requested', atMs: 10_500, detail: {} }] }
     expect(withDiagnosis(stopped, spec).diagnosis?.findings).toEqual([])

@@ -7,12 +7,12 @@ import type { LoadAxis } from './timeline.ts'
 import { ratePeriod } from '../../../../shared/task/load/shown-unit.ts'
 
 /** What counts as the load of a run. If its scenarios have both virtual users and rates, the users count if they change. */
-export function loadAxisOf(spec: TaskSpec, { run, scenarios = [] }: Summary): LoadAxis {
+export function loadAxisOf(spec: TaskSpec, { run, events, scenarios = [] }: Summary): LoadAxis {
   const shownPer = ratePeriod(spec)
   const ofRates = { unit: rateUnit(spec), ...(shownPer !== 's' && { shownPer }) }
   if (run.model === 'open') return { ...ofRates, loadOf: ({ target }) => target }
   const ended = scenarios.map((scenario) => ({ name: scenario.name, elapsedMs: scenario.run.durationMs }))
-  const corners = plannedUsers(spec, undefined, ended)
+  const corners = plannedUsers(spec, undefined, ended, { events, elapsedMs: run.durationMs })
   const isOpen = scenarios.map((scenario) => scenario.run.model === 'open')
   const usersRise = corners.some(([, users], i) => users > (corners[i - 1]?.[1] ?? Infinity))
   if (usersRise || !isOpen.includes(true))

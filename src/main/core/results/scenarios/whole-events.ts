@@ -42,7 +42,8 @@ export class WholeEvents {
     ]
     const same = [...Map.groupBy(others, ({ event }) => keyOf(event)).values()]
     const listed = same.flatMap((group) =>
-      scenarios.length > 1 && group.length === scenarios.length
+      // Without the name of its scenario, a number of users would be read as the total.
+      scenarios.length > 1 && group.length === scenarios.length && group[0]!.event.kind !== 'users-changed'
         ? [group[0]!.event]
         : group.map(({ name, event }) => ({ ...event, detail: { ...event.detail, scenario: name } })),
     )

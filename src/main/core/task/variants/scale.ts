@@ -28,8 +28,9 @@ export function scaledLoad(load: LoadSpec, factor: number): LoadSpec {
 }
 
 /** Rounds in the period of the load, so that twice `600/h` is exactly `1200/h`. */
-export function scaledRate(rate: number, factor: number, { shownPer = 's' }: LoadSpec): number {
-  return exact(rate * PERIOD_SECONDS[shownPer] * factor) / PERIOD_SECONDS[shownPer]
+export function scaledRate(rate: number, factor: number, { shownPer }: LoadSpec): number {
+  const seconds = PERIOD_SECONDS[shownPer ?? 's']
+  return exact(rate * seconds * factor) / seconds
 }
 
 /** What limits a rate. It is rounded up, so that it is never tighter than before. */

@@ -1,0 +1,13 @@
+import { AppError } from '../../../shared/errors.ts'
+import { MAX_USERS } from '../../../shared/task/schema/load-schema.ts'
+import { readCount, type Refuse } from '../../../shared/task/schema/task-fields.ts'
+import { readScale } from '../../../shared/task/schema/variant-fields.ts'
+import type { WantedLoad } from '../../core/task/running/load-change.ts'
+
+/** Reads a typed number of users or a factor. Throws AppError `bad-input`. */
+export function readWantedLoad(setting: 'users' | 'scale', typed: string): WantedLoad {
+  const refuse: Refuse = (message, hint) => {
+    throw new AppError('bad-input', message, hint === undefined ? {} : { hint })
+  }
+  return { [setting]: (setting === 'users' ? readCount(0, MAX_USERS) : readScale)(typed, refuse) }
+}
