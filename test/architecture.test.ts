@@ -157,7 +157,7 @@ const LAYERS: Record<string, string[]> = {
   'main/core/': ['', 'task', 'environments', 'results', 'diagnosis', 'cluster'],
   'main/core/task/': TASK_LAYERS,
   'main/core/results/': RESULT_LAYERS,
-  'main/core/diagnosis/': ['evidence', 'rules', ''],
+  'main/core/diagnosis/': ['evidence', 'rules', 'goals', ''],
   'shared/results/': RESULT_LAYERS,
   'main/node/': ['shares', 'common', 'leadership', 'worker', 'master', 'run', 'coordinator', 'jobs', ''],
   'renderer/src/': [

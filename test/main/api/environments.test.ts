@@ -50,3 +50,18 @@ test('each environment has its own baseline and trend', async () => {
   })
   expect(await readTrend(tasks, { taskId: 'task', environment: '' })).toMatchObject({ runs: [{ id: 'r1' }] })
 })
+
+test('so has each profile and factor', async () => {
+  const tasks = openStore()
+  const api = resultCommands({ tasks, live: { summary: () => null, view: () => null } } as never)
+  for (const [i, tags] of [{}, { load_scale: '2' }, { load_profile: 'soak' }, { load_scale: '2' }].entries()) {
+    await tasks.openRun(openRunOf(`r${i}`, 'task', { spec: specOf({ tags }) }))
+    await tasks.closeRun(`r${i}`, summaryOf(`r${i}`, 'task'))
+    await api['run.setBaseline']({ id: `r${i}` })
+  }
+  expect((await tasks.runs({ baseline: true })).map(({ id }) => id)).toEqual(['r3', 'r2', 'r0'])
+  expect((await readTrend(tasks, { taskId: 'task', variant: { scale: 2 } })).runs).toMatchObject([
+    { id: 'r1' },
+    { id: 'r3' },
+  ])
+})
