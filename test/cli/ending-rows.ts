@@ -229,6 +229,11 @@ export const BY_WARNING: Record<string, Row> = {
       export default function () { http.get(url).json().a.b; sleep(5) }`,
     says: /Failures raised the load: 2 of 2/,
   },
+  'users-not-started': {
+    ...warned,
+    task: { load: { users: 2, iterations: 1, ramp: '4s' } },
+    says: /1 of 2 users never started/,
+  },
   'only-redirects': { ...warned, path: '/302', says: /All responses were redirects/ },
   'threshold-not-measured': {
     ...warned,

@@ -14,7 +14,15 @@ export interface Step extends Pick<StepSpec, 'name' | 'once' | 'extract' | 'chec
 
 /** A scenario, or a task without any. */
 export interface Workload {
-  load: { connections?: number; rate?: number; requests?: number; userPool?: number; ramp?: string; stages?: string[] }
+  load: {
+    connections?: number
+    rate?: number
+    requests?: number
+    iterationsPerUser?: number
+    userPool?: number
+    ramp?: string
+    stages?: string[]
+  }
   steps: Step[]
   flow?: FlowPart[]
   pacing?: string
@@ -45,6 +53,7 @@ const LOADS: Workload['load'][] = [
   { connections: 1, requests: 5 },
   { connections: 3, requests: 7 },
   { connections: 3, requests: 7, ramp: '100ms' },
+  { connections: 3, iterationsPerUser: 2, ramp: '100ms' },
   { rate: 20, requests: 7, userPool: 4 },
   { rate: 50, requests: 6 },
   { stages: ['300ms:3users', '300ms:0users', '300ms:3users'] },

@@ -19,7 +19,8 @@ export function checkRows({ mode, rows }: DataFile, ledger: readonly Entry[]): v
 }
 
 /** The run ends when its unique rows are used up. Undefined if time ends it. */
-export function plannedIterations({ load: { requests } }: Workload, { mode, rows }: DataFile): number | undefined {
+export function plannedIterations({ load }: Workload, { mode, rows }: DataFile): number | undefined {
+  const requests = load.iterationsPerUser === undefined ? load.requests : load.iterationsPerUser * usersOf(load)
   return requests !== undefined && mode === 'unique' ? Math.min(requests, rows) : requests
 }
 

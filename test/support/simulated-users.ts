@@ -11,6 +11,7 @@ import { longestIterationMs } from '../../src/shared/task/workload/steps.ts'
 import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import { FakeTimers } from './fake-timers.ts'
 import { StepLane, type Answer } from './step-lane.ts'
+import { UserIterations } from '../../src/main/engine/schedule/user-iterations.ts'
 
 export const ALL: Share = [{ from: 0, to: 1 }]
 export const LIMITS = { maxConnections: 1000, maxInFlight: 1000 }
@@ -72,11 +73,12 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
       return lane
     })
     const options = { ...LIMITS, timeoutMs: 10_000, keepAlive: true, connectsPerTurn: 8 }
+    const iterations = spec.load.iterationsPerUser ? new UserIterations(load, share, true, parts.lastRow) : undefined
     const recorded = await createRecordedLane(
       { ...spec, steps: spec.steps! },
       {
         load,
-        userPlan: { load, share, userPool: spec.load.userPool, userOfIteration },
+        userPlan: { load, share, userPool: spec.load.userPool, userOfIteration, iterations },
         seed: 1,
         stepLanes: spec.steps!.map(() => 'http1'),
         options,

@@ -37,6 +37,7 @@ import { withMaxDuration } from '../../shared/task/load/script-load.ts'
 import { tracerOf } from './transport/common/traceparent.ts'
 import { numberInTask, OF_SCRIPT } from '../core/task/scenarios/user-numbers.ts'
 import type { UserNumbering } from '../../shared/task/load/load.ts'
+import { UserIterations } from './schedule/user-iterations.ts'
 
 /**
  * Entry point of an engine thread: builds the parts of a run, then executes the commands of the engine. The scenarios of
@@ -79,6 +80,9 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
   if (spec.script !== undefined) await (restricted ??= restrict())
   const userPlan = userPlanOf(plan)
   const data = cursorsOf(plan.data, plan.seed, userPlan.userOfIteration, numberingsOf(plan))
+  const lastRow = lastRowOf(spec, data)
+  if (spec.load.iterationsPerUser !== undefined)
+    userPlan.iterations = new UserIterations(plan.load, plan.share, true, lastRow)
   const requestLog = (hosted.requestLog = await requestLogOf(plan, data, hosted))
   const ticker = tickerOf(plan)
   const options: CommonOptions = {
@@ -113,7 +117,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
     vitals,
     timeoutMs: longestIterationMs(spec),
     ...(hasScript(spec) ? { gracefulStopMs: gracefulStopMs(spec.script) } : {}),
-    lastRow: lastRowOf(spec, data),
+    lastRow,
     emit: (second) => {
       if (second.last) requestLog?.close()
       send({ type: 'second', second })
@@ -195,7 +199,7 @@ async function laneForRequest(
     rowSecrets: (n: number) => secretsOfRows(spec, data, n),
   }
   const ofUsers =
-    userPlan.userOfIteration === undefined
+    (userPlan.userOfIteration ?? userPlan.iterations) === undefined
       ? null
       : new (await import('./user-recorder.ts')).UserRecorder(recorded, userPlan)
   const recorder = ofUsers ?? new Recorder(recorded)

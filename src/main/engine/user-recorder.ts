@@ -3,8 +3,8 @@ import { UserPool, type PooledUser, type UserPlan } from './schedule/user-pool.t
 import type { Lane, LaneSink } from './transport/common/lane.ts'
 
 /**
- * Records a task with a single request whose virtual users keep rows. A user is free again when the end of
- * its request is recorded. Other single requests need no users, and do not pay for them.
+ * Records a task with a single request whose virtual users keep rows or count their iterations. A user is free again
+ * when the end of its request is recorded. Other single requests need no users, and do not pay for them.
  */
 export class UserRecorder extends Recorder {
   readonly users: UserPool
@@ -19,9 +19,10 @@ export class UserRecorder extends Recorder {
   /** Makes a lane that reports to this recorder take a user for each request. */
   assignUsers(lane: Lane): Lane {
     const send = lane.send.bind(lane)
-    lane.send = (dueAt, n = 0, spentMs) => {
-      const user = this.users.take(n)
+    lane.send = (dueAt, planned = 0, spentMs) => {
+      const user = this.users.take(planned)
       if (user === undefined) return false
+      const n = this.users.takenFor
       this.#busy.set(n, user)
       const isAccepted = send(dueAt, n, spentMs)
       if (!isAccepted) this.#release(n)

@@ -8,11 +8,13 @@ export interface RareCounts {
   pacingMissed?: number
   /** Iterations of a script that a failure has ended before a `sleep()`. */
   pausesSkipped?: number
+  /** Virtual users that a ramp had not started when the iterations or the unique rows were used up. */
+  unstartedUsers?: number
   /** WebSocket messages that matched `expect` although the request already had its reply. */
   extraReplies?: number
 }
 
-const NAMES = ['resent', 'relogins', 'pacingMissed', 'pausesSkipped', 'extraReplies'] as const
+const NAMES = ['resent', 'relogins', 'pacingMissed', 'unstartedUsers', 'pausesSkipped', 'extraReplies'] as const
 
 /** Returns the sums that are not zero. */
 export function rareCounts(one: RareCounts, other: RareCounts = {}): RareCounts {

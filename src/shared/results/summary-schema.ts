@@ -225,6 +225,7 @@ const results = {
     resent: count.optional(),
     relogins: count.optional(),
     pacingMissed: count.optional(),
+    unstartedUsers: count.optional(),
     pausesSkipped: count.optional(),
     extraReplies: count.optional(),
   }),

@@ -52,6 +52,8 @@ export interface LoadSpec {
    * reached first.
    */
   requests?: number
+  /** Closed model, instead of `requests`: each virtual user executes this many iterations, and then leaves. */
+  iterationsPerUser?: number
   /** Time of the linear rise from 0 to `rate`, or to all virtual users, at the start; part of the duration. */
   ramp?: string
   /** Length of the warm-up, which runs before the load at its first rate and is excluded from the result. */

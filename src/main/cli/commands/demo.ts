@@ -54,9 +54,16 @@ export function demoTask(
 ): Promise<PreparedTask> {
   if (bottleneck === true) return prepareTarget(bottleneckTask(url, flags.duration), flags, entries)
   const { load, thresholds } = demoSpec(url)
-  const hasLoad = [flags.rate, flags.stage, flags.users, flags.connections, flags.requests].some(
-    (flag) => flag !== undefined,
-  )
-  const ownLoad = hasLoad ? {} : { rate: String(load.rate), ...(flags.profile === undefined && { duration: load.duration ?? '30s' }) }
+  const hasLoad = [
+    flags.rate,
+    flags.stage,
+    flags.users,
+    flags.connections,
+    flags.requests,
+    flags.iterationsPerUser,
+  ].some((flag) => flag !== undefined)
+  const ownLoad = hasLoad
+    ? {}
+    : { rate: String(load.rate), ...(flags.profile === undefined && { duration: load.duration ?? '30s' }) }
   return prepareTarget(url, { name: DEMO_NAME, threshold: thresholds, ...ownLoad, ...flags }, entries)
 }

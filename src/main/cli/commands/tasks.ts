@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises'
 import { AppError } from '../../../shared/errors.ts'
 import { rate as formatRate } from '../../../shared/format.ts'
-import { isClosed } from '../../../shared/task/load/load.ts'
+import { totalIterations, isClosed } from '../../../shared/task/load/load.ts'
 import { parseRate } from '../../../shared/task/schema/load-schema.ts'
 import { masked } from '../../../shared/task/secrets/mask-spec.ts'
 import { rateChangeOf } from '../../core/task/scenarios/scenario-rates.ts'
@@ -57,7 +57,7 @@ function loadOf({ spec }: Task): string {
   if (load.stages !== undefined) return `${load.stages.length} stages`
   const amount =
     load.rate === undefined ? `${load.connections ?? 0} virtual users` : formatRate(load.rate, rateUnit(spec))
-  return `${amount} ${load.duration ?? `× ${load.requests ?? ''}`}`
+  return `${amount} ${load.duration ?? `× ${totalIterations(load) ?? ''}`}`
 }
 
 export async function show(id: string, flags: StoreFlags): Promise<number> {

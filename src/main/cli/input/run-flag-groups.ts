@@ -43,6 +43,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
       aliases: ['--vus <n>'],
     },
     { flags: '-d, --duration <time>', text: 'length of the run: 30s, 1m30s, 1h', aliases: ['-z <time>'] },
+    { flags: '--iterations-per-user <n>', text: 'each virtual user executes n iterations, and then leaves' },
     { flags: '--requests <n>', text: 'the same as --iterations', isHidden: true },
     { flags: '-n, --iterations <n>', key: 'requests', text: 'stop after n iterations', aliases: ['-i <n>'] },
     { flags: '-X, --method <verb>', text: 'request method', aliases: ['-m <verb>', '--request <verb>'] },

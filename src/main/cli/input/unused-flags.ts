@@ -32,7 +32,16 @@ const OF_PASSWORD = ['--password-env', '--password-file']
 export const UNUSED_FLAGS: readonly UnusedFlags[] = [
   {
     commands: ['capacity'],
-    flags: ['--duration', '--iterations', '--requests', '--ramp', '--exclude-ramp', '--warmup', '--once'],
+    flags: [
+      '--duration',
+      '--iterations',
+      '--requests',
+      '--iterations-per-user',
+      '--ramp',
+      '--exclude-ramp',
+      '--warmup',
+      '--once',
+    ],
     why: msg('flags.searchLength'),
   },
   { commands: ['capacity'], flags: ['--stage'], why: msg('flags.searchStages') },

@@ -127,7 +127,7 @@ export class IterationLane implements Lane {
     if (user === undefined) return false
     const iteration = this.#free.pop() ?? this.#newIteration(iterations)
     this.#active++
-    iteration.begin(user, n, dueAt)
+    iteration.begin(user, this.users.takenFor, dueAt)
     iteration.step = compiled.first(iteration)
     if (iteration.step < 0) this.#end(iteration, dueAt, 0)
     else this.#start(iteration, dueAt, dueAt)
@@ -363,7 +363,7 @@ export class IterationLane implements Lane {
     iteration.isActive = false
     this.#active--
     this.#parts.closeSockets?.(iteration.slot)
-    if (pausesUsers && pauseMs > 0 && !this.#closed) {
+    if (pausesUsers && pauseMs > 0 && !this.#closed && !this.users.hasNoneLeft(iteration.user)) {
       this.#pausing++
       this.#thinking.add(iteration.slot, now + pauseMs)
     } else {

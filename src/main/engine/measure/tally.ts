@@ -30,6 +30,7 @@ export class LiveTally {
   resent = 0
   relogins = 0
   pacingMissed = 0
+  unstartedUsers = 0
   pausesSkipped = 0
   extraReplies = 0
   bytesSent = 0
@@ -148,7 +149,7 @@ export class LiveTally {
 
   #clear(): void {
     this.planned = this.started = this.dropped = this.completed = this.failed = this.cancelled = 0
-    this.resent = this.relogins = this.pacingMissed = this.pausesSkipped = this.extraReplies = 0
+    this.resent = this.relogins = this.pacingMissed = this.unstartedUsers = this.pausesSkipped = this.extraReplies = 0
     this.requests = this.bytesSent = this.bytesReceived = 0
     this.statuses.fill(0)
     this.unanswered = 0

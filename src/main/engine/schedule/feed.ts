@@ -135,7 +135,7 @@ export class ClosedFeed implements Feed {
   readonly next = -Infinity
   /** Set if the lane can lack users, because those that move here have not arrived yet. */
   laneUsers: { readonly available: number } | undefined
-  /** Set for a script. If each user has its own number of iterations, it replaces the turns. */
+  /** If each user has its own number of iterations, it replaces the turns. */
   userIterations: UserIterations | undefined
   /** See `Lane.keepUsers`. */
   keepUsers: (wanted: number) => number = () => 0
@@ -148,6 +148,8 @@ export class ClosedFeed implements Feed {
   #active: ActiveUsers
   #hasStarted = false
   #isCutOff = false
+  /** The highest number of users at the start of an iteration, since the share has changed. */
+  #mostUsers = 0
   #endMs: number
   #stopMs = Infinity
   #fromMs = 0
@@ -175,10 +177,13 @@ export class ClosedFeed implements Feed {
     if (nowMs < this.#fromMs || nowMs >= beforeMs || nowMs >= this.#endMs) return
     this.#changeShares(nowMs)
     if (nowMs >= this.#load.warmupMs) this.#turns.startCounting()
+    if (this.#perUser !== null) this.#perUser.isCounting = nowMs >= this.#load.warmupMs
     const wanted = this.#usersAt(nowMs)
-    let free = Math.min(wanted + this.keepUsers(wanted) - this.#outstanding(), this.laneUsers?.available ?? Infinity)
+    const places = wanted + this.keepUsers(wanted) - (this.#perUser?.finished ?? 0)
+    let free = Math.min(places - this.#outstanding(), this.laneUsers?.available ?? Infinity)
     while (free-- > 0 && this.#hasNext) {
       this.#hasStarted = true
+      if (wanted > this.#mostUsers) this.#mostUsers = wanted
       this.#startIteration(nowMs, this.#perUser === null ? this.#turns.next() : 0)
     }
   }
@@ -226,6 +231,11 @@ export class ClosedFeed implements Feed {
     return this.#fromMs < durationMs ? (this.#perUser ?? this.#turns).left : 0
   }
 
+  /** How many users a ramp had not started yet when the last iteration of the load began. */
+  get unstartedUsers(): number {
+    return this.#hasNext || this.#mostUsers === 0 ? 0 : Math.max(0, this.#active.planned - this.#mostUsers)
+  }
+
   /** The state of the users for the sample of a second. @param nowMs when that second is closed. */
   sample(second: number, nowMs: number): Pick<Sample, 'activeUsers' | 'users'> {
     this.#changeShares(nowMs)
@@ -243,11 +253,11 @@ export class ClosedFeed implements Feed {
   }
 
   get #perUser(): UserIterations | null {
-    return this.userIterations?.perUser == null ? null : this.userIterations
+    return this.userIterations?.isPerUser === true ? this.userIterations : null
   }
 
   get #hasNext(): boolean {
-    return this.#perUser === null ? this.#turns.hasNext : this.#perUser.left > 0
+    return this.#perUser === null ? this.#turns.hasNext : this.#perUser.withWork > 0
   }
 
   #progress(): UserProgress[] {
@@ -262,6 +272,7 @@ export class ClosedFeed implements Feed {
       const { fromMs, share, progress } = this.#pendingShares.shift()!
       this.#share = share
       this.#shareFromMs = fromMs
+      this.#mostUsers = 0
       this.#active = new ActiveUsers(this.#load, share)
       this.userIterations?.setShare(share, progress)
       const turns = progress.map(({ begun: _, ...turn }) => turn)

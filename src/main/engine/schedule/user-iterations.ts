@@ -7,16 +7,20 @@ import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import { ownsUser, plannedCount } from '../../core/cluster/added-users.ts'
 
 /**
- * Counts the iterations of each virtual user of a script (`__ITER`), so that a user goes on counting when it moves to
- * another thread or node. Users have ids from 1.
+ * Counts the iterations of each virtual user, for `iterationsPerUser` and a script's `__ITER`. A user goes on counting
+ * when it moves to another thread or node. Users have ids from 1.
  */
 export class UserIterations {
-  /** How many iterations each user executes; null if any free user takes the next one. */
-  readonly perUser: number | null
+  /** Each user has its own part of the load's iterations. Otherwise any free user takes the next one. */
+  readonly isPerUser: boolean
   /** Closed model: called when users have come or gone. */
   onShare: (share: Share) => void = () => {}
-  /** Only with {@link perUser}: the iterations that the users of this thread have not begun yet. */
-  left = 0
+  /** Only with {@link isPerUser}: how many users of this thread have iterations that they have not begun. */
+  withWork = 0
+  /** False in the warm-up, whose iterations come on top. */
+  isCounting = true
+  readonly #lastRow: number
+  readonly #left = new Map<number, number>()
   readonly #load: LoadPlan
   /** The planned users, whose counts are handed over. 0 in a load with a rate. */
   readonly #users: number
@@ -27,8 +31,10 @@ export class UserIterations {
   /** The users that may have run elsewhere. */
   #moved: Share = []
 
-  constructor(load: LoadPlan, share: Share, perUser: number | null) {
-    this.perUser = perUser
+  /** @param lastRow the number of unique data rows. Iteration n uses row n, so higher numbers are not given out. */
+  constructor(load: LoadPlan, share: Share, isPerUser: boolean, lastRow: number = Infinity) {
+    this.isPerUser = isPerUser
+    this.#lastRow = lastRow
     this.#load = load
     this.#users = load.model === 'closed' ? plannedCount(load) : 0
     this.setShare(share)
@@ -40,22 +46,26 @@ export class UserIterations {
     return this.#finished.size
   }
 
+  /** Only with {@link isPerUser}: the iterations that the users of this thread have not begun yet. */
+  get left(): number {
+    return this.#own.flatMap(idsIn).reduce((sum, id) => sum + this.#leftOf(id), 0)
+  }
+
   /** The progress of all users that have begun, including those that have moved elsewhere. */
   get progress(): UserProgress[] {
-    const { perUser } = this
     return mergeProgress(
       [...this.#begun]
         .filter(([id]) => id <= this.#users)
         .map(([id, count]) => ({
           first: id - 1,
           end: id,
-          ...(perUser === null ? { round: 0, left: ENDLESS, begun: count } : { round: count, left: perUser - count }),
+          ...(this.isPerUser ? { round: count, left: this.#leftOf(id) } : { round: 0, left: ENDLESS, begun: count }),
         })),
     )
   }
 
   hasNoneLeft(id: number): boolean {
-    return this.perUser !== null && this.#countOf(id) >= this.perUser
+    return this.isPerUser && (this.#leftOf(id) === 0 || this.numberInRun(id, this.#countOf(id), 0) > this.#lastRow)
   }
 
   /**
@@ -67,15 +77,16 @@ export class UserIterations {
     // Arrivals cannot wait until a user is handed over. So it goes on from a number that no user can have reached.
     const count = isNewHere && this.#hasUnknownCount(id) ? n - 1 : this.#countOf(id)
     this.#begun.set(id, count + 1)
-    if (this.perUser === null) return count
-    this.left--
+    if (!this.isPerUser) return count
+    if (this.isCounting) this.#left.set(id, this.#leftOf(id) - 1)
+    if (this.hasNoneLeft(id)) this.withWork--
     this.#running.add(id)
     return count
   }
 
-  /** The number of an iteration in the run. With {@link perUser} it follows from the user, see `user-progress.ts`. */
+  /** The number of an iteration in the run. With {@link isPerUser} it follows from the user, see `user-progress.ts`. */
   numberInRun(id: number, ofUser: number, n: number): number {
-    return this.perUser === null ? n : ofUser * this.#users + id
+    return this.isPerUser ? ofUser * this.#users + id : n
   }
 
   end(id: number): void {
@@ -85,17 +96,14 @@ export class UserIterations {
 
   /** Closed model. @param progress how far users have got on other threads and nodes. */
   setShare(share: Share, progress: readonly UserProgress[] = []): void {
-    const { perUser } = this
     this.#own = usersIn(share, this.#users)
-    for (const { round, begun = 0, ...range } of progressOf(progress, this.#own)) {
-      const count = perUser === null ? begun : Math.min(round, perUser)
-      for (const id of idsIn(range)) if (count > this.#countOf(id)) this.#begun.set(id, count)
-    }
-    if (perUser !== null) {
+    for (const known of progressOf(progress, this.#own)) for (const id of idsIn(known)) this.#learn(id, known)
+    if (this.isPerUser) {
       const ids = this.#own.flatMap(idsIn)
-      this.left = ids.reduce((sum, id) => sum + perUser - this.#countOf(id), 0)
+      this.withWork = ids.filter((id) => !this.hasNoneLeft(id)).length
       this.#finished.clear()
-      for (const id of ids) if (this.hasNoneLeft(id) && !this.#running.has(id)) this.#finished.add(id)
+      for (const id of ids)
+        if (this.#begun.has(id) && this.hasNoneLeft(id) && !this.#running.has(id)) this.#finished.add(id)
     }
     this.onShare(share)
   }
@@ -109,6 +117,26 @@ export class UserIterations {
     const load = this.#load
     if (load.model === 'open') return owns(this.#moved, id)
     return id > this.#users && ownsUser(load, usersIn(this.#moved, load.connections), id)
+  }
+
+  #learn(id: number, { round, left, begun = 0 }: UserProgress): void {
+    const load = this.#load
+    const count = this.isPerUser ? round : begun
+    if (count > this.#countOf(id)) this.#begun.set(id, count)
+    if (!this.isPerUser || load.model === 'open') return
+    // A user that had to skip rounds may have executed them, unless they can belong to the warm-up.
+    const most = load.warmupMs > (load.users?.waitMs ?? 0) ? left : Math.max(0, this.#plannedFor(id) - round)
+    this.#left.set(id, Math.min(this.#leftOf(id), left, most))
+  }
+
+  #leftOf(id: number): number {
+    return this.#left.get(id) ?? this.#plannedFor(id)
+  }
+
+  /** If unique rows have shortened the load, the first users take the remainder. */
+  #plannedFor(id: number): number {
+    const total = (this.#load.model === 'closed' && this.#load.requests) || 0
+    return Math.floor(total / this.#users) + Number(id <= total % this.#users)
   }
 
   #countOf(id: number): number {

@@ -4,6 +4,7 @@ import { userCount } from '../../core/cluster/user-progress.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import { UserIds } from './virtual-users.ts'
 import { addedUsers, plannedIn } from '../../core/cluster/added-users.ts'
+import type { UserIterations } from './user-iterations.ts'
 
 /** Closed model: a user with a row may go on with its iteration for this long after it has moved elsewhere, ms. */
 export const FINISH_MS = 2000
@@ -25,6 +26,8 @@ export interface UserPlan {
   userPool?: number | undefined
   /** Only if users keep rows. The pool enters the number of the user for each iteration in progress. */
   userOfIteration?: Map<number, number> | undefined
+  /** Only if each user has its own number of iterations. */
+  iterations?: UserIterations | undefined
 }
 
 /**
@@ -32,12 +35,16 @@ export interface UserPlan {
  * time. Times are ms on the thread's clock.
  */
 export class UserPool<User extends PooledUser = PooledUser> {
+  readonly iterations: UserIterations | undefined
+  /** The number of the iteration for which a user was taken last. With {@link iterations} it follows from the user. */
+  takenFor = 0
   readonly #create: (number: number) => User
   /** Null outside a run, where users are simply counted. */
   readonly #ids: UserIds | null
   readonly #userOfIteration: Map<number, number> | undefined
   readonly #isClosedModel: boolean
   #plan: UserPlan | undefined
+  /** Without those that have begun their last iteration, and so cannot be needed anywhere else. */
   readonly #own = new Set<User>()
   /** Users that have moved during an iteration, with the time from which they must send nothing more. */
   readonly #moved = new Map<User, number>()
@@ -56,6 +63,8 @@ export class UserPool<User extends PooledUser = PooledUser> {
 
   constructor(create: (number: number) => User, plan?: UserPlan) {
     this.#create = create
+    this.iterations = plan?.iterations
+    if (this.iterations !== undefined) this.iterations.onShare = () => this.#removeFinished()
     this.#ids = plan === undefined ? null : new UserIds(plan.load, plan.share, plan.userPool)
     this.#userOfIteration = plan?.userOfIteration
     this.#isClosedModel = plan?.load.model === 'closed'
@@ -67,21 +76,30 @@ export class UserPool<User extends PooledUser = PooledUser> {
 
   /** How many users could begin an iteration now. */
   get available(): number {
-    return this.#free.length + this.#served.length + (this.#arriveAt === null ? this.#limit - this.#own.size : 0)
+    return this.#free.length + this.#served.length + this.#room
   }
 
   /** The user for iteration `n`; undefined if all are busy. */
   take(n: number): User | undefined {
     const user = this.#free.pop() ?? this.#add() ?? this.#beginRound()
     this.#unused = Math.min(this.#unused, this.#free.length)
-    if (user !== undefined) this.#userOfIteration?.set(n, user.number)
+    if (user === undefined) return undefined
+    const { iterations } = this
+    this.takenFor = iterations?.numberInRun(user.number, iterations.begin(user.number, n, false), n) ?? n
+    if (this.hasNoneLeft(user)) this.#own.delete(user)
+    this.#userOfIteration?.set(this.takenFor, user.number)
     return user
   }
 
   release(user: User, n: number): void {
     this.#userOfIteration?.delete(n)
-    if (this.#moved.size > 0 && this.#moved.delete(user)) user.leave()
+    this.iterations?.end(user.number)
+    if ((this.#moved.size > 0 && this.#moved.has(user)) || this.hasNoneLeft(user)) this.#remove(user)
     else (this.#takesTurns ? this.#served : this.#free).push(user)
+  }
+
+  hasNoneLeft(user: User): boolean {
+    return this.iterations?.hasNoneLeft(user.number) === true
   }
 
   /** Whether a user has to give up its iteration, because its row is about to be used elsewhere. */
@@ -132,9 +150,29 @@ export class UserPool<User extends PooledUser = PooledUser> {
     for (const user of [...this.#own, ...this.#moved.keys()]) user.leave()
   }
 
+  #remove(user: User): void {
+    this.#own.delete(user)
+    this.#moved.delete(user)
+    user.leave()
+  }
+
+  /** Users may have used up their iterations elsewhere. */
+  #removeFinished(): void {
+    const finished = this.#free.filter((user) => this.hasNoneLeft(user))
+    this.#free = this.#free.filter((user) => !this.hasNoneLeft(user))
+    for (const user of finished) this.#remove(user)
+  }
+
+  /** How many users can be added now. */
+  get #room(): number {
+    return this.#arriveAt === null ? Math.max(0, (this.iterations?.withWork ?? this.#limit) - this.#own.size) : 0
+  }
+
   #add(): User | undefined {
-    if (this.#arriveAt !== null || this.#own.size >= this.#limit) return undefined
-    const user = this.#create(this.#ids?.next() ?? this.#own.size + 1)
+    if (this.#room === 0) return undefined
+    let number = this.#ids?.next() ?? this.#own.size + 1
+    while (this.iterations?.hasNoneLeft(number) === true) number = this.#ids!.next()
+    const user = this.#create(number)
     this.#own.add(user)
     return user
   }
@@ -152,4 +190,4 @@ export class UserPool<User extends PooledUser = PooledUser> {
 }
 
 /** What a run needs to know of the users of its lane. */
-export type LaneUsers = Pick<UserPool, 'available' | 'setShare' | 'setLoad' | 'expectMoved' | 'tick'>
+export type LaneUsers = Pick<UserPool, 'available' | 'iterations' | 'setShare' | 'setLoad' | 'expectMoved' | 'tick'>

@@ -1,7 +1,6 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { FoundNames, namedInThresholds } from '../../../shared/results/counting/found-names.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
-import { scenarioOptions } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { millisecondsOf } from '../../script/api/user/milliseconds.ts'
 import { Checks } from '../measure/checks.ts'
@@ -13,7 +12,7 @@ import { ScriptLane } from './script-lane.ts'
 import type { ScriptLaneParts } from './script-lane.ts'
 import { ThresholdMetrics, withoutScenarioTags } from './threshold-metrics.ts'
 import { UserIterations } from '../schedule/user-iterations.ts'
-import { rpsOf } from '../../../shared/task/load/script-load.ts'
+import { countsPerUser, rpsOf } from '../../../shared/task/load/script-load.ts'
 import { RequestLimit } from '../schedule/request-limit.ts'
 
 export interface RecordedScriptParts extends Pick<
@@ -61,7 +60,7 @@ export function createScriptLane(
     recorder,
     names,
     ids: new UserIds(load, share),
-    userIterations: new UserIterations(load, share, iterationsPerUser(spec, load)),
+    userIterations: new UserIterations(load, share, countsPerUser(spec)),
     perUser: load.model === 'closed' ? CONNECTIONS_PER_USER : null,
   })
   return { lane, recorder }
@@ -71,15 +70,4 @@ function limitOf({ script }: TaskSpec, shared: SharedArrayBuffer | undefined): R
   if (shared !== undefined) return new RequestLimit(shared)
   const rps = rpsOf(script)
   return rps === null ? null : new RequestLimit().setRate(rps)
-}
-
-/**
- * The iterations of each virtual user with k6's executor `per-vu-iterations`. Null for any other executor, or if a flag
- * has changed the load.
- */
-function iterationsPerUser({ script }: TaskSpec, load: LoadPlan): number | null {
-  if (script === undefined || load.model !== 'closed' || load.warmupMs > (load.users?.waitMs ?? 0)) return null
-  const { executor, iterations = 1 } = scenarioOptions(script)
-  if (executor !== 'per-vu-iterations') return null
-  return load.requests === load.connections * Number(iterations) ? Number(iterations) : null
 }

@@ -132,7 +132,7 @@ export class ScriptLane implements Lane {
   }
 
   get pausing(): number {
-    return this.userIterations.finished + this.#waiting.size
+    return this.#waiting.size
   }
 
   keepUsers(wanted: number, now: number): number {

@@ -107,7 +107,7 @@ export class ThreadRun {
       this.#feed.laneUsers = parts.users
       this.#feed.limits = parts.limits
       this.#feed.keepUsers = (wanted) => parts.lane.keepUsers?.(wanted, this.#passAt) ?? 0
-      this.#feed.userIterations = parts.lane.userIterations
+      this.#feed.userIterations = parts.lane.userIterations ?? parts.users?.iterations
     }
     this.#pacer = new Pacer((now) => this.#work(now), parts.ticker, this.#timers)
     this.#batches = new Batches(this.#feed, this.#timers, () => this.#mayContinueBatch())
@@ -367,6 +367,7 @@ export class ThreadRun {
     this.#ended = true
     this.#pacer.stop()
     this.#timers.clear(this.#timer)
+    if (this.#feed instanceof ClosedFeed) this.#parts.recorder.tallyFor(now).unstartedUsers = this.#feed.unstartedUsers
     this.#closeSecond(now, true)
   }
 

@@ -2,7 +2,7 @@ import { formatDuration, parseDuration } from '../../../shared/duration.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { exact } from '../../../shared/quantity.ts'
 import { parseK6Threshold } from '../../../shared/task/thresholds/k6-threshold.ts'
-import { isClosed, userStages } from '../../../shared/task/load/load.ts'
+import { totalIterations, isClosed, userStages } from '../../../shared/task/load/load.ts'
 import type { LoadSpec, StageSpec, TransportSpec } from '../../../shared/task/task.ts'
 import { ITERATION_DURATION } from '../../../shared/task/thresholds/k6-metrics.ts'
 import { formatThreshold } from '../../../shared/task/thresholds/threshold.ts'
@@ -36,12 +36,12 @@ export function k6Load(options: Foreign, notes: ImportNotes): LoadSpec | null {
 function withRateOf(rps: number, load: LoadSpec, notes: ImportNotes): LoadSpec {
   const maxUsers = Math.max(...userStages(load).map(({ users }) => users))
   if (load.stages !== undefined) notes.skip('stages', 'ramping-users', { most: maxUsers })
-  const { duration, requests, connections } =
+  const { duration, connections } =
     load.stages === undefined ? load : { duration: lengthOf(load.stages), connections: maxUsers }
   return {
     rate: rps,
     ...(connections === undefined ? {} : { connections }),
-    ...(duration === undefined ? { requests: requests ?? 1 } : { duration }),
+    ...(duration === undefined ? { requests: totalIterations(load) ?? 1 } : { duration }),
   }
 }
 
@@ -71,8 +71,10 @@ function scenario(name: string, options: Foreign, notes: ImportNotes): LoadSpec 
       return closed(vus, k6Duration(options['duration']), undefined)
     case 'shared-iterations':
       return closed(vus, k6Duration(options['maxDuration']), iterations)
-    case 'per-vu-iterations':
-      return closed(vus, k6Duration(options['maxDuration']), iterations * vus)
+    case 'per-vu-iterations': {
+      const duration = k6Duration(options['maxDuration'])
+      return { connections: vus, ...(duration === undefined ? {} : { duration }), iterationsPerUser: iterations }
+    }
     case 'ramping-vus':
       return rampingUsers(stagesOf(options['stages']), number(options['startVUs']) ?? 1)
     case 'constant-arrival-rate':

@@ -1,5 +1,5 @@
 import { loopsIn, stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
-import { isClosed } from '../../../shared/task/load/load.ts'
+import { totalIterations, isClosed } from '../../../shared/task/load/load.ts'
 import { parseThinkTime } from '../../../shared/task/workload/steps.ts'
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
 import { FoundAuth } from '../common/auth.ts'
@@ -227,7 +227,9 @@ function cookiesOf(
   return hasUsers && (isLasting || isOneLoop) ? { cookies: 'user' } : {}
 }
 
-function secondsOf({ stages, duration, requests, rate }: NonNullable<Draft['load']>): number | null {
+function secondsOf(load: NonNullable<Draft['load']>): number | null {
+  const { stages, duration, rate } = load
+  const requests = totalIterations(load)
   if (stages !== undefined) return stages.reduce((sum, stage) => sum + parseFloat(stage.duration), 0)
   if (requests !== undefined && rate !== undefined) return Math.round((requests / rate) * 10) / 10
   return requests === undefined && duration !== undefined ? parseFloat(duration) : null
@@ -243,7 +245,7 @@ function estimatedSeconds({ load = {}, steps, flow, pacing = '0s' }: Draft, user
     parseFloat(pacing),
     sumOfFlow(flow ?? steps.map(({ name }) => name), 'max', secondsFor, ESTIMATED_REPETITIONS),
   )
-  const seconds = parseFloat(load.ramp ?? '0') + ((load.requests ?? users) / users) * ofIteration
+  const seconds = parseFloat(load.ramp ?? '0') + ((totalIterations(load) ?? users) / users) * ofIteration
   return Math.min(LONGEST_ESTIMATE, Math.ceil(seconds))
 }
 

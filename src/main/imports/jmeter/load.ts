@@ -79,7 +79,11 @@ export function loadOf(
     return { load: { rate: rounded(users / ramp), duration: inSeconds(ramp) }, ...whole }
   const load = {
     connections: users,
-    ...(iterations === Infinity ? {} : { requests: iterations }),
+    ...(iterations === Infinity
+      ? {}
+      : users === 1
+        ? { requests: iterations }
+        : { iterationsPerUser: iterations / users }),
     ...(seconds > 0 ? { duration: inSeconds(seconds) } : iterations === Infinity ? { duration: ENDLESS } : {}),
     ...(ramp > 1 && users > 1 ? { ramp: inSeconds(seconds > 0 ? Math.min(ramp, seconds) : ramp) } : {}),
   }

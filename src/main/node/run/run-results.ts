@@ -9,6 +9,7 @@ import { bootKey } from '../common/process.ts'
 import { elapsedOf, fractionOf, isDone, wasStoppedDirectly, type Participant } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 import { Collector, type CollectorState, type Result, type SampleSource } from './collector.ts'
+import { totalIterations } from '../../../shared/task/load/load.ts'
 
 /** At most this many seconds are closed between two saves, also after a gap of hours. */
 const SECONDS_AT_ONCE = 300
@@ -173,7 +174,7 @@ export class RunResults {
     this.aggregate.countUnexecuted()
     const limiting = limitingData(spec)
     const hasEvent = taskLoad(spec).endsWith !== null
-    if (limiting !== null && !hasEvent && this.aggregate.ledger().planned < (spec.load.requests ?? 0))
+    if (limiting !== null && !hasEvent && this.aggregate.ledger().planned < (totalIterations(spec.load) ?? 0))
       this.#run.addEvent({ atMs, kind: 'rows-limited', detail: { data: limiting.name, rows: limiting.rows } })
   }
 

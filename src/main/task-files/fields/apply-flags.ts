@@ -59,6 +59,7 @@ const FLAG_OF_PATH: [prefix: string, flag: keyof RunFlags, name: string][] = [
   ['load.rate', 'rate', '--rate'],
   ['load.users', 'users', '--users'],
   ['load.connections', 'connections', '--connections'],
+  ['load.iterationsPerUser', 'iterationsPerUser', '--iterations-per-user'],
   ['load.duration', 'duration', '--duration'],
   ['load.requests', 'hasRequestsFlag', '--requests'],
   ['load.requests', 'requests', '--iterations'],

@@ -7,6 +7,7 @@ import { assignDefined, type Fields, type RawTask } from '../sources/task-source
 import { msg } from '../../../shared/messages/en/start.ts'
 
 const DEFAULT_DURATION = '10s'
+const COUNTS = ['iterations', 'requests', 'iterationsPerUser']
 
 const LOAD_FLAGS = [
   ['rate', '--rate'],
@@ -14,6 +15,7 @@ const LOAD_FLAGS = [
   ['connections', '--connections'],
   ['duration', '--duration'],
   ['requests', '--iterations'],
+  ['iterationsPerUser', '--iterations-per-user'],
   ['stage', '--stage'],
   ['ramp', '--ramp'],
   ['excludeRamp', '--exclude-ramp'],
@@ -76,13 +78,12 @@ function changeLoad(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
   const load = isRecord(raw.load) ? { ...raw.load } : {}
   const replacesUsers = (flags.users ?? flags.connections) !== undefined && hasUserStages(load['stages'])
   const replacesLoad = flags.rate !== undefined || flags.stage !== undefined || replacesUsers
-  if (replacesLoad)
-    for (const key of ['rate', 'shownPer', 'stages', 'duration', 'iterations', 'requests']) delete load[key]
-  const duration = flags.duration ?? (replacesLoad && flags.requests === undefined ? DEFAULT_DURATION : undefined)
+  if (replacesLoad) for (const key of ['rate', 'shownPer', 'stages', 'duration']) delete load[key]
+  const count = flags.requests ?? flags.iterationsPerUser
+  const duration = flags.duration ?? (replacesLoad && count === undefined ? DEFAULT_DURATION : undefined)
   if (flags.stage !== undefined || isLonger(load['ramp'], duration)) delete load['ramp']
-  if (flags.duration !== undefined) delete load['requests']
-  if ((flags.duration ?? flags.requests) !== undefined) delete load['iterations']
-  if (flags.requests !== undefined) delete load['duration']
+  if ((duration ?? count) !== undefined) for (const key of COUNTS) delete load[key]
+  if (count !== undefined) delete load['duration']
   const stages = flags.stage?.flatMap((stage) => parseStage(stage, problems))
   if (hasUserStages(stages))
     for (const key of ['users', 'connections', 'arrivals', 'maxInFlight', 'userPool']) delete load[key]
@@ -94,6 +95,7 @@ function changeLoad(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
     connections: flags.connections,
     duration: flags.duration,
     requests: flags.requests,
+    iterationsPerUser: flags.iterationsPerUser,
     ramp: flags.ramp,
     excludeRamp: flags.excludeRamp,
     warmup: flags.warmup,
@@ -126,8 +128,7 @@ function hasUserStages(stages: unknown): boolean {
 /** Without a rate, the default is 10 virtual users (closed model). Without a duration or a count, it is 10 s. */
 function applyDefaults(load: Fields): void {
   if (['rate', 'stages', 'users'].every((key) => load[key] === undefined)) load['connections'] ??= 10
-  if (load['stages'] === undefined && (load['iterations'] ?? load['requests']) === undefined)
-    load['duration'] ??= DEFAULT_DURATION
+  if (['stages', ...COUNTS].every((key) => load[key] === undefined)) load['duration'] ??= DEFAULT_DURATION
 }
 
 /** Returns an empty list for an invalid stage, so that its parts are not reported as further problems. */

@@ -65,8 +65,11 @@ export function withOneIteration(options: Fields, flags: RunFlags, task: Fields)
   return { ...others, scenarios: Object.fromEntries(written.map(([name, scenario]) => [name, once(scenario)])) }
 }
 
-function refuseLoadFlags(what: string, { user, users, connections, duration, requests, stage, rate }: RunFlags): void {
-  if ([user, users, connections, duration, requests, stage, rate].some((flag) => flag !== undefined))
+function refuseLoadFlags(
+  what: string,
+  { user, users, connections, duration, requests, iterationsPerUser, stage, rate }: RunFlags,
+): void {
+  if ([user, users, connections, duration, requests, iterationsPerUser, stage, rate].some((flag) => flag !== undefined))
     throw new AppError('bad-input', `${what} cannot be combined with flags that set the load.`, {
       hint: 'Remove --vus, --duration, --iterations, --stage and --rate.',
     })

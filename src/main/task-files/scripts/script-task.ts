@@ -13,6 +13,7 @@ import { lineFinder, optionProblems } from './script-options.ts'
 import { divideThresholds, joinThresholds } from '../../core/task/thresholds/scenario-thresholds.ts'
 import { k6Duration } from '../../../shared/task/k6-duration.ts'
 import { K6_OPTION_NAMES } from '../../../shared/task/k6-option-names.ts'
+import { totalIterations } from '../../../shared/task/load/load.ts'
 
 /** Turns a k6 script into a task. Its options become the load, thresholds, connection settings and tags. */
 
@@ -132,7 +133,7 @@ function singleScenario(
       env: { ...script.env, ...textsOf(env) },
       exec: exportedFunction(String(exec), functions, script.file),
     },
-    load: hasLoad(options) ? k6Load({ ...used, rps: null }, notes) : { connections: 1, requests: 1 },
+    load: hasLoad(options) ? scriptLoad({ ...used, rps: null }, notes) : { connections: 1, requests: 1 },
     ...thresholdsOf(joinThresholds(whole, name === undefined ? {} : ofScenarios[name]), notes),
     tags: { ...shownTags(options['tags'], script), ...shownTags(tags, script) },
   }
@@ -162,7 +163,10 @@ function severalScenarios(
     return [
       name,
       {
-        load: { ...k6Load({ scenarios: { [name]: own } }, notes), ...(startAfter === undefined ? {} : { startAfter }) },
+        load: {
+          ...scriptLoad({ scenarios: { [name]: own } }, notes),
+          ...(startAfter === undefined ? {} : { startAfter }),
+        },
         script: {
           exec: exportedFunction(String(exec), functions, script.file),
           ...(env === undefined ? {} : { env: textsOf(env) }),
@@ -215,4 +219,12 @@ function textsOf(values: unknown): Record<string, string> {
       typeof value === 'string' ? value : JSON.stringify(value),
     ]),
   )
+}
+
+/** The iterations per user stay in the options of the script, see `countsPerUser`. */
+function scriptLoad(...given: Parameters<typeof k6Load>): ReturnType<typeof k6Load> {
+  const load = k6Load(...given)
+  if (load?.iterationsPerUser === undefined) return load
+  const { iterationsPerUser: _, ...others } = load
+  return { ...others, requests: totalIterations(load)! }
 }

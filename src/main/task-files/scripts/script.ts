@@ -132,7 +132,9 @@ function withoutThresholds({ thresholds: _, ...others }: Fields): Fields {
 /** Treats k6's load variables, such as `K6_VUS`, like flags. A flag on the command line wins. */
 function withLoadVariables(flags: RunFlags, { scenarios }: Fields, env: NodeJS.ProcessEnv): RunFlags {
   const valueOf = (name: string): string | undefined => env[`K6_${name}`]?.trim() || undefined
-  const hasLength = [flags.rate, flags.duration, flags.requests, flags.stage].some((flag) => flag !== undefined)
+  const hasLength = [flags.rate, flags.duration, flags.requests, flags.iterationsPerUser, flags.stage].some(
+    (flag) => flag !== undefined,
+  )
   const given: Fields = {}
   if (!hasLength)
     assignDefined(given, {
@@ -172,7 +174,7 @@ function withLoadOf({ user, ...flags }: RunFlags, { vus, stages: written }: Fiel
     return { load: {}, flags: { ...others, stage: [`0s:${first}users`, ...stages] } }
   }
   if (flags.rate !== undefined) return { load: {}, flags: given }
-  const isReplaced = flags.duration !== undefined || flags.requests !== undefined
+  const isReplaced = (flags.duration ?? flags.requests ?? flags.iterationsPerUser) !== undefined
   if (isReplaced) return { load: { connections: first }, flags: given }
   if (!isSet(written) || !/^\d+$/.test(users ?? '')) return { load: null, flags: given }
   const { connections: _, users: __, ...others } = given

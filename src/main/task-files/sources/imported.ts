@@ -150,7 +150,7 @@ function environmentOf(values: ReadonlyMap<string, string>): string {
 export async function readPlan(
   text: string,
   source: string,
-  flags: ImportFlags & { users?: string; connections?: string },
+  flags: ImportFlags & { users?: string; iterationsPerUser?: string; connections?: string },
   notes: Problem[],
 ): Promise<Partial<TaskSpec>> {
   const found = await importedFrom(text, source, flags)
@@ -175,7 +175,10 @@ export async function readPlan(
     /\.no-(?:value|property)$/.test(sentence.key) && environmentValue(String(sentence.params['name'])) !== undefined
   notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one))))
   // With a number of users, drop the default rate of an import, which they would otherwise only serve.
-  const load = imported.whole === true || (flags.users ?? flags.connections) === undefined ? spec.load : {}
+  const load =
+    imported.whole === true || (flags.users ?? flags.connections ?? flags.iterationsPerUser) === undefined
+      ? spec.load
+      : {}
   // Variables without a value are dropped here, so that they are read from the environment.
   return { ...spec, load, env: Object.fromEntries(env.filter(([, value]) => value !== '')) }
 }

@@ -17,6 +17,7 @@ export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, Request
   requests?: string
   /** `requests` was given as `--requests`. */
   hasRequestsFlag?: boolean
+  iterationsPerUser?: string
   stage?: string[]
   ramp?: string
   excludeRamp?: boolean

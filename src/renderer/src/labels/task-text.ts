@@ -1,7 +1,14 @@
 import { formatDuration, parseDuration } from '../../../shared/duration.ts'
 import { count, rate } from '../../../shared/format.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import { compileLoad, isClosed, profileDuration, rateStages, userStages } from '../../../shared/task/load/load.ts'
+import {
+  totalIterations,
+  compileLoad,
+  isClosed,
+  profileDuration,
+  rateStages,
+  userStages,
+} from '../../../shared/task/load/load.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import type { LoadSpec, RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -50,8 +57,8 @@ export function loadText(spec: Pick<TaskSpec, 'load' | 'steps' | 'script' | 'sce
   if (script !== undefined && script.options === undefined && load.requests === 1) return t('load.ofScript')
   const unit = rateUnit(spec)
   const amount = t(unit === 'req/s' ? 'load.requests' : 'load.iterations', {
-    n: load.requests ?? 0,
-    count: count(load.requests ?? 0),
+    n: totalIterations(load) ?? 0,
+    count: count(totalIterations(load) ?? 0),
   })
   if (load.stages !== undefined) {
     const totalMs = load.stages.reduce((sum, { duration }) => sum + (parseDuration(duration) ?? 0), 0)

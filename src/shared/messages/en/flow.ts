@@ -31,6 +31,9 @@ export const flow = {
     '{n} of {completed} iterations took longer than their pacing, so the users sent less load than planned.',
   'users.loadRaised':
     'Failures raised the load: {n} of {completed} iterations ended before a sleep(), and their users started again at once. To keep the pace, set the option minIterationDuration.',
+  'users.iterationsUsedUp':
+    '{n} of {users} users never started, because the others had used up the iterations. To give each user its own, set iterationsPerUser.',
+  'users.rowsUsedUp': '{n} of {users} users never started, because the others had used up the unique rows.',
   'relogin.empty': 'relogin needs a status, a time, or both.',
   'relogin.example': 'Example: "status: 401" or "after: 15m".',
   'relogin.needsLogin': 'There is no login to repeat.',

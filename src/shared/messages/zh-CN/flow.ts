@@ -28,6 +28,9 @@ export const flow: Record<keyof typeof english, string> = {
   'pacing.missed': '{completed}次迭代中有{n}次超过了迭代间隔，因此用户发出的负载低于计划。',
   'users.loadRaised':
     '失败抬高了负载：{completed}次迭代中有{n}次在 sleep() 之前结束，其用户随即重新开始。要保持节奏，请设置 minIterationDuration 选项。',
+  'users.iterationsUsedUp':
+    '{users}个用户中有{n}个从未启动，因为其他用户已用完迭代次数。要让每个用户各自计数，请设置 iterationsPerUser。',
+  'users.rowsUsedUp': '{users}个用户中有{n}个从未启动，因为其他用户已用完不可重复的数据行。',
   'relogin.empty': 'relogin 需要状态码或时间，也可以两者都写。',
   'relogin.example': '例如：“status: 401”或“after: 15m”。',
   'relogin.needsLogin': '没有可以重复的登录。',

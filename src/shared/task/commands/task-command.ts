@@ -17,7 +17,7 @@ const SUPPORTED = {
   request: new Set('method url headers body form multipart send sendHex stream expect'.split(' ')),
   monitor: new Set(['name', 'url']),
   load: new Set(
-    'rate shownPer stages userPool connections duration requests ramp excludeRamp warmup arrivals maxInFlight'.split(
+    'rate shownPer stages userPool connections duration requests iterationsPerUser ramp excludeRamp warmup arrivals maxInFlight'.split(
       ' ',
     ),
   ),
@@ -54,6 +54,7 @@ export function taskCommand(spec: TaskSpec, shell: Shell = 'posix'): string | nu
     ...valued('--users', load.userPool),
     ...valued('-d', load.duration),
     ...valued('--iterations', load.requests),
+    ...valued('--iterations-per-user', load.iterationsPerUser),
     ...rateStages(load).map(
       ({ duration, target }) => ['-s', `${duration}:${writtenRate(target, load.shownPer)}`] as const,
     ),

@@ -88,7 +88,7 @@ export interface ClosedLoad extends Changeable {
   wholeSteps?: true
   /** Length of the run in ms, including the time before the load begins and the warm-up. Null: the run ends after `requests`. */
   durationMs: number | null
-  /** A script relies on the numbers of its iterations, so users take theirs along when they move. */
+  /** The task relies on the numbers of its iterations, so users take theirs along when they move. */
   keepsNumbers?: true
   /** Number of iterations. Null: the run ends after `durationMs`. */
   requests: number | null
@@ -113,6 +113,15 @@ export function userStages({ stages = [] }: Pick<LoadSpec, 'stages'>): UserStage
 
 const DEFAULT_CONNECTIONS = 10
 const DEFAULT_TIMEOUT_MS = 10_000
+
+/** The iterations of all users together, if their number is fixed. */
+export function totalIterations({
+  requests,
+  iterationsPerUser,
+  connections = DEFAULT_CONNECTIONS,
+}: LoadSpec): number | undefined {
+  return iterationsPerUser === undefined ? requests : iterationsPerUser * connections
+}
 
 /**
  * Target rate at an instant, in iterations per second. At a jump, the rate after it; before the start and after the
@@ -290,7 +299,7 @@ export function compileLoad(spec: LoadSpec, timeoutMs: number = DEFAULT_TIMEOUT_
 
 function closed(spec: LoadSpec, warmupMs: number): ClosedLoad {
   if (spec.stages !== undefined) return closedInStages(spec, warmupMs)
-  if (spec.duration === undefined && spec.requests === undefined) throw endless()
+  if (spec.duration === undefined && totalIterations(spec) === undefined) throw endless()
   const connections = spec.connections ?? DEFAULT_CONNECTIONS
   const rampMs = lengthOf(spec.ramp)
   const rise = staged([{ duration: spec.ramp ?? '0s', target: connections }])
@@ -299,7 +308,7 @@ function closed(spec: LoadSpec, warmupMs: number): ClosedLoad {
     connections,
     ...(rampMs === 0 ? {} : { users: warmedUp(rise, spec) }),
     durationMs: spec.duration === undefined ? null : lengthOf(spec.duration) + lengthOf(spec.warmup),
-    requests: spec.requests ?? null,
+    requests: totalIterations(spec) ?? null,
     warmupMs,
   }
 }

@@ -1,5 +1,5 @@
 import { k6Duration, k6DurationMs } from '../k6-duration.ts'
-import { userStages, type LoadPlan } from './load.ts'
+import { isClosed, lengthOf, userStages, type LoadPlan } from './load.ts'
 import { scenarioName, scenarioOptions, type ScriptSpec } from '../script.ts'
 import type { TaskSpec } from '../task.ts'
 
@@ -13,6 +13,17 @@ const MAX_DURATION_MS = 600_000
 export function rpsOf(script: Pick<ScriptSpec, 'options'> | undefined): number | null {
   const rps = script?.options?.['rps']
   return typeof rps === 'number' && rps > 0 ? rps : null
+}
+
+/**
+ * Whether each virtual user has its own number of iterations. The load of a script with the executor `per-vu-iterations`
+ * has their total, so that older nodes can execute it. The executor no longer applies if a flag has changed that load.
+ */
+export function countsPerUser({ script, load }: Pick<TaskSpec, 'script' | 'load'>): boolean {
+  if (load.iterationsPerUser !== undefined) return true
+  if (script === undefined || !isClosed(load) || lengthOf(load.warmup) > 0) return false
+  const { executor, iterations = 1 } = scenarioOptions(script)
+  return executor === 'per-vu-iterations' && load.requests === Number(load.connections) * Number(iterations)
 }
 
 /** The `startTime` of a script's only scenario. If there are several, each has its own `load.startAfter`. */

@@ -87,6 +87,10 @@ export const loadShape = {
     countMeta('Number of iterations of all users together. With a rate, use it instead of duration.', 1e12, [1000]),
   ).optional(),
   requests: field(readCount(1, 1e12), countMeta('The same as iterations.', 1e12, [1000])).optional(),
+  iterationsPerUser: field(
+    readCount(1, 1e9),
+    countMeta('Instead of iterations: each virtual user executes this many, and then leaves.', 1e9, [3]),
+  ).optional(),
   ramp: field(
     readDuration(0),
     durationMeta(
@@ -127,6 +131,7 @@ const LOAD_META = {
       not: {
         anyOf: [
           { required: ['stages'] },
+          { required: ['iterationsPerUser'] },
           { required: ['duration', 'iterations'] },
           { required: ['duration', 'requests'] },
         ],
@@ -136,13 +141,22 @@ const LOAD_META = {
     {
       title: 'Stages',
       required: ['stages'],
-      not: { anyOf: ['rate', 'duration', 'iterations', 'requests', 'ramp'].map((key) => ({ required: [key] })) },
+      not: {
+        anyOf: ['rate', 'duration', 'iterations', 'requests', 'iterationsPerUser', 'ramp'].map((key) => ({
+          required: [key],
+        })),
+      },
     },
     {
       title: 'Virtual users',
       oneOf: [{ required: ['users'] }, { required: ['connections'] }],
       not: { anyOf: ['rate', 'stages', 'arrivals', 'maxInFlight', 'userPool'].map((key) => ({ required: [key] })) },
-      anyOf: [{ required: ['duration'] }, { required: ['iterations'] }, { required: ['requests'] }],
+      anyOf: [
+        { required: ['duration'] },
+        { required: ['iterations'] },
+        { required: ['requests'] },
+        { required: ['iterationsPerUser'] },
+      ],
     },
   ],
 }
@@ -172,6 +186,12 @@ export function loadConflicts(load: Record<string, unknown>): Problem[] {
     : has('rate')
       ? rateConflicts(has)
       : closedConflicts(has)
+  // In an excluded ramp, users would execute further iterations that do not count.
+  const other = load['excludeRamp'] === true ? 'excludeRamp' : (['rate', 'stages', 'requests'] as const).find(has)
+  if (has('iterationsPerUser') && other !== undefined) {
+    const message = msg('load.perUserConflict', { field: other === 'requests' ? 'iterations' : other })
+    return [problem('load.iterationsPerUser', message, msg('load.perUserExample'))]
+  }
   const twice = synonymsIn(load)
     .filter((names) => names.every((name) => Object.hasOwn(load, name)))
     .map(([name, other]) => problem(`load.${other}`, msg('load.synonyms', { name, other }), msg('hint.remove')))
@@ -229,7 +249,10 @@ function rateConflicts(has: (key: keyof LoadSpec) => boolean): (Problem | false)
 function closedConflicts(has: (key: keyof LoadSpec) => boolean): (Problem | false)[] {
   if (!has('connections')) return [problem('load', msg('load.empty'), msg('load.exampleOrStages'))]
   return [
-    !has('duration') && !has('requests') && problem('load.duration', msg('load.endMissing'), msg('load.endExample')),
+    !has('duration') &&
+      !has('iterationsPerUser') &&
+      !has('requests') &&
+      problem('load.duration', msg('load.endMissing'), msg('load.endExample')),
     has('arrivals') && needsRate('arrivals'),
     has('maxInFlight') && needsRate('maxInFlight'),
     has('userPool') && needsRate('userPool'),

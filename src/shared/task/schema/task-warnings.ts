@@ -5,7 +5,7 @@ import { hasBody } from './body-schema.ts'
 import { stepsIn } from '../workload/flow.ts'
 import { formatDuration } from '../../duration.ts'
 import { findHeader } from '../request/header-name.ts'
-import { profileDuration, type LoadPlan } from '../load/load.ts'
+import { profileDuration, totalIterations, type LoadPlan } from '../load/load.ts'
 import { protocolOf } from '../protocol.ts'
 import { likelyMethod } from './request-schema.ts'
 import { readTaskUrl } from '../request/target-url.ts'
@@ -83,7 +83,7 @@ function rowsWarning(spec: TaskSpec): Problem | false {
   const lasts =
     load?.model === 'open'
       ? msg('data.last', { duration: formatDuration(Math.round(profileDuration(load.profile))) })
-      : msg(spec.load.requests === undefined ? 'data.mayRunOut' : 'data.tooFew')
+      : msg(totalIterations(spec.load) === undefined ? 'data.mayRunOut' : 'data.tooFew')
   return problem(
     `data.${endsWith.name}`,
     msg('data.runEnds', { name: endsWith.name, rows, lasts }),

@@ -3,7 +3,7 @@ import { parseDuration, formatDuration } from '../../duration.ts'
 import type { RateUnit } from '../../format.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
 import { sumOfFlow } from './flow.ts'
-import { isClosed } from '../load/load.ts'
+import { isClosed, totalIterations } from '../load/load.ts'
 import { scenarioOptions, type ScriptSpec } from '../script.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
 
@@ -140,7 +140,7 @@ export function longestIterationMs(spec: TaskSpec): number {
 
 /** As in k6: a fixed number of iterations must end within `maxDuration`, and `gracefulStop` is added to any load. */
 function longestScriptMs({ script, load }: TaskSpec & { script: ScriptSpec }): number {
-  const isCounted = load.requests !== undefined && isClosed(load)
+  const isCounted = totalIterations(load) !== undefined && isClosed(load)
   return gracefulStopMs(script) + (isCounted ? (parseDuration(load.duration ?? LONGEST_ITERATIONS) ?? 0) : 0)
 }
 

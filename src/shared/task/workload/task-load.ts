@@ -57,8 +57,9 @@ export function taskLoad(
     : { load: { ...load, profile: endAfter(load.profile, limiting.rows) }, endsWith: limiting }
 }
 
-function reliesOnNumbers(spec: Pick<TaskSpec, 'script' | 'data'>): boolean {
-  const { script } = spec
+function reliesOnNumbers(spec: Pick<TaskSpec, 'script' | 'data' | 'load'>): boolean {
+  const { script, load } = spec
+  if (load.iterationsPerUser !== undefined) return true
   if (script === undefined) return false
   return scenarioOptions(script)['executor'] === 'per-vu-iterations' || readsIterationNumbers(spec)
 }

@@ -175,7 +175,7 @@ describe('k6 options', () => {
     [
       'iterations per user',
       { scenarios: { s: { executor: 'per-vu-iterations', vus: 2, iterations: 50, exec: 'buy', startTime: '5s' } } },
-      { connections: 2, requests: 100 },
+      { connections: 2, iterationsPerUser: 50 },
       { 'scenarios.s.exec': 'unsupported', 'scenarios.s.startTime': 'unsupported' },
     ],
     [

@@ -120,7 +120,7 @@ describe('controllers of a JMeter plan', () => {
     const cookies = element('CookieManager', 'Cookies', { 'CookieManager.clearEachIteration': true })
     const loop = element('LoopController', 'Loop', { 'LoopController.loops': '5' }, a, b)
     const { spec } = await importPlan(plan({}, group({ users: 3 }, cookies, loop)))
-    expect(spec).toMatchObject({ load: { connections: 3, requests: 15 }, cookies: 'user' })
+    expect(spec).toMatchObject({ load: { connections: 3, iterationsPerUser: 5 }, cookies: 'user' })
     expect(spec.flow).toBeUndefined()
   })
 
@@ -244,7 +244,7 @@ describe('controllers of a JMeter plan', () => {
     const use = group({ users: 2, loops: 5 }, http('use', `GET /?key=${value}`, {}, ...own))
     const result = await importPlan(plan({}, group({}, http('log in', 'POST /login', {}, token, share)), use))
     expect(result.spec).toMatchObject({
-      load: { connections: 2, requests: 10 },
+      load: { connections: 2, iterationsPerUser: 5 },
       steps: [
         { name: 'log in', once: 'setup', extract: { token: '$.token' } },
         { name: 'use', request: { url: 'http://shop.test:8080/?key={{step.token}}' } },

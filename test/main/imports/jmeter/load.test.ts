@@ -14,19 +14,23 @@ describe('the load of a thread group', () => {
     [{ users: 1 }, { connections: 1, requests: 1 }],
     [
       { users: 5, ramp: 1 },
-      { connections: 5, requests: 5 },
+      { connections: 5, iterationsPerUser: 1 },
     ],
     [
       { users: 5, ramp: 100 },
-      { connections: 5, requests: 5, ramp: '1m40s' },
+      { connections: 5, iterationsPerUser: 1, ramp: '1m40s' },
     ],
     [
       { users: 10, loops: -1, seconds: 60, ramp: 10 },
       { connections: 10, duration: '1m', ramp: '10s' },
     ],
     [
+      { users: 10, ramp: 20, loops: 3 },
+      { connections: 10, iterationsPerUser: 3, ramp: '20s' },
+    ],
+    [
       { users: 10, loops: 3, seconds: 60 },
-      { connections: 10, requests: 30, duration: '1m' },
+      { connections: 10, iterationsPerUser: 3, duration: '1m' },
     ],
     [
       { users: '${__P(users,20)}', loops: '${__P(loops)}', ramp: '${__P(ramp,4)}' },
@@ -39,7 +43,7 @@ describe('the load of a thread group', () => {
   it('of a Stepping Thread Group without steps is that of an ordinary one', async () => {
     const settings = { 'ThreadGroup.num_threads': '3', 'Start users count': '0', flighttime: '0' }
     const stepping = element('kg.apc.jmeter.threads.SteppingThreadGroup', 'Users', settings, home)
-    expect(await loadOf(stepping)).toEqual({ connections: 3, requests: 3 })
+    expect(await loadOf(stepping)).toEqual({ connections: 3, iterationsPerUser: 1 })
   })
 
   it('has no ramp if its users wait for each other', async () => {
@@ -47,7 +51,7 @@ describe('the load of a thread group', () => {
       importPlan(plan({}, group(users, timer('SyncTimer', { groupSize }), home)))
     for (const size of [0, 50]) {
       const { spec, skipped } = await together({ users: 50, ramp: 10 }, size)
-      expect(spec.load).toEqual({ connections: 50, requests: 50 })
+      expect(spec.load).toEqual({ connections: 50, iterationsPerUser: 1 })
       expect(skipped).toEqual([])
     }
     expect(skippedOf(await together({ users: 50, ramp: 10 }, 5))).toEqual({ 'Users / SyncTimer': 'unsupported' })
@@ -69,7 +73,10 @@ describe('the load of a thread group', () => {
     expect(await loadOf(group(users, constant('600.0', 2), home, home))).toMatchObject({ rate: 5 })
     expect(await loadOf(group(users, constant('60.0', 0), home))).toMatchObject({ rate: 10 })
     // The first request of each user is not delayed.
-    expect(await loadOf(group({ users: 10 }, constant('60.0', 2), home))).toEqual({ connections: 10, requests: 10 })
+    expect(await loadOf(group({ users: 10 }, constant('60.0', 2), home))).toEqual({
+      connections: 10,
+      iterationsPerUser: 1,
+    })
     expect(await loadOf(group({ users: 10 }, constant('60.0', 3), home))).toMatchObject({ rate: 1 })
     const slow = await importPlan(plan({}, group(users, constant('3', 2), home)))
     expect(slow.spec.load).toMatchObject({ rate: 0.1 })

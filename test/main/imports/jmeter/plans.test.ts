@@ -33,7 +33,7 @@ describe('a JMeter plan', () => {
   it('with users and loops becomes virtual users and a number of iterations', async () => {
     const text = plan({}, group({ users: 10, loops: 10, ramp: 2 }, http('Home', 'GET /'), http('Home', 'GET /login')))
     const { spec } = await importPlan(text)
-    expect(spec.load).toEqual({ connections: 10, requests: 100, ramp: '2s' })
+    expect(spec.load).toEqual({ connections: 10, iterationsPerUser: 10, ramp: '2s' })
     expect(spec.steps).toMatchObject([
       { name: 'Home', onFailure: 'continue' },
       { name: 'Home 2', onFailure: 'continue' },
@@ -49,8 +49,8 @@ describe('a JMeter plan', () => {
     )
     const result = await importPlan(text)
     expect(result.spec.scenarios).toMatchObject({
-      Read: { load: { connections: 100, requests: 100 }, request: { url: `${SHOP}/balance` } },
-      Pay: { load: { connections: 10, requests: 10 }, steps: [{ name: 'Login' }, { name: 'Pay' }] },
+      Read: { load: { connections: 100, iterationsPerUser: 1 }, request: { url: `${SHOP}/balance` } },
+      Pay: { load: { connections: 10, iterationsPerUser: 1 }, steps: [{ name: 'Login' }, { name: 'Pay' }] },
     })
     expect(takenOf(result)).toMatchObject({ scenarios: { n: 2 }, requests: { n: 3 } })
     expect(skippedOf(result)).toEqual({})
@@ -223,7 +223,7 @@ describe('a JMeter plan', () => {
     const values = Object.entries(given).map(([key, value]) => ({ key, value }))
     const { spec, skipped } = await importPlan(text, { environments: [JSON.stringify({ values })] })
     expect(spec).toMatchObject({
-      load: { connections: 20, requests: 100 },
+      load: { connections: 20, iterationsPerUser: 5 },
       request: { url: 'http://api.test:81/{{vars.page}}?key={{env.key}}' },
       vars: { page: 'start' },
       env: { key: 'k1' },

@@ -158,7 +158,7 @@ describe('a TCP sampler of a JMeter plan', () => {
     const ping = tcp({ port: '6379', request: 'PING ${__Random(1,9)}\n', EolByte: '10', timeout: '500' })
     const { spec, skipped } = await importPlan(plan({}, defaults, group({ users: 5, loops: 10 }, ping)))
     expect(spec).toMatchObject({
-      load: { connections: 5, requests: 50 },
+      load: { connections: 5, iterationsPerUser: 10 },
       request: { url: 'tcp://cache.test:6379', send: 'PING {{int 1 9}}\n', expect: 'until "\\n"' },
       transport: { timeout: '500ms' },
     })
@@ -200,7 +200,7 @@ describe('a WebSocket sampler of a JMeter plan', () => {
     const message = sampler('RequestResponseWebSocketSampler', { requestData: 'hi ${__UUID()}', payloadType: 'Text' })
     const { spec, skipped } = await importPlan(plan({}, group({ users: 5, loops: 2 }, open, message, close)))
     expect(spec).toMatchObject({
-      load: { connections: 5, requests: 10 },
+      load: { connections: 5, iterationsPerUser: 2 },
       request: { url: 'wss://chat.test:8000/room', send: 'hi {{uuid}}' },
     })
     expect(skipped).toEqual([])

@@ -31,7 +31,7 @@ describe('the load of a Taurus execution', () => {
       { concurrency: 10, 'ramp-up': 15, 'hold-for': '2m' },
       { connections: 10, duration: '2m15s', ramp: '15s' },
     ],
-    ['iterations', { concurrency: 5, iterations: 20 }, { connections: 5, requests: 100 }],
+    ['iterations', { concurrency: 5, iterations: 20 }, { connections: 5, iterationsPerUser: 20 }],
     ['a place', { concurrency: { local: 2, cloud: 50 }, 'hold-for': '1m' }, { connections: 2, duration: '1m' }],
     [
       'a rate',
@@ -213,7 +213,7 @@ describe('the scripts of a Taurus execution', () => {
   it('keep the load of the plan if the execution has none', async () => {
     const text = plan({}, group({ users: 3, loops: 5 }, http('Orders', 'GET /orders')))
     const result = await imported({ execution: { scenario: 'plan.jmx' } }, { 'plan.jmx': text })
-    expect(result).toMatchObject({ skipped: [], spec: { load: { connections: 3, requests: 15 } } })
+    expect(result).toMatchObject({ skipped: [], spec: { load: { connections: 3, iterationsPerUser: 5 } } })
   })
 
   it('are reported if they cannot be imported, and the rest are imported', async () => {

@@ -5,6 +5,7 @@ import type { Summary } from '../../../../shared/results/summary.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { lastingUsers } from '../../../../shared/task/workload/user-rows.ts'
 import { SIGNIFICANT_SHARE } from './verdict.ts'
+import { taskLoad } from '../../../../shared/task/workload/task-load.ts'
 
 /** Warnings that virtual users have sent another load than the task describes. Each scenario has its own. */
 
@@ -19,4 +20,11 @@ export function raisedByFailures({ spec, results: { requests, ledger } }: Ended)
   // No user has started again.
   if (ledger.started <= lastingUsers(spec.load)) return null
   return msg('users.loadRaised', { n: count(pausesSkipped), completed: count(ledger.completed) })
+}
+
+export function unstartedUsers({ spec, results: { requests } }: Ended): Message | null {
+  if (spec.scenarios !== undefined || requests.unstartedUsers === undefined) return null
+  const users = { n: count(requests.unstartedUsers), users: count(lastingUsers(spec.load)) }
+  const isByTotal = spec.load.requests !== undefined && taskLoad(spec).endsWith === null
+  return msg(isByTotal ? 'users.iterationsUsedUp' : 'users.rowsUsedUp', users)
 }

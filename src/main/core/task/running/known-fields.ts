@@ -28,8 +28,7 @@ const LOAD: Versions<Spec.LoadSpec> = {
   ...since(0, 'rate stages connections duration requests ramp warmup arrivals maxInFlight'),
   ...since(1, 'startAfter'),
   ...since(2, 'userPool'),
-  ...since(3, 'excludeRamp'),
-  ...since(3, 'shownPer'),
+  ...since(3, 'excludeRamp shownPer iterationsPerUser'),
 }
 const REQUEST: Versions<Spec.RequestSpec> = {
   ...since(

@@ -2,7 +2,7 @@ import { AppError } from '../../../../shared/errors.ts'
 import { count } from '../../../../shared/format.ts'
 import { msg } from '../../../../shared/messages/en/load-change.ts'
 import { amountAt, changedLoad } from '../../../../shared/task/workload/changed-load.ts'
-import { isClosed, peakRate, peakUsers, type LoadPlan } from '../../../../shared/task/load/load.ts'
+import { isClosed, totalIterations, peakRate, peakUsers, type LoadPlan } from '../../../../shared/task/load/load.ts'
 import { scaleOf } from '../../../../shared/task/load/scaled-load.ts'
 import { MAX_USERS, parseRate } from '../../../../shared/task/schema/load-schema.ts'
 import { workloadsIn } from '../../../../shared/task/scenarios/scenarios.ts'
@@ -85,7 +85,7 @@ function usersByScenario(
 function checkLimits(all: readonly Workload[], changes: Record<string, LoadChange>, atMs: number): void {
   const users = all.map(({ name, spec, load }) => {
     if (!Object.hasOwn(changes, name)) return 0
-    if (isClosed(spec.load) && spec.load.requests !== undefined)
+    if (isClosed(spec.load) && totalIterations(spec.load) !== undefined)
       throw new AppError('conflict', msg('change.counted', { name: name || spec.name }), {
         hint: msg('change.giveDuration'),
       })

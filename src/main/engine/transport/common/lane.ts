@@ -44,7 +44,7 @@ export interface Lane {
   readonly queued: number
   /** Open connections. */
   readonly connections: number
-  /** Number of virtual users that are pausing between iterations or have finished them all; undefined means none. */
+  /** Number of virtual users that are pausing between iterations; undefined means none. */
   readonly pausing?: number
   /** Closed model: stops the users beyond `wanted`. Returns how many stopped users are still in an iteration. */
   keepUsers?(wanted: number, now: number): number
