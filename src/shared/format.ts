@@ -75,6 +75,11 @@ export function rateNumber(perSecond: Figure, period: RatePeriod = 's'): string 
   return amount >= 10 ? count(amount) : amount >= 1 ? String(Number(amount.toFixed(1))) : rateDigits(amount)
 }
 
+/** `600/h`, but only the number for a rate per second: for places whose heading does not name the period. */
+export function rateWithPeriod(perSecond: Figure, period: RatePeriod = 's'): string {
+  return period === 's' ? rateNumber(perSecond) : rate(perSecond, `/${period}`)
+}
+
 /** For small spaces, without a unit: `12.0k`, `850`. */
 export function rateShort(perSecond: Figure, period: RatePeriod = 's'): string {
   if (!present(perSecond)) return MISSING

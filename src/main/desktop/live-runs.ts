@@ -12,6 +12,7 @@ import { languageOf } from './settings.ts'
 import { OUT } from './files.ts'
 import { mainWindow, showMainWindow } from './window.ts'
 import type { Words } from './words.ts'
+import { shortAchieved } from '../../shared/results/views/rate-units.ts'
 
 /** The live runs, for the parts of the desktop app that react to them. */
 export class LiveRunList {
@@ -65,9 +66,7 @@ export function showRunsInSystem(runs: LiveRunList, settings: () => Settings): v
 
 function showProgress(window: BrowserWindow, live: readonly RunView[]): void {
   const [first] = live
-  window.setTitle(
-    first === undefined ? 'Stampede' : `● ${rateShort(first.recent.achievedRate)}/s ${first.run.taskName}`,
-  )
+  window.setTitle(first === undefined ? 'Stampede' : `● ${shortAchieved(first.recent)} ${first.run.taskName}`)
   // −1 removes the bar, and 2 shows an indeterminate bar.
   window.setProgressBar(
     first === undefined ? -1 : first.plannedMs === null ? 2 : Math.min(1, first.elapsedMs / first.plannedMs),
@@ -153,6 +152,6 @@ export class RunTray {
 
 /** `checkout-api  11.9k / 12.0k/s` */
 function lineOf({ run, recent }: RunView): string {
-  const target = recent.targetRate === null ? '' : ` / ${rateShort(recent.targetRate)}`
-  return `${run.taskName}  ${rateShort(recent.achievedRate)}${target}/s`
+  const target = recent.targetRate === null ? '' : ` / ${rateShort(recent.targetRate, recent.shownPer)}`
+  return `${run.taskName}  ${rateShort(recent.achievedRate, recent.shownPer)}${target}/${recent.shownPer ?? 's'}`
 }

@@ -12,6 +12,7 @@ import { packReport, type ReportInput, type TaskTexts } from './page/data.ts'
 import { viewReport } from './page/view.ts'
 import { notesOf } from '../../shared/results/verdict/outcome.ts'
 import { variantName } from '../../shared/task/load/load-variant.ts'
+import { withWrittenLoads } from '../../shared/task/load/written-load.ts'
 
 /** Renders a run as a single HTML file. */
 export function renderReport(input: ReportInput): string {
@@ -46,7 +47,7 @@ export async function taskTexts(spec: TaskSpec): Promise<TaskTexts> {
   const { stringify } = await import('yaml')
   const shown = shareableSpec(spec)
   return {
-    yaml: stringify(withoutRepeatedScenario(shown), { lineWidth: 0, aliasDuplicateObjects: false }),
+    yaml: stringify(withWrittenLoads(withoutRepeatedScenario(shown)), { lineWidth: 0, aliasDuplicateObjects: false }),
     curl: isForCurl(spec) ? orNull(() => toCurl(shown)) : null,
     command: taskCommand(shown),
   }

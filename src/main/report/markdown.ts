@@ -8,7 +8,7 @@ import { bytes, count, elapsed, latency, percent, rate } from '../../shared/form
 import type { Language } from '../../shared/messages/message.ts'
 import { errorLabel, judgedLabel, thresholdValue } from '../../shared/results/views/labels.ts'
 import { allThresholds } from '../../shared/results/scenarios/all-thresholds.ts'
-import { rateUnitOf, requestRateOf } from '../../shared/results/counting/iterations.ts'
+import { requestRateOf } from '../../shared/results/counting/iterations.ts'
 import { notesOf, outcomeOf } from '../../shared/results/verdict/outcome.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import { statusesOf, statusList } from '../../shared/results/views/status-shares.ts'
@@ -19,6 +19,7 @@ import { linesOfRun } from '../../shared/compare/step-changes.ts'
 import { stepHeads, type StepCell } from '../../shared/compare/step-table.ts'
 import { MAX_ROWS } from '../../shared/results/views/long-lists.ts'
 import { overviewOf } from './page/overview.ts'
+import { unitOfSummary } from '../../shared/results/views/rate-units.ts'
 
 const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜' } as const
 const MAX_ERRORS = 5
@@ -77,7 +78,7 @@ function scenarioRows({ scenarios }: Summary, words: ReportWords): string {
       return [
         EMOJI[OUTCOME_MARKS[outcomeOf(scenario)].tone],
         plain(name),
-        rate(rates.achieved, rateUnitOf(scenario)),
+        rate(rates.achieved, unitOfSummary(scenario)),
         percent(ledger.completed === 0 ? null : ledger.failed / ledger.completed),
         latency(time.p50),
         latency(time.p95),
@@ -135,7 +136,7 @@ function figures(summary: Summary, baseline: Comparison | null, words: ReportWor
     rate: { achieved, target },
     responseTime: time,
   } = summary
-  const unit = rateUnitOf(summary)
+  const unit = unitOfSummary(summary)
   return table(
     [words('report.metric'), ''],
     [
@@ -143,7 +144,7 @@ function figures(summary: Summary, baseline: Comparison | null, words: ReportWor
         words('report.meanRate'),
         target === null ? rate(achieved, unit) : `${rate(achieved, unit)} / ${rate(target, unit)}`,
       ],
-      ...(unit === 'req/s' ? [] : [[words('report.stepRequests'), rate(requestRateOf(summary))]]),
+      ...(unit.startsWith('req') ? [] : [[words('report.stepRequests'), rate(requestRateOf(summary))]]),
       ['p50', latency(time.p50)],
       ['p90', latency(time.p90)],
       ['p95', latency(time.p95)],

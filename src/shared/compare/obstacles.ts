@@ -1,11 +1,12 @@
 import { count, latency, rate } from '../format.ts'
 import { msg } from '../messages/en/results.ts'
 import type { Message } from '../messages/message.ts'
-import { ITERATION_DURATION, rateUnitOf } from '../results/counting/iterations.ts'
+import { ITERATION_DURATION } from '../results/counting/iterations.ts'
 import { firstDelayedPercentile } from '../results/counting/without-delay.ts'
 import type { Summary } from '../results/summary.ts'
 import { protocolOf, type Protocol } from '../task/protocol.ts'
 import { variantName } from '../task/load/load-variant.ts'
+import { unitOfSummary } from '../results/views/rate-units.ts'
 
 /** Target rates or numbers of virtual users that differ by more than this share count as different loads. */
 const SAME_LOAD = 0.05
@@ -48,8 +49,8 @@ export function findObstacles(summaries: readonly Summary[]): { obstacles: Messa
   if (rates !== undefined && base.rate.target !== null && rates.rate.target !== null)
     obstacles.push(
       msg('compare.rates', {
-        one: rate(base.rate.target, rateUnitOf(base)),
-        other: rate(rates.rate.target, rateUnitOf(rates)),
+        one: rate(base.rate.target, unitOfSummary(base)),
+        other: rate(rates.rate.target, unitOfSummary(rates)),
       }),
     )
   const users = others.find((other) => !isSameLoad(base.run.users ?? null, other.run.users ?? null))

@@ -1,5 +1,8 @@
 import { archivedSpec } from '../task/secrets/mask-spec.ts'
-import type { TaskSpec } from '../task/task.ts'
+import type { TaskSpec, LoadSpec } from '../task/task.ts'
+import { mapLoads, withWrittenLoads, writtenLoad } from '../task/load/written-load.ts'
+import { exact } from '../quantity.ts'
+import { rateStages } from '../task/load/load.ts'
 
 /** A field that differs between the tasks of compared runs. */
 export interface SpecDifference {
@@ -19,17 +22,25 @@ const SHOWN = 120
  */
 export function specDifferences(specs: readonly (TaskSpec | null)[]): SpecDifference[] {
   if (!specs.every((spec) => spec !== null)) return []
-  const flat = specs.map((spec) => flatten(archivedSpec(spec)))
+  const archived = specs.map((spec) => archivedSpec(spec))
+  const flat = archived.map((spec) => flatten(withWrittenLoads(spec)))
+  const meant = archived.map((spec) => flatten(mapLoads(spec, comparedLoad)))
   const paths = [...new Set(flat.flatMap((one) => [...one.keys()]))].filter(
     (path) => !IRRELEVANT.has(path.split('.')[0] ?? ''),
   )
   return paths
     .map((path) => ({ path, values: flat.map((one) => one.get(path) ?? null) }))
-    .filter(({ values }) => new Set(values).size > 1)
+    .filter(({ path }) => new Set(meant.map((one) => one.get(path))).size > 1)
     .map(({ path, values }) => ({
       path,
       values: values.map((value) => value && (value.length > SHOWN ? `${value.slice(0, SHOWN)}…` : value)),
     }))
+}
+
+/** `600/h`, `10/m` and the 0.166667 that older versions stored are the same rate. */
+function comparedLoad({ shownPer: _, ...load }: LoadSpec): Record<string, unknown> {
+  const stages = rateStages(load).map((stage) => ({ ...stage, target: exact(stage.target) }))
+  return writtenLoad({ ...load, ...(load.rate && { rate: exact(load.rate) }), ...(stages.length > 0 && { stages }) })
 }
 
 /**

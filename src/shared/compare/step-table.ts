@@ -1,5 +1,5 @@
 import { writeCsv } from '../csv.ts'
-import { count, latency, percent, rateNumber, significant } from '../format.ts'
+import { count, latency, percent, significant, rateWithPeriod } from '../format.ts'
 import type { ComparisonTextKey } from '../locales/comparison.ts'
 import type { Words } from '../locales/words.ts'
 import type { StepPlace } from '../results/more-steps.ts'
@@ -15,7 +15,9 @@ import { partKey, type PartName } from './part-name.ts'
 const TIMES = ['mean', 'p50', 'p90', 'p95', 'p99', 'max'] as const
 const FIGURES = ['count', 'rate', 'failed', 'errors', ...TIMES] as const
 type Figure = (typeof FIGURES)[number]
-type Figures = Partial<Pick<StepRow, 'count' | 'rate' | 'failed' | 'errors'>> & { times?: Distribution | undefined }
+type Figures = Partial<Pick<StepRow, 'count' | 'rate' | 'shownPer' | 'failed' | 'errors'>> & {
+  times?: Distribution | undefined
+}
 export type StepColumn = 'name' | Figure | 'change'
 export type TableWords = Words<ComparisonTextKey>
 
@@ -40,6 +42,7 @@ export interface StepLine {
   /** The responses by status, shown below the line. */
   statuses: { status: number; cells: StepCell[] }[]
   verdict?: Change
+  shownPer?: 'm' | 'h'
 }
 
 export interface StepSort {
@@ -56,13 +59,19 @@ export function stepLines(rows: readonly StepRow[], words: TableWords): StepLine
     part: row,
     name: partName(row, words),
     place: row.place,
+    ...(row.shownPer && { shownPer: row.shownPer }),
     cells: cellsOf(row),
     statuses: row.statuses.map((share) => ({ status: share.status, cells: cellsOf(share) })),
   }))
 }
 
 export function cellsOf(figures: Figures): StepCell[] {
-  const formats = { count, rate: rateNumber, failed: count, errors: percent }
+  const formats = {
+    count,
+    rate: (n: number | null) => rateWithPeriod(n, figures.shownPer),
+    failed: count,
+    errors: percent,
+  }
   return FIGURES.map((column): StepCell => {
     const value = (isTime(column) ? figures.times?.[column] : figures[column]) ?? null
     const text = (isTime(column) ? latency : formats[column])(value)
@@ -74,7 +83,12 @@ export function stepHeads([first]: readonly StepLine[], words: TableWords): { co
   const columns: StepColumn[] = ['name', ...(first?.cells ?? []).map(({ column }) => column)]
   return columns.map((column) => ({
     column,
-    label: column === 'mean' || !isTime(column) ? words(`stepTable.${column}`) : column,
+    label:
+      column === 'rate' && first?.shownPer !== undefined
+        ? words('stepTable.throughput')
+        : column === 'mean' || !isTime(column)
+          ? words(`stepTable.${column}`)
+          : column,
   }))
 }
 

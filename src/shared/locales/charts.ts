@@ -23,6 +23,7 @@ export const chartText = {
     en: 'Answered requests over time. Arrow keys move the cursor.',
     'zh-CN': '得到响应的请求数随时间变化。用方向键移动光标。',
   },
+  'chart.movingMean': { en: '{unit}, moving mean', 'zh-CN': '{unit}，移动平均' },
   'chart.requestsSub': { en: 'responses per second', 'zh-CN': '每秒响应数' },
   'chart.responses': { en: 'Responses', 'zh-CN': '响应数' },
   'chart.latencyLabel': {

@@ -87,6 +87,7 @@ export const runText = {
     en: '{n} virtual user, no target rate | {n} virtual users, no target rate',
     'zh-CN': '{n} 个虚拟用户，无目标速率',
   },
+  'tile.last': { en: 'last {time}', 'zh-CN': '最近 {time}' },
   'tile.recent': { en: 'last 5 s', 'zh-CN': '最近 5 秒' },
   'tile.whole': { en: 'whole run', 'zh-CN': '全程' },
   'tile.stretch': {

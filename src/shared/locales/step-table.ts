@@ -3,6 +3,7 @@ export const stepTableText = {
   'stepTable.title': { en: 'Steps and transactions', 'zh-CN': '步骤与事务' },
   'stepTable.name': { en: 'Name', 'zh-CN': '名称' },
   'stepTable.count': { en: 'Count', 'zh-CN': '次数' },
+  'stepTable.throughput': { en: 'Rate', 'zh-CN': '速率' },
   'stepTable.rate': { en: 'Per second', 'zh-CN': '每秒' },
   'stepTable.failed': { en: 'Failed', 'zh-CN': '失败' },
   'stepTable.errors': { en: 'Errors', 'zh-CN': '错误率' },

@@ -68,7 +68,7 @@ const results = {
   status: z.enum(['finished', 'failed', 'aborted']),
   sentence,
   ledger: z.record(z.string(), count),
-  rate: z.looseObject({ target: figure, achieved: count }),
+  rate: z.looseObject({ target: figure, achieved: count, shownPer: z.enum(['m', 'h']).optional() }),
   responseTime: distribution,
   serviceTime: distribution,
   scheduleLag: distribution,

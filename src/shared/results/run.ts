@@ -27,6 +27,7 @@ export interface Run {
   headline: {
     targetRate: number | null
     achievedRate: number
+    shownPer?: 'm' | 'h'
     p99: number | null
     errorRate: number
     durationMs: number
@@ -153,6 +154,10 @@ export interface RunTotals {
   /** Iterations per second; `targetRate` is null in the closed model. */
   targetRate: number | null
   achievedRate: number
+  /** These two rates are shown per minute or hour. */
+  shownPer?: 'm' | 'h'
+  /** They are means of this many seconds, because the recent ones have too few iterations. */
+  rateSeconds?: number
   /** Requests per second. Missing if every iteration is a single request. */
   requestRate?: number
   planned: number

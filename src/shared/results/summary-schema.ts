@@ -230,7 +230,7 @@ const results = {
     extraReplies: count.optional(),
   }),
   unanswered: count.optional(),
-  rate: z.looseObject({ target: count.nullable(), achieved: count }),
+  rate: z.looseObject({ target: count.nullable(), achieved: count, shownPer: z.enum(['m', 'h']).optional() }),
   responseTime: times,
   serviceTime: times,
   scheduleLag: times,

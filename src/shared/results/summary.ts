@@ -343,7 +343,7 @@ export interface Summary extends WithLog, WithTracing {
   /** Failed iterations in which a request got no response. Missing in summaries of older versions. */
   unanswered?: number
   /** Iterations per second. `achieved` counts only answered ones. */
-  rate: { target: number | null; achieved: number }
+  rate: { target: number | null; achieved: number; shownPer?: 'm' | 'h' }
   responseTime: Distribution
   /**
    * Histogram of all response times (`encode` in `histogram.ts`, as base64), for percentiles that are not listed.

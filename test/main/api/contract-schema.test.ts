@@ -24,7 +24,7 @@ describe('parseInput', () => {
     ['task.list', { x: 1 }, 'x', 'The input of task.list has no'],
     ['task.list', [], '', 'an object'],
     ['task.create', {}, 'spec', 'missing'],
-    ['task.setRate', { id: 'a', rate: 0 }, 'rate', 'at least 0.1 req/s'],
+    ['task.setRate', { id: 'a', rate: 0 }, 'rate', 'at least 1/h'],
     ['task.setRate', { id: 'a', rate: null }, 'rate', 'is not a valid rate'],
     ['run.list', { limit: 0 }, 'limit', 'at least 1.'],
     ['run.list', { limit: 1.5 }, 'limit', 'whole'],

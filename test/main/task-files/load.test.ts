@@ -26,7 +26,7 @@ test.each([[{ rate: '9' }], [{ stage: ['5s:9'] }]])(
     expect([spec.cookies, spec.flow]).toEqual([undefined, ['login', 'page', 'page']])
     expect(warnings.at(-1)).toMatchObject({
       path: 'load',
-      hint: expect.stringContaining('--user-pool'),
+      hint: expect.stringContaining('--users'),
       message: expect.stringContaining('each iteration is a new user'),
     })
   },

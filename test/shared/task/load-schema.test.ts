@@ -31,11 +31,11 @@ describe('parseRate', () => {
   })
 
   it.each([
-    [0, 'at least 0.1 req/s'],
-    [-5, 'at least 0.1 req/s'],
-    ['-5', 'at least 0.1 req/s'],
-    ['1/m', 'at least 0.1 req/s'],
-    [-Infinity, 'at least 0.1 req/s'],
+    [0, 'at least 1/h'],
+    [-5, 'at least 1/h'],
+    ['-5', 'at least 1/h'],
+    ['0.5/h', 'at least 1/h'],
+    [-Infinity, 'at least 1/h'],
     [NaN, 'is not a valid rate'],
     [Infinity, 'at most 10,000,000 req/s'],
     [10_000_001, 'at most 10,000,000 req/s'],
@@ -111,8 +111,8 @@ describe('load settings', () => {
   })
 
   it.each([
-    [{}, 'load', 'no rate, stages or connections'],
-    [{ duration: '5s' }, 'load', 'no rate, stages or connections'],
+    [{}, 'load', 'no rate, stages or users'],
+    [{ duration: '5s' }, 'load', 'no rate, stages or users'],
     [{ rate: 5 }, 'load.duration', 'has no end'],
     [{ connections: 5 }, 'load.duration', 'has no end'],
     [{ rate: 5, duration: 0 }, 'load.duration', 'at least 1ms'],
@@ -136,7 +136,7 @@ describe('load settings', () => {
     [{ stages: ['5s:5users'], connections: 5 }, 'load.connections', 'determine the number of virtual users'],
     [{ stages: ['5s:5users'], maxInFlight: 5 }, 'load.maxInFlight', 'needs a rate'],
     [{ connections: 5, duration: '5s', ramp: '6s' }, 'load.ramp', 'longer than the run'],
-    [{ rate: 0.1, duration: '1s' }, 'load.duration', 'one iteration takes 10 s'],
+    [{ rate: 0.1, duration: '1s' }, 'load.duration', 'an iteration starts every 10s'],
     [{ rate: 5, duration: '5s', ramp: '6s' }, 'load.ramp', 'longer than the run'],
     [{ rate: 5, requests: 5, ramp: '6s' }, 'load.ramp', 'needs a duration'],
     [{ connections: 5, duration: '5s', arrivals: 'poisson' }, 'load.arrivals', 'needs a rate'],

@@ -263,7 +263,7 @@ describe('parseTaskSpec', () => {
   it('requireTaskSpec throws an error that contains all problems', () => {
     const attempt = () => requireTaskSpec({ load: { rate: -1, duration: 'x' }, request })
     expect(attempt).toThrow(AppError)
-    expect(attempt).toThrow('load.rate: The rate must be at least 0.1 req/s. (and 1 more)')
+    expect(attempt).toThrow('load.rate: The rate must be at least 1/h. (and 1 more)')
   })
 
   it('the task schema can be converted to JSON Schema', async () => {

@@ -2,7 +2,7 @@ import { comparisonText } from '../../../shared/compare/change-text.ts'
 import { compareRuns, type Comparison } from '../../../shared/compare/compare.ts'
 import type { ExportFormat } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
-import { latency, percent, rate } from '../../../shared/format.ts'
+import { latency, percent, rate, unitPer } from '../../../shared/format.ts'
 import { comparisonText as comparisonWords } from '../../../shared/locales/comparison.ts'
 import { wordsIn } from '../../../shared/locales/words.ts'
 import { outcomeOf } from '../../../shared/results/verdict/outcome.ts'
@@ -54,7 +54,7 @@ function runLine(run: Run): string {
   const figures =
     run.headline === null
       ? run.status
-      : `${rate(run.headline.achievedRate, rateUnit(run.spec)).padStart(14)}  p99 ${latency(run.headline.p99).padStart(8)}  err ${percent(run.headline.errorRate).padStart(6)}`
+      : `${rate(run.headline.achievedRate, unitPer(rateUnit(run.spec), run.headline.shownPer)).padStart(14)}  p99 ${latency(run.headline.p99).padStart(8)}  err ${percent(run.headline.errorRate).padStart(6)}`
   return `${mark} ${shortId(run.id)}  ${localTime(run.startedAt)}  ${figures}  ${run.taskName}${run.environment === undefined ? '' : ` [${run.environment}]`}${notesOf(run)}`
 }
 

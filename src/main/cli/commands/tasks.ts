@@ -6,7 +6,7 @@ import { parseRate } from '../../../shared/task/schema/load-schema.ts'
 import { masked } from '../../../shared/task/secrets/mask-spec.ts'
 import { rateChangeOf } from '../../core/task/scenarios/scenario-rates.ts'
 import { hasScenarios, withoutRepeatedScenario } from '../../../shared/task/scenarios/scenarios.ts'
-import { hasScript, rateUnit } from '../../../shared/task/workload/steps.ts'
+import { hasScript } from '../../../shared/task/workload/steps.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import { isLive, requireChangeable } from '../../core/task/running/transition.ts'
 import { MASTER_MAY_TAKE_MS, stopWorkers } from '../../api/stops.ts'
@@ -33,6 +33,8 @@ import { serversText } from '../../../shared/task/running/servers-text.ts'
 import { dataDirOf } from '../../config/sources.ts'
 import { readWantedLoad } from '../input/wanted-load.ts'
 import { loadChangeOf } from '../../core/task/running/load-change.ts'
+import { shownUnit } from '../../../shared/task/load/shown-unit.ts'
+import { withWrittenLoads } from '../../../shared/task/load/written-load.ts'
 
 export interface RateFlags extends StoreFlags {
   /** Name of the only scenario to change. */
@@ -56,7 +58,7 @@ function loadOf({ spec }: Task): string {
   if (scenarios !== undefined) return `${Object.keys(scenarios).length} scenarios`
   if (load.stages !== undefined) return `${load.stages.length} stages`
   const amount =
-    load.rate === undefined ? `${load.connections ?? 0} virtual users` : formatRate(load.rate, rateUnit(spec))
+    load.rate === undefined ? `${load.connections ?? 0} virtual users` : formatRate(load.rate, shownUnit(spec))
   return `${amount} ${load.duration ?? `× ${totalIterations(load) ?? ''}`}`
 }
 
@@ -65,7 +67,7 @@ export async function show(id: string, flags: StoreFlags): Promise<number> {
   if (flags.json === true) return printJson(task)
   const { stringify } = await import('yaml')
   process.stdout.write(
-    `# ${task.id}, ${task.status}${task.reason === null ? '' : `: ${task.reason}`}\n${stringify(withoutRepeatedScenario(task.spec), { aliasDuplicateObjects: false })}`,
+    `# ${task.id}, ${task.status}${task.reason === null ? '' : `: ${task.reason}`}\n${stringify(withWrittenLoads(withoutRepeatedScenario(task.spec)), { aliasDuplicateObjects: false })}`,
   )
   return 0
 }
@@ -260,7 +262,7 @@ async function changeRate(
   if (commands !== null) await commands['task.setRate']({ id: task.id, rate, scenario })
   else await store.change(task.id, rateChangeOf(task, { rate, scenario, elapsedMs: await elapsedOf(store, task) }))
   process.stdout.write(
-    `Changing ${scenario === undefined ? '' : `${scenario} of `}${task.spec.name} to ${formatRate(wanted.rate, rateUnit(task.spec))}.${cluster === null ? '' : await masterNote(cluster)}\n`,
+    `Changing ${scenario === undefined ? '' : `${scenario} of `}${task.spec.name} to ${formatRate(wanted.rate, shownUnit(task.spec))}.${cluster === null ? '' : await masterNote(cluster)}\n`,
   )
   return 0
 }

@@ -2,7 +2,7 @@ import { translate } from '../../../shared/locales/translate.ts'
 import type { Language, MessageData } from '../../../shared/messages/message.ts'
 import type { Notice } from '../../../shared/contract/contract.ts'
 import { explanationOf, reasonOf } from '../../../shared/errors.ts'
-import { count, elapsed, latency, percent, rate } from '../../../shared/format.ts'
+import { count, elapsed, latency, percent, rate, type RatePeriod } from '../../../shared/format.ts'
 import { shareOfTarget } from '../../../shared/results/counting/iterations.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import { thresholdValue } from '../../../shared/results/views/labels.ts'
@@ -18,6 +18,8 @@ import { LiveArea } from './live-area.ts'
 import { LABEL_WIDTH, liveScenarioLines, STATE_MARKS, STATE_STYLES } from './scenario-rows.ts'
 import { fit, fitName, pad, painter, progressBar, sparkline } from './terminal.ts'
 import { causeOf, eventLine, isPrinted, words } from './words.ts'
+import { unitOfView } from '../../../shared/results/views/rate-units.ts'
+import { periodIn } from '../../../shared/task/load/rate-text.ts'
 
 export interface LiveViewActions {
   setRate(rate: number): Promise<unknown>
@@ -50,7 +52,9 @@ export class LiveView {
     this.#timer = setInterval(() => this.#draw(), REDRAW_MS)
     this.#keys = new KeyReader(input, {
       onRate: (typed) => {
-        const parsed = parseRate(typed)
+        const parsed = parseRate(
+          periodIn(typed) === undefined && this.#period !== 's' ? `${typed}/${this.#period}` : typed,
+        )
         if (parsed.ok) this.#attempt(options.setRate(parsed.rate))
         else this.#print(explanationOf(parsed.problem))
       },
@@ -60,6 +64,11 @@ export class LiveView {
       },
     })
     this.#area = new LiveArea(out, process.stdout.isTTY ? [process.stdout] : [])
+  }
+
+  /** A typed number has the unit in which the rate is shown. */
+  get #period(): RatePeriod {
+    return this.#view?.totals.shownPer ?? 's'
   }
 
   show(view: RunView): void {
@@ -110,7 +119,7 @@ export class LiveView {
           : view.run.status === 'starting'
             ? word('starting')
             : word('running')
-    const unit = rateUnit(view.run.spec)
+    const unit = unitOfView(view)
     const share = shareOfTarget({ achieved: recent.achievedRate, target: recent.targetRate }, recent.planned)
     const goal =
       recent.targetRate === null
@@ -162,7 +171,9 @@ export class LiveView {
   #prompt(): string {
     const word = words(this.#options.language)
     const { typed, canRead } = this.#keys
-    return typed === null ? word(canRead ? 'keys' : 'noKeys') : `${word('newRate')}${typed}`
+    return typed === null
+      ? word(canRead ? 'keys' : 'noKeys')
+      : `${word('newRate', { period: word(`per.${this.#period}`) })}${typed}`
   }
 
   /** One line per node with its share of the load, if there are several nodes. */
@@ -186,7 +197,7 @@ export class LiveView {
         : []
     const deficit =
       view.deficitPerSecond > 0
-        ? [` ${paint('yellow', '▲')} ${word('unmet')} ${rate(view.deficitPerSecond, rateUnit(view.run.spec))}`]
+        ? [` ${paint('yellow', '▲')} ${word('unmet')} ${rate(view.deficitPerSecond, unitOfView(view))}`]
         : []
     return [...rows, ...more, ...deficit]
   }

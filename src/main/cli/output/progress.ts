@@ -1,13 +1,13 @@
 import { translate } from '../../../shared/locales/translate.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import type { Notice } from '../../../shared/contract/contract.ts'
-import { elapsed, latency, percent, rate, type RateUnit } from '../../../shared/format.ts'
+import { elapsed, latency, percent, rate, type ShownUnit } from '../../../shared/format.ts'
 import type { RunTotals, RunView } from '../../../shared/results/run.ts'
 import type { Point, RunEvent } from '../../../shared/results/summary.ts'
-import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import type { LiveViewActions } from './live-view.ts'
 import { eventLine } from './words.ts'
 import { isPauseEvent } from '../../../shared/results/pauses.ts'
+import { unitOfTotals, unitOfView } from '../../../shared/results/views/rate-units.ts'
 
 /** The progress of a run on stderr: a view that redraws in place on a terminal, otherwise one plain line every 5 s. */
 interface Progress {
@@ -73,10 +73,8 @@ export function plainLines(view: RunView, point: Pick<Point, 'atMs' | 'warmup'>)
       (status === 'running' || status === 'stopping') && recent.started + recent.completed + recent.inFlight > 0,
   )
   return [
-    plainLine(point.atMs, state, view.recent, rateUnit(view.run.spec)),
-    ...scenarios.map(({ name, recent }) =>
-      plainLine(point.atMs, name, recent, recent.requestRate === undefined ? 'req/s' : 'iter/s'),
-    ),
+    plainLine(point.atMs, state, view.recent, unitOfView(view)),
+    ...scenarios.map(({ name, recent }) => plainLine(point.atMs, name, recent, unitOfTotals(recent))),
   ]
 }
 
@@ -84,12 +82,12 @@ export function plainLines(view: RunView, point: Pick<Point, 'atMs' | 'warmup'>)
  * One line for logs, without ANSI codes: `03:10 run 11,958/12,000 req/s p50 6.1 ms p99 111 ms err 0.42% lag 0.3 ms`.
  * If an iteration has several requests, the rate is written as `30/30 iter/s 90 req/s`.
  */
-function plainLine(atMs: number, state: string, recent: RunTotals, unit: RateUnit): string {
-  const goal = recent.targetRate === null ? '' : `/${rate(recent.targetRate).replace(/ .*$/, '')}`
+function plainLine(atMs: number, state: string, recent: RunTotals, unit: ShownUnit): string {
+  const goal = recent.targetRate === null ? '' : `/${rate(recent.targetRate, unit).replace(/ .*$/, '')}`
   return [
     elapsed(atMs),
     state,
-    `${rate(recent.achievedRate).replace(/ .*$/, '')}${goal} ${unit}`,
+    `${rate(recent.achievedRate, unit).replace(/ .*$/, '')}${goal} ${unit}`,
     ...(recent.requestRate === undefined ? [] : [rate(recent.requestRate)]),
     `p50 ${latency(recent.p50)}`,
     `p99 ${latency(recent.p99)}`,

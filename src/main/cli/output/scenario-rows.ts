@@ -1,9 +1,9 @@
-import { count, latency, percent, rate, type RateUnit } from '../../../shared/format.ts'
-import { rateUnitOf } from '../../../shared/results/counting/iterations.ts'
+import { count, latency, percent, rate, type ShownUnit } from '../../../shared/format.ts'
 import type { ScenarioView } from '../../../shared/results/run.ts'
 import type { ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
 import { fitName, nameWidth, pad, type painter } from './terminal.ts'
 import type { Word } from './words.ts'
+import { unitOfTotals, unitOfSummary } from '../../../shared/results/views/rate-units.ts'
 
 type Row = (label: Word | '', ...cells: string[]) => string
 type Paint = ReturnType<typeof painter>
@@ -30,7 +30,7 @@ export function scenarioRows(
         '',
         cells(
           scenario.name,
-          rateOfTarget(scenario.rate.achieved, scenario.rate.target, rateUnitOf(scenario)),
+          rateOfTarget(scenario.rate.achieved, scenario.rate.target, unitOfSummary(scenario)),
           count(scenario.ledger.completed),
           count(scenario.ledger.failed),
           latency(scenario.responseTime.p50),
@@ -64,11 +64,7 @@ export function liveScenarioLines(scenarios: readonly ScenarioView[], label: str
       : scenarios.toSorted((a, b) => isFine(a) - isFine(b)).slice(0, SHOWN_LIVE)
   const width = Math.min(16, nameWidth(shown))
   const lines = shown.map(({ name, tone, recent }, index) => {
-    const rates = rateOfTarget(
-      recent.achievedRate,
-      recent.targetRate,
-      recent.requestRate === undefined ? 'req/s' : 'iter/s',
-    )
+    const rates = rateOfTarget(recent.achievedRate, recent.targetRate, unitOfTotals(recent))
     const figures = `p50 ${latency(recent.p50)}  p99 ${latency(recent.p99)}  ${percent(recent.errorRate)}`
     return ` ${paint('dim', pad(index === 0 ? label : '', LABEL_WIDTH))}${paint(STATE_STYLES[tone], STATE_MARKS[tone])} ${pad(fitName(name, width), width + 1)}${pad(rates, 21)} ${figures}`
   })
@@ -78,7 +74,7 @@ export function liveScenarioLines(scenarios: readonly ScenarioView[], label: str
 }
 
 /** `198/200 req/s`, or only the achieved rate for virtual users. */
-export function rateOfTarget(achieved: number, target: number | null, unit: RateUnit): string {
+export function rateOfTarget(achieved: number, target: number | null, unit: ShownUnit): string {
   const figure = rate(achieved, unit)
   return target === null ? figure : `${figure.replace(/ .*$/, '')}/${rate(target, unit)}`
 }

@@ -35,6 +35,7 @@ import { targetRows } from './target-rows.ts'
 import { tracingRows } from './tracing-rows.ts'
 import { furtherServers } from '../../../shared/results/reached-servers.ts'
 import { isOwnLoad, variantName } from '../../../shared/task/load/load-variant.ts'
+import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
 
 type Paint = ReturnType<typeof painter>
 
@@ -100,7 +101,7 @@ function countRows(summary: Summary, row: Row, word: Words<Word>): string[] {
     row(
       'requests',
       pad(count(summary.requests.sent), 14),
-      `${word('mean', { rate: rate(requestRateOf(summary)) })}${rateUnitOf(summary) === 'req/s' ? againstTarget(summary, word) : ''}`,
+      `${word('mean', { rate: rate(requestRateOf(summary), rateUnitOf(summary) === 'req/s' ? unitOfSummary(summary) : 'req/s') })}${rateUnitOf(summary) === 'req/s' ? againstTarget(summary, word) : ''}`,
     ),
     ...(['resent', 'relogins'] as const).flatMap((name) =>
       summary.requests[name] === undefined ? [] : [row('', pad(count(summary.requests[name]), 14), word(name))],
@@ -112,7 +113,7 @@ function countRows(summary: Summary, row: Row, word: Words<Word>): string[] {
           row(
             '',
             pad('', 14),
-            `${word('mean', { rate: rate(summary.rate.achieved, 'iter/s') })}${againstTarget(summary, word)}`,
+            `${word('mean', { rate: rate(summary.rate.achieved, unitOfSummary(summary)) })}${againstTarget(summary, word)}`,
           ),
         ]),
     row(
@@ -148,7 +149,7 @@ function againstTarget(summary: Summary, word: Words<Word>): string {
   const { target } = summary.rate
   if (target === null || target === 0) return ''
   const share = shareOfTarget(summary.rate, summary.ledger.planned)
-  return `${word('ofTarget', { rate: rate(target, rateUnitOf(summary)) })}${share === null ? '' : ` (${percent(share)})`}`
+  return `${word('ofTarget', { rate: rate(target, unitOfSummary(summary)) })}${share === null ? '' : ` (${percent(share)})`}`
 }
 
 function ledger({ ledger: entry, imbalance }: Summary, word: Words<Word>): string {

@@ -1,13 +1,13 @@
 import type { LoadSpec, StageSpec } from '../../../shared/task/task.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { rounded } from '../common/rounding.ts'
+import { rounded, constantRate } from '../common/rounding.ts'
 import { secondsOf } from './durations.ts'
 import type { ScriptValues } from './values.ts'
+import { MIN_RATE, SLOW_RATE } from '../../../shared/task/load/rate-text.ts'
 
 /** The phases of a test script as stages. Each arrival of a virtual user is an iteration. */
 
-const MIN_RATE = 0.1
 const MAX_STAGES = 1000
 
 interface Phase {
@@ -28,8 +28,13 @@ export function loadOf(config: Foreign, values: ScriptValues, notes: ImportNotes
   const limits = limitsOf(config, written, values)
   if (others.length > 0 || only.from !== only.to) return { stages: stagesOf(phases), ...limits }
   const { seconds, from, count } = only
-  if (from < MIN_RATE) return { connections: 1, requests: Math.max(1, Math.round(count ?? from * seconds)) }
-  return { rate: from, ...(count === undefined ? { duration: `${seconds}s` } : { requests: count }), ...limits }
+  const total = Math.max(1, Math.round(count ?? from * seconds))
+  if (from < (total === 1 ? SLOW_RATE : MIN_RATE)) return { connections: 1, requests: total }
+  return {
+    ...constantRate(count === undefined ? from : count / seconds),
+    ...(count === undefined ? { duration: `${seconds}s` } : { requests: count }),
+    ...limits,
+  }
 }
 
 function phaseOf(phase: Foreign, name: string, values: ScriptValues, notes: ImportNotes): Phase[] {

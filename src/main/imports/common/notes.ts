@@ -11,6 +11,7 @@ import type { Imported } from '../../../shared/contract/contract.ts'
 import { AppError, problem } from '../../../shared/errors.ts'
 import type { FileBeside } from '../../../shared/imports/data-files.ts'
 import type { LoadSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { writtenRate } from '../../../shared/task/load/rate-text.ts'
 
 /** Options of the user for an import. */
 export interface ImportOptions {
@@ -83,8 +84,9 @@ export class ImportNotes {
     if (!this.taken.some((one) => JSON.stringify(one) === JSON.stringify(sentence))) this.taken.push(sentence)
   }
 
-  takeLoad({ rate, stages, connections }: LoadSpec): void {
-    if (rate !== undefined) this.take('load.rate', { n: rate })
+  takeLoad({ rate, shownPer, stages, connections }: LoadSpec): void {
+    if (rate !== undefined)
+      this.take('load.rate', { n: shownPer === undefined ? `${rate}/s` : writtenRate(rate, shownPer) })
     else if (stages !== undefined) this.take(stages.length === 1 ? 'load.stage' : 'load.stages', { n: stages.length })
     else if (connections !== undefined)
       this.take(connections === 1 ? 'load.connection' : 'load.connections', { n: connections })

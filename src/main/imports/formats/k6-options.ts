@@ -81,6 +81,7 @@ function scenario(name: string, options: Foreign, notes: ImportNotes): LoadSpec 
       return {
         rate: perSecond(number(options['rate']) ?? 1, options),
         duration: k6Duration(options['duration']) ?? '1m',
+        ...periodOf(options),
         ...bound(options),
       }
     case 'ramping-arrival-rate':
@@ -121,7 +122,11 @@ function rampingRate(options: Foreign): LoadSpec {
     duration,
     target: perSecond(target, options),
   }))
-  return { stages: [...(start > 0 ? [{ duration: '0s', target: start }] : []), ...stages], ...bound(options) }
+  return {
+    stages: [...(start > 0 ? [{ duration: '0s', target: start }] : []), ...stages],
+    ...periodOf(options),
+    ...bound(options),
+  }
 }
 
 /** A virtual user of k6 runs one iteration at a time, so their maximum number limits the iterations in flight. */
@@ -131,8 +136,17 @@ function bound(options: Foreign): Pick<LoadSpec, 'maxInFlight'> {
 }
 
 function perSecond(rate: number, options: Foreign): number {
-  const unitMs = parseDuration(k6Duration(options['timeUnit']) ?? '1s') ?? 1000
-  return exact((rate * 1000) / Math.max(1, unitMs))
+  const converted = rate / unitSeconds(options)
+  return unitSeconds(options) < 60 ? exact(converted) : converted
+}
+
+function periodOf(options: Foreign): Pick<LoadSpec, 'shownPer'> {
+  const seconds = unitSeconds(options)
+  return seconds < 60 ? {} : { shownPer: seconds === 60 ? 'm' : 'h' }
+}
+
+function unitSeconds(options: Foreign): number {
+  return Math.max(1, parseDuration(k6Duration(options['timeUnit']) ?? '1s') ?? 1000) / 1000
 }
 
 function stagesOf(value: unknown): StageSpec[] {

@@ -1,12 +1,13 @@
 import type { LoadSpec, StageSpec, UserStage } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { rounded } from '../common/rounding.ts'
+import { rounded, constantRate } from '../common/rounding.ts'
 import type { GroupSize } from './data.ts'
 import type { Sampler } from './flow.ts'
 import type { PlanElement } from './plan.ts'
 import { waitForAll } from './timers.ts'
 import { groupStages } from './user-stages.ts'
 import type { PlanValues } from './values.ts'
+import { MIN_RATE, SLOW_RATE, writtenRate } from '../../../shared/task/load/rate-text.ts'
 
 /**
  * The load of a thread group. JMeter defines it by users and loops. It becomes a rate if each user runs only one
@@ -15,8 +16,6 @@ import type { PlanValues } from './values.ts'
 
 /** The duration that is used if the load of the plan has no end. */
 const ENDLESS = '5m'
-/** The lowest rate of a task. A slower ramp-up is imported as virtual users instead. */
-export const MIN_RATE = 0.1
 
 /** The highest rate of iterations that the timers allow. */
 export interface TimedRate {
@@ -75,7 +74,7 @@ export function loadOf(
   if (timed !== null && !(isOnce && timed.isFirstFree))
     return { load: rateLoad(timed, users, { seconds, iterations }, notes), ...whole }
   const ramp = isOnce && waitForAll(inside.samplers[0], users, values) ? 0 : setting('ramp_time')
-  if (isOnce && ramp > 1 && (seconds === 0 || seconds >= ramp) && users / ramp >= MIN_RATE)
+  if (isOnce && ramp > 1 && (seconds === 0 || seconds >= ramp) && users / ramp >= SLOW_RATE)
     return { load: { rate: rounded(users / ramp), duration: inSeconds(ramp) }, ...whole }
   const load = {
     connections: users,
@@ -97,11 +96,11 @@ function rateLoad(
   notes: ImportNotes,
 ): LoadSpec {
   if (Array.isArray(rate)) return { ...withoutStages(rate), connections: users }
-  if (rate < MIN_RATE) notes.skip(`${rounded(rate * 60)}/min`, 'least-rate', { least: MIN_RATE })
-  const constant = Math.max(MIN_RATE, rounded(rate))
-  if (iterations !== Infinity && (seconds === 0 || iterations / constant <= seconds))
-    return { rate: constant, requests: iterations, connections: users }
-  return { rate: constant, duration: seconds > 0 ? inSeconds(seconds) : ENDLESS, connections: users }
+  if (rate < MIN_RATE) notes.skip(`${rounded(rate * 60)}/min`, 'least-rate', { least: writtenRate(MIN_RATE, 'h') })
+  const constant = constantRate(Math.max(MIN_RATE, rate))
+  if (iterations !== Infinity && (seconds === 0 || iterations / constant.rate <= seconds))
+    return { ...constant, requests: iterations, connections: users }
+  return { ...constant, duration: seconds > 0 ? inSeconds(seconds) : ENDLESS, connections: users }
 }
 
 /** A single rate that does not change is not written as stages. */

@@ -2,11 +2,12 @@ import { sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
 import { onlySteps } from '../common/flow-parts.ts'
 import type { Sampler } from './flow.ts'
-import { inSeconds, MIN_RATE, type TimedRate } from './load.ts'
+import { inSeconds, type TimedRate } from './load.ts'
 import type { PlanElement } from './plan.ts'
 import { RATE_TIMERS } from './timers.ts'
 import { rateStagesOf } from './user-stages.ts'
 import type { PlanValues } from './values.ts'
+import { SLOW_RATE } from '../../../shared/task/load/rate-text.ts'
 
 /** In these modes, all users share one schedule, so their first requests are delayed too. */
 const SHARED = /^[34]$|calcMode\.[45]|shared/i
@@ -75,7 +76,7 @@ export function pacingOf(
   }
   const timers = samplers.flatMap(({ scope }) => scope.filter(({ type }) => RATE_TIMERS.test(type)))
   if (typeof timed.rate !== 'number' || !timers.every(pacesEachUser)) return undefined
-  const needsUsers = timed.rate < MIN_RATE || samplers.some(({ once }) => once === 'user')
+  const needsUsers = timed.rate < SLOW_RATE || samplers.some(({ once }) => once === 'user')
   return needsUsers ? inSeconds(Math.max(1, usersOf(group, values)) / timed.rate) : undefined
 }
 

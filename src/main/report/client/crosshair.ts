@@ -1,6 +1,6 @@
 import type { Band } from '../../../shared/charts/bands.ts'
 import { pointAt } from '../../../shared/charts/plot-box.ts'
-import { count, elapsed, latency, percent } from '../../../shared/format.ts'
+import { count, elapsed, latency, percent, rateWithPeriod } from '../../../shared/format.ts'
 import type { Point } from '../../../shared/results/summary.ts'
 import { rateUnitOf } from '../../../shared/results/counting/iterations.ts'
 import { handledIn, responsesIn } from '../../../shared/results/views/second-counts.ts'
@@ -125,7 +125,10 @@ export class Crosshair {
     const range = (name: Figure, write: (value: number | null) => string): string =>
       [...new Set(pair.map((one) => write(one[name])))].join(' – ')
     const ofLoad = [
-      [words('chart.achieved'), `${range('handled', count)} / ${range('target', count)}`],
+      [
+        words('chart.achieved'),
+        `${range('handled', count)} / ${range('target', (target) => rateWithPeriod(target, summary.rate.shownPer))}`,
+      ],
       ...(rateUnitOf(summary) === 'req/s' ? [] : [[words('chart.responses'), range('responses', count)] as const]),
       ['p50', range('p50', latency)],
       ['p90', range('p90', latency)],

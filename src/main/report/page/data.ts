@@ -8,6 +8,7 @@ import { maskUrl } from '../../../shared/task/masking.ts'
 import { packStepSeries, type StepSeries } from './step-series.ts'
 import { seriesFigures, type SeriesFigures } from '../../../shared/results/views/series-figures.ts'
 import { packSeries, valuesAt, type PackedSeries } from './monitored-data.ts'
+import { meanRateLines, type MeanRates } from '../../../shared/charts/mean-rates.ts'
 
 /** The input for a report of one run. */
 export interface ReportInput {
@@ -40,6 +41,8 @@ export interface ReportData extends Omit<ReportInput, 'summary'> {
   /** The texts of its messages in each language. */
   texts: Record<Language, Catalog>
   seconds: PackedSeconds
+  /** Only for a slow run. Computed from all seconds. */
+  meanRates?: MeanRates
   stepSeries: StepSeries
   /** Only with series of the target. The figures are computed from all seconds. */
   monitored?: PackedSeries & { figures: (SeriesFigures | null)[] }
@@ -71,6 +74,7 @@ export function packReport(
     ...(scenarios === undefined ? {} : { scenarios: scenarios.map((one) => shortScenario(one, scenarios.length)) }),
   }
   const seconds = packSeconds(points, errors)
+  const meanRates = meanRateLines(points, summary.rate.shownPer)
   const indexes = summary.monitoring?.series.map((_, index) => index) ?? []
   return {
     ...rest,
@@ -78,6 +82,7 @@ export function packReport(
     summary: short,
     texts,
     seconds,
+    ...(meanRates && { meanRates }),
     stepSeries: packStepSeries(summary),
     ...(indexes.length > 0 && {
       monitored: {

@@ -1,13 +1,13 @@
 import { flagsOf } from '../../../shared/charts/flag-marks.ts'
 import { isHealthUnknown } from '../../../shared/results/verdict/outcome.ts'
-import { bytes, count, elapsed, latency, percent } from '../../../shared/format.ts'
-import { rateUnitOf } from '../../../shared/results/counting/iterations.ts'
+import { bytes, count, elapsed, latency, percent, rateNumber } from '../../../shared/format.ts'
 import { eventText } from '../../../shared/results/views/labels.ts'
 import { measuredMs } from '../../../shared/results/run-length.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { card, html, table, type Markup } from './markup.ts'
 import { nameIn } from './times.ts'
 import { moment, type ReportView, type ReportWords } from './view.ts'
+import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
 
 /** A node with details that only newer runs have stored. */
 type Node = Summary['nodes'][number] & {
@@ -27,7 +27,7 @@ export function generators(view: ReportView): Markup {
     words('report.node'),
     words('report.share'),
     words('report.started'),
-    rateUnitOf(summary),
+    unitOfSummary(summary),
     `CPU ${words('report.mean')}`,
     words('report.loopLag'),
   ]
@@ -36,7 +36,7 @@ export function generators(view: ReportView): Markup {
     html`${name}${lostAtMs !== null && html` <small class="warn">▲ ${words('report.lostAt', { time: elapsed(lostAtMs) })}</small>`}`,
     { shown: percent(share), by: share },
     { shown: count(started), by: started },
-    { shown: count(completed / seconds), by: completed },
+    { shown: rateNumber(completed / seconds, summary.rate.shownPer), by: completed },
     { shown: `${Math.round(cpuPercent)}%`, by: cpuPercent },
     { shown: latency(loopLagMsP99), by: loopLagMsP99 },
   ])
@@ -79,7 +79,7 @@ export function events(view: ReportView): Markup {
   const rows = flagsOf(summary.events).map(({ number, event }) => [
     html`<b class="number">${number}</b>`,
     { shown: elapsed(event.atMs), by: event.atMs },
-    eventText(event, words, nameIn(view)),
+    eventText(event, words, nameIn(view), view.data.summary.rate.shownPer),
   ])
   return card(
     'events',

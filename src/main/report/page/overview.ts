@@ -2,7 +2,6 @@ import { comparisonText, partName } from '../../../shared/compare/change-text.ts
 import type { Comparison } from '../../../shared/compare/compare.ts'
 import { formatDuration } from '../../../shared/duration.ts'
 import { count, latency, percent, rate } from '../../../shared/format.ts'
-import { rateUnitOf } from '../../../shared/results/counting/iterations.ts'
 import { allThresholds } from '../../../shared/results/scenarios/all-thresholds.ts'
 import type { ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
 import { outcomeOf } from '../../../shared/results/verdict/outcome.ts'
@@ -15,6 +14,7 @@ import { furtherServers } from '../../../shared/results/reached-servers.ts'
 import { isOwnLoad, variantName } from '../../../shared/task/load/load-variant.ts'
 import { heldText } from '../../../shared/results/views/held-text.ts'
 import { english, type Message } from '../../../shared/messages/message.ts'
+import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
 
 /** How many steps, goals or scenarios a sentence names. */
 const MAX_NAMED = 3
@@ -82,8 +82,8 @@ function load(summary: Summary, words: ReportWords): string {
 function loadOf(part: Summary | ScenarioSummary, peak: number, words: ReportWords): string {
   const { target } = part.rate
   const { users } = part.run
-  if (target !== null && peak > 1.1 * target) return words('overview.peak', { rate: rate(peak, rateUnitOf(part)) })
-  if (target !== null) return words('overview.rate', { rate: rate(target, rateUnitOf(part)) })
+  if (target !== null && peak > 1.1 * target) return words('overview.peak', { rate: rate(peak, unitOfSummary(part)) })
+  if (target !== null) return words('overview.rate', { rate: rate(target, unitOfSummary(part)) })
   if (users === undefined) return words('overview.someUsers')
   return words(users === 1 ? 'overview.user' : 'overview.users', { count: count(users) })
 }

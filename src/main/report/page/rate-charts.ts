@@ -2,34 +2,38 @@ import { rateColumns, requestLine, untilEnd } from '../../../shared/charts/colum
 import { errorBars, type ErrorBar, ERROR_FAMILIES } from '../../../shared/charts/error-bars.ts'
 import { RATE_INSET, TIME_INSET, pointsWithin } from '../../../shared/charts/plot-box.ts'
 import { linearTicks } from '../../../shared/charts/ticks.ts'
-import { shortTick } from '../../../shared/format.ts'
+import { shortTick, type RatePeriod } from '../../../shared/format.ts'
 import { handledIn } from '../../../shared/results/views/second-counts.ts'
 import { html, type Markup } from './markup.ts'
 import { areaPath, axes, dotPath, eventLines, hatching, linePath, plotOf, px, svg, type Plot } from './plot.ts'
 import type { ChartScene } from './view.ts'
+import { rateAxis, type MeanRates } from '../../../shared/charts/mean-rates.ts'
 
 const RATE_HEIGHT = 176
 /** A chart with at most this many points also marks each with a dot. */
 const FEW = 20
 
 /** The achieved rate with its target as a dashed line, and the failures at the bottom. */
-export function rateChart(scene: ChartScene, id = 'rate'): Markup {
+export function rateChart(scene: ChartScene, id = 'rate', period?: RatePeriod, means?: MeanRates): Markup {
   const plot = plotOf(RATE_HEIGHT, RATE_INSET, scene.window)
-  const { x, columns } = rateColumns(scene.seconds, scene.spanMs, Infinity, scene.endMs)
-  const peak = scene.seconds.reduce(
-    (highest, { target, completed }) => Math.max(highest, target * 1.15, completed * 1.05),
-    1,
+  const { x, columns } = means ?? rateColumns(scene.seconds, scene.spanMs, Infinity, scene.endMs)
+  const { peak, ticks, label } = rateAxis(
+    scene.seconds.reduce(
+      (highest, { target, completed }) => Math.max(highest, target * 1.15, (means?.peak ?? completed) * 1.05),
+      0,
+    ),
+    period,
   )
   const part = (rate: number): number => rate / peak
   const open = scene.seconds.some(({ target }) => target > 0)
   const line = (column: (number | null)[]): string => linePath(plot, x, column, part)
   const marks =
-    scene.seconds.length > FEW
+    scene.seconds.length > FEW || means !== undefined
       ? []
       : untilEnd(scene.seconds, scene.spanMs, scene.endMs).map(
           (point) => [plot.xOf(point.atMs - scene.spanMs / 2), plot.yOf(part(handledIn(point)))] as const,
         )
-  const levels = linearTicks(peak).map((value) => ({ part: part(value), label: shortTick(value) }))
+  const levels = ticks.map((value) => ({ part: part(value), label: label(value) }))
   return svg(
     plot,
     id,
@@ -44,15 +48,21 @@ export function rateChart(scene: ChartScene, id = 'rate'): Markup {
       <path class="line accent" d="${line(columns.achieved)}"/>
       <path class="dot accent" d="${dotPath(marks)}"/>
     </g>
-    ${eventLines(plot, scene.flags, true)}${endLabels(plot, scene, peak, open)}`,
+    ${eventLines(plot, scene.flags, true)}${endLabels(plot, scene, peak, open, means?.columns.achieved[means.x.findLastIndex((ms) => ms <= plot.toMs)])}`,
   )
 }
 
 /** If both lines end at about the same height, the labels are placed below each other. */
-function endLabels(plot: Plot, { seconds, spanMs, endMs, words }: ChartScene, peak: number, open: boolean): Markup {
+function endLabels(
+  plot: Plot,
+  { seconds, spanMs, endMs, words }: ChartScene,
+  peak: number,
+  open: boolean,
+  mean?: number,
+): Markup {
   const last = untilEnd(seconds, spanMs, endMs).findLast(({ atMs }) => atMs <= plot.toMs + 1)
   const target = plot.yOf((last?.target ?? 0) / peak)
-  const achieved = plot.yOf((last === undefined ? 0 : handledIn(last)) / peak)
+  const achieved = plot.yOf((mean ?? (last === undefined ? 0 : handledIn(last))) / peak)
   const x = plot.box.left + plot.box.width + 6
   const lower = open && Math.abs(achieved - target) < 14 ? target + 14 : achieved
   return html`${open && html`<text class="name" x="${x}" y="${px(target + 4)}">${words('chart.target')}</text>`}<text class="name strong accent" x="${x}" y="${px(lower + 4)}">${words('chart.achievedShort')}</text>`

@@ -1,12 +1,12 @@
 import { comparisonsOfScenarios } from '../../../shared/compare/scenario-comparisons.ts'
 import { count, percent, rate } from '../../../shared/format.ts'
-import { rateUnitOf } from '../../../shared/results/counting/iterations.ts'
 import type { ScenarioSummary } from '../../../shared/results/summary.ts'
 import { card, html, table, type Markup } from './markup.ts'
 import { errors, metrics, responses } from './results.ts'
 import { sorted } from './times.ts'
 import { thresholdSection, tiles, verdictMark, warningList } from './verdict.ts'
 import type { ReportView } from './view.ts'
+import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
 
 /** The main results of all scenarios. */
 export function scenarioTable({ data: { summary }, words }: ReportView): Markup | null {
@@ -25,7 +25,7 @@ export function scenarioTable({ data: { summary }, words }: ReportView): Markup 
   ]
   const rows = summary.scenarios.map((scenario, i) => {
     const { name, rate: rates, ledger, responseTime: time } = scenario
-    const unit = rateUnitOf(scenario)
+    const unit = unitOfSummary(scenario)
     const failed = ledger.completed === 0 ? null : ledger.failed / ledger.completed
     return [
       html`${verdictMark(scenario, words)}<a href="#${idOf(i)}">${name}</a>`,

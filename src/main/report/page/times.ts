@@ -1,6 +1,5 @@
 import type { Band } from '../../../shared/charts/bands.ts'
 import { count, elapsed, latency } from '../../../shared/format.ts'
-import { rateUnitOf } from '../../../shared/results/counting/iterations.ts'
 import { eventText } from '../../../shared/results/views/labels.ts'
 import { PHASE_COLUMNS, PHASES, TIME_ROWS } from '../../../shared/results/views/time-rows.ts'
 import { distributionChart, heatChart, latencyChart } from './latency-charts.ts'
@@ -11,6 +10,7 @@ import { sceneOf, type ReportView } from './view.ts'
 import { tokensText } from '../../../shared/results/views/token-speed.ts'
 import { STREAM_TIMES } from '../../../shared/task/thresholds/stream-threshold.ts'
 import { monitoredSection } from './monitored.ts'
+import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
 
 const EVENTS_IN_TITLE = 3
 
@@ -22,13 +22,13 @@ export function overTime(view: ReportView, window?: Band, showsAllSeries = false
   const { words, data, seconds } = view
   if (seconds.length === 0) return html`<p class="note">${words('report.noSeconds')}</p>`
   const scene = sceneOf(view, window)
-  const unit = rateUnitOf(data.summary)
+  const unit = unitOfSummary(data.summary)
   const joined =
     scene.spanMs > 1000 && html`<p class="note">${words('report.joined', { seconds: count(scene.spanMs / 1000) })}</p>`
-  const events = html`<span class="flags">${scene.flags.slice(0, EVENTS_IN_TITLE).map(({ number, event }) => html`<span><b>${number}</b> ${elapsed(event.atMs)} ${eventText(event, words, nameIn(view))}</span>`)}</span>`
+  const events = html`<span class="flags">${scene.flags.slice(0, EVENTS_IN_TITLE).map(({ number, event }) => html`<span><b>${number}</b> ${elapsed(event.atMs)} ${eventText(event, words, nameIn(view), data.summary.rate.shownPer)}</span>`)}</span>`
   return html`${joined}${hatchingLegend(scene.bands, scene.window, words('chart.stripes'))}
-    ${chartCard('rate', words(unit === 'req/s' ? 'run.rate' : 'run.iterationRate'), unit, events, rateChart(scene), words(unit === 'req/s' ? 'report.rateAlt' : 'report.iterationRateAlt'))}
-    ${unit !== 'req/s' && chartCard('requests', words('run.rate'), words('chart.requestsSub'), null, requestChart(scene), words('report.rateAlt'))}
+    ${chartCard('rate', words(unit.startsWith('req') ? 'run.rate' : 'run.iterationRate'), data.meanRates === undefined ? unit : words('chart.movingMean', { unit }), events, rateChart(scene, 'rate', data.summary.rate.shownPer, data.meanRates), words(unit.startsWith('req') ? 'report.rateAlt' : 'report.iterationRateAlt'))}
+    ${unit.startsWith('iter') && chartCard('requests', words('run.rate'), words('chart.requestsSub'), null, requestChart(scene), words('report.rateAlt'))}
     ${chartCard('latency', words('run.latency'), words('report.logScale'), null, latencyChart(scene), words('report.latencyAlt'))}
     ${chartCard('heat', words('run.heat'), words('run.heatSub'), null, heatChart(scene), words('report.heatAlt'))}
     ${data.summary.errors.length > 0 && chartCard('errors', words('run.errors'), words('run.errorsSub'), null, errorChart(scene), words('report.errorsAlt'))}

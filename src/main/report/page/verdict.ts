@@ -3,7 +3,7 @@ import type { ComparedMetric, Comparison } from '../../../shared/compare/compare
 import { metricRows } from '../../../shared/compare/part-rows.ts'
 import { METRICS } from '../../../shared/compare/metrics.ts'
 import { bytes, bytesPerSecond, count, countShort, elapsed, latency, percent, rate } from '../../../shared/format.ts'
-import { rateUnitOf, requestRateOf, shareOfTarget } from '../../../shared/results/counting/iterations.ts'
+import { requestRateOf, shareOfTarget } from '../../../shared/results/counting/iterations.ts'
 import type { JudgedThreshold } from '../../../shared/results/verdict/evidence.ts'
 import { notesOf, outcomeOf, type EndedRun } from '../../../shared/results/verdict/outcome.ts'
 import { answersOf } from '../../../shared/results/counting/answers.ts'
@@ -15,6 +15,7 @@ import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser
 import { card, html, table, type Markup } from './markup.ts'
 import { generatorSentence, moment, type ReportView, type ReportWords } from './view.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
+import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
 
 type Figures = Omit<Summary, 'points'>
 
@@ -70,7 +71,7 @@ function sentences(summary: Figures, words: ReportWords): string[] {
     responseTime,
   } = summary
   if (ledger.completed === 0 || answersOf(ledger, summary.errors, summary.statusCodes) === 0) return []
-  const unit = rateUnitOf(summary)
+  const unit = unitOfSummary(summary)
   const failing = allThresholds(summary).find(({ ok, failingSinceMs }) => !ok && failingSinceMs !== null)
   const said = [
     failing !== undefined &&
@@ -78,11 +79,11 @@ function sentences(summary: Figures, words: ReportWords): string[] {
     target === null
       ? words('report.say.closed', { achieved: rate(achieved, unit) })
       : words('report.say.rate', { achieved: rate(achieved, unit), target: rate(target, unit) }),
-    unit !== 'req/s' && words('report.say.requests', { requests: rate(requestRateOf(summary)) }),
+    unit.startsWith('iter') && words('report.say.requests', { requests: rate(requestRateOf(summary)) }),
     words('report.say.latency', { p50: latency(responseTime.p50), p99: latency(responseTime.p99) }),
     ledger.failed === 0
       ? summary.errors.length === 0 && words('report.say.noErrors')
-      : words(unit === 'req/s' ? 'report.say.errors' : 'report.say.failedIterations', {
+      : words(unit.startsWith('req') ? 'report.say.errors' : 'report.say.failedIterations', {
           errors: percent(ledger.failed / ledger.completed),
         }),
     ledger.dropped > 0 && words('report.say.dropped', { dropped: count(ledger.dropped) }),
@@ -103,7 +104,7 @@ export function tiles({ data: { summary }, seconds: points, words }: ReportView)
   } = summary
   const answered = ledger.completed > 0
   const seconds = measuredMs({ run, points }) / 1000
-  const unit = rateUnitOf(summary)
+  const unit = unitOfSummary(summary)
   const share = shareOfTarget(summary.rate, ledger.planned)
   const planned =
     target === null || target === 0
@@ -111,7 +112,7 @@ export function tiles({ data: { summary }, seconds: points, words }: ReportView)
       : share === null
         ? `${words('tile.target')} ${rate(target, unit)}`
         : words('report.ofTarget', { percent: percent(share), target: rate(target, unit) })
-  const ofTarget = unit === 'req/s' ? planned : `${planned}, ${rate(requestRateOf(summary))}`
+  const ofTarget = unit.startsWith('req') ? planned : `${planned}, ${rate(requestRateOf(summary))}`
   return html`<dl class="tiles">
     ${tile(words('report.meanRate'), 'accent', answered ? rate(achieved, unit) : '–', ofTarget)}
     ${tile('p50', 'p50', latency(time.p50), `min ${latency(time.min)}`)}

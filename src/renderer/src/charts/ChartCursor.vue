@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { usersIn } from '../../../shared/charts/plan-line.ts'
 import type { PlotBox } from '../../../shared/charts/plot-box.ts'
-import { count, elapsed, latency, percent } from '../../../shared/format.ts'
+import { count, elapsed, latency, percent, rateWithPeriod } from '../../../shared/format.ts'
 import type { ChartPoint } from '../../../shared/results/summary.ts'
 import { handledIn, responsesIn } from '../../../shared/results/views/second-counts.ts'
 import { useText } from '../locales/use-text.ts'
@@ -38,7 +38,11 @@ function figuresOf(second: ChartPoint): [string, string, string?][] {
   const achieved = count(handledIn(second))
   const errorRate = percent(second.completed === 0 ? null : second.failed / second.completed)
   const figures: [string, string, string?][] = [
-    [t('chart.achieved'), isPart && plan.length === 0 ? achieved : `${achieved} / ${count(second.target)}`, 'accent'],
+    [
+      t('chart.achieved'),
+      isPart && plan.length === 0 ? achieved : `${achieved} / ${rateWithPeriod(second.target, charts.period.value)}`,
+      'accent',
+    ],
     ['p50', latency(second.p50), 'p50'],
     ['p90', latency(second.p90)],
     ['p95', latency(second.p95), 'p95'],

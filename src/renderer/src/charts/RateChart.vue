@@ -8,24 +8,27 @@ import type { LinePlot } from './line-plot.ts'
 import { planPoints } from '../../../shared/charts/plan-line.ts'
 import { RATE_INSET, type PlotBox } from '../../../shared/charts/plot-box.ts'
 import { MAX_COLUMNS, useRunCharts } from './run-charts.ts'
-import { shortTick } from '../../../shared/format.ts'
-import { linearTicks } from '../../../shared/charts/ticks.ts'
 import UsersLayer from './UsersLayer.vue'
+import { rateAxis } from '../../../shared/charts/mean-rates.ts'
 
 /** The achieved rate against the planned target rate (dashed), with failures at the bottom, and the virtual users. */
 const charts = useRunCharts()
+const { means, period } = charts
 const { t } = useText()
 
 const plan = computed(() => charts.planned.value.plan)
-const peak = computed(() => {
+const axis = computed(() => {
   const planned = Math.max(0, ...plan.value.map(([, rate]) => rate))
-  return Math.max(planned * 1.15, maxCompleted(charts.points.value) * 1.05, 1)
+  return rateAxis(
+    Math.max(planned * 1.15, (means.value?.peak ?? maxCompleted(charts.points.value)) * 1.05),
+    period.value,
+  )
 })
 /** The requests of a step are drawn as counted, also in the incomplete last second. */
 const isStep = computed(() => charts.place.value?.step !== undefined)
 const endMs = computed(() => (charts.live.value || isStep.value ? Infinity : charts.view.value.elapsedMs))
 const plot = computed<LinePlot>(() => {
-  const { x, columns } = rateColumns(charts.inView.value, 1000, MAX_COLUMNS, endMs.value)
+  const { x, columns } = means.value ?? rateColumns(charts.inView.value, 1000, MAX_COLUMNS, endMs.value)
   return {
     inset: RATE_INSET,
     log: false,
@@ -36,13 +39,13 @@ const plot = computed<LinePlot>(() => {
     fromMs: charts.fromMs.value,
     toMs: charts.toMs.value,
     yMin: 0,
-    yMax: peak.value,
-    yTicks: linearTicks(peak.value),
-    yLabel: shortTick,
+    yMax: axis.value.peak,
+    yTicks: axis.value.ticks,
+    yLabel: axis.value.label,
     data: [x, columns.achieved, columns.failed],
   }
 })
-const yOf = (box: PlotBox) => (rate: number) => box.top + box.height * (1 - rate / peak.value)
+const yOf = (box: PlotBox) => (rate: number) => box.top + box.height * (1 - rate / axis.value.peak)
 const hasUsers = computed(() => charts.users.value.length > 0)
 /** Room for the label of the achieved rate, and for the axis of the users, px. */
 const [LABEL_PX, AXIS_PX] = [60, 29]
@@ -50,7 +53,11 @@ const [LABEL_PX, AXIS_PX] = [60, 29]
 function labelX({ left, width }: PlotBox, x: number): number {
   return hasUsers.value && x + LABEL_PX > left + width ? left + width + AXIS_PX : x
 }
-const last = computed(() => lastRate(charts.points.value, 1000, endMs.value))
+const last = computed(() =>
+  means.value === null
+    ? lastRate(charts.points.value, 1000, endMs.value)
+    : { atMs: charts.nowMs.value, completed: means.value.columns.achieved.at(-1) ?? 0 },
+)
 const shown = computed(() => charts.nowMs.value >= charts.fromMs.value && charts.nowMs.value <= charts.toMs.value)
 const endTarget = computed(() => plan.value.at(-1)?.[1] ?? null)
 /** Positions the label of the achieved rate so that it overlaps neither the target label nor the time axis. */

@@ -23,6 +23,8 @@ import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
 import { createSelection, type ChartSelection } from './chart-selection.ts'
 import type { StepPlace } from '../../../shared/results/more-steps.ts'
 import { reuseEqual } from '../stores/reuse-equal.ts'
+import { meanRateLines, type MeanRates } from '../../../shared/charts/mean-rates.ts'
+import type { RatePeriod } from '../../../shared/format.ts'
 
 export interface TimeRange {
   fromMs: number
@@ -44,6 +46,10 @@ export interface RunCharts extends ChartSelection {
   planned: ComputedRef<Pick<RunView, 'plan'>>
   /** Whether requests are shown besides iterations: for the whole of a run with steps or a script. */
   showsRequests: ComputedRef<boolean>
+  /** The period of the rates of the run or of the selected scenario. */
+  period: ComputedRef<RatePeriod>
+  /** Replaces the single seconds in the rate chart of a slow run. */
+  means: ComputedRef<MeanRates | null>
   view: Readonly<Ref<RunView>>
   live: ComputedRef<boolean>
   span: Ref<'whole' | 'recent'>
@@ -98,6 +104,7 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
   const seconds = throttled(all, () => (live.value ? msPerPixel(view.value, span.value, zoom.value) : 0))
   watch([span, zoom, live], seconds.refresh, { flush: 'sync' })
   const points = ofSelection(seconds.shown, place, planned)
+  const period = computed(() => (scenario.value ?? view.value).totals.shownPer ?? 's')
   const nowMs = computed(() => points.value.at(-1)?.atMs ?? 0)
   const range = computed(() => visibleRange(view.value, nowMs.value, span.value, zoom.value))
   const [fromMs, toMs] = [computed(() => range.value.fromMs), computed(() => range.value.toMs)]
@@ -118,6 +125,8 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
       ),
     ),
     planned,
+    period,
+    means: computed(() => meanRateLines(points.value, period.value)),
     showsRequests: computed(() => step.value === null && rateUnit(view.value.run.spec) === 'iter/s'),
     view,
     live,
@@ -126,7 +135,8 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
     stretch: computed(() => {
       if (zoom.value === null) return null
       const own = scenario.value
-      return stretchOf(own === null ? allInView.value : pointsOf(allInView.value, { scenario: step.value ?? 0 }, own))
+      const shown = own === null ? allInView.value : pointsOf(allInView.value, { scenario: step.value ?? 0 }, own)
+      return stretchOf(shown, period.value)
     }),
     scale: ref('log'),
     nowMs,

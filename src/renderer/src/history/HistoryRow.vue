@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useRouter } from 'vue-router'
-import { elapsed, latency, percent, rateNumber } from '../../../shared/format.ts'
+import { elapsed, latency, percent, rateWithPeriod } from '../../../shared/format.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import NameCell from '../components/NameCell.vue'
 import PickCell from '../components/PickCell.vue'
@@ -72,9 +72,9 @@ const menu = computed<MenuItem[]>(() => [
     <td class="number">{{ elapsed(run.headline?.durationMs ?? null) }}</td>
     <td class="number">
       <template v-if="run.headline"
-        >{{ rateNumber(run.headline.achievedRate)
+        >{{ rateWithPeriod(run.headline.achievedRate, run.headline.shownPer)
         }}<span v-if="run.headline.targetRate !== null" class="dim">
-          / {{ rateNumber(run.headline.targetRate) }}</span
+          / {{ rateWithPeriod(run.headline.targetRate, run.headline.shownPer) }}</span
         ></template
       >
       <template v-else>–</template>

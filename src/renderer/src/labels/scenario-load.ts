@@ -2,12 +2,12 @@ import { formatDuration } from '../../../shared/duration.ts'
 import { rate as rateText } from '../../../shared/format.ts'
 import { peakRate, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
 import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
-import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import { taskLoad } from '../../../shared/task/workload/task-load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { sumOfProfiles, wholeLoad } from '../../../shared/task/load/whole-load.ts'
 import type { Text } from '../locales/use-text.ts'
 import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
+import { shownUnit } from '../../../shared/task/load/shown-unit.ts'
 
 /** The load of all scenarios together. */
 export interface JoinedLoad {
@@ -39,7 +39,7 @@ function maxUsers(load: LoadPlan): number {
 export function scenariosText(spec: TaskSpec, t: Text['t']): string {
   const { rate, users: n, durationMs } = joinedLoad(spec)
   const parts = [
-    ...(rate === 0 ? [] : [t('load.upTo', { rate: rateText(rate, rateUnit(spec)) })]),
+    ...(rate === 0 ? [] : [t('load.upTo', { rate: rateText(rate, shownUnit(spec)) })]),
     ...(n === 0 ? [] : [t('scenarios.users', { n })]),
   ]
   return [parts.join(t('load.and')), ...(durationMs === null ? [] : [formatDuration(durationMs)])].join(' · ')

@@ -10,9 +10,9 @@ import {
   userStages,
 } from '../../../shared/task/load/load.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
-import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import type { LoadSpec, RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
 import type { Text } from '../locales/use-text.ts'
+import { shownUnit } from '../../../shared/task/load/shown-unit.ts'
 
 /**
  * Returns a short description of a request: `POST /v1/orders`, `WebSocket /room/7`, `TCP 10.0.0.5:6379` or
@@ -55,8 +55,8 @@ export function loadText(spec: Pick<TaskSpec, 'load' | 'steps' | 'script' | 'sce
   const { load, script } = spec
   // The list of a project executes no script, so it does not know its options.
   if (script !== undefined && script.options === undefined && load.requests === 1) return t('load.ofScript')
-  const unit = rateUnit(spec)
-  const amount = t(unit === 'req/s' ? 'load.requests' : 'load.iterations', {
+  const unit = shownUnit(spec)
+  const amount = t(unit.startsWith('req') ? 'load.requests' : 'load.iterations', {
     n: totalIterations(load) ?? 0,
     count: count(totalIterations(load) ?? 0),
   })

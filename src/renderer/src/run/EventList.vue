@@ -19,7 +19,7 @@ const events = computed(() =>
     kind: event.kind,
     frequent: isFrequent(event),
     time: elapsed(event.atMs),
-    text: eventText(event, t, cluster.nameOf),
+    text: eventText(event, t, cluster.nameOf, charts.period.value),
   })),
 )
 /** The newest events. Those that occur every few seconds are shown only if there is room. */

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useRouter } from 'vue-router'
-import { count, elapsed, latency, percent } from '../../../shared/format.ts'
+import { elapsed, latency, percent, rateNumber } from '../../../shared/format.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import CardBox from '../components/CardBox.vue'
@@ -83,7 +83,7 @@ function open({ id }: GeneratorRow): void {
             <small v-if="noteOf(row)">{{ noteOf(row) }}</small>
           </td>
           <td>{{ percent(row.share) }}</td>
-          <td>{{ count(row.perSecond) }}</td>
+          <td>{{ rateNumber(row.perSecond) }}</td>
           <td :class="{ culprit: row.hot.cpu }">
             <template v-if="row.cpuPercent !== null">
               <span class="cpu" aria-hidden="true">

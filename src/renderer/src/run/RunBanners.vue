@@ -8,12 +8,12 @@ import ClusterBanner from '../components/ClusterBanner.vue'
 import { elapsed, rate, rateShort } from '../../../shared/format.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type { Point } from '../../../shared/results/summary.ts'
-import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { generatorRemedy, type GeneratorRow } from './generators.ts'
+import { unitOfView } from '../../../shared/results/views/rate-units.ts'
 
 /**
  * Banners for cluster and generator problems that affect this run. If generators do not keep up, a banner says which
@@ -57,7 +57,7 @@ async function moveOff(row: GeneratorRow): Promise<void> {
       v-if="view.deficitPerSecond > 0"
       icon="warn"
       tone="warn"
-      :lead="t('banner.deficit', { rate: rate(view.deficitPerSecond, rateUnit(view.run.spec)) })"
+      :lead="t('banner.deficit', { rate: rate(view.deficitPerSecond, unitOfView(view)) })"
       :rest="t('banner.deficitCure')"
       data-testid="cluster-banner"
       data-kind="deficit"

@@ -5,13 +5,14 @@ import { count, countShort, elapsed, latency, latencyAbout, percent, rate, rateN
 import { shareOfTarget, SHORT_OF_TARGET } from '../../../shared/results/counting/iterations.ts'
 import type { RunTotals, RunView } from '../../../shared/results/run.ts'
 import type { Stretch } from '../../../shared/results/views/stretch.ts'
-import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import { OVERLOAD } from '../labels/overload.ts'
 import { useText } from '../locales/use-text.ts'
 import { useBaseline, type TileMetric } from './baseline.ts'
 import { plannedNow, ratePlan } from './rates/use-rate.ts'
 import RunTile from './RunTile.vue'
 import { usersOf } from './scenarios/scenario-view.ts'
+import { unitOfView } from '../../../shared/results/views/rate-units.ts'
+import { formatDuration } from '../../../shared/duration.ts'
 
 /**
  * The key figures. They cover the last 5 s during a run, the whole run afterwards, or the zoomed time range (`stretch`)
@@ -25,7 +26,8 @@ const { changeOf, name: base } = useBaseline(
   () => props.scenario,
 )
 
-const unit = computed(() => rateUnit(props.view.run.spec))
+const unit = computed(() => unitOfView(props.view))
+const inUnit = (perSecond: number | null): string => rateNumber(perSecond, props.view.totals.shownPer)
 const hasPlan = computed(() => props.view.plan.length > 0)
 /** Only some scenarios have a target rate. */
 const isMixed = computed(() => !hasPlan.value && ratePlan(props.view).length > 0)
@@ -37,7 +39,7 @@ const isShort = computed(() => ofTarget.value !== null && ofTarget.value < SHORT
  * the target.
  */
 const requests = computed(() =>
-  unit.value === 'req/s' || figures.value.requests === undefined ? null : rate(figures.value.requests),
+  unit.value.startsWith('req') || figures.value.requests === undefined ? null : rate(figures.value.requests),
 )
 /** Returns the props that compare a tile with the baseline. A zoomed time range is not compared. */
 const comparedTo = (metric: TileMetric) =>
@@ -49,12 +51,14 @@ function ofRun(view: RunView) {
   const span = t(live ? 'tile.recent' : 'tile.whole')
   return {
     title: span,
-    span,
-    achieved: rateNumber(now.completed === 0 ? null : now.achievedRate),
+    span: now.rateSeconds === undefined ? span : t('tile.last', { time: formatDuration(now.rateSeconds * 1000) }),
+    achieved: inUnit(now.completed === 0 && now.achievedRate === 0 ? null : now.achievedRate),
     ofTarget: shareOfTarget({ achieved: now.achievedRate, target: now.targetRate }, now.planned),
     requests: now.requestRate,
     // Before the first second is complete, the target comes from the plan.
-    target: rateNumber(now.planned === 0 ? targetAt(view.plan, view.elapsedMs) : now.targetRate),
+    target: inUnit(
+      now.planned === 0 && now.rateSeconds === undefined ? targetAt(view.plan, view.elapsedMs) : now.targetRate,
+    ),
     p50: latency(now.p50),
     p90: latency(now.p90),
     p95: latency(now.p95),
@@ -79,10 +83,10 @@ function ofStretch(stretch: Stretch): ReturnType<typeof ofRun> {
   return {
     title: t('tile.stretch'),
     span: `${elapsed(stretch.fromMs)} – ${elapsed(stretch.toMs)}`,
-    achieved: rateNumber(stretch.achievedRate),
+    achieved: inUnit(stretch.achievedRate),
     ofTarget: shareOfTarget({ achieved: stretch.achievedRate, target: stretch.targetRate }, planned),
     requests: stretch.requestRate,
-    target: rateNumber(stretch.targetRate),
+    target: inUnit(stretch.targetRate),
     p50: time(stretch.p50),
     p90: time(stretch.p90),
     p95: time(stretch.p95),
@@ -118,7 +122,7 @@ function ofStretch(stretch: Stretch): ReturnType<typeof ofRun> {
       </template>
       <template v-else-if="!stretch && isMixed">
         <template v-if="view.run.endedAt === null"
-          ><b>{{ t('tile.target') }} {{ count(plannedNow(view)) }}</b> · </template
+          ><b>{{ t('tile.target') }} {{ inUnit(plannedNow(view)) }}</b> · </template
         >{{ t('scenarios.users', { n: usersOf(view) }) }}
       </template>
       <template v-else-if="!stretch">{{ t('tile.closed', { n: usersOf(view) }) }}</template>

@@ -35,6 +35,7 @@ const unit = computed(() => {
   if (part.value.step !== undefined) return part.value.transaction ? '/s' : 'req/s'
   return scenario !== undefined && (scenario.steps ?? spec.script) !== undefined ? 'iter/s' : 'req/s'
 })
+const shownUnit = computed(() => unit.value.replace(/s$/, charts.period.value))
 const RATE_TITLES = { 'req/s': 'run.rate', 'iter/s': 'run.iterationRate', '/s': 'run.transactions' } as const
 const spans = computed(() => [
   { value: 'whole' as const, label: t('run.whole') },
@@ -49,7 +50,7 @@ const scales = computed(() => [
 <template>
   <ChartCard v-if="main" class="rate" :title="t(RATE_TITLES[unit])">
     <template #beside>
-      <small>{{ unit }}</small>
+      <small>{{ charts.means.value === null ? shownUnit : t('chart.movingMean', { unit: shownUnit }) }}</small>
       <small v-if="isLoading" role="status" data-testid="run-loading">{{ t('run.loadingRest') }}</small>
     </template>
     <template #notes><EventList v-if="!isLoading" /></template>

@@ -1,7 +1,6 @@
 <script setup lang="ts">
 import { onBeforeUnmount, onMounted, ref, watchEffect } from 'vue'
 import { useRouter } from 'vue-router'
-import { rateShort } from '../../../shared/format.ts'
 import { useShortcuts } from '../composables/use-keys.ts'
 import { useOpenFiles } from '../composables/use-open-files.ts'
 import { usePaste } from '../composables/use-paste.ts'
@@ -23,6 +22,7 @@ import ShortcutSheet from './ShortcutSheet.vue'
 import { useDesktop } from './use-desktop.ts'
 import ReimportDialog from './ReimportDialog.vue'
 import { useEnvironments } from '../stores/environments.ts'
+import { shortAchieved } from '../../../shared/results/views/rate-units.ts'
 
 /** The application shell. It loads the shared data once and listens for changes. */
 const [settings, tasks, runs, cluster, notices] = [useSettings(), useTasks(), useRuns(), useCluster(), useNotices()]
@@ -84,8 +84,8 @@ function openPalette(): void {
 watchEffect(() => {
   const task = tasks.running[0]?.task
   const view = task?.runId == null ? undefined : runs.views.get(task.runId)
-  const rate = rateShort(view?.recent.achievedRate ?? null)
-  document.title = task === undefined ? 'Stampede' : `● ${rate}/s ${task.spec.name}`
+  const rate = shortAchieved(view?.recent)
+  document.title = task === undefined ? 'Stampede' : `● ${rate} ${task.spec.name}`
 })
 useDesktop()
 useShortcuts({

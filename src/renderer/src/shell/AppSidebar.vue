@@ -1,7 +1,6 @@
 <script setup lang="ts">
 import { computed, watch } from 'vue'
 import { useRoute } from 'vue-router'
-import { rateShort } from '../../../shared/format.ts'
 import { runState } from '../labels/run-state.ts'
 import { taskText } from '../labels/task-text.ts'
 import { useText } from '../locales/use-text.ts'
@@ -11,6 +10,7 @@ import { useTasks } from '../stores/tasks.ts'
 import AppIcon from '../components/AppIcon.vue'
 import ClusterChip from './ClusterChip.vue'
 import SidebarRun from './SidebarRun.vue'
+import { shortAchieved } from '../../../shared/results/views/rate-units.ts'
 
 defineEmits<{ shortcuts: [] }>()
 const [tasks, runs, cluster] = [useTasks(), useRuns(), useCluster()]
@@ -34,7 +34,7 @@ const running = computed(() =>
 const recent = computed(() => tasks.resting.filter((row) => row.recent.length > 0).slice(0, RECENT))
 watch(running, (rows) => rows.forEach(({ runId }) => void runs.peek(runId).catch(() => undefined)), { immediate: true })
 
-const rateOf = (runId: string): string => `${rateShort(runs.views.get(runId)?.recent.achievedRate ?? null)}/s`
+const rateOf = (runId: string): string => shortAchieved(runs.views.get(runId)?.recent)
 </script>
 
 <template>

@@ -1,8 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { elapsed, rate, rateNumber } from '../../../shared/format.ts'
+import { elapsed, rate, rateNumber, rateWithPeriod } from '../../../shared/format.ts'
 import type { TaskRow } from '../../../shared/contract/contract.ts'
-import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import StateMark from '../components/StateMark.vue'
 import { taskState } from '../labels/run-state.ts'
 import { taskText } from '../labels/task-text.ts'
@@ -11,6 +10,7 @@ import { useRuns } from '../stores/runs.ts'
 import RateStepper from '../run/rates/RateStepper.vue'
 import { ratePlan } from '../run/rates/use-rate.ts'
 import StopButton from '../run/StopButton.vue'
+import { unitOfView } from '../../../shared/results/views/rate-units.ts'
 
 /** A running task in the list: achieved and target rate, progress, and controls for rate and stop. */
 const props = defineProps<{ row: TaskRow }>()
@@ -39,9 +39,15 @@ const part = computed(() => {
     </RouterLink>
     <template v-if="view">
       <span class="rate">
-        <b>{{ rateNumber(view.recent.achievedRate) }}</b>{{ ' ' }}
+        <b>{{
+          (view.recent.targetRate === null ? rateWithPeriod : rateNumber)(
+            view.recent.achievedRate,
+            view.recent.shownPer,
+          )
+        }}</b
+        >{{ ' ' }}
         <span v-if="view.recent.targetRate !== null" class="dim"
-          >/ {{ rate(view.recent.targetRate, rateUnit(task.spec)) }}</span
+          >/ {{ rate(view.recent.targetRate, unitOfView(view)) }}</span
         >
       </span>
       <span class="time">

@@ -37,7 +37,7 @@ export const imports = {
   'imports.taken.thresholds': '{n} thresholds',
   'imports.taken.scenarios': '{n} scenarios',
   'imports.taken.environment': 'the environment {name}',
-  'imports.taken.load.rate': 'a rate of {n}/s',
+  'imports.taken.load.rate': 'a rate of {n}',
   'imports.taken.load.stage': '{n} stage',
   'imports.taken.load.stages': '{n} stages',
   'imports.taken.load.connection': '{n} virtual user',
@@ -117,7 +117,7 @@ export const imports = {
     'Another thread group sets this value while the test runs, but scenarios cannot share values.',
   'imports.skipped.first-bytes':
     'The request ends when the first bytes arrive. It does not wait for the server to close the connection.',
-  'imports.skipped.least-rate': 'This rate is too low, so the lowest possible one is used: {least}/s.',
+  'imports.skipped.least-rate': 'This rate is too low, so the lowest possible one is used: {least}.',
   'imports.skipped.several-servers':
     'The values of this variable name several servers. All requests are sent to {server}.',
   'imports.skipped.file-part': 'A file that cannot be read from here; add it to the task.',

@@ -1,4 +1,4 @@
-import { latency, percent, count, rate } from '../../format.ts'
+import { latency, percent, count, rate, type RatePeriod } from '../../format.ts'
 import type { JudgedThreshold } from '../verdict/evidence.ts'
 import type { ThresholdResult, RunEvent, ErrorGroup } from '../summary.ts'
 import { partName, shownResult } from '../verdict/threshold-value.ts'
@@ -84,19 +84,30 @@ function wholeTime(ms: number): string {
 }
 
 /** Describes an event of a run in a few words, with the name of the scenario that it concerns. */
-export function eventText(event: RunEvent, t: Words<RunTextKey>, nameOf: (id: string) => string): string {
+export function eventText(
+  event: RunEvent,
+  t: Words<RunTextKey>,
+  nameOf: (id: string) => string,
+  period: RatePeriod = 's',
+): string {
   const { scenario } = event.detail
-  return `${typeof scenario === 'string' ? `${scenario}: ` : ''}${plainEventText(event, t, nameOf)}`
+  return `${typeof scenario === 'string' ? `${scenario}: ` : ''}${plainEventText(event, t, nameOf, period)}`
 }
 
-function plainEventText({ kind, detail }: RunEvent, t: Words<RunTextKey>, nameOf: (id: string) => string): string {
+function plainEventText(
+  { kind, detail }: RunEvent,
+  t: Words<RunTextKey>,
+  nameOf: (id: string) => string,
+  period: RatePeriod,
+): string {
+  const rateOf = (value: unknown): string => rate(typeof value === 'number' ? value : null, `/${period}`)
   const word = (key: string): string => String(detail[key] ?? '')
   const node = typeof detail.name === 'string' ? detail.name : nameOf(word('node') || word('nodeId'))
   switch (kind) {
     case 'rate-changed':
       return detail.from === undefined
-        ? t('event.rateTo', { to: perSecond(detail.to ?? detail.rate) })
-        : t('event.rate', { from: perSecond(detail.from), to: perSecond(detail.to ?? detail.rate) })
+        ? t('event.rateTo', { to: rateOf(detail.to ?? detail.rate) })
+        : t('event.rate', { from: rateOf(detail.from), to: rateOf(detail.to ?? detail.rate) })
     case 'users-changed':
       return t('event.users', { from: word('from'), to: word('to') })
     case 'node-joined':
@@ -117,7 +128,7 @@ function plainEventText({ kind, detail }: RunEvent, t: Words<RunTextKey>, nameOf
     case 'gap':
       return t('event.gap', { node })
     case 'deficit':
-      return detail.perSecond === 0 ? t('event.deficitOver') : t('event.deficit', { rate: perSecond(detail.perSecond) })
+      return detail.perSecond === 0 ? t('event.deficitOver') : t('event.deficit', { rate: rateOf(detail.perSecond) })
     case 'overload':
       return t('event.overload', { count: count(Number(detail.count ?? 0)) })
     case 'threshold-crossed':
@@ -143,10 +154,6 @@ function plainEventText({ kind, detail }: RunEvent, t: Words<RunTextKey>, nameOf
 
 function share(part: unknown): string {
   return percent(typeof part === 'number' ? part : null)
-}
-
-function perSecond(value: unknown): string {
-  return typeof value === 'number' ? rate(value, '/s') : '–'
 }
 
 /**

@@ -12,6 +12,7 @@ import { OUTCOME_MARKS } from '../ending.ts'
 import { endingOf } from '../verdict/outcome.ts'
 import { stepsWithRates } from './step-rows.ts'
 import { loadAfterEvents } from '../../task/workload/changed-load.ts'
+import { ratePeriod } from '../../task/load/shown-unit.ts'
 
 /**
  * Views of runs that have not started yet or have ended. They are built only from stored data, so an ended run looks
@@ -74,6 +75,7 @@ function headlineOf({
   return {
     targetRate: rate.target,
     achievedRate: rate.achieved,
+    ...(rate.shownPer && { shownPer: rate.shownPer }),
     p99: responseTime.p99,
     errorRate: completed === 0 ? 0 : failed / completed,
     durationMs: run.durationMs,
@@ -143,6 +145,8 @@ function resultsOf(spec: TaskSpec, summary: SummaryWithoutPoints | ScenarioSumma
 
 /** The view of a run that has not begun yet, or that was closed without a summary. */
 export function viewWithoutResults(run: Run): RunView {
+  const shownPer = ratePeriod(run.spec)
+  const totals = shownPer === 's' ? NO_TOTALS : { ...NO_TOTALS, shownPer }
   return {
     run,
     ...planOf(loadOf(run.spec)),
@@ -151,8 +155,8 @@ export function viewWithoutResults(run: Run): RunView {
     sentence: run.sentence ?? STARTING,
     tone: run.endedAt === null ? 'pending' : 'plain',
     thresholds: [],
-    totals: NO_TOTALS,
-    recent: NO_TOTALS,
+    totals,
+    recent: totals,
     errors: [],
     statusCodes: {},
     checks: [],
@@ -209,6 +213,7 @@ function totalsOf({
   return {
     targetRate: rate.target,
     achievedRate: rate.achieved,
+    ...(rate.shownPer && { shownPer: rate.shownPer }),
     planned: ledger.planned,
     started: ledger.started,
     completed: ledger.completed,

@@ -14,6 +14,8 @@ export interface StepRow {
   count: number
   /** Per second. Like `failed`, it is null if an older version has not reported it. */
   rate: number | null
+  /** The period of the whole run, unless that is a second. */
+  shownPer?: 'm' | 'h'
   failed: number | null
   /** The share of failures, 0–1. */
   errors: number | null
@@ -32,24 +34,30 @@ interface Scenario {
 /** The steps and transactions of all scenarios. Empty if the run has nothing but single requests. */
 export function stepRowsOf(summary: SummaryWithoutPoints): StepRow[] {
   if (rateUnitOf(summary) === 'req/s') return []
-  if (summary.scenarios === undefined) return rowsOf(stepsWithRates(summary))
+  if (summary.scenarios === undefined) return withPeriod(rowsOf(stepsWithRates(summary)), summary.rate)
   const scenarios = summary.scenarios.map((one) => ({
     name: one.name,
     steps: rateUnitOf(one) === 'req/s' ? null : stepsWithRates(one),
     rate: one.rate.achieved,
   }))
-  return rowsOfScenarios(scenarios, summary.steps)
+  return withPeriod(rowsOfScenarios(scenarios, summary.steps), summary.rate)
 }
 
 /** Like {@link stepRowsOf}, for the screen of a run. */
-export function stepRowsOfView(view: Pick<RunView, 'steps' | 'scenarios'>): StepRow[] {
-  if (view.scenarios === undefined) return rowsOf(view.steps)
+export function stepRowsOfView(view: Pick<RunView, 'steps' | 'scenarios' | 'totals'>): StepRow[] {
+  if (view.scenarios === undefined) return withPeriod(rowsOf(view.steps), view.totals)
   const scenarios = view.scenarios.map(({ name, steps, totals }) => ({
     name,
     steps: steps.length === 0 && totals.requestRate === undefined ? null : steps,
     rate: totals.achievedRate,
   }))
-  return scenarios.every(({ steps }) => steps === null) ? [] : rowsOfScenarios(scenarios, view.steps)
+  return scenarios.every(({ steps }) => steps === null)
+    ? []
+    : withPeriod(rowsOfScenarios(scenarios, view.steps), view.totals)
+}
+
+function withPeriod(rows: StepRow[], { shownPer }: Pick<StepRow, 'shownPer'>): StepRow[] {
+  return shownPer === undefined ? rows : rows.map((row) => ({ ...row, shownPer }))
 }
 
 /** Older results have no rates of steps. There, each step gets its share of the rate of all requests. */

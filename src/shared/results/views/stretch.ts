@@ -1,4 +1,4 @@
-import { roundedRate } from '../../format.ts'
+import { roundedRate, type RatePeriod } from '../../format.ts'
 import { answeredInAll } from '../counting/answers.ts'
 import { ErrorGroups } from '../counting/error-groups.ts'
 import { addHeat, BINS, quantileOfHeat } from '../heat.ts'
@@ -42,7 +42,7 @@ export interface Stretch {
 }
 
 /** Null if there are no points. */
-export function stretchOf(points: readonly ChartPoint[]): Stretch | null {
+export function stretchOf(points: readonly ChartPoint[], period?: RatePeriod): Stretch | null {
   const [first, last] = [points[0], points.at(-1)]
   if (first === undefined || last === undefined) return null
   const sum = (of: (point: ChartPoint) => number): number => points.reduce((total, point) => total + of(point), 0)
@@ -52,8 +52,8 @@ export function stretchOf(points: readonly ChartPoint[]): Stretch | null {
     fromMs: first.atMs - SECOND_MS,
     toMs: last.atMs,
     exact: points.length === 1,
-    targetRate: roundedRate(sum((point) => point.target) / points.length),
-    achievedRate: roundedRate(answeredInAll(points) / points.length),
+    targetRate: roundedRate(sum((point) => point.target) / points.length, period),
+    achievedRate: roundedRate(answeredInAll(points) / points.length, period),
     ...(points.every(({ requests }) => requests === undefined)
       ? {}
       : { requestRate: roundedRate(sum((point) => point.requests ?? 0) / points.length) }),

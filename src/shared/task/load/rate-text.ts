@@ -5,6 +5,8 @@ import { exact, parseDecimal } from '../../quantity.ts'
 
 /** One per hour. */
 export const MIN_RATE = 1 / PERIOD_SECONDS.h
+/** A lower rate per second is hard to read. */
+export const SLOW_RATE = 0.1
 
 const UNIT = /\s*(?:(?:req(?:uests)?)?\s?\/\s?(s|sec|m|min|h)|rps)$/i
 

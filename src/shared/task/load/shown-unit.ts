@@ -3,11 +3,10 @@ import type { TaskSpec } from '../task.ts'
 import { rateUnit } from '../workload/steps.ts'
 import { visitLength, type Visit } from '../workload/visit-length.ts'
 import { isClosed, rateStages } from './load.ts'
+import { SLOW_RATE } from './rate-text.ts'
 
 /** Visits of at least this length are counted per hour. */
-export const SLOW_VISIT_MS = 5000
-/** A lower rate per second is hard to read. */
-const SLOW_RATE = 0.1
+const SLOW_VISIT_MS = 5000
 
 type Workload = Visit & Pick<TaskSpec, 'load' | 'scenarios'>
 

@@ -27,7 +27,7 @@ describe('a JMeter plan', () => {
       transport: { follow: true },
     })
     expect(result.spec.steps).toBeUndefined()
-    expect(takenOf(result)).toMatchObject({ 'load.rate': { n: 8 } })
+    expect(takenOf(result)).toMatchObject({ 'load.rate': { n: '8/s' } })
   })
 
   it('with users and loops becomes virtual users and a number of iterations', async () => {

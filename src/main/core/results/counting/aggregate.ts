@@ -75,6 +75,7 @@ import { answeredIn } from '../../../../shared/results/counting/answers.ts'
 import { RunGauges, type SavedGauges } from './run-gauges.ts'
 import { logFrom, mergeLogs, type WithLog } from '../../../../shared/results/run-log.ts'
 import { mergeServers, type WithServers } from '../../../../shared/results/reached-servers.ts'
+import { ShownRates, type RunRates } from './shown-rates.ts'
 
 const RECENT_SECONDS = 5
 /** During a run, this many iterations can be in progress by chance, without the target falling behind. */
@@ -121,6 +122,7 @@ interface Saved extends SavedComparison, SavedGauges, SavedLimits, WithLog, With
 export class RunAggregate implements MeasuredRun {
   readonly #spec: TaskSpec
   gauges: RunGauges
+  readonly #shown: ShownRates
   /** Labels of the checks; null for a script, whose tallies contain the names of its checks and steps. */
   readonly #expressions: string[] | null
   readonly #parts: MeasuredPart[] | null
@@ -159,6 +161,7 @@ export class RunAggregate implements MeasuredRun {
     const isScript = hasScript(spec)
     this.#spec = spec
     this.gauges = new RunGauges(spec)
+    this.#shown = new ShownRates(spec, () => this.#total)
     this.#total = new TallyTotal(namedInThresholds(spec))
     this.#expressions = isScript ? null : checkLabels(spec)
     this.#parts = isScript ? null : measuredParts(spec)
@@ -204,10 +207,11 @@ export class RunAggregate implements MeasuredRun {
     const target = plannedRate(this.#load, this.#stopAtMs, second * 1000, (second + 1) * 1000) ?? 0
     const warmup = (second + 1) * 1000 <= this.#load.warmupMs
     this.#comparison.closeSecond(second, this.#open.dueIn(second), reportedShare)
-    const merged = this.#open.close({ second, warmup, target: roundedRate(target) })
+    const merged = this.#open.close({ second, warmup, target: roundedRate(target, this.#shown.period) })
     this.#next = Math.max(this.#next, second + 1)
     this.#closed.push(merged)
     this.gauges.closeSecond(merged.point)
+    this.#shown.add(merged.point)
     this.#dropClosed()
     if (!warmup) this.#events.push(...this.#watch.judge(this.#figures(), merged.point.atMs))
     if (!warmup) this.#limits.addPoint(merged.point, this.#load)
@@ -316,7 +320,7 @@ export class RunAggregate implements MeasuredRun {
   /** Results of the last 5 closed seconds, including the warm-up; after the end, those of the whole run. */
   recent(): RunTotals {
     if (this.#endedAtMs !== null || this.#recent.length === 0) return this.totals()
-    return recentTotals(this.#recent, this.#load.model === 'open')
+    return this.#shown.recent(recentTotals(this.#recent, this.#load.model === 'open'))
   }
 
   /**
@@ -331,17 +335,15 @@ export class RunAggregate implements MeasuredRun {
   }
 
   /** Rates of the run so far, without the warm-up, rounded for display. */
-  rates(): { targetRate: number | null; achievedRate: number; requestRate: number } {
+  rates(): RunRates {
     const target = targetRate(this.#basis())
     const achieved = achievedRate(this.#basis())
     const { counts } = this.#total
-    return {
-      targetRate: target === null ? null : roundedRate(target),
-      achievedRate: roundedRate(achieved),
-      requestRate: roundedRate(
-        requestsPerSecond({ achieved, seconds: this.#judgedSeconds, hasSteps: !this.isSingleRequest }, counts),
-      ),
-    }
+    return this.#shown.rounded(
+      target,
+      achieved,
+      requestsPerSecond({ achieved, seconds: this.#judgedSeconds, hasSteps: !this.isSingleRequest }, counts),
+    )
   }
 
   /** Groups of failures, the most frequent first. */

@@ -20,6 +20,7 @@ import type { PercentileDelays } from '../../../../shared/results/counting/witho
 import type { WithLog } from '../../../../shared/results/run-log.ts'
 import type { RunGauges } from './run-gauges.ts'
 import type { WithServers } from '../../../../shared/results/reached-servers.ts'
+import type { RunRates } from './shown-rates.ts'
 
 /** The results of a run that its summary and its live view are created from. */
 export interface MeasuredRun {
@@ -48,7 +49,7 @@ export interface MeasuredRun {
   /** Results of the last 5 closed seconds, including the warm-up; after the end, those of the whole run. */
   recent(): RunTotals
   /** Rates of the run so far, without the warm-up, rounded for display. */
-  rates(): { targetRate: number | null; achievedRate: number; requestRate: number }
+  rates(): RunRates
   sent(): { requests: number; bytesSent: number; bytesReceived: number } & RareCounts
   time(name: TimeName): Histogram
   /** Groups of failures, the most frequent first. */

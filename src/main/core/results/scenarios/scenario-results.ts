@@ -1,5 +1,4 @@
 import type { RareCounts } from '../../../../shared/results/rare-counts.ts'
-import { roundedRate } from '../../../../shared/format.ts'
 import { msg } from '../../../../shared/messages/en/results.ts'
 import { AppError } from '../../../../shared/errors.ts'
 import type { LoadPlan } from '../../../../shared/task/load/load.ts'
@@ -48,6 +47,7 @@ import { stoppingThreshold } from '../counting/threshold-stop.ts'
 import { RunGauges, type SavedGauges } from '../counting/run-gauges.ts'
 import { logFrom, mergeLogs, type WithLog } from '../../../../shared/results/run-log.ts'
 import { mergeServers, type WithServers } from '../../../../shared/results/reached-servers.ts'
+import { ShownRates, type RunRates } from '../counting/shown-rates.ts'
 
 /**
  * How the master computes the results of the whole run from the scenario runs:
@@ -84,6 +84,7 @@ const RECENT_SECONDS = 5
 export class ScenarioResults implements MeasuredRun {
   readonly #spec: TaskSpec
   readonly gauges: RunGauges
+  readonly #shown: ShownRates
   readonly #scenarios: readonly MeasuredScenario[]
   readonly #watch: ThresholdWatch
   /** Names of steps and metrics in the thresholds on the whole run. */
@@ -103,6 +104,7 @@ export class ScenarioResults implements MeasuredRun {
     const { next, failingSinceMs, events, ...gauges } = saved === undefined ? NEW : parsed(saved)
     this.#scenarios = scenarios
     this.#spec = spec
+    this.#shown = new ShownRates(spec, () => this.#total.total)
     this.gauges = new RunGauges(spec, gauges)
     this.#named = namedInThresholds(spec)
     this.#watch = new ThresholdWatch(spec.thresholds, {
@@ -228,7 +230,9 @@ export class ScenarioResults implements MeasuredRun {
   }
 
   recent(): RunTotals {
-    return this.ended || this.#recent.length === 0 ? this.totals() : recentTotals(this.#recent, this.#hasTarget)
+    return this.ended || this.#recent.length === 0
+      ? this.totals()
+      : this.#shown.recent(recentTotals(this.#recent, this.#hasTarget))
   }
 
   /** Iterations that waited for a connection at the end of the last closed second. */
@@ -236,15 +240,11 @@ export class ScenarioResults implements MeasuredRun {
     return this.#recent.at(-1)?.point.queued ?? 0
   }
 
-  rates(): { targetRate: number | null; achievedRate: number; requestRate: number } {
+  rates(): RunRates {
     const { target, achieved } = meanRates(this.#ofScenarios())
     const { counts } = this.#total.total
     const rate = { achieved, seconds: this.#judgedMs / 1000, hasSteps: this.#hasSteps }
-    return {
-      requestRate: roundedRate(requestsPerSecond(rate, counts)),
-      targetRate: this.#hasTarget ? roundedRate(target) : null,
-      achievedRate: roundedRate(achieved),
-    }
+    return this.#shown.rounded(this.#hasTarget ? target : null, achieved, requestsPerSecond(rate, counts))
   }
 
   sent(): { requests: number; bytesSent: number; bytesReceived: number } & RareCounts {
@@ -403,6 +403,7 @@ export class ScenarioResults implements MeasuredRun {
   }
 
   #keep(second: MergedSecond): void {
+    this.#shown.add(second.point)
     this.#recent = [...this.#recent, second].slice(-RECENT_SECONDS)
   }
 

@@ -83,7 +83,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
   const { run } = meta
   const { imbalance } = evidence
   const ledger = aggregate.ledger()
-  const { targetRate, achievedRate, requestRate } = aggregate.rates()
+  const { targetRate, achievedRate, requestRate, shownPer } = aggregate.rates()
   const { requests, bytesSent, bytesReceived, ...rare } = aggregate.sent()
   return {
     schema: 'stampede.summary/1',
@@ -100,7 +100,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
       ...rare,
     },
     unanswered: aggregate.unanswered,
-    rate: { target: targetRate, achieved: achievedRate },
+    rate: { target: targetRate, achieved: achievedRate, ...(shownPer && { shownPer }) },
     responseTime: distributionOf(aggregate.time('response')),
     histogram: toBase64(aggregate.time('response').encode()),
     serviceTime: distributionOf(aggregate.time('service')),
@@ -158,9 +158,10 @@ function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summar
 
 function stepsOf(aggregate: MeasuredRun): StepResult[] {
   const seconds = (aggregate.atMs - aggregate.load.warmupMs) / 1000
+  const { shownPer } = aggregate.rates()
   return aggregate
     .steps()
-    .map((step) => ({ ...step, perSecond: seconds > 0 ? roundedRate(step.requests / seconds) : 0 }))
+    .map((step) => ({ ...step, perSecond: seconds > 0 ? roundedRate(step.requests / seconds, shownPer) : 0 }))
 }
 
 function phasesOf(aggregate: MeasuredRun): Summary['phases'] {

@@ -13,6 +13,7 @@ import { causeOfFailure } from '../../../../shared/results/verdict/older-endings
 import { missedInPause, pauseText } from '../../../../shared/results/verdict/paused.ts'
 import { slowPart } from './name-warnings.ts'
 import { thresholdValue } from '../../../../shared/results/views/labels.ts'
+import { unitOfTotals } from '../../../../shared/results/views/rate-units.ts'
 
 export type Tone = 'ok' | 'bad' | 'warn' | 'pending' | 'plain'
 
@@ -255,7 +256,7 @@ export function shortOfRateText(key: 'warning' | 'live', evidence: Evidence): Me
 }
 
 function rates({ totals }: Evidence): { achieved: string; target: string } {
-  const unit = totals.requestRate === undefined ? 'req/s' : 'iter/s'
+  const unit = unitOfTotals(totals)
   return { achieved: rate(totals.achievedRate, unit), target: rate(totals.targetRate, unit) }
 }
 

@@ -3,11 +3,13 @@ import { computed } from 'vue'
 import FieldFrame from '../../components/FieldFrame.vue'
 import { useText } from '../../locales/use-text.ts'
 import { useFieldProblems } from './field-problems.ts'
+import { periodIn } from '../../../../shared/task/load/rate-text.ts'
 
 /**
  * A text field that shows its own validation problem.
  * `path`: the field's path in the task, used to look up its problems.
  * `variables`: the text can contain variables.
+ * `unit`: is left out if the text has its own, as in `600/h`.
  * `bare`: the parent shows the problem instead.
  */
 const props = defineProps<{
@@ -30,7 +32,7 @@ const problem = computed(() => messageText(problemAt(props.path)))
   <FieldFrame
     :label="label"
     :hide-label="hideLabel"
-    :unit="unit"
+    :unit="unit !== undefined && periodIn(text) === undefined ? unit : undefined"
     :problem="problem"
     :problem-id="`${path}-problem`"
     :bare="bare"

@@ -2,6 +2,7 @@ import { isClosed, rateStages, userStages } from '../../../../shared/task/load/l
 import type { LoadSpec, StageSpec } from '../../../../shared/task/task.ts'
 import { parseDuration } from '../../../../shared/duration.ts'
 import { filled } from '../fields/filled.ts'
+import { writtenRate } from '../../../../shared/task/load/rate-text.ts'
 
 /** The load as the editor shows it: a shape and its fields, as typed. */
 export type LoadShape = 'constant' | 'ramp' | 'steps' | 'spike' | 'custom'
@@ -34,30 +35,39 @@ export interface LoadForm {
   arrivals: 'uniform' | 'poisson'
 }
 
+type RateText = (perSecond: number) => string
+
 export function loadForm(load: LoadSpec): LoadForm {
   const stages = rateStages(load)
   const users = userStages(load)
   const peak = Math.max(load.rate ?? 0, ...stages.map(({ target }) => target)) || 100
+  const text: RateText = (rate) => String(writtenRate(rate, load.shownPer))
   return {
     model: isClosed(load) ? 'closed' : 'open',
     shape: shapeOf(load),
     userShape: users.length > 0 ? 'custom' : load.ramp === undefined ? 'constant' : 'ramp',
-    rate: String(load.rate ?? peak),
+    rate: text(load.rate ?? peak),
     duration: load.duration ?? (load.requests === undefined ? lengthOf(load.stages ?? []) : ''),
     ramp: load.ramp ?? '10s',
     users: String(maxUsers(load)),
     connections: isClosed(load) || load.connections === undefined ? '' : String(load.connections),
     requests: load.requests === undefined ? null : String(load.requests),
-    steps: stepsOf(stages) ?? [1, 2, 3].map((n) => ({ target: String((peak * n) / 2), hold: '10s' })),
-    spike: spikeOf(stages) ?? { base: String(peak), peak: String(peak * 4), before: '10s', length: '5s', after: '15s' },
+    steps: stepsOf(stages, text) ?? [1, 2, 3].map((n) => ({ target: text((peak * n) / 2), hold: '10s' })),
+    spike: spikeOf(stages, text) ?? {
+      base: text(peak),
+      peak: text(peak * 4),
+      before: '10s',
+      length: '5s',
+      after: '15s',
+    },
     stages:
       stages.length > 0
-        ? stages.map(({ duration, target }) => ({ duration, target: String(target) }))
-        : customFrom(load, peak),
+        ? stages.map(({ duration, target }) => ({ duration, target: text(target) }))
+        : customFrom(load, text(peak)),
     userStages:
       users.length > 0
         ? users.map(({ duration, users: count }) => ({ duration, users: String(count) }))
-        : customFrom(load, maxUsers(load)).map(({ duration, target }) => ({ duration, users: target })),
+        : customFrom(load, String(maxUsers(load))).map(({ duration, target }) => ({ duration, users: target })),
     maxInFlight: load.maxInFlight === undefined ? '' : String(load.maxInFlight),
     userPool: String(load.userPool ?? ''),
     warmup: load.warmup ?? '',
@@ -120,31 +130,31 @@ function shapeOf(load: LoadSpec): LoadShape {
 }
 
 /** Reads stages as steps, each a jump to a rate that is then held. Returns null if they are anything else. */
-function stepsOf(stages: readonly StageSpec[]): LoadForm['steps'] | null {
+function stepsOf(stages: readonly StageSpec[], text: RateText = String): LoadForm['steps'] | null {
   if (stages.length === 0 || stages.length % 2 !== 0) return null
   const steps: LoadForm['steps'] = []
   for (let i = 0; i < stages.length; i += 2) {
     const [jump, hold] = [stages[i], stages[i + 1]]
     if (jump === undefined || hold === undefined || parseDuration(jump.duration) !== 0 || jump.target !== hold.target)
       return null
-    steps.push({ target: String(hold.target), hold: hold.duration })
+    steps.push({ target: text(hold.target), hold: hold.duration })
   }
   return steps
 }
 
 /** Reads stages as a spike: three steps, the middle one higher. Returns null if they are anything else. */
-function spikeOf(stages: readonly StageSpec[]): LoadForm['spike'] | null {
-  const steps = stepsOf(stages)
+function spikeOf(stages: readonly StageSpec[], text: RateText = String): LoadForm['spike'] | null {
+  const steps = stepsOf(stages, text)
   const [first, middle, last] = steps ?? []
   if (steps?.length !== 3 || first === undefined || middle === undefined || last === undefined) return null
-  if (first.target !== last.target || Number(middle.target) <= Number(first.target)) return null
+  if (first.target !== last.target || parseFloat(middle.target) <= parseFloat(first.target)) return null
   return { base: first.target, peak: middle.target, before: first.hold, length: middle.hold, after: last.hold }
 }
 
-function customFrom(load: LoadSpec, peak: number): LoadForm['stages'] {
+function customFrom(load: LoadSpec, peak: string): LoadForm['stages'] {
   return [
-    { duration: '10s', target: String(peak) },
-    { duration: load.duration ?? '20s', target: String(peak) },
+    { duration: '10s', target: peak },
+    { duration: load.duration ?? '20s', target: peak },
     { duration: '10s', target: '0' },
   ]
 }

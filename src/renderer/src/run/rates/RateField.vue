@@ -1,17 +1,17 @@
 <script setup lang="ts">
 import { computed, ref, useTemplateRef, watch, watchEffect } from 'vue'
-import { rateNumber } from '../../../../shared/format.ts'
-import { parseDecimal } from '../../../../shared/quantity.ts'
+import { rateNumber, type RatePeriod } from '../../../../shared/format.ts'
+import { perSecondOf } from '../../../../shared/task/load/rate-text.ts'
 
 /** An editable rate. Enter applies the typed value, Escape reverts it. */
-const props = defineProps<{ rate: number; label: string; disabled: boolean }>()
+const props = defineProps<{ rate: number; period?: RatePeriod; label: string; disabled: boolean }>()
 /** Whether the text differs from the rate in effect. */
 const typed = defineModel<boolean>('typed', { default: false })
 const emit = defineEmits<{ change: [rate: number] }>()
 const field = useTemplateRef<HTMLInputElement>('field')
 const text = ref('')
 const editing = ref(false)
-const shown = computed(() => rateNumber(props.rate))
+const shown = computed(() => rateNumber(props.rate, props.period))
 defineExpose({ focus: () => field.value?.focus() })
 
 watch(
@@ -25,7 +25,7 @@ watch(
 watchEffect(() => (typed.value = editing.value && text.value !== shown.value))
 
 function apply(): void {
-  const rate = parseDecimal(text.value.replace(/\s*(req)?\/s$/i, ''))
+  const rate = perSecondOf(text.value, props.period)
   field.value?.blur()
   if (rate !== null && rate !== props.rate) emit('change', rate)
 }

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { SliderRoot, SliderThumb, SliderTrack } from 'reka-ui'
 import { computed, nextTick, onBeforeUnmount, ref, watch } from 'vue'
-import { rateNumber } from '../../../../shared/format.ts'
+import { rateNumber, PERIOD_SECONDS, unitPer } from '../../../../shared/format.ts'
 import type { RunView, ScenarioView } from '../../../../shared/results/run.ts'
 import { rateUnit } from '../../../../shared/task/workload/steps.ts'
 import { useText } from '../../locales/use-text.ts'
@@ -17,14 +17,18 @@ const props = defineProps<{ view: RunView; scenario?: ScenarioView | undefined; 
 /** The delay before a new rate is sent, so that holding an arrow key sends only one command. */
 const SEND_AFTER_MS = 300
 const { t } = useText()
-const { current, wanted, disabled, change } = useRate(
+const { current, wanted, disabled, period, change } = useRate(
   () => props.view,
   () => props.scenario,
 )
+/** The slider counts in the period of the rate. */
+const seconds = computed(() => PERIOD_SECONDS[period.value])
 /** The position of the handle while the user moves it. */
 const moved = ref<number | null>(null)
-const rate = computed(() => moved.value ?? wanted.value ?? current.value)
-const highest = computed(() => Math.max(rate.value, ...ratePlan(props.scenario ?? props.view).map(([, each]) => each)))
+const rate = computed(() => moved.value ?? (wanted.value ?? current.value) * seconds.value)
+const highest = computed(() =>
+  Math.max(rate.value, ...ratePlan(props.scenario ?? props.view).map(([, each]) => each * seconds.value)),
+)
 /** The range of the slider. It grows when the rate comes close to the maximum, but not while the handle is held. */
 const scale = ref(sliderScale(highest.value))
 let timer: ReturnType<typeof setTimeout> | undefined
@@ -41,7 +45,7 @@ function send([to]: number[]): void {
   clearTimeout(timer)
   timer = setTimeout(() => {
     timer = undefined
-    void change(to ?? 0)
+    void change((to ?? 0) / seconds.value)
     if (moved.value === to) moved.value = null
   }, SEND_AFTER_MS)
 }
@@ -66,14 +70,22 @@ async function release(): Promise<void> {
       @update:model-value="move"
       @value-commit="send"
     >
-      <SliderTrack class="track"><i :style="{ width: `${(100 * current) / scale.max}%` }" /></SliderTrack>
+      <SliderTrack class="track"><i :style="{ width: `${(100 * current * seconds) / scale.max}%` }" /></SliderTrack>
       <SliderThumb
         class="thumb"
         :aria-label="label"
-        :aria-valuetext="`${rateNumber(rate)} ${rateUnit(view.run.spec)}`"
+        :aria-valuetext="`${rateNumber(rate)} ${unitPer(rateUnit(view.run.spec), period)}`"
       />
     </SliderRoot>
-    <RateField :rate="rate" :disabled="disabled" :label="label" data-testid="rate-field" @change="change" />
+    <RateField
+      :rate="rate / seconds"
+      :period="period"
+      :disabled="disabled"
+      :label="label"
+      data-testid="rate-field"
+      @change="change"
+    />
+    <small v-if="period !== (view.totals.shownPer ?? 's')" class="dim">/{{ period }}</small>
     <span v-if="wanted !== null" class="sr-only" role="status">{{ t('state.changingRate') }}</span>
   </div>
 </template>

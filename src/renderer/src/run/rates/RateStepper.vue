@@ -2,11 +2,11 @@
 import { computed, ref, useTemplateRef } from 'vue'
 import { rateNumber } from '../../../../shared/format.ts'
 import type { RunView } from '../../../../shared/results/run.ts'
-import { rateUnit } from '../../../../shared/task/workload/steps.ts'
 import { useShortcuts } from '../../composables/use-keys.ts'
 import { useText } from '../../locales/use-text.ts'
 import RateField from './RateField.vue'
 import { steppedRate, useRate } from './use-rate.ts'
+import { unitOfView } from '../../../../shared/results/views/rate-units.ts'
 
 /**
  * Changes the target rate during a run. The user types a value and presses Enter (Escape reverts), or clicks the
@@ -15,7 +15,7 @@ import { steppedRate, useRate } from './use-rate.ts'
 const props = defineProps<{ view: RunView }>()
 const { t } = useText()
 const field = useTemplateRef<{ focus: () => void }>('field')
-const { current, wanted, pending, disabled, change } = useRate(() => props.view)
+const { current, wanted, pending, disabled, period, change } = useRate(() => props.view)
 const isTyped = ref(false)
 const note = computed(() => {
   if (wanted.value === null) return ''
@@ -23,11 +23,11 @@ const note = computed(() => {
     pending.value !== null && pending.value.of > 1
       ? t('run.ofNodes', { ready: pending.value.of - pending.value.waitingFor.length, of: pending.value.of })
       : ''
-  return `${rateNumber(current.value)} → ${rateNumber(wanted.value)}${nodes}`
+  return `${rateNumber(current.value, period.value)} → ${rateNumber(wanted.value, period.value)}${nodes}`
 })
 
 const step = (sign: number, event: MouseEvent): void =>
-  void change(steppedRate(wanted.value ?? current.value, sign * (event.shiftKey ? 0.01 : 0.1)))
+  void change(steppedRate(wanted.value ?? current.value, sign * (event.shiftKey ? 0.01 : 0.1), period.value))
 useShortcuts({ r: () => field.value?.focus() })
 </script>
 
@@ -48,12 +48,13 @@ useShortcuts({ r: () => field.value?.focus() })
           ref="field"
           v-model:typed="isTyped"
           :rate="wanted ?? current"
+          :period="period"
           :disabled="disabled"
           :label="t('run.targetRate')"
           data-testid="rate-input"
           @change="change"
         />
-        <em>{{ rateUnit(view.run.spec) }}</em>
+        <em>{{ unitOfView(view) }}</em>
       </label>
       <button
         type="button"

@@ -5,6 +5,8 @@ import { planBorders, type LoadProfile } from '../../../../shared/task/load/load
 import { sumOfProfiles } from '../../../../shared/task/load/whole-load.ts'
 import { useNotices } from '../../stores/notices.ts'
 import { useTasks } from '../../stores/tasks.ts'
+import { PERIOD_SECONDS, type RatePeriod } from '../../../../shared/format.ts'
+import { MIN_RATE } from '../../../../shared/task/load/rate-text.ts'
 
 /** The target rate of a run or of one of its scenarios, in iterations per second. */
 export interface RateControl {
@@ -14,6 +16,8 @@ export interface RateControl {
   wanted: ComputedRef<number | null>
   pending: ComputedRef<RunView['pending']>
   disabled: ComputedRef<boolean>
+  /** The period in which the rate is shown, typed and rounded. */
+  period: ComputedRef<RatePeriod>
   change: (rate: number) => Promise<void>
 }
 
@@ -23,6 +27,7 @@ export function useRate(run: () => RunView, scenario: () => ScenarioView | undef
   /** A rate that has been sent but does not appear in the run's view yet. */
   const sent = ref<number | null>(null)
   const part = computed(() => scenario() ?? run())
+  const period = computed(() => part.value.totals.shownPer ?? 's')
   const current = computed(() => plannedNow(part.value))
   const pending = computed(() => (part.value.pending?.order === 'rate' ? part.value.pending : null))
   const disabled = computed(() => run().run.status !== 'running' || (scenario()?.status ?? 'running') !== 'running')
@@ -36,7 +41,9 @@ export function useRate(run: () => RunView, scenario: () => ScenarioView | undef
 
   async function change(rate: number): Promise<void> {
     if (!(rate > 0) || disabled.value) return
-    const rounded = rate >= 10 ? Math.round(rate) : Number(rate.toPrecision(2))
+    const seconds = PERIOD_SECONDS[period.value]
+    const amount = rate * seconds
+    const rounded = Math.max(MIN_RATE, (amount >= 10 ? Math.round(amount) : Number(amount.toPrecision(2))) / seconds)
     sent.value = rounded
     try {
       await tasks.setRate(run().run.taskId, rounded, scenario()?.name)
@@ -46,12 +53,13 @@ export function useRate(run: () => RunView, scenario: () => ScenarioView | undef
     }
   }
 
-  return { current, wanted: computed(() => pending.value?.toRate ?? sent.value), pending, disabled, change }
+  return { current, wanted: computed(() => pending.value?.toRate ?? sent.value), pending, disabled, period, change }
 }
 
 /** Changes a rate by a fraction, such as -0.1, but by enough that the change is not lost in rounding. */
-export function steppedRate(rate: number, share: number): number {
-  const digit = Math.min(10 ** (Math.floor(Math.log10(rate)) - 1), 1)
+export function steppedRate(rate: number, share: number, period: RatePeriod = 's'): number {
+  const seconds = PERIOD_SECONDS[period]
+  const digit = Math.min(10 ** (Math.floor(Math.log10(rate * seconds)) - 1), 1) / seconds
   return rate + Math.sign(share) * Math.max(rate * Math.abs(share), digit)
 }
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { count, elapsed, latency, percent, rateNumber } from '../../../../shared/format.ts'
-import { isShortOfTarget } from '../../../../shared/results/counting/iterations.ts'
+import { elapsed, latency, percent, rateNumber, rate } from '../../../../shared/format.ts'
+import { shareOfTarget, SHORT_OF_TARGET } from '../../../../shared/results/counting/iterations.ts'
 import type { RunView, ScenarioView } from '../../../../shared/results/run.ts'
 import StateMark from '../../components/StateMark.vue'
 import { runState, viewState, type StateLabel } from '../../labels/run-state.ts'
@@ -33,7 +33,17 @@ const note = computed(() => {
 })
 const plan = computed(() => ratePlan(shown.value))
 const highest = computed(() => Math.max(...plan.value.map(([, rate]) => rate)))
-const isSlow = computed(() => waitsUntil.value === null && isShortOfTarget(figures.value))
+const isSlow = computed(() => {
+  const { achievedRate: achieved, targetRate: target, planned } = figures.value
+  return waitsUntil.value === null && (shareOfTarget({ achieved, target }, planned) ?? 1) < SHORT_OF_TARGET
+})
+/** Names the period if it is not that of the heading. */
+function inUnit(perSecond: number | null): string {
+  const { shownPer } = shown.value.totals
+  return shownPer === props.view.totals.shownPer
+    ? rateNumber(perSecond, shownPer)
+    : rate(perSecond, `/${shownPer ?? 's'}`)
+}
 const chips = computed(() => thresholdChips(shown.value.thresholds, t))
 /** The threshold that is shown: one that is not met, or the first. */
 const chip = computed(() => chips.value.find((each) => each.state === 'fails') ?? chips.value[0])
@@ -60,11 +70,11 @@ const chip = computed(() => chips.value.find((each) => each.state === 'fails') ?
         :label="t('scenarios.rateOf', { name })"
       />
       <span v-else-if="plan.length === 0" class="dim">{{ t('scenarios.users', { n: usersOf(shown) }) }}</span>
-      <span v-else-if="waitsUntil !== null" class="dim">{{ count(highest) }}</span>
-      <template v-else>{{ rateNumber(figures.targetRate) }}</template>
+      <span v-else-if="waitsUntil !== null" class="dim">{{ inUnit(highest) }}</span>
+      <template v-else>{{ inUnit(figures.targetRate) }}</template>
     </td>
     <td class="achieved" :class="{ warn: isSlow }" data-testid="scenario-achieved">
-      {{ figures.completed === 0 ? '–' : rateNumber(figures.achievedRate) }}
+      {{ figures.completed === 0 && figures.achievedRate === 0 ? '–' : inUnit(figures.achievedRate) }}
     </td>
     <td class="p50">{{ latency(figures.p50) }}</td>
     <td class="p95">{{ latency(figures.p95) }}</td>

@@ -1,10 +1,10 @@
 <script setup lang="ts">
 import type { RunView } from '../../../../shared/results/run.ts'
 import { useRunCharts } from '../../charts/run-charts.ts'
-import { rateUnit } from '../../../../shared/task/workload/steps.ts'
 import ScrolledTable from '../../components/ScrolledTable.vue'
 import { useText } from '../../locales/use-text.ts'
 import ScenarioRow from './ScenarioRow.vue'
+import { unitOfView } from '../../../../shared/results/views/rate-units.ts'
 
 /**
  * A table with a row for the whole run and one for each scenario, with its rate and results. The selected row decides
@@ -29,7 +29,7 @@ function choose(scenario: number): void {
             <h2>{{ t('scenarios.title') }}</h2>
             {{ t(view.run.endedAt === null ? 'tile.recent' : 'tile.whole') }}
           </th>
-          <th scope="col">{{ t('scenarios.target', { unit: rateUnit(view.run.spec) }) }}</th>
+          <th scope="col">{{ t('scenarios.target', { unit: unitOfView(view) }) }}</th>
           <th scope="col">{{ t('scenarios.achieved') }}</th>
           <th scope="col" class="p50">p50</th>
           <th scope="col" class="p95">p95</th>

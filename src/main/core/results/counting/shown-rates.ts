@@ -1,0 +1,72 @@
+import { ITERATIONS_PER_MEAN } from '../../../../shared/charts/mean-rates.ts'
+import { roundedRate, type RatePeriod } from '../../../../shared/format.ts'
+import { answeredIn } from '../../../../shared/results/counting/answers.ts'
+import { ITERATION_DURATION } from '../../../../shared/results/counting/iterations.ts'
+import type { TallyTotal } from '../../../../shared/results/counting/tally-total.ts'
+import type { RunTotals } from '../../../../shared/results/run.ts'
+import type { Point } from '../../../../shared/results/summary.ts'
+import { ratePeriod } from '../../../../shared/task/load/shown-unit.ts'
+import type { TaskSpec } from '../../../../shared/task/task.ts'
+
+export type RunRates = Pick<RunTotals, 'targetRate' | 'achievedRate' | 'shownPer'> & { requestRate: number }
+
+const MAX_SECONDS = 3600
+/** Users who started together also end their visits together, so their mean needs more time. */
+const MIN_SECONDS = { open: 5, closed: 120 }
+
+/** Rounds the rates of a run for the period in which they are shown, and averages slow ones over enough time. */
+export class ShownRates {
+  readonly #spec: TaskSpec
+  readonly #total: () => TallyTotal
+  readonly #planned: RatePeriod
+  /** Not saved: a new master begins a new mean. */
+  readonly #seconds: { target: number; answered: number }[] = []
+
+  constructor(spec: TaskSpec, total: () => TallyTotal) {
+    this.#spec = spec
+    this.#total = total
+    this.#planned = ratePeriod(spec)
+  }
+
+  get period(): RatePeriod {
+    if (this.#spec.script === undefined) return this.#planned
+    return ratePeriod(this.#spec, this.#total().metrics.get(ITERATION_DURATION.name)?.values?.mean ?? 0)
+  }
+
+  add(point: Point): void {
+    if (this.#planned === 's' && this.#spec.script === undefined) return
+    if (this.#seconds.push({ target: point.target, answered: answeredIn(point) }) > MAX_SECONDS) this.#seconds.shift()
+  }
+
+  rounded(target: number | null, achieved: number, requests: number): RunRates {
+    const { period } = this
+    return {
+      targetRate: target === null ? null : roundedRate(target, period),
+      achievedRate: roundedRate(achieved, period),
+      requestRate: roundedRate(requests, period),
+      ...(period !== 's' && { shownPer: period }),
+    }
+  }
+
+  /** Within 5 s, a rate of 600/h would be either 0 or 720/h. */
+  recent(totals: RunTotals): RunTotals {
+    const { period } = this
+    if (period === 's') return totals
+    const model = totals.targetRate === null ? 'closed' : 'open'
+    let [seconds, target, answered] = [0, 0, 0]
+    for (const second of this.#seconds.toReversed()) {
+      if (seconds >= MIN_SECONDS[model] && (model === 'open' ? target : answered) > ITERATIONS_PER_MEAN - 1e-6) break
+      seconds++
+      target += second.target
+      answered += second.answered
+    }
+    if (seconds === 0) return { ...totals, shownPer: period }
+    return {
+      ...totals,
+      targetRate: model === 'open' ? roundedRate(target / seconds, period) : null,
+      achievedRate: roundedRate(answered / seconds, period),
+      shownPer: period,
+      rateSeconds: seconds,
+    }
+  }
+}

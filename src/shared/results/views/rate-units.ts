@@ -1,0 +1,24 @@
+import { unitPer, type ShownUnit, rateShort } from '../../format.ts'
+import { rateUnit } from '../../task/workload/steps.ts'
+import { rateUnitOf } from '../counting/iterations.ts'
+import type { RunTotals, RunView } from '../run.ts'
+import type { Summary } from '../summary.ts'
+
+/** The units in which results are shown. Those of older versions name no period: they were rounded for seconds. */
+
+export function unitOfView({ run, totals }: Pick<RunView, 'run' | 'totals'>): ShownUnit {
+  return unitPer(rateUnit(run.spec), totals.shownPer)
+}
+
+export function unitOfTotals({ requestRate, shownPer }: Pick<RunTotals, 'requestRate' | 'shownPer'>): ShownUnit {
+  return unitPer(requestRate === undefined ? 'req/s' : 'iter/s', shownPer)
+}
+
+export function unitOfSummary(summary: Parameters<typeof rateUnitOf>[0] & Pick<Summary, 'rate'>): ShownUnit {
+  return unitPer(rateUnitOf(summary), summary.rate.shownPer)
+}
+
+/** For titles and menus: `12.0k/s`, `600/h`. */
+export function shortAchieved(recent: RunTotals | undefined): string {
+  return `${rateShort(recent?.achievedRate ?? null, recent?.shownPer)}/${recent?.shownPer ?? 's'}`
+}
