@@ -11,6 +11,9 @@ import { announced } from '../output/preparation.ts'
 import type { Entries } from '../../app/single-run/open-app.ts'
 import type { PreparedTask } from '../../core/task/running/prepared-task.ts'
 import { withWrittenLoads } from '../../../shared/task/load/written-load.ts'
+import { loadAmount } from '../../../shared/task/load/load-amount.ts'
+import { translate } from '../../../shared/locales/translate.ts'
+import { languageOf } from '../../config/language.ts'
 
 const SOURCES: Record<string, string> = { cli: 'flag', env: 'environment', default: 'default' }
 
@@ -37,6 +40,12 @@ export async function explain(
   }
   for (const { name, value, source } of clusterSources(await sourcesOf(flags)))
     process.stdout.write(`${name} = ${value}  (${source})\n`)
+  if (command.name() !== 'try') {
+    const { lines, notes } = loadAmount(spec)
+    process.stdout.write(
+      `\n${[...lines, ...notes].map((line) => translate(languageOf(flags.lang), line)).join('\n')}\n`,
+    )
+  }
   const { stringify } = await import('yaml')
   process.stdout.write(
     `\nThe complete task (values without a flag come from ${target?.includes('://') === false ? 'the task file or ' : ''}the defaults):\n\n${stringify(withWrittenLoads(readable(maskSpec(spec))), { aliasDuplicateObjects: false })}`,

@@ -3,7 +3,11 @@ import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 import TextField from './fields/TextField.vue'
 import { addScenario } from './scenarios/scenario-form.ts'
+import MoreFields from './fields/MoreFields.vue'
+import HourlyGoal from './HourlyGoal.vue'
+import LoadAmount from './load/LoadAmount.vue'
 import LoadCard from './load/LoadCard.vue'
+import { isSingleRequest } from '../../../shared/task/workload/steps.ts'
 
 /** The load of the task, or the load and start time of the selected scenario. */
 const props = defineProps<{ draft: Draft }>()
@@ -39,6 +43,10 @@ function separate(): void {
         :label="t('scenarios.function')"
       />
     </div>
+    <LoadAmount v-if="draft.spec && !isSingleRequest(draft.spec)" :spec="draft.spec" />
+    <template v-if="draft.workload.stepwise && draft.form.script === null" #plan>
+      <MoreFields :title="t('goal.title')"><HourlyGoal :key="draft.place" :draft="draft" /></MoreFields>
+    </template>
     <template v-if="draft.scenario === undefined" #below>
       <button type="button" class="link" data-testid="add-scenario" @click="separate">
         {{ t('scenarios.addFirst') }}

@@ -3,12 +3,14 @@ import { computed, nextTick, useTemplateRef } from 'vue'
 import { msg } from '../../../shared/messages/en/flow.ts'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
+import PauseSum from './PauseSum.vue'
 import UserSettings from './UserSettings.vue'
 import RowForm from './tree/RowForm.vue'
 import TaskTree from './tree/TaskTree.vue'
 import type { TreeState } from './tree/tree-state.ts'
 import type { TriedRow } from './tree/tried-path.ts'
 import type { FlowNode } from './steps/flow-form.ts'
+import { logInOnce, repeatedLogin } from './tree/login-once.ts'
 
 /**
  * The tree beside the form of its selected row. The slot is the form of a step; a single request has no tree. The `jump`
@@ -21,10 +23,11 @@ const props = defineProps<{
   stoppedAfter?: number | undefined
 }>()
 const emit = defineEmits<{ jump: [path: string] }>()
-const { sentenceText } = useText()
+const { t, sentenceText } = useText()
 const root = useTemplateRef<HTMLElement>('root')
 const list = useTemplateRef<{ focus: () => void }>('list')
 const row = props.tree.current
+const login = computed(() => repeatedLogin(props.draft.workload))
 const variables = computed(() => {
   const { form, scenario } = props.draft
   const named = (['vars', 'draw'] as const).flatMap((kind) =>
@@ -62,6 +65,18 @@ function backToTree(event: KeyboardEvent): void {
       <p v-if="stoppedAfter" class="stopped warn" role="status">
         {{ sentenceText(msg('flow.tryStopped', { count: stoppedAfter })) }}
       </p>
+      <p v-if="login && draft.visit" class="offer">
+        <span class="dim">{{ t('login.repeated') }}</span>
+        <button
+          type="button"
+          class="link"
+          data-testid="login-once"
+          @click="logInOnce(draft.workload, login, draft.visit)"
+        >
+          {{ t('login.once') }}
+        </button>
+      </p>
+      <PauseSum :draft="draft" />
     </TaskTree>
     <RowForm
       v-if="row && row.kind !== 'step' && (draft.scenario || draft.workload.stepwise)"
@@ -92,6 +107,14 @@ function backToTree(event: KeyboardEvent): void {
   flex: 1;
   min-width: 0;
 }
+.offer {
+  display: flex;
+  flex-wrap: wrap;
+  gap: 0 8px;
+  justify-content: space-between;
+  border-top: 1px solid var(--border);
+}
+.offer,
 .stopped {
   padding: 6px 14px;
   font-size: 12px;

@@ -4,7 +4,7 @@ import { problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/task.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
 import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
-import type { LoadSpec, ParseResult, TaskSpec } from '../../../shared/task/task.ts'
+import type { LoadSpec, ParseResult, TaskSpec, ScenarioSpec } from '../../../shared/task/task.ts'
 import { createAutosave } from './autosave.ts'
 import { createFieldProblems } from './fields/field-problems.ts'
 import { fieldPath, loadInput, type LoadForm } from './load/load-form.ts'
@@ -14,6 +14,7 @@ import { emptyForm, importInto, specInput, type TaskForm } from './task-form.ts'
 import { parseWrittenTask } from '../../../shared/environments/written-task.ts'
 import { useEnvironments } from '../stores/environments.ts'
 import { snapshotOf } from './form-snapshot.ts'
+import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 
 export type Draft = ReturnType<typeof createDraft>
 
@@ -37,6 +38,11 @@ export function createDraft() {
       scenario.value === undefined ? spec.value?.load : spec.value?.scenarios?.[scenario.value.name]?.load
     return parsedLoad ?? parseLoad(workload.value.load)
   })
+  /** What the selected scenario or the task executes. Null while the form is incomplete, or the scenario is disabled. */
+  const visit = computed<ScenarioSpec | null>(() => {
+    const [task, name] = [spec.value && enabledSpec(spec.value), selection.scenario.value?.name.trim()]
+    return name === undefined ? task : (task?.scenarios?.[name] ?? null)
+  })
   const fields = createFieldProblems(problems, warnings, selection.taskPath)
   const autosave = createAutosave(form, spec, (isSame) => {
     if (isSame) selection.showAgain()
@@ -58,7 +64,7 @@ export function createDraft() {
     }
   }
 
-  return reactive({ ...selection, ...fields, ...autosave, form, spec, load, problems, fill })
+  return reactive({ ...selection, ...fields, ...autosave, form, spec, load, visit, problems, fill })
 }
 
 /**

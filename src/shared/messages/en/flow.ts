@@ -3,6 +3,22 @@ import { common } from './common.ts'
 
 /** Messages about loops, pacing and logins. */
 export const flow = {
+  'amount.oneUser': '1 user',
+  'amount.manyUsers': '{count} users',
+  'amount.users': '{users}, a visit takes about {time}, about {visits} visits per hour.',
+  'amount.paced': '{users}, each starts a visit every {time}, about {visits} visits per hour.',
+  'amount.noPauses': '{users} without pauses. The rate depends on how fast the target responds.',
+  'amount.script': '{users}. The script decides how long a visit takes, so only a run shows the visits per hour.',
+  'amount.requests': '{visits} requests per hour.',
+  'amount.visits': '{visits} visits per hour.',
+  'amount.rate': '{visits} visits per hour, a visit takes about {time}, about {users} at a time.',
+  'amount.smallPool':
+    '{visits} visits per hour of about {time} each need at least {users}, but the load has only {pool}.',
+  'amount.peak': 'At the peak, {amount}',
+  'amount.together': 'Together about {visits} visits per hour.',
+  'amount.responses': 'Only pauses are counted; response times make a visit longer.',
+  'amount.pacingTooShort': 'The pauses take longer than the pacing allows.',
+  'amount.guess': 'Loops that depend on responses are counted once, and conditions as true half of the time.',
   'disabled.allScenarios': 'All scenarios are disabled.',
   'disabled.allSteps': 'No step of the iteration is enabled.',
   'disabled.enableOne': 'Enable at least one.',

@@ -1,6 +1,21 @@
 import type { flow as english } from '../en/flow.ts'
 
 export const flow: Record<keyof typeof english, string> = {
+  'amount.oneUser': '1 个用户',
+  'amount.manyUsers': '{count} 个用户',
+  'amount.users': '{users}，一次访问约 {time}，每小时约 {visits} 次访问。',
+  'amount.paced': '{users}，每人每 {time} 开始一次访问，每小时约 {visits} 次访问。',
+  'amount.noPauses': '{users}，没有停顿。速率取决于被测服务的响应速度。',
+  'amount.script': '{users}。访问时长由脚本决定，运行后才能得知每小时的访问次数。',
+  'amount.requests': '每小时 {visits} 个请求。',
+  'amount.visits': '每小时 {visits} 次访问。',
+  'amount.rate': '每小时 {visits} 次访问，一次访问约 {time}，同时约有 {users}。',
+  'amount.smallPool': '每小时 {visits} 次、每次约 {time} 的访问至少需要 {users}，但负载只有 {pool} 个。',
+  'amount.peak': '峰值时，{amount}',
+  'amount.together': '合计每小时约 {visits} 次访问。',
+  'amount.responses': '仅计入停顿；响应时间会使访问更长。',
+  'amount.pacingTooShort': '停顿时间超过了迭代节奏。',
+  'amount.guess': '取决于响应的循环按一次计算，条件按一半成立计算。',
   'disabled.allScenarios': '所有场景均已禁用。',
   'disabled.allSteps': '迭代中没有启用的步骤。',
   'disabled.enableOne': '请至少启用一个。',

@@ -39,18 +39,41 @@ export function meanMs(time = ''): number {
   return range === null ? 0 : (range.minMs + range.maxMs) / 2
 }
 
-/** The mean sum of a cost over the steps of one visit. Of parallel steps, the highest counts. */
-export function meanOfVisit(
-  { steps = [], stepOrder, flow }: Visit,
-  costOf: (step: StepSpec) => number,
-): { sum: number; isGuess: boolean } {
+/** The mean pause at the end of a visit, which iterations at a rate leave out. @param visit without disabled parts. */
+export function lastPauseMs(visit: Visit): number {
+  const endOf = (parts: readonly FlowPart[] = []): FlowPart[] =>
+    parts.slice(-1).flatMap((part): FlowPart[] => {
+      if (typeof part === 'string' || 'parallel' in part) return [part]
+      if ('choose' in part) return [{ choose: part.choose.map((one) => ({ ...one, do: endOf(one.do) })) }]
+      return 'if' in part ? [{ ...part, do: endOf(part.do), else: endOf(part.else) }] : endOf(part.do)
+    })
+  return meanOfVisit({ ...visit, flow: endOf(flowOfVisit(visit)) }, ({ thinkTime }) => meanMs(thinkTime)).sum
+}
+
+/** What each visit executes, whichever way its order is written. */
+export function flowOfVisit({ steps = [], stepOrder, flow }: Visit): FlowPart[] {
+  if (flow !== undefined) return flow
   const repeated = steps.filter(({ once, disabled }) => once === undefined && disabled !== true)
-  const costs = new Map(repeated.map((step) => [step.name, costOf(step)]))
+  if (stepOrder !== 'weighted') return repeated.map(({ name }) => name)
+  return [{ choose: repeated.map(({ name, weight = 1 }) => ({ weight, do: [name] })) }]
+}
+
+/**
+ * The mean sum of a cost over the steps of one visit. Of parallel steps, the highest counts.
+ * @param counted a transaction that costs 1, whatever its steps cost.
+ */
+export function meanOfVisit(
+  visit: Visit,
+  costOf: (step: StepSpec) => number,
+  counted?: string,
+): { sum: number; isGuess: boolean } {
+  const costs = new Map(visit.steps?.map((step) => [step.name, step.disabled === true ? 0 : costOf(step)]))
   let isGuess = false
   const sumOf = (parts: readonly FlowPart[] = []): number => parts.reduce((sum, part) => sum + meanOf(part), 0)
   function meanOf(part: FlowPart): number {
     if (typeof part === 'string') return costs.get(part) ?? 0
     if (part.disabled === true) return 0
+    if ('transaction' in part && part.transaction === counted) return 1
     if ('parallel' in part) return Math.max(0, ...part.parallel.map(meanOf))
     if ('choose' in part) {
       const weights = part.choose.reduce((sum, { weight = 1 }) => sum + weight, 0)
@@ -65,7 +88,6 @@ export function meanOfVisit(
     isGuess ||= inner !== other || (isLoop(part) && inner > 0)
     return (inner + other) / 2
   }
-  const choose = repeated.map(({ name, weight = 1 }) => ({ weight, do: [name] }))
-  const sum = sumOf(flow ?? (stepOrder === 'weighted' ? [{ choose }] : [...costs.keys()]))
+  const sum = sumOf(flowOfVisit(visit))
   return { sum, isGuess }
 }

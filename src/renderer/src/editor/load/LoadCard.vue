@@ -74,7 +74,14 @@ const automaticLimit = computed(() =>
           path="load.connections"
           :label="t('editor.connections')"
         />
-        <TextField v-else v-model="load.rate" path="load.rate" :label="t('editor.rate')" :unit="unit" />
+        <TextField
+          v-else
+          v-model="load.rate"
+          path="load.rate"
+          :placeholder="t('loadOptions.rateExample')"
+          :label="t('editor.rate')"
+          :unit="unit"
+        />
         <TextField v-model="load.duration" path="load.duration" :label="t('editor.duration')" />
         <TextField
           v-if="(load.model === 'open' ? load.shape : load.userShape) === 'ramp'"
@@ -130,7 +137,8 @@ const automaticLimit = computed(() =>
       />
 
       <slot />
-      <LoadPreview :plan="plan" :unit="unit" />
+      <LoadPreview :plan="plan" :unit="unit" :period="spec?.shownPer ?? 's'" />
+      <slot name="plan" />
       <LoadOptions :load="load" />
       <slot name="below" />
     </div>

@@ -1,6 +1,14 @@
 <script setup lang="ts">
 import { computed, useTemplateRef } from 'vue'
-import { count, elapsed, rateShort, shortTick, type RateUnit } from '../../../../shared/format.ts'
+import {
+  count,
+  elapsed,
+  rateShort,
+  shortTick,
+  type RateUnit,
+  PERIOD_SECONDS,
+  type RatePeriod,
+} from '../../../../shared/format.ts'
 import {
   peakRate,
   planBorders,
@@ -16,7 +24,7 @@ import { useSettings } from '../../stores/settings.ts'
  * A preview of the rate or the number of virtual users over time. For a rate, it also shows the total number of
  * requests or iterations, and the rate that this machine has reached so far.
  */
-const props = defineProps<{ plan: LoadPlan | null; unit: RateUnit }>()
+const props = defineProps<{ plan: LoadPlan | null; unit: RateUnit; period: RatePeriod }>()
 const [LEFT, TOP, HEIGHT, FOOT] = [34, 8, 66, 22]
 const settings = useSettings()
 const { t, sentences } = useText()
@@ -61,7 +69,7 @@ const note = computed(() => {
     <svg v-if="course && width > 0" :width="width" :height="TOP + HEIGHT + FOOT" role="img" :aria-label="note">
       <line class="grid" :x1="LEFT" :x2="width - 2" :y1="TOP" :y2="TOP" />
       <line class="axis" :x1="LEFT" :x2="width - 2" :y1="TOP + HEIGHT" :y2="TOP + HEIGHT" />
-      <text :x="LEFT - 7" :y="TOP + 4" text-anchor="end">{{ shortTick(course.peak) }}</text>
+      <text :x="LEFT - 7" :y="TOP + 4" text-anchor="end">{{ shortTick(course.peak * PERIOD_SECONDS[period]) }}</text>
       <text :x="LEFT - 7" :y="TOP + HEIGHT + 4" text-anchor="end">0</text>
       <text :x="LEFT" :y="TOP + HEIGHT + 17">00:00</text>
       <text :x="width - 2" :y="TOP + HEIGHT + 17" text-anchor="end">{{ elapsed(course.endMs) }}</text>

@@ -7,6 +7,8 @@ import { isSection } from '../steps/flow-form.ts'
 import { lackText, rowText, shareText, triedText } from './row-text.ts'
 import { isOff, switchOf, type TreeRow } from './tree-rows.ts'
 import type { TriedRow } from './tried-path.ts'
+import { meanMs } from '../../../../shared/task/workload/visit-length.ts'
+import { aboutTime } from '../../../../shared/task/load/load-amount.ts'
 
 /** One row of the tree, with its problem and what "Try once" did there. */
 const props = defineProps<{ row: TreeRow; text: Text; problem: Problem | undefined; tried: TriedRow | undefined }>()
@@ -14,6 +16,7 @@ const props = defineProps<{ row: TreeRow; text: Text; problem: Problem | undefin
 const VALUE_CHARACTERS = 200
 const label = computed(() => rowText(props.row, props.text.t))
 const step = computed(() => props.row.form.steps[props.row.node.step])
+const pauseMs = computed(() => meanMs(step.value?.thinkTime.trim()))
 const tooltip = computed(() =>
   props.row.kind === 'transaction' ? props.text.t('tree.transaction') : step.value?.request.url,
 )
@@ -41,6 +44,9 @@ const tooltip = computed(() =>
     </span>
     <span class="notes">
       <span v-if="shareText(row)">{{ shareText(row) }}</span>
+      <span v-if="step && pauseMs > 0" class="pause" :title="text.t('pauses.after', { time: step.thinkTime })">{{
+        aboutTime(pauseMs)
+      }}</span>
       <span v-if="switchOf(row)?.disabled">{{ text.t('tree.disabled') }}</span>
       <span v-else-if="tried && !isOff(row)" :class="tried.hasFailed ? 'bad' : { ok: tried.reached > 0 }">
         {{ triedText(row, tried, text.t) }}
@@ -145,6 +151,16 @@ const tooltip = computed(() =>
   color: var(--text-2);
   font-size: 11px;
   white-space: nowrap;
+}
+/* The two bars of a pause sign. */
+.pause::before {
+  content: '';
+  display: inline-block;
+  box-sizing: border-box;
+  width: 6px;
+  height: 8px;
+  margin-right: 3px;
+  border-inline: 2px solid var(--text-3);
 }
 .detail {
   grid-column: 2 / -1;

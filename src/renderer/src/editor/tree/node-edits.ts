@@ -168,6 +168,41 @@ export function move(range: NodeRange, to: Position): FlowNode[] {
   return insert({ ...to, index: isBehind ? Math.max(to.index - nodes.length, range.index) : to.index }, nodes)
 }
 
+/** Whether nodes are nothing but steps, which may be grouped in transactions. */
+export function isSequence(nodes: readonly FlowNode[]): boolean {
+  return nodesIn(nodes).every(({ kind, disabled }) => kind === 'step' || (kind === 'transaction' && !disabled))
+}
+
+/** Copied nodes without their transactions, and without the thresholds of these. */
+export function onlySteps({ nodes, steps, thresholds }: CopiedNodes): CopiedNodes {
+  const lost = nodesIn(nodes).flatMap(({ kind, value }) => (kind === 'transaction' ? `${formatStepName(value)}: ` : []))
+  return {
+    nodes: withoutTransactions(nodes),
+    steps,
+    thresholds: thresholds.filter(({ metric }) => !lost.includes(splitMetric(metric).step)),
+  }
+}
+
+function withoutTransactions(nodes: readonly FlowNode[]): FlowNode[] {
+  return nodesIn(nodes).filter(({ kind }) => kind === 'step')
+}
+
+export function canBeOnce(form: StepsForm, nodes: readonly FlowNode[]): boolean {
+  const steps = new Set(stepsOf(nodes))
+  const places = allNodes(form.flow).filter(({ step }) => steps.has(step))
+  return form.stepwise && isSequence(nodes) && steps.size > 0 && places.length === steps.size
+}
+
+/** Moves children of a node to a section that runs once. It cannot hold transactions, so it gets their steps. */
+export function moveToSection(from: FlowNode, nodes: readonly FlowNode[], to: Position): FlowNode[] {
+  const steps = withoutTransactions(nodes)
+  withoutLostThresholds(to.form, () => {
+    from.children = from.children.filter((child) => !nodes.includes(child))
+    to.parent.children.splice(to.index, 0, ...steps)
+  })
+  return steps
+}
+
 /** Its thresholds follow, unless something else has the old or the new name. */
 export function renameTransaction(form: StepsForm, node: FlowNode, name: string): void {
   const [former, isTaken] = [node.value, namesIn(form).includes(name)]

@@ -43,6 +43,7 @@ export const MENUS: Record<MenuName, TreeCommand[]> = {
     { label: 'tree.toggle', edit: (edits) => edits.toggle(), combos: ['d'] },
     { label: 'steps.duplicate', edit: (edits) => edits.duplicate(), combos: ['mod+d'] },
     { label: 'tree.useAgain', edit: (edits) => edits.useAgain() },
+    { label: 'tree.makeOnce', edit: (edits) => edits.oncePerUser() },
     { label: 'tree.cut', edit: (edits) => edits.cut(), combos: ['mod+x'] },
     { label: 'tree.copy', edit: (edits) => edits.copy(), combos: ['mod+c'] },
     { label: 'tree.paste', edit: (edits) => edits.paste(), combos: ['mod+v'] },

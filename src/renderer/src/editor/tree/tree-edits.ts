@@ -1,7 +1,7 @@
 import { shallowRef } from 'vue'
 import { deepCopy } from '../fields/deep-copy.ts'
 import { addScenario, insertScenario, removeScenario, type ScenarioForm } from '../scenarios/scenario-form.ts'
-import { flowNode, isBlock, type BlockKind, type FlowNode } from '../steps/flow-form.ts'
+import { flowNode, isBlock, type BlockKind, type FlowNode, isSection } from '../steps/flow-form.ts'
 import { toSingleRequest, type StepsForm } from '../steps/step-form.ts'
 import { addStep, canHaveSteps, makeStepwise } from '../steps/step-order.ts'
 import {
@@ -18,6 +18,12 @@ import {
   wrap,
   type CopiedNodes,
   type NodeRange,
+  canBeOnce,
+  endOf,
+  isSequence,
+  moveToSection,
+  onlySteps,
+  type Position,
 } from './node-edits.ts'
 import { positionAt, positionFor, positionTowards, rangeOf, type Direction, type Side } from './positions.ts'
 import { keyOf, switchOf, withParents, type TreeRow } from './tree-rows.ts'
@@ -68,6 +74,11 @@ export class TreeEdits {
     return () => this.#select(insert(to, [flowNode('step', { step: node.step })]))
   }
 
+  oncePerUser(): Edit {
+    const { form } = this.#last
+    return this.#toSection(endOf(form, form.flow.user))
+  }
+
   wrap(kind: BlockKind): Edit {
     const range = this.#range
     return range !== null && canWrap(range, kind) ? () => this.#select(wrap(range, kind)) : null
@@ -116,8 +127,9 @@ export class TreeEdits {
     if (copied === null) return null
     if ('scenario' in copied)
       return copied.isScript === this.#isScript ? () => this.#insertScenario(copied.scenario) : null
-    const to = this.#isScript ? null : positionFor(this.#last, kindsOf(copied))
-    return to && (() => this.#select(paste(to, copied)))
+    const pasted = this.#last.path === '' && isSequence(copied.nodes) ? onlySteps(copied) : copied
+    const to = this.#isScript ? null : positionFor(this.#last, kindsOf(pasted))
+    return to && (() => this.#select(paste(to, pasted)))
   }
 
   remove(): Edit {
@@ -148,7 +160,15 @@ export class TreeEdits {
         ? this.#moveScenario(row.place)
         : null
     const to = positionAt(row, side)
-    return range !== null && to !== null && canMove(range, to) ? () => this.#select(move(range, to), to.form) : null
+    if (range === null || to === null) return null
+    if (canMove(range, to)) return () => this.#select(move(range, to), to.form)
+    return row.path === '' && isSection(to.parent.kind) ? this.#toSection(to) : null
+  }
+
+  #toSection(to: Position): Edit {
+    const range = this.#range
+    if (range?.form !== to.form || range.parent === to.parent || !canBeOnce(to.form, range.nodes)) return null
+    return () => this.#select(moveToSection(range.parent, range.nodes, to))
   }
 
   get #last(): TreeRow {

@@ -1,0 +1,79 @@
+import { formatDuration } from '../../../shared/duration.ts'
+import { parseDecimal } from '../../../shared/quantity.ts'
+import { sumOfFlow } from '../../../shared/task/workload/flow.ts'
+import { parseThinkTime } from '../../../shared/task/workload/steps.ts'
+import { flowOfVisit, meanOfVisit, type Visit } from '../../../shared/task/workload/visit-length.ts'
+import type { WorkloadForm } from './scenarios/scenario-form.ts'
+import { scalePauses } from './steps/pauses.ts'
+
+/** Finds the users and the pacing for a goal such as "600 orders per hour from 20 people". */
+
+/** The time that a proposal leaves for each response. */
+export const RESPONSE_MS = 500
+
+export interface HourlyGoal {
+  perSecond: number
+  /** The step or transaction that is counted. Null: whole visits. */
+  counted: string | null
+  /** Null: as few as possible. */
+  users: number | null
+}
+
+export interface Proposal {
+  users: number
+  pacingMs: number
+  /** Below 1 if the pauses must be shortened for this pacing. */
+  pauseFactor: number
+}
+
+/**
+ * Even the longest visit must fit into the pacing, because a user who is late does not catch up. If the wanted users are
+ * too few for that, there are up to two proposals: shorter pauses, or more users. There is none if visits never reach what
+ * is counted.
+ * @param visit without disabled parts.
+ */
+export function proposalsFor(visit: Visit, { perSecond, counted, users }: HourlyGoal): Proposal[] {
+  const perVisit = counted === null ? 1 : meanOfVisit(visit, ({ name }) => Number(name === counted), counted).sum
+  if (perVisit === 0) return []
+  const intervalMs = (1000 * perVisit) / perSecond
+  const pauses = new Map(visit.steps?.map(({ name, thinkTime = '' }) => [name, parseThinkTime(thinkTime)?.maxMs]))
+  const pausesMs = sumOfFlow(flowOfVisit(visit), 'max', (name) => pauses.get(name) ?? 0, 1)
+  const responsesMs = sumOfFlow(flowOfVisit(visit), 'max', () => RESPONSE_MS, 1)
+  const proposal = (n: number, pauseFactor = 1): Proposal => ({
+    users: n,
+    pacingMs: Math.round(Number((n * intervalMs).toPrecision(4))),
+    pauseFactor,
+  })
+  const fewest = Math.ceil((pausesMs + responsesMs) / intervalMs - 1e-9)
+  if (users === null || users >= fewest) return [proposal(users ?? fewest)]
+  const pauseFactor = Math.floor((100 * (users * intervalMs - responsesMs)) / pausesMs) / 100
+  return [...(pauseFactor > 0 ? [proposal(users, pauseFactor)] : []), proposal(fewest)]
+}
+
+/** Divides users among scenarios in proportion to those that they have. Each gets at least one. */
+export function dividedUsers(total: number, scenarios: readonly WorkloadForm[]): number[] {
+  const weights = scenarios.map(({ load }) => parseDecimal(load.users) || 1)
+  let [left, weightLeft] = [total, weights.reduce((sum, weight) => sum + weight, 0)]
+  return weights.map((weight, i) => {
+    const users = Math.max(1, Math.min(Math.round((left * weight) / weightLeft), left - (weights.length - 1 - i)))
+    left -= users
+    weightLeft -= weight
+    return users
+  })
+}
+
+/** Stages of users keep their shape, with this number at their peak. */
+export function setUsers({ load }: WorkloadForm, users: number): void {
+  if (load.model === 'open') load.userShape = load.shape === 'ramp' ? 'ramp' : 'constant'
+  const counts = load.userStages.map((stage) => parseDecimal(stage.users) ?? 0)
+  for (const [i, stage] of load.userStages.entries())
+    stage.users = String(Math.round((counts[i]! * users) / Math.max(1, ...counts)))
+  load.model = 'closed'
+  load.users = String(users)
+}
+
+export function applyProposal(form: WorkloadForm, { users, pacingMs, pauseFactor }: Proposal): void {
+  setUsers(form, users)
+  form.pacing = formatDuration(pacingMs)
+  if (pauseFactor < 1) scalePauses(form, pauseFactor)
+}
