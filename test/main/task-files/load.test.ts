@@ -56,3 +56,29 @@ test.each([
   const { spec } = await read({ load: { ...load, ramp: '30s' }, request }, { duration })
   expect(spec.load.ramp).toBe(ramp)
 })
+
+test.each([
+  [{ users: 5, iterations: 9 }, {}, { connections: 5, requests: 9 }],
+  [
+    { users: 5, iterations: 9 },
+    { connections: '7', requests: '3' },
+    { connections: 7, requests: 3 },
+  ],
+  [{ users: 5, iterations: 9 }, { duration: '5s' }, { connections: 5, duration: '5s' }],
+  [load, { users: '7' }, { connections: 7, duration: '1m' }],
+  [{ stages: ['5s:9users'] }, { users: '7' }, { connections: 7, duration: '10s' }],
+  [{ users: 5 }, { rate: '600/h' }, { rate: 1 / 6, shownPer: 'h', userPool: 5, duration: '10s' }],
+  [load, { rate: '9', users: '70' }, { rate: 9, userPool: 70, duration: '10s' }],
+  [{ rate: 9, userPool: 5, connections: 2 }, { users: '7' }, { rate: 9, userPool: 7, connections: 2, duration: '10s' }],
+  [{ rate: 1, shownPer: 'h' }, { rate: '9' }, { rate: 9, duration: '10s' }],
+])('flags replace a field under either of its names: %j with %j', async (written, flags, expected) => {
+  expect((await read({ load: written, request }, flags)).spec.load).toEqual(expected)
+})
+
+test.each([
+  [{ users: '0' }, '--users'],
+  [{ requests: '0' }, '--iterations'],
+  [{ requests: '0', hasRequestsFlag: true }, '--requests'],
+])('a problem names the flag that was typed: %j', async (flags, path) => {
+  await expect(read({ request }, flags)).rejects.toMatchObject({ problems: [{ path }] })
+})

@@ -163,7 +163,10 @@ export class LiveView {
       ...view.events
         .filter(isPrinted)
         .slice(-SHOWN_EVENTS)
-        .map((event) => ` ${paint('dim', fit(eventLine(event, this.#options.language), this.#columns() - 2))}`),
+        .map(
+          (event) =>
+            ` ${paint('dim', fit(eventLine(event, this.#options.language, this.#period), this.#columns() - 2))}`,
+        ),
       paint('dim', ` ${this.#prompt()}`),
     ]
   }

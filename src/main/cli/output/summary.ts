@@ -86,7 +86,7 @@ export function renderSummary(
     ...nodeRows(summary, word).map((text, index) => row(index === 0 ? 'nodes' : '', text)),
     ...summary.events
       .filter(isPrinted)
-      .map((event, index) => row(index === 0 ? 'events' : '', eventLine(event, language))),
+      .map((event, index) => row(index === 0 ? 'events' : '', eventLine(event, language, summary.rate.shownPer))),
     ...generatorLines(summary, language, paint).map((text, index) => row(index === 0 ? 'generator' : '', text)),
     ...(summary.run.lane === '' ? [] : [row('lane', summary.run.lane)]),
     ...targetRows(summary, language, paint),

@@ -1,6 +1,6 @@
 import { translateField } from '../../../shared/locales/translate.ts'
 import type { Language } from '../../../shared/messages/message.ts'
-import { elapsed } from '../../../shared/format.ts'
+import { elapsed, type RatePeriod } from '../../../shared/format.ts'
 import { runText } from '../../../shared/locales/run.ts'
 import { wordsIn, type Words } from '../../../shared/locales/words.ts'
 import { errorLabel, eventText } from '../../../shared/results/views/labels.ts'
@@ -107,9 +107,9 @@ export function causeOf(group: ErrorGroup, language: Language): string {
 }
 
 /** An event with its time, and its reason if it has one: `02:20 w4 lost`. */
-export function eventLine(event: RunEvent, language: Language): string {
+export function eventLine(event: RunEvent, language: Language, period?: RatePeriod): string {
   const { atMs, detail, messages } = event
-  const line = `${elapsed(atMs)} ${eventText(event, wordsIn(language, runText), (id) => id)}`
+  const line = `${elapsed(atMs)} ${eventText(event, wordsIn(language, runText), (id) => id, period)}`
   if (typeof detail['reason'] !== 'string') return line
   return `${line}: ${translateField(language, { reason: detail['reason'], ...(messages && { messages }) }, 'reason')}`
 }

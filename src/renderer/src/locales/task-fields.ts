@@ -38,6 +38,8 @@ export const taskFieldText = {
   'loadOptions.rateExample': { en: '500, or 600/h', 'zh-CN': '500 或 600/h' },
   'loadOptions.title': { en: 'More load settings', 'zh-CN': '更多负载设置' },
   'loadOptions.warmup': { en: 'Warm-up, not measured', 'zh-CN': '预热（不计入结果）' },
+  'loadOptions.excludeRamp': { en: 'Leave the ramp out of the result', 'zh-CN': '爬升不计入结果' },
+  'loadOptions.excludeStage': { en: 'Leave the first stage out of the result', 'zh-CN': '第一阶段不计入结果' },
   'loadOptions.none': { en: 'none', 'zh-CN': '无' },
   'loadOptions.count': { en: 'Number of iterations', 'zh-CN': '迭代总数' },
   'loadOptions.byDuration': { en: 'instead of a duration', 'zh-CN': '可代替时长' },

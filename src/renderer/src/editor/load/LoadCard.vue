@@ -7,8 +7,10 @@ import type { LoadSpec } from '../../../../shared/task/task.ts'
 import CardBox from '../../components/CardBox.vue'
 import SegmentedControl from '../../components/SegmentedControl.vue'
 import { useText } from '../../locales/use-text.ts'
+import SwitchField from '../../components/SwitchField.vue'
+import FieldProblem from '../fields/FieldProblem.vue'
 import TextField from '../fields/TextField.vue'
-import type { LoadForm } from './load-form.ts'
+import { type LoadForm, hasRamp } from './load-form.ts'
 import LoadPreview from './LoadPreview.vue'
 import StageList from './StageList.vue'
 import LoadOptions from './LoadOptions.vue'
@@ -136,6 +138,21 @@ const automaticLimit = computed(() =>
         :add-label="t('editor.addStage')"
       />
 
+      <template v-if="hasRamp(load)">
+        <SwitchField
+          :model-value="load.excludeRamp === true"
+          data-path="load.excludeRamp"
+          :label="
+            t(
+              (load.model === 'open' ? load.shape : load.userShape) === 'ramp'
+                ? 'loadOptions.excludeRamp'
+                : 'loadOptions.excludeStage',
+            )
+          "
+          @update:model-value="load.excludeRamp = $event"
+        />
+        <FieldProblem path="load.excludeRamp" />
+      </template>
       <slot />
       <LoadPreview :plan="plan" :unit="unit" :period="spec?.shownPer ?? 's'" />
       <slot name="plan" />

@@ -17,6 +17,8 @@ export interface LoadForm {
   rate: string
   duration: string
   ramp: string
+  /** Missing in drafts of earlier releases. */
+  excludeRamp?: boolean
   /** Number of virtual users, if it does not change. */
   users: string
   /** Maximum number of open connections in the open model. Empty means automatic. */
@@ -49,6 +51,7 @@ export function loadForm(load: LoadSpec): LoadForm {
     rate: text(load.rate ?? peak),
     duration: load.duration ?? (load.requests === undefined ? lengthOf(load.stages ?? []) : ''),
     ramp: load.ramp ?? '10s',
+    excludeRamp: load.excludeRamp === true,
     users: String(maxUsers(load)),
     connections: isClosed(load) || load.connections === undefined ? '' : String(load.connections),
     requests: load.requests === undefined ? null : String(load.requests),
@@ -77,6 +80,15 @@ export function loadForm(load: LoadSpec): LoadForm {
 
 /** Returns the input for the parser: only the fields of the selected shape. */
 export function loadInput(form: LoadForm): Record<string, unknown> {
+  return { ...shapeInput(form), ...(form.excludeRamp === true && hasRamp(form) && { excludeRamp: true }) }
+}
+
+/** Steps and spikes begin with a jump. */
+export function hasRamp({ model, shape, userShape }: LoadForm): boolean {
+  return ['ramp', 'custom'].includes(model === 'open' ? shape : userShape)
+}
+
+function shapeInput(form: LoadForm): Record<string, unknown> {
   if (form.model === 'closed') return { ...usersInput(form), ...filled({ warmup: form.warmup }) }
   const open = filled({
     maxInFlight: form.maxInFlight,
