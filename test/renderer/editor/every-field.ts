@@ -44,7 +44,7 @@ const steps = [
 ]
 
 const workload = {
-  load: { connections: 2, duration: '10s', ramp: '2s', warmup: '1s' },
+  load: { connections: 2, duration: '10s', ramp: '2s', excludeRamp: true, warmup: '1s' },
   steps,
   flow: [{ transaction: 'visit', do: ['page', { repeat: 2, do: ['large'] }] }, 'parts', 'say', 'hear'],
   cookies: 'user',
@@ -79,7 +79,7 @@ const workload = {
   draw: { id: '{{int 1 9}}' },
 }
 const weighted = {
-  load: { rate: 5, requests: 50, arrivals: 'poisson', maxInFlight: 9, userPool: 3, connections: 2 },
+  load: { rate: '600/h', requests: 50, arrivals: 'poisson', maxInFlight: 9, userPool: 3, connections: 2 },
   stepOrder: 'weighted',
   steps: [
     { request: { url, bodyBase64: 'AAAA' }, weight: 3 },

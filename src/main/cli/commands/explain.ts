@@ -11,7 +11,7 @@ import { announced } from '../output/preparation.ts'
 import type { Entries } from '../../app/single-run/open-app.ts'
 import type { PreparedTask } from '../../core/task/running/prepared-task.ts'
 import { withWrittenLoads } from '../../../shared/task/load/written-load.ts'
-import { loadAmount } from '../../../shared/task/load/load-amount.ts'
+import { loadAmount } from '../../../shared/task/scenarios/load-amount.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { languageOf } from '../../config/language.ts'
 

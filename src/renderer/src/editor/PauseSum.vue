@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, nextTick, ref, useTemplateRef } from 'vue'
-import { aboutTime } from '../../../shared/task/load/load-amount.ts'
+import { aboutTime } from '../../../shared/task/scenarios/load-amount.ts'
 import { visitLength } from '../../../shared/task/workload/visit-length.ts'
 import AppButton from '../components/AppButton.vue'
 import FieldFrame from '../components/FieldFrame.vue'

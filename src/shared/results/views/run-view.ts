@@ -12,7 +12,7 @@ import { OUTCOME_MARKS } from '../ending.ts'
 import { endingOf } from '../verdict/outcome.ts'
 import { stepsWithRates } from './step-rows.ts'
 import { loadAfterEvents } from '../../task/workload/changed-load.ts'
-import { ratePeriod } from '../../task/load/shown-unit.ts'
+import { ratePeriod } from '../../task/workload/shown-unit.ts'
 
 /**
  * Views of runs that have not started yet or have ended. They are built only from stored data, so an ended run looks

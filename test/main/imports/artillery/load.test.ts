@@ -10,7 +10,7 @@ describe('the phases of an Artillery script', () => {
     ['one rate', { phases: [{ duration: 60, arrivalRate: 5 }] }, { rate: 5, duration: '1m' }],
     ['texts', { phases: [{ duration: '2 min', arrivalRate: '5' }] }, { rate: 5, duration: '2m' }],
     ['a number of arrivals', { phases: [{ duration: 10, arrivalCount: 50 }] }, { rate: 5, requests: 50 }],
-    ['a few arrivals', { phases: [{ duration: 60, arrivalCount: 2 }] }, { connections: 1, requests: 2 }],
+    ['a few arrivals', { phases: [{ duration: 60, arrivalCount: 2 }] }, { rate: 2 / 60, shownPer: 'h', requests: 2 }],
     [
       'ramps, pauses and jumps',
       {

@@ -141,7 +141,7 @@ describe('k6 options', () => {
           s: { executor: 'constant-arrival-rate', rate: 300, timeUnit: '1m', duration: '5m', preAllocatedVUs: 7 },
         },
       },
-      { rate: 5, duration: '5m', maxInFlight: 7 },
+      { rate: 5, shownPer: 'm', duration: '5m', maxInFlight: 7 },
     ],
     [
       'a ramping rate',

@@ -4,7 +4,7 @@ import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { rateUnit } from '../../../../shared/task/workload/steps.ts'
 import { sum } from './statistics.ts'
 import type { LoadAxis } from './timeline.ts'
-import { ratePeriod } from '../../../../shared/task/load/shown-unit.ts'
+import { ratePeriod } from '../../../../shared/task/workload/shown-unit.ts'
 
 /** What counts as the load of a run. If its scenarios have both virtual users and rates, the users count if they change. */
 export function loadAxisOf(spec: TaskSpec, { run, events, scenarios = [] }: Summary): LoadAxis {

@@ -5,7 +5,7 @@ import { ITERATION_DURATION } from '../../../../shared/results/counting/iteratio
 import type { TallyTotal } from '../../../../shared/results/counting/tally-total.ts'
 import type { RunTotals } from '../../../../shared/results/run.ts'
 import type { Point } from '../../../../shared/results/summary.ts'
-import { ratePeriod } from '../../../../shared/task/load/shown-unit.ts'
+import { ratePeriod } from '../../../../shared/task/workload/shown-unit.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 
 export type RunRates = Pick<RunTotals, 'targetRate' | 'achievedRate' | 'shownPer'> & { requestRate: number }

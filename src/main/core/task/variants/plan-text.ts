@@ -6,7 +6,7 @@ import { variantName, variantOf } from '../../../../shared/task/load/load-varian
 import { isClosed, lengthOf } from '../../../../shared/task/load/load.ts'
 import { hasScenarios, scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
-import { shownUnit } from '../../../../shared/task/load/shown-unit.ts'
+import { shownUnit } from '../../../../shared/task/workload/shown-unit.ts'
 import { endOf } from './profiles.ts'
 import { peakOf } from './scale.ts'
 

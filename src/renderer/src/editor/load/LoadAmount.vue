@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { loadAmount } from '../../../../shared/task/load/load-amount.ts'
+import { loadAmount } from '../../../../shared/task/scenarios/load-amount.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { useText } from '../../locales/use-text.ts'
 

@@ -8,7 +8,7 @@ import { lackText, rowText, shareText, triedText } from './row-text.ts'
 import { isOff, switchOf, type TreeRow } from './tree-rows.ts'
 import type { TriedRow } from './tried-path.ts'
 import { meanMs } from '../../../../shared/task/workload/visit-length.ts'
-import { aboutTime } from '../../../../shared/task/load/load-amount.ts'
+import { aboutTime } from '../../../../shared/task/scenarios/load-amount.ts'
 
 /** One row of the tree, with its problem and what "Try once" did there. */
 const props = defineProps<{ row: TreeRow; text: Text; problem: Problem | undefined; tried: TriedRow | undefined }>()

@@ -1,9 +1,9 @@
 import { unitPer, type RatePeriod, type ShownUnit } from '../../format.ts'
 import type { TaskSpec } from '../task.ts'
-import { rateUnit } from '../workload/steps.ts'
-import { visitLength, type Visit } from '../workload/visit-length.ts'
-import { isClosed, rateStages } from './load.ts'
-import { SLOW_RATE } from './rate-text.ts'
+import { rateUnit } from './steps.ts'
+import { visitLength, type Visit } from './visit-length.ts'
+import { isClosed, rateStages } from '../load/load.ts'
+import { SLOW_RATE } from '../load/rate-text.ts'
 
 /** Visits of at least this length are counted per hour. */
 const SLOW_VISIT_MS = 5000

@@ -2,12 +2,12 @@ import { formatDuration } from '../../duration.ts'
 import { count, PERIOD_SECONDS, rateNumber } from '../../format.ts'
 import { msg } from '../../messages/en/flow.ts'
 import type { Message } from '../../messages/message.ts'
-import { enabledSpec } from '../scenarios/enabled-spec.ts'
-import { scenarioTasks } from '../scenarios/scenarios.ts'
+import { enabledSpec } from './enabled-spec.ts'
+import { scenarioTasks } from './scenarios.ts'
 import type { TaskSpec } from '../task.ts'
 import { isSingleRequest } from '../workload/steps.ts'
 import { lastPauseMs, visitLength } from '../workload/visit-length.ts'
-import { isClosed, rateStages, userStages } from './load.ts'
+import { isClosed, rateStages, userStages } from '../load/load.ts'
 
 /** The load of a task or scenario at its peak. */
 interface Amount {
