@@ -119,6 +119,7 @@ const TASK_LAYERS = [
   'load',
   'workload',
   'scenarios',
+  'variants',
   'running',
   'monitors',
   'secrets',

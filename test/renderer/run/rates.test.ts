@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { steppedRate } from '../../../src/renderer/src/run/rates/use-rate.ts'
+import { steppedRate } from '../../../src/renderer/src/run/rates/rate-plan.ts'
 
 test.each([
   [500, 0.1, 550],

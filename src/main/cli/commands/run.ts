@@ -155,6 +155,7 @@ async function runOnce(app: App, task: SingleTask, flags: RunFlags, outputs: Out
       color: flags.color,
       language,
       setRate: (rate) => app.api['task.setRate']({ id: task.id, rate }),
+      setLoad: (wanted) => app.api['task.setLoad']({ id: task.id, ...wanted }),
       stop,
     })
     const ended = watch.follow(runId, {

@@ -1,21 +1,29 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { stripVTControlCharacters } from 'node:util'
+import type { LoadSetting } from '../../../shared/results/views/load-settings.ts'
 
 interface KeyActions {
-  /** @param rate as it was typed, such as `2k` or `30/m`. */
-  onRate(rate: string): void
+  /** @param value as it was typed, such as `2k` or `30/m`. */
+  onLoad(setting: LoadSetting, value: string): void
   onStop(): void
   onChange(): void
 }
 
+const SETTINGS = new Map<string, LoadSetting>([
+  ['r', 'rate'],
+  ['u', 'users'],
+  ['x', 'scale'],
+])
+
 /**
- * Keys of the live view: `r` starts the input of a rate, Enter applies it, Esc cancels, `q` stops the run. Ctrl-C sends
- * a signal.
+ * Keys of the live view: `r`, `u` and `x` start the input of a rate, of users or of a factor. Enter applies it, Esc
+ * cancels, `q` stops the run. Ctrl-C sends a signal.
  */
 export class KeyReader {
-  /** The input for a new rate so far; null when no rate is being typed. */
+  /** The input so far; null when nothing is being typed. */
   typed: string | null = null
+  setting: LoadSetting = 'rate'
   readonly #input: NodeJS.ReadStream
   readonly #actions: KeyActions
   readonly #onData = (data: Buffer): void => {
@@ -50,7 +58,7 @@ export class KeyReader {
     // once, so the event is emitted instead.
     if (key === '\x03') process.emit('SIGINT', 'SIGINT')
     else if (this.typed !== null) this.#edit(this.typed, key)
-    else if (key === 'r') this.typed = ''
+    else if (SETTINGS.has(key)) [this.setting, this.typed] = [SETTINGS.get(key)!, '']
     else if (key === 'q') this.#actions.onStop()
     this.#actions.onChange()
   }
@@ -64,7 +72,7 @@ export class KeyReader {
   }
 
   #apply(typed: string): void {
-    if (typed.trim() !== '') this.#actions.onRate(typed)
+    if (typed.trim() !== '') this.#actions.onLoad(this.setting, typed)
     this.typed = null
   }
 }

@@ -20,9 +20,15 @@ import { fit, fitName, pad, painter, progressBar, sparkline } from './terminal.t
 import { causeOf, eventLine, isPrinted, words } from './words.ts'
 import { unitOfView } from '../../../shared/results/views/rate-units.ts'
 import { periodIn } from '../../../shared/task/load/rate-text.ts'
+import { loadSettingsOf } from '../../../shared/results/views/load-settings.ts'
+import { readWantedLoad } from '../input/wanted-load.ts'
+import type { WantedLoad } from '../../core/task/running/load-change.ts'
+import { usersIn } from '../../../shared/charts/plan-line.ts'
+import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
 
 export interface LiveViewActions {
   setRate(rate: number): Promise<unknown>
+  setLoad(wanted: WantedLoad): Promise<unknown>
   stop(): Promise<unknown>
 }
 
@@ -50,8 +56,11 @@ export class LiveView {
     this.#out = out
     this.#options = options
     this.#timer = setInterval(() => this.#draw(), REDRAW_MS)
+    const setLoad = async (setting: 'users' | 'scale', typed: string): Promise<unknown> =>
+      options.setLoad(readWantedLoad(setting, typed))
     this.#keys = new KeyReader(input, {
-      onRate: (typed) => {
+      onLoad: (setting, typed) => {
+        if (setting !== 'rate') return this.#attempt(setLoad(setting, typed))
         const parsed = parseRate(
           periodIn(typed) === undefined && this.#period !== 's' ? `${typed}/${this.#period}` : typed,
         )
@@ -123,7 +132,7 @@ export class LiveView {
     const share = shareOfTarget({ achieved: recent.achievedRate, target: recent.targetRate }, recent.planned)
     const goal =
       recent.targetRate === null
-        ? ''
+        ? usersText(view, word)
         : `  ${word('of')} ${rate(recent.targetRate, unit)}  ${share === null ? '' : percent(share)}`
     const label = (text: string): string => paint('dim', pad(text, LABEL_WIDTH))
     const times = `${elapsed(view.elapsedMs)}${view.plannedMs === null ? '' : ` / ${elapsed(view.plannedMs)}`}`
@@ -167,16 +176,16 @@ export class LiveView {
           (event) =>
             ` ${paint('dim', fit(eventLine(event, this.#options.language, this.#period), this.#columns() - 2))}`,
         ),
-      paint('dim', ` ${this.#prompt()}`),
+      paint('dim', ` ${this.#prompt(view)}`),
     ]
   }
 
-  #prompt(): string {
+  #prompt(view: RunView): string {
     const word = words(this.#options.language)
-    const { typed, canRead } = this.#keys
-    return typed === null
-      ? word(canRead ? 'keys' : 'noKeys')
-      : `${word('newRate', { period: word(`per.${this.#period}`) })}${typed}`
+    const { typed, setting, canRead } = this.#keys
+    if (typed !== null) return `${word(`new.${setting}`, { period: word(`per.${this.#period}`) })}${typed}`
+    const keys = [...loadSettingsOf(view), 'stop' as const].map((key) => word(`key.${key}`))
+    return canRead ? keys.join('   ') : word('noKeys')
   }
 
   /** One line per node with its share of the load, if there are several nodes. */
@@ -208,6 +217,11 @@ export class LiveView {
   #columns(): number {
     return Math.min(WIDTH, this.#out.columns || WIDTH)
   }
+}
+
+function usersText(view: RunView, word: ReturnType<typeof words>): string {
+  const users = usersIn(plannedUsers(view.run.spec, undefined, [], view), view.elapsedMs)
+  return users === 0 ? '' : `  ${word('usersNow', { n: count(users) })}`
 }
 
 /** The method and URL of the run, or its number of scenarios. */

@@ -14,8 +14,7 @@ import { useText } from '../locales/use-text.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useRuns } from '../stores/runs.ts'
 import { useTasks } from '../stores/tasks.ts'
-import RateStepper from './rates/RateStepper.vue'
-import { ratePlan } from './rates/use-rate.ts'
+import LoadStepper from './rates/LoadStepper.vue'
 import RunProgress from './RunProgress.vue'
 import ShareDialog from './ShareDialog.vue'
 import StopButton from './StopButton.vue'
@@ -51,7 +50,6 @@ const target = computed(() => {
 const isTaskGone = computed(() => tasks.loaded && !tasks.rows.some(({ task }) => task.id === run.value.taskId))
 const forTask = computed(() => (isTaskGone.value ? { disabled: true, title: t('tasks.gone') } : {}))
 const sharing = ref(false)
-const open = computed(() => ratePlan(props.view).length > 0)
 
 async function rerun(): Promise<void> {
   if (!isTaskGone.value) await repeat(run.value)
@@ -95,7 +93,7 @@ useShortcuts({ 'mod+Enter': () => void (live.value ? undefined : rerun()) })
     </div>
     <RunProgress :view="view" />
     <template v-if="live">
-      <RateStepper v-if="open" :view="view" />
+      <LoadStepper :view="view" />
       <StopButton :view="view" />
     </template>
     <template v-else>

@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
-import type { Imported, TaskRow } from '../../../shared/contract/contract.ts'
+import type { Input, Imported, TaskRow } from '../../../shared/contract/contract.ts'
 import type { FileBeside } from '../../../shared/imports/data-files.ts'
 import type { Task, TaskStatus } from '../../../shared/task/task.ts'
 import { useBridge } from './bridge.ts'
@@ -81,6 +81,7 @@ export const useTasks = defineStore('tasks', () => {
     restore: (id: string) => bridge.invoke('task.restore', { id }),
     stop: (id: string) => bridge.invoke('task.stop', { id }),
     /** @param scenario if omitted, sets the total rate of all scenarios. */
+    setLoad: (input: Input<'task.setLoad'>) => bridge.invoke('task.setLoad', input),
     setRate: (id: string, rate: number, scenario?: string) =>
       bridge.invoke('task.setRate', { id, rate, ...(scenario === undefined ? {} : { scenario }) }),
     /** @param id the stored task that holds the secrets which are masked in the spec. */

@@ -7,8 +7,7 @@ import { taskState } from '../labels/run-state.ts'
 import { taskText } from '../labels/task-text.ts'
 import { useText } from '../locales/use-text.ts'
 import { useRuns } from '../stores/runs.ts'
-import RateStepper from '../run/rates/RateStepper.vue'
-import { ratePlan } from '../run/rates/use-rate.ts'
+import LoadStepper from '../run/rates/LoadStepper.vue'
 import StopButton from '../run/StopButton.vue'
 import { unitOfView } from '../../../shared/results/views/rate-units.ts'
 
@@ -54,7 +53,7 @@ const part = computed(() => {
         {{ elapsed(view.elapsedMs) }}
         <i aria-hidden="true"><u :style="{ width: `${part * 100}%` }" /></i>
       </span>
-      <RateStepper v-if="ratePlan(view).length > 0" :view="view" />
+      <LoadStepper :view="view" />
       <StopButton :view="view" />
     </template>
     <span v-else class="dim">{{ t(state.key) }}</span>

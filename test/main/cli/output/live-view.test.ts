@@ -16,10 +16,12 @@ function openView({ columns = 80, rows = 40, keyboard = newKeyboard(), view = ru
   let output = ''
   const out = { columns, rows, write: (text: string) => (output += text) } as unknown as NodeJS.WriteStream
   const rates: number[] = []
+  const loads: object[] = []
   const live = new LiveView(out, keyboard as unknown as NodeJS.ReadStream, {
     color: false,
     language: 'en',
     setRate: async (rate) => rates.push(rate),
+    setLoad: async (wanted) => loads.push(wanted),
     stop: async () => undefined,
   })
   onTestFinished(() => live.close())
@@ -29,6 +31,7 @@ function openView({ columns = 80, rows = 40, keyboard = newKeyboard(), view = ru
     live,
     out,
     rates,
+    loads,
     output: () => output,
     screen: () => screenAfter(output, { columns, rows }),
     async type(...keys: string[]) {
@@ -53,6 +56,15 @@ test.each([3, 6, 10])('the view and the cursor leave one of %i rows free, and th
   const lines = (await openView({ rows }).screen()).split('\n')
   expect(lines).toHaveLength(rows - 2)
   expect(lines.at(-1)).toContain('q stop')
+})
+
+test('u changes the users and x the factor, and only keys that apply are offered', async () => {
+  const view = runView(0)
+  const run = { ...view.run, spec: { ...view.run.spec, load: { connections: 30, duration: '1h' } } }
+  const { type, loads, screen } = openView({ view: { ...view, run } })
+  await type('u90\r', 'x85%\r', 'x0\r')
+  expect(loads).toEqual([{ users: 90 }, { scale: 0.85 }])
+  expect(await screen()).toMatch(/is not a factor[^]*\n u users {3}x factor {3}q stop/)
 })
 
 test('other output appears above the view, and stays when the view is closed', async () => {

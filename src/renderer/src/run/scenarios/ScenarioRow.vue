@@ -6,12 +6,13 @@ import type { RunView, ScenarioView } from '../../../../shared/results/run.ts'
 import StateMark from '../../components/StateMark.vue'
 import { runState, viewState, type StateLabel } from '../../labels/run-state.ts'
 import { useText } from '../../locales/use-text.ts'
-import RateSlider from '../rates/RateSlider.vue'
-import { ratePlan } from '../rates/use-rate.ts'
+import LoadSlider from '../rates/LoadSlider.vue'
+import { ratePlan } from '../rates/rate-plan.ts'
 import { MARKS, thresholdChips } from '../../labels/threshold-chips.ts'
 import { beginsAt, hasEnded, usersOf, viewOfScenario } from './scenario-view.ts'
+import { loadSettingsOf } from '../../../../shared/results/views/load-settings.ts'
 
-/** The table row for one scenario or for the whole run: its adjustable target rate and its main results. */
+/** The table row for one scenario or for the whole run: its adjustable load and its main results. */
 const props = defineProps<{ view: RunView; scenario?: ScenarioView; chosen: boolean }>()
 defineEmits<{ choose: [] }>()
 const { t } = useText()
@@ -32,6 +33,7 @@ const note = computed(() => {
     : ''
 })
 const plan = computed(() => ratePlan(shown.value))
+const setting = computed(() => loadSettingsOf(props.view, props.scenario?.name)[0])
 const highest = computed(() => Math.max(...plan.value.map(([, rate]) => rate)))
 const isSlow = computed(() => {
   const { achievedRate: achieved, targetRate: target, planned } = figures.value
@@ -63,11 +65,13 @@ const chip = computed(() => chips.value.find((each) => each.state === 'fails') ?
       <small v-if="note">{{ note }}</small>
     </td>
     <td class="target" @click.stop>
-      <RateSlider
-        v-if="live && plan.length > 0 && waitsUntil === null && !hasEnded(shown.run.status)"
+      <LoadSlider
+        v-if="live && setting && waitsUntil === null && !hasEnded(shown.run.status)"
         :view="view"
         :scenario="scenario"
-        :label="t('scenarios.rateOf', { name })"
+        :key="setting"
+        :setting="setting"
+        :label="t(setting === 'rate' ? 'scenarios.rateOf' : 'scenarios.usersOf', { name })"
       />
       <span v-else-if="plan.length === 0" class="dim">{{ t('scenarios.users', { n: usersOf(shown) }) }}</span>
       <span v-else-if="waitsUntil !== null" class="dim">{{ inUnit(highest) }}</span>

@@ -22,7 +22,7 @@ export function usersOf(view: RunView): number {
   const { users, run, elapsedMs, scenarios } = view
   if (scenarios !== undefined)
     return scenarios
-      .filter(({ plan }) => plan.length === 0)
+      .filter(({ plan, status }) => plan.length === 0 && (run.endedAt !== null || !hasEnded(status)))
       .reduce((sum, scenario) => sum + usersOf(viewOfScenario(view, scenario)), 0)
   if (users === undefined) return run.spec.load.connections ?? 0
   return run.endedAt === null ? usersIn(users, elapsedMs) : Math.max(...users.map(([, count]) => count))

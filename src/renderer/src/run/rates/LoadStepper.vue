@@ -1,21 +1,43 @@
 <script setup lang="ts">
 import { computed, ref, useTemplateRef } from 'vue'
-import { rateNumber } from '../../../../shared/format.ts'
 import type { RunView } from '../../../../shared/results/run.ts'
 import { useShortcuts } from '../../composables/use-keys.ts'
 import { useText } from '../../locales/use-text.ts'
-import RateField from './RateField.vue'
-import { steppedRate, useRate } from './use-rate.ts'
+import LoadField from './LoadField.vue'
+import { useLoad } from './use-load.ts'
 import { unitOfView } from '../../../../shared/results/views/rate-units.ts'
+import { loadSettingsOf, type LoadSetting } from '../../../../shared/results/views/load-settings.ts'
+import ChoiceSelect from '../../components/ChoiceSelect.vue'
 
 /**
- * Changes the target rate during a run. The user types a value and presses Enter (Escape reverts), or clicks the
+ * Changes the load during a run. The user types a value and presses Enter (Escape reverts), or clicks the
  * buttons for ±10 % (±1 % with Shift).
  */
 const props = defineProps<{ view: RunView }>()
 const { t } = useText()
 const field = useTemplateRef<{ focus: () => void }>('field')
-const { current, wanted, pending, disabled, period, change } = useRate(() => props.view)
+const settings = computed(() => loadSettingsOf(props.view))
+const chosen = ref<LoadSetting>()
+const setting = computed({
+  get: () => settings.value.find((one) => one === chosen.value) ?? settings.value[0] ?? 'rate',
+  set: (value) => (chosen.value = value),
+})
+const units = computed(() =>
+  settings.value.map((value) => ({ value, label: value === 'rate' ? unitOfView(props.view) : t(`live.${value}Unit`) })),
+)
+const label = computed(() => t(setting.value === 'rate' ? 'run.targetRate' : `live.${setting.value}`))
+const {
+  current,
+  wanted,
+  pending,
+  disabled,
+  format,
+  enter,
+  step: stepBy,
+} = useLoad(
+  () => props.view,
+  () => setting.value,
+)
 const isTyped = ref(false)
 const note = computed(() => {
   if (wanted.value === null) return ''
@@ -23,17 +45,16 @@ const note = computed(() => {
     pending.value !== null && pending.value.of > 1
       ? t('run.ofNodes', { ready: pending.value.of - pending.value.waitingFor.length, of: pending.value.of })
       : ''
-  return `${rateNumber(current.value, period.value)} → ${rateNumber(wanted.value, period.value)}${nodes}`
+  return `${format(current.value)} → ${format(wanted.value)}${nodes}`
 })
 
-const step = (sign: number, event: MouseEvent): void =>
-  void change(steppedRate(wanted.value ?? current.value, sign * (event.shiftKey ? 0.01 : 0.1), period.value))
+const step = (sign: number, event: MouseEvent): void => void stepBy(sign * (event.shiftKey ? 0.01 : 0.1))
 useShortcuts({ r: () => field.value?.focus() })
 </script>
 
 <template>
-  <div class="wrap">
-    <div class="stepper" :class="{ disabled }" role="group" :aria-label="t('run.targetRate')">
+  <div v-if="settings.length > 0" class="wrap">
+    <div class="stepper" :class="{ disabled }" role="group" :aria-label="label">
       <button
         type="button"
         :disabled="disabled"
@@ -44,18 +65,25 @@ useShortcuts({ r: () => field.value?.focus() })
         −
       </button>
       <label>
-        <RateField
+        <LoadField
           ref="field"
           v-model:typed="isTyped"
-          :rate="wanted ?? current"
-          :period="period"
+          :shown="format(wanted ?? current)"
           :disabled="disabled"
-          :label="t('run.targetRate')"
+          :label="label"
           data-testid="rate-input"
-          @change="change"
+          @change="enter"
         />
-        <em>{{ unitOfView(view) }}</em>
+        <em v-if="units.length === 1">{{ units[0]!.label }}</em>
       </label>
+      <ChoiceSelect
+        v-if="units.length > 1"
+        v-model="setting"
+        plain
+        :options="units"
+        :label="t('live.setting')"
+        data-testid="load-setting"
+      />
       <button
         type="button"
         :disabled="disabled"
@@ -102,6 +130,12 @@ button:hover:not(:disabled) {
 .stepper :deep(input) {
   min-width: 24px;
   height: 24px;
+}
+.stepper :deep(.trigger) {
+  gap: 2px;
+  padding: 0 2px 0 4px;
+  font-weight: 400;
+  color: var(--text-2);
 }
 label {
   cursor: text;

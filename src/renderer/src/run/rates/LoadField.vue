@@ -1,37 +1,34 @@
 <script setup lang="ts">
-import { computed, ref, useTemplateRef, watch, watchEffect } from 'vue'
-import { rateNumber, type RatePeriod } from '../../../../shared/format.ts'
-import { perSecondOf } from '../../../../shared/task/load/rate-text.ts'
+import { ref, useTemplateRef, watch, watchEffect } from 'vue'
 
-/** An editable rate. Enter applies the typed value, Escape reverts it. */
-const props = defineProps<{ rate: number; period?: RatePeriod; label: string; disabled: boolean }>()
-/** Whether the text differs from the rate in effect. */
+/** An editable number. Enter applies the typed value, Escape reverts it. */
+const props = defineProps<{ shown: string; label: string; disabled: boolean }>()
+/** Whether the text differs from the value in effect. */
 const typed = defineModel<boolean>('typed', { default: false })
-const emit = defineEmits<{ change: [rate: number] }>()
+const emit = defineEmits<{ change: [text: string] }>()
 const field = useTemplateRef<HTMLInputElement>('field')
 const text = ref('')
 const editing = ref(false)
-const shown = computed(() => rateNumber(props.rate, props.period))
 defineExpose({ focus: () => field.value?.focus() })
 
 watch(
-  shown,
+  () => props.shown,
   () => {
-    if (!editing.value) text.value = shown.value
+    if (!editing.value) text.value = props.shown
   },
   { immediate: true },
 )
 
-watchEffect(() => (typed.value = editing.value && text.value !== shown.value))
+watchEffect(() => (typed.value = editing.value && text.value !== props.shown))
 
 function apply(): void {
-  const rate = perSecondOf(text.value, props.period)
+  const entered = text.value
   field.value?.blur()
-  if (rate !== null && rate !== props.rate) emit('change', rate)
+  if (entered !== props.shown) emit('change', entered)
 }
 function revert(): void {
   editing.value = false
-  text.value = shown.value
+  text.value = props.shown
 }
 function focus(): void {
   editing.value = true

@@ -5,20 +5,23 @@ import { rateNumber, PERIOD_SECONDS, unitPer } from '../../../../shared/format.t
 import type { RunView, ScenarioView } from '../../../../shared/results/run.ts'
 import { rateUnit } from '../../../../shared/task/workload/steps.ts'
 import { useText } from '../../locales/use-text.ts'
-import RateField from './RateField.vue'
+import LoadField from './LoadField.vue'
 import { sliderScale } from './slider-scale.ts'
-import { ratePlan, useRate } from './use-rate.ts'
+import { ratePlan } from './rate-plan.ts'
+import { useLoad } from './use-load.ts'
+import type { LoadSetting } from '../../../../shared/results/views/load-settings.ts'
 
 /**
- * A slider and a number field for the target rate of one scenario or of the whole run. The bar shows the rate in
- * effect, and the handle shows the requested rate.
+ * A slider and a number field for the target rate or the users of one scenario or of the whole run. The bar shows the
+ * value in effect, and the handle shows the requested one.
  */
-const props = defineProps<{ view: RunView; scenario?: ScenarioView | undefined; label: string }>()
+const props = defineProps<{ view: RunView; scenario?: ScenarioView | undefined; setting: LoadSetting; label: string }>()
 /** The delay before a new rate is sent, so that holding an arrow key sends only one command. */
 const SEND_AFTER_MS = 300
 const { t } = useText()
-const { current, wanted, disabled, period, change } = useRate(
+const { current, wanted, disabled, period, format, enter, change } = useLoad(
   () => props.view,
+  () => props.setting,
   () => props.scenario,
 )
 /** The slider counts in the period of the rate. */
@@ -31,6 +34,8 @@ const highest = computed(() =>
 )
 /** The range of the slider. It grows when the rate comes close to the maximum, but not while the handle is held. */
 const scale = ref(sliderScale(highest.value))
+const isUsers = computed(() => props.setting === 'users')
+const step = computed(() => (isUsers.value ? Math.ceil(scale.value.step) : scale.value.step))
 let timer: ReturnType<typeof setTimeout> | undefined
 
 watch(highest, (rate) => {
@@ -61,9 +66,9 @@ async function release(): Promise<void> {
     <SliderRoot
       class="slider"
       :model-value="[Math.min(rate, scale.max)]"
-      :min="scale.step"
+      :min="isUsers ? 0 : step"
       :max="scale.max"
-      :step="scale.step"
+      :step="step"
       :disabled="disabled"
       thumb-alignment="overflow"
       @pointerup="release"
@@ -74,18 +79,18 @@ async function release(): Promise<void> {
       <SliderThumb
         class="thumb"
         :aria-label="label"
-        :aria-valuetext="`${rateNumber(rate)} ${unitPer(rateUnit(view.run.spec), period)}`"
+        :aria-valuetext="`${rateNumber(rate)} ${isUsers ? t('live.usersUnit') : unitPer(rateUnit(view.run.spec), period)}`"
       />
     </SliderRoot>
-    <RateField
-      :rate="rate / seconds"
-      :period="period"
+    <LoadField
+      :shown="format(rate / seconds)"
       :disabled="disabled"
       :label="label"
       data-testid="rate-field"
-      @change="change"
+      @change="enter"
     />
-    <small v-if="period !== (view.totals.shownPer ?? 's')" class="dim">/{{ period }}</small>
+    <small v-if="isUsers" class="dim">{{ t('live.usersUnit') }}</small>
+    <small v-else-if="period !== (view.totals.shownPer ?? 's')" class="dim">/{{ period }}</small>
     <span v-if="wanted !== null" class="sr-only" role="status">{{ t('state.changingRate') }}</span>
   </div>
 </template>
