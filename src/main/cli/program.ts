@@ -179,6 +179,8 @@ function addCapacity(program: Command, entries: Entries, done: (code: number) =>
   addRunFlags(
     program
       .command('capacity')
+      // Runs after the warning that the flag has no effect.
+      .hook('preAction', (command) => void command.setOptionValue('profile', undefined))
       .argument('[url|task.yaml|-]')
       .description('find the highest rate that meets the thresholds, starting at --rate')
       .option('--ceiling <rate>', 'highest rate to try')

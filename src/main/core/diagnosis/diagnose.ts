@@ -13,6 +13,8 @@ import { droppingSeconds, generatorProblem } from './rules/generator.ts'
 import { growthIn } from './rules/growth.ts'
 import { timelineOf, type Second, type Timeline } from './evidence/timeline.ts'
 import { heldLoad } from './goals/held-load.ts'
+import { isClosed, totalIterations } from '../../../shared/task/load/load.ts'
+import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 
 /** Adds the diagnosis to a summary, if there is a curve or a finding. */
 export function withDiagnosis(summary: Summary, spec: TaskSpec, points: Point[] = summary.points): Summary {
@@ -20,9 +22,15 @@ export function withDiagnosis(summary: Summary, spec: TaskSpec, points: Point[] 
   const whole = { ...summary, points }
   const timeline = timelineOf(whole, loadAxisOf(spec, summary))
   const diagnosis = diagnose(timeline)
-  const held = diagnosis.curve && heldLoad(whole, risingPart(timeline.seconds), diagnosis.findings)
+  const held = diagnosis.curve && isPlainRamp(spec) && heldLoad(whole, risingPart(timeline.seconds), diagnosis.findings)
   if (held) diagnosis.held = held
   return diagnosis.curve === undefined && diagnosis.findings.length === 0 ? summary : { ...summary, diagnosis }
+}
+
+/** A search has its own answer. Users with a number of iterations leave at times that the plan does not know. */
+function isPlainRamp(task: TaskSpec): boolean {
+  const isCounted = ({ load }: TaskSpec): boolean => isClosed(load) && totalIterations(load) !== undefined
+  return task.tags['capacity'] === undefined && !workloadsIn(task).every(({ spec }) => isCounted(spec))
 }
 
 /** Why the target got slow in a run. Without a knee or growth there is no finding about it. */

@@ -1,4 +1,4 @@
-import { isClosed } from '../../task/load/load.ts'
+import { isClosed, totalIterations } from '../../task/load/load.ts'
 import type { RunView } from '../run.ts'
 
 /** The ways to change the load during a run. */
@@ -14,6 +14,6 @@ export function loadSettingsOf({ run: { spec }, scenarios = [] }: RunView, scena
     .map(([, { load }]) => load)
   const closed = loads.filter(isClosed)
   const ofRates: LoadSetting[] = closed.length < loads.length ? ['rate'] : []
-  if (loads.length === 0 || closed.some(({ requests }) => requests !== undefined)) return ofRates
+  if (loads.length === 0 || closed.some((load) => totalIterations(load) !== undefined)) return ofRates
   return closed.length === 0 ? ['rate', 'scale'] : [...ofRates, 'users', 'scale']
 }

@@ -7,6 +7,7 @@ import { highest, sum } from '../evidence/statistics.ts'
 import type { Second } from '../evidence/timeline.ts'
 import { droppingSeconds } from '../rules/generator.ts'
 import { measuresOf, type GoalMeasure, type Usage } from './goal-measures.ts'
+import type { WarningKind } from '../../../../shared/results/ending.ts'
 
 type Level = Usage & { load: number }
 
@@ -16,6 +17,8 @@ const MIN_RESPONSES = 20
 const MIN_BAD = 3
 /** The time that a load needs at least to show its effect. */
 const SETTLE_MS = 3000
+/** With these warnings, the target did not get the load that was planned. */
+const OTHER_LOAD: ReadonlySet<WarningKind> = new Set(['users-not-started'])
 
 /**
  * Up to which load the thresholds of a run held. Null if it has none that can be judged by load, or if they were missed
@@ -25,6 +28,7 @@ const SETTLE_MS = 3000
 export function heldLoad(summary: Summary, rising: readonly Second[], findings: readonly Finding[]): HeldLoad | null {
   const ownLimitMs = findings.find(({ rule }) => rule === 'generator')?.fromMs
   if (summary.verdict === 'not-trustworthy' && ownLimitMs === undefined) return null
+  if (summary.ending?.warnings.some(({ kind }) => OTHER_LOAD.has(kind))) return null
   const seconds = rising.filter(({ atMs }) => atMs <= (ownLimitMs ?? Infinity))
   const goals = allThresholds(summary).map((goal) => ({ goal, measures: measuresOf(goal, summary) }))
   const loads = new Map(seconds.map(({ atMs, load }) => [atMs, load]))

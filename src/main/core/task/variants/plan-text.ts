@@ -3,7 +3,7 @@ import { count, rate } from '../../../../shared/format.ts'
 import { msg } from '../../../../shared/messages/en/start.ts'
 import type { Message, Text } from '../../../../shared/messages/message.ts'
 import { variantName, variantOf } from '../../../../shared/task/load/load-variant.ts'
-import { isClosed, lengthOf } from '../../../../shared/task/load/load.ts'
+import { isClosed, lengthOf, totalIterations } from '../../../../shared/task/load/load.ts'
 import { hasScenarios, scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { shownUnit } from '../../../../shared/task/workload/shown-unit.ts'
@@ -13,7 +13,7 @@ import { peakOf } from './scale.ts'
 /** The load of a prepared task in words: a title, and a line for the task or for each of its scenarios. */
 export function planText(task: TaskSpec): Message[] {
   const parts = hasScenarios(task) ? scenarioTasks(task) : [{ name: '', spec: task }]
-  const ends = parts.map(({ spec: { load } }) => (load.requests === undefined ? endOf(load) : null))
+  const ends = parts.map(({ spec: { load } }) => (totalIterations(load) === undefined ? endOf(load) : null))
   const title = variantName(variantOf(task))
   return [
     ends.includes(null) ? title : msg('plan.title', { title, duration: formatDuration(Math.max(...ends.map(Number))) }),
@@ -34,7 +34,8 @@ function loadText(spec: TaskSpec): Message {
 }
 
 function steadyText(spec: TaskSpec): Message[] {
-  const { duration, requests, ramp } = spec.load
+  const { duration, ramp } = spec.load
+  const requests = totalIterations(spec.load)
   const load = amountText(peakOf(spec.load), spec)
   return [
     requests === undefined

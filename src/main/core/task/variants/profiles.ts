@@ -2,7 +2,7 @@ import { formatDuration } from '../../../../shared/duration.ts'
 import { exact } from '../../../../shared/quantity.ts'
 import { defined } from '../../../../shared/records.ts'
 import type { ProfileName } from '../../../../shared/task/load/load-variant.ts'
-import { compileLoad, isClosed, lengthOf, profileDuration } from '../../../../shared/task/load/load.ts'
+import { compileLoad, isClosed, lengthOf, profileDuration, totalIterations } from '../../../../shared/task/load/load.ts'
 import { scaledUsers } from '../../../../shared/task/load/scaled-load.ts'
 import type { LoadSpec } from '../../../../shared/task/task.ts'
 import { peakOf, scaledLimits, scaledLoad, scaledRate } from './scale.ts'
@@ -68,7 +68,7 @@ export function shortestMs(name: ProfileName, visitMs: number): number {
 
 /** A fixed number of iterations beside a load that runs for a time, such as one import. It must not become a loop. */
 function isSideJob(workload: Workload, all: readonly Workload[]): boolean {
-  const isCounted = ({ load }: Workload): boolean => isClosed(load) && load.requests !== undefined
+  const isCounted = ({ load }: Workload): boolean => isClosed(load) && totalIterations(load) !== undefined
   return isCounted(workload) && !all.every(isCounted)
 }
 
@@ -155,7 +155,7 @@ function smokeLoads(workloads: readonly Workload[], durationMs: number | null): 
 function smokeLoad({ load, visitMs }: Workload, durationMs: number | null): LoadSpec {
   const end = (fitting: number): LoadSpec =>
     durationMs === null
-      ? { requests: Math.max(1, Math.min(Math.floor(fitting), SMOKE.maxIterations, load.requests ?? Infinity)) }
+      ? { requests: Math.max(1, Math.min(Math.floor(fitting), SMOKE.maxIterations, totalIterations(load) ?? Infinity)) }
       : { duration: formatDuration(durationMs) }
   if (isClosed(load)) return { connections: 1, ...end(SMOKE.ms / visitMs) }
   // A lower rate gets a single iteration, which need not wait for its turn.

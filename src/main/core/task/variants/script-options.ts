@@ -1,6 +1,6 @@
 import { exact } from '../../../../shared/quantity.ts'
 import { defined, isRecord } from '../../../../shared/records.ts'
-import { isClosed, rateStages, userStages } from '../../../../shared/task/load/load.ts'
+import { isClosed, rateStages, totalIterations, userStages } from '../../../../shared/task/load/load.ts'
 import { rpsOf } from '../../../../shared/task/load/script-load.ts'
 import type { ScriptSpec } from '../../../../shared/task/script.ts'
 import type { LoadSpec } from '../../../../shared/task/task.ts'
@@ -60,7 +60,7 @@ function executorOf(change: ChangedLoad, written: Options): Options {
 }
 
 function usersExecutor(load: LoadSpec, { executor, iterations = 1 }: Options): Options {
-  const { duration, requests } = load
+  const [{ duration }, requests] = [load, totalIterations(load)]
   const stages = userStages(load).map((stage) => ({ duration: stage.duration, target: stage.users }))
   if (stages.length > 0) {
     const first = stages[0]!.duration === '0s' ? stages.shift() : undefined
