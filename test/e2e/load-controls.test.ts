@@ -19,8 +19,6 @@ scenarios:
   )
   const host = await open('desktop', { dataDir: temporaryFolder().path, folder, locale: 'en' })
   const { page } = host
-  const shot = (n) => page.waitForTimeout(2500).then(() => page.screenshot({ path: `/tmp/w/dial-${n}.png` })) //PIC
-  await page.setViewportSize({ width: 1366, height: 768 }) //PIC
   const [total, fields] = [page.getByTestId('rate-input'), page.getByTestId('rate-field')]
   const enter = (field: typeof total, text: string) => field.fill(text).then(() => field.press('Enter'))
   const values = async () => Promise.all((await fields.all()).map((one) => one.inputValue()))
@@ -34,10 +32,8 @@ scenarios:
     await page.getByRole('radio', { name: 'Soak test' }).click()
     await page.getByTestId('run-scale').fill('2')
     await page.getByText('browse: 6 users for 1h').waitFor()
-    await shot(1) //PIC
     await page.getByTestId('run-as-start').click()
     await expectUsers(8, 6, 2)
-    await shot(2) //PIC
 
     await enter(total, '12')
     await expectUsers(12, 9, 3)
@@ -48,17 +44,13 @@ scenarios:
     await expect.poll(() => total.inputValue(), { timeout: 5000 }).toBe('4')
     await enter(total, '5')
     await expectUsers(20, 15, 5)
-    await shot(2) //PIC
 
     await page.getByTestId('stop-button').click()
-    await shot(3) //PIC
     await page.getByTestId('rerun-button').click()
     await expectUsers(8, 6, 2)
     expect(await page.getByTestId('run-variant').textContent()).toContain('Soak test, load × 2')
     await page.getByTestId('stop-button').click()
     await page.getByTestId('rerun-button').waitFor()
-    await page.evaluate(() => (location.hash = '#/history')) //PIC
-    await shot(4) //PIC
   } finally {
     await host.close()
   }

@@ -20,7 +20,7 @@ import { isOwnLoad, tagsWith, variantName, variantOf } from '../../../shared/tas
 const props = defineProps<{ run: Run; selected: boolean }>()
 const emit = defineEmits<{ select: [on: boolean]; remove: []; share: [] }>()
 const [runs, notices, router] = [useRuns(), useNotices(), useRouter()]
-const { t, sentenceText, sentenceText, language } = useText()
+const { t, sentenceText, language } = useText()
 const save = useReport()
 const state = computed(() => runState(props.run))
 const noting = ref(false)
