@@ -234,6 +234,18 @@ export const BY_WARNING: Record<string, Row> = {
     task: { load: { users: 2, iterations: 1, ramp: '4s' } },
     says: /1 of 2 users never started/,
   },
+  'failed-steps': {
+    ...warned,
+    task: {
+      request: undefined,
+      load: { users: 1, iterations: 2 },
+      steps: [
+        { request: { url: 'URL' } },
+        { name: 'out', once: 'leave', request: { url: 'URL' }, checks: ['status == 204'] },
+      ],
+    },
+    says: /out failed for 1 of 1 users who left/,
+  },
   'only-redirects': { ...warned, path: '/302', says: /All responses were redirects/ },
   'threshold-not-measured': {
     ...warned,

@@ -83,7 +83,7 @@ function interpretTask(task: Task, ledger: readonly Entry[]): Interpreted[] {
 
 function compareTry(hasPassed: boolean, scenarios: readonly Interpreted[]): void {
   for (const { counts } of scenarios) same('iterations', counts.iterations, 1)
-  same('passed', hasPassed, !scenarios.some(({ counts }) => counts.failed > 0))
+  same('passed', hasPassed, !scenarios.some(({ counts }) => counts.failed + (counts.parts['logout']?.failed ?? 0) > 0))
 }
 
 function compareRun(results: readonly Measured[], scenarios: readonly Interpreted[]): void {

@@ -103,6 +103,7 @@ class WorkloadWriter {
     if (this.#hasUsers) data['users'] = dataFile('users', 'user', 8)
     const known = [...(chance(0.25) ? this.#stages() : []), ...(this.#token === null ? [] : this.#login())]
     const flow = this.#list(0, known)
+    if (chance(0.4)) this.#add({ name: 'logout', once: 'leave' }, this.#token === null ? undefined : 'token')
     return {
       load: this.#load,
       steps: this.#steps,
@@ -187,7 +188,7 @@ class WorkloadWriter {
 
   #add(step: Omit<Step, 'request'>, value?: string): void {
     const { name, once } = step
-    const ofIteration = once === undefined || once === 'user'
+    const ofIteration = once !== 'setup' && once !== 'teardown'
     const query = [
       ofIteration ? 'iteration={{seq}}' : 'stage',
       ofIteration && this.#hasUsers && 'user={{users.id}}',
@@ -195,7 +196,9 @@ class WorkloadWriter {
       value !== undefined && `value={{step.${value}}}`,
     ]
     const url = `${this.#origin}/${this.#name}/${name}?${query.filter(Boolean).join('&')}`
-    const headers = this.#token === 'header' && once === undefined && { authorization: 'Bearer {{step.token}}' }
+    const headers = this.#token === 'header' &&
+      ofIteration &&
+      once !== 'user' && { authorization: 'Bearer {{step.token}}' }
     this.#steps.push({ ...step, request: { method: 'POST', url, ...(headers && { headers }) } })
   }
 }

@@ -56,6 +56,12 @@ export function interpret(workload: Workload, ledger: readonly Entry[]): Counts 
     if (!users.has(id)) users.set(id, { isLoggedIn: false, hasLostValue: false, values: {}, cookies: new Map() })
     new Iteration(workload, users.get(id)!, requests, counts).execute(ofSetup)
   }
+  if (workload.steps.some(({ once }) => once === 'leave'))
+    same(
+      'users who have not logged out',
+      [...users].filter(([, user]) => user.isLoggedIn).map(([id]) => id),
+      [],
+    )
   return counts
 }
 
@@ -96,9 +102,18 @@ class Iteration {
     } catch (error) {
       if (!(error instanceof Stop)) throw error
     }
+    this.#logOut()
     same(`request after the end of ${this.#label}`, this.#left[0]?.step, undefined)
     this.#counts.iterations++
     if (this.#failed) this.#counts.failed++
+  }
+
+  /** The ledger shows whether the user has left after this iteration. */
+  #logOut(): void {
+    const step = this.#workload.steps.find(({ once }) => once === 'leave')
+    if (step === undefined || !this.#user.isLoggedIn || !this.#isNext([step.name])) return
+    this.#count(step.name, this.#step(step, [step], false) === 'failed')
+    this.#user.isLoggedIn = false
   }
 
   #logIn(): void {
@@ -196,7 +211,7 @@ class Iteration {
     same(`next request in ${this.#label}`, this.#left[at]?.step, step.name)
     const { answer, ...sent } = this.#left.splice(at, 1)[0]!
     const where = `of ${step.name} in ${this.#label}`
-    const sendsToken = this.#logins.length > 0 && step.once === undefined
+    const sendsToken = this.#logins.length > 0 && step.once !== 'user'
     same(`method ${where}`, sent.method, method)
     same(`value ${where}`, sent.query.value, value)
     same(`token ${where}`, sent.authorization, sendsToken ? `Bearer ${values['token']}` : undefined)

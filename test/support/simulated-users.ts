@@ -51,7 +51,8 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
   async function addNode(share = ALL, parts: Partial<ThreadRunParts> = {}): Promise<ThreadRun> {
     const userOfIteration = new Map<number, number>()
     vi.spyOn(http1, 'createHttp1Lane').mockImplementation((request, _, sink) => {
-      const lane = new StepLane(Infinity, false, request.source!, sink, () => timers.now())
+      // The time 0 stands for a request that was not sent.
+      const lane = new StepLane(Infinity, false, request.source!, sink, () => timers.now() || Number.MIN_VALUE)
       const send = lane.send.bind(lane)
       lane.send = (dueAt, slot) => {
         send(dueAt, slot)

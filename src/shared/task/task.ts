@@ -308,8 +308,9 @@ export interface StepSpec extends Switchable {
    * The step is not part of every iteration. `user`: executed at the start of the first iteration of each virtual user,
    * for example to log in. The values that it extracts last for all iterations of the user. `setup` and `teardown`:
    * executed once before and once after the run. All iterations can use the values of the setup.
+   * `leave`: executed when a virtual user leaves, for example to log out.
    */
-  once?: 'user' | 'setup' | 'teardown'
+  once?: 'user' | 'leave' | 'setup' | 'teardown'
   /** The step does not follow redirects, although the task does. */
   follow?: false
   /** Also load the files that a browser loads with the page. */

@@ -28,6 +28,7 @@ import type { Kept } from './virtual-user.ts'
 import type { IterationValues } from './conditions.ts'
 import { extractedNames, valuesNeeded } from '../../../shared/task/workload/expression-variables.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
+import type { LeaveSteps } from './leaving-users.ts'
 
 /** The steps of a task, compiled once per thread. */
 export interface CompiledSteps {
@@ -58,6 +59,7 @@ export interface CompiledSteps {
   pacing?: Pacing | undefined
   skippedPauses?: SkippedPauses | undefined
   relogin?: Relogin | undefined
+  leave?: LeaveSteps | undefined
 }
 
 export interface CompiledStep {
@@ -129,6 +131,7 @@ export function compileSteps(
   const steps = compileEachStep(spec, sources, placeOf, values)
   const cookies = spec.cookies !== false
   const ofUser = spec.steps.flatMap(({ once }, i) => (once === 'user' ? [i] : []))
+  const ofLeaving = spec.steps.flatMap(({ once }, i) => (once === 'leave' ? [i] : []))
   const keepsCookies = (spec.cookies ?? (ofUser.length > 0 ? 'user' : true)) === 'user'
   const order = orderOf(spec, values, placeOf)
   const lasting = lastingValues(spec.steps)
@@ -153,7 +156,9 @@ export function compileSteps(
     relogin:
       spec.relogin === undefined || ofUser.length === 0 ? undefined : new Relogin(spec.relogin, spec.steps, ofUser),
     skippedPauses: compileSkippedPauses(spec, steps, order),
-    ...afterFirst(ofUser, keepsCookies, order),
+    // A capacity search needs its users again at the next level.
+    leave: ofLeaving.length === 0 ? undefined : { steps: ofLeaving, keepsUnused: 'capacity' in spec.tags },
+    ...afterFirst(ofUser, keepsCookies || ofLeaving.length > 0, order),
   }
 }
 
@@ -313,7 +318,8 @@ function embeddedFilesOf({ embedded }: StepSpec): EmbeddedFiles | null {
 }
 
 /** Depends only on the iteration number, so the think time is the same on every node. */
-function pauseOf({ thinkTime }: StepSpec, seed: number): (n: number) => number {
+function pauseOf({ thinkTime, once }: StepSpec, seed: number): (n: number) => number {
+  if (once === 'leave') return () => 0
   const { minMs, maxMs } = parseThinkTime(thinkTime ?? '0s') ?? { minMs: 0, maxMs: 0 }
   return minMs === maxMs ? () => minMs : (n) => minMs + seededRandom(seed, n) * (maxMs - minMs)
 }

@@ -19,6 +19,7 @@ import { ThinkQueue } from './think-queue.ts'
 import { VirtualUser } from './virtual-user.ts'
 import { stepTarget } from './step-target.ts'
 import { streamSinkOf } from './stream-steps.ts'
+import { LeavingUsers, type LeaveSteps } from './leaving-users.ts'
 
 /**
  * Limits for all steps together. They may change, so they are read on each use. `maxBodyBytes` is left out because the
@@ -89,6 +90,8 @@ export class IterationLane implements Lane {
   /** For each extracted value, the error message of a step that cannot be sent because the value is missing. */
   readonly #notSent: readonly Text[]
   readonly #responses: StepResponses
+  /** Null without `once: leave` steps. */
+  readonly #leaving: LeavingUsers | null
   #active = 0
   #pausing = 0
   #closed = false
@@ -97,6 +100,7 @@ export class IterationLane implements Lane {
     this.#parts = parts
     this.users = new UserPool((number) => new VirtualUser(number, parts.compiled), parts.userPlan)
     this.#thinking = new ThinkQueue(parts.timers ?? SYSTEM_TIMERS, (slot, at) => this.#wake(slot, at))
+    this.#leaving = parts.compiled.leave === undefined ? null : this.#createLeaving(parts.compiled.leave)
     this.#notSent = parts.compiled.names.map((name) => msg('extract.notSent', { name }))
     this.#loader = parts.files === undefined ? null : this.#createLoader(parts.files)
     this.#responses = new StepResponses(parts, this.#loader)
@@ -105,7 +109,7 @@ export class IterationLane implements Lane {
   }
 
   get inFlight(): number {
-    return Math.max(0, this.#active - this.queued)
+    return Math.max(0, this.#active + this.leaving - this.queued)
   }
 
   get queued(): number {
@@ -118,6 +122,19 @@ export class IterationLane implements Lane {
 
   get pausing(): number {
     return this.#pausing
+  }
+
+  get leaving(): number {
+    return this.#leaving?.size ?? 0
+  }
+
+  dismiss(now: number, isOverdue = false): void {
+    if (this.#leaving === null) return
+    this.#thinking.wakeEarly(() => true, now)
+    this.users.dismiss()
+    this.#closed ||= isOverdue
+    if (isOverdue) this.cancel(now)
+    this.#leaving.start(now, isOverdue)
   }
 
   send(dueAt: number, n = 0): boolean {
@@ -142,6 +159,10 @@ export class IterationLane implements Lane {
     for (const lane of this.#lanes.values()) lane.tick(now)
     closeSurplus(this.#lanes, this.#stepLanes)
     this.#thinking.sweep(now)
+    if (this.#leaving === null) return
+    if (this.users.hasMoved)
+      this.#thinking.wakeEarly((slot) => this.users.mustStop(this.#parts.iterations[slot]!.user, now), now)
+    this.#leaving.start(now)
   }
 
   cancel(now: number): void {
@@ -158,7 +179,8 @@ export class IterationLane implements Lane {
   }
 
   #cancelAll(): void {
-    this.#thinking.clear()
+    const paused = this.#thinking.clear().map((slot) => this.#parts.iterations[slot]!)
+    for (const iteration of paused) if (!iteration.isActive) this.#makeFree(iteration)
     this.#pausing = 0
     this.#over.length = 0
     for (const iteration of this.#parts.iterations) if (iteration.isActive) this.#cancelOrDrop(iteration)
@@ -200,6 +222,19 @@ export class IterationLane implements Lane {
       release: (file) => this.#freeRequest(file),
       pageOver: (page, now) => this.#stepOver(page, now),
       cancel: (page) => this.#cancelOrDrop(page),
+    })
+  }
+
+  #createLeaving(steps: LeaveSteps): LeavingUsers {
+    return new LeavingUsers(steps, this.users, {
+      sink: this.#parts.sink,
+      newIteration: () => this.#free.pop() ?? this.#newIteration(this.#parts.iterations),
+      send: (iteration, now) => (this.#closed ? this.#cancelOrDrop(iteration) : this.#startNext(iteration, now, now)),
+      release: (iteration) => {
+        this.#parts.closeSockets?.(iteration.slot)
+        if (this.#parts.disconnects === true) iteration.user.connections.close()
+        this.#free.push(iteration)
+      },
     })
   }
 
@@ -268,7 +303,7 @@ export class IterationLane implements Lane {
 
   /** Starts a later step, or cancels the iteration if sending is no longer allowed. */
   #startNext(iteration: Iteration, dueAt: number, now: number): void {
-    if (this.#parts.options.maySend?.(now) === false || this.users.mustStop(iteration.user, now))
+    if (this.#parts.options.maySend?.(now) === false || this.users.mustStop(iteration.user, now, iteration.isLeaving))
       this.#cancelOrDrop(iteration)
     else this.#start(iteration, dueAt, now)
   }
@@ -345,6 +380,7 @@ export class IterationLane implements Lane {
    */
   #continue(iteration: Iteration, pauseMs: number, stops: boolean, now: number): void {
     const { compiled, sink } = this.#parts
+    if (iteration.isLeaving) return this.#leaving!.continue(iteration, stops, now)
     const next = stops ? -1 : (compiled.relogin?.next(iteration) ?? compiled.next(iteration))
     if (next < 0) return this.#end(iteration, now, pauseMs, stops)
     iteration.step = next
@@ -368,6 +404,7 @@ export class IterationLane implements Lane {
       this.#thinking.add(iteration.slot, now + pauseMs)
     } else {
       this.#makeFree(iteration)
+      this.#leaving?.start(now, !pausesUsers)
     }
     sink.idle(now)
   }
@@ -394,6 +431,7 @@ export class IterationLane implements Lane {
       if (whole.parallel!.isOver) this.#cancelOrDrop(whole)
       return
     }
+    if (iteration.isLeaving) return this.#leaving!.cancel(iteration, (this.#parts.timers ?? SYSTEM_TIMERS).now())
     if (iteration.isUnderway || iteration.sentAt > 0) sink.cancelled(iteration)
     else sink.dropped(iteration)
     this.#release(iteration)

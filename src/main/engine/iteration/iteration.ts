@@ -50,6 +50,8 @@ export class Iteration {
   /** How many `once: user` steps have been executed in this iteration. */
   prepared = 0
   isActive = false
+  /** It executes the `once: leave` steps of its user. */
+  isLeaving = false
   n = 0
   /** Due time, and when the first request was sent (0: not yet), `performance.now()` ms. */
   dueAt = 0
@@ -111,6 +113,22 @@ export class Iteration {
   }
 
   begin(user: VirtualUser, n: number, dueAt: number): void {
+    this.#reset(user, n, dueAt)
+    user.lastIteration = n
+    user.beginIteration()
+  }
+
+  /** The user keeps the values and cookies of its last iteration. */
+  beginLeaving(user: VirtualUser, step: number, now: number): void {
+    this.#reset(user, user.lastIteration, now)
+    this.isLeaving = true
+    this.step = step
+    // Otherwise the first request would count as the start of an iteration.
+    this.sentAt = now
+  }
+
+  #reset(user: VirtualUser, n: number, dueAt: number): void {
+    this.isLeaving = false
     this.user = user
     this.isActive = true
     this.n = n
@@ -123,7 +141,6 @@ export class Iteration {
     this.interruption = null
     this.relogins = 0
     this.seedNumber = n
-    user.beginIteration()
     this.prepared = 0
   }
 

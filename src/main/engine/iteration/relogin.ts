@@ -18,14 +18,14 @@ export class Relogin {
   /** @param logins indexes of the `once: user` steps; at least one. */
   constructor({ status = [], after }: ReloginSpec, steps: readonly StepSpec[], logins: readonly number[]) {
     this.#logins = logins
-    this.#statuses = steps.map((step) => (step.once === 'user' ? [] : unexpectedBy(step, [status].flat())))
+    this.#statuses = steps.map((step) => (step.once !== undefined ? [] : unexpectedBy(step, [status].flat())))
     this.#afterMs = after === undefined ? Infinity : parseDuration(after)!
   }
 
   /** Called before each step. Replaces it with the login if the last one is too old. */
   beforeStep(iteration: Iteration, now: number): void {
     const { user, whole, interruption } = iteration
-    if (whole !== null) return
+    if (whole !== null || iteration.isLeaving) return
     if (user.isPrepared && interruption === null && now - user.loggedInAt >= this.#afterMs) {
       interrupt(iteration)
       iteration.step = this.next(iteration)!

@@ -46,11 +46,19 @@ export class ThinkQueue {
     this.#arm()
   }
 
-  /** Cancels all pauses. */
-  clear(): void {
+  /** Ends some pauses now. */
+  wakeEarly(isDue: (slot: number) => boolean, now: number): void {
+    if (!this.#slots.some(isDue)) return
+    const times = this.#at.splice(0)
+    for (const [i, slot] of this.#slots.splice(0).entries()) this.add(slot, isDue(slot) ? now : times[i]!)
+    this.sweep(now)
+  }
+
+  /** Cancels all pauses, and returns their slots. */
+  clear(): number[] {
     this.#at.length = 0
-    this.#slots.length = 0
     this.#arm()
+    return this.#slots.splice(0)
   }
 
   #drop(): void {

@@ -38,6 +38,8 @@ export class VirtualUser {
   isPrepared = false
   /** The next iteration repeats the `once: user` steps. */
   mustPrepare = false
+  /** The number of its latest iteration. */
+  lastIteration = 0
   /** With `relogin`: when the last login began, `performance.now()` ms. */
   loggedInAt = 0
   /** With `pacing`: when the next iteration should begin. */

@@ -8,6 +8,8 @@ import type { UserIterations } from './user-iterations.ts'
 
 /** Closed model: a user with a row may go on with its iteration for this long after it has moved elsewhere, ms. */
 export const FINISH_MS = 2000
+/** The same if it has to log out afterwards. */
+const FINISH_BEFORE_LOGOUT_MS = 1000
 /** It begins at its new place after this time, which leaves a second for its last response, ms. */
 export const ARRIVE_MS = 3000
 /** Closed model: a user that gets no iteration for this long has been removed by a ramp, ms. */
@@ -16,6 +18,14 @@ const UNUSED_MS = 250
 export interface PooledUser {
   readonly number: number
   leave(): void
+}
+
+/** Executes the `once: leave` steps of a task. */
+export interface Logouts<User> {
+  /** Users that are not needed for a while stay logged in. */
+  readonly keepsUnused: boolean
+  /** Returns false if the user is not logged in. Otherwise `UserPool.loggedOut` is called later. */
+  add(user: User): boolean
 }
 
 /** Which virtual users a thread has. */
@@ -38,6 +48,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
   readonly iterations: UserIterations | undefined
   /** The number of the iteration for which a user was taken last. With {@link iterations} it follows from the user. */
   takenFor = 0
+  logouts: Logouts<User> | undefined
   readonly #create: (number: number) => User
   /** Null outside a run, where users are simply counted. */
   readonly #ids: UserIds | null
@@ -46,7 +57,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
   #plan: UserPlan | undefined
   /** Without those that have begun their last iteration, and so cannot be needed anywhere else. */
   readonly #own = new Set<User>()
-  /** Users that have moved during an iteration, with the time from which they must send nothing more. */
+  /** Users that have moved but are still busy here, with the time of the move. Infinity if they keep no rows. */
   readonly #moved = new Map<User, number>()
   /** A stack, so that the users who are not needed stay at its bottom. */
   #free: User[] = []
@@ -95,7 +106,30 @@ export class UserPool<User extends PooledUser = PooledUser> {
     this.#userOfIteration?.delete(n)
     this.iterations?.end(user.number)
     if ((this.#moved.size > 0 && this.#moved.has(user)) || this.hasNoneLeft(user)) this.#remove(user)
-    else (this.#takesTurns ? this.#served : this.#free).push(user)
+    else if (this.#takesTurns) this.#served.push(user)
+    // At a plain rate, each iteration is a visit of its own.
+    else if (this.#isClosedModel || this.logouts?.add(user) !== true) this.#free.push(user)
+  }
+
+  /** Lets a logout read the rows of the user's last iteration, which had the number `n`. */
+  beginLogout(user: User, n: number): void {
+    this.#userOfIteration?.set(n, user.number)
+  }
+
+  loggedOut(user: User, n: number): void {
+    this.#userOfIteration?.delete(n)
+    if (!this.#own.has(user) || this.hasNoneLeft(user)) return this.#remove(user)
+    if (this.#isClosedModel) user.leave()
+    this.#free.unshift(user)
+  }
+
+  /** Lets all users that are not in an iteration log out. */
+  dismiss(): void {
+    this.#free = this.#withoutLeaving([...this.#free, ...this.#served.splice(0)])
+  }
+
+  get hasMoved(): boolean {
+    return this.#moved.size > 0
   }
 
   hasNoneLeft(user: User): boolean {
@@ -103,8 +137,11 @@ export class UserPool<User extends PooledUser = PooledUser> {
   }
 
   /** Whether a user has to give up its iteration, because its row is about to be used elsewhere. */
-  mustStop(user: User, now: number): boolean {
-    return this.#moved.size > 0 && now >= (this.#moved.get(user) ?? Infinity)
+  mustStop(user: User, now: number, isLoggingOut = false): boolean {
+    if (this.#moved.size === 0) return false
+    // At a rate, arrivals cannot wait for a user, so the user cannot finish its iteration first.
+    const finishMs = this.logouts !== undefined ? FINISH_BEFORE_LOGOUT_MS : this.#isClosedModel ? FINISH_MS : 0
+    return now >= (this.#moved.get(user) ?? Infinity) + (isLoggingOut ? ARRIVE_MS : finishMs)
   }
 
   /** @param at when the share changes, on all nodes. */
@@ -113,14 +150,12 @@ export class UserPool<User extends PooledUser = PooledUser> {
     this.#share = share
     this.#limit = this.#limitOfShare()
     this.#ids?.setShare(share)
-    // At a rate, arrivals cannot wait for a user, so the user cannot finish its iteration first.
-    const stopAt = this.#userOfIteration === undefined ? Infinity : at + (this.#isClosedModel ? FINISH_MS : 0)
     const idle = new Set([...this.#free, ...this.#served])
     for (const user of this.#own) {
       if (this.#ids?.owns(user.number) !== false) continue
       this.#own.delete(user)
-      if (idle.has(user)) user.leave()
-      else this.#moved.set(user, stopAt)
+      this.#moved.set(user, this.#userOfIteration === undefined ? Infinity : at)
+      if (idle.has(user)) this.#remove(user)
     }
     this.#free = this.#free.filter((user) => this.#own.has(user))
     this.#served = this.#served.filter((user) => this.#own.has(user))
@@ -135,13 +170,17 @@ export class UserPool<User extends PooledUser = PooledUser> {
 
   /** Notes that users come from another thread or node at `at`. */
   expectMoved(at: number): void {
-    if (this.#isClosedModel && this.#userOfIteration !== undefined) this.#arriveAt = at + ARRIVE_MS
+    const waits = this.#isClosedModel || this.logouts !== undefined
+    if (waits && this.#userOfIteration !== undefined) this.#arriveAt = at + ARRIVE_MS
   }
 
   tick(now: number): void {
     if (now >= (this.#arriveAt ?? Infinity)) this.#arriveAt = null
     if (!this.#isClosedModel || now < this.#checkedAt + UNUSED_MS) return
-    for (const user of this.#free.slice(0, this.#unused)) user.leave()
+    const unused = this.#free.splice(0, this.#unused)
+    const staying = this.logouts?.keepsUnused === false ? this.#withoutLeaving(unused) : unused
+    for (const user of staying) user.leave()
+    this.#free = staying.concat(this.#free)
     this.#unused = this.#free.length
     this.#checkedAt = now
   }
@@ -152,8 +191,13 @@ export class UserPool<User extends PooledUser = PooledUser> {
 
   #remove(user: User): void {
     this.#own.delete(user)
+    if (this.logouts?.add(user) === true) return
     this.#moved.delete(user)
     user.leave()
+  }
+
+  #withoutLeaving(users: User[]): User[] {
+    return users.filter((user) => this.logouts?.add(user) !== true)
   }
 
   /** Users may have used up their iterations elsewhere. */

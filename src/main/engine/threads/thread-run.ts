@@ -27,6 +27,8 @@ const SECOND_MS = 1000
 const TIMEOUT_MARGIN_MS = 1000
 /** The thread wakes every 25 ms, so a gap longer than this means that it was suspended. */
 const SUSPENDED_AFTER_MS = 1500
+/** How long the users have for their `once: leave` steps after the last iteration. */
+const LEAVE_WITHIN_MS = 30_000
 
 export interface ThreadRunParts {
   plan: Pick<ThreadPlan, 'load' | 'share' | 'seed'>
@@ -89,6 +91,7 @@ export class ThreadRun {
   #isOverloaded = false
   #overSinceMs = Infinity
   #stopUntilMs = Infinity
+  #leaveUntilMs = Infinity
   #vitals: { at: number; measured: ThreadVitals } | null = null
   #timer: unknown
   /** True while a callback is scheduled to start the next iterations of idle virtual users. */
@@ -348,6 +351,7 @@ export class ThreadRun {
     const nowMs = now - this.#startedAt
     const over = this.#feed.ended(nowMs)
     this.#overSinceMs = over ? Math.min(this.#overSinceMs, nowMs) : Infinity
+    if (!over) this.#leaveUntilMs = Infinity
     if (!over) return false
     const { lane, recorder, timeoutMs, gracefulStopMs } = this.#parts
     if (gracefulStopMs !== undefined && this.#feed instanceof ClosedFeed) recorder.cutOff(this.#feed.takeCutOff(nowMs))
@@ -356,8 +360,13 @@ export class ThreadRun {
       this.#overSinceMs + timeoutMs + TIMEOUT_MARGIN_MS,
       this.#feed.endMs + (gracefulStopMs ?? Infinity),
     )
-    if (recorder.outstanding > 0 && nowMs >= untilMs) lane.cancel(now)
+    // Cancelling would also hit the logouts that are in flight.
+    const marginMs = (lane.leaving ?? 0) > 0 ? TIMEOUT_MARGIN_MS : 0
+    if (recorder.outstanding > 0 && nowMs >= untilMs + marginMs) lane.cancel(now)
     else if (recorder.outstanding > 0) return false
+    this.#leaveUntilMs = Math.min(this.#leaveUntilMs, nowMs + LEAVE_WITHIN_MS)
+    lane.dismiss?.(now, nowMs >= this.#leaveUntilMs)
+    if ((lane.leaving ?? 0) > 0) return false
     this.#end(now)
     return true
   }

@@ -1,9 +1,10 @@
 import { randomInt } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { texts } from '../../../shared/messages/message.ts'
 import type { TryResult, TryStep } from '../../../shared/contract/contract.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { checksOf, type Check } from '../../../shared/task/expressions/check.ts'
-import { MAX_STEPS, stepTasks } from '../../../shared/task/workload/steps.ts'
+import { executionOrder, MAX_STEPS, stepTasks } from '../../../shared/task/workload/steps.ts'
 import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
 import { decideStepLanes } from '../iteration/choose-step-lanes.ts'
 import { inSequence, type CompiledSteps } from '../iteration/compile-steps.ts'
@@ -66,7 +67,7 @@ export async function trySteps(
     path.stoppedAfter = seen.length
     return -1
   }
-  const { promise: over, resolve } = Promise.withResolvers<boolean>()
+  const { promise: over, resolve } = Promise.withResolvers<Pick<Iteration, 'failed' | 'loopFailure'>>()
   const options = {
     maxConnections: 1,
     maxInFlight: 1,
@@ -90,6 +91,8 @@ export async function trySteps(
   try {
     lane.send(performance.now(), 1)
     await over
+    lane.dismiss(performance.now())
+    while (lane.leaving > 0) await sleep(TICK_MS)
   } finally {
     clearInterval(timer)
     lane.close()
@@ -98,16 +101,19 @@ export async function trySteps(
     const sent = one.sent && describeSent(one.sent, lanes.steps[one.step]!)
     return { ...stepResultOf(spec, one), ...(sent === undefined ? {} : { sent }) }
   })
-  const result = { lane: lanes.choice, ...lastResponse(steps), ok: await over, steps, ...path }
-  return withLoopFailure(result, prepared.iterations[0]?.loopFailure ?? null)
+  const { failed, loopFailure } = await over
+  const hasLeft = prepared.iterations.every((one) => !one.isLeaving || !one.failed)
+  const result = { lane: lanes.choice, ...lastResponse(steps), ok: !failed && hasLeft, steps, ...path }
+  return withLoopFailure(result, loopFailure)
 }
 
 /** Makes the failure of a loop the error of the result, and of the last step unless that has its own. */
 function withLoopFailure(result: TryResult & { steps: TryStep[] }, message: Iteration['loopFailure']): TryResult {
   if (message === null) return result
   const error = { kind: 'check', ...texts({ message }) }
-  const last = result.steps.slice(-1).map((step) => ({ ...step, ok: false, error: step.error ?? error }))
-  return { ...result, error, steps: [...result.steps.slice(0, -1), ...last] }
+  const last = result.steps.findLast(({ place }) => place !== undefined) ?? result.steps.at(-1)
+  const steps = result.steps.map((step) => (step === last ? { ...step, ok: false, error: step.error ?? error } : step))
+  return { ...result, error, steps }
 }
 
 /** Removes the pauses, except in loops that wait for a condition: they would reach their limit at once. */
@@ -119,14 +125,14 @@ function atOnce(compiled: CompiledSteps, spec: TaskSpec & { steps: StepSpec[] })
     thinkMs: (n: number) => (waiting.has(spec.steps[index]!.name) ? step.thinkMs(n) : 0),
     stopsIteration: step.stopsIteration && !each,
   }))
-  return each ? { ...compiled, steps, ...inSequence([...steps.keys()]) } : { ...compiled, steps }
+  return each ? { ...compiled, steps, ...inSequence(executionOrder(spec.steps)) } : { ...compiled, steps }
 }
 
 /** Stores all results. Head and body are copied, because they are valid only during the call. */
 function watch(
   { specs, compiled, requests }: PreparedSteps,
   seen: Seen[],
-  over: (hasPassed: boolean) => void,
+  over: (end: Pick<Iteration, 'failed' | 'loopFailure'>) => void,
   trace?: FlowTrace,
 ): IterationSink {
   /** The requests of each iteration, by its slot. */
@@ -179,9 +185,9 @@ function watch(
       page.failure = failure
       page.timings.totalMs = now - stepDueAt
     },
-    ended: ({ failed }) => over(!failed),
-    cancelled: () => over(false),
-    dropped: () => over(false),
+    ended: ({ failed, loopFailure }) => over({ failed, loopFailure }),
+    cancelled: () => over({ failed: true, loopFailure: null }),
+    dropped: () => over({ failed: true, loopFailure: null }),
     idle: () => {},
     connected: (dnsMs, connectMs, tlsMs) => void (phases = withConnection(phases, dnsMs, connectMs, tlsMs)),
   }

@@ -7,6 +7,7 @@ export const treeText = {
   'tree.user': { en: 'Once per user', 'zh-CN': '每个用户一次' },
   'tree.iterations': { en: 'Each iteration', 'zh-CN': '每次迭代' },
   'tree.weighted': { en: 'Each iteration: one step, by weight', 'zh-CN': '每次迭代：按权重选一个步骤' },
+  'tree.leave': { en: 'When a user leaves', 'zh-CN': '用户离开时' },
   'tree.teardown': { en: 'After the run', 'zh-CN': '运行后' },
   'tree.transaction': { en: 'Transaction', 'zh-CN': '事务' },
   'tree.repeat': { en: 'Repeat', 'zh-CN': '重复' },
@@ -33,6 +34,10 @@ export const treeText = {
   'tree.about.iterations': {
     en: 'These steps are repeated as long as the run lasts.',
     'zh-CN': '这些步骤在运行期间不断重复。',
+  },
+  'tree.about.leave': {
+    en: 'Each virtual user executes these steps after its last iteration, for example to log out.',
+    'zh-CN': '每个虚拟用户在最后一次迭代之后执行这些步骤，例如用于退出登录。',
   },
   'tree.about.teardown': {
     en: 'These steps are executed once after the load has ended. Try once leaves them out.',

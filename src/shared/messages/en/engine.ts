@@ -92,6 +92,7 @@ export const engine = {
   'template.removeLength': 'Remove it: it is set from the body.',
   'template.proxyInvalid': '"{proxy}" is not the URL of an HTTP proxy',
   'template.proxyExample': 'Example: http://proxy.example:3128',
+  'step.noTimeToLeave': 'the user had no time left for this step',
   'step.failure': '{step}: {problem}',
   'lane.plain': 'plain HTTP/1.1 request',
   'template.methodExample': 'Example: POST',

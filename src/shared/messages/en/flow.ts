@@ -50,6 +50,8 @@ export const flow = {
   'users.iterationsUsedUp':
     '{n} of {users} users never started, because the others had used up the iterations. To give each user its own, set iterationsPerUser.',
   'users.rowsUsedUp': '{n} of {users} users never started, because the others had used up the unique rows.',
+  'leave.inFlow': 'The step {name} runs when a user leaves, so it cannot be part of the flow.',
+  'leave.failed': 'The step {name} failed for {n} of {users} users who left. They may still be logged in.',
   'relogin.empty': 'relogin needs a status, a time, or both.',
   'relogin.example': 'Example: "status: 401" or "after: 15m".',
   'relogin.needsLogin': 'There is no login to repeat.',

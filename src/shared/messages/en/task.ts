@@ -175,6 +175,8 @@ export const task = {
   'data.tooFew': 'are fewer than the iterations',
   'data.runEnds': '{name} has only {rows}; they {lasts}. The run ends after the last row.',
   'data.addRowsOrRepeat': 'Add rows, or use mode: sequential.',
+  'warning.onceMoved': 'The step {name} has "once: user", so it runs before {other}, although it is written after it.',
+  'warning.useLeave': 'Move it up. For a logout, write "once: leave".',
   'warning.onceInFlow': 'The step {name} has "once: user", but the flow executes it again in each iteration.',
   'warning.removeFromFlow': 'Remove it from the flow. Each user then executes it once, before the flow.',
   'warning.notReplaced': 'Variables are not replaced here, so {variable} is used as text.',

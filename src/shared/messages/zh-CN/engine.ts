@@ -87,6 +87,7 @@ export const engine: Record<keyof typeof english, string> = {
   'template.removeLength': '请将其删除：它由请求体自动设置。',
   'template.proxyInvalid': '“{proxy}”不是 HTTP 代理的 URL',
   'template.proxyExample': '例如：http://proxy.example:3128',
+  'step.noTimeToLeave': '用户已没有时间执行此步骤',
   'step.failure': '{step}: {problem}',
   'lane.plain': '普通 HTTP/1.1 请求',
   'template.methodExample': '例如：POST',

@@ -171,6 +171,8 @@ export const task: Record<keyof typeof english, string> = {
   'data.tooFew': '少于迭代次数',
   'data.runEnds': '{name}只有{rows}，{lasts}。用完最后一行后运行即结束。',
   'data.addRowsOrRepeat': '请添加数据行，或选择 mode: sequential。',
+  'warning.onceMoved': '步骤 {name} 设置了 "once: user"，因此虽然写在 {other} 之后，却会先执行。',
+  'warning.useLeave': '请将它上移。若是退出登录，请写 "once: leave"。',
   'warning.onceInFlow': '步骤 {name} 设置了 "once: user"，但流程在每次迭代中都会再次执行它。',
   'warning.removeFromFlow': '请将它从流程中移除。每个用户会在流程之前执行它一次。',
   'warning.notReplaced': '此处不会替换变量，因此 {variable} 会被当作文本。',

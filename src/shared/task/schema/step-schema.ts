@@ -88,10 +88,10 @@ export const stepObject = z.strictObject({
   }).optional(),
   onFailure: z.enum(['stop', 'continue', 'fail-at-end']).optional(),
   once: z
-    .enum(['user', 'setup', 'teardown'])
+    .enum(['user', 'leave', 'setup', 'teardown'])
     .meta({
       description:
-        'user: only in the first iteration of each virtual user, before all other steps. setup, teardown: once before and once after the run. Values that it extracts last for all iterations.',
+        'user: only in the first iteration of each virtual user, before all other steps. leave: when a virtual user leaves, for example to log out. setup, teardown: once before and once after the run. Values that it extracts last for all iterations.',
     })
     .optional(),
   follow: z

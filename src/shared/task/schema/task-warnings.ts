@@ -31,6 +31,7 @@ export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Prob
     ...ofRequests,
     ...(rows === false ? [] : [rows]),
     ...repeatedOnceWarnings(spec),
+    ...movedOnceWarnings(spec),
     ...broadcastWarnings(spec),
     ...variableWarnings(spec),
   ]
@@ -42,6 +43,24 @@ function repeatedOnceWarnings({ steps = [], flow = [] }: TaskSpec): Problem[] {
   return steps
     .filter(({ name, once }) => once === 'user' && inFlow.has(name))
     .map(({ name }) => problem('flow', msg('warning.onceInFlow', { name }), msg('warning.removeFromFlow')))
+}
+
+/** Warns of steps with `once: user` that are written after repeated steps. With a flow, only those after all of them. */
+function movedOnceWarnings({ steps = [], flow }: TaskSpec): Problem[] {
+  const isRepeated = steps.map(({ once }) => once === undefined)
+  const at = flow === undefined ? isRepeated.indexOf(true) : isRepeated.lastIndexOf(true)
+  const inFlow = stepsIn(flow ?? [])
+  return steps.flatMap(({ name, once }, i) =>
+    once === 'user' && at >= 0 && i > at && !inFlow.includes(name)
+      ? [
+          problem(
+            `steps[${i}].once`,
+            msg('warning.onceMoved', { name, other: steps[at]!.name }),
+            msg('warning.useLeave'),
+          ),
+        ]
+      : [],
+  )
 }
 
 function requestWarnings(request: RequestSpec, writtenUrl: string): Problem[] {

@@ -61,14 +61,16 @@ export function conditionsIn(flow: readonly FlowPart[], steps: readonly StepSpec
 export function flowProblems({ flow, steps, stepOrder }: TaskSpec): Problem[] {
   if (flow === undefined) return []
   if (steps === undefined) return [problem('flow', msg('flow.withoutSteps'), msg('flow.addSteps'))]
-  const names = steps.flatMap(({ name, once }) => (once === 'setup' || once === 'teardown' ? [] : [name]))
+  const names = steps.flatMap(({ name, once }) => (once === undefined || once === 'user' ? [name] : []))
   const executed = new Set<string>()
   const unknown: Problem[] = []
   const early: Problem[] = []
   walk(flow, 'flow', withNames(NONE, lastingValues(steps)), steps, {
     step: (name, path) => {
       executed.add(name)
-      if (!names.includes(name))
+      if (steps.some((step) => step.name === name && step.once === 'leave'))
+        unknown.push(problem(path, flowMsg('leave.inFlow', { name }), msg('hint.remove')))
+      else if (!names.includes(name))
         unknown.push(problem(path, msg('flow.stepUnknown', { name: show(name) }), didYouMean(name, names)))
     },
     list: (name, path, { sometimes }) => {

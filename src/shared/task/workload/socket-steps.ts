@@ -1,5 +1,6 @@
 import { protocolOf } from '../protocol.ts'
 import type { RequestSpec, StepSpec } from '../task.ts'
+import { executionOrder } from './steps.ts'
 
 /** Which WebSocket a step uses. All numbers are indexes of steps. */
 export interface SocketUse {
@@ -17,8 +18,7 @@ export interface SocketUse {
 export function socketUses(steps: readonly StepSpec[]): SocketUse[] {
   const uses: SocketUse[] = []
   const requestOf = (step: number): RequestSpec => steps[step]!.request
-  const rank = (step: number): number => (steps[step]!.once === 'user' ? 0 : 1)
-  for (const step of [...steps.keys()].toSorted((a, b) => rank(a) - rank(b))) {
+  for (const step of executionOrder(steps)) {
     const request = requestOf(step)
     if (protocolOf(request.url) !== 'websocket') continue
     const { namespace, auth } = request.socketio ?? {}

@@ -86,6 +86,12 @@ export function lastingValues(
   )
 }
 
+/** The indexes of the steps, with those of the login first and those of the logout last. */
+export function executionOrder(steps: readonly StepSpec[]): number[] {
+  const rank = ({ once }: StepSpec): number => (once === 'user' ? 0 : once === 'leave' ? 2 : 1)
+  return [...steps.keys()].toSorted((a, b) => rank(steps[a]!) - rank(steps[b]!))
+}
+
 /** Whether a step is executed once per run, outside of all iterations. */
 export function isStage({ once }: { once?: unknown }): boolean {
   return once === 'setup' || once === 'teardown'

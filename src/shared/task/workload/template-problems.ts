@@ -184,6 +184,10 @@ function extractedBefore({ steps = [], stepOrder, flow }: TaskSpec): Pick<KnownN
   return steps.map(({ name, once }, i) => {
     const before = steps.slice(0, i)
     if (once === 'user') return { step: [...lastingValues(steps, ['setup']), ...lastingValues(before, ['user'])] }
+    if (once === 'leave') {
+      const ofIteration = extractedIn(steps.filter((step) => step.once === undefined))
+      return { step: [...lasting, ...ofIteration, ...lastingValues(before, ['leave'])] }
+    }
     if (once === 'setup') return { step: lastingValues(before, ['setup']) }
     if (once === 'teardown')
       return { step: [...lastingValues(steps, ['setup']), ...lastingValues(before, ['teardown'])] }

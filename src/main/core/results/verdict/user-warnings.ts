@@ -11,7 +11,7 @@ import { taskLoad } from '../../../../shared/task/workload/task-load.ts'
 
 interface Ended {
   spec: TaskSpec
-  results: Pick<Summary, 'requests' | 'ledger'>
+  results: Pick<Summary, 'requests' | 'ledger' | 'steps'>
 }
 
 export function raisedByFailures({ spec, results: { requests, ledger } }: Ended): Message | null {
@@ -27,4 +27,18 @@ export function unstartedUsers({ spec, results: { requests } }: Ended): Message 
   const users = { n: count(requests.unstartedUsers), users: count(lastingUsers(spec.load)) }
   const isByTotal = spec.load.requests !== undefined && taskLoad(spec).endsWith === null
   return msg(isByTotal ? 'users.iterationsUsedUp' : 'users.rowsUsedUp', users)
+}
+
+/** Steps with `once: leave` belong to no iteration, so the error rate does not show their failures. */
+export function failedLogouts({ spec, results: { steps } }: Ended): Message | null {
+  if (spec.scenarios !== undefined) return null
+  const names = spec.steps?.flatMap(({ name, once, onFailure }) =>
+    once === 'leave' && onFailure !== 'continue' ? [name] : [],
+  )
+  const step = steps.find(
+    ({ name, failed, requests }) => names?.includes(name) && failed > SIGNIFICANT_SHARE * requests,
+  )
+  return step === undefined
+    ? null
+    : msg('leave.failed', { name: step.name, n: count(step.failed), users: count(step.requests) })
 }

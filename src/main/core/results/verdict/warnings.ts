@@ -15,7 +15,7 @@ import { groupedNames, incompleteThreshold, slowPart } from './name-warnings.ts'
 import { shownThreshold } from '../../../../shared/results/verdict/threshold-value.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE } from './verdict.ts'
 import { pauseWarning } from '../../../../shared/results/verdict/paused.ts'
-import { raisedByFailures, unstartedUsers } from './user-warnings.ts'
+import { failedLogouts, raisedByFailures, unstartedUsers } from './user-warnings.ts'
 
 /** A run or a scenario that has ended. */
 export interface WarningInput {
@@ -47,6 +47,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['empty-streams', emptyStreams],
   ['extra-replies', manyExtraReplies],
   ['failed-steps', continuedSteps],
+  ['failed-steps', failedLogouts],
   ['stopped', stoppedEarly],
   ['teardown-missing', missingTeardown],
   [

@@ -110,6 +110,7 @@ function newInVersion2(spec: TaskSpec): string | undefined {
 
 /** What virtual users do differently since protocol 1.3. */
 function newForUsers(spec: TaskSpec): string | undefined {
+  if (spec.steps?.some(({ once }) => once === 'leave') === true) return 'once: leave'
   return canSkipPauses(spec) ? 'thinkTime + onFailure: stop' : undefined
 }
 

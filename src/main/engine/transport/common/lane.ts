@@ -46,6 +46,10 @@ export interface Lane {
   readonly connections: number
   /** Number of virtual users that are pausing between iterations; undefined means none. */
   readonly pausing?: number
+  /** Number of virtual users whose `once: leave` steps have not ended. */
+  readonly leaving?: number
+  /** Lets all users leave, after the last iteration. @param isOverdue gives up on those that are not done. */
+  dismiss?(now: number, isOverdue: boolean): void
   /** Closed model: stops the users beyond `wanted`. Returns how many stopped users are still in an iteration. */
   keepUsers?(wanted: number, now: number): number
   /** Tells the lane when its load begins, on the thread's clock. */

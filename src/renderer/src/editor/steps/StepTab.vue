@@ -15,7 +15,10 @@ const failures = computed(() =>
   (['stop', 'continue', 'fail-at-end'] as const).map((value) => ({ value, label: t(`steps.failure.${value}`) })),
 )
 const times = computed(() =>
-  (['iterations', 'user', 'setup', 'teardown'] as const).map((value) => ({ value, label: t(`steps.once.${value}`) })),
+  (['iterations', 'user', 'leave', 'setup', 'teardown'] as const).map((value) => ({
+    value,
+    label: t(`steps.once.${value}`),
+  })),
 )
 </script>
 
