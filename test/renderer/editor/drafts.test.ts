@@ -25,3 +25,9 @@ test('a draft that an earlier release has stored opens whole', () => {
   const { task, draft } = JSON.parse(text) as { task: object; draft: object }
   expect(requireTaskSpec(specInput(upgradedDraft({ ...emptyForm(), ...draft })))).toEqual(requireTaskSpec(task))
 })
+
+test('a draft from before once: leave gets that section', () => {
+  const form = taskForm(requireTaskSpec({ load, steps }))
+  Reflect.deleteProperty(form.flow, 'leave')
+  expect(upgradedDraft(form).flow.leave).toMatchObject({ kind: 'leave', children: [] })
+})

@@ -8,12 +8,19 @@ import { embeddedForm } from './steps/embedded-form.ts'
 import type { StepForm, StepsForm } from './steps/step-form.ts'
 import type { TaskForm } from './task-form.ts'
 import { flowField } from '../../../shared/task/schema/flow-schema.ts'
-import { flowForm, type FlowForm } from './steps/flow-form.ts'
+import { flowForm, flowNode, type FlowForm } from './steps/flow-form.ts'
 
 /** Converts a draft of an earlier release, which holds some fields as they are in a task, such as its tags. */
 export function upgradedDraft(draft: TaskForm): TaskForm {
-  if (Array.isArray(draft.tags)) return draft
+  if (Array.isArray(draft.tags)) return { ...withLeave(draft), scenarios: draft.scenarios.map(withLeave) }
   return { ...upgradedSteps(draft), tags: pairsOf(draft.tags), scenarios: draft.scenarios.map(upgradedScenario) }
+}
+
+/** The tree had no section for the steps of a user that leaves. */
+function withLeave<Form extends WorkloadForm>(form: Form): Form {
+  if (Object.hasOwn(form.flow, 'leave')) return form
+  const lastId = form.flow.lastId + 1
+  return { ...form, flow: { ...form.flow, leave: flowNode('leave', { id: lastId }), lastId } }
 }
 
 function upgradedScenario({ rest = {}, ...scenario }: ScenarioForm & { rest?: Partial<ScenarioSpec> }): ScenarioForm {

@@ -44,6 +44,7 @@ const times = computed(() =>
       <ChoiceSelect v-model="step.onFailure" :options="failures" :label="t('steps.onFailure')" />
     </LabelledControl>
     <TextField
+      v-if="step.once !== 'leave' || step.thinkTime !== ''"
       v-model="step.thinkTime"
       mono
       :path="`steps[${index}].thinkTime`"

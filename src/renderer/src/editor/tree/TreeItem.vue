@@ -16,7 +16,7 @@ const props = defineProps<{ row: TreeRow; text: Text; problem: Problem | undefin
 const VALUE_CHARACTERS = 200
 const label = computed(() => rowText(props.row, props.text.t))
 const step = computed(() => props.row.form.steps[props.row.node.step])
-const pauseMs = computed(() => meanMs(step.value?.thinkTime.trim()))
+const pauseMs = computed(() => (step.value?.once === 'leave' ? 0 : meanMs(step.value?.thinkTime.trim())))
 const tooltip = computed(() =>
   props.row.kind === 'transaction' ? props.text.t('tree.transaction') : step.value?.request.url,
 )
