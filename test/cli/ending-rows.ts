@@ -246,6 +246,12 @@ export const BY_WARNING: Record<string, Row> = {
     },
     says: /out failed for 1 of 1 users who left/,
   },
+  'users-held-back': {
+    ...warned,
+    task: { load: { users: 10, iterations: 5 } },
+    flags: ['--max-rate', '5'],
+    says: /limit of 5(\.0+)? req.s .--max-rate. held the users back/,
+  },
   'only-redirects': { ...warned, path: '/302', says: /All responses were redirects/ },
   'threshold-not-measured': {
     ...warned,

@@ -48,7 +48,11 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
   for (const name of ['now', 'set', 'clear'] as const)
     vi.spyOn(SYSTEM_TIMERS, name).mockImplementation(timers[name].bind(timers))
 
-  async function addNode(share = ALL, parts: Partial<ThreadRunParts> = {}): Promise<ThreadRun> {
+  async function addNode(
+    share = ALL,
+    parts: Partial<ThreadRunParts> = {},
+    turns?: SharedArrayBuffer,
+  ): Promise<ThreadRun> {
     const userOfIteration = new Map<number, number>()
     vi.spyOn(http1, 'createHttp1Lane').mockImplementation((request, _, sink) => {
       // The time 0 stands for a request that was not sent.
@@ -102,6 +106,7 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
       },
       ...parts,
     })
+    run.limitUsers(turns)
     run.begin(0)
     return run
   }

@@ -164,6 +164,8 @@ function execute(command: Exclude<ProcessCommand, { type: 'plan' }> & OfRun): vo
       return run?.extendLease(command.untilMs + clockDifference)
     case 'profile':
       return run?.setProfile(command.profile)
+    case 'userLimit':
+      return run?.limitUsers?.(command.perSecond)
     case 'share':
       return run?.setShare(command.share, command.fromMs, command.progress)
     case 'stop':

@@ -291,6 +291,8 @@ function execute(
       return run.setProfile(command.profile, command)
     case 'share':
       return run.setShare(command.share, command.fromMs, command, command.progress)
+    case 'userLimit':
+      return run.limitUsers(command.turns)
     case 'stop':
       return run.stop(command.atMs, command.graceMs)
   }

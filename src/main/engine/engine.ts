@@ -37,6 +37,8 @@ import { uploadsOf } from '../core/task/request/uploads.ts'
 import { compiledOf } from '../script/load/compiled-scripts.ts'
 import { threadsOfTasks } from './threads/shared-threads.ts'
 import { withUsers } from '../../shared/task/workload/changed-load.ts'
+import type { RequestLimit } from './schedule/request-limit.ts'
+import { turnsOfRun } from './schedule/user-limit.ts'
 
 /**
  * If the start time has already passed, the run begins after this delay, so that every thread gets the command in time.
@@ -170,6 +172,7 @@ class ThreadedRun implements EngineRun {
   #watch: { silence: SilenceWatch; timer: NodeJS.Timeout; startAt: number } | null = null
   #prepared = false
   #hasBegun = false
+  #turns: RequestLimit | undefined
   #over = false
 
   constructor(
@@ -246,6 +249,12 @@ class ThreadedRun implements EngineRun {
     parts.forEach(({ share, maxConnections, maxInFlight }, index) =>
       this.#workers[index]!.postMessage(commandOf({ maxConnections, maxInFlight }, share)),
     )
+  }
+
+  limitUsers(perSecond: number | null): void {
+    if (perSecond === null) return this.#send({ type: 'userLimit', turns: undefined })
+    this.#turns ??= turnsOfRun(this.#plan.runId)
+    this.#send({ type: 'userLimit', turns: perSecond === 0 ? null : this.#turns.setRate(perSecond).buffer })
   }
 
   extendLease(untilMs: number): void {

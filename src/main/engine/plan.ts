@@ -68,6 +68,11 @@ export interface EngineRun {
    * cancelled. May be called more than once.
    */
   stop(atMs: number, graceMs: number): void
+  /**
+   * Closed model: the virtual users of all scenarios of the run start at most this many iterations per second on this
+   * node. By default, and with null, there is no limit.
+   */
+  limitUsers?(perSecond: number | null): void
   /** One sample per second, in order and without gaps; the last one has `last: true`. Can be read only once. */
   samples(): AsyncIterable<Sample>
   /** Ends threads and closes sockets immediately, without a last sample. For errors and tests. */

@@ -21,6 +21,7 @@ export type ProcessCommand =
   /** Instants are those of the node's monotonic clock. */
   | { type: 'begin'; startAt: number; fromMs: number | undefined }
   | { type: 'lease'; untilMs: number }
+  | { type: 'userLimit'; perSecond: number | null }
   | { type: 'profile'; profile: LoadProfile }
   | { type: 'share'; share: Share; fromMs: number; progress: UserProgress[] }
   | { type: 'stop'; atMs: number; graceMs: number }

@@ -46,6 +46,10 @@ export class ProcessRun implements EngineRun {
     this.#link.send({ type: 'profile', profile })
   }
 
+  limitUsers(perSecond: number | null): void {
+    this.#link.send({ type: 'userLimit', perSecond })
+  }
+
   setShare(share: Share, fromMs: number, progress: UserProgress[] = []): void {
     this.#link.send({ type: 'share', share, fromMs, progress })
   }

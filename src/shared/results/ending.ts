@@ -84,6 +84,7 @@ export type WarningKind =
   | 'cancelled'
   | 'slow-part'
   | 'pacing-missed'
+  | 'users-held-back'
   | 'users-not-started'
   | 'load-raised'
   | 'only-redirects'

@@ -36,6 +36,9 @@ export interface Sample extends WithServers, WithLog {
   failure?: ScriptFailure
   /** The node's own limit of iterations in progress, if that limit made it drop arrivals in this second. */
   reachedLimit?: number
+  /** Virtual users have waited for the node's `--max-rate` in this second. The node adds its value as `maxRate`. */
+  usersHeld?: true
+  maxRate?: number
   /** The lanes used so far. Missing for a single request that uses only the lane that was chosen before the start. */
   lanes?: string[]
   /**

@@ -15,6 +15,7 @@ import { UserTurns } from './user-turns.ts'
 import { ActiveUsers } from './virtual-users.ts'
 import type { UserIterations } from './user-iterations.ts'
 import { withUsers } from '../../../shared/task/workload/changed-load.ts'
+import type { UserLimit } from './user-limit.ts'
 
 /** Starts an iteration. Returns false if it was dropped. @param n its number, counted over all nodes from 1. */
 export type StartIteration = (dueMs: number, n: number) => boolean
@@ -137,6 +138,10 @@ export class ClosedFeed implements Feed {
   laneUsers: { readonly available: number } | undefined
   /** If each user has its own number of iterations, it replaces the turns. */
   userIterations: UserIterations | undefined
+  /** Set if the node has a highest rate. */
+  userLimit: UserLimit | undefined
+  /** Is told how many free users wait for {@link userLimit}. */
+  onWaiting: (users: number) => void = () => {}
   /** See `Lane.keepUsers`. */
   keepUsers: (wanted: number) => number = () => 0
   /** Users are added only up to this limit of the thread. */
@@ -181,11 +186,21 @@ export class ClosedFeed implements Feed {
     const wanted = this.#usersAt(nowMs)
     const places = wanted + this.keepUsers(wanted) - (this.#perUser?.finished ?? 0)
     let free = Math.min(places - this.#outstanding(), this.laneUsers?.available ?? Infinity)
-    while (free-- > 0 && this.#hasNext) {
+    for (; free > 0 && this.#hasNext && this.#admits(free, nowMs); free--) {
       this.#hasStarted = true
       if (wanted > this.#mostUsers) this.#mostUsers = wanted
       this.#startIteration(nowMs, this.#perUser === null ? this.#turns.next() : 0)
     }
+    if (this.userLimit === undefined) return
+    const waiting = this.#hasNext ? Math.max(0, free) : 0
+    this.onWaiting(waiting)
+    this.userLimit.noteWaiting(waiting, nowMs)
+  }
+
+  #admits(waiting: number, nowMs: number): boolean {
+    if (this.userLimit === undefined) return true
+    this.onWaiting(waiting)
+    return this.userLimit.admits(nowMs)
   }
 
   ended(nowMs: number): boolean {
@@ -237,12 +252,13 @@ export class ClosedFeed implements Feed {
   }
 
   /** The state of the users for the sample of a second. @param nowMs when that second is closed. */
-  sample(second: number, nowMs: number): Pick<Sample, 'activeUsers' | 'users'> {
+  sample(second: number, nowMs: number): Pick<Sample, 'activeUsers' | 'users' | 'usersHeld'> {
     this.#changeShares(nowMs)
     const atMs = lastMsOf(second)
     // A node that is stopped before it could hand its users over has not finished: they continue elsewhere.
     const hasFinished = this.ended(atMs) && userCount(this.#load, this.#share) > 0 && this.#pendingShares.length === 0
     return {
+      ...(this.userLimit?.takeHeld(this.#usersAt(atMs)) === true && { usersHeld: true }),
       ...(hasFinished ? {} : { activeUsers: atMs < this.#fromMs ? 0 : this.#usersAt(atMs) }),
       ...(reportsProgress(this.#load) ? { users: { progress: this.#progress(), shareFromMs: this.#shareFromMs } } : {}),
     }

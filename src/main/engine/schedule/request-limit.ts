@@ -9,7 +9,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 /** Places in the shared memory: when the next request may be sent, and the time between two requests. Both in ns. */
 const [NEXT, GAP] = [0, 1]
 
-/** Spaces requests evenly, for the option `rps` of a script. Threads that use the same buffer share the limit. */
+/** Spaces turns evenly, for a script's `rps` and for `--max-rate`. Threads that use the same buffer share the limit. */
 export class RequestLimit {
   readonly buffer: SharedArrayBuffer
   readonly #cells: BigInt64Array

@@ -5,6 +5,7 @@ import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import { UserIds } from './virtual-users.ts'
 import { addedUsers, plannedIn } from '../../core/cluster/added-users.ts'
 import type { UserIterations } from './user-iterations.ts'
+import { takeLongestWaiting } from './user-limit.ts'
 
 /** Closed model: a user with a row may go on with its iteration for this long after it has moved elsewhere, ms. */
 export const FINISH_MS = 2000
@@ -71,6 +72,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
   /** How many users at the bottom of `#free` were not used since `#checkedAt`. */
   #unused = 0
   #checkedAt = 0
+  #waiting = 0
 
   constructor(create: (number: number) => User, plan?: UserPlan) {
     this.#create = create
@@ -90,9 +92,16 @@ export class UserPool<User extends PooledUser = PooledUser> {
     return this.#free.length + this.#served.length + this.#room
   }
 
+  /** See `Lane.setWaiting`. */
+  setWaiting(users: number): void {
+    this.#waiting = users
+    this.#unused = Math.max(0, Math.min(this.#unused, this.#free.length - users))
+  }
+
   /** The user for iteration `n`; undefined if all are busy. */
   take(n: number): User | undefined {
-    const user = this.#free.pop() ?? this.#add() ?? this.#beginRound()
+    const added = this.#waiting > this.#free.length ? this.#add() : undefined
+    const user = added ?? takeLongestWaiting(this.#free, this.#waiting) ?? this.#add() ?? this.#beginRound()
     this.#unused = Math.min(this.#unused, this.#free.length)
     if (user === undefined) return undefined
     const { iterations } = this
@@ -234,4 +243,7 @@ export class UserPool<User extends PooledUser = PooledUser> {
 }
 
 /** What a run needs to know of the users of its lane. */
-export type LaneUsers = Pick<UserPool, 'available' | 'iterations' | 'setShare' | 'setLoad' | 'expectMoved' | 'tick'>
+export type LaneUsers = Pick<
+  UserPool,
+  'available' | 'setWaiting' | 'iterations' | 'setShare' | 'setLoad' | 'expectMoved' | 'tick'
+>

@@ -33,6 +33,7 @@ import type { UserIterations } from '../schedule/user-iterations.ts'
 import { gracefulRampDownMs } from '../../../shared/task/load/script-load.ts'
 import { RampDown } from './ramp-down.ts'
 import { SkippedSleeps } from './skipped-sleeps.ts'
+import { takeLongestWaiting } from '../schedule/user-limit.ts'
 
 export interface ScriptLaneParts extends Pick<
   ScriptRequestsParts<ScriptUser>,
@@ -85,6 +86,8 @@ export class ScriptLane implements Lane {
   /** Null with a rate, which failures cannot raise. */
   readonly #skippedSleeps: SkippedSleeps | null
   #leaveCheckAt = 0
+  /** How many users at the top of `#free` wait for the node's highest rate. */
+  #held = 0
   /** When the load begins, ms since the epoch. */
   #loadStart: number | undefined
   #isClosed = false
@@ -140,6 +143,10 @@ export class ScriptLane implements Lane {
     return this.#rampDown?.size ?? 0
   }
 
+  setWaiting(users: number): void {
+    this.#held = users
+  }
+
   setLoadStart(at: number): void {
     this.#loadStart = Math.floor(Date.now() + at - this.#timers.now())
   }
@@ -151,7 +158,8 @@ export class ScriptLane implements Lane {
 
   send(dueAt: number, n = 1): boolean {
     if (this.#isClosed || this.#active.size + this.#waiting.size >= this.#parts.options.maxInFlight) return false
-    const user = this.#free.pop() ?? this.#newUser()
+    const user =
+      Math.max(1, this.#held) > this.#free.length ? this.#newUser() : takeLongestWaiting(this.#free, this.#held)!
     this.#active.add(user)
     const { userIterations } = this
     user.iterations = userIterations.begin(user.id, n, user.iterations === 0)
@@ -206,7 +214,7 @@ export class ScriptLane implements Lane {
   /** Without a rate, a user stays free only if the load has no place for it. */
   #disconnectStopped(now: number): void {
     this.#leaveCheckAt = now + LEAVE_CHECK_MS
-    for (const user of this.#free) {
+    for (const user of this.#free.slice(0, Math.max(0, this.#free.length - this.#held))) {
       if (user.wasSeenFree) user.connections.close()
       user.wasSeenFree = true
     }

@@ -106,6 +106,7 @@ export class ThreadMerger {
       ...(failure === undefined ? {} : { failure }),
       ...(sleptMs === undefined ? {} : { sleptMs }),
       ...activeUsersOf(parts),
+      ...(parts.some(({ usersHeld }) => usersHeld) && { usersHeld: true }),
       ...mergeLogs(parts),
       ...mergeServers(parts),
       ...this.#users(parts),

@@ -82,6 +82,7 @@ export type ThreadCommand =
       maxConnections: number
       maxInFlight: number
     }
+  | { type: 'userLimit'; turns: SharedArrayBuffer | null | undefined }
   | { type: 'stop'; atMs: number; graceMs: number }
 
 export type ThreadReport =
@@ -109,6 +110,7 @@ export interface ThreadSecond extends WithServers, WithLog {
   errorSamples: ErrorSample[]
   failure?: ScriptFailure
   activeUsers?: number
+  usersHeld?: true
   users?: UsersSample
   /** Set if the thread was paused in this second. */
   pause?: Pause

@@ -19,6 +19,7 @@ import type { Lease } from './run-lease.ts'
 import { ShareLimits, type Limits } from './share-limits.ts'
 import type { ThreadPlan, ThreadSecond } from './thread-messages.ts'
 import { RunPauses } from './run-pauses.ts'
+import { UserLimit } from '../schedule/user-limit.ts'
 
 /** Interval for checking timeouts, opening connections and serving virtual users without a connection. */
 export const HOUSEKEEPING_MS = 25
@@ -108,6 +109,7 @@ export class ThreadRun {
     this.#feed = this.#feedOf(parts.plan)
     if (this.#feed instanceof ClosedFeed) {
       this.#feed.laneUsers = parts.users
+      this.#feed.onWaiting = (users) => (parts.users ?? parts.lane).setWaiting?.(users)
       this.#feed.limits = parts.limits
       this.#feed.keepUsers = (wanted) => parts.lane.keepUsers?.(wanted, this.#passAt) ?? 0
       this.#feed.userIterations = parts.lane.userIterations ?? parts.users?.iterations
@@ -154,6 +156,14 @@ export class ThreadRun {
     this.#pendingLimits = [...this.#pendingLimits.filter((earlier) => earlier.fromMs < fromMs), pending]
     this.#feed.setShare(share, fromMs, progress)
     this.#pacer.wake()
+  }
+
+  /** See EngineRun.limitUsers. @param turns null if the rate is 0, undefined without a limit. */
+  limitUsers(turns: SharedArrayBuffer | null | undefined): void {
+    const feed = this.#feed
+    if (!(feed instanceof ClosedFeed)) return
+    feed.userLimit = turns === undefined ? undefined : (feed.userLimit ?? new UserLimit()).share(turns)
+    if (turns === undefined) feed.onWaiting(0)
   }
 
   /** See EngineRun.stop. */
@@ -211,7 +221,8 @@ export class ThreadRun {
     const batchEndMs =
       this.#mayStartEarly(now) && this.#hasRoomFor(this.#batchSize) ? this.#startBatch(nowMs) : -Infinity
     const { next, endMs } = this.#feed
-    const nextMs = next === -Infinity ? Infinity : Math.max(next, batchEndMs)
+    const nextMs =
+      this.#feed instanceof ClosedFeed ? (this.#feed.userLimit?.nextMs(nowMs) ?? Infinity) : Math.max(next, batchEndMs)
     return this.#startedAt + Math.min(nextMs, this.#secondEndMs(), endMs > nowMs ? endMs : Infinity)
   }
 

@@ -3,6 +3,7 @@ import type { Applied, ClusterState, HeartbeatReply } from '../../backend/cluste
 import type { Carried } from '../common/driver.ts'
 import type { SampleRing } from './sample-ring.ts'
 import { WorkRun, type WorkRunDeps } from './work-run.ts'
+import { rateForUsers } from './rate-for-users.ts'
 
 /**
  * How long a run's samples are kept after the run has left the manifest, ms. They are sent again if the cluster state
@@ -15,6 +16,8 @@ export interface AssignedRunsDeps extends Omit<WorkRunDeps, 'onSample'> {
   nodeId: string
   boot: string
   onSample: () => void
+  /** The highest rate of this node; it can change at any time. */
+  maxRate?: () => number | null
   /** Monotonic clock, ms. */
   monotonic: () => number
   /** Whether the reply to a request sent at this time (monotonic) is recent enough to rely on. */
@@ -67,6 +70,7 @@ export class AssignedRuns implements Carried {
     for (const assignment of assignments) this.#apply(assignment, stamp)
     const wanted = new Set(assignments.map(({ runId }) => runId))
     for (const [runId, run] of this.#runs) if (!wanted.has(runId)) this.#drop(runId, run)
+    this.#limitUsers()
   }
 
   obeyStops(stops: HeartbeatReply['stops']): void {
@@ -133,10 +137,22 @@ export class AssignedRuns implements Carried {
     // A run that has ended here stays ended, even if a cluster state restored from an older copy asks for it again.
     if (phase === 'stop' || left?.isComplete === true)
       return void this.#refused.set(runId, { taskId, runId, ...stamp, phase: 'stop', samples: left?.lastSeq ?? 0 })
-    const run = new WorkRun(assignment, stamp, this.#deps, left)
+    const run = new WorkRun(assignment, stamp, { ...this.#deps, onSample: this.#onSample }, left)
     this.#removed.delete(runId)
     run.extendLease(this.#leaseUntilMs)
     this.#runs.set(runId, run)
+  }
+
+  readonly #onSample = (): void => {
+    this.#limitUsers()
+    this.#deps.onSample()
+  }
+
+  #limitUsers(): void {
+    const maxRate = this.#deps.maxRate?.() ?? null
+    const demands = maxRate === null ? [] : this.#all.flatMap(({ demand }) => demand ?? [])
+    const limit = maxRate === null ? null : { maxRate, perSecond: rateForUsers(maxRate, demands) }
+    for (const run of this.#all) run.limitUsers(limit)
   }
 
   #drop(runId: string, run: WorkRun): void {

@@ -448,6 +448,7 @@ export class StressWorkDriver extends MemberDriver {
           monotonic,
           nodeId: id,
           boot,
+          maxRate: () => limits.maxRate,
           maxInFlight: () => limits.maxInFlight,
           admit: (assignment) => admitRun({ name, limits, admit }, assignment),
           whole: (spec) => wholeTask(spec, whole),

@@ -16,6 +16,7 @@ import { AFTER_LAST_MS, graceOf, LONGEST_LEAD_MS } from '../common/run-times.ts'
 import { SampleRing } from './sample-ring.ts'
 import { UserHandover } from './user-handover.ts'
 import { RunSleep } from './run-sleep.ts'
+import type { RateDemand } from './rate-for-users.ts'
 
 export interface WorkRunDeps {
   engine: Engine
@@ -80,6 +81,7 @@ export class WorkRun {
    */
   #executed = 0
   #leaseUntilMs = Infinity
+  #userLimit: { perSecond: number; maxRate: number } | null = null
 
   /** @param ring the earlier samples of this node if it joins the same run again. Their numbering continues. */
   constructor(assignment: Assignment, stamp: Applied, deps: WorkRunDeps, ring?: SampleRing) {
@@ -170,6 +172,18 @@ export class WorkRun {
     void this.#prepare()
   }
 
+  /** Null once the run has ended here. */
+  get demand(): RateDemand | null {
+    return this.#complete ? null : { ...this.#assignment, elapsedMs: Math.max(0, this.elapsed ?? 0) }
+  }
+
+  /** @param limit `perSecond` is the part of the node's `maxRate` that the virtual users of this run may use. */
+  limitUsers(limit: { perSecond: number; maxRate: number } | null): void {
+    if (this.#complete || this.#assignment.load.model === 'open') return
+    if (limit?.perSecond !== this.#userLimit?.perSecond) this.#engineRun?.limitUsers?.(limit?.perSecond ?? null)
+    this.#userLimit = limit
+  }
+
   /** Until when load may be sent, by the steady clock. */
   extendLease(untilMs: number): void {
     this.#leaseUntilMs = untilMs
@@ -254,6 +268,7 @@ export class WorkRun {
     }
     if (this.#stopped || signal.aborted) return void engine.kill()
     this.#engineRun = engine
+    if (this.#userLimit !== null) engine.limitUsers?.(this.#userLimit.perSecond)
     this.extendLease(this.#leaseUntilMs)
     if (this.#phase === 'prepare') this.#phase = 'armed'
     this.#apply()
@@ -358,6 +373,7 @@ export class WorkRun {
       for await (const measured of engine.samples()) {
         this.#beginsAt -= this.#sleep.newlySleptMs(measured)
         const sample = this.#sleep.withPause(measured)
+        if (sample.usersHeld && this.#userLimit !== null) sample.maxRate = this.#userLimit.maxRate
         this.ring.push(sample.last && this.#stoppedDirectly ? { ...sample, stoppedDirectly: true } : sample)
         this.#lastSample = sample
         if (this.#users.addSample(sample)) this.#deps.onChange()

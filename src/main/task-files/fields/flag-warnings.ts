@@ -113,7 +113,6 @@ function ofLoad(spec: TaskSpec, flags: RunFlags): Found {
   const hasUsers = parts.some(({ load }) => isClosed(load))
   if (flags.hold !== undefined) return [hasUsers && ifGiven(flags, ['connections'], msg('flags.searchUsers'))]
   return [
-    hasUsers && ifGiven(flags, ['maxRate'], msg('flags.usersUnlimited')),
     parts.every(({ thresholds = [] }) => thresholds.length === 0) &&
       ifGiven(flags, ['abortOnFail'], msg('flags.noThresholds')),
   ]

@@ -26,7 +26,6 @@ export const flags = {
   'flags.authType': 'No effect on authentication of the type {type}.',
   'flags.scriptRedirects': 'No effect, because a script follows redirects itself. Limit them with --max-redirects.',
   'flags.scriptProxy': 'A script does not use the proxy from the environment, so its servers are reached directly.',
-  'flags.usersUnlimited': 'This does not limit virtual users, only a load with a rate.',
 } as const
 
 export const msg = messagesOf({ ...common, ...flags })

@@ -52,6 +52,8 @@ export const flow = {
   'users.rowsUsedUp': '{n} of {users} users never started, because the others had used up the unique rows.',
   'leave.inFlow': 'The step {name} runs when a user leaves, so it cannot be part of the flow.',
   'leave.failed': 'The step {name} failed for {n} of {users} users who left. They may still be logged in.',
+  'users.heldBack':
+    'A machine’s limit of {rate} (--max-rate) held the users back, so they sent less load than planned. Their wait is not part of the response times.',
   'relogin.empty': 'relogin needs a status, a time, or both.',
   'relogin.example': 'Example: "status: 401" or "after: 15m".',
   'relogin.needsLogin': 'There is no login to repeat.',

@@ -24,5 +24,4 @@ export const flags: Record<keyof typeof english, string> = {
   'flags.authType': '对 {type} 类型的认证不起作用。',
   'flags.scriptRedirects': '不起作用，因为脚本自行跟随重定向。可用 --max-redirects 限制次数。',
   'flags.scriptProxy': '脚本不使用环境变量中的代理，因此会直接访问服务器。',
-  'flags.usersUnlimited': '此选项不限制虚拟用户，只限制按速率发送的负载。',
 }

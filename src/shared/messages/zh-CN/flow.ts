@@ -48,6 +48,8 @@ export const flow: Record<keyof typeof english, string> = {
   'users.rowsUsedUp': '{users}个用户中有{n}个从未启动，因为其他用户已用完不可重复的数据行。',
   'leave.inFlow': '步骤 {name} 在用户离开时执行，因此不能放在流程中。',
   'leave.failed': '离开的{users}个用户中有{n}个在步骤 {name} 失败，他们可能仍处于登录状态。',
+  'users.heldBack':
+    '某台机器的速率上限 {rate}（--max-rate）限制了用户，因此发出的负载低于计划。等待时间不计入响应时间。',
   'relogin.empty': 'relogin 需要状态码或时间，也可以两者都写。',
   'relogin.example': '例如：“status: 401”或“after: 15m”。',
   'relogin.needsLogin': '没有可以重复的登录。',

@@ -18,6 +18,8 @@ export interface HoldingLimits {
   iterations: number | null
   /** The value of `--node-max-in-flight` on a node that dropped arrivals because of it. */
   ofNode: number | null
+  /** The value of `--max-rate` on a node whose virtual users waited because of it. */
+  maxRate: number | null
 }
 
 /** All fields are missing in a state saved by an older version. */
@@ -28,6 +30,8 @@ export interface SavedLimits {
   droppingSeconds?: number
   /** The limit that a node last reported as reached, the second of that report, and the number of such seconds. */
   nodeLimit?: { iterations: number; lastSecond: number; seconds: number }
+  /** The same for `--max-rate`. */
+  rateLimit?: { maxRate: number; lastSecond: number; seconds: number }
 }
 
 /** Counts the seconds in which a limit of the generator held the load back, so that the target is not blamed for it. */
@@ -36,6 +40,7 @@ export class ReachedLimits {
   #waitingSeconds: number
   #droppingSeconds: number
   #nodeLimit: SavedLimits['nodeLimit']
+  #rateLimit: SavedLimits['rateLimit']
 
   /**
    * @param mayBeTooLow true if the user has set the limit of iterations, or if the task is a script, whose pauses are
@@ -46,9 +51,12 @@ export class ReachedLimits {
     this.#waitingSeconds = saved.crowdedSeconds ?? 0
     this.#droppingSeconds = saved.droppingSeconds ?? 0
     this.#nodeLimit = saved.nodeLimit
+    this.#rateLimit = saved.rateLimit
   }
 
-  addSample({ second, reachedLimit }: Sample): void {
+  addSample({ second, reachedLimit, maxRate }: Sample): void {
+    if (maxRate !== undefined && second > (this.#rateLimit?.lastSecond ?? -1))
+      this.#rateLimit = { maxRate, lastSecond: second, seconds: (this.#rateLimit?.seconds ?? 0) + 1 }
     const { lastSecond = -1, seconds = 0 } = this.#nodeLimit ?? {}
     if (reachedLimit !== undefined && second > lastSecond)
       this.#nodeLimit = { iterations: reachedLimit, lastSecond: second, seconds: seconds + 1 }
@@ -66,9 +74,11 @@ export class ReachedLimits {
 
   /** @param atMs progress of the run. */
   limits(load: LoadPlan, atMs: number): HoldingLimits {
-    if (load.model === 'closed') return { connections: null, iterations: null, ofNode: null }
     const isLasting = (seconds: number): boolean => seconds > 0 && seconds * 1000 > MIN_SHARE * (atMs - load.warmupMs)
+    const maxRate = this.#rateLimit !== undefined && isLasting(this.#rateLimit.seconds) ? this.#rateLimit.maxRate : null
+    if (load.model === 'closed') return { connections: null, iterations: null, ofNode: null, maxRate }
     return {
+      maxRate,
       connections: isLasting(this.#waitingSeconds) ? load.maxConnections : null,
       iterations: isLasting(this.#droppingSeconds) ? load.maxInFlight : null,
       ofNode: this.#nodeLimit !== undefined && isLasting(this.#nodeLimit.seconds) ? this.#nodeLimit.iterations : null,
@@ -79,6 +89,7 @@ export class ReachedLimits {
     return {
       crowdedSeconds: this.#waitingSeconds,
       droppingSeconds: this.#droppingSeconds,
+      ...(this.#rateLimit === undefined ? {} : { rateLimit: this.#rateLimit }),
       ...(this.#nodeLimit === undefined ? {} : { nodeLimit: this.#nodeLimit }),
     }
   }

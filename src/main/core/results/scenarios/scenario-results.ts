@@ -349,6 +349,7 @@ export class ScenarioResults implements MeasuredRun {
       connections: sumOfReached(all.map(({ connections }) => connections)),
       iterations: sumOfReached(all.map(({ iterations }) => iterations)),
       ofNode: all.find(({ ofNode }) => ofNode !== null)?.ofNode ?? null,
+      maxRate: all.find(({ maxRate }) => maxRate !== null)?.maxRate ?? null,
     }
   }
 

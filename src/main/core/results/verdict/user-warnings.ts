@@ -1,4 +1,4 @@
-import { count } from '../../../../shared/format.ts'
+import { count, rate } from '../../../../shared/format.ts'
 import { msg } from '../../../../shared/messages/en/flow.ts'
 import type { Message } from '../../../../shared/messages/message.ts'
 import type { Summary } from '../../../../shared/results/summary.ts'
@@ -6,11 +6,14 @@ import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { lastingUsers } from '../../../../shared/task/workload/user-rows.ts'
 import { SIGNIFICANT_SHARE } from './verdict.ts'
 import { taskLoad } from '../../../../shared/task/workload/task-load.ts'
+import type { Evidence } from '../../../../shared/results/verdict/evidence.ts'
+import { rateUnit } from '../../../../shared/task/workload/steps.ts'
 
 /** Warnings that virtual users have sent another load than the task describes. Each scenario has its own. */
 
 interface Ended {
   spec: TaskSpec
+  evidence: Pick<Evidence, 'limits'>
   results: Pick<Summary, 'requests' | 'ledger' | 'steps'>
 }
 
@@ -41,4 +44,10 @@ export function failedLogouts({ spec, results: { steps } }: Ended): Message | nu
   return step === undefined
     ? null
     : msg('leave.failed', { name: step.name, n: count(step.failed), users: count(step.requests) })
+}
+
+export function heldUsers({ spec, evidence }: Ended): Message | null {
+  const { maxRate } = evidence.limits
+  if (spec.scenarios !== undefined || maxRate === null) return null
+  return msg('users.heldBack', { rate: rate(maxRate, rateUnit(spec)) })
 }

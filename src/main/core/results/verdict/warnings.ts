@@ -15,7 +15,7 @@ import { groupedNames, incompleteThreshold, slowPart } from './name-warnings.ts'
 import { shownThreshold } from '../../../../shared/results/verdict/threshold-value.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE } from './verdict.ts'
 import { pauseWarning } from '../../../../shared/results/verdict/paused.ts'
-import { failedLogouts, raisedByFailures, unstartedUsers } from './user-warnings.ts'
+import { failedLogouts, heldUsers, raisedByFailures, unstartedUsers } from './user-warnings.ts'
 
 /** A run or a scenario that has ended. */
 export interface WarningInput {
@@ -39,6 +39,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['only-redirects', onlyRedirects],
   ['rate-not-reached', rateNotReached],
   ['pacing-missed', missedPacing],
+  ['users-held-back', heldUsers],
   ['users-not-started', unstartedUsers],
   ['load-raised', raisedByFailures],
   ['threshold-not-measured', ({ evidence }) => unmeasuredThresholds(evidence.thresholds)],

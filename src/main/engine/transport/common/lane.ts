@@ -50,6 +50,8 @@ export interface Lane {
   readonly leaving?: number
   /** Lets all users leave, after the last iteration. @param isOverdue gives up on those that are not done. */
   dismiss?(now: number, isOverdue: boolean): void
+  /** Closed model: this many free users are needed, but wait for the node's highest rate. */
+  setWaiting?(users: number): void
   /** Closed model: stops the users beyond `wanted`. Returns how many stopped users are still in an iteration. */
   keepUsers?(wanted: number, now: number): number
   /** Tells the lane when its load begins, on the thread's clock. */
