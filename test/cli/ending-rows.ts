@@ -252,6 +252,23 @@ export const BY_WARNING: Record<string, Row> = {
     flags: ['--max-rate', '5'],
     says: /limit of 5(\.0+)? req.s .--max-rate. held the users back/,
   },
+  'slow-part': {
+    ...warned,
+    task: {
+      request: undefined,
+      load: { users: 1, iterations: 1 },
+      steps: [
+        { name: 'list', request: { url: 'URL' } },
+        { name: 'post', request: { url: 'URL?slow' } },
+      ],
+      flow: [
+        { repeat: 5, do: ['list'] },
+        { transaction: 'Save', do: ['post'] },
+      ],
+      thresholds: ['p50<600ms'],
+    },
+    says: /is met overall, but Save misses it/,
+  },
   'only-redirects': { ...warned, path: '/302', says: /All responses were redirects/ },
   'threshold-not-measured': {
     ...warned,

@@ -20,6 +20,7 @@ import { stepHeads, type StepCell } from '../../shared/compare/step-table.ts'
 import { MAX_ROWS } from '../../shared/results/views/long-lists.ts'
 import { overviewOf } from './page/overview.ts'
 import { unitOfSummary } from '../../shared/results/views/rate-units.ts'
+import { endedRequestsOf, failedShare } from '../../shared/results/counting/failed-requests.ts'
 
 const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜' } as const
 const MAX_ERRORS = 5
@@ -43,7 +44,7 @@ export function markdownOf(summary: Summary, baseline: Comparison | null, langua
     findingRows(summary, words, language),
     thresholdRows(summary, words),
     scenarioRows(summary, words),
-    figures(summary, baseline, words, language),
+    baseline === null ? figures(summary, words) : comparedFigures(baseline, words, language),
     stepRows(summary, baseline, words),
     statusRows(summary, words),
     errorRows(summary, words, language),
@@ -102,35 +103,36 @@ function thresholdRows(summary: Summary, words: ReportWords): string {
   )
 }
 
-function figures(summary: Summary, baseline: Comparison | null, words: ReportWords, language: Language): string {
-  if (baseline !== null) {
-    const parts = partRows(partsOf({ ...baseline, steps: [] }).slice(1), words)
-    const rows = [...metricRows(baseline.metrics, words), ...parts.rows].map((metric) => {
-      const [before, now] = metric.figures
-      return [
-        plain(metric.label),
-        metricValue(metric.unit, before?.value ?? null),
-        metricValue(metric.unit, now?.value ?? null),
-        now === undefined ? '–' : changeText(metric, now, words),
-      ]
-    })
-    const warnings = baseline.warnings.map((warning) => `⚠️ ${plain(translate(language, warning))}`)
-    const verdict = shownVerdict(baseline)
+function comparedFigures(baseline: Comparison, words: ReportWords, language: Language): string {
+  const parts = partRows(partsOf({ ...baseline, steps: [] }).slice(1), words)
+  const rows = [...metricRows(baseline.metrics, words), ...parts.rows].map((metric) => {
+    const [before, now] = metric.figures
     return [
-      ...warnings,
-      `${verdict === 'worse' ? '❌ ' : verdict === 'cannot-tell' ? '⚠️ ' : ''}${words('report.compared')}: ${plain(comparisonText(baseline, words))}`,
-      table(
-        [
-          words('report.metric'),
-          words('report.baseline', { run: baseline.runs[0]?.id.slice(-8) ?? '' }),
-          words('report.thisRun'),
-          words('report.change'),
-        ],
-        rows,
-      ),
-      ...(parts.note === '' ? [] : [parts.note]),
-    ].join('\n\n')
-  }
+      plain(metric.label),
+      metricValue(metric.unit, before?.value ?? null),
+      metricValue(metric.unit, now?.value ?? null),
+      now === undefined ? '–' : changeText(metric, now, words),
+    ]
+  })
+  const warnings = baseline.warnings.map((warning) => `⚠️ ${plain(translate(language, warning))}`)
+  const verdict = shownVerdict(baseline)
+  return [
+    ...warnings,
+    `${verdict === 'worse' ? '❌ ' : verdict === 'cannot-tell' ? '⚠️ ' : ''}${words('report.compared')}: ${plain(comparisonText(baseline, words))}`,
+    table(
+      [
+        words('report.metric'),
+        words('report.baseline', { run: baseline.runs[0]?.id.slice(-8) ?? '' }),
+        words('report.thisRun'),
+        words('report.change'),
+      ],
+      rows,
+    ),
+    ...(parts.note === '' ? [] : [parts.note]),
+  ].join('\n\n')
+}
+
+function figures(summary: Summary, words: ReportWords): string {
   const {
     ledger,
     rate: { achieved, target },
@@ -151,9 +153,10 @@ function figures(summary: Summary, baseline: Comparison | null, words: ReportWor
       ['p99', latency(time.p99)],
       ['max', latency(time.max)],
       [
-        words('report.errors'),
+        words(unit.startsWith('req') ? 'report.errors' : 'tile.failedIterations'),
         `${percent(ledger.completed === 0 ? null : ledger.failed / ledger.completed)} (${words('report.errorsOf', { failed: count(ledger.failed), completed: count(ledger.completed) })})`,
       ],
+      ...(unit.startsWith('req') ? [] : [failedRequestsRow(summary, words)]),
       ...(summary.requests.resent === undefined ? [] : [[words('report.resent'), count(summary.requests.resent)]]),
       ...(summary.requests.relogins === undefined
         ? []
@@ -196,6 +199,12 @@ function statusRows(summary: Summary, words: ReportWords): string {
       ...stats.map((stat) => latency(times?.[stat] ?? null)),
     ]),
   )
+}
+
+function failedRequestsRow(summary: Summary, words: ReportWords): string[] {
+  const ended = endedRequestsOf(summary)
+  const counts = words('report.errorsOf', { failed: count(ended.failed), completed: count(ended.requests) })
+  return [words('tile.failedRequests'), `${percent(failedShare(ended))} (${counts})`]
 }
 
 function errorRows({ errors }: Summary, words: ReportWords, language: Language): string {

@@ -96,6 +96,8 @@ export const runText = {
   },
   'tile.estimate': { en: 'estimated', 'zh-CN': '估算值' },
   'tile.service': { en: 'service', 'zh-CN': '服务时间' },
+  'tile.failedIterations': { en: 'Failed iterations', 'zh-CN': '失败的迭代' },
+  'tile.failedRequests': { en: 'Failed requests', 'zh-CN': '失败的请求' },
   'tile.errors': { en: 'Errors', 'zh-CN': '错误率' },
   'tile.dropped': { en: '{count} dropped', 'zh-CN': '丢弃 {count}' },
   'tile.inFlight': { en: 'In flight', 'zh-CN': '在途请求' },

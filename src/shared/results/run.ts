@@ -7,6 +7,7 @@ import type { Monitoring } from './monitoring.ts'
 import type { Diagnosis } from './diagnosis.ts'
 import type { WithTracing } from './tracing.ts'
 import type { Preparation } from '../task/preparation.ts'
+import type { RequestCounts } from './counting/failed-requests.ts'
 
 /** One execution of a task. */
 export interface Run {
@@ -165,8 +166,12 @@ export interface RunTotals {
   completed: number
   failed: number
   dropped: number
+  /** The iterations that `errorRate` refers to, if some of them are still in progress. Default: `completed`. */
+  begun?: number
   /** Share of failed iterations, 0–1; null if none completed. */
   errorRate: number | null
+  /** Missing if every iteration is a single request. */
+  endedRequests?: RequestCounts
   /** Percentiles and maximum of the response time, ms; null if nothing was recorded. */
   p50: number | null
   p90: number | null

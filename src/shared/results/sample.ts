@@ -5,6 +5,7 @@ import type { DurationSums } from '../task/load/duration-trend.ts'
 import type { WithLog } from './run-log.ts'
 import type { TracingTally } from './tracing.ts'
 import type { WithServers } from './reached-servers.ts'
+import type { CarriedOver } from './counting/carried-over.ts'
 
 /**
  * A sample: the measurements of one node in one second of a run. Plain data that can be merged in any order without
@@ -17,9 +18,9 @@ export interface Sample extends WithServers, WithLog {
    * warm-up.
    */
   second: number
-  /** Iterations that were due after the warm-up. */
+  /** Iterations and requests that were due after the warm-up. */
   tally: Tally
-  /** Iterations that were due in the warm-up: shown on charts, excluded from the result. */
+  /** Those that were due in the warm-up: shown on charts, excluded from the result. */
   warmup: Tally | null
   /** Iterations in progress at the end of the second. */
   inFlight: number
@@ -99,6 +100,8 @@ export interface Tally extends RareCounts {
   durations?: DurationSums
   /** Iterations started, but cancelled when the grace period after a stop ended. */
   cancelled: number
+  /** Not part of the counts above. Missing if there are none, and in samples of older nodes. */
+  carriedOver?: CarriedOver
   /** Requests sent. Differs from `started` because of redirects and steps. */
   requests: number
   bytesSent: number

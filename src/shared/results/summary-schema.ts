@@ -246,6 +246,7 @@ const results = {
       expression: text,
       value: number.nullable(),
       unit: z.enum(['ms', '%', '/s', '/m', '/h', '']),
+      failedRequests: number.optional(),
       worst: part.optional(),
       missedBy: z.array(part.extend({ value: number.nullable() })).optional(),
       ok: z.boolean(),

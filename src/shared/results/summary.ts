@@ -214,6 +214,8 @@ export interface ThresholdResult {
   pending?: true
   /** Nodes of an older version have not reported all that it needs. It then has no value, and is not met. */
   incomplete?: true
+  /** For a threshold on failed iterations with several requests: the share of failed requests, in %. */
+  failedRequests?: number
   /** For a threshold on each transaction: the one that has this value. */
   worst?: Part
   /** For a time that the run as a whole meets: the transactions and scenarios that miss it, the slowest first. */
@@ -288,7 +290,7 @@ export interface RequestMetrics {
 
 /** Accounts for every iteration: planned = started + dropped + lost, and started = completed + cancelled. */
 export interface Ledger {
-  /** Iterations due according to the load profile; in the closed model those that were started. */
+  /** Iterations due according to the load profile; in the closed model those that were started. Also `CarriedOver`. */
   planned: number
   started: number
   /** Due but not started, because too many were waiting already or the run was stopped first. */

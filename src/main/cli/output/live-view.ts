@@ -25,6 +25,7 @@ import { readWantedLoad } from '../input/wanted-load.ts'
 import type { WantedLoad } from '../../core/task/running/load-change.ts'
 import { usersIn } from '../../../shared/charts/plan-line.ts'
 import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
+import { failedShare } from '../../../shared/results/counting/failed-requests.ts'
 
 export interface LiveViewActions {
   setRate(rate: number): Promise<unknown>
@@ -120,14 +121,8 @@ export class LiveView {
     const paint = painter(this.#out, this.#options.color)
     const word = words(this.#options.language)
     const { recent } = view
-    const state =
-      view.run.endedAt !== null
-        ? word('ended')
-        : view.run.status === 'stopping'
-          ? word('stopping')
-          : view.run.status === 'starting'
-            ? word('starting')
-            : word('running')
+    const { endedAt, status } = view.run
+    const state = word(endedAt !== null ? 'ended' : status === 'stopping' || status === 'starting' ? status : 'running')
     const unit = unitOfView(view)
     const share = shareOfTarget({ achieved: recent.achievedRate, target: recent.targetRate }, recent.planned)
     const goal =
@@ -160,7 +155,7 @@ export class LiveView {
       )}`,
       ` ${label(word('service'))}p50 ${latency(recent.serviceP50)}  p99 ${latency(recent.serviceP99)}`,
       fit(
-        ` ${label(word('errors'))}${percent(recent.errorRate)}  ${count(view.totals.failed)}   ${groups}`,
+        ` ${label(word('errors'))}${errorShares(recent, word)}  ${count(view.totals.failed)}   ${groups}`,
         this.#columns() + 8,
       ),
       ` ${label(word('generator'))}${word('lag')} p99 ${latency(recent.lagP99)}   ${word('inFlight')} ${count(recent.inFlight)}`,
@@ -222,6 +217,12 @@ export class LiveView {
 function usersText(view: RunView, word: ReturnType<typeof words>): string {
   const users = usersIn(plannedUsers(view.run.spec, undefined, [], view), view.elapsedMs)
   return users === 0 ? '' : `  ${word('usersNow', { n: count(users) })}`
+}
+
+function errorShares({ errorRate, failed, endedRequests }: RunView['recent'], word: ReturnType<typeof words>): string {
+  const share = percent(errorRate)
+  if (endedRequests === undefined || failed + endedRequests.failed === 0) return share
+  return `${word('ofIterations', { share })}, ${word('ofRequests', { share: percent(failedShare(endedRequests)) })}`
 }
 
 /** The method and URL of the run, or its number of scenarios. */

@@ -36,6 +36,7 @@ import { tracingRows } from './tracing-rows.ts'
 import { furtherServers } from '../../../shared/results/reached-servers.ts'
 import { isOwnLoad, variantName } from '../../../shared/task/load/load-variant.ts'
 import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
+import { endedRequestsOf, failedShare } from '../../../shared/results/counting/failed-requests.ts'
 
 type Paint = ReturnType<typeof painter>
 
@@ -121,7 +122,19 @@ function countRows(summary: Summary, row: Row, word: Words<Word>): string[] {
       pad(bytes(summary.bytes.received), 14),
       bytesPerSecond((summary.bytes.received * 1000) / measuredMs(summary)),
     ),
-    row('errors', pad(count(summary.requests.failed), 14), percent(errorRatio(summary))),
+    ...failedRows(summary, row, word),
+  ]
+}
+
+function failedRows(summary: Summary, row: Row, word: Words<Word>): string[] {
+  const { failed } = summary.requests
+  const share = percent(errorRatio(summary))
+  const ended = endedRequestsOf(summary)
+  if (rateUnitOf(summary) === 'req/s' || failed + ended.failed === 0)
+    return [row('errors', pad(count(failed), 14), share)]
+  return [
+    row('errors', pad(count(failed), 14), word('ofIterations', { share })),
+    row('', pad(count(ended.failed), 14), word('ofRequests', { share: percent(failedShare(ended)) })),
   ]
 }
 

@@ -17,6 +17,8 @@ const WORDS = {
   service: { en: 'service', 'zh-CN': '服务时间' },
   serviceTime: { en: 'service time', 'zh-CN': '服务时间' },
   errors: { en: 'errors', 'zh-CN': '错误' },
+  ofIterations: { en: '{share} of iterations', 'zh-CN': '占迭代的 {share}' },
+  ofRequests: { en: '{share} of requests', 'zh-CN': '占请求的 {share}' },
   firstFailure: { en: 'example', 'zh-CN': '失败示例' },
   generator: { en: 'generator', 'zh-CN': '发压端' },
   lag: { en: 'schedule lag', 'zh-CN': '发送延迟' },

@@ -358,7 +358,7 @@ export class IterationLane implements Lane {
     iteration.details.clear()
     const pauseMs = iteration.isRefused ? 0 : step.thinkMs(iteration.seedNumber)
     const stops = failure !== null && step.stopsIteration
-    if (failure !== null && step.failsIteration) (whole ?? iteration).fail(failure)
+    if (failure !== null && step.failsIteration) (whole ?? iteration).fail(failure, iteration.stepDueAt)
     if (whole === null) return this.#continue(iteration, pauseMs, stops, now)
     const parallel = whole.parallel!
     parallel.pauseMs = Math.max(parallel.pauseMs, pauseMs)

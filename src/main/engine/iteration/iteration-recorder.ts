@@ -5,7 +5,7 @@ import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
 import { Checks } from '../measure/checks.ts'
 import type { Exchange, CheckFailure } from '../measure/checks.ts'
 import { Recorder, micros, recordTimes } from '../measure/recorder.ts'
-import type { LiveStepTally } from '../measure/tally.ts'
+import type { LiveStepTally, LiveTally } from '../measure/tally.ts'
 import { secretsOfRows, scrubberOf, scrubberOfValues, secretsOfValues, type Scrub } from '../request/scrubber.ts'
 import type { DataCursor } from '../request/variables.ts'
 import type { LaneUsers, UserPlan } from '../schedule/user-pool.ts'
@@ -104,14 +104,15 @@ class IterationRecorder implements IterationSink {
     const { dueAt, sentAt: before, stepDueAt, stepSentAt } = iteration
     const { secrets } = this.#steps[iteration.step]!
     for (let i = 0; i < secrets.length; i++) iteration.sentSecrets[i] = iteration.values[secrets[i]!]
+    this.#recorder.carryOver(iteration.whole ?? iteration, stepDueAt)
     if (before === 0) return this.#recorder.sent(dueAt, sentAt, bytes)
-    this.#recorder.sentFurther(dueAt, sentAt, bytes)
+    this.#recorder.sentFurther(stepDueAt, sentAt, bytes)
     // Redirects are part of their step.
-    if (stepSentAt === 0) this.#recorder.tallyFor(dueAt).lag.record(micros(sentAt - stepDueAt))
+    if (stepSentAt === 0) this.#recorder.tallyFor(stepDueAt).lag.record(micros(sentAt - stepDueAt))
   }
 
-  resent({ dueAt }: Iteration, bytes: number): void {
-    this.#recorder.resent(dueAt, bytes)
+  resent({ stepDueAt }: Iteration, bytes: number): void {
+    this.#recorder.resent(stepDueAt, bytes)
   }
 
   extraReply(dueAt: number): void {
@@ -119,7 +120,10 @@ class IterationRecorder implements IterationSink {
   }
 
   streamTotals(iteration: Iteration): StreamTotal[] {
-    return [this.#recorder.tallyFor(iteration.dueAt).pieces!, (this.#tallyFor(iteration).pieces ??= new StreamTotal())]
+    return [
+      this.#recorder.tallyFor(iteration.stepDueAt).pieces!,
+      (this.#tallyFor(iteration).pieces ??= new StreamTotal()),
+    ]
   }
 
   judge(iteration: Iteration, exchange: Exchange): CheckFailure | null {
@@ -133,7 +137,7 @@ class IterationRecorder implements IterationSink {
     now: number,
     failure: StepFailure | null,
   ): void {
-    const tally = this.#recorder.tallyFor(iteration.dueAt)
+    const tally = this.#recorder.tallyFor(iteration.stepDueAt)
     iteration.stepStatus = status
     tally.statuses[status]!++
     tally.firstByte.record(micros(iteration.stepHeadAt - iteration.stepSentAt))
@@ -142,8 +146,9 @@ class IterationRecorder implements IterationSink {
 
   stepEnded(iteration: Iteration, now: number): void {
     const { failure, received, stepDueAt, stepSentAt } = iteration
-    const tally = this.#recorder.tallyFor(iteration.dueAt)
+    const tally = this.#recorder.tallyFor(iteration.stepDueAt)
     const step = this.#tallyFor(iteration)
+    this.#recorder.carryOver(iteration.whole ?? iteration, stepDueAt)
     tally.bytesReceived += received
     step.requests++
     if (hasTime(failure)) {
@@ -158,17 +163,17 @@ class IterationRecorder implements IterationSink {
     if (failure.hasNoResponse) this.#sample(iteration, failure, now, now - stepDueAt, null, null)
   }
 
-  fileSent({ dueAt }: Iteration, sentAt: number, bytes: number): void {
-    this.#recorder.sentFurther(dueAt, sentAt, bytes)
+  fileSent({ stepDueAt }: Iteration, sentAt: number, bytes: number): void {
+    this.#recorder.sentFurther(stepDueAt, sentAt, bytes)
   }
 
   fileResponded(file: Iteration, status: number): void {
     file.stepStatus = status
-    this.#recorder.tallyFor(file.dueAt).statuses[status]!++
+    this.#recorder.tallyFor(file.stepDueAt).statuses[status]!++
   }
 
-  fileEnded({ dueAt, step, stepStatus, received, failure, stepDueAt, stepSentAt }: Iteration, now: number): void {
-    const tally = this.#recorder.tallyFor(dueAt)
+  fileEnded({ step, stepStatus, received, failure, stepDueAt, stepSentAt }: Iteration, now: number): void {
+    const tally = this.#recorder.tallyFor(stepDueAt)
     const files = tally.steps[this.#filePlaces[step]!]!
     tally.bytesReceived += received
     files.requests++
@@ -184,19 +189,24 @@ class IterationRecorder implements IterationSink {
     this.#log(msg('page.hostRefused', { host }))
   }
 
-  ended({ dueAt, sentAt, failed, isUnanswered, loopFailure, relogins, missedPacing }: Iteration, now: number): void {
+  ended(iteration: Iteration, now: number): void {
+    const { dueAt, sentAt, failed, isUnanswered, loopFailure, relogins, missedPacing } = iteration
     const tally = this.#recorder.tallyFor(dueAt)
     this.#recorder.outstanding--
     if (sentAt === 0) tally.started++
     tally.completed++
     if (failed) tally.failed++
-    if (loopFailure !== null) tally.errors.count('check', 0, this.#recorder.cleaned(loopFailure))
+    this.#recorder.endCarriedOver(iteration, loopFailure !== null)
+    const latest = iteration.isCarriedOver ? this.#recorder.tallyFor(now) : tally
+    if (loopFailure !== null) latest.errors.count('check', 0, this.#recorder.cleaned(loopFailure))
     if (missedPacing) tally.pacingMissed++
-    tally.relogins += relogins
+    latest.relogins += relogins
     this.#recorder.iterationEnded(dueAt, now, isUnanswered)
   }
 
-  cancelled({ dueAt, sentAt, relogins }: Iteration): void {
+  cancelled(iteration: Iteration): void {
+    const { dueAt, sentAt, relogins } = iteration
+    this.#recorder.cancelCarriedOver(iteration)
     this.#recorder.tallyFor(dueAt).relogins += relogins
     this.#recorder.cancelled(dueAt, sentAt)
   }
@@ -218,7 +228,7 @@ class IterationRecorder implements IterationSink {
     const { name, request, url, secrets } = this.#steps[step]!
     const extracted = [...iteration.sentSecrets, ...secrets.map((place) => values[place])]
     this.#recorder
-      .tallyFor(iteration.dueAt)
+      .tallyFor(iteration.stepDueAt)
       .tracing.keep(step, name, iteration.details, {
         atMs: this.#recorder.runMs(stepDueAt),
         dueAt: stepDueAt,
@@ -232,8 +242,8 @@ class IterationRecorder implements IterationSink {
       })
   }
 
-  #tallyFor({ dueAt, step }: Iteration): LiveStepTally {
-    return this.#recorder.tallyFor(dueAt).steps[step]!
+  #tallyFor({ stepDueAt, step }: Iteration): LiveStepTally {
+    return this.#recorder.tallyFor(stepDueAt).steps[step]!
   }
 
   #messageOf({ step }: Iteration, { message: problem }: StepFailure): Text {
@@ -277,9 +287,10 @@ function hasTime(failure: StepFailure | null): boolean {
 /** A transaction that an iteration has begun. Times are sums over its steps, ms, so they exclude pauses. */
 interface OpenTransaction {
   transaction: number
-  steps: number
   responseMs: number
   serviceMs: number
+  /** The tally of its latest step. A transaction is counted there, and fails only for the steps that are too. */
+  tally: LiveTally | null
   failed: boolean
   /** One of its steps had no response, so its time is too short. It is recorded only after a timeout. */
   hasNoResponse: boolean
@@ -303,9 +314,9 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
   begin({ slot }: Iteration, transaction: number): void {
     const begun = {
       transaction,
-      steps: 0,
       responseMs: 0,
       serviceMs: 0,
+      tally: null,
       failed: false,
       hasNoResponse: false,
       hasTimeout: false,
@@ -314,10 +325,17 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
   }
 
   end(iteration: Iteration): void {
-    const { transaction, steps, responseMs, serviceMs, failed, hasNoResponse, hasTimeout } =
-      this.#open[iteration.slot]!.pop()!
-    if (steps === 0) return
-    const tally = this.#recorder.tallyFor(iteration.dueAt).steps[this.#steps + transaction]!
+    const {
+      transaction,
+      tally: latest,
+      responseMs,
+      serviceMs,
+      failed,
+      hasNoResponse,
+      hasTimeout,
+    } = this.#open[iteration.slot]!.pop()!
+    if (latest === null) return
+    const tally = latest.steps[this.#steps + transaction]!
     tally.requests++
     if (failed || iteration.loopFailure !== null) tally.failed++
     if (hasNoResponse && !hasTimeout) return
@@ -328,8 +346,11 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
   override stepEnded(iteration: Iteration, now: number): void {
     super.stepEnded(iteration, now)
     const { slot, whole, failure } = iteration
+    const main = whole ?? iteration
+    const tally = this.#recorder.tallyFor(main.isCarriedOver ? now : main.dueAt)
     for (const open of this.#open[whole?.slot ?? slot] ?? []) {
-      open.steps++
+      if (open.tally !== tally) open.failed = false
+      open.tally = tally
       open.failed ||= failure !== null
       open.hasTimeout ||= failure !== null && isTimeout(failure)
       open.hasNoResponse ||= failure?.hasNoResponse === true

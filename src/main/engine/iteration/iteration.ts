@@ -57,6 +57,10 @@ export class Iteration {
   dueAt = 0
   sentAt = 0
   failed = false
+  /** When the latest request that has failed the iteration was due. */
+  failureDueAt = -Infinity
+  /** It began in the warm-up, and had a request after it. */
+  isCarriedOver = false
   /** It has failed because a request got no response. */
   isUnanswered = false
   /** Whether at least one step has ended. */
@@ -135,6 +139,8 @@ export class Iteration {
     this.dueAt = dueAt
     this.sentAt = 0
     this.failed = false
+    this.failureDueAt = -Infinity
+    this.isCarriedOver = false
     this.isUnanswered = false
     this.isUnderway = false
     this.loopFailure = null
@@ -144,8 +150,9 @@ export class Iteration {
     this.prepared = 0
   }
 
-  fail({ kind }: StepFailure): void {
+  fail({ kind }: StepFailure, dueAt: number): void {
     this.failed = true
+    this.failureDueAt = Math.max(this.failureDueAt, dueAt)
     this.isUnanswered ||= lacksResponse(kind)
   }
 

@@ -43,7 +43,7 @@ export interface RecorderOptions {
   url: string
   /** True if responses are streams, whose chunks are counted. */
   streams?: boolean
-  /** Iterations due before this instant of the run are counted separately, ms. */
+  /** Iterations and requests due before this instant of the run are counted separately, ms. */
   warmupMs: number
   /** Removes secrets from text sent by the target; by default nothing is removed. */
   scrub?: Scrub
@@ -51,6 +51,14 @@ export interface RecorderOptions {
   rowSecrets?: (n: number) => string[]
   /** Removes secrets from the messages of failures. Default: `scrub`. */
   scrubMessage?: Scrub
+}
+
+/** An iteration that can send several requests. */
+interface RecordedIteration {
+  dueAt: number
+  isCarriedOver: boolean
+  failureDueAt: number
+  isUnanswered: boolean
 }
 
 /** Iterations that are dropped in bulk are split into this many groups. One delay is recorded for each group. */
@@ -202,6 +210,28 @@ export class Recorder implements LaneSink {
     tally.metrics.record(ITERATION_DURATION, now - dueAt, this.runMs(now))
   }
 
+  /** Called for each request of an iteration. The first one after the warm-up carries the iteration over. */
+  carryOver(iteration: RecordedIteration, requestDueAt: number): void {
+    if (iteration.isCarriedOver || this.tallyFor(iteration.dueAt) === this.#main || requestDueAt < this.#warmupEndsAt)
+      return
+    iteration.isCarriedOver = true
+    this.#main.carriedOver.started++
+  }
+
+  /** @param failsNow it ends with a failure that belongs to no request. */
+  endCarriedOver({ isCarriedOver, failureDueAt, isUnanswered }: RecordedIteration, failsNow: boolean): void {
+    if (!isCarriedOver) return
+    const { carriedOver } = this.#main
+    carriedOver.completed++
+    if (!failsNow && failureDueAt < this.#warmupEndsAt) return
+    carriedOver.failed++
+    if (isUnanswered) carriedOver.unanswered++
+  }
+
+  cancelCarriedOver({ isCarriedOver }: RecordedIteration): void {
+    if (isCarriedOver) this.#main.carriedOver.cancelled++
+  }
+
   detailsOf(): ExchangeDetails {
     return this.#details
   }
@@ -336,7 +366,7 @@ export class Recorder implements LaneSink {
     return now - this.#startedAt
   }
 
-  /** Returns the counters for an iteration: those of the warm-up or of the run. */
+  /** Returns the counters for an iteration or a request: those of the warm-up or of the run. */
   tallyFor(dueAt: number): LiveTally {
     return this.#warmup !== null && dueAt < this.#warmupEndsAt ? this.#warmup : this.#main
   }

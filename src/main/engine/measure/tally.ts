@@ -13,6 +13,7 @@ import { noDurations, type DurationSums } from '../../../shared/task/load/durati
 import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 import { LiveTracing } from './tracing/live-tracing.ts'
 import type { Scrub } from '../request/scrubber.ts'
+import { carriedOverField, noneCarriedOver, type CarriedOver } from '../../../shared/results/counting/carried-over.ts'
 
 const STATUSES = 1000
 
@@ -26,6 +27,7 @@ export class LiveTally {
   unanswered = 0
   durations: DurationSums = noDurations()
   cancelled = 0
+  carriedOver: CarriedOver = noneCarriedOver()
   requests = 0
   resent = 0
   relogins = 0
@@ -125,6 +127,7 @@ export class LiveTally {
       tls: drain(this.tls),
       dns: drain(this.dns),
       ...rareCounts(this),
+      ...carriedOverField(this.carriedOver),
       ...(failed === 0 ? {} : { unanswered: this.unanswered }),
       ...(this.durations.count === 0 ? {} : { durations: this.durations }),
       ...(this.pieces === null ? {} : { stream: this.pieces.drain() }),
@@ -153,6 +156,7 @@ export class LiveTally {
     this.requests = this.bytesSent = this.bytesReceived = 0
     this.statuses.fill(0)
     this.unanswered = 0
+    this.carriedOver = noneCarriedOver()
     this.durations = noDurations()
     this.checksPassed.fill(0)
     this.checksFailed.fill(0)

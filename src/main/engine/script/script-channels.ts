@@ -183,7 +183,7 @@ function exchangeOf(
     isExpected: () => true,
   }
   exchange.name = shortName(name ?? method)
-  exchange.dueAt = dueAt
+  exchange.dueAt = exchange.plannedAt = dueAt
   exchange.askedAt = exchange.sentAt = performance.now()
   return exchange
 }

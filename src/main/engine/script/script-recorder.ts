@@ -13,6 +13,7 @@ import type { ScriptExchange, ScriptRequestSink } from './script-requests.ts'
 import type { OpenGroup, ScriptUser } from './script-user.ts'
 import type { ThresholdMetrics } from './threshold-metrics.ts'
 import type { LoggedMeasurements } from './logged-measurements.ts'
+import type { LiveTally } from '../measure/tally.ts'
 
 type Exchange = ScriptExchange<ScriptUser>
 
@@ -55,7 +56,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   sent(exchange: Exchange, bytes: number): void {
     this.watcher?.sent(exchange, bytes)
     const { user, dueAt, sentAt } = exchange
-    const { tally } = user!
+    const tally = this.#countAt(user!, exchange.plannedAt)
     tally.requests++
     this.transferred(user!, bytes, 0)
     tally.lag.record(micros(sentAt - dueAt))
@@ -70,7 +71,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   resent(exchange: Exchange, bytes: number): void {
     this.watcher?.resent(exchange, bytes)
     const { user } = exchange
-    const { tally } = user!
+    const tally = this.#countAt(user!, exchange.plannedAt)
     tally.resent++
     tally.requests++
     this.transferred(user!, bytes, 0)
@@ -92,7 +93,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     this.watcher?.ended(exchange, status, failure, head)
     const { user, sentAt, headAt } = exchange
     if (!user!.isActive) return
-    const { tally } = user!
+    const tally = this.#countAt(user!, exchange.plannedAt)
     tally.statuses[status]!++
     tally.firstByte.record(micros(headAt - sentAt))
     const place = this.#ended(exchange, status, failure)
@@ -103,6 +104,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   failed(exchange: Exchange, failure: Failure): void {
     this.watcher?.ended(exchange, 0, failure)
     if (!exchange.user!.isActive) return
+    this.#countAt(exchange.user!, exchange.plannedAt)
     const place = this.#ended(exchange, 0, failure)
     exchange.user!.isUnanswered = true
     if (isTimeout(failure) || failedAfterSending(exchange, failure)) this.#recordTimes(exchange, place, 0, true)
@@ -129,6 +131,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   }
 
   check(user: ScriptUser, name: string, passed: boolean, now: number, tags: ScriptTags | null): void {
+    this.#countMessagesAt(user, now)
     const { tally, groups } = user
     let path = name
     for (let i = groups.length - 1; i >= 0; i--) path = `${groups[i]!.name}: ${path}`
@@ -142,6 +145,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
 
   metric(user: ScriptUser, metric: ScriptMetric, value: number, now: number, tags: ScriptTags | null): void {
     if (!Number.isFinite(value)) return
+    this.#countMessagesAt(user, now)
     user.tally.metrics.record(metric, value, this.#recorder.runMs(now))
     this.#limit(user, metric.name, value, now, [tags], metric)
   }
@@ -160,27 +164,47 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   }
 
   ended(user: ScriptUser, { error: thrown, abort, failsRun }: IterationEnd, now: number): void {
-    const { tally } = user
+    const tally = this.#recorder.tallyFor(user.dueAt)
     const error = abort === undefined ? thrown : msg('script.aborted', { reason: abort })
     if (abort !== undefined) this.#recorder.failure = { reason: this.#cleaned(abort), endsRun: true }
     else if (failsRun !== undefined) this.#failRun(failsRun)
     this.#recorder.outstanding--
     tally.completed++
     if (user.failed || error !== null) tally.failed++
-    if (error !== null) tally.errors.count('script', 0, this.#recorder.cleaned(error))
+    this.#recorder.endCarriedOver(user, error !== null)
+    if (user.isCarriedOver) this.#countAt(user, now)
+    if (error !== null) user.tally.errors.count('script', 0, this.#recorder.cleaned(error))
     this.#recorder.iterationEnded(user.dueAt, now, user.isUnanswered)
     this.#limit(user, 'iterations', 1, now)
+    // The duration of an iteration that was carried over is partly that of the warm-up.
+    user.tally = tally
     this.#limit(user, 'iteration_duration', now - user.dueAt, now)
   }
 
-  iterationCancelled({ tally, program }: ScriptUser): void {
+  iterationCancelled(user: ScriptUser): void {
+    const { dueAt, program } = user
     if (program?.runFailure != null) this.#failRun(program.runFailure)
     this.#recorder.outstanding--
-    tally.cancelled++
+    this.#recorder.tallyFor(dueAt).cancelled++
+    this.#recorder.cancelCarriedOver(user)
   }
 
   idle(now: number): void {
     this.#recorder.idle(now)
+  }
+
+  /** Chooses between the warm-up and the result, for a request that was due at this time. */
+  #countAt(user: ScriptUser, dueAt: number): LiveTally {
+    const { isActive, isCarriedOver } = user
+    user.requestDueAt = Math.max(user.dueAt, dueAt)
+    if (isActive) this.#recorder.carryOver(user, dueAt)
+    if (user.isCarriedOver !== isCarriedOver) for (const group of user.groups) group.failed = false
+    return (user.tally = this.#recorder.tallyFor(user.requestDueAt))
+  }
+
+  /** The messages of WebSockets and gRPC streams come long after the request that opened them. */
+  #countMessagesAt(user: ScriptUser, now: number): void {
+    if ((user.sockets?.size ?? 0) + (user.channels?.size ?? 0) > 0) this.#countAt(user, now)
   }
 
   #failRun(reason: string): void {

@@ -34,6 +34,8 @@ export class ScriptExchange<User = unknown> {
   /** Instants, `performance.now()` ms. `dueAt` is earlier than `askedAt` if the iteration began late. */
   dueAt = 0
   askedAt = 0
+  /** `dueAt` without the wait for the first connections. It decides whether the request belongs to the warm-up. */
+  plannedAt = 0
   /**
    * Whether the request waits for the first connections to its server. That wait is not part of its response time.
    * Other tasks connect before the run starts, but the servers of a script are not known that early.
@@ -115,7 +117,7 @@ export class ScriptRequests<User extends { readonly connections: UserConnections
     exchange.user = user
     exchange.request = request
     exchange.received = 0
-    exchange.dueAt = dueAt
+    exchange.dueAt = exchange.plannedAt = dueAt
     exchange.askedAt = now
     exchange.sentAt = 0
     exchange.headAt = 0

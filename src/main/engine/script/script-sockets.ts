@@ -124,7 +124,7 @@ function exchangeOf(user: ScriptUser, request: SocketRequest, now: number, dueAt
     isExpected: (status) => status === SWITCHING,
   } satisfies ScriptRequest
   exchange.name = name === null ? nameOfRequest('WS', URL.parse(url)?.pathname ?? url) : shortName(name)
-  exchange.dueAt = dueAt
+  exchange.dueAt = exchange.plannedAt = dueAt
   exchange.askedAt = now
   return exchange
 }

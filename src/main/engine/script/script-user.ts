@@ -58,8 +58,9 @@ export class ScriptUser implements ScriptHost {
   isActive = false
   /** Number of the iteration in the whole run, from 1. */
   n = 0
-  /** The tally in which the iteration is counted. */
+  /** The tally of the latest request. The checks and metrics that follow a request are counted with it. */
   tally!: LiveTally
+  requestDueAt = 0
   /** When the iteration was due, `performance.now()` ms. */
   dueAt = 0
   /** How late the iteration began, ms. Reset to 0 by its first request, because the delay counts only for that one. */
@@ -70,6 +71,10 @@ export class ScriptUser implements ScriptHost {
   /** Until when the latest request of the user waits for `rps`. */
   limitedUntil = 0
   failed = false
+  /** When the latest request that has failed the iteration was due. */
+  failureDueAt = -Infinity
+  /** It began in the warm-up, and had a request after it. */
+  isCarriedOver = false
   /** A request of the iteration got no response. */
   isUnanswered = false
   readonly groups: OpenGroup[] = []
@@ -93,11 +98,13 @@ export class ScriptUser implements ScriptHost {
     this.wasSeenFree = false
     this.n = n
     this.tally = tally
-    this.dueAt = dueAt
+    this.dueAt = this.requestDueAt = dueAt
     this.lateMs = Math.max(0, now - dueAt)
     this.pausedMs = 0
     this.sleeps = 0
     this.failed = false
+    this.failureDueAt = -Infinity
+    this.isCarriedOver = false
     this.isUnanswered = false
     this.iterations++
   }
@@ -105,6 +112,7 @@ export class ScriptUser implements ScriptHost {
   /** Marks the iteration and all its open groups as failed. */
   fail(): void {
     this.failed = true
+    this.failureDueAt = Math.max(this.failureDueAt, this.requestDueAt)
     for (const group of this.groups) group.failed = true
   }
 

@@ -174,14 +174,18 @@ export class RunResults {
     this.aggregate.countUnexecuted()
     const limiting = limitingData(spec)
     const hasEvent = taskLoad(spec).endsWith !== null
-    if (limiting !== null && !hasEvent && this.aggregate.ledger().planned < (totalIterations(spec.load) ?? 0))
+    if (
+      limiting !== null &&
+      !hasEvent &&
+      this.aggregate.ledger().planned - this.aggregate.carriedOver < (totalIterations(spec.load) ?? 0)
+    )
       this.#run.addEvent({ atMs, kind: 'rows-limited', detail: { data: limiting.name, rows: limiting.rows } })
   }
 
   /** Whether the virtual users have started the fixed number of iterations that ends the run. */
   #hasAllRequests(): boolean {
     const { load } = this.#run.state
-    return isCounted(load) && this.aggregate.ledger().started >= load.requests
+    return isCounted(load) && this.aggregate.ledger().started - this.aggregate.carriedOver >= load.requests
   }
 
   /** New events from thresholds, load generators and counts, with names of nodes instead of ids. */

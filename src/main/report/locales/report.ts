@@ -18,7 +18,7 @@ export const reportText = {
     'zh-CN': '一半响应在 {p50} 内返回，99% 在 {p99} 内返回。',
   },
   'report.say.since': { en: '{threshold} has not been met since {time}.', 'zh-CN': '{threshold} 自 {time} 起未达标。' },
-  'report.say.errors': { en: '{errors} of the requests failed.', 'zh-CN': '错误率为 {errors}。' },
+  'report.say.errors': { en: '{errors} of the requests failed.', 'zh-CN': '{errors} 的请求失败。' },
   'report.say.failedIterations': { en: '{errors} of the iterations failed.', 'zh-CN': '{errors} 的迭代失败。' },
   'report.say.noErrors': { en: 'There were no errors.', 'zh-CN': '没有错误。' },
   'report.say.trust': {

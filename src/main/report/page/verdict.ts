@@ -16,6 +16,7 @@ import { card, html, table, type Markup } from './markup.ts'
 import { generatorSentence, moment, type ReportView, type ReportWords } from './view.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
+import { endedRequestsOf, failedShare } from '../../../shared/results/counting/failed-requests.ts'
 
 type Figures = Omit<Summary, 'points'>
 
@@ -73,6 +74,7 @@ function sentences(summary: Figures, words: ReportWords): string[] {
   if (ledger.completed === 0 || answersOf(ledger, summary.errors, summary.statusCodes) === 0) return []
   const unit = unitOfSummary(summary)
   const failing = allThresholds(summary).find(({ ok, failingSinceMs }) => !ok && failingSinceMs !== null)
+  const ended = endedRequestsOf(summary)
   const said = [
     failing !== undefined &&
       words('report.say.since', { threshold: judgedLabel(failing, words), time: elapsed(failing.failingSinceMs) }),
@@ -86,6 +88,7 @@ function sentences(summary: Figures, words: ReportWords): string[] {
       : words(unit.startsWith('req') ? 'report.say.errors' : 'report.say.failedIterations', {
           errors: percent(ledger.failed / ledger.completed),
         }),
+    !unit.startsWith('req') && ended.failed > 0 && words('report.say.errors', { errors: percent(failedShare(ended)) }),
     ledger.dropped > 0 && words('report.say.dropped', { dropped: count(ledger.dropped) }),
     ledger.lost > 0 && words('report.say.lost', { lost: count(ledger.lost) }),
     generatorSentence(summary, words),
@@ -113,12 +116,15 @@ export function tiles({ data: { summary }, seconds: points, words }: ReportView)
         ? `${words('tile.target')} ${rate(target, unit)}`
         : words('report.ofTarget', { percent: percent(share), target: rate(target, unit) })
   const ofTarget = unit.startsWith('req') ? planned : `${planned}, ${rate(requestRateOf(summary))}`
+  const ofRequests = unit.startsWith('req')
+    ? ''
+    : ` · ${words('tile.failedRequests')} ${percent(failedShare(endedRequestsOf(summary)))}`
   return html`<dl class="tiles">
     ${tile(words('report.meanRate'), 'accent', answered ? rate(achieved, unit) : '–', ofTarget)}
     ${tile('p50', 'p50', latency(time.p50), `min ${latency(time.min)}`)}
     ${tile('p95', 'p95', latency(time.p95), `p90 ${latency(time.p90)}`)}
     ${tile('p99', 'p99', latency(time.p99), `p99.9 ${latency(time['p99.9'])}, max ${latency(time.max)}`)}
-    ${tile(words('report.errors'), 'bad', percent(answered ? ledger.failed / ledger.completed : null), words('report.errorsOf', { failed: count(ledger.failed), completed: countShort(ledger.completed) }))}
+    ${tile(words(unit.startsWith('req') ? 'report.errors' : 'tile.failedIterations'), 'bad', percent(answered ? ledger.failed / ledger.completed : null), words('report.errorsOf', { failed: count(ledger.failed), completed: countShort(ledger.completed) }) + ofRequests)}
     ${tile(words('report.received'), null, bytesPerSecond(received / seconds), words('report.inAll', { bytes: bytes(received) }))}
   </dl>`
 }

@@ -13,6 +13,7 @@ import RunTile from './RunTile.vue'
 import { usersOf } from './scenarios/scenario-view.ts'
 import { unitOfView } from '../../../shared/results/views/rate-units.ts'
 import { formatDuration } from '../../../shared/duration.ts'
+import { failedShare } from '../../../shared/results/counting/failed-requests.ts'
 
 /**
  * The key figures. They cover the last 5 s during a run, the whole run afterwards, or the zoomed time range (`stretch`)
@@ -41,6 +42,10 @@ const isShort = computed(() => ofTarget.value !== null && ofTarget.value < SHORT
 const requests = computed(() =>
   unit.value.startsWith('req') || figures.value.requests === undefined ? null : rate(figures.value.requests),
 )
+const failedRequests = computed(() => {
+  const { endedRequests } = figures.value.counts
+  return endedRequests === undefined ? null : (failedShare(endedRequests) ?? 0)
+})
 /** Returns the props that compare a tile with the baseline. A zoomed time range is not compared. */
 const comparedTo = (metric: TileMetric) =>
   props.stretch === null ? { change: changeOf(metric), base: base.value } : {}
@@ -67,7 +72,7 @@ function ofRun(view: RunView) {
     serviceP50: latency(now.serviceP50),
     serviceP99: latency(now.serviceP99),
     errorRate: now.errorRate,
-    counts: now as Pick<RunTotals, 'completed' | 'failed' | 'dropped'>,
+    counts: now as Pick<RunTotals, 'completed' | 'failed' | 'dropped' | 'begun' | 'endedRequests'>,
     inFlight: count(live ? now.inFlight : 0),
     lag: latency(now.lagP99),
     isLate: (now.lagP99 ?? 0) > OVERLOAD.scheduleLagMs,
@@ -146,16 +151,18 @@ function ofStretch(stretch: Stretch): ReturnType<typeof ofRun> {
       {{ t('tile.service') }} <b>{{ figures.serviceP99 }}</b>
     </RunTile>
     <RunTile
-      :name="t('tile.errors')"
+      :name="t(unit.startsWith('req') ? 'tile.errors' : 'tile.failedIterations')"
       :figure="percent(figures.errorRate)"
       colour="bad"
       v-bind="comparedTo('errors')"
       data-testid="tile-errors"
     >
-      <b>{{ count(figures.counts.failed) }}</b> {{ t('run.of') }} {{ countShort(figures.counts.completed)
+      <b>{{ count(figures.counts.failed) }}</b> {{ t('run.of') }}
+      {{ countShort(figures.counts.begun ?? figures.counts.completed)
       }}<template v-if="figures.counts.dropped > 0">
         · <span class="warn">{{ t('tile.dropped', { count: countShort(figures.counts.dropped) }) }}</span></template
       >
+      <div v-if="failedRequests !== null">{{ t('tile.failedRequests') }} <b>{{ percent(failedRequests) }}</b></div>
     </RunTile>
     <RunTile :name="t('tile.inFlight')" :figure="figures.inFlight" data-testid="tile-in-flight">
       <b :class="{ warn: figures.isLate }">{{ figures.lag }}</b> {{ t('tile.lag') }}

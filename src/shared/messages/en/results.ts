@@ -10,6 +10,7 @@ export const results = {
   'verdict.passed': 'All {n} thresholds are met.',
   'verdict.passed.one': 'The threshold {expression} is met.',
   'figure.errors': '{of}The error rate',
+  'figure.bothErrors': '{iterations} of iterations and {requests} of requests',
   'figure.rate': '{of}The achieved rate',
   'figure.checks': '{of}The share of passed checks',
   'figure.requests': '{of}The number of requests',
@@ -22,11 +23,15 @@ export const results = {
   'verdict.failed.incomplete':
     'No iteration was completed, so nothing was measured for the threshold {expression}. Run the test for longer.',
   'verdict.done': 'Finished: p99 {p99}, {errors} errors. No thresholds were set.',
+  'verdict.done.steps': 'Finished: p99 {p99}; {errors} failed. No thresholds were set.',
   'verdict.aborted': 'Stopped at {at}: p99 {p99}, {errors} errors. No thresholds were set.',
+  'verdict.aborted.steps': 'Stopped at {at}: p99 {p99}; {errors} failed. No thresholds were set.',
   'verdict.threshold-stop':
     'Stopped at {at} because the threshold {expression} failed. It was met again only with the last responses.',
   'verdict.error-limit':
     'Stopped at {at}: {errors} of the requests in the last five seconds failed, more than the limit of {limit}.',
+  'verdict.error-limit.steps':
+    'Stopped at {at}: {errors} of the iterations in the last five seconds failed, more than the limit of {limit}.',
   'verdict.script-ended': 'The script ended the run: {reason}',
   'verdict.script-failed': 'The script marked the run as failed: {reason}',
   'verdict.only-warmup': 'The run ended during its warm-up, so nothing was measured.',

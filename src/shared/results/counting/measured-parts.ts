@@ -50,8 +50,10 @@ export function figuresOfParts(
   figuresAt: (part: MeasuredPart, place: number) => StepFigures,
 ): Pick<ThresholdFigures, 'ofStep' | 'parts'> {
   return {
-    ofStep(name) {
-      const place = placeOfPart(parts, name)
+    ofStep(name, onlyTransaction = false) {
+      const place = onlyTransaction
+        ? parts.findIndex((part) => part.transaction && part.name === name)
+        : placeOfPart(parts, name)
       return place < 0 ? null : figuresAt(parts[place]!, place)
     },
     parts: () =>

@@ -10,6 +10,7 @@ import { addDurations, noDurations, type DurationSums } from '../../task/load/du
 import { answeredIn } from './answers.ts'
 import { readStream, StreamTotal } from './stream-total.ts'
 import { TracingTotal } from './tracing-total.ts'
+import { addCarriedOver, carriedOverField, noneCarriedOver, type CarriedOver } from './carried-over.ts'
 
 /** Names of the histograms in a {@link Tally}. */
 export const TIMES = ['response', 'service', 'lag', 'firstByte', 'connect', 'tls', 'dns'] as const
@@ -32,6 +33,7 @@ export type Counts = Record<(typeof COUNTS)[number], number>
 export interface SavedTotal extends RareCounts {
   counts: Counts
   unanswered?: number
+  carriedOver?: CarriedOver
   durations?: DurationSums
   statuses: Record<string, number>
   checks: { passed: number; failed: number }[]
@@ -51,6 +53,7 @@ export class TallyTotal {
   /** Not part of `counts`, because tallies of older nodes do not contain them. */
   rare: RareCounts = {}
   unanswered = 0
+  readonly carriedOver: CarriedOver = noneCarriedOver()
   readonly durations: DurationSums = noDurations()
   readonly statuses: Record<string, number> = {}
   readonly checks: { passed: number; failed: number }[] = []
@@ -92,6 +95,7 @@ export class TallyTotal {
     for (const what of unreportedIn(tally, cells.response.count)) this.unreported.add(what)
     this.#addCounts(tally, places.checks)
     this.#addAnswers(tally.completed - answeredIn(tally), tally.durations)
+    addCarriedOver(this.carriedOver, tally.carriedOver)
     return cells
   }
 
@@ -99,6 +103,7 @@ export class TallyTotal {
   merge({
     counts,
     rare,
+    carriedOver,
     unanswered,
     durations,
     statuses,
@@ -113,6 +118,7 @@ export class TallyTotal {
     this.metrics.addAll(metrics.encoded())
     if (stream !== null) this.#streamTotal().merge(stream)
     this.#addAnswers(unanswered, durations)
+    addCarriedOver(this.carriedOver, carriedOver)
     const firstCheck = this.checks.length
     this.#addCounts(
       { ...counts, ...rare, statuses, checks },
@@ -135,10 +141,20 @@ export class TallyTotal {
   /** The optional fields of a tally. */
   optional(): Pick<
     Tally,
-    keyof RareCounts | 'unanswered' | 'durations' | 'statusTimes' | 'steps' | 'names' | 'metrics' | 'stream' | 'tracing'
+    | keyof RareCounts
+    | 'carriedOver'
+    | 'unanswered'
+    | 'durations'
+    | 'statusTimes'
+    | 'steps'
+    | 'names'
+    | 'metrics'
+    | 'stream'
+    | 'tracing'
   > {
     return {
       ...this.rare,
+      ...carriedOverField(this.carriedOver),
       statusTimes: this.times.response.encodeStatuses(),
       ...(this.counts.failed === 0 ? {} : { unanswered: this.unanswered }),
       ...(this.durations.count === 0 ? {} : { durations: { ...this.durations } }),
@@ -163,6 +179,7 @@ export class TallyTotal {
     const { counts, statuses, checks } = saved
     total.#addCounts({ ...counts, ...rareCounts(saved), statuses, checks }, places.checks)
     total.#addAnswers(saved.unanswered ?? 0, saved.durations)
+    addCarriedOver(total.carriedOver, saved.carriedOver)
     return total
   }
 

@@ -77,7 +77,7 @@ export function withoutDelay(
     firstByteMs: (stat) => lowestMs(times.firstByte, stat, delay.delays, 0),
     ...streamWithoutDelay(total.stream, delay.delays),
     lagMs: (stat) => shown.lagMs(stat),
-    errorRate: shown.errorRate === null ? null : Math.max(0, counts.failed - delay.failures - slow) / counts.completed,
+    errorRate: withFewerFailures(shown.errorRate, shown.iterations - shown.succeeded, delay.failures + slow),
     rateOfTarget:
       shown.rateOfTarget === null || heldBack === 0
         ? shown.rateOfTarget
@@ -100,13 +100,17 @@ export function withoutDelay(
       const within = part.transaction === true ? timed : timed.filter(({ step }) => step === place)
       const failed = within.reduce((sum, check) => sum + (checks[check.place]?.failed ?? 0), 0)
       const result = steps[place] ?? NO_STEP
-      const ofStep = part.transaction ? null : shown.ofStep(part.name)
+      const ofStep = shown.ofStep(part.name, part.transaction)
       return {
-        ...stepWithoutDelay(result, part.maxRequests, failed, delay, withHeldBack),
+        ...stepWithoutDelay(result, ofStep, part.maxRequests, failed, delay, withHeldBack),
         ...statusesWithoutDelay(ofStep, result.response, delay.delays, fastestMs, withHeldBack),
       }
     }),
   }
+}
+
+function withFewerFailures(errorRate: number | null, failed: number, fewer: number): number | null {
+  return errorRate === null || failed === 0 ? errorRate : errorRate * Math.max(0, 1 - fewer / failed)
 }
 
 /** Only times that begin with the request are corrected. A delay can make gaps and speeds better as well as worse. */
@@ -142,6 +146,7 @@ function iterationsWithoutDelay(
  */
 function stepWithoutDelay(
   { requests, failed, response, service, stream }: StepTotal,
+  shown: StepFigures | null,
   maxRequests: number,
   slow: number,
   { delays, failures }: GeneratorDelay,
@@ -152,7 +157,7 @@ function stepWithoutDelay(
   return {
     responseMs: (stat) => lowestMs(response, stat, delays, fastestMs, maxRequests),
     serviceMs: (stat) => lowestMs(service, stat, delays, fastestMs, maxRequests),
-    errorRate: requests === 0 ? null : Math.max(0, failed - mayHavePassed) / requests,
+    errorRate: withFewerFailures(shown?.errorRate ?? null, failed, mayHavePassed),
     requests: withHeldBack(requests),
     succeeded: withHeldBack(requests - Math.max(0, failed - mayHavePassed)),
     ...streamWithoutDelay(stream, delays),

@@ -6,22 +6,37 @@ import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import type { JudgedThreshold } from './evidence.ts'
 import type { ThresholdResult } from '../summary.ts'
 import { seriesThresholdOf } from '../../task/thresholds/series-threshold.ts'
+import { failedShare } from '../counting/failed-requests.ts'
+import type { RunTotals } from '../run.ts'
 
 /** Parameters for messages about a threshold: the name of its metric, the measured value and the whole expression. */
-export function shownThreshold({ scenario, expression, value, unit, worst }: JudgedThreshold): {
+export function shownThreshold({ scenario, expression, value, unit, worst, failedRequests }: JudgedThreshold): {
   name: Text
-  value: string
+  value: Text
   expression: string
 } {
   const parsed = parseThreshold(expression)
+  const shown = shownResult({ expression, value, unit })
   const of = scenario === undefined ? '' : `${scenario}: `
   return {
     name: parsed.ok
       ? figureName({ ...parsed.threshold, ...(worst && { step: partName(worst) }) }, of)
       : `${of}${expression}`,
-    value: shownResult({ expression, value, unit }),
+    value:
+      failedRequests === undefined
+        ? shown
+        : msg('figure.bothErrors', { iterations: shown, requests: percent(failedRequests / 100) }),
     expression: `${of}${expression}`,
   }
+}
+
+/** The error rate. If iterations can send several requests, the shares of both, each with its name. */
+export function shownErrors({ errorRate, endedRequests }: RunTotals): Text {
+  if (endedRequests === undefined || endedRequests.requests === 0) return percent(errorRate)
+  return msg('figure.bothErrors', {
+    iterations: percent(errorRate ?? 0),
+    requests: percent(failedShare(endedRequests)),
+  })
 }
 
 export function partName({ scenario, transaction }: Part): string {

@@ -13,6 +13,7 @@ import { endingOf } from '../verdict/outcome.ts'
 import { stepsWithRates } from './step-rows.ts'
 import { loadAfterEvents } from '../../task/workload/changed-load.ts'
 import { ratePeriod } from '../../task/workload/shown-unit.ts'
+import { endedRequestsOf } from '../counting/failed-requests.ts'
 
 /**
  * Views of runs that have not started yet or have ended. They are built only from stored data, so an ended run looks
@@ -120,7 +121,9 @@ function resultsOf(spec: TaskSpec, summary: SummaryWithoutPoints | ScenarioSumma
   const { cause, outcome } = endingOf(summary)
   const totals = {
     ...totalsOf(summary),
-    ...(rateUnit(spec) === 'req/s' ? {} : { requestRate: roundedRate(requestRateOf(summary)) }),
+    ...(rateUnit(spec) === 'req/s'
+      ? {}
+      : { requestRate: roundedRate(requestRateOf(summary)), endedRequests: endedRequestsOf(summary) }),
   }
   return {
     elapsedMs: summary.run.durationMs,

@@ -95,7 +95,7 @@ export interface ThresholdFigures extends StepFigures {
   /** Converts a number of iterations or requests to their mean rate. Null before the first iteration is completed. */
   perSecond(count: number, of: Counted): number | null
   /** The values of the step or transaction with this name; null if there is none. */
-  ofStep(name: string): StepFigures | null
+  ofStep(name: string, onlyTransaction?: boolean): StepFigures | null
   /** All transactions and scenarios. */
   parts(): PartFigures[]
   /** The values of a metric that a script has created; null if there is none with this name. */
@@ -134,8 +134,10 @@ export interface MetricFigures {
 export interface StepFigures {
   responseMs(stat: Stat): number | null
   serviceMs(stat: Stat): number | null
-  /** Failed iterations (or requests of the step) as a share of the completed ones, 0–1. */
+  /** Failed iterations (or requests of the step) as a share of the completed ones and those in progress, 0–1. */
   errorRate: number | null
+  /** The share of failed requests, for a run or scenario whose iterations can send several. */
+  requestErrorRate?: number | null
   /** Sent requests, including redirects; for a step those that have ended. */
   requests: number
   /** Iterations, or executions of the step or transaction, that have ended without a failure. */

@@ -23,7 +23,7 @@ import type { MeasuredRun } from './measured-run.ts'
 import { addSample, ledgerOf, newNodeTotal, type NodeTotal } from './node-total.ts'
 import { timesOf, type MergedSecond, type SavedSecond, OpenSeconds } from './open-second.ts'
 import { percentileGrid } from '../../../../shared/results/counting/percentile-grid.ts'
-import { recentTotals } from './recent-totals.ts'
+import { errorRateOf, recentTotals } from './recent-totals.ts'
 import {
   achievedRate,
   dueRate,
@@ -62,7 +62,7 @@ import {
 import { TallyTotal, TIMES, type SavedTotal, type TimeName } from '../../../../shared/results/counting/tally-total.ts'
 import type { ThresholdFigures } from '../../../../shared/task/thresholds/threshold.ts'
 import { stoppingThreshold } from './threshold-stop.ts'
-import { figuresOf, ThresholdWatch } from './threshold-watch.ts'
+import { endedRequestsIn, figuresOf, ThresholdWatch } from './threshold-watch.ts'
 import {
   timedChecks,
   delayOfPercentiles,
@@ -76,6 +76,7 @@ import { RunGauges, type SavedGauges } from './run-gauges.ts'
 import { logFrom, mergeLogs, type WithLog } from '../../../../shared/results/run-log.ts'
 import { mergeServers, type WithServers } from '../../../../shared/results/reached-servers.ts'
 import { ShownRates, type RunRates } from './shown-rates.ts'
+import { recentFailures, type RecentFailures } from './recent-failures.ts'
 
 const RECENT_SECONDS = 5
 /** During a run, this many iterations can be in progress by chance, without the target falling behind. */
@@ -286,7 +287,18 @@ export class RunAggregate implements MeasuredRun {
   }
 
   get unanswered(): number {
-    return this.#total.unanswered
+    return this.#total.unanswered + this.#total.carriedOver.unanswered
+  }
+
+  /** How many iterations of the ledger began in the warm-up. */
+  get carriedOver(): number {
+    return this.#total.carriedOver.started
+  }
+
+  /** Iterations of the ledger that have begun, and may still end. */
+  get inProgress(): number {
+    const { started, completed, cancelled } = this.ledger()
+    return this.ended ? 0 : Math.max(0, started - completed - cancelled)
   }
 
   get hasOnlyWarmup(): boolean {
@@ -304,13 +316,15 @@ export class RunAggregate implements MeasuredRun {
     const { requestRate, ...rates } = this.rates()
     return {
       ...rates,
-      ...(this.isSingleRequest ? {} : { requestRate }),
+      ...(this.isSingleRequest
+        ? {}
+        : { requestRate, endedRequests: endedRequestsIn(this.#total.steps, this.#measured) }),
       planned,
       started,
       completed,
       failed,
       dropped,
-      errorRate: completed === 0 ? null : failed / completed,
+      ...errorRateOf({ completed, failed }, this.inProgress),
       ...timesOf(response, service, lag),
       inFlight: this.#recent.at(-1)?.point.inFlight ?? 0,
       bytesReceived: this.#total.counts.bytesReceived,
@@ -320,18 +334,23 @@ export class RunAggregate implements MeasuredRun {
   /** Results of the last 5 closed seconds, including the warm-up; after the end, those of the whole run. */
   recent(): RunTotals {
     if (this.#endedAtMs !== null || this.#recent.length === 0) return this.totals()
-    return this.#shown.recent(recentTotals(this.#recent, this.#load.model === 'open'))
+    return this.#shown.recent(recentTotals(this.#recent, this.#load.model === 'open', this.recentFailures()))
+  }
+
+  /** The failures of the last 5 closed seconds, as far as they are after `fromMs`. */
+  recentFailures(fromMs = 0): RecentFailures {
+    const points = this.#recent.map(({ point }) => point).filter(({ atMs }) => atMs > fromMs)
+    return recentFailures(points, this.#measured, this.#total)
   }
 
   /**
-   * Share of failed iterations in the last 5 closed seconds, 0–1. Null if fewer seconds are closed or nothing completed
+   * Share of failed iterations in the last 5 closed seconds, 0–1. Null if fewer seconds are closed or nothing happened
    * in them.
    */
   recentErrorRate(): number | null {
     if (this.#recent.length < RECENT_SECONDS) return null
-    const sum = (of: 'completed' | 'failed'): number => this.#recent.reduce((all, { point }) => all + point[of], 0)
-    const completed = sum('completed')
-    return completed === 0 ? null : sum('failed') / completed
+    const { iterations, failed } = this.recentFailures()
+    return iterations === 0 ? null : failed / iterations
   }
 
   /** Rates of the run so far, without the warm-up, rounded for display. */
@@ -597,17 +616,20 @@ export class RunAggregate implements MeasuredRun {
   }
 
   #basis(): RateBasis {
-    const { counts, unanswered, durations } = this.#total
+    const { counts, unanswered, durations, carriedOver } = this.#total
     const { planned, dropped, lost } = this.ledger()
-    const answered = counts.completed - unanswered - (this.ended ? 0 : this.#open.answered)
+    // A rate is compared with the arrivals after the warm-up. Virtual users spend measured time on earlier ones too.
+    const earlier = this.#load.model === 'closed' ? carriedOver.completed - carriedOver.unanswered : 0
+    const answered = earlier + counts.completed - unanswered - (this.ended ? 0 : this.#open.answered)
     return {
       load: this.#load,
       stopAtMs: this.#stopAtMs,
       atMs: this.atMs,
       ended: this.ended,
-      planned: planned - (this.ended ? 0 : this.#open.due),
+      planned: planned - carriedOver.started - (this.ended ? 0 : this.#open.due),
       answered,
       missed: unanswered + dropped + lost,
+      endedEarly: !this.isSingleRequest && counts.failed === counts.completed ? counts.failed : 0,
       trend: durationTrend(durations),
       late: Math.min(this.#late, answered),
       cancelled: this.#total.counts.cancelled,
@@ -621,7 +643,9 @@ export class RunAggregate implements MeasuredRun {
     const achieved = achievedRate(basis)
     const ofTarget = due === null || due === 0 || isRateUnknown(basis) ? null : achieved / due
     const rates = { ofTarget, achieved, seconds: this.#judgedSeconds, hasSteps: !this.isSingleRequest }
-    return this.gauges.addTo(figuresOf(this.#total, { ...rates, isScript: this.isScript }, this.#measured))
+    return this.gauges.addTo(
+      figuresOf(this.#total, { ...rates, isScript: this.isScript, inProgress: this.inProgress }, this.#measured),
+    )
   }
 }
 

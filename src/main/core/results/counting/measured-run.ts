@@ -64,7 +64,7 @@ export interface MeasuredRun {
   metrics(): MetricResult[]
   /** The values that {@link metrics} and the times by status are computed from. */
   measured(): {
-    total: Pick<TallyTotal, 'metrics' | 'times' | 'unreported' | 'tracing' | 'counts' | 'steps'>
+    total: Pick<TallyTotal, 'metrics' | 'times' | 'unreported' | 'tracing' | 'counts' | 'carriedOver' | 'steps'>
     parts: readonly MeasuredPart[]
   }
   readonly isScript: boolean

@@ -27,6 +27,8 @@ export function newNodeTotal(): NodeTotal {
 
 export function addSample(node: NodeTotal, { tally, vitals, last }: Sample): void {
   addCounts(node.counts, tally)
+  const { carriedOver } = tally
+  if (carriedOver !== undefined) addCounts(node.counts, { ...noCounts(), ...carriedOver, planned: carriedOver.started })
   node.seconds++
   node.ended ||= last
   node.cpuSum += vitals.threadCpuPercent

@@ -15,6 +15,8 @@ const RATE_SETTLES_MS = 10_000
 interface JudgedRun {
   atMs: number
   load: { warmupMs: number }
+  inProgress: number
+  ledger(): { completed: number }
   thresholds(): ThresholdResult[]
 }
 
@@ -29,12 +31,26 @@ export function stoppingThreshold(spec: TaskSpec, run: JudgedRun, isFailing: boo
     const fromMs = afterMs.get(canonical(expression))
     // As in k6, a minimum that is not reached by then stops a script too, once its metric has values.
     if (fromMs !== undefined) return run.atMs >= fromMs && (!ok || (value ?? 0) > 0)
-    return !ok && (spec.abortOnFail === true || !isDetailed) && mayStop(expression, run.atMs - run.load.warmupMs)
+    return !ok && (spec.abortOnFail === true || !isDetailed) && mayStop(expression, value ?? 0, run)
   })
   return failing?.expression ?? null
 }
 
-function mayStop(expression: string, measuredMs: number): boolean {
+function mayStop(expression: string, value: number, run: JudgedRun): boolean {
   const parsed = parseThreshold(expression)
-  return measuredMs >= RATE_SETTLES_MS || !parsed.ok || parsed.threshold.metric !== 'rate'
+  if (!parsed.ok) return true
+  const { metric, operator, limit } = parsed.threshold
+  if (metric === 'rate') return run.atMs - run.load.warmupMs >= RATE_SETTLES_MS
+  return metric !== 'errors' || operator.startsWith('>') || !mayBeChance(value / 100, limit / 100, run)
+}
+
+/**
+ * While most iterations are still in progress, a share of errors must exceed its limit by two standard errors. One
+ * failure among the first 15 visits does not show that 5 % of them fail.
+ */
+function mayBeChance(share: number, limit: number, run: JudgedRun): boolean {
+  const { completed } = run.ledger()
+  return (
+    run.inProgress > completed && share - limit < 2 * Math.sqrt((limit * (1 - limit)) / (completed + run.inProgress))
+  )
 }

@@ -23,6 +23,8 @@ import { isIncomplete } from '../../../../shared/results/counting/unreported.ts'
 import { streamFigures } from '../../../../shared/results/counting/stream-total.ts'
 import { SlowParts } from './slow-parts.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
+import { failedShare, sumOfRequests, type RequestCounts } from '../../../../shared/results/counting/failed-requests.ts'
+import { errorRateOf } from './recent-totals.ts'
 
 interface WatchOptions {
   isScript?: boolean
@@ -90,6 +92,7 @@ export class ThresholdWatch {
         unit,
         ok: holds,
         failingSinceMs: holds ? null : failingSinceMs,
+        ...failedRequestsBeside(threshold, figures),
         ...(worst && { worst }),
         ...(ok && this.#slowParts.of(threshold, figures, without)),
         ...(isPending ? { pending: true as const } : {}),
@@ -113,6 +116,16 @@ export function withUnit(threshold: Threshold, expression: string, unit: Thresho
   return 'stat' in threshold && unit === '' ? formatPlainThreshold(threshold) : expression
 }
 
+/** `errors` counts iterations. Readers often expect requests, so both are shown. */
+function failedRequestsBeside(
+  { metric, step }: Threshold,
+  figures: ThresholdFigures,
+): Pick<ThresholdResult, 'failedRequests'> {
+  const measured = metric !== 'errors' ? null : step === undefined ? figures : figures.ofStep(step)
+  if (measured?.requestErrorRate == null || (measured.errorRate ?? 0) === 0) return {}
+  return { failedRequests: roundedFigure(measured.requestErrorRate * 100, '%')! }
+}
+
 function watched(text: string, failingSinceMs: number | null): Watched {
   const parsed = parseThreshold(text)
   if (!parsed.ok) throw new Error(`threshold of a parsed task: ${parsed.problem.message}`)
@@ -122,50 +135,61 @@ function watched(text: string, failingSinceMs: number | null): Watched {
 /**
  * The unrounded values that thresholds are compared with.
  * @param rates `ofTarget`: null without a target rate. `achieved`: iterations per second. `seconds`: run duration.
+ * `inProgress`: iterations that have not ended yet.
  * @param parts the step or transaction for each element of `steps`.
  */
 export function figuresOf(
-  { counts, checks, times, steps, metrics, statuses, unreported, unanswered, stream }: TallyTotal,
-  rates: { ofTarget: number | null; achieved: number; seconds?: number; hasSteps?: boolean; isScript?: boolean },
+  { counts, carriedOver, checks, times, steps, metrics, statuses, unreported, unanswered, stream }: TallyTotal,
+  rates: {
+    ofTarget: number | null
+    achieved: number
+    seconds?: number
+    hasSteps?: boolean
+    isScript?: boolean
+    inProgress?: number
+  },
   parts: readonly MeasuredPart[] = [],
 ): ThresholdFigures {
   const passed = checks.reduce((sum, check) => sum + check.passed, 0)
   const judged = checks.reduce((sum, check) => sum + check.passed + check.failed, 0)
-  const ofRequests = (): StepTotal[] => steps.filter((_, place) => parts[place]?.transaction !== true)
+  const { achieved, seconds = 0, hasSteps = false, isScript = false, inProgress = 0 } = rates
+  const [completed, failed] = [counts.completed + carriedOver.completed, counts.failed + carriedOver.failed]
+  const endedRequests = endedRequestsIn(steps, parts)
   const figures: ThresholdFigures = {
     responseMs: (stat) => statMs(times.response, stat),
     serviceMs: (stat) => statMs(times.service, stat),
     firstByteMs: (stat) => statMs(times.firstByte, stat),
     lagMs: (stat) => statMs(times.lag, stat),
-    errorRate: counts.completed === 0 ? null : counts.failed / counts.completed,
+    errorRate: errorRateOf({ completed, failed }, inProgress).errorRate,
+    requestErrorRate: hasSteps ? failedShare(endedRequests) : null,
     rateOfTarget: rates.ofTarget,
     checksRate: judged === 0 ? null : passed / judged,
-    iterations: counts.completed,
-    succeeded: counts.completed - counts.failed,
+    iterations: completed,
+    succeeded: completed - failed,
     dropped: counts.dropped,
     requests: counts.requests,
     ...streamFigures(stream),
     perSecond(count, of) {
-      const { achieved, seconds = 0, hasSteps = false, isScript = false } = rates
-      if (counts.completed === 0) return null
+      if (completed === 0) return null
       // As in k6, the rates of a script include failures and refer to the whole run.
       const isOfWholeRun =
         isScript || of === 'dropped' || of === 'stream' || (of !== 'iterations' && of !== 'succeeded' && hasSteps)
       if (isOfWholeRun) return seconds > 0 ? count / seconds : null
       return (
-        (achieved * count) / Math.max(1, counts.completed - (of === 'responses' || of === 'succeeded' ? unanswered : 0))
+        (achieved * count) /
+        Math.max(1, completed - (of === 'responses' || of === 'succeeded' ? unanswered + carriedOver.unanswered : 0))
       )
     },
     isIncomplete: (threshold) => isIncomplete(threshold, unreported, figures),
     ofStatus(filter) {
-      const ended = parts.length === 0 ? counts.completed : ofRequests().reduce((sum, step) => sum + step.requests, 0)
+      const ended = parts.length === 0 ? counts.completed : endedRequests.requests
       return statusFigures(filter, times.response, ended, statuses)
     },
-    ...figuresOfParts(parts, (part, place) => stepFigures(steps[place] ?? NO_STEP, part)),
+    ...figuresOfParts(parts, (part, place) => stepFigures(steps[place] ?? NO_STEP, part, inProgress)),
     ofMetric(name) {
-      if (name === FAILED_REQUESTS) return failedRequests(ofRequests())
+      if (name === FAILED_REQUESTS) return failedRequests(endedRequests)
       const metric = metrics.get(name)
-      if (metric !== null) return metricFigures(metric, rates.seconds ?? 0)
+      if (metric !== null) return metricFigures(metric, seconds)
       // If every iteration is a single request, its duration is the response time.
       const isRequest = name === ITERATION_DURATION.name && parts.length === 0 && times.response.count > 0
       return isRequest ? { unit: 'ms', stat: (stat) => statMs(times.response, stat), figure: () => null } : null
@@ -174,21 +198,26 @@ export function figuresOf(
   return figures
 }
 
-function failedRequests(requests: readonly StepTotal[]): MetricFigures | null {
-  const all = requests.reduce((sum, step) => sum + step.requests, 0)
-  const failed = requests.reduce((sum, step) => sum + step.failed, 0)
+export function endedRequestsIn(steps: readonly StepTotal[], parts: readonly MeasuredPart[]): RequestCounts {
+  return sumOfRequests(steps.filter((_, place) => parts[place]?.transaction !== true))
+}
+
+function failedRequests({ requests: all, failed }: RequestCounts): MetricFigures | null {
   if (all === 0) return null
   return { unit: '', stat: () => null, figure: (name) => (name === 'rate' ? failed / all : null) }
 }
 
 function stepFigures(
   { requests, failed, response, service, stream }: StepTotal,
-  { transaction }: MeasuredPart,
+  { transaction, maxRequests }: MeasuredPart,
+  inProgress: number,
 ): StepFigures {
+  // Any iteration in progress may be inside a transaction of several requests, which ends early if it fails.
+  const begun = requests + (maxRequests > 1 ? inProgress : 0)
   return {
     responseMs: (stat) => statMs(response, stat),
     serviceMs: (stat) => statMs(service, stat),
-    errorRate: requests === 0 ? null : failed / requests,
+    errorRate: requests === 0 ? null : failed / begun,
     requests,
     succeeded: requests - failed,
     ...streamFigures(stream),

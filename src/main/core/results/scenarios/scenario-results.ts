@@ -18,7 +18,7 @@ import type { MeasuredRun } from '../counting/measured-run.ts'
 import { metricResult } from '../counting/metric-results.ts'
 import type { NodeTotal } from '../counting/node-total.ts'
 import { timesOf, type MergedSecond } from '../counting/open-second.ts'
-import { recentTotals } from '../counting/recent-totals.ts'
+import { errorRateOf, recentTotals } from '../counting/recent-totals.ts'
 import type { RunTotals } from '../../../../shared/results/run.ts'
 import type { ScriptFailure } from '../../../../shared/results/sample.ts'
 import type {
@@ -32,7 +32,7 @@ import type {
   ThresholdResult,
 } from '../../../../shared/results/summary.ts'
 import type { TimeName } from '../../../../shared/results/counting/tally-total.ts'
-import { figuresOf, ThresholdWatch } from '../counting/threshold-watch.ts'
+import { endedRequestsIn, figuresOf, ThresholdWatch } from '../counting/threshold-watch.ts'
 import {
   delayOfPercentiles,
   withoutDelay,
@@ -48,6 +48,7 @@ import { RunGauges, type SavedGauges } from '../counting/run-gauges.ts'
 import { logFrom, mergeLogs, type WithLog } from '../../../../shared/results/run-log.ts'
 import { mergeServers, type WithServers } from '../../../../shared/results/reached-servers.ts'
 import { ShownRates, type RunRates } from '../counting/shown-rates.ts'
+import { sumOfFailures } from '../counting/recent-failures.ts'
 
 /**
  * How the master computes the results of the whole run from the scenario runs:
@@ -203,7 +204,11 @@ export class ScenarioResults implements MeasuredRun {
   }
 
   get unanswered(): number {
-    return this.#total.total.unanswered
+    return this.#all(({ unanswered }) => unanswered).reduce((all, count) => all + count, 0)
+  }
+
+  get inProgress(): number {
+    return this.#all(({ inProgress }) => inProgress).reduce((all, count) => all + count, 0)
   }
 
   get hasOnlyWarmup(): boolean {
@@ -212,17 +217,17 @@ export class ScenarioResults implements MeasuredRun {
 
   totals(): RunTotals {
     const { planned, started, completed, failed, dropped } = this.ledger()
-    const { times, counts } = this.#total.total
+    const { times, counts, steps } = this.#total.total
     const { requestRate, ...rates } = this.rates()
     return {
       ...rates,
-      ...(this.#isSingleRequest ? {} : { requestRate }),
+      ...(this.#isSingleRequest ? {} : { requestRate, endedRequests: endedRequestsIn(steps, this.#total.parts) }),
       planned,
       started,
       completed,
       failed,
       dropped,
-      errorRate: completed === 0 ? null : failed / completed,
+      ...errorRateOf({ completed, failed }, this.inProgress),
       ...timesOf(times.response, times.service, times.lag),
       inFlight: this.#recent.at(-1)?.point.inFlight ?? 0,
       bytesReceived: counts.bytesReceived,
@@ -230,9 +235,9 @@ export class ScenarioResults implements MeasuredRun {
   }
 
   recent(): RunTotals {
-    return this.ended || this.#recent.length === 0
-      ? this.totals()
-      : this.#shown.recent(recentTotals(this.#recent, this.#hasTarget))
+    if (this.ended || this.#recent.length === 0) return this.totals()
+    const failures = this.#all((aggregate) => aggregate.recentFailures(this.atMs - RECENT_SECONDS * 1000))
+    return this.#shown.recent(recentTotals(this.#recent, this.#hasTarget, sumOfFailures(failures)))
   }
 
   /** Iterations that waited for a connection at the end of the last closed second. */
@@ -445,6 +450,7 @@ export class ScenarioResults implements MeasuredRun {
       achieved,
       seconds: this.#judgedMs / 1000,
       hasSteps: this.#hasSteps,
+      inProgress: this.inProgress,
       isScript: this.isScript,
     }
     return this.#withScenarios(this.gauges.addTo(figuresOf(total, rates, parts)), (i) => measured[i]!.figures)

@@ -306,12 +306,12 @@ function shortOfProfile(aggregate: MeasuredRun, meta: SummaryMeta, ledger: Ledge
     const { first, end } = arrivalsBetween(load.profile, fromMs, Infinity)
     return end - first
   }
+  const planned = ledger.planned - aggregate.measured().total.carriedOver.started
   // Excess arrivals were either executed twice, or only too early because a lower rate arrived late.
-  const withoutExcess = ledger.planned - aggregate.overload
+  const withoutExcess = planned - aggregate.overload
   if (withoutExcess > held(load.warmupMs - TOLERANCE_MS))
     return msg('ledger.profile', { held: held(load.warmupMs), planned: withoutExcess })
-  if (ledger.planned < held(load.warmupMs + TOLERANCE_MS))
-    return msg('ledger.profile', { held: held(load.warmupMs), planned: ledger.planned })
+  if (planned < held(load.warmupMs + TOLERANCE_MS)) return msg('ledger.profile', { held: held(load.warmupMs), planned })
   return null
 }
 

@@ -4,7 +4,7 @@ import { isRemainder } from '../../../../shared/results/counting/error-groups.ts
 import { doubtOf, longestProblem, wereGeneratorsHealthy } from './doubt.ts'
 import { fallsShort, type Evidence, type JudgedThreshold } from '../../../../shared/results/verdict/evidence.ts'
 import type { Summary } from '../../../../shared/results/summary.ts'
-import { shownThreshold } from '../../../../shared/results/verdict/threshold-value.ts'
+import { shownErrors, shownThreshold } from '../../../../shared/results/verdict/threshold-value.ts'
 import { msg } from '../../../../shared/messages/en/results.ts'
 import { textOf, type Message, type Text } from '../../../../shared/messages/message.ts'
 import type { Cause } from '../../../../shared/results/ending.ts'
@@ -94,16 +94,22 @@ function withoutResponse(evidence: Evidence): Headline | null {
 /** Judges a usable result by the limit for errors and by its thresholds. */
 function byLimits({ errorLimit, thresholds, totals, toMs }: Evidence, { stopped, stoppedBy }: Circumstances): Headline {
   const at = elapsed(toMs)
+  const kind = totals.endedRequests === undefined ? '' : '.steps'
   if (errorLimit !== null)
     return failed(
       'error-limit',
-      msg('verdict.error-limit', { at, errors: percent(errorLimit.errorRate), limit: percent(errorLimit.limit) }),
+      msg(`verdict.error-limit${kind}`, {
+        at,
+        errors: percent(errorLimit.errorRate),
+        limit: percent(errorLimit.limit),
+      }),
     )
   if (stoppedBy !== null && thresholds.every(({ ok }) => ok))
     return failed('threshold-stopped-run', msg('verdict.threshold-stop', { at, expression: stoppedBy }))
   if (thresholds.length > 0) return byThresholds(thresholds, totals.completed)
-  const figures = { p99: latency(totals.p99), errors: percent(totals.errorRate) }
-  const sentence = stopped ? msg('verdict.aborted', { ...figures, at }) : msg('verdict.done', figures)
+  const both = totals.failed + (totals.endedRequests?.failed ?? 0) > 0 ? kind : ''
+  const figures = { p99: latency(totals.p99), errors: both === '' ? percent(totals.errorRate) : shownErrors(totals) }
+  const sentence = stopped ? msg(`verdict.aborted${both}`, { ...figures, at }) : msg(`verdict.done${both}`, figures)
   return { cause: 'no-thresholds', verdict: 'no-thresholds', sentence }
 }
 
@@ -158,7 +164,7 @@ function liveThresholds(evidence: Evidence): LiveVerdict {
     return {
       sentence: msg('live.failing', {
         ...shownThreshold(failing),
-        value: thresholdValue(failing),
+        ...(failing.worst && { value: thresholdValue(failing) }),
         since: elapsed(failing.failingSinceMs),
       }),
       tone: 'bad',

@@ -1,4 +1,4 @@
-import { count, elapsed, percent } from '../../../../shared/format.ts'
+import { count, elapsed } from '../../../../shared/format.ts'
 import { msg as flowMsg } from '../../../../shared/messages/en/flow.ts'
 import { msg } from '../../../../shared/messages/en/results.ts'
 import { msg as socketMsg } from '../../../../shared/messages/en/sockets.ts'
@@ -12,7 +12,7 @@ import type { Summary } from '../../../../shared/results/summary.ts'
 import { isSuccess, warning } from './decide-ending.ts'
 import { fallsShort, type Evidence, type JudgedThreshold } from '../../../../shared/results/verdict/evidence.ts'
 import { groupedNames, incompleteThreshold, slowPart } from './name-warnings.ts'
-import { shownThreshold } from '../../../../shared/results/verdict/threshold-value.ts'
+import { shownErrors, shownThreshold } from '../../../../shared/results/verdict/threshold-value.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE } from './verdict.ts'
 import { pauseWarning } from '../../../../shared/results/verdict/paused.ts'
 import { failedLogouts, heldUsers, raisedByFailures, unstartedUsers } from './user-warnings.ts'
@@ -87,7 +87,7 @@ function unansweredScript({ cause, evidence }: WarningInput): Message | null {
 function manyErrors({ cause, evidence: { thresholds, totals, responses } }: WarningInput): Message | null {
   const { failed, completed } = totals
   if (failed <= SIGNIFICANT_SHARE * completed || responses === 0 || cause === 'error-limit') return null
-  return thresholds.some(judgesErrors) ? null : msg('warning.errors', { errors: percent(failed / completed) })
+  return thresholds.some(judgesErrors) ? null : msg('warning.errors', { errors: shownErrors(totals) })
 }
 
 /**

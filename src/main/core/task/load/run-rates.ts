@@ -16,6 +16,8 @@ export interface RateBasis {
   answered: number
   /** Iterations that were dropped, lost, or failed for lack of a response. */
   missed: number
+  /** The failed iterations with several requests, as long as none has succeeded. They may have skipped steps. */
+  endedEarly?: number
   /** The durations of the answered iterations. Null if there are none, or only from nodes of older versions. */
   trend: DurationTrend | null
   /** The part of `answered` that ended after the last second in which any iterations were due. */
@@ -95,8 +97,18 @@ function lateOf(basis: RateBasis): number {
   return Math.max(late, answered - (answered + cancelled) * finishableShare(load, sendingMs, lastInTimeMs))
 }
 
-/** True while all iterations are still in progress. They may just be long. */
-export function isRateUnknown({ ended, answered, missed }: RateBasis): boolean {
+/** True while all iterations are still in progress, except a few that a failure has ended. They may just be long. */
+export function isRateUnknown({
+  ended,
+  planned,
+  answered,
+  missed,
+  cancelled,
+  stopAtMs,
+  endedEarly = 0,
+}: RateBasis): boolean {
+  if (endedEarly > 0 && answered + missed <= endedEarly && endedEarly < planned / 2)
+    return !ended || (stopAtMs !== null && cancelled > 0)
   return !ended && answered === 0 && missed === 0
 }
 

@@ -17,7 +17,7 @@ import { rpsOf, startTimeOf } from '../../../../shared/task/load/script-load.ts'
 import { scenarioOptions } from '../../../../shared/task/script.ts'
 import { withoutMonitors } from '../../../../shared/task/scenarios/without-monitors.ts'
 import { withoutShownPer } from '../../../../shared/task/load/written-load.ts'
-import { isClosed, type LoadPlan } from '../../../../shared/task/load/load.ts'
+import { lengthOf, isClosed, type LoadPlan } from '../../../../shared/task/load/load.ts'
 import { EACH_TRANSACTION } from '../../../../shared/task/thresholds/threshold.ts'
 
 /**
@@ -33,6 +33,7 @@ export function unsupportedByWorker(task: TaskSpec, minor: number): string | nul
     unknownField(spec, minor) ??
     (minor < 2 ? firstOf(workloadsOf(spec), newInVersion2) : null) ??
     (minor < 3 ? firstOf(workloadsOf(spec), newForUsers) : null) ??
+    (minor < 3 && workloadsOf(spec).some(outlastsWarmup) ? 'warmup + thinkTime, sleep()' : null) ??
     null
   )
 }
@@ -123,6 +124,13 @@ function canSkipPauses({ load, steps = [], flow, stepOrder, pacing }: TaskSpec):
   )
   if (stopsAt < 0 && loopsIn(flow ?? []).length === 0) return false
   return inOrder.slice(flow === undefined ? stopsAt + 1 : 0).some(({ thinkTime }) => thinkTime !== undefined)
+}
+
+/** Older nodes leave out all requests of an iteration that began in the warm-up, however long its pauses are. */
+function outlastsWarmup({ load, steps = [], flow, script }: TaskSpec): boolean {
+  if (lengthOf(load.warmup) === 0) return false
+  if (script !== undefined) return Object.values(script.modules).some((text) => /\bsleep\b/.test(text))
+  return (flow === undefined ? steps.slice(0, -1) : steps).some(({ thinkTime }) => thinkTime !== undefined)
 }
 
 function newInStep({ request, extract = {} }: StepSpec): string | undefined {

@@ -93,3 +93,8 @@ describe('a slow transaction that the whole run hides', () => {
     expect(thresholdProblems({ ...task, ...visit })).toMatchObject([{ path: 'thresholds[1]' }])
   })
 })
+
+it('failed iterations and failed requests are both named', () => {
+  expect(shop([], ['errors<1%'], 1).reason).toContain('The error rate was 50% of iterations and 25% of requests')
+  expect(shop([], ['p95<9s'], 1).ending!.warnings[0]!.text).toContain('50% of iterations and 25% of requests')
+})

@@ -3,7 +3,16 @@ import { stoppingThreshold } from '../../../../../src/main/core/results/counting
 
 test('the achieved rate stops a run only after ten seconds', () => {
   const stops = (expression: string, ms: number) =>
-    stoppingThreshold({}, { atMs: ms, load: { warmupMs: 0 }, thresholds: () => [{ expression, ok: false }] }, true) ===
-    expression
+    stoppingThreshold(
+      {},
+      {
+        atMs: ms,
+        inProgress: 0,
+        ledger: () => ({ completed: 10 }),
+        load: { warmupMs: 0 },
+        thresholds: () => [{ expression, ok: false }],
+      },
+      true,
+    ) === expression
   expect([stops('rate>=95%', 3000), stops('rate>=95%', 10_000), stops('errors<1%', 1000)]).toEqual([false, true, true])
 })
