@@ -109,8 +109,8 @@ function comparedFigures(baseline: Comparison, words: ReportWords, language: Lan
     const [before, now] = metric.figures
     return [
       plain(metric.label),
-      metricValue(metric.unit, before?.value ?? null),
-      metricValue(metric.unit, now?.value ?? null),
+      metricValue(metric, before?.value ?? null),
+      metricValue(metric, now?.value ?? null),
       now === undefined ? '–' : changeText(metric, now, words),
     ]
   })

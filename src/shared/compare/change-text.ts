@@ -1,4 +1,4 @@
-import { change as changeOf, latency, percent, rate } from '../format.ts'
+import { change as changeOf, latency, percent, rate, unitPer } from '../format.ts'
 import type { ComparisonTextKey } from '../locales/comparison.ts'
 import type { Words } from '../locales/words.ts'
 import type { ComparedFigure, ComparedMetric, ComparedRun, Comparison } from './compare.ts'
@@ -36,14 +36,17 @@ export function metricName(metric: Metric, words: ComparisonWords): string {
 }
 
 /** For example `112 ms`, `0.42%` or `11,964 req/s`. */
-export function metricValue(unit: ComparedMetric['unit'], value: number | null): string {
+export function metricValue(
+  { unit, shownPer }: Pick<ComparedMetric, 'unit' | 'shownPer'>,
+  value: number | null,
+): string {
   if (unit === 'ms') return latency(value)
-  return unit === 'share' ? percent(value) : rate(value, unit === '/s' ? 'req/s' : unit)
+  return unit === 'share' ? percent(value) : rate(value, unitPer(unit === '/s' ? 'req/s' : unit, shownPer))
 }
 
 /** The target rate of a compared run, with the unit of its achieved rate; `–` for virtual users. */
 export function targetRateText({ metrics }: Comparison, { targetRate }: ComparedRun): string {
-  return metricValue(metrics.find(({ metric }) => metric === 'rate')?.unit ?? '/s', targetRate)
+  return metricValue(metrics.find(({ metric }) => metric === 'rate') ?? { unit: '/s' }, targetRate)
 }
 
 /** For example `+31%` or `+0.04 points`. */

@@ -106,7 +106,11 @@ function compareGroup(
   const comparable = obstacles.length === 0
   const measured = summaries.map((summary) => measurementsOf(summary, part))
   const rateUnit = summaries[0] === undefined || rateUnitOf(summaries[0]) === 'req/s' ? '/s' : 'iter/s'
-  const metrics = METRICS.map((metric) => compareMetric(metric, measured, { comparable, comparisons }, rateUnit))
+  const shownPer = summaries.at(-1)?.rate.shownPer
+  const metrics = METRICS.map((metric) => ({
+    ...compareMetric(metric, measured, { comparable, comparisons }, rateUnit),
+    ...(metric === 'rate' && shownPer && { shownPer }),
+  }))
   if (!comparable) return { comparable, metrics, verdict: 'not-comparable' }
   const verdict = worst([...metrics.flatMap(({ figures }) => figures), ...scenarios, ...steps])
   return { comparable, metrics, verdict, ...cannotTellOf({ metrics, scenarios, steps }) }

@@ -31,6 +31,8 @@ export interface ComparedMetric {
   metric: Metric
   /** `share` is from 0 to 1. */
   unit: 'ms' | '/s' | 'iter/s' | 'share'
+  /** The rate is shown per minute or hour. */
+  shownPer?: 'm' | 'h' | undefined
   figures: ComparedFigure[]
 }
 

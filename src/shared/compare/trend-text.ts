@@ -6,8 +6,8 @@ import { isWholeRun, partKey } from './part-name.ts'
 import type { Trend, TrendChange, TrendMetric, TrendRun } from './trend.ts'
 
 /** For example `131 ms`, `0.42%` or `990 req/s`. */
-export function trendValue(metric: TrendMetric, { values, unit }: Pick<TrendRun, 'values' | 'unit'>): string {
-  return figure(metric, values[metric], unit)
+export function trendValue(metric: TrendMetric, run: Pick<TrendRun, 'values' | 'unit' | 'shownPer'>): string {
+  return figure(metric, run.values[metric], run)
 }
 
 /**
@@ -29,8 +29,8 @@ export function trendChangeText(
     run: run.release === null ? name : words('trend.release', { run: name, release: run.release }),
     figures: words('trend.figures', {
       metric: `${isWholeRun(part) ? '' : `${partName(part, words)} `}${metricName(metric, words)}`,
-      from: figure(metric, from, run.unit),
-      to: figure(metric, to, run.unit),
+      from: figure(metric, from, run),
+      to: figure(metric, to, run),
     }),
   })
 }
@@ -56,7 +56,11 @@ export function undecidedTexts({ runs }: Trend, metrics: readonly TrendMetric[],
   ]
 }
 
-function figure(metric: TrendMetric, value: number | null, unit: TrendRun['unit']): string {
-  if (metric === 'rate') return metricValue(unit === 'req/s' ? '/s' : unit, value)
-  return metricValue(unitOf(metric), value)
+function figure(
+  metric: TrendMetric,
+  value: number | null,
+  { unit, shownPer }: Pick<TrendRun, 'unit' | 'shownPer'>,
+): string {
+  if (metric === 'rate') return metricValue({ unit: unit === 'req/s' ? '/s' : unit, shownPer }, value)
+  return metricValue({ unit: unitOf(metric) }, value)
 }

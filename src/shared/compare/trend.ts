@@ -47,6 +47,7 @@ export interface TrendRun {
   values: Record<TrendMetric, number | null>
   /** Unit of `values.rate`. */
   unit: RateUnit
+  shownPer?: 'm' | 'h'
   /** The figures that may or may not have changed with this run. Missing if there are none. */
   notJudged?: TrendMetric[]
   /** The number of such scenarios, steps and transactions. Missing if there are none. */
@@ -84,6 +85,7 @@ export class TrendBuilder {
         TREND_METRICS.map((metric) => [metric, valueOf(metric, summary)]),
       ) as TrendRun['values'],
       unit: rateUnitOf(summary),
+      ...(summary.rate.shownPer && { shownPer: summary.rate.shownPer }),
     })
   }
 

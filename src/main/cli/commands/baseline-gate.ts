@@ -91,7 +91,7 @@ function worseFigures({ metrics, scenarios = [], steps = [] }: Comparison): stri
   const worse = [{ name: '', metrics }, ...ofSteps, ...scenarios].flatMap((part) => {
     const found = part.metrics.find(({ figures }) => figures[1]?.verdict === 'worse')
     if (found === undefined) return []
-    const values = found.figures.map(({ value }) => metricValue(found.unit, value))
+    const values = found.figures.map(({ value }) => metricValue(found, value))
     return [`${part.name} ${found.metric} ${values.join(' → ')}`.trim()]
   })
   return [

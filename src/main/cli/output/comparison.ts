@@ -47,7 +47,7 @@ export function compareView(comparison: Comparison, language: Language, color: b
   }
   const heads = comparison.runs.map((_, i) => pad(LETTERS[i] ?? '', 14))
   const rowOf = (metric: FigureRow): string =>
-    ` ${labelOf(metric, width)}${metric.figures.map(({ value }) => pad(metricValue(metric.unit, value), 14)).join('')}${metric.figures
+    ` ${labelOf(metric, width)}${metric.figures.map(({ value }) => pad(metricValue(metric, value), 14)).join('')}${metric.figures
       .slice(1)
       .map((figure) => changeOf(metric, figure))
       .join('  ')}`
@@ -90,7 +90,7 @@ export function baselineLines(comparison: Comparison, language: Language, color:
   return [
     sentenceOf(comparison, language, color),
     ...changed.map((row) => {
-      const values = row.figures.map(({ value }) => metricValue(row.unit, value)).join(' → ')
+      const values = row.figures.map(({ value }) => metricValue(row, value)).join(' → ')
       const now = row.figures[1]!
       return `${CHANGE_MARKS[now.verdict]} ${labelOf(row, width)}${pad(values, 22)}${changeText(row, now, words)}`
     }),

@@ -231,7 +231,7 @@ function changeOf(name: (typeof ROWS)[number], { baseline, words }: Baseline, pa
   const metric = baseline.metrics.find((one) => one.metric === name)
   const [before, now] = metric?.figures ?? []
   if (metric === undefined || before === undefined || now === undefined) return ''
-  const text = `${pad(metricValue(metric.unit, before.value), 10)}${changeText(metric, now, words)}`
+  const text = `${pad(metricValue(metric, before.value), 10)}${changeText(metric, now, words)}`
   return now.verdict === 'worse' ? paint('red', text) : now.verdict === 'better' ? paint('green', text) : text
 }
 

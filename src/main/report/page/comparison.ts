@@ -94,7 +94,7 @@ function figures({ title, comparison, rows: metrics }: FigureTable, place: numbe
   ]
   const rows = metrics.map((metric) => [
     metric.label,
-    ...metric.figures.map(({ value }) => metricValue(metric.unit, value)),
+    ...metric.figures.map(({ value }) => metricValue(metric, value)),
     ...metric.figures.slice(1).map((figure) => changed(figure, changeText(metric, figure, words))),
   ])
   return card(`figures-${place}`, title, table(title, heads, rows))

@@ -171,7 +171,7 @@ function rowOf(result: JudgedThreshold, { data: { baseline }, words }: ReportVie
     ...(baseline === null
       ? []
       : [
-          html`${metric === null ? '–' : metricValue(metric.unit, before?.value ?? null)}`,
+          html`${metric === null ? '–' : metricValue(metric, before?.value ?? null)}`,
           html`${metric === null || now === undefined ? '–' : changeText(metric, now, words)}`,
         ]),
   ]
@@ -203,8 +203,8 @@ function baselineTable(view: ReportView, baseline: Comparison): Markup {
     const tone = now?.verdict === 'worse' ? 'bad' : now?.verdict === 'better' ? 'ok' : ''
     return [
       metric.label,
-      metricValue(metric.unit, before?.value ?? null),
-      metricValue(metric.unit, now?.value ?? null),
+      metricValue(metric, before?.value ?? null),
+      metricValue(metric, now?.value ?? null),
       html`${now === undefined ? '–' : html`<span class="${tone}">${tone !== '' && html`<span aria-hidden="true">${tone === 'bad' ? '✕ ' : '✓ '}</span>`}${changeText(metric, now, words)}</span>`}`,
     ]
   })

@@ -45,7 +45,7 @@ const { t, language } = useText()
       <tbody>
         <tr v-for="metric in rows" :key="metric.label" :data-metric="metric.metric">
           <td class="name">{{ metric.label }}</td>
-          <td v-for="(figure, i) in metric.figures" :key="i">{{ metricValue(metric.unit, figure.value) }}</td>
+          <td v-for="(figure, i) in metric.figures" :key="i">{{ metricValue(metric, figure.value) }}</td>
           <td
             v-for="(figure, i) in metric.figures.slice(1)"
             :key="`change-${i}`"

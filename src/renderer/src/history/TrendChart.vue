@@ -23,9 +23,12 @@ const nameOf = (run: TrendRun): string =>
 const plot = computed(() =>
   width.value === 0 ? null : trendPlot(props.trend, props.metric, { width: width.value, height: HEIGHT }, dateOf),
 )
-const unit = computed(() => props.trend.runs.at(-1)?.unit ?? 'req/s')
 const levelText = (value: number): string =>
-  trendValue(props.metric, { values: { [props.metric]: value } as TrendRun['values'], unit: unit.value })
+  trendValue(props.metric, {
+    unit: 'req/s',
+    ...props.trend.runs.at(-1),
+    values: { [props.metric]: value } as TrendRun['values'],
+  })
 const spoken = computed(() => `${metricName(props.metric, t)}: ${props.trend.runs.map(nameOf).join('; ')}`)
 </script>
 

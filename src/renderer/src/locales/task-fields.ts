@@ -42,6 +42,7 @@ export const taskFieldText = {
   'loadOptions.excludeStage': { en: 'Leave the first stage out of the result', 'zh-CN': '第一阶段不计入结果' },
   'loadOptions.none': { en: 'none', 'zh-CN': '无' },
   'loadOptions.count': { en: 'Number of iterations', 'zh-CN': '迭代总数' },
+  'loadOptions.perUser': { en: 'Iterations per user', 'zh-CN': '每个用户的迭代次数' },
   'loadOptions.byDuration': { en: 'instead of a duration', 'zh-CN': '可代替时长' },
   'loadOptions.pool': { en: 'User pool: users that stay logged in', 'zh-CN': '用户池：保持登录的用户数' },
   'loadOptions.noPool': { en: 'a new user in each iteration', 'zh-CN': '每次迭代都是新用户' },

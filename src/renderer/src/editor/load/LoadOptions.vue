@@ -20,8 +20,15 @@ const canCount = computed(() =>
 /** The other shapes have the limit among their main fields. */
 const hasStageList = computed(() => props.load.shape === 'steps' || props.load.shape === 'custom')
 const inUse = computed(() => {
-  const { warmup, userPool, connections, requests, maxInFlight } = props.load
-  const texts = [warmup, userPool, connections, requests ?? '', hasStageList.value ? maxInFlight : '']
+  const { warmup, userPool, connections, requests, iterationsPerUser = '', maxInFlight } = props.load
+  const texts = [
+    warmup,
+    userPool,
+    connections,
+    requests ?? '',
+    iterationsPerUser,
+    hasStageList.value ? maxInFlight : '',
+  ]
   return props.load.arrivals !== 'uniform' || texts.some((text) => text !== '')
 })
 </script>
@@ -42,6 +49,14 @@ const inUse = computed(() => {
         :label="t('loadOptions.count')"
         :placeholder="t('loadOptions.byDuration')"
         @update:model-value="load.requests = $event"
+      />
+      <TextField
+        v-if="canCount && load.model === 'closed'"
+        :model-value="load.iterationsPerUser ?? ''"
+        path="load.iterationsPerUser"
+        :label="t('loadOptions.perUser')"
+        :placeholder="t('loadOptions.byDuration')"
+        @update:model-value="load.iterationsPerUser = $event"
       />
       <template v-if="load.model === 'open'">
         <TextField

@@ -25,6 +25,8 @@ export interface LoadForm {
   connections: string
   /** Total number of iterations. Null if the load does not set one. */
   requests: string | null
+  /** Missing in drafts of earlier releases. */
+  iterationsPerUser?: string
   steps: { target: string; hold: string }[]
   spike: { base: string; peak: string; before: string; length: string; after: string }
   stages: { duration: string; target: string }[]
@@ -49,12 +51,14 @@ export function loadForm(load: LoadSpec): LoadForm {
     shape: shapeOf(load),
     userShape: users.length > 0 ? 'custom' : load.ramp === undefined ? 'constant' : 'ramp',
     rate: text(load.rate ?? peak),
-    duration: load.duration ?? (load.requests === undefined ? lengthOf(load.stages ?? []) : ''),
+    duration:
+      load.duration ?? ((load.requests ?? load.iterationsPerUser) === undefined ? lengthOf(load.stages ?? []) : ''),
     ramp: load.ramp ?? '10s',
     excludeRamp: load.excludeRamp === true,
     users: String(maxUsers(load)),
     connections: isClosed(load) || load.connections === undefined ? '' : String(load.connections),
     requests: load.requests === undefined ? null : String(load.requests),
+    iterationsPerUser: String(load.iterationsPerUser ?? ''),
     steps: stepsOf(stages, text) ?? [1, 2, 3].map((n) => ({ target: text((peak * n) / 2), hold: '10s' })),
     spike: spikeOf(stages, text) ?? {
       base: text(peak),
@@ -122,8 +126,9 @@ function usersInput(form: LoadForm): Record<string, unknown> {
   return { connections: form.users, ...ending(form), ...(form.userShape === 'ramp' ? { ramp: form.ramp } : {}) }
 }
 
-function ending({ duration, requests }: LoadForm): Record<string, unknown> {
-  return requests === null || requests.trim() === '' ? { duration } : filled({ duration, requests })
+function ending({ model, duration, requests, iterationsPerUser = '' }: LoadForm): Record<string, unknown> {
+  const counts = filled({ requests: requests ?? '', iterationsPerUser: model === 'closed' ? iterationsPerUser : '' })
+  return Object.keys(counts).length === 0 ? { duration } : { ...filled({ duration }), ...counts }
 }
 
 function spikeStages({ base, peak, before, length, after }: LoadForm['spike']): { duration: string; target: string }[] {
