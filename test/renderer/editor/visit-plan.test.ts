@@ -32,6 +32,17 @@ test('one action makes a recorded login run once per user, at the same rate', ()
   expect(repeatedLogin(form)).toBeNull()
 })
 
+test('a recorded logout moves too, or it would end the session after the first visit', () => {
+  const { form, opened, outline, saved } = editedTree({
+    ...recorded,
+    steps: [...recorded.steps, step('logout')],
+    flow: [...recorded.flow, 'logout'],
+  })
+  logInOnce(form, repeatedLogin(form)!, opened)
+  expect(outline()).toMatch(/transaction\(buy\)\) leave\(logout\)$/)
+  expect(saved().steps!.at(-1)!.once).toBe('leave')
+})
+
 test('nothing is offered if the login is the whole visit', () => {
   expect(
     repeatedLogin(editedTree({ ...recorded, thresholds: [], flow: undefined, steps: recorded.steps.slice(1, 3) }).form),

@@ -52,7 +52,6 @@ export function repeatedLogin(form: StepsForm): Login | null {
   const moved = [...login, ...logout]
   const rest = steps.filter((_, i) => !moved.includes(i)).flat()
   if (
-    logout.length > 0 ||
     rest.length === 0 ||
     !canBeOnce(
       form,
@@ -64,8 +63,9 @@ export function repeatedLogin(form: StepsForm): Login | null {
 }
 
 /** @param spec the parsed form. At a rate, only a pool of users stays logged in, so it gets one that is large enough. */
-export function logInOnce(form: WorkloadForm, { login }: Login, spec: ScenarioSpec): void {
+export function logInOnce(form: WorkloadForm, { login, logout }: Login, spec: ScenarioSpec): void {
   moveToSection(form.flow.iterations, login, endOf(form, form.flow.user))
+  moveToSection(form.flow.iterations, logout, endOf(form, form.flow.leave))
   if (form.cookies === 'iteration') form.cookies = 'auto'
   const { load } = spec
   if (isClosed(load) || load.userPool !== undefined) return
