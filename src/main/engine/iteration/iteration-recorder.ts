@@ -104,7 +104,7 @@ class IterationRecorder implements IterationSink {
     const { dueAt, sentAt: before, stepDueAt, stepSentAt } = iteration
     const { secrets } = this.#steps[iteration.step]!
     for (let i = 0; i < secrets.length; i++) iteration.sentSecrets[i] = iteration.values[secrets[i]!]
-    this.#recorder.carryOver(iteration.whole ?? iteration, stepDueAt)
+    this.#carryOver(iteration)
     if (before === 0) return this.#recorder.sent(dueAt, sentAt, bytes)
     this.#recorder.sentFurther(stepDueAt, sentAt, bytes)
     // Redirects are part of their step.
@@ -148,7 +148,7 @@ class IterationRecorder implements IterationSink {
     const { failure, received, stepDueAt, stepSentAt } = iteration
     const tally = this.#recorder.tallyFor(iteration.stepDueAt)
     const step = this.#tallyFor(iteration)
-    this.#recorder.carryOver(iteration.whole ?? iteration, stepDueAt)
+    this.#carryOver(iteration)
     tally.bytesReceived += received
     step.requests++
     if (hasTime(failure)) {
@@ -221,6 +221,11 @@ class IterationRecorder implements IterationSink {
 
   idle(now: number): void {
     this.#recorder.idle(now)
+  }
+
+  /** The steps of a user who leaves are no iteration. */
+  #carryOver(step: Iteration): void {
+    if (!step.isLeaving) this.#recorder.carryOver(step.whole ?? step, step.stepDueAt)
   }
 
   #keep(iteration: Iteration, now: number): void {

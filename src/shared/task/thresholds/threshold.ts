@@ -241,7 +241,11 @@ const OF_STEP: ReadonlySet<Threshold['metric']> = new Set([
  * Limits a threshold to a step or transaction, if its metric exists there.
  * @param metric as the user has written it.
  */
-export function limitToStep(step: string, threshold: Threshold, metric = formatMetric(threshold)): ParsedThreshold {
+export function limitToStep(
+  step: string,
+  threshold: Threshold,
+  metric: string = formatMetric(threshold),
+): ParsedThreshold {
   return (
     step === ITERATION_DURATION
       ? threshold.metric === 'response' && threshold.status === undefined
@@ -258,7 +262,11 @@ export function limitToStep(step: string, threshold: Threshold, metric = formatM
  * Limits a threshold to the responses with a status, if its metric exists for them.
  * @param metric as the user has written it.
  */
-export function limitToStatus(filter: string, threshold: Threshold, metric = formatMetric(threshold)): ParsedThreshold {
+export function limitToStatus(
+  filter: string,
+  threshold: Threshold,
+  metric: string = formatMetric(threshold),
+): ParsedThreshold {
   const status = parseStatusFilter(filter)
   const example = msg('threshold.statusExample', { time: 'p95{status:200}<300ms', share: 'requests{status:5xx}<1%' })
   if (status === null) return refuseThreshold(msg('threshold.statusInvalid', { value: show(filter) }), example)
