@@ -83,7 +83,7 @@ export function hasSameLoad(...runs: [Pick<RunView, 'run' | 'events'>, Pick<RunV
   const [one, other] = runs.map(({ run: { spec }, events }) => [
     spec.tags['capacity'],
     events.filter(({ kind }) => ['rate-changed', 'users-changed'].includes(kind)).map(({ detail }) => detail['to']),
-    Object.values(spec.scenarios ?? [spec]).map(({ load, pacing }) => [
+    Object.values(spec.scenarios ?? { spec }).map(({ load, pacing }) => [
       load.stages?.map(({ duration: _, ...level }) => level) ??
         (isClosed(load) ? { users: lastingUsers(load) } : load.rate),
       pacing,
