@@ -64,7 +64,9 @@ function withVariant(preparing: Preparing): Preparing & { variant: LoadVariant }
   if (variant !== undefined || flags?.profile === undefined)
     return { ...preparing, variant: readVariant(variant ?? { scale: flags?.scale }) }
   const { duration: _, ...others } = flags
-  return { ...preparing, flags: others, variant: readVariant(flags) }
+  // The task must still be long enough for a ramp.
+  const length = flags.ramp === undefined ? {} : { duration: flags.duration ?? flags.ramp }
+  return { ...preparing, flags: { ...others, ...length }, variant: readVariant(flags) }
 }
 
 /** A later start of the stored task may go to another system. */

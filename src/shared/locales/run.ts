@@ -212,7 +212,7 @@ export const runText = {
     en: 'Point at a chart for that second’s values; click to see what was different. Drag to zoom.',
     'zh-CN': '指向图表可查看某一秒的数值，点击可查看其不同之处，拖动可缩放。',
   },
-  'hint.rate': { en: 'Press R during a run to change its rate', 'zh-CN': '运行中按 R 可修改速率' },
+  'hint.rate': { en: 'Press R during a run to change its load', 'zh-CN': '运行中按 R 可修改负载' },
   'hint.url': { en: 'Edit the task to test your own URL', 'zh-CN': '编辑任务，测试你自己的 URL' },
 
   'silent.title': { en: 'No responses', 'zh-CN': '没有任何响应' },

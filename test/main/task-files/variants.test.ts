@@ -96,6 +96,10 @@ describe('a profile', () => {
     expect(saved.load.duration).toBe('5m')
   })
 
+  test('takes the ramp of a flag, even if the task is shorter', async () => {
+    expect((await planOf({}, { users: '5', ramp: '1m', profile: 'soak' }))[1]).toBe('5 users for 1h, with a ramp of 1m')
+  })
+
   test('keeps the order of scenarios, and does not repeat a single job', async () => {
     const scenarios = {
       seed: { load: { users: 1, iterationsPerUser: 1 } },

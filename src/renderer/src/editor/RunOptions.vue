@@ -79,7 +79,7 @@ function run(): void {
       <SegmentedControl v-model="kind" :options="kinds" :label="t('runAs.kind')" wide />
       <p class="dim">{{ t(`runAs.${kind}`) }}</p>
       <div class="fields">
-        <FieldFrame :label="t('runAs.scale')" unit="×">
+        <FieldFrame :label="t('runAs.scale')" :unit="t('live.scaleUnit')">
           <input v-model="scale" inputmode="decimal" autocomplete="off" data-testid="run-scale" />
         </FieldFrame>
         <FieldFrame v-if="kind !== 'own'" :label="t('runAs.duration')">

@@ -29,8 +29,8 @@ function choose(scenario: number): void {
             <h2>{{ t('scenarios.title') }}</h2>
             {{ t(view.run.endedAt === null ? 'tile.recent' : 'tile.whole') }}
           </th>
-          <th scope="col">{{ t('scenarios.target', { unit: unitOfView(view) }) }}</th>
-          <th scope="col">{{ t('scenarios.achieved') }}</th>
+          <th scope="col">{{ t('scenarios.target') }}</th>
+          <th scope="col">{{ t('scenarios.achieved', { unit: unitOfView(view) }) }}</th>
           <th scope="col" class="p50">p50</th>
           <th scope="col" class="p95">p95</th>
           <th scope="col">p99</th>

@@ -1,6 +1,7 @@
 import { usersIn } from '../../../../shared/charts/plan-line.ts'
 import type { Run, RunView, ScenarioView } from '../../../../shared/results/run.ts'
 import { scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
+import { plannedUsers } from '../../../../shared/results/views/planned-users.ts'
 
 /** Returns a scenario in the form of a run, so that the cards for a run can show its results. */
 export function viewOfScenario({ run, nodes, events }: RunView, scenario: ScenarioView): RunView {
@@ -20,9 +21,11 @@ export function hasEnded(status: Run['status']): boolean {
 /** Returns the current number of virtual users, summed over all scenarios. After the run, returns the peak number. */
 export function usersOf(view: RunView): number {
   const { users, run, elapsedMs, scenarios } = view
+  if (scenarios !== undefined && run.endedAt !== null)
+    return Math.round(Math.max(0, ...plannedUsers(run.spec, undefined, scenarios, view).map(([, count]) => count)))
   if (scenarios !== undefined)
     return scenarios
-      .filter(({ plan, status }) => plan.length === 0 && (run.endedAt !== null || !hasEnded(status)))
+      .filter(({ plan, status }) => plan.length === 0 && !hasEnded(status))
       .reduce((sum, scenario) => sum + usersOf(viewOfScenario(view, scenario)), 0)
   if (users === undefined) return run.spec.load.connections ?? 0
   return run.endedAt === null ? usersIn(users, elapsedMs) : Math.max(...users.map(([, count]) => count))
