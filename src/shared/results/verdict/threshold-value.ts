@@ -71,5 +71,5 @@ function shownValue(value: number | null, unit: ThresholdResult['unit']): string
   if (value === null || unit === 'ms') return latency(value)
   if (unit === '%') return percent(value / 100)
   if (unit === '') return plainNumber(value)
-  return `${unit === '/s' ? String(roundedRate(value)) : plainNumber(value)}${unit}`
+  return `${unit === '/s' ? String(roundedRate(value)) : plainNumber(value >= 1000 ? Math.round(value) : value)}${unit}`
 }
