@@ -20,7 +20,7 @@ import { stepHeads, type StepCell } from '../../shared/compare/step-table.ts'
 import { MAX_ROWS } from '../../shared/results/views/long-lists.ts'
 import { overviewOf } from './page/overview.ts'
 import { unitOfSummary } from '../../shared/results/views/rate-units.ts'
-import { endedRequestsOf, failedShare } from '../../shared/results/counting/failed-requests.ts'
+import { endedRequestsOf, failedShare } from '../../shared/results/failed-requests.ts'
 
 const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜' } as const
 const MAX_ERRORS = 5

@@ -7,7 +7,7 @@ import type { Monitoring } from './monitoring.ts'
 import type { Diagnosis } from './diagnosis.ts'
 import type { WithTracing } from './tracing.ts'
 import type { Preparation } from '../task/preparation.ts'
-import type { RequestCounts } from './counting/failed-requests.ts'
+import type { RequestCounts } from './failed-requests.ts'
 
 /** One execution of a task. */
 export interface Run {

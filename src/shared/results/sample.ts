@@ -5,7 +5,7 @@ import type { DurationSums } from '../task/load/duration-trend.ts'
 import type { WithLog } from './run-log.ts'
 import type { TracingTally } from './tracing.ts'
 import type { WithServers } from './reached-servers.ts'
-import type { CarriedOver } from './counting/carried-over.ts'
+import type { CarriedOver } from './carried-over.ts'
 
 /**
  * A sample: the measurements of one node in one second of a run. Plain data that can be merged in any order without

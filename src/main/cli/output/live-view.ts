@@ -25,7 +25,7 @@ import { readWantedLoad } from '../input/wanted-load.ts'
 import type { WantedLoad } from '../../core/task/running/load-change.ts'
 import { usersIn } from '../../../shared/charts/plan-line.ts'
 import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
-import { failedShare } from '../../../shared/results/counting/failed-requests.ts'
+import { failedShare } from '../../../shared/results/failed-requests.ts'
 
 export interface LiveViewActions {
   setRate(rate: number): Promise<unknown>

@@ -36,7 +36,7 @@ import { tracingRows } from './tracing-rows.ts'
 import { furtherServers } from '../../../shared/results/reached-servers.ts'
 import { isOwnLoad, variantName } from '../../../shared/task/load/load-variant.ts'
 import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
-import { endedRequestsOf, failedShare } from '../../../shared/results/counting/failed-requests.ts'
+import { endedRequestsOf, failedShare } from '../../../shared/results/failed-requests.ts'
 
 type Paint = ReturnType<typeof painter>
 

@@ -13,7 +13,7 @@ import { noDurations, type DurationSums } from '../../../shared/task/load/durati
 import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 import { LiveTracing } from './tracing/live-tracing.ts'
 import type { Scrub } from '../request/scrubber.ts'
-import { carriedOverField, noneCarriedOver, type CarriedOver } from '../../../shared/results/counting/carried-over.ts'
+import { carriedOverField, noneCarriedOver, type CarriedOver } from '../../../shared/results/carried-over.ts'
 
 const STATUSES = 1000
 

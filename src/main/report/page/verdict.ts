@@ -16,7 +16,7 @@ import { card, html, table, type Markup } from './markup.ts'
 import { generatorSentence, moment, type ReportView, type ReportWords } from './view.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
-import { endedRequestsOf, failedShare } from '../../../shared/results/counting/failed-requests.ts'
+import { endedRequestsOf, failedShare } from '../../../shared/results/failed-requests.ts'
 
 type Figures = Omit<Summary, 'points'>
 

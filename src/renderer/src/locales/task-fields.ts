@@ -157,7 +157,7 @@ export const taskFieldText = {
   'threshold.of.lag': { en: 'Schedule lag', 'zh-CN': '发送延迟' },
   'threshold.of.errors': { en: 'Errors', 'zh-CN': '错误率' },
   'threshold.of.requests': { en: 'Count or rate', 'zh-CN': '次数或速率' },
-  'threshold.of.succeeded': { en: 'Successes: count or rate', 'zh-CN': '成功次数或速率' },
+  'threshold.of.succeeded': { en: 'Successes', 'zh-CN': '成功次数或速率' },
   'threshold.of.rate': { en: 'Rate', 'zh-CN': '速率' },
   'threshold.of.checks': { en: 'Checks passed', 'zh-CN': '检查通过率' },
   'threshold.of.iterations': { en: 'Iterations', 'zh-CN': '迭代数' },

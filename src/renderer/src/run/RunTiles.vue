@@ -13,7 +13,7 @@ import RunTile from './RunTile.vue'
 import { usersOf } from './scenarios/scenario-view.ts'
 import { unitOfView } from '../../../shared/results/views/rate-units.ts'
 import { formatDuration } from '../../../shared/duration.ts'
-import { failedShare } from '../../../shared/results/counting/failed-requests.ts'
+import { failedShare } from '../../../shared/results/failed-requests.ts'
 
 /**
  * The key figures. They cover the last 5 s during a run, the whole run afterwards, or the zoomed time range (`stretch`)

@@ -10,7 +10,7 @@ import { addDurations, noDurations, type DurationSums } from '../../task/load/du
 import { answeredIn } from './answers.ts'
 import { readStream, StreamTotal } from './stream-total.ts'
 import { TracingTotal } from './tracing-total.ts'
-import { addCarriedOver, carriedOverField, noneCarriedOver, type CarriedOver } from './carried-over.ts'
+import { addCarriedOver, carriedOverField, noneCarriedOver, type CarriedOver } from '../carried-over.ts'
 
 /** Names of the histograms in a {@link Tally}. */
 export const TIMES = ['response', 'service', 'lag', 'firstByte', 'connect', 'tls', 'dns'] as const

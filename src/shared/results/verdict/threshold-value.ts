@@ -6,7 +6,7 @@ import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import type { JudgedThreshold } from './evidence.ts'
 import type { ThresholdResult } from '../summary.ts'
 import { seriesThresholdOf } from '../../task/thresholds/series-threshold.ts'
-import { failedShare } from '../counting/failed-requests.ts'
+import { failedShare } from '../failed-requests.ts'
 import type { RunTotals } from '../run.ts'
 
 /** Parameters for messages about a threshold: the name of its metric, the measured value and the whole expression. */

@@ -13,7 +13,7 @@ import { endingOf } from '../verdict/outcome.ts'
 import { stepsWithRates } from './step-rows.ts'
 import { loadAfterEvents } from '../../task/workload/changed-load.ts'
 import { ratePeriod } from '../../task/workload/shown-unit.ts'
-import { endedRequestsOf } from '../counting/failed-requests.ts'
+import { endedRequestsOf } from '../failed-requests.ts'
 
 /**
  * Views of runs that have not started yet or have ended. They are built only from stored data, so an ended run looks

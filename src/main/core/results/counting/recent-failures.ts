@@ -1,4 +1,4 @@
-import { sumOfRequests, type RequestCounts } from '../../../../shared/results/counting/failed-requests.ts'
+import { sumOfRequests, type RequestCounts } from '../../../../shared/results/failed-requests.ts'
 import type { MeasuredPart } from '../../../../shared/results/counting/measured-parts.ts'
 import type { TallyTotal } from '../../../../shared/results/counting/tally-total.ts'
 import { listSteps } from '../../../../shared/results/more-steps.ts'

@@ -23,7 +23,7 @@ import { isIncomplete } from '../../../../shared/results/counting/unreported.ts'
 import { streamFigures } from '../../../../shared/results/counting/stream-total.ts'
 import { SlowParts } from './slow-parts.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
-import { failedShare, sumOfRequests, type RequestCounts } from '../../../../shared/results/counting/failed-requests.ts'
+import { failedShare, sumOfRequests, type RequestCounts } from '../../../../shared/results/failed-requests.ts'
 import { errorRateOf } from './recent-totals.ts'
 
 interface WatchOptions {

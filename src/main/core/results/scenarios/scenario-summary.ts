@@ -10,6 +10,7 @@ import { joinLanes } from '../lane-names.ts'
 import { withoutLog } from '../../../../shared/results/run-log.ts'
 import { tracingOfScenarios, withoutTracing } from '../../../../shared/results/counting/tracing-total.ts'
 import { slowPart } from '../verdict/name-warnings.ts'
+import { shownThreshold } from '../../../../shared/results/verdict/threshold-value.ts'
 
 /** The result of a scenario run. */
 export interface EndedScenario {
@@ -46,9 +47,10 @@ export function summarizeScenarios(
   return { ...whole, ...ending, ...tracing, scenarios: summaries.map((one) => withSlowPart(one, whole)) }
 }
 
-/** A scenario has not simply passed if it, or one of its transactions, misses a time of the whole run. */
+/** A scenario has not simply passed if it, or one of its transactions, misses a threshold of the whole run. */
 function withSlowPart(scenario: ScenarioSummary, { thresholds }: Summary): ScenarioSummary {
-  const text = slowPart(thresholds, scenario.name)
+  const failed = thresholds.find(({ ok, worst }) => !ok && worst?.scenario === scenario.name)
+  const text = failed ? msg('verdict.failed', shownThreshold(failed)) : slowPart(thresholds, scenario.name)
   if (text === null) return scenario
   const judged = judgedBy(scenario)
   return { ...scenario, ...decideEnding({ ...judged, warnings: [...judged.warnings, warning('slow-part', text)] }) }

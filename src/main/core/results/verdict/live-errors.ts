@@ -5,7 +5,7 @@ import type { Evidence } from '../../../../shared/results/verdict/evidence.ts'
 import { SIGNIFICANT_SHARE, type LiveVerdict } from './verdict.ts'
 import { judgesErrors } from './warnings.ts'
 import { shownErrors } from '../../../../shared/results/verdict/threshold-value.ts'
-import { failedShare } from '../../../../shared/results/counting/failed-requests.ts'
+import { failedShare } from '../../../../shared/results/failed-requests.ts'
 
 /**
  * Turns the verdict of an active run into a warning while many requests fail. Its thresholds may ignore errors, or

@@ -73,6 +73,7 @@ describe('a slow transaction that the whole run hides', () => {
   it('fails a threshold on each transaction, which names it', () => {
     const summary = shop(['each transaction: p95<1s'])
     expect(summary.reason).toBe('"writing › Save": p95 was 2.00 s, the threshold is each transaction: p95<1s.')
+    expect(summary.scenarios![1]!.ending!.outcome).toBe('passed-with-warnings')
     expect(JSON.stringify(k6DataOf(summary, null))).toContain('"each transaction: p95<1s":{"ok":false}')
   })
 

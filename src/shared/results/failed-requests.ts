@@ -1,4 +1,4 @@
-import type { StepResult, Summary } from '../summary.ts'
+import type { StepResult, Summary } from './summary.ts'
 
 /** Requests that have ended, and the failed ones among them. */
 export type RequestCounts = Pick<StepResult, 'requests' | 'failed'>
