@@ -40,6 +40,8 @@ export interface Sample extends WithServers, WithLog {
   /** Virtual users have waited for the node's `--max-rate` in this second. The node adds its value as `maxRate`. */
   usersHeld?: true
   maxRate?: number
+  /** Only with `once: leave` steps: when the last iteration of the node ended, ms of the run. */
+  leavingFromMs?: number
   /** The lanes used so far. Missing for a single request that uses only the lane that was chosen before the start. */
   lanes?: string[]
   /**

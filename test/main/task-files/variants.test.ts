@@ -25,6 +25,7 @@ describe('a factor', () => {
     ['85%', { ...twenty, ramp: '1m' }, { users: 17, duration: '5m', ramp: '1m' }],
     ['1.5', { users: 3, iterations: 30 }, { users: 5, iterations: 50 }],
     ['2', { users: 3, iterationsPerUser: 2 }, { users: 6, iterationsPerUser: 2 }],
+    ['2', { users: 3, iterationsPerUser: 4 }, { users: 6, iterationsPerUser: 4 }],
     ['2x', { rate: '600/h', users: 6, iterations: 50 }, { rate: '1200/h', users: 12, iterations: 100 }],
     ['3', { rate: 0.1, duration: '1m', maxInFlight: 2 }, { rate: 0.3, maxInFlight: 6 }],
     ['0.1', { stages: ['1m:2users', '1m:0users'] }, { stages: [{ users: 1 }, { users: 0 }] }],

@@ -109,7 +109,7 @@ export class IterationLane implements Lane {
   }
 
   get inFlight(): number {
-    return Math.max(0, this.#active + this.leaving - this.queued)
+    return Math.max(0, this.#active + (this.leaving ?? 0) - this.queued)
   }
 
   get queued(): number {
@@ -124,8 +124,8 @@ export class IterationLane implements Lane {
     return this.#pausing
   }
 
-  get leaving(): number {
-    return this.#leaving?.size ?? 0
+  get leaving(): number | undefined {
+    return this.#leaving?.size
   }
 
   dismiss(now: number, isOverdue = false): void {

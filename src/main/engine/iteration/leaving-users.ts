@@ -83,11 +83,14 @@ export class LeavingUsers implements Logouts<VirtualUser> {
       return this.start(now)
     }
     iteration.step = next
+    // Otherwise it could count as an iteration that is carried over from the warm-up.
+    iteration.dueAt = now
     this.#lane.send(iteration, now)
   }
 
   /** There is no iteration that could count as cancelled, so the step fails. */
   cancel(iteration: Iteration, now: number): void {
+    iteration.dueAt = now
     iteration.beginStep(now)
     iteration.failure = { kind: 'other', status: 0, message: msg('step.noTimeToLeave'), hasNoResponse: true }
     this.#lane.sink.stepEnded(iteration, now)

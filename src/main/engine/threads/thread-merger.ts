@@ -106,6 +106,7 @@ export class ThreadMerger {
       ...(failure === undefined ? {} : { failure }),
       ...(sleptMs === undefined ? {} : { sleptMs }),
       ...activeUsersOf(parts),
+      ...leavingOf(parts),
       ...(parts.some(({ usersHeld }) => usersHeld) && { usersHeld: true }),
       ...mergeLogs(parts),
       ...mergeServers(parts),
@@ -144,6 +145,11 @@ export class ThreadMerger {
   #admits({ kind, status, message, atMs }: ErrorSample): boolean {
     return this.#quota.use(errorKey({ kind, status, message }), atMs)
   }
+}
+
+function leavingOf(parts: ThreadSecond[]): Pick<Sample, 'leavingFromMs'> {
+  const leavingFromMs = Math.max(...parts.map((part) => part.leavingFromMs ?? Infinity))
+  return leavingFromMs === Infinity ? {} : { leavingFromMs }
 }
 
 function activeUsersOf(parts: ThreadSecond[]): Pick<Sample, 'activeUsers'> {

@@ -111,6 +111,7 @@ export interface ThreadSecond extends WithServers, WithLog {
   failure?: ScriptFailure
   activeUsers?: number
   usersHeld?: true
+  leavingFromMs?: number
   users?: UsersSample
   /** Set if the thread was paused in this second. */
   pause?: Pause

@@ -92,7 +92,7 @@ export class ThreadRun {
   #isOverloaded = false
   #overSinceMs = Infinity
   #stopUntilMs = Infinity
-  #leaveUntilMs = Infinity
+  #leavingFromMs = Infinity
   #vitals: { at: number; measured: ThreadVitals } | null = null
   #timer: unknown
   /** True while a callback is scheduled to start the next iterations of idle virtual users. */
@@ -362,7 +362,7 @@ export class ThreadRun {
     const nowMs = now - this.#startedAt
     const over = this.#feed.ended(nowMs)
     this.#overSinceMs = over ? Math.min(this.#overSinceMs, nowMs) : Infinity
-    if (!over) this.#leaveUntilMs = Infinity
+    if (!over) this.#leavingFromMs = Infinity
     if (!over) return false
     const { lane, recorder, timeoutMs, gracefulStopMs } = this.#parts
     if (gracefulStopMs !== undefined && this.#feed instanceof ClosedFeed) recorder.cutOff(this.#feed.takeCutOff(nowMs))
@@ -375,8 +375,8 @@ export class ThreadRun {
     const marginMs = (lane.leaving ?? 0) > 0 ? TIMEOUT_MARGIN_MS : 0
     if (recorder.outstanding > 0 && nowMs >= untilMs + marginMs) lane.cancel(now)
     else if (recorder.outstanding > 0) return false
-    this.#leaveUntilMs = Math.min(this.#leaveUntilMs, nowMs + LEAVE_WITHIN_MS)
-    lane.dismiss?.(now, nowMs >= this.#leaveUntilMs)
+    if (lane.leaving !== undefined) this.#leavingFromMs = Math.min(this.#leavingFromMs, nowMs)
+    lane.dismiss?.(now, nowMs >= this.#leavingFromMs + LEAVE_WITHIN_MS)
     if ((lane.leaving ?? 0) > 0) return false
     this.#end(now)
     return true
@@ -406,6 +406,7 @@ export class ThreadRun {
       vitals,
       ...users,
       ...paused,
+      ...(this.#leavingFromMs < Infinity && { leavingFromMs: this.#leavingFromMs }),
       last,
     })
     this.#tune(now - this.#startedAt, vitals.cpuPercent)

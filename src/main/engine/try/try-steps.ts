@@ -92,7 +92,7 @@ export async function trySteps(
     lane.send(performance.now(), 1)
     await over
     lane.dismiss(performance.now())
-    while (lane.leaving > 0) await sleep(TICK_MS)
+    while ((lane.leaving ?? 0) > 0) await sleep(TICK_MS)
   } finally {
     clearInterval(timer)
     lane.close()

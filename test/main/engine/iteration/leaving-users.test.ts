@@ -97,6 +97,12 @@ describe('a user logs out', () => {
     )
   })
 
+  it('without lowering the rates of the run', async () => {
+    const { aggregate } = await runUsers({ load: { users: 200, duration: '500ms' }, steps }, session)
+    aggregate.end(600)
+    expect([aggregate.atMs, aggregate.rates().achievedRate]).toEqual([500, 400])
+  })
+
   it('only if it has logged in, and never logs in for that', async () => {
     const task = { load: { users: 2, duration: '900ms' }, steps, relogin: { status: 401, after: '500ms' } }
     const { seen } = await runUsers(task, (one) =>

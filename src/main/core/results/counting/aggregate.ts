@@ -77,6 +77,7 @@ import { logFrom, mergeLogs, type WithLog } from '../../../../shared/results/run
 import { mergeServers, type WithServers } from '../../../../shared/results/reached-servers.ts'
 import { ShownRates, type RunRates } from './shown-rates.ts'
 import { recentFailures, type RecentFailures } from './recent-failures.ts'
+import { endAfterSample, longestRunMs, NOT_ENDED, type IterationsEnd } from './iterations-end.ts'
 
 const RECENT_SECONDS = 5
 /** During a run, this many iterations can be in progress by chance, without the target falling behind. */
@@ -111,6 +112,7 @@ interface Saved extends SavedComparison, SavedGauges, SavedLimits, WithLog, With
   events: RunEvent[]
   /** Missing in a state saved by an older version. */
   delay?: SavedDelay
+  iterationsEnd?: IterationsEnd
   scriptFailure?: ScriptFailure
 }
 
@@ -149,6 +151,7 @@ export class RunAggregate implements MeasuredRun {
   #next = 0
   /** Iterations that were answered after the last second in which load was sent. */
   #late = 0
+  #iterationsEnd = NOT_ENDED
   #stopAtMs: number | null = null
   #endedAtMs: number | null = null
   #events: RunEvent[] = []
@@ -187,6 +190,7 @@ export class RunAggregate implements MeasuredRun {
     if (sample.servers !== undefined) this.reached = mergeServers([this.reached, sample])
     this.#delay.add(sample)
     this.#limits.addSample(sample)
+    this.#iterationsEnd = endAfterSample(this.#iterationsEnd, sample)
     const node = this.#node(nodeId)
     this.#comparison.add(sample, second < this.#next, node.lostAtMs !== null)
     addSample(node, sample)
@@ -484,7 +488,7 @@ export class RunAggregate implements MeasuredRun {
 
   /** Progress of the run in ms: its end, or the end of the last closed second. */
   get atMs(): number {
-    return this.#endedAtMs ?? this.#next * 1000
+    return Math.min(this.#endedAtMs ?? this.#next * 1000, longestRunMs(this.#iterationsEnd, this.#load, this.#stopAtMs))
   }
 
   get ended(): boolean {
@@ -551,6 +555,7 @@ export class RunAggregate implements MeasuredRun {
       recent: this.#closed,
       next: this.#next,
       late: this.#late,
+      iterationsEnd: this.#iterationsEnd,
       stopAtMs: this.#stopAtMs,
       endedAtMs: this.#endedAtMs,
       events: this.#events,
@@ -585,6 +590,7 @@ export class RunAggregate implements MeasuredRun {
     this.gauges = new RunGauges(this.#spec, saved)
     this.#next = saved.next
     this.#late = saved.late
+    this.#iterationsEnd = saved.iterationsEnd ?? NOT_ENDED
     this.#stopAtMs = saved.stopAtMs
     this.#endedAtMs = saved.endedAtMs
     this.#events = saved.events

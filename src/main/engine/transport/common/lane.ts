@@ -46,8 +46,8 @@ export interface Lane {
   readonly connections: number
   /** Number of virtual users that are pausing between iterations; undefined means none. */
   readonly pausing?: number
-  /** Number of virtual users whose `once: leave` steps have not ended. */
-  readonly leaving?: number
+  /** Number of virtual users whose `once: leave` steps have not ended; undefined without such steps. */
+  readonly leaving?: number | undefined
   /** Lets all users leave, after the last iteration. @param isOverdue gives up on those that are not done. */
   dismiss?(now: number, isOverdue: boolean): void
   /** Closed model: this many free users are needed, but wait for the node's highest rate. */
