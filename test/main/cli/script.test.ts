@@ -29,11 +29,11 @@ function run(text: string, flags: string[] = [], env = {}): ReturnType<typeof ru
 
 describe('stampede run script.js', () => {
   test.each([
-    ["{ vus: __ENV.N, iterations: '6' }", ['-e', 'N=2'], {}, { connections: 2, requests: 6 }],
-    ["{ scenarios: { a: { executor: 'per-vu-iterations', vus: '3' } } }", [], {}, { connections: 3, requests: 3 }],
-    ['{ iterations: 1 }', [], { K6_VUS: '2', K6_ITERATIONS: '4' }, { connections: 2, requests: 4 }],
-    ['{}', ['-i', '3'], { K6_VUS: '2', K6_DURATION: '1h' }, { connections: 2, requests: 3 }],
-    ["{ scenarios: { a: { executor: 'shared-iterations' } } }", [], { K6_VUS: '2' }, { connections: 1, requests: 1 }],
+    ["{ vus: __ENV.N, iterations: '6' }", ['-e', 'N=2'], {}, { users: 2, iterations: 6 }],
+    ["{ scenarios: { a: { executor: 'per-vu-iterations', vus: '3' } } }", [], {}, { users: 3, iterations: 3 }],
+    ['{ iterations: 1 }', [], { K6_VUS: '2', K6_ITERATIONS: '4' }, { users: 2, iterations: 4 }],
+    ['{}', ['-i', '3'], { K6_VUS: '2', K6_DURATION: '1h' }, { users: 2, iterations: 3 }],
+    ["{ scenarios: { a: { executor: 'shared-iterations' } } }", [], { K6_VUS: '2' }, { users: 1, iterations: 1 }],
     [
       "{ stages: [{ duration: '1m', target: '9' }] }",
       ['-u', '5'],

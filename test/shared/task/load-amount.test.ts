@@ -42,6 +42,11 @@ test.each([
     '600 visits per hour, a visit takes about 30 s, about 5 users at a time.',
   ],
   [{ load: { ...load, rate: 1 }, steps }, 'iter/s', 'need at least 30 users, but the load has only 20.'],
+  [
+    { load: { ...load, duration: '30s' }, steps, pacing: '2m' },
+    'iter/h',
+    'too short to measure this rate. All users start together',
+  ],
   [{ load, request }, 'req/s', 'The rate depends on how fast the target responds.'],
   [{ load, script }, 'iter/s', 'only a run shows'],
   [

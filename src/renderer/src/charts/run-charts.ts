@@ -147,12 +147,7 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
     bands: computed(() => bandsOf(points.value)),
     seconds: all,
     second: ref(null),
-    cursorPoint: computed(() => {
-      const second = cursorMs.value === null ? null : pointAt(all.value, cursorMs.value)
-      return second === null || place.value === null
-        ? second
-        : (pointsOf([second], place.value, planned.value)[0] ?? null)
-    }),
+    cursorPoint: computed(() => pointUnder(cursorMs.value, all.value, place.value, planned.value)),
   }
 }
 
@@ -173,6 +168,16 @@ function ofSelection(
     { flush: 'sync' },
   )
   return points
+}
+
+function pointUnder(
+  ms: number | null,
+  seconds: readonly ChartPoint[],
+  place: StepPlace | null,
+  planned: Pick<RunView, 'plan'>,
+): ChartPoint | null {
+  const second = ms === null ? null : pointAt(seconds, ms)
+  return second === null || place === null ? second : (pointsOf([second], place, planned)[0] ?? null)
 }
 
 /** The points of a step or a scenario, with its target rate. */

@@ -18,6 +18,8 @@ export const flow = {
   'amount.together': 'Together about {visits} visits per hour.',
   'amount.responses': 'Only pauses are counted; response times make a visit longer.',
   'amount.pacingTooShort': 'The pauses take longer than the pacing allows.',
+  'amount.shortRun': 'The run is too short to measure this rate.',
+  'amount.inStep': 'All users start together; a ramp as long as the pacing spreads them.',
   'amount.guess': 'Loops that depend on responses are counted once, and conditions as true half of the time.',
   'disabled.allScenarios': 'All scenarios are disabled.',
   'disabled.allSteps': 'No step of the iteration is enabled.',

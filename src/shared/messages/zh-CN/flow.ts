@@ -15,6 +15,8 @@ export const flow: Record<keyof typeof english, string> = {
   'amount.together': '合计每小时约 {visits} 次访问。',
   'amount.responses': '仅计入停顿；响应时间会使访问更长。',
   'amount.pacingTooShort': '停顿时间超过了迭代节奏。',
+  'amount.shortRun': '运行时间太短，无法测出此速率。',
+  'amount.inStep': '所有用户同时开始；设置与迭代节奏等长的爬升可将其错开。',
   'amount.guess': '取决于响应的循环按一次计算，条件按一半成立计算。',
   'disabled.allScenarios': '所有场景均已禁用。',
   'disabled.allSteps': '迭代中没有启用的步骤。',

@@ -7,7 +7,10 @@ import { scenarioTasks } from './scenarios.ts'
 import type { TaskSpec } from '../task.ts'
 import { isSingleRequest } from '../workload/steps.ts'
 import { lastPauseMs, visitLength } from '../workload/visit-length.ts'
-import { isClosed, rateStages, userStages } from '../load/load.ts'
+import { isClosed, rateStages, userStages, lengthOf } from '../load/load.ts'
+
+/** With fewer visits per user, the start and the end of a run distort its rate. */
+const FEW_VISITS = 3
 
 /** The load of a task or scenario at its peak. */
 interface Amount {
@@ -42,6 +45,7 @@ function ofUsers(spec: TaskSpec): Amount {
   const [users, visit] = [usersText(peak), visitLength(spec)]
   if (visit === null || visit.ms === 0)
     return { text: msg(visit === null ? 'amount.script' : 'amount.noPauses', { users }), perSecond: null, notes: [] }
+  const { duration, ramp, stages } = spec.load
   const perSecond = (peak * 1000) / visit.ms
   const figures = { users, time: aboutTime(visit.ms), visits: aboutPerHour(perSecond) }
   return {
@@ -50,6 +54,12 @@ function ofUsers(spec: TaskSpec): Amount {
     notes: [
       !visit.isPaced && spec.pacing !== undefined && msg('amount.pacingTooShort'),
       !visit.isPaced && msg('amount.responses'),
+      duration !== undefined && lengthOf(duration) < FEW_VISITS * visit.ms && msg('amount.shortRun'),
+      visit.isPaced &&
+        !spec.pacing!.includes('-') &&
+        peak > 1 &&
+        (ramp ?? stages) === undefined &&
+        msg('amount.inStep'),
       visit.isGuess && msg('amount.guess'),
     ],
   }

@@ -242,7 +242,7 @@ test('a warning names the limit of iterations in progress if arrivals were dropp
   }
   run = RunAggregate.restore(spec(load, []), compileLoad(load), run.serialize())
   expect(summaryFor(run).ending.warnings[0].text).toBe(
-    'Only 60 req/s of 100 req/s were reached, with 50 iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.userPool with a pool).',
+    'Only 60 req/s of 100 req/s were reached, with 50 iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.users with a pool).',
   )
 })
 
@@ -251,7 +251,7 @@ test('a warning names a pool of users that is too small', () => {
   const run = new RunAggregate(spec(load, []), compileLoad(load))
   run.add('a', sample(0, { response: times(60, 2000), dropped: 40 }, { inFlight: 5 }))
   run.closeSecond(0)
-  expect(summaryFor(run).ending.warnings[0].text).toMatch(/with 5 iterations in progress.*userPool/)
+  expect(summaryFor(run).ending.warnings[0].text).toMatch(/with 5 iterations in progress.*load\.users/)
 })
 
 test('a warning names the target if it is so slow that the default limit of iterations is reached', () => {
