@@ -1,7 +1,7 @@
 import type { Api, CommandName } from '../../shared/contract/contract.ts'
 import { parseInput } from './contract-schema.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
-import { capacityCommands } from './capacity.ts'
+import { capacityCommands } from './capacity-commands.ts'
 import { clusterCommands, nodeCommands } from './cluster-commands.ts'
 import { ClusterWatch } from './cluster-watch.ts'
 import { importCommands } from './import-commands.ts'

@@ -223,6 +223,7 @@ export const inputSchemas = {
   'capacity.start': z.strictObject({
     id: idText,
     environment,
+    by: z.enum(['users', 'rate']).optional(),
     fromRate: perSecond.optional(),
     ceiling: perSecond.optional(),
     holdMs: z.int().min(1000).max(3_600_000).optional(),

@@ -19,6 +19,8 @@ import { requireChangeable } from '../core/task/running/transition.ts'
 import { msg as clusterMsg } from '../../shared/messages/en/cluster.ts'
 import { previewOf, type PreparedTask } from '../core/task/running/prepared-task.ts'
 import { isOwnLoad, variantOf } from '../../shared/task/load/load-variant.ts'
+import { SEARCH_TAG } from '../../shared/task/workload/task-load.ts'
+import { msg as changeMsg } from '../../shared/messages/en/load-change.ts'
 
 /** Number of recent runs in a row of the task list. */
 const RECENT_RUNS = 8
@@ -55,7 +57,7 @@ export function taskCommands(
     'task.start': async (input) => runner.start(input.id, await prepareStored(tasks, runner, input)),
     'task.stop': ({ id }) => stops.stop(id),
     'task.setRate': async ({ id, rate, scenario }) => {
-      const task = await executedTask(tasks, id)
+      const task = await changeableTask(tasks, id)
       const elapsedMs = hasScenarios(task.spec)
         ? (live.view(task.runId ?? '')?.elapsedMs ?? (await elapsedOf(tasks, task)))
         : null
@@ -64,7 +66,7 @@ export function taskCommands(
       return {}
     },
     'task.setLoad': async ({ id, ...wanted }) => {
-      const task = await executedTask(tasks, id)
+      const task = await changeableTask(tasks, id)
       requireChangeable(task)
       await requireMaster(cluster, (minor) => (minor < 3 ? 'task.setLoad' : null))
       const view = live.view(task.runId ?? '')
@@ -104,6 +106,12 @@ export async function existing(tasks: ApiParts['tasks'], id: string): Promise<Ta
 async function executedTask(tasks: ApiParts['tasks'], id: string): Promise<Task> {
   const task = await tasks.task(id)
   if (task === null) throw new AppError('not-found', msg('task.unknown', { id }))
+  return task
+}
+
+async function changeableTask(tasks: ApiParts['tasks'], id: string): Promise<Task> {
+  const task = await executedTask(tasks, id)
+  if (SEARCH_TAG in task.spec.tags) throw new AppError('conflict', changeMsg('change.inSearch'))
   return task
 }
 

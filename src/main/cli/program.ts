@@ -182,9 +182,10 @@ function addCapacity(program: Command, entries: Entries, done: (code: number) =>
       // Runs after the warning that the flag has no effect.
       .hook('preAction', (command) => void command.setOptionValue('profile', undefined))
       .argument('[url|task.yaml|-]')
-      .description('find the highest rate that meets the thresholds, starting at --rate')
-      .option('--ceiling <rate>', 'highest rate to try')
-      .option('--hold <time>', 'how long to test each rate', '20s'),
+      .description("find the highest load that meets the thresholds, starting at the task's own")
+      .option('--by <what>', 'raise the number of users, or the rate (default, unless a scenario has users)')
+      .option('--ceiling <load>', 'most users or highest rate to try')
+      .option('--hold <time>', 'how long to measure each level at least', '20s'),
   ).action(orExplain(entries, done, async () => (await import('./commands/capacity.ts')).capacity))
 }
 

@@ -49,7 +49,9 @@ export function threadsFor(
   )
   if (threads > 0) return Math.min(threads, connections)
   const needed =
-    load.model === 'closed' ? connections / USERS_PER_THREAD : (peakRate(load) * measure(share)) / RATE_PER_THREAD
+    load.model === 'closed' || load.isSearch
+      ? connections / USERS_PER_THREAD
+      : (peakRate(load) * measure(share)) / RATE_PER_THREAD
   return Math.max(1, Math.min(Math.floor(cores) - 1, Math.ceil(needed), connections))
 }
 
@@ -126,6 +128,7 @@ export function initialUserCount(plan: ThreadPart): number {
 
 /** The share of a thread that a scenario is expected to use. */
 export function expectedLoad({ load, share }: ThreadPart): number {
+  if (load.isSearch) return 1
   return load.model === 'closed'
     ? userCount(load, share) / USERS_PER_THREAD
     : (peakRate(load) * measure(share)) / SCENARIO_RATE_PER_THREAD

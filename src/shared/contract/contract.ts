@@ -18,6 +18,7 @@ import type { ProjectApi } from './project.ts'
 import type { SentRequest, TryResult, TryStep } from './try-event.ts'
 import type { Preparation, Preview } from '../task/preparation.ts'
 import type { LoadVariant } from '../task/load/load-variant.ts'
+import type { SearchBy } from '../task/running/search-plan.ts'
 
 /**
  * The API of the product: all commands ({@link Api}) and events ({@link Events}) for screens, the command line and
@@ -152,8 +153,8 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, Mon
   'proto.read'(input: { files: { name: string; text: string }[] }): Promise<{ descriptor: string; methods: string[] }>
 
   /**
-   * Starts a search for the highest rate at which all thresholds of a task are met. Each rate is tested in a separate
-   * run. Throws `conflict` if a search is already running.
+   * Starts a search for the highest load at which all thresholds of a task are met. Each level is stored as a run.
+   * Throws `conflict` if a search is already running.
    */
   'capacity.start'(input: CapacityInput): Promise<CapacityView>
   /** Stops the search and keeps its results so far. */
@@ -223,7 +224,7 @@ export interface Events {
    * aside.
    */
   notice: Notice
-  /** A capacity search continues with another rate, or has ended. */
+  /** A capacity search has made progress, or has ended. */
   'capacity:changed': CapacityView
   /** The recording has changed; at most four times a second. Null: it was discarded or saved. */
   'record:changed': RecordingView | null
@@ -452,10 +453,12 @@ export interface Imported {
 export type { SentRequest, TryResult, TryStep }
 
 /**
- * `id` is the task. Rates are in iterations per second; by default `fromRate` is the rate of the task, and there is no
- * `ceiling`. `holdMs` is the duration of the test at each rate, default 20 s.
+ * `id` is the task. `fromRate` (default: the task's own load) and `ceiling` are iterations per second, or with
+ * `by: 'users'` totals of virtual users. `holdMs` is the shortest measurement of a level, default 20 s.
  */
 export interface CapacityInput {
+  /** Default: `rate`, but `users` if a scenario has virtual users. */
+  by?: SearchBy
   id: string
   fromRate?: number
   ceiling?: number

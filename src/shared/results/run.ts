@@ -118,12 +118,24 @@ export interface RunView extends WithLog, WithTracing {
    * suffice.
    */
   deficitPerSecond: number
+  /** Only while a capacity search sets the load. */
+  period?: RunPeriodView | undefined
   /** For a task with scenarios: each of them, in the order of the task. */
   scenarios?: ScenarioView[]
   /** Only if the task has monitors. */
   monitoring?: Monitoring | undefined
   /** Only after the end, and only if there is a load curve or a finding. */
   diagnosis?: Diagnosis | undefined
+}
+
+/** The results since a search has begun a period (`LoadChange.period`), as those of a run without points. */
+export interface RunPeriodView {
+  number: number
+  /** In ms since the start of the run. */
+  fromMs: number
+  summary: Summary
+  /** The names of the `HoldingLimits` that were reached. */
+  limits: string[]
 }
 
 /** What the live screen shows of one scenario. */

@@ -23,6 +23,7 @@ import type { CapacityInput } from '../../../shared/contract/contract.ts'
 import { parseInput } from '../../api/contract-schema.ts'
 
 export interface CapacityFlags extends RunFlags {
+  by?: string
   ceiling?: string
   hold: string
 }
@@ -40,7 +41,7 @@ async function findCapacity(target: string | undefined, flags: CapacityFlags, en
       entries,
       async () => announced(await prepareTarget(target, flags, entries), flags),
       async (app, task) => {
-        const input = parseInput('capacity.start', { id: await app.store(task, target), ...bounds })
+        const input = parseInput('capacity.start', { id: await app.store(task, target), ...bounds, by: flags.by })
         const language = languageOf(flags.lang)
         const view = await search(app, input, task, (hold, unit) => {
           if (flags.quiet !== true) process.stderr.write(`${holdLine(hold, unit, language, flags.color)}\n`)
@@ -137,6 +138,6 @@ function holdLine(
 function exitCodeOf({ status, bounds, holds }: CapacityView): number {
   if (status === 'stopped') return EXIT.interrupted
   if (status === 'failed') return holds.at(-1)?.noResponse === true ? EXIT.noResponse : EXIT.couldNotStart
-  if (bounds.limitedBy === 'generator') return EXIT.notTrustworthy
+  if (bounds.limitedBy !== 'target' && bounds.limitedBy !== 'ceiling') return EXIT.notTrustworthy
   return bounds.holds === null ? EXIT.thresholdFailed : EXIT.passed
 }

@@ -29,6 +29,7 @@ import type { IterationValues } from './conditions.ts'
 import { extractedNames, valuesNeeded } from '../../../shared/task/workload/expression-variables.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 import type { LeaveSteps } from './leaving-users.ts'
+import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
 
 /** The steps of a task, compiled once per thread. */
 export interface CompiledSteps {
@@ -157,7 +158,7 @@ export function compileSteps(
       spec.relogin === undefined || ofUser.length === 0 ? undefined : new Relogin(spec.relogin, spec.steps, ofUser),
     skippedPauses: compileSkippedPauses(spec, steps, order),
     // A capacity search needs its users again at the next level.
-    leave: ofLeaving.length === 0 ? undefined : { steps: ofLeaving, keepsUnused: 'capacity' in spec.tags },
+    leave: ofLeaving.length === 0 ? undefined : { steps: ofLeaving, keepsUnused: SEARCH_TAG in spec.tags },
     ...afterFirst(ofUser, keepsCookies || ofLeaving.length > 0, order),
   }
 }

@@ -255,11 +255,12 @@ export class ClosedFeed implements Feed {
   sample(second: number, nowMs: number): Pick<Sample, 'activeUsers' | 'users' | 'usersHeld'> {
     this.#changeShares(nowMs)
     const atMs = lastMsOf(second)
+    const lacksRows = this.#load.isSearch === true && !this.#hasNext
     // A node that is stopped before it could hand its users over has not finished: they continue elsewhere.
     const hasFinished = this.ended(atMs) && userCount(this.#load, this.#share) > 0 && this.#pendingShares.length === 0
     return {
       ...(this.userLimit?.takeHeld(this.#usersAt(atMs)) === true && { usersHeld: true }),
-      ...(hasFinished ? {} : { activeUsers: atMs < this.#fromMs ? 0 : this.#usersAt(atMs) }),
+      ...(hasFinished ? {} : { activeUsers: atMs < this.#fromMs || lacksRows ? 0 : this.#usersAt(atMs) }),
       ...(reportsProgress(this.#load) ? { users: { progress: this.#progress(), shareFromMs: this.#shareFromMs } } : {}),
     }
   }

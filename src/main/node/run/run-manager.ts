@@ -35,6 +35,7 @@ import { laneOfRun } from './lane-of-run.ts'
 import { mayAbort } from '../../core/task/thresholds/abort-rules.ts'
 import { withDiagnosis } from '../../core/diagnosis/diagnose.ts'
 import { wantedChange } from '../../core/task/scenarios/scenario-parts.ts'
+import { withPeriod, type RunPeriod } from './run-period.ts'
 
 /**
  * A node that has not received a manifest within this time has stopped sending, ms. It is more than twice the default
@@ -125,6 +126,10 @@ export class RunManager implements ScenarioRun {
 
   get aggregate(): RunAggregate {
     return this.#results.aggregate
+  }
+
+  get period(): RunPeriod | null {
+    return this.#results.period
   }
 
   get view(): RunView {
@@ -245,7 +250,13 @@ export class RunManager implements ScenarioRun {
    */
   mustStop(): boolean {
     if (this.run.state.phase !== 'run' || this.mayHaveFinished) return false
-    return this.#checkErrorLimit() || this.aggregate.scriptFailure?.endsRun === true || this.#checkThresholds()
+    const isEnded = this.aggregate.scriptFailure?.endsRun === true
+    // A search lowers the load instead.
+    return this.run.state.load.isSearch ? isEnded : this.#checkErrorLimit() || isEnded || this.#checkThresholds()
+  }
+
+  get #errorLimit(): number {
+    return Math.min(this.#deps.limits.stopAtErrors ?? Infinity, this.task?.stopAtErrors ?? Infinity)
   }
 
   get #allowsSaturated(): boolean {
@@ -265,7 +276,7 @@ export class RunManager implements ScenarioRun {
   /** Whether the error limit stops the run. If so, an event is added. */
   #checkErrorLimit(): boolean {
     const { aggregate } = this.#results
-    const limit = Math.min(this.#deps.limits.stopAtErrors ?? Infinity, this.task?.stopAtErrors ?? Infinity)
+    const limit = this.#errorLimit
     const errorRate = limit === Infinity ? null : aggregate.recentErrorRate()
     if (errorRate === null || errorRate <= limit) return false
     if (!this.#hasEvent('error-limit')) this.run.reportErrorLimit(aggregate.atMs, errorRate, limit)
@@ -345,11 +356,13 @@ export class RunManager implements ScenarioRun {
   }
 
   #view(): RunView {
-    return liveViewOf(this.run, this.#results, {
+    this.period?.judge({ ...this.#stateWithoutResults(), allowSaturated: this.#allowsSaturated }, this.#errorLimit)
+    const view = liveViewOf(this.run, this.#results, {
       events: this.#events,
       now: this.#deps.workDriver.clusterNow(),
       epoch: this.#deps.term.lease.epoch,
     })
+    return this.scenario === '' ? withPeriod(view, this.period?.view) : view
   }
 
   #saved(): SavedRun {

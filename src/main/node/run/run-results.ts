@@ -10,6 +10,7 @@ import { elapsedOf, fractionOf, isDone, wasStoppedDirectly, type Participant } f
 import type { ActiveRun } from './active-run.ts'
 import { Collector, type CollectorState, type Result, type SampleSource } from './collector.ts'
 import { totalIterations } from '../../../shared/task/load/load.ts'
+import { RunPeriod } from './run-period.ts'
 
 /** At most this many seconds are closed between two saves, also after a gap of hours. */
 const SECONDS_AT_ONCE = 300
@@ -39,6 +40,7 @@ export class RunResults {
   /** Closed seconds that {@link closeSeconds} has not returned yet. */
   readonly #closed: Point[] = []
   #newestSecond = -1
+  #period: RunPeriod | null = null
 
   /** Throws AppError `bad-input` if the saved results cannot be read. */
   constructor(run: ActiveRun, former?: SavedResults) {
@@ -65,6 +67,14 @@ export class RunResults {
     return this.#aggregate
   }
 
+  /** Null unless a capacity search has begun a period. */
+  get period(): RunPeriod | null {
+    const { load, run } = this.#run.state
+    if (load.change?.period !== undefined && load.change.period !== this.#period?.number)
+      this.#period = new RunPeriod(run.spec, load, this.#collector.endMs, this.#aggregate.gauges)
+    return this.#period
+  }
+
   /** Start of the newest second with a sample, ms of the run; -Infinity: there are no samples. */
   get reportedMs(): number {
     const { endMs } = this.#collector
@@ -78,6 +88,7 @@ export class RunResults {
       this.#newestSecond = result.sample.second
       this.#closeBacklog()
     }
+    const { period } = this
     const participant = this.#participantOf(result)
     const accepted = participant === undefined ? null : this.#collector.accept(result, now)
     if (accepted === 'hole') return false
@@ -88,7 +99,9 @@ export class RunResults {
       this.aggregate.markGap(participant.id)
       this.#run.reportGap(participant, accepted.gap.from * 1000, accepted.gap.to * 1000)
     }
-    this.aggregate.add(participant.id, withRequestTimes(sample))
+    const counted = withRequestTimes(sample)
+    this.aggregate.add(participant.id, counted)
+    period?.add(participant.id, counted)
     this.queued = sample.queued
     this.#run.noteUsers(participant, sample.users?.progress, now)
     if (sample.last) this.#run.countLastSample(participant, sample.stoppedDirectly)
@@ -124,7 +137,11 @@ export class RunResults {
   }
 
   #close(seconds: readonly number[]): void {
-    for (const second of seconds) this.#closed.push(this.aggregate.closeSecond(second, this.#reportedFraction(second)))
+    for (const second of seconds) {
+      const reported = this.#reportedFraction(second)
+      this.#closed.push(this.aggregate.closeSecond(second, reported))
+      this.period?.closeSecond(second, reported)
+    }
   }
 
   #sources(hasSentAll: (participant: Participant) => boolean, isOver: boolean): SampleSource[] {
@@ -210,11 +227,11 @@ export class RunResults {
 
   /**
    * The fraction of the load whose nodes have reported this second. It is used to estimate missing iterations, because
-   * random arrivals have no exact planned number per second. Returns 1 for other loads.
+   * random arrivals and periods have no exact planned number per second. Returns 1 for other loads.
    */
   #reportedFraction(second: number): number {
     const { load, participants } = this.#run.state
-    if (load.model === 'closed' || load.arrivals !== 'poisson') return 1
+    if (load.model === 'closed' || (load.arrivals !== 'poisson' && !load.isSearch)) return 1
     const reported = participants.filter((participant) => this.#collector.newestOf(bootKey(participant)) >= second)
     return Math.min(
       1,

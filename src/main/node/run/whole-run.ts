@@ -24,6 +24,9 @@ import { startTogether } from './run-start.ts'
 import { mayAbort } from '../../core/task/thresholds/abort-rules.ts'
 import { withDiagnosis } from '../../core/diagnosis/diagnose.ts'
 import type { MonitoredSeries } from '../../core/results/counting/monitored-series.ts'
+import { WholePeriod, withPeriod, type RunPeriod } from './run-period.ts'
+import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
+import type { SummaryMeta } from '../../core/results/verdict/summarize.ts'
 
 /** What the parent run needs from the run of one scenario. `RunManager` implements it. */
 export interface ScenarioRun {
@@ -31,6 +34,7 @@ export interface ScenarioRun {
   /** Missing if it ended before this term. */
   readonly run?: ActiveRun
   readonly aggregate: RunAggregate
+  readonly period?: RunPeriod | null
   /** View and state as last saved. */
   readonly view: RunView
   readonly savedState: string
@@ -62,6 +66,7 @@ export class WholeRun {
   readonly #results: ScenarioResults
   readonly #eventFilter: WholeEvents
   readonly #commits: RunCommits
+  readonly #period = new WholePeriod()
   #run: Run
   /** Events that could not be saved yet. */
   #unsaved: RunEvent[] = []
@@ -155,7 +160,7 @@ export class WholeRun {
     if (active.every(({ run }) => run?.state.phase === 'stop')) return false
     const { spec, stoppedBy } = this.#run
     if (stoppedBy !== undefined || this.#scenarios.some(({ summary }) => summary?.status === 'failed')) return true
-    const failing = mayAbort(spec) ? this.#results.failingThreshold : null
+    const failing = mayAbort(spec) && !(SEARCH_TAG in spec.tags) ? this.#results.failingThreshold : null
     if (failing !== null) this.#run = { ...this.#run, stoppedBy: failing }
     return failing !== null
   }
@@ -172,12 +177,10 @@ export class WholeRun {
 
   /** Ends the run. What is committed and stored afterwards is final. */
   end(history: Point[]): { summary: Summary; event: TaskReport } {
-    const { version } = this.#deps
     const run = this.#run
-    const allowSaturated = this.#deps.allowSaturated || this.task?.allowSaturatedIn === run.id
     const result = summarizeScenarios(
       this.#results,
-      { version, run, events: this.#commits.events, points: [], allowSaturated },
+      { ...this.#meta, points: [] },
       this.#scenarios.flatMap(({ scenario: name, summary: own }) => (own === null ? [] : [{ name, summary: own }])),
     )
     const summary = withDiagnosis(result, run.spec, history)
@@ -204,6 +207,11 @@ export class WholeRun {
       })
     if (isSaved) this.#followed = revisions
     return isSaved
+  }
+
+  get #meta(): Pick<SummaryMeta, 'version' | 'run' | 'events' | 'allowSaturated'> {
+    const allowSaturated = this.#deps.allowSaturated || this.task?.allowSaturatedIn === this.#run.id
+    return { version: this.#deps.version, run: this.#run, events: this.#commits.events, allowSaturated }
   }
 
   #snapshot(): RunSnapshot {
@@ -233,7 +241,12 @@ export class WholeRun {
         own,
         ended.map((state, i) => state ?? activeState(this.#scenarios[i]!)),
       ),
-      view: this.#final?.view ?? viewOfScenarios(this.#run, this.#results, scenarios, latestEvents(events).events),
+      view:
+        this.#final?.view ??
+        withPeriod(
+          viewOfScenarios(this.#run, this.#results, scenarios, latestEvents(events).events),
+          this.#period.view(this.#meta, this.#scenarios, this.#results.gauges),
+        ),
       summary: this.#final?.summary ?? null,
     }
   }

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 import { computed, useTemplateRef } from 'vue'
 import { useRouter } from 'vue-router'
-import { loadAtRate, type CapacityView } from '../../../shared/results/capacity.ts'
+import { searchPlan } from '../../../shared/task/running/search-plan.ts'
+import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { rate, significant } from '../../../shared/format.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
@@ -55,7 +56,7 @@ async function save(perSecond: number): Promise<void> {
     const task = await tasks.update(id, {
       ...spec,
       name: t('capacity.savedName', { name: props.search.taskName }).slice(0, 200),
-      load: loadAtRate(spec.load, perSecond, '5m'),
+      load: { ...searchPlan(spec, 'rate').spec.load, rate: perSecond, duration: '5m' },
     })
     await router.push({ name: 'task', params: { id: task.id } })
   } catch (error) {

@@ -1,6 +1,7 @@
 import { common } from './common.ts'
 import { api } from './api.ts'
 import { loadChange } from './load-change.ts'
+import { capacity } from './capacity.ts'
 import { cluster } from './cluster.ts'
 import { compile } from './compile.ts'
 import { data } from './data.ts'
@@ -34,6 +35,7 @@ export const english = {
   ...common,
   ...api,
   ...loadChange,
+  ...capacity,
   ...cluster,
   ...compile,
   ...data,

@@ -159,17 +159,6 @@ export const results = {
   'live.lost.caps':
     'Not trustworthy so far: {part} of the load, {n} iterations, was never sent, because the nodes reached their limits.',
   'live.unanswered': 'No request has received a response yet: {message}.',
-  'capacity.holding': 'Testing {rate}.',
-  'capacity.found': '{holds} meets the thresholds; {failsAt} does not.',
-  'capacity.none': 'No rate meets the thresholds, down to {rate}.',
-  'capacity.ceiling': '{holds} meets the thresholds. This is the highest rate of the search.',
-  'capacity.generator':
-    'The target handles at least {holds}. At {rate} the generator reached its limit before the target did. Add workers to continue.',
-  'capacity.generator.none':
-    'The generator reached its limit at {rate}, so the target could not be tested. Start with a lower rate, or add workers.',
-  'capacity.stopped': 'Stopped. {holds} met the thresholds so far.',
-  'capacity.stopped.none': 'Stopped before any rate met the thresholds.',
-  'capacity.failed': 'The search ended: {reason}',
   'compare.targets': 'The targets differ, so the runs cannot be compared: {one} and {other}.',
   'compare.scenarios':
     'The totals cannot be compared, because the runs have different scenarios: [{one}] and [{other}].',

@@ -2,6 +2,7 @@ import type { MessageKey } from '../en/all.ts'
 import { common } from './common.ts'
 import { api } from './api.ts'
 import { loadChange } from './load-change.ts'
+import { capacity } from './capacity.ts'
 import { cluster } from './cluster.ts'
 import { compile } from './compile.ts'
 import { data } from './data.ts'
@@ -35,6 +36,7 @@ export const chinese: Record<MessageKey, string> = {
   ...common,
   ...api,
   ...loadChange,
+  ...capacity,
   ...cluster,
   ...compile,
   ...data,

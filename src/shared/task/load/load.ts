@@ -47,6 +47,8 @@ interface Changeable {
   change?: LoadChange & { atMs: number }
   /** A capacity search sets this load, so it is not known how high it will get. */
   isSearch?: true
+  /** Describes a period in the middle of a run, so iterations are in progress at its start and at its end. */
+  isSteady?: true
 }
 
 /** What a scenario must know of the others to number the users that it adds, see `user-numbers.ts`. */

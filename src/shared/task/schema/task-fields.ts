@@ -23,7 +23,7 @@ export function refuseAs(refuse: Refuse, problem: Problem, path?: (string | numb
   return refuse(textOf(problem, 'message'), textOf(problem, 'hint') ?? '', path)
 }
 
-const MAX_RATE = 10_000_000
+export const MAX_RATE = 10_000_000
 const MAX_DURATION_MS = 7 * 24 * 3_600_000
 
 /**

@@ -17,6 +17,11 @@ import type { LoadPlan, LoadProfile, OpenLoad } from '../load/load.ts'
 import type { TaskSpec } from '../task.ts'
 import { scenarioOptions } from '../script.ts'
 
+/** The tag of the run that sends the load of a capacity search. Nodes of every release accept tags. */
+export const SEARCH_TAG = 'capacity_search'
+/** Into how many places the users of a search are divided, so that every thread of every node can get some. */
+const SEARCH_PLACES = 1024
+
 /** The data in `unique` mode that runs out first. */
 export interface LimitingData {
   name: string
@@ -39,6 +44,7 @@ export function limitingData(spec: Pick<TaskSpec, 'data' | 'draw' | 'request' | 
 export function taskLoad(
   spec: Pick<TaskSpec, 'script' | 'data' | 'draw' | 'request' | 'steps' | 'stepOrder' | 'flow' | 'load'> & {
     transport: Pick<TaskSpec['transport'], 'timeout'>
+    tags?: TaskSpec['tags']
   },
 ): { load: LoadPlan; endsWith: LimitingData | null } {
   const startAfter = startTimeOf(spec)
@@ -47,6 +53,7 @@ export function taskLoad(
   if (load.model === 'closed' && reliesOnNumbers(spec)) load.keepsNumbers = true
   if (load.model === 'closed' && spec.script !== undefined && userStages(spec.load).length > 0) load.wholeSteps = true
   const limiting = limitingData(spec)
+  if (spec.tags?.[SEARCH_TAG] !== undefined) return { load: idleLoad(load, limiting), endsWith: null }
   if (limiting === null) return { load, endsWith: null }
   if (load.model === 'closed')
     return (load.requests ?? Infinity) <= limiting.rows
@@ -55,6 +62,15 @@ export function taskLoad(
   return plannedTotal(load.profile) <= limiting.rows
     ? { load, endsWith: null }
     : { load: { ...load, profile: endAfter(load.profile, limiting.rows) }, endsWith: limiting }
+}
+
+/** The load of a search before its first level. */
+function idleLoad(load: LoadPlan, limiting: LimitingData | null): LoadPlan {
+  const durationMs = load.model === 'open' ? profileDuration(load.profile) : load.durationMs!
+  const idle = { startRate: 0, pieces: [{ durationMs, target: 0 }] }
+  if (load.model === 'open') return { ...load, profile: idle, isSearch: true }
+  const connections = Math.min(SEARCH_PLACES, limiting?.rows ?? Infinity)
+  return { ...load, connections, users: idle, isSearch: true, ...(limiting !== null && { keepsNumbers: true }) }
 }
 
 function reliesOnNumbers(spec: Pick<TaskSpec, 'script' | 'data' | 'load'>): boolean {

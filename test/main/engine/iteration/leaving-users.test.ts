@@ -71,7 +71,7 @@ describe('a user logs out', () => {
   })
 
   it('only at the end of a capacity search', async () => {
-    const { seen, addNode, finish } = await simulateUsers({ load, steps, tags: { capacity: 'users' } }, session)
+    const { seen, addNode, finish } = await simulateUsers({ load, steps, tags: { capacity_search: 'levels' } }, session)
     ;(await addNode()).setProfile({ startRate: 2, pieces: [1, 1, 2].map((target) => ({ durationMs: 4000, target })) })
     finish()
     expect(stories(seen)).toEqual([VISIT, VISIT])

@@ -6,8 +6,7 @@ import { RunAggregate } from '../../../../src/main/core/results/counting/aggrega
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { sendingEndMs } from '../../../../src/main/core/task/load/run-rates.ts'
 import { sample, spec } from '../../../shared/samples.ts'
-import { hasClearlyFailed } from '../../../../src/main/api/failed-hold.ts'
-import type { RunView } from '../../../../src/shared/results/run.ts'
+import { hasClearlyFailed } from '../../../../src/main/core/capacity/failed-hold.ts'
 
 /** A model of a server: how long it takes for request `n`, ms. */
 type Server = (dueMs: number, n: number) => number
@@ -40,13 +39,14 @@ function hold(rate: number, server: Server, { timeoutMs = 30_000, duration = '17
     run.add('node', sample(second, {}, recorder.drain()))
     run.closeSecond(second)
     live.push({ ok: run.thresholds()[0]!.ok, rate: run.recent().achievedRate })
-    isStoppedEarly ||= hasClearlyFailed({
-      run: { status: 'running', spec: task },
-      elapsedMs: run.atMs,
-      plannedMs: sendingEndMs(load, null),
-      thresholds: run.thresholds().slice(0, 1),
-      totals: run.totals(),
-    } as RunView)
+    const thresholds = run
+      .thresholds()
+      .slice(0, 1)
+      .map((one) => ({ ...one, failingSinceMs: one.failingSinceMs && one.failingSinceMs - 3000 }))
+    isStoppedEarly ||= hasClearlyFailed(
+      { run: { durationMs: run.atMs - 3000 }, thresholds, responseTime: run.totals() },
+      17_000,
+    )
     if (second === 10) run = RunAggregate.restore(task, load, run.serialize())
   }
   run.end(endMs)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { capacityThresholds } from '../../../../src/shared/results/capacity.ts'
+import { capacityThresholds } from '../../../../src/shared/task/running/search-plan.ts'
 import { unsupportedByMaster, unsupportedByWorker } from '../../../../src/main/core/task/running/unsupported.ts'
 import { withoutMonitors } from '../../../../src/shared/task/scenarios/without-monitors.ts'
 import { seriesThresholdProblems } from '../../../../src/main/core/task/thresholds/series-problems.ts'

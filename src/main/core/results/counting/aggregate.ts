@@ -270,7 +270,14 @@ export class RunAggregate implements MeasuredRun {
     this.#node(nodeId).gap = true
   }
 
+  /** A period in the middle of a run accounts for the iterations that ended in it. */
   ledger(): Ledger {
+    const ledger = this.#reported()
+    const started = ledger.completed + ledger.cancelled
+    return this.#load.isSteady ? { ...ledger, started, planned: started + ledger.dropped + ledger.lost } : ledger
+  }
+
+  #reported(): Ledger {
     return ledgerOf(this.#nodes.values(), this.#comparison.lost, this.#endedAtMs !== null)
   }
 
@@ -408,7 +415,7 @@ export class RunAggregate implements MeasuredRun {
         failed,
         responseTime: distributionOf(response),
         serviceTime: distributionOf(service),
-        ...(this.ended ? { percentiles: percentileGrid(response) } : {}),
+        ...(this.ended || this.#load.isSteady ? { percentiles: percentileGrid(response) } : {}),
         ...(this.#total.unreported.has('statuses') ? {} : statusesOfStep(response)),
       }
     })
@@ -623,7 +630,7 @@ export class RunAggregate implements MeasuredRun {
 
   #basis(): RateBasis {
     const { counts, unanswered, durations, carriedOver } = this.#total
-    const { planned, dropped, lost } = this.ledger()
+    const { planned, dropped, lost } = this.#reported()
     // A rate is compared with the arrivals after the warm-up. Virtual users spend measured time on earlier ones too.
     const earlier = this.#load.model === 'closed' ? carriedOver.completed - carriedOver.unanswered : 0
     const answered = earlier + counts.completed - unanswered - (this.ended ? 0 : this.#open.answered)

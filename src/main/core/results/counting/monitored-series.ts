@@ -55,7 +55,8 @@ export class MonitoredSeries {
   readonly #thresholds: SeriesThreshold[]
   readonly #monitors: Watched[]
   readonly #table: SeriesTable
-  readonly #statistics: SeriesStatistics
+  #statistics: SeriesStatistics
+  #fromMs = 0
   readonly #waiting = new Map<Watched, { atMs: number; values: [index: number, value: number][] }[]>()
 
   constructor({ monitors = [], thresholds }: Pick<TaskSpec, 'monitors' | 'thresholds'>, saved?: SavedMonitored) {
@@ -100,10 +101,16 @@ export class MonitoredSeries {
     const monitored = series.map((): number | null => null)
     for (const [index, value] of values) {
       monitored[index] = value
-      if (!warmup && this.#thresholds.some((threshold) => isAbout(threshold, series[index]!)))
+      if (!warmup && endMs > this.#fromMs && this.#thresholds.some((threshold) => isAbout(threshold, series[index]!)))
         this.#statistics.record(index, value)
     }
     return { monitored }
+  }
+
+  /** Lets thresholds forget all values before this time of the run. */
+  countFrom(ms: number): void {
+    this.#statistics = new SeriesStatistics()
+    this.#fromMs = ms
   }
 
   /** The worst value among the series of a threshold, in the unit of its limit. Null if it is not known. */

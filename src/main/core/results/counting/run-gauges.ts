@@ -12,7 +12,8 @@ export interface SavedGauges {
 /** The values of a run that are taken once per second instead of being counted: its users and its monitored series. */
 export class RunGauges {
   /** Null for a task without monitors. */
-  readonly monitored: MonitoredSeries | null
+  monitored: MonitoredSeries | null
+  #isBorrowed = false
   #users: UserGauges | undefined
 
   constructor(spec: TaskSpec, saved: SavedGauges = {}) {
@@ -20,10 +21,17 @@ export class RunGauges {
     this.monitored = (spec.monitors ?? []).length === 0 ? null : new MonitoredSeries(spec, saved.monitored)
   }
 
+  /** For a period of a run: uses the monitors of that run, whose thresholds then count from `fromMs` of it. */
+  borrowMonitors({ monitored }: RunGauges, fromMs: number): void {
+    this.monitored = monitored
+    this.#isBorrowed = true
+    monitored?.countFrom(fromMs)
+  }
+
   /** Takes the values of a second, and adds the monitored ones to its point. */
   closeSecond(point: Point): void {
     this.#users &&= gaugesAfter(this.#users, point)
-    Object.assign(point, this.monitored?.closeSecond(point))
+    if (!this.#isBorrowed) Object.assign(point, this.monitored?.closeSecond(point))
   }
 
   /** Lets thresholds use these values. */

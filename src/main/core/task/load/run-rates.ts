@@ -76,12 +76,22 @@ export function achievedRate(counted: RateBasis): number {
   if (load.model === 'closed') return atMs > load.warmupMs ? (answered * 1000) / (atMs - load.warmupMs) : 0
   const sendingMs = sendingMsOf(basis)
   if (sendingMs <= 0 || answered === 0) return 0
+  if (load.isSteady) return (1000 * steadyCount(basis, sendingMs)) / sendingMs
   const lowest = rateByFastest(basis, load, sendingMs)
   const share = shareWithoutBacklog(basis, load, sendingMs)
   if (share === null) return lowest
   const possible = ended ? answered + cancelled : planned - missed
   const handled = share > 0 ? Math.min(possible, (answered - late) / share) : possible
   return Math.max(lowest, (handled * 1000) / sendingMs)
+}
+
+/**
+ * In the middle of a run, as many iterations end as begin, unless a backlog grows. But the number of those in progress
+ * also varies by chance, and that is not held against the target.
+ */
+function steadyCount({ planned, answered, missed, minMs, trend }: RateBasis, ms: number): number {
+  const inProgress = (planned * (trend?.meanMs ?? minMs)) / ms
+  return Math.min(planned - missed, answered + 2 + STANDARD_ERRORS * Math.sqrt(inProgress))
 }
 
 /**

@@ -1,37 +1,33 @@
-import type { RunTotals, RunView } from '../../shared/results/run.ts'
-import type { ThresholdResult } from '../../shared/results/summary.ts'
-import { lengthOf } from '../../shared/task/load/load.ts'
-import { parseThreshold } from '../../shared/task/thresholds/threshold-parser.ts'
-import { holds } from '../../shared/task/thresholds/threshold.ts'
-import { seriesThresholdOf } from '../../shared/task/thresholds/series-threshold.ts'
+import type { Distribution, Summary, ThresholdResult } from '../../../shared/results/summary.ts'
+import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
+import { holds } from '../../../shared/task/thresholds/threshold.ts'
+import { seriesThresholdOf } from '../../../shared/task/thresholds/series-threshold.ts'
 
 const MIN_FAILING_MS = 3000
 /** For how long a low rate is put down to slow responses at most, ms. */
 const MAX_PATIENCE_MS = 10_000
 
 /**
- * Whether the run at one rate of a capacity search (a hold) can be stopped early. A threshold must have failed for some
- * seconds, and not just because of a few bad responses that the rest of the run could outweigh.
+ * Whether the measurement of a level can end early. A threshold must have failed for some seconds, and not just because
+ * of a few bad responses that the rest of `plannedMs` could outweigh.
  */
-export function hasClearlyFailed({ run, elapsedMs, plannedMs, thresholds, totals }: RunView): boolean {
-  if (run.status !== 'running' || plannedMs === null) return false
-  const warmupMs = lengthOf(run.spec.load.warmup)
-  const progress = (elapsedMs - warmupMs) / (plannedMs - warmupMs)
+export function hasClearlyFailed(
+  { run: { durationMs }, thresholds, responseTime }: Summary,
+  plannedMs: number,
+): boolean {
   return thresholds.some(
     (result) =>
       result.withoutDelay === undefined &&
       result.failingSinceMs !== null &&
-      elapsedMs - result.failingSinceMs >= MIN_FAILING_MS &&
-      !canRecover(result, totals, progress, elapsedMs - warmupMs),
+      durationMs - result.failingSinceMs >= MIN_FAILING_MS &&
+      !canRecover(result, responseTime, durationMs / plannedMs, durationMs),
   )
 }
 
-/** Whether a hold has failed only because monitored series have no data. A lower rate would not change that. */
-export function lacksOnlySeries({ thresholds }: { thresholds: readonly ThresholdResult[] }): boolean {
-  const unmet = thresholds.filter(({ ok }) => !ok)
-  return (
-    unmet.length > 0 && unmet.every(({ expression, value }) => value === null && seriesThresholdOf(expression) !== null)
-  )
+/** A threshold on a monitored series that has no data. Another load would not change that. */
+export function unmeasuredSeries({ thresholds }: Pick<Summary, 'thresholds'>): string | undefined {
+  return thresholds.find(({ expression, value }) => value === null && seriesThresholdOf(expression) !== null)
+    ?.expression
 }
 
 /**
@@ -41,7 +37,7 @@ export function lacksOnlySeries({ thresholds }: { thresholds: readonly Threshold
  */
 function canRecover(
   { expression, value, unit }: ThresholdResult,
-  totals: RunTotals,
+  totals: Distribution,
   progress: number,
   measuredMs: number,
 ): boolean {
@@ -69,7 +65,7 @@ function canRecover(
 }
 
 /** A lower bound for the percentage of responses that were too slow: 10 if p90 misses the limit, and so on. */
-function minSlowPercent({ p50, p90, p95, p99 }: RunTotals, meets: (ms: number) => boolean): number {
+function minSlowPercent({ p50, p90, p95, p99 }: Distribution, meets: (ms: number) => boolean): number {
   const tails = [
     { ms: p50, percent: 50 },
     { ms: p90, percent: 10 },

@@ -1,0 +1,122 @@
+import type { Api, CapacityInput } from '../../shared/contract/contract.ts'
+import { formatDuration } from '../../shared/duration.ts'
+import { AppError } from '../../shared/errors.ts'
+import { msg } from '../../shared/messages/en/capacity.ts'
+import type { CapacityView } from '../../shared/results/capacity.ts'
+import { ratePeriod } from '../../shared/task/workload/shown-unit.ts'
+import { maskUrl } from '../../shared/task/masking.ts'
+import { searchPlan, withLoads, type SearchPlan } from '../../shared/task/running/search-plan.ts'
+import { enabledSpec } from '../../shared/task/scenarios/enabled-spec.ts'
+import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
+import { rateUnit } from '../../shared/task/workload/steps.ts'
+import { userRowProblems } from '../../shared/task/workload/user-row-problems.ts'
+import { notesOnPlan } from '../core/capacity/answer.ts'
+import { CapacitySearch, type SearchParts } from '../core/capacity/capacity-search.ts'
+import { countedIn } from '../core/capacity/level-result.ts'
+import { preparationOf, type PreparedTask } from '../core/task/running/prepared-task.ts'
+import type { ApiParts, Runner } from './parts.ts'
+import { SearchRun, type SearchCommands } from './search-run.ts'
+import { existing, prepareStored, requireMaster } from './task-commands.ts'
+
+type CapacityCommand = Extract<keyof Api, `capacity.${string}`>
+
+const KEY = 'capacity'
+const KEPT = 20
+const DEFAULT_HOLD_MS = 20_000
+/** The run of a search waits at least this long for its first level, ms. */
+const FIRST_LEVEL_WITHIN_MS = 15_000
+
+/** Capacity search commands. A node runs one search at a time and stores the results in this machine's settings. */
+export function capacityCommands(
+  parts: ApiParts,
+  commands: SearchCommands,
+): Pick<Api, CapacityCommand> & Pick<Runner, 'search'> {
+  let current: { search: CapacitySearch; load: SearchRun } | null = null
+
+  const stored = async (): Promise<CapacityView[]> =>
+    JSON.parse((await parts.settings.setting(KEY)) ?? '[]') as CapacityView[]
+  const keep = async (view: CapacityView): Promise<void> =>
+    parts.settings.setSetting(KEY, JSON.stringify([view, ...(await stored())].slice(0, KEPT)))
+
+  const start: Runner['search'] = async (input, prepared) => {
+    const saved = enabledSpec((await existing(parts.tasks, input.id)).spec)
+    await requireMaster(parts.cluster, (minor) => (minor < 3 ? 'capacity' : null))
+    if (current !== null) throw new AppError('conflict', msg('capacity.running'), { hint: msg('capacity.stopFirst') })
+    const id = parts.newId()
+    const plan = planOf(id, prepared.spec, input)
+    // The task of the search is made from the stored one, so that no secret of the environment stays in it.
+    const load = new SearchRun(parts, commands, { ...prepared, spec: plan.spec, saved: named(saved, id) })
+    const about = describe(id, prepared, plan, input)
+    const { fromRate: from, ceiling } = input
+    const search = new CapacitySearch({ plan, from, ceiling, about, load, onChange: parts.publishCapacity })
+    current = { search, load }
+    parts.continueInBackground(
+      search
+        .run()
+        .then(keep)
+        .catch((error: unknown) => process.emitWarning(error as Error))
+        .finally(() => {
+          current = null
+          parts.publishCapacity(search.view)
+        }),
+    )
+    return search.view
+  }
+
+  return {
+    search: start,
+    'capacity.start': async (input) => start(input, await prepareStored(parts.tasks, parts, input)),
+    'capacity.stop': async ({ id }) => {
+      if (current?.search.view.id !== id) throw new AppError('not-found', msg('capacity.notRunning', { id }))
+      await current.load.stop()
+      return {}
+    },
+    'capacity.list': async () => {
+      const running = current?.search.view
+      return [...(running === undefined ? [] : [running]), ...(await stored()).filter(({ id }) => id !== running?.id)]
+    },
+  }
+}
+
+/** Throws AppError `bad-input` if users would have to share their accounts. */
+function planOf(id: string, task: TaskSpec, { by, holdMs = DEFAULT_HOLD_MS }: CapacityInput): SearchPlan {
+  const plan = searchPlan(task, by)
+  const duration = formatDuration(Math.max(FIRST_LEVEL_WITHIN_MS, holdMs))
+  const spec = withLoads(named(plan.spec, id), (own) => ({ ...own, load: { ...own.load, duration } }))
+  const problems = userRowProblems(
+    spec,
+    workloadsIn(spec).map((one) => one.spec),
+  )
+  if (problems.length > 0) throw new AppError('bad-input', msg('capacity.needsUsers'), { problems })
+  return { ...plan, spec }
+}
+
+function named(spec: TaskSpec, id: string): TaskSpec {
+  return { ...spec, name: `${spec.name} · capacity`.slice(0, 200), tags: { ...spec.tags, capacity: id } }
+}
+
+function describe(id: string, prepared: PreparedTask, plan: SearchPlan, input: CapacityInput): SearchParts['about'] {
+  const { spec, environment } = prepared
+  const [counted, notes] = [countedIn(spec), notesOnPlan(spec, plan)]
+  const ofScenarios = Object.entries(plan.spec.scenarios ?? {}).flatMap(([name, { thresholds = [] }]) =>
+    thresholds.map((expression) => `${name}: ${expression}`),
+  )
+  return {
+    id,
+    taskId: input.id,
+    taskName: spec.name,
+    ...(environment !== undefined && { environment }),
+    target: maskUrl(spec.request.url),
+    preparation: preparationOf(prepared),
+    by: plan.by,
+    ...(!plan.isGuess && { planned: plan.level }),
+    unit: rateUnit(spec),
+    shownPer: ratePeriod(spec),
+    ...(counted !== undefined && { counted }),
+    thresholds: [...plan.spec.thresholds, ...ofScenarios],
+    holdMs: input.holdMs ?? DEFAULT_HOLD_MS,
+    startedAt: Date.now(),
+    ...(notes.length > 0 && { notes }),
+  }
+}

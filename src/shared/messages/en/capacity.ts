@@ -1,0 +1,67 @@
+import { messagesOf } from '../message.ts'
+import { common } from './common.ts'
+
+/** The progress and the result of a capacity search. */
+export const capacity = {
+  'capacity.running': 'A capacity search is already running.',
+  'capacity.stopFirst': 'Stop it first, or wait until it ends.',
+  'capacity.notRunning': 'There is no running search {id}.',
+  'capacity.none': 'No rate meets the thresholds, down to {rate}.',
+  'capacity.stopped': 'Stopped. {holds} met the thresholds so far.',
+  'capacity.stopped.none': 'Stopped before any load met the thresholds.',
+  'capacity.failed': 'The search ended: {reason}',
+  'capacity.needsUsers':
+    'The users of this task have accounts. Search by users (--by users), or give the rate a pool of users.',
+  'capacity.nothingMeasured': 'No request was sent within an hour.',
+  'capacity.noSeries': 'The monitors have no data for {expression}.',
+  'capacity.starting': 'Starting.',
+  'capacity.recovering': 'Letting the target recover before {load}.',
+  'capacity.settling': 'Letting {load} settle.',
+  'capacity.measuring': 'Measuring {load}.',
+  'capacity.oneUser': '1 user',
+  'capacity.users': '{n} users',
+  'capacity.count.req/s': '{n} requests',
+  'capacity.count.iter/s': '{n} visits',
+  'capacity.count.named': '{n} × "{counted}"',
+  'capacity.per.s': '{load} ({what} per second)',
+  'capacity.per.m': '{load} ({what} per minute)',
+  'capacity.per.h': '{load} ({what} per hour)',
+  'capacity.times': '{load}, {factor} times the planned load',
+  'capacity.part': '{load}, {percent}% of the planned load',
+  'capacity.asPlanned': '{load}, the planned load',
+  'capacity.answer': 'The goals hold up to {load}. {miss}',
+  'capacity.atLeast': 'The goals hold for at least {load}. {why}',
+  'capacity.noUsers': 'The goals hold for no number of users. {miss}',
+  'capacity.untested': 'The limit of the target is not known, because no load could be tested. {why}',
+  'capacity.miss': 'At {at}, {goal} is missed ({value}).',
+  'capacity.miss.named': 'At {at}, "{name}" misses {goal} ({value}).',
+  'capacity.miss.errors': 'At {at}, the test fails.',
+  'capacity.limit.ceiling': 'That is the ceiling of this search.',
+  'capacity.limit.generator': 'The load generator is at its limit, not the target. Add workers.',
+  'capacity.limit.pool':
+    'The pool of virtual users is the limit. Raise userPool, maxInFlight or maxVUs, or search by users.',
+  'capacity.limit.connections': "The task's own limit of connections is reached. Raise load.connections.",
+  'capacity.limit.max-rate': 'A limit of the request rate holds the load back. Raise --max-rate, or rps in a script.',
+  'capacity.limit.accounts': '"{data}" has no accounts for more users. Add rows.',
+  'capacity.limit.rows': 'The unique rows of "{data}" have run out. Add rows.',
+  'capacity.note.together': 'All scenarios run at the same time and without an end, each at its highest load.',
+  'capacity.note.noTimeGoal':
+    'The task has no goal for response times, so a slow target passes until requests fail. Add one, such as p95<1s.',
+  'capacity.note.logins': 'At a rate, each visit is a new user who logs in. Search by users to keep them logged in.',
+  'capacity.note.unmeasured':
+    '{expression} is left out: it had no values once the load had settled, as is usual for logins.',
+  'capacity.note.slowPart':
+    'At this load, "{name}" alone misses {expression} ({value}). To count that, set the threshold for each transaction.',
+  'capacity.note.sharedAccounts': 'At this load, users share the rows of "{data}", which has {rows}.',
+  'capacity.note.notRecovered':
+    'The target did not recover after {load}, so the search could not narrow the limit down.',
+  // The results of searches that older versions have stored.
+  'capacity.found': '{holds} meets the thresholds; {failsAt} does not.',
+  'capacity.ceiling': '{holds} meets the thresholds. This is the highest rate of the search.',
+  'capacity.generator':
+    'The target handles at least {holds}. At {rate} the generator reached its limit before the target did. Add workers to continue.',
+  'capacity.generator.none':
+    'The generator reached its limit at {rate}, so the target could not be tested. Start with a lower rate, or add workers.',
+} as const
+
+export const msg = messagesOf({ ...common, ...capacity })

@@ -1,0 +1,140 @@
+import { formatDuration } from '../../duration.ts'
+import { PERIOD_SECONDS, significant } from '../../format.ts'
+import { isClosed, rateStages } from '../load/load.ts'
+import { withoutStartTime } from '../load/script-load.ts'
+import { hasScenarios, workloadsIn } from '../scenarios/scenarios.ts'
+import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task.ts'
+import { parseThreshold } from '../thresholds/threshold-parser.ts'
+import { failsOnlyAtEnd, formatThreshold, type Threshold } from '../thresholds/threshold.ts'
+import { lastingUsers } from '../workload/user-rows.ts'
+import { visitLength } from '../workload/visit-length.ts'
+import { ratePeriod } from '../workload/shown-unit.ts'
+
+/** What a capacity search makes of a task: its peak load as a constant one, and the thresholds that limit a load. */
+
+export type SearchBy = 'users' | 'rate'
+
+export interface SearchPlan {
+  by: SearchBy
+  /** The task at its own load. All its scenarios run at the same time. */
+  spec: TaskSpec
+  /** That load, as a total of users or of iterations per second. */
+  level: number
+  /** The task does not tell its load in these terms, so `level` is only a place to start. */
+  isGuess: boolean
+}
+
+/** Where to start if users do not pause, so that their rate depends only on the target. */
+const DEFAULT = { rate: 100, users: 10 }
+const SHORTEST_VISIT_MS = 100
+
+/** The terms in which the load of a task is written. */
+export function ownTerms(spec: TaskSpec): SearchBy {
+  return workloadsIn(spec).some((one) => isClosed(one.spec.load)) ? 'users' : 'rate'
+}
+
+/** Without `by`, a single load is searched by rate. In a search by users, scenarios with a rate rise in proportion. */
+export function searchPlan(task: TaskSpec, by: SearchBy = hasScenarios(task) ? ownTerms(task) : 'rate'): SearchPlan {
+  const workloads = workloadsIn(task).map(({ spec }) => spec)
+  const peaks = workloads.reduce((sum, { load }) => sum + peakOf(load), 0)
+  const loads = workloads.map((spec): ConstantLoad => {
+    const { load, pacing } = spec
+    const share = peakOf(load) / peaks
+    if (isClosed(load)) return by === 'rate' ? asRate(spec, share) : { load: { connections: peakOf(load) }, pacing }
+    return by === ownTerms(task) || by === 'rate' ? { load: loadAtRate(load, peakOf(load)) } : asUsers(spec, share)
+  })
+  const counted = loads.filter(({ load }) => isClosed(load) === (by === 'users'))
+  const spec = withLoads(withoutStartTime(task), (own, i) => {
+    const { pacing: _, abortOnFail: __, ...kept } = own
+    const { load, pacing } = loads[i]!
+    const thresholds = own.thresholds && loadLimits(own.thresholds, !isClosed(load)).map(formatThreshold)
+    return { ...kept, load, ...(pacing !== undefined && { pacing }), ...(thresholds && { thresholds }) }
+  })
+  const { abortOnFail: _, pacing, ...rest } = spec
+  const hasRate = loads.some(({ load }) => !isClosed(load))
+  return {
+    by,
+    spec: {
+      ...rest,
+      ...(pacing !== undefined && !hasScenarios(task) && { pacing }),
+      thresholds: capacityThresholds(task.thresholds, hasRate),
+    },
+    level: counted.reduce((sum, { load }) => sum + peakOf(load), 0),
+    isGuess: loads.some(({ isGuess }) => isGuess === true),
+  }
+}
+
+/** Changes the task, or each of its scenarios. */
+export function withLoads(spec: TaskSpec, change: (own: ScenarioSpec, index: number) => ScenarioSpec): TaskSpec {
+  if (!hasScenarios(spec)) return change(spec, 0) as TaskSpec
+  const scenarios = Object.entries(spec.scenarios).map(([name, own], i) => [name, change(own, i)] as const)
+  return { ...spec, load: scenarios[0]![1].load, scenarios: Object.fromEntries(scenarios) }
+}
+
+interface ConstantLoad {
+  load: LoadSpec
+  pacing?: string | undefined
+  isGuess?: boolean
+}
+
+/** The highest number of users, or the highest rate. */
+export function peakOf(load: LoadSpec): number {
+  return isClosed(load) ? lastingUsers(load) : (load.rate ?? Math.max(...rateStages(load).map(({ target }) => target)))
+}
+
+function asRate(spec: TaskSpec, share: number): ConstantLoad {
+  const visit = visitLength(spec)
+  if (visit === null) return { load: { rate: peakOf(spec.load) }, isGuess: true }
+  if (visit.ms < SHORTEST_VISIT_MS) return { load: { rate: DEFAULT.rate * share }, isGuess: true }
+  const seconds = PERIOD_SECONDS[ratePeriod(spec)]
+  return { load: { rate: significant((seconds * 1000 * peakOf(spec.load)) / visit.ms) / seconds } }
+}
+
+/** With pacing, the users make the rate of the task. */
+function asUsers(spec: TaskSpec, share: number): ConstantLoad {
+  const { userPool } = spec.load
+  const [rate, busyMs] = [peakOf(spec.load), visitLength(spec)?.busyMs ?? 0]
+  if (spec.steps === undefined || (userPool === undefined && busyMs < SHORTEST_VISIT_MS))
+    return { load: { connections: userPool ?? Math.ceil(DEFAULT.users * share) }, isGuess: true }
+  const users = userPool ?? Math.ceil((rate * busyMs) / 1000)
+  const pacingMs = Math.round((1000 * users) / rate)
+  return { load: { connections: users }, pacing: pacingMs > busyMs ? formatDuration(pacingMs) : undefined }
+}
+
+/** A constant rate with the limits and the spacing of the given load, because the capacity depends on them. */
+function loadAtRate({ connections, arrivals, maxInFlight, userPool, shownPer }: LoadSpec, rate: number): LoadSpec {
+  const kept = Object.entries({ connections, arrivals, maxInFlight, userPool, shownPer })
+  return { rate, ...Object.fromEntries(kept.filter(([, value]) => value !== undefined)) }
+}
+
+/** The thresholds of a search. Adds limits for errors and for the achieved rate, unless the task has its own. */
+export function capacityThresholds(expressions: readonly string[], hasRate = true): string[] {
+  const thresholds = loadLimits(expressions, hasRate)
+  const has = (name: 'errors' | 'rate'): boolean =>
+    thresholds.some(({ metric, step }) => metric === name && step === undefined)
+  return [
+    ...thresholds.map(formatThreshold),
+    ...(has('errors') ? [] : ['errors<1%']),
+    ...(has('rate') || !hasRate ? [] : ['rate>=95%']),
+  ]
+}
+
+/**
+ * Leaves out totals of requests or iterations, which apply to a whole run of the task, and lower limits of counts and
+ * throughput, which fail because the load is too low.
+ */
+function loadLimits(expressions: readonly string[], hasRate: boolean): Threshold[] {
+  return expressions.flatMap((expression): Threshold[] => {
+    const parsed = parseThreshold(expression)
+    if (!parsed.ok || /^"vus(_max)?"/.test(expression)) return []
+    const { threshold } = parsed
+    if (threshold.metric === 'rate') return hasRate ? [threshold] : []
+    if (threshold.metric === 'monitor')
+      return threshold.operator.startsWith('>') && threshold.unit.endsWith('/s') ? [] : [threshold]
+    const isTotal =
+      (threshold.metric === 'requests' || threshold.metric === 'iterations') &&
+      threshold.unit === '' &&
+      threshold.status === undefined
+    return isTotal || failsOnlyAtEnd(threshold) ? [] : [threshold]
+  })
+}
