@@ -1,0 +1,83 @@
+// `npm run test:capacity [-- NAME …]`: searches the capacity of servers whose limit can be computed. It needs a quiet
+// machine, and takes about 20 minutes because of the visits of 50 s.
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { translate } from '../../src/shared/locales/translate.ts'
+import { runCli } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
+import { startSlotServer } from '../support/slot-server.ts'
+
+const GOAL_S = 0.5
+const thresholds = [`p95<${GOAL_S}s`]
+const load = (users) => ({ users, duration: '5m' })
+const visit = (url, ...pauses) =>
+  pauses.map((seconds, i) => ({ name: `page ${i + 1}`, request: { url }, thinkTime: `${seconds}s` }))
+const login = (url) => ({ name: 'login', once: 'user', request: { url: `${url}/free/login?id={{accounts.id}}` } })
+
+/**
+ * At the limit, the server is saturated and each request takes as long as the goal allows. So a user sends one request
+ * per mean pause and goal. `mix`: the share of the users and the mean pause of each scenario.
+ */
+const CASES = {
+  short: { slots: 4, serviceMs: 40, mix: [[1, 1]], task: (url) => ({ load: load(20), steps: visit(url, 1, 1) }) },
+  long: { slots: 2, serviceMs: 200, mix: [[1, 25]], task: (url) => ({ load: load(40), steps: visit(url, 20, 30) }) },
+  scenarios: {
+    slots: 3,
+    serviceMs: 50,
+    mix: [
+      [0.7, 2],
+      [0.3, 4],
+    ],
+    task: (url) => ({
+      data: { accounts: { csv: 'accounts.csv', mode: 'user' } },
+      scenarios: {
+        browse: { load: load(14), steps: [login(url), ...visit(url, 2, 2)] },
+        write: { load: load(6), steps: [login(url), ...visit(url, 3, 5)] },
+      },
+    }),
+  },
+  script: {
+    slots: 2,
+    serviceMs: 50,
+    mix: [[1, 2]],
+    script: (url) => `import http from 'k6/http'
+      import { sleep } from 'k6'
+      export const options = { vus: 10, duration: '5m', thresholds: { http_req_duration: ['p(95)<${1000 * GOAL_S}'] } }
+      export default function () { for (const pause of [1, 3]) { http.get('${url}'); sleep(pause) } }`,
+  },
+  unlimited: {
+    slots: 1,
+    serviceMs: 0,
+    mix: [[1, 5]],
+    task: (url) => ({ load: load(100), steps: visit(`${url}/free`, 5) }),
+  },
+}
+
+async function check(name, { slots, serviceMs, mix, task, script }) {
+  using server = await startSlotServer(slots, serviceMs)
+  const folder = temporaryFolder()
+  const file = join(folder.path, script ? 'test.js' : 'test.json')
+  writeFileSync(file, script?.(server.url) ?? JSON.stringify({ ...task(server.url), thresholds }))
+  writeFileSync(join(folder.path, 'accounts.csv'), ['id', ...Array.from({ length: 1000 }, (_, i) => i)].join('\n'))
+  const ended = await runCli(['capacity', file, '--by', 'users', '--ceiling', '1000', '--json'], {
+    dataDir: folder.path,
+  })
+  folder.remove()
+  if (ended.stdout === '') throw new Error(ended.stderr)
+  const { bounds, holds, sentence } = JSON.parse(ended.stdout)
+  const limit = (1000 * slots) / serviceMs / mix.reduce((sum, [share, pause]) => sum + share / (pause + GOAL_S), 0)
+  const logins = server.seen.filter((url) => url.includes('login'))
+  const isRight =
+    (limit === Infinity
+      ? bounds.limitedBy === 'ceiling'
+      : bounds.limitedBy === 'target' && Math.abs(bounds.holds / limit - 1) <= 0.1) &&
+    new Set(logins).size === logins.length
+  console.log(`${isRight ? '✓' : '✕'} ${name}: ${bounds.holds} users, computed ${Math.round(limit)}`)
+  console.log(`  ${holds.map(({ rate, outcome }) => `${rate} ${outcome}`).join(', ')}\n  ${translate('en', sentence)}`)
+  return isRight
+}
+
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(CASES)
+const passed = (await Promise.all(names.map((name) => check(name, CASES[name])))).filter(Boolean).length
+console.log(`${passed} passed, ${names.length - passed} failed`)
+process.exitCode = passed === names.length ? 0 : 1
