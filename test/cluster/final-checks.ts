@@ -110,6 +110,7 @@ export function checkLoad(fleet: Fleet, user: SimulatedUser, injector: FaultInje
   if (isUninterrupted(injector) && !hasUsers(user.load)) checkUninterrupted(fleet, user, stoppedAt)
   if (redis.lost || redis.rolledBack) return // Loads may overlap for a while if another fault happens as well
   checkTwice(fleet, injector)
+  checkUsersApart(fleet, injector)
   // The number of random arrivals in a second has no upper limit.
   if (injector.unreachable.size > 0 || user.load === 'poisson') return
   const injected = (kind: Fault): boolean => injector.injected.some(({ fault }) => fault === kind)
@@ -137,6 +138,15 @@ function checkTwice({ traffic, invariants }: Fleet, { unreachable }: FaultInject
   invariants.breaks(
     `${twice.length} arrivals were sent twice, the first is ${arrival} of ${runId}: by ${first.boot} at ${Math.round(first.at)} and by ${second.boot} at ${Math.round(second.at)}`,
   )
+}
+
+/** Checks that no virtual user, and so no account, was active on two nodes at the same time of the run. */
+function checkUsersApart({ userTraffic, invariants }: Fleet, { unreachable }: FaultInjector): void {
+  for (const { runId, arrival, first, second } of userTraffic.twice)
+    if (first.boot !== second.boot && !unreachable.has(first.boot) && !unreachable.has(second.boot))
+      invariants.breaks(
+        `user ${arrival % 1000} of ${runId} ran on ${first.boot} and ${second.boot} at ${Math.round(second.at)}`,
+      )
 }
 
 /** Returns true if only Redis was down, for less than the lease: no node had a reason to stop. */

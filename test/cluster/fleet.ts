@@ -58,6 +58,8 @@ export class Fleet {
   readonly redis: SimulatedRedis
   readonly invariants: Invariants
   readonly traffic = new Traffic()
+  /** The iterations of virtual users, numbered by their time and their user. */
+  readonly userTraffic = new Traffic()
   readonly nodes = new Map<string, SimulatedNode>()
   readonly sentinels = new Map<string, Member>()
   /** All processes, including those that have ended. */
@@ -89,6 +91,8 @@ export class Fleet {
       random: this.random,
       wallClockLeases,
       sent: (...sent) => this.#sent(node, ...sent),
+      acted: (runId, user, roundMs, at) =>
+        this.userTraffic.note(runId, roundMs * 1000 + user, { nodeId: id, boot: member.boot, at }, false),
     })
     const node: SimulatedNode = Object.assign(member, {
       role,

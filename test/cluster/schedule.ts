@@ -95,6 +95,7 @@ export async function play(
     await user.begin()
     const count = 1 + Math.floor(random() * 5)
     const chosen = Array.from({ length: count }, () => faults[Math.floor(random() * faults.length)]!)
+    if (load === 'changing-users' || load === 'factor') chosen.push('rate', 'rate')
     for (const fault of chosen) {
       if (chosen.some((other) => isNotPromisedWith(fault, other))) continue
       const firstMs = fault === 'redis-clock' ? BEGUN_MS : FIRST_FAULT_MS

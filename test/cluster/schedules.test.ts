@@ -37,6 +37,8 @@ describe('simulated cluster', () => {
     // A node wakes up after it was declared lost, and sends its last sample.
     ['users', 4294],
     ['iterations', 1],
+    ['changing-users', 1],
+    ['factor', 1],
   ] as const)(`keeps its guarantees with the load %s, in ${LOAD_SCHEDULES} schedules`, async (load, from) => {
     for (let seed = from; seed < from + LOAD_SCHEDULES; seed++) {
       const { broken, missed, sent } = await play(seed, { load })

@@ -4,6 +4,7 @@ import { decorated } from '../../src/main/core/decorated.ts'
 import type { Fault } from './faults.ts'
 import type { Defects } from './fleet.ts'
 import type { PlayOptions } from './schedule.ts'
+import { peakUsers } from '../../src/shared/task/load/load.ts'
 
 /** Simpler designs of the cluster, each with a known weakness. The checks must detect every one of them. */
 export interface Variant {
@@ -14,6 +15,7 @@ export interface Variant {
   faults: readonly Fault[]
   /** Seed of a schedule that exposes it. `npm run test:chaos -- --variant NAME` finds others. */
   seed: number
+  load?: PlayOptions['load']
 }
 
 const DEPOSING: readonly Fault[] = ['stop', 'cut', 'rate', 'join']
@@ -98,13 +100,20 @@ export const VARIANTS = {
     faults: ['cut', 'stop', 'slow', 'drain', 'join', 'rate'],
     seed: 242,
   },
+  'users-divided-again': {
+    does: 'divides all virtual users again on a node that joins after their number was changed',
+    defects: () => ({ seen: dividingAllUsers, master: (deps) => ({ ...deps, rebalance: 'on-join' }) }),
+    faults: ['rate', 'join'],
+    load: 'changing-users',
+    seed: 8,
+  },
 } satisfies Record<string, Variant>
 
 export type VariantName = keyof typeof VARIANTS
 
 export function optionsOf(name: VariantName): PlayOptions {
-  const { defects, faults } = VARIANTS[name]
-  return { defects: defects(), faults }
+  const { defects, faults, load }: Variant = VARIANTS[name]
+  return { defects: defects(), faults, ...(load && { load }) }
 }
 
 /** Renews the current lock, regardless of its owner. */
@@ -236,6 +245,17 @@ function stoppingWithoutManifest(cluster: ClusterState): ClusterState {
         assignments: [],
       }
       return { ...reply, manifest: nothing }
+    },
+  })
+}
+
+function dividingAllUsers(cluster: ClusterState): ClusterState {
+  return decorated(cluster, {
+    heartbeat: async (info, applied) => {
+      const reply = structuredClone(await cluster.heartbeat(info, applied))
+      for (const { load } of reply.manifest?.assignments ?? [])
+        if (load.model === 'closed') load.connections = peakUsers(load)
+      return reply
     },
   })
 }

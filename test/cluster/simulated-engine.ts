@@ -3,11 +3,12 @@ import { SampleStream } from '../../src/main/engine/threads/thread-merger.ts'
 import { ClosedFeed, OpenFeed } from '../../src/main/engine/schedule/feed.ts'
 import { Schedule } from '../../src/main/engine/schedule/schedule.ts'
 import type { Share } from '../../src/shared/cluster/cluster.ts'
-import type { LoadProfile } from '../../src/shared/task/load/load.ts'
+import type { LoadPlan, LoadProfile } from '../../src/shared/task/load/load.ts'
 import type { Sample, UserProgress } from '../../src/shared/results/sample.ts'
 import { sampleOf, tallyOf } from '../contract/fixtures.ts'
 import { BORN, type VirtualProcess, type VirtualTime } from '../main/node/virtual-time.ts'
 import { ITERATION_MS } from './simulated-loads.ts'
+import { UserIds } from '../../src/main/engine/schedule/virtual-users.ts'
 
 /** Like the real engine: a run whose start time has passed starts this much later. */
 const HANDOVER_MS = 5
@@ -27,6 +28,8 @@ export interface EngineWorld {
    * @param late sent after its due time
    */
   sent(runId: string, arrival: number, at: number, late: boolean): void
+  /** Called for each iteration of a virtual user. @param roundMs its time in the run */
+  acted?(runId: string, user: number, roundMs: number, at: number): void
 }
 
 /**
@@ -66,6 +69,10 @@ export class SimulatedRun implements EngineRun {
   readonly reported = new Map<number, number>()
   readonly #world: EngineWorld
   readonly #feed: OpenFeed | ClosedFeed
+  readonly #load: LoadPlan
+  readonly #shares: { share: Share; fromMs: number }[]
+  /** Numbers the virtual users of the present round. */
+  #ids: UserIds | undefined
   readonly #stream = new SampleStream()
   /** Start of the run on the steady clock of the process. Infinity before `begin`. */
   #originAt = Infinity
@@ -76,6 +83,8 @@ export class SimulatedRun implements EngineRun {
   #passedAt = 0
   /** When the virtual users start their next iterations, ms of the run. */
   #roundMs = 0
+  /** A sample brings the shares of the feed up to this time. */
+  #sampledMs = 0
   #second = 0
   #started = 0
   #killed = false
@@ -85,7 +94,10 @@ export class SimulatedRun implements EngineRun {
     this.runId = runId
     this.share = share
     this.#world = world
+    this.#load = load
+    this.#shares = [{ share, fromMs: 0 }]
     const start = (dueMs: number, n: number): boolean => {
+      if (this.#ids !== undefined) world.acted?.(runId, this.#ids.next(), dueMs, this.#timeOf(dueMs))
       this.#send(n, this.#timeOf(dueMs), false)
       return true
     }
@@ -122,12 +134,14 @@ export class SimulatedRun implements EngineRun {
   setProfile(profile: LoadProfile): void {
     this.catchUp()
     if (this.#feed instanceof OpenFeed) this.#feed.schedule.setProfile(profile)
+    else this.#feed.setUsers(profile)
     this.#wait()
   }
 
   setShare(share: Share, fromMs: number, progress?: UserProgress[]): void {
     this.catchUp()
     this.share = share
+    this.#shares.push({ share, fromMs })
     this.#feed.setShare(share, fromMs, progress)
     this.#wait()
   }
@@ -209,6 +223,11 @@ export class SimulatedRun implements EngineRun {
     const { stoppedFrom, stoppedUntil } = this.#world.process
     for (; this.#roundMs < beforeMs; this.#roundMs += ITERATION_MS) {
       const at = this.#timeOf(this.#roundMs)
+      if (this.#load.model === 'closed' && this.#load.requests === null)
+        this.#ids = new UserIds(
+          this.#load,
+          this.#shares.findLast(({ fromMs }) => fromMs <= Math.max(this.#roundMs, this.#sampledMs))!.share,
+        )
       if (!this.#mayStart(at) || this.#wasMissed(at)) feed.skip(this.#roundMs + ITERATION_MS)
       else if (at < stoppedFrom || at >= stoppedUntil) feed.startDue(this.#roundMs, Infinity)
     }
@@ -250,6 +269,7 @@ export class SimulatedRun implements EngineRun {
   }
 
   #closeSecond(last: boolean): void {
+    this.#sampledMs = this.#nowMs
     this.reported.set(this.#second, this.#started)
     const users = this.#feed instanceof ClosedFeed ? this.#feed.sample(this.#second, this.#nowMs) : {}
     this.#stream.push(sampleOf(this.runId, this.#second++, { tally: tallyOf(this.#started), ...users, last }))

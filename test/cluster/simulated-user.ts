@@ -5,7 +5,9 @@ import type { Task, TaskEvent, TaskSpec } from '../../src/shared/task/task.ts'
 import { specOf } from '../contract/fixtures.ts'
 import type { User } from './faults.ts'
 import type { Fleet } from './fleet.ts'
-import { hasUsers, loadOf, possibleRate, type LoadKind } from './simulated-loads.ts'
+import { hasUsers, loadOf, PER_USER, possibleRate, type LoadKind } from './simulated-loads.ts'
+import { loadChangeOf, type WantedLoad } from '../../src/main/core/task/running/load-change.ts'
+import { isSame } from '../../src/shared/plain-input.ts'
 
 const INSIST_EVERY_MS = 1000
 
@@ -36,6 +38,8 @@ export class SimulatedUser implements User {
   readonly #leavesRecords: boolean
   #going = false
   #rate: number
+  /** Set if the present rate was requested as users or as a factor. */
+  #wanted: WantedLoad | null = null
 
   readonly #scenarios: number
 
@@ -87,6 +91,7 @@ export class SimulatedUser implements User {
   start(): void {
     this.#going = true
     this.#rate = this.#specRate
+    this.#wanted = null
     this.runs.push(`run-${this.runs.length + 1}`)
     this.#addCommand()
   }
@@ -98,8 +103,12 @@ export class SimulatedUser implements User {
   }
 
   changeRate(rate: number): void {
-    if (!this.#going || hasUsers(this.load)) return
-    this.#rate = rate
+    if (!this.#going || this.load === 'users' || this.load === 'iterations') return
+    const parts = Math.max(1, this.#scenarios)
+    this.#rate = hasUsers(this.load) ? possibleRate(this.load, rate / parts) * parts : rate
+    const byFactor = (this.load === 'factor' || hasUsers(this.load)) && this.#fleet.random() < 0.5
+    const users = hasUsers(this.load) ? { users: this.#rate / PER_USER } : null
+    this.#wanted = byFactor ? { scale: this.#rate / this.#specRate } : users
     this.#addCommand()
   }
 
@@ -148,14 +157,22 @@ export class SimulatedUser implements User {
   }
 
   /** Returns the command that brings the task to the requested state, or null. */
-  #missing({ status, runId, wantedRate }: Task): TaskEvent | null {
+  #missing({ status, runId, spec, wantedRate, wantedLoads = {} }: Task): TaskEvent | null {
     const live = !['draft', 'finished', 'failed', 'aborted'].includes(status)
     const run = this.runs.at(-1)!
     // A command that was lost with the data of Redis is repeated, including the stop of a previous run.
     if (live && (!this.#going || runId !== run)) return status === 'pending-stop' ? null : { type: 'stop' }
     if (!this.#going) return null
     if (runId !== run) return { type: 'start', runId: run }
-    return live && (wantedRate ?? this.#specRate) !== this.#rate ? { type: 'change-rate', rate: this.#rate } : null
+    if (!live) return null
+    if (this.#wanted !== null) {
+      const event = loadChangeOf({ spec, wantedLoads }, this.#wanted, { elapsedMs: 0, ended: [] })
+      return Object.entries(event.loads).every(([name, change]) => isSame(change, wantedLoads[name]?.change))
+        ? null
+        : event
+    }
+    const isStored = (wantedRate ?? this.#specRate) === this.#rate && Object.keys(wantedLoads).length === 0
+    return isStored ? null : { type: 'change-rate', rate: this.#rate }
   }
 
   /** Changes the task and notifies the master, as the API does. */

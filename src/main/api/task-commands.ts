@@ -21,6 +21,7 @@ import { previewOf, type PreparedTask } from '../core/task/running/prepared-task
 import { isOwnLoad, variantOf } from '../../shared/task/load/load-variant.ts'
 import { SEARCH_TAG } from '../../shared/task/workload/task-load.ts'
 import { msg as changeMsg } from '../../shared/messages/en/load-change.ts'
+import { requireSupport } from './load-change-support.ts'
 
 /** Number of recent runs in a row of the task list. */
 const RECENT_RUNS = 8
@@ -68,11 +69,12 @@ export function taskCommands(
     'task.setLoad': async ({ id, ...wanted }) => {
       const task = await changeableTask(tasks, id)
       requireChangeable(task)
-      await requireMaster(cluster, (minor) => (minor < 3 ? 'task.setLoad' : null))
       const view = live.view(task.runId ?? '')
       const elapsedMs = view?.elapsedMs ?? (await elapsedOf(tasks, task)) ?? 0
       const ended = view?.scenarios?.filter(({ verdict }) => verdict != null).map(({ name }) => name) ?? []
-      await tasks.change(id, loadChangeOf(task, wanted, { elapsedMs, ended }))
+      const change = loadChangeOf(task, wanted, { elapsedMs, ended })
+      await requireSupport(cluster, task, change.loads)
+      await tasks.change(id, change)
       await cluster.request({ id: newId(), op: 'look' })
       return {}
     },

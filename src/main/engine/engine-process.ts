@@ -163,7 +163,7 @@ function execute(command: Exclude<ProcessCommand, { type: 'plan' }> & OfRun): vo
     case 'lease':
       return run?.extendLease(command.untilMs + clockDifference)
     case 'profile':
-      return run?.setProfile(command.profile)
+      return run?.setProfile(command.profile, command.growth)
     case 'userLimit':
       return run?.limitUsers?.(command.perSecond)
     case 'share':

@@ -60,6 +60,8 @@ interface Hosted {
   /** The current OAuth 2.0 access token, then earlier ones, which slow responses may still contain. */
   tokens: string[]
   lease: SharedLease
+  /** If a master of an older release has started the run, they come with the first change of the load. */
+  numberings: Map<string, UserNumbering>
   /** The origin of the clock before any pause of this run. */
   timeOrigin: number
   requestLog?: ThreadLog | undefined
@@ -79,7 +81,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
   const { send, lease } = hosted
   if (spec.script !== undefined) await (restricted ??= restrict())
   const userPlan = userPlanOf(plan)
-  const data = cursorsOf(plan.data, plan.seed, userPlan.userOfIteration, numberingsOf(plan))
+  const data = cursorsOf(plan.data, plan.seed, userPlan.userOfIteration, hosted.numberings)
   const lastRow = lastRowOf(spec, data)
   if (spec.load.iterationsPerUser !== undefined)
     userPlan.iterations = new UserIterations(plan.load, plan.share, true, lastRow)
@@ -151,10 +153,6 @@ function watchPauses(hosted: Hosted): RunPauses {
   const pauses = new RunPauses()
   pausesOfRuns.push(pauses)
   return pauses
-}
-
-function numberingsOf({ load }: ThreadPlan): Record<string, UserNumbering> {
-  return (load.model === 'closed' && load.numberings) || {}
 }
 
 function userPlanOf({ spec, load, share }: ThreadPlan): UserPlan {
@@ -244,7 +242,7 @@ async function laneForScript(
   spec: TaskSpec & { script: ScriptSpec },
   plan: ThreadPlan,
   options: CommonOptions,
-  { send, requestLog }: Hosted,
+  { send, requestLog, numberings }: Hosted,
 ): Promise<RecordedLane> {
   const { load, share, script, allowedHosts } = plan
   const { createInitialUsers } = await import('./initial-users.ts')
@@ -257,7 +255,7 @@ async function laneForScript(
   const { msg: scriptMsg } = await import('../../shared/messages/en/script.ts')
   const asNotices = limitedLog(scrub, (text) => send(logReport(scriptMsg('script.logLine', { text }))))
   const { log, kept } = keptLog(scrub, pipedLog(scrub, asNotices))
-  const numberOf = (id: number): number => numberInTask(id, spec.script.userOffset ?? 0, numberingsOf(plan)[OF_SCRIPT])
+  const numberOf = (id: number): number => numberInTask(id, spec.script.userOffset ?? 0, numberings.get(OF_SCRIPT))
   const { preload } = await import('./script/preload.ts')
   const [program] = await Promise.all([programOf(spec, script!, log, scriptData), preload(spec)])
   const recorded = createScriptLane(spec, {
@@ -277,7 +275,7 @@ async function laneForScript(
 }
 
 function execute(
-  { run, lease, timeOrigin, tokens }: Hosted,
+  { run, lease, timeOrigin, tokens, numberings }: Hosted,
   command: Exclude<ThreadCommand, { type: 'plan' | 'ticker' }>,
 ): void {
   if (command.type === 'lease') return lease.receive(command.end)
@@ -288,7 +286,8 @@ function execute(
     case 'begin':
       return run.begin(command.at - timeOrigin, command.fromMs)
     case 'profile':
-      return run.setProfile(command.profile, command)
+      for (const entry of Object.entries(command.growth.numberings ?? {})) numberings.set(...entry)
+      return run.setProfile(command.profile, command, command.growth)
     case 'share':
       return run.setShare(command.share, command.fromMs, command, command.progress)
     case 'userLimit':
@@ -326,6 +325,7 @@ async function host(plan: ThreadPlan, run: OfRun['run']): Promise<void> {
     send,
     isShared: run !== undefined,
     lease: new SharedLease(plan.lease),
+    numberings: new Map(Object.entries(plan.load.numberings ?? {})),
     timeOrigin: 0,
     tokens: [plan.token],
   }

@@ -8,7 +8,7 @@ import { AppError, problem, reasonOf } from '../../shared/errors.ts'
 import type { Problem } from '../../shared/errors.ts'
 import { namedInThresholds } from '../../shared/results/counting/found-names.ts'
 import type { Sample, UserProgress } from '../../shared/results/sample.ts'
-import type { LoadProfile } from '../../shared/task/load/load.ts'
+import type { LoadProfile, LoadGrowth } from '../../shared/task/load/load.ts'
 import { protocolOf } from '../../shared/task/protocol.ts'
 import { hasScript, hasSteps, iterationSpec, loadsFiles } from '../../shared/task/workload/steps.ts'
 import { withProfile } from '../../shared/task/workload/task-load.ts'
@@ -228,10 +228,11 @@ class ThreadedRun implements EngineRun {
     if (this.#script !== undefined) this.#watchScript(this.#script, at, fromMs ?? 0)
   }
 
-  setProfile(profile: LoadProfile): void {
-    const { spec, load } = this.#plan
+  setProfile(profile: LoadProfile, growth: LoadGrowth = {}): void {
+    const { spec } = this.#plan
+    const load = { ...this.#plan.load, ...growth }
     const changed = load.model === 'closed' ? withUsers(load, profile) : withProfile(spec, load, profile)
-    this.#change({ load: changed }, (limits) => ({ type: 'profile', profile, ...limits }))
+    this.#change({ load: changed }, (limits) => ({ type: 'profile', profile, growth, ...limits }))
   }
 
   setShare(share: Share, fromMs: number, progress: UserProgress[] = []): void {

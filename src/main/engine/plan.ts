@@ -1,7 +1,7 @@
 import type { Share } from '../../shared/cluster/cluster.ts'
 import type { Problem } from '../../shared/errors.ts'
 import type { Sample, UserProgress } from '../../shared/results/sample.ts'
-import type { LoadPlan, LoadProfile } from '../../shared/task/load/load.ts'
+import type { LoadPlan, LoadProfile, LoadGrowth } from '../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { LaneChoice } from './transport/common/lane-choice.ts'
 import type { LogTarget } from './measure/log/request-log.ts'
@@ -56,7 +56,7 @@ export interface EngineRun {
    */
   extendLease(untilMs: number): void
   /** Changes the rates or the numbers of users, where they differ from the current ones. That can raise the limits. */
-  setProfile(profile: LoadProfile): void
+  setProfile(profile: LoadProfile, growth?: LoadGrowth): void
   /**
    * Changes this engine's share of the arrivals or virtual users, from `fromMs` of the run on. The limits of
    * connections and iterations change with it. Users with a fixed number of iterations continue from `progress`. A user

@@ -2,7 +2,7 @@ import { steadyNow } from '../core/clock.ts'
 import type { Share } from '../../shared/cluster/cluster.ts'
 import type { Problem, WireError } from '../../shared/errors.ts'
 import type { Sample, UserProgress } from '../../shared/results/sample.ts'
-import type { LoadProfile } from '../../shared/task/load/load.ts'
+import type { LoadProfile, LoadGrowth } from '../../shared/task/load/load.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { ScriptExports } from '../script/api/program.ts'
 import type { ScriptHost } from '../script/host.ts'
@@ -22,7 +22,7 @@ export type ProcessCommand =
   | { type: 'begin'; startAt: number; fromMs: number | undefined }
   | { type: 'lease'; untilMs: number }
   | { type: 'userLimit'; perSecond: number | null }
-  | { type: 'profile'; profile: LoadProfile }
+  | { type: 'profile'; profile: LoadProfile; growth: LoadGrowth }
   | { type: 'share'; share: Share; fromMs: number; progress: UserProgress[] }
   | { type: 'stop'; atMs: number; graceMs: number }
   | { type: 'kill' }

@@ -1,7 +1,7 @@
 import type { Share } from '../../shared/cluster/cluster.ts'
 import { AppError } from '../../shared/errors.ts'
 import type { Sample, UserProgress } from '../../shared/results/sample.ts'
-import type { LoadProfile } from '../../shared/task/load/load.ts'
+import type { LoadProfile, LoadGrowth } from '../../shared/task/load/load.ts'
 import type { EngineRun } from './plan.ts'
 import type { ProcessCommand, ProcessReport } from './process-messages.ts'
 import { SampleStream } from './threads/thread-merger.ts'
@@ -42,8 +42,8 @@ export class ProcessRun implements EngineRun {
     this.#link.send({ type: 'lease', untilMs })
   }
 
-  setProfile(profile: LoadProfile): void {
-    this.#link.send({ type: 'profile', profile })
+  setProfile(profile: LoadProfile, growth: LoadGrowth = {}): void {
+    this.#link.send({ type: 'profile', profile, growth })
   }
 
   limitUsers(perSecond: number | null): void {

@@ -14,7 +14,7 @@ import type { LaneName } from './transport/common/lane-choice.ts'
 import { scenarioOptions } from '../../shared/task/script.ts'
 import { shareRequestLimit } from './schedule/request-limit.ts'
 import { addedUsers, plannedIn } from '../core/cluster/added-users.ts'
-import { wholeOf } from '../core/task/scenarios/scenario-parts.ts'
+import { lastMsOf } from '../core/results/counting/missing-users.ts'
 
 /** What one engine thread can send per second, with some reserve. */
 const RATE_PER_THREAD = 25_000
@@ -72,9 +72,7 @@ export function threadPlans(
   const weights = shares.map((part) => (spec.load.userPool === undefined ? 1 : measure(part)))
   const limits =
     load.model === 'closed'
-      ? shares.map((part) =>
-          userLimits(load, part, roomForUsers(runId, load, share, maxInFlight ?? Infinity) / threads),
-        )
+      ? userLimits(load, shares, maxInFlight ?? Infinity)
       : arrivalLimits(load, measure(share), weights, maxInFlight ?? Infinity)
   // Threads that are running see a change of this limit at once.
   const requestLimit = shareRequestLimit({ runId, spec, load }, share)
@@ -135,26 +133,30 @@ export function expectedLoad({ load, share }: ThreadPart): number {
 }
 
 /**
- * Returns the node's own limit of iterations if that limit caused the drops in this sample. If less than half of the
- * limit is in use, the drops have another cause.
+ * Returns the node's own limit of iterations if that limit caused the drops or missing users in this sample. If less than
+ * half of the limit is in use, the drops have another cause.
  */
 export function reachedLimit({ load, share, maxInFlight }: EnginePlan, sample: Sample): Pick<Sample, 'reachedLimit'> {
-  if (load.model === 'closed' || maxInFlight == null || maxInFlight >= load.maxInFlight * measure(share)) return {}
+  if (maxInFlight == null) return {}
+  if (load.model === 'closed') {
+    const { activeUsers = 0, second } = sample
+    const isHeld = activeUsers >= maxInFlight && activeUsers < new ActiveUsers(load, share).at(lastMsOf(second))
+    return isHeld ? { reachedLimit: maxInFlight } : {}
+  }
+  if (maxInFlight >= load.maxInFlight * measure(share)) return {}
   return sample.tally.dropped > 0 && sample.inFlight + sample.queued >= maxInFlight / 2
     ? { reachedLimit: maxInFlight }
     : {}
 }
 
-/** How many users a node may add. Scenarios that an older master has started cannot tell their added users apart. */
-function roomForUsers(runId: string, load: ClosedLoad, share: Share, limit: number): number {
-  return wholeOf(runId) !== null && load.numberings === undefined ? 0 : limit - plannedIn(load, share)
-}
-
-/** Each virtual user has one connection and one iteration. @param room how many users may be added. */
-function userLimits(load: ClosedLoad, share: Share, room: number): Limits {
-  const added = Math.min(addedUsers(load, share).length, Math.max(0, Math.floor(room)))
-  const users = Math.max(1, plannedIn(load, share) + added)
-  return { maxConnections: users, maxInFlight: users }
+/** Each virtual user has one connection and one iteration. Users are added in order, until the node has `max`. */
+function userLimits(load: ClosedLoad, shares: readonly Share[], max: number): Limits[] {
+  const share = union(shares)
+  const firstRefused = addedUsers(load, share)[Math.max(0, max - plannedIn(load, share))] ?? Infinity
+  return shares.map((part) => {
+    const users = Math.max(1, plannedIn(load, part) + addedUsers(load, part).filter((id) => id < firstRefused).length)
+    return { maxConnections: users, maxInFlight: users }
+  })
 }
 
 /**

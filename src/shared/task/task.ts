@@ -503,7 +503,10 @@ export interface Task {
   wantedRate: number | null
   /** Rates requested for single scenarios during the run, with the revision of the task at that time. */
   wantedRates?: Record<string, { rate: number; revision: number }>
-  /** Other changes of the load, by scenario (`''` without scenarios). Each overrides a requested rate. */
+  /**
+   * Other changes of the load, by scenario (`''` without scenarios). Each removes the requested rate. If there are both,
+   * the rate applies: an older release has requested it later.
+   */
   wantedLoads?: Record<string, { change: LoadChange; revision: number }>
   /** The current run is stopped if its recent error rate exceeds this value, 0–1. Only a cluster's store saves it. */
   stopAtErrors?: number | null

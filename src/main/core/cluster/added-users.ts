@@ -22,11 +22,14 @@ export function ownsUser(load: Places, ranges: readonly UserRange[], id: number)
 }
 
 /** The numbers of the added users of a share, ascending. */
-export function addedUsers(load: ClosedLoad, share: Share): number[] {
+export function addedUsers(
+  load: Places & Pick<ClosedLoad, 'users'>,
+  share: Share,
+  last: number = peakUsers(load),
+): number[] {
   const ranges = usersIn(share, load.connections)
   const ids: number[] = []
-  for (let id = plannedCount(load) + 1, last = peakUsers(load); id <= last; id++)
-    if (ownsUser(load, ranges, id)) ids.push(id)
+  for (let id = plannedCount(load) + 1; id <= last; id++) if (ownsUser(load, ranges, id)) ids.push(id)
   return ids
 }
 

@@ -203,7 +203,7 @@ export class DataCursor implements Rows {
   readonly #seed: number
   readonly #rows: number
   readonly #offset: number
-  readonly #numbering: UserNumbering | undefined
+  readonly #numbering: (() => UserNumbering | undefined) | undefined
   readonly #userOfIteration: ReadonlyMap<number, number> | undefined
   /** The row returned last, cached because its columns are read one by one. */
   #n = -1
@@ -214,9 +214,9 @@ export class DataCursor implements Rows {
     shared: SharedRows,
     seed: number,
     userOfIteration?: ReadonlyMap<number, number>,
-    numbering?: UserNumbering,
+    numbering?: () => UserNumbering | undefined,
   ) {
-    this.#numbering = numbering
+    this.#numbering = shared.mode === 'user' ? numbering : undefined
     this.#userOfIteration = shared.mode === 'user' ? userOfIteration : undefined
     this.#offset = shared.rowOffset ?? 0
     this.columns = shared.columns
@@ -228,7 +228,7 @@ export class DataCursor implements Rows {
   }
 
   row(iteration: number): readonly string[] {
-    const n = numberInTask(this.#userOfIteration?.get(iteration) ?? iteration, this.#offset, this.#numbering)
+    const n = numberInTask(this.#userOfIteration?.get(iteration) ?? iteration, this.#offset, this.#numbering?.())
     if (n !== this.#n) {
       this.#row = this.#table.row(
         this.#random ? Math.floor(seededRandom(this.#seed, n) * this.#rows) : (n - 1) % this.#rows,
@@ -244,16 +244,13 @@ export function cursorsOf(
   rows: readonly SharedRows[],
   seed: number,
   userOfIteration?: ReadonlyMap<number, number>,
-  numberings: Record<string, UserNumbering> = {},
+  numberings?: ReadonlyMap<string, UserNumbering>,
 ): Map<string, DataCursor> {
   return new Map(
     rows.map((shared, place) => [
       shared.name,
-      new DataCursor(
-        shared,
-        seed ^ Math.imul(place + 101, 0x9e3779b1),
-        userOfIteration,
-        new Map(Object.entries(numberings)).get(shared.name),
+      new DataCursor(shared, seed ^ Math.imul(place + 101, 0x9e3779b1), userOfIteration, () =>
+        numberings?.get(shared.name),
       ),
     ]),
   )

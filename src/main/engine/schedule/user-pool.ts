@@ -6,6 +6,7 @@ import { UserIds } from './virtual-users.ts'
 import { addedUsers, plannedIn } from '../../core/cluster/added-users.ts'
 import type { UserIterations } from './user-iterations.ts'
 import { takeLongestWaiting } from './user-limit.ts'
+import { scaledLimit } from '../../../shared/task/load/scaled-load.ts'
 
 /** Closed model: a user with a row may go on with its iteration for this long after it has moved elsewhere, ms. */
 export const FINISH_MS = 2000
@@ -238,7 +239,9 @@ export class UserPool<User extends PooledUser = PooledUser> {
   #limitOfShare(): number {
     const { load, userPool } = this.#plan ?? {}
     if (load?.model === 'closed') return plannedIn(load, this.#share) + addedUsers(load, this.#share).length
-    return userPool === undefined ? Infinity : userCount({ connections: userPool }, this.#share)
+    if (userPool === undefined) return Infinity
+    const pool = { connections: userPool }
+    return userCount(pool, this.#share) + addedUsers(pool, this.#share, scaledLimit(userPool, load?.limitScale)).length
   }
 }
 

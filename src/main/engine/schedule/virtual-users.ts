@@ -87,8 +87,7 @@ export class UserIds {
   /** False if another thread may use the id now. */
   owns(id: number): boolean {
     if (this.#load.model === 'closed') return ownsUser(this.#load, this.#ranges, id)
-    if (id > this.#users) return owns(this.#share, id)
-    return this.#ranges.some(({ first, end }) => first < id && id <= end)
+    return this.#users === 0 ? owns(this.#share, id) : ownsUser({ connections: this.#users }, this.#ranges, id)
   }
 
   setShare(share: Share): void {

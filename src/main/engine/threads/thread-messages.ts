@@ -9,7 +9,7 @@ import type {
   UsersSample,
   UserProgress,
 } from '../../../shared/results/sample.ts'
-import type { LoadPlan, LoadProfile } from '../../../shared/task/load/load.ts'
+import type { LoadPlan, LoadProfile, LoadGrowth } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { SharedRows } from '../../data/row-table.ts'
 import type { CompiledScript } from '../../script/compile/compiled-script.ts'
@@ -69,7 +69,7 @@ export type ThreadCommand =
    * performance.now()`).
    */
   | { type: 'begin'; at: number; fromMs: number }
-  | { type: 'profile'; profile: LoadProfile; maxConnections: number; maxInFlight: number }
+  | { type: 'profile'; profile: LoadProfile; growth: LoadGrowth; maxConnections: number; maxInFlight: number }
   /** The access token was renewed; later requests use it. */
   | { type: 'token'; token: string }
   /** The lease was extended. The extension applies only after the earlier commands, see `SharedLease`. */

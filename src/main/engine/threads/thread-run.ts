@@ -3,7 +3,7 @@ import { measure } from '../../core/cluster/split.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
 import type { Histogram } from '../../../shared/results/histogram.ts'
 import { rateAt } from '../../../shared/task/load/load.ts'
-import type { LoadProfile } from '../../../shared/task/load/load.ts'
+import type { LoadProfile, LoadGrowth } from '../../../shared/task/load/load.ts'
 import type { ThreadVitals } from '../measure/health.ts'
 import type { Recorder } from '../measure/recorder.ts'
 import { Batches, BATCH_MS, batchSize } from '../schedule/batches.ts'
@@ -140,13 +140,11 @@ export class ThreadRun {
   }
 
   /** @param limits new limits for the most recent share. A higher rate can raise them. */
-  setProfile(profile: LoadProfile, limits?: Limits): void {
+  setProfile(profile: LoadProfile, limits?: Limits, growth?: LoadGrowth): void {
     if (limits !== undefined) this.#setLatestLimits(limits)
     if (this.#feed instanceof OpenFeed) this.#feed.schedule.setProfile(profile)
-    else if (this.#feed instanceof ClosedFeed) {
-      const load = this.#feed.setUsers(profile)
-      this.#parts.users?.setLoad(load)
-    }
+    const load = this.#feed instanceof ClosedFeed ? this.#feed.setUsers(profile) : this.#parts.plan.load
+    this.#parts.users?.setLoad({ ...load, ...growth })
     this.#pacer.wake()
   }
 

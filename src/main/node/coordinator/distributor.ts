@@ -148,19 +148,19 @@ export class Distributor {
       return isLive(task.status) ? this.#endOrphaned(task) : undefined
     }
     if (whole !== undefined) keepNewest(whole, task)
-    for (const { manager, command } of commands) {
+    for (const { manager, command, numberings } of commands) {
       keepNewest(manager, command)
       if (!this.#isChangeable(manager)) continue
-      if (command.status === 'pending-rate-change') manager.changeLoad(command, round)
+      if (command.status === 'pending-rate-change') manager.changeLoad(command, round, numberings)
       if (command.status === 'pending-stop') manager.stop(command, round)
     }
   }
 
   /** The active runs of a task, each with its command. A task with scenarios has one run per scenario. */
-  #commandsOf(task: Task): { manager: RunManager; command: Task }[] {
-    return partsOf(task).flatMap(({ task: command }) => {
+  #commandsOf(task: Task): { manager: RunManager; command: Task; numberings: TaskPart['numberings'] }[] {
+    return partsOf(task).flatMap(({ task: command, numberings }) => {
       const manager = this.#runs.active.get(command.runId ?? '')
-      return manager === undefined ? [] : [{ manager, command }]
+      return manager === undefined ? [] : [{ manager, command, numberings }]
     })
   }
 

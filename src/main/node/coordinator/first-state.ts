@@ -13,7 +13,7 @@ export function firstStateOf({ scenario, task, numberings }: TaskPart, wholeId: 
   const opened = openedRun(task, task.runId ?? wholeId, round.now)
   const scenarioOf = scenario === null ? {} : { scenarioOf: { runId: wholeId, name: scenario } }
   const required = task.requiredWorkers?.runId === wholeId ? { requiredWorkers: task.requiredWorkers } : {}
-  const load = numberings && opened.load.model === 'closed' ? { ...opened.load, numberings: numberings() } : opened.load
+  const load = numberings ? { ...opened.load, numberings: numberings() } : opened.load
   const state = { ...opened, ...required, load, run: { ...opened.run, ...scenarioOf } }
   const missingFeatures = round.tooOldFor(task.spec, load)
   const nodes = round.usable().filter((node) => !missingFeatures.has(node))

@@ -211,7 +211,7 @@ export function commandOf(event: RunEvent | null): PendingCommand {
 export function hasApplied({ orderNo, wantedRate, load }: ActiveRunState, task: Task): boolean {
   const change = task.wantedLoads?.['']?.change
   if (orderNo < task.revision) return false
-  return change === undefined
+  return change === undefined || task.wantedRate !== null
     ? wantedRate === task.wantedRate
     : isSame({ ...load.change, atMs: 0 }, { ...change, atMs: 0 })
 }

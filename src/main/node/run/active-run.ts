@@ -14,7 +14,7 @@ import type { UserProgress } from '../../../shared/results/sample.ts'
 import { endedRun } from '../../../shared/results/views/run-view.ts'
 import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
 import { TIMINGS } from '../../core/cluster/timings.ts'
-import type { OpenLoad } from '../../../shared/task/load/load.ts'
+import type { OpenLoad, UserNumbering } from '../../../shared/task/load/load.ts'
 import { withEarlierTotal, withOldPiecesMerged } from '../../core/task/load/merged-profile.ts'
 import { positionAfterChange } from '../../core/task/load/profile-arrivals.ts'
 import { seedOf } from '../../core/seed.ts'
@@ -226,6 +226,11 @@ export class ActiveRun {
     state.command = commandOf(event)
     if (event !== null) state.staged = [...state.staged, event]
     this.#changed()
+  }
+
+  /** A scenario lacks them if a master of an older release has started it. */
+  setNumberings(numberings: Record<string, UserNumbering>): void {
+    this.#state.load = { ...this.#state.load, numberings }
   }
 
   #changeRates(load: OpenLoad, change: LoadChange, atMs: number, settledMs: number): void {
@@ -443,11 +448,12 @@ export class ActiveRun {
   }
 
   /** Leaving nodes are out of the run once their final sample has arrived. */
-  finishLeaving(now: number): void {
+  finishLeaving(now: number, reasonOf: (participant: Participant) => Text | undefined): void {
     for (const participant of this.#state.participants) {
       if (participant.status !== 'leaving' || !isDone(this.#state, participant)) continue
       this.#set(participant, { status: 'out' })
-      this.#reportWhenWritten(elapsedOf(this.#state, now), 'node-drained', { node: participant.name, share: 0 })
+      const detail = { node: participant.name, share: 0 }
+      this.#reportWhenWritten(elapsedOf(this.#state, now), 'node-drained', detail, reasonOf(participant))
     }
   }
 
@@ -634,8 +640,8 @@ export class ActiveRun {
   }
 
   /** Adds an event when the next manifests are in force. */
-  #reportWhenWritten(atMs: number, kind: RunEvent['kind'], detail: RunEvent['detail']): void {
-    this.#state.staged = [...this.#state.staged, { atMs, kind, detail }]
+  #reportWhenWritten(atMs: number, kind: RunEvent['kind'], detail: RunEvent['detail'], reason?: Text): void {
+    this.#state.staged = [...this.#state.staged, runEvent(atMs, kind, detail, reason)]
   }
 
   #set(participant: Participant, changes: Partial<Participant>): void {

@@ -106,10 +106,14 @@ export class Round {
   }
 
   /** Whether a node has to hand its share over. With `load`, also if the node is too old to follow its changes. */
-  isDrained({ nodeId, boot }: Participant, load?: LoadPlan): boolean {
-    const node = this.nodes.find(nodeId, boot)
-    if (load !== undefined && node !== null && unsupportedLoad(load, node.protocol.minor) !== null) return true
-    return this.#view.settings.of(nodeId, boot).drained || node?.drained === true
+  isDrained(participant: Participant, load?: LoadPlan): boolean {
+    const { nodeId, boot } = participant
+    if (load !== undefined && this.cannotFollow(participant, load)) return true
+    return this.#view.settings.of(nodeId, boot).drained || this.nodes.find(nodeId, boot)?.drained === true
+  }
+
+  cannotFollow({ nodeId, boot }: Participant, load: LoadPlan): boolean {
+    return unsupportedLoad(load, this.nodes.find(nodeId, boot)?.protocol.minor ?? Infinity) !== null
   }
 
   weights(nodes: readonly NodeInfo[]): number[] {

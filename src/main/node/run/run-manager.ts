@@ -34,8 +34,8 @@ import type { ScenarioRun } from './whole-run.ts'
 import { laneOfRun } from './lane-of-run.ts'
 import { mayAbort } from '../../core/task/thresholds/abort-rules.ts'
 import { withDiagnosis } from '../../core/diagnosis/diagnose.ts'
-import { wantedChange } from '../../core/task/scenarios/scenario-parts.ts'
 import { withPeriod, type RunPeriod } from './run-period.ts'
+import { wantedChange, type TaskPart } from '../../core/task/scenarios/scenario-parts.ts'
 
 /**
  * A node that has not received a manifest within this time has stopped sending, ms. It is more than twice the default
@@ -151,10 +151,11 @@ export class RunManager implements ScenarioRun {
   // ── Commands and steps, once in each round of distribution ──
 
   /** Applies a change of the load, unless it is applied already. */
-  changeLoad(task: Task, round: Round): void {
+  changeLoad(task: Task, round: Round, numberings?: TaskPart['numberings']): void {
     const { state } = this.run
     const change = wantedChange(task)
     if (change === null || hasApplied(state, task) || state.phase !== 'run' || state.command?.kind === 'start') return
+    if (numberings !== undefined) this.run.setNumberings(numberings())
     this.run.changeLoad(change, task.revision, round.now, this.#rateLeadMs(round), this.#settledMs(round))
   }
 

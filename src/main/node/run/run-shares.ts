@@ -141,7 +141,9 @@ export class RunShares {
     const moveAtMs = nextMoveAt(movingAtMs > nowMs + LONGEST_MOVE_MS ? 0 : movingAtMs, moment)
     if (this.#mayRelease(state, round) && moveAtMs !== null)
       run.releaseDrained((participant) => round.isDrained(participant, state.load), round.now)
-    run.finishLeaving(round.now)
+    run.finishLeaving(round.now, (participant) =>
+      round.cannotFollow(participant, state.load) ? msg('node.cannotFollow') : undefined,
+    )
     const participants = state.participants.filter(canHaveShare)
     const sharingNodes = sharingNodesOf(participants, state, round)
     const { changes, deficit } = nextShares(sharingNodes, { ...moment, plannedMs: moveAtMs ?? moment.plannedMs })

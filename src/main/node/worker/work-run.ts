@@ -3,7 +3,7 @@ import { textOf, texts } from '../../../shared/messages/message.ts'
 import type { Assignment, WorkReport } from '../../../shared/cluster/cluster.ts'
 import type { AssignmentPhase, InitialUsers } from '../../../shared/results/run.ts'
 import { AppError, detailedReasonOf, type Problem, reasonOf } from '../../../shared/errors.ts'
-import { cumulative, instantOf, type LoadProfile } from '../../../shared/task/load/load.ts'
+import { cumulative, instantOf, type LoadGrowth, type LoadProfile } from '../../../shared/task/load/load.ts'
 import type { Sample } from '../../../shared/results/sample.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { Applied } from '../../backend/cluster-state.ts'
@@ -17,6 +17,7 @@ import { SampleRing } from './sample-ring.ts'
 import { UserHandover } from './user-handover.ts'
 import { RunSleep } from './run-sleep.ts'
 import type { RateDemand } from './rate-for-users.ts'
+import { defined } from '../../../shared/records.ts'
 
 export interface WorkRunDeps {
   engine: Engine
@@ -344,7 +345,8 @@ export class WorkRun {
     const share = JSON.stringify(wanted.share)
     if (profile !== '' && profile !== this.#inForce.profile) {
       this.#noteExecuted()
-      engine.setProfile(JSON.parse(profile) as LoadProfile)
+      const { numberings, limitScale } = wanted.load
+      engine.setProfile(JSON.parse(profile) as LoadProfile, defined<LoadGrowth>({ numberings, limitScale }))
     }
     if (!this.#begun) {
       const progress = this.#users.begin(wanted, this.#deps.now() - this.#deps.toLocal(wanted.startAt))

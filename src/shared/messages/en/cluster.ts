@@ -33,6 +33,7 @@ export const cluster = {
   'run.masterTooOld': 'The master {name} runs an older version of Stampede, which does not support "{feature}".',
   'run.replaceMaster': 'Update it, or make another node master.',
   'node.tooOld': 'The node runs an older version of Stampede, which does not support "{feature}".',
+  'node.cannotFollow': 'The node runs an older version of Stampede, which cannot follow this change of the load.',
   'run.notBegun': 'The run was stopped before it began.',
   'run.lost': 'The run was lost: no node is executing it any more.',
   'run.failed': 'The run could not be executed.',

@@ -57,6 +57,8 @@ export const results = {
   'verdict.overload': 'Not trustworthy: {n} more iterations were sent than planned.',
   'verdict.missing-users':
     'Not trustworthy: the virtual users did not run for {part} of their time. A node was paused or had no contact with the cluster.',
+  'verdict.missing-users.limit':
+    'Not trustworthy: the virtual users did not run for {part} of their time, because a node allows only {most} of them. Raise its --node-max-in-flight.',
   'verdict.missing-users.nodes':
     'Not trustworthy: the virtual users did not run for {part} of their time, because {nodes} stopped responding.',
   'verdict.lost': 'Not trustworthy: {part} of the load, {n} iterations, was never sent.',
@@ -151,6 +153,8 @@ export const results = {
   'live.overload': 'Not trustworthy so far: {n} more iterations were sent than planned.',
   'live.missing-users':
     'Not trustworthy so far: the virtual users did not run for {part} of their time. A node was paused or had no contact with the cluster.',
+  'live.missing-users.limit':
+    'Not trustworthy so far: the virtual users did not run for {part} of their time, because a node allows only {most} of them. Raise its --node-max-in-flight.',
   'live.missing-users.nodes':
     'Not trustworthy so far: the virtual users did not run for {part} of their time, because {nodes} stopped responding.',
   'live.lost': 'Not trustworthy so far: {part} of the load, {n} iterations, was never sent.',

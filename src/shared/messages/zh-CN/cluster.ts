@@ -30,6 +30,7 @@ export const cluster: Record<keyof typeof english, string> = {
   'run.masterTooOld': '主节点 {name} 的 Stampede 版本较旧，不支持“{feature}”。',
   'run.replaceMaster': '请升级该节点，或将其他节点设为主节点。',
   'node.tooOld': '该节点的 Stampede 版本较旧，不支持“{feature}”。',
+  'node.cannotFollow': '该节点的 Stampede 版本较旧，无法执行此次负载调整。',
   'run.notBegun': '运行在开始之前已停止。',
   'run.lost': '运行已丢失：没有节点在执行它。',
   'run.failed': '无法执行。',

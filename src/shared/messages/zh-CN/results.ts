@@ -49,6 +49,8 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.imbalance': '结果不可信：计数不平衡：{what}。',
   'verdict.overload': '结果不可信：比计划多发送了 {n} 次迭代。',
   'verdict.missing-users': '结果不可信：虚拟用户有 {part} 的时间未在运行。有节点被暂停或与集群失去联系。',
+  'verdict.missing-users.limit':
+    '结果不可信：由于某个节点最多允许 {most} 个虚拟用户，虚拟用户有 {part} 的时间未在运行。请提高该节点的 --node-max-in-flight。',
   'verdict.missing-users.nodes': '结果不可信：由于 {nodes} 离线，虚拟用户有 {part} 的时间未在运行。',
   'verdict.lost': '结果不可信：{part} 的负载（{n} 次迭代）从未发出。',
   'verdict.lost.nodes': '结果不可信：由于 {nodes} 离线，{part} 的负载（{n} 次迭代）从未发出。',
@@ -131,6 +133,8 @@ export const results: Record<keyof typeof english, string> = {
   'live.generator': '目前结果不可信：{node} 跟不上（{detail}）。',
   'live.overload': '目前结果不可信：比计划多发送了 {n} 次迭代。',
   'live.missing-users': '目前结果不可信：虚拟用户有 {part} 的时间未在运行。有节点被暂停或与集群失去联系。',
+  'live.missing-users.limit':
+    '目前结果不可信：由于某个节点最多允许 {most} 个虚拟用户，虚拟用户有 {part} 的时间未在运行。请提高该节点的 --node-max-in-flight。',
   'live.missing-users.nodes': '目前结果不可信：由于 {nodes} 离线，虚拟用户有 {part} 的时间未在运行。',
   'live.lost': '目前结果不可信：{part} 的负载（{n} 次迭代）从未发出。',
   'live.lost.nodes': '目前结果不可信：由于 {nodes} 离线，{part} 的负载（{n} 次迭代）从未发出。',

@@ -16,7 +16,7 @@ export interface HoldingLimits {
   connections: number | null
   /** The limit of iterations in progress, if arrivals were dropped because of it. */
   iterations: number | null
-  /** The value of `--node-max-in-flight` on a node that dropped arrivals because of it. */
+  /** The value of `--node-max-in-flight` on a node that dropped arrivals or added no more users because of it. */
   ofNode: number | null
   /** The value of `--max-rate` on a node whose virtual users waited because of it. */
   maxRate: number | null
@@ -76,12 +76,14 @@ export class ReachedLimits {
   limits(load: LoadPlan, atMs: number): HoldingLimits {
     const isLasting = (seconds: number): boolean => seconds > 0 && seconds * 1000 > MIN_SHARE * (atMs - load.warmupMs)
     const maxRate = this.#rateLimit !== undefined && isLasting(this.#rateLimit.seconds) ? this.#rateLimit.maxRate : null
-    if (load.model === 'closed') return { connections: null, iterations: null, ofNode: null, maxRate }
+    const ofNode =
+      this.#nodeLimit !== undefined && isLasting(this.#nodeLimit.seconds) ? this.#nodeLimit.iterations : null
+    if (load.model === 'closed') return { connections: null, iterations: null, ofNode, maxRate }
     return {
       maxRate,
       connections: isLasting(this.#waitingSeconds) ? load.maxConnections : null,
       iterations: isLasting(this.#droppingSeconds) ? load.maxInFlight : null,
-      ofNode: this.#nodeLimit !== undefined && isLasting(this.#nodeLimit.seconds) ? this.#nodeLimit.iterations : null,
+      ofNode,
     }
   }
 

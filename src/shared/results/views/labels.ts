@@ -115,7 +115,7 @@ function plainEventText(
     case 'node-lost':
       return t(detail.reason === undefined ? 'event.nodeLost' : 'event.nodeOut', { node })
     case 'node-drained':
-      return t('event.nodeDrained', { node })
+      return t(detail.reason === undefined ? 'event.nodeDrained' : 'event.nodeTooOld', { node })
     case 'shares-moved':
       return word('to') === ''
         ? t('event.moved')

@@ -42,7 +42,15 @@ export interface EarlierTotal {
 /** A LoadSpec compiled for execution. */
 export type LoadPlan = OpenLoad | ClosedLoad
 
-interface Changeable {
+/** What an engine needs beside a new profile to go beyond the planned users. */
+export interface LoadGrowth {
+  /** Only for a scenario. */
+  numberings?: Record<string, UserNumbering>
+  /** With a rate: the factor for the pool and the limits that the task sets. Above 1, and never lowered. */
+  limitScale?: number
+}
+
+interface Changeable extends LoadGrowth {
   /** The latest change, and when it takes effect, ms of the run. */
   change?: LoadChange & { atMs: number }
   /** A capacity search sets this load, so it is not known how high it will get. */
@@ -84,8 +92,6 @@ export interface ClosedLoad extends Changeable {
    * after its end. Missing if the number never changes.
    */
   users?: LoadProfile
-  /** Only for a scenario. */
-  numberings?: Record<string, UserNumbering>
   /** As in k6, a user starts or stops only when `users` has reached the next whole number. */
   wholeSteps?: true
   /** Length of the run in ms, including the time before the load begins and the warm-up. Null: the run ends after `requests`. */

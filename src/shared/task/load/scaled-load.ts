@@ -1,4 +1,5 @@
 import type { TaskSpec } from '../task.ts'
+import { exact } from '../../quantity.ts'
 
 /** The tag in which an executed task records its factor. Nodes of every release store tags with the run. */
 export const SCALE_TAG = 'load_scale'
@@ -6,6 +7,11 @@ export const SCALE_TAG = 'load_scale'
 /** A number of virtual users times a factor. No scenario loses its last user. */
 export function scaledUsers(users: number, factor: number): number {
   return users === 0 ? 0 : Math.max(1, Math.round(users * factor))
+}
+
+/** A limit of a rate times a factor. It is rounded up, so that it is never tighter than before. */
+export function scaledLimit(limit: number, factor = 1): number {
+  return Math.ceil(exact(limit * factor))
 }
 
 /** The factor with which a task was started. Its load already includes it. */

@@ -18,7 +18,7 @@ export function changedLoad(spec: TaskSpec, load: LoadPlan, atMs: number, change
   const changed =
     load.model === 'closed'
       ? withUsers(load, changedUsers(spec, load, atMs, change))
-      : withProfile(spec, load, changedRates(spec, load, atMs, change))
+      : withProfile(spec, withLimitScale(spec, load, change), changedRates(spec, load, atMs, change))
   return { ...changed, change: { ...change, atMs } }
 }
 
@@ -53,6 +53,11 @@ export function loadAfterEvents(spec: TaskSpec, events: readonly LoadEvent[], en
 /** The number of virtual users, or the target rate. */
 export function amountAt(load: LoadPlan, ms: number): number {
   return load.model === 'closed' ? usersAt(load, ms) : rateAt(load.profile, ms)
+}
+
+function withLimitScale({ load: written }: TaskSpec, load: OpenLoad, { scale = 1 }: LoadChange): OpenLoad {
+  const hasLimit = (written.userPool ?? written.maxInFlight ?? written.connections) !== undefined
+  return hasLimit && scale > (load.limitScale ?? 1) ? { ...load, limitScale: scale } : load
 }
 
 function changedRates(spec: TaskSpec, { profile }: OpenLoad, atMs: number, change: LoadChange): LoadProfile {

@@ -16,6 +16,7 @@ import { longestThinkMs } from './steps.ts'
 import type { LoadPlan, LoadProfile, OpenLoad } from '../load/load.ts'
 import type { TaskSpec } from '../task.ts'
 import { scenarioOptions } from '../script.ts'
+import { scaledLimit } from '../load/scaled-load.ts'
 
 /** The tag of the run that sends the load of a capacity search. Nodes of every release accept tags. */
 export const SEARCH_TAG = 'capacity_search'
@@ -101,7 +102,15 @@ export function withinTotals(spec: TaskSpec, profile: LoadProfile, warmupMs: num
 /** The load after a change of its rate. The default `maxInFlight` grows with the rate, and never falls. */
 export function withProfile(spec: TaskSpec, load: OpenLoad, profile: LoadProfile): OpenLoad {
   const timeoutMs = parseDuration(spec.transport.timeout) ?? undefined
+  const { connections = 0, userPool, maxInFlight: limit = userPool } = spec.load
   const maxInFlight =
-    spec.load.maxInFlight ?? spec.load.userPool ?? defaultMaxInFlight(profile, timeoutMs, longestThinkMs(spec))
-  return { ...load, profile, maxInFlight: Math.max(load.maxInFlight, maxInFlight) }
+    limit === undefined
+      ? defaultMaxInFlight(profile, timeoutMs, longestThinkMs(spec))
+      : scaledLimit(limit, load.limitScale)
+  return {
+    ...load,
+    profile,
+    maxConnections: Math.max(load.maxConnections, scaledLimit(connections, load.limitScale)),
+    maxInFlight: Math.max(load.maxInFlight, maxInFlight),
+  }
 }

@@ -26,6 +26,7 @@ import { withLiveErrors } from './live-errors.ts'
 import { mergeServers } from '../../../../shared/results/reached-servers.ts'
 import { withStartWarnings } from './start-warnings.ts'
 import { variantOf } from '../../../../shared/task/load/load-variant.ts'
+import { withSharedRows } from './shared-rows.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
@@ -75,7 +76,8 @@ export function summarize(aggregate: MeasuredRun, meta: SummaryMeta): Summary {
   const evidence = evidenceOf(aggregate, meta, imbalance)
   const results = resultsOf(aggregate, meta, evidence)
   const { schema, version, run, status, ...figures } = results
-  const judged = withStartWarnings(judge(aggregate, meta, evidence, results), meta.run.preparation, run)
+  const own = withSharedRows(judge(aggregate, meta, evidence, results), meta.run, meta.events)
+  const judged = withStartWarnings(own, meta.run.preparation, run)
   return { schema, version, run, status, ...decideEnding(judged), ...figures }
 }
 

@@ -207,9 +207,13 @@ function loadDeviation(when: 'verdict' | 'live', evidence: Evidence): Message | 
   return msg(lost.capped ? `${when}.lost.caps` : `${when}.lost`, figures)
 }
 
-function missingUsers(when: 'verdict' | 'live', { missingUsers: fraction, lost: { nodes } }: Evidence): Message | null {
+function missingUsers(
+  when: 'verdict' | 'live',
+  { missingUsers: fraction, limits, lost: { nodes } }: Evidence,
+): Message | null {
   if (fraction <= SIGNIFICANT_SHARE) return null
   const part = percent(fraction)
+  if (limits.ofNode !== null) return msg(`${when}.missing-users.limit`, { part, most: count(limits.ofNode) })
   return nodes.length > 0
     ? msg(`${when}.missing-users.nodes`, { part, nodes: namesOf(nodes) })
     : msg(`${when}.missing-users`, { part })

@@ -11,7 +11,7 @@ import { taskLoad } from '../../../../shared/task/workload/task-load.ts'
 import { sendingEndMs } from '../load/run-rates.ts'
 import { unknownScenario } from '../scenarios/scenario-rates.ts'
 import { dividedUsers } from '../scenarios/scenario-users.ts'
-import { missingAccounts } from '../scenarios/user-numbers.ts'
+import { missingAccounts, usersWithRows } from '../scenarios/user-numbers.ts'
 
 /** A new number of virtual users or a factor, as in `task.setLoad`. */
 export interface WantedLoad {
@@ -37,7 +37,7 @@ export function loadChangeOf(
   task: Pick<Task, 'spec' | 'wantedLoads'>,
   { users, scale, scenario }: WantedLoad,
   { elapsedMs, ended }: Progress,
-): TaskEvent {
+): Extract<TaskEvent, { type: 'change-load' }> {
   if ((users === undefined) === (scale === undefined)) throw new AppError('bad-input', msg('change.usersOrScale'))
   const all = workloadsIn(task.spec).map((one) => ({ ...one, load: taskLoad(one.spec).load }))
   const named = all.filter(({ name }) => name === (scenario ?? name))
@@ -93,7 +93,7 @@ function checkLimits(all: readonly Workload[], changes: Record<string, LoadChang
     if (changed.model === 'closed') return peakUsers(changed)
     const rate = parseRate(Math.max(1, peakRate(changed.profile)))
     if (!rate.ok) throw new AppError('bad-input', msg('change.tooHigh'), { problems: [rate.problem] })
-    return 0
+    return usersWithRows(spec, changed)
   })
   if (Math.max(...users) > MAX_USERS) throw new AppError('bad-input', msg('change.tooMany', { most: count(MAX_USERS) }))
   const missing = missingAccounts(

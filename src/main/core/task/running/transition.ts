@@ -132,7 +132,13 @@ function changeLoad(task: Task, loads: Record<string, LoadChange>): Partial<Task
   const changed = Object.entries(loads).map(
     ([name, change]) => [name, { change, revision: task.revision + 1 }] as const,
   )
-  return { status: 'pending-rate-change', wantedLoads: { ...task.wantedLoads, ...Object.fromEntries(changed) } }
+  const rates = Object.entries(task.wantedRates ?? {}).filter(([name]) => !Object.hasOwn(loads, name))
+  return {
+    status: 'pending-rate-change',
+    wantedRate: null,
+    ...(task.wantedRates && { wantedRates: Object.fromEntries(rates) }),
+    wantedLoads: { ...task.wantedLoads, ...Object.fromEntries(changed) },
+  }
 }
 
 /** Throws AppError `conflict` unless the load of the task can be changed now. */

@@ -52,9 +52,10 @@ export function unsupportedByMaster(spec: TaskSpec, minor: number): string | nul
   return ofUsers ?? thresholdWith(spec, 'status') ?? thresholdWith(spec, 'monitor') ?? null
 }
 
-/** Before protocol 1.3, a worker keeps the virtual users with which it began. */
-export function unsupportedLoad({ model, change, isSearch }: LoadPlan, minor: number): string | null {
-  if (minor >= 3 || model === 'open') return null
+/** Before protocol 1.3, a worker keeps the virtual users and the written limits with which it began. */
+export function unsupportedLoad({ model, change, isSearch, limitScale }: LoadPlan, minor: number): string | null {
+  if (minor >= 3) return null
+  if (model === 'open') return limitScale === undefined ? null : 'scale'
   return isSearch ? 'capacity --by users' : change === undefined ? null : 'stampede users'
 }
 

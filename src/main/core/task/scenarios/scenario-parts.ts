@@ -63,7 +63,7 @@ export function partsOf(task: Task): TaskPart[] {
  */
 function wantedOf({ status, revision, wantedRates = {}, wantedLoads }: Task, name: string): Partial<Task> {
   const load = wantedLoads?.[name]
-  const wanted = load ?? wantedRates[name]
+  const wanted = wantedRates[name] ?? load
   const isChanging = status === 'pending-rate-change'
   return {
     wantedRate: wantedRates[name]?.rate ?? null,
@@ -75,7 +75,7 @@ function wantedOf({ status, revision, wantedRates = {}, wantedLoads }: Task, nam
 
 /** The latest change that was requested for an ordinary task or a part; null if there is none. */
 export function wantedChange({ wantedRate, wantedLoads }: Task): LoadChange | null {
-  return wantedLoads?.['']?.change ?? (wantedRate === null ? null : { rate: wantedRate })
+  return wantedRate === null ? (wantedLoads?.['']?.change ?? null) : { rate: wantedRate }
 }
 
 /** Ids of the tasks that the nodes execute for a task. */

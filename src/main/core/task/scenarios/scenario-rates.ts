@@ -79,8 +79,8 @@ function ratesNow(
       const isIdle =
         elapsedMs !== null && (elapsedMs < (load.profile.waitMs ?? 0) || elapsedMs >= profileDuration(load.profile))
       const planned = elapsedMs === null ? peakRate(load.profile) : rateAt(load.profile, elapsedMs)
-      const scale = wantedLoads[name]?.change.scale
-      return [[name, isIdle ? 0 : scale === undefined ? (wantedRates[name]?.rate ?? planned) : planned * scale]]
+      const scale = wantedLoads[name]?.change.scale ?? 1
+      return [[name, isIdle ? 0 : (wantedRates[name]?.rate ?? planned * scale)]]
     }),
   )
 }

@@ -36,6 +36,11 @@ export function highestUserNumber(loads: readonly LoadSpec[]): number {
   return Math.max(...userOffsets(loads).map((offset, i) => offset + usersOf(loads[i]!).count))
 }
 
+/** The most users that a scenario of a script has, unless its load is changed. */
+export function scriptUsers(load: LoadSpec): number {
+  return usersOf(load).count
+}
+
 /**
  * Divides users among scenarios as a common factor for their weights would (the Sainte-Laguë method). If there are
  * enough, each scenario with a weight gets at least one.

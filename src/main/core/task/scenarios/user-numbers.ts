@@ -1,7 +1,8 @@
-import { isClosed, type UserNumbering } from '../../../../shared/task/load/load.ts'
+import { peakUsers, type LoadPlan, type UserNumbering } from '../../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
-import { lastingUsers, usersReading } from '../../../../shared/task/workload/user-rows.ts'
-import { highestUserNumber } from './scenario-users.ts'
+import { usersReading } from '../../../../shared/task/workload/user-rows.ts'
+import { highestUserNumber, scriptUsers } from './scenario-users.ts'
+import { scaledLimit } from '../../../../shared/task/load/scaled-load.ts'
 
 /**
  * Each scenario numbers its users from 1, but rows of accounts and `__VU` belong to the whole task. The planned users of a
@@ -26,11 +27,9 @@ export function numberInTask(id: number, offset: number, numbering?: UserNumberi
 /** The numberings that one of the scenarios needs. */
 export function numberingsOf(scenarios: readonly TaskSpec[], index: number): Record<string, UserNumbering> {
   const own = scenarios[index]!
-  const countsBy = (usersOf: (spec: TaskSpec) => number): number[] =>
-    scenarios.map((spec) => (isClosed(spec.load) ? usersOf(spec) : 0))
   if (own.script !== undefined) {
     const planned = highestUserNumber(scenarios.map(({ load }) => load))
-    return { [OF_SCRIPT]: { counts: countsBy(({ load }) => lastingUsers(load)), index, planned } }
+    return { [OF_SCRIPT]: { counts: scenarios.map(({ load }) => scriptUsers(load)), index, planned } }
   }
   const files = Object.entries(own.data ?? {}).filter(
     ([name, { mode }]) => mode === 'user' && usersReading([own], name) > 0,
@@ -38,21 +37,27 @@ export function numberingsOf(scenarios: readonly TaskSpec[], index: number): Rec
   return Object.fromEntries(
     files.map(([name]) => [
       name,
-      { counts: countsBy((spec) => usersReading([spec], name)), index, planned: usersReading(scenarios, name) },
+      { counts: scenarios.map((spec) => usersReading([spec], name)), index, planned: usersReading(scenarios, name) },
     ]),
   )
+}
+
+/** The most users of a load that can keep a row, including added ones. */
+export function usersWithRows(spec: TaskSpec, load: LoadPlan): number {
+  return load.model === 'closed' ? peakUsers(load) : scaledLimit(spec.load.userPool ?? 0, load.limitScale)
 }
 
 /** The accounts that run out if the scenarios have these numbers of users; null if there are enough. */
 export function missingAccounts(
   scenarios: readonly TaskSpec[],
   users: readonly number[],
+  mayReuse = true,
 ): { name: string; rows: number; needed: number } | null {
   const lacking = scenarios.flatMap(({ data, script }, index) =>
     Object.entries(script === undefined ? numberingsOf(scenarios, index) : {}).flatMap(([name, numbering]) => {
       const { rows = Infinity, reuse = false } = data![name]!
       const needed = numberInTask(users[index]!, 0, numbering)
-      return !reuse && needed > rows ? [{ name, rows, needed }] : []
+      return !(reuse && mayReuse) && needed > rows ? [{ name, rows, needed }] : []
     }),
   )
   return lacking.sort((a, b) => b.needed - a.needed)[0] ?? null

@@ -1,7 +1,7 @@
 import { exact } from '../../../../shared/quantity.ts'
 import { defined } from '../../../../shared/records.ts'
 import { isClosed, rateStages, userStages } from '../../../../shared/task/load/load.ts'
-import { scaledUsers } from '../../../../shared/task/load/scaled-load.ts'
+import { scaledLimit, scaledUsers } from '../../../../shared/task/load/scaled-load.ts'
 import type { LoadSpec } from '../../../../shared/task/task.ts'
 import { PERIOD_SECONDS } from '../../../../shared/format.ts'
 
@@ -35,7 +35,7 @@ export function scaledRate(rate: number, factor: number, { shownPer }: LoadSpec)
 
 /** What limits a rate. It is rounded up, so that it is never tighter than before. */
 export function scaledLimits({ connections, maxInFlight, userPool }: LoadSpec, factor: number): LoadSpec {
-  const scaled = (limit: number | undefined): number | undefined => limit && Math.ceil(exact(limit * factor))
+  const scaled = (limit: number | undefined): number | undefined => limit && scaledLimit(limit, factor)
   return defined<LoadSpec>({
     connections: scaled(connections),
     maxInFlight: scaled(maxInFlight),
