@@ -16,7 +16,7 @@ import type { EnvironmentApi } from './environments.ts'
 import type { MonitorApi } from './monitors.ts'
 import type { ProjectApi } from './project.ts'
 import type { SentRequest, TryResult, TryStep } from './try-event.ts'
-import type { Preparation, Preview } from '../task/preparation.ts'
+import type { Preview } from '../task/preparation.ts'
 import type { LoadVariant } from '../task/load/load-variant.ts'
 import type { SearchBy } from '../task/running/search-plan.ts'
 

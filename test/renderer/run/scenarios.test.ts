@@ -5,7 +5,7 @@ import { joinedLoad } from '../../../src/renderer/src/labels/scenario-load.ts'
 import { sliderScale } from '../../../src/renderer/src/run/rates/slider-scale.ts'
 import { plannedNow, ratePlan } from '../../../src/renderer/src/run/rates/rate-plan.ts'
 import { runState } from '../../../src/renderer/src/labels/run-state.ts'
-import { beginsAt, usersOf, viewOfScenario } from '../../../src/renderer/src/run/scenarios/scenario-view.ts'
+import { beginsAt, usersOf, viewOfScenario } from '../../../src/renderer/src/labels/scenario-view.ts'
 import { SCENARIO_SPEC, withScenarioPoints, withScenarios } from '../scenario-scenes.ts'
 import { points, runView } from '../synthetic-run.ts'
 

@@ -100,7 +100,6 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
   const selection = createSelection(view)
   const { step, scenario, place } = selection
   const planned = computed(() => (place.value?.step === undefined ? (scenario.value ?? view.value) : NO_PLAN))
-  const [spec, scenarioName] = [computed(() => view.value.run.spec), computed(() => scenario.value?.name)]
   const seconds = throttled(all, () => (live.value ? msPerPixel(view.value, span.value, zoom.value) : 0))
   watch([span, zoom, live], seconds.refresh, { flush: 'sync' })
   const points = ofSelection(seconds.shown, place, planned)
@@ -118,12 +117,7 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
     inView,
     allInView,
     ...selection,
-    users: computed((before) =>
-      reuseEqual(
-        before,
-        plannedUsers(spec.value, scenarioName.value, live.value ? [] : view.value.scenarios, view.value),
-      ),
-    ),
+    users: usersLine(view, () => scenario.value?.name),
     planned,
     period,
     means: computed(() => meanRateLines(points.value, period.value)),
@@ -240,4 +234,12 @@ function visibleRange(view: RunView, nowMs: number, span: 'whole' | 'recent', zo
     return { fromMs: 0, toMs: Math.max(nowMs, wholeSecondsMs, 2000) }
   }
   return { fromMs: 0, toMs: Math.max(view.plannedMs ?? nowMs * 1.25, nowMs, 10_000) }
+}
+
+/** An equal line keeps its array, so that it is drawn again only after a change of the users. */
+function usersLine(view: RunCharts['view'], scenario: () => string | undefined): RunCharts['users'] {
+  return computed<[number, number][]>((before) => {
+    const { run, scenarios } = view.value
+    return reuseEqual(before, plannedUsers(run.spec, scenario(), run.endedAt === null ? [] : scenarios, view.value))
+  })
 }

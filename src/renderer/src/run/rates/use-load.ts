@@ -10,7 +10,7 @@ import { amountAt } from '../../../../shared/task/workload/changed-load.ts'
 import { taskLoad } from '../../../../shared/task/workload/task-load.ts'
 import { useNotices } from '../../stores/notices.ts'
 import { useTasks } from '../../stores/tasks.ts'
-import { usersOf, viewOfScenario } from '../scenarios/scenario-view.ts'
+import { usersOf, viewOfScenario } from '../../labels/scenario-view.ts'
 import { plannedNow, ratePlan, steppedRate } from './rate-plan.ts'
 
 /** The target rate (per second), the virtual users or the factor of a run or of one of its scenarios. */

@@ -9,7 +9,7 @@ import { useText } from '../../locales/use-text.ts'
 import LoadSlider from '../rates/LoadSlider.vue'
 import { ratePlan } from '../rates/rate-plan.ts'
 import { MARKS, thresholdChips } from '../../labels/threshold-chips.ts'
-import { beginsAt, hasEnded, usersOf, viewOfScenario } from './scenario-view.ts'
+import { beginsAt, hasEnded, usersOf, viewOfScenario } from '../../labels/scenario-view.ts'
 import { loadSettingsOf } from '../../../../shared/results/views/load-settings.ts'
 
 /** The table row for one scenario or for the whole run: its adjustable load and its main results. */

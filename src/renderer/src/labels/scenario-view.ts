@@ -1,7 +1,7 @@
-import { usersIn } from '../../../../shared/charts/plan-line.ts'
-import type { Run, RunView, ScenarioView } from '../../../../shared/results/run.ts'
-import { scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
-import { plannedUsers } from '../../../../shared/results/views/planned-users.ts'
+import { usersIn } from '../../../shared/charts/plan-line.ts'
+import type { Run, RunView, ScenarioView } from '../../../shared/results/run.ts'
+import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
+import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
 
 /** Returns a scenario in the form of a run, so that the cards for a run can show its results. */
 export function viewOfScenario({ run, nodes, events }: RunView, scenario: ScenarioView): RunView {
