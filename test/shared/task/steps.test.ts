@@ -192,7 +192,7 @@ describe('a task with steps', () => {
       'a step per user with a rate',
       { load: { rate: 5, duration: '1s' }, steps: [plain, { ...plain, name: 'b', once: 'user' }] },
       'steps[1].once',
-      'load: { connections: 50, duration: 1m }',
+      'load: { users: 50, duration: 1m }',
     ],
     [
       'cookies per user with a rate',

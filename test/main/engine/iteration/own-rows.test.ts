@@ -119,7 +119,7 @@ describe('virtual users with a data file', () => {
 
   it('log in once each in a pool at a rate', async () => {
     const { url, seen } = await startSite()
-    const task = manualExample('steps.md', 'userPool', url)
+    const task = manualExample('steps.md', 'rate: 100/s', url)
     const load = { ...(task['load'] as object), duration: '600ms' }
     const { aggregate } = await runFlow({ ...task, load, data: rows(30) }, { threads: 2 })
     expect([seen.logins.sort(), seen.mixed, seen.overlaps]).toEqual([names(20).sort(), 0, 0])
