@@ -55,6 +55,7 @@ export async function addAccounts({ host: { page }, onScreen }: Assignment): Pro
   await onScreen?.('review')
   await page.getByTestId('record-open').click()
   await page.getByTestId('task-tree').waitFor()
+  await page.getByTestId('login-once').waitFor()
   await field(page, 'name').fill('wiki')
   await openTab(page, 'data')
   await onScreen?.('accounts')
