@@ -36,8 +36,11 @@ export function capacityCommands(
 
   const stored = async (): Promise<CapacityView[]> =>
     JSON.parse((await parts.settings.setting(KEY)) ?? '[]') as CapacityView[]
-  const keep = async (view: CapacityView): Promise<void> =>
-    parts.settings.setSetting(KEY, JSON.stringify([view, ...(await stored())].slice(0, KEPT)))
+  const save = (view: CapacityView): Promise<void> =>
+    stored()
+      .then((all) => [view, ...all.filter(({ id }) => id !== view.id)].slice(0, KEPT))
+      .then((kept) => parts.settings.setSetting(KEY, JSON.stringify(kept)))
+      .catch((error: unknown) => process.emitWarning(error as Error))
 
   const start: Runner['search'] = async (input, prepared) => {
     const saved = enabledSpec((await existing(parts.tasks, input.id)).spec)
@@ -49,12 +52,12 @@ export function capacityCommands(
     const load = new SearchRun(parts, commands, { ...prepared, spec: plan.spec, saved: named(saved, id) })
     const about = describe(id, prepared, plan, input)
     const { fromRate: from, ceiling } = input
-    const search = new CapacitySearch({ plan, from, ceiling, about, load, onChange: parts.publishCapacity })
+    const search = new CapacitySearch({ plan, from, ceiling, about, load, save, onChange: parts.publishCapacity })
     current = { search, load }
     parts.continueInBackground(
       search
         .run()
-        .then(keep)
+        .then(() => undefined)
         .catch((error: unknown) => process.emitWarning(error as Error))
         .finally(() => {
           current = null

@@ -13,6 +13,8 @@ import { OUT } from './files.ts'
 import { mainWindow, showMainWindow } from './window.ts'
 import type { Words } from './words.ts'
 import { shortAchieved } from '../../shared/results/views/rate-units.ts'
+import { SEARCH_TAG } from '../../shared/task/workload/task-load.ts'
+import { msg } from '../../shared/messages/en/capacity.ts'
 
 /** The live runs, for the parts of the desktop app that react to them. */
 export class LiveRunList {
@@ -79,7 +81,9 @@ function notify({ run, sentence, elapsedMs }: RunView, language: Language): void
   // The teardown has only just begun.
   const warnings = run.ending?.warnings.filter(({ kind }) => kind !== 'teardown-missing') ?? []
   const lines = [translate(language, sentence), ...warnings.map((warning) => translateField(language, warning, 'text'))]
-  const notification = new Notification({ title: run.taskName, body: lines.join('\n') })
+  // The verdict on all levels of a search together means nothing.
+  const body = SEARCH_TAG in run.tags ? translate(language, msg('capacity.ended')) : lines.join('\n')
+  const notification = new Notification({ title: run.taskName, body })
   notification.on('click', showMainWindow)
   notification.show()
 }

@@ -15,9 +15,9 @@ export type HoldOutcome = 'held' | 'failed' | 'untrusted'
 
 /**
  * A limit of the test instead of the target. `pool`: of the users or iterations at a rate. `accounts`: rows that users
- * keep. `rows`: unique rows.
+ * keep. `rows`: unique rows. `script`: it throws although all responses are good.
  */
-export type OwnLimit = 'generator' | 'pool' | 'connections' | 'max-rate' | 'accounts' | 'rows'
+export type OwnLimit = 'generator' | 'pool' | 'connections' | 'max-rate' | 'accounts' | 'rows' | 'script'
 
 /** Result of a search. */
 export interface CapacityBounds {

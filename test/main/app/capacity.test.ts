@@ -97,6 +97,20 @@ describe.concurrent('a capacity search', { timeout: 180_000 }, () => {
     t.expect(view.text).toMatch(/at least .* The pool of virtual users is the limit/)
   })
 
+  test('does not blame the target if a script runs out of accounts', async (t) => {
+    const { search, url } = await open(t)
+    const text = `import http from 'k6/http'
+      import { sleep } from 'k6'
+      const accounts = [{ id: 1 }, { id: 2 }]
+      export default function () { sleep(0.02); http.get('${url}/' + accounts[__VU - 1].id) }`
+    const task = { load: { users: 2, duration }, script: { file: 'a.js', modules: { 'a.js': text } } }
+    t.expect((await search(task, { by: 'users', ceiling: 3 })).bounds).toEqual({
+      holds: 2,
+      failsAt: null,
+      limitedBy: 'script',
+    })
+  })
+
   test('runs alone, keeps its load to itself, and ends when its run is stopped', async (t) => {
     const { api, search, step } = await open(t)
     const ended = search({ load: { rate: 100, duration }, request: step('list').request })

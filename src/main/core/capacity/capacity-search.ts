@@ -26,6 +26,8 @@ export interface SearchParts {
   about: Omit<CapacityView, 'status' | 'holds' | 'rate' | 'bounds' | 'sentence'>
   load: SearchLoad
   onChange: (view: CapacityView) => void
+  /** Stores the result. Also called after each level, with what remains if the process dies. Must not reject. */
+  save: (view: CapacityView) => Promise<void>
 }
 
 const UNMEASURED = { outcome: null, sentence: null, achievedRate: null, p50: null, p99: null, errorRate: null }
@@ -74,15 +76,23 @@ export class CapacitySearch {
           ? { status: 'stopped' as const, sentence: stoppedText(this.#view) }
           : { status: 'failed' as const, sentence: msg('capacity.failed', { reason: detailedReasonOf(error) }) },
     )
-    const failedTeardown = await this.#parts.load.end().catch(() => null)
     const { holds } = this.#view.bounds
     if (holds !== null) this.#note(...notesOnAnswer(this.#view, holds, this.#loads.specAt(holds, 1000)))
-    if (failedTeardown !== null) this.#note(sentenceOf(failedTeardown))
+    await this.#parts.save(this.#ended(end))
+    const failedTeardown = await this.#parts.load.end().catch(() => null)
+    if (failedTeardown !== null) {
+      this.#note(sentenceOf(failedTeardown))
+      await this.#parts.save(this.#ended(end))
+    }
+    return (this.#view = this.#ended(end))
+  }
+
+  #ended(end: Pick<CapacityView, 'status' | 'sentence'>): CapacityView {
     const diagnosis = diagnoseSearch(this.#timelines)
     const { progress: _, ...view } = this.#view
     // A level that was not measured has no run.
-    const judged = view.holds.filter(({ runId }) => runId !== this.#parts.load.runId)
-    return (this.#view = { ...view, ...end, holds: judged, rate: null, ...(diagnosis !== null && { diagnosis }) })
+    const holds = view.holds.filter(({ outcome }) => outcome !== null)
+    return { ...view, ...end, holds, rate: null, ...(diagnosis !== null && { diagnosis }) }
   }
 
   async #testLevels(): Promise<void> {
@@ -92,6 +102,7 @@ export class CapacitySearch {
       if (plan.by === 'users') await this.#test.learnVisits(this.#range.lowest)
       for (let level = this.#levels.next; level !== null; level = this.#levels.next) {
         const limit = await this.#testLevel(level)
+        await this.#parts.save(this.#ended({ status: 'stopped', sentence: stoppedText(this.#view) }))
         if (limit === null || this.#levels.next === null || (await this.#recover(level))) continue
         this.#note(msg('capacity.note.notRecovered', { load: levelText(this.#view, level) }))
         this.#levels.next = null

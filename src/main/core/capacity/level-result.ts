@@ -37,8 +37,16 @@ export function limitOf({ summary, limits }: RunPeriodView, spec: TaskSpec): 'ta
   if (lacksOnlyLoad && (limits.includes('maxRate') || isAtRps)) return 'max-rate'
   if (lacksOnlyLoad && limits.includes('iterations')) return 'pool'
   if (isSuccess(cause)) return null
+  if (unmet.every((result) => thresholdOf(result)?.metric === 'errors') && failsByItself(summary)) return 'script'
   const hasOwnCap = workloadsIn(spec).some(({ spec: { load } }) => load.rate !== undefined && 'connections' in load)
   return limits.includes('connections') && hasOwnCap ? 'connections' : 'target'
+}
+
+/** As a script does that has run out of accounts. */
+function failsByItself({ errors, checks }: Summary): boolean {
+  return (
+    errors.length > 0 && errors.every(({ kind }) => kind === 'script') && checks.every(({ failed }) => failed === 0)
+  )
 }
 
 export function hasHitErrorLimit({ events, scenarios = [] }: Summary): boolean {

@@ -15,6 +15,7 @@ export const capacity = {
   'capacity.nothingMeasured': 'No request was sent within an hour.',
   'capacity.noSeries': 'The monitors have no data for {expression}.',
   'capacity.starting': 'Starting.',
+  'capacity.ended': 'The capacity search has ended.',
   'capacity.recovering': 'Letting the target recover before {load}.',
   'capacity.settling': 'Letting {load} settle.',
   'capacity.measuring': 'Measuring {load}.',
@@ -43,6 +44,8 @@ export const capacity = {
   'capacity.limit.connections': "The task's own limit of connections is reached. Raise load.connections.",
   'capacity.limit.max-rate': 'A limit of the request rate holds the load back. Raise --max-rate, or rps in a script.',
   'capacity.limit.accounts': '"{data}" has no accounts for more users. Add rows.',
+  'capacity.limit.script':
+    'The script fails although all its requests succeed. Check that it has enough accounts and data.',
   'capacity.limit.rows': 'The unique rows of "{data}" have run out. Add rows.',
   'capacity.note.together': 'All scenarios run at the same time and without an end, each at its highest load.',
   'capacity.note.noTimeGoal':

@@ -74,7 +74,14 @@ async function search(task, by, server, ceiling = 1000) {
     { ...plan.spec, load: { ...plan.spec.load, duration: '1s' }, tags: { [SEARCH_TAG]: '' } },
     server,
   )
-  const view = await new CapacitySearch({ plan, ceiling, about, load, onChange: (one) => views.push(one) }).run()
+  const view = await new CapacitySearch({
+    plan,
+    ceiling,
+    about,
+    load,
+    save: async () => {},
+    onChange: (one) => views.push(one),
+  }).run()
   return { ...view, views, text: translate('en', view.sentence) }
 }
 
