@@ -7,6 +7,7 @@ import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 import { startNginx, type Nginx } from '../support/nginx.ts'
 import { holdRefusingPort } from '../support/refusing-port.ts'
+import { startSlotServer } from '../support/slot-server.ts'
 
 const folder = temporaryFolder()
 let folders = 0
@@ -24,6 +25,14 @@ afterAll(async () => {
 
 /** Keeps the holds short, and accepts a busy test machine: these tests do not check the generator. */
 const BRIEF = ['--hold', '1s', '--allow-saturated']
+
+function scenariosFile(pacing: string): string {
+  const path = join(folder.path, `${++folders}.json`)
+  const steps = [{ name: 'list', request: { url: `${nginx.url}?token=hunter2` } }]
+  const [a, b] = [4, 2].map((users) => ({ load: { users, duration: '1m' }, pacing, steps }))
+  writeFileSync(path, JSON.stringify({ name: 'shop', scenarios: { a, b }, thresholds: ['p95<5s'] }))
+  return path
+}
 
 describe.concurrent('stampede capacity', () => {
   test('exits with 0 and the highest rate tried when the target held every rate up to the ceiling', async () => {
@@ -85,6 +94,44 @@ describe.concurrent('stampede capacity', () => {
       code: 2,
       stderr: expect.stringContaining('--ceiling'),
     })
+  })
+
+  test('starts scenarios at --users, and writes the result as a report and as JSON, without secrets', async () => {
+    const [html, json] = [join(folder.path, 'users.html'), join(folder.path, 'users.out')]
+    const flags = ['--by', 'users', '--users', '12', '--ceiling', '12', '-o', html, '-o', `json=${json}`, '-o', 'a.md']
+    const ended = await runCommand(['capacity', scenariosFile('100ms'), ...flags, '-Q', ...BRIEF], newOptions())
+    expect(ended).toMatchObject({ code: 0, stderr: expect.stringMatching(/^warning: --out md: No effect.*\n$/) })
+    for (const text of [ended.stdout, readFileSync(html, 'utf8'), readFileSync(json, 'utf8')]) {
+      expect(text).toMatch(/12 users .*2 times the planned load/)
+      expect(text).not.toContain('hunter2')
+    }
+  })
+
+  test.for([
+    ['--explain', 0, /starts at 6 users, and adds users.*\n.*at least 20s .*p95<5s, errors<1%/],
+    ['--explain --by rate --ceiling 900/h', 0, /starts at 600 iter\/h.*\nIt goes up to 900 iter\/h/],
+    ['--by people', 2, /--by.*users or rate/],
+    ['--ceiling 600/h', 2, /--ceiling.*not a number of users/],
+    ['--hold 2h', 2, /--hold/],
+    ['-o missing/a.html', 2, /cannot be written/],
+  ] as const)('answers %s before it sends anything', async ([flags, code, text]) => {
+    const ended = await runCommand(['capacity', scenariosFile('36s'), ...flags.split(' ')], newOptions())
+    expect([ended.code, ended.stdout + ended.stderr]).toEqual([code, expect.stringMatching(text)])
+  })
+
+  test('after Ctrl-C, lets users leave their pauses, executes the teardown, and writes the report', async () => {
+    using server = await startSlotServer(9, 0)
+    const [file, html] = [join(folder.path, 'stopped.json'), join(folder.path, 'stopped.html')]
+    const steps = [
+      { name: 'list', request: { url: `${server.url}/list` }, thinkTime: '10m' },
+      { name: 'clean', once: 'teardown', request: { url: `${server.url}/clean` } },
+    ]
+    writeFileSync(file, JSON.stringify({ name: 'slow', load: { users: 600, duration: '1h' }, steps }))
+    const search = startCli(['capacity', file, '--by', 'users', '-o', html], newOptions())
+    await search.waitForOutput(/Letting 600 users settle. At least .* left/)
+    search.child.kill('SIGINT')
+    expect([(await search.ended).code, server.seen.at(-1)]).toEqual([130, '/clean'])
+    expect(readFileSync(html, 'utf8')).toContain('Stopped before')
   })
 
   test('exits with 130 after Ctrl-C and prints the highest rate held so far', async () => {

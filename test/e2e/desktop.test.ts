@@ -119,7 +119,7 @@ test('the question about quitting closes when the run ends, and a report that ca
     .toBe(await page.getByTestId('verdict').innerText())
 })
 
-test('a search for capacity keeps the question open between its runs, and is stopped with the app', async () => {
+test('a search for capacity keeps the question open between its levels, and is stopped with the app', async () => {
   const host = await openDesktop()
   const { app, page } = host
   await command(page, 'capacity.start', { id: await createTask(host), fromRate: 2, holdMs: 3000 })

@@ -201,7 +201,6 @@ describe('with only the keyboard', () => {
     await tabTo(page, '[data-testid="capacity-stop"]')
     await page.keyboard.press('Enter')
     await expect.poll(() => textOf(page, 'capacity-answer'), TIMEOUT).toMatch(/^Stopped/)
-    expect(await textOf(page, 'capacity-holds')).toContain('Stopped')
   })
 
   desktopTest(

@@ -28,7 +28,7 @@ const HOLDS = [
   hold(4, 9400, 'held', 71.4),
 ]
 
-/** A finished and a running search. */
+/** Finished searches, as released versions have stored them. */
 export function searchViews(now: number): CapacityView[] {
   const shared = {
     taskName: 'checkout-api',
@@ -73,8 +73,42 @@ export function goingOn(now: number): CapacityView[] {
       holds: [...HOLDS, hold(5, 10_400, null, null)],
       rate: 10_400,
       bounds: { holds: 9400, failsAt: 11_300, limitedBy: null },
-      sentence: { key: 'capacity.holding', params: { rate: '10,400 req/s' } },
+      progress: { phase: 'measuring', levelLeftMs: 12_000, leftMs: 58_000, isMinimum: false },
+      sentence: { key: 'capacity.measuring', params: { load: '10,400 req/s' } },
     },
     former!,
   ]
+}
+
+/** Users whose "Save" gets too slow above 140. */
+export function searchOfUsers(now = 0): CapacityView {
+  const levels = [
+    [20, 210],
+    [40, 220],
+    [80, 260],
+    [160, 4200],
+    [140, 880],
+    [146, 1310],
+  ] as const
+  const miss = 'At 146 users, "Save" misses p95 < 1s (1.31 s).'
+  return {
+    ...searchViews(now)[0]!,
+    by: 'users',
+    planned: 20,
+    unit: 'iter/s',
+    shownPer: 'h',
+    counted: 'Save',
+    thresholds: ['p99<9s', 'writing: Save: p95<1s'],
+    holds: levels.map(([users, value], i) => ({
+      ...hold(i, users, value < 1000 ? 'held' : 'failed', 5000),
+      throughput: (30 * Math.min(users, 140)) / 3600,
+      thresholds: [
+        { expression: 'p99<9s', value: 5000, unit: 'ms', ok: true, failingSinceMs: null },
+        { expression: 'Save: p95<1s', scenario: 'writing', value, unit: 'ms', ok: value < 1000, failingSinceMs: null },
+      ],
+    })),
+    bounds: { holds: 140, failsAt: 146, limitedBy: 'target' },
+    sentence: { key: 'capacity.answer', params: { load: '140 users', miss } },
+    notes: [{ key: 'capacity.note.together', params: {} }],
+  }
 }

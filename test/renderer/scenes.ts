@@ -1,7 +1,7 @@
 import type { Distribution, Point } from '../../src/shared/results/summary.ts'
 import type { RunView } from '../../src/shared/results/run.ts'
 import type { Script } from './scripted-bridge.ts'
-import { goingOn, searchViews } from './capacity-scenes.ts'
+import { goingOn, searchOfUsers, searchViews } from './capacity-scenes.ts'
 import { clusterScenes, scriptedNode } from './cluster-scenes.ts'
 import { compareScenes } from './compare-scenes.ts'
 import { editorScenes } from './editor-scenes.ts'
@@ -110,6 +110,7 @@ export const SCENES: Record<string, () => Scene> = {
   nodes: () => ({ path: '/nodes', script: withTasks() }),
   ...clusterScenes(NOW, withTasks),
   capacity: () => ({ path: '/capacity', script: { ...withTasks(), searches: searchViews(NOW) } }),
+  'capacity-users': () => ({ path: '/capacity', script: { ...withTasks(), searches: [searchOfUsers(NOW)] } }),
   'capacity-running': () => ({ path: '/capacity', script: { ...withTasks(), searches: goingOn(NOW) } }),
   'capacity-empty': () => ({ path: '/capacity', script: emptyScript(NOW) }),
   monitors: () => withTarget(live((view) => view)),

@@ -258,6 +258,7 @@ function scriptedApi(script: Script, send: ScriptedBridge['send']): Api {
     },
     'settings.testRedis': async () => script.connection,
     'capacity.start': async () => missing('search'),
+    'capacity.report': async ({ id }) => ({ text: id, fileName: 'capacity.html', mediaType: 'text/html' }),
     'capacity.stop': async () => ({}),
     'capacity.list': async () => script.searches,
     ...scriptedRecording(script, send),

@@ -1,11 +1,13 @@
 import type { Api, CapacityInput } from '../../shared/contract/contract.ts'
 import { formatDuration } from '../../shared/duration.ts'
 import { AppError } from '../../shared/errors.ts'
+import { fileNameOf } from '../../shared/file-name.ts'
 import { msg } from '../../shared/messages/en/capacity.ts'
 import type { CapacityView } from '../../shared/results/capacity.ts'
 import { ratePeriod } from '../../shared/task/workload/shown-unit.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { searchPlan, withLoads, type SearchPlan } from '../../shared/task/running/search-plan.ts'
+import { goalsOf } from '../../shared/task/running/search-preview.ts'
 import { enabledSpec } from '../../shared/task/scenarios/enabled-spec.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
@@ -75,6 +77,12 @@ export function capacityCommands(
       await current.load.stop()
       return {}
     },
+    'capacity.report': async ({ id, language = 'en' }) => {
+      const view = [current?.search.view, ...(await stored())].find((one) => one?.id === id && one.status !== 'running')
+      if (view === undefined) throw new AppError('not-found', msg('capacity.unknown', { id }))
+      const fileName = `${fileNameOf(view.taskName)}-capacity-${id.slice(-8)}.html`
+      return { text: await parts.exportSearch(view, language), mediaType: 'text/html', fileName }
+    },
     'capacity.list': async () => {
       const running = current?.search.view
       return [...(running === undefined ? [] : [running]), ...(await stored()).filter(({ id }) => id !== running?.id)]
@@ -102,9 +110,6 @@ function named(spec: TaskSpec, id: string): TaskSpec {
 function describe(id: string, prepared: PreparedTask, plan: SearchPlan, input: CapacityInput): SearchParts['about'] {
   const { spec, environment } = prepared
   const [counted, notes] = [countedIn(spec), notesOnPlan(spec, plan)]
-  const ofScenarios = Object.entries(plan.spec.scenarios ?? {}).flatMap(([name, { thresholds = [] }]) =>
-    thresholds.map((expression) => `${name}: ${expression}`),
-  )
   return {
     id,
     taskId: input.id,
@@ -117,7 +122,7 @@ function describe(id: string, prepared: PreparedTask, plan: SearchPlan, input: C
     unit: rateUnit(spec),
     shownPer: ratePeriod(spec),
     ...(counted !== undefined && { counted }),
-    thresholds: [...plan.spec.thresholds, ...ofScenarios],
+    thresholds: goalsOf(plan),
     holdMs: input.holdMs ?? DEFAULT_HOLD_MS,
     startedAt: Date.now(),
     ...(notes.length > 0 && { notes }),

@@ -323,6 +323,8 @@ function apiParts(
     projectCommands: (commands, runner) => options.project?.commands(commands, runner, tasks, hub),
     exportRun: async (format, source, language) =>
       (await import('../report/exports.ts')).exportRun(format, source, { language }),
+    exportSearch: async (search, language) =>
+      (await import('../report/exports.ts')).exportSearch(search, VERSION, { language }),
     exportComparison: async (runs, language) =>
       (await import('../report/exports.ts')).exportComparison(runs, { language }),
     startProblems,

@@ -176,7 +176,7 @@ function addDemo(program: Command, entries: Entries, done: (code: number) => voi
 }
 
 function addCapacity(program: Command, entries: Entries, done: (code: number) => void): void {
-  addRunFlags(
+  const { options } = addRunFlags(
     program
       .command('capacity')
       // Runs after the warning that the flag has no effect.
@@ -184,9 +184,10 @@ function addCapacity(program: Command, entries: Entries, done: (code: number) =>
       .argument('[url|task.yaml|-]')
       .description("find the highest load that meets the thresholds, starting at the task's own")
       .option('--by <what>', 'raise the number of users, or the rate (default, unless a scenario has users)')
-      .option('--ceiling <load>', 'most users or highest rate to try')
+      .option('--ceiling <load>', 'most users or highest rate to try, e.g. 500 or 600/h')
       .option('--hold <time>', 'how long to measure each level at least', '20s'),
   ).action(orExplain(entries, done, async () => (await import('./commands/capacity.ts')).capacity))
+  options.find(({ long }) => long === '--out')!.description = 'write report.html or result.json; repeatable'
 }
 
 function addInit(program: Command, _entries: Entries, done: (code: number) => void): void {

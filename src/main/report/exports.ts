@@ -3,6 +3,7 @@ import type { ComparableRun, Comparison } from '../../shared/compare/compare.ts'
 import { EXPORT_FORMATS, type ExportFormat } from '../../shared/contract/contract.ts'
 import { AppError } from '../../shared/errors.ts'
 import type { Language } from '../../shared/messages/message.ts'
+import type { CapacityView } from '../../shared/results/capacity.ts'
 import type { Run } from '../../shared/results/run.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
@@ -64,6 +65,15 @@ export async function exportComparison(
   { language, now = Date.now(), zone = ownZone() }: ExportOptions,
 ): Promise<string> {
   return (await import('./comparison-document.ts')).renderComparison(runs, { language, madeAt: now, zone })
+}
+
+/** Exports a capacity search as an HTML file. */
+export async function exportSearch(
+  view: CapacityView,
+  version: string,
+  { language, now = Date.now(), zone = ownZone() }: ExportOptions,
+): Promise<string> {
+  return (await import('./capacity-document.ts')).renderSearch(view, language, { version, madeAt: now, zone })
 }
 
 function ownZone(): string {

@@ -161,6 +161,8 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, Mon
   'capacity.stop'(input: { id: string }): Promise<Empty>
   /** The latest searches of this node, newest first. */
   'capacity.list'(input: Empty): Promise<CapacityView[]>
+  /** A search that has ended, as a single HTML file. */
+  'capacity.report'(input: { id: string; language?: 'en' | 'zh-CN' }): Promise<RunReport>
 
   /**
    * Opens a browser window and records what its pages send, until the window is closed. With `insecure`, the browser

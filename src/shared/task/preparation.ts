@@ -1,3 +1,4 @@
+import type { ShownUnit } from '../format.ts'
 import type { Translatable } from '../messages/message.ts'
 
 /** What is known about a run before it starts. It is shown then, and stored with the run. */
@@ -12,6 +13,14 @@ export interface Preparation {
 export interface Preview extends Preparation {
   /** The load in words: a title, and a line for the task or for each scenario. */
   plan: ({ text: string } & Translatable)[]
+  search: SearchPreview
+}
+
+/** Where a capacity search by users or by rate would start, and its goals. */
+export interface SearchPreview extends Record<'users' | 'rate', { level: number; thresholds: string[] }> {
+  /** The terms in which the load of the task is written. */
+  by: 'users' | 'rate'
+  unit: ShownUnit
 }
 
 export interface StartWarning extends Translatable {

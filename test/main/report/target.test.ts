@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { capacityText } from '../../../src/main/cli/commands/capacity.ts'
+import { capacityText } from '../../../src/main/cli/output/search-text.ts'
 import { compareView } from '../../../src/main/cli/output/comparison.ts'
 import { renderSummary } from '../../../src/main/cli/output/summary.ts'
 import { renderComparison } from '../../../src/main/report/comparison-document.ts'

@@ -7,6 +7,8 @@ import { CLUSTER_KEYS } from '../../config/sources.ts'
 import { sourcesOf } from '../../app/cluster-config.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { prepareTarget } from '../../app/single-run/prepare-target.ts'
+import { searchInput, taskFlags } from '../input/search-flags.ts'
+import { searchPlanText } from '../output/search-text.ts'
 import { announced } from '../output/preparation.ts'
 import type { Entries } from '../../app/single-run/open-app.ts'
 import type { PreparedTask } from '../../core/task/running/prepared-task.ts'
@@ -25,10 +27,11 @@ export async function explain(
   target: string | undefined,
   command: Command,
   entries: Entries,
-  prepare = (flags: RunFlags): Promise<PreparedTask> => prepareTarget(target, flags, entries),
+  prepare = (flags: RunFlags): Promise<PreparedTask> => prepareTarget(target, taskFlags(target, flags), entries),
 ): Promise<number> {
   const flags: RunFlags = command.opts()
   const { spec } = announced(await prepare(flags), flags)
+  const search = command.name() === 'capacity' ? searchInput(spec, flags) : null
   for (const option of command.options.filter((candidate) => !candidate.hidden)) {
     const name = option.attributeName()
     const value: unknown = command.getOptionValue(name)
@@ -46,6 +49,7 @@ export async function explain(
       `\n${[...lines, ...notes].map((line) => translate(languageOf(flags.lang), line)).join('\n')}\n`,
     )
   }
+  if (search !== null) process.stdout.write(`\n${searchPlanText(spec, search, languageOf(flags.lang))}`)
   const { stringify } = await import('yaml')
   process.stdout.write(
     `\nThe complete task (values without a flag come from ${target?.includes('://') === false ? 'the task file or ' : ''}the defaults):\n\n${stringify(withWrittenLoads(readable(maskSpec(spec))), { aliasDuplicateObjects: false })}`,

@@ -48,7 +48,7 @@ export const UNUSED_FLAGS: readonly UnusedFlags[] = [
   { commands: ['capacity'], flags: ['--abort-on-fail'], why: msg('flags.searchAbort') },
   {
     commands: ['capacity'],
-    flags: ['--out', '--ndjson', '--summary-export', '--baseline', '--fail-on', ...OF_K6_SUMMARY],
+    flags: ['--ndjson', '--summary-export', '--baseline', '--fail-on', ...OF_K6_SUMMARY],
     why: msg('flags.searchOutput'),
   },
   { commands: ['capacity'], flags: ['--profile'], why: msg('flags.searchProfile') },

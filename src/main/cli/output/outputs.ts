@@ -73,7 +73,7 @@ async function readableSummary(source: ExportSource, language: Language, color: 
   return renderSummary(source.summary, language, color, await comparisonOf(source), source.spec ?? {})
 }
 
-function refuseFileOfLog(flags: RunFlags, targets: readonly (string | undefined)[]): void {
+export function refuseFileOfLog(flags: RunFlags, targets: readonly (string | undefined)[]): void {
   const logs = [flags.requestLog ?? [], (flags.measurementLogs ?? []).map(({ file }) => file)].flat()
   const requestLog = logs.find((log, i) =>
     [...targets, ...logs.slice(0, i)].some((target) => target !== undefined && resolve(target) === resolve(log)),

@@ -56,7 +56,6 @@ const WORDS = {
   mean: { en: '{rate} mean', 'zh-CN': '平均 {rate}' },
   ofTarget: { en: ', target {rate}', 'zh-CN': '，目标 {rate}' },
   target: { en: 'target', 'zh-CN': '目标' },
-  achieved: { en: 'achieved', 'zh-CN': '实际' },
   stream: { en: 'stream', 'zh-CN': '流' },
   chunks: { en: '{n} chunks', 'zh-CN': '{n} 个数据块' },
   tokens: { en: '{n} tokens', 'zh-CN': '{n} 个 token' },

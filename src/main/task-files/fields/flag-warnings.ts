@@ -111,7 +111,8 @@ function ofAuth({ auth }: TaskSpec, flags: RunFlags): Problem | false {
 function ofLoad(spec: TaskSpec, flags: RunFlags): Found {
   const parts = [spec, ...Object.values(spec.scenarios ?? {})]
   const hasUsers = parts.some(({ load }) => isClosed(load))
-  if (flags.hold !== undefined) return [hasUsers && ifGiven(flags, ['connections'], msg('flags.searchUsers'))]
+  if (flags.hold !== undefined)
+    return [hasUsers && flags.by !== 'users' && ifGiven(flags, ['users', 'connections'], msg('flags.searchUsers'))]
   return [
     parts.every(({ thresholds = [] }) => thresholds.length === 0) &&
       ifGiven(flags, ['abortOnFail'], msg('flags.noThresholds')),

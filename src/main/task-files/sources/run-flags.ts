@@ -105,6 +105,8 @@ export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, Request
   explain?: boolean
   /** Always set for `capacity`, whose search replaces the load of the task. */
   hold?: string
+  by?: string
+  ceiling?: string
   /** Number of other load nodes to wait for, and for how long. */
   workers?: string
   workersTimeout?: string

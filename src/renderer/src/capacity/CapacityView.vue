@@ -12,7 +12,7 @@ import PastSearches from './PastSearches.vue'
 import SearchForm from './SearchForm.vue'
 import SearchResult from './SearchResult.vue'
 
-/** Finds the highest rate at which the thresholds of a task hold, and what limits it. */
+/** Finds the highest load at which the thresholds of a task hold, and what limits it. */
 defineProps<{ task: string | null }>()
 const [capacity, tasks, notices, router] = [useCapacity(), useTasks(), useNotices(), useRouter()]
 const { t } = useText()

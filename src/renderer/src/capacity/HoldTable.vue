@@ -1,13 +1,20 @@
 <script setup lang="ts">
-import type { CapacityHold } from '../../../shared/results/capacity.ts'
-import { latency, percent, rate, type RateUnit } from '../../../shared/format.ts'
+import { computed } from 'vue'
+import type { CapacityView } from '../../../shared/results/capacity.ts'
+import {
+  levelFigures,
+  levelMark,
+  levelName,
+  levelReason,
+  sortedLevels,
+} from '../../../shared/results/views/capacity-levels.ts'
 import StateMark from '../components/StateMark.vue'
 import { useText } from '../locales/use-text.ts'
-import { holdMark } from './hold-marks.ts'
 
-/** `live`: whether the search still runs. */
-defineProps<{ holds: readonly CapacityHold[]; unit: RateUnit; live: boolean }>()
-const { t, sentenceText } = useText()
+const props = defineProps<{ search: CapacityView }>()
+const { t, language } = useText()
+const figures = computed(() => levelFigures(props.search, t))
+const rows = computed(() => sortedLevels(props.search).map((hold) => ({ hold, mark: levelMark(props.search, hold) })))
 </script>
 
 <template>
@@ -15,31 +22,21 @@ const { t, sentenceText } = useText()
     <thead>
       <tr>
         <th scope="col">{{ t('capacity.outcome') }}</th>
-        <th scope="col">{{ t('capacity.target') }}</th>
-        <th scope="col">{{ t('capacity.achieved') }}</th>
-        <th scope="col">p50</th>
-        <th scope="col">p99</th>
-        <th scope="col">{{ t('capacity.errors') }}</th>
+        <th scope="col">{{ t('capacity.load') }}</th>
+        <th v-for="{ name } in figures" :key="name" scope="col">{{ name }}</th>
         <th scope="col" class="why">{{ t('capacity.why') }}</th>
         <th scope="col">{{ t('capacity.run') }}</th>
       </tr>
     </thead>
     <tbody>
-      <tr v-for="hold in holds" :key="hold.runId">
+      <tr v-for="{ hold, mark } in rows" :key="hold.runId">
         <td>
-          <StateMark v-bind="holdMark(hold, live)" :label="t(holdMark(hold, live).key)" />
-          {{ t(holdMark(hold, live).key) }}
+          <StateMark v-bind="mark" :label="t(mark.key)" />
+          {{ t(mark.key) }}
         </td>
-        <td>{{ rate(hold.rate, unit) }}</td>
-        <td>{{ rate(hold.achievedRate, unit) }}</td>
-        <td>{{ latency(hold.p50) }}</td>
-        <td>{{ latency(hold.p99) }}</td>
-        <td>{{ percent(hold.errorRate) }}</td>
-        <td class="why">
-          <span class="truncate" :title="hold.sentence ? sentenceText(hold.sentence) : undefined">
-            {{ hold.sentence ? sentenceText(hold.sentence) : '' }}
-          </span>
-        </td>
+        <td>{{ levelName(search, hold.rate, t) }}</td>
+        <td v-for="{ name, text, valueAt } in figures" :key="name">{{ text(valueAt(hold)) }}</td>
+        <td class="why">{{ levelReason(hold, language) }}</td>
         <td>
           <RouterLink :to="{ name: 'run', params: { id: hold.runId } }">{{ t('capacity.openRun') }}</RouterLink>
         </td>
@@ -56,12 +53,14 @@ const { t, sentenceText } = useText()
 .table :is(th, td) {
   padding-right: 16px;
 }
-.why {
-  width: 40%;
-  max-width: 0;
-  text-align: left !important;
+.table th {
+  white-space: normal;
 }
-.why span {
-  display: block;
+.table .why {
+  width: 42%;
+  padding-block: 4px;
+  text-align: left;
+  white-space: normal;
+  overflow-wrap: anywhere;
 }
 </style>

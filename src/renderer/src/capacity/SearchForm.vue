@@ -1,18 +1,20 @@
 <script setup lang="ts">
-import { computed, ref, watch } from 'vue'
+import { computed, reactive, shallowRef, watch } from 'vue'
 import { parseDuration } from '../../../shared/duration.ts'
-import { AppError, inputError } from '../../../shared/errors.ts'
-import { plainNumber } from '../../../shared/format.ts'
-import { capacityThresholds } from '../../../shared/task/running/search-plan.ts'
-import { parseRate } from '../../../shared/task/schema/load-schema.ts'
-import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
-import { rateUnit } from '../../../shared/task/workload/steps.ts'
+import { AppError } from '../../../shared/errors.ts'
+import { PERIOD_SECONDS, periodOf, plainNumber } from '../../../shared/format.ts'
+import type { Preview } from '../../../shared/task/preparation.ts'
+import { searchPreview } from '../../../shared/task/running/search-preview.ts'
+import { readLevel } from '../../../shared/task/schema/search-level.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
 import ChoiceSelect from '../components/ChoiceSelect.vue'
 import LabelledControl from '../components/LabelledControl.vue'
+import SegmentedControl from '../components/SegmentedControl.vue'
 import { useText } from '../locales/use-text.ts'
-import { useCapacity } from '../stores/capacity.ts'
+import { useBridge } from '../stores/bridge.ts'
+import { useCapacity, type CapacityForm } from '../stores/capacity.ts'
+import { useEnvironments } from '../stores/environments.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import PlainField from './PlainField.vue'
@@ -20,51 +22,83 @@ import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 import LoadedServers from '../components/LoadedServers.vue'
 
-/** The form for a new capacity search: the task, the range of rates, and how long to test each rate. */
+/** The form for a new capacity search: the task, the range of its load, and how long to measure each level. */
 const props = defineProps<{ task: string | null }>()
 const emit = defineEmits<{ started: [] }>()
 const [capacity, tasks, notices] = [useCapacity(), useTasks(), useNotices()]
+const [bridge, environments] = [useBridge(), useEnvironments()]
 const { t } = useText()
 
-/** Tasks with scenarios are left out, because the capacity search does not support them. */
-const options = computed(() =>
-  tasks.rows
-    .filter(({ task: { spec } }) => !hasScenarios(spec))
-    .map(({ task: { id, spec } }) => ({ value: id, label: spec.name })),
-)
+const options = computed(() => tasks.rows.map(({ task: { id, spec } }) => ({ value: id, label: spec.name })))
 const known = (id: string | null | undefined): string | undefined =>
   options.value.find(({ value }) => value === id)?.value
-const taskId = ref(known(props.task) ?? known(capacity.searches[0]?.taskId) ?? options.value[0]?.value ?? '')
-const spec = computed(() => tasks.rows.find(({ task }) => task.id === taskId.value)?.task.spec)
-const unit = computed(() => (spec.value === undefined ? 'req/s' : rateUnit(spec.value)))
-const thresholds = computed(() => spec.value && capacityThresholds(enabledSpec(spec.value).thresholds).join(', '))
-const entered = capacity.entered?.taskId === taskId.value ? capacity.entered : null
-const [from, ceiling, hold] = [ref(''), ref(entered?.ceiling ?? ''), ref(entered?.hold ?? '20s')]
-watch(
-  () => spec.value?.load.rate ?? 100,
-  (rate) => (from.value = plainNumber(rate)),
-  { immediate: true },
+const firstId = known(props.task) ?? known(capacity.searches[0]?.taskId) ?? options.value[0]?.value ?? ''
+const UNCHANGED = { by: null, from: null, ceiling: '' }
+const form = reactive<CapacityForm>(
+  capacity.entered?.taskId === firstId ? { ...capacity.entered } : { ...UNCHANGED, taskId: firstId, hold: '20s' },
 )
-if (entered !== null) from.value = entered.from
+const spec = computed(() => tasks.rows.find(({ task }) => task.id === form.taskId)?.task.spec)
+/** No script is executed only because it is the first of the list. */
+const mayPrepare = computed(
+  () =>
+    !spec.value?.script ||
+    form.taskId !== options.value[0]?.value ||
+    (props.task ?? form.by ?? form.from) !== null ||
+    form.ceiling !== '',
+)
+const prepared = shallowRef<Preview | null>(null)
+/** The load of a script is not known until its init code has run. */
+const preview = computed(
+  () => prepared.value?.search ?? (spec.value && !spec.value.script ? searchPreview(enabledSpec(spec.value)) : null),
+)
+watch(
+  () => form.taskId,
+  () => {
+    Object.assign(form, UNCHANGED)
+    prepared.value = null
+  },
+)
 
-function rateOf(text: string): number | undefined {
+const by = computed({
+  get: () => form.by ?? preview.value?.by ?? 'users',
+  set: (chosen) => Object.assign(form, UNCHANGED, { by: chosen }),
+})
+const terms = computed(() => [
+  { value: 'users' as const, label: t('capacity.byUsers') },
+  { value: 'rate' as const, label: t('capacity.byRate') },
+])
+const rateUnit = computed(() => preview.value?.unit ?? 'iter/s')
+const unit = computed(() => (by.value === 'users' ? t('curve.users') : rateUnit.value))
+const thresholds = computed(() => preview.value?.[by.value].thresholds.join(', '))
+const ownLevel = computed(() => {
+  const factor = by.value === 'users' ? 1 : PERIOD_SECONDS[periodOf(rateUnit.value)]
+  return preview.value === null ? '' : plainNumber(preview.value[by.value].level * factor)
+})
+const from = computed({ get: () => form.from ?? ownLevel.value, set: (text) => (form.from = text) })
+
+function levelOf(text: string, field: string): number | undefined {
   if (text.trim() === '') return undefined
-  const read = parseRate(text)
-  if (read.ok) return read.rate
-  throw inputError([read.problem])
+  return readLevel(text.trim(), by.value === 'users' ? 'users' : periodOf(rateUnit.value), field)
 }
 
 async function start(): Promise<void> {
   try {
-    const holdMs = parseDuration(hold.value)
+    const [id, holdMs] = [form.taskId, parseDuration(form.hold)]
     if (holdMs === null || holdMs < 1000) throw new AppError('bad-input', t('capacity.wrongHold'))
-    const [fromRate, highest] = [rateOf(from.value), rateOf(ceiling.value)]
-    capacity.entered = { taskId: taskId.value, from: from.value, ceiling: ceiling.value, hold: hold.value }
+    if (preview.value === null) {
+      const read = await bridge.invoke('task.prepare', { id, ...environments.choice })
+      if (form.taskId !== id) return
+      prepared.value = read
+    }
+    const fromRate = from.value === ownLevel.value ? undefined : levelOf(from.value, t('capacity.from'))
+    const ceiling = levelOf(form.ceiling, t('capacity.ceiling'))
+    capacity.entered = { ...form }
     await capacity.start({
-      id: taskId.value,
+      id,
+      by: by.value,
       holdMs,
-      ...(fromRate === undefined ? {} : { fromRate }),
-      ...(highest === undefined ? {} : { ceiling: highest }),
+      ...(fromRate !== undefined && { fromRate }),
+      ...(ceiling !== undefined && { ceiling }),
     })
     emit('started')
   } catch (error) {
@@ -77,17 +111,31 @@ async function start(): Promise<void> {
   <CardBox :title="t('capacity.new')">
     <form class="form" @submit.prevent="start">
       <LabelledControl class="task" :label="t('capacity.task')">
-        <ChoiceSelect v-model="taskId" :options="options" :label="t('capacity.task')" data-testid="capacity-task" />
+        <ChoiceSelect
+          v-model="form.taskId"
+          :options="options"
+          :label="t('capacity.task')"
+          data-testid="capacity-task"
+        />
       </LabelledControl>
-      <PlainField v-model="from" :label="t('capacity.from')" :unit="unit" testid="capacity-from" />
+      <LabelledControl :label="t('capacity.by')">
+        <SegmentedControl v-model="by" :options="terms" :label="t('capacity.by')" data-testid="capacity-by" />
+      </LabelledControl>
       <PlainField
-        v-model="ceiling"
+        v-model="from"
+        :placeholder="t('capacity.ownLoad')"
+        :label="t('capacity.from')"
+        :unit="unit"
+        testid="capacity-from"
+      />
+      <PlainField
+        v-model="form.ceiling"
         :label="t('capacity.ceiling')"
         :unit="unit"
         :placeholder="t('capacity.noCeiling')"
         testid="capacity-ceiling"
       />
-      <PlainField v-model="hold" :label="t('capacity.hold')" testid="capacity-hold" />
+      <PlainField v-model="form.hold" class="hold" :label="t('capacity.hold')" testid="capacity-hold" />
       <EnvironmentSelect />
       <AppButton
         v-if="capacity.running"
@@ -103,8 +151,7 @@ async function start(): Promise<void> {
       {{ t('capacity.how') }}
       <span v-if="thresholds">{{ t('capacity.judgedBy', { thresholds }) }}</span>
     </p>
-    <!-- No script is executed only because it is the first of the list. -->
-    <LoadedServers v-if="!spec?.script || taskId !== options[0]?.value || task !== null" :id="taskId" class="servers" />
+    <LoadedServers v-if="mayPrepare" :id="form.taskId" class="servers" @read="prepared = $event" />
   </CardBox>
 </template>
 
@@ -117,15 +164,18 @@ async function start(): Promise<void> {
   padding: 8px 14px 0;
 }
 .task {
-  flex: 1 1 200px;
+  flex: 1 1 160px;
   max-width: 320px;
 }
 .task :deep(.trigger) {
   width: 100%;
 }
 /* Makes the fields as tall as the button beside them. */
-.form :deep(:is(.text-box, .trigger)) {
+.form :deep(:is(.text-box, .trigger, .segments)) {
   height: 32px;
+}
+.form .hold {
+  flex-basis: 96px;
 }
 .servers {
   margin: -8px 14px 10px;

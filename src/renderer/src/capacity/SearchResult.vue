@@ -1,117 +1,128 @@
 <script setup lang="ts">
 import { computed, useTemplateRef } from 'vue'
 import { useRouter } from 'vue-router'
-import { searchPlan } from '../../../shared/task/running/search-plan.ts'
+import { capacityCurve } from '../../../shared/charts/capacity-curve.ts'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
-import { rate, significant } from '../../../shared/format.ts'
+import { answerNotes, answerTone, levelName, timeLeft } from '../../../shared/results/views/capacity-levels.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
-import CurveCard from '../run/findings/CurveCard.vue'
+import { useSave } from '../composables/export-text.ts'
+import { useShortcuts } from '../composables/use-keys.ts'
 import { evidenceQuery, type Evidence } from '../run/findings/evidence.ts'
 import FindingsCard from '../run/findings/FindingsCard.vue'
 import { useText } from '../locales/use-text.ts'
+import { useBridge } from '../stores/bridge.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import HoldPlot from './HoldPlot.vue'
 import HoldTable from './HoldTable.vue'
+import { savedLevel, taskAtLevel } from './task-at-level.ts'
 
 /** The result in one sentence, then the measurements behind it. */
 const props = defineProps<{ search: CapacityView }>()
-const [tasks, notices, router] = [useTasks(), useNotices(), useRouter()]
-const { t, sentenceText } = useText()
+const [bridge, tasks, notices, router, saveFile] = [useBridge(), useTasks(), useNotices(), useRouter(), useSave()]
+const { t, sentenceText, language } = useText()
 
-const live = computed(() => props.search.status === 'running')
-const holds = computed(() => props.search.holds)
-const stairs = computed(() => holds.value.map((hold, i) => ({ hold, x: i + 1, y: hold.rate })))
-const scatter = computed(() =>
-  holds.value.flatMap((hold) => (hold.p99 === null ? [] : [{ hold, x: hold.rate, y: hold.p99 }])),
-)
-const tone = computed(() =>
-  props.search.status === 'failed'
-    ? 'bad'
-    : props.search.bounds.limitedBy === 'generator'
-      ? 'warn'
-      : props.search.status === 'finished'
-        ? 'ok'
-        : '',
-)
+const panels = computed(() => capacityCurve(props.search, t))
+const hasResult = computed(() => props.search.status !== 'running' && panels.value.length > 0)
 const saved = computed(() =>
-  live.value || props.search.bounds.holds === null ? null : significant(props.search.bounds.holds * 0.8),
+  tasks.rows.some(({ task }) => task.id === props.search.taskId) ? savedLevel(props.search) : null,
 )
-
-const curve = useTemplateRef<{ $el: HTMLElement }>('curve')
+const about = computed(() => {
+  const { taskName, environment = [], thresholds } = props.search
+  return [taskName, environment, t('capacity.judgedBy', { thresholds: thresholds.join(', ') })].flat().join(' · ')
+})
+const curve = useTemplateRef<HTMLElement>('curve')
 
 /** The series of a finding belong to the run that overloaded the target. */
 function showEvidence(finding: Evidence): void {
   const id = props.search.diagnosis?.runId
-  if (id === undefined || finding.series.length === 0) curve.value?.$el.focus()
+  if (id === undefined || finding.series.length === 0) curve.value?.focus()
   else void router.push({ name: 'run', params: { id }, query: evidenceQuery(finding) })
 }
 
-/** Saves a task at 80 % of the capacity, for regular tests. */
-async function save(perSecond: number): Promise<void> {
-  try {
-    // The backend makes the copy, because the UI never receives the task's secrets.
-    const { id, spec } = await tasks.clone(props.search.taskId)
-    const task = await tasks.update(id, {
-      ...spec,
-      name: t('capacity.savedName', { name: props.search.taskName }).slice(0, 200),
-      load: { ...searchPlan(spec, 'rate').spec.load, rate: perSecond, duration: '5m' },
-    })
-    await router.push({ name: 'task', params: { id: task.id } })
-  } catch (error) {
-    notices.showError(error)
-  }
+function share(): void {
+  if (!hasResult.value) return
+  bridge
+    .invoke('capacity.report', { id: props.search.id, language: language.value })
+    .then(({ text, mediaType, fileName }) => saveFile(text, mediaType, fileName))
+    .catch(notices.showError)
+}
+useShortcuts({ 'mod+e': share })
+
+async function save(level: number): Promise<void> {
+  const { taskId, taskName, by = 'rate' } = props.search
+  // The backend makes the copy, because the UI never receives the task's secrets.
+  const { id, spec } = await tasks.clone(taskId)
+  const name = t('capacity.savedName', { name: taskName }).slice(0, 200)
+  const task = await tasks.update(id, { ...taskAtLevel(spec, by, level), name }).catch(async (error: unknown) => {
+    await tasks.remove(id)
+    throw error
+  })
+  await router.push({ name: 'task', params: { id: task.id } })
 }
 </script>
 
 <template>
-  <section class="answer" aria-live="polite">
-    <p :class="tone" data-testid="capacity-answer">{{ sentenceText(search.sentence) }}</p>
-    <AppButton v-if="saved !== null" small data-testid="capacity-save" @click="save(saved)">
-      {{ t('capacity.save', { rate: rate(saved, search.unit) }) }}
-    </AppButton>
-    <small
-      >{{ [search.taskName, search.environment ?? []].flat().join(' · ') }} ·
-      {{ t('capacity.judgedBy', { thresholds: search.thresholds.join(', ') }) }}</small
-    >
+  <section class="card answer">
+    <p class="sentence" :class="answerTone(search)" aria-live="polite" data-testid="capacity-answer">
+      {{ sentenceText(search.sentence) }}
+    </p>
+    <p v-if="search.progress" data-testid="capacity-progress">{{ timeLeft(search.progress, t) }}</p>
+    <p v-for="note in answerNotes(search, language)" :key="note" data-testid="capacity-note">
+      <span class="warn" aria-hidden="true">▲</span> {{ note }}
+    </p>
+    <footer>
+      <small>{{ about }}</small>
+      <AppButton v-if="saved !== null" small data-testid="capacity-save" @click="save(saved).catch(notices.showError)">
+        {{ t('capacity.save', { load: levelName(search, saved, t) }) }}
+      </AppButton>
+      <AppButton v-if="hasResult" small :title="t('run.report')" data-testid="capacity-share" @click="share">{{
+        t('share.share')
+      }}</AppButton>
+    </footer>
+  </section>
+  <section
+    v-if="panels.length > 0"
+    ref="curve"
+    class="plots"
+    tabindex="-1"
+    :aria-label="t('curve.title')"
+    data-testid="capacity-curve"
+  >
+    <CardBox v-for="(panel, i) in panels" :key="i" :title="panel.name"><HoldPlot :panel="panel" /></CardBox>
   </section>
   <FindingsCard v-if="search.diagnosis" :diagnosis="search.diagnosis" @show="showEvidence" />
-  <CurveCard v-if="search.diagnosis?.curve" ref="curve" :curve="search.diagnosis.curve" />
-  <div class="plots">
-    <CardBox :title="t('capacity.stairs')">
-      <HoldPlot :points="stairs" bars :unit="search.unit" :label="t('capacity.stairs')" :live="live" />
-    </CardBox>
-    <CardBox :title="t('capacity.scatter')">
-      <HoldPlot :points="scatter" unit="ms" :label="t('capacity.scatter')" :live="live" />
-    </CardBox>
-  </div>
-  <CardBox :title="t('capacity.holds')" :sub="search.target">
-    <HoldTable :holds="holds" :unit="search.unit" :live="live" />
+  <CardBox v-if="search.holds.length > 0" :title="t('capacity.holds')" :sub="search.target">
+    <HoldTable :search="search" />
   </CardBox>
 </template>
 
 <style scoped>
 .answer {
-  display: flex;
-  flex-wrap: wrap;
-  align-items: center;
-  gap: 4px 12px;
-  min-height: 32px;
+  display: grid;
+  gap: 4px;
+  padding: 12px 14px 10px;
+  overflow-wrap: anywhere;
 }
-.answer p {
-  font-size: 14px;
-  line-height: 20px;
+.sentence {
+  font-size: 16px;
+  line-height: 22px;
   font-weight: 600;
 }
+footer {
+  display: flex;
+  align-items: center;
+  gap: 8px;
+}
 small {
-  width: 100%;
+  flex: 1;
   font-size: 12px;
   color: var(--text-3);
 }
 .plots {
   display: grid;
-  grid-template-columns: 1fr 1fr;
+  grid-template-columns: repeat(2, minmax(0, 1fr));
   gap: var(--gap);
 }
 </style>

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, shallowRef, watch } from 'vue'
 import { texts } from '../../../shared/messages/message.ts'
-import type { Preparation } from '../../../shared/task/preparation.ts'
+import type { Preview } from '../../../shared/task/preparation.ts'
 import { serversText } from '../../../shared/task/running/servers-text.ts'
 import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
@@ -11,11 +11,12 @@ import { useTasks } from '../stores/tasks.ts'
 
 /** Where a saved task would send its load in the selected environment, and the warnings that would change its result. */
 const props = defineProps<{ id: string | null }>()
+const emit = defineEmits<{ read: [preview: Preview | null] }>()
 /** Preparing a script executes its init code, so several changes are waited for. */
 const READ_AFTER_MS = 400
 const [bridge, environments, tasks, reads] = [useBridge(), useEnvironments(), useTasks(), createReads()]
 const { fieldText } = useText()
-const found = shallowRef<Preparation | null>(null)
+const found = shallowRef<Preview | null>(null)
 const task = computed(() => tasks.rows.find((row) => row.task.id === props.id)?.task)
 const servers = computed(() =>
   found.value === null
@@ -24,6 +25,7 @@ const servers = computed(() =>
 )
 const warnings = computed(() => found.value?.warnings.filter(({ changesResult }) => changesResult) ?? [])
 
+watch(found, (preview) => emit('read', preview))
 watch([() => props.id, () => environments.selected], () => (found.value = null))
 watch(
   [

@@ -2,14 +2,16 @@ import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
 import type { CapacityInput } from '../../../shared/contract/contract.ts'
+import type { SearchBy } from '../../../shared/task/running/search-plan.ts'
 import { useBridge } from './bridge.ts'
 import { useEnvironments } from './environments.ts'
 import { createReads } from './reads.ts'
 
-/** The fields of the form, as typed. */
+/** The fields of the form, as typed. Null: as the task says. */
 export interface CapacityForm {
   taskId: string
-  from: string
+  by: SearchBy | null
+  from: string | null
   ceiling: string
   hold: string
 }

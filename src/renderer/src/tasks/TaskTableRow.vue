@@ -60,11 +60,7 @@ const menu = computed<MenuItem[]>(() => [
     label: t('tasks.try'),
     run: () => void router.push({ name: 'task', params: { id: task.value.id }, query: { try: '1' } }),
   },
-  {
-    label: t('tasks.capacity'),
-    disabled: hasScenarios(task.value.spec),
-    run: () => void router.push({ name: 'capacity', query: { task: task.value.id } }),
-  },
+  { label: t('tasks.capacity'), run: () => void router.push({ name: 'capacity', query: { task: task.value.id } }) },
   { label: t('folders.moveTo'), focuses: true, run: () => emit('move') },
   ...(canMove.value ? [{ label: t('folder.moveAll'), run: () => void project.move([task.value]) }] : []),
   { label: t('tasks.clone'), run: () => void actions.clone(task.value) },

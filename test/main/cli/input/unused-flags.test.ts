@@ -37,7 +37,7 @@ test('the table names only flags that its commands have', () => {
 })
 
 test.each([
-  ['capacity a -z 1s -n 5 -o a.html --no-summary=true --no-setup', ['--duration, --iterations', '--out, --no-summary']],
+  ['capacity a -z 1s -n 5 -o a.html --no-summary=true --no-setup', ['--duration, --iterations', '--no-summary']],
   ['run a -d 1s -o a.html --no-summary', []],
   ['try a.js --no-thresholds --no-setup', ['--no-thresholds']],
   ['demo --target a -e A=1', ['--target']],

@@ -2,6 +2,7 @@ import { explanationOf, type Problem } from '../../../../shared/errors.ts'
 import { msg } from '../../../../shared/messages/en/start.ts'
 import { texts, type Text } from '../../../../shared/messages/message.ts'
 import type { Preparation, Preview } from '../../../../shared/task/preparation.ts'
+import { searchPreview } from '../../../../shared/task/running/search-preview.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { planText } from '../variants/plan-text.ts'
 
@@ -53,7 +54,11 @@ export function preparationOf({ servers, environmentHosts, warnings }: PreparedT
 }
 
 export function previewOf(prepared: PreparedTask): Preview {
-  return { ...preparationOf(prepared), plan: planText(prepared.spec).map((text) => texts({ text })) }
+  return {
+    ...preparationOf(prepared),
+    plan: planText(prepared.spec).map((text) => texts({ text })),
+    search: searchPreview(prepared.spec),
+  }
 }
 
 export function warningText(warning: Problem): Text {

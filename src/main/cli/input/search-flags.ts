@@ -1,0 +1,32 @@
+import type { CapacityInput } from '../../../shared/contract/contract.ts'
+import { parseDuration } from '../../../shared/duration.ts'
+import { msg } from '../../../shared/messages/en/capacity.ts'
+import { searchPlan } from '../../../shared/task/running/search-plan.ts'
+import { readLevel, wrongValue } from '../../../shared/task/schema/search-level.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
+import type { RunFlags } from '../../task-files/sources/run-flags.ts'
+
+export type SearchInput = Omit<CapacityInput, 'id'> & Required<Pick<CapacityInput, 'by' | 'holdMs'>>
+
+/**
+ * The flags that change the task of a search. With a file, `--users` only says where a search by users starts, so the
+ * scenarios, the pacing and the planned load stay as they are written.
+ */
+export function taskFlags(target: string | undefined, flags: RunFlags): RunFlags {
+  const { users: _, ...others } = flags
+  return flags.by === 'users' && flags.rate === undefined && target?.includes('://') === false ? others : flags
+}
+
+/** Throws AppError `bad-input`. */
+export function searchInput(spec: TaskSpec, flags: RunFlags): SearchInput {
+  const { by = searchPlan(spec).by, ceiling, hold = '', users } = flags
+  if (by !== 'users' && by !== 'rate') throw wrongValue('--by', msg('capacity.wrongBy', { text: by }))
+  const holdMs = parseDuration(hold) ?? 0
+  if (holdMs < 1000 || holdMs > 3_600_000) throw wrongValue('--hold', msg('capacity.wrongTime', { text: hold }))
+  return {
+    by,
+    holdMs,
+    ...(flags.by === 'users' && users !== undefined && { fromRate: readLevel(users, 'users', '--users') }),
+    ...(ceiling !== undefined && { ceiling: readLevel(ceiling, by === 'users' ? by : 's', '--ceiling') }),
+  }
+}

@@ -1,0 +1,112 @@
+import type { CapacityInput } from '../../../shared/contract/contract.ts'
+import { formatDuration } from '../../../shared/duration.ts'
+import { searchText } from '../../../shared/locales/capacity.ts'
+import { translate } from '../../../shared/locales/translate.ts'
+import { wordsIn } from '../../../shared/locales/words.ts'
+import { msg } from '../../../shared/messages/en/capacity.ts'
+import type { Language } from '../../../shared/messages/message.ts'
+import type { CapacityHold, CapacityView } from '../../../shared/results/capacity.ts'
+import {
+  levelFigures,
+  levelMark,
+  levelName,
+  levelReason,
+  timeLeft,
+} from '../../../shared/results/views/capacity-levels.ts'
+import { searchPlan } from '../../../shared/task/running/search-plan.ts'
+import { goalsOf } from '../../../shared/task/running/search-preview.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
+import { ratePeriod } from '../../../shared/task/workload/shown-unit.ts'
+import { rateUnit } from '../../../shared/task/workload/steps.ts'
+import { limitText, notesOnPlan } from '../../core/capacity/answer.ts'
+import { LevelLoads } from '../../core/capacity/level-loads.ts'
+import { LiveArea } from './live-area.ts'
+import { diagnosisRows } from './target-rows.ts'
+import { pad, painter, visible } from './terminal.ts'
+
+/** A capacity search in the terminal. */
+
+/** For `--explain`. */
+export function searchPlanText(
+  spec: TaskSpec,
+  input: Omit<CapacityInput, 'id'> & { holdMs: number },
+  language: Language,
+): string {
+  const [plan, shownPer, words] = [searchPlan(spec, input.by), ratePeriod(spec), wordsIn(language, searchText)]
+  const loads = new LevelLoads(plan)
+  const { first, highest, highestBy } = loads.range(input.fromRate, input.ceiling, shownPer)
+  const load = (level: number): string => levelName({ by: plan.by, unit: rateUnit(spec), shownPer }, level, words)
+  const why = limitText(highestBy, loads.missingAccounts(highest + 1)?.name ?? '')
+  const hasEnd = input.ceiling !== undefined || highestBy !== 'ceiling'
+  const lines = [
+    msg(`capacity.plan.${plan.by}`, { load: load(Math.min(first, highest)) }),
+    ...(hasEnd ? [msg('capacity.plan.end', { load: load(highest), why })] : []),
+    msg('capacity.plan.level', { time: formatDuration(input.holdMs), goals: goalsOf(plan).join(', ') }),
+    ...notesOnPlan(spec, plan),
+  ]
+  return lines.map((line) => `${translate(language, line)}\n`).join('')
+}
+
+/** The answer in one line, then its notes and findings. */
+export function capacityText(
+  { sentence, notes = [], diagnosis }: Pick<CapacityView, 'sentence' | 'notes' | 'diagnosis'>,
+  language: Language,
+  color: boolean,
+): string {
+  const paint = painter(process.stdout, color)
+  const lines = [
+    translate(language, sentence),
+    ...notes.map((note) => ` ${paint('yellow', '▲')} ${visible(translate(language, note))}`),
+    ...diagnosisRows({ findings: diagnosis?.findings ?? [] }, language, paint),
+  ]
+  return `${lines.join('\n')}\n`
+}
+
+const COLORS = { held: 'green', failed: 'red', untrusted: 'yellow' } as const
+
+/** Prints a line for each judged level. A terminal shows the progress below them; a log gets it once per level. */
+export class SearchProgress {
+  readonly #out: NodeJS.WriteStream
+  readonly #language: Language
+  readonly #paint: ReturnType<typeof painter>
+  readonly #area: LiveArea | null
+  #judged = 0
+  #announced = 0
+
+  constructor(out: NodeJS.WriteStream, language: Language, color: boolean) {
+    this.#out = out
+    this.#language = language
+    this.#paint = painter(out, color)
+    const others = process.stdout.isTTY ? [process.stdout] : []
+    this.#area = out.isTTY && process.env['TERM'] !== 'dumb' ? new LiveArea(out, others) : null
+  }
+
+  show(view: CapacityView): void {
+    const { holds, progress, sentence } = view
+    const judged = holds.filter(({ outcome }) => outcome !== null)
+    for (const hold of judged.slice(this.#judged)) this.#out.write(`${this.#levelLine(view, hold)}\n`)
+    this.#judged = judged.length
+    if (progress === undefined) return
+    const line = `   ${translate(this.#language, sentence)} ${timeLeft(progress, wordsIn(this.#language, searchText))}`
+    if (this.#area !== null) return this.#area.draw([line])
+    if (progress.phase !== 'settling' || holds.length === this.#announced) return
+    this.#announced = holds.length
+    this.#out.write(`${line}\n`)
+  }
+
+  close(): void {
+    this.#area?.close()
+  }
+
+  #levelLine(view: CapacityView, hold: CapacityHold): string {
+    const words = wordsIn(this.#language, searchText)
+    const cells = [
+      pad(levelName(view, hold.rate, words), 14),
+      ...levelFigures(view, words).map(
+        ({ name, text, valueAt }, i) => `${name} ${pad(text(valueAt(hold)), i === 0 ? 14 : 8)}`,
+      ),
+      levelReason(hold, this.#language),
+    ]
+    return ` ${this.#paint(COLORS[hold.outcome!], levelMark(view, hold).shape)} ${visible(cells.join(' ').trimEnd())}`
+  }
+}

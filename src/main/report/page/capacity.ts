@@ -1,0 +1,87 @@
+import { capacityCurve, type CurvePanel } from '../../../shared/charts/capacity-curve.ts'
+import { searchText } from '../../../shared/locales/capacity.ts'
+import { translate } from '../../../shared/locales/translate.ts'
+import { wordsIn } from '../../../shared/locales/words.ts'
+import type { Language } from '../../../shared/messages/message.ts'
+import type { CapacityView } from '../../../shared/results/capacity.ts'
+import {
+  answerNotes,
+  answerTone,
+  levelFigures,
+  levelMark,
+  levelName,
+  levelReason,
+  sortedLevels,
+} from '../../../shared/results/views/capacity-levels.ts'
+import { maskUrl } from '../../../shared/task/masking.ts'
+import { languages } from './languages.ts'
+import { card, html, table, type Markup } from './markup.ts'
+import { moment, reportWords } from './view.ts'
+
+export interface Origin {
+  version: string
+  madeAt: number
+  zone: string
+}
+
+/** Renders a search as the screen shows it: the answer, then curve, findings and levels. */
+export function capacityPage(
+  view: CapacityView,
+  language: Language,
+  { version, madeAt, zone }: Origin,
+): { title: string; body: string } {
+  const [words, common] = [wordsIn(language, searchText), reportWords(language)]
+  const title = words('capacity.of', { name: view.taskName })
+  const { servers = [] } = view.preparation ?? {}
+  const facts = [
+    view.environment ?? [],
+    servers.length > 0 ? servers : maskUrl(view.target),
+    moment(view.startedAt, zone),
+  ]
+  const notes = answerNotes(view, language).map(
+    (note) => html`<li><span class="warn" aria-hidden="true">▲</span> ${note}</li>`,
+  )
+  const findings = (view.diagnosis?.findings ?? []).map(
+    ({ sentence, text }) => html`<li>${translate(language, sentence, text)}</li>`,
+  )
+  const body = html`<main lang="${language}">
+    ${languages(language, common)}
+    <header><h1>${title}</h1><p class="meta">${facts.flat().map((fact) => html`<span>${fact}</span>`)}</p></header>
+    <section class="verdict answer ${answerTone(view)}" aria-labelledby="verdict"><h2 id="verdict">${translate(language, view.sentence)}</h2>
+      <p>${words('capacity.judgedBy', { thresholds: view.thresholds.join(', ') })}</p>
+      ${notes.length > 0 && html`<ul class="warnings">${notes}</ul>`}</section>
+    <div class="pair">${capacityCurve(view, words).map((panel, i) => card(`curve-${i}`, panel.name, plot(panel)))}</div>
+    ${findings.length > 0 && card('findings', common('findings.title'), html`<ol class="findings">${findings}</ol>`)}
+    ${view.holds.length > 0 && levels(view, language)}
+    <p class="note">Stampede ${version}, ${common('report.made', { time: moment(madeAt, zone) })}. ${common('report.zone', { zone })}</p>
+  </main>`
+  return { title, body: body.text }
+}
+
+function plot({ name, viewBox, paths, labels, marks }: CurvePanel): Markup {
+  return html`<svg viewBox="${viewBox}" role="img" aria-label="${name}">
+    ${paths.map(({ kind, d }) => html`<path class="${kind}" d="${d}"/>`)}
+    ${labels.map(({ kind, x, y, anchor, text }) => html`<text class="${kind}" x="${x}" y="${y}" text-anchor="${anchor}">${text}</text>`)}
+    ${marks.map(({ tone, d, title }) => html`<path class="level ${tone}" d="${d}"><title>${title}</title></path>`)}</svg>`
+}
+
+function levels(view: CapacityView, language: Language): Markup {
+  const words = wordsIn(language, searchText)
+  const figures = levelFigures(view, words)
+  const heads = [
+    words('capacity.load'),
+    words('capacity.outcome'),
+    ...figures.map(({ name }) => name),
+    words('capacity.why'),
+  ]
+  const rows = sortedLevels(view).map((hold) => {
+    const { shape, tone, key } = levelMark(view, hold)
+    return [
+      levelName(view, hold.rate, words),
+      html`<span class="${tone}" aria-hidden="true">${shape}</span> ${words(key)}`,
+      ...figures.map(({ text, valueAt }) => text(valueAt(hold))),
+      levelReason(hold, language),
+    ]
+  })
+  return card('levels', words('capacity.holds'), table(words('capacity.holds'), heads, rows))
+}

@@ -1,0 +1,141 @@
+import { formatDuration } from '../../duration.ts'
+import { count, latency, percent, PERIOD_SECONDS, rate, shortTick, timeTick, unitPer } from '../../format.ts'
+import type { searchText } from '../../locales/capacity.ts'
+import { translate, translateField } from '../../locales/translate.ts'
+import type { Words } from '../../locales/words.ts'
+import type { Language } from '../../messages/message.ts'
+import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
+import { formatMetric, type Threshold } from '../../task/thresholds/threshold.ts'
+import type { CapacityHold, CapacityProgress, CapacityView, LevelThreshold } from '../capacity.ts'
+import { shownResult } from '../verdict/threshold-value.ts'
+
+/** What the screen, the report and the terminal show of a search. Curve and table take their figures from here. */
+
+export type SearchWords = Words<keyof typeof searchText>
+
+/** Something that is measured at each level. */
+export interface LevelFigure {
+  name: string
+  /** In the unit in which it is shown. */
+  valueAt: (hold: CapacityHold) => number | null
+  text: (value: number | null) => string
+  tick: (value: number) => string
+  limit?: number | undefined
+  isTime?: boolean
+}
+
+const MARKS = {
+  held: { shape: '✓', tone: 'ok', key: 'capacity.held' },
+  failed: { shape: '✕', tone: 'bad', key: 'capacity.missed' },
+  untrusted: { shape: '▲', tone: 'warn', key: 'capacity.untrusted' },
+  running: { shape: '◐', tone: 'pending', key: 'capacity.testing' },
+  stopped: { shape: '■', tone: 'plain', key: 'capacity.stopped' },
+} as const
+
+export function levelMark({ status }: CapacityView, { outcome }: CapacityHold): (typeof MARKS)[keyof typeof MARKS] {
+  return MARKS[outcome ?? (status === 'running' ? 'running' : 'stopped')]
+}
+
+/** A limit of the test is never red, because it says nothing against the target. */
+export function answerTone(view: CapacityView): 'ok' | 'warn' | 'bad' | 'plain' {
+  const { status, bounds, planned = 0, preparation } = view
+  if (status !== 'finished') return status === 'failed' ? 'bad' : 'plain'
+  if (bounds.holds === null || bounds.holds < planned) return bounds.limitedBy === 'target' ? 'bad' : 'warn'
+  if (bounds.limitedBy !== 'target' && bounds.limitedBy !== 'ceiling') return 'warn'
+  return preparation?.warnings.some(({ changesResult }) => changesResult) === true ? 'warn' : 'ok'
+}
+
+/** The notes of a search, and the warnings from before its start that change its result. */
+export function answerNotes({ notes = [], preparation }: CapacityView, language: Language): string[] {
+  const warnings = preparation?.warnings.filter(({ changesResult }) => changesResult) ?? []
+  return [
+    ...notes.map((note) => translate(language, note)),
+    ...warnings.map((warning) => translateField(language, warning, 'text')),
+  ]
+}
+
+export function timeLeft({ leftMs, isMinimum }: CapacityProgress, words: SearchWords): string {
+  const stepMs = leftMs > 120_000 ? 60_000 : 5000
+  const time = formatDuration(Math.max(1, Math.round(leftMs / stepMs)) * stepMs)
+  return words(isMinimum ? 'capacity.leftAtLeast' : 'capacity.left', { time })
+}
+
+export function levelName(
+  view: Pick<CapacityView, 'by' | 'unit' | 'shownPer'>,
+  level: number,
+  words: SearchWords,
+): string {
+  if (view.by !== 'users') return rate(level, unitPer(view.unit, view.shownPer))
+  return words(level === 1 ? 'capacity.user' : 'capacity.userCount', { count: count(level) })
+}
+
+/** From the lowest load to the highest. Repeated levels stay in the order of their tests. */
+export function sortedLevels({ holds }: CapacityView): CapacityHold[] {
+  return [...holds].sort((a, b) => a.rate - b.rate)
+}
+
+/** Empty for a level that has passed. */
+export function levelReason({ outcome, sentence }: CapacityHold, language: Language): string {
+  return outcome === 'held' || sentence === null ? '' : translate(language, sentence)
+}
+
+/** The throughput, the figure of the deciding goal, and then a response time and the errors unless that is one of them. */
+export function levelFigures(view: CapacityView, words: SearchWords): LevelFigure[] {
+  const results = view.holds.findLast(({ thresholds }) => thresholds !== undefined)?.thresholds ?? []
+  const [slowest] = results
+    .filter(({ unit, value }) => unit === 'ms' && value !== null)
+    .sort((a, b) => shareOfLimit(b) - shareOfLimit(a))
+  const time = slowest === undefined ? percentileFigure(view) : goalFigure(slowest)
+  const failed = view.holds.findLast((hold) => hold.rate === view.bounds.failsAt && hold.outcome === 'failed')
+  const missed = failed?.thresholds?.find(({ ok }) => !ok)
+  const goal = missed === undefined ? time : goalFigure(missed)
+  const [throughput, errors] = [throughputFigure(view, words), errorFigure(view, words)]
+  if (goal.name === 'errors') return [throughput, { ...goal, name: errors.name }, time]
+  return [throughput, goal, ...(goal.isTime === true ? [] : [time]), errors]
+}
+
+function throughputFigure({ counted, unit, shownPer = 's' }: CapacityView, words: SearchWords): LevelFigure {
+  const seconds = PERIOD_SECONDS[shownPer]
+  return {
+    name: counted === undefined ? words('capacity.throughput') : words('capacity.throughputOf', { name: counted }),
+    valueAt: ({ achievedRate, throughput = achievedRate }) => throughput && throughput * seconds,
+    text: (value) => rate(value && value / seconds, counted === undefined ? unitPer(unit, shownPer) : `/${shownPer}`),
+    tick: (value) => `${shortTick(value)}/${shownPer}`,
+  }
+}
+
+function errorFigure({ unit }: CapacityView, words: SearchWords): LevelFigure {
+  const name = words(unit === 'iter/s' ? 'capacity.failedVisits' : 'capacity.errors')
+  return { name, valueAt: ({ errorRate }) => errorRate, text: percent, tick: percent }
+}
+
+function goalFigure({ expression, scenario, unit }: LevelThreshold): LevelFigure {
+  const threshold = parsed(expression)
+  const text: LevelFigure['text'] = (value) => shownResult({ expression, value, unit })
+  return {
+    name: [scenario ?? [], threshold === undefined ? expression : formatMetric(threshold)].flat().join(': '),
+    valueAt: ({ thresholds }) =>
+      thresholds?.find((one) => one.expression === expression && one.scenario === scenario)?.value ?? null,
+    text,
+    tick: unit === 'ms' ? timeTick : unit === '' ? text : (value) => `${shortTick(value)}${unit}`,
+    limit: threshold?.limit,
+    isTime: unit === 'ms',
+  }
+}
+
+/** For a task without a goal for times, and for searches of older versions, which have neither goals' values nor p95. */
+function percentileFigure({ by, thresholds }: CapacityView): LevelFigure {
+  const name = by === undefined ? 'p99' : 'p95'
+  const limit = thresholds.map(parsed).find((one) => one !== undefined && formatMetric(one) === name)?.limit
+  return { name, valueAt: (hold) => hold[name] ?? null, text: latency, tick: timeTick, limit, isTime: true }
+}
+
+function shareOfLimit({ expression, value }: LevelThreshold): number {
+  const threshold = parsed(expression)
+  return threshold?.operator.startsWith('<') === true ? value! / threshold.limit : 0
+}
+
+function parsed(expression: string): Threshold | undefined {
+  const read = parseThreshold(expression)
+  return read.ok ? read.threshold : undefined
+}

@@ -1,0 +1,94 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { serve } from '../support/answering-server.ts'
+import { temporaryFolder } from '../support/folder.ts'
+import { command } from './command.ts'
+import { open, type Host } from './host.ts'
+
+/** Opens a project with one file, and *Find capacity* from the menu of its task. */
+async function openSearch(name: string, text: string): Promise<Host['page']> {
+  const folder = temporaryFolder()
+  writeFileSync(join(folder.path, name), text)
+  const host = await open('console', { folder: folder.path })
+  onTestFinished(() => host.close().finally(() => folder.remove()))
+  await host.page.getByTestId('task-row').hover()
+  await host.page.getByTestId('task-row').locator('[aria-haspopup="menu"]').last().click()
+  await host.page.getByRole('menuitem', { name: /capacity/ }).click()
+  return host.page
+}
+
+async function search(page: Host['page'], ceiling: string): Promise<string> {
+  await page.getByTestId('capacity-ceiling').fill(ceiling)
+  await page.getByTestId('capacity-hold').fill('1s')
+  await page.getByTestId('capacity-start').click()
+  await page.getByTestId('capacity-progress').getByText(/left/).waitFor()
+  await page.getByTestId('capacity-share').waitFor({ timeout: 60_000 })
+  return page.getByTestId('capacity-answer').innerText()
+}
+
+const task = (fields: object): string => JSON.stringify({ schema: 'stampede.task/1', name: 'shop', ...fields })
+const visitors = (url: string, users: number, pacing: string): object => ({
+  load: { users, duration: '1m' },
+  pacing,
+  steps: [
+    { name: 'login', once: 'user', request: { url: `${url}login` } },
+    { name: 'list', request: { url } },
+  ],
+})
+
+test("the form proposes the task's own load, as users and as a rate", async () => {
+  const page = await openSearch('shop.json', task(visitors((await serve()).url, 6, '36s')))
+  expect(await page.getByTestId('capacity-from').inputValue()).toBe('6')
+  await page.getByRole('radio', { name: 'Rate' }).click()
+  expect(await page.getByTestId('capacity-from').inputValue()).toBe('600')
+  await page.getByTestId('capacity-from').fill('1200')
+  await page.getByTestId('capacity-start').click()
+  await page.getByTestId('capacity-holds').getByText('1,200 iter/h').waitFor()
+  await page.getByTestId('capacity-stop').click()
+})
+
+// Second attempt: on a busy machine, the generator can be the limit.
+test('scenarios of users who log in are searched in an environment, shared and saved', { retry: 1 }, async () => {
+  const [own, staging] = [await serve(), await serve()]
+  const scenarios = { browse: visitors(own.url, 7, '100ms'), write: visitors(own.url, 3, '100ms') }
+  const page = await openSearch('shop.json', task({ scenarios, thresholds: ['p95<5s'] }))
+  await command(page, 'environment.save', { environment: { name: 'staging', target: staging.url } })
+  await page.reload()
+  await page.getByTestId('environment-select').click()
+  await page.getByRole('option', { name: 'staging' }).click()
+  expect(await search(page, '20')).toMatch(/at least 20 users .* 2 times the planned load/)
+  expect([own.seen.length, staging.seen.some(({ path }) => path === '/login')]).toEqual([0, true])
+
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByTestId('capacity-share').click()])
+  const report = await page.context().newPage()
+  await report.setContent(readFileSync(await download.path(), 'utf8'))
+  expect(await report.locator('.level').allTextContents()).toEqual(await page.locator('.level').allTextContents())
+  await report.getByRole('button', { name: '中文' }).click()
+  expect(await report.locator('#verdict').innerText()).toContain('至少为 20 个用户')
+  await report.close()
+  expect(await savedPlan(page)).toMatch(/browse: 11 .*write: 5 /)
+})
+
+// Second attempt: on a busy machine, the generator can be the limit.
+test('a script is searched from the load in its options, and saved', { retry: 1 }, async () => {
+  const page = await openSearch(
+    'shop.js',
+    `import http from 'k6/http'
+    import { sleep } from 'k6'
+    const each = (vus) => ({ executor: 'per-vu-iterations', vus, iterations: 3 })
+    export const options = { scenarios: { browse: each(10), write: each(5) } }
+    export default () => { http.get('${(await serve()).url}'); sleep(0.1) }`,
+  )
+  await expect.poll(() => page.getByTestId('capacity-from').inputValue()).toBe('15')
+  expect(await search(page, '15')).toMatch(/at least 15 users/)
+  expect(await page.getByTestId('capacity-note').last().innerText()).toContain('no goal for response times')
+  expect(await savedPlan(page)).toMatch(/browse: 8 .*5m.*write: 4 /)
+})
+
+async function savedPlan(page: Host['page']): Promise<string> {
+  await page.getByTestId('capacity-save').click()
+  await page.getByTestId('run-button').waitFor()
+  const { plan } = await command(page, 'task.prepare', { id: page.url().split('/').at(-1)! })
+  return plan.map(({ text }) => text).join(' ')
+}
