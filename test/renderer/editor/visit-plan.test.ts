@@ -89,5 +89,8 @@ test('proposes users and pacing for 600 orders per hour, if 30 % of the visits o
   expect(proposed(null)).toEqual([fewest])
   expect(proposed(10)).toEqual([{ users: 10, pacingMs: 18_000, pauseFactor: 0.58 }, fewest])
   applyProposal(form, proposed(20)[0]!)
-  expect(saved()).toMatchObject({ load: { connections: 20, duration: '1h' }, pacing: '36s' })
+  expect(saved()).toMatchObject({
+    load: { connections: 20, duration: '1h', ramp: '36s', excludeRamp: true },
+    pacing: '36s',
+  })
 })

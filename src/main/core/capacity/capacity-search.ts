@@ -128,8 +128,9 @@ export class CapacitySearch {
     this.#levels.record(limit)
     // The findings are about the target, or else about the generator.
     if (limit === null || limit === 'target' || limit === 'generator') {
-      const unit = plan.by === 'users' ? 'users' : this.#view.unit
-      this.#timelines.push({ runId, rate: level, ...timelineOf(summary, { unit, loadOf: () => level }) })
+      const { unit, shownPer = 's' } = this.#view
+      const units = plan.by === 'users' ? { unit: 'users' as const } : { unit, ...(shownPer !== 's' && { shownPer }) }
+      this.#timelines.push({ runId, rate: level, ...timelineOf(summary, { ...units, loadOf: () => level }) })
     }
     const hold = { rate: level, runId, ...figuresOf(summary, this.#view.counted), ...this.#outcomeOf(limit) }
     const shownPer = before.length === 0 &&

@@ -8,7 +8,7 @@ import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import { MAX_USERS } from '../../../shared/task/schema/load-schema.ts'
 import { MAX_RATE } from '../../../shared/task/schema/task-fields.ts'
 import type { LoadChange, TaskSpec } from '../../../shared/task/task.ts'
-import { visitLength } from '../../../shared/task/workload/visit-length.ts'
+import { meanMs as meanPauseMs, visitLength } from '../../../shared/task/workload/visit-length.ts'
 import { PERIOD_SECONDS, type RatePeriod } from '../../../shared/format.ts'
 import { dividedUsers } from '../task/scenarios/scenario-users.ts'
 import { missingAccounts } from '../task/scenarios/user-numbers.ts'
@@ -38,6 +38,13 @@ export class LevelLoads {
   /** The time in which every scenario gets through a whole visit, ms. */
   get visitMs(): number {
     return Math.max(...this.#visits.map(({ longMs }) => longMs))
+  }
+
+  /** The pauses that a new user makes before its first visit, ms. */
+  get loginMs(): number {
+    const pausesOf = ({ steps = [] }: TaskSpec): number =>
+      steps.reduce((sum, { once, thinkTime }) => sum + (once === 'user' ? meanPauseMs(thinkTime) : 0), 0)
+    return Math.max(...this.#workloads.map(({ spec }) => pausesOf(spec)))
   }
 
   /** The time that a gradual change takes, ms. */

@@ -70,7 +70,7 @@ export class LevelTest {
   }
 
   get #settleMs(): number {
-    return Math.max(Math.min(SETTLE_MS, this.#holdMs / 2), this.#loads.visitMs)
+    return Math.max(Math.min(SETTLE_MS, this.#holdMs / 2), this.#loads.loginMs + this.#loads.visitMs)
   }
 
   get #measureMs(): number {

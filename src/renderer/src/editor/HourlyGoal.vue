@@ -13,7 +13,15 @@ import type { Draft } from './draft.ts'
 import FieldGrid from './fields/FieldGrid.vue'
 import SelectField from './fields/SelectField.vue'
 import TextField from './fields/TextField.vue'
-import { applyProposal, dividedUsers, proposalsFor, RESPONSE_MS, setUsers, type Proposal } from './hourly-goal.ts'
+import {
+  applyProposal,
+  dividedUsers,
+  proposalsFor,
+  RESPONSE_MS,
+  setUsers,
+  spreadUsers,
+  type Proposal,
+} from './hourly-goal.ts'
 
 /**
  * Proposes users and pacing for a goal per hour of the selected scenario. If that scenario has only a share of the people,
@@ -66,7 +74,10 @@ function textOf(proposal: Proposal): string {
 }
 
 function apply(proposal: Proposal): void {
-  usersOfOthers(proposal).forEach((users, i) => setUsers(others.value[i]!, users))
+  usersOfOthers(proposal).forEach((users, i) => {
+    setUsers(others.value[i]!, users)
+    spreadUsers(others.value[i]!, proposal.pacingMs)
+  })
   applyProposal(props.draft.workload, proposal)
 }
 </script>

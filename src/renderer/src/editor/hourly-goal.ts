@@ -1,4 +1,4 @@
-import { formatDuration } from '../../../shared/duration.ts'
+import { formatDuration, parseDuration } from '../../../shared/duration.ts'
 import { parseDecimal } from '../../../shared/quantity.ts'
 import { sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import { parseThinkTime } from '../../../shared/task/workload/steps.ts'
@@ -10,6 +10,7 @@ import { scalePauses } from './steps/pauses.ts'
 
 /** The time that a proposal leaves for each response. */
 export const RESPONSE_MS = 500
+const FEWEST_PACINGS = 5
 
 export interface HourlyGoal {
   perSecond: number
@@ -72,8 +73,22 @@ export function setUsers({ load }: WorkloadForm, users: number): void {
   load.users = String(users)
 }
 
+/**
+ * Users who start together stay in step. So a constant load gets an unmeasured ramp of one pacing, and enough time after
+ * that to measure the goal.
+ */
+export function spreadUsers({ load }: WorkloadForm, pacingMs: number): void {
+  const durationMs = parseDuration(load.duration)
+  if (load.userShape !== 'constant' || durationMs === null || load.requests || load.iterationsPerUser) return
+  load.userShape = 'ramp'
+  load.ramp = formatDuration(pacingMs)
+  load.excludeRamp = true
+  load.duration = formatDuration(pacingMs * Math.max(FEWEST_PACINGS, Math.ceil(durationMs / pacingMs)))
+}
+
 export function applyProposal(form: WorkloadForm, { users, pacingMs, pauseFactor }: Proposal): void {
   setUsers(form, users)
+  spreadUsers(form, pacingMs)
   form.pacing = formatDuration(pacingMs)
   if (pauseFactor < 1) scalePauses(form, pauseFactor)
 }

@@ -401,7 +401,7 @@ function valueOf(threshold: Threshold, measured: StepFigures, figures: Threshold
       if (threshold.unit === '%') return percent(ofStatus?.share ?? null)
       return inUnit((ofStatus ?? measured).requests, threshold.unit, ofStatus === null ? 'requests' : 'responses')
     case 'succeeded':
-      return inUnit(measured.succeeded, threshold.unit, 'iterations' in measured ? 'succeeded' : 'requests')
+      return inUnit(measured.succeeded, threshold.unit, 'succeeded')
     case 'stream':
       if ('stat' in threshold || 'speed' in threshold)
         return measured.stream?.stat(threshold.figure, statOf(threshold)!) ?? null

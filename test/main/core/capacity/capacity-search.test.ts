@@ -117,6 +117,13 @@ test('spreads users over a visit of 50 s, and answers in their terms', async () 
   expect(views[0].progress).toEqual({ phase: 'starting', levelLeftMs: 150_000, leftMs: 450_000, isMinimum: true })
 })
 
+test('lets new users finish the pauses of their login before it measures', async () => {
+  const task = users('1s')
+  task.steps.unshift({ name: 'login', once: 'user', request, thinkTime: '30s' })
+  const { views } = await search(task, 'users', () => 10, 20)
+  expect(views.filter(({ progress }) => progress.phase === 'settling').length).toBeGreaterThanOrEqual(32)
+})
+
 /** Bears 100 requests per second. After an overload, it refuses everything for a while. */
 function withBreaker(openMs) {
   const limited = perSecond(100)

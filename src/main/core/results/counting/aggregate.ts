@@ -26,6 +26,7 @@ import { percentileGrid } from '../../../../shared/results/counting/percentile-g
 import { errorRateOf, recentTotals } from './recent-totals.ts'
 import {
   achievedRate,
+  begunRate,
   dueRate,
   isRateUnknown,
   plannedRate,
@@ -655,7 +656,8 @@ export class RunAggregate implements MeasuredRun {
     const due = dueRate(basis)
     const achieved = achievedRate(basis)
     const ofTarget = due === null || due === 0 || isRateUnknown(basis) ? null : achieved / due
-    const rates = { ofTarget, achieved, seconds: this.#judgedSeconds, hasSteps: !this.isSingleRequest }
+    const begun = begunRate(basis, this.#total.counts.completed - this.#total.unanswered)
+    const rates = { ofTarget, achieved, begun, seconds: this.#judgedSeconds, hasSteps: !this.isSingleRequest }
     return this.gauges.addTo(
       figuresOf(this.#total, { ...rates, isScript: this.isScript, inProgress: this.inProgress }, this.#measured),
     )

@@ -135,7 +135,7 @@ function watched(text: string, failingSinceMs: number | null): Watched {
 /**
  * The unrounded values that thresholds are compared with.
  * @param rates `ofTarget`: null without a target rate. `achieved`: iterations per second. `seconds`: run duration.
- * `inProgress`: iterations that have not ended yet.
+ * `inProgress`: iterations that have not ended yet. `begun`: answered iterations per second in which users began them.
  * @param parts the step or transaction for each element of `steps`.
  */
 export function figuresOf(
@@ -147,6 +147,7 @@ export function figuresOf(
     hasSteps?: boolean
     isScript?: boolean
     inProgress?: number
+    begun?: number | undefined
   },
   parts: readonly MeasuredPart[] = [],
 ): ThresholdFigures {
@@ -171,14 +172,13 @@ export function figuresOf(
     ...streamFigures(stream),
     perSecond(count, of) {
       if (completed === 0) return null
+      const answered = Math.max(1, completed - unanswered - carriedOver.unanswered)
+      // The time in which the last visits finish must not make a load of 600/h miss a goal of 600/h.
+      if (of === 'succeeded') return ((rates.begun ?? achieved) * count) / answered
       // As in k6, the rates of a script include failures and refer to the whole run.
-      const isOfWholeRun =
-        isScript || of === 'dropped' || of === 'stream' || (of !== 'iterations' && of !== 'succeeded' && hasSteps)
+      const isOfWholeRun = isScript || of === 'dropped' || of === 'stream' || (of !== 'iterations' && hasSteps)
       if (isOfWholeRun) return seconds > 0 ? count / seconds : null
-      return (
-        (achieved * count) /
-        Math.max(1, completed - (of === 'responses' || of === 'succeeded' ? unanswered + carriedOver.unanswered : 0))
-      )
+      return (achieved * count) / (of === 'responses' ? answered : completed)
     },
     isIncomplete: (threshold) => isIncomplete(threshold, unreported, figures),
     ofStatus(filter) {

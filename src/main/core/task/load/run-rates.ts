@@ -1,4 +1,10 @@
-import { cumulative, profileDuration, type LoadPlan, type OpenLoad } from '../../../../shared/task/load/load.ts'
+import {
+  cumulative,
+  peakUsers,
+  profileDuration,
+  type LoadPlan,
+  type OpenLoad,
+} from '../../../../shared/task/load/load.ts'
 import { STANDARD_ERRORS, type DurationTrend } from '../../../../shared/task/load/duration-trend.ts'
 
 /** The figures from which the rates of a run are computed. */
@@ -83,6 +89,18 @@ export function achievedRate(counted: RateBasis): number {
   const possible = ended ? answered + cancelled : planned - missed
   const handled = share > 0 ? Math.min(possible, (answered - late) / share) : possible
   return Math.max(lowest, (handled * 1000) / sendingMs)
+}
+
+/**
+ * The rate at which the virtual users of an ended run began their iterations, but no more than they could keep up.
+ * Undefined for other runs.
+ * @param answered those that were begun after the warm-up.
+ */
+export function begunRate(basis: RateBasis, answered: number): number | undefined {
+  const { load, ended, trend, minMs } = basis
+  const sendingMs = sendingMsOf(basis)
+  if (load.model === 'open' || !ended || sendingMs <= 0 || answered === 0) return undefined
+  return 1000 * Math.min(answered / sendingMs, peakUsers(load) / (trend?.meanMs ?? minMs))
 }
 
 /**

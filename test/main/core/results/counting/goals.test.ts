@@ -55,6 +55,14 @@ describe('goals per hour', () => {
     expect(summary.reason).toContain('Save: The number of successes was 3,600/h')
   })
 
+  it('are not missed because the last visits end after the load', () => {
+    const task = { ...spec({ connections: 8, duration: '10s' }, ['Save: succeeded>=7200/h']), ...visit }
+    const run = new RunAggregate(task, compileLoad(task.load))
+    for (let at = 3; at < 13; at++) run.add('node', sample(at, second()))
+    run.end(13_000)
+    expect(run.thresholds()).toMatchObject([{ value: 7200, ok: true }])
+  })
+
   it.each(['requests>=600/h', 'succeeded>1', 'each transaction: p95<1s'])('%s needs a new master only', (text) => {
     const task = { ...spec(load, [text]), ...visit }
     expect([2, 3].map((minor) => unsupportedByMaster(task, minor))).toEqual([text, null])
