@@ -274,6 +274,15 @@ async function storeTask(
   return id !== null && (await requireCopy(tasks, id, saved)) ? id : (await tasks.create(saved)).id
 }
 
+const EXPORTS: Pick<ApiParts, 'exportRun' | 'exportSearch' | 'exportComparison'> = {
+  exportRun: async (format, source, language) =>
+    (await import('../report/exports.ts')).exportRun(format, source, { language }),
+  exportSearch: async (search, language) =>
+    (await import('../report/exports.ts')).exportSearch(search, VERSION, { language }),
+  exportComparison: async (runs, language) =>
+    (await import('../report/exports.ts')).exportComparison(runs, { language }),
+}
+
 function apiParts(
   { options, hub, backend, tasks, background, secrets, allowedHosts, stages }: Context,
   nodeId: string,
@@ -321,12 +330,7 @@ function apiParts(
     ...(backend.combined === null ? {} : { keepCopy: backend.combined.keepCopy, clusterTasks: backend.tasks }),
     newId: ulid,
     projectCommands: (commands, runner) => options.project?.commands(commands, runner, tasks, hub),
-    exportRun: async (format, source, language) =>
-      (await import('../report/exports.ts')).exportRun(format, source, { language }),
-    exportSearch: async (search, language) =>
-      (await import('../report/exports.ts')).exportSearch(search, VERSION, { language }),
-    exportComparison: async (runs, language) =>
-      (await import('../report/exports.ts')).exportComparison(runs, { language }),
+    ...EXPORTS,
     startProblems,
     startAfterSetup: (...args) => stages.startAfterSetup(...args),
     publishCapacity: (view) => hub.emit('capacity:changed', view),

@@ -1,4 +1,3 @@
-import { reasonOf } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/flags.ts'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { languageOf } from '../../config/language.ts'
@@ -52,7 +51,7 @@ export class SearchOutputs {
     let isWritten = true
     for (const { format, path, file } of this.#files)
       await file.end(await text(format)).catch((error: unknown) => {
-        process.stderr.write(`cannot write ${path}: ${reasonOf(error)}\n`)
+        process.stderr.write(`cannot write ${path}: ${(error as Error).message}\n`)
         isWritten = false
       })
     return isWritten

@@ -58,9 +58,11 @@ const rows = computed(() => sortedLevels(props.search).map((hold) => ({ hold, ma
 }
 .table .why {
   width: 42%;
-  padding-block: 4px;
   text-align: left;
   white-space: normal;
   overflow-wrap: anywhere;
+}
+.table td.why {
+  padding-block: 4px;
 }
 </style>

@@ -29,7 +29,12 @@ const [capacity, tasks, notices] = [useCapacity(), useTasks(), useNotices()]
 const [bridge, environments] = [useBridge(), useEnvironments()]
 const { t } = useText()
 
-const options = computed(() => tasks.rows.map(({ task: { id, spec } }) => ({ value: id, label: spec.name })))
+/** Without the task that a running search has made for itself. */
+const options = computed(() =>
+  tasks.rows
+    .filter(({ task }) => capacity.searches.every(({ id }) => id !== task.spec.tags['capacity']))
+    .map(({ task: { id, spec } }) => ({ value: id, label: spec.name })),
+)
 const known = (id: string | null | undefined): string | undefined =>
   options.value.find(({ value }) => value === id)?.value
 const firstId = known(props.task) ?? known(capacity.searches[0]?.taskId) ?? options.value[0]?.value ?? ''
@@ -165,7 +170,7 @@ async function start(): Promise<void> {
 }
 .task {
   flex: 1 1 160px;
-  max-width: 320px;
+  max-width: 260px;
 }
 .task :deep(.trigger) {
   width: 100%;
