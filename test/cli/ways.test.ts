@@ -136,6 +136,7 @@ const ROWS: Row[] = [
   },
 ]
 
+const ONE_LEVEL = ['--by', 'users', '--ceiling', '1', '--hold', '1s', '--allow-saturated']
 const textsOf = ({ warnings }: Preparation): string[] => warnings.map(({ text }) => text)
 const printed = (stderr: string): string[] => stderr.match(/(?<=^warning: ).*/gm) ?? []
 
@@ -179,7 +180,7 @@ test.for(ROWS)('$file', async ({ file, text, environment, requests, iterations =
   const tried = await cli('try', file, ...flag)
   expect.soft([seen.splice(0), printed(tried.stderr), tried.code], 'try').toEqual([requests, warnings, 0])
 
-  const search = await cli('capacity', file, '--json', '--ceiling', '2', '--hold', '1s', ...flag)
+  const search = await cli('capacity', file, '--json', ...ONE_LEVEL, ...flag)
   expect.soft(new Set(seen.splice(0)), 'capacity').toEqual(new Set(requests))
   expect.soft(textsOf(JSON.parse(search.stdout).preparation), 'capacity').toEqual(warnings)
 
