@@ -20,6 +20,7 @@ import { preparationOf, type PreparedTask } from '../core/task/running/prepared-
 import type { ApiParts, Runner } from './parts.ts'
 import { SearchRun, type SearchCommands } from './search-run.ts'
 import { existing, prepareStored, requireMaster } from './task-commands.ts'
+import { scaleOf } from '../../shared/task/load/scaled-load.ts'
 
 type CapacityCommand = Extract<keyof Api, `capacity.${string}`>
 
@@ -118,7 +119,7 @@ function describe(id: string, prepared: PreparedTask, plan: SearchPlan, input: C
     target: maskUrl(spec.request.url),
     preparation: preparationOf(prepared),
     by: plan.by,
-    ...(!plan.isGuess && { planned: plan.level }),
+    ...(!plan.isGuess && { planned: plan.level / scaleOf(spec) }),
     unit: rateUnit(spec),
     shownPer: ratePeriod(spec),
     ...(counted !== undefined && { counted }),

@@ -8,7 +8,7 @@ import {
   type Judgement,
   type Threshold,
 } from '../../shared/task/thresholds/threshold.ts'
-import { parseThreshold } from '../../shared/task/thresholds/threshold-parser.ts'
+import { thresholdOf } from '../../shared/task/thresholds/threshold-parser.ts'
 import { roundedFigure, statMs } from '../../shared/results/counting/figures.ts'
 import { metricFigures, metricResult } from '../core/results/counting/metric-results.ts'
 import { MetricTotals } from '../../shared/results/counting/metric-totals.ts'
@@ -147,11 +147,6 @@ function judgeChecks({ operator, limit }: Threshold, checks: Summary['checks']):
   if (all === 0) return null
   const value = exact((passed / all) * 100)
   return { value, unit: '%', ok: holds(value, operator, limit) }
-}
-
-function thresholdOf({ expression }: ThresholdResult): Threshold | null {
-  const parsed = parseThreshold(expression)
-  return parsed.ok ? parsed.threshold : null
 }
 
 /** @param judge returns null if the threshold keeps its previous result. */

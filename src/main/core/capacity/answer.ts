@@ -9,7 +9,7 @@ import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { formatThreshold } from '../../../shared/task/thresholds/threshold.ts'
 import { usersReading } from '../../../shared/task/workload/user-rows.ts'
-import { thresholdOf } from './level-result.ts'
+import { thresholdOf } from '../../../shared/task/thresholds/threshold-parser.ts'
 
 /** The result of a capacity search in words. */
 
@@ -64,7 +64,7 @@ function missText(view: CapacityView, level: number): Message {
   const at = levelText(view, level)
   const result = holdAt(view, level)?.thresholds?.find(({ ok }) => !ok)
   const threshold = result && thresholdOf(result)
-  if (result === undefined || threshold === undefined) return msg('capacity.miss.errors', { at })
+  if (result === undefined || threshold == null) return msg('capacity.miss.errors', { at })
   const { step, ...plain } = threshold
   const name = result.worst === undefined ? (step ?? result.scenario) : partName(result.worst)
   const figures = { at, goal: formatThreshold(plain).replace(/[<>]=?/, ' $& '), value: shownResult(result) }

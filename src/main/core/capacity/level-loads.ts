@@ -3,7 +3,7 @@ import { ITERATION_DURATION } from '../../../shared/results/counting/iterations.
 import type { Summary } from '../../../shared/results/summary.ts'
 import { k6DurationMs } from '../../../shared/task/k6-duration.ts'
 import { isClosed } from '../../../shared/task/load/load.ts'
-import { peakOf, withLoads, type SearchPlan } from '../../../shared/task/running/search-plan.ts'
+import { withLoads, type SearchPlan } from '../../../shared/task/running/search-plan.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import { MAX_USERS } from '../../../shared/task/schema/load-schema.ts'
 import { MAX_RATE } from '../../../shared/task/schema/task-fields.ts'
@@ -13,6 +13,7 @@ import { PERIOD_SECONDS, type RatePeriod } from '../../../shared/format.ts'
 import { dividedUsers } from '../task/scenarios/scenario-users.ts'
 import { missingAccounts } from '../task/scenarios/user-numbers.ts'
 import type { LevelRange } from './level-search.ts'
+import { peakOf } from '../../../shared/task/load/scaled-load.ts'
 
 /** Users come and go over at least this time, so that they do not all connect at once, ms. */
 const SHORTEST_RAMP_MS = 1000

@@ -5,12 +5,12 @@ import type { CapacityHold, OwnLimit } from '../../../shared/results/capacity.ts
 import { CAUSES } from '../../../shared/results/ending.ts'
 import type { RunPeriodView } from '../../../shared/results/run.ts'
 import { allThresholds } from '../../../shared/results/scenarios/all-thresholds.ts'
-import type { Summary, ThresholdResult } from '../../../shared/results/summary.ts'
+import type { Summary } from '../../../shared/results/summary.ts'
 import { causeOfLoad, endedWithoutResponse, endingOf } from '../../../shared/results/verdict/outcome.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
-import { EACH_TRANSACTION, failsOnlyAtEnd, type Threshold } from '../../../shared/task/thresholds/threshold.ts'
+import { thresholdOf } from '../../../shared/task/thresholds/threshold-parser.ts'
+import { EACH_TRANSACTION, failsOnlyAtEnd } from '../../../shared/task/thresholds/threshold.ts'
 import { isSuccess } from '../results/verdict/decide-ending.ts'
 import { rpsOf } from '../../../shared/task/load/script-load.ts'
 
@@ -141,11 +141,6 @@ function goodRate(summary: Summary): number {
   const answered = Object.values(statusCodes).reduce((sum, count) => sum + count, 0)
   const refused = errors.reduce((sum, { status, count }) => sum + (status > 0 ? count : 0), 0)
   return (answered > 0 ? answered - refused : ledger.completed - ledger.failed) / run.durationMs
-}
-
-export function thresholdOf({ expression }: Pick<ThresholdResult, 'expression'>): Threshold | undefined {
-  const parsed = parseThreshold(expression)
-  return parsed.ok ? parsed.threshold : undefined
 }
 
 function stepsOf({ steps, scenarios = [] }: Summary): Summary['steps'] {

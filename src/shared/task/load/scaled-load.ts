@@ -1,4 +1,4 @@
-import type { TaskSpec } from '../task.ts'
+import type { LoadSpec, TaskSpec } from '../task.ts'
 import { exact } from '../../quantity.ts'
 
 /** The tag in which an executed task records its factor. Nodes of every release store tags with the run. */
@@ -18,4 +18,10 @@ export function scaledLimit(limit: number, factor = 1): number {
 export function scaleOf({ tags }: Pick<TaskSpec, 'tags'>): number {
   const factor = Number(tags[SCALE_TAG])
   return factor > 0 && factor < Infinity ? factor : 1
+}
+
+/** The highest number of virtual users, or the highest rate. */
+export function peakOf(load: LoadSpec): number {
+  const levels = load.stages?.map((stage) => ('users' in stage ? stage.users : stage.target))
+  return levels === undefined ? (load.rate ?? load.connections!) : Math.max(...levels)
 }

@@ -1,14 +1,14 @@
 import { formatDuration } from '../../duration.ts'
 import { PERIOD_SECONDS, significant } from '../../format.ts'
-import { isClosed, rateStages } from '../load/load.ts'
+import { isClosed } from '../load/load.ts'
 import { withoutStartTime } from '../load/script-load.ts'
 import { hasScenarios, workloadsIn } from '../scenarios/scenarios.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { failsOnlyAtEnd, formatThreshold, type Threshold } from '../thresholds/threshold.ts'
-import { lastingUsers } from '../workload/user-rows.ts'
 import { visitLength } from '../workload/visit-length.ts'
 import { ratePeriod } from '../workload/shown-unit.ts'
+import { peakOf } from '../load/scaled-load.ts'
 
 /** What a capacity search makes of a task: its peak load as a constant one, and the thresholds that limit a load. */
 
@@ -75,11 +75,6 @@ interface ConstantLoad {
   load: LoadSpec
   pacing?: string | undefined
   isGuess?: boolean
-}
-
-/** The highest number of users, or the highest rate. */
-export function peakOf(load: LoadSpec): number {
-  return isClosed(load) ? lastingUsers(load) : (load.rate ?? Math.max(...rateStages(load).map(({ target }) => target)))
 }
 
 function asRate(spec: TaskSpec, share: number): ConstantLoad {

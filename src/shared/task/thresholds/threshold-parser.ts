@@ -184,3 +184,9 @@ function refuseCount(metric: string, operator: Bound, limit: string): ParsedThre
 function accept(threshold: Threshold): ParsedThreshold {
   return { ok: true, threshold }
 }
+
+/** The threshold behind a result; null if its expression is not valid. */
+export function thresholdOf({ expression }: { expression: string }): Threshold | null {
+  const parsed = parseThreshold(expression)
+  return parsed.ok ? parsed.threshold : null
+}

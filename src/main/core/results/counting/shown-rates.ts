@@ -7,12 +7,12 @@ import type { RunTotals } from '../../../../shared/results/run.ts'
 import type { Point } from '../../../../shared/results/summary.ts'
 import { ratePeriod } from '../../../../shared/task/workload/shown-unit.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
+import { visitLength } from '../../../../shared/task/workload/visit-length.ts'
 
 export type RunRates = Pick<RunTotals, 'targetRate' | 'achievedRate' | 'shownPer'> & { requestRate: number }
 
 const MAX_SECONDS = 3600
-/** Users who started together also end their visits together, so their mean needs more time. */
-const MIN_SECONDS = { open: 5, closed: 120 }
+const MIN_SECONDS = 5
 
 /** Rounds the rates of a run for the period in which they are shown, and averages slow ones over enough time. */
 export class ShownRates {
@@ -30,7 +30,17 @@ export class ShownRates {
 
   get period(): RatePeriod {
     if (this.#spec.script === undefined) return this.#planned
-    return ratePeriod(this.#spec, this.#total().metrics.get(ITERATION_DURATION.name)?.values?.mean ?? 0)
+    return ratePeriod(this.#spec, this.#iterationMs)
+  }
+
+  get #iterationMs(): number {
+    return this.#total().metrics.get(ITERATION_DURATION.name)?.values?.mean ?? 0
+  }
+
+  /** Users who started together also end their visits together, so their mean must cover a whole visit. */
+  #visitSeconds(responseMs: number): number {
+    const workloads = this.#spec.scenarios === undefined ? [this.#spec] : Object.values(this.#spec.scenarios)
+    return Math.max(this.#iterationMs, ...workloads.map((one) => visitLength(one, responseMs)?.ms ?? 0)) / 1000
   }
 
   add(point: Point): void {
@@ -53,9 +63,10 @@ export class ShownRates {
     const { period } = this
     if (period === 's') return totals
     const model = totals.targetRate === null ? 'closed' : 'open'
+    const fewest = Math.max(MIN_SECONDS, model === 'open' ? 0 : this.#visitSeconds(totals.p50 ?? 0))
     let [seconds, target, answered] = [0, 0, 0]
     for (const second of this.#seconds.toReversed()) {
-      if (seconds >= MIN_SECONDS[model] && (model === 'open' ? target : answered) > ITERATIONS_PER_MEAN - 1e-6) break
+      if (seconds >= fewest && (model === 'open' ? target : answered) > ITERATIONS_PER_MEAN - 1e-6) break
       seconds++
       target += second.target
       answered += second.answered

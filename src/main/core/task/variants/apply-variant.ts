@@ -10,7 +10,7 @@ import {
   type LoadVariant,
 } from '../../../../shared/task/load/load-variant.ts'
 import { lengthOf } from '../../../../shared/task/load/load.ts'
-import { hasScenarios, scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
+import { hasScenarios, workloadsIn } from '../../../../shared/task/scenarios/scenarios.ts'
 import { scenarioName } from '../../../../shared/task/script.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
@@ -47,7 +47,7 @@ export function applyVariant({ spec: own, warnings }: WithWarnings, variant: Loa
 }
 
 function loadsOf(task: TaskSpec, { profile: name, scale = 1, duration }: LoadVariant, notes: Problem[]): LoadSpec[] {
-  const specs = hasScenarios(task) ? scenarioTasks(task).map(({ spec }) => spec) : [task]
+  const specs = workloadsIn(task).map(({ spec }) => spec)
   if (name === undefined) return specs.map(({ load }) => scaledLoad(load, scale))
   const workloads = specs.map((spec) => ({ load: spec.load, visitMs: visitMsOf(spec) }))
   const durationMs = duration === undefined ? null : lengthOf(duration)

@@ -8,7 +8,7 @@ import { hasScenarios, scenarioTasks } from '../../../../shared/task/scenarios/s
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { shownUnit } from '../../../../shared/task/workload/shown-unit.ts'
 import { endOf } from './profiles.ts'
-import { peakOf } from './scale.ts'
+import { peakOf } from '../../../../shared/task/load/scaled-load.ts'
 
 /** The load of a prepared task in words: a title, and a line for the task or for each of its scenarios. */
 export function planText(task: TaskSpec): Message[] {

@@ -3,9 +3,9 @@ import { exact } from '../../../../shared/quantity.ts'
 import { defined } from '../../../../shared/records.ts'
 import type { ProfileName } from '../../../../shared/task/load/load-variant.ts'
 import { compileLoad, isClosed, lengthOf, profileDuration, totalIterations } from '../../../../shared/task/load/load.ts'
-import { scaledUsers } from '../../../../shared/task/load/scaled-load.ts'
+import { peakOf, scaledUsers } from '../../../../shared/task/load/scaled-load.ts'
 import type { LoadSpec } from '../../../../shared/task/task.ts'
-import { peakOf, scaledLimits, scaledLoad, scaledRate } from './scale.ts'
+import { scaledLimits, scaledLoad, scaledRate } from './scale.ts'
 
 /** The load of a task or a scenario. */
 export interface Workload {

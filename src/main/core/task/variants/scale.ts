@@ -42,9 +42,3 @@ export function scaledLimits({ connections, maxInFlight, userPool }: LoadSpec, f
     userPool: scaled(userPool),
   })
 }
-
-/** The highest number of virtual users, or the highest rate. */
-export function peakOf(load: LoadSpec): number {
-  const levels = load.stages?.map((stage) => ('users' in stage ? stage.users : stage.target))
-  return levels === undefined ? (load.rate ?? load.connections!) : Math.max(...levels)
-}

@@ -4,7 +4,7 @@ import { isClosed, rateStages, totalIterations, userStages } from '../../../../s
 import { rpsOf } from '../../../../shared/task/load/script-load.ts'
 import type { ScriptSpec } from '../../../../shared/task/script.ts'
 import type { LoadSpec } from '../../../../shared/task/task.ts'
-import { peakOf } from './scale.ts'
+import { peakOf } from '../../../../shared/task/load/scaled-load.ts'
 
 type Options = Record<string, unknown>
 

@@ -37,3 +37,14 @@ test.each([
   expect(summary.verdict).toBe('passed')
   expect(plainLines(viewOfEnded(run, summary), points[0]!)[0]).toContain(` ${perHour}/${perHour} req/h`)
 })
+
+test('the live rate of users follows a change within one visit', () => {
+  const plain = spec({ connections: 30, duration: '5m' })
+  const task = { ...plain, steps: [{ name: 'list', request: plain.request }], pacing: '10s' }
+  const aggregate = new RunAggregate(task, compileLoad(task.load))
+  for (let second = 0; second < 40; second++) {
+    aggregate.add('a', sample(second, { response: second < 30 ? [1000] : [1000, 1000, 1000] }))
+    aggregate.closeSecond(second)
+  }
+  expect(aggregate.recent()).toMatchObject({ achievedRate: 3, rateSeconds: 10 })
+})
