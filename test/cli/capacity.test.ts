@@ -11,7 +11,7 @@ import { startSlotServer } from '../support/slot-server.ts'
 
 const folder = temporaryFolder()
 let folders = 0
-/** The tests run at the same time, so each has its own data folder. */
+/** Each test has its own history. */
 const newOptions = (): { dataDir: string } => ({ dataDir: join(folder.path, String(++folders)) })
 let nginx: Nginx
 
@@ -34,7 +34,7 @@ function scenariosFile(pacing: string): string {
   return path
 }
 
-describe.concurrent('stampede capacity', () => {
+describe('stampede capacity', () => {
   test('exits with 0 and the highest rate tried when the target held every rate up to the ceiling', async () => {
     const options = newOptions()
     const ended = await runCommand(
