@@ -4,7 +4,6 @@ import { AppError } from '../../shared/errors.ts'
 import { fileNameOf } from '../../shared/file-name.ts'
 import { msg } from '../../shared/messages/en/capacity.ts'
 import type { CapacityView } from '../../shared/results/capacity.ts'
-import { ratePeriod } from '../../shared/task/workload/shown-unit.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { searchPlan, withLoads, type SearchPlan } from '../../shared/task/running/search-plan.ts'
 import { goalsOf } from '../../shared/task/running/search-preview.ts'
@@ -110,7 +109,7 @@ function named(spec: TaskSpec, id: string): TaskSpec {
 
 function describe(id: string, prepared: PreparedTask, plan: SearchPlan, input: CapacityInput): SearchParts['about'] {
   const { spec, environment } = prepared
-  const [counted, notes] = [countedIn(spec), notesOnPlan(spec, plan)]
+  const notes = notesOnPlan(spec, plan)
   return {
     id,
     taskId: input.id,
@@ -121,8 +120,7 @@ function describe(id: string, prepared: PreparedTask, plan: SearchPlan, input: C
     by: plan.by,
     ...(!plan.isGuess && { planned: plan.level / scaleOf(spec) }),
     unit: rateUnit(spec),
-    shownPer: ratePeriod(spec),
-    ...(counted !== undefined && { counted }),
+    ...countedIn(spec),
     thresholds: goalsOf(plan),
     holdMs: input.holdMs ?? DEFAULT_HOLD_MS,
     startedAt: Date.now(),

@@ -48,10 +48,12 @@ describe.concurrent('a capacity search', { timeout: 180_000 }, () => {
       data: { accounts: rows(30, 'user') },
       scenarios: {
         browse: { load: { users: 7, duration }, steps: [...stages, ...visit], thresholds: ['login: p95<1m'] },
-        write: { load: { users: 3, duration }, steps: visit },
+        write: { load: { users: 3, duration }, steps: visit, thresholds: ['item: succeeded>=600/h'] },
       },
     })
-    t.expect(view.text).toMatch(/at least 30 users .*3 times the planned load. "accounts" has no accounts for more/)
+    t.expect(view.text).toMatch(
+      /at least 30 users .*"item" per hour\), 3 times the planned load. "accounts" has no accounts for more/,
+    )
     t.expect(view.bounds).toEqual({ holds: 30, failsAt: null, limitedBy: 'accounts' })
     t.expect(view.notes).toMatchObject([{ key: 'capacity.note.unmeasured' }])
     t.expect([

@@ -37,13 +37,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
       flags: '--users <n>',
       text: 'number of virtual users (closed model); with a rate, they take turns and stay logged in',
     },
-    {
-      flags: '-c, --connections <n>',
-      text: 'with a rate: maximum connections; otherwise the same as --users',
-      aliases: ['--vus <n>'],
-    },
     { flags: '-d, --duration <time>', text: 'length of the run: 30s, 1m30s, 1h', aliases: ['-z <time>'] },
-    { flags: '--iterations-per-user <n>', text: 'each virtual user executes n iterations, and then leaves' },
     { flags: '--requests <n>', text: 'the same as --iterations', isHidden: true },
     { flags: '-n, --iterations <n>', key: 'requests', text: 'stop after n iterations', aliases: ['-i <n>'] },
     { flags: '-X, --method <verb>', text: 'request method', aliases: ['-m <verb>', '--request <verb>'] },
@@ -67,6 +61,12 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     },
   ],
   'Load:': [
+    {
+      flags: '-c, --connections <n>',
+      text: 'with a rate: maximum connections; otherwise the same as --users',
+      aliases: ['--vus <n>'],
+    },
+    { flags: '--iterations-per-user <n>', text: 'each virtual user executes n iterations, and then leaves' },
     ...VARIANT_FLAGS,
     {
       flags: '-s, --stage <time:rate>',

@@ -118,7 +118,8 @@ export class CapacitySearch {
   async #testLevel(level: number): Promise<'target' | OwnLimit | null> {
     const { load, plan } = this.#parts
     const before = this.#view.holds
-    this.#update({ rate: level, holds: [...before, { rate: level, runId: load.runId, ...UNMEASURED }] })
+    this.#view = { ...this.#view, holds: [...before, { rate: level, runId: load.runId, ...UNMEASURED }] }
+    this.#showProgress('settling', this.#test.levelMs)
     const period = await this.#test.test(level)
     const summary = await load.keep(period, this.#loads.specAt(level, period.summary.run.durationMs))
     const series = this.#levels.bounds.holds === null ? unmeasuredSeries(summary) : undefined
@@ -133,8 +134,9 @@ export class CapacitySearch {
       this.#timelines.push({ runId, rate: level, ...timelineOf(summary, { ...units, loadOf: () => level }) })
     }
     const hold = { rate: level, runId, ...figuresOf(summary, this.#view.counted), ...this.#outcomeOf(limit) }
-    const shownPer = before.length === 0 &&
-      plan.by === 'users' && { shownPer: ratePeriod(plan.spec, this.#loads.visitMs) }
+    // Only now is it known whether the visits of a script are slow.
+    const mayBeSlow = before.length === 0 && plan.by === 'users' && (this.#view.shownPer ?? 's') === 's'
+    const shownPer = mayBeSlow && { shownPer: ratePeriod(plan.spec, this.#loads.visitMs) }
     this.#update({ holds: [...before, hold], bounds: this.#levels.bounds, ...shownPer })
     // After a level that has passed, no response means that the target has collapsed under the load.
     if (endedWithoutResponse(summary) && this.#levels.bounds.holds === null)

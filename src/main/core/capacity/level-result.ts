@@ -1,7 +1,7 @@
 import { roundedRate } from '../../../shared/format.ts'
 import { msg } from '../../../shared/messages/en/results.ts'
 import { Message, textOf } from '../../../shared/messages/message.ts'
-import type { CapacityHold, OwnLimit } from '../../../shared/results/capacity.ts'
+import type { CapacityHold, CapacityView, OwnLimit } from '../../../shared/results/capacity.ts'
 import { CAUSES } from '../../../shared/results/ending.ts'
 import type { RunPeriodView } from '../../../shared/results/run.ts'
 import { allThresholds } from '../../../shared/results/scenarios/all-thresholds.ts'
@@ -13,6 +13,7 @@ import { thresholdOf } from '../../../shared/task/thresholds/threshold-parser.ts
 import { EACH_TRANSACTION, failsOnlyAtEnd } from '../../../shared/task/thresholds/threshold.ts'
 import { isSuccess } from '../results/verdict/decide-ending.ts'
 import { rpsOf } from '../../../shared/task/load/script-load.ts'
+import { ratePeriod } from '../../../shared/task/workload/shown-unit.ts'
 
 /** What the measurement of a level says. */
 
@@ -69,12 +70,14 @@ export function hasEnoughResponses(summary: Summary): boolean {
   )
 }
 
-/** The first step, transaction or scenario of which a task demands a minimum. */
-export function countedIn(task: TaskSpec): string | undefined {
-  return [task, ...Object.values(task.scenarios ?? {})]
+/** What the answer counts, and in which period: as the first threshold that demands a minimum. */
+export function countedIn(task: TaskSpec): Pick<CapacityView, 'counted' | 'shownPer'> {
+  const minimums = [task, ...Object.values(task.scenarios ?? {})]
     .flatMap(({ thresholds = [] }) => thresholds.flatMap((expression) => thresholdOf({ expression }) ?? []))
-    .filter((threshold) => failsOnlyAtEnd(threshold) && threshold.metric !== 'custom')
-    .find(({ step }) => step !== undefined && step !== EACH_TRANSACTION)?.step
+    .filter((one) => failsOnlyAtEnd(one) && one.metric !== 'custom' && one.step !== EACH_TRANSACTION)
+  const goal = minimums.find(({ step }) => step !== undefined) ?? minimums[0]
+  const period = (['m', 'h'] as const).find((one) => goal !== undefined && 'unit' in goal && goal.unit === `/${one}`)
+  return { ...(goal?.step !== undefined && { counted: goal.step }), shownPer: period ?? ratePeriod(task) }
 }
 
 /** @param counted see {@link countedIn}. */
