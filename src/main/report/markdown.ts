@@ -8,7 +8,7 @@ import { bytes, count, elapsed, latency, percent, rate } from '../../shared/form
 import type { Language } from '../../shared/messages/message.ts'
 import { errorLabel, judgedLabel, thresholdValue } from '../../shared/results/views/labels.ts'
 import { allThresholds } from '../../shared/results/scenarios/all-thresholds.ts'
-import { requestRateOf } from '../../shared/results/counting/iterations.ts'
+import { requestRateOf, unitOfSummary } from '../../shared/results/counting/iterations.ts'
 import { notesOf, outcomeOf } from '../../shared/results/verdict/outcome.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import { statusesOf, statusList } from '../../shared/results/views/status-shares.ts'
@@ -19,7 +19,6 @@ import { linesOfRun } from '../../shared/compare/step-changes.ts'
 import { stepHeads, type StepCell } from '../../shared/compare/step-table.ts'
 import { MAX_ROWS } from '../../shared/results/views/long-lists.ts'
 import { overviewOf } from './page/overview.ts'
-import { unitOfSummary } from '../../shared/results/views/rate-units.ts'
 import { endedRequestsOf, failedShare } from '../../shared/results/failed-requests.ts'
 
 const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜' } as const

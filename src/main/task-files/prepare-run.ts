@@ -21,6 +21,8 @@ import { copyLocalParts } from './scripts/local-scripts.ts'
 import type { LoadVariant } from '../../shared/task/load/load-variant.ts'
 import { readVariant, type WrittenVariant } from '../../shared/task/schema/variant-fields.ts'
 import { applyVariant } from '../core/task/variants/apply-variant.ts'
+import { withoutUnmeasuredLogins } from '../core/task/running/unmeasured-logins.ts'
+import { msg } from '../../shared/messages/en/start.ts'
 
 export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'> {
   environment?: ResolvedEnvironment | null
@@ -49,9 +51,12 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   const isInPlace = filled === placed || isSame(filled, placed)
   const saved = !isInPlace ? spec : spec === placed ? whole : chosenScenario(written, flags?.scenario, [])
   const executed = applyVariant({ spec, warnings }, variant)
+  const measured = withoutUnmeasuredLogins(executed.spec, (expression) =>
+    executed.warnings.push(changingResult(problem('thresholds', msg('start.thresholdOfLogin', { expression })))),
+  )
   return {
     ...servers,
-    spec: forNodes(executed.spec, written, environment),
+    spec: forNodes(measured, written, environment),
     saved: withoutSecretsOf(environment, saved),
     ...(environment?.name && { environment: environment.name }),
     warnings: withoutSecrets(executed.warnings, placed),

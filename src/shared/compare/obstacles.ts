@@ -1,12 +1,11 @@
 import { count, latency, rate } from '../format.ts'
 import { msg } from '../messages/en/results.ts'
 import type { Message } from '../messages/message.ts'
-import { ITERATION_DURATION } from '../results/counting/iterations.ts'
+import { ITERATION_DURATION, unitOfSummary } from '../results/counting/iterations.ts'
 import { firstDelayedPercentile } from '../results/counting/without-delay.ts'
 import type { Summary } from '../results/summary.ts'
 import { protocolOf, type Protocol } from '../task/protocol.ts'
 import { variantName } from '../task/load/load-variant.ts'
-import { unitOfSummary } from '../results/views/rate-units.ts'
 
 /** Target rates or numbers of virtual users that differ by more than this share count as different loads. */
 const SAME_LOAD = 0.05

@@ -79,6 +79,8 @@ export interface LoadChange {
   users?: number
   /** A factor for the rest of the load with which the run was started. */
   scale?: number
+  /** Only in a search by users: the factor for the pool and the other limits of a scenario with a rate. */
+  limitScale?: number
   /** Only in a search: the time in which the users come or go, ms. */
   overMs?: number
   /** Only in a search: the load ends after this time unless it is changed again, so it cannot outlive the search, ms. */

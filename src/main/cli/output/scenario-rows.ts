@@ -3,7 +3,8 @@ import type { ScenarioView } from '../../../shared/results/run.ts'
 import type { ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
 import { fitName, nameWidth, pad, type painter } from './terminal.ts'
 import type { Word } from './words.ts'
-import { unitOfTotals, unitOfSummary } from '../../../shared/results/views/rate-units.ts'
+import { unitOfTotals } from '../../../shared/results/views/rate-units.ts'
+import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 
 type Row = (label: Word | '', ...cells: string[]) => string
 type Paint = ReturnType<typeof painter>

@@ -64,14 +64,14 @@ export function capacityText(
 
 const COLORS = { held: 'green', failed: 'red', untrusted: 'yellow' } as const
 
-/** Prints a line for each judged level. A terminal shows the progress below them; a log gets it once per level. */
+/** Prints a line for each judged level. A terminal shows the progress below them; a log gets it once per level and recovery. */
 export class SearchProgress {
   readonly #out: NodeJS.WriteStream
   readonly #language: Language
   readonly #paint: ReturnType<typeof painter>
   readonly #area: LiveArea | null
   #judged = 0
-  #announced = 0
+  #announced = ''
 
   constructor(out: NodeJS.WriteStream, language: Language, color: boolean) {
     this.#out = out
@@ -89,8 +89,9 @@ export class SearchProgress {
     if (progress === undefined) return
     const line = `   ${translate(this.#language, sentence)} ${timeLeft(progress, wordsIn(this.#language, searchText))}`
     if (this.#area !== null) return this.#area.draw([line])
-    if (progress.phase !== 'settling' || holds.length === this.#announced) return
-    this.#announced = holds.length
+    const stage = `${progress.phase} ${holds.length}`
+    if (!['settling', 'recovering'].includes(progress.phase) || stage === this.#announced) return
+    this.#announced = stage
     this.#out.write(`${line}\n`)
   }
 

@@ -35,8 +35,8 @@ import { targetRows } from './target-rows.ts'
 import { tracingRows } from './tracing-rows.ts'
 import { furtherServers } from '../../../shared/results/reached-servers.ts'
 import { isOwnLoad, variantName } from '../../../shared/task/load/load-variant.ts'
-import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
 import { endedRequestsOf, failedShare } from '../../../shared/results/failed-requests.ts'
+import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 
 type Paint = ReturnType<typeof painter>
 

@@ -13,7 +13,8 @@ import { PERIOD_SECONDS, type RatePeriod } from '../../../shared/format.ts'
 import { dividedUsers } from '../task/scenarios/scenario-users.ts'
 import { missingAccounts } from '../task/scenarios/user-numbers.ts'
 import type { LevelRange } from './level-search.ts'
-import { peakOf } from '../../../shared/task/load/scaled-load.ts'
+import { peakOf, scaledLimit } from '../../../shared/task/load/scaled-load.ts'
+import { scaledLimits } from '../task/variants/scale.ts'
 
 /** Users come and go over at least this time, so that they do not all connect at once, ms. */
 const SHORTEST_RAMP_MS = 1000
@@ -83,7 +84,9 @@ export class LevelLoads {
   missingAccounts(level: number): ReturnType<typeof missingAccounts> {
     return missingAccounts(
       this.#workloads.map(({ spec }) => spec),
-      this.#usersAt(level),
+      this.#usersAt(level).map(
+        (users, i) => users + scaledLimit(this.#workloads[i]!.spec.load.userPool ?? 0, this.#limitScale(level)),
+      ),
     )
   }
 
@@ -96,7 +99,8 @@ export class LevelLoads {
     const users = this.#usersAt(level)
     return Object.fromEntries(
       this.#workloads.map(({ name, spec: { load } }, i): [string, LoadChange] => {
-        if (!isClosed(load)) return [name, { rate: level * (peakOf(load) / this.#plan.level) }]
+        if (!isClosed(load))
+          return [name, { rate: level * (peakOf(load) / this.#plan.level), limitScale: this.#limitScale(level) }]
         const visitMs = Math.max(1, this.#visits[i]!.meanMs)
         const overMs = Math.round(visitMs * Math.ceil(SHORTEST_RAMP_MS / visitMs))
         return [name, { users: users[i]!, ...(isGradual && { overMs }) }]
@@ -109,7 +113,10 @@ export class LevelLoads {
     const changes = Object.values(this.changesTo(level, false))
     return withLoads(this.#plan.spec, (own, i) => {
       const { users, rate } = changes[i]!
-      const amount = users === undefined ? { rate: rate! } : { connections: users }
+      const amount =
+        users === undefined
+          ? { rate: rate!, ...scaledLimits(own.load, this.#limitScale(level)) }
+          : { connections: users }
       return { ...own, load: { ...own.load, ...amount, duration: formatDuration(durationMs) } }
     })
   }
@@ -130,6 +137,11 @@ export class LevelLoads {
       const meanMs = Math.max(plannedMs ?? 0, mean ?? 0, earlierMs)
       this.#visits[i] = { meanMs, longMs: Math.max(meanMs, p90 ?? 0), isKnown: true }
     })
+  }
+
+  /** Pools consist of users, so they grow when the search raises users. */
+  #limitScale(level: number): number {
+    return this.#plan.by === 'users' ? Math.max(1, level / this.#plan.level) : 1
   }
 
   #usersAt(level: number): number[] {

@@ -56,6 +56,10 @@ export class VirtualUser {
     this.cache = settings.cachesFiles ? new FileCache() : null
   }
 
+  get isLockedOut(): boolean {
+    return !this.isPrepared || this.mustPrepare
+  }
+
   /** Forgets what lasts for only one iteration, or everything if the user has to log in. */
   beginIteration(): void {
     if (this.mustPrepare) this.isPrepared = false

@@ -19,6 +19,8 @@ const UNUSED_MS = 250
 
 export interface PooledUser {
   readonly number: number
+  /** Its login has failed. */
+  readonly isLockedOut?: boolean
   leave(): void
 }
 
@@ -117,6 +119,8 @@ export class UserPool<User extends PooledUser = PooledUser> {
     this.iterations?.end(user.number)
     if ((this.#moved.size > 0 && this.#moved.has(user)) || this.hasNoneLeft(user)) this.#remove(user)
     else if (this.#takesTurns) this.#served.push(user)
+    // After an overload, a search must go on with the users that the target has let in.
+    else if (this.#isClosedModel && this.#plan?.load.isSearch && user.isLockedOut) this.#free.unshift(user)
     // At a plain rate, each iteration is a visit of its own.
     else if (this.#isClosedModel || this.logouts?.add(user) !== true) this.#free.push(user)
   }

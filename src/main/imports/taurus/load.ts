@@ -58,6 +58,8 @@ export function groupElement(name: string, load: ExecutionLoad, children: readon
       { ...common, TargetLevel: users, RampUp: ramp, Steps: steps, Hold: hold, Unit: 'S' },
       inside,
     )
+  // Without hold-for, the users execute all their iterations, also after the ramp.
+  const duration = iterations !== undefined && hold === 0 ? 0 : ramp + hold
   const loops = iterations ?? (ramp + hold > 0 ? '-1' : '1')
   return element(
     'ThreadGroup',
@@ -67,8 +69,8 @@ export function groupElement(name: string, load: ExecutionLoad, children: readon
       'ThreadGroup.num_threads': users,
       'ThreadGroup.ramp_time': ramp,
       'ThreadGroup.main_controller': { 'LoopController.loops': loops },
-      'ThreadGroup.scheduler': ramp + hold + delay > 0,
-      'ThreadGroup.duration': ramp + hold,
+      'ThreadGroup.scheduler': duration + delay > 0,
+      'ThreadGroup.duration': duration,
       'ThreadGroup.delay': delay,
     },
     inside,

@@ -7,7 +7,7 @@ import type { Summary } from '../../../shared/results/summary.ts'
 import { card, html, table, type Markup } from './markup.ts'
 import { nameIn } from './times.ts'
 import { moment, type ReportView, type ReportWords } from './view.ts'
-import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
+import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 
 /** A node with details that only newer runs have stored. */
 type Node = Summary['nodes'][number] & {

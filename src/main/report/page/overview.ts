@@ -14,7 +14,7 @@ import { furtherServers } from '../../../shared/results/reached-servers.ts'
 import { isOwnLoad, variantName } from '../../../shared/task/load/load-variant.ts'
 import { heldText } from '../../../shared/results/views/held-text.ts'
 import { english, type Message } from '../../../shared/messages/message.ts'
-import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
+import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 
 /** How many steps, goals or scenarios a sentence names. */
 const MAX_NAMED = 3

@@ -6,7 +6,7 @@ import { errors, metrics, responses } from './results.ts'
 import { sorted } from './times.ts'
 import { thresholdSection, tiles, verdictMark, warningList } from './verdict.ts'
 import type { ReportView } from './view.ts'
-import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
+import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 
 /** The main results of all scenarios. */
 export function scenarioTable({ data: { summary }, words }: ReportView): Markup | null {

@@ -10,7 +10,7 @@ import { sceneOf, type ReportView } from './view.ts'
 import { tokensText } from '../../../shared/results/views/token-speed.ts'
 import { STREAM_TIMES } from '../../../shared/task/thresholds/stream-threshold.ts'
 import { monitoredSection } from './monitored.ts'
-import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
+import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 
 const EVENTS_IN_TITLE = 3
 

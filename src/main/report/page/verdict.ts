@@ -3,7 +3,7 @@ import type { ComparedMetric, Comparison } from '../../../shared/compare/compare
 import { metricRows } from '../../../shared/compare/part-rows.ts'
 import { METRICS } from '../../../shared/compare/metrics.ts'
 import { bytes, bytesPerSecond, count, countShort, elapsed, latency, percent, rate } from '../../../shared/format.ts'
-import { requestRateOf, shareOfTarget } from '../../../shared/results/counting/iterations.ts'
+import { requestRateOf, shareOfTarget, unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 import type { JudgedThreshold } from '../../../shared/results/verdict/evidence.ts'
 import { notesOf, outcomeOf, type EndedRun } from '../../../shared/results/verdict/outcome.ts'
 import { answersOf } from '../../../shared/results/counting/answers.ts'
@@ -15,7 +15,6 @@ import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser
 import { card, html, table, type Markup } from './markup.ts'
 import { generatorSentence, moment, type ReportView, type ReportWords } from './view.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
-import { unitOfSummary } from '../../../shared/results/views/rate-units.ts'
 import { endedRequestsOf, failedShare } from '../../../shared/results/failed-requests.ts'
 
 type Figures = Omit<Summary, 'points'>

@@ -3,13 +3,14 @@ import { PERIOD_SECONDS, significant } from '../../../shared/format.ts'
 import { defined } from '../../../shared/records.ts'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { isClosed } from '../../../shared/task/load/load.ts'
-import { ownTerms, peakOf, searchPlan, withLoads, type SearchBy } from '../../../shared/task/running/search-plan.ts'
+import { ownTerms, searchPlan, withLoads, type SearchBy } from '../../../shared/task/running/search-plan.ts'
 import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import { MAX_USERS } from '../../../shared/task/schema/load-schema.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { ratePeriod } from '../../../shared/task/workload/shown-unit.ts'
 import { visitLength } from '../../../shared/task/workload/visit-length.ts'
+import { peakOf } from '../../../shared/task/load/scaled-load.ts'
 
 /** A task for regular tests, a little below the capacity. */
 

@@ -48,9 +48,10 @@ export const capacity = {
   'capacity.limit.ceiling': 'That is the ceiling of this search.',
   'capacity.limit.generator': 'The load generator is at its limit, not the target. Add workers.',
   'capacity.limit.pool':
-    'The pool of virtual users is the limit. Raise userPool, maxInFlight or maxVUs, or search by users.',
+    'The pool of virtual users is the limit. Give the rate more users, or raise maxInFlight or maxVUs.',
   'capacity.limit.connections': "The task's own limit of connections is reached. Raise load.connections.",
-  'capacity.limit.max-rate': 'A limit of the request rate holds the load back. Raise --max-rate, or rps in a script.',
+  'capacity.limit.max-rate':
+    'A limit of the request rate holds the load back. Raise --max-rate on each machine, or rps in a script.',
   'capacity.limit.accounts': '"{data}" has no accounts for more users. Add rows.',
   'capacity.limit.script':
     'The script fails although all its requests succeed. Check that it has enough accounts and data.',

@@ -8,7 +8,7 @@ export const task = {
   'load.keepRateOrStages': 'Keep one: rate for a constant load, stages for a load that changes.',
   'load.stagesHaveDurations': 'Stages have their own durations.',
   'load.perUserConflict': 'Iterations per user cannot be combined with {field}.',
-  'load.perUserExample': 'Use them with a number of users, such as “users: 10” and “iterationsPerUser: 3”.',
+  'load.perUserExample': 'Remove one of the two. For example, write “users: 10” and “iterationsPerUser: 3”.',
   'load.stagesGiveCount': 'The lengths of the stages determine the number of iterations.',
   'load.stagesAreRamps': 'Every stage is already a ramp.',
   'load.stageUnclear': 'A stage needs either a target rate or a number of virtual users.',

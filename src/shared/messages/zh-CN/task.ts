@@ -6,7 +6,7 @@ export const task: Record<keyof typeof english, string> = {
   'load.keepRateOrStages': '请只保留一个：恒定负载用 rate，变化负载用 stages。',
   'load.stagesHaveDurations': '各阶段自带时长。',
   'load.perUserConflict': '每用户迭代次数不能与 {field} 同时使用。',
-  'load.perUserExample': '请与用户数一起使用，例如“users: 10”和“iterationsPerUser: 3”。',
+  'load.perUserExample': '请去掉其中一项。例如写成“users: 10”和“iterationsPerUser: 3”。',
   'load.stagesGiveCount': '各阶段自带时长，迭代次数由此决定。',
   'load.stagesAreRamps': '每个阶段本身就是爬升。',
   'load.stageUnclear': '每个阶段需要目标速率或虚拟用户数，二者取一。',

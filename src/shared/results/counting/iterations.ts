@@ -1,4 +1,4 @@
-import type { RateUnit } from '../../format.ts'
+import { unitPer, type RateUnit, type ShownUnit } from '../../format.ts'
 import { ITERATION_DURATION as NAME } from '../../task/thresholds/k6-metrics.ts'
 import type { MetricKind } from './metric-totals.ts'
 import type { RunTotals } from '../run.ts'
@@ -65,4 +65,9 @@ export const SHORT_OF_TARGET = 0.95
 
 export function isShortOfTarget({ targetRate, achievedRate }: Pick<RunTotals, 'targetRate' | 'achievedRate'>): boolean {
   return targetRate !== null && achievedRate < SHORT_OF_TARGET * targetRate
+}
+
+/** Results of older versions name no period: they were rounded for seconds. */
+export function unitOfSummary(summary: Parameters<typeof rateUnitOf>[0] & Pick<Summary, 'rate'>): ShownUnit {
+  return unitPer(rateUnitOf(summary), summary.rate.shownPer)
 }

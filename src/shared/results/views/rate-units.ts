@@ -1,8 +1,6 @@
 import { unitPer, type ShownUnit, rateShort } from '../../format.ts'
 import { rateUnit } from '../../task/workload/steps.ts'
-import { rateUnitOf } from '../counting/iterations.ts'
 import type { RunTotals, RunView } from '../run.ts'
-import type { Summary } from '../summary.ts'
 
 /** The units in which results are shown. Those of older versions name no period: they were rounded for seconds. */
 
@@ -12,10 +10,6 @@ export function unitOfView({ run, totals }: Pick<RunView, 'run' | 'totals'>): Sh
 
 export function unitOfTotals({ requestRate, shownPer }: Pick<RunTotals, 'requestRate' | 'shownPer'>): ShownUnit {
   return unitPer(requestRate === undefined ? 'req/s' : 'iter/s', shownPer)
-}
-
-export function unitOfSummary(summary: Parameters<typeof rateUnitOf>[0] & Pick<Summary, 'rate'>): ShownUnit {
-  return unitPer(rateUnitOf(summary), summary.rate.shownPer)
 }
 
 /** For titles and menus: `12.0k/s`, `600/h`. */

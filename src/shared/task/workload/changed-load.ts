@@ -55,7 +55,8 @@ export function amountAt(load: LoadPlan, ms: number): number {
   return load.model === 'closed' ? usersAt(load, ms) : rateAt(load.profile, ms)
 }
 
-function withLimitScale({ load: written }: TaskSpec, load: OpenLoad, { scale = 1 }: LoadChange): OpenLoad {
+function withLimitScale({ load: written }: TaskSpec, load: OpenLoad, change: LoadChange): OpenLoad {
+  const scale = change.scale ?? change.limitScale ?? 1
   const hasLimit = (written.userPool ?? written.maxInFlight ?? written.connections) !== undefined
   return hasLimit && scale > (load.limitScale ?? 1) ? { ...load, limitScale: scale } : load
 }

@@ -140,3 +140,11 @@ it('keeps a logout out of flows and away from older workers', () => {
   expect(parseTaskSpec({ load, steps, flow: ['use', 'logout'] })).toMatchObject({ problems: [{ path: 'flow[1]' }] })
   expect(unsupportedByWorker(requireTaskSpec({ load, steps }), 2)).toBe('once: leave')
 })
+
+it('a search that lowers the load keeps the users who could log in', async () => {
+  const twoSeats = (one: Seen) => (Number(one.user) > 2 ? { status: 403 } : session(one))
+  const { seen, addNode, finish } = await simulateUsers({ load, steps, tags: { capacity_search: 'levels' } }, twoSeats)
+  ;(await addNode()).setProfile({ startRate: 0, pieces: [6, 2, 2, 2].map((target) => ({ durationMs: 4000, target })) })
+  finish()
+  expect(new Set(seen.slice(-10, -2).map((one) => one.step))).toEqual(new Set(['use']))
+})

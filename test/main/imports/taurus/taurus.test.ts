@@ -31,6 +31,11 @@ describe('the load of a Taurus execution', () => {
       { concurrency: 10, 'ramp-up': 15, 'hold-for': '2m' },
       { connections: 10, duration: '2m15s', ramp: '15s' },
     ],
+    [
+      'iterations after a ramp',
+      { concurrency: 3, 'ramp-up': '3s', iterations: 4 },
+      { connections: 3, ramp: '3s', iterationsPerUser: 4 },
+    ],
     ['iterations', { concurrency: 5, iterations: 20 }, { connections: 5, iterationsPerUser: 20 }],
     ['a place', { concurrency: { local: 2, cloud: 50 }, 'hold-for': '1m' }, { connections: 2, duration: '1m' }],
     [
