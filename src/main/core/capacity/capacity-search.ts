@@ -133,7 +133,7 @@ export class CapacitySearch {
       const units = plan.by === 'users' ? { unit: 'users' as const } : { unit, ...(shownPer !== 's' && { shownPer }) }
       this.#timelines.push({ runId, rate: level, ...timelineOf(summary, { ...units, loadOf: () => level }) })
     }
-    const hold = { rate: level, runId, ...figuresOf(summary, this.#view.counted), ...this.#outcomeOf(limit) }
+    const hold = { rate: level, runId, ...figuresOf(summary, this.#view), ...this.#outcomeOf(limit) }
     // Only now is it known whether the visits of a script are slow.
     const mayBeSlow = before.length === 0 && plan.by === 'users' && (this.#view.shownPer ?? 's') === 's'
     const shownPer = mayBeSlow && { shownPer: ratePeriod(plan.spec, this.#loads.visitMs) }

@@ -80,10 +80,9 @@ export function countedIn(task: TaskSpec): Pick<CapacityView, 'counted' | 'shown
   return { ...(goal?.step !== undefined && { counted: goal.step }), shownPer: period ?? ratePeriod(task) }
 }
 
-/** @param counted see {@link countedIn}. */
 export function figuresOf(
   summary: Summary,
-  counted: string | undefined,
+  { counted, shownPer }: Pick<CapacityView, 'counted' | 'shownPer'>,
 ): Omit<CapacityHold, 'rate' | 'runId' | 'outcome'> {
   const { rate, responseTime, ledger, run } = summary
   const own = summary.steps.filter(({ name }) => name === counted)
@@ -96,7 +95,7 @@ export function figuresOf(
     sentence: sentenceOf(summary),
     ...(endedWithoutResponse(summary) && { noResponse: true }),
     achievedRate: rate.achieved,
-    throughput: roundedRate((1000 * successes) / run.durationMs),
+    throughput: roundedRate((1000 * successes) / run.durationMs, rate.shownPer ?? shownPer),
     p50: responseTime.p50,
     p95: responseTime.p95,
     p99: responseTime.p99,

@@ -642,6 +642,7 @@ export class RunAggregate implements MeasuredRun {
       ended: this.ended,
       planned: planned - carriedOver.started - (this.ended ? 0 : this.#open.due),
       answered,
+      carriedOver: earlier,
       missed: unanswered + dropped + lost,
       endedEarly: !this.isSingleRequest && counts.failed === counts.completed ? counts.failed : 0,
       trend: durationTrend(durations),
@@ -656,7 +657,7 @@ export class RunAggregate implements MeasuredRun {
     const due = dueRate(basis)
     const achieved = achievedRate(basis)
     const ofTarget = due === null || due === 0 || isRateUnknown(basis) ? null : achieved / due
-    const begun = begunRate(basis, this.#total.counts.completed - this.#total.unanswered)
+    const begun = begunRate(basis)
     const rates = { ofTarget, achieved, begun, seconds: this.#judgedSeconds, hasSteps: !this.isSingleRequest }
     return this.gauges.addTo(
       figuresOf(this.#total, { ...rates, isScript: this.isScript, inProgress: this.inProgress }, this.#measured),

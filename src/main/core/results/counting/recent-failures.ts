@@ -4,6 +4,9 @@ import type { TallyTotal } from '../../../../shared/results/counting/tally-total
 import { listSteps } from '../../../../shared/results/more-steps.ts'
 import type { Point } from '../../../../shared/results/summary.ts'
 
+/** If this share has failed and nothing has succeeded, the few iterations in progress must not make it look like 99 %. */
+const OUTAGE_SHARE = 0.8
+
 export interface RecentFailures {
   /** The iterations that could have failed in these seconds, and those that did. */
   iterations: number
@@ -28,8 +31,10 @@ export function recentFailures(
   // A step in a loop has several requests per iteration.
   const passed = steps.map(({ requests }, i) => requests / Math.max(1, (total.steps[i]?.requests ?? 0) / begun))
   const active = completed + (points.at(-1)?.inFlight ?? 0)
+  const iterations = Math.max(sum('started'), completed, Math.min(active, Math.round(Math.max(0, ...passed))))
+  const isOutage = failed === completed && failed >= OUTAGE_SHARE * iterations
   return {
-    iterations: Math.max(sum('started'), completed, Math.min(active, Math.round(Math.max(0, ...passed)))),
+    iterations: isOutage ? failed : iterations,
     failed,
     endedRequests: parts.length === 0 ? { requests: completed, failed } : sumOfRequests(steps),
   }

@@ -20,6 +20,8 @@ export interface RateBasis {
   planned: number
   /** Iterations completed between the end of the warm-up and `atMs`, with a response to each request. */
   answered: number
+  /** Closed model: the part of `answered` that began in the warm-up. */
+  carriedOver?: number
   /** Iterations that were dropped, lost, or failed for lack of a response. */
   missed: number
   /** The failed iterations with several requests, as long as none has succeeded. They may have skipped steps. */
@@ -79,6 +81,9 @@ export function dueRate(basis: RateBasis): number | null {
 export function achievedRate(counted: RateBasis): number {
   const basis = { ...counted, late: lateOf(counted) }
   const { load, atMs, ended, planned, answered, missed, cancelled, late } = basis
+  // Visits that reach over both ends of the measurement would count twice.
+  const begun = (basis.carriedOver ?? 0) > 0 ? begunRate(basis) : undefined
+  if (begun !== undefined) return begun
   if (load.model === 'closed') return atMs > load.warmupMs ? (answered * 1000) / (atMs - load.warmupMs) : 0
   const sendingMs = sendingMsOf(basis)
   if (sendingMs <= 0 || answered === 0) return 0
@@ -94,10 +99,10 @@ export function achievedRate(counted: RateBasis): number {
 /**
  * The rate at which the virtual users of an ended run began their iterations, but no more than they could keep up.
  * Undefined for other runs.
- * @param answered those that were begun after the warm-up.
  */
-export function begunRate(basis: RateBasis, answered: number): number | undefined {
-  const { load, ended, trend, minMs } = basis
+export function begunRate(basis: RateBasis): number | undefined {
+  const { load, ended, trend, minMs, carriedOver = 0 } = basis
+  const answered = basis.answered - carriedOver
   const sendingMs = sendingMsOf(basis)
   if (load.model === 'open' || !ended || sendingMs <= 0 || answered === 0) return undefined
   return 1000 * Math.min(answered / sendingMs, peakUsers(load) / (trend?.meanMs ?? minMs))

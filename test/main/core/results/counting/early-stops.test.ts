@@ -7,6 +7,7 @@ import { compileLoad } from '../../../../../src/shared/task/load/load.ts'
 import type { LoadSpec } from '../../../../../src/shared/task/task.ts'
 import { sample, spec } from '../../../../shared/samples.ts'
 import { stepSpecs } from '../../../../shared/stepped-run.ts'
+import { recentFailures } from '../../../../../src/main/core/results/counting/recent-failures.ts'
 
 type Fails = (visit: number, step: number, atMs: number) => boolean
 
@@ -77,4 +78,10 @@ it.each<[string, Fails]>([
 
 it('one failure among the first visits stops nothing', () => {
   expect(watch(RATE, (n, step) => step === 0 && n % 50 === 9).filter(({ aborts }) => aborts !== null)).toEqual([])
+})
+
+it('counts an outage as 100 %, although a request is still in flight', () => {
+  const points = [{ started: 100, completed: 99, failed: 99, inFlight: 1 }]
+  const total = { counts: { started: 100 }, carriedOver: { started: 0 } }
+  expect(recentFailures(points, [], total)).toMatchObject({ iterations: 99, failed: 99 })
 })

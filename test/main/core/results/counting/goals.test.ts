@@ -9,6 +9,7 @@ import { compileLoad } from '../../../../../src/shared/task/load/load.ts'
 import { thresholdProblems } from '../../../../../src/shared/task/schema/threshold-problems.ts'
 import { histogramOf, sample, spec, times, type Counts } from '../../../../shared/samples.ts'
 import { ScenarioRun, steady } from '../../../../shared/scenario-run.ts'
+import { achievedRate } from '../../../../../src/main/core/task/load/run-rates.ts'
 
 const load = { rate: 2, duration: '10s' }
 const { request } = spec(load)
@@ -61,6 +62,12 @@ describe('goals per hour', () => {
     for (let at = 3; at < 13; at++) run.add('node', sample(at, second()))
     run.end(13_000)
     expect(run.thresholds()).toMatchObject([{ value: 7200, ok: true }])
+  })
+
+  it('agree with the achieved rate if visits reach over both ends of the measurement', () => {
+    const paced = compileLoad({ connections: 6, duration: '144s', warmup: '36s' })
+    const basis = { load: paced, stopAtMs: null, atMs: 190_000, ended: true, trend: null, minMs: 14_000, late: 2 }
+    expect(3600 * achievedRate({ ...basis, answered: 27, carriedOver: 3 })).toBeCloseTo(600)
   })
 
   it.each(['requests>=600/h', 'succeeded>1', 'each transaction: p95<1s'])('%s needs a new master only', (text) => {
