@@ -15,7 +15,7 @@ afterAll(async () => {
 
 describe('stampede run exits with 2 for bad input, and the message names it', () => {
   test.each([
-    [['run', 'URL', '-r', '-5'], /--rate: .*0\.1/],
+    [['run', 'URL', '-r', '-5'], /--rate: .*1\/h/],
     [['run', 'URL', '-r', '100', '-d', '5min'], /--duration: .*5m/],
     [['run', 'htURL'], /Did you mean http:\/\/127\.0\.0\.1:\d+\//],
     [['run', 'URL', '-H', 'Foo Bar: x'], /--header: .*spaces/],

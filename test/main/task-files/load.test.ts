@@ -39,7 +39,11 @@ test('with --user-pool, users stay logged in at a rate', async () => {
 
 test('users keep their state if flags set their number, and a task file with a rate is still refused', async () => {
   const { spec, warnings } = await read({ load, cookies: 'user', steps }, { stage: ['5s:9users'] })
-  expect([spec.cookies, spec.steps?.[1]?.once, warnings]).toEqual(['user', 'user', []])
+  expect([spec.cookies, spec.steps?.[1]?.once, warnings]).toMatchObject([
+    'user',
+    'user',
+    [{ message: expect.stringContaining('runs before page') }],
+  ])
   await expect(read({ load: { rate: 9 }, steps }, {})).rejects.toThrow('The task has problems')
 })
 
