@@ -99,19 +99,6 @@ describe.concurrent('a capacity search', { timeout: 180_000 }, () => {
     t.expect(view.text).toMatch(/at least .* The pool of virtual users is the limit/)
   })
 
-  test('by users enlarges the pool of a scenario with a rate', async (t) => {
-    const { search, seen, visit } = await open(t)
-    const scenarios = { people: { load: { users: 2, duration } }, jobs: { load: { rate: 4, users: 10, duration } } }
-    const view = await search({
-      data: { accounts: rows(24, 'user') },
-      steps: visit,
-      scenarios,
-      thresholds: ['rate>=1%'],
-    })
-    t.expect(view.bounds).toEqual({ holds: 4, failsAt: null, limitedBy: 'accounts' })
-    t.expect([seen('login').length, new Set(seen('login')).size]).toEqual([24, 24])
-  })
-
   test('does not blame the target if a script runs out of accounts', async (t) => {
     const { search, url } = await open(t)
     const text = `import http from 'k6/http'

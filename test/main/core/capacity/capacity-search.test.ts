@@ -13,6 +13,7 @@ import { SEARCH_TAG, taskLoad } from '../../../../src/shared/task/workload/task-
 import { meanMs } from '../../../../src/shared/task/workload/visit-length.ts'
 import { sample } from '../../../shared/samples.ts'
 import { checksOf } from '../../../../src/shared/task/expressions/check.ts'
+import { LevelLoads } from '../../../../src/main/core/capacity/level-loads.ts'
 
 const TICK_MS = 10
 const request = { url: 'http://a/' }
@@ -150,4 +151,19 @@ test('finds no limit on a server without one, also at 600 visits per hour', asyn
   const { bounds, holds } = await search(task, 'rate', () => 10, 1)
   expect(bounds).toEqual({ holds: 1, failsAt: null, limitedBy: 'ceiling' })
   expect(holds.map(({ outcome }) => outcome)).toEqual(['held', 'held', 'held', 'held'])
+})
+
+test('by users enlarges the pool of a scenario with a rate, as far as the accounts go', () => {
+  const task = requireTaskSpec({
+    request: { url: 'http://a/{{accounts.id}}' },
+    data: { accounts: { csv: 'a.csv', mode: 'user', content: `id${'\nx'.repeat(24)}` } },
+    scenarios: {
+      people: { load: { users: 2, duration: '1m' } },
+      jobs: { load: { rate: 4, users: 10, duration: '1m' } },
+    },
+  })
+  const loads = new LevelLoads(searchPlan(task))
+  expect(loads.range(undefined, undefined)).toMatchObject({ highest: 4, highestBy: 'accounts' })
+  const jobs = { ...task, load: task.scenarios.jobs.load }
+  expect(changedLoad(jobs, taskLoad(jobs).load, 1000, loads.changesTo(4, false).jobs).maxInFlight).toBe(20)
 })
