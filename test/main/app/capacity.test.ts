@@ -55,7 +55,10 @@ describe.concurrent('a capacity search', { timeout: 180_000 }, () => {
       /at least 30 users .*"item" per hour\), 3 times the planned load. "accounts" has no accounts for more/,
     )
     t.expect(view.bounds).toEqual({ holds: 30, failsAt: null, limitedBy: 'accounts' })
-    t.expect(view.notes).toMatchObject([{ key: 'capacity.note.unmeasured' }])
+    t.expect(view.notes).toMatchObject([
+      { key: 'capacity.note.leftOut', params: { thresholds: 'item: succeeded>=600/h' } },
+      { key: 'capacity.note.unmeasured' },
+    ])
     t.expect([
       seen('setup').length,
       seen('login').length,

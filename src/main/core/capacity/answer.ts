@@ -3,7 +3,7 @@ import { msg } from '../../../shared/messages/en/capacity.ts'
 import type { Message, Text } from '../../../shared/messages/message.ts'
 import type { CapacityHold, CapacityView, OwnLimit } from '../../../shared/results/capacity.ts'
 import { partName, shownResult } from '../../../shared/results/verdict/threshold-value.ts'
-import { isClosed } from '../../../shared/task/load/load.ts'
+import { isClosed, totalIterations } from '../../../shared/task/load/load.ts'
 import type { SearchPlan } from '../../../shared/task/running/search-plan.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -80,13 +80,18 @@ export function notesOnPlan(task: TaskSpec, { by, spec }: SearchPlan): Message[]
   const loads = Object.values(task.scenarios ?? {}).map(({ load }) => load)
   const thresholds = [spec, ...Object.values(spec.scenarios ?? {})].flatMap((one) => one.thresholds ?? [])
   const hasTimeGoal = thresholds.some((expression) => 'stat' in (thresholdOf({ expression }) ?? {}))
+  const leftOut = [task, ...Object.values(task.scenarios ?? {})]
+    .flatMap((one) => (one.thresholds ?? []).flatMap((expression) => thresholdOf({ expression }) ?? []))
+    .map(formatThreshold)
+    .filter((expression) => !thresholds.includes(expression))
   const keepsLogins = workloadsIn(task).some(
     ({ spec: { load, steps = [] } }) => isClosed(load) && steps.some(({ once }) => once === 'user'),
   )
   return [
-    loads.length > 1 && loads.some((load) => load.startAfter ?? load.requests) && msg('capacity.note.together'),
+    loads.length > 1 && loads.some((load) => load.startAfter ?? totalIterations(load)) && msg('capacity.note.together'),
     by === 'users' && !hasTimeGoal && msg('capacity.note.noTimeGoal'),
     by === 'rate' && keepsLogins && msg('capacity.note.logins'),
+    leftOut.length > 0 && msg('capacity.note.leftOut', { thresholds: leftOut.join(', ') }),
   ].filter((note) => note !== false)
 }
 
