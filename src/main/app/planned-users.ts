@@ -1,6 +1,6 @@
 import { compileLoad } from '../../shared/task/load/load.ts'
 import { userOffsets } from '../core/task/scenarios/scenario-users.ts'
-import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import { mentions, scenarioOptions, withoutRunData, type ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 
@@ -11,7 +11,7 @@ import type { TaskSpec } from '../../shared/task/task.ts'
 export function withPlannedUsers(spec: TaskSpec, given: ScriptSpec): ScriptSpec {
   const script = withoutRunData(given)
   if (!mentions(script, 'vusInitialized')) return script
-  const parts = hasScenarios(spec) ? scenarioTasks(spec).map((part) => part.spec) : [spec]
+  const parts = workloadsIn(spec).map((part) => part.spec)
   const offsets = userOffsets(parts.map(({ load }) => load))
   return { ...script, plannedUsers: Math.max(...parts.map((part, i) => offsets[i]! + usersAtStart(part))) }
 }

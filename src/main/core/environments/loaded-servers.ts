@@ -8,7 +8,7 @@ import { changingResult, problem, type Problem } from '../../../shared/errors.ts
 import { msg } from '../../../shared/messages/en/start.ts'
 import { endpointOf, hostPart } from '../../../shared/task/request/url-host.ts'
 import { routeTo } from '../../../shared/task/running/route.ts'
-import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import { mentions } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { PreparedTask } from '../task/running/prepared-task.ts'
@@ -31,7 +31,7 @@ export function loadedServers(
   environment: RunEnvironment | null,
 ): Pick<PreparedTask, 'servers' | 'environmentHosts' | 'warnings'> {
   const { spec } = placing
-  const workloads = hasScenarios(spec) ? scenarioTasks(spec).map((one) => one.spec) : [spec]
+  const workloads = workloadsIn(spec).map((one) => one.spec)
   const servers = [...new Set(workloads.flatMap(routedServers))].slice(0, MAX_SERVERS)
   if (environment === null) return { servers, warnings: [] }
   const hosts = hostsOf(environment, placing)

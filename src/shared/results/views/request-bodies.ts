@@ -1,5 +1,5 @@
 import { shareableSpec } from '../../task/secrets/mask-spec.ts'
-import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../task/scenarios/scenarios.ts'
 import type { RequestSpec, TaskSpec } from '../../task/task.ts'
 import type { RequestBody } from './sample-request.ts'
 import type { Summary } from '../summary.ts'
@@ -9,7 +9,7 @@ const MAX_CHARACTERS = 4096
 
 export function requestBodies(spec: TaskSpec): RequestBody[] {
   const shared = shareableSpec(spec)
-  const tasks = hasScenarios(shared) ? scenarioTasks(shared).map((scenario) => scenario.spec) : [shared]
+  const tasks = workloadsIn(shared).map((scenario) => scenario.spec)
   return tasks
     .flatMap(
       ({ request, steps }): { name: string | null; request: RequestSpec }[] => steps ?? [{ name: null, request }],

@@ -1,5 +1,5 @@
 import { mostUsers } from '../../task/scenarios/scenario-users.ts'
-import { scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../../shared/task/scenarios/scenarios.ts'
 import { scenarioOptions } from '../../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import type { ThresholdFigures } from '../../../../shared/task/thresholds/threshold.ts'
@@ -11,7 +11,7 @@ export type UserGauges = Record<'vus' | 'vus_max', number>
 /** The gauges before the first second; undefined without a script. */
 export function initialGauges(spec: TaskSpec): UserGauges | undefined {
   if (spec.script === undefined) return undefined
-  const parts = spec.scenarios === undefined ? [spec] : scenarioTasks(spec).map((scenario) => scenario.spec)
+  const parts = workloadsIn(spec).map((scenario) => scenario.spec)
   const loads = parts.map(({ load, script }) => ({
     ...load,
     maxInFlight: Number(scenarioOptions(script!)['preAllocatedVUs']) || 1,

@@ -4,7 +4,7 @@ import { msg } from '../../../../shared/messages/en/start.ts'
 import type { Message, Text } from '../../../../shared/messages/message.ts'
 import { variantName, variantOf } from '../../../../shared/task/load/load-variant.ts'
 import { isClosed, lengthOf, totalIterations } from '../../../../shared/task/load/load.ts'
-import { hasScenarios, scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { shownUnit } from '../../../../shared/task/workload/shown-unit.ts'
 import { endOf } from './profiles.ts'
@@ -12,7 +12,7 @@ import { peakOf } from '../../../../shared/task/load/scaled-load.ts'
 
 /** The load of a prepared task in words: a title, and a line for the task or for each of its scenarios. */
 export function planText(task: TaskSpec): Message[] {
-  const parts = hasScenarios(task) ? scenarioTasks(task) : [{ name: '', spec: task }]
+  const parts = workloadsIn(task)
   const ends = parts.map(({ spec: { load } }) => (totalIterations(load) === undefined ? endOf(load) : null))
   const title = variantName(variantOf(task))
   return [
