@@ -1,0 +1,80 @@
+import com.thoughtworks.xstream.XStream;
+import java.io.File;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.apache.jmeter.JMeter;
+import org.apache.jmeter.engine.StandardJMeterEngine;
+import org.apache.jmeter.engine.util.NoThreadClone;
+import org.apache.jmeter.samplers.SampleEvent;
+import org.apache.jmeter.samplers.SampleListener;
+import org.apache.jmeter.save.SaveService;
+import org.apache.jmeter.services.FileServer;
+import org.apache.jmeter.testelement.AbstractTestElement;
+import org.apache.jmeter.util.JMeterUtils;
+
+/** Runs one plan at a time, and returns its samples as JSON. */
+public class PlanRunner implements UnaryOperator<String> {
+  public PlanRunner() throws Exception {
+    var home = System.getProperty("jmeter.home");
+    JMeterUtils.setJMeterHome(home);
+    JMeterUtils.loadJMeterProperties(home + "/bin/jmeter.properties");
+    JMeterUtils.initLocale();
+    // Debian's JMeter does not register its classes with Debian's newer XStream, so its own command opens no plan.
+    var reader = SaveService.class.getDeclaredField("JMXSAVER");
+    reader.setAccessible(true);
+    ((XStream) reader.get(null)).allowTypesByWildcard(new String[] {"org.apache.jmeter.**", "org.apache.jorphan.**"});
+  }
+
+  @Override
+  public String apply(String path) {
+    var properties = JMeterUtils.getJMeterProperties();
+    var before = new java.util.HashMap<>(properties);
+    try {
+      var file = new File(path);
+      FileServer.getFileServer().setBaseForScript(file);
+      var plan = SaveService.loadTree(file);
+      JMeter.convertSubTree(plan);
+      var samples = new Samples();
+      plan.add(plan.getArray()[0], samples);
+      var engine = new StandardJMeterEngine();
+      engine.configure(plan);
+      engine.run();
+      return "[" + String.join(",", samples.all) + "]";
+    } catch (Exception error) {
+      throw new IllegalStateException(error);
+    } finally {
+      properties.clear();
+      properties.putAll(before);
+    }
+  }
+
+  public static class Samples extends AbstractTestElement implements SampleListener, NoThreadClone {
+    final Queue<String> all = new ConcurrentLinkedQueue<>();
+
+    @Override
+    public void sampleOccurred(SampleEvent event) {
+      var result = event.getResult();
+      all.add(String.format(
+          "{\"label\":%s,\"thread\":%s,\"status\":%s,\"isFailed\":%b,\"isTransaction\":%b}",
+          json(result.getSampleLabel()),
+          json(result.getThreadName()),
+          json(result.getResponseCode()),
+          !result.isSuccessful(),
+          String.valueOf(result.getResponseMessage()).startsWith("Number of samples in transaction")));
+    }
+
+    @Override
+    public void sampleStarted(SampleEvent event) {}
+
+    @Override
+    public void sampleStopped(SampleEvent event) {}
+
+    private static String json(String text) {
+      return String.valueOf(text).chars()
+          .mapToObj(c -> c < 32 || c > 126 || c == '"' || c == '\\' ? String.format("\\u%04x", c) : Character.toString(c))
+          .collect(Collectors.joining("", "\"", "\""));
+    }
+  }
+}

@@ -1,0 +1,72 @@
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { existsSync, mkdirSync, openSync, readFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { createInterface } from 'node:readline'
+
+/** The real JMeter, as Debian packages it. */
+
+const HOME = '/usr/share/jmeter'
+const JARS = [`${HOME}/lib/*`, `${HOME}/lib/ext/*`, `${HOME}/bin/ApacheJMeter.jar`].join(':')
+const SOURCES = ['RunPlans.java', 'PlanRunner.java'].map((name) => join(import.meta.dirname, name))
+
+export interface Sample {
+  label: string
+  /** The thread group and the number of the thread: `Users 1-3`. */
+  thread: string
+  status: string
+  isFailed: boolean
+  /** The sum of a transaction controller. */
+  isTransaction: boolean
+}
+
+/** One JVM for any number of plans, also at the same time. */
+export class JMeter {
+  /** The file with JMeter's own log. */
+  readonly log = join(tmpdir(), `stampede-jmeter-${process.pid}.log`)
+  readonly #process: ChildProcess
+  readonly #running = new Map<string, PromiseWithResolvers<Sample[]>>()
+  #plans = 0
+
+  constructor() {
+    const options = ['-Djava.awt.headless=true', `-Djmeter.home=${HOME}`, '-Dfile.encoding=UTF-8']
+    const cheap = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:+DisableExplicitGC', '-XX:MetaspaceSize=512m']
+    this.#process = spawn('java', [...options, ...cheap, '-cp', `${compiled()}:${JARS}`, 'RunPlans'], {
+      stdio: ['pipe', 'pipe', openSync(this.log, 'w')],
+    })
+    createInterface(this.#process.stdout!).on('line', (line) => {
+      const [id = '', outcome, text = ''] = line.split('\t')
+      if (outcome === 'done') this.#running.get(id)?.resolve(JSON.parse(text) as Sample[])
+      else this.#running.get(id)?.reject(new Error(`JMeter cannot run the plan: ${text}`))
+      this.#running.delete(id)
+    })
+    this.#process.on('close', () => {
+      for (const { reject } of this.#running.values()) reject(new Error(`JMeter has ended; see ${this.log}.`))
+    })
+  }
+
+  run(file: string): Promise<Sample[]> {
+    const [id, result] = [String(++this.#plans), Promise.withResolvers<Sample[]>()]
+    this.#running.set(id, result)
+    this.#process.stdin!.write(`${id}\t${resolve(file)}\n`)
+    return result.promise
+  }
+
+  /** Also ends the plans that are still running. */
+  close(): void {
+    this.#process.stdin!.end()
+  }
+}
+
+/** Returns the folder with the classes. */
+function compiled(): string {
+  if (!existsSync(`${HOME}/lib/ext/ApacheJMeter_http.jar`))
+    throw new Error('JMeter is missing. Debian, Ubuntu: sudo apt-get install jmeter jmeter-http default-jdk-headless')
+  const hash = createHash('sha256').update(SOURCES.map((file) => readFileSync(file)).join(''))
+  const folder = join(import.meta.dirname, '../../../node_modules/.cache', `jmeter-${hash.digest('hex').slice(0, 12)}`)
+  if (existsSync(join(folder, 'PlanRunner.class'))) return folder
+  mkdirSync(folder, { recursive: true })
+  execFileSync('javac', ['-nowarn', '-proc:none', '-cp', JARS, '-d', folder, ...SOURCES], { stdio: 'inherit' })
+  return folder
+}
