@@ -22,7 +22,7 @@ const modes = {
   test: () => (args.length > 0 ? testSome(args) : runChecks({ complete: false })),
   'test:quick': () => testQuick(args),
   'test:chaos': chaos,
-  'test:k6': () => child(modernNode(), [join(root, 'test', 'k6', 'run.ts'), ...args]),
+  'test:peers': () => child(modernNode(), [join(root, 'test', 'peers', 'run.ts'), ...args]),
   'test:capacity': () => child(modernNode(), [join(root, 'test', 'capacity', 'run.ts'), ...args]),
   'test:deb': () => child(modernNode(), [join(root, 'test', 'deb', 'run.ts')]),
   'test:windows': () => child(modernNode(), [join(root, 'test', 'windows', 'run.ts'), ...args]),
