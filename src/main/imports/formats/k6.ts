@@ -1,5 +1,6 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { defaultTaskSpec, requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
+import { accounted, noteUnread, peek, tracked } from '../common/accounting.ts'
 import { list, number, record, text, type Foreign } from '../common/foreign.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
 import { isSet, k6Load, k6Tags, k6Thresholds, k6Transport, noteThresholds } from './k6-options.ts'
@@ -10,24 +11,6 @@ import { isSet, k6Load, k6Tags, k6Thresholds, k6Transport, noteThresholds } from
  */
 
 const NOWHERE = 'http://127.0.0.1:8080/'
-/** Options that are converted. */
-const READ = new Set([
-  'scenarios',
-  'stages',
-  'vus',
-  'duration',
-  'iterations',
-  'rps',
-  'thresholds',
-  'insecureSkipTLSVerify',
-  'noConnectionReuse',
-  'noVUConnectionReuse',
-  'userAgent',
-  'tags',
-  'maxRedirects',
-  'hosts',
-  'tlsAuth',
-])
 /** Options for the output and the internals of k6. */
 const INNER = new Set([
   'summaryTrendStats',
@@ -43,7 +26,6 @@ const INNER = new Set([
   'linger',
   'noUsageReport',
   'throw',
-  'minIterationDuration',
   'batch',
   'batchPerHost',
   'httpDebug',
@@ -54,13 +36,15 @@ const INNER = new Set([
   'ext',
   'cloud',
   'noCookiesReset',
-  'executionSegment',
   'executionSegmentSequence',
   'consoleOutput',
   'metricSamplesBufferSize',
   'totalDuration',
   'maxVUs',
 ])
+
+/** See `noteUnread`. `k6 inspect` prints unset options as false or 0. */
+const NO_EFFECT = '*=false *=0 scenarios.*.tags preAllocatedVUs tlsAuth.*.domains abortOnFail delayAbortEval'
 
 /** Checks the types of the values, because other load testing tools use the same keys for other things. */
 export function isK6Options(document: unknown): boolean {
@@ -75,15 +59,19 @@ export function isK6Options(document: unknown): boolean {
 
 /** Throws AppError `bad-input`. */
 export function parseK6(document: unknown, { server }: ImportOptions): Found {
-  const options = optionsOf(document)
-  if (!isK6Options(options)) throw refusal(msg('k6.invalid'), msg('import.k6Options'))
+  const options = tracked(optionsOf(document))
+  if (!peek(() => isK6Options(options))) throw refusal(msg('k6.invalid'), msg('import.k6Options'))
   const notes = new ImportNotes()
   const load = k6Load(options, notes)
   if (load !== null) notes.takeLoad(load)
   const judged = k6Thresholds(options['thresholds'], notes)
   noteThresholds(judged.thresholds.length, notes)
-  for (const [key, value] of Object.entries(options))
-    if (!READ.has(key) && isSet(value)) notes.skip(key, INNER.has(key) ? 'k6-inner' : 'unsupported')
+  for (const key of Object.keys(options).filter((one) => INNER.has(one))) {
+    if (isSet(options[key])) notes.skip(key, 'k6-inner')
+    accounted(options[key])
+  }
+  // These are listed as a whole.
+  accounted(Object.values(record(options['scenarios'])).slice(load === null ? 0 : 1), list(options['tlsAuth']).slice(1))
   if (server === undefined) notes.skip(NOWHERE, 'no-target')
   const userAgent = text(options['userAgent'])
   const spec = requireTaskSpec({
@@ -97,6 +85,7 @@ export function parseK6(document: unknown, { server }: ImportOptions): Found {
     },
     tags: k6Tags(options['tags']),
   })
+  noteUnread(options, NO_EFFECT, notes)
   return { spec, notes }
 }
 

@@ -1,4 +1,5 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
+import { accounted, noteUnread, tracked } from '../common/accounting.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
 import { refusal, type Found, type ImportNotes, type ImportOptions } from '../common/notes.ts'
 import { parsePostman } from '../postman/postman.ts'
@@ -16,13 +17,19 @@ import { readInsomnia, type InsomniaFile, type InsomniaItem } from './tree.ts'
  * requests, variables and scripts, but other templates, and its requests can use the responses of others.
  */
 
+/** See `noteUnread`. */
+const NO_EFFECT = `$._* $.type $.schema_version $.spec id _id parentId name description meta metaSortKey created modified
+  isPrivate color scope method=GET *PropertyOrder environmentType kvPairData multiline type=text disabled=false useISO88591=false
+  setting*=true settings.*=true settings.cookies.*=true settingFollowRedirects=global`
+
 interface Leaf {
   item: InsomniaItem
   folders: readonly InsomniaItem[]
 }
 
 /** Throws AppError `bad-input`. */
-export async function parseInsomnia(document: unknown, options: ImportOptions): Promise<Found> {
+export async function parseInsomnia(exported: unknown, options: ImportOptions): Promise<Found> {
+  const document = tracked(exported)
   const file = readInsomnia(document)
   const leaves = leavesIn(file.items, [])
   const sent = leaves.filter(({ item }) => item.kind === 'http' && text(item.fields['url'])?.trim())
@@ -35,10 +42,13 @@ export async function parseInsomnia(document: unknown, options: ImportOptions): 
     /\{[{%]/.test(value) ? [] : [{ key, value }],
   )
   const found = parsePostman({ info: { name: file.name }, item, variable }, { ...options, environments: [] })
+  const used = new Set(sent.flatMap(({ folders }) => folders))
+  for (const folder of foldersIn(file.items)) if (!used.has(folder)) accounted(folder.fields)
   for (const leaf of leaves) if (!sent.includes(leaf)) noteLeaf(leaf, found.notes)
   for (const written of unknown) found.notes.skip(written, 'dynamic')
   if (unused.length > 0) found.notes.skip(unused.join(', '), 'environment', { name: unused[0]! })
   if (file.cookies.length > 0) found.notes.skip(file.cookies.join(', '), 'stored-cookies')
+  noteUnread(document, NO_EFFECT, found.notes)
   return { ...found, namedEnvironments: file.others.map(({ name }) => name) }
 }
 
@@ -48,8 +58,13 @@ function leavesIn(items: readonly InsomniaItem[], folders: readonly InsomniaItem
   )
 }
 
+function foldersIn(items: readonly InsomniaItem[]): InsomniaItem[] {
+  return items.flatMap((item) => (item.kind === 'folder' ? [item, ...foldersIn(item.children)] : []))
+}
+
 /** Reports a request that cannot be sent. */
 function noteLeaf({ item, folders }: Leaf, notes: ImportNotes): void {
+  accounted(item.fields)
   const reason = item.kind === 'websocket' ? 'websocket' : item.kind === 'http' ? 'no-request' : 'not-http'
   notes.skip([...folders, item].map(({ name }) => name).join(' / '), reason)
 }
@@ -99,8 +114,13 @@ function postmanItem({ item, folders, request, before, after }: CollectionItem):
   const event = [...eventOf('prerequest', before), ...eventOf('test', after)]
   // The setting has one name in version 4 and another in version 5.
   const redirects = item.fields['settingFollowRedirects'] ?? record(item.fields['settings'])['followRedirects']
+  const sendsCookies = item.fields['settingSendCookies'] ?? record(record(item.fields['settings'])['cookies'])['send']
   // Insomnia sends the body of any method.
-  const protocolProfileBehavior = { disableBodyPruning: true, followRedirects: redirects !== 'off' }
+  const protocolProfileBehavior = {
+    disableBodyPruning: true,
+    followRedirects: redirects !== 'off',
+    disableCookies: sendsCookies === false,
+  }
   const leaf = { name: item.name, request, event, protocolProfileBehavior }
   return folders.reduceRight<object>((inner, folder) => ({ name: folder.name, item: [inner] }), leaf)
 }

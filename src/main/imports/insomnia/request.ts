@@ -1,3 +1,4 @@
+import { accounted } from '../common/accounting.ts'
 import { isJson, list, percentEncoded, record, text, type Foreign } from '../common/foreign.ts'
 
 /** Converts an Insomnia request to a Postman request. */
@@ -77,12 +78,13 @@ function sentType(type: string): string {
 function bodyOf(body: Foreign, translate: Translate): object | undefined {
   const type = text(body['mimeType']) ?? ''
   const written = text(body['text'])
+  const file = text(body['fileName'])
   const fields = list(body['params']).map(record)
   if (/^multipart\/form-data/.test(type))
     return { mode: 'formdata', formdata: fields.map((one) => partOf(one, translate)) }
   if (/^application\/x-www-form-urlencoded/.test(type) && (fields.length > 0 || !written))
     return { mode: 'urlencoded', urlencoded: pairsOf(fields, translate) }
-  const file = text(body['fileName'])
+  accounted(fields)
   if (file) return { mode: 'file', file: { src: fileName(file) } }
   if (written === undefined || written === '') return undefined
   const raw = type === 'application/graphql' && !isJson(written) ? JSON.stringify({ query: written }) : written
@@ -90,11 +92,11 @@ function bodyOf(body: Foreign, translate: Translate): object | undefined {
 }
 
 function partOf(part: Foreign, translate: Translate): object {
-  const file = text(part['fileName'])
+  const [file, value = ''] = [text(part['fileName']), text(part['value'])]
   const common = { key: translate(text(part['name']) ?? ''), disabled: part['disabled'] === true }
   return text(part['type']) === 'file'
     ? { ...common, type: 'file', src: file ? fileName(file) : [] }
-    : { ...common, type: 'text', value: translate(text(part['value']) ?? '') }
+    : { ...common, type: 'text', value: translate(value) }
 }
 
 /** Exports contain the paths of the computer where the request was written. The files are looked for beside the export. */
@@ -104,10 +106,11 @@ function fileName(path: string): string {
 
 /** The authentication of the request or of the nearest folder that has one. */
 function authOf(nodes: readonly Foreign[], translate: Translate): object | undefined {
-  const found = nodes
+  const [found, ...replaced] = nodes
     .map((node) => record(node['authentication']))
-    .find(({ type, disabled }) => Boolean(text(type)) && disabled !== true)
+    .filter(({ type, disabled }) => Boolean(text(type)) && disabled !== true)
   if (found === undefined) return undefined
+  accounted(replaced)
   const type = text(found['type'])!
   const value = (name: string): string => translate(text(found[name]) ?? '')
   switch (type) {
@@ -126,6 +129,8 @@ function authOf(nodes: readonly Foreign[], translate: Translate): object | undef
         ? { type, apikey: { key: value('key'), value: value('value'), in: 'query' } }
         : headerAuth(value('key'), value('value'))
     case 'oauth2':
+      // The other settings say how a person gets the token.
+      if (found['grantType'] !== 'client_credentials') accounted(found)
       return {
         type,
         oauth2: {
@@ -140,6 +145,7 @@ function authOf(nodes: readonly Foreign[], translate: Translate): object | undef
         },
       }
   }
+  accounted(found)
   return { type }
 }
 

@@ -1,3 +1,4 @@
+import { accounted, overlay } from '../common/accounting.ts'
 import { list, number, record, text, type Foreign } from '../common/foreign.ts'
 
 /**
@@ -50,8 +51,12 @@ const KINDS: Readonly<Record<string, InsomniaItem['kind']>> = {
   mcp_request: 'other',
 }
 
+/** Documents, and parts of requests that are listed as a whole. */
+const NOT_SENT = /^(?:api_spec|proto_\w+|mock\w*|\w+_payload)$/
+
 function fromResources(resources: readonly Foreign[]): InsomniaFile {
   const ofType = (type: string): Foreign[] => resources.filter((one) => one['_type'] === type)
+  accounted(resources.filter((one) => NOT_SENT.test(text(one['_type']) ?? '')))
   const workspaces = ofType('workspace')
   const byParent = Map.groupBy(
     resources.filter((one) => Object.hasOwn(KINDS, text(one['_type']) ?? '')),
@@ -107,7 +112,7 @@ function nestedItems(value: unknown): InsomniaItem[] {
     return {
       id: text(record(item['meta'])['id']) ?? '',
       name: text(item['name']) ?? kind,
-      fields: { ...item, preRequestScript: scripts['preRequest'], afterResponseScript: scripts['afterResponse'] },
+      fields: overlay(item, { preRequestScript: scripts['preRequest'], afterResponseScript: scripts['afterResponse'] }),
       kind,
       children: kind === 'folder' ? nestedItems(item['children']) : [],
     }
@@ -130,6 +135,7 @@ function sorted(items: readonly Foreign[], keyOf: (item: Foreign) => unknown): F
 }
 
 function environmentOf(environment: Foreign): { name: string; data: Foreign } {
+  accounted(environment['data'])
   return { name: text(environment['name']) ?? 'environment', data: record(environment['data']) }
 }
 
@@ -138,5 +144,6 @@ function testOf({ name, requestId, code }: Foreign): InsomniaFile['tests'][numbe
 }
 
 function cookiesIn({ cookies }: Foreign): string[] {
+  accounted(cookies)
   return list(cookies).flatMap((cookie) => text(record(cookie)['key']) ?? [])
 }

@@ -1,13 +1,15 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
+import { accounted, noteUnread, tracked } from '../common/accounting.ts'
 import { assemble, isSound, nameFrom, withinLimit, type FoundRequest } from '../common/assemble.ts'
 import { FoundAuth, hasHeader } from '../common/auth.ts'
 import type { DataSets } from '../common/data-sets.ts'
-import { list, member, record, text, type Foreign } from '../common/foreign.ts'
+import { list, record, text, type Foreign } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
-import { ImportNotes, refusal, type Found, type ImportOptions, type PlainReason } from '../common/notes.ts'
+import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
 import { Selection, type Selectable } from '../common/selection.ts'
+import { postmanAuth } from './auth.ts'
 import { readEnvironments } from './environments.ts'
 import { declareData } from './iteration-data.ts'
 import { enabled, postmanBody, postmanUrl } from './request.ts'
@@ -26,7 +28,15 @@ const COMPRESSED = 'gzip, deflate, br'
  * Postman sends no body with these methods unless `disableBodyPruning` is set, even if the editor still contains one.
  */
 const BODILESS = new Set(['GET', 'HEAD', 'COPY', 'PURGE', 'UNLOCK'])
-const SUPPORTED = new Set(['disableBodyPruning', 'disabledSystemHeaders', 'followRedirects'])
+/** See `noteUnread`. */
+const NO_EFFECT = `$.info $.name $.version description id uid uuid _* createdAt updatedAt response request.name
+  script.type script.name script.packages script.requests variable.*.type variable.*.name variable.*.system
+  header.*.type header.*.name header.*.system header.*.warning query.*.type query.*.equals urlencoded.*.type
+  path.*.type body.options enabled=true disabled=false auth.*.*.type saveHelperData showPassword
+  oauth2.tokenName oauth2.tokenType oauth2.accessToken oauth2.authUrl oauth2.redirect_uri oauth2.useBrowser oauth2.state
+  oauth2.challengeAlgorithm oauth2.refresh* addTokenTo=header addTokenTo.value=header headerPrefix.value=Bearer
+  disabledSystemHeaders.accept disabledSystemHeaders.connection disabledSystemHeaders.*=false
+  protocolProfileBehavior.*=false protocolVersion=auto`
 /** Settings that apply to a whole task. Each is imported only if every request has the value given here. */
 const OF_ALL = { strictSSL: false, disableCookies: true }
 
@@ -62,7 +72,7 @@ function isOldCollection(document: unknown): boolean {
 /** Throws AppError `bad-input`. */
 export function parsePostman(document: unknown, options: ImportOptions): Found {
   // The API of Postman wraps the collection in an object.
-  const collection = record(record(document)['collection'] ?? document)
+  const collection = tracked(record(record(document)['collection'] ?? document))
   if (isOldCollection(collection)) throw refusal(msg('postman.version1'), msg('postman.exportV2'))
   if (!Array.isArray(collection['item'])) throw refusal(msg('postman.invalid'), msg('postman.exportCollection'))
   const notes = new ImportNotes()
@@ -107,6 +117,8 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
     notes,
   )
   noteValues(vars, env, notes)
+  for (const leaf of leaves) if (!limited.includes(leaf)) accounted(leaf.item)
+  noteUnread(collection, NO_EFFECT, notes)
   return { spec, notes, requests: read.map(labelOf), chosen: kept.map(labelOf) }
 }
 
@@ -210,11 +222,11 @@ function leavesOf(collection: Foreign, variables: PostmanVariables, notes: Impor
   const visit = (node: Foreign, folders: string[], outer: Pick<Leaf, 'auth' | 'behavior' | 'events'>): void => {
     const name = [...folders, text(node['name']) ?? 'request'].join(' / ')
     const at = folders.length === 0 && node === collection ? 'collection' : name
-    noteRest(node, at, notes)
+    if (list(node['response']).length > 0) notes.skip('response', 'saved-answers')
     const auth = postmanAuth(record(node['request'])['auth'] ?? node['auth'], at, notes)
     const around = {
       auth: auth === undefined ? outer.auth : auth,
-      behavior: { ...outer.behavior, ...record(node['protocolProfileBehavior']) },
+      behavior: { ...outer.behavior, ...behaviorOf(node) },
       events: [...outer.events, ...eventsOf(node, at)],
     }
     if (!Array.isArray(node['item'])) return void leaves.push({ item: node, name, folders, ...around })
@@ -226,13 +238,12 @@ function leavesOf(collection: Foreign, variables: PostmanVariables, notes: Impor
   return leaves
 }
 
-/** Reports settings that only Postman supports. */
-function noteRest(node: Foreign, name: string, notes: ImportNotes): void {
-  for (const key of Object.keys(record(node['protocolProfileBehavior'])))
-    if (!SUPPORTED.has(key) && !Object.hasOwn(OF_ALL, key)) notes.skip(`${name}: ${key}`, 'unsupported')
-  for (const key of ['proxy', 'certificate'])
-    if (record(node['request'])[key]) notes.skip(`${name}: ${key}`, 'unsupported')
-  if (list(node['response']).length > 0) notes.skip('response', 'saved-answers')
+function behaviorOf({ protocolProfileBehavior }: Foreign): Foreign {
+  const { disableBodyPruning, followRedirects, strictSSL, disableCookies, disabledSystemHeaders } =
+    record(protocolProfileBehavior)
+  const { 'accept-encoding': noEncoding, 'content-type': noType } = record(disabledSystemHeaders)
+  const read = { disableBodyPruning, followRedirects, strictSSL, disableCookies, noEncoding, noType }
+  return Object.fromEntries(Object.entries(read).filter(([, value]) => value !== undefined))
 }
 
 function headOf(
@@ -276,83 +287,11 @@ function requestOf(
     for (const { key, value } of enabled(written, notes, name))
       if (text(key)?.trim())
         headers.offerIfSound(variables.resolved(text(key)!.trim()), variables.translated(text(value) ?? ''))
-  const body =
-    BODILESS.has(method) && behavior['disableBodyPruning'] !== true
-      ? {}
-      : postmanBody(request['body'], { headers, variables, notes, name, readFile })
-  if (member(behavior['disabledSystemHeaders'], 'accept-encoding') !== true)
-    headers.addDefault('Accept-Encoding', COMPRESSED)
+  const isPruned = BODILESS.has(method) && behavior['disableBodyPruning'] !== true
+  const hasType = headers.has('Content-Type')
+  if (isPruned) accounted(request['body'])
+  const body = isPruned ? {} : postmanBody(request['body'], { headers, variables, notes, name, readFile })
+  if (behavior['noType'] === true && !hasType) headers.drop('Content-Type')
+  if (behavior['noEncoding'] !== true) headers.addDefault('Accept-Encoding', COMPRESSED)
   return { method, url, headers: headers.toRecord(), ...body }
-}
-
-/**
- * Reads the authentication of a Postman request, folder or collection. Returns undefined if it is inherited from the
- * parent, and null if it is switched off or unsupported.
- */
-function postmanAuth(value: unknown, name: string, notes: ImportNotes): AuthSpec | null | undefined {
-  if (value === undefined || value === null) return undefined
-  const { type, ...kinds } = record(value)
-  const settings = settingsOf(kinds[text(type) ?? ''])
-  switch (type) {
-    case 'noauth':
-      return null
-    case 'basic':
-      return settings['username']
-        ? { type, username: settings['username'], password: settings['password'] ?? '' }
-        : leftOut(`${name}: basic`, 'auth-value', notes)
-    case 'bearer':
-      return settings['token'] ? { type, token: settings['token'] } : leftOut(`${name}: bearer`, 'auth-value', notes)
-    case 'apikey':
-      return settings['key'] && settings['value']
-        ? {
-            type: 'api-key',
-            name: settings['key'],
-            in: settings['in'] === 'query' ? 'query' : 'header',
-            value: settings['value'],
-          }
-        : leftOut(`${name}: apikey`, 'auth-value', notes)
-    case 'oauth2':
-      return oauth2(settings, name, notes)
-  }
-  return leftOut(`${name}: ${text(type) ?? '?'}`, 'auth-kind', notes)
-}
-
-function oauth2(settings: Record<string, string>, name: string, notes: ImportNotes): AuthSpec | null {
-  if (settings['grant_type'] === 'client_credentials' && settings['accessTokenUrl']) {
-    const { accessTokenUrl: tokenUrl, clientId = '', clientSecret = '', scope = '', audience = '' } = settings
-    return {
-      type: 'oauth2',
-      tokenUrl,
-      clientId,
-      clientSecret,
-      credentialsIn: settings['client_authentication'] === 'body' ? 'body' : 'header',
-      ...(scope === '' ? {} : { scope }),
-      ...(audience === '' ? {} : { audience }),
-    }
-  }
-  const token = settings['accessToken'] ?? ''
-  if (token === '') return leftOut(`${name}: oauth2`, 'interactive', notes)
-  if (settings['addTokenTo'] === 'queryParams')
-    return { type: 'api-key', name: 'access_token', in: 'query', value: token }
-  const prefix = settings['headerPrefix']?.trim() ?? 'Bearer'
-  return prefix === 'Bearer'
-    ? { type: 'bearer', token }
-    : { type: 'api-key', name: 'Authorization', in: 'header', value: `${prefix} ${token}`.trim() }
-}
-
-function leftOut(what: string, why: PlainReason, notes: ImportNotes): null {
-  notes.skip(what, why)
-  return null
-}
-
-/** Reads authentication settings: a list of keys and values since version 2.1, and an object before that. */
-function settingsOf(value: unknown): Record<string, string> {
-  const pairs = Array.isArray(value)
-    ? list(value)
-        .map(record)
-        .map(({ key, value: content }): [string, unknown] => [text(key) ?? '', content])
-    : Object.entries(record(value))
-  return Object.fromEntries(
-    pairs.flatMap(([key, content]): [string, string][] => (text(content) === undefined ? [] : [[key, text(content)!]])),
-  )
 }

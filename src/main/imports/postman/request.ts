@@ -2,6 +2,7 @@ import { unescape } from 'node:querystring'
 import stripJsonComments from 'strip-json-comments'
 import { mimeTypeOf } from '../../core/task/request/file-type.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
+import { accounted } from '../common/accounting.ts'
 import { bodyOfBytes, encodeFormText, formOf, multipartForm, partsOf } from '../common/bodies.ts'
 import { encodeUrlText, isJson, list, literally, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportHeaders } from '../common/headers.ts'
@@ -53,7 +54,10 @@ function loginIn(url: string): AuthSpec | null {
 function fromParts(value: unknown, notes: ImportNotes, name: string): string {
   const { raw, protocol, auth, host, port, path, query } = record(value)
   const hostText = Array.isArray(host) ? host.map((label) => text(label) ?? '').join('.') : text(host)
-  if (hostText === undefined || hostText === '') return text(raw) ?? ''
+  if (hostText === undefined || hostText === '') {
+    accounted(host, path, query)
+    return text(raw) ?? ''
+  }
   const segments = Array.isArray(path)
     ? path.map((segment) => text(segment) ?? text(record(segment)['value']) ?? '').join('/')
     : (text(path) ?? '')
@@ -148,6 +152,7 @@ const RAW_TYPES: Record<string, string> = {
   text: 'text/plain',
 }
 
+const MODES = ['raw', 'urlencoded', 'formdata', 'graphql', 'file']
 const JSON_TYPE = /^application\/(\S+\+)?json/
 
 interface BodyParts {
@@ -165,6 +170,8 @@ type Sent = Pick<RequestSpec, 'body' | 'form' | 'multipart'>
 export function postmanBody(value: unknown, parts: BodyParts): Sent {
   const body = record(value)
   if (body['disabled'] === true) return {}
+  // Postman keeps the bodies of the modes that were chosen before.
+  for (const mode of MODES) if (mode !== body['mode']) accounted(body[mode])
   switch (body['mode']) {
     case 'raw':
       return textual(rawBody(body, parts))

@@ -2,6 +2,7 @@ import { javaScriptText } from '../../core/javascript-text.ts'
 import { MASK, maskNamed } from '../../../shared/task/masking.ts'
 import { isSecretVariable } from '../../../shared/task/secret-names.ts'
 import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'
+import { accounted } from '../common/accounting.ts'
 import { columnsOf } from '../common/data-sets.ts'
 import { list, literally, record, text } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
@@ -71,6 +72,7 @@ export class PostmanVariables {
   declare(scope: VariableScope, variables: unknown): void {
     for (const { key, id, value, type, disabled, enabled } of list(variables).map(record)) {
       const name = text(key) ?? text(id) ?? ''
+      accounted(value)
       if (name === '' || disabled === true || enabled === false || this.#scopes[scope].has(name)) continue
       this.#scopes[scope].set(name, {
         value: javaScriptText(value === undefined ? '' : value),

@@ -1,0 +1,84 @@
+import type { AuthSpec } from '../../../shared/task/task.ts'
+import { accounted, lazyObject } from '../common/accounting.ts'
+import { list, member, record, text } from '../common/foreign.ts'
+import type { ImportNotes, PlainReason } from '../common/notes.ts'
+
+const KINDS = /^(?:apikey|asap|awsv4|basic|bearer|digest|edgegrid|hawk|jwt|noauth|ntlm|oauth[12])$/
+
+type Settings = Readonly<Record<string, string | undefined>>
+
+/**
+ * Reads the authentication of a Postman request, folder or collection. Returns undefined if it is inherited from the
+ * parent, and null if it is switched off or unsupported.
+ */
+export function postmanAuth(value: unknown, name: string, notes: ImportNotes): AuthSpec | null | undefined {
+  const type = text(member(value, 'type')) ?? 'inherit'
+  // Postman keeps the settings of the kinds that were chosen before.
+  for (const kind of Object.keys(record(value))) if (kind !== type && KINDS.test(kind)) accounted(member(value, kind))
+  const auth = type === 'inherit' ? undefined : authOf(type, settingsOf(member(value, type)), name, notes)
+  if (auth === null) accounted(member(value, type))
+  return auth
+}
+
+function authOf(type: string, settings: Settings, name: string, notes: ImportNotes): AuthSpec | null {
+  switch (type) {
+    case 'noauth':
+      return null
+    case 'basic':
+      return settings['username']
+        ? { type, username: settings['username'], password: settings['password'] ?? '' }
+        : leftOut(`${name}: basic`, 'auth-value', notes)
+    case 'bearer':
+      return settings['token'] ? { type, token: settings['token'] } : leftOut(`${name}: bearer`, 'auth-value', notes)
+    case 'apikey':
+      return settings['key'] && settings['value']
+        ? {
+            type: 'api-key',
+            name: settings['key'],
+            in: settings['in'] === 'query' ? 'query' : 'header',
+            value: settings['value'],
+          }
+        : leftOut(`${name}: apikey`, 'auth-value', notes)
+    case 'oauth2':
+      return oauth2(settings, name, notes)
+  }
+  return leftOut(`${name}: ${type}`, 'auth-kind', notes)
+}
+
+function oauth2(settings: Settings, name: string, notes: ImportNotes): AuthSpec | null {
+  if (settings['grant_type'] === 'client_credentials' && settings['accessTokenUrl']) {
+    const { clientId = '', clientSecret = '', scope = '', audience = '' } = settings
+    return {
+      type: 'oauth2',
+      tokenUrl: settings['accessTokenUrl'],
+      clientId,
+      clientSecret,
+      credentialsIn: settings['client_authentication'] === 'body' ? 'body' : 'header',
+      ...(scope === '' ? {} : { scope }),
+      ...(audience === '' ? {} : { audience }),
+    }
+  }
+  // The other settings say how a person gets the token.
+  accounted(settings)
+  const token = settings['accessToken'] ?? ''
+  if (token === '') return leftOut(`${name}: oauth2`, 'interactive', notes)
+  if (settings['addTokenTo'] === 'queryParams')
+    return { type: 'api-key', name: 'access_token', in: 'query', value: token }
+  const prefix = settings['headerPrefix']?.trim() ?? 'Bearer'
+  return prefix === 'Bearer'
+    ? { type: 'bearer', token }
+    : { type: 'api-key', name: 'Authorization', in: 'header', value: `${prefix} ${token}`.trim() }
+}
+
+function leftOut(what: string, why: PlainReason, notes: ImportNotes): null {
+  notes.skip(what, why)
+  return null
+}
+
+/** Reads authentication settings: a list of keys and values since version 2.1, and an object before that. */
+function settingsOf(value: unknown): Settings {
+  const getters = Array.isArray(value)
+    ? list(value).map((one) => [text(member(one, 'key')) ?? '', () => text(member(one, 'value'))] as const)
+    : Object.keys(record(value)).map((key) => [key, () => text(member(value, key))] as const)
+  return lazyObject(getters) as Settings
+}
