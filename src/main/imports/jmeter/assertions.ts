@@ -101,11 +101,11 @@ function responseChecks({ properties }: PlanElement, values: AssertedValues): (s
   const name = properties.has('Asserion.test_strings') ? 'Asserion.test_strings' : 'Assertion.test_strings'
   const patterns = properties.texts(name).map((one) => values.text(one))
   const known = patterns.filter((one) => one !== null)
+  const field = properties.text('Assertion.test_field').replace('Assertion.', '')
   // Every response contains an empty text.
   if (known.every((one) => one === '') && known.length === patterns.length) return []
   const isPart = (kind & (CONTAINS | SUBSTRING)) !== 0 && (kind & (NOT | OR)) === 0
   const asked = isPart ? known.filter((one) => one !== '') : known
-  const field = properties.text('Assertion.test_field').replace('Assertion.', '')
   const found = patterns.length === known.length ? checksOfField(field, asked, kind) : [null]
   const ignoresStatus = properties.flag('Assertion.assume_success') && field !== 'response_code'
   return ignoresStatus ? ['status in 100-599', ...found] : found

@@ -24,9 +24,8 @@ export function noteCaches(
   for (const { name, scope } of samplers) {
     const cache = scope.find(({ type }) => type === 'CacheManager')
     const page = pages.get(name)
-    if (cache === undefined || page === undefined) continue
     // Taurus always adds a cache, which is meant for embedded files, so it is not reported.
-    if (cache.properties.flag('isDefault')) continue
+    if (cache === undefined || cache.properties.flag('isDefault') || page === undefined) continue
     // Without `useExpires`, JMeter sends each request, and only asks whether the file has changed.
     const savesRequests = cache.properties.flag('useExpires')
     if (!savesRequests && !STATIC.test(page)) continue

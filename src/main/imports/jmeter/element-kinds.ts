@@ -1,6 +1,5 @@
-import type { ImportNotes, PlainReason } from '../common/notes.ts'
 import type { PlanElement } from './plan.ts'
-import { isScript, plainScript } from './scripts.ts'
+import { isScript } from './scripts.ts'
 import { isSocketAction, isSocketRequest } from './socket-elements.ts'
 
 /** What the elements of a plan do, by their class. */
@@ -8,7 +7,7 @@ import { isSocketAction, isSocketRequest } from './socket-elements.ts'
 const HTTP = new Set(['HTTPSamplerProxy', 'HTTPSampler', 'HTTPSampler2', 'HTTP2Request', 'HTTP2Sampler'])
 /** Elements that send nothing and change no request. */
 const SILENT =
-  /Collector$|Visualizer$|Listener$|Summariser$|^(?:ResultSaver|ProxyControl|HttpMirrorControl|WorkBench|DebugSampler|DebugPostProcessor|JSONFormatter|TestFragmentController|PropertyDisplay|TestPlan|Reporter\w*|\w*Reporter|\w*GraphsGenerator\w*)$/
+  /Collector$|Visualizer$|Listener$|Summariser$|^(?:ResultSaver|ProxyControl|HttpMirrorControl|WorkBench|DebugSampler|DebugPostProcessor|JSONFormatter|TestFragmentController|PropertyDisplay|Reporter\w*|\w*Reporter|\w*GraphsGenerator\w*)$/
 /** Elements that change requests, responses or the load; each has its own converter. */
 const APPLIED =
   /^(?:Arguments|ConfigTestElement|HeaderManager|CookieManager|CacheManager|AuthManager|DNSCacheManager|CSVDataSet|RandomCSVDataSetConfig|RandomVariableConfig|CounterConfig|UserParameters|\w*Timer|\w*Assertion|(?:JSONPath|JMESPath|Regex|Boundary|Html|XPath2?)Extractor|(?:JSON|JSR223|BeanShell|BSF)PostProcessor|FifoPutPostProcessor|FifoPopPreProcessor|ResultAction|SampleTimeout)$/
@@ -16,6 +15,10 @@ const APPLIED =
 /** Whether the element sends a request that a task can send. */
 export function isRequest(element: PlanElement): boolean {
   return HTTP.has(element.type) || isTcp(element) || isSocketRequest(element)
+}
+
+export function isHttp({ type }: PlanElement): boolean {
+  return HTTP.has(type)
 }
 
 export function isTcp({ type }: PlanElement): boolean {
@@ -27,16 +30,12 @@ export function appliedIn({ children }: Pick<PlanElement, 'children'>): PlanElem
   return children.filter(({ isEnabled, type }) => isEnabled && APPLIED.test(type))
 }
 
-/** Reports an element that is neither executed nor applied to requests. */
-export function noteForeign(element: PlanElement, notes: ImportNotes): void {
-  if (!isKnown(element) && !isIdleParser(element) && plainScript(element) === null)
-    notes.skip(element.place, reasonFor(element))
+export function isApplied({ type }: PlanElement): boolean {
+  return APPLIED.test(type)
 }
 
-/** Whether the element is an *HTML Link Parser* that has no effect, because no request contains a pattern for it. */
-function isIdleParser({ type, parent }: PlanElement): boolean {
-  const requests = parent === null ? [] : [parent, ...parent.all()].filter(isRequest)
-  return type === 'AnchorModifier' && !requests.some(({ properties }) => /\.[*+]/.test(properties.allText()))
+export function isSilent({ type }: PlanElement): boolean {
+  return SILENT.test(type)
 }
 
 /** Whether the element sends nothing itself, and is converted elsewhere or not needed. */
@@ -54,9 +53,4 @@ export function isOnlyStep({ parent }: PlanElement): boolean {
     /^(?!Setup|Post)\w*ThreadGroup$/.test(parent.type) ||
     (/^(?:Generic|Recording)Controller$/.test(parent.type) && isOnlyStep(parent))
   )
-}
-
-function reasonFor(element: PlanElement): PlainReason {
-  if (isScript(element)) return 'script'
-  return /Sampler|Request$/.test(element.type) && !/HTTP|WebSocket/.test(element.type) ? 'not-http' : 'unsupported'
 }

@@ -8,6 +8,10 @@ import { setting } from './request-source.ts'
 
 /** How many files JMeter loads in parallel by default. */
 const POOL = 6
+/** These have no effect on a request that loads no files. */
+const OF_FILES = ['concurrentDwn', 'concurrentPool', 'embedded_url_re', 'embedded_url_exclude_re'].map(
+  (name) => `HTTPSampler.${name}`,
+)
 /** The regular expressions of a task have neither look-around nor back references. */
 const UNUSABLE = /\(\?<?[=!]|\\[1-9]/
 /** The usual ways to write "does not contain". */
@@ -25,6 +29,8 @@ export function embeddedIn(
   notes: ImportNotes,
 ): Pick<StepSpec, 'embedded'> {
   const isOn = (name: string): boolean => setting(settings, `HTTPSampler.${name}`).trim().toLowerCase() === 'true'
+  const cache = cacheOf(scope)
+  for (const one of settings) one.ignore(...OF_FILES)
   if (!isOn('image_parser') || !mayBePage(step)) return {}
   const parallel = isOn('concurrentDwn')
     ? Math.min(100, values.number(setting(settings, 'HTTPSampler.concurrentPool'), POOL))
@@ -39,7 +45,7 @@ export function embeddedIn(
     ...(values.fixed('${__P(httpsampler.ignore_failed_embedded_resources,false)}') === 'true'
       ? { onFailure: 'ignore' as const }
       : {}),
-    ...cacheOf(scope),
+    ...cache,
   }
   return { embedded: Object.keys(embedded).length === 0 ? true : embedded }
 }

@@ -37,7 +37,7 @@ export function usedNames(names: Iterable<string>): UsedNames {
 /** The variables that these elements set, limited to those that the plan uses. */
 export function extractedBy(scope: readonly PlanElement[], values: PlanValues, used: UsedNames): Extracted[] {
   return scope.flatMap((element) =>
-    rulesOf(element, values).flatMap((rule) =>
+    usedRules(element, values, used).flatMap((rule) =>
       (used.get(rule.name) ?? []).map((name) => {
         const isWhole = name === rule.name
         const [, , group, number] = NUMBERED.exec(name) ?? []
@@ -51,6 +51,13 @@ export function extractedBy(scope: readonly PlanElement[], values: PlanValues, u
       }),
     ),
   )
+}
+
+function usedRules(element: PlanElement, values: PlanValues, used: UsedNames): Rule[] {
+  const rules = rulesOf(element, values)
+  const needed = rules.filter(({ name }) => used.has(name))
+  if (rules.length > 0 && needed.length === 0) element.properties.ignore()
+  return needed
 }
 
 /**
@@ -142,7 +149,7 @@ function jsonRules(type: string, { text, defaultOf, which }: Fields): Rule[] | n
           name: text('JMESExtractor.referenceName').trim(),
           which: which('JMESExtractor.matchNumber', 1),
           ...defaultOf('JMESExtractor.defaultValue'),
-          write: (_, suffix) => jsonExtraction(text('JMESExtractor.jmesPathExpression'), suffix),
+          write: (_, suffix) => jsonExtraction(text('JMESExtractor.jmesPathExpr'), suffix),
         },
       ]
     // This extractor comes from a plugin.
@@ -226,15 +233,14 @@ function inPage(selector: string | null, which: string): string | null {
 
 function regexRule(text: (name: string) => string, which: number): Rule {
   const template = text('RegexExtractor.template').trim()
+  const [place, regex] = [text('RegexExtractor.useHeaders'), text('RegexExtractor.regex')]
   const [, chosen] = /^\$(\d)\$$/.exec(template === '' ? '$1$' : template) ?? []
   return {
     name: text('RegexExtractor.refname').trim(),
     which,
     write: (group, suffix) => {
       const number = group ?? (chosen === undefined ? null : Number(chosen))
-      return number === null
-        ? null
-        : inResponse(text('RegexExtractor.useHeaders'), onlyGroup(text('RegexExtractor.regex'), number), suffix)
+      return number === null ? null : inResponse(place, onlyGroup(regex, number), suffix)
     },
   }
 }

@@ -4,7 +4,7 @@ import type { ImportNotes, PlainReason } from '../common/notes.ts'
 import { StepNames } from '../common/names.ts'
 import { chosen, inRandomOrder, withJoinedShares } from './choices.ts'
 import { readCondition, type PlanCondition } from './conditions.ts'
-import { appliedIn, isKnown, isOnlyStep, isRequest, noteForeign } from './element-kinds.ts'
+import { appliedIn, isKnown, isOnlyStep, isRequest } from './element-kinds.ts'
 import { firstOfLoop, listOfLoop } from './for-each.ts'
 import { aliasElement, type PlanElement } from './plan.ts'
 import type { PlanValues } from './values.ts'
@@ -134,7 +134,6 @@ export class FlowReader {
       case 'TestAction':
         return this.#action(element, properties.text('ActionProcessor.action'))
     }
-    noteForeign(element, this.#parts.notes)
     return inside()
   }
 
@@ -146,7 +145,6 @@ export class FlowReader {
   #sampler(element: PlanElement, scope: readonly PlanElement[]): string {
     const name = this.#names.of(this.#parts.values.fixed(element.name)?.trim() || element.name)
     const own = element.children.filter(({ isEnabled }) => isEnabled)
-    for (const child of own) noteForeign(child, this.#parts.notes)
     this.samplers.push({ name, element, scope: [...own, ...scope], pauseMs: this.#pauseMs, once: this.#onceOnly })
     this.#pauseMs = 0
     return name

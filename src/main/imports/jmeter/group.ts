@@ -12,11 +12,12 @@ import type { PlanData } from './data.ts'
 import { extractedBy, type UsedNames } from './extractors.ts'
 import { appliedIn } from './element-kinds.ts'
 import { FlowReader, type PlanParts, type Sampler } from './flow.ts'
-import { loadOf, type GroupLoad } from './load.ts'
+import { loadOf, noteRepeated, type GroupLoad } from './load.ts'
 import type { PlanElement } from './plan.ts'
 import { pacingOf, timedRate } from './rates.ts'
 import { GroupSteps } from './steps.ts'
 import { followsRedirects, timeChecks, transportOf } from './transport.ts'
+import type { UnreadParts } from './unread.ts'
 import type { PlanValues } from './values.ts'
 import { ConditionColumns } from './condition-columns.ts'
 
@@ -35,6 +36,7 @@ interface Context {
   notes: ImportNotes
   options: ImportOptions
   used: UsedNames
+  unread: UnreadParts
   parts: Omit<PlanParts, 'isExtracted' | 'columnOf'>
 }
 
@@ -89,6 +91,8 @@ export class GroupReader {
     const flow = reader.read(group, around)
     const load = this.#loadOf(group, reader, flow)
     const once = beside.flatMap((other) => reader.readOnce(other, around))
+    for (const other of beside) noteRepeated(other, values, this.#context.notes)
+    for (const sampler of reader.samplers) this.#context.unread.addRequest(sampler, false)
     const userNumber = (): string => this.#context.data.userNumber(load, load.isOnce)
     const steps = new GroupSteps({ ...this.#context, plan: plan.name, group, size: load, userNumber }, reader.samplers)
     const requests = steps.selectable().map(({ name: step, method, url }): Selectable => {
@@ -128,7 +132,10 @@ export class GroupReader {
   ): ReadGroup | null {
     const isRepeated = ({ name, once }: Sampler): boolean =>
       once !== 'setup' && once !== 'teardown' && stepsIn(parts).includes(name)
-    if (!samplers.some(isRepeated)) return null
+    if (!samplers.some(isRepeated)) {
+      group.properties.ignore()
+      return null
+    }
     const { values, notes, data } = this.#context
     const hasUsers = !isOnce && isClosed(load)
     const { steps, flow, auths } = groupSteps.build(parts, this.#onceOf(samplers, parts, isOnce, hasUsers))
@@ -136,6 +143,7 @@ export class GroupReader {
       text.replace(/\{\{vars\.([\w-]+)\}\}/g, (_, name: string) => values.vars[name] ?? '')
     const found = new FoundAuth(auths, notes, undefined, resolved)
     const sent = samplers.filter(({ name }) => steps.some((step) => step.name === name))
+    for (const sampler of sent) this.#context.unread.addRequest(sampler, true)
     const { onFailure, limits } = this.#afterErrors(group, isOnce, users)
     noteCaches(sent, steps, flow, isOnce, notes)
     const transport = transportOf(sent, steps, values, notes)
@@ -198,7 +206,7 @@ export class GroupReader {
     const isLast = action === 'stopthread' && !isOnce && users === 1 && groups.length === 1
     if (action === 'stopthread' && !isOnce && !isLast) notes.skip(`${group.name}: ${action}`, 'after-error')
     return {
-      onFailure: action === 'continue' || action === '' ? { onFailure: 'continue' } : {},
+      onFailure: action === 'continue' || action === '' ? { onFailure: 'fail-at-end' } : {},
       limits: isLast || /^stoptest/.test(action) ? { thresholds: ['errors <= 0%'], abortOnFail: true } : {},
     }
   }

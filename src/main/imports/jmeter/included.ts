@@ -37,6 +37,8 @@ export function withIncluded(document: XmlNode, sources: Sources): { document: X
     }
   }
   const filled = (node: XmlNode, level: number): XmlNode => {
+    // Settings stay the same objects, because reading marks them.
+    if (node !== document && node.tag !== 'hashTree') return node
     const children = node.children.flatMap((child, i): XmlNode[] => {
       const before = node.children[i - 1]
       const isIncluded = child.tag === 'hashTree' && before?.tag === 'IncludeController'

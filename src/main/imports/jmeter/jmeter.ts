@@ -11,7 +11,7 @@ import { written as taskOf } from '../common/repair.ts'
 import { labelIn, Selection } from '../common/selection.ts'
 import { PlanData } from './data.ts'
 import { usedNames } from './extractors.ts'
-import { isRequest, noteForeign } from './element-kinds.ts'
+import { isRequest } from './element-kinds.ts'
 import type { PlanParts } from './flow.ts'
 import { usedByLoop } from './for-each.ts'
 import { GroupReader, type ReadGroup } from './group.ts'
@@ -20,6 +20,7 @@ import { inSeconds } from './load.ts'
 import { elementsOf, PlanElement } from './plan.ts'
 import { plainScript } from './scripts.ts'
 import { preparesOthers, sharePassed } from './sharing.ts'
+import { UnreadParts } from './unread.ts'
 import { PlanValues } from './values.ts'
 import { readXml } from './xml.ts'
 import { MAX_SCENARIOS } from '../../../shared/task/schema/scenario-schema.ts'
@@ -64,16 +65,9 @@ export function parseJMeter(written: string, options: ImportOptions): Found {
     ...[...text.matchAll(USED)].map(([, braces, script]) => (braces ?? script)!.trim()),
     ...[...plan.all()].flatMap((element) => usedByLoop(element, values)),
   ])
-  const reader = new GroupReader({
-    plan,
-    values,
-    data,
-    files,
-    notes,
-    options,
-    used,
-    parts: planParts(top, values, notes),
-  })
+  const unread = new UnreadParts()
+  const parts = planParts(top, values, notes, unread)
+  const reader = new GroupReader({ plan, values, data, files, notes, options, used, parts, unread })
   const { groups: main, once } = groupsOf(plan, top, values, notes)
   const groups = main.map((group, i) => reader.open(group, i === 0 || passed.length > 0 ? once : []))
   const known = groups.flatMap((group) => group.requests)
@@ -81,8 +75,10 @@ export function parseJMeter(written: string, options: ImportOptions): Found {
   const read = groups.flatMap(
     (group) => group.build(new Set(kept.filter((one) => group.requests.includes(one)).map(({ step }) => step))) ?? [],
   )
-  if (read.length === 0) throw nothingIn(plan, notes)
   const isSerial = plan.properties.flag('TestPlan.serialize_threadgroups')
+  for (const element of [plan, ...main, ...once]) unread.include(element)
+  unread.report(notes)
+  if (read.length === 0) throw nothingIn(plan, notes)
   const spec = requireTaskSpec({
     ...nameFrom(plan.name),
     ...shared(values, data),
@@ -168,9 +164,6 @@ function groupsOf(
   // If all groups are disabled, all are imported: the plan was probably saved while they were tried one by one.
   const areAllOff = groups.every(({ isEnabled }) => !isEnabled)
   if (areAllOff && groups.length > 0) notes.take('all-disabled')
-  // Without a thread group, the requests are read from the plan itself.
-  const others = groups.length === 0 ? [] : plan.children.filter((one) => one.isEnabled && !groups.includes(one))
-  for (const element of others) noteForeign(element, notes)
   const enabled = groups.filter(({ isEnabled }) => isEnabled || areAllOff)
   const preparing = enabled.filter((group) => preparesOthers(group, values))
   const isOnce = (group: PlanElement): boolean => /^(?:Setup|Post)ThreadGroup$/.test(group.type)
@@ -179,13 +172,14 @@ function groupsOf(
   const main = enabled.filter((group) => !once.includes(group))
   for (const { name } of main.slice(MAX_SCENARIOS)) notes.skip(name, 'too-many-groups', { most: MAX_SCENARIOS })
   if (main.length > 0) return { groups: main.slice(0, MAX_SCENARIOS), once }
-  return { groups: groups.length > 0 ? once.slice(0, 1) : [plan], once: [] }
+  return { groups: groups.length > 0 ? once.slice(0, MAX_SCENARIOS) : [plan], once: [] }
 }
 
 function planParts(
   top: readonly PlanElement[],
   values: PlanValues,
   notes: ImportNotes,
+  unread: UnreadParts,
 ): Omit<PlanParts, 'isExtracted' | 'columnOf'> {
   const paths = new Map<string, PlanElement>()
   const visit = (element: PlanElement, above: readonly string[]): void => {
@@ -199,7 +193,11 @@ function planParts(
     values,
     notes,
     // A path usually begins with the root of the tree in JMeter's window, so it is first tried without that name.
-    elementAt: (path) => paths.get(path.slice(1).join('\n')) ?? paths.get(path.join('\n')) ?? null,
+    elementAt: (path) => {
+      const found = paths.get(path.slice(1).join('\n')) ?? paths.get(path.join('\n')) ?? null
+      if (found !== null) unread.include(found)
+      return found
+    },
   }
 }
 

@@ -47,8 +47,11 @@ export function loadOf(
   const { properties } = group
   const setting = (name: string, otherwise = 0): number =>
     Math.max(0, values.number(properties.text(`ThreadGroup.${name}`), otherwise))
+  // Without the scheduler, or for users that wait for each other, these have no effect.
+  properties.ignore('ThreadGroup.duration', 'ThreadGroup.delay')
   const shaped = groupStages(group, values)
   if (shaped !== null) {
+    properties.ignore('ThreadGroup.main_controller')
     const users = 'rate' in shaped || shaped.stages === undefined ? (shaped.connections ?? 1) : maxUsers(shaped.stages)
     const { load, seconds } = { load: shaped, seconds: secondsOf(shaped) }
     return {
@@ -71,9 +74,10 @@ export function loadOf(
   const isOnce = iterations === users
   const isOneLoop = written === 1 && (inside.isEndless || inside.loops > 1)
   const whole = { users, iterations, isOnce, isOneLoop, delay }
+  const rampTime = setting('ramp_time')
   if (timed !== null && !(isOnce && timed.isFirstFree))
     return { load: rateLoad(timed, users, { seconds, iterations }, notes), ...whole }
-  const ramp = isOnce && waitForAll(inside.samplers[0], users, values) ? 0 : setting('ramp_time')
+  const ramp = isOnce && waitForAll(inside.samplers[0], users, values) ? 0 : rampTime
   if (isOnce && ramp > 1 && (seconds === 0 || seconds >= ramp) && users / ramp >= SLOW_RATE)
     return { load: { rate: rounded(users / ramp), duration: inSeconds(ramp) }, ...whole }
   const load = {
@@ -87,6 +91,15 @@ export function loadOf(
     ...(ramp > 1 && users > 1 ? { ramp: inSeconds(seconds > 0 ? Math.min(ramp, seconds) : ramp) } : {}),
   }
   return { load, ...whole }
+}
+
+/** Reports a thread group that becomes the setup or the teardown, although it has several iterations. */
+export function noteRepeated({ name, properties }: PlanElement, values: PlanValues, notes: ImportNotes): void {
+  const loops = properties.inner('ThreadGroup.main_controller')?.text('LoopController.loops') ?? ''
+  if ([properties.text('ThreadGroup.num_threads'), loops].some((one) => values.number(one, 1) !== 1))
+    notes.skip(name, 'setup-once')
+  const ofLoad = ['ramp_time', 'scheduler', 'duration', 'delay', 'same_user_on_next_iteration', 'on_sample_error']
+  properties.ignore(...ofLoad.map((one) => `ThreadGroup.${one}`))
 }
 
 function rateLoad(

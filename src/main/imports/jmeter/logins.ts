@@ -30,13 +30,16 @@ export function loginOf(
     if (/^authorization$/i.test(header.text('Header.name').trim()) && computed !== null) return login(...computed)
   }
   // The nearest manager whose URL fits.
-  const found = scope
+  const entries = scope
     .filter(({ type }) => type === 'AuthManager')
     .flatMap(({ properties }) => properties.items('AuthManager.auth_list'))
-    .find((entry) => {
-      const prefix = (values.fixed(entry.text('Authorization.url')) ?? '').trim()
-      return entry.text('Authorization.username') !== '' && (prefix === '' || url.startsWith(prefix))
-    })
+  // Those for other URLs have no effect.
+  for (const entry of entries)
+    entry.ignore(...['url', 'username', 'password', 'mechanism'].map((name) => `Authorization.${name}`))
+  const found = entries.find((entry) => {
+    const prefix = (values.fixed(entry.text('Authorization.url')) ?? '').trim()
+    return entry.text('Authorization.username') !== '' && (prefix === '' || url.startsWith(prefix))
+  })
   if (found === undefined) return null
   if (/DIGEST$|KERBEROS/.test(found.text('Authorization.mechanism').replace('BASIC_DIGEST', ''))) {
     notes.skip(`${element.place}: ${found.text('Authorization.mechanism')}`, 'auth-kind')

@@ -68,6 +68,9 @@ function elementsIn(tree: XmlNode, parent: PlanElement | null): PlanElement[] {
   })
 }
 
+/** The settings that the import has read, see `unread.ts`. */
+const read = new WeakSet<XmlNode>()
+
 /** The settings of an element. A missing one counts as empty. */
 export class Properties {
   readonly #node: XmlNode
@@ -82,7 +85,7 @@ export class Properties {
   }
 
   text(name: string): string {
-    const found = this.#find(name)
+    const found = this.#read(name)
     return found === undefined ? '' : textOf(found)
   }
 
@@ -110,12 +113,12 @@ export class Properties {
 
   /** The texts of a list. */
   texts(name: string): string[] {
-    return (this.#find(name)?.children ?? []).map(textOf)
+    return (this.#read(name)?.children ?? []).map(textOf)
   }
 
   /** A list of lists of texts. */
   rows(name: string): string[][] {
-    return (this.#find(name)?.children ?? []).map((row) => row.children.map(textOf))
+    return (this.#read(name)?.children ?? []).map((row) => row.children.map(textOf))
   }
 
   /** All texts of the element, one per line. */
@@ -126,8 +129,38 @@ export class Properties {
       .join('\n')
   }
 
+  /** Counts settings as read which have no effect in this place. Without names, all of them. */
+  ignore(...names: string[]): void {
+    if (names.length === 0) read.add(this.#node)
+    for (const name of names) this.#read(name)
+  }
+
+  /** Whether any setting was read. `has` and `allText` do not count. */
+  get wasRead(): boolean {
+    const hasRead = (node: XmlNode): boolean => read.has(node) || node.children.some(hasRead)
+    return hasRead(this.#node)
+  }
+
+  /** The settings that were not read, at any depth. The texts of a list have the name of the list. */
+  unread(): [name: string, value: string][] {
+    const under = (parent: XmlNode, list: string): [string, string][] =>
+      parent.children.flatMap((node) => {
+        if (read.has(node) || (node.tag === 'elementProp' && node.attributes['enabled'] === 'false')) return []
+        const name = parent.tag === 'collectionProp' ? list : (nameOf(node) ?? node.tag)
+        return /^(?:element|collection)Prop$/.test(node.tag) ? under(node, name) : [[name, textOf(node).trim()]]
+      })
+    return read.has(this.#node) ? [] : under(this.#node, '')
+  }
+
+  #read(name: string): XmlNode | undefined {
+    const found = this.#node.children.filter((node) => nameOf(node) === name)
+    for (const node of found) read.add(node)
+    return found.at(-1)
+  }
+
+  /** As in JMeter, the last of several settings with one name applies. */
   #find(name: string): XmlNode | undefined {
-    return this.#node.children.find((node) => nameOf(node) === name)
+    return this.#node.children.findLast((node) => nameOf(node) === name)
   }
 }
 

@@ -20,11 +20,18 @@ const IN_URL = new Set(['GET', 'DELETE', 'OPTIONS'])
 /** JMeter never sends a body with these methods. With DELETE, it sends the parameters in the URL and as a body. */
 const WITHOUT_BODY = new Set(['HEAD', 'TRACE', 'OPTIONS'])
 
+const OF_ADDRESS = ['protocol', 'domain', 'port'].map((name) => `HTTPSampler.${name}`)
+const OF_BODY = ['postBodyRaw', 'contentEncoding', 'DO_MULTIPART_POST', 'BROWSER_COMPATIBLE_MULTIPART'].map(
+  (name) => `HTTPSampler.${name}`,
+)
+
 export function requestOf(source: RequestSource): RequestSpec {
   const method = methodOf(source)
   const url = urlOf(source)
   const headers = headersOf(source, URL.parse(url)?.hostname ?? '')
   const hasBody = !WITHOUT_BODY.has(method) && (method !== 'GET' || isRawBody(source) || isFileBody(source))
+  // They are read where JMeter sends them.
+  for (const one of source.settings) one.ignore(...OF_BODY)
   const body = hasBody ? bodyOf(source, headers) : {}
   return { method, url, headers: headers.toRecord(), ...body }
 }
@@ -43,10 +50,13 @@ export function settingsOf({ element, scope }: Pick<RequestSource, 'element' | '
 
 export function urlOf(source: RequestSource): string {
   const { settings, values, place, notes, server } = source
+  // A full URL, in the path or in a column of data, replaces these.
+  for (const one of settings) one.ignore(...OF_ADDRESS)
   const path = setting(settings, 'HTTPSampler.path').trim()
   const known = values.fixed(path)
   if (known !== null && /^https?:\/\//i.test(known)) {
     // If the path is a full URL, JMeter ignores the parameters.
+    for (const one of settings) one.ignore('HTTPsampler.Arguments')
     const [, base = '', rest = ''] = /^([^/]*\/\/[^/?#]*)([^]*)$/.exec(known) ?? []
     return moveUrl(`${base}${literally(encodeUrlText(rest))}`, server)
   }
@@ -117,7 +127,9 @@ export function headersOf({ scope, values, place, notes, isLater }: RequestSourc
   for (const { properties } of scope.filter(({ type }) => type === 'HeaderManager')) {
     const own = properties.items('HeaderManager.headers').flatMap((header) => {
       const name = (values.fixed(header.text('Header.name')) ?? '').trim().replace(/:$/, '')
-      return name === '' || seen.has(name.toLowerCase()) ? [] : [{ name, value: header.text('Header.value') }]
+      const value = header.text('Header.value')
+      if (values.fixed(header.text('Header.name')) === null) notes.skip(header.text('Header.name'), 'unsupported')
+      return name === '' || seen.has(name.toLowerCase()) ? [] : [{ name, value }]
     })
     for (const { name, value } of own) {
       seen.add(name.toLowerCase())
@@ -139,6 +151,8 @@ function cookiesOf(scope: readonly PlanElement[], values: PlanValues, place: Pla
   return cookies
     .filter((cookie) => {
       const domain = (values.fixed(cookie.text('Cookie.domain')) ?? '').trim().replace(/^\./, '')
+      // A cookie for another host has no effect.
+      cookie.ignore('Cookie.value')
       return domain === '' || `.${host}`.endsWith(`.${domain}`)
     })
     .map((cookie) => {

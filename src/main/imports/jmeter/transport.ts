@@ -17,7 +17,7 @@ export function transportOf(
   values: PlanValues,
   notes: ImportNotes,
 ): Partial<TaskSpec['transport']> {
-  const follow = samplers.some(followsRedirects)
+  const follow = samplers.map(followsRedirects).includes(true)
   const insecure = steps.some(({ request }) => /^https:/i.test(request.url))
   if (insecure) notes.take('insecure')
   const timeouts = samplers.map((sampler) => timeoutOf(sampler, values))
@@ -58,12 +58,14 @@ function timeoutOf(sampler: Sampler, values: PlanValues): number {
 }
 
 export function followsRedirects({ element: { properties } }: Pick<Sampler, 'element'>): boolean {
-  return ['follow_redirects', 'auto_redirects'].some((name) => properties.flag(`HTTPSampler.${name}`))
+  return ['follow_redirects', 'auto_redirects'].map((name) => properties.flag(`HTTPSampler.${name}`)).includes(true)
 }
 
 /** Addresses that the plan gives for host names, as rules of a task: `host:port:address`. */
 function fixedAddresses(samplers: readonly Sampler[], steps: readonly StepSpec[]): string[] {
   const managers = new Set(samplers.flatMap(({ scope }) => scope.filter(({ type }) => type === 'DNSCacheManager')))
+  // Each new connection looks up its host anyway.
+  for (const { properties } of managers) properties.ignore('DNSCacheManager.clearEachIteration')
   const hosts = [...managers].flatMap(({ properties }) => properties.items('DNSCacheManager.hosts'))
   const rules = steps.flatMap(({ request }) => {
     const { hostname = '', port = '', protocol } = URL.parse(request.url) ?? {}

@@ -11,6 +11,17 @@ const NO_HOST = 'ws://127.0.0.1:8080'
 export function socketUrlOf(source: RequestSource): string {
   const { element, values, place, server } = source
   const { properties } = connectionOf(element)
+  // A sampler that uses an open connection does not use its own address.
+  element.properties.ignore(
+    'server',
+    'port',
+    'path',
+    'TLS',
+    'serverAddress',
+    'serverPort',
+    'protocol',
+    'createNewConnection',
+  )
   const setting = (...names: string[]): string =>
     names.map((name) => properties.text(name).trim()).find((text) => text !== '') ?? ''
   const written = setting('path', 'contextPath')

@@ -195,6 +195,8 @@ export const imports = {
   'imports.skipped.counter': 'The iteration number is used instead, starting at 1.',
   'imports.skipped.choose-data': 'This file is needed and cannot be read from here: choose it in the Data tab.',
   'imports.skipped.data-file': 'There is no such file beside the plan. Put it there, or correct its path in the task.',
+  'imports.skipped.unread-setting': 'This setting is not applied.',
+  'imports.skipped.setup-once': 'Its requests are sent once, not for each of its users and loops.',
   'imports.skipped.after-error': 'After an error, only the iteration ends.',
   'imports.skipped.file-filter': 'This expression cannot be used, so all files of the page are requested.',
   'imports.skipped.cache': 'Only the files of pages are cached. The requests of the plan are always sent.',

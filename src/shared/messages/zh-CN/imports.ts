@@ -177,6 +177,8 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.counter': '使用迭代的编号，从 1 开始。',
   'imports.skipped.choose-data': '需要此文件，但无法从这里读取：请在“数据”标签页中选择它。',
   'imports.skipped.data-file': '计划旁边没有此文件。请将其放在那里，或在任务中更正路径。',
+  'imports.skipped.unread-setting': '此设置未被应用。',
+  'imports.skipped.setup-once': '其请求只发送一次，而不是按其用户数和循环次数发送。',
   'imports.skipped.after-error': '出错后只结束当前迭代。',
   'imports.skipped.file-filter': '此表达式无法使用，因此请求页面的所有文件。',
   'imports.skipped.cache': '只缓存页面的文件，计划中的请求总会发送。',

@@ -218,9 +218,9 @@ describe('the load of a thread group', () => {
     const stepsFor = async (action: string) =>
       importPlan(plan({}, group({ users: 2 }, http('A', 'GET /a', {}, onError(action)), http('B', 'GET /b'))))
     const next = await stepsFor('4')
-    expect(next.spec.steps!.map(({ onFailure }) => onFailure)).toEqual([undefined, 'continue'])
+    expect(next.spec.steps!.map(({ onFailure }) => onFailure)).toEqual([undefined, 'fail-at-end'])
     expect(next.skipped).toEqual([])
-    expect((await stepsFor('0')).spec.steps![0]).toMatchObject({ onFailure: 'continue' })
+    expect((await stepsFor('0')).spec.steps![0]).toMatchObject({ onFailure: 'fail-at-end' })
     expect(skippedOf(await stepsFor('2'))).toEqual({ 'A / ResultAction': 'after-error' })
   })
 

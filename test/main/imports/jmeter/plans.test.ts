@@ -35,8 +35,8 @@ describe('a JMeter plan', () => {
     const { spec } = await importPlan(text)
     expect(spec.load).toEqual({ connections: 10, iterationsPerUser: 10, ramp: '2s' })
     expect(spec.steps).toMatchObject([
-      { name: 'Home', onFailure: 'continue' },
-      { name: 'Home 2', onFailure: 'continue' },
+      { name: 'Home', onFailure: 'fail-at-end' },
+      { name: 'Home 2', onFailure: 'fail-at-end' },
     ])
   })
 

@@ -1,0 +1,104 @@
+import type { ImportNotes, PlainReason } from '../common/notes.ts'
+import { isApplied, isHttp, isKnown, isRequest, isSilent } from './element-kinds.ts'
+import { isIdleSetting } from './idle-settings.ts'
+import type { PlanElement } from './plan.ts'
+import { isScript, plainScript } from './scripts.ts'
+
+/**
+ * Reports what the import has not read of a plan. Reading a setting marks it (`Properties`), so a converter needs no
+ * list of what it lacks. It must only not read a setting that it then disregards.
+ */
+
+interface Request {
+  element: PlanElement
+  /** The elements that apply to it, the nearest first. */
+  scope: readonly PlanElement[]
+}
+
+/** JMeter does not execute the elements under these where they are. */
+const STORES = /^(?:TestFragmentController|WorkBench|ProxyControl)$/
+/** Elements that are converted without reading a setting. */
+const WITHOUT_SETTINGS =
+  /^(?:(?:Generic|Recording|Transaction|OnceOnly|Random|RandomOrder|Parallel)Controller|InterleaveControl|ParallelSampler|(?:jmeter)?TestPlan|(?:Setup|Post)?ThreadGroup)$/
+/** A request uses only the nearest of these. */
+const SINGLE = /^(?:Cookie|Cache)Manager$/
+
+export class UnreadParts {
+  readonly #roots = new Set<PlanElement>()
+  readonly #sent = new Set<PlanElement>()
+  readonly #unsent = new Set<PlanElement>()
+
+  /** Adds an element that is executed even if it is disabled or stored, such as the target of a module controller. */
+  include(element: PlanElement): void {
+    this.#roots.add(element)
+  }
+
+  /** @param isSent false if the request was not selected, is never reached, or was reported. */
+  addRequest({ element, scope }: Request, isSent: boolean): void {
+    for (const one of [element, ...scope]) {
+      const isHidden = SINGLE.test(one.type) && scope.find(({ type }) => type === one.type) !== one
+      const isForHttp = one.type.endsWith('Manager') || one.properties.has('HTTPSampler.domain')
+      if (isSent && !isHidden && (isHttp(element) || !isForHttp)) this.#sent.add(one)
+      else this.#unsent.add(one)
+    }
+  }
+
+  report(notes: ImportNotes): void {
+    const visit = (element: PlanElement): void => {
+      if (this.#unsent.has(element) && !this.#sent.has(element) && isRequest(element)) return
+      if (this.#hasEffect(element)) noteUnread(element, notes)
+      // Thread groups that are executed are roots.
+      for (const child of element.children)
+        if (child.isEnabled && !STORES.test(child.type) && !(element.parent === null && isGroup(child))) visit(child)
+    }
+    this.#roots.forEach(visit)
+  }
+
+  #hasEffect(element: PlanElement): boolean {
+    const { type, parent } = element
+    if (isSilent(element) || isIdleParser(element)) return false
+    if (this.#sent.has(element)) return true
+    if (this.#unsent.has(element)) return false
+    if (/Controller$/.test(type) && !/^(?:Module|Include)/.test(type)) return [...element.all()].some(isExecuted)
+    if (!isApplied(element) || parent === null || isScript(element)) return true
+    // Without a request, its headers, defaults and extractors do nothing.
+    if (/Manager$|Extractor$|^(?:ConfigTestElement|JSONPostProcessor)$/.test(type)) return false
+    return [parent, ...parent.all()].some(isExecuted)
+  }
+}
+
+function noteUnread(element: PlanElement, notes: ImportNotes): void {
+  const { type, properties, place } = element
+  const unread = properties.unread().filter(([name, value]) => !isIdleSetting(name, value))
+  const isConverted = isScript(element)
+    ? plainScript(element) !== null
+    : properties.wasRead ||
+      isRequest(element) ||
+      WITHOUT_SETTINGS.test(type) ||
+      (isKnown(element) && unread.length === 0 && !/Timer$|Assertion$/.test(type))
+  if (!isConverted) notes.skip(place, reasonFor(element))
+  // The name comes first, because a long note is cut. The value can be a secret.
+  else for (const [name] of unread) notes.skip(`${name} (${place})`, 'unread-setting')
+}
+
+function isGroup({ type }: PlanElement): boolean {
+  return type.endsWith('ThreadGroup')
+}
+
+/** Whether JMeter executes the element as a sampler, or may do so. */
+function isExecuted(element: PlanElement): boolean {
+  const { type } = element
+  if (/Sampler$|^(?:Module|Include)Controller$/.test(type)) return true
+  return !isApplied(element) && !isSilent(element) && !/(?:Controller|Processor|ThreadGroup|TestPlan)$/.test(type)
+}
+
+/** Whether the element is an *HTML Link Parser* that has no effect, because no request contains a pattern for it. */
+function isIdleParser({ type, parent }: PlanElement): boolean {
+  if (type !== 'AnchorModifier' || parent === null) return false
+  return ![parent, ...parent.all()].some((one) => isRequest(one) && /\.[*+]/.test(one.properties.allText()))
+}
+
+function reasonFor(element: PlanElement): PlainReason {
+  if (isScript(element)) return 'script'
+  return /Sampler|Request$/.test(element.type) && !/HTTP|WebSocket/.test(element.type) ? 'not-http' : 'unsupported'
+}
