@@ -142,7 +142,7 @@ export class SearchRun implements SearchLoad {
     const view = this.#parts.live.view(id) ?? (await this.#commands['run.get']({ id }).catch(nullIfUnavailable))
     if (view === null) return null
     const parts = view.scenarios ?? [view]
-    const used = this.#uniqueRows.find((data, i) => data !== null && (parts[i]?.totals.planned ?? 0) >= data.rows)
+    const used = this.#uniqueRows.find((data, i) => data !== null && (parts[i]?.totals.planned ?? 0) >= data.iterations)
     if (used != null) throw new SearchEnded('rows', used.name)
     if (view.run.endedAt === null) return view.run.status === 'stopping' ? null : view
     const summary = await this.#commands['run.summary']({ id }).catch(nullIf('conflict'))

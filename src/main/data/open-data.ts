@@ -8,6 +8,7 @@ import { RowIndex, type SharedRows } from './row-table.ts'
 import { keepScanned, scanFile, scannedBefore, type ScannedFile } from './scan-file.ts'
 import { uploadsOf } from '../core/task/request/uploads.ts'
 import { verifyUploads } from './upload-files.ts'
+import { maySkipRows, rowsPerIteration } from '../../shared/task/workload/loop-rows.ts'
 
 /**
  * Prepares the data files of a task for reading rows by number, on the machine that sends the load. Throws AppError
@@ -15,13 +16,29 @@ import { verifyUploads } from './upload-files.ts'
  * @param onNote is called if a file was read in a way that its author may not expect, once per version of the file.
  */
 export async function openData(
-  { data = {}, ...task }: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps'>,
+  { data = {}, ...task }: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps' | 'flow'>,
   onNote: (note: Problem) => void = () => undefined,
 ): Promise<SharedRows[]> {
   await verifyUploads(uploadsOf(task))
   const rows: SharedRows[] = []
-  for (const [name, spec] of Object.entries(data)) rows.push(await openOne(name, spec, onNote))
+  for (const [name, spec] of Object.entries(data)) {
+    const opened = await openOne(name, spec, onNote)
+    rows.push({ ...opened, stride: spec.rowsPerUser ?? strideOf(task, opened) })
+  }
   return rows
+}
+
+function strideOf(task: Pick<TaskSpec, 'flow'>, { name, mode, rows }: SharedRows): number {
+  let stride = rowsPerIteration(task, name)
+  if (mode !== 'sequential' || rows < 2 || !maySkipRows(task, name)) return stride
+  // With a common divisor, each pass through the file would skip the same rows.
+  stride %= rows
+  while (greatestDivisor(stride, rows) > 1) stride++
+  return stride
+}
+
+function greatestDivisor(a: number, b: number): number {
+  return b === 0 ? a : greatestDivisor(b, a % b)
 }
 
 async function openOne(name: string, spec: DataSpec, onNote: (note: Problem) => void): Promise<SharedRows> {

@@ -10,6 +10,8 @@ export interface SharedRows {
   mode: DataSpec['mode']
   /** See `DataSpec`. */
   rowOffset?: number
+  /** The distance between the first rows of two iterations, or of two users. Default: 1. */
+  stride?: number
   columns: string[]
   rows: number
   /** Null: JSON lines. */

@@ -253,6 +253,8 @@ export interface DataSpec {
   reuse?: boolean
   /** Set when a scenario is executed: how many rows belong to the users of the scenarios before it. */
   rowOffset?: number
+  /** Set like `rowOffset`, if the loops of some scenario need several rows for each user. */
+  rowsPerUser?: number
   delimiter?: ',' | ';' | '\t' | '|'
   encoding?: DataEncoding
   /**
@@ -347,7 +349,7 @@ export type FlowBlock = Switchable & BlockContent
 
 type BlockContent =
   /** Executes its parts several times: a fixed number, or a random one from a range such as `2-5`. */
-  | { repeat: number | string; do: FlowPart[] }
+  | ({ repeat: number | string } & Rounds)
   | Loop
   /** Executes one of two lists. The condition is an expression, see `condition.ts`. */
   | { if: string; do: FlowPart[]; else?: FlowPart[] }
@@ -358,8 +360,14 @@ type BlockContent =
   /** Sends the requests of some steps at once, and continues when all are done. */
   | { parallel: string[] }
 
+interface Rounds {
+  /** Names of data. Each round takes a new row of them, see `loop-rows.ts`. */
+  nextRow?: string[]
+  do: FlowPart[]
+}
+
 /** A block whose repetitions depend on responses. The iteration fails if it needs more of them than `limit`. */
-export type Loop = { limit?: number; do: FlowPart[] } &
+export type Loop = Rounds & { limit?: number } &
   /** The condition is tested after each repetition. */
   (
     | { until: string }

@@ -8,7 +8,7 @@ import type { SearchPlan } from '../../../shared/task/running/search-plan.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { formatThreshold } from '../../../shared/task/thresholds/threshold.ts'
-import { usersReading } from '../../../shared/task/workload/user-rows.ts'
+import { rowsOfUsers } from '../../../shared/task/workload/user-rows.ts'
 import { thresholdOf } from '../../../shared/task/thresholds/threshold-parser.ts'
 
 /** The result of a capacity search in words. */
@@ -100,7 +100,7 @@ export function notesOnAnswer(view: CapacityView, level: number, spec: TaskSpec)
   const { thresholds = [] } = holdAt(view, level) ?? {}
   const workloads = workloadsIn(spec).map((one) => one.spec)
   const shared = Object.entries(spec.data ?? {}).filter(
-    ([name, { mode, rows = Infinity }]) => mode === 'user' && rows < usersReading(workloads, name),
+    ([name, { mode, rows = Infinity }]) => mode === 'user' && rows < rowsOfUsers(workloads, name),
   )
   return [
     ...thresholds.flatMap(({ expression, value, unit, missedBy: [slowest] = [] }) => {

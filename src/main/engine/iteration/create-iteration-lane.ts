@@ -16,6 +16,7 @@ import type { Iteration, IterationSink } from './iteration.ts'
 import { MAX_AT_ONCE } from './parallel-steps.ts'
 import { StepRequests } from './step-requests.ts'
 import type { ConnectionScope } from '../../core/task/running/connection-scope.ts'
+import { withRoundRows } from './round-rows.ts'
 
 /** The compiled steps of a task, and the builder of their requests. */
 export interface PreparedSteps {
@@ -23,6 +24,8 @@ export interface PreparedSteps {
   compiled: CompiledSteps
   requests: StepRequests
   iterations: Iteration[]
+  /** The rows of the iteration that was entered last. */
+  data: NonNullable<StepSources['data']>
 }
 
 export interface IterationLaneSettings {
@@ -45,13 +48,14 @@ export function prepareSteps(spec: TaskSpec & { steps: StepSpec[] }, sources: St
   const iterations: Iteration[] = []
   const requests = new StepRequests(iterations)
   const present = {
+    data: withRoundRows(sources.data ?? new Map(), spec.flow, (name) => requests.roundOf(name)),
     startedAt: () => requests.startedAt(),
     enter: (iteration: Iteration) => requests.enter(iteration),
     ...(spec.flow === undefined ? {} : { seedNumber: () => requests.seedNumber() }),
   }
   const compiled = compileSteps(spec, { ...sources, ...present }, (place) => requests.presentValue(place))
   requests.steps = compiled.steps
-  return { specs: spec.steps, compiled, requests, iterations }
+  return { specs: spec.steps, compiled, requests, iterations, data: present.data }
 }
 
 /**

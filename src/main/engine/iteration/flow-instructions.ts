@@ -37,6 +37,8 @@ export type Instruction =
   /** `ends` are the cumulated weights of the choices, `starts` their first instructions. */
   | { do: 'choose'; ends: number[]; starts: number[]; seed: number }
   | { do: 'go'; to: number }
+  /** Takes the next row of a data file. */
+  | { do: 'row'; data: string }
   | { do: 'begin' | 'end'; transaction: number }
 
 /** How often the iterations of this thread have passed a block, and how often they have executed its `do` in all. */

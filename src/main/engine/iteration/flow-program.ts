@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/flow.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { isLoop, repetitionsOf, transactionsIn } from '../../../shared/task/workload/flow.ts'
-import type { FlowPart } from '../../../shared/task/task.ts'
+import type { FlowBlock, FlowPart } from '../../../shared/task/task.ts'
 import { numberInTurn } from '../request/random-values.ts'
 import type { Iteration } from './iteration.ts'
 import { compileLoop } from './loops.ts'
@@ -10,6 +10,7 @@ import { compileCondition, type IterationValues } from './conditions.ts'
 import { NO_VALUES } from '../request/expression-values.ts'
 import { chosen, Position, type Instruction } from './flow-instructions.ts'
 import { SkippedFlow } from './skipped-flow.ts'
+import { nextRowsOf } from '../../../shared/task/workload/loop-rows.ts'
 
 /** Nested loops whose steps are all skipped would otherwise block the thread. */
 const MAX_INSTRUCTIONS_PER_STEP = 1_000_000
@@ -158,6 +159,9 @@ function follow(
       const { ends, starts, seed } = instruction
       return starts[chosen(ends, position.random(seed, at, n))]!
     }
+    case 'row':
+      iteration.takeRow(instruction.data)
+      return at + 1
     case 'go':
       return instruction.to
     case 'begin':
@@ -191,13 +195,13 @@ function compile(parts: readonly FlowPart[], program: Instruction[], names: Name
     } else if ('repeat' in part) {
       const repeat = { do: 'repeat' as const, ...repetitionsOf(part.repeat), seed: names.seed, end: 0 }
       const at = program.push(repeat) - 1
-      compile(part.do, program, names)
+      compileRound(part, program, names)
       repeat.end = program.push({ do: 'again', repeat: at })
     } else if (isLoop(part)) {
       const test = compileLoop(part, (name) => names.placeOf(name), names.conditionOf)
       const loop = { do: 'loop' as const, test, end: 0, counts: { passed: 0, executed: 0 } }
       const at = program.push(loop) - 1
-      compile(part.do, program, names)
+      compileRound(part, program, names)
       loop.end = program.push({ do: 'go', to: at })
     } else if ('if' in part) {
       const branch = {
@@ -235,4 +239,9 @@ function compile(parts: readonly FlowPart[], program: Instruction[], names: Name
       for (const skip of skips) skip.to = program.length
     }
   }
+}
+
+function compileRound(loop: FlowBlock & { do: FlowPart[] }, program: Instruction[], names: Names): void {
+  for (const name of nextRowsOf(loop)) program.push({ do: 'row', data: name })
+  compile(loop.do, program, names)
 }

@@ -54,7 +54,7 @@ export async function createRecordedLane(
     streams: steps.some(({ request }) => request.stream !== undefined),
     warmupMs: load.warmupMs,
     scrub: scrubberOf(spec, tokens),
-    rowSecrets: (n: number) => secretsOfRows(spec, data, n),
+    rowSecrets: (n: number) => [...new Set([data, prepared.data].flatMap((rows) => secretsOfRows(spec, rows, n)))],
   })
   const sink =
     program === undefined || transactions.length === 0

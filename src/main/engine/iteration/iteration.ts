@@ -99,6 +99,8 @@ export class Iteration {
   readonly details = new ExchangeDetails()
   /** The secret values when the step was sent. Its response may replace them. */
   readonly sentSecrets: (string | null | undefined)[] = []
+  /** By the name of the data. Null until a loop takes a row. */
+  #rounds: Map<string, number> | null = null
 
   constructor(slot: number) {
     this.slot = slot
@@ -145,6 +147,7 @@ export class Iteration {
     this.isUnderway = false
     this.loopFailure = null
     this.interruption = null
+    this.#rounds?.clear()
     this.relogins = 0
     this.seedNumber = n
     this.prepared = 0
@@ -154,6 +157,17 @@ export class Iteration {
     this.failed = true
     this.failureDueAt = Math.max(this.failureDueAt, dueAt)
     this.isUnanswered ||= lacksResponse(kind)
+  }
+
+  takeRow(data: string): void {
+    this.#rounds ??= new Map()
+    this.#rounds.set(data, (this.#rounds.get(data) ?? -1) + 1)
+  }
+
+  /** Which of its rows the iteration uses now, from 0. A login that interrupts a loop uses the row of the first login. */
+  roundOf(data: string): number {
+    if (this.whole !== null) return this.whole.roundOf(data)
+    return this.user.isPrepared ? (this.#rounds?.get(data) ?? 0) : 0
   }
 
   /** Called when an extracted value is lost, or is missing for a step. */

@@ -11,14 +11,16 @@ import { originOf } from '../transport/common/compiled-request.ts'
  */
 export function loggedSteps(
   log: RequestLog,
-  rowSecrets: (n: number) => string[],
+  rowSecrets: (n: number, iteration: Iteration) => string[],
 ): NonNullable<IterationOptions['watch']> {
   return (sink, { iterations, compiled: { steps } }) => {
     const origins = steps.map(({ request }) => originOf(request, request.message === null ? 'http' : 'ws'))
     /** By slot: when the last response ended. A redirect is due then. */
     const respondedAt: number[] = []
-    const secretsOf = ({ n, step, values }: Iteration): string[] =>
-      rowSecrets(n).concat(secretsOfValues(steps[step]!.secrets.map((place) => values[place])))
+    const secretsOf = (iteration: Iteration): string[] =>
+      rowSecrets(iteration.n, iteration).concat(
+        secretsOfValues(steps[iteration.step]!.secrets.map((place) => iteration.values[place])),
+      )
     return loggedSink(sink, log, {
       describe(request, slot) {
         const iteration = iterations[slot]!

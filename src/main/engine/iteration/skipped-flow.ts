@@ -62,6 +62,7 @@ export class SkippedFlow {
         return [0, instruction.starts[chosen(instruction.ends, position.random(instruction.seed, at, this.#n))]!]
       case 'go':
         return [0, instruction.to]
+      case 'row':
       case 'begin':
       case 'end':
         return [0, at + 1]

@@ -28,6 +28,10 @@ export class StepRequests implements RequestSource {
     return this.#present?.values[place] ?? ''
   }
 
+  roundOf(data: string): number {
+    return this.#present?.roundOf(data) ?? 0
+  }
+
   /** When the iteration whose request is being built was due, ms since 1970. */
   startedAt(): number {
     return this.#origin + Math.floor(this.#present?.dueAt ?? performance.now())

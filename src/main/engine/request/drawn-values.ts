@@ -12,12 +12,17 @@ import { expressionVariables } from '../../../shared/task/workload/expression-va
 class DrawnRow implements Rows {
   readonly columns: readonly string[]
   readonly last = Infinity
+  /** Values that are made from the row of a loop follow that row. */
+  readonly changes: boolean
   readonly #templates: (string | VariableValue)[][]
   #values: string[] = []
   #n = -1
 
   constructor(draw: Readonly<Record<string, string>>, sources: ValueSources) {
     this.columns = Object.keys(draw)
+    this.changes = Object.values(draw)
+      .flatMap(variablesOf)
+      .some((one) => one.kind === 'data' && sources.data.get(one.data)?.changes)
     const above: Rows = { columns: this.columns, last: Infinity, row: () => this.#values }
     const own = { ...sources, data: new Map([...sources.data, [DRAWN, above]]) }
     this.#templates = Object.entries(draw).map(([name, text]) => {
@@ -31,7 +36,7 @@ class DrawnRow implements Rows {
   }
 
   row(n: number): readonly string[] {
-    if (n === this.#n) return this.#values
+    if (n === this.#n && !this.changes) return this.#values
     this.#n = n
     this.#values = []
     for (const parts of this.#templates) {

@@ -59,11 +59,16 @@ export function secretStepValues({ auth, steps = [] }: Pick<Sources, 'auth' | 's
 }
 
 /** The values of secret columns in the rows that iteration `n` uses. `scrubberOf` covers only the first rows. */
-export function secretsOfRows({ data = {} }: Pick<Sources, 'data'>, rows: ValueSources['data'], n: number): string[] {
+export function secretsOfRows(
+  { data = {} }: Pick<Sources, 'data'>,
+  rows: ValueSources['data'],
+  n: number,
+  round: number = 0,
+): string[] {
   return Object.entries(data).flatMap(([name, file]) => {
     const { secret = [] } = withNamedSecrets(file)
     const cursor = secret.length === 0 ? undefined : rows.get(name)
-    return cursor?.row(n).filter((_, i) => secret.includes(cursor.columns[i]!)) ?? []
+    return cursor?.row(n, round).filter((_, i) => secret.includes(cursor.columns[i]!)) ?? []
   })
 }
 

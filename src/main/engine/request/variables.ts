@@ -188,7 +188,10 @@ export interface Rows {
   readonly columns: readonly string[]
   /** Iterations with a higher number have no row. */
   readonly last: number
-  row(n: number): readonly string[]
+  /** @param round which of the iteration's rows, from 0; see `loop-rows.ts`. */
+  row(n: number, round?: number): readonly string[]
+  /** The row can change during an iteration. */
+  readonly changes?: boolean
 }
 
 /**
@@ -203,10 +206,12 @@ export class DataCursor implements Rows {
   readonly #seed: number
   readonly #rows: number
   readonly #offset: number
+  readonly #stride: number
   readonly #numbering: (() => UserNumbering | undefined) | undefined
   readonly #userOfIteration: ReadonlyMap<number, number> | undefined
   /** The row returned last, cached because its columns are read one by one. */
   #n = -1
+  #round = 0
   #row: readonly string[] = []
 
   /** @param userOfIteration see `UserPlan`. Without it, iteration n belongs to user n. */
@@ -219,21 +224,25 @@ export class DataCursor implements Rows {
     this.#numbering = shared.mode === 'user' ? numbering : undefined
     this.#userOfIteration = shared.mode === 'user' ? userOfIteration : undefined
     this.#offset = shared.rowOffset ?? 0
+    this.#stride = shared.stride ?? 1
     this.columns = shared.columns
-    this.last = shared.mode === 'unique' ? shared.rows : Infinity
+    this.last = shared.mode === 'unique' ? Math.floor(shared.rows / this.#stride) : Infinity
     this.#table = new RowTable(shared)
     this.#random = shared.mode === 'random'
     this.#seed = seed
     this.#rows = shared.rows
   }
 
-  row(iteration: number): readonly string[] {
+  row(iteration: number, round: number = 0): readonly string[] {
     const n = numberInTask(this.#userOfIteration?.get(iteration) ?? iteration, this.#offset, this.#numbering?.())
-    if (n !== this.#n) {
+    if (n !== this.#n || round !== this.#round) {
       this.#row = this.#table.row(
-        this.#random ? Math.floor(seededRandom(this.#seed, n) * this.#rows) : (n - 1) % this.#rows,
+        this.#random
+          ? Math.floor(seededRandom(this.#seed ^ Math.imul(round, 0xc2b2ae35), n) * this.#rows)
+          : ((n - 1) * this.#stride + round) % this.#rows,
       )
       this.#n = n
+      this.#round = round
     }
     return this.#row
   }

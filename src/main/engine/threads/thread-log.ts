@@ -10,6 +10,7 @@ import type { ValueSources } from '../request/variables.ts'
 import { loggedScript } from '../script/logged-script.ts'
 import type { ScriptWatcher } from '../script/script-recorder.ts'
 import type { CreateLane } from '../transport/load-lane.ts'
+import type { Iteration } from '../iteration/iteration.ts'
 
 /** Connects the request log of an engine thread to each kind of task. Loaded only if there is a log. */
 export interface ThreadLog {
@@ -30,9 +31,10 @@ export function openThreadLog(
   const secretColumns = [...data].flatMap(([name, cursor]) => {
     const file = spec.data?.[name]
     const secret = (file && withNamedSecrets(file).secret) ?? []
-    return cursor.columns.flatMap((column, place) => (secret.includes(column) ? [{ cursor, place }] : []))
+    return cursor.columns.flatMap((column, place) => (secret.includes(column) ? [{ name, cursor, place }] : []))
   })
-  const rowSecrets = (n: number): string[] => secretColumns.map(({ cursor, place }) => cursor.row(n)[place] ?? '')
+  const rowSecrets = (n: number, iteration?: Iteration): string[] =>
+    secretColumns.map(({ name, cursor, place }) => cursor.row(n, iteration?.roundOf(name))[place] ?? '')
   return {
     steps: loggedSteps(log, rowSecrets),
     request(create, recorder) {

@@ -27,6 +27,8 @@ import { added, judge, bodyOf, SHOWN_BODY_BYTES } from './try-report.ts'
 import type { IterationOptions } from '../iteration/iteration-lane.ts'
 import type { LogTarget } from '../measure/log/request-log.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
+import { rowsPerIteration } from '../../../shared/task/workload/loop-rows.ts'
+import { MAX_LOOP_LIMIT } from '../../../shared/task/workload/flow.ts'
 
 type Timings = TryResult['timings']
 
@@ -60,7 +62,7 @@ export async function tryOnce(spec: TaskSpec, allowedHosts: readonly string[] = 
   const data = cursorsOf(await openData(spec), 0)
   return withoutSecrets(
     await attempt(iterationSpec(spec), { token, data }, allowedHosts),
-    scrubberOf(spec, undefined, [token, ...secretsOfRows(spec, data, FIRST)]),
+    scrubberOf(spec, undefined, [token, ...secretsOfAllRounds(spec, data)]),
   )
 }
 
@@ -82,6 +84,14 @@ export async function executeOnce(
   const log = logTo && (await import('../threads/thread-log.ts')).openThreadLog(logTo, spec, data, () => tokens)
   const result = await attempt(spec, { token, data }, allowedHosts, log?.steps).finally(() => log?.close())
   return { ...result, scrub: scrubberFor(() => [token, ...secretsOfRows(spec, data, FIRST)]) }
+}
+
+function secretsOfAllRounds(spec: TaskSpec, rows: ValueSources['data']): string[] {
+  return Object.entries(spec.data ?? {}).flatMap(([name, file]) =>
+    Array.from({ length: Math.min(rowsPerIteration(spec, name), MAX_LOOP_LIMIT) }, (_, round) =>
+      secretsOfRows({ data: { [name]: file } }, rows, FIRST, round),
+    ).flat(),
+  )
 }
 
 async function tokenFor(spec: TaskSpec, logTo?: LogTarget): Promise<string> {

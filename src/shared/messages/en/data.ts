@@ -5,6 +5,7 @@ import { common } from './common.ts'
 export const data = {
   'data.needsUsers': 'mode: user needs virtual users, but with a rate each iteration is a new user.',
   'data.addPool': 'Set the number of users with load.users (--users), or use another mode.',
+  'data.fewerRowsForLoops': '{name} has {rows} rows, but {users} users need {each} each for their loops.',
   'data.fewerRowsThanUsers': '{name} has rows for only {rows} of {users} virtual users.',
   'data.rowsShared': '{shortage} Several users share a row.',
   'data.addRowsOrReuse': 'Add rows, use fewer users, or let users share rows with reuse: true.',

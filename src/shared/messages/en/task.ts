@@ -170,6 +170,7 @@ export const task = {
   'warning.bodyUnusual': 'A {method} request with a body is unusual; some servers reject it.',
   'warning.post': 'Did you mean POST?',
   'data.rowsUsedOnce': '{count} rows, each used once',
+  'data.rowsInLoops': 'rows for {count} iterations',
   'data.last': 'will last {duration}',
   'data.mayRunOut': 'may run out before the planned end',
   'data.tooFew': 'are fewer than the iterations',

@@ -3,6 +3,7 @@ import type { data as english } from '../en/data.ts'
 export const data: Record<keyof typeof english, string> = {
   'data.needsUsers': 'mode: user 需要虚拟用户，而按速率施压时每次迭代都是新用户。',
   'data.addPool': '请用 load.users（--users）设置用户数，或改用其他 mode。',
+  'data.fewerRowsForLoops': '{name}有{rows}行，但{users}个用户的循环各需要{each}行。',
   'data.fewerRowsThanUsers': '{name} 的数据行只够 {users} 个虚拟用户中的 {rows} 个使用。',
   'data.rowsShared': '{shortage}多个用户将共用一行。',
   'data.addRowsOrReuse': '请添加数据行、减少用户数，或用 reuse: true 允许用户共用数据行。',

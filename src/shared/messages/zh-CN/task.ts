@@ -166,6 +166,7 @@ export const task: Record<keyof typeof english, string> = {
   'warning.bodyUnusual': '带请求体的{method}请求不常见，部分服务器会拒绝。',
   'warning.post': '是否指 POST？',
   'data.rowsUsedOnce': '{count}行，每行只用一次',
+  'data.rowsInLoops': '够{count}次迭代使用的行',
   'data.last': '可持续{duration}',
   'data.mayRunOut': '可能在计划结束前用完',
   'data.tooFew': '少于迭代次数',

@@ -21,20 +21,36 @@ const MAX_REPETITIONS = 1000
 
 /** The fields of each kind of block. The first one determines the kind. */
 const BLOCKS = {
-  repeat: ['repeat', 'do'],
+  repeat: ['repeat', 'nextRow', 'do'],
   if: ['if', 'do', 'else'],
   choose: ['choose'],
   transaction: ['transaction', 'do'],
   parallel: ['parallel'],
-  until: ['until', 'limit', 'do'],
-  while: ['while', 'limit', 'do'],
-  forEach: ['forEach', 'as', 'limit', 'do'],
+  until: ['until', 'limit', 'nextRow', 'do'],
+  while: ['while', 'limit', 'nextRow', 'do'],
+  forEach: ['forEach', 'as', 'limit', 'nextRow', 'do'],
 } as const
 const KINDS = Object.keys(BLOCKS) as (keyof typeof BLOCKS)[]
 
 const readName = readLine(msg('flow.nameOfTransaction'), 100)
 
 type Path = (string | number)[]
+
+const FIELD_SCHEMAS = {
+  weight: { type: ['number', 'string'], exclusiveMinimum: 0, description: 'Relative probability. Default 1.' },
+  limit: {
+    type: ['integer', 'string'],
+    minimum: 1,
+    maximum: MAX_LOOP_LIMIT,
+    description: `The iteration fails if the loop needs more repetitions. Default ${DEFAULT_LOOP_LIMIT}.`,
+  },
+  condition: { type: 'string', description: 'For example: step.state == "done"' },
+  nextRow: {
+    type: ['array', 'string'],
+    items: { type: 'string' },
+    description: 'Names of data files. Each round takes a new row of them.',
+  },
+}
 
 export const flowField = field(readFlow, {
   type: 'array',
@@ -94,15 +110,16 @@ function readBlock(block: Record<string, unknown>, path: Path, refuse: Refuse): 
   const parts = (key: 'do' | 'else'): FlowPart[] =>
     readParts(block[key], [...path, key], refuse, key === 'do' && block['else'] !== undefined) ?? []
   const condition = (): string => readCondition(block[kind], [...path, kind], refuse) ?? ''
+  const rounds = (): { do: FlowPart[] } => ({ ...readNextRow(block, path, refuse), do: parts('do') })
   switch (kind) {
     case 'until':
-      return { until: condition(), ...readLimit(block, path, refuse), do: parts('do') }
+      return { until: condition(), ...readLimit(block, path, refuse), ...rounds() }
     case 'while':
-      return { while: condition(), ...readLimit(block, path, refuse), do: parts('do') }
+      return { while: condition(), ...readLimit(block, path, refuse), ...rounds() }
     case 'forEach':
-      return { ...readForEach(block, path, refuse), ...readLimit(block, path, refuse), do: parts('do') }
+      return { ...readForEach(block, path, refuse), ...readLimit(block, path, refuse), ...rounds() }
     case 'repeat':
-      return { repeat: readRepeat(block['repeat'], [...path, 'repeat'], refuse) ?? 1, do: parts('do') }
+      return { repeat: readRepeat(block['repeat'], [...path, 'repeat'], refuse) ?? 1, ...rounds() }
     case 'if':
       return { if: condition(), do: parts('do'), ...(block['else'] === undefined ? {} : { else: parts('else') }) }
     case 'choose':
@@ -123,6 +140,14 @@ function readLimit({ limit }: Record<string, unknown>, path: Path, refuse: Refus
   return {
     limit: readCount(1, MAX_LOOP_LIMIT)(limit, (message, hint) => refuse(message, hint, [...path, 'limit'])) ?? 1,
   }
+}
+
+/** One name may be written without a list. */
+function readNextRow({ nextRow = [] }: Record<string, unknown>, path: Path, refuse: Refuse): { nextRow?: string[] } {
+  const names: unknown[] = [nextRow].flat()
+  if (names.every((name) => typeof name === 'string')) return names.length === 0 ? {} : { nextRow: [...new Set(names)] }
+  refuse(flowMsg('nextRow.unknown', { value: show(nextRow) }), flowMsg('nextRow.example'), [...path, 'nextRow'])
+  return {}
 }
 
 /** As in conditions, the list may be written with braces. */
@@ -218,14 +243,7 @@ function partSchema(levels: number): Record<string, unknown> {
   const name = { type: 'string', description: 'Name of a step.' }
   if (levels === 0) return { type: ['string', 'object'] }
   const parts = { type: 'array', items: partSchema(levels - 1) }
-  const weight = { type: ['number', 'string'], exclusiveMinimum: 0, description: 'Relative probability. Default 1.' }
-  const limit = {
-    type: ['integer', 'string'],
-    minimum: 1,
-    maximum: MAX_LOOP_LIMIT,
-    description: `The iteration fails if the loop needs more repetitions. Default ${DEFAULT_LOOP_LIMIT}.`,
-  }
-  const condition = { type: 'string', description: 'For example: step.state == "done"' }
+  const { weight, limit, condition, nextRow } = FIELD_SCHEMAS
   const object = (description: string, required: string[], properties: Record<string, unknown>): object => ({
     type: 'object',
     description,
@@ -245,14 +263,26 @@ function partSchema(levels: number): Record<string, unknown> {
           pattern: String.raw`^\s*\d+(\s*-\s*\d+)?\s*$`,
           description: 'How often: a number, or a range such as 2-5 for a random one.',
         },
+        nextRow,
         do: parts,
       }),
-      block('Repeats its parts until the condition is true.', ['until', 'do'], { until: condition, limit, do: parts }),
-      block('Repeats its parts while the condition is true.', ['while', 'do'], { while: condition, limit, do: parts }),
+      block('Repeats its parts until the condition is true.', ['until', 'do'], {
+        until: condition,
+        limit,
+        nextRow,
+        do: parts,
+      }),
+      block('Repeats its parts while the condition is true.', ['while', 'do'], {
+        while: condition,
+        limit,
+        nextRow,
+        do: parts,
+      }),
       block('Executes its parts for each value of an extracted list.', ['forEach', 'as', 'do'], {
         forEach: { type: 'string', description: 'The list, for example step.ids.' },
         as: { type: 'string', description: 'Steps use the current value as {{step.NAME}}.' },
         limit,
+        nextRow,
         do: parts,
       }),
       block('Executes its parts if an extracted value fulfils the condition.', ['if', 'do'], {

@@ -48,6 +48,7 @@ import { defined } from '../../records.ts'
 import { socketIoObject } from './socket-schema.ts'
 import { parseEnabledParts } from './disabled-problems.ts'
 import { withCanonicalLoads } from '../load/written-load.ts'
+import { loopRowProblems } from '../workload/loop-row-problems.ts'
 
 /**
  * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all
@@ -176,7 +177,7 @@ function inconsistencies(
       ...pacingProblems(specs[i]!),
       ...reloginProblems(specs[i]!),
       ...flowProblems(specs[i]!),
-      ...(check.templates ? templateProblems(specs[i]!) : []),
+      ...(check.templates ? [...templateProblems(specs[i]!), ...loopRowProblems(specs[i]!)] : []),
       ...protocolsOf(specs[i]!, written),
     ]),
     ...userRowProblems(spec, specs),

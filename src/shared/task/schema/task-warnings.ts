@@ -15,6 +15,7 @@ import type { RequestSpec, TaskSpec } from '../task.ts'
 import { broadcastWarnings } from './socket-schema.ts'
 import { variableWarnings } from './variable-warnings.ts'
 import { msg as valuesMsg } from '../../messages/en/values.ts'
+import { loopRowWarnings } from '../workload/loop-row-problems.ts'
 
 /** Warnings about settings that are allowed but probably not intended. */
 export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Problem[] {
@@ -30,6 +31,7 @@ export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Prob
   return [
     ...ofRequests,
     ...(rows === false ? [] : [rows]),
+    ...loopRowWarnings(spec),
     ...repeatedOnceWarnings(spec),
     ...movedOnceWarnings(spec),
     ...broadcastWarnings(spec),
@@ -97,8 +99,10 @@ function requestWarnings(request: RequestSpec, writtenUrl: string): Problem[] {
 /** Warns if data in `unique` mode runs out before the planned end of the load. */
 function rowsWarning(spec: TaskSpec): Problem | false {
   const { endsWith, load } = endOf(spec)
-  if (endsWith === null) return false
-  const rows = msg('data.rowsUsedOnce', { count: endsWith.rows.toLocaleString('en') })
+  if (endsWith === null || endsWith.iterations === 0) return false
+  const rows = msg(endsWith.iterations < endsWith.rows ? 'data.rowsInLoops' : 'data.rowsUsedOnce', {
+    count: endsWith.iterations.toLocaleString('en'),
+  })
   const lasts =
     load?.model === 'open'
       ? msg('data.last', { duration: formatDuration(Math.round(profileDuration(load.profile))) })

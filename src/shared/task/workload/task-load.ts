@@ -17,6 +17,7 @@ import type { LoadPlan, LoadProfile, OpenLoad } from '../load/load.ts'
 import type { TaskSpec } from '../task.ts'
 import { scenarioOptions } from '../script.ts'
 import { scaledLimit } from '../load/scaled-load.ts'
+import { rowsPerIteration } from './loop-rows.ts'
 
 /** The tag of the run that sends the load of a capacity search. Nodes of every release accept tags. */
 export const SEARCH_TAG = 'capacity_search'
@@ -27,15 +28,24 @@ const SEARCH_PLACES = 1024
 export interface LimitingData {
   name: string
   rows: number
+  /** For how many iterations the rows last. */
+  iterations: number
 }
 
 /** Null if the task uses no data in `unique` mode. */
-export function limitingData(spec: Pick<TaskSpec, 'data' | 'draw' | 'request' | 'steps'>): LimitingData | null {
+export function limitingData(
+  spec: Pick<TaskSpec, 'data' | 'draw' | 'request' | 'steps' | 'flow'>,
+): LimitingData | null {
   const used = new Set(dataUsed(spec))
   const unique = Object.entries(spec.data ?? {}).flatMap(([name, { mode, rows }]) =>
-    mode === 'unique' && rows !== undefined && used.has(name) ? [{ name, rows }] : [],
+    mode === 'unique' && rows !== undefined && used.has(name)
+      ? [{ name, rows, iterations: Math.floor(rows / rowsPerIteration(spec, name)) }]
+      : [],
   )
-  return unique.reduce<LimitingData | null>((min, data) => (min === null || data.rows < min.rows ? data : min), null)
+  return unique.reduce<LimitingData | null>(
+    (min, data) => (min === null || data.iterations < min.iterations ? data : min),
+    null,
+  )
 }
 
 /**
@@ -57,12 +67,12 @@ export function taskLoad(
   if (spec.tags?.[SEARCH_TAG] !== undefined) return { load: idleLoad(load, limiting), endsWith: null }
   if (limiting === null) return { load, endsWith: null }
   if (load.model === 'closed')
-    return (load.requests ?? Infinity) <= limiting.rows
+    return (load.requests ?? Infinity) <= limiting.iterations
       ? { load, endsWith: null }
-      : { load: { ...load, requests: limiting.rows }, endsWith: limiting }
-  return plannedTotal(load.profile) <= limiting.rows
+      : { load: { ...load, requests: limiting.iterations }, endsWith: limiting }
+  return plannedTotal(load.profile) <= limiting.iterations
     ? { load, endsWith: null }
-    : { load: { ...load, profile: endAfter(load.profile, limiting.rows) }, endsWith: limiting }
+    : { load: { ...load, profile: endAfter(load.profile, limiting.iterations) }, endsWith: limiting }
 }
 
 /** The load of a search before its first level. */
@@ -70,7 +80,7 @@ function idleLoad(load: LoadPlan, limiting: LimitingData | null): LoadPlan {
   const durationMs = load.model === 'open' ? profileDuration(load.profile) : load.durationMs!
   const idle = { startRate: 0, pieces: [{ durationMs, target: 0 }] }
   if (load.model === 'open') return { ...load, profile: idle, isSearch: true }
-  const connections = Math.min(SEARCH_PLACES, limiting?.rows ?? Infinity)
+  const connections = Math.min(SEARCH_PLACES, limiting?.iterations ?? Infinity)
   return { ...load, connections, users: idle, isSearch: true, ...(limiting !== null && { keepsNumbers: true }) }
 }
 
@@ -87,7 +97,7 @@ function reliesOnNumbers(spec: Pick<TaskSpec, 'script' | 'data' | 'load'>): bool
  */
 export function changedProfile(spec: TaskSpec, profile: LoadProfile, atMs: number, rate: number): LoadProfile {
   const { requests = Infinity } = spec.load
-  const rows = limitingData(spec)?.rows ?? Infinity
+  const rows = limitingData(spec)?.iterations ?? Infinity
   const planned = Math.min(requests, rows) === Infinity ? null : taskLoad(spec).load
   if (planned?.model !== 'open') return withRate(profile, atMs, rate)
   return withinTotals(spec, withRate(profile, atMs, rate, profileDuration(planned.profile)), planned.warmupMs)
@@ -96,7 +106,7 @@ export function changedProfile(spec: TaskSpec, profile: LoadProfile, atMs: numbe
 /** Ends a profile when it reaches the task's number of iterations or its last unique row. */
 export function withinTotals(spec: TaskSpec, profile: LoadProfile, warmupMs: number): LoadProfile {
   const requests = dueBefore(profile, warmupMs) + (spec.load.requests ?? Infinity)
-  return withAtMost(profile, Math.min(limitingData(spec)?.rows ?? Infinity, requests))
+  return withAtMost(profile, Math.min(limitingData(spec)?.iterations ?? Infinity, requests))
 }
 
 /** The load after a change of its rate. The default `maxInFlight` grows with the rate, and never falls. */

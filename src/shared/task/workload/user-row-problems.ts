@@ -5,6 +5,7 @@ import type { DataSpec, TaskSpec } from '../task.ts'
 import { dataUsed } from './large-texts.ts'
 import { dataPath } from '../data/data-text.ts'
 import { isReadAtLogin, isReadInIterations, keepsUsers, usersReading } from './user-rows.ts'
+import { rowsPerUser } from './loop-rows.ts'
 
 /** Reports files with `mode: user` that cannot give each virtual user a row of its own. */
 export function userRowProblems({ data = {} }: TaskSpec, workloads: readonly TaskSpec[]): Problem[] {
@@ -43,8 +44,10 @@ export function userRowWarnings({ data = {} }: TaskSpec, workloads: readonly Tas
 
 function shortageOf(name: string, { rows = Infinity }: DataSpec, workloads: readonly TaskSpec[]): Text | null {
   const users = usersReading(workloads, name)
-  if (rows >= users) return null
-  return msg('data.fewerRowsThanUsers', { name, rows: rows.toLocaleString('en'), users: users.toLocaleString('en') })
+  const each = rowsPerUser(workloads, name)
+  if (rows >= users * each) return null
+  const counts = { name, rows: rows.toLocaleString('en'), users: users.toLocaleString('en') }
+  return each === 1 ? msg('data.fewerRowsThanUsers', counts) : msg('data.fewerRowsForLoops', { ...counts, each })
 }
 
 /** Users that all begin at once log in during the first iterations, so they get the first rows. */

@@ -3,6 +3,7 @@ import { isClosed, userStages } from '../load/load.ts'
 import type { DataSpec, LoadSpec, StepSpec, TaskSpec } from '../task.ts'
 import { dataUsed } from './large-texts.ts'
 import { variablesUsed } from './template-problems.ts'
+import { rowsPerUser } from './loop-rows.ts'
 
 /** Which data files give each virtual user a row of its own. `workloads` are the scenarios of a task, or the task. */
 
@@ -26,6 +27,11 @@ export function hasUserRows(spec: TaskSpec): boolean {
 /** The number of virtual users that read a data file. */
 export function usersReading(workloads: readonly TaskSpec[], name: string): number {
   return workloads.reduce((sum, spec) => sum + (dataUsed(spec).includes(name) ? lastingUsers(spec.load) : 0), 0)
+}
+
+/** How many rows of a file with `mode: user` its users need. */
+export function rowsOfUsers(workloads: readonly TaskSpec[], name: string): number {
+  return usersReading(workloads, name) * rowsPerUser(workloads, name)
 }
 
 /** Whether a step with `once: user` reads a data file. */
@@ -74,11 +80,15 @@ export function withUserModes(
 }
 
 /** Lets the users of a scenario take the rows after those of the scenarios before it. */
-export function withRowOffsets(spec: TaskSpec, before: readonly TaskSpec[]): TaskSpec {
+export function withRowOffsets(spec: TaskSpec, scenarios: readonly TaskSpec[], index: number): TaskSpec {
   if (!hasUserRows(spec)) return spec
-  const files = Object.entries(spec.data!).map(([name, file]): [string, DataSpec] => [
-    name,
-    file.mode === 'user' ? { ...file, rowOffset: usersReading(before, name) } : file,
-  ])
+  const files = Object.entries(spec.data!).map(([name, file]): [string, DataSpec] => {
+    if (file.mode !== 'user') return [name, file]
+    const each = rowsPerUser(scenarios, name)
+    return [
+      name,
+      { ...file, rowOffset: usersReading(scenarios.slice(0, index), name), ...(each > 1 && { rowsPerUser: each }) },
+    ]
+  })
   return { ...spec, data: Object.fromEntries(files) }
 }

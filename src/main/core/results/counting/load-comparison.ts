@@ -134,7 +134,10 @@ export class LoadComparison {
     const { load } = taskLoad(this.#task)
     if (load.model === 'open' || load.requests === null) return
     // The warm-up uses unique rows as well.
-    const missing = Math.min(load.requests - afterWarmup, (limitingData(this.#task)?.rows ?? Infinity) - this.#reported)
+    const missing = Math.min(
+      load.requests - afterWarmup,
+      (limitingData(this.#task)?.iterations ?? Infinity) - this.#reported,
+    )
     this.#shortfall = Shortfall.of(Math.max(0, missing))
   }
 

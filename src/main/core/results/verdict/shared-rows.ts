@@ -5,7 +5,7 @@ import type { Run } from '../../../../shared/results/run.ts'
 import type { RunEvent } from '../../../../shared/results/summary.ts'
 import { workloadsIn } from '../../../../shared/task/scenarios/scenarios.ts'
 import { loadAfterEvents } from '../../../../shared/task/workload/changed-load.ts'
-import { usersReading } from '../../../../shared/task/workload/user-rows.ts'
+import { rowsOfUsers } from '../../../../shared/task/workload/user-rows.ts'
 import { missingAccounts, usersWithRows } from '../../task/scenarios/user-numbers.ts'
 import type { Judged } from './decide-ending.ts'
 
@@ -24,7 +24,7 @@ export function withSharedRows(
   const specs = workloads.map((one) => one.spec)
   const missing = missingAccounts(specs, users, false)
   // If the planned users shared rows too, there was a warning before the start.
-  if (missing === null || missing.rows < usersReading(specs, missing.name)) return judged
+  if (missing === null || missing.rows < rowsOfUsers(specs, missing.name)) return judged
   const text = msg('change.sharedRows', {
     name: missing.name,
     rows: count(missing.rows),

@@ -51,10 +51,12 @@ const DATA: Versions<Spec.DataSpec> = {
   ...since(0, 'csv jsonl mode delimiter encoding columns rows bytes hash content'),
   ...since(1, 'header secret'),
   ...since(2, 'reuse rowOffset'),
+  ...since(3, 'rowsPerUser'),
 }
 const BLOCK: Versions<Spec.FlowBlock> = {
   ...since(1, 'repeat do if else choose transaction parallel'),
   ...since(2, 'disabled until while forEach as limit'),
+  ...since(3, 'nextRow'),
 }
 const PART: Versions<Spec.PartSpec> = { ...since(0, 'name value base64 filename contentType'), ...since(2, 'upload') }
 const SCRIPT: Versions<Omit<ScriptSpec, 'overridden'>> = {

@@ -47,7 +47,7 @@ export function partsOf(task: Task): TaskPart[] {
       runId: task.runId === null ? null : partId(task.runId, index),
       spec:
         spec.script === undefined
-          ? withRowOffsets(spec, specs.slice(0, index))
+          ? withRowOffsets(spec, specs, index)
           : {
               ...spec,
               script: { ...spec.script, userOffset: offsets[index]!, ...(shares && { rpsShare: shares[index]! }) },

@@ -3,6 +3,7 @@ import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { usersReading } from '../../../../shared/task/workload/user-rows.ts'
 import { highestUserNumber, scriptUsers } from './scenario-users.ts'
 import { scaledLimit } from '../../../../shared/task/load/scaled-load.ts'
+import { rowsPerUser } from '../../../../shared/task/workload/loop-rows.ts'
 
 /**
  * Each scenario numbers its users from 1, but rows of accounts and `__VU` belong to the whole task. The planned users of a
@@ -56,7 +57,7 @@ export function missingAccounts(
   const lacking = scenarios.flatMap(({ data, script }, index) =>
     Object.entries(script === undefined ? numberingsOf(scenarios, index) : {}).flatMap(([name, numbering]) => {
       const { rows = Infinity, reuse = false } = data![name]!
-      const needed = numberInTask(users[index]!, 0, numbering)
+      const needed = numberInTask(users[index]!, 0, numbering) * rowsPerUser(scenarios, name)
       return !(reuse && mayReuse) && needed > rows ? [{ name, rows, needed }] : []
     }),
   )
