@@ -8,6 +8,7 @@ import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
 import { dropFiles } from './drop.ts'
 import { desktopTest, open, type Host } from './host.ts'
+import { holdAnswer } from './held-answer.ts'
 
 let host: Host
 let target: Awaited<ReturnType<typeof startCountingTarget>>
@@ -43,6 +44,7 @@ test('a task can be edited as YAML, and importing its file again offers to updat
   const { page } = host
   const yaml = (rate: string): string =>
     `schema: stampede.task/1\nname: Shop\nload:\n  rate: ${rate}\n  duration: 1s\nrequest:\n  url: ${target.url}\n`
+  const creating = await holdAnswer(page, 'task.create')
   await dropFiles(page, { 'shop.yaml': yaml('5') })
   await page.getByTestId('import-strip').waitFor(TIMEOUT)
   const loaded = await page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name))
@@ -51,6 +53,10 @@ test('a task can be edited as YAML, and importing its file again offers to updat
   const editor = page.getByTestId('task-text')
   await editor.fill(yaml('fast'))
   await page.getByRole('tab', { name: /^Load/ }).click()
+  // The invalid text stays with the task when that gets its id.
+  await creating.executed
+  await creating.release()
+  await saved()
   await page.getByTestId('run-button').click()
   await page.getByTestId('text-problems').getByRole('button', { name: 'Line 4' }).waitFor(TIMEOUT)
   expect(await violations(page)).toEqual([])

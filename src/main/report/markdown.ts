@@ -20,6 +20,7 @@ import { stepHeads, type StepCell } from '../../shared/compare/step-table.ts'
 import { MAX_ROWS } from '../../shared/results/views/long-lists.ts'
 import { overviewOf } from './page/overview.ts'
 import { endedRequestsOf, failedShare } from '../../shared/results/failed-requests.ts'
+import { firstRedirects, redirectText } from '../../shared/results/redirects.ts'
 
 const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜' } as const
 const MAX_ERRORS = 5
@@ -46,6 +47,7 @@ export function markdownOf(summary: Summary, baseline: Comparison | null, langua
     baseline === null ? figures(summary, words) : comparedFigures(baseline, words, language),
     stepRows(summary, baseline, words),
     statusRows(summary, words),
+    redirectRows(summary, words),
     errorRows(summary, words, language),
     `${summary.health.ok ? '' : '⚠️ '}${generatorSentence(summary, words)}`,
   ]
@@ -198,6 +200,12 @@ function statusRows(summary: Summary, words: ReportWords): string {
       ...stats.map((stat) => latency(times?.[stat] ?? null)),
     ]),
   )
+}
+
+function redirectRows({ requests: { redirects } }: Summary, words: ReportWords): string {
+  if (redirects === undefined) return ''
+  const rows = firstRedirects(redirects).map((one) => [plain(redirectText(one)), count(one.count)])
+  return table([words('run.redirects'), words('report.count')], rows)
 }
 
 function failedRequestsRow(summary: Summary, words: ReportWords): string[] {

@@ -77,6 +77,8 @@ export interface ScriptRequest {
   timeoutMs: number
   /** Set when following a redirect: how much of `timeoutMs` the earlier requests have used. */
   spentMs?: number
+  /** Set when following a redirect: the request that the script has made. */
+  redirectedFrom?: ScriptRequest
   /** Why the request cannot be sent as the script describes it. It then only counts as failed. */
   flaw?: string
   /** False if the script does not read the body; then its bytes are only counted. */

@@ -135,6 +135,7 @@ export const runText = {
     'zh-CN': '请先解决上面的问题，然后重新运行任务。',
   },
   'run.noAnswersYet': { en: 'No responses yet', 'zh-CN': '尚无响应' },
+  'run.redirects': { en: 'Redirected requests', 'zh-CN': '被重定向的请求' },
   'run.statusCodes': { en: 'Status codes', 'zh-CN': '状态码' },
   'run.noResponse': { en: 'No response', 'zh-CN': '无响应' },
   'times.percentile': { en: 'Percentile', 'zh-CN': '分位' },

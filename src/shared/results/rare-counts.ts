@@ -1,3 +1,5 @@
+import { mergeRedirects, type Redirect } from './redirects.ts'
+
 /** Counts that are zero in most runs. Tallies and summaries then leave them out. */
 export interface RareCounts {
   /** Requests sent again because the server had closed the connection without a response. */
@@ -12,6 +14,8 @@ export interface RareCounts {
   unstartedUsers?: number
   /** WebSocket messages that matched `expect` although the request already had its reply. */
   extraReplies?: number
+  /** Where the requests that followed redirects have ended. */
+  redirects?: Redirect[]
 }
 
 const NAMES = ['resent', 'relogins', 'pacingMissed', 'unstartedUsers', 'pausesSkipped', 'extraReplies'] as const
@@ -23,5 +27,6 @@ export function rareCounts(one: RareCounts, other: RareCounts = {}): RareCounts 
     const sum = (one[name] ?? 0) + (other[name] ?? 0)
     if (sum > 0) sums[name] = sum
   }
+  if (one.redirects ?? other.redirects) sums.redirects = mergeRedirects(one.redirects ?? [], other.redirects ?? [])
   return sums
 }

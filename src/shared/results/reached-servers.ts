@@ -1,4 +1,4 @@
-/** The servers to which a script has sent requests, such as `https://shop.example`. */
+/** The servers to which a script, a redirect or a page has led, such as `https://shop.example`. */
 export interface WithServers {
   servers?: string[] | undefined
 }

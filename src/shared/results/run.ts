@@ -8,6 +8,7 @@ import type { Diagnosis } from './diagnosis.ts'
 import type { WithTracing } from './tracing.ts'
 import type { Preparation } from '../task/preparation.ts'
 import type { RequestCounts } from './failed-requests.ts'
+import type { Redirect } from './redirects.ts'
 
 /** One execution of a task. */
 export interface Run {
@@ -97,6 +98,7 @@ export interface RunView extends WithLog, WithTracing {
   steps: StepResult[]
   /** How often users have logged in again because of `relogin`. Missing if none has. */
   relogins?: number
+  redirects?: Redirect[]
   /** Only for a script. */
   metrics?: MetricResult[]
   /** Only if the task has streamed responses. */

@@ -228,6 +228,7 @@ const results = {
     unstartedUsers: count.optional(),
     pausesSkipped: count.optional(),
     extraReplies: count.optional(),
+    redirects: z.array(z.looseObject({ step: text, to: text, count })).optional(),
   }),
   unanswered: count.optional(),
   rate: z.looseObject({ target: count.nullable(), achieved: count, shownPer: z.enum(['m', 'h']).optional() }),

@@ -22,12 +22,13 @@ export function maskHead(head: string, limit: number): string {
 export type IsVisible = (value: string) => boolean
 const NOTHING: IsVisible = () => false
 
-/** Masks the password and the values of secret query parameters in a URL. */
+/** Masks the password and the values of secret parameters in a URL. */
 export function maskUrl(url: string, spares = NOTHING): string {
   const variables = maskVariables(url)
   const parsed = URL.parse(variables.text)
   const isSpared = (value: string): boolean => spares(variables.restore(value))
   if (parsed === null) return variables.restore(maskParameters(variables.text, isSpared))
+  if (parsed.pathname.includes(';')) parsed.pathname = maskPathParameters(parsed.pathname, isSpared)
   if (parsed.hash !== '') parsed.hash = maskParameters(parsed.hash, isSpared)
   if (parsed.password !== '' && !isSpared(parsed.password)) parsed.password = MASK
   for (const name of new Set(parsed.searchParams.keys())) {
@@ -39,8 +40,16 @@ export function maskUrl(url: string, spares = NOTHING): string {
 
 /** Masks secret parameters without parsing the text as a URL, so it also works for relative URLs and fragments. */
 function maskParameters(text: string, spares: IsVisible): string {
-  return text.replace(
+  return maskPathParameters(text, spares).replace(
     /(?<=[?&#])([^=?&#]+)=([^&#]+)/g,
+    (_, name: string, value: string) => `${name}=${maskNamed(name, value, spares)}`,
+  )
+}
+
+/** Servlet containers put the session into the path: `/login;jsessionid=1A2B`. */
+function maskPathParameters(text: string, spares: IsVisible): string {
+  return text.replace(
+    /(?<=;)([\w.-]+)=([^;/?&#]+)/g,
     (_, name: string, value: string) => `${name}=${maskNamed(name, value, spares)}`,
   )
 }

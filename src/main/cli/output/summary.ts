@@ -37,6 +37,7 @@ import { furtherServers } from '../../../shared/results/reached-servers.ts'
 import { isOwnLoad, variantName } from '../../../shared/task/load/load-variant.ts'
 import { endedRequestsOf, failedShare } from '../../../shared/results/failed-requests.ts'
 import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
+import { firstRedirects, redirectText } from '../../../shared/results/redirects.ts'
 
 type Paint = ReturnType<typeof painter>
 
@@ -106,6 +107,9 @@ function countRows(summary: Summary, row: Row, word: Words<Word>): string[] {
     ),
     ...(['resent', 'relogins'] as const).flatMap((name) =>
       summary.requests[name] === undefined ? [] : [row('', pad(count(summary.requests[name]), 14), word(name))],
+    ),
+    ...firstRedirects(summary.requests.redirects ?? []).map((one, i) =>
+      row(i === 0 ? 'redirected' : '', pad(count(one.count), 14), redirectText(one)),
     ),
     row('iterations', ledger(summary, word)),
     ...(rateUnitOf(summary) === 'req/s'

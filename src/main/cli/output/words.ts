@@ -24,6 +24,7 @@ const WORDS = {
   lag: { en: 'schedule lag', 'zh-CN': '发送延迟' },
   inFlight: { en: 'in flight', 'zh-CN': '在途' },
   requests: { en: 'requests', 'zh-CN': '请求' },
+  redirected: { en: 'redirected', 'zh-CN': '重定向' },
   relogins: { en: 'new logins', 'zh-CN': '次重新登录' },
   resent: { en: 'sent again, because the server had closed the connection', 'zh-CN': '因服务器已关闭连接而重发' },
   status: { en: 'status', 'zh-CN': '状态码' },

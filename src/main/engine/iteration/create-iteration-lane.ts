@@ -2,7 +2,7 @@ import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
 import { Checks } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import type { UserPlan } from '../schedule/user-pool.ts'
-import { keyOf } from '../transport/common/compiled-request.ts'
+import { keyOf, originOf } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
 import type { LaneOptions, LaneSink } from '../transport/common/lane.ts'
@@ -176,7 +176,7 @@ export function withRedirects(create: CreateLane, createGuarded: CreateLane): Cr
       compiled,
       iterations,
       options,
-      sink: asExchanges(sink),
+      sink: asExchanges(sink, originOf(request)),
       pausesUsers: false,
       createLane: (to, laneSink, _step, isRedirect) =>
         isRedirect
@@ -217,20 +217,23 @@ function singleStep(request: CompiledRequest, maxBodyBytes: number): CompiledSte
   }
 }
 
-function asExchanges(sink: LaneSink): IterationSink {
+function asExchanges(sink: LaneSink, server: string): IterationSink {
   const describe = (n: number, { target, message, serverTiming }: Iteration['details']): void =>
     sink.detailsOf?.(n)?.set(target, message, serverTiming)
   return {
     wantsContent: ({ n }, status) => sink.wantsContent(status, n),
-    sent: ({ dueAt, sentAt: before, n }, sentAt, bytes) =>
-      before === 0 ? sink.sent(dueAt, sentAt, bytes, n) : sink.redirected?.(bytes, n),
+    sent: ({ dueAt, sentAt: before, n, redirect }, sentAt, bytes) =>
+      before === 0
+        ? sink.sent(dueAt, sentAt, bytes, n)
+        : sink.redirected?.(bytes, redirect === null ? server : originOf(redirect)),
     resent: ({ dueAt, n }, bytes) => sink.resent?.(dueAt, bytes, n),
     judge: () => null,
     responded: ({ dueAt, sentAt, stepHeadAt, n, details }, { status, bytesReceived, head, body }, now) => {
       describe(n, details)
       sink.done(dueAt, sentAt, stepHeadAt, now, status, bytesReceived, head, body, n)
     },
-    stepEnded: ({ dueAt, sentAt, failure, received, n, details }, now) => {
+    stepEnded: ({ dueAt, sentAt, failure, received, n, details, redirect }, now) => {
+      if (redirect !== null) sink.redirectsEnded?.(dueAt, server, originOf(redirect) + redirect.path, n)
       if (failure === null) return
       describe(n, details)
       sink.failed(dueAt, sentAt, now, failure.kind, failure.message, received, n)

@@ -6,7 +6,7 @@ import { Checks } from '../measure/checks.ts'
 import type { Exchange, CheckFailure } from '../measure/checks.ts'
 import { Recorder, micros, recordTimes } from '../measure/recorder.ts'
 import type { LiveStepTally, LiveTally } from '../measure/tally.ts'
-import { secretsOfRows, scrubberOf, scrubberOfValues, secretsOfValues, type Scrub } from '../request/scrubber.ts'
+import { secretsOfRows, scrubberOf, secretsOfValues } from '../request/scrubber.ts'
 import type { DataCursor } from '../request/variables.ts'
 import type { LaneUsers, UserPlan } from '../schedule/user-pool.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
@@ -19,6 +19,7 @@ import type { IterationSink, Iteration, StepFailure } from './iteration.ts'
 import { isTimeout } from '../transport/common/failure.ts'
 import { connectionScopeOf } from '../../core/task/running/connection-scope.ts'
 import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
+import { originOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
 
 export interface RecordedLaneParts {
   load: LoadPlan
@@ -107,6 +108,7 @@ class IterationRecorder implements IterationSink {
     this.#carryOver(iteration)
     if (before === 0) return this.#recorder.sent(dueAt, sentAt, bytes)
     this.#recorder.sentFurther(stepDueAt, sentAt, bytes)
+    if (iteration.redirect !== null) this.#reached(iteration, iteration.redirect)
     // Redirects are part of their step.
     if (stepSentAt === 0) this.#recorder.tallyFor(stepDueAt).lag.record(micros(sentAt - stepDueAt))
   }
@@ -151,6 +153,7 @@ class IterationRecorder implements IterationSink {
     this.#carryOver(iteration)
     tally.bytesReceived += received
     step.requests++
+    if (iteration.redirect !== null) this.#redirected(iteration, iteration.redirect)
     if (hasTime(failure)) {
       recordTimes(tally, stepDueAt, stepSentAt, now, iteration.stepStatus)
       recordTimes(step, stepDueAt, stepSentAt, now, iteration.stepStatus)
@@ -163,8 +166,9 @@ class IterationRecorder implements IterationSink {
     if (failure.hasNoResponse) this.#sample(iteration, failure, now, now - stepDueAt, null, null)
   }
 
-  fileSent({ stepDueAt }: Iteration, sentAt: number, bytes: number): void {
-    this.#recorder.sentFurther(stepDueAt, sentAt, bytes)
+  fileSent(file: Iteration, sentAt: number, bytes: number): void {
+    this.#reached(file, file.redirect ?? file.file!.request)
+    this.#recorder.sentFurther(file.stepDueAt, sentAt, bytes)
   }
 
   fileResponded(file: Iteration, status: number): void {
@@ -228,10 +232,26 @@ class IterationRecorder implements IterationSink {
     if (!step.isLeaving) this.#recorder.carryOver(step.whole ?? step, step.stepDueAt)
   }
 
+  /** The servers of the steps themselves are known before the run. */
+  #reached({ step }: Iteration, to: CompiledRequest): void {
+    const { host, port } = this.#steps[step]!.request
+    if (to.host !== host || to.port !== port) this.#recorder.reached(originOf(to))
+  }
+
+  #redirected(iteration: Iteration, to: CompiledRequest): void {
+    const { name, request } = this.#steps[iteration.step]!
+    const { redirected } = this.#recorder.tallyFor(iteration.stepDueAt)
+    redirected.count(name, originOf(request), originOf(to) + to.path, () => this.#secretsOf(iteration))
+  }
+
+  #secretsOf({ n, step, values, sentSecrets }: Iteration): string[] {
+    const extracted = [...sentSecrets, ...this.#steps[step]!.secrets.map((place) => values[place])]
+    return [...this.#recorder.rowSecrets(n), ...secretsOfValues(extracted)]
+  }
+
   #keep(iteration: Iteration, now: number): void {
-    const { step, stepDueAt, stepStatus, values } = iteration
-    const { name, request, url, secrets } = this.#steps[step]!
-    const extracted = [...iteration.sentSecrets, ...secrets.map((place) => values[place])]
+    const { step, stepDueAt, stepStatus } = iteration
+    const { name, request, url } = this.#steps[step]!
     this.#recorder
       .tallyFor(iteration.stepDueAt)
       .tracing.keep(step, name, iteration.details, {
@@ -243,7 +263,7 @@ class IterationRecorder implements IterationSink {
         status: stepStatus,
         failed: iteration.failure !== null,
         written: { method: request.method, url },
-        secrets: [...this.#recorder.rowSecrets(iteration.n), ...secretsOfValues(extracted)],
+        secrets: this.#secretsOf(iteration),
       })
   }
 
@@ -268,9 +288,7 @@ class IterationRecorder implements IterationSink {
     head: Buffer | null,
     body: Buffer | null,
   ): void {
-    const { request, url, secrets } = this.#steps[iteration.step]!
-    const scrubOwn: Scrub = (text, isCut) =>
-      scrubberOfValues(secrets.map((place) => iteration.values[place]))(text, isCut)
+    const { request, url } = this.#steps[iteration.step]!
     this.#recorder.sample(
       failure.kind,
       failure.status,
@@ -279,7 +297,11 @@ class IterationRecorder implements IterationSink {
       responseTimeMs,
       head,
       body,
-      { method: request.method, url, scrubOwn, n: iteration.n },
+      {
+        written: { method: request.method, url },
+        details: iteration.details,
+        secrets: () => this.#secretsOf(iteration),
+      },
     )
   }
 }

@@ -6,12 +6,10 @@ import { Histogram } from '../../../shared/results/histogram.ts'
 import { ITERATION_DURATION } from '../../../shared/results/counting/iterations.ts'
 import type { MetricKind } from '../../../shared/results/counting/metric-totals.ts'
 import type { ErrorSample, ScriptFailure, Tally } from '../../../shared/results/sample.ts'
-import { maskHead, maskResponseBody } from '../../../shared/task/masking.ts'
-import { scrubberFor, type Scrub } from '../request/scrubber.ts'
+import type { Scrub } from '../request/scrubber.ts'
 import type { LaneSink } from '../transport/common/lane.ts'
 import { statusText } from '../transport/common/response-head.ts'
 import type { GrpcOutcome } from '../transport/common/response-reader.ts'
-import { SAMPLE_BODY_BYTES } from './checks.ts'
 import type { Checks, Exchange, CheckFailure } from './checks.ts'
 import { ContentDecoder } from './content-decoder.ts'
 import { LiveTally, SampleQuota } from './tally.ts'
@@ -23,8 +21,8 @@ import type { WithLog } from '../../../shared/results/run-log.ts'
 import { ExchangeDetails } from '../transport/common/exchange-details.ts'
 import type { EndedRequest } from './tracing/slow-request.ts'
 import { MAX_SERVERS, type WithServers } from '../../../shared/results/reached-servers.ts'
+import { maskedExchange, type FailedRequest } from './error-sample.ts'
 
-const SAMPLE_HEAD_CHARACTERS = 2048
 /** Arrivals with a smaller delay count as on time, µs. */
 const NOTICEABLE_US = 1000
 
@@ -180,10 +178,15 @@ export class Recorder implements LaneSink {
     this.lastSentAt = sentAt
   }
 
-  redirected(bytes: number): void {
+  redirected(bytes: number, server: string): void {
+    if (!`${this.#options.url}/`.startsWith(`${server}/`)) this.reached(server)
     // It is not known which iteration sent it, so a few requests around the end of the warm-up may be counted on
     // the wrong side.
     this.#sentFurther(this.tallyFor(this.lastSentAt), bytes)
+  }
+
+  redirectsEnded(dueAt: number, from: string, url: string, n: number): void {
+    this.tallyFor(dueAt).redirected.count('', from, url, () => this.rowSecrets(n))
   }
 
   resent(dueAt: number, bytes: number): void {
@@ -303,10 +306,10 @@ export class Recorder implements LaneSink {
       if (tally.tracing.record(0, '', now - dueAt, this.#details))
         this.#keep(n, { dueAt, sentAt, headAt: 0, endedAt: now, status: 0, failed: true })
     }
-    this.#details.clear()
     const clean = this.cleaned(message)
     tally.errors.count(kind, 0, clean)
-    this.sample(kind, 0, clean, now, now - dueAt, null, null)
+    this.sample(kind, 0, clean, now, now - dueAt, null, null, this.#requestOf(n))
+    this.#details.clear()
   }
 
   cancelled(dueAt: number, sentAt: number): void {
@@ -339,7 +342,7 @@ export class Recorder implements LaneSink {
     this.onIdle(now)
   }
 
-  /** Notes a server to which a script has sent a request. */
+  /** Notes a server to which a script, a redirect or a page has led. */
   reached(server: string): void {
     if (this.#servers.size < MAX_SERVERS) this.#servers.add(server)
   }
@@ -392,15 +395,14 @@ export class Recorder implements LaneSink {
     tally.failed++
     tally.errors.count('check', status, message)
     const { head, body, responseTimeMs } = this.#exchange
-    const { method, url } = this.#options
-    this.sample('check', status, message, now, responseTimeMs, head, body, { method, url, n })
+    this.sample('check', status, message, now, responseTimeMs, head, body, this.#requestOf(n))
   }
 
-  /**
-   * Keeps a failed exchange as an error sample, unless its error group already has enough samples.
-   * @param from describes the request. `url` is already masked, `n` is the iteration's number, and `scrubOwn` removes
-   * that iteration's secrets.
-   */
+  #requestOf(n: number): FailedRequest {
+    return { written: this.#options, details: this.#details, secrets: () => this.rowSecrets(n) }
+  }
+
+  /** Keeps a failed exchange as an error sample, unless its error group already has enough samples. */
   sample(
     kind: ErrorKind,
     status: number,
@@ -409,14 +411,11 @@ export class Recorder implements LaneSink {
     responseTimeMs: number,
     head: Buffer | null,
     body: Buffer | null,
-    from: { method: string; url: string; scrubOwn?: Scrub; n?: number } = this.#options,
+    request: FailedRequest,
   ): void {
     this.onFailure?.(kind, message)
     const atMs = now - this.#startedAt
     if (!this.#quota.use(errorKey({ kind, status, message: english(message) }), atMs)) return
-    const { method, url, scrubOwn = (text) => text, n = 0 } = from
-    const scrubRow = scrubberFor(() => this.rowSecrets(n))
-    const scrub = (text: string): string => scrubOwn(this.scrub(scrubRow(text, true), true), true)
     // If the body was already decoded for a check, it no longer matches its Content-Encoding, and `decode` leaves it
     // unchanged.
     const shown: Exchange = { status, head, body, bytesReceived: 0, responseTimeMs }
@@ -426,11 +425,8 @@ export class Recorder implements LaneSink {
       status,
       ...texts({ message }),
       atMs,
-      method,
-      url,
       responseTimeMs,
-      head: head === null ? '' : maskHead(scrub(head.toString('latin1')), SAMPLE_HEAD_CHARACTERS),
-      body: shown.body === null ? '' : maskResponseBody(scrub(shown.body.toString('utf8', 0, SAMPLE_BODY_BYTES))),
+      ...maskedExchange(request, shown, this.scrub),
     })
   }
 

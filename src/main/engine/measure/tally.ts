@@ -14,6 +14,7 @@ import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 import { LiveTracing } from './tracing/live-tracing.ts'
 import type { Scrub } from '../request/scrubber.ts'
 import { carriedOverField, noneCarriedOver, type CarriedOver } from '../../../shared/results/carried-over.ts'
+import { RedirectCounts } from './redirect-counts.ts'
 
 const STATUSES = 1000
 
@@ -59,6 +60,7 @@ export class LiveTally {
   /** Counts for the steps and checks of a script, whose names are only known during the run; null without a script. */
   readonly script: ScriptTally | null
   readonly tracing: LiveTracing
+  readonly redirected: RedirectCounts
 
   /** @param steps number of checks of each step, in order. @param names the names a script has used so far. */
   constructor(
@@ -72,6 +74,7 @@ export class LiveTally {
   ) {
     this.script = names === undefined ? null : new ScriptTally(names)
     this.tracing = new LiveTracing(scrub)
+    this.redirected = new RedirectCounts(scrub)
     this.pieces = streams ? new StreamTotal() : null
     this.checksPassed = new Float64Array(checks)
     this.checksFailed = new Float64Array(checks)
@@ -127,6 +130,7 @@ export class LiveTally {
       tls: drain(this.tls),
       dns: drain(this.dns),
       ...rareCounts(this),
+      ...this.redirected.drain(),
       ...carriedOverField(this.carriedOver),
       ...(failed === 0 ? {} : { unanswered: this.unanswered }),
       ...(this.durations.count === 0 ? {} : { durations: this.durations }),

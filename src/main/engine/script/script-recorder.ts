@@ -1,19 +1,19 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { english, type Text } from '../../../shared/messages/message.ts'
 import type { FoundNames } from '../../../shared/results/counting/found-names.ts'
-import { maskUrl } from '../../../shared/task/masking.ts'
 import { errorCodeOf } from '../../script/api/http/failures.ts'
 import type { IterationEnd, ScriptMetric, ScriptTags } from '../../script/host.ts'
 import { micros, recordTimes } from '../measure/recorder.ts'
 import type { Recorder } from '../measure/recorder.ts'
 import { isTimeout, type Failure } from '../transport/common/failure.ts'
 import { statusText } from '../transport/common/response-head.ts'
-import { shortName } from './request-name.ts'
+import { nameOfRequest, shortName } from './request-name.ts'
 import type { ScriptExchange, ScriptRequestSink } from './script-requests.ts'
 import type { OpenGroup, ScriptUser } from './script-user.ts'
 import type { ThresholdMetrics } from './threshold-metrics.ts'
 import type { LoggedMeasurements } from './logged-measurements.ts'
 import type { LiveTally } from '../measure/tally.ts'
+import { isRedirect } from '../iteration/redirects.ts'
 
 type Exchange = ScriptExchange<ScriptUser>
 
@@ -275,12 +275,20 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     const place = this.#names.placeOfRequest(name)
     const step = tally.script!.step(place)
     this.transferred(user!, 0, received)
+    if (exchange.request.redirectedFrom !== undefined && !isRedirect(status)) this.#redirected(exchange)
     step.requests++
     if (failure !== null) {
       step.failed++
       user!.fail()
     }
     return place
+  }
+
+  #redirected({ user, request: { url, redirectedFrom } }: Exchange): void {
+    const { name, method, url: first } = redirectedFrom!
+    const { origin, pathname } = new URL(first)
+    const place = this.#names.placeOfRequest(name === null ? nameOfRequest(method, pathname) : shortName(name))
+    user!.tally.redirected.count(this.#names.steps[place]!.name, origin, url, () => [])
   }
 
   #failure(
@@ -297,16 +305,8 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
       last.message = msg('step.failure', { step: this.#names.steps[place]!.name, problem })
     }
     const message = this.#recorder.cleaned(last.message)
-    const { method, url } = request
-    const { scrub } = this.#recorder
     user!.tally.errors.count(kind, status, message)
-    this.#recorder.sample(kind, status, message, endedAt, endedAt - dueAt, head, body, {
-      method,
-      // Read only if the sample is kept.
-      get url() {
-        return scrub(maskUrl(url))
-      },
-    })
+    this.#recorder.sample(kind, status, message, endedAt, endedAt - dueAt, head, body, { written: request })
   }
 }
 

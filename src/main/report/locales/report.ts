@@ -102,6 +102,7 @@ export const reportText = {
   'report.pieces': { en: '{count} chunks', 'zh-CN': '{count} 个数据块' },
   'stream.firstChunk': { en: 'To first chunk', 'zh-CN': '首块时间' },
   'stream.gap': { en: 'Between chunks', 'zh-CN': '块间隔' },
+  'report.redirect': { en: 'Where they ended', 'zh-CN': '最终地址' },
   'report.statusCodes': { en: 'Status codes', 'zh-CN': '状态码' },
   'report.status': { en: 'Status', 'zh-CN': '状态码' },
   'report.count': { en: 'Count', 'zh-CN': '次数' },

@@ -9,6 +9,7 @@ import type { Distribution, ErrorGroup, Summary } from '../../../shared/results/
 import { card, html, table, type Cell, type Markup } from './markup.ts'
 import { sorted } from './times.ts'
 import type { ReportView } from './view.ts'
+import { redirectText } from '../../../shared/results/redirects.ts'
 
 /** How many error groups are shown. The embedded data contains all of them. */
 const MAX_GROUPS = 20
@@ -39,7 +40,7 @@ function checkMark(passed: number, failed: number): Markup {
 /** A check with more characters needs the full width of the page. */
 const SHORT_CHECK = 40
 
-/** Checks and status codes, side by side if they fit. */
+/** Checks and status codes, side by side if they fit, and redirects. */
 export function responses({ data: { summary }, words, section }: ReportView): Markup | null {
   const shares = statusesOf(summary)
   const judged = summary.scenarios === undefined ? summary.checks : []
@@ -56,11 +57,15 @@ export function responses({ data: { summary }, words, section }: ReportView): Ma
     { shown: count(passed), by: passed },
     { shown: count(failed), by: failed },
   ])
+  const redirects = summary.requests.redirects?.map((one) => [
+    redirectText(one),
+    { shown: count(one.count), by: one.count },
+  ])
   const fit = judged.every(({ expression }) => expression.length <= SHORT_CHECK)
   return html`<div class="${fit ? 'pair' : ''}">
     ${codes.length > 0 && card(`${section}codes`, words('report.statusCodes'), table(words('report.statusCodes'), [words('report.status'), words('report.count'), words('report.share'), ...STATS], codes))}
     ${checks.length > 0 && card(`${section}checks`, words('report.checks'), table(words('report.checks'), [words('report.check'), words('report.checkPassed'), words('report.failedCount')], checks))}
-  </div>`
+  </div>${redirects !== undefined && card(`${section}redirects`, words('run.redirects'), table(words('run.redirects'), [words('report.redirect'), words('report.count')], redirects))}`
 }
 
 /** Errors by kind, with samples. */

@@ -33,7 +33,7 @@ import { variableNames } from './task-form.ts'
 import TaskPages from './TaskPages.vue'
 import { useAttempt } from './try/use-attempt.ts'
 import SuccessorBanner from '../components/SuccessorBanner.vue'
-import { applyText } from './open-text.ts'
+import { applyText, keepUnappliedText } from './open-text.ts'
 import FileConflict from '../project/FileConflict.vue'
 import ScriptAttempt from './try/ScriptAttempt.vue'
 import { createReads } from '../stores/reads.ts'
@@ -88,6 +88,7 @@ watch(
   () => draft.id,
   (id, former) => {
     const isLeft = former === null && props.id !== null
+    if (id !== null && id !== props.id) keepUnappliedText(draft, former)
     if (id !== null && id !== props.id && !isLeft) void router.replace({ name: 'task', params: { id } })
   },
 )

@@ -12,7 +12,7 @@ import ProblemList from './code/ProblemList.vue'
 import { createTextEdit } from './code/text-edit.ts'
 import { lineFinder } from './code/yaml-lines.ts'
 import type { Draft } from './draft.ts'
-import { openTexts, unappliedTexts } from './open-text.ts'
+import { openTexts, unappliedText } from './open-text.ts'
 import { specInput, taskForm } from './task-form.ts'
 import { problemsOf } from './use-script.ts'
 import { useEnvironments } from '../stores/environments.ts'
@@ -21,10 +21,9 @@ import { useEnvironments } from '../stores/environments.ts'
 const { draft } = defineProps<{ draft: Draft }>()
 const { t, messageText } = useText()
 const editor = useTemplateRef<{ goToLine: (line: number) => void }>('editor')
-/** A new task gets its id while this view is open. */
-let { id } = draft
-const edit = createTextEdit({ read, write }, unappliedTexts.get(id ?? draft))
-unappliedTexts.delete(id ?? draft)
+const unapplied = unappliedText(draft)
+const edit = createTextEdit({ read, write }, unapplied.edit)
+unapplied.edit = null
 openTexts.set(draft, edit)
 // The text of a file lacks the changes in the forms until they are saved.
 if (draft.file !== null) void draft.leave()
@@ -42,14 +41,13 @@ const problems = computed(() => {
 onBeforeRouteLeave(applyBeforeLeaving)
 onBeforeRouteUpdate(applyBeforeLeaving)
 onBeforeUnmount(async () => {
-  if (draft.id === id) await edit.apply()
+  if (unappliedText(draft) === unapplied) await edit.apply()
   if (openTexts.get(draft) === edit) openTexts.delete(draft)
-  if (edit.isPending && edit.edit !== null) unappliedTexts.set(id ?? draft, edit.edit)
+  if (edit.isPending) unapplied.edit = edit.edit
 })
 
 async function applyBeforeLeaving(): Promise<void> {
   await edit.apply()
-  id = draft.id
 }
 
 function read(): string {

@@ -8,6 +8,7 @@ import ScrolledTable from '../components/ScrolledTable.vue'
 import { noResponsesKey } from '../labels/run-state.ts'
 import { useText } from '../locales/use-text.ts'
 import { statusShares } from '../../../shared/results/views/status-shares.ts'
+import { redirectedRequests, redirectText } from '../../../shared/results/redirects.ts'
 
 const props = defineProps<{ view: RunView }>()
 const { t } = useText()
@@ -56,6 +57,20 @@ const STATS = ['p50', 'p95', 'p99'] as const
       </li>
       <li v-if="shares.length === 0" class="dim">{{ t(noResponsesKey(view)) }}</li>
     </ul>
+    <ScrolledTable v-if="view.redirects" class="scroll" :label="t('run.redirects')" data-testid="redirects">
+      <thead>
+        <tr>
+          <th scope="col">{{ t('run.redirects') }}</th>
+          <th scope="col">{{ count(redirectedRequests(view.redirects)) }}</th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr v-for="redirect in view.redirects" :key="redirectText(redirect)">
+          <td class="redirect">{{ redirectText(redirect) }}</td>
+          <td>{{ count(redirect.count) }}</td>
+        </tr>
+      </tbody>
+    </ScrolledTable>
   </CardBox>
 </template>
 
@@ -85,6 +100,10 @@ ul {
 }
 .scroll {
   max-height: 138px;
+}
+.scroll .redirect {
+  white-space: normal;
+  overflow-wrap: anywhere;
 }
 :is(li, td) i {
   display: inline-block;

@@ -140,6 +140,7 @@ function resultsOf(spec: TaskSpec, summary: SummaryWithoutPoints | ScenarioSumma
     ...(summary.responseTimeByStatus === undefined ? {} : { responseTimeByStatus: summary.responseTimeByStatus }),
     checks: summary.checks,
     steps: isSingleRequest(spec) ? [] : stepsWithRates(summary),
+    ...(summary.requests.redirects && { redirects: summary.requests.redirects }),
     ...(summary.requests.relogins === undefined ? {} : { relogins: summary.requests.relogins }),
     ...(summary.metrics === undefined ? {} : { metrics: summary.metrics }),
     ...(summary.stream === undefined ? {} : { stream: summary.stream }),

@@ -177,7 +177,7 @@ describe('Recorder', () => {
     const recorder = create()
     recorder.planned(5, 5)
     recorder.sent(5, 6, 100)
-    recorder.redirected(90)
+    recorder.redirected(90, 'http://a.example')
     expect(recorder.drain().tally).toMatchObject({ started: 1, requests: 2, bytesSent: 190 })
   })
 

@@ -201,10 +201,11 @@ export function resultsSoFar(
   | 'stream'
   | 'scriptLog'
   | 'relogins'
+  | 'redirects'
   | 'tracing'
   | 'monitoring'
 > {
-  const { relogins } = aggregate.sent()
+  const { relogins, redirects } = aggregate.sent()
   return {
     thresholds: aggregate.thresholds(),
     totals: aggregate.totals(),
@@ -216,6 +217,7 @@ export function resultsSoFar(
     checks: aggregate.checks(),
     steps: stepsOf(aggregate),
     ...(relogins === undefined ? {} : { relogins }),
+    ...(redirects && { redirects }),
     ...metricsOf(aggregate),
     ...aggregate.measured().total.tracing.result(),
     ...monitoringOf(aggregate),

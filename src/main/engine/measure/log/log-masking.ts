@@ -43,7 +43,7 @@ const mayBeSecretName = cached((name) => /[%+]/.test(name) || isSecretParameter(
 
 /** Most URLs have nothing that `maskUrl` would mask, and need not be parsed. */
 function mayNameSecret(url: string): boolean {
-  if (url.includes('@') || url.includes('#')) return true
+  if (url.includes('@') || url.includes('#') || url.includes(';')) return true
   for (let at = url.indexOf('?'); at >= 0; at = url.indexOf('&', at + 1)) {
     const end = url.indexOf('=', at)
     if (end >= 0 && mayBeSecretName(url.slice(at + 1, end))) return true

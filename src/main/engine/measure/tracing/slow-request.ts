@@ -60,7 +60,7 @@ export function shortLabel(text: string, ending = ''): string {
   return shortened(text, MAX_LABEL_CHARACTERS - ending.length) + ending
 }
 
-function requestLineOf({ target, message }: Candidate['details']): EndedRequest['written'] | null {
+export function requestLineOf({ target, message }: Candidate['details']): EndedRequest['written'] | null {
   if (target === null || message === null) return null
   const [method = '', path = ''] = typeof message === 'string' ? message.split(' ', 2) : [message.method, message.path]
   // A request that a proxy forwards has the whole URL.

@@ -77,7 +77,9 @@ export interface LaneSink {
   /**
    * An iteration sends a further request, because it follows a redirect. This counts as a request, not as an iteration.
    */
-  redirected?(bytes: number, n: number): void
+  redirected?(bytes: number, server: string): void
+  /** The redirects of an iteration have led from a server to this URL. */
+  redirectsEnded?(dueAt: number, from: string, url: string, n: number): void
   /**
    * A request is sent again on another connection, because the server closed the first one without a response or said
    * that it had not processed the request.

@@ -39,6 +39,7 @@ export function redirectedRequest(from: ScriptRequest, reply: ScriptReply, first
     url: target.href,
     headers,
     body: keepsBody ? from.body : null,
+    redirectedFrom: first,
     spentMs: (from.spentMs ?? 0) + reply.timings.blocked + reply.timings.duration,
   }
 }
