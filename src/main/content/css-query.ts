@@ -12,13 +12,16 @@ export function cssQuery(selector: string, attribute: string | undefined): Marku
   // The library would complete such a selector with `*`.
   if (/(?<!\\)[>+~]$/.test(selector)) throw new Error('Expected a selector after the combinator')
   const matches = compile<AnyNode, Element>(selector)
-  return (markup) => {
-    const elements = selectAll<AnyNode, Element>(matches, htmlOf(markup))
-    const values =
-      attribute === undefined
-        ? elements.map(shownText)
-        : elements.flatMap(({ attribs }) => attribs[attribute] ?? attribs[attribute.toLowerCase()] ?? [])
-    return { values, exists: values.length > 0 }
+  const valuesOf = (elements: Element[]): string[] =>
+    attribute === undefined
+      ? elements.map(shownText)
+      : elements.flatMap(({ attribs }) => attribs[attribute] ?? attribs[attribute.toLowerCase()] ?? [])
+  return (markup, within) => {
+    const item = within as Element | undefined
+    const nodes = selectAll<AnyNode, Element>(matches, item ?? htmlOf(markup))
+    const inside = valuesOf(nodes)
+    const values = inside.length === 0 && item !== undefined && matches(item) ? valuesOf([item]) : inside
+    return { values, exists: values.length > 0, nodes }
   }
 }
 

@@ -16,10 +16,12 @@ export interface Selected {
   values: string[]
   /** Whether there is a match. For an XPath that computes a value: whether XPath takes it as true. */
   exists: boolean
+  /** The selected nodes, in which another query of the same language can search. */
+  nodes?: readonly object[]
 }
 
 /** Returns null if the body cannot be parsed. */
-export type MarkupQuery = (markup: Markup) => Selected | null
+export type MarkupQuery = (markup: Markup, within?: object) => Selected | null
 
 /** The tree that a browser without JavaScript builds. */
 export function htmlOf(markup: Markup): Document {

@@ -12,16 +12,16 @@ import type * as XPath from './xpath-query.ts'
 
 /** Compiles CSS selectors, XPath and full JSONPath. Each language loads its libraries at its first use. */
 
-/** Returns null if the body cannot be parsed. */
-export type Select = (response: { head: Buffer | null; body: Buffer | null }) => Selected | null
+/** Returns null if the body cannot be parsed. `within`: a node that was just selected from this body. */
+export type Select = (response: { head: Buffer | null; body: Buffer | null; within?: object }) => Selected | null
 
 /** Throws AppError `bad-input`. @param path of the field that holds the selector. */
 export function compileSelector(selector: Selector, path: string): Select {
   const query = queryOf(selector, path)
-  return ({ head, body }) => {
+  return ({ head, body, within }) => {
     if (body === null) return null
     try {
-      return query(markupOf(head, body))
+      return query(within === undefined ? markupOf(head, body) : latest!.markup, within)
     } catch {
       // A document that is nested too deeply overflows the stack.
       return null

@@ -39,17 +39,18 @@ export function xpathQuery(expression: string, namespaces: Readonly<Record<strin
   for (const node of nodes)
     if (node instanceof FunctionCall || node instanceof VariableReference)
       new XPath(node).evaluate(Object.assign(new XPathContext(), { expressionContextNode: EMPTY.root.documentElement }))
-  return (markup) => {
+  return (markup, within) => {
     const document = documentOf(markup)
     if (document === null) return null
     current = document
-    const result = parsed.evaluate({ node: document.root as unknown as Node })
+    const result = parsed.evaluate({ node: (within ?? document.root) as unknown as Node })
     if (!(result instanceof XNodeSet)) return { values: [result.stringValue()], exists: result.booleanValue() }
-    const values = result.toArray().map((node) => {
+    const found = result.toArray()
+    const values = found.map((node) => {
       const text = result.stringForNode(node)
       return document.isHtml && node.nodeType !== node.ATTRIBUTE_NODE ? text.trim() : text
     })
-    return { values, exists: result.booleanValue() }
+    return { values, exists: result.booleanValue(), nodes: found }
   }
 }
 

@@ -9,6 +9,7 @@ import { keepScanned, scanFile, scannedBefore, type ScannedFile } from './scan-f
 import { uploadsOf } from '../core/task/request/uploads.ts'
 import { verifyUploads } from './upload-files.ts'
 import { maySkipRows, rowsPerIteration } from '../../shared/task/workload/loop-rows.ts'
+import { jsonColumnsOf } from '../core/task/request/json-columns.ts'
 
 /**
  * Prepares the data files of a task for reading rows by number, on the machine that sends the load. Throws AppError
@@ -23,7 +24,11 @@ export async function openData(
   const rows: SharedRows[] = []
   for (const [name, spec] of Object.entries(data)) {
     const opened = await openOne(name, spec, onNote)
-    rows.push({ ...opened, stride: spec.rowsPerUser ?? strideOf(task, opened) })
+    rows.push({
+      ...opened,
+      stride: spec.rowsPerUser ?? strideOf(task, opened),
+      jsonColumns: jsonColumnsOf({ ...task, data }, name),
+    })
   }
   return rows
 }

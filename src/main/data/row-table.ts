@@ -3,6 +3,8 @@ import { parseCsv, type Delimiter } from '../../shared/csv.ts'
 import { objectOf, textOfValue } from '../../shared/task/data/data-text.ts'
 import { decode } from '../../shared/task/data/encoding.ts'
 import type { DataEncoding, DataSpec } from '../../shared/task/task.ts'
+import { WHOLE_ROW } from '../../shared/task/expressions/template-text.ts'
+import { losesDigits, parseAsWritten } from '../../shared/long-numbers.ts'
 
 /** Rows that every thread can read; the memory is shared, not copied. */
 export interface SharedRows {
@@ -13,6 +15,8 @@ export interface SharedRows {
   /** The distance between the first rows of two iterations, or of two users. Default: 1. */
   stride?: number
   columns: string[]
+  /** Their cells follow those of `columns`, see `json-columns.ts`. */
+  jsonColumns?: string[]
   rows: number
   /** Null: JSON lines. */
   delimiter: Delimiter | null
@@ -61,17 +65,16 @@ export class RowTable {
   }
 
   #read(number: number): string[][] {
-    const { starts, encoding, delimiter, columns } = this.shared
+    const { starts, encoding, delimiter, columns, jsonColumns = [] } = this.shared
     const from = starts[number] ?? 0
     const text = decode(this.#bytes(from, (starts[number + 1] ?? from) - from), encoding)
-    if (delimiter !== null) return parseCsv(text, delimiter).rows
-    const objects = text
-      .split(/[\r\n]+/)
-      .filter((line) => line.trim() !== '')
-      .map(objectOf)
-    return objects.map((object) =>
-      columns.map((column) => (object !== null && Object.hasOwn(object, column) ? textOfValue(object[column]) : '')),
-    )
+    if (delimiter === null)
+      return text
+        .split(/[\r\n]+/)
+        .filter((line) => line.trim() !== '')
+        .map((line) => cellsOfLine(line, columns, jsonColumns))
+    const { rows } = parseCsv(text, delimiter)
+    return jsonColumns.length === 0 ? rows : rows.map((row) => withWholeRow(row, columns))
   }
 
   #bytes(from: number, length: number): Uint8Array {
@@ -82,6 +85,25 @@ export class RowTable {
     const into = Buffer.alloc(length)
     return into.subarray(0, readSync(this.#file, into, 0, length, from))
   }
+}
+
+function cellsOfLine(line: string, columns: readonly string[], jsonColumns: readonly string[]): string[] {
+  const object = objectOf(line)
+  const cells = columns.map((column) => textOfValue(memberOf(object, column)))
+  if (jsonColumns.length === 0) return cells
+  const exact = object !== null && losesDigits(line) ? (parseAsWritten(line) as typeof object) : object
+  return cells.concat(
+    jsonColumns.map((column) => (column === WHOLE_ROW ? line.trim() : JSON.stringify(memberOf(exact, column)))),
+  )
+}
+
+function memberOf(object: Record<string, unknown> | null, key: string): unknown {
+  return object !== null && Object.hasOwn(object, key) ? object[key] : null
+}
+
+function withWholeRow(row: readonly string[], columns: readonly string[]): string[] {
+  const cells = columns.map((_, i) => row[i] ?? '')
+  return [...cells, JSON.stringify(Object.fromEntries(columns.map((column, i) => [column, cells[i]])))]
 }
 
 /** Rows are read by block, so that only one offset per block is stored. */

@@ -27,9 +27,12 @@ import { Relogin } from './relogin.ts'
 import type { Kept } from './virtual-user.ts'
 import type { IterationValues } from './conditions.ts'
 import { extractedNames, valuesNeeded } from '../../../shared/task/workload/expression-variables.ts'
-import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
+import { valueNameOf, typeNameOf } from '../../../shared/task/expressions/value-types.ts'
 import type { LeaveSteps } from './leaving-users.ts'
 import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
+import { fieldWriter, type WriteFields } from './value-fields.ts'
+import { isField, ownerOf } from '../../../shared/task/expressions/field-names.ts'
+import { fieldsUsed } from '../../../shared/task/workload/used-fields.ts'
 
 /** The steps of a task, compiled once per thread. */
 export interface CompiledSteps {
@@ -77,7 +80,7 @@ export interface CompiledStep {
   beforeLogin?: (Pick<CompiledStep, 'request' | 'text'> & { authNeeds: number[] }) | undefined
   checks: Checks
   /** What to extract from the response, and the index at which each value is stored. */
-  extracts: { extractor: Extractor; place: number }[]
+  extracts: { extractor: Extractor; place: number; writeFields?: WriteFields | undefined }[]
   /** Indexes of the extracted values that the request uses. */
   needs: number[]
   /** A check or an extraction needs more than the status. */
@@ -126,7 +129,11 @@ export function compileSteps(
   present: (place: number) => string,
 ): CompiledSteps {
   const { setupValues = {} } = spec
-  const names = [...new Set([...Object.keys(setupValues), ...extractedNames(spec), ...typeNamesUsed(spec)])]
+  const extracted = [...Object.keys(setupValues), ...extractedNames(spec)]
+  const fields = fieldsUsed(spec).filter((name) => extracted.includes(ownerOf(name)))
+  const names = [...new Set([...extracted, ...fields, ...typeNamesUsed(spec)])]
+  const initial = names.map((name) => setupValues[name] ?? null)
+  for (const name of Object.keys(setupValues)) fieldWriter(names, name)?.(initial)
   const placeOf = (name: string): number => names.indexOf(name)
   const values = iterationValues(spec, sources, names, present)
   const steps = compileEachStep(spec, sources, placeOf, values)
@@ -148,9 +155,9 @@ export function compileSteps(
     kept: {
       cookies: keepsCookies,
       files: steps.some(({ embedded }) => embedded?.cache === 'user'),
-      values: names.map((name) => lasting.includes(valueNameOf(name))),
+      values: names.map((name) => lasting.includes(ownerOf(valueNameOf(name)))),
     },
-    initial: names.map((name) => setupValues[name] ?? null),
+    initial,
     follow: spec.transport.follow,
     maxBodyBytes: Math.max(readsBodies ? SEARCHED_BODY_BYTES : 0, ...steps.map(({ checks }) => checks.maxBodyBytes)),
     pacing: spec.pacing === undefined ? undefined : compilePacing(spec.pacing, sources.seed ?? 0),
@@ -211,9 +218,13 @@ function compileEachStep(
       hostHeader: hostHeaderOf(task),
       beforeLogin: withAuth[i] === 'sometimes' ? { ...compile(anonymous), authNeeds } : undefined,
       checks,
-      extracts: extractors.map((extractor) => ({ extractor, place: placeOf(extractor.name) })),
+      extracts: extractors.map((extractor) => ({
+        extractor,
+        place: placeOf(extractor.name),
+        writeFields: fieldWriter(values.stepNames!, extractor.name),
+      })),
       needs: [
-        ...variablesUsed(step).flatMap((variable) => (variable.kind === 'step' ? [placeOf(variable.name)] : [])),
+        ...valuesSent(step).map(placeOf),
         ...valuesNeeded({ steps: [step], checks: spec.checks }).map(placeOf),
         ...(withAuth[i] === 'always' ? authNeeds : []),
       ],
@@ -228,6 +239,13 @@ function compileEachStep(
       thinkMs: pauseOf(step, own ^ 0x7f4a7c15),
     }
   })
+}
+
+/** A field that is sent as JSON may be null. It then has a type, but no value. */
+function valuesSent(step: StepSpec): string[] {
+  return variablesUsed(step).flatMap((one) =>
+    one.kind !== 'step' ? [] : [one.json && isField(one.name) ? typeNameOf(one.name) : one.name],
+  )
 }
 
 type Order = Pick<CompiledSteps, 'first' | 'next' | 'mayContinue' | 'program'>

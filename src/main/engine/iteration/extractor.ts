@@ -22,6 +22,8 @@ import { placeOfText } from './text-place.ts'
 import { mapExtraction } from '../../../shared/task/expressions/map-texts.ts'
 import { typeNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 import { compileWithValues } from '../request/expression-values.ts'
+import { compileItems, type Item } from './item-matches.ts'
+import { fieldsDefined, isField } from '../../../shared/task/expressions/field-names.ts'
 
 const IN_BODY: ReadonlySet<Extraction['source']> = new Set(['json', 'markup', 'body', 'input', 'meta'])
 
@@ -29,6 +31,7 @@ const IN_BODY: ReadonlySet<Extraction['source']> = new Set(['json', 'markup', 'b
 export interface Extractor {
   /** Name of the variable. */
   name: string
+  extraction: Extraction
   /** Error message when nothing is found; null: the earlier value is kept. */
   failure: Text | null
   /** Error message when the value may be in a part of the body that was not read. */
@@ -40,7 +43,7 @@ export interface Extractor {
    * @param n seeds the choice of a random match.
    * @param row number of the iteration, which selects its data row; `n` by default.
    */
-  find(exchange: Exchange, jar: CookieJar | null, n: number, row?: number): string | null
+  find(exchange: Exchange & Item, jar: CookieJar | null, n: number, row?: number): string | null
 }
 
 /** Finds at most this many values. */
@@ -62,12 +65,16 @@ export function compileExtractors(
 ): Extractor[] {
   const expressions = Object.values(extract)
   return Object.entries(extract).flatMap(([name, expression], place): Extractor[] => {
+    if (isField(name)) return []
     const field = `${path}.${name}`
     const parsed = parseExtraction(expression)
     if (!parsed.ok) throw inputError([{ ...parsed.problem, path: field }])
     const { extraction } = parsed
     const i = randomSequenceOf(extraction, expressions) ?? place
-    const context: Context = { json, seed: seed ^ Math.imul(i + 1, 0x27d4eb2f), sources, last: { type: null } }
+    const ownSeed = seed ^ Math.imul(i + 1, 0x27d4eb2f)
+    const defined = fieldsDefined(extract, name)
+    const fields = compileExtractors(defined, field, json, ~ownSeed, sources).filter((one) => one.name in defined)
+    const context: Context = { json, seed: ownSeed, sources, fields, last: { type: null } }
     const variant = compileWithValues(extraction, mapExtraction, sources, (filled) => {
       const reader = new JsonReader()
       return reader.releasing(compileFind(filled, field, { ...context, json: reader }))
@@ -82,12 +89,19 @@ export function compileExtractors(
     const notFound = msg('extract.notFound', { name, extraction: formatExtraction(extraction) })
     const ofValue = {
       name,
+      extraction,
       failure: extraction.keeps ? null : notFound,
       notFound,
       readsBody: IN_BODY.has(extraction.source),
       find,
     }
-    const ofType = { name: typeNameOf(name), failure: null, notFound, readsBody: false, find: () => context.last.type }
+    const ofType = {
+      ...ofValue,
+      name: typeNameOf(name),
+      failure: null,
+      readsBody: false,
+      find: () => context.last.type,
+    }
     return sources.stepNames?.includes(ofType.name) === true ? [ofValue, ofType] : [ofValue]
   })
 }
@@ -96,13 +110,15 @@ interface Context {
   json: JsonReader
   seed: number
   sources: ValueSources
+  /** They make an object of each match. */
+  fields: readonly Extractor[]
   /** The type of the value that was found last, see value-types.ts; null if none was found. */
   last: { type: string | null }
 }
 
 /** Compiles an extraction whose variables are filled in. */
 function compileFind(extraction: Extraction, path: string, context: Context): Extractor['find'] {
-  const find = finderOf(extraction, path, context)
+  const find = (context.fields.length > 0 ? objectFinderOf : finderOf)(extraction, path, context)
   const which = 'which' in extraction ? extraction.which : 1
   const decode = which === 'all' ? decodedList : decodedText
   const readsBody = IN_BODY.has(extraction.source)
@@ -183,8 +199,38 @@ function finderOf(extraction: Extraction, path: string, { json, seed, sources, l
       return choosing(selecting(extraction.selector, path), extraction, seed)
     case 'cookie':
       return (exchange, jar) => cookieOf(exchange, extraction.name, jar)
+    case 'group':
+      return ({ groups }) => groups?.get(extraction.name) ?? null
     case 'status':
       return ({ status }) => (status === 0 ? null : String(status))
+  }
+}
+
+/** Finds matches as JSON objects. A field that is not found is left out. */
+function objectFinderOf(extraction: Extraction, path: string, { fields, seed }: Context): Extractor['find'] {
+  const findItems = compileItems(
+    extraction,
+    fields.map((field) => field.extraction),
+    path,
+  )
+  const which = 'which' in extraction ? extraction.which : 1
+  return (exchange, jar, n, row) => {
+    const objectOf = (item: Item): string => {
+      const scope = { ...exchange, ...item, unread: null }
+      const members = fields.flatMap((field) => {
+        const value = field.find(scope, jar, n, row)
+        const isList =
+          'which' in field.extraction && field.extraction.which === 'all' && value !== field.extraction.otherwise
+        return value === null ? [] : [`"${field.name}":${isList ? value : JSON.stringify(value)}`]
+      })
+      return `{${members.join(',')}}`
+    }
+    const items = findItems(exchange, typeof which === 'number' ? which + 1 : MAX_MATCHES)
+    // The last item in a part of a body may be incomplete.
+    if (exchange.unread != null && IN_BODY.has(extraction.source)) items.pop()
+    if (which === 'all') return items.length === 0 ? null : `[${items.map(objectOf).join(',')}]`
+    const item = chosen(items, which, seed, n)
+    return item === undefined ? null : objectOf(item)
   }
 }
 

@@ -46,6 +46,7 @@ export class FlowProgram {
       groupOf: (names) => steps.length + groups.push(names.map((name) => steps.indexOf(name))) - 1,
       transactionOf: (name) => this.transactions.indexOf(name),
       placeOf,
+      values: values.stepNames ?? [],
       conditionOf: (text) => compileCondition(text, placeOf, values),
       seed: seed ^ 0x51ed270b,
     })
@@ -184,6 +185,8 @@ interface Names {
   placeOf(name: string): number
   transactionOf(name: string): number
   conditionOf: (text: string) => (iteration: Iteration) => boolean
+  /** Names of the extracted values. */
+  values: readonly string[]
   seed: number
 }
 
@@ -198,7 +201,7 @@ function compile(parts: readonly FlowPart[], program: Instruction[], names: Name
       compileRound(part, program, names)
       repeat.end = program.push({ do: 'again', repeat: at })
     } else if (isLoop(part)) {
-      const test = compileLoop(part, (name) => names.placeOf(name), names.conditionOf)
+      const test = compileLoop(part, (name) => names.placeOf(name), names.conditionOf, names.values)
       const loop = { do: 'loop' as const, test, end: 0, counts: { passed: 0, executed: 0 } }
       const at = program.push(loop) - 1
       compileRound(part, program, names)

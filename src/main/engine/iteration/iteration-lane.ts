@@ -20,6 +20,7 @@ import { VirtualUser } from './virtual-user.ts'
 import { stepTarget } from './step-target.ts'
 import { streamSinkOf } from './stream-steps.ts'
 import { LeavingUsers, type LeaveSteps } from './leaving-users.ts'
+import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 
 /**
  * Limits for all steps together. They may change, so they are read on each use. `maxBodyBytes` is left out because the
@@ -101,7 +102,7 @@ export class IterationLane implements Lane {
     this.users = new UserPool((number) => new VirtualUser(number, parts.compiled), parts.userPlan)
     this.#thinking = new ThinkQueue(parts.timers ?? SYSTEM_TIMERS, (slot, at) => this.#wake(slot, at))
     this.#leaving = parts.compiled.leave === undefined ? null : this.#createLeaving(parts.compiled.leave)
-    this.#notSent = parts.compiled.names.map((name) => msg('extract.notSent', { name }))
+    this.#notSent = parts.compiled.names.map((name) => msg('extract.notSent', { name: valueNameOf(name) }))
     this.#loader = parts.files === undefined ? null : this.#createLoader(parts.files)
     this.#responses = new StepResponses(parts, this.#loader)
     this.#laneSink = parts.options.watch?.(this.#createLaneSink(), parts) ?? this.#createLaneSink()

@@ -5,6 +5,7 @@ import { limitOf, listOf } from '../../../shared/task/workload/flow.ts'
 import { jsonItems } from '../json/json-items.ts'
 import type { Iteration } from './iteration.ts'
 import { typeNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
+import { fieldWriter } from './value-fields.ts'
 
 /**
  * Called before each repetition of a loop. Returns whether to execute it, or why the iteration fails.
@@ -12,13 +13,14 @@ import { typeNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-
  */
 export type LoopTest = (iteration: Iteration, done: number) => boolean | Text
 
-/** @param placeOf index of an extracted value. */
+/** @param placeOf index of an extracted value. @param names of all values, by their index. */
 export function compileLoop(
   loop: Loop,
   placeOf: (name: string) => number,
   compileCondition: (text: string) => (iteration: Iteration) => boolean,
+  names: readonly string[],
 ): LoopTest {
-  if ('forEach' in loop) return compileForEach(loop, placeOf)
+  if ('forEach' in loop) return compileForEach(loop, placeOf, names)
   const limit = limitOf(loop)
   const isUntil = 'until' in loop
   const condition = isUntil ? loop.until : loop.while
@@ -30,11 +32,16 @@ export function compileLoop(
   }
 }
 
-function compileForEach(loop: Extract<Loop, { forEach: string }>, placeOf: (name: string) => number): LoopTest {
+function compileForEach(
+  loop: Extract<Loop, { forEach: string }>,
+  placeOf: (name: string) => number,
+  names: readonly string[],
+): LoopTest {
   const [from, to] = [placeOf(listOf(loop)), placeOf(loop.as)]
   const limit = limitOf(loop)
   const list = loop.forEach
   const typeAt = placeOf(typeNameOf(loop.as))
+  const writeFields = fieldWriter(names, loop.as)
   /** The values that each iteration has left, by its slot, the next one last. Steps in the loop may replace the list. */
   const left: string[][] = []
   return (iteration, done) => {
@@ -52,6 +59,7 @@ function compileForEach(loop: Extract<Loop, { forEach: string }>, placeOf: (name
     const item = left[iteration.slot]!.pop()
     if (item === undefined) return false
     iteration.values[to] = valueOf(item)
+    writeFields?.(iteration.values)
     if (typeAt >= 0) iteration.values[typeAt] = item.startsWith('"') ? VALUE_TYPES.string : VALUE_TYPES.json
     return true
   }

@@ -17,10 +17,11 @@ import {
   binary,
   recoding,
   utf8Of,
+  isWithinString,
 } from './variable-places.ts'
 import type { Place } from './variable-places.ts'
 import type { VariableValue } from './random-values.ts'
-import { constantOf, valueOf } from './variables.ts'
+import { constantOf, valueOf, jsonCellOf } from './variables.ts'
 import type { Credential, ValueSources } from './variables.ts'
 import { SignedValues } from './signing.ts'
 import { typeNameOf } from '../../../shared/task/expressions/value-types.ts'
@@ -279,6 +280,8 @@ function fill(
     }
     const number = Number(piece)
     const variable = variables[number]!
+    const json = jsonCellOf(variable, sources)
+    if (json !== null && !isWithinString(before)) return into.addValue(json, binary)
     const place = isPlain(variable)
       ? asIs
       : 'raw' in variable

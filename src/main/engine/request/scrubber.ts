@@ -12,6 +12,7 @@ import { basicOf } from '../transport/common/compiled-request.ts'
 import { secretsOfScript, secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
 import { constantText, type ValueSources } from './variables.ts'
 import { socketIoTexts } from '../../../shared/task/socket-io.ts'
+import { fieldsUsed } from '../../../shared/task/workload/used-fields.ts'
 
 /**
  * Removes the secrets of a task from a text, including secrets that a target sent back. `isCut`: the text was truncated
@@ -53,9 +54,11 @@ export function secretStepValues({ auth, steps = [] }: Pick<Sources, 'auth' | 's
       .map(({ text }) => text),
     ...steps.flatMap(({ request }) => namedIn(request)),
   ]
-  const sent = places.flatMap((text) => [...text.matchAll(/\bstep\.([\w-]+)/g)].map(([, name]) => name!))
+  const sent = places.flatMap((text) => [...text.matchAll(/\bstep\.([\w.-]+)/g)].map(([, name]) => name!))
   const extracted = steps.flatMap(({ extract = {} }) => Object.keys(extract))
-  return new Set([...sent, ...extracted.filter((name) => maskNamed(name, '') === MASK)])
+  const fields = steps[0] === undefined ? [] : fieldsUsed({ request: steps[0].request, steps })
+  const isSecret = (name: string): boolean => maskNamed(name.split('.').at(-1)!, '') === MASK
+  return new Set([...sent, ...[...extracted, ...fields].filter(isSecret)])
 }
 
 /** The values of secret columns in the rows that iteration `n` uses. `scrubberOf` covers only the first rows. */

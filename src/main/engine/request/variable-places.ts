@@ -93,6 +93,7 @@ export function placeOfJson(before: string, typeOf: () => string = () => VALUE_T
   if (isWithinString(before)) return inJsonString
   return (value) => {
     const type = typeOf()
+    if (type === VALUE_TYPES.null) return 'null'
     const isJson = type === VALUE_TYPES.json || (type !== VALUE_TYPES.string && isJsonValue(value))
     return binary(isJson ? value : JSON.stringify(value))
   }
@@ -168,7 +169,7 @@ function inFileName(value: string): string {
 }
 
 /** Whether a JSON text ends inside a string. */
-function isWithinString(json: string): boolean {
+export function isWithinString(json: string): boolean {
   let open = false
   for (let at = 0; at < json.length; at++) {
     if (json[at] === '\\' && open) at++

@@ -9,6 +9,7 @@ import { binary, placeInBody, type Place } from './variable-places.ts'
 import { digestValue, type SignedValues } from './signing.ts'
 import { numberInTask } from '../../core/task/scenarios/user-numbers.ts'
 import type { UserNumbering } from '../../../shared/task/load/load.ts'
+import { jsonColumnName } from '../../core/task/request/json-columns.ts'
 
 /** Where the values of a task's variables come from. */
 export interface ValueSources {
@@ -147,6 +148,13 @@ function cellOf(name: string, column: string, data: ReadonlyMap<string, Rows>): 
   return cursor === undefined || at < 0 ? { text: () => '' } : { text: (n) => cursor.row(n)[at] ?? '' }
 }
 
+/** The value of `{{json …}}` as JSON, if its data file knows the type. */
+export function jsonCellOf(variable: Variable | Credential, { data }: ValueSources): VariableValue | null {
+  if (variable.kind !== 'data' || !variable.json) return null
+  const column = jsonColumnName(variable.column)
+  return data.get(variable.data)?.columns.includes(column) ? cellOf(variable.data, column, data) : null
+}
+
 /** A text in Base64. Its values are escaped as in a body, for example as JSON. */
 class EncodedText implements VariableValue {
   readonly #parts: (string | { value: VariableValue; place: Place })[] = []
@@ -225,7 +233,7 @@ export class DataCursor implements Rows {
     this.#userOfIteration = shared.mode === 'user' ? userOfIteration : undefined
     this.#offset = shared.rowOffset ?? 0
     this.#stride = shared.stride ?? 1
-    this.columns = shared.columns
+    this.columns = [...shared.columns, ...(shared.jsonColumns ?? []).map(jsonColumnName)]
     this.last = shared.mode === 'unique' ? Math.floor(shared.rows / this.#stride) : Infinity
     this.#table = new RowTable(shared)
     this.#random = shared.mode === 'random'

@@ -214,7 +214,9 @@ function targetOf(compiled: CompiledSteps, { step, request, path }: Iteration): 
 function extractedBy(compiled: CompiledSteps, { step, values }: Iteration): Record<string, string> {
   return Object.fromEntries(
     compiled.steps[step]!.extracts.flatMap(({ extractor, place }) =>
-      values[place] == null ? [] : [[extractor.name, values[place]]],
+      compiled.names.flatMap((name, at) =>
+        (at === place || name.startsWith(`${extractor.name}.`)) && values[at] != null ? [[name, values[at]]] : [],
+      ),
     ),
   )
 }

@@ -97,6 +97,7 @@ export const taskFieldText = {
   'operator.length': { en: 'has a length', 'zh-CN': '长度' },
   'operator.includes': { en: 'includes', 'zh-CN': '含有元素' },
   'operator.not includes': { en: 'does not include', 'zh-CN': '不含元素' },
+  'extract.group': { en: 'Regex group', 'zh-CN': '正则分组' },
   'extract.options': { en: 'Options', 'zh-CN': '选项' },
   'extract.which': { en: 'Match', 'zh-CN': '取哪个匹配' },
   'extract.which.first': { en: 'the first', 'zh-CN': '第一个' },

@@ -43,6 +43,7 @@ export const data = {
   'data.rowsExpected': 'The first row names the columns; the other rows contain the values.',
   'data.noRows': 'There is a header but no rows.',
   'data.addRows': 'Add rows with values.',
+  'data.keysRenamed': 'Spaces in keys were replaced with _. This also applies if a whole row is sent.',
   'data.rowNotObject': 'Row {row} is not a JSON object.',
   'data.rowExample': 'Write one object per line, for example {"id":1,"name":"Ada"}.',
   'data.quotesOpen': 'The quotes opened in row {row} are not closed.',

@@ -40,6 +40,7 @@ export const data: Record<keyof typeof english, string> = {
   'data.rowsExpected': '第一行是列名，其余各行是值。',
   'data.noRows': '只有标题行，没有数据行。',
   'data.addRows': '请添加数据行。',
+  'data.keysRenamed': '键名中的空格已替换为 _，发送整行时也是如此。',
   'data.rowNotObject': '第{row}行不是 JSON 对象。',
   'data.rowExample': '每行写一个对象，例如 {"id":1,"name":"Ada"}。',
   'data.quotesOpen': '第{row}行的引号未闭合。',

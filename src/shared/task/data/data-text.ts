@@ -243,7 +243,7 @@ function readLinesText(text: string, path: string): DataText {
     rows: rows.length,
     delimiter: null,
     content: hasSpaces ? textOfLines(rows) : content,
-    notes: [],
+    notes: hasSpaces ? [problem(path, msg('data.keysRenamed'))] : [],
   }
 }
 

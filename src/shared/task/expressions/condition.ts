@@ -13,7 +13,7 @@ import { show } from '../../suggest.ts'
  * {@link parseCondition} parses it, {@link formatCondition} writes the canonical form.
  */
 export interface Condition {
-  /** Name of the extracted value. */
+  /** Name of the extracted value, or of its field. */
   name: string
   /** Set if `name` is instead the whole name of another value, such as `users.role`. */
   isVariable?: true
@@ -26,7 +26,8 @@ export type ParsedCondition = { ok: true; condition: Condition } | { ok: false; 
 const EXAMPLES: ComparisonExamples = [msg('condition.example'), msg('condition.numberExample')]
 const MAX_LENGTH = 4096
 /** Also accepts the braces that the same value has in a request: `{{step.role}} == "admin"`. */
-const VALUE = /^(?:([\p{L}_][\p{L}\p{N}_-]*\.[\p{L}\p{N}_-]+)|\{\{\s*([^\s.{}]+\.[^\s.{}]+)\s*\}\})(?![\p{L}\p{N}_.-])/u
+const VALUE =
+  /^(?:([\p{L}_][\p{L}\p{N}_-]*(?:\.[\p{L}\p{N}_-]+)+)|\{\{\s*([^\s.{}]+(?:\.[^\s.{}]+)+)\s*\}\})(?![\p{L}\p{N}_.-])/u
 
 export function parseCondition(text: string): ParsedCondition {
   const written = text.trim()

@@ -20,6 +20,7 @@ import type { JsonPath } from './json-path.ts'
  *     meta csrf-token               the content of an HTML meta tag with this name, decoded
  *     cookie session                from the response, otherwise from the cookie jar of the iteration
  *     status
+ *     group 2                       only for a field such as `item.id`: a group of the match of `item`, by number or name
  *
  * A path, an expression or the name of a tag can be followed by `2`, `last` or `random` to take another match than the
  * first. An expression for the body can be followed by `before "text"` or `after "text"`, which take the match that is
@@ -40,6 +41,7 @@ export type Extraction = (
   | { source: 'markup'; selector: Selector; which: Which }
   | { source: 'cookie'; name: string }
   | { source: 'status' }
+  | { source: 'group'; name: string }
 ) & {
   /** Undoes the encoding of the value in a URL, in HTML or in a script. */
   isDecoded?: true
@@ -71,12 +73,12 @@ export const MAX_MATCHES = 10_000
 /** `problem.path` is empty; the caller fills in the path of the expression. */
 export type ParsedExtraction = { ok: true; extraction: Extraction } | { ok: false; problem: Problem }
 
-const SOURCES = ['$.path', 'css', 'xpath', 'body', 'header', 'input', 'meta', 'cookie', 'status']
+const SOURCES = ['$.path', 'css', 'xpath', 'body', 'header', 'input', 'meta', 'cookie', 'status', 'group']
 const JSON_FORMS: readonly JsonForm[] = ['as json', 'as string', 'joined']
 const MAX_LENGTH = 4096
 const OTHERWISE = /^([^]*\S)\s+or\s+("(?:[^"\\]|\\.)*"|'[^']*')$/
 const KEEPS = /^([^]*\S)\s+or\s+keep$/i
-const DECODED = /^(cookie\s+\S+|(?:body|header\s+\S+)\s+(?:matches\s+)?["'][^]*["'](?:\s+\w+)?)\s+decoded$/i
+const DECODED = /^((?:cookie|group)\s+\S+|(?:body|header\s+\S+)\s+(?:matches\s+)?["'][^]*["'](?:\s+\w+)?)\s+decoded$/i
 const NEAR = /^(body\s+(?:matches\s+)?["'][^]*["'])\s+(before|after)\s+("(?:[^"\\]|\\.)*")$/i
 const TOKEN = /^[!#$%&'*+.^_`|~\w-]+/
 
@@ -125,6 +127,10 @@ function parsePlain(text: string): ParsedExtraction {
       return TOKEN.exec(rest)?.[0] === rest && rest !== ''
         ? accept({ source: 'cookie', name: rest })
         : refuse(msg('extract.cookieInvalid', { value: show(rest) }), msg('extract.cookieExample'))
+    case 'group':
+      return /^\w+$/.test(rest)
+        ? accept({ source: 'group', name: rest })
+        : refuse(msg('extract.groupUnknown', { value: show(rest) }), msg('extract.groupExample'))
     case 'status':
       return rest === ''
         ? accept({ source: 'status' })
@@ -168,7 +174,8 @@ function formatSource(extraction: Extraction): string {
     case 'markup':
       return formatSelector(extraction.selector) + suffixOf(extraction.which)
     case 'cookie':
-      return `cookie ${extraction.name}`
+    case 'group':
+      return `${extraction.source} ${extraction.name}`
     case 'status':
       return 'status'
   }

@@ -4,6 +4,7 @@ import { nearest, show } from '../../suggest.ts'
 import { exampleOf, GENERATED_EXAMPLES, parseGenerated, unquoted, wordsOf, type Generated } from './generated-values.ts'
 import { EXPRESSIONS } from '../masking.ts'
 import { parseDigest, type Digest, type SentPart } from './digest.ts'
+import { ownerOf } from './field-names.ts'
 
 /**
  * Variables in text, replaced in each request:
@@ -14,7 +15,8 @@ import { parseDigest, type Digest, type SentPart } from './digest.ts'
  *     {{pick red "dark blue"}}   one of these values           {{string 8}}  {{string 8 a-z}}  {{digits 6}}   random characters
  *     {{date +1d yyyy-MM-dd}}    the time of sending plus a day; with two offsets a random time between them
  *     {{draw.customer}} a value of `draw`, the same in all requests of the iteration
- *     {{step.token}}    a value extracted by an earlier step of the same iteration
+ *     {{step.token}}    a value extracted by an earlier step of the same iteration; {{step.item.id}} a field of it
+ *     {{json users}}    the whole row of a data file
  *     {{raw step.path}} in a URL: any of the named values without percent-encoding
  *     {{json step.id}}  in a JSON body: any of the named values; numbers, true, false, null, lists and objects stay what they are
  *     {{base64 users.name ":" step.token}}   named values and texts, joined and encoded; {{base64url …}} for URLs
@@ -59,6 +61,9 @@ export interface KnownNames {
 
 /** The values of `draw` are treated as columns of a data source with this name. */
 export const DRAWN = 'draw'
+
+/** The column of `{{json users}}`. */
+export const WHOLE_ROW = ''
 
 type ParsedVariable = { ok: true; part: TemplatePart } | { ok: false; message: Text; hint: Text }
 
@@ -130,6 +135,8 @@ function parseInserted(
   words: number,
   known: KnownNames | undefined,
 ): ParsedVariable {
+  if (how === 'json' && words === 2 && isDataFile(name!, known))
+    return { ok: true, part: { kind: 'data', data: name!, column: WHOLE_ROW, json: true } }
   if (name === undefined || words !== 2 || !name.includes('.'))
     return how === 'raw'
       ? { ok: false, message: msg('variable.rawInvalid'), hint: msg('variable.rawExample') }
@@ -138,6 +145,11 @@ function parseInserted(
   return parsed.ok && typeof parsed.part === 'object'
     ? { ok: true, part: { ...parsed.part, [how]: true } as Named }
     : parsed
+}
+
+function isDataFile(name: string, known: KnownNames | undefined): boolean {
+  if (/\.|^(?:vars|env|step|draw|int|now|seq|uuid)$/.test(name)) return false
+  return known === undefined || Object.hasOwn(known.data, name)
 }
 
 /** @param words names of values, and texts in quotes. */
@@ -181,21 +193,7 @@ function parseName(word: string, known: KnownNames | undefined): ParsedVariable 
       ),
     }
   }
-  if (group === 'step') {
-    if (known === undefined || known.hasAnyStep === true || known.step?.includes(name) === true)
-      return { ok: true, part: { kind: 'step', name } }
-    if (known.maybe?.includes(name) === true)
-      return {
-        ok: false,
-        message: msg('variable.maybeMissing', { name }),
-        hint: msg('variable.extractAlways', { name }),
-      }
-    return {
-      ok: false,
-      message: msg('variable.notExtracted', { name }),
-      hint: suggestion(word, known, msg('variable.addExtract', { name })),
-    }
-  }
+  if (group === 'step') return parseExtracted(name, known)
   if (known === undefined) return { ok: true, part: { kind: 'data', data: group, column: name } }
   if (group === DRAWN && known.data[DRAWN]?.includes(name) !== true && known.data[DRAWN] !== null)
     return {
@@ -211,6 +209,20 @@ function parseName(word: string, known: KnownNames | undefined): ParsedVariable 
     ok: false,
     message: msg('variable.columnUnknown', { data: group, column: name }),
     hint: suggestion(word, known),
+  }
+}
+
+/** @param whole the name of an extracted value, or of one of its fields. */
+function parseExtracted(whole: string, known: KnownNames | undefined): ParsedVariable {
+  const name = whole.split('.').includes('') ? whole : ownerOf(whole)
+  if (known === undefined || known.hasAnyStep === true || known.step?.includes(name) === true)
+    return { ok: true, part: { kind: 'step', name: whole } }
+  if (known.maybe?.includes(name) === true)
+    return { ok: false, message: msg('variable.maybeMissing', { name }), hint: msg('variable.extractAlways', { name }) }
+  return {
+    ok: false,
+    message: msg('variable.notExtracted', { name }),
+    hint: suggestion(`step.${name}`, known, msg('variable.addExtract', { name })),
   }
 }
 

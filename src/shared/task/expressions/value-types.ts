@@ -3,8 +3,8 @@
  * beside it, like another extracted value. So it lasts as long as the value, and the setup passes it on in the same way.
  */
 
-/** `string`: the text needs quotes. `json`: it is JSON already. `unknown`: it was not taken from JSON. */
-export const VALUE_TYPES = { string: 's', json: 'j', unknown: '' } as const
+/** `string`: the text needs quotes. `json`: it is JSON already. `unknown`: it was not taken from JSON. `null`: a null field. */
+export const VALUE_TYPES = { string: 's', json: 'j', unknown: '', null: 'n' } as const
 
 /** No name in a task can end like this. */
 const SUFFIX = ':type'

@@ -9,6 +9,7 @@ import { readWeight } from './step-schema.ts'
 import { field, readCount, readLine, refuseAs, type Refuse } from './task-fields.ts'
 import type { FlowBlock, FlowChoice, FlowPart } from '../task.ts'
 import { isRecord } from '../../records.ts'
+import { ownerOf } from '../expressions/field-names.ts'
 
 /** Reads the flow of a task: step names and blocks. `flow-problems.ts` checks it against the steps. */
 
@@ -166,9 +167,9 @@ function readForEach(
   const list = /^step\.(.+)$/.exec(written)?.[1] ?? ''
   const name = typeof as === 'string' ? as : ''
   const example = flowMsg('loop.example')
-  if (!isVariableName(list))
+  if (!isVariableName(ownerOf(list)) || !/^[^\s.]+(?:\.[^\s.]+)*$/.test(list))
     refuse(flowMsg('loop.listInvalid', { value: show(forEach) }), example, [...path, 'forEach'])
-  if (!isVariableName(name) || name === list) refuse(flowMsg('loop.nameInvalid'), example, [...path, 'as'])
+  if (!isVariableName(name) || name === ownerOf(list)) refuse(flowMsg('loop.nameInvalid'), example, [...path, 'as'])
   return { forEach: written, as: name }
 }
 

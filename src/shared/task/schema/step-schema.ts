@@ -15,6 +15,7 @@ import { field, readCount, readLine, refuseAs, type Refuse } from './task-fields
 import type { StepSpec, TaskSpec } from '../task.ts'
 import { defined, isRecord } from '../../records.ts'
 import { msg as socketMsg } from '../../messages/en/sockets.ts'
+import { fieldProblems } from '../workload/item-problems.ts'
 
 /** Reads the steps of a task: several requests that make up one iteration. */
 
@@ -71,7 +72,7 @@ export const stepObject = z.strictObject({
     type: 'object',
     additionalProperties: { type: 'string' },
     description:
-      'Values of the response that later steps use as {{step.NAME}}: $.path, css "selector" [@attribute], xpath "path", body "regex", header NAME ["regex"], input NAME, meta NAME, cookie NAME or status. A number, last or random after it selects another match than the first.',
+      'Values of the response that later steps use as {{step.NAME}}: $.path, css "selector" [@attribute], xpath "path", body "regex", header NAME ["regex"], input NAME, meta NAME, cookie NAME or status. A number, last or random after it selects another match than the first. A name such as item.id defines a field of the match of item: css, xpath or group N.',
   }).optional(),
   auth: authField.optional(),
   checks: checkList,
@@ -162,6 +163,7 @@ export function stepProblems({ steps, stepOrder, flow, cookies, load }: TaskSpec
         step.embedded.cache === 'user' &&
         !keepsUsers(load) &&
         needsUsers(`${at}.embedded.cache`),
+      ...fieldProblems(step, `${at}.extract`),
     ]
     return problems.filter((problem) => problem !== false)
   })
@@ -177,7 +179,7 @@ function readExtract(value: unknown, refuse: Refuse): Record<string, string> | u
 }
 
 function readExtraction(name: string, expression: unknown, refuse: Refuse): string | undefined {
-  if (!isVariableName(name))
+  if (name.split('.').length > 2 || !name.split('.').every(isVariableName))
     return refuse(msg('variable.nameInvalid', { name: show(name) }), msg('extract.nameExample'), [name])
   if (typeof expression !== 'string') return refuse(msg('extract.notText'), EXTRACT_EXAMPLE, [name])
   const parsed = parseExtraction(expression)

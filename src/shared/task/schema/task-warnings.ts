@@ -16,6 +16,7 @@ import { broadcastWarnings } from './socket-schema.ts'
 import { variableWarnings } from './variable-warnings.ts'
 import { msg as valuesMsg } from '../../messages/en/values.ts'
 import { loopRowWarnings } from '../workload/loop-row-problems.ts'
+import { itemWarnings } from '../workload/item-problems.ts'
 
 /** Warnings about settings that are allowed but probably not intended. */
 export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Problem[] {
@@ -32,6 +33,7 @@ export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Prob
     ...ofRequests,
     ...(rows === false ? [] : [rows]),
     ...loopRowWarnings(spec),
+    ...itemWarnings(spec),
     ...repeatedOnceWarnings(spec),
     ...movedOnceWarnings(spec),
     ...broadcastWarnings(spec),
@@ -134,7 +136,11 @@ function formWarning({ headers, body = '' }: RequestSpec): Problem | false {
 /** Warns about JSON without a content type, and about a body that is declared as JSON but does not parse. */
 function jsonWarning(request: RequestSpec): Problem | false {
   const type = findHeader(Object.entries(request.headers), 'content-type')
-  if (type === undefined && protocolOf(request.url) === 'http' && /^\s*(?:\[\s*)?\{\s*"/.test(request.body ?? ''))
+  if (
+    type === undefined &&
+    protocolOf(request.url) === 'http' &&
+    /^\s*(?:\[\s*)?\{(?:\s*"|\{\s*json\s)/.test(request.body ?? '')
+  )
     return problem('request.headers', msg('warning.noContentType'), msg('warning.addContentType'))
   if (request.body === undefined || request.body === '' || !/\bjson\b/i.test(String(type))) return false
   try {

@@ -15,6 +15,7 @@ import {
 import type { TaskSpec } from '../task.ts'
 import { conditionsIn } from './flow-problems.ts'
 import { loopValues } from './flow.ts'
+import { isField, ownerOf } from '../expressions/field-names.ts'
 
 /** Finds and validates the variables in the checks, extractions, conditions and expectations of a task. */
 
@@ -80,7 +81,7 @@ export function expressionVariables(workload: Workload): Variable[] {
 /** The names of the extracted values that a text needs from earlier steps. */
 export function stepValuesIn({ text, further = [] }: { text: string; further?: readonly string[] }): string[] {
   return variablesIn(parseExpressionText(text).parts).flatMap((variable) =>
-    variable.kind === 'step' && !further.includes(variable.name) ? [variable.name] : [],
+    variable.kind === 'step' && !further.includes(ownerOf(variable.name)) ? [variable.name] : [],
   )
 }
 
@@ -91,7 +92,9 @@ export function valuesNeeded(workload: Workload): string[] {
 
 /** The names of all values that steps and loops provide. */
 export function extractedNames({ steps = [], flow }: Workload): string[] {
-  return [...steps.flatMap(({ extract = {} }) => Object.keys(extract)), ...loopValues(flow)]
+  return [...steps.flatMap(({ extract = {} }) => Object.keys(extract)), ...loopValues(flow)].filter(
+    (name) => !isField(name),
+  )
 }
 
 /**
@@ -105,7 +108,7 @@ export function expressionProblems(
 ): Problem[] {
   const extracted = extractedNames(spec)
   return placedTexts(spec).flatMap((placed) => {
-    const needed = stepValuesIn(placed).filter((name) => extracted.includes(name))
+    const needed = stepValuesIn(placed).filter((name) => extracted.includes(ownerOf(name)))
     const scopes = placed.steps.length === 0 ? [{}] : placed.steps.map((i) => before[i])
     const wrong = [
       ...(placed.needsValue === true ? [parseTemplate(placed.text, { ...known, step: extracted })] : []),

@@ -6,6 +6,7 @@ import { isLoop, listOf, repetitionsOf, stepsIn, sumOfFlow } from './flow.ts'
 import { lastingValues } from './steps.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import type { FlowPart, Loop, StepSpec, TaskSpec } from '../task.ts'
+import { ownerOf } from '../expressions/field-names.ts'
 
 /** Checks the flow of a task against its steps, and determines which extracted values each step can use. */
 
@@ -74,10 +75,11 @@ export function flowProblems({ flow, steps, stepOrder }: TaskSpec): Problem[] {
         unknown.push(problem(path, msg('flow.stepUnknown', { name: show(name) }), didYouMean(name, names)))
     },
     list: (name, path, { sometimes }) => {
-      if (!sometimes.has(name)) early.push(problem(path, flowMsg('loop.listEarly', { name }), flowMsg('loop.example')))
+      if (!sometimes.has(ownerOf(name)))
+        early.push(problem(path, flowMsg('loop.listEarly', { name }), flowMsg('loop.example')))
     },
     condition: ({ name, isVariable }, path, { sometimes }) => {
-      if (!isVariable && !sometimes.has(name))
+      if (!isVariable && !sometimes.has(ownerOf(name)))
         early.push(problem(path, msg('flow.conditionEarly', { name }), msg('variable.addExtract', { name })))
     },
   })
@@ -176,7 +178,7 @@ function walk(
       const parsed = parseCondition(part.if)
       if (!parsed.ok) return values
       visitor.condition?.(parsed.condition, `${at}.if`, values)
-      const withValue = withNames(values, [parsed.condition.name])
+      const withValue = withNames(values, valuesTested(parsed.condition))
       const [then, otherwise] = holdsWithoutValue(parsed.condition) ? [values, withValue] : [withValue, values]
       return merged([within(part.do, `${at}.do`, then), within(part.else ?? [], `${at}.else`, otherwise)])
     }
@@ -207,14 +209,18 @@ function walkLoop(
   const parsed = parseCondition('until' in loop ? loop.until : loop.while)
   if (!parsed.ok) return before
   const { condition } = parsed
-  const ifTrue = holdsWithoutValue(condition) ? [] : [condition.name]
+  const ifTrue = holdsWithoutValue(condition) ? [] : valuesTested(condition)
   if ('until' in loop) {
     const after = within([])
     visitor.condition?.(condition, `${path}.until`, after)
     return withNames(after, ifTrue)
   }
   visitor.condition?.(condition, `${path}.while`, before)
-  return withNames(merged([before, within(ifTrue)]), holdsWithoutValue(condition) ? [condition.name] : [])
+  return withNames(merged([before, within(ifTrue)]), holdsWithoutValue(condition) ? valuesTested(condition) : [])
+}
+
+function valuesTested({ name, isVariable }: Condition): string[] {
+  return isVariable ? [] : [ownerOf(name)]
 }
 
 function withNames({ always, sometimes }: ExtractedValues, names: readonly string[]): ExtractedValues {

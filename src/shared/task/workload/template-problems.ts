@@ -15,6 +15,7 @@ import { protocolOf } from '../protocol.ts'
 import { expressionProblems, expressionVariables } from './expression-variables.ts'
 import { typeNameOf } from '../expressions/value-types.ts'
 import { socketIoTexts } from '../socket-io.ts'
+import { ownerOf } from '../expressions/field-names.ts'
 
 /** The texts of a request that may contain variables, each with its path. */
 export function templatesOf(request: RequestSpec): { path: string; text: string }[] {
@@ -164,7 +165,9 @@ function drawProblems({ draw, ...spec }: TaskSpec): Problem[] {
  * sent without `auth`, and so are steps with one of their own.
  */
 export function stepsWithAuth(spec: TaskSpec): ('always' | 'sometimes' | 'never')[] {
-  const needed = valuesOfAuth(spec.auth).filter((name) => !Object.hasOwn(spec.setupValues ?? {}, name))
+  const needed = valuesOfAuth(spec.auth)
+    .map(ownerOf)
+    .filter((name) => !Object.hasOwn(spec.setupValues ?? {}, name))
   return extractedBefore(spec).map(({ step = [], maybe = [] }, i) => {
     if (spec.steps?.[i]?.auth !== undefined) return 'never'
     const uncertain = needed.filter((name) => !step.includes(name))

@@ -19,6 +19,9 @@ import { withoutMonitors } from '../../../../shared/task/scenarios/without-monit
 import { withoutShownPer } from '../../../../shared/task/load/written-load.ts'
 import { lengthOf, isClosed, type LoadPlan } from '../../../../shared/task/load/load.ts'
 import { EACH_TRANSACTION } from '../../../../shared/task/thresholds/threshold.ts'
+import { jsonColumnsOf } from '../request/json-columns.ts'
+import { isField } from '../../../../shared/task/expressions/field-names.ts'
+import { fieldsUsed } from '../../../../shared/task/workload/used-fields.ts'
 
 /**
  * What older nodes of a cluster cannot execute. Before protocol 1.2, a node ignores what it does not know, and so sends
@@ -32,6 +35,7 @@ export function unsupportedByWorker(task: TaskSpec, minor: number): string | nul
     (minor < 1 ? newerFeatureOf(spec) : null) ??
     unknownField(spec, minor) ??
     (minor < 2 ? firstOf(workloadsOf(spec), newInVersion2) : null) ??
+    (minor < 3 ? firstOf(workloadsOf(spec), newValues) : null) ??
     (minor < 3 ? firstOf(workloadsOf(spec), newForUsers) : null) ??
     (minor < 3 && workloadsOf(spec).some(outlastsWarmup) ? 'warmup + thinkTime, sleep()' : null) ??
     null
@@ -108,6 +112,14 @@ function newInVersion2(spec: TaskSpec): string | undefined {
       .find((condition) => !condition.startsWith('step.') || hasVariables(condition)) ??
     thresholdWith(spec, 'stream')
   )
+}
+
+/** Values that nodes know since protocol 1.3. Older ones guess the types in a JSON file. */
+function newValues(spec: TaskSpec): string | undefined {
+  const { steps = [], data = {} } = spec
+  const field = [...fieldsUsed(spec), ...steps.flatMap(({ extract = {} }) => Object.keys(extract))].find(isField)
+  if (field !== undefined) return `{{step.${field}}}`
+  return firstOf(Object.keys(data), (name) => (jsonColumnsOf(spec, name).length > 0 ? `{{json ${name}…}}` : undefined))
 }
 
 /** What virtual users do differently since protocol 1.3. */

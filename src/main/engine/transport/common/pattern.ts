@@ -44,6 +44,26 @@ export function compileFinder(source: string, path: string): (text: string, max:
   }
 }
 
+/** Like {@link compileFinder}, but a match yields all its groups, by number and by name. `names` lists both. */
+export function compileGroupFinder(
+  source: string,
+  path: string,
+): { names: string[]; find(text: string, max: number): Map<string, string | null>[] } {
+  const compiled = compiledOf(source, path)
+  const numbers = Array.from({ length: compiled.groupCount() + 1 }, (_, i) => i)
+  const groups = [...Object.entries(numbers), ...Object.entries<number>(compiled.namedGroups())]
+  return {
+    names: groups.map(([name]) => name),
+    find(text, max) {
+      const matcher = compiled.matcher(text)
+      const found: Map<string, string | null>[] = []
+      while (found.length < max && matcher.find())
+        found.push(new Map(groups.map(([name, i]) => [name, matcher.group(i)])))
+      return found
+    },
+  }
+}
+
 function compiledOf(source: string, path: string): Re2.RE2JS {
   // Loaded at the first use, because few tasks have a regular expression.
   const { RE2JS } = createRequire(import.meta.url)('re2js') as typeof Re2

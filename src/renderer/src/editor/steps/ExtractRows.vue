@@ -23,6 +23,7 @@ const EXAMPLES = {
   header: 'location',
   cookie: 'session',
   body: String.raw`token=(\w+)`,
+  group: '1',
   input: 'csrf_token',
   meta: 'csrf-token',
   status: '',

@@ -15,6 +15,7 @@ export const EXTRACT_SOURCES = [
   'header',
   'cookie',
   'body',
+  'group',
   'input',
   'meta',
   'status',
@@ -65,12 +66,13 @@ export function optionsOf(row: Fields): ExtractOptions {
 
 /** Empty if the source has only one value. */
 export function matchChoices({ source, pattern }: Fields): ExtractOptions['which'][] {
-  if (source === 'cookie' || source === 'status' || (source === 'header' && pattern === '')) return []
+  if (source === 'cookie' || source === 'group' || source === 'status' || (source === 'header' && pattern === ''))
+    return []
   return ['first', 'last', 'random', 'all', 'number', ...(source === 'body' ? (['before', 'after'] as const) : [])]
 }
 
 export function canDecode({ source, pattern }: Fields): boolean {
-  return source === 'cookie' || source === 'body' || (source === 'header' && pattern !== '')
+  return source === 'cookie' || source === 'group' || source === 'body' || (source === 'header' && pattern !== '')
 }
 
 export function extractFields(expression: string): Fields {
@@ -95,6 +97,7 @@ function sourceFields(extraction: Extraction): Fields {
       return { source: 'header', where: extraction.name, pattern: extraction.pattern ?? '' }
     case 'input':
     case 'meta':
+    case 'group':
     case 'cookie':
       return { source: extraction.source, where: extraction.name, pattern: '' }
     case 'status':
@@ -148,7 +151,8 @@ function sourceText({ source, where, pattern }: Fields): string {
     case 'meta':
       return formatExtraction({ source, name: where, which: 1 })
     case 'cookie':
-      return formatExtraction({ source: 'cookie', name: where })
+    case 'group':
+      return formatExtraction({ source, name: where })
     case 'status':
       return 'status'
   }
