@@ -155,7 +155,7 @@ function metricsOf(summary: Results, named: ReadonlySet<string | undefined> = ne
     if (!parsed.ok || parsed.threshold.status !== undefined) continue
     const { step } = parsed.threshold
     const base = metricOf(parsed.threshold)
-    if (step === EACH_TRANSACTION || parsed.threshold.metric === 'succeeded') {
+    if (step === EACH_TRANSACTION || ['succeeded', 'stopped'].includes(parsed.threshold.metric)) {
       // k6 has no such metrics, so each becomes a gauge.
       const name = `stampede_threshold{${expression}}`
       const gauge = ownMetric({ name, type: 'gauge', value: value ?? 0, min: value ?? 0, max: value ?? 0 })
@@ -315,7 +315,8 @@ function metricOf({ metric }: Threshold): string {
     case 'iterations':
       return 'iterations'
     case 'succeeded':
-      return 'stampede_succeeded'
+    case 'stopped':
+      return `stampede_${metric}`
     case 'dropped':
       return 'dropped_iterations'
     case 'firstByte':

@@ -61,6 +61,7 @@ export const runText = {
   'run.setThreshold': { en: 'Set a threshold', 'zh-CN': '设置通过标准' },
   'threshold.errors': { en: 'errors', 'zh-CN': '错误率' },
   'threshold.rate': { en: 'rate', 'zh-CN': '速率' },
+  'threshold.stopped': { en: 'stopped by a failure', 'zh-CN': '因失败而中止的比例' },
   'threshold.checks': { en: 'checks', 'zh-CN': '检查通过率' },
   'threshold.requests': { en: 'requests', 'zh-CN': '请求数' },
   'threshold.succeeded': { en: 'succeeded', 'zh-CN': '成功次数' },

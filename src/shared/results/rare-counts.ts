@@ -8,6 +8,8 @@ export interface RareCounts {
   relogins?: number
   /** Iterations that took longer than `pacing`. */
   pacingMissed?: number
+  /** Failed iterations that went on to their end. */
+  failedAtEnd?: number
   /** Iterations of a script that a failure has ended before a `sleep()`. */
   pausesSkipped?: number
   /** Virtual users that a ramp had not started when the iterations or the unique rows were used up. */
@@ -18,7 +20,15 @@ export interface RareCounts {
   redirects?: Redirect[]
 }
 
-const NAMES = ['resent', 'relogins', 'pacingMissed', 'unstartedUsers', 'pausesSkipped', 'extraReplies'] as const
+const NAMES = [
+  'resent',
+  'relogins',
+  'pacingMissed',
+  'failedAtEnd',
+  'unstartedUsers',
+  'pausesSkipped',
+  'extraReplies',
+] as const
 
 /** Returns the sums that are not zero. */
 export function rareCounts(one: RareCounts, other: RareCounts = {}): RareCounts {

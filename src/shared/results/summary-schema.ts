@@ -224,6 +224,7 @@ const results = {
     perSecond: count,
     resent: count.optional(),
     relogins: count.optional(),
+    failedAtEnd: count.optional(),
     pacingMissed: count.optional(),
     unstartedUsers: count.optional(),
     pausesSkipped: count.optional(),

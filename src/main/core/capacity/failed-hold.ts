@@ -47,6 +47,7 @@ function canRecover(
   const meets = (figure: number): boolean => holds(figure, threshold.operator, threshold.limit)
   if (
     threshold.metric === 'errors' ||
+    threshold.metric === 'stopped' ||
     (unit === '%' && threshold.status !== undefined && threshold.operator.startsWith('<'))
   )
     return meets(value * progress)

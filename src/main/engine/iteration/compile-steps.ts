@@ -88,7 +88,7 @@ export interface CompiledStep {
   /** A check or an extraction needs the body. */
   readsBody: boolean
   /** What a failure of the step does to its iteration. */
-  stopsIteration: boolean
+  stopsIteration: boolean | 'if-missing'
   failsIteration: boolean
   followsRedirects: boolean
   /** Files that are loaded with the page; null: none. */
@@ -231,7 +231,7 @@ function compileEachStep(
       readsResponse: checks.needsContent || extractors.length > 0 || embedded !== null,
       readsBody: checks.readsBody || extractors.some((extractor) => extractor.readsBody) || embedded !== null,
       embedded,
-      stopsIteration: (step.onFailure ?? 'stop') === 'stop',
+      stopsIteration: step.onFailure === 'stop-if-missing' ? 'if-missing' : (step.onFailure ?? 'stop') === 'stop',
       failsIteration: step.onFailure !== 'continue',
       followsRedirects: task.transport.follow,
       url: maskUrl(step.request.url),

@@ -10,7 +10,7 @@ import { closeSurplus } from '../transport/common/surplus-lanes.ts'
 import { keyOf } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledSteps, CompiledStep } from './compile-steps.ts'
-import { Iteration } from './iteration.ts'
+import { endsIteration, Iteration } from './iteration.ts'
 import type { IterationSink } from './iteration.ts'
 import { PageLoader } from './page-loader.ts'
 import { ParallelSteps } from './parallel-steps.ts'
@@ -358,7 +358,7 @@ export class IterationLane implements Lane {
     this.#parts.sink.stepEnded(iteration, now)
     iteration.details.clear()
     const pauseMs = iteration.isRefused ? 0 : step.thinkMs(iteration.seedNumber)
-    const stops = failure !== null && step.stopsIteration
+    const stops = failure !== null && endsIteration(failure, step.stopsIteration)
     if (failure !== null && step.failsIteration) (whole ?? iteration).fail(failure, iteration.stepDueAt)
     if (whole === null) return this.#continue(iteration, pauseMs, stops, now)
     const parallel = whole.parallel!
@@ -395,7 +395,7 @@ export class IterationLane implements Lane {
     const endsEarly = pausesUsers && (isStopped || iteration.loopFailure !== null)
     const skippedMs = endsEarly ? (compiled.skippedPauses?.(iteration) ?? 0) : 0
     const pauseMs = Math.max(thinkMs + skippedMs, compiled.pacing?.(iteration, now, thinkMs) ?? 0)
-    sink.ended(iteration, now)
+    sink.ended(iteration, now, isStopped)
     if (this.#parts.disconnects === true) iteration.user.connections.close()
     iteration.isActive = false
     this.#active--

@@ -193,13 +193,14 @@ class IterationRecorder implements IterationSink {
     this.#log(msg('page.hostRefused', { host }))
   }
 
-  ended(iteration: Iteration, now: number): void {
+  ended(iteration: Iteration, now: number, isStopped = false): void {
     const { dueAt, sentAt, failed, isUnanswered, loopFailure, relogins, missedPacing } = iteration
     const tally = this.#recorder.tallyFor(dueAt)
     this.#recorder.outstanding--
     if (sentAt === 0) tally.started++
     tally.completed++
     if (failed) tally.failed++
+    if (failed && !isStopped && loopFailure === null) tally.failedAtEnd++
     this.#recorder.endCarriedOver(iteration, loopFailure !== null)
     const latest = iteration.isCarriedOver ? this.#recorder.tallyFor(now) : tally
     if (loopFailure !== null) latest.errors.count('check', 0, this.#recorder.cleaned(loopFailure))
@@ -398,9 +399,9 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
   }
 
   /** An iteration that a failed step has stopped also ends its transactions. */
-  override ended(iteration: Iteration, now: number): void {
+  override ended(iteration: Iteration, now: number, isStopped?: boolean): void {
     while ((this.#open[iteration.slot]?.length ?? 0) > 0) this.end(iteration)
-    super.ended(iteration, now)
+    super.ended(iteration, now, isStopped)
   }
 
   override cancelled(iteration: Iteration): void {

@@ -17,6 +17,12 @@ export interface StepFailure {
   status: number
   message: Text
   hasNoResponse: boolean
+  /** A value to extract was not found. */
+  lacksValue?: boolean
+}
+
+export function endsIteration({ hasNoResponse, lacksValue }: StepFailure, stops: boolean | 'if-missing'): boolean {
+  return stops === 'if-missing' ? hasNoResponse || lacksValue === true : stops
 }
 
 /** A new login in the middle of an iteration. */
@@ -238,7 +244,7 @@ export interface IterationSink {
    */
   stepEnded(iteration: Iteration, now: number): void
   /** The last step of the iteration has ended. */
-  ended(iteration: Iteration, now: number): void
+  ended(iteration: Iteration, now: number, isStopped?: boolean): void
   /** Cancelled after it had begun, at the end of the grace period or because sending is no longer allowed. */
   cancelled(iteration: Iteration): void
   /** All parallel requests of the iteration have ended. {@link stepEnded} was called for each of them. */

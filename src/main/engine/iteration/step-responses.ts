@@ -91,8 +91,9 @@ export class StepResponses {
     }
     const wrong = sink.judge(iteration, exchange)
     const missing = this.#extract(iteration, exchange)
-    if (wrong !== null) iteration.failure = { kind: 'check', ...wrong, hasNoResponse: false }
-    else if (missing !== null) iteration.failure = { kind: 'check', status: 0, message: missing, hasNoResponse: false }
+    const failure = wrong ?? (missing === null ? null : { status: 0, message: missing })
+    if (failure !== null)
+      iteration.failure = { kind: 'check', ...failure, hasNoResponse: false, lacksValue: missing !== null }
     sink.responded(iteration, exchange, now, iteration.failure)
     if (embedded !== null) iteration.loading = this.#loader!.filesOf(iteration, exchange)
   }

@@ -33,6 +33,7 @@ export class LiveTally {
   resent = 0
   relogins = 0
   pacingMissed = 0
+  failedAtEnd = 0
   unstartedUsers = 0
   pausesSkipped = 0
   extraReplies = 0
@@ -156,6 +157,7 @@ export class LiveTally {
 
   #clear(): void {
     this.planned = this.started = this.dropped = this.completed = this.failed = this.cancelled = 0
+    this.failedAtEnd = 0
     this.resent = this.relogins = this.pacingMissed = this.unstartedUsers = this.pausesSkipped = this.extraReplies = 0
     this.requests = this.bytesSent = this.bytesReceived = 0
     this.statuses.fill(0)

@@ -123,7 +123,7 @@ function atOnce(compiled: CompiledSteps, spec: TaskSpec & { steps: StepSpec[] })
   const steps = compiled.steps.map((step, index) => ({
     ...step,
     thinkMs: (n: number) => (waiting.has(spec.steps[index]!.name) ? step.thinkMs(n) : 0),
-    stopsIteration: step.stopsIteration && !each,
+    stopsIteration: !each && step.stopsIteration,
   }))
   return each ? { ...compiled, steps, ...inSequence(executionOrder(spec.steps)) } : { ...compiled, steps }
 }

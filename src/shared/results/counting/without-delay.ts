@@ -78,6 +78,7 @@ export function withoutDelay(
     ...streamWithoutDelay(total.stream, delay.delays),
     lagMs: (stat) => shown.lagMs(stat),
     errorRate: withFewerFailures(shown.errorRate, shown.iterations - shown.succeeded, delay.failures + slow),
+    stoppedRate: withFewerFailures(shown.stoppedRate, counts.failed - (total.rare.failedAtEnd ?? 0), delay.failures),
     rateOfTarget:
       shown.rateOfTarget === null || heldBack === 0
         ? shown.rateOfTarget

@@ -87,7 +87,7 @@ export const stepObject = z.strictObject({
     exclusiveMinimum: 0,
     description: 'With stepOrder: weighted, how often this step is chosen compared with the others. Default: 1.',
   }).optional(),
-  onFailure: z.enum(['stop', 'continue', 'fail-at-end']).optional(),
+  onFailure: z.enum(['stop', 'continue', 'fail-at-end', 'stop-if-missing']).optional(),
   once: z
     .enum(['user', 'leave', 'setup', 'teardown'])
     .meta({

@@ -22,7 +22,7 @@ import { parseSeriesThreshold } from './series-threshold.ts'
 
 const EXAMPLE = msg('threshold.example')
 const TIMES = { '': 'response', response: 'response', service: 'service', firstbyte: 'firstByte', lag: 'lag' } as const
-const SHARES = ['errors', 'rate', 'checks'] as const
+const SHARES = ['errors', 'stopped', 'rate', 'checks'] as const
 const COUNTS = ['requests', 'iterations', 'succeeded', 'dropped'] as const
 /** The figures of metrics that a script has created, as k6 names them. */
 const METRIC_FIGURES = ['count', 'rate', 'value'] as const
@@ -123,7 +123,11 @@ function parseShare(metric: (typeof SHARES)[number] | 'requests', operator: Boun
   if (number === undefined)
     return refuseThreshold(
       msg('threshold.percentInvalid', { value: show(limit) }),
-      msg('threshold.percentExample', { metric, operator, example: metric === 'errors' ? 1 : 99 }),
+      msg('threshold.percentExample', {
+        metric,
+        operator,
+        example: metric === 'errors' || metric === 'stopped' ? 1 : 99,
+      }),
     )
   if (Number(number) > 100 && metric !== 'rate')
     return refuseThreshold(msg('threshold.over100', { metric }), msg('threshold.percentRange'))

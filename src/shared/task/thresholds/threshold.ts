@@ -23,7 +23,7 @@ export const EACH_TRANSACTION = 'each transaction'
  * A threshold: a condition that the results of a whole run must fulfil, or those of one step or transaction.
  *
  *     p99<200ms · p99.9<1s · min, mean, max · service.p99<100ms · firstByte.p99<50ms · lag.p99<2ms
- *     errors<1% · rate>=95% · checks>99%
+ *     errors<1% · stopped<1% · rate>=95% · checks>99%
  *     requests>1000 · requests>=50/s · iterations>1000 · iterations>=50/s · dropped<10
  *     stream.firstText.p95<1s · stream.tokensPerSecond.p50>30 · stream.tokens>=500/s
  *     login: p95<300ms · "Log in": errors<1% · p95(login)<300ms
@@ -41,7 +41,7 @@ export type Threshold = {
   status?: string
 } & (
   | { metric: 'response' | 'service' | 'firstByte' | 'lag'; stat: Stat; operator: Bound; limit: number }
-  | { metric: 'errors' | 'rate' | 'checks'; operator: Bound; limit: number }
+  | { metric: 'errors' | 'stopped' | 'rate' | 'checks'; operator: Bound; limit: number }
   | { metric: 'requests' | 'iterations' | 'succeeded' | 'dropped'; unit: CountUnit; operator: Bound; limit: number }
   | { metric: 'requests'; unit: '%'; operator: Bound; limit: number }
   | { metric: 'stream'; figure: StreamTime; stat: Stat; operator: Bound; limit: number }
@@ -88,6 +88,8 @@ export interface ThresholdFigures extends StepFigures {
   rateOfTarget: number | null
   /** Passed checks as a share of all checks, 0–1. */
   checksRate: number | null
+  /** Like `errorRate`, for the iterations that a failure has ended. */
+  stoppedRate: number | null
   /** Completed iterations. */
   iterations: number
   /** Iterations that were due but not started. */
@@ -393,6 +395,8 @@ function valueOf(threshold: Threshold, measured: StepFigures, figures: Threshold
       return figures.lagMs(threshold.stat)
     case 'errors':
       return percent(measured.errorRate)
+    case 'stopped':
+      return percent(figures.stoppedRate)
     case 'rate':
       return percent(figures.rateOfTarget)
     case 'checks':

@@ -139,7 +139,7 @@ function watched(text: string, failingSinceMs: number | null): Watched {
  * @param parts the step or transaction for each element of `steps`.
  */
 export function figuresOf(
-  { counts, carriedOver, checks, times, steps, metrics, statuses, unreported, unanswered, stream }: TallyTotal,
+  { counts, rare, carriedOver, checks, times, steps, metrics, statuses, unreported, unanswered, stream }: TallyTotal,
   rates: {
     ofTarget: number | null
     achieved: number
@@ -162,6 +162,10 @@ export function figuresOf(
     firstByteMs: (stat) => statMs(times.firstByte, stat),
     lagMs: (stat) => statMs(times.lag, stat),
     errorRate: errorRateOf({ completed, failed }, inProgress).errorRate,
+    stoppedRate: errorRateOf(
+      { completed: counts.completed, failed: counts.failed - (rare.failedAtEnd ?? 0) },
+      inProgress,
+    ).errorRate,
     requestErrorRate: hasSteps ? failedShare(endedRequests) : null,
     rateOfTarget: rates.ofTarget,
     checksRate: judged === 0 ? null : passed / judged,

@@ -81,7 +81,7 @@ function thresholdOfVersion3(spec: TaskSpec): string | null {
   )
 }
 
-function thresholdWith(spec: TaskSpec, kind: 'status' | 'stream' | 'monitor'): string | undefined {
+function thresholdWith(spec: TaskSpec, kind: 'status' | 'stream' | 'monitor' | 'stopped'): string | undefined {
   return workloadsOf(spec)
     .flatMap(({ thresholds }) => thresholds)
     .find((expression) => {
@@ -125,6 +125,8 @@ function newValues(spec: TaskSpec): string | undefined {
 /** What virtual users do differently since protocol 1.3. */
 function newForUsers(spec: TaskSpec): string | undefined {
   if (spec.steps?.some(({ once }) => once === 'leave') === true) return 'once: leave'
+  if (spec.steps?.some(({ onFailure }) => onFailure === 'stop-if-missing') === true) return 'onFailure: stop-if-missing'
+  if (thresholdWith(spec, 'stopped') !== undefined) return 'stopped'
   return canSkipPauses(spec) ? 'thinkTime + onFailure: stop' : undefined
 }
 

@@ -77,7 +77,7 @@ function seriesLabel({ monitor, series, stat, subject }: SeriesParts): string {
 
 function labelOf(metric: string): string {
   if (metric === 'max' || metric === 'mean' || metric === 'min') return t(`metric.latency.${metric}`)
-  if (['errors', 'rate', 'checks', 'requests', 'iterations', 'succeeded', 'dropped'].includes(metric))
+  if (['errors', 'stopped', 'rate', 'checks', 'requests', 'iterations', 'succeeded', 'dropped'].includes(metric))
     return t(`metric.${metric}` as TextKey)
   const [, group, stat = metric] = /^(?:(service|firstByte|lag)\.)?(p[\d.]+|min|mean|max)$/.exec(metric) ?? []
   if (group !== undefined) return t(`metric.of.${group}` as TextKey, { stat })

@@ -25,7 +25,7 @@ const STREAM = [...OF_STREAMS, ...STREAM_COUNTS.map((name) => `stream.${name}`)]
 const COMMON = ['response', 'errors', 'requests', 'succeeded', 'service']
 
 export const FIGURES: Record<Scope['kind'], readonly string[]> = {
-  all: [...COMMON, 'rate', 'checks', 'iterations', 'dropped', 'firstByte', 'lag', ...STREAM],
+  all: [...COMMON, 'rate', 'checks', 'stopped', 'iterations', 'dropped', 'firstByte', 'lag', ...STREAM],
   iteration: ['response'],
   step: [...COMMON, ...STREAM],
   transaction: COMMON,

@@ -15,10 +15,11 @@ export interface ThresholdRow {
   monitored?: SeriesParts
 }
 
-const SHARES = new Set(['errors', 'rate', 'checks'])
+const SHARES = new Set(['errors', 'stopped', 'rate', 'checks'])
 const COUNTS = new Set(['requests', 'iterations', 'succeeded', 'dropped', 'count', 'value'])
 const FIRST: Record<string, Pick<ThresholdRow, 'operator' | 'value'>> = {
   errors: { operator: '<', value: '1' },
+  stopped: { operator: '<', value: '1' },
   rate: { operator: '>=', value: '95' },
   checks: { operator: '>', value: '99' },
   requests: { operator: '>=', value: '50/s' },
