@@ -1,7 +1,7 @@
 import { copiedCommand } from './copied-command.ts'
 import { isForeignCode } from './foreign-code.ts'
 import { isJMeterPlan } from './jmeter-plan.ts'
-import { isRequestList } from './request-lines.ts'
+import { isAccessLog, isHttpFile, isRequestList } from './request-lines.ts'
 
 /** Recognizes files of other tools that Stampede can run like a task file. */
 
@@ -36,7 +36,8 @@ const TARGET =
 export function isForeignPlan(text: string): boolean {
   if (isJMeterPlan(text) || copiedCommand(text) !== null || TARGET.test(text) || isForeignCode(text)) return true
   // A single URL is a target, not a list.
-  if ((isRequestList(text) && /\s/.test(text.trim())) || isBrunoFile(text)) return true
+  if (text.trim().includes('\n') ? isRequestList(text) || isHttpFile(text) : isAccessLog(text)) return true
+  if (isBrunoFile(text)) return true
   if (LISTED_SCENARIOS.test(text) && /\bflow\b/.test(text) && !/^schema:/m.test(text)) return true
   const fields = /^\s*\{/.test(text) ? fieldsOfJson(text) : fieldsOfYaml(text)
   return !Object.hasOwn(fields, 'schema') && PLANS.some((fits) => fits(fields))

@@ -17,6 +17,8 @@ export const OPENABLE = [
   'bat',
   'ps1',
   'txt',
+  'http',
+  'bru',
   'csv',
   'gz',
   'zip',

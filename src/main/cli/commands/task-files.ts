@@ -11,7 +11,13 @@ import { didYouMean } from '../../../shared/suggest.ts'
 import { taskFileSchema } from '../../core/task/schema/task-file-schema.ts'
 import { dataDirOf } from '../../config/sources.ts'
 import { downloadSource, isUrl, readSource } from '../../task-files/sources/import-source.ts'
-import { importedFrom, withDataPaths, type ImportFlags as FileFlags } from '../../task-files/sources/imported.ts'
+import { unusedData } from '../../task-files/sources/unused-values.ts'
+import {
+  importedFrom,
+  type ImportedFile,
+  withDataPaths,
+  type ImportFlags as FileFlags,
+} from '../../task-files/sources/imported.ts'
 import { languageOf } from '../../config/language.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
 import { msg } from '../../../shared/messages/en/flags.ts'
@@ -96,7 +102,7 @@ export async function importFile(words: readonly [string, string?], flags: Impor
 
 /** The format is known only after reading the file. A task file has none. */
 function unusedImportFlags(
-  { format, spec }: Imported,
+  { format, spec, unused: { values, files } }: ImportedFile,
   { csv, server, select, env, thinkTime }: ImportFlags,
 ): Message[] {
   const isOneOf = (...formats: Imported['format'][]): boolean => formats.includes(format)
@@ -108,7 +114,15 @@ function unusedImportFlags(
     env !== undefined && !hasVariables && '--env',
     thinkTime === false && !isOneOf('har', 'artillery', 'jmeter', 'taurus') && '--no-think-time',
   ].filter((flag) => flag !== false)
-  return flagWarning(unused, msg('flags.format'))
+  const inVain = (flag: string, names: string[]): Message[] =>
+    names.length === 0 || unused.includes(flag)
+      ? []
+      : flagWarning([flag], msg('flags.variable', { names: names.join(', ') }))
+  return [
+    ...flagWarning(unused, msg('flags.format')),
+    ...inVain('--env', [...Object.keys(values), ...files]),
+    ...inVain('--csv', unusedData(spec, { csv: csv ?? [] })),
+  ]
 }
 
 function knownFormat(format: string): ImportInput['format'] {

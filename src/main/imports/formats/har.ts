@@ -49,6 +49,8 @@ export function parseHar(document: unknown, options: ImportOptions): Found {
     name: labels[i]!,
     trigger: pages[i],
     request: requestOf(entry, kept, options, notes),
+    // The visit went on after this refusal, such as a 401 before the login.
+    ...(entry.status >= 400 && entry.status < 500 ? { checks: [`status in 200-399,${entry.status}`] } : {}),
   }))
   if (options.thinkTime !== false) addPauses(requests, kept, notes)
   const [page] = list(member(record(document)['log'], 'pages'))

@@ -6,7 +6,13 @@ import { literally, moveUrl, record, text } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, refusal, shorten, type Found, type ImportOptions } from '../common/notes.ts'
 import { Selection } from '../common/selection.ts'
-import { isAccessLog, isRequestList, loggedRequestIn, targetIn } from '../../../shared/imports/request-lines.ts'
+import {
+  isAccessLog,
+  isHeading,
+  isRequestList,
+  loggedRequestIn,
+  targetIn,
+} from '../../../shared/imports/request-lines.ts'
 import { MAX_STEPS } from '../../../shared/task/workload/steps.ts'
 import { taskOfLongList } from './long-list.ts'
 
@@ -47,7 +53,7 @@ export async function parseVegeta(content: string, options: ImportOptions): Prom
   const lines = content.split(/\r?\n/)
   const notes = new ImportNotes()
   const read = content.trimStart().startsWith('{') ? jsonTargets : httpTargets
-  const targets = isAccessLog(content) ? loggedTargets(lines, options, notes) : read(lines)
+  const targets = isAccessLog(content) ? loggedTargets(lines, options, notes) : withHosts(read(lines), options, notes)
   if (targets.length > MAX_TARGETS)
     throw refusal(msg('vegeta.tooMany', { most: MAX_TARGETS.toLocaleString('en') }), msg('vegeta.useData'))
   const selection = new Selection(options.select)
@@ -82,6 +88,13 @@ function taskOf(targets: readonly Target[], options: ImportOptions, notes: Impor
   return assemble(found, { stepOrder: 'weighted' }, notes)
 }
 
+function withHosts(targets: Target[], { server }: ImportOptions, notes: ImportNotes): Target[] {
+  const path = targets.find(({ url }) => url.startsWith('/'))?.url
+  if (path === undefined) return targets
+  if (server === undefined) notes.skip(path.replace(/\?.*/, ''), 'no-host', { server: NO_HOST })
+  return targets.map((target) => (target.url.startsWith('/') ? { ...target, url: `${NO_HOST}${target.url}` } : target))
+}
+
 function loggedTargets(lines: readonly string[], { server }: ImportOptions, notes: ImportNotes): Target[] {
   if (server === undefined) notes.skip('access log', 'no-host', { server: NO_HOST })
   return lines.flatMap((line, index) => {
@@ -109,7 +122,7 @@ function httpTargets(lines: readonly string[]): Target[] {
   lines.forEach((raw, index) => {
     const line = raw.trim()
     const head = targetIn(line)
-    if (line.startsWith('#')) return
+    if (line.startsWith('#') || (targets.length === 0 && isHeading(line))) return
     if (line === '') target = null
     else if (head !== null) targets.push((target = { ...head, headers: [], bodyBase64: '', file: null }))
     else if (target === null || /^https?:\/\//.test(line))

@@ -96,7 +96,7 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
     ...step,
     ...(follow && !followsRedirects ? { follow: false as const } : {}),
     ...auths.authorized(step.request, index),
-    ...(steps.length === 1 ? {} : { onFailure: 'continue' as const }),
+    ...(steps.length === 1 ? {} : { onFailure: 'fail-at-end' as const }),
   }))
   const shared = sharedSettings(limited, notes)
   if (shared.has('strictSSL')) notes.take('insecure')
@@ -197,6 +197,7 @@ function stepsOf(
     ]
   })
   scripts.note()
+  variables.noteCarriedOver()
   return steps
 }
 

@@ -178,6 +178,10 @@ function comparison(left: ScriptValue, operator: Comparison, value: unknown): st
       return typeof value === 'number' ? `duration ${operator} ${value}ms` : null
     case 'size':
       return typeof value === 'number' ? `size ${operator} ${value}b` : null
+    case 'match':
+      return isEquality && value === null
+        ? (matching(left.of, left.pattern)?.[operator === '!=' ? 'yes' : 'no']?.[0] ?? null)
+        : null
     case 'length':
       return typeof value === 'number' ? lengthCheck(left.of, operator, value + left.minus) : null
     case 'json':
@@ -277,17 +281,28 @@ export function truth(value: ScriptValue): Condition | boolean | null {
       return true
     case 'length':
       return value.minus === 0 ? asCondition(compared(value, '>', { is: 'fixed', value: 0 })) : null
-    case 'json':
     case 'header':
+    case 'body':
+      if (value.pattern !== undefined) return groupFound(value, value.pattern)
+      return value.is === 'body' ? presence(value) : ofKind(value, 'truthy')
+    case 'json':
       return ofKind(value, 'truthy')
     case 'match':
       return matching(value.of, value.pattern)
+    case 'cookie':
+      return { is: 'condition', yes: null, no: ['header set-cookie not exists'], also: { yes: null, no: null } }
     case 'either': {
       const all = value.values.map(truth)
       return all.reduce((sum, one) => (sum === null || one === null ? null : either(sum, one)))
     }
   }
   return presence(value)
+}
+
+/** `found[1]` after `found = text.match(…)`. A group that matches an empty text counts as found. */
+function groupFound(value: Extract<ScriptValue, { is: 'header' | 'body' }>, pattern: string): Condition | null {
+  const subject = value.is === 'body' ? 'body' : `header ${value.name.toLowerCase()}`
+  return condition(`${subject} matches ${JSON.stringify(pattern)}`, `${subject} not matches ${JSON.stringify(pattern)}`)
 }
 
 /** Whether a value exists. */

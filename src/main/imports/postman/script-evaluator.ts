@@ -289,6 +289,7 @@ export class ScriptEvaluator {
     }
     // `json && json.token` is the token.
     if (operator === '&&' && second.is === 'json' && isInside(second, first)) return optionalMember(second)
+    if (operator === '&&' && first.is === 'match' && second.is === first.of.is && 'pattern' in second) return second
     const other = truth(second)
     if (condition === null || other === null) return null
     const found = operator === '&&' ? both(condition, other) : either(condition, other)

@@ -87,9 +87,10 @@ class ScriptReader {
 
   /** Under a condition such as `if (json.id) pm.environment.set('id', json.id)`, null counts as missing. */
   #guarded(part: TextPart): TextPart {
-    const path = typeof part === 'object' && 'extract' in part ? /^(.*) as string$/.exec(part.extract)?.[1] : undefined
+    if (typeof part === 'string' || !('extract' in part) || this.#under.length === 0) return part
+    const path = /^(.*) as string$/.exec(part.extract)?.[1]
     const isGuarded = this.#under.some((check) => check.startsWith(`${path} `) && check !== `${path} exists`)
-    return path !== undefined && isGuarded ? { extract: `${path} joined` } : part
+    return { extract: path !== undefined && isGuarded ? `${path} joined` : part.extract, isOptional: true }
   }
 
   /** The body of a function. */

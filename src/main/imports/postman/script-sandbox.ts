@@ -6,6 +6,7 @@ import { distanceOf, momentFormat, partOfIso } from './script-time.ts'
 import {
   asConverted,
   groupAt,
+  groupsIn,
   NOTHING,
   pieceAt,
   textPartsOf,
@@ -251,6 +252,7 @@ export function memberOf(of: ScriptValue, key: string | number): ScriptValue | n
 }
 
 function lengthOf(of: ScriptValue): ScriptValue {
+  if (of.is === 'match' && !of.pattern.global) return { is: 'fixed', value: groupsIn(of.pattern) + 1 }
   return of.is === 'fixed'
     ? { is: 'fixed', value: (of.value as string | undefined)?.length }
     : { is: 'length', of, minus: 0 }
@@ -301,6 +303,10 @@ export function calledOn(of: ScriptValue, method: string, given: Given): ScriptV
       return typeof text === 'string' ? asValue(presence(memberOf(of, text) ?? NOTHING)) : null
     case 'test':
       return of.is === 'fixed' && of.value instanceof RegExp && first !== null ? matching(first, of.value) : null
+    case 'exec':
+      return of.is === 'fixed' && of.value instanceof RegExp && first !== null
+        ? { is: 'match', of: first, pattern: new RegExp(of.value, of.value.flags.replace('g', '')) }
+        : null
     case 'match':
       return text instanceof RegExp ? { is: 'match', of, pattern: text } : null
     case 'at':

@@ -3,7 +3,7 @@ import type { Function as FunctionNode } from 'acorn'
 import { javaScriptText } from '../../core/javascript-text.ts'
 import type { JsonForm } from '../../../shared/task/expressions/extraction.ts'
 import { formatJsonPath, type JsonPath } from '../../../shared/task/expressions/json-path.ts'
-import { escaped } from '../common/extractions.ts'
+import { escaped, onlyGroup } from '../common/extractions.ts'
 import { timeTemplate, type Time } from './script-time.ts'
 
 /** The values that a script of Postman works with, as far as they are known without executing it. */
@@ -80,7 +80,8 @@ export interface Expectation {
  */
 export type TextPart =
   | string
-  | { extract: string }
+  /** `isOptional`: the script leaves the variable as it is if the response lacks the value. */
+  | { extract: string; isOptional?: boolean }
   | { template: string }
   | { variable: string; isOfResponse?: boolean }
 
@@ -158,8 +159,13 @@ export function pieceAt({ of, separator }: { of: ScriptValue; separator: string 
 
 /** What a regular expression finds. @param group 0: the whole match. */
 export function groupAt({ of, pattern }: { of: ScriptValue; pattern: RegExp }, group: number): ScriptValue | null {
-  const groups = new RegExp(`${pattern.source}|`).exec('')!.length - 1
-  return group <= 1 && group === groups ? withPattern(of, patternText(pattern)) : null
+  // With the flag g, the list has the matches instead of the groups.
+  const isThere = group >= 0 && group <= (pattern.global ? 0 : groupsIn(pattern))
+  return isThere ? withPattern(of, onlyGroup(patternText(pattern), group)) : null
+}
+
+export function groupsIn({ source }: RegExp): number {
+  return new RegExp(`${source}|`).exec('')!.length - 1
 }
 
 /** A regular expression in the notation of a task. */

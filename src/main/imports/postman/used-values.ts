@@ -23,7 +23,8 @@ export function withUsedValues(
     .reverse()
     .map(({ extract = {}, ...one }) => {
       const used = Object.entries(extract).filter(([name]) => needed.has(name))
-      for (const [name] of used) needed.delete(name)
+      for (const [name, expression] of used) if (!expression.endsWith(' or keep')) needed.delete(name)
+      count(JSON.stringify(used), true)
       count(JSON.stringify(one.request))
       count(JSON.stringify(one.checks ?? []), true)
       return used.length === 0 ? one : { ...one, extract: Object.fromEntries(used) }

@@ -45,11 +45,8 @@ export class PostmanVariables {
   readonly #notes: ImportNotes
   /** Variables whose text is being translated. */
   readonly #open = new Set<string>()
-  /**
-   * Whether scripts first read or first set each variable. In Postman, a variable that is read first has its value from
-   * the previous iteration.
-   */
-  readonly #firstUse = new Map<string, 'read' | 'set'>()
+  /** The variables that are read before they are set, with their initial values. Null for the others. */
+  readonly #initial = new Map<string, string | null>()
 
   constructor(notes: ImportNotes, scopes?: Readonly<Record<VariableScope, Map<string, Entry>>>) {
     this.#notes = notes
@@ -89,12 +86,27 @@ export class PostmanVariables {
 
   /** The value that a script reads. @param scope null to search all scopes. */
   get(scope: VariableScope | null, name: string): ScriptValue {
-    if (!this.#firstUse.has(name)) this.#firstUse.set(name, 'read')
+    this.#noteRead(name)
     const entry = scope === null ? this.#find(name) : this.#entry(scope, name)
     if (entry === undefined) return NOTHING
     return 'value' in entry
       ? { is: 'fixed', value: entry.typed === undefined ? entry.value : entry.typed }
       : { is: 'text', parts: entry.parts.map((part) => this.#withOrigin(part)) }
+  }
+
+  #noteRead(name: string): void {
+    if (!this.#initial.has(name)) this.#initial.set(name, this.#stateOf(name))
+  }
+
+  #stateOf(name: string): string {
+    const entry = this.#find(name) ?? { value: '' }
+    return JSON.stringify('value' in entry ? entry.value : entry.parts)
+  }
+
+  /** Call it after the last request. Reports the values that Postman would hand from one iteration to the next. */
+  noteCarriedOver(): void {
+    for (const [name, initial] of this.#initial)
+      if (initial !== null && initial !== this.#stateOf(name)) this.#notes.skip(name, 'carried-over')
   }
 
   #withOrigin(part: string | { variable: string }): TextPart {
@@ -105,12 +117,24 @@ export class PostmanVariables {
   /** Stores a value that a script sets. Values of the response are extracted by the current step. */
   set(scope: VariableScope, name: string, parts: readonly TextPart[], typed?: unknown): void {
     const isText = parts.every((part) => typeof part === 'string')
-    const isNumber = isText && /^-?\d+$/.test(parts.join(''))
-    if (isNumber && this.#firstUse.get(name) === 'read' && this.resolved(`{{${name}}}`) !== parts.join(''))
-      this.#notes.skip(`{{${name}}}`, 'script-counter')
-    this.#firstUse.set(name, 'set')
+    if (!this.#initial.has(name)) this.#initial.set(name, null)
     if (isText) this.#scopes[scope].set(name, { value: parts.join(''), secret: isSecretVariable(name), typed })
-    else this.#scopes[scope].set(name, { parts: this.#stored(name, parts) })
+    else this.#scopes[scope].set(name, { parts: this.#stored(name, this.#withFallback(name, parts)) })
+  }
+
+  /** If an optional value is missing, later requests are sent with the one that the variable had before. */
+  #withFallback(name: string, parts: readonly TextPart[]): readonly TextPart[] {
+    const [part, ...others] = parts
+    if (typeof part !== 'object' || !('extract' in part) || part.isOptional !== true || others.length > 0) return parts
+    const known = this.#find(name)
+    if (known === undefined || / or "/.test(part.extract)) return parts
+    const isEmpty = 'value' in known && known.value === ''
+    const before = isEmpty ? '' : this.translated(`{{${name}}}`)
+    if (before === `{{step.${this.#nameOf(name)}}}` && !Object.hasOwn(this.extract, this.#nameOf(name)))
+      return [{ extract: `${part.extract} or keep` }]
+    return /^(?:\{\{(?!step\.)[\w-]+\.[\w-]+\}\})?$/.test(before)
+      ? [{ extract: `${part.extract} or "${before}"` }]
+      : parts
   }
 
   unset(scope: VariableScope, name: string): void {
@@ -187,8 +211,10 @@ export class PostmanVariables {
     return this.translated(
       written.replace(/\{\{([^{}]{1,200})\}\}/g, (whole, name: string) => {
         const entry = this.#find(name.trim())
-        const isPlain = entry !== undefined && 'value' in entry && !isSecret(name, entry)
-        return isPlain && syntax?.test(entry.value) === true ? entry.value : whole
+        if (entry === undefined || !('value' in entry) || syntax?.test(entry.value) !== true) return whole
+        if (!isSecret(name, entry)) return entry.value
+        this.#notes.skip(whole, 'escaped')
+        return whole
       }),
     )
   }
@@ -236,6 +262,7 @@ export class PostmanVariables {
 
   #variable(name: string, encode: (text: string) => string): string {
     if (name.startsWith('$')) return Object.hasOwn(DYNAMIC, name) ? DYNAMIC[name]! : this.#unknown(name)
+    this.#noteRead(name)
     const known = this.#find(name)
     // Templates of the target itself, such as {{#each}}, stay text.
     if (known === undefined && !/^[\w.: -]+$/.test(name)) return literally(`{{${name}}}`)

@@ -9,6 +9,7 @@ import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { parsePairs } from '../sources/task-source.ts'
+import { unusedData } from '../sources/unused-values.ts'
 import { unusedProxy } from './connection.ts'
 import { requestUrls } from '../../../shared/environments/task-urls.ts'
 import { hostOf } from '../../../shared/environments/servers.ts'
@@ -36,6 +37,7 @@ export function flagWarnings(spec: TaskSpec, flags: RunFlags, origin: Origin): P
     /^@\S+$/.test(data) &&
       problem('--data', startMsg('start.dataIsText', { data }), startMsg('start.useDataFile', { file: data.slice(1) })),
     Object.keys(files).length === 0 && ifGiven(flags, ['csvMode'], msg('flags.noData')),
+    ...unusedData(origin.written, flags).map((names) => problem('--csv', msg('flags.variable', { names }))),
     ofAuth(origin.written, flags),
     ...ofLoad(spec, flags),
     ...ofConnections(spec, flags),
@@ -73,7 +75,7 @@ function ofVariables({ fields, written, environment }: Origin, flags: RunFlags):
     'vars',
     flags.var?.filter((pair) => !hosts.includes(hostOf(pair.slice(pair.indexOf('=') + 1)))),
   )
-  // An import writes most values straight into its requests. Those are not in `env`, and leave no trace of their use.
+  // An import writes most values straight into its requests. Those are not in `env`.
   const envs = unused('env', flags.env).filter((name) =>
     script === undefined ? Object.hasOwn(env, name) : !mayRead(script, name),
   )

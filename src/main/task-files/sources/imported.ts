@@ -2,8 +2,9 @@ import { createHash } from 'node:crypto'
 import { existsSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
-import { AppError, inputError, type Problem } from '../../../shared/errors.ts'
+import { AppError, inputError, problem, type Problem } from '../../../shared/errors.ts'
 import { fileNamed, type FileBeside } from '../../../shared/imports/data-files.ts'
+import { msg } from '../../../shared/messages/en/flags.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -14,6 +15,8 @@ import { isUrl, partsOf, readSource } from './import-source.ts'
 import { readNamed, reasonOf } from './named-files.ts'
 import { environmentValue } from './windows.ts'
 import { fieldsOf } from '../../../shared/environments/task-urls.ts'
+import { givenValues } from '../../imports/common/given-values.ts'
+import { mayUse } from './unused-values.ts'
 import { importWarnings } from './left-out.ts'
 
 /**
@@ -35,6 +38,11 @@ export interface ImportFlags extends DataFlags {
   thinkTime?: boolean
 }
 
+export interface ImportedFile extends Imported {
+  /** What `--env` has given in vain: values by their names, and paths of files. */
+  unused: { values: Record<string, string>; files: string[] }
+}
+
 /**
  * Converts the text of a file to a task.
  * @param source where the text comes from: a path, a URL, or `-` for standard input.
@@ -45,14 +53,17 @@ export async function importedFrom(
   source: string,
   flags: ImportFlags & { format?: ImportInput['format'] },
   location = isUrl(source) ? source : undefined,
-): Promise<Imported> {
+): Promise<ImportedFile> {
   const { format = 'auto', server, select, env = [], thinkTime, config } = flags
   const pairs = env.filter((one) => PAIR.test(one) && !existsSync(one)).map((one) => PAIR.exec(one)!)
   const values = new Map(pairs.map(([, name, value]) => [name!, value!]))
   const others = env.filter((one) => !PAIR.test(one) || existsSync(one))
   // The name of an environment in the file itself.
   const name = others.find((one) => /^[\w .-]+$/.test(one) && !/\.json$/i.test(one) && !existsSync(one))
-  const files = await Promise.all(others.filter((one) => one !== name).map(readSource))
+  const paths = others.filter((one) => one !== name)
+  const files = await Promise.all(paths.map(readSource))
+  const configText = config === undefined ? undefined : await readSource(config)
+  const texts = [text, configText ?? '', ...values.values()]
   const environments = [...(values.size === 0 ? [] : [environmentOf(values)]), ...files]
   const { importText } = await import('../../imports/import-text.ts')
   const input: ImportInput = {
@@ -65,10 +76,10 @@ export async function importedFrom(
     ...(select === undefined ? {} : { select }),
   }
   // A downloaded file must not be able to put local files into its requests.
-  const readFile = isUrl(source) ? undefined : readerBeside(source)
+  const readFile = isUrl(source) ? undefined : readerBeside(source, texts)
   const [data] = Object.entries(flaggedData(flags))
   const found = await importText(input, readFile, {
-    config: config === undefined ? undefined : await readSource(config),
+    config: configText,
     readData: data && (() => headerOf(data)),
     saveRows: isUrl(source) || source === '-' ? undefined : (csv) => saveBeside(source, csv),
     readPart: partsOf(source),
@@ -79,6 +90,16 @@ export async function importedFrom(
     throw new AppError('bad-input', '--config applies only to k6 and Artillery scripts.', { hint: 'Remove it.' })
   // In formats without environments, the name must have meant a file. Reading it reports that it is missing.
   if (name !== undefined && !WITH_ENVIRONMENTS.has(imported.format)) await readSource(name)
+  const unused = {
+    values: Object.fromEntries([...values].filter(([one]) => !mayUse(imported, [one], [...texts, ...files]))),
+    files: paths.filter(
+      (_, i) => !mayUse(imported, Object.keys(givenValues([files[i]!])), [...texts, ...files.toSpliced(i, 1)]),
+    ),
+  }
+  return { ...withGiven(imported, values), unused }
+}
+
+function withGiven(imported: Imported, values: ReadonlyMap<string, string>): Imported {
   const given = Object.keys(imported.spec.env ?? {}).filter((name) => values.has(name))
   if (given.length === 0) return imported
   const known = Object.fromEntries(given.map((name) => [name, values.get(name)!]))
@@ -146,13 +167,16 @@ function environmentOf(values: ReadonlyMap<string, string>): string {
  * Converts a file of another tool to a task that can be executed. What was left out is added to the notes. Throws
  * AppError `bad-input` if the file lacks the server or a value.
  * @param source its path, or `-`.
+ * @param addresses `NAME=URL`, from elsewhere than `--env`.
  */
 export async function readPlan(
   text: string,
   source: string,
-  flags: ImportFlags & { users?: string; iterationsPerUser?: string; connections?: string },
+  given: ImportFlags & { users?: string; iterationsPerUser?: string; connections?: string },
   notes: Problem[],
+  addresses: readonly string[] = [],
 ): Promise<Partial<TaskSpec>> {
+  const flags = { ...given, env: [...addresses, ...(given.env ?? [])] }
   const found = await importedFrom(text, source, flags)
   // Only the origin of `--target` is used here. Its path is added later, as for every task.
   const origin = flags.server === undefined && lacksServer(found) ? originOf(flags.target) : undefined
@@ -174,6 +198,10 @@ export async function readPlan(
   const isGiven = ({ sentence }: Imported['skipped'][number]): boolean =>
     /\.no-(?:value|property)$/.test(sentence.key) && environmentValue(String(sentence.params['name'])) !== undefined
   notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one))))
+  const { values, files } = imported.unused
+  if (files.length > 0) notes.push(problem('--env', msg('flags.variable', { names: files.join(', ') })))
+  // Other flags may use these values. If not, they are reported as for any task.
+  env.push(...Object.entries(values).filter((pair) => given.env?.includes(pair.join('='))))
   // With a number of users, drop the default rate of an import, which they would otherwise only serve.
   const load =
     imported.whole === true || (flags.users ?? flags.connections ?? flags.iterationsPerUser) === undefined
@@ -229,8 +257,13 @@ function saveBeside(source: string, csv: string): string {
   }
 }
 
-function readerBeside(source: string): ReadFile {
-  return (path, max) => readNamed(foundBeside(path, source), max)
+/** @param texts receives the files that may name variables. */
+function readerBeside(source: string, texts: string[]): ReadFile {
+  return (path, max) => {
+    const bytes = readNamed(foundBeside(path, source), max)
+    if (/\.(?:jmx|ya?ml|json|properties)$/i.test(path)) texts.push(Buffer.from(bytes).toString())
+    return bytes
+  }
 }
 
 /** Makes the paths of data files relative to `folder`, so that they are valid in a task file there. */

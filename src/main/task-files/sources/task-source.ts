@@ -7,6 +7,7 @@ import { copiedCommand } from '../../../shared/imports/copied-command.ts'
 import { isPacked } from '../../../shared/file-signatures.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { isForeignPlan } from '../../../shared/imports/foreign-plan.ts'
+import { isHttpFile, isRequestList } from '../../../shared/imports/request-lines.ts'
 import { isK6Script, isScriptName } from '../../../shared/imports/k6-script.ts'
 import { encodingNotes, unknownEncodingProblem, unreadableNotes } from '../../../shared/task/data/data-text.ts'
 import { decode, detectEncoding, unreadableIn } from '../../../shared/task/data/encoding.ts'
@@ -187,17 +188,12 @@ async function taskIn(bytes: Uint8Array, source: string, flags: SourceFlags, not
     const task = { script: source === '-' ? 'stdin.js' : resolve(source), [SCRIPT_TEXT]: content }
     return withOwnFlags(task, `${name} is a k6 script`, flags)
   }
-  if (isForeignPlan(content)) {
+  if (isForeignPlan(content) || isRequestList(content) || isHttpFile(content)) {
     const { readPlan } = await import('./imported.ts')
     // An import fills in the hosts, so it needs these values now. The others are applied to the task.
     const pairs = [...Object.entries(flags.variables ?? {}).map((pair) => pair.join('=')), ...(flags.var ?? [])]
     const addresses = pairs.filter((pair) => ADDRESS.test(/^[A-Za-z_][\w.-]*=(.*)/.exec(pair)?.[1] ?? ''))
-    return readPlan(
-      content,
-      source,
-      { ...flags, env: [...addresses, ...(flags.env ?? [])], config: flags.k6?.['config']?.at(-1) },
-      notes,
-    )
+    return readPlan(content, source, { ...flags, config: flags.k6?.['config']?.at(-1) }, notes, addresses)
   }
   return withOwnFlags(await parseText(content, name), `${name} is a task`, flags)
 }

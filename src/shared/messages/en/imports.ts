@@ -104,8 +104,9 @@ export const imports = {
   'imports.skipped.unknown-host':
     'Its host has no value, so {server} is used. Import its environment too (--env FILE), or set the server (--server URL).',
   'imports.skipped.response-host': 'Its address comes from a response. The path is used, and sent to {server}.',
-  'imports.skipped.script-counter':
-    'A script changes this number, but it is reset in each iteration. To count iterations, use the variable seq.',
+  'imports.skipped.carried-over':
+    'Each iteration starts with its initial value, not with the one that a script has set in the previous iteration. To count iterations, use the variable seq.',
+  'imports.skipped.escaped': 'This secret is escaped in the body, whereas Postman inserts it as it is.',
   'imports.skipped.path-value': 'It has no value; 1 is used.',
   'imports.skipped.no-host': 'It has no host, so {server} is used. Set the server with --server URL.',
   'imports.skipped.variable-host':
@@ -285,6 +286,8 @@ export const imports = {
   'list.split': 'Split the list, or choose a part of it with --select.',
   'list.tooLarge': 'The requests of this list take more than 4 MiB.',
   'list.useCommand': 'Run it from a file with the command line: stampede run FILE',
+  'import.httpFile': 'This is an .http file of JetBrains or VS Code, which cannot be imported.',
+  'import.httpFileAsCurl': 'Copy its requests as cURL commands there, and import those.',
   'import.bruno': 'This is a file of Bruno, which cannot be imported.',
   'import.brunoExport': 'In Bruno, export the collection for Postman, and import that file.',
   'imports.skipped.rows-saved': 'The requests do not fit into a task, so they were saved in this file beside the list.',

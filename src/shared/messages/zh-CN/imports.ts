@@ -102,8 +102,9 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.unknown-host':
     '主机变量没有取值，因此使用了 {server}：请同时导入其环境文件（--env FILE），或指定发送地址（--server URL）。',
   'imports.skipped.response-host': '它的地址来自响应。会使用其中的路径，并发送到 {server}。',
-  'imports.skipped.script-counter':
-    '脚本会修改这个数字，但每次迭代都会从初始值重新开始。如需按迭代计数，请使用变量 seq。',
+  'imports.skipped.carried-over':
+    '每次迭代都从其初始值开始，而不是脚本在上一次迭代中设置的值。如需为迭代计数，请使用变量 seq。',
+  'imports.skipped.escaped': '此机密值在请求体中会被转义，而 Postman 会原样插入。',
   'imports.skipped.path-value': '没有取值；使用了 1。',
   'imports.skipped.no-host': '未说明主机；使用了 {server}。请指定发送地址（--server URL）。',
   'imports.skipped.variable-host':
@@ -264,6 +265,8 @@ export const imports: Record<keyof typeof english, string> = {
   'list.split': '请拆分列表，或用 --select 选择其中一部分。',
   'list.tooLarge': '此列表中的请求超过 4 MiB。',
   'list.useCommand': '请通过命令行从文件运行：stampede run FILE',
+  'import.httpFile': '这是 JetBrains 或 VS Code 的 .http 文件，无法导入。',
+  'import.httpFileAsCurl': '请在其中将请求复制为 cURL 命令，再导入这些命令。',
   'import.bruno': '这是 Bruno 的文件，无法导入。',
   'import.brunoExport': '请在 Bruno 中将集合导出为 Postman 格式，再导入该文件。',
   'imports.skipped.rows-saved': '请求太多，无法放入任务，已保存到列表旁的此文件中。',

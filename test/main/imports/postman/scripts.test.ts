@@ -140,7 +140,7 @@ describe('a value that a test script stores', () => {
       undefined,
       'Bearer {{step.token}}',
     ])
-    expect(skipped).toEqual([])
+    expect(skipped).toMatchObject([{ what: 'token', sentence: { key: 'imports.skipped.carried-over' } }])
   })
 
   it('comes from the environment if its request is not selected', async () => {
@@ -316,7 +316,7 @@ describe('other code', () => {
   ])('is reported with its location and line: %s', async (script, lines) => {
     const { result, first, second } = await afterTest(script)
     expect(skippedOf(result)).toMatchObject({ [`first: test, ${lines}`]: 'code', '{{x}}': 'no-value' })
-    expect(first).toEqual({ name: 'first', request: first.request, onFailure: 'continue' })
+    expect(first).toEqual({ name: 'first', request: first.request, onFailure: 'fail-at-end' })
     expect(second.request.headers['X-Value']).toBe('{{env.x}}')
   })
 

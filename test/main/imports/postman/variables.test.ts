@@ -54,7 +54,7 @@ it('says that a counter starts again in each iteration', async () => {
     variable: [{ key: 'n', value: '1' }],
     item: [item('/{{n}}', {}, { prerequest })],
   })
-  expect(JSON.stringify(skippedOf(result))).toContain('counter')
+  expect(JSON.stringify(skippedOf(result))).toContain('carried-over')
 })
 
 it('does not write a secret into the body', async () => {
