@@ -20,6 +20,7 @@ import { importScript } from '../task-files/scripts/import-script.ts'
 import { isRecord } from '../../shared/records.ts'
 import { withDataBeside } from '../task-files/sources/imported.ts'
 import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
+import { withRowFiles } from '../data/read-row-files.ts'
 
 /**
  * Imports a file that the user has chosen in the desktop app. Unlike a browser, the app knows the path, so it reads the
@@ -39,7 +40,9 @@ export async function importChosenFile(input: ImportInput, path: string, reading
   const written = fieldsOf(await readYaml(input.text.replace(/\r\n?/g, '\n'), path))
   const task: RawTask = { schema: TASK_SCHEMA, ...(await withFiles(written, path, reading)) }
   if (isRecord(task['data'])) task['data'] = await withDataBeside(task['data'], dirname(path), input)
-  return importInThread(reading.importer, { ...input, text: JSON.stringify(task) })
+  const imported = await importInThread(reading.importer, { ...input, text: JSON.stringify(task) })
+  // What is missing can be added in the editor. A start says what it is.
+  return { ...imported, spec: await withRowFiles(imported.spec, { folder: dirname(path) }).catch(() => imported.spec) }
 }
 
 async function withFiles(written: RawTask, path: string, { process, dataDir }: Reading): Promise<RawTask> {

@@ -20,7 +20,7 @@ export async function openData(
   { data = {}, ...task }: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps' | 'flow'>,
   onNote: (note: Problem) => void = () => undefined,
 ): Promise<SharedRows[]> {
-  await verifyUploads(uploadsOf(task))
+  await verifyUploads(uploadsOf({ ...task, data }))
   const rows: SharedRows[] = []
   for (const [name, spec] of Object.entries(data)) {
     const opened = await openOne(name, spec, onNote)

@@ -1,4 +1,4 @@
-import { openSync, readSync } from 'node:fs'
+import { closeSync, openSync, readSync } from 'node:fs'
 import { parseCsv, type Delimiter } from '../../shared/csv.ts'
 import { objectOf, textOfValue } from '../../shared/task/data/data-text.ts'
 import { decode } from '../../shared/task/data/encoding.ts'
@@ -62,6 +62,11 @@ export class RowTable {
       block.number = number
     }
     return block.rows[index % rowsPerBlock] ?? []
+  }
+
+  close(): void {
+    if (this.#file >= 0) closeSync(this.#file)
+    this.#file = -1
   }
 
   #read(number: number): string[][] {

@@ -4,7 +4,6 @@ import type {
   AuthSpec,
   DataSpec,
   LoadSpec,
-  PartSpec,
   RequestSpec,
   ScenarioSpec,
   StageSpec,
@@ -36,13 +35,12 @@ export type LoadInput = {
 }
 
 /** The fields of `request`. Paths of files are relative to the current folder. */
-export interface RequestInput extends Partial<Omit<RequestSpec, 'url' | 'headers' | 'form' | 'message' | 'multipart'>> {
+export interface RequestInput extends Partial<Omit<RequestSpec, 'url' | 'headers' | 'form' | 'message'>> {
   url: string
   headers?: Values
   form?: Values
   /** File with the body. */
   bodyFile?: string
-  multipart?: (PartSpec & { file?: string })[]
   message?: string | object
   /** Folders in which the .proto file finds its imports. */
   protoPath?: string[]
@@ -62,6 +60,7 @@ interface SharedFields extends Partial<
     | 'scenarios'
     | 'transport'
     | 'auth'
+    | 'headers'
     | 'tags'
     | 'vars'
     | 'env'
@@ -71,6 +70,7 @@ interface SharedFields extends Partial<
   >
 > {
   auth?: AuthInput | 'none'
+  headers?: Values
   tags?: Record<string, Value>
   vars?: Record<string, Value>
   env?: Record<string, Value>
@@ -107,8 +107,8 @@ export interface TaskInput extends SharedFields {
 /** One of several workloads. Missing fields are inherited from the task. */
 export interface ScenarioInput
   extends
-    Omit<ScenarioSpec, 'load' | 'request' | 'steps' | 'transport' | 'auth' | 'tags' | 'vars'>,
-    Pick<TaskInput, 'request' | 'steps' | 'transport' | 'auth' | 'tags' | 'vars'> {
+    Omit<ScenarioSpec, 'load' | 'request' | 'steps' | 'transport' | 'auth' | 'headers' | 'tags' | 'vars'>,
+    Pick<TaskInput, 'request' | 'steps' | 'transport' | 'auth' | 'headers' | 'tags' | 'vars'> {
   load: LoadInput & { startAfter?: string | number }
 }
 

@@ -11,6 +11,7 @@ import { encodedLike } from './file-encoding.ts'
 import { pathFrom, withRequestFiles, type OpenedFile } from './read-file.ts'
 import { listOf, mapRequests, only, requestsOf, without, withoutRepeats } from './task-parts.ts'
 import { fieldsOf } from '../../shared/environments/task-urls.ts'
+import { isRowPath } from '../../shared/task/workload/row-files.ts'
 
 /** A parsed task contains the contents of files. In a task file, their paths stand in their places. */
 
@@ -27,7 +28,7 @@ const KINDS = [
   { written: ['upload'], read: ['upload'] },
 ]
 /** The fields of a data file that do not depend on its content. */
-const USAGE = ['mode', 'reuse', 'secret']
+const USAGE = ['mode', 'reuse', 'secret', 'files']
 
 export class LinkedFiles {
   readonly #changes: Changes
@@ -44,7 +45,7 @@ export class LinkedFiles {
     const holders = (task: Fields): Fields[] => requestsOf(task).flatMap((one) => [one, ...listOf(one['multipart'])])
     const read = holders(await withRequestFiles(changes.root, file))
     for (const [i, written] of holders(file.written).entries())
-      for (const kind of KINDS.filter((one) => one.written[0]! in written))
+      for (const kind of KINDS.filter((one) => one.written[0]! in written && !isRowPath(written[one.written[0]!])))
         linked.#links.push({ read: only(read[i]!, ...kind.read), written: only(written, ...kind.written) })
     return linked
   }

@@ -1,3 +1,4 @@
+import { dirname, join } from 'node:path'
 import { ulid } from 'ulid'
 import type { Api, Input, TaskRow } from '../../shared/contract/contract.ts'
 import type { ResolvedConflict } from '../../shared/contract/project.ts'
@@ -159,9 +160,11 @@ export class ProjectCommands {
       const file = id === undefined ? null : (await folder.current(id)).file
       const spec = folder.parsed(input.spec, file)
       requireEnabled(spec, input.scenario)
+      const { root } = folder.reading
+      const uploads = { root, folder: file === null ? root : dirname(join(root, file.path)) }
       return file !== null && sendsTheSame(spec, file.spec)
         ? this.#written(folder, id!)
-        : { fields: withoutUnset(spec, file?.written ?? fieldsOf(input.spec)) }
+        : { fields: withoutUnset(spec, file?.written ?? fieldsOf(input.spec)), uploads }
     })
     return this.#runner.tryOnce(await this.#runner.prepare(task, input.environment), input)
   }

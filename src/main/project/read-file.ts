@@ -19,6 +19,7 @@ import { withStoredKeys, type TaskSecrets } from './task-secrets.ts'
 import { fieldsOf } from '../../shared/environments/task-urls.ts'
 import { readYaml } from '../../shared/task-text/read-yaml.ts'
 import { UNKNOWN_LOAD } from '../../shared/task/schema/unread-script.ts'
+import { isRowPath } from '../../shared/task/workload/row-files.ts'
 
 /** Reads a task for the list and the editor, only from the files of the folder. Runs use `written-file.ts`. */
 
@@ -63,13 +64,19 @@ export async function sourceOf(root: string, path: string, text: string): Promis
 /** Returns the files that a task names. Throws AppError `bad-input` if one is outside of the folder. */
 export function requireInside(root: string, path: string, task: Fields): string[] {
   const data = Object.values(fieldsOf(task['data'])).map(fieldsOf)
+  // The files of rows are checked when they are read.
+  const fixed = (name: unknown): unknown => (isRowPath(name) ? null : name)
   const names = [
+    ...data.flatMap((one) => Object.values(fieldsOf(one['files'])).map((file) => fieldsOf(file)['path'])),
     task['script'],
     ...data.flatMap((one) => (one['content'] === undefined ? [one['csv'], one['jsonl']] : [])),
     ...requestsOf(task).flatMap((request) => [
-      request['bodyFile'],
+      fixed(request['bodyFile']),
       request['descriptor'] === undefined ? request['proto'] : null,
-      ...[request, ...listOf(request['multipart'])].flatMap((one) => [one['file'], fieldsOf(one['upload'])['path']]),
+      ...[request, ...listOf(request['multipart'])].flatMap((one) => [
+        fixed(one['file']),
+        fieldsOf(one['upload'])['path'],
+      ]),
     ]),
   ].filter((name) => typeof name === 'string')
   const problems = names

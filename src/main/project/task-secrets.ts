@@ -162,12 +162,13 @@ function literalsIn(written: Fields): Set<string> {
 }
 
 function mapSecrets(part: Fields, replace: Replace): Fields {
-  const { auth, transport, request, monitors } = part
+  const { auth, transport, request, headers, monitors } = part
   const inAuth: Replace = (value, name) => replace(value, name === 'value' ? 'API_KEY' : name)
   return {
     ...part,
     ...(isRecord(auth) && { auth: mapNamed(auth, takesVariables('auth'), inAuth) }),
     ...(isRecord(transport) && { transport: mapNamed(transport, takesVariables('transport'), replace) }),
+    ...(isRecord(headers) && { headers: mapNamed(headers, isSecretHeader, replace) }),
     ...(isRecord(request) && { request: mapRequest(request, replace) }),
     ...(Array.isArray(monitors) && {
       monitors: monitors.map((one) => mapMonitor(one, (value, name) => replace(value, `MONITOR_${name}`))),

@@ -23,6 +23,7 @@ import { readVariant, type WrittenVariant } from '../../shared/task/schema/varia
 import { applyVariant } from '../core/task/variants/apply-variant.ts'
 import { withoutUnmeasuredLogins } from '../core/task/running/unmeasured-logins.ts'
 import { msg } from '../../shared/messages/en/start.ts'
+import { withCommonHeaders } from '../../shared/task/workload/common-headers.ts'
 
 export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'> {
   environment?: ResolvedEnvironment | null
@@ -41,7 +42,7 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   requireEnabled(whole, flags?.scenario)
   const written = withoutDisabled(whole, (text) => warnings.push(changingResult(problem('thresholds', text))))
   if (environment !== null) requireSecrets(written, environment)
-  const filled = withHosts(written, environment)
+  const filled = withCommonHeaders(withHosts(written, environment))
   const placed = withProxy(environment === null ? filled : withServers(filled, environment, { ...written }), flags)
   if (placed !== whole) copyLocalParts(whole, placed)
   const spec = chosenScenario(placed, flags?.scenario, warnings)
@@ -49,7 +50,11 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   const origin = { fields: task.fields, written, environment }
   warnings.push(...servers.warnings, ...(flags === undefined ? [] : flagWarnings(spec, flags, origin)))
   const isInPlace = filled === placed || isSame(filled, placed)
-  const saved = !isInPlace ? spec : spec === placed ? whole : chosenScenario(written, flags?.scenario, [])
+  const saved = !isInPlace
+    ? spec
+    : spec === placed
+      ? whole
+      : chosenScenario(withCommonHeaders(written), flags?.scenario, [])
   const executed = applyVariant({ spec, warnings }, variant)
   const measured = withoutUnmeasuredLogins(executed.spec, (expression) =>
     executed.warnings.push(changingResult(problem('thresholds', msg('start.thresholdOfLogin', { expression })))),

@@ -99,6 +99,8 @@ export interface RequestSpec {
   body?: string
   /** Binary body in base64. */
   bodyBase64?: string
+  /** Path of the file to send as the body, with columns of a data file; see `row-files.ts`. */
+  bodyFile?: string
   /** A large file as the body. */
   upload?: UploadSpec
   /** Fields of an `application/x-www-form-urlencoded` body, not yet encoded. A list sends the field several times. */
@@ -146,6 +148,8 @@ export interface PartSpec {
   base64?: string
   /** Takes the place of `base64` for a large file. */
   upload?: UploadSpec
+  /** Like `bodyFile` of a request. `filename` and `contentType` then default to those of each file. */
+  file?: string
   filename?: string
   /** Default: none for text, `application/octet-stream` for bytes. */
   contentType?: string
@@ -274,6 +278,8 @@ export interface DataSpec {
   hash?: string
   /** Contents of the file, at most 4 MiB for all data of a task. Larger files must exist on every node. */
   content?: string
+  /** The files that its rows name for uploads, by path: in base64, or where each node finds them. */
+  files?: Record<string, string | UploadSpec>
 }
 
 /** A step, block or scenario. */
@@ -411,8 +417,9 @@ export interface ScenarioSpec
   auth?: AuthSpec | 'none'
   /** What this scenario executes of the task's script. */
   script?: Pick<ScriptSpec, 'exec' | 'env'>
-  /** Added to the checks of the task. `vars`, `draw` and `tags` are added in the same way. */
+  /** Added to the checks of the task. `headers`, `vars`, `draw` and `tags` are added in the same way. */
   checks?: string[]
+  headers?: RequestSpec['headers']
   vars?: Record<string, string>
   draw?: Record<string, string>
   tags?: Record<string, string>
@@ -456,6 +463,8 @@ export interface TaskSpec {
   /** Time from the start of a virtual user's iteration to the start of its next one: `30s`, or `20s-40s`. */
   pacing?: string
   relogin?: ReloginSpec
+  /** For all requests. They are moved into the requests when a run is prepared, see `common-headers.ts`. */
+  headers?: RequestSpec['headers']
   auth?: AuthSpec
   /** Expressions, see `check.ts`. Without a check on the status, `status < 400` applies. */
   checks: string[]

@@ -49,7 +49,7 @@ export function compileRequest(
 }
 
 function compileTemplate(spec: TaskSpec, sources: ValueSources): CompiledRequest {
-  const marked = markVariables(spec.request, spec.auth)
+  const marked = markVariables(spec.request, spec.auth, spec.data)
   if (marked === null) return compileFixed(spec, sources)
   const fixed = compileFixed({ ...spec, request: marked.request }, sources)
   return marked.variables.length === 0 ? fixed : { ...fixed, source: new RequestTemplate(fixed, marked, sources) }

@@ -1,6 +1,6 @@
 import { authTexts } from '../../../shared/task/request/auth-texts.ts'
 import { findHeader, writtenHeaderName } from '../../../shared/task/request/header-name.ts'
-import type { RequestSpec, AuthSpec } from '../../../shared/task/task.ts'
+import type { RequestSpec, AuthSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { templatesOf } from '../../../shared/task/workload/template-problems.ts'
 import { hasVariables, parseTemplate, variablesIn } from '../../../shared/task/expressions/template-text.ts'
 import type { Variable } from '../../../shared/task/expressions/template-text.ts'
@@ -22,13 +22,14 @@ import {
 import type { Place } from './variable-places.ts'
 import type { VariableValue } from './random-values.ts'
 import { constantOf, valueOf, jsonCellOf } from './variables.ts'
-import type { Credential, ValueSources } from './variables.ts'
+import type { AddedValue, ValueSources } from './variables.ts'
 import { SignedValues } from './signing.ts'
 import { typeNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { sentLength } from '../transport/common/upload.ts'
 import { uploadsOf } from '../../core/task/request/uploads.ts'
 import { inputError, problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/data.ts'
+import { withMarkedUploads } from './row-uploads.ts'
 
 /**
  * A request in which every variable is replaced by a unique placeholder, called a mark. It is compiled like any other
@@ -38,13 +39,13 @@ import { msg } from '../../../shared/messages/en/data.ts'
 export interface MarkedRequest {
   request: RequestSpec
   /** The variables, indexed by the number in their mark. */
-  variables: (Variable | Credential)[]
+  variables: (Variable | AddedValue)[]
   /** Matches a mark; the group is its number. */
   mark: RegExp
 }
 
 /** Returns null for a request without variables and without `auth`. */
-export function markVariables(request: RequestSpec, auth?: AuthSpec): MarkedRequest | null {
+export function markVariables(request: RequestSpec, auth?: AuthSpec, data?: TaskSpec['data']): MarkedRequest | null {
   const texts = templatesOf(request).map(({ text }) => text)
   if (auth === undefined && !texts.some(hasVariables)) return null
   const word = unusedWord([
@@ -53,12 +54,12 @@ export function markVariables(request: RequestSpec, auth?: AuthSpec): MarkedRequ
     ...(request.multipart ?? []).map(({ base64 = '' }) => Buffer.from(base64, 'base64').toString('latin1')),
   ])
   const variables: MarkedRequest['variables'] = []
-  const mark = (what: Variable | Credential): string => `${word}${variables.push(what) - 1}${word}`
+  const mark = (what: Variable | AddedValue): string => `${word}${variables.push(what) - 1}${word}`
   const marked = (text: string): string => {
     const parsed = parseTemplate(text)
     return parsed.ok ? parsed.parts.map((part) => (typeof part === 'string' ? part : mark(part))).join('') : text
   }
-  const withMarks = withTexts(request, marked)
+  const withMarks = withMarkedUploads(withTexts(request, marked), data, mark)
   return {
     request: auth === undefined ? withMarks : withAuth(withMarks, auth, marked, mark),
     variables,
@@ -248,11 +249,13 @@ export class RequestTemplate implements RequestSource {
 
 function signedValuesOf({ variables, request }: MarkedRequest, sent: SignedValues['sent']): SignedValues | null {
   const digests = variables
-    .flatMap((variable): (Variable | Credential | string)[] =>
+    .flatMap((variable): (Variable | AddedValue | string)[] =>
       variable.kind === 'basic' ? variable.parts : [variable],
     )
     .filter((part) => typeof part === 'object' && 'algorithm' in part)
-  if (uploadsOf({ request }).length > 0 && variablesIn(digests).some(({ kind }) => kind === 'body'))
+  const ofRows = variables.flatMap((one) => (one.kind === 'upload' ? Object.values(one.files) : []))
+  const readsDisk = [...uploadsOf({ request }), ...ofRows].some((file) => typeof file !== 'string')
+  if (readsDisk && variablesIn(digests).some(({ kind }) => kind === 'body'))
     throw inputError([problem('request', msg('upload.signed'), msg('upload.hashBefore'))])
   return digests.length === 0 ? null : new SignedValues(digests, sent)
 }
@@ -296,9 +299,10 @@ function fill(
   return into
 }
 
-/** True for values of letters, digits and hyphens, which need no encoding anywhere. */
-function isPlain(variable: Variable | Credential): boolean {
+/** True for values of letters, digits and hyphens, and for files, which need no encoding anywhere. */
+function isPlain(variable: Variable | AddedValue): boolean {
   return (
+    (variable.kind === 'upload' && variable.sends !== 'name') ||
     variable.kind === 'seq' ||
     variable.kind === 'int' ||
     (variable.kind === 'string' && variable.characters === undefined) ||
@@ -316,7 +320,7 @@ function withAuth(
   request: RequestSpec,
   auth: AuthSpec,
   marked: (text: string) => string,
-  mark: (what: Variable | Credential) => string,
+  mark: (what: Variable | AddedValue) => string,
 ): RequestSpec {
   switch (auth.type) {
     case 'basic':
@@ -346,7 +350,7 @@ function withParameter(request: RequestSpec, name: string, value: string): Reque
   }
 }
 
-function basicText(username: string, password: string, mark: (what: Credential) => string): string {
+function basicText(username: string, password: string, mark: (what: AddedValue) => string): string {
   const text = `${username}:${password}`
   const parsed = hasVariables(text) ? parseTemplate(text) : null
   return parsed?.ok === true

@@ -10,6 +10,7 @@ import { digestValue, type SignedValues } from './signing.ts'
 import { numberInTask } from '../../core/task/scenarios/user-numbers.ts'
 import type { UserNumbering } from '../../../shared/task/load/load.ts'
 import { jsonColumnName } from '../../core/task/request/json-columns.ts'
+import { uploadValue, type RowUpload } from './row-uploads.ts'
 
 /** Where the values of a task's variables come from. */
 export interface ValueSources {
@@ -43,7 +44,7 @@ const NOTHING: StepValues = () => () => ''
 
 /** The value of a variable that is the same in every iteration; null for all others. */
 export function constantOf(
-  variable: Variable | Credential,
+  variable: Variable | AddedValue,
   sources: Pick<ValueSources, 'vars' | 'env'>,
 ): string | null {
   switch (variable.kind) {
@@ -78,12 +79,12 @@ export function constantText(
 }
 
 /** @param place index of the variable in the task; each variable has its own random sequence. */
-export function valueOf(variable: Variable | Credential, sources: ValueSources, place: number): VariableValue {
+export function valueOf(variable: Variable | AddedValue, sources: ValueSources, place: number): VariableValue {
   const value = newValueOf(variable, sources, place)
   return sources.signed?.kept(variable, value) ?? value
 }
 
-function newValueOf(variable: Variable | Credential, sources: ValueSources, place: number): VariableValue {
+function newValueOf(variable: Variable | AddedValue, sources: ValueSources, place: number): VariableValue {
   switch (variable.kind) {
     case 'vars':
     case 'env': {
@@ -108,6 +109,8 @@ function newValueOf(variable: Variable | Credential, sources: ValueSources, plac
       return withSeedNumber(dateValue(variable, seedAt(place, sources.seed), sources.now ?? Date.now), sources)
     case 'data':
       return cellOf(variable.data, variable.column, sources.data)
+    case 'upload':
+      return uploadValue(variable, sources.data)
     case 'token':
       return { text: sources.token ?? (() => '') }
     case 'basic':
@@ -127,7 +130,7 @@ function newValueOf(variable: Variable | Credential, sources: ValueSources, plac
 }
 
 function combined(
-  variable: Extract<Variable | Credential, { parts: unknown }>,
+  variable: Extract<Variable | AddedValue, { parts: unknown }>,
   valueFor: (part: Variable, index: number) => VariableValue,
 ): VariableValue {
   return 'algorithm' in variable ? digestValue(variable, valueFor) : new EncodedText(variable, valueFor)
@@ -149,7 +152,7 @@ function cellOf(name: string, column: string, data: ReadonlyMap<string, Rows>): 
 }
 
 /** The value of `{{json …}}` as JSON, if its data file knows the type. */
-export function jsonCellOf(variable: Variable | Credential, { data }: ValueSources): VariableValue | null {
+export function jsonCellOf(variable: Variable | AddedValue, { data }: ValueSources): VariableValue | null {
   if (variable.kind !== 'data' || !variable.json) return null
   const column = jsonColumnName(variable.column)
   return data.get(variable.data)?.columns.includes(column) ? cellOf(variable.data, column, data) : null
@@ -161,7 +164,7 @@ class EncodedText implements VariableValue {
   readonly #encoding: 'base64' | 'base64url'
 
   constructor(
-    { kind, parts }: Extract<Variable | Credential, { parts: unknown }>,
+    { kind, parts }: Extract<Variable | AddedValue, { parts: unknown }>,
     valueFor: (part: Variable, index: number) => VariableValue,
   ) {
     this.#encoding = kind === 'base64url' ? kind : 'base64'
@@ -281,9 +284,10 @@ export function lastRowOf(spec: Pick<TaskSpec, 'request' | 'steps' | 'draw'>, da
   return Math.min(Infinity, ...used)
 }
 
-/** A credential that `auth` puts into requests; templates in a task cannot refer to it. */
-export type Credential =
+/** A value that `auth` or an upload puts into requests; templates in a task cannot refer to it. */
+export type AddedValue =
   /** The current OAuth 2.0 access token. */
   | { kind: 'token' }
+  | RowUpload
   /** `name:password` as base64 (RFC 7617), for texts with variables. */
   | { kind: 'basic'; parts: TemplatePart[] }

@@ -8,7 +8,7 @@ import { joinPath } from '../../../shared/plain-input.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { contentTypeOf } from '../../../shared/task/request/charset.ts'
 import { textOfFile } from '../../content/encode-text.ts'
-import { writtenHeaderName } from '../../../shared/task/request/header-name.ts'
+import { writtenHeaderName, mergedHeaders } from '../../../shared/task/request/header-name.ts'
 import { resolveWritten } from '../../data/written-path.ts'
 import { readFormPart } from '../../imports/curl/form-part.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
@@ -17,6 +17,7 @@ import { assignDefined, type Fields, type RawTask } from '../sources/task-source
 import type { UploadSpec } from '../../../shared/task/task.ts'
 import { fieldsOf, mapParts } from '../../../shared/environments/task-urls.ts'
 import { filledUrl } from '../../../shared/environments/host-variables.ts'
+import { isRowPath } from '../../../shared/task/workload/row-files.ts'
 
 /** Flags override the request of the task file. @param given the values of the environment. */
 export async function applyRequestFlags(
@@ -27,7 +28,7 @@ export async function applyRequestFlags(
 ): Promise<void> {
   const request = isRecord(raw.request) ? { ...raw.request } : {}
   const headers = flags.header === undefined ? null : parseHeaders(flags.header, problems)
-  if (headers !== null) request['headers'] = withHeaders(request['headers'], headers)
+  if (headers !== null) request['headers'] = mergedHeaders<unknown>(fieldsOf(request['headers']), headers)
   assignDefined(request, {
     method: flags.method,
     body: flags.data,
@@ -76,13 +77,6 @@ const REQUEST_FLAGS = [
   ['proto', '--proto'],
 ] as const satisfies [keyof RunFlags, string][]
 
-/** A header given by a flag replaces the one in the file, whatever the case of its name. */
-function withHeaders(written: unknown, flagged: Record<string, string | string[]>): Fields {
-  const names = new Set(Object.keys(flagged).map((name) => name.toLowerCase()))
-  const kept = Object.entries(isRecord(written) ? written : {}).filter(([name]) => !names.has(name.toLowerCase()))
-  return { ...Object.fromEntries(kept), ...flagged }
-}
-
 /** Adds headers to all requests of a task, except those over TCP, which has no headers. */
 function withHeadersInAll(task: RawTask, flagged: Record<string, string | string[]>, given: Fields): Fields {
   const values = {
@@ -92,7 +86,7 @@ function withHeadersInAll(task: RawTask, flagged: Record<string, string | string
   return mapParts(task, (part) => {
     const { request } = part
     if (!isRecord(request) || protocolOf(filledUrl(String(request['url']), values)) === 'tcp') return part
-    return { ...part, request: { ...request, headers: withHeaders(request['headers'], flagged) } }
+    return { ...part, request: { ...request, headers: mergedHeaders<unknown>(fieldsOf(request['headers']), flagged) } }
   })
 }
 
@@ -137,7 +131,8 @@ async function applyBodyFlags(request: Fields, flags: RunFlags, problems: Proble
   if (!given) return
   for (const name of BODIES) delete request[name]
   assignDefined(request, { body: flags.data })
-  if (flags.dataFile !== undefined)
+  if (isRowPath(flags.dataFile)) request['bodyFile'] = flags.dataFile
+  else if (flags.dataFile !== undefined)
     Object.assign(request, bodyOf(await readContent(flags.dataFile, '--data-file', problems), request))
   if (flags.dataUrlencode !== undefined) request['form'] = parseFields(flags.dataUrlencode, problems)
   if (flags.form !== undefined) {
@@ -241,7 +236,7 @@ async function withFiles(written: Fields, at: string, folder: string, problems: 
         ),
       }
     : {}
-  if (typeof bodyFile !== 'string') return { ...request, ...parts }
+  if (typeof bodyFile !== 'string' || isRowPath(bodyFile)) return { ...request, ...parts }
   return {
     ...rest,
     ...parts,
@@ -251,7 +246,7 @@ async function withFiles(written: Fields, at: string, folder: string, problems: 
 
 async function partWithFile(part: unknown, at: string, folder: string, problems: Problem[]): Promise<Fields> {
   const { file, ...rest } = part as Fields
-  if (typeof part !== 'object' || part === null || typeof file !== 'string') return part as Fields
+  if (typeof part !== 'object' || part === null || typeof file !== 'string' || isRowPath(file)) return part as Fields
   const path = resolveWritten(folder, file)
   const bytes = await readContent(path, at === '--form' ? at : `${at}.file`, problems)
   const type = mimeTypeOf(file)
@@ -277,7 +272,13 @@ async function readContent(path: string, at: string, problems: Problem[]): Promi
     if ((await stat(path)).size <= MAX_BODY_BYTES) return await readFile(path)
     return await (await import('../../data/upload-files.ts')).describeUpload(resolve(path))
   } catch (cause) {
-    problems.push({ path: at, message: `cannot read ${path}: ${reasonOf(cause)}.`, hint: 'Check the path.' })
+    problems.push({
+      path: at,
+      message: `cannot read ${path}: ${reasonOf(cause)}.`,
+      hint: path.includes('{{')
+        ? 'The only variables that a path can contain are columns of a data file.'
+        : 'Check the path.',
+    })
     return null
   }
 }

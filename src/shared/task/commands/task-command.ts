@@ -5,12 +5,13 @@ import { rateStages, userStages, isClosed } from '../load/load.ts'
 import type { RequestSpec, TaskSpec } from '../task.ts'
 import { CONNECTION_FLAGS, flagsOfTransport } from './connection-flags.ts'
 import { writtenRate } from '../load/rate-text.ts'
+import { withDefaultHeaders } from '../workload/common-headers.ts'
 
 /** The fields that a command can express. A task with any other field gets no command, so that nothing is lost. */
 const SUPPORTED = {
   // The command reads `env` from its environment. `cookies` and `stepOrder` have no effect without steps.
   task: new Set(
-    'schema name request load transport checks thresholds abortOnFail tags vars env cookies stepOrder monitors tracing'.split(
+    'schema name request headers load transport checks thresholds abortOnFail tags vars env cookies stepOrder monitors tracing'.split(
       ' ',
     ),
   ),
@@ -41,7 +42,7 @@ export function taskCommand(spec: TaskSpec, shell: Shell = 'posix'): string | nu
   if (hasOtherFields(spec) || parts.includes(null) || hasNoFlags) return null
   const flags: (readonly string[])[] = [
     ...(request.method === 'GET' ? [] : [['-X', request.method] as const]),
-    ...headerFlags(request),
+    ...headerFlags(withDefaultHeaders(request, spec.headers)),
     ...valued('-b', request.body),
     ...fields.map(([name, value]) => ['--data-urlencode', `${name}=${value}`] as const),
     ...parts.map((part) => ['-F', part!] as const),

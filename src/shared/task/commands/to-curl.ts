@@ -7,6 +7,7 @@ import { toBase64 } from '../../base64.ts'
 import { writtenHeaderName } from '../request/header-name.ts'
 import { maskVariables } from '../masking.ts'
 import type { AuthSpec, RequestSpec, TaskSpec, TransportSpec } from '../task.ts'
+import { withDefaultHeaders } from '../workload/common-headers.ts'
 
 /**
  * Whether curl can send the same request. It cannot if the task:
@@ -33,6 +34,7 @@ export function isForCurl({
     auth?.type !== 'oauth2' &&
     /^https?:/.test(request.url) &&
     !inFiles &&
+    request.bodyFile === undefined &&
     !needsConversion(request) &&
     (request.multipart ?? []).every((part) => partText(part) !== null)
   )
@@ -48,9 +50,9 @@ function needsConversion({ headers, body, form, multipart = [] }: RequestSpec): 
 }
 
 /** Writes the request of a task as a curl command for a POSIX shell. Importing that command gives the same request. */
-export function toCurl(spec: Pick<TaskSpec, 'request' | 'transport' | 'auth' | 'vars'>): string {
+export function toCurl(spec: Pick<TaskSpec, 'request' | 'transport' | 'auth' | 'vars' | 'headers'>): string {
   const { transport, auth } = spec
-  const request = withVars(withoutNul(spec.request), spec.vars)
+  const request = withVars(withoutNul(withDefaultHeaders(spec.request, spec.headers)), spec.vars)
   const binary = request.bodyBase64 === undefined ? '' : `printf %s ${quote(request.bodyBase64)} | base64 -d | `
   // Percent-encoded as Stampede sends it; curl would send {, } and ' unencoded.
   const { text, restore } = maskVariables(withKey(request.url, auth))

@@ -11,3 +11,9 @@ export function writtenHeaderName(headers: object, name: string): string | undef
 export function findHeader<T>(headers: readonly (readonly [name: string, value: T])[], name: string): T | undefined {
   return headers.find(([written]) => written.toLowerCase() === name)?.[1]
 }
+
+/** A header of `preferred` replaces one of `others`, whatever the case of its name. */
+export function mergedHeaders<T>(others: Record<string, T> = {}, preferred: Record<string, T> = {}): Record<string, T> {
+  const kept = Object.entries(others).filter(([name]) => writtenHeaderName(preferred, name) === undefined)
+  return { ...Object.fromEntries(kept), ...preferred }
+}

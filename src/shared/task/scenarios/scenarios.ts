@@ -4,6 +4,7 @@ import { dataForScenario } from '../workload/large-texts.ts'
 import type { ScenarioSpec, TaskSpec } from '../task.ts'
 import { withoutMonitors } from './without-monitors.ts'
 import { ownerOf } from '../expressions/field-names.ts'
+import { mergedHeaders } from '../request/header-name.ts'
 
 /** Longest name of a task. */
 const NAME_CHARACTERS = 200
@@ -53,6 +54,7 @@ function scenarioTask(task: TaskSpec, name: string, { script, auth, ...own }: Sc
     checks: [...(own.checks ?? []), ...task.checks],
     thresholds: own.thresholds ?? [],
     tags: { ...task.tags, ...own.tags },
+    ...(own.headers && { headers: mergedHeaders(task.headers, own.headers) }),
     ...merged('vars', task.vars, own.vars),
     ...merged('draw', task.draw, own.draw),
     ...(task.script === undefined

@@ -11,6 +11,9 @@ import type { PartSpec, RequestSpec, UploadSpec } from '../task.ts'
 import { defined, isRecord } from '../../records.ts'
 import { writtenHeaderName } from '../request/header-name.ts'
 import { msg as dataMsg } from '../../messages/en/data.ts'
+import { parseRowPath } from '../workload/row-files.ts'
+import { hasVariables } from '../expressions/template-text.ts'
+import type { Text } from '../../messages/message.ts'
 
 /** Reads request bodies other than plain text: forms, multipart forms and files. */
 
@@ -22,7 +25,7 @@ const PART_EXAMPLE = msg('multipart.example')
 const PART_KEYS = ['name', 'value', 'base64', 'file', 'upload', 'filename', 'contentType']
 const TOO_LARGE = msg('body.sendSmaller')
 
-const uploadObject = z.strictObject({
+export const uploadObject = z.strictObject({
   path: z.string().min(1).max(4096),
   bytes: z.int().min(1),
   hash: z.string().regex(/^[0-9a-f]{64}$/),
@@ -37,7 +40,10 @@ const partSchema = {
   properties: {
     name: { type: 'string' },
     value: { type: 'string' },
-    file: { type: 'string', description: 'In a task file: path of the file to send.' },
+    file: {
+      type: 'string',
+      description: 'In a task file: path of the file to send. It can contain columns of a data file.',
+    },
     base64: { type: 'string', contentEncoding: 'base64' },
     upload: UPLOAD_META,
     filename: { type: 'string' },
@@ -48,9 +54,9 @@ const partSchema = {
 } as const
 
 export const bodyShape = {
-  bodyFile: field(readUnread, {
+  bodyFile: field((value, refuse) => readRowPath(value, refuse, msg('body.sendBytes')), {
     type: 'string',
-    description: 'In a task file: path of a file to send as the body.',
+    description: 'In a task file: path of a file to send as the body. It can contain columns of a data file.',
   }).optional(),
   upload: field(readUpload, UPLOAD_META).optional(),
   form: field(readForm, {
@@ -66,8 +72,8 @@ export const bodyShape = {
 }
 
 /** Whether the request has a body. */
-export function hasBody({ body, bodyBase64, upload, form, multipart }: Partial<RequestSpec>): boolean {
-  return (body ?? bodyBase64 ?? upload ?? form ?? multipart) !== undefined
+export function hasBody({ body, bodyBase64, upload, bodyFile, form, multipart }: Partial<RequestSpec>): boolean {
+  return (body ?? bodyBase64 ?? upload ?? bodyFile ?? form ?? multipart) !== undefined
 }
 
 /**
@@ -87,8 +93,12 @@ export function bodyConflicts(request: Record<string, unknown>, at = 'request'):
     : [problem(`${at}.${second}`, msg('hint.notTogether', { first, second }), msg('hint.keepOne'))]
 }
 
-function readUnread(_: unknown, refuse: Refuse): undefined {
-  return refuse(msg('body.filesNotRead'), msg('body.sendBytes'))
+/** Any other path has been replaced by the content of its file, if the task may read files. */
+function readRowPath(value: unknown, refuse: Refuse, hint: Text, at: string[] = []): string | undefined {
+  if (typeof value !== 'string' || !hasVariables(value)) return refuse(msg('body.filesNotRead'), hint, at)
+  return parseRowPath(value) === null
+    ? refuse(dataMsg('upload.pathInvalid'), dataMsg('upload.pathExample', { example: 'photos/{{rows.file}}' }), at)
+    : value
 }
 
 function readUpload(value: unknown, refuse: Refuse): UploadSpec | undefined {
@@ -146,14 +156,15 @@ function readPart(part: unknown, refuse: Refuse): PartSpec | undefined {
     return refuse(msg('multipart.keyUnknown', { key: strange }), msg('hint.known', { known: PART_KEYS.join(', ') }), [
       strange,
     ])
-  if (Object.hasOwn(part, 'file')) return refuse(msg('body.filesNotRead'), msg('multipart.sendBytes'), ['file'])
-  const { name, base64, filename, contentType } = part
+  const { name, base64, file, filename, contentType } = part
+  if (file !== undefined && readRowPath(file, refuse, msg('multipart.sendBytes'), ['file']) === undefined)
+    return undefined
   const text =
     typeof part['value'] === 'number' || typeof part['value'] === 'boolean' ? String(part['value']) : part['value']
   if (typeof name !== 'string' || name === '') return refuse(msg('multipart.nameMissing'), PART_EXAMPLE, ['name'])
   const upload = part['upload'] === undefined ? undefined : readUpload(part['upload'], refuse)
   if (upload === undefined && part['upload'] !== undefined) return undefined
-  if ([text, base64, upload].filter((content) => content !== undefined).length !== 1)
+  if ([text, base64, upload, file].filter((content) => content !== undefined).length !== 1)
     return refuse(
       text === undefined ? msg('multipart.partEmpty', { name: show(name) }) : msg('multipart.valueOrBase64'),
       msg('multipart.giveOne'),
@@ -171,10 +182,10 @@ function readPart(part: unknown, refuse: Refuse): PartSpec | undefined {
           : { message: msg('field.notText', { name: key, value: show(line) }), hint: msg('hint.quote') }
     if (wrong !== null) return refuse(wrong.message, wrong.hint, [key])
   }
-  return defined<object>({ name, value: text, base64, upload, filename, contentType }) as PartSpec
+  return defined<object>({ name, value: text, base64, upload, file, filename, contentType }) as PartSpec
 }
 
-function isBase64(value: unknown): boolean {
+export function isBase64(value: unknown): boolean {
   return typeof value === 'string' && value.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(value)
 }
 

@@ -11,6 +11,7 @@ import type { Problem } from '../../errors.ts'
 import type { Refuse } from './task-fields.ts'
 import type { DataSpec } from '../task.ts'
 import { defined } from '../../records.ts'
+import { isBase64, MAX_BODY_BYTES, uploadObject } from './body-schema.ts'
 
 /** Reads the `data` of a task: files of rows, of which each iteration uses one. */
 
@@ -82,6 +83,12 @@ export const dataObject = z
       .meta(KNOWN)
       .optional(),
     content: z.string().max(MAX_CONTENT_CHARACTERS).meta({ description: 'Instead of a file: its content.' }).optional(),
+    files: z
+      .record(z.string(), z.union([z.string().refine(isBase64), uploadObject]))
+      .meta({
+        description: 'The files that the rows name for uploads, in base64. Default: they are read from the disk.',
+      })
+      .optional(),
   })
   .meta({ oneOf: [{ required: ['csv'] }, { required: ['jsonl'] }] })
 
@@ -107,11 +114,24 @@ export function canonicalData(data: z.output<typeof dataRecord> | undefined): {
   const size = entries.reduce((sum, [, { content }]) => sum + (content?.length ?? 0), 0)
   if (size > MAX_CONTENT_CHARACTERS)
     problems.push(problem('data', msg('data.contentsTooLarge'), msg('data.giveByPath')))
+  if (storedUploadBytes(Object.values(data ?? {})) > MAX_BODY_BYTES)
+    problems.push(problem('data', msg('upload.tooLarge'), msg('upload.useFolder')))
   const read =
     problems.length > 0
       ? []
       : entries.map(([name, written]) => [name, complete(name, written, problems, notes)] as const)
   return { data: entries.length === 0 ? undefined : Object.fromEntries(read), problems, notes }
+}
+
+/** The size of the files to upload that are stored in the task. */
+export function storedUploadBytes(data: readonly { files?: DataSpec['files'] | undefined }[]): number {
+  return data
+    .flatMap(({ files = {} }) => Object.values(files))
+    .reduce(
+      (sum, file) =>
+        sum + (typeof file === 'string' ? file.length * 0.75 - (/=+$/.exec(file.slice(-2))?.[0].length ?? 0) : 0),
+      0,
+    )
 }
 
 function complete(name: string, written: z.output<typeof dataObject>, problems: Problem[], notes: Problem[]): DataSpec {

@@ -19,7 +19,7 @@ const NAMES: Record<Protocol, string> = { http: 'HTTP', websocket: 'WebSocket', 
 const SENT = ['send', 'sendBase64', 'sendHex'] as const
 /** RFC 6455 §5.5. */
 const MAX_PING_BYTES = 125
-const BODIES = ['body', 'bodyBase64', 'upload', 'form', 'multipart'] as const
+const BODIES = ['body', 'bodyBase64', 'bodyFile', 'upload', 'form', 'multipart'] as const
 const OF_GRPC = ['message', 'proto', 'protoPath', 'descriptor'] as const
 /** Headers that gRPC sets itself. */
 const SET_BY_GRPC = /^(content-type|grpc-.*)$/i

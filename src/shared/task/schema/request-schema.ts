@@ -27,7 +27,7 @@ const TOO_LARGE = msg('body.sendSmaller')
 const HEADER_EXAMPLE = msg('header.objectExample')
 
 const HEADER_VALUE = { type: ['string', 'number', 'boolean'] }
-const HEADERS_META = {
+export const HEADERS_META = {
   type: 'object',
   propertyNames: { pattern: "^[!#$%&'*+.^_`|~0-9A-Za-z-]+$" },
   additionalProperties: { anyOf: [HEADER_VALUE, { type: 'array', minItems: 1, items: HEADER_VALUE }] },
@@ -127,7 +127,6 @@ export function canonicalRequest({
   method,
   url,
   headers,
-  bodyFile: _file,
   protoPath: _searched,
   ...rest
 }: z.output<typeof requestObject>): RequestSpec {

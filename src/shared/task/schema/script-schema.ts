@@ -32,6 +32,7 @@ const KEYS = [
 ]
 /** Task fields that cannot be combined with a script, which does these things itself. Each maps to a hint. */
 const OF_REQUESTS: Record<string, Text> = {
+  headers: msg('script.setHeaders'),
   request: msg('hint.remove'),
   steps: msg('hint.remove'),
   stepOrder: msg('hint.remove'),

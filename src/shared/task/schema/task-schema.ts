@@ -18,16 +18,14 @@ import { poolProblems, userRowProblems, userRowWarnings } from '../workload/user
 import { withUserModes } from '../workload/user-rows.ts'
 import { uniqueDataProblems } from '../scenarios/scenario-data.ts'
 import {
-  placedInScenario,
   scenarioIssue,
   scenarioListProblems,
   scenarioObject,
   scenarioRecord,
-  scenariosIn,
   withoutFirstScenario,
   withSharedFields,
 } from './scenario-schema.ts'
-import { hasScenarios, scenarioTasks } from '../scenarios/scenarios.ts'
+import { hasScenarios, workloadsIn } from '../scenarios/scenarios.ts'
 import { canonicalSteps, embeddedObject, stepObject, stepProblems } from './step-schema.ts'
 import { scriptConflicts, scriptField, scriptPartObject, scriptRequest, withoutScriptRequest } from './script-schema.ts'
 import { stepTasks } from '../workload/steps.ts'
@@ -49,6 +47,15 @@ import { socketIoObject } from './socket-schema.ts'
 import { parseEnabledParts } from './disabled-problems.ts'
 import { withCanonicalLoads } from '../load/written-load.ts'
 import { loopRowProblems } from '../workload/loop-row-problems.ts'
+import {
+  asObject,
+  problemsOfAll,
+  workloadsOf,
+  writtenRequests,
+  writtenUrls,
+  type Workload,
+} from './written-workloads.ts'
+import { withCommonHeaders } from '../workload/common-headers.ts'
 
 /**
  * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all
@@ -149,10 +156,11 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
       templates: dataProblems.length === 0,
     }),
   ]
+  const specs = executed(spec)
   const warnings = [
     ...notes,
-    ...userRowWarnings(spec, executed(spec)),
-    ...problemsOfAll(workloads, (workload, i) => warningsOf(executed(spec)[i]!, writtenUrls(workload.written))),
+    ...userRowWarnings(spec, specs),
+    ...problemsOfAll(workloads, (workload, i) => warningsOf(specs[i]!, writtenUrls(workload.written))),
   ]
   return problems.length > 0 ? { ok: false, problems, warnings } : { ok: true, value: spec, warnings }
 }
@@ -165,13 +173,14 @@ function inconsistencies(
   check: { load: boolean; templates: boolean },
 ): Problem[] {
   const specs = executed(spec)
+  const asWritten = workloadsIn(spec)
   const requests = parsedWorkloads(parsed).map(({ request }) => request)
   return [
     ...problemsOfAll(workloads, ({ written }, i) => [
       ...(check.load ? loadInconsistencies(specs[i]!.load) : []),
       ...thresholdProblems(specs[i]!),
       ...authConflicts(specs[i]!),
-      ...otherRequest(specs[i]!, requests[i]),
+      ...otherRequest(asWritten[i]!.spec, requests[i]),
       ...poolProblems(specs[i]!),
       ...stepProblems(specs[i]!),
       ...pacingProblems(specs[i]!),
@@ -182,25 +191,8 @@ function inconsistencies(
     ]),
     ...userRowProblems(spec, specs),
     ...monitorProblems(spec.monitors ?? [], spec),
-    ...(hasScenarios(spec) ? [...thresholdProblems(spec), ...uniqueDataProblems(spec)] : []),
+    ...(hasScenarios(spec) ? [...thresholdProblems(spec), ...uniqueDataProblems(withCommonHeaders(spec))] : []),
   ]
-}
-
-/** What an iteration executes: the task itself, or one of its scenarios with the fields that it inherits. */
-interface Workload {
-  written: unknown
-  /** Moves a problem to the place where the field was written. */
-  place: (found: Problem) => Problem
-}
-
-function workloadsOf(written: unknown): Workload[] {
-  const task = asObject(written)
-  const scenarios = scenariosIn(written)
-  if (scenarios === null) return task['scenarios'] === undefined ? [{ written, place: (found) => found }] : []
-  return scenarios.map(([name, scenario]) => ({
-    written: withSharedFields(task, scenario),
-    place: (found) => placedInScenario(found, name, task, scenario),
-  }))
 }
 
 /** Like `workloadsOf`, for a task that the schema has parsed. */
@@ -212,18 +204,7 @@ function parsedWorkloads({ scenarios, ...task }: Parsed): Parsed[] {
 
 /** Like `workloadsOf`, for a canonical task. */
 function executed(spec: TaskSpec): TaskSpec[] {
-  return hasScenarios(spec) ? scenarioTasks(spec).map((scenario) => scenario.spec) : [spec]
-}
-
-/** The problems of all workloads. A problem in a shared field is reported only once. */
-function problemsOfAll(
-  workloads: readonly Workload[],
-  problemsOf: (workload: Workload, index: number) => Problem[],
-): Problem[] {
-  const found = workloads.flatMap((workload, i) => problemsOf(workload, i).map(workload.place))
-  const isFirst = ({ path, message }: Problem, i: number): boolean =>
-    found.findIndex((one) => one.path === path && one.message === message) === i
-  return workloads.length < 2 ? found : found.filter(isFirst)
+  return workloadsIn(withCommonHeaders(spec)).map((workload) => workload.spec)
 }
 
 /** Like {@link parseTaskSpec}, but throws AppError `bad-input` with all problems. */
@@ -293,6 +274,7 @@ function canonicalScenario(spec: TaskSpec, own: z.output<typeof scenarioObject>)
       : own.script === undefined
         ? {}
         : { script: defined<NonNullable<ScenarioSpec['script']>>(own.script) }),
+    ...filled('headers', own.headers),
     ...(own.auth === undefined ? {} : { auth: own.auth }),
     ...(own.transport === undefined ? {} : { transport }),
     ...(own.checks === undefined || own.checks.length === 0 ? {} : { checks: own.checks }),
@@ -326,6 +308,7 @@ function canonicalWorkload(task: Parsed): TaskSpec {
       pacing: task.pacing,
       relogin: task.relogin && defined<ReloginSpec>(task.relogin),
     }),
+    ...filled('headers', task.headers),
     ...(task.auth === undefined || task.auth === 'none' ? {} : { auth: task.auth }),
     checks: task.checks ?? [],
     thresholds: task.thresholds ?? [],
@@ -402,19 +385,4 @@ function filled<K extends string, T>(
   return values === undefined || Object.keys(values).length === 0
     ? {}
     : ({ [name]: values } as Record<K, Record<string, T>>)
-}
-
-function asObject(value: unknown): Record<string, unknown> {
-  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {}
-}
-
-/** The requests of a task as the user wrote them: those of the steps if it has any. */
-function writtenRequests(input: unknown): { path: string; request: Record<string, unknown> }[] {
-  const { request, steps } = asObject(input)
-  if (!Array.isArray(steps)) return [{ path: 'request', request: asObject(request) }]
-  return steps.map((step, i) => ({ path: `steps[${i}].request`, request: asObject(asObject(step)['request']) }))
-}
-
-function writtenUrls(input: unknown): string[] {
-  return writtenRequests(input).map(({ request: { url } }) => (typeof url === 'string' ? url : ''))
 }

@@ -12,13 +12,13 @@ import { knownNames } from '../workload/template-problems.ts'
 
 /** The paths of the texts in which variables are replaced. Any other field gets a warning, also one that is added later. */
 const REPLACED = [
-  /^(?:steps\[\d+\]\.)?request\.(?:url|headers|body|send|message|expect|socketio|form|multipart\[\d+\]\.value)\b/,
+  /^(?:steps\[\d+\]\.)?request\.(?:url|headers|body|bodyFile|send|message|expect|socketio|form|multipart\[\d+\]\.(?:value|file))\b/,
   /^(?:steps\[\d+\]\.)?(?:checks|extract|auth(?!\.name))\b/,
-  /^(?:draw|transport\.passphrase)\b|^flow.*\.(?:if|until|while)$/,
+  /^(?:headers|draw|transport\.passphrase)\b|^flow.*\.(?:if|until|while)$/,
   /^monitors\[\d+\]\.(?:url|labels|headers|auth|key|series\[\d+\]\.query)\b/,
 ]
 /** Values from outside the task. Their braces are content, and may be secret. */
-const CONTENT = /^(?:env|script|scenarios|setupValues|steps\[\d+\]\.values|data\.[^.]+\.content)\b/
+const CONTENT = /^(?:env|script|scenarios|setupValues|steps\[\d+\]\.values|data\.[^.]+\.(?:content|files))\b/
 /** Names that are only shown. Imported ones often contain the variables of another tool. */
 const LABEL = /^(?:name|description|steps\[\d+\]\.name|flow.*|thresholds.*)$/
 

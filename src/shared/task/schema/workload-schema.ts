@@ -7,7 +7,7 @@ import { msg } from '../../messages/en/task.ts'
 import { namedValues } from './names-schema.ts'
 import { pacingField } from './pacing-schema.ts'
 import { reloginObject } from './relogin-schema.ts'
-import { requestObject } from './request-schema.ts'
+import { requestObject, HEADERS_META, readHeaders } from './request-schema.ts'
 import { stepList } from './step-schema.ts'
 import { field, readLine } from './task-fields.ts'
 import { transportObject } from './transport-schema.ts'
@@ -36,6 +36,10 @@ export const workloadShape = {
     .optional(),
   pacing: pacingField.optional(),
   relogin: reloginObject.optional(),
+  headers: field(readHeaders, {
+    ...HEADERS_META,
+    description: 'Headers for all requests that do not set them.',
+  }).optional(),
   auth: authField.optional(),
   checks: checkList,
   thresholds: thresholdList,

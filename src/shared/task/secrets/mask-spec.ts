@@ -179,14 +179,22 @@ export function shareableSpec(spec: TaskSpec): TaskSpec {
     // Data rows may contain personal data and be megabytes long.
     ...(data === undefined
       ? {}
-      : { data: Object.fromEntries(Object.entries(data).map(([name, { content: _, ...one }]) => [name, one])) }),
+      : {
+          data: Object.fromEntries(
+            Object.entries(data).map(([name, { content: _, files: __, ...one }]) => [name, one]),
+          ),
+        }),
   }
 }
 
 /** The fields of a task or scenario that may contain secrets. */
-type FieldsWithSecrets = Pick<Partial<TaskSpec>, 'request' | 'steps' | 'auth' | 'transport' | 'vars' | 'draw'>
+type FieldsWithSecrets = Pick<
+  Partial<TaskSpec>,
+  'headers' | 'request' | 'steps' | 'auth' | 'transport' | 'vars' | 'draw'
+>
 
 function shareableWorkload({
+  headers,
   request,
   steps,
   auth,
@@ -195,6 +203,7 @@ function shareableWorkload({
   draw,
 }: Pick<ScenarioSpec, keyof FieldsWithSecrets>): FieldsWithSecrets {
   return {
+    ...(headers && { headers: maskRequest({ method: '', url: '', headers }).headers }),
     ...(request === undefined ? {} : { request: shareableRequest(request) }),
     ...(steps === undefined ? {} : { steps: steps.map((step) => ({ ...step, ...shareableWorkload(step) })) }),
     ...(typeof auth === 'object' ? { auth: shareableAuth(auth) } : {}),
@@ -269,9 +278,10 @@ export function archivedSpec(spec: TaskSpec): TaskSpec {
   }
 }
 
-function archivedWorkload({ request, steps, vars, draw }: Omit<FieldsWithSecrets, 'auth'>): FieldsWithSecrets {
+function archivedWorkload({ headers, request, steps, vars, draw }: Omit<FieldsWithSecrets, 'auth'>): FieldsWithSecrets {
   const maskValue = (value: string, name: string): string => maskNamed(name, value, hasVariable)
   return {
+    ...(headers && { headers: archivedRequest({ method: '', url: '', headers }).headers }),
     ...(request === undefined ? {} : { request: archivedRequest(request) }),
     ...(steps === undefined
       ? {}

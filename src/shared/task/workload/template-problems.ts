@@ -16,6 +16,7 @@ import { expressionProblems, expressionVariables } from './expression-variables.
 import { typeNameOf } from '../expressions/value-types.ts'
 import { socketIoTexts } from '../socket-io.ts'
 import { ownerOf } from '../expressions/field-names.ts'
+import { rowPathsOf } from './row-files.ts'
 
 /** The texts of a request that may contain variables, each with its path. */
 export function templatesOf(request: RequestSpec): { path: string; text: string }[] {
@@ -36,18 +37,26 @@ export function templatesOf(request: RequestSpec): { path: string; text: string 
       ? []
       : [{ path: `request.multipart[${index}].filename`, text: filename }]),
   ])
-  return [{ path: 'request.url', text: request.url }, ...headers, ...contents, ...events, ...fields, ...parts]
+  return [
+    { path: 'request.url', text: request.url },
+    ...headers,
+    ...contents,
+    ...events,
+    ...fields,
+    ...parts,
+    ...rowPathsOf(request),
+  ]
 }
 
 /** Every variable that a task uses, with those of its scenarios. */
 export function variablesUsed(
   spec: Pick<TaskSpec, 'request' | 'steps' | 'draw'> &
     Pick<StepSpec, 'auth'> &
-    Pick<Partial<TaskSpec>, 'scenarios' | 'checks' | 'flow'>,
+    Pick<Partial<TaskSpec>, 'scenarios' | 'checks' | 'flow' | 'headers'>,
 ): Variable[] {
   const workloads = [spec, ...Object.values(spec.scenarios ?? {})]
   return workloads
-    .flatMap(({ request, steps, auth, draw }) => [
+    .flatMap(({ request, steps, auth, headers = {}, draw }) => [
       ...(request === undefined ? [] : requestsOf({ request, ...(steps === undefined ? {} : { steps }) })).flatMap(
         templatesOf,
       ),
@@ -55,6 +64,9 @@ export function variablesUsed(
       ...authTexts(auth),
       ...(steps ?? []).flatMap((step) => authTexts(step.auth)),
       ...drawTexts(draw),
+      ...Object.values(headers)
+        .flat()
+        .map((text) => ({ text })),
     ])
     .flatMap(({ text }): Variable[] => variablesOf(text))
     .concat(workloads.flatMap(expressionVariables))
@@ -181,7 +193,11 @@ function extractedIn(steps: readonly StepSpec[]): string[] {
 }
 
 /** The extracted values that each step can use. */
-function extractedBefore({ steps = [], stepOrder, flow }: TaskSpec): Pick<KnownNames, 'step' | 'maybe'>[] {
+export function extractedBefore({
+  steps = [],
+  stepOrder,
+  flow,
+}: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>): Pick<KnownNames, 'step' | 'maybe'>[] {
   const lasting = lastingValues(steps)
   const values = flow === undefined ? null : valuesInFlow(flow, steps)
   return steps.map(({ name, once }, i) => {

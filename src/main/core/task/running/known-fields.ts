@@ -23,6 +23,7 @@ const TASK: Versions<Spec.TaskSpec | Spec.ScenarioSpec> = {
   ),
   ...since(1, 'script scenarios flow setupValues draw'),
   ...since(2, 'disabled pacing relogin monitors tracing'),
+  ...since(3, 'headers'),
 }
 const LOAD: Versions<Spec.LoadSpec> = {
   ...since(0, 'rate stages connections duration requests ramp warmup arrivals maxInFlight'),
@@ -36,6 +37,7 @@ const REQUEST: Versions<Spec.RequestSpec> = {
     'method url headers body bodyBase64 form multipart send sendBase64 sendHex stream expect message proto descriptor',
   ),
   ...since(2, 'socketio close upload'),
+  ...since(3, 'bodyFile'),
 }
 const TRANSPORT: Versions<Spec.TransportSpec> = {
   ...since(0, 'protocol timeout keepAlive insecure follow proxy cert key cacert sni resolve connectTo'),
@@ -51,14 +53,18 @@ const DATA: Versions<Spec.DataSpec> = {
   ...since(0, 'csv jsonl mode delimiter encoding columns rows bytes hash content'),
   ...since(1, 'header secret'),
   ...since(2, 'reuse rowOffset'),
-  ...since(3, 'rowsPerUser'),
+  ...since(3, 'rowsPerUser files'),
 }
 const BLOCK: Versions<Spec.FlowBlock> = {
   ...since(1, 'repeat do if else choose transaction parallel'),
   ...since(2, 'disabled until while forEach as limit'),
   ...since(3, 'nextRow'),
 }
-const PART: Versions<Spec.PartSpec> = { ...since(0, 'name value base64 filename contentType'), ...since(2, 'upload') }
+const PART: Versions<Spec.PartSpec> = {
+  ...since(0, 'name value base64 filename contentType'),
+  ...since(2, 'upload'),
+  ...since(3, 'file'),
+}
 const SCRIPT: Versions<Omit<ScriptSpec, 'overridden'>> = {
   ...since(1, 'file modules files env options scenario exec setupData sharedArrays wholeThresholds userOffset'),
   ...since(2, 'rpsShare withheldEnv localEnv withheldFiles localFiles plannedUsers'),

@@ -13,6 +13,8 @@ export interface WrittenTask {
   warnings?: readonly Problem[]
   /** Without this, the task can read no file and no environment variable. */
   files?: TaskFiles
+  /** For an unsaved task of a project: it can still read the uploads that its rows name, inside `root`. */
+  uploads?: { folder: string; root: string }
 }
 
 export interface TaskFiles {

@@ -12,10 +12,12 @@ const PLACEHOLDER = /(<file of \d+ bytes, [\da-f-]{36}>)/
 
 /** The files of this thread by their placeholders. These are random, so that no value can stand for a file. */
 const files = new Map<string, UploadSpec>()
+const placeholders = new Map<string, string>()
 
 export function placeholderFor(file: UploadSpec): Buffer {
-  const known = [...files].find(([, { path, bytes }]) => path === file.path && bytes === file.bytes)?.[0]
-  const placeholder = known ?? `<file of ${file.bytes} bytes, ${crypto.randomUUID()}>`
+  const key = `${file.bytes} ${file.path}`
+  const placeholder = placeholders.get(key) ?? `<file of ${file.bytes} bytes, ${crypto.randomUUID()}>`
+  placeholders.set(key, placeholder)
   files.set(placeholder, file)
   return Buffer.from(placeholder)
 }

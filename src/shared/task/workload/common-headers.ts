@@ -1,0 +1,68 @@
+import { ofEach } from '../../records.ts'
+import { ownerOf } from '../expressions/field-names.ts'
+import { variablesOf } from '../expressions/template-text.ts'
+import { protocolOf } from '../protocol.ts'
+import type { RequestSpec, ScenarioSpec, StepSpec, TaskSpec } from '../task.ts'
+import { extractedNames } from './expression-variables.ts'
+import { extractedBefore } from './template-problems.ts'
+import { mergedHeaders } from '../request/header-name.ts'
+
+/**
+ * Moves the `headers` of a task and its scenarios into their requests, where `-H` puts its own. So the engine, the
+ * masking of secrets and the nodes of older releases see only ordinary headers.
+ */
+export function withCommonHeaders(spec: TaskSpec): TaskSpec {
+  const parts = [spec, ...Object.values(spec.scenarios ?? {})]
+  if (parts.every((part) => part.headers === undefined)) return spec
+  const { headers = {}, ...task } = spec
+  const extracted = parts.flatMap(extractedNames)
+  if (task.scenarios === undefined) return inRequests(task, headers, extracted)
+  const scenarios = ofEach(task.scenarios, ({ headers: own, ...scenario }) =>
+    inRequests(scenario, mergedHeaders(inheritedBy(scenario, headers), own), extracted),
+  )
+  return { ...task, scenarios, request: Object.values(scenarios)[0]?.request ?? task.request }
+}
+
+type Headers = RequestSpec['headers']
+
+/** Adds the headers that a request lacks, except those that it cannot have or that its kind of body determines. */
+export function withDefaultHeaders(request: RequestSpec, headers?: Headers): RequestSpec {
+  const protocol = protocolOf(request.url)
+  if (headers === undefined || protocol === 'tcp') return request
+  const setsType = protocol === 'grpc' || (request.multipart ?? request.form) !== undefined
+  const fitting = without(
+    headers,
+    (name) => (name === 'content-type' && setsType) || (name === 'accept-encoding' && request.stream !== undefined),
+  )
+  return { ...request, headers: mergedHeaders(fitting, request.headers) }
+}
+
+/** As with `auth`, the steps before a login do not send its token. @param extracted all values of the task. */
+function inRequests<Part extends ScenarioSpec>(part: Part, headers: Headers, extracted: readonly string[]): Part {
+  const usable = (known: readonly string[]): Headers =>
+    without(headers, (_, value) =>
+      [value]
+        .flat()
+        .flatMap(variablesOf)
+        .some(
+          (one) => one.kind === 'step' && extracted.includes(ownerOf(one.name)) && !known.includes(ownerOf(one.name)),
+        ),
+    )
+  if (part.steps === undefined)
+    return part.request ? { ...part, request: withDefaultHeaders(part.request, usable([])) } : part
+  const steps = extractedBefore(part).map(({ step: always = [], maybe = [] }, i) => {
+    const step = part.steps![i]!
+    return { ...step, request: withDefaultHeaders(step.request, inheritedBy(step, usable([...always, ...maybe]))) }
+  })
+  return { ...part, steps, request: steps[0]!.request }
+}
+
+/** A step or scenario with its own `auth` does not get the credentials of the others. */
+function inheritedBy({ auth }: Pick<StepSpec, 'auth'>, headers: Headers): Headers {
+  return auth === undefined ? headers : without(headers, (name) => name === 'authorization')
+}
+
+/** @param isLeftOut gets the name in lower case. */
+function without(headers: Headers, isLeftOut: (name: string, value: string | string[]) => boolean): Headers {
+  return Object.fromEntries(Object.entries(headers).filter(([name, value]) => !isLeftOut(name.toLowerCase(), value)))
+}
