@@ -10,6 +10,7 @@ import { uploadsOf } from '../core/task/request/uploads.ts'
 import { verifyUploads } from './upload-files.ts'
 import { maySkipRows, rowsPerIteration } from '../../shared/task/workload/loop-rows.ts'
 import { jsonColumnsOf } from '../core/task/request/json-columns.ts'
+import { greatestDivisor } from '../core/divisor.ts'
 
 /**
  * Prepares the data files of a task for reading rows by number, on the machine that sends the load. Throws AppError
@@ -40,10 +41,6 @@ function strideOf(task: Pick<TaskSpec, 'flow'>, { name, mode, rows }: SharedRows
   stride %= rows
   while (greatestDivisor(stride, rows) > 1) stride++
   return stride
-}
-
-function greatestDivisor(a: number, b: number): number {
-  return b === 0 ? a : greatestDivisor(b, a % b)
 }
 
 async function openOne(name: string, spec: DataSpec, onNote: (note: Problem) => void): Promise<SharedRows> {

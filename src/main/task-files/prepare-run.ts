@@ -24,6 +24,7 @@ import { applyVariant } from '../core/task/variants/apply-variant.ts'
 import { withoutUnmeasuredLogins } from '../core/task/running/unmeasured-logins.ts'
 import { msg } from '../../shared/messages/en/start.ts'
 import { withCommonHeaders } from '../../shared/task/workload/common-headers.ts'
+import { withRunValues } from './run-values.ts'
 
 export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'> {
   environment?: ResolvedEnvironment | null
@@ -61,7 +62,7 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   )
   return {
     ...servers,
-    spec: forNodes(measured, written, environment),
+    spec: forNodes(withRunValues(measured), written, environment),
     saved: withoutSecretsOf(environment, saved),
     ...(environment?.name && { environment: environment.name }),
     warnings: withoutSecrets(executed.warnings, placed),

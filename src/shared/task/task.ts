@@ -1,3 +1,4 @@
+import type { FlowAction } from './flow-action.ts'
 import type { Translatable } from '../messages/message.ts'
 import type { Problem } from '../errors.ts'
 import type { ScriptSpec } from './script.ts'
@@ -352,7 +353,7 @@ export interface EmbeddedSpec {
 /** Part of a flow: the name of a step, or a block with more parts. */
 export type FlowPart = string | FlowBlock
 
-export type FlowBlock = Switchable & BlockContent
+export type FlowBlock = Switchable & (BlockContent | FlowAction)
 
 type BlockContent =
   /** Executes its parts several times: a fixed number, or a random one from a range such as `2-5`. */

@@ -33,6 +33,8 @@ import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
 import { fieldWriter, type WriteFields } from './value-fields.ts'
 import { isField, ownerOf } from '../../../shared/task/expressions/field-names.ts'
 import { fieldsUsed } from '../../../shared/task/workload/used-fields.ts'
+import { assignedValues } from '../../../shared/task/workload/flow.ts'
+import { keepsUsers } from '../../../shared/task/workload/user-rows.ts'
 
 /** The steps of a task, compiled once per thread. */
 export interface CompiledSteps {
@@ -143,6 +145,7 @@ export function compileSteps(
   const keepsCookies = (spec.cookies ?? (ofUser.length > 0 ? 'user' : true)) === 'user'
   const order = orderOf(spec, values, placeOf)
   const lasting = lastingValues(spec.steps)
+  const assigned = keepsUsers(spec.load) ? assignedValues(spec.flow) : []
   const readsBodies = steps.some(
     ({ extracts, embedded }) => embedded !== null || extracts.some(({ extractor }) => extractor.readsBody),
   )
@@ -156,6 +159,7 @@ export function compileSteps(
       cookies: keepsCookies,
       files: steps.some(({ embedded }) => embedded?.cache === 'user'),
       values: names.map((name) => lasting.includes(ownerOf(valueNameOf(name)))),
+      assigned: names.map((name) => assigned.includes(ownerOf(valueNameOf(name)))),
     },
     initial,
     follow: spec.transport.follow,

@@ -11,6 +11,9 @@ export class Position {
   readonly executions: Uint32Array
   /** For each instruction, how many repetitions of its block are left. */
   readonly left: Uint32Array
+  /** By value: how often this iteration has set or counted it. */
+  readonly assignments: number[] = []
+  hasPaused = false
 
   constructor(instructions: number) {
     this.executions = new Uint32Array(instructions)
@@ -24,9 +27,15 @@ export class Position {
   }
 }
 
+/** @param before how often the iteration has already set or counted this value. */
+export type Assignment = (iteration: Iteration, before: number) => string | null
+
 /** Jump targets (`end`, `repeat`, `otherwise`, `starts`, `to`) are indexes in the program. */
 export type Instruction =
   | { do: 'step'; step: number }
+  | { do: 'pause'; minMs: number; maxMs: number; seed: number }
+  /** `typeAt` is where the JSON type of an extracted value with the same name is kept, or −1. */
+  | { do: 'assign'; place: number; typeAt: number; value: Assignment; data: string | undefined }
   /** Determines how often the block up to `end` is executed, and skips it for 0. */
   | { do: 'repeat'; min: number; max: number; seed: number; end: number }
   /** Ends a repeated block. Jumps back to its start while repetitions are left. */

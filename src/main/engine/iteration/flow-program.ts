@@ -1,8 +1,10 @@
 import { msg } from '../../../shared/messages/en/flow.ts'
 import type { Text } from '../../../shared/messages/message.ts'
-import { isLoop, repetitionsOf, transactionsIn } from '../../../shared/task/workload/flow.ts'
+import { isAction, isLoop, repetitionsOf, transactionsIn } from '../../../shared/task/workload/flow.ts'
 import type { FlowBlock, FlowPart } from '../../../shared/task/task.ts'
 import { numberInTurn } from '../request/random-values.ts'
+import type { FlowAction } from '../../../shared/task/flow-action.ts'
+import { compileAction } from './flow-actions.ts'
 import type { Iteration } from './iteration.ts'
 import { compileLoop } from './loops.ts'
 import type { ParallelStep } from './parallel-steps.ts'
@@ -49,6 +51,8 @@ export class FlowProgram {
       values: values.stepNames ?? [],
       conditionOf: (text) => compileCondition(text, placeOf, values),
       seed: seed ^ 0x51ed270b,
+      actionOf: (action) =>
+        compileAction(action, seed ^ Math.imul(instructions.length + 1, 0x27d4eb2f), { flow, values, placeOf }),
     })
     this.groups = groups
     this.#instructions = instructions
@@ -56,8 +60,12 @@ export class FlowProgram {
 
   /** The first step of an iteration. */
   first(iteration: Iteration): number {
-    const step = this.#stepFrom(0, this.#atStart(iteration), iteration)
-    if (step < 0 && iteration.loopFailure === null) fail(iteration, msg('loop.empty'))
+    const position = this.#atStart(iteration)
+    const step = this.#stepFrom(0, position, iteration)
+    if (step >= 0 || iteration.loopFailure !== null) return step
+    // Iterations that send nothing must not keep the thread busy.
+    if (position.hasPaused) iteration.pauseMs = Math.max(1, iteration.pauseMs)
+    else fail(iteration, msg('loop.empty'))
     return step
   }
 
@@ -90,6 +98,8 @@ export class FlowProgram {
   #atStart({ slot }: Iteration): Position {
     const position = (this.#positions[slot] ??= new Position(this.#instructions.length))
     position.executions.fill(0)
+    position.assignments.fill(0)
+    position.hasPaused = false
     position.steps = 0
     position.at = -1
     return position
@@ -135,6 +145,10 @@ function follow(
       position.left[at] = times
       return times === 0 ? end : at + 1
     }
+    case 'pause':
+    case 'assign':
+      act(instruction, at, position, iteration)
+      return at + 1
     case 'again':
       return --position.left[instruction.repeat]! > 0 ? instruction.repeat + 1 : at + 1
     case 'loop': {
@@ -171,6 +185,27 @@ function follow(
   }
 }
 
+function act(
+  instruction: Extract<Instruction, { do: 'pause' | 'assign' }>,
+  at: number,
+  position: Position,
+  iteration: Iteration,
+): void {
+  if (instruction.do === 'pause') {
+    const { minMs, maxMs, seed } = instruction
+    iteration.pauseMs += minMs + position.random(seed, at, iteration.n) * (maxMs - minMs)
+    position.hasPaused = true
+    return
+  }
+  const { place, typeAt, value, data } = instruction
+  const before = position.assignments[place] ?? 0
+  position.assignments[place] = before + 1
+  iteration.values[place] = value(iteration, before)
+  if (data !== undefined)
+    (iteration.user.countedRows ??= new Map()).set(data, Math.max(1, Number(iteration.values[place])))
+  if (typeAt >= 0) iteration.values[typeAt] = null
+}
+
 /** Fails the iteration. Returns a position after the last instruction. */
 function fail(iteration: Iteration, reason: Text): number {
   iteration.failed = true
@@ -188,6 +223,7 @@ interface Names {
   /** Names of the extracted values. */
   values: readonly string[]
   seed: number
+  actionOf(action: FlowAction): Instruction
 }
 
 /** Appends the instructions of some parts. Targets of jumps are filled in when they are known. */
@@ -195,6 +231,8 @@ function compile(parts: readonly FlowPart[], program: Instruction[], names: Name
   for (const part of parts) {
     if (typeof part === 'string') {
       program.push({ do: 'step', step: names.stepOf(part) })
+    } else if (isAction(part)) {
+      program.push(names.actionOf(part))
     } else if ('repeat' in part) {
       const repeat = { do: 'repeat' as const, ...repetitionsOf(part.repeat), seed: names.seed, end: 0 }
       const at = program.push(repeat) - 1

@@ -147,7 +147,8 @@ export class IterationLane implements Lane {
     this.#active++
     iteration.begin(user, this.users.takenFor, dueAt)
     iteration.step = compiled.first(iteration)
-    if (iteration.step < 0) this.#end(iteration, dueAt, 0)
+    if (iteration.step < 0) this.#end(iteration, dueAt, iteration.pauseMs)
+    else if (iteration.pauseMs > 0) this.#thinking.add(iteration.slot, dueAt + iteration.pauseMs)
     else this.#start(iteration, dueAt, dueAt)
     return true
   }
@@ -382,10 +383,11 @@ export class IterationLane implements Lane {
   #continue(iteration: Iteration, pauseMs: number, stops: boolean, now: number): void {
     const { compiled, sink } = this.#parts
     if (iteration.isLeaving) return this.#leaving!.continue(iteration, stops, now)
+    iteration.pauseMs = pauseMs
     const next = stops ? -1 : (compiled.relogin?.next(iteration) ?? compiled.next(iteration))
-    if (next < 0) return this.#end(iteration, now, pauseMs, stops)
+    if (next < 0) return this.#end(iteration, now, iteration.pauseMs, stops)
     iteration.step = next
-    if (pauseMs > 0) this.#thinking.add(iteration.slot, now + pauseMs)
+    if (iteration.pauseMs > 0) this.#thinking.add(iteration.slot, now + iteration.pauseMs)
     else this.#startNext(iteration, now, now)
     sink.idle(now)
   }
@@ -433,7 +435,7 @@ export class IterationLane implements Lane {
       return
     }
     if (iteration.isLeaving) return this.#leaving!.cancel(iteration, (this.#parts.timers ?? SYSTEM_TIMERS).now())
-    if (iteration.isUnderway || iteration.sentAt > 0) sink.cancelled(iteration)
+    if (iteration.isUnderway || iteration.sentAt > 0 || iteration.pauseMs > 0) sink.cancelled(iteration)
     else sink.dropped(iteration)
     this.#release(iteration)
   }

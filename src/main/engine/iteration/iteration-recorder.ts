@@ -106,7 +106,7 @@ class IterationRecorder implements IterationSink {
     const { secrets } = this.#steps[iteration.step]!
     for (let i = 0; i < secrets.length; i++) iteration.sentSecrets[i] = iteration.values[secrets[i]!]
     this.#carryOver(iteration)
-    if (before === 0) return this.#recorder.sent(dueAt, sentAt, bytes)
+    if (before === 0) this.#recorder.tallyFor(dueAt).started++
     this.#recorder.sentFurther(stepDueAt, sentAt, bytes)
     if (iteration.redirect !== null) this.#reached(iteration, iteration.redirect)
     // Redirects are part of their step.

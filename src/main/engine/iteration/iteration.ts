@@ -76,6 +76,8 @@ export class Iteration {
   interruption: Interruption | null = null
   relogins = 0
   missedPacing = false
+  /** The pause before the next step, to which the flow adds its own. */
+  pauseMs = 0
 
   step = 0
   /** Seeds the random values of the current step: `n`, or in a flow a different number for each step. */
@@ -157,6 +159,7 @@ export class Iteration {
     this.relogins = 0
     this.seedNumber = n
     this.prepared = 0
+    this.pauseMs = 0
   }
 
   fail({ kind }: StepFailure, dueAt: number): void {
@@ -172,6 +175,9 @@ export class Iteration {
 
   /** Which of its rows the iteration uses now, from 0. A login that interrupts a loop uses the row of the first login. */
   roundOf(data: string): number {
+    const counted = this.user.countedRows?.get(data)
+    // The iteration's own row is row `n`.
+    if (counted !== undefined) return counted - this.n
     if (this.whole !== null) return this.whole.roundOf(data)
     return this.user.isPrepared ? (this.#rounds?.get(data) ?? 0) : 0
   }

@@ -1,6 +1,7 @@
 import type { FlowPart } from '../../../shared/task/task.ts'
 import { loopData } from '../../../shared/task/workload/loop-rows.ts'
 import type { Rows } from '../request/variables.ts'
+import { countersIn } from '../../../shared/task/workload/flow.ts'
 
 /**
  * Lets the data of loops with `nextRow` give the row of the current round.
@@ -12,7 +13,7 @@ export function withRoundRows(
   roundOf: (data: string) => number,
 ): ReadonlyMap<string, Rows> {
   const all = new Map(data)
-  for (const name of loopData(flow)) {
+  for (const name of [...loopData(flow), ...countersIn(flow).flatMap(({ rowOf }) => rowOf ?? [])]) {
     const rows = data.get(name)
     if (rows === undefined) continue
     const row: Rows['row'] = (n) => rows.row(n, roundOf(name))

@@ -40,6 +40,8 @@ export class SkippedFlow {
     switch (instruction.do) {
       case 'step':
         return [this.#pauseOf(instruction.step), at + 1]
+      case 'pause':
+        return [(instruction.minMs + instruction.maxMs) / 2, at + 1]
       case 'repeat': {
         const { min, max, end } = instruction
         return [((min + max) / 2) * this.#sum(at + 1, end - 1), end]
@@ -64,6 +66,7 @@ export class SkippedFlow {
         return [0, instruction.to]
       case 'row':
       case 'begin':
+      case 'assign':
       case 'end':
         return [0, at + 1]
     }

@@ -1,6 +1,7 @@
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { FlowProgram } from './flow-program.ts'
 import type { Iteration } from './iteration.ts'
+import { longestFlowPausesMs } from '../../../shared/task/workload/steps.ts'
 
 /**
  * Returns the pauses that an iteration would have had after the step at which a failure has ended it, ms. Its user waits
@@ -10,11 +11,11 @@ export type SkippedPauses = (iteration: Iteration) => number
 
 /** @param order that of the repeated steps. */
 export function compileSkippedPauses(
-  { steps: specs = [], stepOrder }: TaskSpec,
+  { steps: specs = [], stepOrder, flow }: TaskSpec,
   steps: readonly { thinkMs(n: number): number }[],
   { program, first }: { program?: FlowProgram; first: (iteration: Iteration) => number },
 ): SkippedPauses | undefined {
-  if (specs.every(({ thinkTime }) => thinkTime === undefined)) return undefined
+  if (specs.every(({ thinkTime }) => thinkTime === undefined) && longestFlowPausesMs(flow) === 0) return undefined
   const logins = [...specs.keys()].filter((step) => specs[step]!.once === 'user')
   const repeated = [...specs.keys()].filter((step) => specs[step]!.once === undefined)
   /** Parallel steps have the longest of their pauses. */

@@ -8,6 +8,8 @@ export interface Kept {
   files: boolean
   /** Whether each extracted value is kept, by its index. */
   values: readonly boolean[]
+  /** The same for the values that the flow sets or counts. They also outlast a new login. */
+  assigned?: readonly boolean[]
 }
 
 /** What all virtual users of a task have in common. */
@@ -44,6 +46,8 @@ export class VirtualUser {
   loggedInAt = 0
   /** With `pacing`: when the next iteration should begin. */
   nextDueAt = -Infinity
+  /** The rows that counters have selected, from 1, by the name of the data. */
+  countedRows: Map<string, number> | null = null
   readonly #settings: UserSettings
   /** Created on first use, because most users have none. */
   #attachments: Map<unknown, Attachment> | null = null
@@ -67,7 +71,8 @@ export class VirtualUser {
     const { isPrepared, values } = this
     const { kept, initial } = this.#settings
     for (let place = 0; place < values.length; place++)
-      if (!isPrepared || !kept.values[place]) values[place] = initial[place] ?? null
+      if ((!isPrepared || !kept.values[place]) && kept.assigned?.[place] !== true)
+        values[place] = initial[place] ?? null
     if (!isPrepared || !kept.cookies) this.jar?.clear()
     if (!isPrepared || !kept.files) this.cache?.clear()
   }

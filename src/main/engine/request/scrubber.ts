@@ -13,6 +13,7 @@ import { secretsOfScript, secretsOfSetup } from '../../../shared/task/secrets/sc
 import { constantText, type ValueSources } from './variables.ts'
 import { socketIoTexts } from '../../../shared/task/socket-io.ts'
 import { fieldsUsed } from '../../../shared/task/workload/used-fields.ts'
+import { assignedValues } from '../../../shared/task/workload/flow.ts'
 
 /**
  * Removes the secrets of a task from a text, including secrets that a target sent back. `isCut`: the text was truncated
@@ -47,7 +48,7 @@ export function scrubberOfScript(script: Parameters<typeof secretsOfScript>[0]):
 }
 
 /** Names of the extracted values that are secret, because of their own name or of the place where they are sent. */
-export function secretStepValues({ auth, steps = [] }: Pick<Sources, 'auth' | 'steps'>): Set<string> {
+export function secretStepValues({ auth, steps = [], flow }: Pick<TaskSpec, 'auth' | 'steps' | 'flow'>): Set<string> {
   const places = [
     ...authsOf(auth, steps)
       .flatMap(authTexts)
@@ -58,7 +59,7 @@ export function secretStepValues({ auth, steps = [] }: Pick<Sources, 'auth' | 's
   const extracted = steps.flatMap(({ extract = {} }) => Object.keys(extract))
   const fields = steps[0] === undefined ? [] : fieldsUsed({ request: steps[0].request, steps })
   const isSecret = (name: string): boolean => maskNamed(name.split('.').at(-1)!, '') === MASK
-  return new Set([...sent, ...[...extracted, ...fields].filter(isSecret)])
+  return new Set([...sent, ...[...extracted, ...fields, ...assignedValues(flow)].filter(isSecret)])
 }
 
 /** The values of secret columns in the rows that iteration `n` uses. `scrubberOf` covers only the first rows. */

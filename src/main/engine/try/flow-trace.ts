@@ -14,12 +14,15 @@ export interface FlowTrace {
   place?: string
 }
 
-export function tracedFlow(parts: readonly FlowPart[], path = 'flow'): FlowPart[] {
+/** @param isWaiting the parts are in a loop that waits for a condition. Only there do pauses take time. */
+export function tracedFlow(parts: readonly FlowPart[], path = 'flow', isWaiting = false): FlowPart[] {
   const traced = parts.map((part, i): FlowPart => {
     const at = `${path}[${i}]`
     if (typeof part === 'string' || 'parallel' in part) return { transaction: at, do: [part] }
-    if ('transaction' in part) return { transaction: at, do: tracedFlow(part.do, `${at}.do`) }
-    return { transaction: at, do: [withLists(part, (list, key) => tracedFlow(list, at + key))] }
+    if ('transaction' in part) return { transaction: at, do: tracedFlow(part.do, `${at}.do`, isWaiting) }
+    if ('pause' in part && !isWaiting) return { transaction: at, do: [{ pause: '0s' }] }
+    const waits = isWaiting || 'until' in part || 'while' in part
+    return { transaction: at, do: [withLists(part, (list, key) => tracedFlow(list, at + key, waits))] }
   })
   return [{ transaction: path, do: traced }]
 }

@@ -28,7 +28,7 @@ import type { IterationOptions } from '../iteration/iteration-lane.ts'
 import type { LogTarget } from '../measure/log/request-log.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
 import { rowsPerIteration } from '../../../shared/task/workload/loop-rows.ts'
-import { MAX_LOOP_LIMIT } from '../../../shared/task/workload/flow.ts'
+import { countersIn, MAX_LOOP_LIMIT } from '../../../shared/task/workload/flow.ts'
 
 type Timings = TryResult['timings']
 
@@ -88,8 +88,14 @@ export async function executeOnce(
 
 function secretsOfAllRounds(spec: TaskSpec, rows: ValueSources['data']): string[] {
   return Object.entries(spec.data ?? {}).flatMap(([name, file]) =>
-    Array.from({ length: Math.min(rowsPerIteration(spec, name), MAX_LOOP_LIMIT) }, (_, round) =>
-      secretsOfRows({ data: { [name]: file } }, rows, FIRST, round),
+    Array.from(
+      {
+        length: Math.min(
+          countersIn(spec.flow).some(({ rowOf }) => rowOf === name) ? (file.rows ?? 1) : rowsPerIteration(spec, name),
+          MAX_LOOP_LIMIT,
+        ),
+      },
+      (_, round) => secretsOfRows({ data: { [name]: file } }, rows, FIRST, round),
     ).flat(),
   )
 }

@@ -1,5 +1,7 @@
 import { valuesInFlow } from '../../../shared/task/workload/flow-problems.ts'
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
+import { isAction } from '../../../shared/task/workload/flow.ts'
+import { withLists } from '../../../shared/task/workload/enabled-steps.ts'
 
 /** Changes to the flow of an imported task. */
 
@@ -7,6 +9,7 @@ import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
 export function onlySteps(parts: readonly FlowPart[], names: ReadonlySet<string>): FlowPart[] {
   return parts.flatMap((part): FlowPart[] => {
     if (typeof part === 'string') return names.has(part) ? [part] : []
+    if (isAction(part)) return [part]
     if ('choose' in part) {
       const choose = part.choose.map((choice) => ({ ...choice, do: onlySteps(choice.do, names) }))
       return choose.some((choice) => choice.do.length > 0) ? [{ choose }] : []
@@ -16,6 +19,11 @@ export function onlySteps(parts: readonly FlowPart[], names: ReadonlySet<string>
       return parallel.length === 0 ? [] : [{ parallel }]
     }
     const inside = onlySteps(part.do, names)
+    if ('if' in part && part.else !== undefined) {
+      const otherwise = onlySteps(part.else, names)
+      if (otherwise.length > 0) return [{ ...part, do: inside, else: otherwise }]
+      return inside.length === 0 ? [] : [{ if: part.if, do: inside }]
+    }
     return inside.length === 0 ? [] : [{ ...part, do: inside }]
   })
 }
@@ -24,10 +32,8 @@ export function onlySteps(parts: readonly FlowPart[], names: ReadonlySet<string>
 export function withCondition(parts: readonly FlowPart[], step: string, condition: string): FlowPart[] {
   return parts.map((part): FlowPart => {
     if (typeof part === 'string') return part === step ? { if: condition, do: [part] } : part
-    if ('choose' in part)
-      return { choose: part.choose.map((choice) => ({ ...choice, do: withCondition(choice.do, step, condition) })) }
     if ('parallel' in part) return part.parallel.includes(step) ? { if: condition, do: [part] } : part
-    return { ...part, do: withCondition(part.do, step, condition) }
+    return withLists(part, (list) => withCondition(list, step, condition))
   })
 }
 

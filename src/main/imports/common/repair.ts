@@ -35,7 +35,7 @@ export function written({ steps, flow, ...task }: Draft): object {
   const { name: _, request, checks, onFailure: __, ...more } = first ?? { name: '', request: undefined }
   const isAlone =
     others.length === 0 && Object.keys(more).length === 0 && task.cookies !== 'user' && task.pacing === undefined
-  if (isAlone && (flow === undefined || typeof flow[0] === 'string')) {
+  if (isAlone && (flow === undefined || flow.every((part) => typeof part === 'string'))) {
     const { cookies: ___, ...rest } = task
     return { ...rest, request, ...(checks === undefined ? {} : { checks }) }
   }

@@ -1,7 +1,7 @@
 import { formatDuration, parseDuration } from '../../../shared/duration.ts'
 import { parseDecimal } from '../../../shared/quantity.ts'
 import { sumOfFlow } from '../../../shared/task/workload/flow.ts'
-import { parseThinkTime } from '../../../shared/task/workload/steps.ts'
+import { longestFlowPausesMs, parseThinkTime } from '../../../shared/task/workload/steps.ts'
 import { flowOfVisit, meanOfVisit, type Visit } from '../../../shared/task/workload/visit-length.ts'
 import type { WorkloadForm } from './scenarios/scenario-form.ts'
 import { scalePauses } from './steps/pauses.ts'
@@ -38,7 +38,8 @@ export function proposalsFor(visit: Visit, { perSecond, counted, users }: Hourly
   if (perVisit === 0) return []
   const intervalMs = (1000 * perVisit) / perSecond
   const pauses = new Map(visit.steps?.map(({ name, thinkTime = '' }) => [name, parseThinkTime(thinkTime)?.maxMs]))
-  const pausesMs = sumOfFlow(flowOfVisit(visit), 'max', (name) => pauses.get(name) ?? 0, 1)
+  const pausesMs =
+    sumOfFlow(flowOfVisit(visit), 'max', (name) => pauses.get(name) ?? 0, 1) + longestFlowPausesMs(visit.flow, 1)
   const responsesMs = sumOfFlow(flowOfVisit(visit), 'max', () => RESPONSE_MS, 1)
   const proposal = (n: number, pauseFactor = 1): Proposal => ({
     users: n,

@@ -112,7 +112,7 @@ export const task = {
   'flow.stepUnused': 'The flow never executes the step {name}.',
   'flow.useStep': 'Add its name to flow, or remove the step.',
   'flow.maySendNothing': 'An iteration can end without sending a request.',
-  'flow.alwaysSend': 'Add a step that is always executed, outside of if and choose.',
+  'flow.alwaysSend': 'Add a step or a pause that is always executed, outside of if and choose.',
   'flow.tooLong': 'One iteration can send {count} requests.',
   'flow.shorten': 'At most {most} are allowed. Repeat less often, or let the run execute more iterations.',
   'flow.conditionEarly': 'No earlier step extracts "{name}".',

@@ -109,7 +109,7 @@ export const task: Record<keyof typeof english, string> = {
   'flow.stepUnused': 'flow 从不执行步骤{name}。',
   'flow.useStep': '请把它的名称加入 flow，或删除该步骤。',
   'flow.maySendNothing': '一次迭代可能不发送任何请求就结束。',
-  'flow.alwaysSend': '请在 if 和 choose 之外添加一个总会执行的步骤。',
+  'flow.alwaysSend': '请在 if 和 choose 之外添加一个总会执行的步骤或暂停。',
   'flow.tooLong': '一次迭代可能发送{count}个请求。',
   'flow.shorten': '最多允许{most}个。请减少重复次数，或执行更多次迭代。',
   'flow.conditionEarly': '之前没有步骤提取“{name}”。',

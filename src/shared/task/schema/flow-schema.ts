@@ -10,6 +10,7 @@ import { field, readCount, readLine, refuseAs, type Refuse } from './task-fields
 import type { FlowBlock, FlowChoice, FlowPart } from '../task.ts'
 import { isRecord } from '../../records.ts'
 import { ownerOf } from '../expressions/field-names.ts'
+import { ACTION_FIELDS, readAction } from './action-schema.ts'
 
 /** Reads the flow of a task: step names and blocks. `flow-problems.ts` checks it against the steps. */
 
@@ -30,6 +31,9 @@ const BLOCKS = {
   until: ['until', 'limit', 'nextRow', 'do'],
   while: ['while', 'limit', 'nextRow', 'do'],
   forEach: ['forEach', 'as', 'limit', 'nextRow', 'do'],
+  pause: Object.keys(ACTION_FIELDS.pause),
+  set: Object.keys(ACTION_FIELDS.set),
+  count: Object.keys(ACTION_FIELDS.count),
 } as const
 const KINDS = Object.keys(BLOCKS) as (keyof typeof BLOCKS)[]
 
@@ -131,6 +135,10 @@ function readBlock(block: Record<string, unknown>, path: Path, refuse: Refuse): 
           readName(block['transaction'], (message, hint) => refuse(message, hint, [...path, 'transaction'])) ?? '',
         do: parts('do'),
       }
+    case 'pause':
+    case 'set':
+    case 'count':
+      return readAction(kind, block, path, refuse)
     case 'parallel':
       return { parallel: readNames(block['parallel'], [...path, 'parallel'], refuse) ?? [] }
   }
@@ -298,6 +306,9 @@ function partSchema(levels: number): Record<string, unknown> {
       block('Sends the requests of several steps at once, and continues when all are done.', ['parallel'], {
         parallel: { type: 'array', minItems: 1, items: name },
       }),
+      block('Waits.', ['pause'], ACTION_FIELDS.pause),
+      block('Sets a value of the virtual user.', ['set', 'value'], ACTION_FIELDS.set),
+      block('Sets a value to its next number.', ['count'], ACTION_FIELDS.count),
       block('Executes one of several lists, chosen by weight.', ['choose'], {
         choose: { type: 'array', minItems: 1, items: object('One choice.', ['do'], { weight, do: parts }) },
       }),

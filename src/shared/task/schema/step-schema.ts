@@ -186,7 +186,7 @@ function readExtraction(name: string, expression: unknown, refuse: Refuse): stri
   return parsed.ok ? formatExtraction(parsed.extraction) : refuseAs(refuse, parsed.problem, [name])
 }
 
-function readThinkTime(value: unknown, refuse: Refuse): string | undefined {
+export function readThinkTime(value: unknown, refuse: Refuse): string | undefined {
   const parsed = typeof value === 'string' || typeof value === 'number' ? parseThinkTime(String(value)) : null
   if (parsed === null) return refuse(msg('step.pauseInvalid', { value: show(value) }), THINK_EXAMPLE)
   if (parsed.minMs > parsed.maxMs)

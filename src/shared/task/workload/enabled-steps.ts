@@ -1,5 +1,5 @@
 import type { FlowBlock, FlowPart, StepSpec, TaskSpec } from '../task.ts'
-import { blocksIn, listsIn, stepsIn } from './flow.ts'
+import { isAction, blocksIn, listsIn, stepsIn } from './flow.ts'
 
 /** Removes disabled steps and blocks from a task or a scenario. */
 
@@ -59,7 +59,7 @@ function enabledParts(
 function enabledBlock({ disabled: _, ...block }: FlowBlock, change: ListChange): FlowBlock | null {
   const left = withLists(block, change)
   if ('if' in left && left.else?.length === 0) delete left.else
-  return listsIn(left).some((list) => list.length > 0) ? left : null
+  return isAction(left) || listsIn(left).some((list) => list.length > 0) ? left : null
 }
 
 /** @param key the path of the list inside its block, such as `.do`. */
@@ -67,6 +67,7 @@ type ListChange = (list: FlowPart[], key: string) => FlowPart[]
 
 /** Returns a copy of a block with other lists of parts. */
 export function withLists(block: FlowBlock, change: ListChange): FlowBlock {
+  if (isAction(block)) return block
   if ('parallel' in block) return { ...block, parallel: stepsIn(change(block.parallel, '.parallel')) }
   if ('choose' in block)
     return { ...block, choose: block.choose.map((one, i) => ({ ...one, do: change(one.do, `.choose[${i}].do`) })) }

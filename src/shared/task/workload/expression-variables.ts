@@ -14,8 +14,8 @@ import {
 } from '../expressions/template-text.ts'
 import type { TaskSpec } from '../task.ts'
 import { conditionsIn } from './flow-problems.ts'
-import { loopValues } from './flow.ts'
 import { isField, ownerOf } from '../expressions/field-names.ts'
+import { assignedValues, loopValues } from './flow.ts'
 
 /** Finds and validates the variables in the checks, extractions, conditions and expectations of a task. */
 
@@ -92,9 +92,11 @@ export function valuesNeeded(workload: Workload): string[] {
 
 /** The names of all values that steps and loops provide. */
 export function extractedNames({ steps = [], flow }: Workload): string[] {
-  return [...steps.flatMap(({ extract = {} }) => Object.keys(extract)), ...loopValues(flow)].filter(
-    (name) => !isField(name),
-  )
+  return [
+    ...steps.flatMap(({ extract = {} }) => Object.keys(extract)),
+    ...loopValues(flow),
+    ...assignedValues(flow),
+  ].filter((name) => !isField(name))
 }
 
 /**

@@ -2,9 +2,10 @@ import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { msg } from '../../messages/en/task.ts'
 import { problem, type Problem } from '../../errors.ts'
 import { holdsWithoutValue, parseCondition, type Condition } from '../expressions/condition.ts'
-import { isLoop, listOf, repetitionsOf, stepsIn, sumOfFlow } from './flow.ts'
+import { assignedValues, isAction, isLoop, listOf, repetitionsOf, stepsIn, sumOfFlow } from './flow.ts'
 import { lastingValues } from './steps.ts'
 import { didYouMean, show } from '../../suggest.ts'
+import type { FlowAction } from '../flow-action.ts'
 import type { FlowPart, Loop, StepSpec, TaskSpec } from '../task.ts'
 import { ownerOf } from '../expressions/field-names.ts'
 
@@ -27,19 +28,39 @@ const NONE: ExtractedValues = { always: new Set(), sometimes: new Set() }
 interface Visitor {
   step(name: string, path: string, values: ExtractedValues): void
   list?(name: string, path: string, values: ExtractedValues): void
+  action?(action: FlowAction, path: string, values: ExtractedValues): void
   condition?(condition: Condition, path: string, values: ExtractedValues): void
 }
 
 /** The values that each step can use, by its name. A step that the flow does not execute is missing. */
 export function valuesInFlow(flow: readonly FlowPart[], steps: readonly StepSpec[]): Map<string, ExtractedValues> {
   const before = new Map<string, ExtractedValues>()
-  walk(flow, 'flow', withNames(NONE, lastingValues(steps)), steps, {
+  walk(flow, 'flow', atStart(flow, steps), steps, {
     step: (name, _, values) => {
       const known = before.get(name)
       before.set(name, known === undefined ? values : merged([known, values]))
     },
   })
   return before
+}
+
+function atStart(flow: readonly FlowPart[], steps: readonly StepSpec[]): ExtractedValues {
+  return withNames({ ...NONE, sometimes: new Set(assignedValues(flow)) }, lastingValues(steps))
+}
+
+interface PlacedAction {
+  action: FlowAction
+  path: string
+  values: ExtractedValues
+}
+
+export function actionsIn(flow: readonly FlowPart[], steps: readonly StepSpec[]): PlacedAction[] {
+  const found: PlacedAction[] = []
+  walk(flow, 'flow', atStart(flow, steps), steps, {
+    step: () => {},
+    action: (action, path, values) => found.push({ action, path, values }),
+  })
+  return found
 }
 
 interface PlacedCondition {
@@ -51,7 +72,7 @@ interface PlacedCondition {
 /** The conditions of all blocks, each with the values that are known there. */
 export function conditionsIn(flow: readonly FlowPart[], steps: readonly StepSpec[]): PlacedCondition[] {
   const found: PlacedCondition[] = []
-  walk(flow, 'flow', withNames(NONE, lastingValues(steps)), steps, {
+  walk(flow, 'flow', atStart(flow, steps), steps, {
     step: () => {},
     condition: (condition, path, values) => found.push({ condition, path, values }),
   })
@@ -66,7 +87,7 @@ export function flowProblems({ flow, steps, stepOrder }: TaskSpec): Problem[] {
   const executed = new Set<string>()
   const unknown: Problem[] = []
   const early: Problem[] = []
-  walk(flow, 'flow', withNames(NONE, lastingValues(steps)), steps, {
+  walk(flow, 'flow', atStart(flow, steps), steps, {
     step: (name, path) => {
       executed.add(name)
       if (steps.some((step) => step.name === name && step.once === 'leave'))
@@ -112,7 +133,7 @@ function transactionProblems(
     if ('choose' in part)
       return part.choose.flatMap((choice, k) => transactionProblems(choice.do, `${at}.choose[${k}].do`, steps, around))
     const otherwise = 'if' in part ? transactionProblems(part.else ?? [], `${at}.else`, steps, around) : []
-    if ('parallel' in part) return []
+    if ('parallel' in part || isAction(part)) return []
     if (!('transaction' in part)) return [...transactionProblems(part.do, `${at}.do`, steps, around), ...otherwise]
     const { transaction: name } = part
     return [
@@ -142,7 +163,13 @@ function lengthProblems(flow: readonly FlowPart[]): Problem[] {
         msg('flow.shorten', { most: MAX_REQUESTS.toLocaleString('en') }),
       ),
     ]
-  return sumOfFlow(flow, 'min', () => 1, 1) === 0
+  return sumOfFlow(
+    flow,
+    'min',
+    () => 1,
+    1,
+    (action) => Number('pause' in action),
+  ) === 0
     ? [problem('flow', msg('flow.maySendNothing'), msg('flow.alwaysSend'))]
     : []
 }
@@ -163,6 +190,10 @@ function walk(
     if (typeof part === 'string') {
       visitor.step(part, at, values)
       return withNames(values, extractedBy(part))
+    }
+    if (isAction(part)) {
+      visitor.action?.(part, at, values)
+      return withNames(values, assignedValues([part]))
     }
     if ('repeat' in part) {
       // From the second time on, a part can also use what later parts of the block have extracted.

@@ -1,3 +1,4 @@
+import type { Counter, FlowAction } from '../flow-action.ts'
 import type { FlowBlock, FlowPart, Loop, ScenarioSpec, TaskSpec } from '../task.ts'
 
 /** What the flow of a task contains: steps, transactions, and how much one iteration can execute. */
@@ -28,9 +29,23 @@ export function blocksIn(parts: readonly FlowPart[] = []): FlowBlock[] {
 }
 
 export function listsIn(block: FlowBlock): FlowPart[][] {
+  if (isAction(block)) return []
   if ('choose' in block) return block.choose.map((choice) => choice.do)
   if ('parallel' in block) return [block.parallel]
   return 'if' in block ? [block.do, block.else ?? []] : [block.do]
+}
+
+export function isAction(block: FlowBlock): block is FlowAction {
+  return 'pause' in block || 'set' in block || 'count' in block
+}
+
+/** The names of the values that a flow sets or counts. Virtual users keep them from one iteration to the next. */
+export function assignedValues(parts?: readonly FlowPart[]): string[] {
+  return blocksIn(parts).flatMap((block) => ('set' in block ? [block.set] : 'count' in block ? [block.count] : []))
+}
+
+export function countersIn(parts?: readonly FlowPart[]): Counter[] {
+  return blocksIn(parts).filter((block) => 'count' in block)
 }
 
 export function isLoop(block: FlowBlock): block is Loop {
@@ -77,11 +92,13 @@ export function sumOfFlow(
   extreme: 'min' | 'max',
   costOf: (step: string) => number,
   loops?: number,
+  costOfAction?: (action: FlowAction) => number,
 ): number {
   const choose = extreme === 'min' ? Math.min : Math.max
-  const sumOf = (list: readonly FlowPart[]): number => sumOfFlow(list, extreme, costOf, loops)
+  const sumOf = (list: readonly FlowPart[]): number => sumOfFlow(list, extreme, costOf, loops, costOfAction)
   return parts.reduce((sum, part) => {
     if (typeof part === 'string') return sum + costOf(part)
+    if (isAction(part)) return sum + (costOfAction?.(part) ?? 0)
     if ('repeat' in part) return sum + repetitionsOf(part.repeat)[extreme] * sumOf(part.do)
     if (isLoop(part))
       return sum + (loops ?? (extreme === 'max' ? limitOf(part) : Number('until' in part))) * sumOf(part.do)

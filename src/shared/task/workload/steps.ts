@@ -124,7 +124,7 @@ export function iterationSpec(spec: TaskSpec): TaskSpec {
 
 /** Longest total pause within one iteration, ms. */
 export function longestThinkMs(spec: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>): number {
-  return highestSum(spec, longestPauseMs)
+  return highestSum(spec, longestPauseMs) + longestFlowPausesMs(spec.flow)
 }
 
 /** The defaults of k6 for `gracefulStop` and `maxDuration`. */
@@ -141,7 +141,7 @@ export function longestIterationMs(spec: TaskSpec): number {
   if (spec.steps === undefined) return requestMs
   // Allows one request time each for the page, for its files, and for the files that those load.
   const stepMs = ({ embedded }: StepSpec): number => (embedded === undefined ? 1 : 3) * requestMs
-  return highestSum(spec, (step) => stepMs(step) + longestPauseMs(step))
+  return highestSum(spec, (step) => stepMs(step) + longestPauseMs(step)) + longestFlowPausesMs(spec.flow)
 }
 
 /** As in k6: a fixed number of iterations must end within `maxDuration`, and `gracefulStop` is added to any load. */
@@ -155,6 +155,17 @@ export function gracefulStopMs(script: ScriptSpec): number {
   const { gracefulStop } = scenarioOptions(script)
   const written = typeof gracefulStop === 'number' ? gracefulStop : parseDuration(`${(gracefulStop ?? '') as string}`)
   return written ?? GRACEFUL_STOP_MS
+}
+
+/** The highest sum of the `pause` parts of a flow. @param loops see `sumOfFlow`. */
+export function longestFlowPausesMs(flow: TaskSpec['flow'] = [], loops?: number): number {
+  return sumOfFlow(
+    flow,
+    'max',
+    () => 0,
+    loops,
+    (action) => ('pause' in action ? (parseThinkTime(action.pause)?.maxMs ?? 0) : 0),
+  )
 }
 
 function longestPauseMs({ thinkTime }: StepSpec): number {

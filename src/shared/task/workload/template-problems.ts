@@ -3,7 +3,7 @@ import { problem } from '../../errors.ts'
 import { valuesOfAuth } from './auth-values.ts'
 import { authTexts } from '../request/auth-texts.ts'
 import { parseExtraction } from '../expressions/extraction.ts'
-import { valuesInFlow } from './flow-problems.ts'
+import { actionsIn, valuesInFlow } from './flow-problems.ts'
 import { lastingValues } from './steps.ts'
 import { joinPath } from '../../plain-input.ts'
 import { DRAWN, parseTemplate, variablesOf, variablesIn } from '../expressions/template-text.ts'
@@ -17,6 +17,9 @@ import { typeNameOf } from '../expressions/value-types.ts'
 import { socketIoTexts } from '../socket-io.ts'
 import { ownerOf } from '../expressions/field-names.ts'
 import { rowPathsOf } from './row-files.ts'
+import { assignedValues, blocksIn, countersIn } from './flow.ts'
+import { loopData } from './loop-rows.ts'
+import { msg as flowMsg } from '../../messages/en/flow.ts'
 
 /** The texts of a request that may contain variables, each with its path. */
 export function templatesOf(request: RequestSpec): { path: string; text: string }[] {
@@ -56,7 +59,7 @@ export function variablesUsed(
 ): Variable[] {
   const workloads = [spec, ...Object.values(spec.scenarios ?? {})]
   return workloads
-    .flatMap(({ request, steps, auth, headers = {}, draw }) => [
+    .flatMap(({ request, steps, auth, headers = {}, draw, flow }) => [
       ...(request === undefined ? [] : requestsOf({ request, ...(steps === undefined ? {} : { steps }) })).flatMap(
         templatesOf,
       ),
@@ -67,6 +70,7 @@ export function variablesUsed(
       ...Object.values(headers)
         .flat()
         .map((text) => ({ text })),
+      ...blocksIn(flow).flatMap((block) => ('set' in block ? [{ text: block.value }] : [])),
     ])
     .flatMap(({ text }): Variable[] => variablesOf(text))
     .concat(workloads.flatMap(expressionVariables))
@@ -152,8 +156,23 @@ export function templateProblems(spec: TaskSpec): Problem[] {
       spec.auth?.type === 'api-key' && spec.auth.in === 'query' ? undefined : spec.request,
     ),
     ...drawProblems(spec),
+    ...actionProblems(spec, known),
     ...passphraseProblems(spec.transport, known),
   ]
+}
+
+function actionProblems({ flow = [], steps = [], data = {} }: TaskSpec, known: KnownNames): Problem[] {
+  return actionsIn(flow, steps).flatMap(({ action, path, values }) => {
+    const names = { ...known, step: [...values.always], maybe: [...values.sometimes] }
+    if ('set' in action) return problemsOf([{ path: `${path}.value`, text: action.value }], names)
+    if (!('count' in action) || action.rowOf === undefined) return []
+    const { rowOf: name, count } = action
+    const isTaken =
+      loopData(flow).includes(name) || countersIn(flow).some((one) => one.rowOf === name && one.count !== count)
+    return data[name]?.mode === 'sequential' && !isTaken
+      ? []
+      : [problem(`${path}.rowOf`, flowMsg('count.dataInvalid', { name }), flowMsg('count.chooseData'))]
+  })
 }
 
 /** Checks the templates of `draw`. Each can use only the ones defined before it. */
@@ -205,7 +224,7 @@ export function extractedBefore({
     if (once === 'user') return { step: [...lastingValues(steps, ['setup']), ...lastingValues(before, ['user'])] }
     if (once === 'leave') {
       const ofIteration = extractedIn(steps.filter((step) => step.once === undefined))
-      return { step: [...lasting, ...ofIteration, ...lastingValues(before, ['leave'])] }
+      return { step: [...lasting, ...ofIteration, ...assignedValues(flow), ...lastingValues(before, ['leave'])] }
     }
     if (once === 'setup') return { step: lastingValues(before, ['setup']) }
     if (once === 'teardown')

@@ -37,7 +37,7 @@ export function rowsOfUsers(workloads: readonly TaskSpec[], name: string): numbe
 /** Whether a step with `once: user` reads a data file. */
 export function isReadAtLogin(spec: TaskSpec, name: string): boolean {
   const logins = spec.steps?.filter(({ once }) => once === 'user') ?? []
-  return logins.length > 0 && reads(spec, logins, name)
+  return logins.length > 0 && reads({ ...spec, flow: [] }, logins, name)
 }
 
 /** Whether the requests that are repeated read a data file. */

@@ -1,5 +1,5 @@
 import type { FlowPart, StepSpec, TaskSpec } from '../task.ts'
-import { isLoop, repetitionsOf } from './flow.ts'
+import { isAction, isLoop, repetitionsOf } from './flow.ts'
 import { parseThinkTime } from './steps.ts'
 
 /** What a task or scenario tells about the length of a visit (one iteration), before it has run. */
@@ -24,13 +24,17 @@ export type Visit = Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow' | 'pacing'> & 
  */
 export function visitLength(visit: Visit, responseMs = 0): VisitLength | null {
   if (visit.script !== undefined) return null
-  const pauses = meanOfVisit(visit, ({ thinkTime }) => meanMs(thinkTime))
+  const pauses = meanPauses(visit)
   const busyMs = pauses.sum + responseMs * (visit.steps === undefined ? 1 : meanOfVisit(visit, () => 1).sum)
   const { minMs, maxMs } = parseThinkTime(visit.pacing ?? '') ?? { minMs: 0, maxMs: 0 }
   // With a range, a visit waits only if the pacing that it draws is longer than itself.
   const waitMs =
     busyMs >= maxMs ? 0 : busyMs <= minMs ? (minMs + maxMs) / 2 - busyMs : (maxMs - busyMs) ** 2 / (2 * (maxMs - minMs))
   return { ms: busyMs + waitMs, busyMs, pausesMs: pauses.sum, isPaced: waitMs > 0, isGuess: pauses.isGuess }
+}
+
+function meanPauses(visit: Visit): { sum: number; isGuess: boolean } {
+  return meanOfVisit(visit, ({ thinkTime }) => meanMs(thinkTime), undefined, meanMs)
 }
 
 /** The mean of a pause such as `1s-3s`; 0 if there is none. */
@@ -43,11 +47,11 @@ export function meanMs(time = ''): number {
 export function lastPauseMs(visit: Visit): number {
   const endOf = (parts: readonly FlowPart[] = []): FlowPart[] =>
     parts.slice(-1).flatMap((part): FlowPart[] => {
-      if (typeof part === 'string' || 'parallel' in part) return [part]
+      if (typeof part === 'string' || 'parallel' in part || isAction(part)) return [part]
       if ('choose' in part) return [{ choose: part.choose.map((one) => ({ ...one, do: endOf(one.do) })) }]
       return 'if' in part ? [{ ...part, do: endOf(part.do), else: endOf(part.else) }] : endOf(part.do)
     })
-  return meanOfVisit({ ...visit, flow: endOf(flowOfVisit(visit)) }, ({ thinkTime }) => meanMs(thinkTime)).sum
+  return meanPauses({ ...visit, flow: endOf(flowOfVisit(visit)) }).sum
 }
 
 /** What each visit executes, whichever way its order is written. */
@@ -66,6 +70,7 @@ export function meanOfVisit(
   visit: Visit,
   costOf: (step: StepSpec) => number,
   counted?: string,
+  costOfPause?: (pause: string) => number,
 ): { sum: number; isGuess: boolean } {
   const costs = new Map(visit.steps?.map((step) => [step.name, step.disabled === true ? 0 : costOf(step)]))
   let isGuess = false
@@ -73,6 +78,7 @@ export function meanOfVisit(
   function meanOf(part: FlowPart): number {
     if (typeof part === 'string') return costs.get(part) ?? 0
     if (part.disabled === true) return 0
+    if (isAction(part)) return 'pause' in part ? (costOfPause?.(part.pause) ?? 0) : 0
     if ('transaction' in part && part.transaction === counted) return 1
     if ('parallel' in part) return Math.max(0, ...part.parallel.map(meanOf))
     if ('choose' in part) {

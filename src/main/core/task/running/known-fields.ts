@@ -56,6 +56,7 @@ const DATA: Versions<Spec.DataSpec> = {
   ...since(3, 'rowsPerUser files'),
 }
 const BLOCK: Versions<Spec.FlowBlock> = {
+  ...since(3, 'pause set value count from by to digits shared rowOf'),
   ...since(1, 'repeat do if else choose transaction parallel'),
   ...since(2, 'disabled until while forEach as limit'),
   ...since(3, 'nextRow'),

@@ -6,8 +6,10 @@ import { conditionForm, conditionText, type ConditionForm } from './condition-fo
 
 export const SECTIONS = ['setup', 'user', 'iterations', 'leave', 'teardown'] as const
 export const BLOCKS = ['transaction', 'repeat', 'if', 'until', 'while', 'forEach', 'choose', 'parallel'] as const
+/** Blocks without children. */
+export const ACTIONS = ['pause', 'set', 'count'] as const
 export type Section = (typeof SECTIONS)[number]
-export type BlockKind = (typeof BLOCKS)[number]
+export type BlockKind = (typeof BLOCKS | typeof ACTIONS)[number]
 /** `else` is the last child of its `if`. The children of `choose` are of the kind `choice`. */
 export type NodeKind = Section | BlockKind | 'else' | 'choice' | 'step'
 
@@ -25,6 +27,8 @@ export interface FlowNode {
   /** Only for blocks. A step is disabled in all its places. */
   disabled: boolean
   children: FlowNode[]
+  /** The other fields of `set` and `count`, as typed. */
+  settings?: Record<string, string>
 }
 
 export type FlowForm = Record<Section, FlowNode> & { lastId: number }
@@ -49,7 +53,11 @@ export function isSection(kind: string): kind is Section {
 }
 
 export function isBlock(kind: string): kind is BlockKind {
-  return BLOCKS.includes(kind as BlockKind)
+  return isActionKind(kind) || BLOCKS.some((one) => one === kind)
+}
+
+export function isActionKind(kind: string): kind is (typeof ACTIONS)[number] {
+  return ACTIONS.some((one) => one === kind)
 }
 
 /** The nodes and all below them, in the order of execution. */
@@ -96,6 +104,13 @@ function nodesOf(parts: readonly FlowPart[], indexes: ReadonlyMap<string, number
 }
 
 function blockNode(block: FlowBlock, convert: (list: FlowPart[]) => FlowNode[]): FlowNode {
+  if ('pause' in block) return flowNode('pause', { value: block.pause })
+  if ('set' in block) return flowNode('set', { value: block.set, settings: { value: block.value } })
+  if ('count' in block) {
+    const { count, disabled: _, ...others } = block
+    const settings = Object.fromEntries(Object.entries(others).map(([name, value]) => [name, String(value)]))
+    return flowNode('count', { value: count, settings })
+  }
   if ('parallel' in block) return flowNode('parallel', { children: convert(block.parallel) })
   if ('choose' in block)
     return flowNode('choose', {
@@ -134,6 +149,9 @@ export function stepName(steps: readonly { name: string }[], index: number): str
 
 function blockInput(node: FlowNode, listOf: (node: FlowNode) => unknown[]): object {
   const { kind, value, condition, as, limit, children } = node
+  const { shared, ...settings } = node.settings ?? {}
+  if (kind === 'set') return { set: value, value: settings['value'] ?? '' }
+  if (isActionKind(kind)) return { [kind]: value, ...filled(settings), ...(shared === 'true' && { shared: true }) }
   if (kind === 'parallel' || kind === 'choose') return { [kind]: listOf(node) }
   if (kind === 'choice') return { ...filled({ weight: value }), do: listOf(node) }
   const otherwise = children.find((child) => child.kind === 'else' && child.children.length > 0)

@@ -2,15 +2,20 @@ import { parseDuration } from '../../../../shared/duration.ts'
 import { parseDecimal } from '../../../../shared/quantity.ts'
 import { formatThinkTime, parseThinkTime } from '../../../../shared/task/workload/steps.ts'
 import type { StepsForm } from './step-form.ts'
+import { allNodes } from './flow-form.ts'
 
 /** Multiplies the pauses of the virtual users. Those of setup and teardown wait for the target, and stay. */
-export function scalePauses({ steps }: StepsForm, factor: number): void {
+export function scalePauses({ steps, flow }: StepsForm, factor: number): void {
   const scaled = (ms: number): number => Math.round(Number((ms * factor).toPrecision(3)))
   for (const step of steps) {
     const pause = step.once !== 'iterations' && step.once !== 'user' ? null : parseThinkTime(step.thinkTime.trim())
     if (pause === null) continue
     const [minMs, maxMs] = [scaled(pause.minMs), scaled(pause.maxMs)]
     step.thinkTime = maxMs === 0 ? '' : formatThinkTime({ minMs, maxMs })
+  }
+  for (const node of allNodes(flow)) {
+    const pause = node.kind === 'pause' ? parseThinkTime(node.value.trim()) : null
+    if (pause !== null) node.value = formatThinkTime({ minMs: scaled(pause.minMs), maxMs: scaled(pause.maxMs) })
   }
 }
 

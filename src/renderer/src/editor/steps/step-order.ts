@@ -122,6 +122,7 @@ export function valuesAt({ flow, steps, stepwise, stepOrder }: StepsForm, at: Fl
   })
   const names = [
     ...known.flatMap(({ extract }) => extract.map(({ name }) => name)),
+    ...nodes.flatMap(({ kind, value }) => (!isTeardown && (kind === 'set' || kind === 'count') ? [value] : [])),
     ...loops.map((loop) => (loop === at ? '' : loop.as)),
   ]
   return [...new Set(names)].filter((name) => name !== '')

@@ -7,6 +7,8 @@ import type { TextKey } from '../../locales/index.ts'
 import { useText } from '../../locales/use-text.ts'
 import { CHECK_OPERATORS } from '../checks/check-form.ts'
 import TextField from '../fields/TextField.vue'
+import { isActionKind } from '../steps/flow-form.ts'
+import ActionFields from './ActionFields.vue'
 import { valuesAt } from '../steps/step-order.ts'
 import { renameTransaction } from './node-edits.ts'
 import { shareText } from './row-text.ts'
@@ -49,6 +51,7 @@ const choices = computed(() => [props.row, ...props.row.children].filter(({ kind
       :label="t('tree.repetitions')"
       placeholder="2-5"
     />
+    <ActionFields v-if="isActionKind(row.kind)" :row="row" />
     <template v-if="node.condition">
       <LabelledControl :label="t('tree.variable')">
         <ChoiceSelect

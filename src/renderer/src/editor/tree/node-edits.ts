@@ -3,6 +3,7 @@ import { renameInThresholds, splitMetric, type ThresholdRow } from '../checks/th
 import { deepCopy } from '../fields/deep-copy.ts'
 import { freeName } from '../fields/free-name.ts'
 import {
+  isActionKind,
   allNodes,
   flowForm,
   flowNode,
@@ -40,7 +41,7 @@ export interface CopiedNodes {
 export function canHold(parent: NodeKind, child: NodeKind): boolean {
   if (parent === 'choose' || child === 'choice') return parent === 'choose' && child === 'choice'
   if (['parallel', 'setup', 'user', 'leave', 'teardown'].includes(parent)) return child === 'step'
-  return parent !== 'step' && (child === 'step' || isBlock(child))
+  return parent !== 'step' && !isActionKind(parent) && (child === 'step' || isBlock(child))
 }
 
 export function fits({ form, parent }: Position, kinds: readonly NodeKind[]): boolean {
@@ -77,6 +78,7 @@ export function wrap(range: NodeRange, kind: BlockKind): FlowNode[] {
   const latest = valuesAt(form, block).at(-1)
   const subject = latest === undefined ? '' : `step.${latest}`
   if (kind === 'transaction') block.value = freeName('transaction 1', namesIn(form))
+  if (isActionKind(kind)) block.value = { pause: '1s', set: 'value', count: 'number' }[kind]
   if (kind === 'repeat') block.value = '2'
   if (kind === 'forEach') Object.assign(block, { value: subject, as: 'item' })
   if (kind === 'if' || kind === 'until' || kind === 'while') block.condition = { subject, operator: '==', value: '' }

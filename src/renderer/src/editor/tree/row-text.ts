@@ -1,7 +1,7 @@
 import { targetText } from '../../labels/task-text.ts'
 import type { Text } from '../../locales/use-text.ts'
 import { conditionText } from '../steps/condition-form.ts'
-import { stepName } from '../steps/flow-form.ts'
+import { isActionKind, stepName } from '../steps/flow-form.ts'
 import { weightOf } from '../steps/step-order.ts'
 import type { TreeRow } from './tree-rows.ts'
 import type { TriedRow } from './tried-path.ts'
@@ -19,6 +19,7 @@ export function rowText(row: TreeRow, t: Text['t']): { kind: string; name: strin
     const [method = ''] = target.split(' ')
     return { kind: method, name: name.startsWith(`${method} `) ? name.slice(method.length + 1) : name }
   }
+  if (isActionKind(kind)) return { kind: t(`tree.${kind}`), name: node.value }
   if (kind === 'repeat') return { kind: t('tree.repeat'), name: t('tree.times', { times: node.value }) }
   if (kind === 'forEach')
     return { kind: t('tree.forEach'), name: t('tree.itemIn', { item: node.as, list: node.value }) }

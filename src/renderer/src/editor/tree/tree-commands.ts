@@ -1,6 +1,6 @@
 import { keys } from '../../composables/use-keys.ts'
 import type { TextKey } from '../../locales/index.ts'
-import { BLOCKS } from '../steps/flow-form.ts'
+import { ACTIONS, BLOCKS } from '../steps/flow-form.ts'
 import type { Edit, TreeEdits } from './tree-edits.ts'
 
 /** The commands of the tree, for its menus, its keys and the list of shortcuts. */
@@ -28,7 +28,7 @@ export const ADD_SCENARIO: TreeCommand = { label: 'tree.scenario', edit: (edits)
 export const MENUS: Record<MenuName, TreeCommand[]> = {
   add: [
     { ...ADD_STEP, label: 'steps.step' },
-    ...BLOCKS.map((kind): TreeCommand => ({
+    ...[...BLOCKS, ...ACTIONS].map((kind): TreeCommand => ({
       label: `tree.${kind}`,
       edit: (edits) => edits.addBlock(kind),
       opens: 'form',

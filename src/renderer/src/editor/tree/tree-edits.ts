@@ -1,7 +1,7 @@
 import { shallowRef } from 'vue'
 import { deepCopy } from '../fields/deep-copy.ts'
 import { addScenario, insertScenario, removeScenario, type ScenarioForm } from '../scenarios/scenario-form.ts'
-import { flowNode, isBlock, type BlockKind, type FlowNode, isSection } from '../steps/flow-form.ts'
+import { isActionKind, flowNode, isBlock, type BlockKind, type FlowNode, isSection } from '../steps/flow-form.ts'
 import { toSingleRequest, type StepsForm } from '../steps/step-form.ts'
 import { addStep, canHaveSteps, makeStepwise } from '../steps/step-order.ts'
 import {
@@ -86,7 +86,9 @@ export class TreeEdits {
 
   unwrap(): Edit {
     const range = this.#range
-    return range !== null && kindsOf(range).every(isBlock) ? () => this.#select(unwrap(range)) : null
+    return range !== null && kindsOf(range).every((kind) => isBlock(kind) && !isActionKind(kind))
+      ? () => this.#select(unwrap(range))
+      : null
   }
 
   /** The name is typed in the form. A single request must become a step to have one. */

@@ -1,0 +1,72 @@
+import { parseTemplate, variablesOf } from '../../../shared/task/expressions/template-text.ts'
+import { typeNameOf } from '../../../shared/task/expressions/value-types.ts'
+import type { Counter, FlowAction } from '../../../shared/task/flow-action.ts'
+import type { FlowPart } from '../../../shared/task/task.ts'
+import { sumOfFlow } from '../../../shared/task/workload/flow.ts'
+import { parseThinkTime } from '../../../shared/task/workload/steps.ts'
+import { numberInTurn } from '../request/random-values.ts'
+import { valueOf } from '../request/variables.ts'
+import type { IterationValues } from './conditions.ts'
+import type { Assignment, Instruction } from './flow-instructions.ts'
+import { greatestDivisor } from '../../core/divisor.ts'
+
+/** Compiles the parts of a flow that pause, set a value or count. */
+
+export interface ActionContext {
+  flow: readonly FlowPart[]
+  values: IterationValues
+  placeOf: (name: string) => number
+}
+
+/** @param seed differs for each action. */
+export function compileAction(action: FlowAction, seed: number, context: ActionContext): Instruction {
+  if ('pause' in action) return { do: 'pause', ...parseThinkTime(action.pause)!, seed }
+  const name = 'set' in action ? action.set : action.count
+  const [place, typeAt] = [context.placeOf(name), context.placeOf(typeNameOf(name))]
+  const value = 'set' in action ? compileValue(action.value, seed, context) : compileCounter(action, context)
+  return { do: 'assign', place, typeAt, value, data: 'count' in action ? action.rowOf : undefined }
+}
+
+/** If a value in the text is missing, so is the result. */
+function compileValue(text: string, seed: number, { values, placeOf }: ActionContext): Assignment {
+  let [seedNumber, pauseMs] = [0, 0]
+  // The flow goes on to the next step before the pauses on its way have passed.
+  const now = (): number => Date.now() + Math.round(pauseMs)
+  const sources = { ...values, seed, seedNumber: () => seedNumber, now }
+  const parsed = parseTemplate(text)
+  const parts = (parsed.ok ? parsed.parts : [text]).map((part, i) =>
+    typeof part === 'string' ? { text: () => part } : valueOf(part, sources, i),
+  )
+  const needs = variablesOf(text).flatMap((variable) => (variable.kind === 'step' ? [placeOf(variable.name)] : []))
+  return (iteration, before) => {
+    if (needs.some((place) => iteration.values[place] === null)) return null
+    values.enter?.(iteration)
+    seedNumber = numberInTurn(iteration.n, before)
+    pauseMs = iteration.pauseMs
+    return parts.reduce((result, part) => result + part.text(iteration.n), '')
+  }
+}
+
+function compileCounter(
+  { count, from = 1, by = 1, to, digits = 1, shared }: Counter,
+  context: ActionContext,
+): Assignment {
+  const written = (number: number): string => (number < 0 ? '-' : '') + String(Math.abs(number)).padStart(digits, '0')
+  if (shared === true) {
+    const length = to === undefined ? Infinity : Math.floor((to - from) / by) + 1
+    const assigns = (one: FlowAction): number =>
+      Number(('count' in one ? one.count : 'set' in one && one.set) === count)
+    const [least, most] = (['min', 'max'] as const).map((end) =>
+      sumOfFlow(context.flow, end, () => 0, undefined, assigns),
+    )
+    let stride = most!
+    // With a common divisor, each pass would skip the same numbers.
+    if (least !== most && to !== undefined) while (greatestDivisor(stride, length) > 1) stride++
+    return ({ n }, before) => written(from + by * (((n - 1) * stride + before) % length))
+  }
+  const place = context.placeOf(count)
+  return ({ values }) => {
+    const next = Number(values[place] || NaN) + by
+    return written(Number.isSafeInteger(next) && ((to ?? next) - next) * by >= 0 ? next : from)
+  }
+}

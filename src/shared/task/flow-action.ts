@@ -1,0 +1,23 @@
+/** A part of a flow that contains no steps. Its user keeps the value, `{{step.NAME}}`, for its later iterations. */
+export type FlowAction =
+  /** Waits for `500ms`, or for a random time such as `1s-3s`. */
+  | { pause: string }
+  /** Gives a name to a text with variables. */
+  | { set: string; value: string }
+  | Counter
+
+/** Sets a value to its next number. If it holds no number or would pass `to`, it begins again at `from`. */
+export interface Counter {
+  count: string
+  /** Default: 1. */
+  from?: number
+  /** Default: 1. */
+  by?: number
+  to?: number
+  /** Shorter numbers get leading zeros. */
+  digits?: number
+  /** All users count together: each iteration owns as many numbers as it can need. */
+  shared?: boolean
+  /** The number selects the row of this data, from 1. */
+  rowOf?: string
+}
