@@ -16,6 +16,7 @@ import MessageTab from './request/MessageTab.vue'
 import ResponseTab from './request/ResponseTab.vue'
 import SocketStep from './request/SocketStep.vue'
 import StepOptions from './steps/StepOptions.vue'
+import CommonHeaders from './CommonHeaders.vue'
 
 /** The parts of the selected request as tabs, depending on the protocol. Each tab has a short note on its content. */
 const props = defineProps<{ draft: Draft }>()
@@ -102,6 +103,7 @@ function countOf(entries: readonly unknown[]): string {
           :name-label="t(draft.protocol === 'grpc' ? 'call.name' : 'editor.header')"
         />
         <InheritedAuth :draft="draft" place="header" />
+        <CommonHeaders :draft="draft" />
       </template>
       <template #body><BodyTab :request="draft.request" /></template>
       <template #checks><ChecksTab :draft="draft" /></template>

@@ -100,7 +100,14 @@ function countOf(entries: readonly unknown[]): string {
         v-model:vars="draft.form.vars"
         v-model:draw="draft.form.draw"
         :env="draft.form.env"
-        :used-in="[draft.form.steps, draft.form.scenarios, draft.auth, draft.form.draw, draft.form.monitors]"
+        :used-in="[
+          draft.form.steps,
+          draft.form.scenarios,
+          draft.form.headers,
+          draft.auth,
+          draft.form.draw,
+          draft.form.monitors,
+        ]"
       />
       <ScenarioValues :draft="draft" />
     </TabsContent>

@@ -93,14 +93,13 @@ export function withoutSecrets(form: TaskForm): TaskForm {
       script: { ...scenario.script, env: scenario.script.env.map(({ name }) => ({ name, value: MASK })) },
     })),
     env: form.env.map(({ name }) => ({ name, value: '' })),
-    data: form.data.map((row) =>
+    data: form.data.map(({ files: _, ...row }) =>
       row.secret.length > 0 || (row.content?.length ?? 0) > MAX_CONTENT ? { ...row, content: null } : row,
     ),
   }
 }
 
 export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm {
-  const contentOf = (name: string): string | null => stored?.data.find((row) => row.name === name)?.content ?? null
   const valueOf = (name: string): string => stored?.env.find((row) => row.name === name)?.value ?? ''
   return {
     ...draft,
@@ -128,7 +127,10 @@ export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm 
       }
     }),
     env: draft.env.map(({ name, value }) => ({ name, value: value === '' ? valueOf(name) : value })),
-    data: draft.data.map((row) => (row.content === null ? { ...row, content: contentOf(row.name) } : row)),
+    data: draft.data.map((row) => {
+      const former = stored?.data.find(({ name }) => name === row.name)
+      return { ...row, content: row.content ?? former?.content ?? null, files: former?.files }
+    }),
   }
 }
 

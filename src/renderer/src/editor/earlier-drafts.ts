@@ -12,8 +12,9 @@ import { flowForm, flowNode, type FlowForm } from './steps/flow-form.ts'
 
 /** Converts a draft of an earlier release, which holds some fields as they are in a task, such as its tags. */
 export function upgradedDraft(draft: TaskForm): TaskForm {
-  if (Array.isArray(draft.tags)) return { ...withLeave(draft), scenarios: draft.scenarios.map(withLeave) }
-  return { ...upgradedSteps(draft), tags: pairsOf(draft.tags), scenarios: draft.scenarios.map(upgradedScenario) }
+  const scenarios = draft.scenarios.map((one) => ({ ...one, headers: (one as Partial<ScenarioForm>).headers ?? [] }))
+  if (Array.isArray(draft.tags)) return { ...withLeave(draft), scenarios: scenarios.map(withLeave) }
+  return { ...upgradedSteps(draft), tags: pairsOf(draft.tags), scenarios: scenarios.map(upgradedScenario) }
 }
 
 /** The tree had no section for the steps of a user that leaves. */

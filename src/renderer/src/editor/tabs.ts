@@ -6,7 +6,7 @@ import { protocolOfForm } from './request/request-protocol.ts'
 
 /** The pages of the editor, each with the task fields that it shows. */
 const PAGES = {
-  request: ['request', 'steps', 'checks', 'stepOrder', 'flow'],
+  request: ['request', 'steps', 'checks', 'headers', 'stepOrder', 'flow'],
   load: ['load', 'thresholds', 'abortOnFail', 'cookies', 'pacing', 'relogin'],
   data: ['data'],
   variables: ['vars', 'env', 'draw', 'tags'],
@@ -19,8 +19,8 @@ const PAGES = {
 /** The tabs of the selected step, each with the parts of the step that it shows. */
 const TABS = {
   query: [],
-  headers: ['request.headers'],
-  body: ['request.body', 'request.bodyBase64', 'request.form', 'request.multipart'],
+  headers: ['request.headers', 'headers'],
+  body: ['request.body', 'request.bodyBase64', 'request.bodyFile', 'request.form', 'request.multipart'],
   answer: ['request.stream', 'request.expect'],
   message: [
     'request.send',
@@ -61,7 +61,7 @@ export function pathsOfPage(page: PageName): readonly string[] {
 
 /** Returns the parts of the task that a tab shows, for the step at an index. Without steps, the index is null. */
 export function pathsOfTab(tab: TabName, step: number | null): string[] {
-  const common = tab === 'checks' ? ['checks', 'task.checks'] : []
+  const common = tab === 'checks' || tab === 'headers' ? [tab, `task.${tab}`] : []
   const own = TABS[tab].flatMap((path) => {
     if (path.startsWith('request')) return path
     return step === null ? [] : `steps[${String(step)}].${path}`
@@ -90,7 +90,8 @@ function isWithin(path: string, start: string): boolean {
 }
 
 /** The fields that always belong to a scenario. `auth` and `transport` may be inherited from the task instead. */
-const OF_SCENARIO = /^(load|request|steps|stepOrder|flow|cookies|pacing|relogin|checks|thresholds|abortOnFail)\b/
+const OF_SCENARIO =
+  /^(load|request|steps|stepOrder|flow|cookies|pacing|relogin|headers|checks|thresholds|abortOnFail)\b/
 
 /** Manages the selected scenario and step, and the open page and tab of the editor. */
 export function createSelection(form: TaskForm) {

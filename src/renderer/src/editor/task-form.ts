@@ -20,7 +20,7 @@ import {
   type MonitorForm,
   type TracingForm,
 } from './monitors/monitor-form.ts'
-import { requestInput } from './request/request-form.ts'
+import { requestInput, headersInput } from './request/request-form.ts'
 import type { ScenarioForm, ScenariosForm, WorkloadForm } from './scenarios/scenario-form.ts'
 import { flowForm, flowInput } from './steps/flow-form.ts'
 import { cookiesForm, cookiesInput, soleStep, stepForm, stepInput, type StepsForm } from './steps/step-form.ts'
@@ -58,6 +58,7 @@ export function taskForm(spec: TaskSpec): TaskForm {
     script: spec.script ?? null,
     ...workloadForm(spec),
     scenarios: Object.entries(spec.scenarios ?? {}).map(([name, scenario]) => scenarioForm(name, scenario, spec)),
+    headers: pairsOf(spec.headers),
     auth: authForm(spec.auth),
     transport: { ...spec.transport },
     tags: pairsOf(spec.tags),
@@ -97,6 +98,7 @@ function scenarioForm(name: string, spec: ScenarioSpec, task: TaskSpec): Scenari
     abortOnFail: spec.abortOnFail ?? task.abortOnFail ?? false,
     disabled: spec.disabled === true,
     startAfter: spec.load.startAfter ?? '',
+    headers: pairsOf(spec.headers),
     auth: ownAuthForm(auth),
     transport: transport === undefined ? null : { ...transport },
     vars: pairsOf(vars),
@@ -133,7 +135,7 @@ export function importInto(
   if (scenario !== undefined && imported.script === null && imported.scenarios.length === 0)
     return importIntoScenario(form, scenario, imported)
   const { script, auth, transport, scenarios, vars, env, draw, data, load, checks, thresholds, abortOnFail } = imported
-  Object.assign(form, requestsOf(imported), { script, auth, transport, scenarios })
+  Object.assign(form, requestsOf(imported), { script, auth, transport, scenarios, headers: imported.headers })
   if (form.name.trim() === '') form.name = imported.name
   if (format === 'k6' || (format !== 'curl' && isNew)) {
     Object.assign(form, { load, checks })
@@ -147,8 +149,8 @@ export function importInto(
 
 /** Imports into one scenario. Variables and data are merged with those of the task, which other scenarios may use. */
 function importIntoScenario(form: TaskForm, scenario: ScenarioForm, imported: TaskForm): void {
-  const { auth, transport } = imported
-  Object.assign(scenario, requestsOf(imported), auth.type === 'none' ? {} : { auth })
+  const { auth, transport, headers } = imported
+  Object.assign(scenario, requestsOf(imported), { headers }, auth.type === 'none' ? {} : { auth })
   const defaults = new Map(Object.entries(emptyForm().transport))
   const settings = Object.entries(transport).filter(([name, value]) => value !== defaults.get(name))
   if (settings.length > 0)
@@ -208,6 +210,7 @@ function sharedInput(form: TaskForm, protocol: Protocol): Record<string, unknown
   return {
     ...common,
     ...(protocol === 'tcp' ? {} : authInput(form.auth)),
+    ...(form.headers.length > 0 && { headers: headersInput(form.headers) }),
     checks: form.checks.map(checkText),
     ...named('draw', form.draw),
     ...(data === undefined ? {} : { data }),
@@ -265,6 +268,7 @@ function scenarioInput(scenario: ScenarioForm, task: TaskForm): Record<string, u
     ...(checks.length === 0 ? {} : { checks: checks.map(checkText) }),
     ...(thresholds.length === 0 ? {} : { thresholds: thresholds.map(thresholdText) }),
     ...(abortOnFail === task.abortOnFail ? {} : { abortOnFail }),
+    ...(scenario.headers.length > 0 && { headers: headersInput(scenario.headers) }),
     ...ownAuthInput(auth),
     ...(transport === null ? {} : { transport: { ...NO_HTTP, ...transportInput(transport, protocol) } }),
     ...named('vars', scenario.vars),

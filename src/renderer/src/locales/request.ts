@@ -194,6 +194,7 @@ export const requestText = {
     en: 'Click a name to copy it, or type {braces} in a request to choose one.',
     'zh-CN': '点击名称即可复制，或在请求中输入 {braces} 进行选择。',
   },
+  'data.wholeRow': { en: 'The whole row as a JSON body:', 'zh-CN': '将整行作为 JSON 请求体：' },
   'data.editRows': { en: 'Edit rows', 'zh-CN': '编辑行' },
   'data.endEditing': { en: 'Done', 'zh-CN': '完成' },
   'data.rowsOf': { en: 'Rows of {name}', 'zh-CN': '{name} 的行' },

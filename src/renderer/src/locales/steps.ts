@@ -24,6 +24,23 @@ export const stepText = {
   'body.type': { en: 'Content type', 'zh-CN': '内容类型' },
   'body.addText': { en: 'Add text field', 'zh-CN': '添加文本字段' },
   'body.addFile': { en: 'Add file…', 'zh-CN': '添加文件…' },
+  'body.addRowFile': { en: 'Add a file per data row', 'zh-CN': '按数据行添加文件' },
+  'body.rowPath': { en: 'Another file for each data row', 'zh-CN': '每个数据行使用不同的文件' },
+  'body.rowColumn': { en: 'Write a path with a column of a data file.', 'zh-CN': '请填写包含数据文件列的路径。' },
+  'body.rowFiles': {
+    en: 'Put the files into the project folder, or add them on the Data tab.',
+    'zh-CN': '请将文件放入项目文件夹，或在“数据”页添加。',
+  },
+  'uploads.title': { en: 'Files to upload', 'zh-CN': '要上传的文件' },
+  'uploads.note': {
+    en: 'If a column names files for a request body, add them here: up to 4 MiB in all. Files in the project folder need not be added.',
+    'zh-CN': '如果某一列是请求体要发送的文件名，请在此添加这些文件，总共不超过 4 MiB。项目文件夹中的文件无需添加。',
+  },
+  'uploads.add': { en: 'Add files…', 'zh-CN': '添加文件…' },
+  'uploads.tooLarge': {
+    en: 'These files exceed 4 MiB. Keep them in a project folder, with the task.',
+    'zh-CN': '这些文件超过了 4 MiB。请将它们与任务一起放在项目文件夹中。',
+  },
   'body.bytes': { en: 'binary data', 'zh-CN': '二进制内容' },
   'body.noFile': { en: 'no file selected', 'zh-CN': '未选择文件' },
   'body.large': {
@@ -132,6 +149,11 @@ export const stepText = {
   'extract.title': { en: 'Extract from {name}', 'zh-CN': '从“{name}”提取' },
   'extract.note': { en: 'for use in later steps', 'zh-CN': '供后续步骤使用' },
   'extract.add': { en: 'Extract a value', 'zh-CN': '提取一个值' },
+  'extract.addField': { en: 'Add a field of this match', 'zh-CN': '添加此匹配项的字段' },
+  'extract.jsonField': {
+    en: 'If the match is an object, use its fields like this:',
+    'zh-CN': '如果匹配项是对象，可以这样使用其字段：',
+  },
   'extract.source': { en: 'From', 'zh-CN': '来源' },
   'extract.where': { en: 'Path or name', 'zh-CN': '路径或名称' },
   'extract.pattern': { en: 'Regex (optional)', 'zh-CN': '正则（可选）' },

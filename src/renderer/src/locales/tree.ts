@@ -114,9 +114,11 @@ export const treeText = {
   'tree.list': { en: 'List', 'zh-CN': '列表' },
   'tree.as': { en: 'Name of the item', 'zh-CN': '当前项的名称' },
   'tree.useItem': {
-    en: 'Steps in this block use the item as {name}.',
-    'zh-CN': '此块中的步骤通过 {name} 使用当前项。',
+    en: 'Steps in this block use the item as {name}, and a field of it as {field}.',
+    'zh-CN': '此块中的步骤通过 {name} 使用当前项，通过 {field} 使用其字段。',
   },
+  'tree.field': { en: 'Field (optional)', 'zh-CN': '字段（可选）' },
+  'tree.nextRow': { en: 'Take a new row of {name} in each round', 'zh-CN': '每轮从 {name} 取新的一行' },
   'tree.limit': { en: 'Limit of repetitions', 'zh-CN': '重复次数上限' },
   'tree.weightOf': { en: 'Weight of branch {number}', 'zh-CN': '分支 {number} 的权重' },
   'tree.noValues': {

@@ -14,7 +14,7 @@ const FIELD_EXAMPLES = { css: 'css ".price"', xpath: 'xpath ".//price"', group: 
 const ITEM_EXAMPLES = { css: 'css "li"', xpath: 'xpath "//item"', group: 'body "(\\d+)/(\\w+)"' }
 
 /** How the fields of its matches are written; null if they cannot have any. */
-export function fieldSourceOf(extraction: Extraction): keyof typeof FIELD_EXAMPLES | null {
+function fieldSourceOf(extraction: Extraction): keyof typeof FIELD_EXAMPLES | null {
   if (extraction.source === 'markup') return extraction.selector.language
   return 'pattern' in extraction && extraction.pattern !== null ? 'group' : null
 }

@@ -18,6 +18,7 @@ import { MODES, previewRows, type Chosen, type DataRow } from './data-form.ts'
 import { useFieldProblems } from '../fields/field-problems.ts'
 import NewRow from './NewRow.vue'
 import RowUse from './RowUse.vue'
+import RowFiles from './RowFiles.vue'
 
 /** One data file: its name, which row each iteration uses, how it is parsed, and its first rows. */
 const props = defineProps<{ row: DataRow }>()
@@ -182,6 +183,8 @@ const BRACES = '{{'
         {{ t(edited === null ? 'data.editRows' : 'data.endEditing') }}
       </button>
     </footer>
+    <p v-if="!isCsv" class="dim">{{ t('data.wholeRow') }} <VariableName :name="`json ${row.name}`" /></p>
+    <RowFiles :row="row" />
   </section>
 </template>
 

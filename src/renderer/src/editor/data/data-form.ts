@@ -26,6 +26,7 @@ export interface DataRow {
   bytes: number | null
   hash: string | null
   content: string | null
+  files?: DataSpec['files']
   /** Notes about anything surprising in how the file was parsed. They are not stored in the task. */
   notes: Problem[]
   /** The user chose that the first row holds values, not column names. */
@@ -55,6 +56,7 @@ export function dataRows(data: Record<string, DataSpec> | undefined): DataRow[] 
     bytes: spec.bytes ?? null,
     hash: spec.hash ?? null,
     content: spec.content ?? null,
+    files: spec.files,
     notes: [],
     isHeadless: false,
   }))
@@ -83,6 +85,7 @@ export function dataInput(rows: readonly DataRow[]): Record<string, unknown> | u
         bytes,
         hash,
         content,
+        files,
       }) => [
         name,
         {
@@ -98,6 +101,7 @@ export function dataInput(rows: readonly DataRow[]): Record<string, unknown> | u
           ...(bytes === null ? {} : { bytes }),
           ...(hash === null ? {} : { hash }),
           ...(content === null ? {} : { content }),
+          ...(files && { files }),
         },
       ],
     ),

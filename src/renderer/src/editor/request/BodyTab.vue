@@ -14,6 +14,7 @@ import { base64Of, bytesIn } from '../fields/file-base64.ts'
 import LargeFile from './LargeFile.vue'
 import MultipartRows from './MultipartRows.vue'
 import { setBodyKind, type RequestForm } from './request-form.ts'
+import RowPath from './RowPath.vue'
 
 /** Edits the request body as text, form, multipart or file. Switching the type keeps the input for the others. */
 const props = defineProps<{ request: RequestForm }>()
@@ -135,6 +136,12 @@ async function read([file]: File[]): Promise<void> {
         </button>
         <FilePicker ref="picker" :aria-label="t('body.file')" data-testid="body-file" @choose="read" />
       </div>
+      <RowPath
+        v-if="request.bodyBase64 === null && !request.upload"
+        v-model="request.bodyFile"
+        class="row-path"
+        path="request.bodyFile"
+      />
       <LargeFile v-if="large" :key="large" :name="large" @found="setUpload" />
       <FieldProblem path="request.bodyBase64" />
     </template>
@@ -175,6 +182,9 @@ footer {
   display: flex;
   align-items: baseline;
   gap: 12px;
+}
+.row-path {
+  margin-top: 14px;
 }
 .file ~ p {
   margin-top: 8px;

@@ -10,6 +10,7 @@ import TextField from '../fields/TextField.vue'
 import { base64Of, bytesIn } from '../fields/file-base64.ts'
 import LargeFile from './LargeFile.vue'
 import type { PartRow } from './request-form.ts'
+import RowPath from './RowPath.vue'
 
 /** The parts of a multipart form: texts and files. */
 const props = defineProps<{ parts: PartRow[] }>()
@@ -25,6 +26,9 @@ watch(
 function addText(): void {
   const name = `field${String(props.parts.length + 1)}`
   props.parts.push({ name, value: '', base64: null, filename: '', contentType: '' })
+}
+function addRowFile(): void {
+  props.parts.push({ name: 'file', value: '', base64: null, file: '', filename: '', contentType: '' })
 }
 function addUpload(file: File, upload: UploadSpec): void {
   props.parts.push({ name: 'file', value: '', base64: null, upload, filename: file.name, contentType: file.type })
@@ -50,8 +54,9 @@ async function addFiles(files: File[]): Promise<void> {
         :label="t('body.field')"
         :placeholder="t('body.field')"
       />
+      <RowPath v-if="part.file !== undefined" v-model="part.file" hide-label :path="`request.multipart[${i}].file`" />
       <TextField
-        v-if="part.base64 === null && !part.upload"
+        v-else-if="part.base64 === null && !part.upload"
         v-model="part.value"
         hide-label
         mono
@@ -86,6 +91,7 @@ async function addFiles(files: File[]): Promise<void> {
     <div class="add">
       <button type="button" class="link" data-path="request.multipart" @click="addText">{{ t('body.addText') }}</button>
       <button type="button" class="link" @click="picker?.open()">{{ t('body.addFile') }}</button>
+      <button type="button" class="link" @click="addRowFile">{{ t('body.addRowFile') }}</button>
     </div>
     <FilePicker ref="picker" multiple :aria-label="t('body.addFile')" data-testid="part-file" @choose="addFiles" />
   </div>
@@ -110,7 +116,8 @@ async function addFiles(files: File[]): Promise<void> {
 }
 .add {
   display: flex;
-  gap: 16px;
+  flex-wrap: wrap;
+  gap: 4px 16px;
 }
 .add .link {
   font-weight: 550;

@@ -16,6 +16,8 @@ export interface RequestForm extends FormAddress {
   bodyBase64: string | null
   /** A large file on the disk. It is sent unless another file is chosen. */
   upload?: RequestSpec['upload']
+  /** A path with columns of a data file. It is used if no file is chosen. */
+  bodyFile?: string | undefined
   form: Pair[]
   parts: PartRow[]
   /** For WebSocket and TCP. */
@@ -46,6 +48,8 @@ export interface PartRow {
   value: string
   base64: string | null
   upload?: RequestSpec['upload']
+  /** Like `bodyFile`. */
+  file?: string | undefined
   filename: string
   /** The part has `filename=""`, as browsers send it if no file is chosen. */
   hasEmptyFilename?: boolean
@@ -63,16 +67,20 @@ export function requestForm(spec: RequestSpec): RequestForm {
     body: spec.body ?? '',
     bodyBase64: spec.bodyBase64 ?? null,
     upload: spec.upload,
+    bodyFile: spec.bodyFile,
     form: pairsOf(spec.form),
-    parts: (spec.multipart ?? []).map(({ name, value = '', base64 = null, upload, filename, contentType = '' }) => ({
-      name,
-      value,
-      base64,
-      upload,
-      filename: filename ?? '',
-      hasEmptyFilename: filename === '',
-      contentType,
-    })),
+    parts: (spec.multipart ?? []).map(
+      ({ name, value = '', base64 = null, upload, file, filename, contentType = '' }) => ({
+        name,
+        value,
+        base64,
+        upload,
+        file,
+        filename: filename ?? '',
+        hasEmptyFilename: filename === '',
+        contentType,
+      }),
+    ),
     ...sentForm(spec),
     sendsEmpty: (spec.send ?? spec.sendHex ?? spec.sendBase64) === '',
     expect: spec.expect ?? '',
@@ -88,13 +96,13 @@ export function requestForm(spec: RequestSpec): RequestForm {
 function bodyKindOf(spec: RequestSpec): BodyKind {
   if (spec.form !== undefined) return 'form'
   if (spec.multipart !== undefined) return 'multipart'
-  return (spec.bodyBase64 ?? spec.upload) === undefined ? 'text' : 'file'
+  return (spec.bodyBase64 ?? spec.upload ?? spec.bodyFile) === undefined ? 'text' : 'file'
 }
 
 /** Returns the input for the parser: only the fields of the URL's protocol. */
 export function requestInput(form: RequestForm): Record<string, unknown> {
   const { url, method } = form
-  const headers = valuesByName(form.headers.map(({ name, value }) => ({ name: name.trim(), value })))
+  const headers = headersInput(form.headers)
   const expect = form.expect === '' ? {} : { expect: form.expect }
   const protocol = protocolOfForm(form)
   switch (protocol) {
@@ -156,6 +164,10 @@ function sentOf(form: RequestForm): { send?: string; sendHex?: string; sendBase6
   }
 }
 
+export function headersInput(rows: readonly Pair[]): RequestSpec['headers'] {
+  return valuesByName(rows.map(({ name, value }) => ({ name: name.trim(), value })))
+}
+
 /** Collects repeated names into a list, so that the header or field is sent several times. */
 function valuesByName(rows: readonly Pair[]): Record<string, string | string[]> {
   const values = new Map<string, string | string[]>()
@@ -167,12 +179,21 @@ function valuesByName(rows: readonly Pair[]): Record<string, string | string[]> 
   return Object.fromEntries(values)
 }
 
-function bodyOf({ bodyKind, body, bodyBase64, upload, form, parts }: RequestForm): Record<string, unknown> {
+function bodyOf({
+  bodyKind,
+  body,
+  bodyBase64,
+  upload,
+  bodyFile = '',
+  form,
+  parts,
+}: RequestForm): Record<string, unknown> {
   switch (bodyKind) {
     case 'text':
       return body === '' ? {} : { body }
     case 'file':
-      return bodyBase64 === null ? defined({ upload }) : { bodyBase64 }
+      if (bodyBase64 !== null) return { bodyBase64 }
+      return upload === undefined ? filled({ bodyFile }) : { upload }
     case 'form':
       return form.length === 0 ? {} : { form: valuesByName(form) }
     case 'multipart':
@@ -185,13 +206,14 @@ function partOf({
   value,
   base64,
   upload,
+  file,
   filename,
   hasEmptyFilename,
   contentType,
 }: PartRow): Record<string, unknown> {
   return {
     name,
-    ...(upload !== undefined ? { upload } : base64 === null ? { value } : { base64 }),
+    ...((upload ?? file) !== undefined ? defined<object>({ upload, file }) : base64 === null ? { value } : { base64 }),
     ...(hasEmptyFilename === true ? { filename } : {}),
     ...filled({ filename, contentType }),
   }

@@ -27,8 +27,9 @@ export interface ScenarioForm extends WorkloadForm {
   /** If `auth` or `transport` is null, the scenario inherits that setting from the task. */
   auth: AuthForm | null
   transport: TransportSpec | null
-  /** Added to those of the task, like `draw` and `tags`. */
+  /** Added to those of the task, like `headers`, `draw` and `tags`. */
   vars: Pair[]
+  headers: Pair[]
   draw: Pair[]
   tags: Pair[]
   /** The function of the task's script that the scenario executes (empty: the default), and its own variables. */
@@ -39,6 +40,8 @@ export interface ScenarioForm extends WorkloadForm {
 export interface ScenariosForm extends WorkloadForm {
   /** Empty for a task without scenarios. If there are any, the task's own requests and load are not used. */
   scenarios: ScenarioForm[]
+  /** For all requests. */
+  headers: Pair[]
   auth: AuthForm
   transport: TransportSpec
 }
@@ -116,8 +119,8 @@ export function renameScenario(form: ScenariosForm, index: number, name: string)
   scenario.name = name
 }
 
-function needsScenario({ vars, draw, tags, script }: ScenarioForm): boolean {
-  return script.exec.trim() !== '' || [vars, draw, tags, script.env].some((rows) => rows.length > 0)
+function needsScenario({ headers, vars, draw, tags, script }: ScenarioForm): boolean {
+  return script.exec.trim() !== '' || [headers, vars, draw, tags, script.env].some((rows) => rows.length > 0)
 }
 
 /** Returns the index of the first scenario that repeats an earlier name; -1 if there is none. */
@@ -137,6 +140,7 @@ function sharedSettings(name: string): Omit<ScenarioForm, keyof WorkloadForm> {
     startAfter: '',
     auth: null,
     transport: null,
+    headers: [],
     vars: [],
     draw: [],
     tags: [],

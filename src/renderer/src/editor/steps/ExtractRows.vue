@@ -7,13 +7,14 @@ import { useText } from '../../locales/use-text.ts'
 import SectionTitle from '../fields/SectionTitle.vue'
 import TextField from '../fields/TextField.vue'
 import VariableName from '../fields/VariableName.vue'
-import { EXTRACT_SOURCES } from './extract-form.ts'
+import { EXTRACT_SOURCES, addField, fieldSource } from './extract-form.ts'
 import { nameFor, type StepForm } from './step-form.ts'
 import { isSelector } from '../checks/selector-form.ts'
 import { QUERY_EXAMPLES } from '../checks/selector-syntax.ts'
 import ExtractOptionFields from './ExtractOptionFields.vue'
 import SelectorDetail from '../checks/SelectorDetail.vue'
 import SelectorProblem from '../checks/SelectorProblem.vue'
+import { isField } from '../../../../shared/task/expressions/field-names.ts'
 
 /** Values that the selected step extracts from its response for later steps. */
 const props = defineProps<{ steps: StepForm[]; selected: number }>()
@@ -44,7 +45,7 @@ function add(): void {
 <template>
   <section>
     <SectionTitle :title="title" :note="t('extract.note')" />
-    <div v-for="(row, i) in rows" :key="i" class="row" data-testid="extract-row">
+    <div v-for="(row, i) in rows" :key="i" class="row" :class="{ member: isField(row.name) }" data-testid="extract-row">
       <TextField
         v-model="row.name"
         hide-label
@@ -97,6 +98,12 @@ function add(): void {
         :row="row"
         :path="pathOf(row.name)"
       />
+      <button v-if="fieldSource(row)" type="button" class="link more" @click="addField(rows, row)">
+        {{ t('extract.addField') }}
+      </button>
+      <small v-else-if="row.source === 'json' && row.options?.which === 'random'" class="dim more"
+        >{{ t('extract.jsonField') }} <VariableName :name="`step.${row.name}.id`"
+      /></small>
     </div>
     <button type="button" class="link" data-testid="add-extract" @click="add">{{ t('extract.add') }}</button>
   </section>
@@ -132,6 +139,10 @@ section {
   grid-column: 1 / -1;
   order: 2;
 }
+.member {
+  padding-left: 12px;
+  border-left: 2px solid var(--border);
+}
 .pattern {
   grid-column: 3;
 }
@@ -141,6 +152,7 @@ section {
 }
 .link {
   align-self: flex-start;
+  justify-self: start;
   font-weight: 550;
 }
 </style>

@@ -7,6 +7,7 @@ import {
 } from '../../../../shared/task/expressions/extraction.ts'
 import { formatJsonPath } from '../../../../shared/task/expressions/json-path.ts'
 import { selectorDetail, selectorText } from '../checks/selector-form.ts'
+import { isField, ownerOf } from '../../../../shared/task/expressions/field-names.ts'
 
 export const EXTRACT_SOURCES = [
   'json',
@@ -73,6 +74,27 @@ export function matchChoices({ source, pattern }: Fields): ExtractOptions['which
 
 export function canDecode({ source, pattern }: Fields): boolean {
   return source === 'cookie' || source === 'group' || source === 'body' || (source === 'header' && pattern !== '')
+}
+
+/** The source of the fields of a row's matches; null if it cannot define any. */
+export function fieldSource({ name, source, pattern }: ExtractRow): ExtractSource | null {
+  if (isField(name)) return null
+  if (source === 'css' || source === 'xpath') return source
+  return source === 'body' || (source === 'header' && pattern !== '') ? 'group' : null
+}
+
+/** Adds a field after the other fields of a row. */
+export function addField(rows: ExtractRow[], owner: ExtractRow): void {
+  const source = fieldSource(owner)!
+  let number = rows.filter(({ name }) => ownerOf(name) === owner.name).length
+  while (rows.some(({ name }) => name === `${owner.name}.field${String(number)}`)) number++
+  const field = {
+    name: `${owner.name}.field${String(number)}`,
+    source,
+    where: source === 'group' ? String(number) : '',
+    pattern: '',
+  }
+  rows.splice(rows.findLastIndex(({ name }) => ownerOf(name) === owner.name) + 1, 0, field)
 }
 
 export function extractFields(expression: string): Fields {

@@ -23,6 +23,8 @@ export interface FlowNode {
   value: string
   as: string
   limit: string
+  /** Names of the data of which each round of a loop takes a new row. */
+  nextRow?: string[] | undefined
   condition: ConditionForm | null
   /** Only for blocks. A step is disabled in all its places. */
   disabled: boolean
@@ -120,12 +122,13 @@ function blockNode(block: FlowBlock, convert: (list: FlowPart[]) => FlowNode[]):
     })
   const children = convert(block.do)
   if ('transaction' in block) return flowNode('transaction', { value: block.transaction, children })
-  if ('repeat' in block) return flowNode('repeat', { value: String(block.repeat), children })
+  if ('repeat' in block)
+    return flowNode('repeat', { value: String(block.repeat), children, nextRow: block.nextRow?.slice() })
   if ('if' in block) {
     if (block.else !== undefined) children.push(flowNode('else', { children: convert(block.else) }))
     return flowNode('if', { condition: conditionForm(block.if), children })
   }
-  const loop = { limit: String(block.limit ?? ''), children }
+  const loop = { limit: String(block.limit ?? ''), children, nextRow: block.nextRow?.slice() }
   if ('forEach' in block) return flowNode('forEach', { ...loop, value: block.forEach, as: block.as })
   return 'until' in block
     ? flowNode('until', { ...loop, condition: conditionForm(block.until) })
@@ -158,6 +161,7 @@ function blockInput(node: FlowNode, listOf: (node: FlowNode) => unknown[]): obje
   return {
     [kind]: condition === null ? value : conditionText(condition),
     ...filled({ as: as.trim(), limit }),
+    ...(node.nextRow?.length ? { nextRow: node.nextRow } : {}),
     do: listOf(node),
     ...(otherwise && { else: listOf(otherwise) }),
   }

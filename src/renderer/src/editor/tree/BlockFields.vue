@@ -13,6 +13,8 @@ import { valuesAt } from '../steps/step-order.ts'
 import { renameTransaction } from './node-edits.ts'
 import { shareText } from './row-text.ts'
 import type { TreeRow } from './tree-rows.ts'
+import ValueChoice from './ValueChoice.vue'
+import { isField } from '../../../../shared/task/expressions/field-names.ts'
 
 /** The fields of a block. `variables`: the values that a condition can test besides extracted ones. */
 const props = defineProps<{ row: TreeRow; variables: readonly string[] }>()
@@ -21,14 +23,16 @@ const node = computed(() => props.row.node)
 const path = computed(() => `${props.row.path}.${props.row.kind}`)
 const subjects = computed(() =>
   [
-    ...valuesAt(props.row.form, node.value).map((name) => `step.${name}`),
+    ...valuesAt(props.row.form, node.value)
+      .filter((name) => !isField(name))
+      .map((name) => `step.${name}`),
     ...(node.value.condition ? props.variables : []),
   ].map((value) => ({ value, label: value })),
 )
 const operators = computed(() =>
   CHECK_OPERATORS.json.map((value) => ({ value, label: t(`operator.${value}` as TextKey) })),
 )
-const itemVariable = computed(() => `{{step.${node.value.as}}}`)
+const itemVariables = computed(() => ({ name: `{{step.${node.value.as}}}`, field: `{{step.${node.value.as}.id}}` }))
 const choices = computed(() => [props.row, ...props.row.children].filter(({ kind }) => kind === 'choice'))
 </script>
 
@@ -53,14 +57,7 @@ const choices = computed(() => [props.row, ...props.row.children].filter(({ kind
     />
     <ActionFields v-if="isActionKind(row.kind)" :row="row" />
     <template v-if="node.condition">
-      <LabelledControl :label="t('tree.variable')">
-        <ChoiceSelect
-          v-model="node.condition.subject"
-          :data-path="path"
-          :options="subjects"
-          :label="t('tree.variable')"
-        />
-      </LabelledControl>
+      <ValueChoice v-model="node.condition.subject" :path="path" :options="subjects" :label="t('tree.variable')" />
       <LabelledControl :label="t('check.operator')">
         <ChoiceSelect v-model="node.condition.operator" :options="operators" :label="t('check.operator')" />
       </LabelledControl>
@@ -75,9 +72,7 @@ const choices = computed(() => [props.row, ...props.row.children].filter(({ kind
       />
     </template>
     <template v-if="row.kind === 'forEach'">
-      <LabelledControl :label="t('tree.list')">
-        <ChoiceSelect v-model="node.value" :data-path="path" :options="subjects" :label="t('tree.list')" />
-      </LabelledControl>
+      <ValueChoice v-model="node.value" :path="path" :options="subjects" :label="t('tree.list')" />
       <TextField v-model="node.as" bare mono :path="`${row.path}.as`" :label="t('tree.as')" />
     </template>
     <TextField
@@ -98,7 +93,7 @@ const choices = computed(() => [props.row, ...props.row.children].filter(({ kind
       :label="t('tree.weightOf', { number: choice.index + 1 })"
       :unit="shareText(choice)"
     />
-    <p v-if="row.kind === 'forEach'" class="whole dim">{{ t('tree.useItem', { name: itemVariable }) }}</p>
+    <p v-if="row.kind === 'forEach'" class="whole dim">{{ t('tree.useItem', itemVariables) }}</p>
     <p v-if="(node.condition || row.kind === 'forEach') && subjects.length === 0" class="whole warn">
       {{ t('tree.noValues') }}
     </p>

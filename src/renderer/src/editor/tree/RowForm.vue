@@ -14,6 +14,7 @@ import { TreeEdits } from './tree-edits.ts'
 import { switchOf, type TreeRow } from './tree-rows.ts'
 import type { TreeState } from './tree-state.ts'
 import { lackText } from './row-text.ts'
+import NextRows from './NextRows.vue'
 
 /** The form of a scenario, a section or a block. The slot holds the settings of virtual users. */
 const props = defineProps<{ tree: TreeState; row: TreeRow; variables: readonly string[] }>()
@@ -49,6 +50,11 @@ const addBranch = computed(() =>
         <input v-model="name" type="text" spellcheck="false" autocomplete="off" data-path="scenario.name" />
       </FieldFrame>
       <BlockFields :row="row" :variables="variables" />
+      <NextRows
+        v-if="['repeat', 'until', 'while', 'forEach'].includes(kind)"
+        :node="row.node"
+        :data="tree.draft.form.data"
+      />
       <p v-for="(problem, i) in tree.problems.value.get(row.key)" :key="i" class="bad" role="alert">
         {{ lackText(problem, t) ?? messageText(problem) }}
       </p>
