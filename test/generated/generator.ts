@@ -26,6 +26,7 @@ export interface Workload {
   steps: Step[]
   flow?: FlowPart[]
   pacing?: string
+  headers?: { authorization: string }
   cookies?: false | 'user'
   relogin?: { status: number }
   auth?: { type: 'bearer'; token: string }
@@ -47,6 +48,9 @@ export type Task = (Workload | { scenarios: Record<string, Workload> }) & {
 /** Stands for the scenario in the URLs of a task without any. */
 export const NO_SCENARIO = 'main'
 
+/** The rows of `codes`, the file of which loops take rows. */
+export const CODES = 11
+
 const MAX_STEPS = 12
 const MAX_DEPTH = 3
 const LOADS: Workload['load'][] = [
@@ -61,7 +65,7 @@ const LOADS: Workload['load'][] = [
 
 export function generateTask(seed: number, origin: string, protocol: 'http1' | 'http2'): Task {
   const dice = diceOf(`task ${seed}`)
-  const data: Task['data'] = {}
+  const data: Task['data'] = { codes: dataFile('codes', 'sequential', CODES) }
   const workload = (name: string): Workload => new WorkloadWriter(dice, origin, name).write(data)
   const scope = dice.chance(0.5) && { connectionScope: dice.pick(['shared', 'iteration']) }
   return {
@@ -83,7 +87,7 @@ class WorkloadWriter {
   readonly #load: Workload['load']
   readonly #hasUsers: boolean
   /** How the steps send the token of the login; null without a login. */
-  readonly #token: 'auth' | 'header' | null
+  readonly #token: 'auth' | 'header' | 'common' | null
   readonly #steps: Step[] = []
 
   constructor(dice: Dice, origin: string, name: string) {
@@ -92,7 +96,7 @@ class WorkloadWriter {
     this.#name = name
     this.#load = dice.pick(LOADS)
     this.#hasUsers = this.#load.rate === undefined || this.#load.userPool !== undefined
-    this.#token = this.#hasUsers ? dice.pick([null, 'auth', 'header']) : null
+    this.#token = this.#hasUsers ? dice.pick([null, 'auth', 'header', 'common']) : null
   }
 
   /** Adds the files that it reads to `data`: one with the name of the scenario, and `users`, which scenarios share. */
@@ -111,6 +115,7 @@ class WorkloadWriter {
       ...(this.#load.stages && { pacing: '200ms' }),
       ...(chance(0.4) && { cookies: this.#hasUsers && pick([false, 'user']) }),
       ...(this.#token !== null && chance(0.7) && { relogin: { status: 401 } }),
+      ...(this.#token === 'common' && { headers: { authorization: 'Bearer {{step.token}}' } }),
       ...(this.#token === 'auth' && { auth: { type: 'bearer', token: '{{step.token}}' } }),
     }
   }
@@ -160,15 +165,16 @@ class WorkloadWriter {
     const next = this.#steps.length
     const list = (more?: Step['extract']): FlowPart[] => this.#list(depth, known, more)
     const as = `item${next}`
+    const rows = chance(0.5) && { nextRow: ['codes'] }
     return pick<() => FlowPart>([
-      () => ({ repeat: pick([2, '1-3', '0-2']), do: list() }),
+      () => ({ ...rows, repeat: pick([2, '1-3', '0-2']), do: list() }),
       () => ({ if: `step.flag${id} ${pick(['==', '!='])} "yes"`, do: list(), ...(chance(0.5) && { else: list() }) }),
       () => ({ choose: [{ do: list() }, { do: chance(0.7) ? list() : [] }] }),
       () => ({ transaction: `transaction${next}`, do: list() }),
       () => ({ parallel: Array.from({ length: pick([2, 3]) }, () => this.#step('parallel', known)) }),
-      () => ({ until: `step.flag${next} == "yes"`, limit: pick([2, 4]), do: list() }),
-      () => ({ while: `step.flag${id} == "yes"`, limit: 3, do: list({ [`flag${id}`]: '$.flag' }) }),
-      () => ({ forEach: `step.list${id}`, as, limit: pick([2, 5]), do: this.#list(depth, [...known, as]) }),
+      () => ({ ...rows, until: `step.flag${next} == "yes"`, limit: pick([2, 4]), do: list() }),
+      () => ({ ...rows, while: `step.flag${id} == "yes"`, limit: 3, do: list({ [`flag${id}`]: '$.flag' }) }),
+      () => ({ ...rows, forEach: `step.list${id}`, as, limit: pick([2, 5]), do: this.#list(depth, [...known, as]) }),
     ])()
   }
 
@@ -193,6 +199,7 @@ class WorkloadWriter {
       ofIteration ? 'iteration={{seq}}' : 'stage',
       ofIteration && this.#hasUsers && 'user={{users.id}}',
       once === undefined && `row={{${this.#name}.id}}`,
+      ofIteration && 'code={{codes.id}}',
       value !== undefined && `value={{step.${value}}}`,
     ]
     const url = `${this.#origin}/${this.#name}/${name}?${query.filter(Boolean).join('&')}`

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { FlowPart, Loop } from '../../src/shared/task/task.ts'
-import type { Step, Workload } from './generator.ts'
+import { CODES, type Step, type Workload } from './generator.ts'
 import type { Answer, Entry } from './server.ts'
 
 /**
@@ -77,11 +77,14 @@ class Iteration {
   readonly #kept: string[]
   readonly #transactions: { failed: boolean }[] = []
   #failed = false
+  readonly #firstCode: number
+  #codesTaken = 0
 
   constructor(workload: Workload, user: User, requests: Entry[], counts: Counts) {
     this.#workload = workload
     this.#user = user
     this.#left = requests
+    this.#firstCode = Number(requests[0]!.query.code)
     this.#counts = counts
     this.#label = `iteration ${requests[0]!.query.iteration} of ${requests[0]!.scenario}`
     this.#logins = workload.steps.filter(({ once }) => once === 'user')
@@ -131,7 +134,7 @@ class Iteration {
       else if ('if' in part) this.#list(this.#holds(part.if) ? part.do : part.else)
       else if ('choose' in part) this.#list((part.choose.find((one) => this.#isNext(one.do)) ?? part.choose.at(-1)!).do)
       else if ('transaction' in part) this.#transaction(part.transaction, part.do)
-      else if ('repeat' in part) this.#repeat(part.repeat, part.do)
+      else if ('repeat' in part) this.#repeat(part.repeat, part)
       else this.#loop(part)
     }
   }
@@ -145,9 +148,14 @@ class Iteration {
     return holds(condition, (name) => this.#user.values[name])
   }
 
-  #repeat(times: number | string, parts: readonly FlowPart[]): void {
+  #repeat(times: number | string, loop: Pick<Loop, 'do' | 'nextRow'>): void {
     const [min = 0, max = min] = String(times).split('-').map(Number)
-    for (let done = 0; done < min || (done < max && this.#isNext(parts)); done++) this.#list(parts)
+    for (let done = 0; done < min || (done < max && this.#isNext(loop.do)); done++) this.#round(loop)
+  }
+
+  #round(loop: Pick<Loop, 'do' | 'nextRow'>): void {
+    if (loop.nextRow !== undefined) this.#codesTaken++
+    this.#list(loop.do)
   }
 
   #loop(loop: Loop): void {
@@ -157,13 +165,13 @@ class Iteration {
       if (items === null || items.length > loop.limit!) return this.#fail(['stop'])
       for (const item of items) {
         values[loop.as] = item
-        this.#list(loop.do)
+        this.#round(loop)
       }
       return
     }
     for (let done = 0; 'until' in loop ? done === 0 || !this.#holds(loop.until) : this.#holds(loop.while); done++) {
       if (done === loop.limit) return this.#fail(['stop'])
-      this.#list(loop.do)
+      this.#round(loop)
     }
   }
 
@@ -214,6 +222,8 @@ class Iteration {
     const sendsToken = this.#logins.length > 0 && step.once !== 'user'
     same(`method ${where}`, sent.method, method)
     same(`value ${where}`, sent.query.value, value)
+    const round = step.once === undefined ? Math.max(0, this.#codesTaken - 1) : 0
+    same(`row of the round ${where}`, Number(sent.query.code), ((this.#firstCode - 1 + round) % CODES) + 1)
     same(`token ${where}`, sent.authorization, sendsToken ? `Bearer ${values['token']}` : undefined)
     same(`cookies ${where}`, sent.cookies, [...cookies].map((pair) => pair.join('=')).sort())
     if (answer.cookie !== undefined && this.#workload.cookies !== false) cookies.set(...answer.cookie)

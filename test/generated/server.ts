@@ -9,7 +9,7 @@ export interface Entry {
   scenario: string
   step: string
   method: string
-  query: { iteration?: string; user?: string; row?: string; value?: string }
+  query: { iteration?: string; user?: string; row?: string; code?: string; value?: string }
   authorization: string | undefined
   /** Sorted. */
   cookies: string[]

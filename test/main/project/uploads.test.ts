@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { MAX_BODY_BYTES } from '../../../src/shared/task/schema/body-schema.ts'
 import { openProject } from '../../support/project-folder.ts'
+import { startSite } from '../../support/site.ts'
 
 const LARGE = Buffer.alloc(MAX_BODY_BYTES + 1)
 const TASK = 'name: a\nload: { rate: 1, duration: 1s }\nrequest:\n  method: PUT\n  url: http://127.0.0.1:9/\n'
@@ -30,4 +31,25 @@ test('only large files inside an open folder can be named', async () => {
   await expect(named('small')).rejects.toThrow('not larger than 4 MiB')
   await api['project.close']({})
   await expect(named('small')).rejects.toMatchObject({ code: 'not-found' })
+})
+
+test('the files that rows name are read from the folder, before and after saving, and stay out of the task file', async () => {
+  const sent: string[] = []
+  const url = await startSite(({ text }) => ({ json: sent.push(text) }))
+  const text = `data: { f: { csv: f.csv } }\n${TASK.replace('http://127.0.0.1:9', url)}`
+  const { api, get, save, read } = await openProject({
+    'tasks/a.yaml': text,
+    'tasks/f.csv': 'file\none\n',
+    'files/one': 'inside',
+    '../one': 'outside',
+  })
+  const task = await get('tasks/a.yaml')
+  const from = (folder: string) => ({ request: { ...task.spec.request, bodyFile: `${folder}/{{f.file}}` } })
+  const attempt = (folder: string) => api['task.tryOnce']({ id: task.id, spec: { ...task.spec, ...from(folder) } })
+  await expect(attempt('../..')).rejects.toThrow('outside of the project folder')
+  await attempt('../files')
+  await save(await save(task, from('../other')), from('../files'))
+  await attempt('../files')
+  expect(sent).toEqual(['inside', 'inside'])
+  expect(read('tasks/a.yaml')).toBe(`${text}  bodyFile: ../files/{{f.file}}\n`)
 })

@@ -13,7 +13,12 @@ const steps = [
     auth: 'none',
     follow: false,
     request: { url, form: { user: '{{users.name}}', role: ['a', 'b'] } },
-    extract: { token: '$.token', ids: 'css "a" @id all or "[]"' },
+    extract: {
+      token: '$.token',
+      ids: 'css "a" @id all or "[]"',
+      item: 'body "(a)" random',
+      'item.id': 'group 1 decoded',
+    },
   },
   {
     name: 'page',
@@ -33,6 +38,7 @@ const steps = [
         { name: 'a', value: '1' },
         { name: 'b', base64: 'AAAA', filename: 'b.png', contentType: 'image/png' },
         { name: 'c', filename: 'a.bin', upload },
+        { name: 'd', file: '{{events.a}}.png' },
       ],
     },
   },
@@ -46,7 +52,13 @@ const steps = [
 const workload = {
   load: { connections: 2, duration: '10s', ramp: '2s', excludeRamp: true, warmup: '1s' },
   steps,
-  flow: [{ transaction: 'visit', do: ['page', { repeat: 2, do: ['large'] }] }, 'parts', 'say', 'hear'],
+  flow: [
+    { transaction: 'visit', do: ['page', { repeat: 2, nextRow: ['events'], do: ['large'] }] },
+    'parts',
+    'say',
+    'hear',
+  ],
+  headers: { 'X-Team': ['a', 'b'] },
   cookies: 'user',
   pacing: '5s-8s',
   relogin: { status: [401, 302], after: '15m' },
@@ -113,7 +125,12 @@ const shared = {
   data: {
     users: { csv: 'users.csv', mode: 'user', reuse: true, delimiter: ';', secret: ['pin'], content: 'name;pin\na;1\n' },
     goods: { csv: '/goods.csv', encoding: 'utf-16le', columns: ['id'], header: true, rows: 9, bytes: 99, hash },
-    events: { jsonl: 'events.jsonl', mode: 'random', content: '{"a":1}\n' },
+    events: {
+      jsonl: 'events.jsonl',
+      mode: 'random',
+      content: '{"a":1}\n',
+      files: { '1.png': 'AAAA', '2.png': upload },
+    },
   },
 }
 const script = { file: 'a.js', modules: { 'a.js': 'export function buy() {}' } }
@@ -121,6 +138,7 @@ const script = { file: 'a.js', modules: { 'a.js': 'export function buy() {}' } }
 export const EVERY_FIELD: Record<string, object> = {
   steps: { ...shared, ...workload },
   weighted,
+  'file of a row': { ...shared, load, request: { url, bodyFile: '{{events.a}}.png' } },
   scenarios: {
     ...shared,
     scenarios: { workload, weighted, late: { load: { ...load, startAfter: '5s' }, request: { url }, disabled: true } },

@@ -57,8 +57,6 @@ test('every field of the schema comes back from the form (add new fields to ever
   expect([...lost].sort()).toEqual([
     'load.iterations',
     'load.users',
-    'multipart.file',
-    'request.bodyFile',
     'request.protoPath',
     'steps.values',
     'task.$schema',

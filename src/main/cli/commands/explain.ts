@@ -16,6 +16,7 @@ import { withWrittenLoads } from '../../../shared/task/load/written-load.ts'
 import { loadAmount } from '../../../shared/task/scenarios/load-amount.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { languageOf } from '../../config/language.ts'
+import { ofEach } from '../../../shared/records.ts'
 
 const SOURCES: Record<string, string> = { cli: 'flag', env: 'environment', default: 'default' }
 
@@ -52,7 +53,7 @@ export async function explain(
   if (search !== null) process.stdout.write(`\n${searchPlanText(spec, search, languageOf(flags.lang))}`)
   const { stringify } = await import('yaml')
   process.stdout.write(
-    `\nThe complete task (values without a flag come from ${target?.includes('://') === false ? 'the task file or ' : ''}the defaults):\n\n${stringify(withWrittenLoads(readable(maskSpec(spec))), { aliasDuplicateObjects: false })}`,
+    `\nThe complete task (values without a flag come from ${target?.includes('://') === false ? 'the task file or ' : ''}the defaults):\n\n${stringify(withWrittenLoads(readable(withoutFileContents(maskSpec(spec)))), { aliasDuplicateObjects: false })}`,
   )
   return 0
 }
@@ -68,6 +69,19 @@ function readable(spec: TaskSpec): object {
   if (!hasScenarios(spec)) return withReadableRequest(spec)
   const scenarios = Object.entries(spec.scenarios).map(([name, scenario]) => [name, withReadableRequest(scenario)])
   return { ...withoutRepeatedScenario(spec), scenarios: Object.fromEntries(scenarios) as object }
+}
+
+function withoutFileContents(spec: TaskSpec): TaskSpec {
+  if (spec.data === undefined) return spec
+  const data = ofEach(spec.data, ({ files, ...one }) => ({
+    ...one,
+    ...(files && {
+      files: ofEach(files, (file) =>
+        typeof file === 'string' ? `(${Buffer.byteLength(file, 'base64')} bytes)` : file,
+      ),
+    }),
+  }))
+  return { ...spec, data }
 }
 
 /** Replaces the gRPC descriptor, which is not readable, by its length. */
