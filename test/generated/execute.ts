@@ -7,7 +7,6 @@ import { createThreadEngine } from '../../src/main/engine/engine.ts'
 import type { Engine, EnginePlan } from '../../src/main/engine/plan.ts'
 import { SharedThreads } from '../../src/main/engine/threads/shared-threads.ts'
 import { ThreadSupply } from '../../src/main/engine/threads/thread-supply.ts'
-import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import { MemoryTaskStore } from '../cluster/memory-task-store.ts'
 import { entries } from '../support/entries.ts'
@@ -39,7 +38,7 @@ export async function tryGenerated(task: Task): Promise<boolean> {
 /** Executes the setup, all scenarios at once, and the teardown. Resolves with one result per scenario. */
 export async function runGenerated(engine: Engine, task: Task, seed: number, threads: number): Promise<Measured[]> {
   const stages = new StepStages(noHosts, ignore)
-  const ready = await stages.setUp(requireTaskSpec(task), 'run')
+  const ready = await stages.setUp((await prepared(task)).spec, 'run')
   const parts = partsOf(await new MemoryTaskStore(() => 0).create(ready))
   const runs = parts.map(({ task: { spec } }, i) => measure(engine, { runId: `${seed}-${i}`, spec, seed, threads }))
   return Promise.all(runs).finally(() => stages.tearDown('run'))

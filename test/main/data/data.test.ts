@@ -270,7 +270,7 @@ describe('data of a task', () => {
       },
     ])
     const { load, endsWith } = taskLoad(requireTaskSpec({ ...base, data }))
-    expect(endsWith).toEqual({ name: 'users', rows: 1000 })
+    expect(endsWith).toEqual({ name: 'users', rows: 1000, iterations: 1000 })
     expect(load.model === 'open' && plannedTotal(load.profile)).toBe(1000)
     expect(taskLoad(requireTaskSpec({ ...base, load: { connections: 5, duration: '1m' }, data })).load).toMatchObject({
       requests: 1000,

@@ -37,7 +37,7 @@ async function project(files: Record<string, Buffer> = FILES) {
 it('sends another file in each iteration, also from an exported task', async () => {
   const { url, visits, prepare } = await project()
   const { spec, warnings } = await prepare({ request: { url, multipart: [{ name: 'doc', file: bodyFile }] } })
-  await runGenerated(sharingEngine(), (await executed(parse(taskYaml(spec)))) as never, 1, 1)
+  await runGenerated(sharingEngine(), parse(taskYaml(spec)) as never, 1, 1)
   const received = visits.map(async ({ bytes, headers }) => {
     const form = await new Response(new Uint8Array(bytes), {
       headers: { 'content-type': headers['content-type']! },

@@ -300,8 +300,8 @@ describe('a condition', () => {
       'Write: step.a not exists',
     ],
     [
-      'step.a.b == 1',
-      'A condition must start with the name of a value, such as step.NAME, but this one is "step.a.b == 1".',
+      'step.a..b == 1',
+      'A condition must start with the name of a value, such as step.NAME, but this one is "step.a..b == 1".',
       'For example, write: step.role == "admin"',
     ],
   ])('%s is refused with an example', (text, message, hint) => {

@@ -71,7 +71,7 @@ describe('a task with steps', () => {
       steps: [order, login].map(({ request, name }) => ({ name, request: { ...request, url: 'http://shop.test/' } })),
       data,
     })
-    expect(taskLoad(spec).endsWith).toEqual({ name: 'users', rows: 5 })
+    expect(taskLoad(spec).endsWith).toEqual({ name: 'users', rows: 5, iterations: 5 })
   })
 
   it('has a longest pause: the sum in a sequence, the maximum with weighted steps', () => {
