@@ -10,7 +10,7 @@ export type Draft = Omit<Partial<TaskSpec>, 'steps' | 'flow' | 'data' | 'transpo
   steps: StepSpec[]
   flow?: FlowPart[]
   data?: object
-  transport?: object
+  transport?: Partial<TaskSpec['transport']>
 }
 
 const MAX_ATTEMPTS = 200
@@ -33,8 +33,8 @@ export function repaired(draft: Draft, notes: ImportNotes): Draft | null {
 export function written({ steps, flow, ...task }: Draft): object {
   const [first, ...others] = steps
   const { name: _, request, checks, onFailure: __, ...more } = first ?? { name: '', request: undefined }
-  const isAlone =
-    others.length === 0 && Object.keys(more).length === 0 && task.cookies !== 'user' && task.pacing === undefined
+  const needsUsers = task.cookies === 'user' || task.pacing !== undefined || task.transport?.connectionScope === 'user'
+  const isAlone = others.length === 0 && Object.keys(more).length === 0 && !needsUsers
   if (isAlone && (flow === undefined || flow.every((part) => typeof part === 'string'))) {
     const { cookies: ___, ...rest } = task
     return { ...rest, request, ...(checks === undefined ? {} : { checks }) }

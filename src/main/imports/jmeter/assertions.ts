@@ -23,14 +23,36 @@ interface AssertedValues extends Pick<PlanValues, 'number'> {
 
 /** The checks of all assertions in scope. Those that a task cannot express are reported. */
 export function checksIn(scope: readonly PlanElement[], values: AssertedValues, notes: ImportNotes): string[] {
-  const checks = scope.flatMap((element) => {
-    const written = checksOf(element, values)?.map((check) => check && withVariables(check))
-    if (written === undefined) return []
-    const parsed = written.map((check) => (check === null || !isValidCheck(check) ? null : parseCheck(check)))
-    if (parsed.some((one) => one?.ok !== true)) notes.skip(element.place, 'check')
-    return parsed.flatMap((one) => (one?.ok === true ? [formatCheck(one.check)] : []))
-  })
-  return [...new Set(checks)]
+  let checks: string[] = []
+  let ignoresStatus = false
+  // JMeter begins with the outermost assertions.
+  const levels = [...new Set(scope.map(({ parent }) => parent))].reverse()
+  for (const element of levels.flatMap((level) => scope.filter(({ parent }) => parent === level))) {
+    // *Ignore status* also makes good the assertions that have failed before.
+    if (element.properties.flag('Assertion.assume_success')) [checks, ignoresStatus] = [[], true]
+    checks.push(...validChecks(element, values, notes))
+  }
+  return [...new Set([...statusRule(checks, ignoresStatus), ...checks])]
+}
+
+function validChecks(element: PlanElement, values: AssertedValues, notes: ImportNotes): string[] {
+  const written = checksOf(element, values)?.map((check) => check && withVariables(check))
+  if (written === undefined) return []
+  // An assertion can also apply to a variable, or to redirects and the files of a page.
+  const subject = element.properties.text('Assertion.scope')
+  const parsed = written.map((check) =>
+    check === null || /^(?:variable|children)$/.test(subject) || !isValidCheck(check) ? null : parseCheck(check),
+  )
+  if (subject === 'all' || parsed.some((one) => one?.ok !== true)) notes.skip(element.place, 'check')
+  return parsed.flatMap((one) => (one?.ok === true ? [formatCheck(one.check)] : []))
+}
+
+/** In a task, any check of the status replaces the rule that 4xx and 5xx fail. In JMeter, only *Ignore status* does. */
+function statusRule(checks: readonly string[], ignoresStatus: boolean): string[] {
+  const ofStatus = checks.filter((check) => check.startsWith('status '))
+  if (ofStatus.length === 0) return ignoresStatus ? ['status in 100-599'] : []
+  const excludesErrors = ofStatus.some((check) => /^status (?:==|in)(?:[ ,-]+[123]\d\d)+$/.test(check))
+  return ignoresStatus || excludesErrors ? [] : ['status < 400']
 }
 
 /** Returns null if the element is not an assertion. A null entry stands for a check that a task cannot express. */
@@ -40,8 +62,10 @@ function checksOf(element: PlanElement, values: AssertedValues): (string | null)
   switch (type) {
     case 'ResponseAssertion':
       return responseChecks(element, values)
-    case 'DurationAssertion':
-      return [`duration <= ${values.number(properties.text('DurationAssertion.duration'))}ms`]
+    case 'DurationAssertion': {
+      const ms = values.number(properties.text('DurationAssertion.duration'))
+      return ms > 0 ? [`duration <= ${ms}ms`] : []
+    }
     case 'SizeAssertion': {
       const field = properties.text('SizeAssertion.test_field') || properties.text('Assertion.test_field')
       const operator = SIZE_OPERATORS[values.number(properties.text('SizeAssertion.operator'), 1)] ?? '=='
@@ -106,9 +130,7 @@ function responseChecks({ properties }: PlanElement, values: AssertedValues): (s
   if (known.every((one) => one === '') && known.length === patterns.length) return []
   const isPart = (kind & (CONTAINS | SUBSTRING)) !== 0 && (kind & (NOT | OR)) === 0
   const asked = isPart ? known.filter((one) => one !== '') : known
-  const found = patterns.length === known.length ? checksOfField(field, asked, kind) : [null]
-  const ignoresStatus = properties.flag('Assertion.assume_success') && field !== 'response_code'
-  return ignoresStatus ? ['status in 100-599', ...found] : found
+  return patterns.length === known.length ? checksOfField(field, asked, kind) : [null]
 }
 
 function checksOfField(field: string, patterns: string[], kind: number): (string | null)[] {
@@ -123,9 +145,6 @@ function checksOfField(field: string, patterns: string[], kind: number): (string
     }
     case 'response_headers':
       return isAny ? [null] : patterns.map((one) => headerCheck(one, kind))
-    // An assertion on the request says nothing about the response.
-    case 'request_data':
-      return []
     case '':
     case 'response_data':
     case 'response_data_as_document':

@@ -15,8 +15,10 @@ import { FlowReader, type PlanParts, type Sampler } from './flow.ts'
 import { loadOf, noteRepeated, type GroupLoad } from './load.ts'
 import type { PlanElement } from './plan.ts'
 import { pacingOf, timedRate } from './rates.ts'
+import { onFailureOf, stopsOf } from './failures.ts'
+import { connectionsOf, cookiesOf } from './sessions.ts'
 import { GroupSteps } from './steps.ts'
-import { followsRedirects, timeChecks, transportOf } from './transport.ts'
+import { followsRedirects, timeChecks, transportOf, withKeepAlive } from './transport.ts'
 import type { UnreadParts } from './unread.ts'
 import type { PlanValues } from './values.ts'
 import { ConditionColumns } from './condition-columns.ts'
@@ -144,7 +146,6 @@ export class GroupReader {
     const found = new FoundAuth(auths, notes, undefined, resolved)
     const sent = samplers.filter(({ name }) => steps.some((step) => step.name === name))
     for (const sampler of sent) this.#context.unread.addRequest(sampler, true)
-    const { onFailure, limits } = this.#afterErrors(group, isOnce, users)
     noteCaches(sent, steps, flow, isOnce, notes)
     const transport = transportOf(sent, steps, values, notes)
     const { follow } = transport
@@ -155,18 +156,18 @@ export class GroupReader {
         const checks = [...(step.checks ?? []), ...timeChecks(sampler, sent, values)]
         return {
           ...(hasUsers ? step : withoutUsers(step)),
-          ...found.authorized(step.request, i),
+          ...found.authorized(withKeepAlive(step.request, sampler, transport), i),
           ...(checks.length === 0 ? {} : { checks }),
-          ...(endsAfterError(sampler, notes) ? {} : onFailure),
+          ...onFailureOf(sampler, group, notes),
           ...(follow && !followsRedirects(sampler) ? { follow: false } : {}),
         }
       }),
       flow,
       ...(pacing === undefined ? {} : { pacing }),
-      ...limits,
+      ...stopsOf(sent, group, { users, isOnce }, notes),
       ...found.ofTask,
-      ...cookiesOf(group, sent, hasUsers, isOneLoop),
-      transport,
+      ...cookiesOf(group, sent, { hasUsers, isOneLoop }, notes),
+      transport: { ...transport, ...connectionsOf(group, sent, { load, isOnce, isOneLoop }) },
     }
     const { vars, env, draw } = values
     const task = repaired({ ...draft, vars, env, draw, data: data.data }, notes)
@@ -192,24 +193,6 @@ export class GroupReader {
     const separate = areSeparate ? once : once.filter((sampler) => !ofUsers.includes(sampler))
     return new Map(separate.map((sampler) => [sampler.name, sampler.once]))
   }
-
-  /** Decides whether a failed request ends the iteration, the whole run, or neither. */
-  #afterErrors(
-    group: PlanElement,
-    isOnce: boolean,
-    users: number,
-  ): { onFailure: Pick<StepSpec, 'onFailure'>; limits: Pick<Draft, 'thresholds' | 'abortOnFail'> } {
-    const action = group.properties.text('ThreadGroup.on_sample_error')
-    const { plan, notes } = this.#context
-    const groups = plan.children.filter(({ type, isEnabled }) => isEnabled && /ThreadGroup$/.test(type))
-    // Stopping the only user ends the run. Stopping a user that has one iteration just ends that iteration.
-    const isLast = action === 'stopthread' && !isOnce && users === 1 && groups.length === 1
-    if (action === 'stopthread' && !isOnce && !isLast) notes.skip(`${group.name}: ${action}`, 'after-error')
-    return {
-      onFailure: action === 'continue' || action === '' ? { onFailure: 'fail-at-end' } : {},
-      limits: isLast || /^stoptest/.test(action) ? { thresholds: ['errors <= 0%'], abortOnFail: true } : {},
-    }
-  }
 }
 
 /** With a target rate, there are no virtual users, so files are cached per iteration. */
@@ -218,21 +201,6 @@ function withoutUsers(step: StepSpec): StepSpec {
   return typeof embedded === 'object' && embedded.cache === 'user'
     ? { ...step, embedded: { ...embedded, cache: 'iteration' } }
     : step
-}
-
-/** Without a cookie manager, JMeter sends no cookies. @param hasUsers the same users execute several iterations. */
-function cookiesOf(
-  group: PlanElement,
-  samplers: readonly Sampler[],
-  hasUsers: boolean,
-  isOneLoop: boolean,
-): Pick<Draft, 'cookies'> {
-  const manager = samplers.flatMap(({ scope }) => scope).find(({ type }) => type === 'CookieManager')
-  if (manager === undefined) return { cookies: false }
-  const isLasting = manager.properties.flag('CookieManager.controlledByThreadGroup')
-    ? group.properties.flag('ThreadGroup.same_user_on_next_iteration', true)
-    : !manager.properties.flag('CookieManager.clearEachIteration')
-  return hasUsers && (isLasting || isOneLoop) ? { cookies: 'user' } : {}
 }
 
 function secondsOf(load: NonNullable<Draft['load']>): number | null {
@@ -255,15 +223,4 @@ function estimatedSeconds({ load = {}, steps, flow, pacing = '0s' }: Draft, user
   )
   const seconds = parseFloat(load.ramp ?? '0') + ((totalIterations(load) ?? users) / users) * ofIteration
   return Math.min(LONGEST_ESTIMATE, Math.ceil(seconds))
-}
-
-/**
- * Whether a result handler ends the iteration after a failed request. Actions 1 to 3 are reported, because in JMeter
- * they end the whole thread or test.
- */
-function endsAfterError({ scope }: Sampler, notes: ImportNotes): boolean {
-  const handler = scope.find(({ type }) => type === 'ResultAction')
-  const action = Number(handler?.properties.text('OnError.action') ?? 0)
-  if (handler !== undefined && [1, 2, 3].includes(action)) notes.skip(handler.place, 'after-error')
-  return action > 0
 }

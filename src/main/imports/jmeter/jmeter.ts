@@ -16,7 +16,7 @@ import type { PlanParts } from './flow.ts'
 import { usedByLoop } from './for-each.ts'
 import { GroupReader, type ReadGroup } from './group.ts'
 import { withIncluded } from './included.ts'
-import { inSeconds } from './load.ts'
+import { inSeconds, isIdleGroup } from './load.ts'
 import { elementsOf, PlanElement } from './plan.ts'
 import { plainScript } from './scripts.ts'
 import { preparesOthers, sharePassed } from './sharing.ts'
@@ -70,6 +70,7 @@ export function parseJMeter(written: string, options: ImportOptions): Found {
   const reader = new GroupReader({ plan, values, data, files, notes, options, used, parts, unread })
   const { groups: main, once } = groupsOf(plan, top, values, notes)
   const groups = main.map((group, i) => reader.open(group, i === 0 || passed.length > 0 ? once : []))
+  if (main.length > 1 && passed.length > 0) for (const { name } of once) notes.skip(name, 'setup-each')
   const known = groups.flatMap((group) => group.requests)
   const kept = new Selection(options.select).keep(known, notes)
   const read = groups.flatMap(
@@ -163,8 +164,10 @@ function groupsOf(
   const groups = [...plan.children, ...beside].filter(({ type }) => /ThreadGroup$/.test(type))
   // If all groups are disabled, all are imported: the plan was probably saved while they were tried one by one.
   const areAllOff = groups.every(({ isEnabled }) => !isEnabled)
-  if (areAllOff && groups.length > 0) notes.take('all-disabled')
-  const enabled = groups.filter(({ isEnabled }) => isEnabled || areAllOff)
+  if (areAllOff && groups.length > 0) notes.skip(plan.name, 'all-disabled')
+  const idle = groups.filter((group) => group.isEnabled && isIdleGroup(group, values))
+  for (const { name } of idle) notes.skip(name, 'no-users')
+  const enabled = groups.filter((group) => (group.isEnabled || areAllOff) && !idle.includes(group))
   const preparing = enabled.filter((group) => preparesOthers(group, values))
   const isOnce = (group: PlanElement): boolean => /^(?:Setup|Post)ThreadGroup$/.test(group.type)
   const areAllOnce = enabled.every((group) => isOnce(group) || preparing.includes(group))

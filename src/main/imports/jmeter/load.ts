@@ -7,11 +7,10 @@ import type { PlanElement } from './plan.ts'
 import { waitForAll } from './timers.ts'
 import { groupStages } from './user-stages.ts'
 import type { PlanValues } from './values.ts'
-import { MIN_RATE, SLOW_RATE, writtenRate } from '../../../shared/task/load/rate-text.ts'
+import { MIN_RATE, writtenRate } from '../../../shared/task/load/rate-text.ts'
 
 /**
- * The load of a thread group. JMeter defines it by users and loops. It becomes a rate if each user runs only one
- * iteration, or if a timer sets a rate.
+ * The load of a thread group. JMeter defines it by users and loops. It becomes a rate if a timer sets one.
  */
 
 /** The duration that is used if the load of the plan has no end. */
@@ -47,9 +46,9 @@ export function loadOf(
   const { properties } = group
   const setting = (name: string, otherwise = 0): number =>
     Math.max(0, values.number(properties.text(`ThreadGroup.${name}`), otherwise))
-  // Without the scheduler, or for users that wait for each other, these have no effect.
+  // Without the scheduler, these have no effect.
   properties.ignore('ThreadGroup.duration', 'ThreadGroup.delay')
-  const shaped = groupStages(group, values)
+  const shaped = groupStages(group, values, notes)
   if (shaped !== null) {
     properties.ignore('ThreadGroup.main_controller')
     const users = 'rate' in shaped || shaped.stages === undefined ? (shaped.connections ?? 1) : maxUsers(shaped.stages)
@@ -63,23 +62,23 @@ export function loadOf(
       delay: 0,
     }
   }
-  const users = Math.max(1, Math.round(setting('num_threads', 1)))
   const controller = properties.inner('ThreadGroup.main_controller')
   const written = values.number(controller?.text('LoopController.loops') ?? '', 1)
   const isEndless = written < 0 || inside.isEndless
   const seconds = properties.flag('ThreadGroup.scheduler') ? setting('duration') : 0
+  const [planned, rampTime] = [Math.max(1, Math.round(setting('num_threads', 1))), setting('ramp_time')]
+  // If the duration ends within the ramp-up, the later users never start.
+  const users = seconds > 0 && seconds < rampTime ? Math.ceil((planned * seconds) / rampTime) : planned
   const delay = properties.flag('ThreadGroup.scheduler') || seconds > 0 ? setting('delay') : 0
-  if (isEndless && seconds === 0 && !Array.isArray(timed?.rate)) notes.take('load.endless', { duration: ENDLESS })
+  if (isEndless && seconds === 0 && !Array.isArray(timed?.rate))
+    notes.skip(`${group.name}: ∞`, 'endless', { duration: ENDLESS })
   const iterations = isEndless ? Infinity : users * Math.max(1, Math.round(written)) * inside.loops
   const isOnce = iterations === users
   const isOneLoop = written === 1 && (inside.isEndless || inside.loops > 1)
   const whole = { users, iterations, isOnce, isOneLoop, delay }
-  const rampTime = setting('ramp_time')
   if (timed !== null && !(isOnce && timed.isFirstFree))
     return { load: rateLoad(timed, users, { seconds, iterations }, notes), ...whole }
   const ramp = isOnce && waitForAll(inside.samplers[0], users, values) ? 0 : rampTime
-  if (isOnce && ramp > 1 && (seconds === 0 || seconds >= ramp) && users / ramp >= SLOW_RATE)
-    return { load: { rate: rounded(users / ramp), duration: inSeconds(ramp) }, ...whole }
   const load = {
     connections: users,
     ...(iterations === Infinity
@@ -88,9 +87,16 @@ export function loadOf(
         ? { requests: iterations }
         : { iterationsPerUser: iterations / users }),
     ...(seconds > 0 ? { duration: inSeconds(seconds) } : iterations === Infinity ? { duration: ENDLESS } : {}),
-    ...(ramp > 1 && users > 1 ? { ramp: inSeconds(seconds > 0 ? Math.min(ramp, seconds) : ramp) } : {}),
+    ...(ramp > 0 && users > 1 ? { ramp: inSeconds(seconds > 0 ? Math.min(ramp, seconds) : ramp) } : {}),
   }
   return { load, ...whole }
+}
+
+/** Plans switch a thread group off by giving it no users or no loops, often through a property. */
+export function isIdleGroup({ properties }: PlanElement, values: PlanValues): boolean {
+  const loops = properties.inner('ThreadGroup.main_controller')?.text('LoopController.loops') ?? ''
+  const sizes = [properties.text('ThreadGroup.num_threads'), properties.text('TargetLevel'), loops]
+  return sizes.some((one) => values.fixed(one)?.trim() === '0')
 }
 
 /** Reports a thread group that becomes the setup or the teardown, although it has several iterations. */

@@ -29,6 +29,9 @@ export function loginOf(
     const computed = loginInHeader(header.text('Header.value'), values)
     if (/^authorization$/i.test(header.text('Header.name').trim()) && computed !== null) return login(...computed)
   }
+  // These only concern Kerberos.
+  for (const { properties } of scope)
+    properties.ignore('AuthManager.clearEachIteration', 'AuthManager.controlledByThreadGroup')
   // The nearest manager whose URL fits.
   const entries = scope
     .filter(({ type }) => type === 'AuthManager')

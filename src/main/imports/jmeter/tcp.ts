@@ -39,7 +39,8 @@ export function tcpRequestOf(source: RequestSource): RequestSpec {
 /** A TCP response has neither a status nor headers. JMeter gives each the status 200. */
 export function tcpChecks(checks: readonly string[], sampler: PlanElement, notes: ImportNotes): string[] {
   const ofHead = checks.filter((check) => /^(?:status|header) /.test(check))
-  for (const check of ofHead) if (check !== 'status == 200') notes.skip(`${sampler.place}: ${check}`, 'check')
+  for (const check of ofHead)
+    if (!['status == 200', 'status < 400'].includes(check)) notes.skip(`${sampler.place}: ${check}`, 'check')
   return checks.filter((check) => !ofHead.includes(check))
 }
 

@@ -1,7 +1,8 @@
 import { isIP } from 'node:net'
-import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import type { RequestSpec, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { isTcp } from './element-kinds.ts'
+import { isHttp, isTcp } from './element-kinds.ts'
 import type { Sampler } from './flow.ts'
 import { settingsOf } from './request.ts'
 import type { PlanValues } from './values.ts'
@@ -9,7 +10,7 @@ import { setting } from './request-source.ts'
 
 /**
  * The connection settings of a thread group. JMeter has them per request, but a task has one set for all requests. As
- * in JMeter, any certificate is accepted.
+ * in JMeter, any certificate is accepted, and only the sampler of a plugin uses HTTP/2.
  */
 export function transportOf(
   samplers: readonly Sampler[],
@@ -22,21 +23,42 @@ export function transportOf(
   if (insecure) notes.take('insecure')
   const timeouts = samplers.map((sampler) => timeoutOf(sampler, values))
   const timeout = timeouts.includes(0) ? 0 : Math.max(...timeouts)
-  const first = samplers[0] === undefined ? [] : settingsOf(samplers[0])
-  const [host, port] = ['proxyHost', 'proxyPort'].map(
-    (name) => values.fixed(setting(first, `HTTPSampler.${name}`)) ?? '',
-  )
+  const [proxy, ...others] = new Set(samplers.map((sampler) => proxyOf(sampler, values)))
+  if (others.length > 0) notes.skip('HTTPSampler.proxyHost', 'only-some')
+  const isHttp1 = insecure && !samplers.some(({ element }) => element.type.startsWith('HTTP2'))
   const resolve = fixedAddresses(samplers, steps)
   return {
     follow,
     ...(insecure ? { insecure } : {}),
     ...(timeout > 0 ? { timeout: `${Math.round(timeout)}ms` } : {}),
-    ...(samplers.every(({ element }) => !element.properties.flag('HTTPSampler.use_keepalive', true))
-      ? { keepAlive: false }
-      : {}),
+    ...(isHttp1 ? { protocol: 'http1' } : {}),
+    ...(samplers.some(keepsAlive) ? {} : { keepAlive: false }),
     ...(resolve.length > 0 ? { resolve } : {}),
-    ...(host ? { proxy: `http://${host}:${port || 80}` } : {}),
+    ...(proxy ? { proxy } : {}),
   }
+}
+
+function proxyOf(sampler: Sampler, values: PlanValues): string {
+  const [scheme, host, port] = ['proxyScheme', 'proxyHost', 'proxyPort'].map((name) =>
+    values.fixed(setting(settingsOf(sampler), `HTTPSampler.${name}`))?.trim(),
+  )
+  return host ? `${scheme || 'http'}://${host}:${port || 80}` : ''
+}
+
+/** JMeter 5.6 leaves the setting out of the file if it is switched off. */
+function keepsAlive({ element }: Sampler): boolean {
+  return !isHttp(element) || element.properties.flag('HTTPSampler.use_keepalive', element.type.startsWith('HTTP2'))
+}
+
+/** Lets a request without keep-alive close its connection, if the others keep theirs. */
+export function withKeepAlive(
+  request: RequestSpec,
+  sampler: Sampler,
+  { keepAlive }: Partial<TaskSpec['transport']>,
+): RequestSpec {
+  if (keepsAlive(sampler) || keepAlive === false) return request
+  const hasOwn = findHeader(Object.entries(request.headers), 'connection') !== undefined
+  return hasOwn ? request : { ...request, headers: { ...request.headers, Connection: 'close' } }
 }
 
 /** A task has one timeout, so a request with a shorter timeout than others in its group gets a duration check. */
@@ -53,7 +75,8 @@ function timeoutOf(sampler: Sampler, values: PlanValues): number {
     : ['HTTPSampler.response_timeout', 'HTTPSampler.connect_timeout']
   const limits = names.map((name) => Math.max(0, values.number(setting(settingsOf(sampler), name))))
   const whole = sampler.scope.find(({ type }) => type === 'SampleTimeout')?.properties.text('InterruptTimer.timeout')
-  const found = [limits[0]! + limits[1]!, values.number(whole ?? '')].filter((limit) => limit > 0)
+  // A limit for connecting alone does not limit the response.
+  const found = [limits[0] === 0 ? 0 : limits[0]! + limits[1]!, values.number(whole ?? '')].filter((limit) => limit > 0)
   return found.length === 0 ? 0 : Math.round(Math.min(...found))
 }
 

@@ -1,4 +1,5 @@
 import type { LoadSpec, StageSpec, UserStage } from '../../../shared/task/task.ts'
+import type { ImportNotes } from '../common/notes.ts'
 import { rounded } from '../common/rounding.ts'
 import type { PlanElement } from './plan.ts'
 import type { PlanValues } from './values.ts'
@@ -14,9 +15,11 @@ interface Point {
 const MAX_STAGES = 1000
 
 /** Null for an ordinary thread group, and for one without stages. All durations are in seconds. */
-export function groupStages(group: PlanElement, values: PlanValues): LoadSpec | null {
+export function groupStages(group: PlanElement, values: PlanValues, notes: ImportNotes): LoadSpec | null {
   const load = courseOf(group, values)
-  return load?.stages?.length === 0 ? null : load
+  if (load?.stages?.length !== 0) return load
+  notes.skip(group.name, 'no-schedule')
+  return null
 }
 
 function courseOf(group: PlanElement, values: PlanValues): LoadSpec | null {
@@ -37,23 +40,25 @@ function courseOf(group: PlanElement, values: PlanValues): LoadSpec | null {
       return ratesOver(inSteps(target, steps, number('RampUp') * unit, number('Hold') * unit))
     }
     case 'OpenModelThreadGroup':
-      return openModel(values.fixed(properties.text('OpenModelThreadGroup.schedule')) ?? '')
+      return openModel(values.settled(properties.text('OpenModelThreadGroup.schedule')))
     case 'FreeFormArrivalsThreadGroup':
       return { stages: rateStagesOf(properties.rows('Schedule'), values, unit, 1 / unit) }
   }
   return null
 }
 
-/** Seconds in the units of a schedule. */
-const UNITS: Readonly<Record<string, number>> = {
-  ms: 0.001,
-  s: 1,
-  sec: 1,
-  m: 60,
-  min: 60,
-  h: 3600,
-  hour: 3600,
-  day: 86_400,
+/** Seconds in the units of a schedule, by their first letter. */
+const UNITS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 }
+
+/** `5/min` and `5 per minute` as a rate per second; `1 min 30 sec` in seconds. NaN for anything else. */
+function amountOf(written: string, isRate: boolean): number {
+  let sum = 0
+  const rest = written.replace(/([\d.]+)\s*(?:\/|per\b)?\s*([a-z]*)/g, (_, number: string, unit: string) => {
+    const seconds = unit === 'ms' ? 0.001 : (UNITS[unit[0] ?? 's'] ?? NaN)
+    sum += isRate ? Number(number) / seconds : Number(number) * seconds
+    return ''
+  })
+  return rest.trim() === '' ? sum : NaN
 }
 
 /**
@@ -61,19 +66,21 @@ const UNITS: Readonly<Record<string, number>> = {
  * from one `rate` to the next.
  */
 function openModel(schedule: string): LoadSpec {
-  const written = schedule.replace(/\/\*[^]*?\*\/|\/\/[^\n]*/g, ' ')
-  const commands = [...written.matchAll(/(\w+)\(\s*([\d.]+)\s*\/?\s*([a-z]*)\s*\)/gi)].map(
-    ([, name, number, unit]) => ({ name: name!, amount: Number(number), seconds: UNITS[unit!.toLowerCase()] ?? 1 }),
-  )
+  const written = schedule.replace(/\/\*[^]*?\*\/|\/\/[^\n]*/g, ' ').toLowerCase()
+  const commands = [...written.matchAll(/\b(\w+)\s*\(([^()]*)\)/g)].map(([, name, inside]) => ({
+    name,
+    amount: amountOf(inside!, name === 'rate'),
+  }))
+  if (commands.some(({ amount }) => Number.isNaN(amount))) return { stages: [] }
   const points: Point[] = [{ at: 0, value: 0 }]
   let [at, rate] = [0, 0]
-  for (const [i, { name, amount, seconds }] of commands.entries()) {
+  for (const [i, { name, amount }] of commands.entries()) {
     const next = commands[i + 1]
-    if (name === 'rate') rate = amount / seconds
-    else if (name === 'pause') points.push({ at, value: 0 }, { at: (at += amount * seconds), value: 0 })
+    if (name === 'rate') rate = amount
+    else if (name === 'pause') points.push({ at, value: 0 }, { at: (at += amount), value: 0 })
     else {
-      const last = next?.name === 'rate' ? next.amount / next.seconds : rate
-      points.push({ at, value: rate }, { at: (at += amount * seconds), value: last })
+      const last = next?.name === 'rate' ? next.amount : rate
+      points.push({ at, value: rate }, { at: (at += amount), value: last })
     }
   }
   return { ...ratesOver(points), ...(written.includes('random_arrivals') ? { arrivals: 'poisson' } : {}) }

@@ -172,7 +172,7 @@ function environmentOf(values: ReadonlyMap<string, string>): string {
 export async function readPlan(
   text: string,
   source: string,
-  given: ImportFlags & { users?: string; iterationsPerUser?: string; connections?: string },
+  given: ImportFlags & { users?: string; iterationsPerUser?: string; connections?: string; duration?: string },
   notes: Problem[],
   addresses: readonly string[] = [],
 ): Promise<Partial<TaskSpec>> {
@@ -196,7 +196,9 @@ export async function readPlan(
           : `Add the values: --env ${missing[0]}=VALUE`,
     })
   const isGiven = ({ sentence }: Imported['skipped'][number]): boolean =>
-    /\.no-(?:value|property)$/.test(sentence.key) && environmentValue(String(sentence.params['name'])) !== undefined
+    sentence.key.endsWith('.endless')
+      ? given.duration !== undefined
+      : /\.no-(?:value|property)$/.test(sentence.key) && environmentValue(String(sentence.params['name'])) !== undefined
   notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one))))
   const { values, files } = imported.unused
   if (files.length > 0) notes.push(problem('--env', msg('flags.variable', { names: files.join(', ') })))

@@ -23,6 +23,8 @@ const HARMLESS: readonly string[] = [
   'local',
   'no-header',
   'no-request',
+  'no-users',
+  'next-loop',
   'not-proxied',
   'not-selected',
   'not-strict',

@@ -59,7 +59,13 @@ export function http(name: string, line: string, settings: Settings = {}, ...chi
   return element(
     'HTTPSamplerProxy',
     name,
-    { 'HTTPSampler.method': method, 'HTTPSampler.path': path, 'HTTPSampler.follow_redirects': true, ...settings },
+    {
+      'HTTPSampler.method': method,
+      'HTTPSampler.path': path,
+      'HTTPSampler.follow_redirects': true,
+      'HTTPSampler.use_keepalive': true,
+      ...settings,
+    },
     ...children,
   )
 }

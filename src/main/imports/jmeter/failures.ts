@@ -1,0 +1,68 @@
+import type { StepSpec } from '../../../shared/task/task.ts'
+import { formatStepName } from '../../../shared/task/thresholds/threshold.ts'
+import type { ImportNotes } from '../common/notes.ts'
+import type { Draft } from '../common/repair.ts'
+import type { Sampler } from './flow.ts'
+import type { GroupLoad } from './load.ts'
+import type { PlanElement } from './plan.ts'
+
+/** What happens after a failed request: the action of its thread group, or that of a *Result Status Action Handler*. */
+
+/** If several apply, the later one in this list wins. */
+const ACTIONS = ['continue', 'startnextloop', 'stopthread', 'stoptest'] as const
+type Action = (typeof ACTIONS)[number]
+/** By the number in a handler. Higher numbers act on the loop around the request. */
+const OF_HANDLER: readonly Action[] = ['continue', 'stopthread', 'stoptest', 'stoptest', 'startnextloop']
+
+export function onFailureOf(sampler: Sampler, group: PlanElement, notes: ImportNotes): Pick<StepSpec, 'onFailure'> {
+  const action = actionOf(sampler, group, notes)
+  // Any other value would keep the run from starting.
+  if (!isOfUser(sampler)) return action === 'continue' ? { onFailure: 'continue' } : {}
+  return action === 'continue' ? { onFailure: 'fail-at-end' } : {}
+}
+
+/** The thresholds that stop the run where JMeter stops the test. Reports the actions that differ here. */
+export function stopsOf(
+  samplers: readonly Sampler[],
+  group: PlanElement,
+  { users, isOnce }: Pick<GroupLoad, 'users' | 'isOnce'>,
+  notes: ImportNotes,
+): Pick<Draft, 'thresholds' | 'abortOnFail'> {
+  const own = samplers.filter(isOfUser)
+  const having = (action: Action): Sampler[] => own.filter((one) => actionOf(one, group, notes) === action)
+  const groups = group.parent?.children.filter(({ type, isEnabled }) => isEnabled && /ThreadGroup$/.test(type))
+  // Stopping a user that has one iteration just ends that iteration. Stopping the only user ends the run.
+  const leaving = isOnce ? [] : having('stopthread')
+  const isOnlyUser = users === 1 && (groups?.length ?? 1) === 1
+  if (leaving.length > 0 && !isOnlyUser) notes.skip(`${group.name}: stopthread`, 'after-error')
+  const hasPauses = [...group.all(), ...own.flatMap(({ scope }) => scope)].some(({ type }) =>
+    /Timer$|^TestAction$/.test(type),
+  )
+  if (!isOnce && having('startnextloop').some(({ once }) => hasPauses || once === 'user'))
+    notes.skip(`${group.name}: startnextloop`, 'next-loop')
+  const stopping = [...having('stoptest'), ...(isOnlyUser ? leaving : [])]
+  if (stopping.length === 0) return {}
+  const places = stopping.length === own.length ? [''] : stopping.map(({ name }) => `${formatStepName(name)}: `)
+  return { thresholds: places.map((place) => `${place}errors <= 0%`), abortOnFail: true }
+}
+
+function isOfUser({ once }: Sampler): boolean {
+  return once !== 'setup' && once !== 'teardown'
+}
+
+function actionOf(sampler: Sampler, group: PlanElement, notes: ImportNotes): Action {
+  const owner = isOfUser(sampler) ? group : groupAround(sampler.element)
+  const ofGroup = owner?.properties.text('ThreadGroup.on_sample_error').trim().toLowerCase().replace(/now$/, '')
+  const ofHandlers = sampler.scope
+    .filter(({ type }) => type === 'ResultAction')
+    .map(({ properties, place }) => {
+      const action = OF_HANDLER[Number(properties.text('OnError.action'))]
+      if (action === undefined) notes.skip(place, 'after-error')
+      return action ?? 'startnextloop'
+    })
+  return ACTIONS.findLast((one) => one === ofGroup || ofHandlers.includes(one)) ?? 'continue'
+}
+
+function groupAround({ parent }: PlanElement): PlanElement | null {
+  return parent === null || /ThreadGroup$/.test(parent.type) ? parent : groupAround(parent)
+}
