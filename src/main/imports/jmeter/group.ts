@@ -14,7 +14,7 @@ import { appliedIn } from './element-kinds.ts'
 import { FlowReader, type PlanParts, type Sampler } from './flow.ts'
 import { loadOf, noteRepeated, type GroupLoad } from './load.ts'
 import type { PlanElement } from './plan.ts'
-import { pacingOf, timedRate } from './rates.ts'
+import { noteSpacing, pacingOf, timedRate } from './rates.ts'
 import { onFailureOf, stopsOf } from './failures.ts'
 import { connectionsOf, cookiesOf } from './sessions.ts'
 import { GroupSteps } from './steps.ts'
@@ -118,6 +118,7 @@ export class GroupReader {
     const { plan, values, notes } = this.#context
     const timed = timedRate(reader.samplers, flow, plan, values)
     if (timed !== null && loopsIn(flow).length > 0) notes.skip(group.name, 'rate-with-loop')
+    noteSpacing(reader.samplers, flow, notes)
     const pacing = pacingOf(group, reader.samplers, flow, values)
     const untimed = pacing === undefined ? null : loadOf(group, reader, values, null, notes)
     return pacing !== undefined && untimed?.isOnce === false && isClosed(untimed.load)
@@ -139,7 +140,7 @@ export class GroupReader {
       return null
     }
     const { values, notes, data } = this.#context
-    const hasUsers = !isOnce && isClosed(load)
+    const hasUsers = !isOnce && (isClosed(load) || load.userPool !== undefined)
     const { steps, flow, auths } = groupSteps.build(parts, this.#onceOf(samplers, parts, isOnce, hasUsers))
     const resolved = (text: string): string =>
       text.replace(/\{\{vars\.([\w-]+)\}\}/g, (_, name: string) => values.vars[name] ?? '')

@@ -20,7 +20,6 @@ const DEFAULTS: Readonly<Record<string, RegExp>> = {
   'Sample.scope': /^parent$/,
   'CookieManager.policy': /^(?!ignoreCookies)/,
   'Cookie.expires': /^0$/,
-  'Cookie.path': /^\/$/,
   'ForeachController.useSeparator': /^true$/,
   'InterleaveControl.style': /^1$/,
   'OpenModelThreadGroup.random_seed': /^0$/,

@@ -1,4 +1,5 @@
 import type { LoadSpec, StageSpec, UserStage } from '../../../shared/task/task.ts'
+import { isClosed } from '../../../shared/task/load/load.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { rounded, constantRate } from '../common/rounding.ts'
 import type { GroupSize } from './data.ts'
@@ -53,13 +54,14 @@ export function loadOf(
     properties.ignore('ThreadGroup.main_controller')
     const users = 'rate' in shaped || shaped.stages === undefined ? (shaped.connections ?? 1) : maxUsers(shaped.stages)
     const { load, seconds } = { load: shaped, seconds: secondsOf(shaped) }
+    if (timed !== null && !isClosed(load)) notes.skip(`${group.name}: Throughput Timer`, 'unsupported')
     return {
-      load: timed === null || 'rate' in load ? load : rateLoad(timed, users, { seconds }, notes),
+      load: timed === null || !isClosed(load) ? load : rateLoad(timed, users, { seconds }, notes),
       users,
       iterations: Infinity,
       isOnce: false,
       isOneLoop: false,
-      delay: 0,
+      delay: setting('delay'),
     }
   }
   const controller = properties.inner('ThreadGroup.main_controller')
@@ -114,12 +116,14 @@ function rateLoad(
   { seconds, iterations = Infinity }: { seconds: number; iterations?: number },
   notes: ImportNotes,
 ): LoadSpec {
-  if (Array.isArray(rate)) return { ...withoutStages(rate), connections: users }
+  if (Array.isArray(rate) && (iterations !== Infinity || (seconds > 0 && seconds < secondsOf({ stages: rate }) - 1)))
+    notes.skip('Throughput Shaping Timer', 'timer-length')
+  if (Array.isArray(rate)) return { ...withoutStages(rate), userPool: users }
   if (rate < MIN_RATE) notes.skip(`${rounded(rate * 60)}/min`, 'least-rate', { least: writtenRate(MIN_RATE, 'h') })
   const constant = constantRate(Math.max(MIN_RATE, rate))
   if (iterations !== Infinity && (seconds === 0 || iterations / constant.rate <= seconds))
-    return { ...constant, requests: iterations, connections: users }
-  return { ...constant, duration: seconds > 0 ? inSeconds(seconds) : ENDLESS, connections: users }
+    return { ...constant, requests: iterations, userPool: users }
+  return { ...constant, duration: seconds > 0 ? inSeconds(seconds) : ENDLESS, userPool: users }
 }
 
 /** A single rate that does not change is not written as stages. */

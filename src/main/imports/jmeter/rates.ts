@@ -7,10 +7,13 @@ import type { PlanElement } from './plan.ts'
 import { RATE_TIMERS } from './timers.ts'
 import { rateStagesOf } from './user-stages.ts'
 import type { PlanValues } from './values.ts'
-import { SLOW_RATE } from '../../../shared/task/load/rate-text.ts'
+import type { ImportNotes } from '../common/notes.ts'
 
 /** In these modes, all users share one schedule, so their first requests are delayed too. */
 const SHARED = /^[34]$|calcMode\.[45]|shared/i
+/** These modes count the users of all thread groups. */
+const ALL_THREADS = /^(?:1|calcMode\.2|all active threads)$/i
+const ALL_SHARED = /^(?:3|calcMode\.4|all active threads \(shared\))$/i
 
 /** The lowest rate that the throughput timers allow, converted from requests to iterations. */
 export function timedRate(
@@ -27,17 +30,16 @@ export function timedRate(
       sumOfFlow(flow, 'max', (name) => (limited.has(name) ? 1 : 0), 1),
     )
     const { properties } = timer
+    const group = samplers.find(({ scope }) => scope.includes(timer))!.element
     if (timer.type === 'VariableThroughputTimer')
-      return [{ stages: properties.rows('load_profile'), factor: 1 / count }]
+      return [{ stages: properties.rows('load_profile'), factor: shareOf(timer, group, plan, values) / count }]
     const throughput = values.number(properties.text('throughput'))
     if (throughput <= 0) return []
     if (timer.type === 'PreciseThroughputTimer')
       return [throughput / Math.max(1, values.number(properties.text('throughputPeriod'), 3600)) / count]
     const isPerUser = pacesEachUser(timer)
-    const group = samplers.find(({ scope }) => scope.includes(timer))!.element
     const users = isPerUser ? Math.max(1, usersOf(group, values)) : 1
-    const groups = plan.children.filter(({ type, isEnabled }) => isEnabled && /ThreadGroup$/.test(type)).length
-    return [((throughput / 60 / count) * users) / (timer.parent === plan && !isPerUser ? Math.max(1, groups) : 1)]
+    return [(throughput / 60 / count) * users * shareOf(timer, group, plan, values)]
   })
   const shaped = rates.find((one) => typeof one === 'object')
   if (shaped !== undefined) return { rate: rateStagesOf(shaped.stages, values, 1, shaped.factor), isFirstFree: false }
@@ -50,16 +52,35 @@ export function timedRate(
   return rates.length === 0 ? null : { rate: Math.min(...(rates as number[])), isFirstFree }
 }
 
+/** The part of the throughput for the thread group of a request. Groups that share a timer divide it by their users. */
+function shareOf(timer: PlanElement, request: PlanElement, plan: PlanElement, values: PlanValues): number {
+  const mode = timer.properties.text('calcMode')
+  const isAmongUsers = timer.type === 'VariableThroughputTimer' || ALL_SHARED.test(mode)
+  if (!ALL_THREADS.test(mode) && !(isAmongUsers && timer.parent === plan)) return 1
+  if (plan.properties.flag('TestPlan.serialize_threadgroups')) return 1
+  const groups = plan.children.filter(({ type, isEnabled }) => isEnabled && /^(?!Setup|Post)\w*ThreadGroup$/.test(type))
+  const all = groups.reduce((sum, group) => sum + usersOf(group, values), 0)
+  return groups.length > 1 && all > 0 ? usersOf(request, values) / all : 1
+}
+
 function pacesEachUser({ type, properties }: PlanElement): boolean {
   return (
     type === 'ConstantThroughputTimer' && /^(?:0|calcMode\.1)?$|this thread only/i.test(properties.text('calcMode'))
   )
 }
 
-/**
- * The time per iteration that timers give each user, where a target rate cannot replace them: the timer belongs to a
- * Flow Control Action, the users stay logged in, or the rate is too low.
- */
+/** Reports the timers that spread the requests of an iteration over its time. */
+export function noteSpacing(samplers: readonly Sampler[], flow: readonly FlowPart[], notes: ImportNotes): void {
+  for (const timer of new Set(samplers.flatMap(({ scope }) => scope.filter(({ type }) => RATE_TIMERS.test(type))))) {
+    const limited = new Set(
+      samplers.filter(({ scope, once }) => once === undefined && scope.includes(timer)).map(({ name }) => name),
+    )
+    if (sumOfFlow(flow, 'max', (name) => (limited.has(name) ? 1 : 0), 1) > 1)
+      notes.skip(timer.place, 'paced-iterations')
+  }
+}
+
+/** The time per iteration, if the timers limit each user by itself. */
 export function pacingOf(
   group: PlanElement,
   samplers: readonly Sampler[],
@@ -76,13 +97,13 @@ export function pacingOf(
   }
   const timers = samplers.flatMap(({ scope }) => scope.filter(({ type }) => RATE_TIMERS.test(type)))
   if (typeof timed.rate !== 'number' || !timers.every(pacesEachUser)) return undefined
-  const needsUsers = timed.rate < SLOW_RATE || samplers.some(({ once }) => once === 'user')
-  return needsUsers ? inSeconds(Math.max(1, usersOf(group, values)) / timed.rate) : undefined
+  return inSeconds(Math.max(1, usersOf(group, values)) / timed.rate)
 }
 
 /** Virtual users of the thread group around an element. */
 function usersOf(element: PlanElement, values: PlanValues): number {
   for (let at: PlanElement | null = element; at !== null; at = at.parent)
-    if (/ThreadGroup$/.test(at.type)) return values.number(at.properties.text('ThreadGroup.num_threads'), 1)
+    if (/ThreadGroup$/.test(at.type))
+      return values.number(at.properties.text('ThreadGroup.num_threads') || at.properties.text('TargetLevel'), 1)
   return 1
 }

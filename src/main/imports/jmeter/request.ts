@@ -28,7 +28,7 @@ const OF_BODY = ['postBodyRaw', 'contentEncoding', 'DO_MULTIPART_POST', 'BROWSER
 export function requestOf(source: RequestSource): RequestSpec {
   const method = methodOf(source)
   const url = urlOf(source)
-  const headers = headersOf(source, URL.parse(url)?.hostname ?? '')
+  const headers = headersOf(source, url)
   const hasBody = !WITHOUT_BODY.has(method) && (method !== 'GET' || isRawBody(source) || isFileBody(source))
   // They are read where JMeter sends them.
   for (const one of source.settings) one.ignore(...OF_BODY)
@@ -121,7 +121,7 @@ function queryOf(source: RequestSource, hasQuery: boolean): string {
 }
 
 /** The headers of all managers in scope; for each name the nearest manager decides. */
-export function headersOf({ scope, values, place, notes, isLater }: RequestSource, host: string): ImportHeaders {
+export function headersOf({ scope, values, place, notes, isLater }: RequestSource, url: string): ImportHeaders {
   const headers = new ImportHeaders(notes)
   const seen = new Set<string>()
   for (const { properties } of scope.filter(({ type }) => type === 'HeaderManager')) {
@@ -139,21 +139,24 @@ export function headersOf({ scope, values, place, notes, isLater }: RequestSourc
       if (isNeeded) headers.addIfSound(name, values.template(value, place).trim())
     }
   }
-  const cookies = cookiesOf(scope, values, place, host)
+  const cookies = cookiesOf(scope, values, place, url)
   if (cookies !== '') headers.add('Cookie', cookies)
   return headers
 }
 
-/** The cookies that the plan itself defines, for this host or for all. */
-function cookiesOf(scope: readonly PlanElement[], values: PlanValues, place: Place, host: string): string {
+/** The cookies that the plan itself defines, if they fit the URL. */
+function cookiesOf(scope: readonly PlanElement[], values: PlanValues, place: Place, url: string): string {
+  const { hostname = '', pathname = '/', protocol = '' } = URL.parse(url) ?? {}
   const manager = scope.find(({ type }) => type === 'CookieManager')
   const cookies = manager?.properties.items('CookieManager.cookies') ?? []
   return cookies
     .filter((cookie) => {
       const domain = (values.fixed(cookie.text('Cookie.domain')) ?? '').trim().replace(/^\./, '')
-      // A cookie for another host has no effect.
+      const path = values.fixed(cookie.text('Cookie.path')) ?? ''
+      const lacksTls = cookie.flag('Cookie.secure') && !/^(?:https|wss):/.test(protocol)
+      // A cookie for another URL has no effect.
       cookie.ignore('Cookie.value')
-      return domain === '' || `.${host}`.endsWith(`.${domain}`)
+      return (domain === '' || `.${hostname}`.endsWith(`.${domain}`)) && pathname.startsWith(path) && !lacksTls
     })
     .map((cookie) => {
       const name = cookie.text('TestElement.name') || cookie.name

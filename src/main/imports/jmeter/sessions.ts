@@ -44,7 +44,7 @@ export function connectionsOf(
   const reconnects = !isSameUser(group) && !isOnce && !isOneLoop
   if (!samplers.some(({ element }) => isHttp(element))) return {}
   if (reconnects) return { connectionScope: 'iteration' }
-  // The users of a single request would take over the connections of those that have finished.
-  const areApart = load.iterationsPerUser !== undefined && load.ramp !== undefined
+  // The users of a single request would take over the connections of those that are idle or have finished.
+  const areApart = load.userPool !== undefined || (load.iterationsPerUser !== undefined && load.ramp !== undefined)
   return samplers.length === 1 && areApart ? { connectionScope: 'user' } : {}
 }

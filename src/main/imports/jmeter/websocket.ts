@@ -46,7 +46,7 @@ function addressOf(source: RequestSource): Pick<RequestSpec, 'url' | 'headers'> 
   const url = socketUrlOf(source)
   if (!needsSteps(element)) return { url, headers: {} }
   if (connectionOf(element) !== element) return { url: url.replace(/\?.*$/s, ''), headers: {} }
-  return { url, headers: headersOf(source, URL.parse(url)?.hostname ?? '').toRecord() }
+  return { url, headers: headersOf(source, url).toRecord() }
 }
 
 export function socketRequestOf(source: RequestSource): RequestSpec {

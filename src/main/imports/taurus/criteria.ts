@@ -1,6 +1,7 @@
 import { formatDuration } from '../../../shared/duration.ts'
 import { formatStepName } from '../../../shared/task/thresholds/threshold.ts'
 import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
+import { accounted } from '../common/accounting.ts'
 import { OPPOSITE, type Comparison } from '../common/comparisons.ts'
 import { list, record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
@@ -22,7 +23,7 @@ export function reportedCriteria(reporting: unknown): unknown[] {
   return listOf(reporting)
     .map(record)
     .filter((one) => one['module'] === 'passfail' && (one['run-at'] ?? 'local') === 'local')
-    .flatMap((one) => criteriaIn(one['criteria']))
+    .flatMap((one) => criteriaIn(one['criteria'] ?? one['criterias']))
 }
 
 /** Criteria are written as a list, or as an object whose keys are messages for the user. */
@@ -30,16 +31,26 @@ export function criteriaIn(value: unknown): unknown[] {
   return Array.isArray(value) ? [...list(value)] : text(value) === undefined ? Object.values(record(value)) : [value]
 }
 
-/** @param steps names of the steps that a criterion can refer to. */
-export function thresholdsOf(criteria: readonly unknown[], steps: readonly string[], notes: ImportNotes): Criteria {
+/**
+ * @param steps names of the steps that a criterion can refer to.
+ * @param hasSeveral an iteration has several requests.
+ */
+export function thresholdsOf(
+  criteria: readonly unknown[],
+  steps: readonly string[],
+  notes: ImportNotes,
+  hasSeveral = steps.length > 1,
+): Criteria {
   const read = criteria.flatMap((one) => {
     const rule = ruleOf(one)
+    accounted(rule)
     const shown =
       text(one) ?? [rule['label'], rule['subject'], rule['condition'], rule['threshold']].map(writtenOf).join(' ')
     const written = flagOf(rule['fail']) === false ? null : thresholdOf(rule, steps)
     const parsed = written === null ? null : parseThreshold(written)
     if (parsed?.ok !== true) notes.skip(shown, 'metric')
     else if (text(rule['timeframe'])) notes.skip(shown, 'whole-run')
+    else if (hasSeveral && /^errors \S+ (?!0%)/.test(written!)) notes.skip(shown, 'of-iterations')
     return parsed?.ok === true
       ? [{ written: written!, stops: flagOf(rule['stop']) !== false && Boolean(text(rule['timeframe'])) }]
       : []

@@ -1,3 +1,4 @@
+import { accounted } from '../common/accounting.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
 import { element, type Settings } from './elements.ts'
 import { millisecondsOf } from './values.ts'
@@ -14,30 +15,40 @@ export interface ExecutionLoad {
   /** Requests per second. */
   throughput: number
   steps: number
+  /** The names of the settings whose values cannot be read. */
+  unknown: string[]
 }
 
 /** @param provisioning where Taurus executes the test. A setting can have a different value for each place. */
-export function loadOf(execution: Foreign, provisioning: string): ExecutionLoad {
-  const setting = (name: string): unknown => {
+export function loadOf(execution: Foreign, provisioning: string, resolve: (written: string) => string): ExecutionLoad {
+  const setting = (name: string): string | undefined => {
     const value = execution[name]
-    return typeof value === 'object' && value !== null
-      ? (record(value)[provisioning] ?? Object.values(value)[0])
-      : value
+    accounted(value)
+    const written = text(
+      typeof value === 'object' && value !== null ? (record(value)[provisioning] ?? Object.values(value)[0]) : value,
+    )
+    return written === undefined ? undefined : resolve(written)
   }
-  const seconds = (name: string): number => (millisecondsOf(setting(name)) ?? 0) / 1000
-  const number = (name: string): number => Math.max(0, Number(text(setting(name)) ?? 0) || 0)
+  const unknown: string[] = []
+  const number = (name: string, parse: (written: string) => number = Number): number => {
+    const value = parse(setting(name) || '0')
+    if (Number.isNaN(value)) unknown.push(name)
+    return Math.max(0, value || 0)
+  }
+  const seconds = (name: string): number => number(name, (written) => (millisecondsOf(written) ?? NaN) / 1000)
   const given = (name: string): string | undefined => {
-    const written = text(setting(name))?.trim()
+    const written = setting(name)?.trim()
     return written === undefined || written === '' || written === '0' ? undefined : written
   }
   return {
-    users: given('concurrency'),
+    users: setting('concurrency')?.trim() || undefined,
     ramp: seconds('ramp-up'),
     hold: seconds('hold-for'),
     delay: seconds('delay'),
     iterations: given('iterations'),
     throughput: number('throughput'),
     steps: Math.round(number('steps')),
+    unknown,
   }
 }
 
@@ -46,16 +57,24 @@ export function isGiven({ users, ramp, hold, iterations }: ExecutionLoad): boole
   return users !== undefined || iterations !== undefined || ramp + hold > 0
 }
 
-/** @param groups number of thread groups that share the throughput. */
-export function groupElement(name: string, load: ExecutionLoad, children: readonly string[], groups = 1): string {
+/**
+ * @param share the part of the throughput for this thread group.
+ * @param common the settings that a thread group of a plan keeps.
+ */
+export function groupElement(
+  name: string,
+  load: ExecutionLoad,
+  children: readonly string[],
+  share = 1,
+  common: Settings = {},
+): string {
   const { users = '1', ramp, hold, delay, iterations, steps } = load
-  const inside = [...children, ...shaperOf(load, groups)]
-  const common = { 'ThreadGroup.on_sample_error': 'continue' }
+  const inside = [...children, ...shaperOf(load, share)]
   if (steps > 1 && ramp > 0 && iterations === undefined)
     return element(
       'ConcurrencyThreadGroup',
       name,
-      { ...common, TargetLevel: users, RampUp: ramp, Steps: steps, Hold: hold, Unit: 'S' },
+      { ...common, TargetLevel: users, RampUp: ramp, Steps: steps, Hold: hold, Unit: 'S', 'ThreadGroup.delay': delay },
       inside,
     )
   // Without hold-for, the users execute all their iterations, also after the ramp.
@@ -78,9 +97,9 @@ export function groupElement(name: string, load: ExecutionLoad, children: readon
 }
 
 /** Builds a timer that limits the request rate, rising during the ramp-up. Only for a load with a duration. */
-function shaperOf({ throughput, ramp, hold, steps }: ExecutionLoad, groups: number): string[] {
+function shaperOf({ throughput, ramp, hold, steps }: ExecutionLoad, share: number): string[] {
   if (throughput === 0 || ramp + hold === 0) return []
-  const rate = throughput / groups
+  const rate = throughput * share
   const rows: (readonly string[])[] =
     ramp === 0
       ? []

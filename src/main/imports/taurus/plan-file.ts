@@ -1,8 +1,9 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
+import { escaped } from '../common/extractions.ts'
 import { text, writtenOf, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes, ImportOptions } from '../common/notes.ts'
 import { readXml, type XmlNode } from '../jmeter/xml.ts'
-import { argumentsOf, element, nodeText } from './elements.ts'
+import { argumentsOf, element, nodeText, type Settings } from './elements.ts'
 import { groupElement, isGiven, type ExecutionLoad } from './load.ts'
 import { entriesOf, listOf } from './values.ts'
 
@@ -19,35 +20,75 @@ export function planGroups(
   { readFile }: ImportOptions,
   notes: ImportNotes,
 ): string[] {
-  const nodes = nodesOf(path, readFile, notes)
-  if (nodes === null) return []
-  const disabled = listOf(member(settings, 'disable')).map(writtenOf)
+  const nodes = switched(nodesOf(path, readFile, notes) ?? [], settings)
   const elements = nodes.flatMap((node, i) => {
     const next = nodes[i + 1]
     return node.tag === 'hashTree' ? [] : [{ node, inside: next?.tag === 'hashTree' ? next : undefined }]
   })
   const isGroup = ({ node }: (typeof elements)[number]): boolean =>
-    /ThreadGroup$/.test(node.tag) && node.attributes['enabled'] !== 'false'
-  const groups = elements.filter((one) => isGroup(one) && !disabled.includes(one.node.attributes['testname'] ?? ''))
+    /ThreadGroup$/.test(node.tag) &&
+    node.attributes['enabled'] !== 'false' &&
+    settingOf(node, 'ThreadGroup.num_threads') !== '0'
+  const groups = elements.filter(isGroup)
   const common = [
-    element('Arguments', 'variables', argumentsOf(entriesOf(settings['variables']))),
     ...elements
       .filter(({ node }) => !/ThreadGroup$/.test(node.tag))
       .map(({ node, inside }) => `${nodeText(node)}${inside === undefined ? '' : nodeText(inside)}`),
+    // They replace the variables of the plan.
+    element('Arguments', 'variables', argumentsOf(entriesOf(settings['variables']))),
   ]
   const main = groups.filter(({ node }) => !/(?:Setup|Post)ThreadGroup$/.test(node.tag))
   const shares = sharesOf(
     main.map(({ node }) => usersOf(node)),
     load.users,
   )
+  const allUsers = main.reduce((sum, { node }) => sum + usersOf(node), 0)
   return groups.map(({ node, inside }) => {
     const children = [...(inside?.children ?? []).map(nodeText), ...common]
     const name = title(node.attributes['testname'] ?? '')
     const at = main.findIndex((one) => one.node === node)
     return at === -1 || !isGiven(load)
       ? `${nodeText({ ...node, attributes: { ...node.attributes, testname: name } })}<hashTree>${children.join('')}</hashTree>`
-      : groupElement(name, { ...load, users: shares[at] }, children, main.length)
+      : groupElement(
+          name,
+          { ...load, ...rampOf(node, load), users: shares[at] },
+          children,
+          usersOf(node) / allUsers,
+          keptBy(node),
+        )
   })
+}
+
+function settingOf({ children }: XmlNode, name: string): string {
+  return children.find(({ attributes }) => attributes['name'] === name)?.text ?? ''
+}
+
+function keptBy(group: XmlNode): Settings {
+  const names = ['ThreadGroup.on_sample_error', 'ThreadGroup.same_user_on_next_iteration']
+  return Object.fromEntries(names.map((name) => [name, settingOf(group, name)]))
+}
+
+/** Without `ramp-up`, a thread group keeps its own. */
+function rampOf(group: XmlNode, { ramp, hold, iterations }: ExecutionLoad): Partial<ExecutionLoad> {
+  if (ramp > 0) return {}
+  return {
+    ramp: Number(settingOf(group, 'ThreadGroup.ramp_time')) || 0,
+    iterations: iterations ?? (hold > 0 ? undefined : '1'),
+  }
+}
+
+/** Applies `enable` and `disable`, which name elements at any depth. `*` and `?` are wildcards. */
+function switched(nodes: XmlNode[], settings: Foreign): XmlNode[] {
+  const [on, off] = ['enable', 'disable'].map((key) => listOf(member(settings, key)).map(writtenOf))
+  const change = (node: XmlNode): XmlNode => {
+    const name = node.attributes['testname']
+    if (name === undefined) return { ...node, children: node.children.map(change) }
+    const fits = (pattern: string): boolean =>
+      new RegExp(`^${escaped(pattern).replaceAll('\\*', '.*').replaceAll('\\?', '.')}$`).test(name)
+    const isOn = on!.some(fits)
+    return isOn || off!.some(fits) ? { ...node, attributes: { ...node.attributes, enabled: String(isOn) } } : node
+  }
+  return nodes.map(change)
 }
 
 function member(settings: Foreign, name: string): unknown {
@@ -63,6 +104,8 @@ function nodesOf(path: string, readFile: ImportOptions['readFile'], notes: Impor
   try {
     const [tree] = readXml(Buffer.from(readFile(path)).toString('utf8'), msg('import.jmeter')).children
     const [plan, inside] = tree?.children ?? []
+    if (plan !== undefined && settingOf(plan, 'TestPlan.serialize_threadgroups') === 'true')
+      notes.skip(`TestPlan.serialize_threadgroups (${path})`, 'unread-setting')
     const variables = plan?.children.find(({ attributes }) => attributes['name'] === 'TestPlan.user_defined_variables')
     const own =
       variables === undefined ? [] : [{ ...variables, tag: 'Arguments', attributes: { testname: 'variables' } }]

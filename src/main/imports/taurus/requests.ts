@@ -1,4 +1,5 @@
 import { isLongNumber } from '../../../shared/long-numbers.ts'
+import { accounted } from '../common/accounting.ts'
 import { OPPOSITE, type Comparison } from '../common/comparisons.ts'
 import { record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import { argumentsOf, element, type Settings } from './elements.ts'
@@ -51,12 +52,19 @@ function blockOf(block: Foreign, scenario: Scenario): string[] {
   const name = text(block['include-scenario'])
   if (name !== undefined) return [element('GenericController', name, {}, scenario.included(name))]
   if (block['set-variables'] !== undefined)
-    return [element('SetVariables', `set-variables ${Object.keys(record(block['set-variables'])).join(', ')}`)]
+    return [
+      element(
+        'SetVariables',
+        `set-variables ${entriesOf(block['set-variables'])
+          .map(([one]) => one)
+          .join(', ')}`,
+      ),
+    ]
   const action = text(block['action'])
   if (action !== undefined)
     return [
       element('TestAction', `action ${action}`, {
-        'ActionProcessor.action': action === 'pause' ? 1 : 0,
+        'ActionProcessor.action': Math.max(0, ['stop', 'pause', 'stop-now', 'continue'].indexOf(action)),
         'ActionProcessor.duration': millisecondsOf(block['pause-duration']) ?? 0,
       }),
     ]
@@ -72,10 +80,13 @@ function inverted(condition: string): string {
 function samplerOf(request: Foreign, scenario: Scenario): string {
   const { settings } = scenario
   const url = text(request['url']) ?? ''
-  const option = (name: string): unknown => request[name] ?? settings[name]
+  const option = (name: string): unknown => [request[name], settings[name]].find((one) => one != null)
   const protocol = text(option('protocol')) ?? 'http'
   const name = text(request['label']) ?? (url || protocol)
-  if (protocol !== 'http') return element(`${protocol.toUpperCase()}Request`, name)
+  if (protocol !== 'http') {
+    accounted(request)
+    return element(`${protocol.toUpperCase()}Request`, name)
+  }
   const method = (text(request['method']) ?? 'GET').toUpperCase()
   return element(
     'HTTPSamplerProxy',
@@ -83,6 +94,7 @@ function samplerOf(request: Foreign, scenario: Scenario): string {
     {
       ...addressOf(url, scenario),
       'HTTPSampler.method': method,
+      'HTTPSampler.contentEncoding': writtenOf(request['content-encoding']),
       'HTTPSampler.follow_redirects': flagOf(option('follow-redirects')) !== false,
       'HTTPSampler.use_keepalive': flagOf(option('keepalive')) !== false,
       ...(request['timeout'] === undefined ? {} : timeoutOf(request['timeout'])),
@@ -122,7 +134,7 @@ export function addressOf(url: string, { variables }: Pick<Scenario, 'variables'
 }
 
 export function timeoutOf(value: unknown): Settings {
-  return { 'HTTPSampler.response_timeout': millisecondsOf(value) ?? 0 }
+  return { 'HTTPSampler.response_timeout': millisecondsOf(value) ?? writtenOf(value) }
 }
 
 function bodyOf(request: Foreign, settings: Foreign, method: string): Settings {
@@ -154,6 +166,8 @@ function pauseOf(value: unknown): string[] {
   const written = text(value) ?? ''
   const [, kind = '', first, second] = /^(\w+)\(\s*([\w.]+)[,\s]+([\w.]+)\s*\)$/.exec(written) ?? []
   const [mean, deviation] = [millisecondsOf(first ?? written) ?? 0, millisecondsOf(second) ?? 0]
+  // Taurus leaves a text with variables to JMeter, which reads it as milliseconds.
+  if (written.includes('${')) return [element('ConstantTimer', 'think-time', { 'ConstantTimer.delay': written })]
   if (mean === 0) return []
   const delay = (ms: number): Settings => ({ 'ConstantTimer.delay': Math.max(0, ms) })
   switch (kind.toLowerCase()) {

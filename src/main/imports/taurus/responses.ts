@@ -1,5 +1,5 @@
 import { record, text, writtenOf, type Foreign } from '../common/foreign.ts'
-import { element } from './elements.ts'
+import { element, type Settings } from './elements.ts'
 import { entriesOf, flagOf, fullForm, listOf } from './values.ts'
 
 /** Extractors and assertions of a request, as elements of a JMeter plan. Taurus itself converts them in the same way. */
@@ -15,6 +15,7 @@ export function extractorsOf(request: Foreign): string[] {
       element('RegexExtractor', name, {
         'RegexExtractor.useHeaders': PLACES[text(rule['subject'])?.toLowerCase() ?? ''] ?? 'false',
         'RegexExtractor.refname': name,
+        ...commonOf(rule, 'RegexExtractor.default'),
         'RegexExtractor.regex': writtenOf(rule['regexp']),
         'RegexExtractor.template': templateOf(rule['template']),
         'RegexExtractor.match_number': text(rule['match-no']) ?? '1',
@@ -23,22 +24,24 @@ export function extractorsOf(request: Foreign): string[] {
     ...each('jsonpath', 'jsonpath', (name, rule) =>
       element('JSONPostProcessor', name, {
         'JSONPostProcessor.referenceNames': name,
+        ...commonOf(rule, 'JSONPostProcessor.defaultValues'),
         'JSONPostProcessor.jsonPathExprs': writtenOf(rule['jsonpath']),
-        // Without a number, Taurus takes a random match. The first is used here, because most paths have only one.
-        'JSONPostProcessor.match_numbers': text(rule['match-no']) ?? '1',
+        'JSONPostProcessor.match_numbers': text(rule['match-no']) ?? '0',
       }),
     ),
     ...each('css-jquery', 'expression', (name, rule) =>
       element('HtmlExtractor', name, {
         'HtmlExtractor.refname': name,
+        ...commonOf(rule, 'HtmlExtractor.default'),
         'HtmlExtractor.expr': writtenOf(rule['expression']),
         'HtmlExtractor.attribute': writtenOf(rule['attribute']),
-        'HtmlExtractor.match_number': text(rule['match-no']) ?? '1',
+        'HtmlExtractor.match_number': text(rule['match-no']) ?? '0',
       }),
     ),
     ...each('xpath', 'xpath', (name, rule) =>
       element('XPathExtractor', name, {
         'XPathExtractor.refname': name,
+        ...commonOf(rule, 'XPathExtractor.default'),
         'XPathExtractor.xpathQuery': writtenOf(rule['xpath']),
         'XPathExtractor.tolerant': flagOf(rule['use-tolerant-parser']) === true,
         'XPathExtractor.matchNumber': text(rule['match-no']) ?? '1',
@@ -48,12 +51,22 @@ export function extractorsOf(request: Foreign): string[] {
       element('BoundaryExtractor', name, {
         'BoundaryExtractor.useHeaders': /headers$/.test(text(rule['subject']) ?? '') ? 'true' : 'false',
         'BoundaryExtractor.refname': name,
+        ...commonOf(rule, 'BoundaryExtractor.default'),
         'BoundaryExtractor.lboundary': writtenOf(rule['left']),
         'BoundaryExtractor.rboundary': writtenOf(rule['right']),
         'BoundaryExtractor.match_number': text(rule['match-no']) ?? '1',
       }),
     ),
   ]
+}
+
+/** The value if nothing is found, and where to search. */
+function commonOf(rule: Foreign, defaultName: string): Settings {
+  const scope = writtenOf(rule['scope'])
+  return {
+    [defaultName]: writtenOf(rule['default'] ?? 'NOT_FOUND'),
+    'Sample.scope': rule['from-variable'] === undefined ? scope : 'variable',
+  }
 }
 
 /** The number of a group, or a template such as `$1$`. */
@@ -82,7 +95,7 @@ export function assertionsOf(request: Foreign): string[] {
     return element('JSONPathAssertion', `assert-jsonpath ${writtenOf(rule['jsonpath'])}`, {
       JSON_PATH: writtenOf(rule['jsonpath']),
       EXPECTED_VALUE: writtenOf(rule['expected-value']),
-      JSONVALIDATION: flagOf(rule['validate']) === true || rule['expected-value'] !== undefined,
+      JSONVALIDATION: flagOf(rule['validate']) === true,
       EXPECT_NULL: flagOf(rule['expect-null']) === true,
       INVERT: flagOf(rule['invert']) === true,
       ISREGEX: flagOf(rule['regexp']) !== false,
@@ -106,6 +119,7 @@ export function scriptsOf({ jsr223 }: Foreign): string[] {
     const type = rule['execute'] === 'before' ? 'JSR223PreProcessor' : 'JSR223PostProcessor'
     return element(type, text(rule['script-file']) ?? 'jsr223', {
       scriptLanguage: text(rule['language']) ?? 'groovy',
+      filename: writtenOf(rule['script-file']),
       script: writtenOf(rule['script-text']),
     })
   })

@@ -1,3 +1,4 @@
+import { peek } from '../common/accounting.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
 import { member, record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import { argumentsOf, element, type Settings } from './elements.ts'
@@ -32,6 +33,7 @@ export class ScenarioReader {
       ...(address === undefined ? {} : { ...addressOf(withScheme(address), { variables }), 'HTTPSampler.path': '' }),
       ...timeoutOf(settings['timeout'] ?? '30s'),
       ...embeddedOf(settings),
+      'HTTPSampler.contentEncoding': writtenOf(settings['content-encoding']),
     }
     const all = [...variables, ...this.#fromUser(settings, variables)]
     return [
@@ -58,7 +60,7 @@ export class ScenarioReader {
 
   /** Taurus also replaces `${NAME}` by environment variables. */
   #fromUser(settings: Foreign, known: ReadonlyMap<string, string>): [string, string][] {
-    const written = JSON.stringify(settings)
+    const written = peek(() => JSON.stringify(settings))
     const names = new Set([...written.matchAll(/\$\{([A-Z][A-Z0-9_]*)\}/g)].map(([, name]) => name!))
     const isSet = (name: string): boolean => known.has(name) || written.includes(`"${name}"`)
     return [...names].filter((name) => !isSet(name)).map((name) => [name, `\${__P(${name})}`])
@@ -67,9 +69,8 @@ export class ScenarioReader {
 
 /** By default, Taurus loads the files of pages, four at the same time. */
 function embeddedOf(settings: Foreign): Settings {
-  if (flagOf(settings['retrieve-resources']) === false) return {}
   return {
-    'HTTPSampler.image_parser': true,
+    'HTTPSampler.image_parser': flagOf(settings['retrieve-resources']) !== false,
     'HTTPSampler.concurrentDwn': true,
     'HTTPSampler.concurrentPool': writtenOf(settings['concurrent-pool-size'] ?? 4),
     'HTTPSampler.embedded_url_re': writtenOf(settings['retrieve-resources-regex']),
@@ -84,10 +85,12 @@ function cacheOf(settings: Foreign): string {
 function cookiesOf(settings: Foreign): string {
   const cookies = listOf(settings['cookies'])
     .map(record)
-    .map(({ name, value, domain }) => ({
+    .map(({ name, value, domain, path, secure }) => ({
       'TestElement.name': writtenOf(name),
       'Cookie.value': writtenOf(value),
       'Cookie.domain': writtenOf(domain),
+      'Cookie.path': writtenOf(path),
+      'Cookie.secure': flagOf(secure) === true,
     }))
   return element('CookieManager', 'store-cookie', { 'CookieManager.cookies': cookies })
 }
@@ -121,6 +124,7 @@ function dataSource(source: Foreign, files: FilesBeside): string {
   const found = [';', '\t', '|'].find((sign) => line.split(sign).length > line.split(',').length) ?? ','
   return element(flagOf(source['random-order']) === true ? 'RandomCSVDataSetConfig' : 'CSVDataSet', path, {
     filename: path,
+    fileEncoding: writtenOf(source['encoding']),
     variableNames: listOf(source['variable-names']).map(writtenOf).join(','),
     delimiter: source['delimiter'] === 'tab' ? '\t' : writtenOf(source['delimiter'] ?? found),
     quotedData: flagOf(source['quoted']) === true,

@@ -1,6 +1,7 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { accounted, noteUnread, peek, tracked } from '../common/accounting.ts'
 import { FilesBeside } from '../common/files-beside.ts'
 import { member, record, text, type Foreign } from '../common/foreign.ts'
 import { uniqueName } from '../common/names.ts'
@@ -11,7 +12,7 @@ import { criteriaIn, reportedCriteria, thresholdsOf, type Criteria } from './cri
 import { planText } from './elements.ts'
 import { groupElement, loadOf } from './load.ts'
 import { planGroups } from './plan-file.ts'
-import { withProperties } from './properties.ts'
+import { propertiesOf, resolved, withProperties } from './properties.ts'
 import { ScenarioReader } from './scenario.ts'
 import { flagOf, fullForm, listOf } from './values.ts'
 
@@ -19,6 +20,15 @@ import { flagOf, fullForm, listOf } from './values.ts'
  * Converts a Taurus configuration. Like Taurus itself, this import first builds a JMeter plan. The plan then becomes a
  * task, with a scenario for each execution.
  */
+
+/** The settings that change neither the load nor the verdict, and defaults. See `noteUnread`. */
+const NO_EFFECT = `
+  $.settings $.cli $.cli-aliases $.install-id $.version $.reporting $.locations* execution.*.locations* execution.locations*
+  jmeter.path jmeter.version jmeter.download-link jmeter.plugins jmeter.detect-plugins jmeter.memory-xmx jmeter.gui
+  jmeter.*-jtl-flags jmeter.shutdown-wait jmeter.force-ctg jmeter.class executor files write-xml-jtl distributed
+  description message force-parent-sample compile-cache use-dns-cache-mgr authorization.clear realm concat
+  include-timers=false random-source-ip=false validate-xml=false ignore-whitespace=true use-namespaces=false
+  target=current-thread`
 
 /** An execution as thread groups of the plan. */
 interface ReadExecution {
@@ -30,7 +40,7 @@ interface ReadExecution {
 
 /** Throws AppError `bad-input`. */
 export function parseTaurus(document: unknown, options: ImportOptions): Found {
-  const config = record(document)
+  const config = record(tracked(document))
   const executions = listOf(
     config['execution'] ?? Object.keys(record(config['scenarios'])).map((scenario) => ({ scenario })),
   )
@@ -46,9 +56,34 @@ export function parseTaurus(document: unknown, options: ImportOptions): Found {
     { 'TestPlan.serialize_threadgroups': isSerial },
     groups,
   )
-  const found = parseJMeter(withProperties(plan, config), options)
+  const found = parseJMeter(withProperties(plan, propertiesOf(config)), options)
+  const spec = withCriteria(found.spec, read, reportedCriteria(config['reporting']), notes)
+  accountForOthers(config)
+  noteUnread(config, NO_EFFECT, notes)
   found.notes.add(notes)
-  return { ...found, spec: withCriteria(found.spec, read, reportedCriteria(config['reporting']), found.notes) }
+  found.notes.taken.push(...notes.taken)
+  return { ...found, spec }
+}
+
+/** Scenarios that are not executed, the settings of other tools and reports, and monitoring have no effect on the load. */
+function accountForOthers(config: Foreign): void {
+  const [scenarios, modules] = [record(config['scenarios']), record(config['modules'])]
+  const used = new Set<unknown>(config['execution'] === undefined ? Object.keys(scenarios) : [])
+  const collect = (part: unknown): void => {
+    if (typeof part !== 'object' || part === null) return
+    for (const [key, value] of Object.entries(part))
+      if (key === 'scenario' || key === 'include-scenario') {
+        if (typeof value === 'object') collect(value)
+        else used.add(String(value))
+      } else collect(value)
+  }
+  peek(() => {
+    collect(listOf(config['execution']).map((one) => fullForm(one, 'scenario')))
+    for (const name of used) collect(member(scenarios, String(name)))
+  })
+  for (const name of Object.keys(scenarios)) if (!used.has(name)) accounted(scenarios[name])
+  for (const name of Object.keys(modules)) if (name !== 'jmeter' && name !== 'local') accounted(modules[name])
+  accounted(listOf(config['services']).filter((one) => peek(() => fullForm(one, 'module')['module']) === 'monitoring'))
 }
 
 /** @param names the names of all thread groups so far. This execution's names are appended. */
@@ -63,7 +98,9 @@ function readExecution(
   const name = text(scenario) ?? ''
   const known = member(config['scenarios'], name)
   const settings = known === undefined ? (name === '' ? record(scenario) : { script: name }) : fullForm(known, 'script')
-  const load = loadOf(execution, text(config['provisioning']) ?? 'local')
+  const load = loadOf(execution, text(config['provisioning']) ?? 'local', (written) =>
+    resolved(written, config, options),
+  )
   const script = text(settings['script'])
   const title = (written: string): string => {
     const free = uniqueName(written, names, 'scenario')
@@ -71,7 +108,7 @@ function readExecution(
     return free
   }
   const criteria = [...criteriaIn(execution['criteria']), ...criteriaIn(settings['criteria'])]
-  if (execution['start-at'] !== undefined) notes.skip(`${name}: start-at`, 'unsupported')
+  for (const setting of load.unknown) notes.skip(`${name}: ${setting}`, 'number-unknown', { value: 0 })
   const before = names.length
   const files = new FilesBeside(options, notes)
   const groups =
@@ -80,7 +117,12 @@ function readExecution(
       : /\.jmx$/i.test(script)
         ? planGroups(script, settings, load, title, options, notes)
         : noteScript(script, execution, notes)
-  return { groups, names: names.slice(before), criteria }
+  if (groups.length === 0) accounted(execution, settings)
+  return {
+    groups: groups.map((group) => withProperties(group, settings['properties'])),
+    names: names.slice(before),
+    criteria,
+  }
 }
 
 /** Reports a test in another language, which has no thread groups. */
@@ -104,14 +146,33 @@ function withCriteria(
   }
   const scenarios = Object.entries(spec.scenarios).map(([name, scenario]) => {
     const own = executions.find(({ names }) => names.includes(name))?.criteria ?? []
-    return [name, own.length === 0 ? scenario : { ...scenario, ...thresholdsOf(own, namesIn(scenario.steps), notes) }]
+    return [
+      name,
+      own.length === 0
+        ? scenario
+        : { ...scenario, ...joined(scenario, thresholdsOf(own, namesIn(scenario.steps), notes)) },
+    ]
   })
   const whole = { ...spec, scenarios: Object.fromEntries(scenarios) as TaskSpec['scenarios'] } as TaskSpec
-  return withThresholds(whole, thresholdsOf(common, [], notes), notes)
+  return withThresholds(
+    whole,
+    thresholdsOf(
+      common,
+      [],
+      notes,
+      Object.values(spec.scenarios).some(({ steps = [] }) => steps.length > 1),
+    ),
+    notes,
+  )
 }
 
 function withThresholds(spec: TaskSpec, criteria: Criteria, notes: ImportNotes): TaskSpec {
   const n = criteria.thresholds.length
   if (n > 0) notes.take(n === 1 ? 'threshold' : 'thresholds', { n })
-  return requireTaskSpec({ ...spec, ...criteria })
+  return requireTaskSpec({ ...spec, ...joined(spec, criteria) })
+}
+
+/** A plan that stops at an error has a threshold of its own. */
+function joined({ thresholds = [] }: { thresholds?: string[] }, criteria: Criteria): Criteria {
+  return { ...criteria, thresholds: [...thresholds, ...criteria.thresholds] }
 }

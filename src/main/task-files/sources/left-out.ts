@@ -32,6 +32,7 @@ const HARMLESS: readonly string[] = [
   'other-host',
   'output',
   'overridden',
+  'paced-iterations',
   'preflight',
   'proxied',
   'removed',

@@ -182,6 +182,8 @@ export const imports = {
   'imports.skipped.k6-script': 'Run this k6 script by itself: stampede run {path}',
   'imports.skipped.plan-beside':
     'This JMeter plan cannot be read from here; use stampede import or stampede run on the machine that has the file.',
+  'imports.skipped.of-iterations':
+    'It limits the share of iterations with a failed request, which is higher than that of failed requests.',
   'imports.skipped.whole-run': 'It is checked for the whole run, not for a time window.',
   'imports.skipped.later-value': 'Its value is only known after a later request.',
   'imports.skipped.extraction': 'This value cannot be extracted; add it to the step.',
@@ -204,6 +206,9 @@ export const imports = {
   'imports.skipped.one-jar': 'It applies to only some requests, but here all requests of a user share its cookies.',
   'imports.skipped.next-loop':
     'After an error, a user still waits out the remaining pauses, and repeats a failed login.',
+  'imports.skipped.paced-iterations':
+    'It spaces whole iterations here. Their requests follow each other without its pauses.',
+  'imports.skipped.timer-length': 'The load lasts as long as its schedule, even if the thread group ends earlier.',
   'imports.skipped.after-error': 'After an error, only the iteration ends.',
   'imports.skipped.file-filter': 'This expression cannot be used, so all files of the page are requested.',
   'imports.skipped.cache': 'Only the files of pages are cached. The requests of the plan are always sent.',

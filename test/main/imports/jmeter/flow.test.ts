@@ -202,7 +202,7 @@ describe('controllers of a JMeter plan', () => {
       plan({}, setup, group({ users: 2, ramp: 20 }, http('use', 'GET /?key=${__P(key)}')), teardown),
     )
     expect(result.spec).toMatchObject({
-      load: { rate: 0.1 },
+      load: { connections: 2, iterationsPerUser: 1 },
       steps: [
         { name: 'create', once: 'setup', extract: { token: '$.token' } },
         { name: 'use', request: { url: 'http://shop.test:8080/?key={{step.token}}' } },

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { skippedOf, takenOf } from '../imported.ts'
+import { skippedOf } from '../imported.ts'
 import { element, group, http, importPlan, plan } from './plan-text.ts'
 
 const home = http('Home', 'GET /')
@@ -14,7 +14,11 @@ describe('the load of a thread group', () => {
     [{ users: 1 }, { connections: 1, requests: 1 }],
     [
       { users: 5, ramp: 1 },
-      { connections: 5, iterationsPerUser: 1 },
+      { connections: 5, iterationsPerUser: 1, ramp: '1s' },
+    ],
+    [
+      { users: 100, loops: -1, ramp: 100, seconds: 10 },
+      { connections: 10, ramp: '10s', duration: '10s' },
     ],
     [
       { users: 5, ramp: 100 },
@@ -34,7 +38,7 @@ describe('the load of a thread group', () => {
     ],
     [
       { users: '${__P(users,20)}', loops: '${__P(loops)}', ramp: '${__P(ramp,4)}' },
-      { rate: 5, duration: '4s' },
+      { connections: 20, iterationsPerUser: 1, ramp: '4s' },
     ],
   ])('%o becomes %o', async (users, load) => {
     expect(await loadOf(group(users, home))).toEqual(load)
@@ -61,17 +65,18 @@ describe('the load of a thread group', () => {
   it('gets an end if the plan has none', async () => {
     const result = await importPlan(plan({}, group({ users: 2, loops: -1 }, home)))
     expect(result.spec.load).toEqual({ connections: 2, duration: '5m' })
-    expect(skippedOf(result)).toEqual({})
-    expect(takenOf(result)).toMatchObject({ 'load.endless': { duration: '5m' } })
+    expect(skippedOf(result)).toEqual({ 'Users: ∞': 'endless' })
   })
 
   it('is a rate of iterations if a timer limits the requests', async () => {
     const constant = (throughput: string, calcMode: number): string =>
       timer('ConstantThroughputTimer', { throughput, calcMode })
     const users = { users: 10, loops: 10 }
-    expect(await loadOf(group(users, constant('600.0', 2), home))).toEqual({ rate: 10, requests: 100, connections: 10 })
+    expect(await loadOf(group(users, constant('600.0', 2), home))).toEqual({ rate: 10, requests: 100, userPool: 10 })
     expect(await loadOf(group(users, constant('600.0', 2), home, home))).toMatchObject({ rate: 5 })
-    expect(await loadOf(group(users, constant('60.0', 0), home))).toMatchObject({ rate: 10 })
+    const paced = await importPlan(plan({}, group({ ...users, ramp: 5 }, constant('60.0', 0), home, home)))
+    expect(paced.spec).toMatchObject({ load: { connections: 10, iterationsPerUser: 10, ramp: '5s' }, pacing: '2s' })
+    expect(skippedOf(paced)).toEqual({ 'Users / ConstantThroughputTimer': 'paced-iterations' })
     // The first request of each user is not delayed.
     expect(await loadOf(group({ users: 10 }, constant('60.0', 2), home))).toEqual({
       connections: 10,
@@ -87,7 +92,7 @@ describe('the load of a thread group', () => {
     expect(await loadOf(group({ loops: -1, seconds: 30 }, precise, home))).toEqual({
       rate: 2,
       duration: '30s',
-      connections: 1,
+      userPool: 1,
     })
     const shaping = (...rows: string[][]): string =>
       timer('kg.apc.jmeter.timers.VariableThroughputTimer', { load_profile: rows })
@@ -95,7 +100,7 @@ describe('the load of a thread group', () => {
     expect(await loadOf(group(endless, shaping(['500', '500', '600']), home))).toEqual({
       rate: 500,
       duration: '10m',
-      connections: 50,
+      userPool: 50,
     })
     expect(await loadOf(group(endless, shaping(['1', '20', '60'], ['20', '20', '60']), home))).toEqual({
       stages: [
@@ -103,7 +108,7 @@ describe('the load of a thread group', () => {
         { duration: '1m', target: 20 },
         { duration: '1m', target: 20 },
       ],
-      connections: 50,
+      userPool: 50,
     })
   })
 
@@ -193,8 +198,8 @@ describe('the load of a thread group', () => {
     ],
     [
       'OpenModelThreadGroup',
-      { 'OpenModelThreadGroup.schedule': 'rate(10/sec) random_arrivals(1 min)' },
-      { rate: 10, duration: '1m', arrivals: 'poisson' },
+      { 'OpenModelThreadGroup.schedule': 'rate(600 per minute) random_arrivals(1 min 30 seconds)' },
+      { rate: 10, duration: '1m30s', arrivals: 'poisson' },
     ],
   ])('of the plugin %s is the same over time', async (type, settings, load) => {
     expect(await loadOf(element(type, 'Users', settings as never, home))).toEqual(load)
@@ -221,7 +226,8 @@ describe('the load of a thread group', () => {
     expect(next.spec.steps!.map(({ onFailure }) => onFailure)).toEqual([undefined, 'fail-at-end'])
     expect(next.skipped).toEqual([])
     expect((await stepsFor('0')).spec.steps![0]).toMatchObject({ onFailure: 'fail-at-end' })
-    expect(skippedOf(await stepsFor('2'))).toEqual({ 'A / ResultAction': 'after-error' })
+    expect((await stepsFor('2')).spec).toMatchObject({ thresholds: ['A: errors<=0%'], abortOnFail: true })
+    expect(skippedOf(await stepsFor('6'))).toEqual({ 'A / ResultAction': 'after-error' })
   })
 
   it('begins later if thread groups run one after the other', async () => {

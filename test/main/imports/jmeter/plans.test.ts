@@ -17,12 +17,12 @@ import {
 const SHOP = 'http://shop.test:8080'
 
 describe('a JMeter plan', () => {
-  it('with one request and users that start over time becomes a rate', async () => {
+  it('with one request and users that start over time keeps its users', async () => {
     const result = await importPlan(plan({}, group({ users: 400, ramp: 50 }, http('Message', 'GET /api/message'))))
     expect(result).toMatchObject({ format: 'jmeter', whole: true, skipped: [] })
     expect(result.spec).toMatchObject({
       name: 'Shop',
-      load: { rate: 8, duration: '50s' },
+      load: { connections: 400, iterationsPerUser: 1, ramp: '50s' },
       request: { method: 'GET', url: `${SHOP}/api/message`, headers: {} },
       transport: { follow: true },
     })
@@ -99,7 +99,7 @@ describe('a JMeter plan', () => {
       },
     })
     expect(result.spec).toMatchObject({
-      load: { rate: 3.3333, duration: '30s' },
+      load: { connections: 100, iterationsPerUser: 1, ramp: '30s' },
       vars: { id: 'A7' },
       data: { users: { csv: 'users.csv', delimiter: ';', columns: ['email', 'password'], header: true } },
       steps: [{ extract: { token: '$.access_token' } }, {}],

@@ -385,9 +385,13 @@ describe('assertions of a JMeter plan', () => {
   it.each([
     ['the status', response('response_code', 8, '201'), ['status == 201']],
     ['several statuses', response('response_code', 33, '200', '3..'), ['status in 200,300-399']],
-    ['another status', response('response_code', 12, '500'), ['status != 500']],
+    ['another status', response('response_code', 12, '500'), ['status < 400', 'status != 500']],
     ['a pattern of the status', response('response_code', 1, '[23]\\d\\d'), ['status in 200-399']],
-    ['a part of the status', response('response_code', 2, '20'), ['status in 120,200-209,220,320,420,520']],
+    [
+      'a part of the status',
+      response('response_code', 2, '20'),
+      ['status < 400', 'status in 120,200-209,220,320,420,520'],
+    ],
     ['the text of the status', response('response_message', 16, 'Created'), ['status == 201']],
     [
       'texts in the body',
@@ -405,7 +409,7 @@ describe('assertions of a JMeter plan', () => {
     ['the first line of a response', response('response_headers', 16, 'HTTP/1.1 200 OK'), ['status == 200']],
     ['a text in any header', response('response_headers', 16, 'max-age=0'), ['header * contains "max-age=0"']],
     ['its end', response('response_headers', 2, '201 Created'), ['status == 201']],
-    ['a status and an empty text', response('response_code', 2, '401', ''), ['status == 401']],
+    ['a status and an empty text', response('response_code', 2, '401', ''), ['status < 400', 'status == 401']],
     ['the duration', element('DurationAssertion', 'D', { 'DurationAssertion.duration': '500' }), ['duration <= 500ms']],
     [
       'the size',
