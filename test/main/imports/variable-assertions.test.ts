@@ -39,7 +39,7 @@ describe('a JMeter plan', () => {
     ],
   ])('keeps the assertion %s', async (check, written) => {
     const { spec } = await afterLogin(http('next', 'GET /', {}, written))
-    expect(spec.steps![1]!.checks).toEqual([check])
+    expect(spec.steps![1]!.checks).toEqual(check.startsWith('status') ? ['status < 400', check] : [check])
   })
 
   it.each([

@@ -42,6 +42,10 @@ export class StepNames {
 export class VariableNames {
   readonly #names = new Map<string, string>()
 
+  set(name: string, ours: string): void {
+    this.#names.set(name, ours)
+  }
+
   /** Converts a variable name from the imported file to its name in the task. */
   of(name: string): string {
     const known = this.#names.get(name)

@@ -27,8 +27,9 @@ export function readCondition(
   const { text, language } = unwrapped(written.trim())
   const fixed = values.fixed(text)?.trim()
   if (fixed === 'true' || fixed === 'false') return fixed === 'true'
-  const compared = withoutCount(comparisonIn(text, language === 'javaScript'))
+  const compared = comparisonIn(text, language === 'javaScript')
   if (compared === null) return null
+  if (compared.name.endsWith('_matchNr')) return countCondition(compared)
   const known = variableOf(compared.name) !== null ? null : values.fixed(`\${${compared.name}}`)
   if (typeof compared.value === 'string' && compared.value.includes('${')) {
     const value = otherValue(compared.value, values, variableOf)
@@ -56,12 +57,15 @@ interface Comparison {
   value: string | number | boolean | null
 }
 
-/** Turns a test of the match count, such as `${id_matchNr} == 0`, into a test of whether `id` exists. */
-function withoutCount(compared: Comparison | null): Comparison | null {
-  const [, name] = /^(.+)_matchNr$/s.exec(compared?.name ?? '') ?? []
-  if (compared === null || name === undefined) return compared
-  const isNone = ['== 0', '<= 0', '< 1', '!= 0', '> 0', '>= 1'].indexOf(`${compared.operator} ${compared.value}`)
-  return isNone === -1 ? null : { name, operator: isNone < 3 ? '==' : '!=', value: null }
+/**
+ * Turns a test of the match count, such as `${id_matchNr} == 0`, into a test of whether the list of matches is `[]`. Both
+ * forms hold before the first extraction, so that a loop begins.
+ */
+function countCondition({ name, operator, value }: Comparison): PlanCondition | null {
+  const at = ['== 0', '<= 0', '< 1', '!= 0', '> 0', '>= 1'].indexOf(`${operator} ${value}`)
+  return at === -1
+    ? null
+    : { name: name.replace(/_matchNr$/, ' all'), comparison: `not matches "${at < 3 ? '^.{3}' : '^.{2}$'}"` }
 }
 
 /** Unwraps a condition such as `${__jexl3("${a}" == "b")}`. A condition without such a call is JavaScript. */

@@ -10,7 +10,7 @@ import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/
 import { written as taskOf } from '../common/repair.ts'
 import { labelIn, Selection } from '../common/selection.ts'
 import { PlanData } from './data.ts'
-import { usedNames } from './extractors.ts'
+import { joinGroups, usedNames } from './extractors.ts'
 import { isRequest } from './element-kinds.ts'
 import type { PlanParts } from './flow.ts'
 import { usedByLoop } from './for-each.ts'
@@ -65,6 +65,7 @@ export function parseJMeter(written: string, options: ImportOptions): Found {
     ...[...text.matchAll(USED)].map(([, braces, script]) => (braces ?? script)!.trim()),
     ...[...plan.all()].flatMap((element) => usedByLoop(element, values)),
   ])
+  joinGroups([...plan.all()], values, used)
   const unread = new UnreadParts()
   const parts = planParts(top, values, notes, unread)
   const reader = new GroupReader({ plan, values, data, files, notes, options, used, parts, unread })

@@ -139,6 +139,7 @@ export function headersOf({ scope, values, place, notes, isLater }: RequestSourc
       if (isNeeded) headers.addIfSound(name, values.template(value, place).trim())
     }
   }
+  if (seen.has('cookie') && scope.some(({ type }) => type === 'CookieManager')) notes.skip('Cookie', 'cookie-header')
   const cookies = cookiesOf(scope, values, place, url)
   if (cookies !== '') headers.add('Cookie', cookies)
   return headers

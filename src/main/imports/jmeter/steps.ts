@@ -9,16 +9,10 @@ import type { GroupSize, PlanData } from './data.ts'
 import { isTcp } from './element-kinds.ts'
 import { embeddedIn } from './embedded.ts'
 import { piecesOf } from './expressions.ts'
-import {
-  extractedBy,
-  keepingEarlier,
-  noteMissing,
-  withSelectorVariables,
-  type Extracted,
-  type UsedNames,
-} from './extractors.ts'
+import { noteMissing, withSelectorVariables, type Extracted, type UsedNames } from './extractors.ts'
 import type { Sampler } from './flow.ts'
 import { loginOf } from './logins.ts'
+import { extractionsOf } from './missing-values.ts'
 import type { PlanElement } from './plan.ts'
 import type { RequestSource } from './request-source.ts'
 import { baseOf, methodOf, requestOf, settingsOf, urlOf } from './request.ts'
@@ -61,12 +55,9 @@ export class GroupSteps {
   constructor(context: GroupContext, samplers: readonly Sampler[]) {
     const { values, notes, used, options, size } = context
     this.#context = context
-    const isAppliedTwice = (element: PlanElement): boolean =>
-      samplers.filter(({ scope }) => scope.includes(element)).length > 1
+    const extractions = extractionsOf(samplers, values, used)
     this.#drafts = samplers.map((sampler) => {
-      const extracted = extractedBy(sampler.scope, values, used).map((one) =>
-        keepingEarlier(one, one.element.parent !== sampler.element && isAppliedTwice(one.element)),
-      )
+      const extracted = extractions.get(sampler)!
       noteMissing(extracted, notes)
       const isFirst = sampler === samplers[0] && size.iterations === size.users
       const areTogether = size.users === 1 || (isFirst && waitForAll(sampler, size.users, values))

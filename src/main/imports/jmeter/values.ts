@@ -284,7 +284,7 @@ export class PlanValues {
     if (written === undefined) {
       // JMeter sends a variable that the plan does not define as it is written.
       if (this.#context.isSet(name)) return this.#unknown(`\${${name}}`)
-      this.#notes.take('undefined', { name: `\${${name}}` })
+      this.#notes.skip(`\${${name}}`, 'undefined')
       return [`\${${name}}`]
     }
     const value = this.fixed(written)
@@ -312,6 +312,10 @@ export class PlanValues {
   #unknown(written: string): Part[] {
     this.#notes.skip(written, 'dynamic')
     return [written]
+  }
+
+  rename(name: string, ours: string): void {
+    this.#names.set(name, ours)
   }
 
   /** The name of a variable in the task. */

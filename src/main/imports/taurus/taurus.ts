@@ -25,10 +25,10 @@ import { flagOf, fullForm, listOf } from './values.ts'
 const NO_EFFECT = `
   $.settings $.cli $.cli-aliases $.install-id $.version $.reporting $.locations* execution.*.locations* execution.locations*
   jmeter.path jmeter.version jmeter.download-link jmeter.plugins jmeter.detect-plugins jmeter.memory-xmx jmeter.gui
-  jmeter.*-jtl-flags jmeter.shutdown-wait jmeter.force-ctg jmeter.class executor files write-xml-jtl distributed
+  jmeter.*-jtl-flags jmeter.shutdown-wait jmeter.force-ctg jmeter.class files write-xml-jtl distributed
   description message force-parent-sample compile-cache use-dns-cache-mgr authorization.clear realm concat
   include-timers=false random-source-ip=false validate-xml=false ignore-whitespace=true use-namespaces=false
-  target=current-thread`
+  target=current-thread executor=jmeter`
 
 /** An execution as thread groups of the plan. */
 interface ReadExecution {
@@ -109,6 +109,8 @@ function readExecution(
   }
   const criteria = [...criteriaIn(execution['criteria']), ...criteriaIn(settings['criteria'])]
   for (const setting of load.unknown) notes.skip(`${name}: ${setting}`, 'number-unknown', { value: 0 })
+  // Other executors send the same requests, but a browser sends more.
+  if (script === undefined && execution['executor'] === 'selenium') notes.skip(`${name}: selenium`, 'unsupported')
   const before = names.length
   const files = new FilesBeside(options, notes)
   const groups =

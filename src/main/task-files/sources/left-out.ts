@@ -13,6 +13,7 @@ const HARMLESS: readonly string[] = [
   'browser',
   'conditional',
   'connect-timeout',
+  'cookie-header',
   'deprecated',
   'disabled',
   'disabled-field',

@@ -42,7 +42,6 @@ export const imports = {
   'imports.taken.load.stages': '{n} stages',
   'imports.taken.load.connection': '{n} virtual user',
   'imports.taken.load.connections': '{n} virtual users',
-  'imports.taken.undefined': '{name} as written, because the plan does not define it',
   'imports.format.curl': 'cURL',
   'imports.format.task': 'a task file',
   'imports.format.har': 'HAR',
@@ -96,6 +95,8 @@ export const imports = {
   'imports.skipped.saved-answers': 'Saved responses are not sent.',
   'imports.skipped.disabled-field': 'This field is switched off.',
   'imports.skipped.disabled': 'It is switched off.',
+  'imports.skipped.undefined':
+    'The plan does not define it, so it is sent as written. JMeter sends no request that has it in its URL.',
   'imports.skipped.dynamic': 'There is no such variable here; it is sent as written.',
   'imports.skipped.no-value':
     'No value yet. Import its environment too (--env FILE), or give single values: --env {name}=VALUE. In the console, open the Variables tab.',
@@ -203,6 +204,8 @@ export const imports = {
   'imports.skipped.no-users': 'It has no users or no loops, so it sends nothing.',
   'imports.skipped.no-schedule': 'Its schedule is empty or cannot be read. Set the load in the task.',
   'imports.skipped.setup-each': 'Its requests are sent once for each scenario, not once for the whole run.',
+  'imports.skipped.cookie-header':
+    'This header is sent together with the cookies of responses. In JMeter, those replace it.',
   'imports.skipped.one-jar': 'It applies to only some requests, but here all requests of a user share its cookies.',
   'imports.skipped.next-loop':
     'After an error, a user still waits out the remaining pauses, and repeats a failed login.',

@@ -40,7 +40,6 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.taken.load.stages': '{n} 个阶段',
   'imports.taken.load.connection': '{n} 个虚拟用户',
   'imports.taken.load.connections': '{n} 个虚拟用户',
-  'imports.taken.undefined': '{name} 按原样发送，因为计划未定义它',
   'imports.format.curl': 'cURL',
   'imports.format.task': '任务文件',
   'imports.format.har': 'HAR',
@@ -94,6 +93,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.saved-answers': '已保存的响应不会发送。',
   'imports.skipped.disabled-field': '此字段已停用。',
   'imports.skipped.disabled': '已停用。',
+  'imports.skipped.undefined': '计划中没有定义它，因此按原样发送。若它出现在 URL 中，JMeter 不会发送该请求。',
   'imports.skipped.dynamic': '此处没有该变量；按原文发送。',
   'imports.skipped.no-value':
     '尚无取值。请同时导入其环境文件（--env FILE），或单独给出取值：--env {name}=VALUE。在控制台中，请打开“变量”选项卡。',
@@ -184,6 +184,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.no-users': '它的用户数或循环次数为 0，因此不发送任何请求。',
   'imports.skipped.no-schedule': '其负载计划为空或无法读取。请在任务中设置负载。',
   'imports.skipped.setup-each': '其请求在每个场景中各发送一次，而不是整个运行只发送一次。',
+  'imports.skipped.cookie-header': '此请求头会与响应设置的 Cookie 一起发送；在 JMeter 中，后者会取代它。',
   'imports.skipped.one-jar': '它只作用于部分请求，但这里一个用户的所有请求共用其 Cookie。',
   'imports.skipped.next-loop': '出错后，用户仍会等完剩余的停顿，并会重试失败的登录。',
   'imports.skipped.paced-iterations': '这里它控制的是整次迭代的间隔，迭代内的请求之间没有它的停顿。',

@@ -136,7 +136,7 @@ describe('controllers of a JMeter plan', () => {
     expect(result.spec.flow).toEqual(['a', { while: 'step.state != "done"', limit: 1000, do: ['job'] }])
     expect(skippedOf(result)).toEqual({ 'Users / Wait': 'at-most' })
     const any = await importGroup(wait('${__groovy(${state_matchNr} <= 0)}'), a)
-    expect(any.spec.flow).toMatchObject([{ while: 'step.state not exists' }, 'a'])
+    expect(any.spec.flow).toMatchObject([{ while: 'step.state_all not matches "^.{3}"' }, 'a'])
   })
 
   it('requests before an endless loop or in a Once Only Controller are sent once per user', async () => {
@@ -183,7 +183,7 @@ describe('controllers of a JMeter plan', () => {
     const other = plan({ shop: 'books' }, login, use)
     const result = await importPlan(plan({}, group({}, include)), {}, readerOf({ 'parts/login.jmx': other }))
     expect(result.spec.steps).toMatchObject([
-      { name: 'login', extract: { token: '$.token' } },
+      { name: 'login', extract: { token: '$.token or ""' } },
       { request: { url: 'http://shop.test:8080/{{vars.shop}}?token={{step.token}}' } },
     ])
     expect(result.skipped).toEqual([])
@@ -204,7 +204,7 @@ describe('controllers of a JMeter plan', () => {
     expect(result.spec).toMatchObject({
       load: { connections: 2, iterationsPerUser: 1 },
       steps: [
-        { name: 'create', once: 'setup', extract: { token: '$.token' } },
+        { name: 'create', once: 'setup', extract: { token: '$.token or ""' } },
         { name: 'use', request: { url: 'http://shop.test:8080/?key={{step.token}}' } },
         { name: 'delete', once: 'teardown', request: { url: 'http://shop.test:8080/accounts/{{step.token}}' } },
       ],
@@ -246,7 +246,7 @@ describe('controllers of a JMeter plan', () => {
     expect(result.spec).toMatchObject({
       load: { connections: 2, iterationsPerUser: 5 },
       steps: [
-        { name: 'log in', once: 'setup', extract: { token: '$.token' } },
+        { name: 'log in', once: 'setup', extract: { token: expect.stringContaining('$.token or ') } },
         { name: 'use', request: { url: 'http://shop.test:8080/?key={{step.token}}' } },
       ],
     })
@@ -281,7 +281,7 @@ describe('controllers of a JMeter plan', () => {
     expect(extracted.skipped).toEqual([])
   })
 
-  it('a throughput timer for each user becomes pacing where a rate cannot replace it', async () => {
+  it('a throughput timer for each user becomes pacing', async () => {
     const timer = (throughput: string): string =>
       element('ConstantThroughputTimer', 'Pace', { throughput, calcMode: '0' })
     const endless = (...parts: string[]): string =>
@@ -289,7 +289,7 @@ describe('controllers of a JMeter plan', () => {
     const pacingOf = async (...parts: string[]) => (await importGroup(...parts)).spec.pacing
     expect(await pacingOf(timer('12'), login, endless(a, b))).toBe('10s')
     expect(await pacingOf(timer('0.1'), endless(a))).toBe('10m')
-    expect(await pacingOf(timer('600'), endless(a))).toBeUndefined()
+    expect(await pacingOf(timer('600'), endless(a))).toBe('100ms')
     const paced = group({}, element('TestAction', 'Wait', {}, timer('2')), endless(a))
     const { scenarios } = (await importPlan(plan({}, paced, paced))).spec
     expect(Object.values(scenarios!).map(({ pacing }) => pacing)).toEqual(['30s', '30s'])

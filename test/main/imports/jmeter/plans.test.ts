@@ -26,8 +26,8 @@ describe('a JMeter plan', () => {
       request: { method: 'GET', url: `${SHOP}/api/message`, headers: {} },
       transport: { follow: true },
     })
-    expect(result.spec.steps).toBeUndefined()
-    expect(takenOf(result)).toMatchObject({ 'load.rate': { n: '8/s' } })
+    expect(result.spec.steps).toHaveLength(1)
+    expect(takenOf(result)).toMatchObject({ 'load.connections': { n: 400 } })
   })
 
   it('with users and loops becomes virtual users and a number of iterations', async () => {
@@ -102,7 +102,7 @@ describe('a JMeter plan', () => {
       load: { connections: 100, iterationsPerUser: 1, ramp: '30s' },
       vars: { id: 'A7' },
       data: { users: { csv: 'users.csv', delimiter: ';', columns: ['email', 'password'], header: true } },
-      steps: [{ extract: { token: '$.access_token' } }, {}],
+      steps: [{ extract: { token: '$.access_token or ""' } }, {}],
     })
     expect(skippedOf(result)).toEqual({})
   })
@@ -254,8 +254,7 @@ describe('a JMeter plan', () => {
     const off = (name: string): string => disabled(group({ name }, http(name, 'GET /')))
     const result = await importPlan(plan({}, off('A'), off('B')))
     expect(Object.keys(result.spec.scenarios!)).toEqual(['A', 'B'])
-    expect(skippedOf(result)).toEqual({})
-    expect(takenOf(result)).toHaveProperty('all-disabled')
+    expect(skippedOf(result)).toEqual({ Shop: 'all-disabled' })
   })
 
   it('can be a thread group that was saved by itself', async () => {

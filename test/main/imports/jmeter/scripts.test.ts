@@ -39,7 +39,7 @@ describe('a script in a JMeter plan', () => {
       http('Log in', 'POST /login', {}, after),
       http('Item', 'GET /items/${first}?token=${token}'),
     )
-    expect(spec.steps![0]!.extract).toEqual({ token: '$.data.token', first: '$.items[0].id' })
+    expect(spec.steps![0]!.extract).toEqual({ token: '$.data.token or keep', first: '$.items[0].id or keep' })
     expect(skipped).toEqual([])
   })
 

@@ -42,7 +42,11 @@ describe('a selector of a JMeter plan', () => {
   ])('finds what an HTML parser finds: %s', async (_, extractor, expected) => {
     const { spec, skipped } = await importGroup(http('A', 'GET /a', {}, extractor), http('B', 'GET /b/${v}'))
     expect(skipped).toEqual([])
-    const [all] = compileExtractors({ v: `${spec.steps![0]!.extract!['v']} all` }, '', new JsonReader())
+    const [all] = compileExtractors(
+      { v: spec.steps![0]!.extract!['v']!.replace(/(?: random)? or \S+$/, ' all') },
+      '',
+      new JsonReader(),
+    )
     const page = { status: 200, head: null, body: Buffer.from(PAGE), bytesReceived: 0, responseTimeMs: 0 }
     expect(all!.find(page, null, 0)).toBe(JSON.stringify(expected))
   })
@@ -54,7 +58,7 @@ describe('a selector of a JMeter plan', () => {
       http('C', 'GET /c/${v}'),
     )
     expect(skipped).toEqual([])
-    expect(spec.steps![1]!.extract).toEqual({ v: `xpath "//a[@id='{{step.v}}']"` })
+    expect(spec.steps![1]!.extract).toEqual({ v: `xpath "//a[@id='{{step.v}}']" or ""` })
   })
 
   it('becomes a check in an assertion', async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { requestsOf, skippedOf, takenOf } from '../imported.ts'
+import { requestsOf, skippedOf } from '../imported.ts'
 import { element, group, headers, http, importGroup, importPlan, plan, rawBody, readerOf } from './plan-text.ts'
 
 /** Imports a request with this body. @param variables user defined variables of the plan. */
@@ -108,8 +108,7 @@ describe('texts of a JMeter plan', () => {
   it('unknown functions and undefined variables are sent as written', async () => {
     const result = await bodyOf('${__groovy(foo("a\\,b"))} ${nothing}')
     expect(result.body).toBe('${__groovy(foo("a\\,b"))} ${nothing}')
-    expect(skippedOf(result)).toEqual({ '${__groovy(foo("a\\,b"))}': 'dynamic' })
-    expect(takenOf(result)).toMatchObject({ undefined: { name: '${nothing}' } })
+    expect(skippedOf(result)).toEqual({ '${__groovy(foo("a\\,b"))}': 'dynamic', '${nothing}': 'undefined' })
   })
 
   it('a property without a value comes from the environment', async () => {
@@ -169,8 +168,7 @@ describe('texts of a JMeter plan', () => {
     const result = await importPlan(text, {}, readerOf({ 'data/users.csv': 'id\tname\n1\tAda\n' }))
     expect(result.spec.request.url).toBe('http://shop.test:8080/?q={{users.name}}&r=${other}')
     expect(result.spec.data).toEqual({ users: { csv: 'data/users.csv', delimiter: '\t', mode: 'unique' } })
-    expect(skippedOf(result)).toEqual({})
-    expect(takenOf(result)).toMatchObject({ undefined: { name: '${other}' } })
+    expect(skippedOf(result)).toEqual({ '${other}': 'undefined' })
     // The console cannot read files, but knows those that were opened with the plan.
     const opened = await importPlan(text, { dataFiles: [{ name: 'users.csv', text: 'id\tname\n1\tAda\n' }] })
     expect(opened.spec.request.url).toBe('http://shop.test:8080/?q={{users.name}}&r=${other}')
@@ -249,8 +247,13 @@ describe('texts of a JMeter plan', () => {
 
 describe('extractors of a JMeter plan', () => {
   const regex = (settings: Record<string, string>): string =>
-    element('RegexExtractor', 'R', { 'RegexExtractor.refname': 'v', 'RegexExtractor.template': '$1$', ...settings })
-  const json = (path: string, match = ''): string =>
+    element('RegexExtractor', 'R', {
+      'RegexExtractor.refname': 'v',
+      'RegexExtractor.template': '$1$',
+      'RegexExtractor.match_number': '1',
+      ...settings,
+    })
+  const json = (path: string, match = '1'): string =>
     element('JSONPostProcessor', 'J', {
       'JSONPostProcessor.referenceNames': 'v',
       'JSONPostProcessor.jsonPathExprs': path,
@@ -258,7 +261,7 @@ describe('extractors of a JMeter plan', () => {
     })
   it.each([
     ['a JSON path', json('$.items[0].id'), '$.items[0].id'],
-    ['a random element', json('data.[1].id', '0'), '$.data[1].id random'],
+    ['a random element', json('data.[*].id', '0'), '$.data[*].id random'],
     ['a member at any depth', json('.token'), '$..token'],
     ['a condition', json("$..links[?(@.rel=='self')].href"), '$..links[?(@.rel == "self")].href'],
     [
@@ -294,7 +297,7 @@ describe('extractors of a JMeter plan', () => {
         'BoundaryExtractor.lboundary': 'key=(',
         'BoundaryExtractor.rboundary': ')',
       }),
-      'body "(?s)key=\\\\((.*?)\\\\)"',
+      'body "(?s)key=\\\\((.*?)\\\\)" random',
     ],
     [
       'a CSS selector',
@@ -303,7 +306,7 @@ describe('extractors of a JMeter plan', () => {
         'HtmlExtractor.expr': 'input[name=csrf]',
         'HtmlExtractor.attribute': 'value',
       }),
-      'input csrf',
+      'input csrf random',
     ],
     [
       'an XPath',
@@ -315,8 +318,9 @@ describe('extractors of a JMeter plan', () => {
     ],
   ])('with %s become extractions', async (_, extractor, expected) => {
     const { spec, skipped } = await importGroup(http('A', 'GET /a', {}, extractor), http('B', 'GET /b/${v}'))
+    const fallback = expected.includes(' or ') ? '' : /^(?:\$|xpath)/.test(expected) ? ' or ""' : ' or keep'
     expect(spec.steps).toMatchObject([
-      { extract: { v: expected } },
+      { extract: { v: expected + fallback } },
       { request: { url: expect.stringMatching(/\/b\/\{\{step\.v\}\}$/) } },
     ])
     expect(skipped).toEqual([])
@@ -328,7 +332,7 @@ describe('extractors of a JMeter plan', () => {
       http('B', 'GET /b/${__base64Encode(ada:${v})}'),
     )
     expect(spec.steps).toMatchObject([
-      { extract: { v: '$.token' } },
+      { extract: { v: '$.token or ""' } },
       { request: { url: expect.stringMatching(/\/b\/\{\{base64 "ada:" step\.v\}\}$/) } },
     ])
     expect(skipped).toEqual([])
@@ -350,13 +354,13 @@ describe('extractors of a JMeter plan', () => {
     expect(skippedOf(result)).toEqual({ 'A / J: v': 'extraction', 'A / Query': 'unsupported', '${v}': 'dynamic' })
   })
 
-  it('keep the value of an earlier response if they apply to several requests', async () => {
+  it('apply to all requests in their scope, and the nearest wins', async () => {
     const { spec } = await importGroup(
       json('$.token'),
       http('A', 'GET /a'),
       http('B', 'GET /b/${v}', {}, json('$.other')),
     )
-    expect(spec.steps!.map(({ extract }) => extract)).toEqual([{ v: '$.token or keep' }, { v: '$.other' }])
+    expect(spec.steps!.map(({ extract }) => extract)).toEqual([{ v: '$.token or ""' }, { v: '$.other or ""' }])
   })
 
   it('can extract links, which are relative to the server of the previous request', async () => {
@@ -371,7 +375,7 @@ describe('extractors of a JMeter plan', () => {
 
   it('provide several matches as numbered variables', async () => {
     const { spec } = await importGroup(http('A', 'GET /a', {}, json('$.ids[*]', '-1')), http('B', 'GET /b/${v_2}'))
-    expect(spec.steps![0]!.extract).toEqual({ v_2: '$.ids[*] 2' })
+    expect(spec.steps![0]!.extract).toEqual({ v_2: '$.ids[*] 2 or keep' })
   })
 })
 

@@ -42,7 +42,7 @@ describe('the load of a Taurus execution', () => {
       'a rate',
       { concurrency: 10, throughput: 20, 'ramp-up': '30s', 'hold-for': '1m' },
       {
-        connections: 10,
+        userPool: 10,
         stages: [
           { duration: '30s', target: 20 },
           { duration: '1m', target: 20 },
@@ -124,7 +124,12 @@ describe('a Taurus scenario', () => {
     expect(result.skipped).toEqual([])
     expect(result.spec.steps).toMatchObject([
       {
-        extract: { token: '$.token', id: '$.users[0].id', nr: 'body "nr=(\\\\d+)"', csrf: 'input csrf' },
+        extract: {
+          token: '$.token or "NOT_FOUND"',
+          id: '$.users[0].id or "NONE"',
+          nr: 'body "nr=(\\\\d+)" or "NOT_FOUND"',
+          csrf: 'input csrf random or "NOT_FOUND"',
+        },
         checks: [
           'body contains "welcome"',
           'status in 200-299',
@@ -176,6 +181,7 @@ describe('a Taurus scenario', () => {
     ])
     expect(skippedOf(result)).toEqual({
       'shop / while "${role}" == "new"': 'at-most',
+      'login / store-cookie': 'one-jar',
       'shop / set-variables a': 'unsupported',
     })
   })
@@ -262,7 +268,7 @@ describe('the criteria of a Taurus test', () => {
       'errors<=0.5%',
       'requests>=100',
     ])
-    expect(result.skipped).toEqual([])
+    expect(Object.values(skippedOf(result))).toEqual(['of-iterations', 'of-iterations'])
     expect(takenOf(result)).toMatchObject({ thresholds: { n: 5 } })
   })
 

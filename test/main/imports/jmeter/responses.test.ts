@@ -1,0 +1,93 @@
+import { describe, expect, it } from 'vitest'
+import { skippedOf } from '../imported.ts'
+import { element, group, http, importGroup, importPlan, plan, rawBody } from './plan-text.ts'
+
+const regex = (pattern: string, settings = {}, name = 'v'): string =>
+  element('RegexExtractor', 'R', {
+    'RegexExtractor.refname': name,
+    'RegexExtractor.regex': pattern,
+    'RegexExtractor.template': '$1$',
+    'RegexExtractor.match_number': 1,
+    ...settings,
+  })
+const assertion = (field: string, texts: string[], settings = {}): string =>
+  element('ResponseAssertion', 'Is', {
+    'Assertion.test_field': `Assertion.response_${field}`,
+    'Assertion.test_type': 8,
+    'Asserion.test_strings': texts,
+    ...settings,
+  })
+const first = (...children: string[]): string => http('A', 'GET /a', {}, ...children)
+const send = (body: string): string => http('B', 'POST /b', rawBody(body))
+const IGNORING = { 'Assertion.assume_success': true }
+
+describe('failures in a JMeter plan', () => {
+  it.each([
+    ['an expected 404 still fails', [assertion('code', ['404'])], ['status < 400', 'status == 404']],
+    ['unless the status is ignored', [assertion('code', ['404'], IGNORING)], ['status == 404']],
+    ['which needs no text', [assertion('code', [], IGNORING)], ['status in 100-599']],
+    [
+      'and undoes earlier assertions',
+      [assertion('data', ['x']), assertion('code', ['404'], IGNORING)],
+      ['status == 404'],
+    ],
+    [
+      'an assertion on a variable does not check the body',
+      [assertion('data', ['x'], { 'Assertion.scope': 'variable' })],
+      [],
+    ],
+  ])('%s', async (_, assertions, checks) => {
+    expect((await importGroup(first(...assertions))).spec.checks).toEqual(checks)
+  })
+
+  it('follow the action of their own thread group in the setup', async () => {
+    for (const [action, onFailure] of [
+      ['continue', 'continue'],
+      ['stoptest', undefined],
+    ]) {
+      const setup = element('SetupThreadGroup', 'Setup', { 'ThreadGroup.on_sample_error': action! }, first())
+      const { spec } = await importPlan(plan({}, setup, group({}, send('x'))))
+      expect(spec.steps!.map((step) => step.onFailure)).toEqual([onFailure, 'fail-at-end'])
+    }
+  })
+})
+
+describe('an extractor of a JMeter plan', () => {
+  it('leaves its variable as it was if it finds nothing', async () => {
+    const users = group({}, first(regex('(a)')), first(regex('(b)')), send('${v}'))
+    const extracted = async (variables: Record<string, string>) =>
+      (await importPlan(plan(variables, users))).spec.steps!.flatMap(({ extract }) => extract?.['v'] ?? [])
+    expect(await extracted({})).toEqual(['body "(a)" or "${v}"', 'body "(b)" or keep'])
+    expect(await extracted({ v: 'none' })).toEqual(['body "(a)" or "none"', 'body "(b)" or keep'])
+  })
+
+  it('takes all groups from the same random match', async () => {
+    const { spec, skipped } = await importGroup(
+      first(regex('(a+)(b+)', { 'RegexExtractor.match_number': '' })),
+      send('${v} ${v_g2}'),
+    )
+    expect(skipped).toEqual([])
+    expect(spec.steps).toMatchObject([
+      { extract: { v_match: 'body "(a+)(b+)" random or "{}"', 'v_match.value': 'group 1', 'v_match.g2': 'group 2' } },
+      { request: { body: '{{step.v_match.value}} {{step.v_match.g2}}' } },
+    ])
+  })
+
+  it('can have a variable in its expression', async () => {
+    const { spec } = await importGroup(first(regex('(a)', {}, 'id')), first(regex('${id}=(b)')), send('${v}'))
+    expect(spec.steps![1]!.extract!['v']).toContain('body "{{step.id}}=(b)"')
+  })
+
+  it('is reported if it searches a variable', async () => {
+    const result = await importGroup(first(regex('(a)', { 'Sample.scope': 'variable' })), send('${v}'))
+    expect(skippedOf(result)).toMatchObject({ 'A / R: v': 'extraction' })
+  })
+
+  it('can be a JMESPath', async () => {
+    const path = element('JMESPathExtractor', 'J', {
+      'JMESExtractor.referenceName': 'v',
+      'JMESExtractor.jmesPathExpr': 'user.id',
+    })
+    expect((await importGroup(first(path), send('${v}'))).spec.steps![0]!.extract).toEqual({ v: '$.user.id or ""' })
+  })
+})

@@ -1,0 +1,58 @@
+import { describe, expect, it } from 'vitest'
+import { skippedOf } from '../imported.ts'
+import { element, group, http, importGroup, importPlan, plan } from './plan-text.ts'
+
+const [a, b] = [http('A', 'GET /a'), http('B', 'GET /b')]
+const cookies = element('CookieManager', 'Cookies', { 'CookieManager.controlledByThreadGroup': true })
+const timer = (calcMode: number): string => element('ConstantThroughputTimer', 'Rate', { throughput: 240, calcMode })
+
+describe('the users of a JMeter plan', () => {
+  it('get new connections and cookies in each iteration unless they stay the same', async () => {
+    const same = plan({}, group({ loops: 2 }, cookies, a, b))
+    expect((await importPlan(same)).spec.cookies).toBe('user')
+    const { spec } = await importPlan(
+      same.replace('</ThreadGroup>', '<boolProp name="ThreadGroup.same_user_on_next_iteration">false</boolProp>$&'),
+    )
+    expect([spec.cookies, spec.transport.connectionScope]).toEqual([undefined, 'iteration'])
+  })
+
+  it('keep their cookies under a throughput timer', async () => {
+    const { spec } = await importPlan(plan({}, group({ users: 3, loops: 9 }, cookies, timer(2), a)))
+    expect(spec).toMatchObject({ load: { rate: 4, userPool: 3 }, cookies: 'user' })
+  })
+
+  it.each([
+    [1, 1, 3],
+    [2, 4, 4],
+  ])('of two thread groups get their part of a timer in mode %i', async (mode, few, many) => {
+    const groups = [1, 3].map((users) => group({ users, loops: 9, name: `G${users}` }, a))
+    expect((await importPlan(plan({}, timer(mode), ...groups))).spec.scenarios).toMatchObject({
+      G1: { load: { rate: few } },
+      G3: { load: { rate: many } },
+    })
+  })
+
+  it('close the connection after a request without keep-alive', async () => {
+    const { spec } = await importGroup(a, element('HTTPSamplerProxy', 'B', { 'HTTPSampler.path': '/b' }))
+    expect(spec.steps!.map(({ request }) => request.headers)).toEqual([{}, { Connection: 'close' }])
+  })
+
+  it('use HTTP/1.1, and wait for a response longer than for a connection', async () => {
+    const { spec } = await importGroup(
+      http('A', 'GET /', { 'HTTPSampler.protocol': 'https', 'HTTPSampler.connect_timeout': 50 }),
+    )
+    expect(spec.transport).toMatchObject({ protocol: 'http1', timeout: (await importGroup(a)).spec.transport.timeout })
+  })
+
+  it.each([{ users: '${__P(admins,0)}' }, { loops: 0 }])('send nothing with %o', async (size) => {
+    const result = await importPlan(plan({}, group({ ...size, name: 'Admins' }, a), group({}, b)))
+    expect(result.spec.scenarios).toBeUndefined()
+    expect(skippedOf(result)).toEqual({ Admins: 'no-users' })
+  })
+
+  it('are reported if the setup has several, or if only some requests have cookies', async () => {
+    const setup = element('SetupThreadGroup', 'Setup', { 'ThreadGroup.num_threads': 5 }, a)
+    const result = await importPlan(plan({}, setup, group({}, http('C', 'GET /c', {}, cookies), b)))
+    expect(skippedOf(result)).toEqual({ Setup: 'setup-once', 'C / Cookies': 'one-jar' })
+  })
+})

@@ -1,0 +1,103 @@
+// Thread groups, ramps, connections, extractors and failures give the same load and verdict as in JMeter.
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { element, group, http, plan, rawBody } from '../../main/imports/jmeter/plan-text.ts'
+import { runIn, STAMPEDE, writeFiles, type Cases } from '../programs.ts'
+import { record } from '../recording-server.ts'
+import { assertSameLoad } from '../same-load.ts'
+import { JMeter } from './jmeter.ts'
+
+const get = (path: string, ...children: string[]): string => http(path, `GET ${path}`, {}, ...children)
+const closing = http('closing', 'GET /closing', { 'HTTPSampler.use_keepalive': false })
+const cookies = (isCleared: boolean): string =>
+  element('CookieManager', 'Cookies', { 'CookieManager.cookies': [], 'CookieManager.clearEachIteration': isCleared })
+const onError = (action: string, users: string): string => users.replace('>continue<', `>${action}<`)
+const status = (code: string, isIgnored: boolean): string =>
+  element('ResponseAssertion', 'Status', {
+    'Assertion.test_field': 'Assertion.response_code',
+    'Assertion.test_type': 8,
+    'Assertion.assume_success': isIgnored,
+    'Asserion.test_strings': [code],
+  })
+const extract = (regex: string): string =>
+  element('RegexExtractor', 'Value', {
+    'RegexExtractor.refname': 'v',
+    'RegexExtractor.regex': regex,
+    'RegexExtractor.template': '$1$',
+  })
+const perMinute = (throughput: string, calcMode: number): string =>
+  element('ConstantThroughputTimer', 'Rate', { throughput, calcMode })
+const [a, login, broken] = [get('/a'), get('/login'), get('/status/500')]
+
+const PLANS: Record<string, string> = {
+  'one loop with a ramp-up': group({ users: 4, ramp: 2 }, cookies(false), login, a),
+  'a single request with a ramp-up': group({ users: 3, ramp: 1, loops: 2 }, a),
+  'a login for each user of a ramp-up': group(
+    { users: 3, ramp: 3, loops: 3 },
+    cookies(false),
+    element('OnceOnlyController', 'Once', {}, login),
+    a,
+  ),
+  'a duration within the ramp-up': group({ users: 5, ramp: 10, seconds: 3 }, login, a),
+  'a thread group without users': group({ users: 0, name: 'Nobody' }, broken) + group({ users: 2 }, login, a),
+  'a throughput for each user': group({ users: 2, loops: 3, ramp: 1 }, cookies(false), perMinute('60', 0), login),
+  'a shared throughput': group({ users: 2, loops: 3 }, cookies(false), perMinute('120', 4), login),
+  'cookies for one iteration': group({ users: 2, loops: 2 }, cookies(true), a, login, a),
+  'no cookie manager': group({ loops: 2 }, login, a),
+  'no keep-alive': group({ loops: 3 }, closing),
+  'one request without keep-alive': group({ loops: 2 }, a, closing, a),
+  'continuing after errors': group({ users: 2, loops: 2 }, broken, get('/status/503')),
+  'the next loop after an error': onError('startnextloop', group({ users: 2, loops: 2 }, a, broken, login)),
+  'stopping a thread after a failed assertion': onError(
+    'stopthread',
+    group({ users: 2 }, get('/a', status('201', false)), login),
+  ),
+  'an expected error status': group({}, get('/status/404', status('404', false)), a),
+  'an ignored status': group({}, get('/status/404', status('404', true)), a),
+  'a missing value in a body': group({}, get('/a', extract('no(ne)')), http('save', 'POST /save', rawBody('${v}'))),
+  'a missing value in a URL': group({}, get('/a', extract('no(ne)')), get('/item/${v}'), a),
+  'a value that is not found again': group(
+    {},
+    get('/a', extract('"(t1)"')),
+    get('/b', extract('no(ne)')),
+    get('/${v}'),
+  ),
+  'the groups of a match': group({}, get('/a', extract('"(token)":"(\\w+)"')), get('/${v}/${v_g2}')),
+}
+
+/** Adds the classes, which JMeter needs and the import does not. */
+function planFor(base: string, groups: string): string {
+  return plan({}, groups)
+    .replace('shop.test', '127.0.0.1')
+    .replace('>8080<', `>${new URL(base).port}<`)
+    .replace('ConfigTestElementGui', 'HttpDefaultsGui')
+    .replaceAll(
+      'main_controller" elementType="X">',
+      'main_controller" elementType="LoopController"><boolProp name="LoopController.continue_forever">false</boolProp>',
+    )
+    .replaceAll('name="" elementType="X"', 'name="" elementType="HTTPArgument"')
+    .replaceAll('elementType="X"', 'elementType="Arguments"')
+}
+
+export const cases: Cases = {}
+
+for (const [name, groups] of Object.entries(PLANS)) {
+  cases[name] = async (folder) => {
+    const write = (base: string): string => {
+      writeFiles(folder, { 'plan.jmx': planFor(base, groups) })
+      return join(folder, 'plan.jmx')
+    }
+    const jmeter = new JMeter()
+    const theirs = await (async () => {
+      // The first request of a JVM is slow, which would shift the course of the load.
+      await record((base) => {
+        writeFiles(folder, { 'warm.jmx': planFor(base, group({}, cookies(false), login)) })
+        return jmeter.run(join(folder, 'warm.jmx'))
+      })
+      return record((base) => jmeter.run(write(base)))
+    })().finally(() => jmeter.close())
+    const ours = await record((base) => runIn(folder, [...STAMPEDE, write(base), '-l', 'errors<1%']))
+    assert.equal(ours.result.code, theirs.result.some(({ isFailed }) => isFailed) ? 99 : 0, ours.result.output)
+    return assertSameLoad(ours.requests, theirs.requests)
+  }
+}
