@@ -42,6 +42,7 @@ beforeAll(async () => {
           cookie: request.headers.cookie ?? '',
           authorization: request.headers.authorization ?? '',
         })
+        if (request.url === '/broken') response.statusCode = 500
         response.setHeader('set-cookie', 'session=fresh; Path=/').end('{"id":7,"token":"fresh"}')
       })
   })
@@ -268,6 +269,17 @@ test('a JMeter plan runs as it is, with the data file beside it', async () => {
     '{"user":"Bo","pin":"2"}',
     '{"user":"Bo","pin":"2"}',
   ])
+})
+
+test('failed requests of a JMeter plan are errors, and its unread settings are warnings of the result', async () => {
+  const { hostname, port } = new URL(base)
+  const text = plan({}, group({ users: 2, loops: 3 }, http('A', 'GET /broken', { odd: 1 }), http('B', 'GET /broken')))
+  writeFileSync(file('plan.jmx'), text.replace('shop.test', hostname).replace('8080', port))
+  const ended = await runCommand(['run', file('plan.jmx'), '-l', 'errors<1%', '--json', '--quiet'], options)
+  expect(ended.code).toBe(99)
+  expect(summaryOf(ended).ledger).toMatchObject({ failed: 6 })
+  expect(counts()).toEqual({ 'GET /broken': 12 })
+  for (const output of [ended.stderr, ended.stdout]) expect(output).toContain('odd (Users / A): This setting is not')
 })
 
 test('an Artillery script runs as it is, with the data file beside it and one of its environments', async () => {

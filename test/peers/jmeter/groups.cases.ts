@@ -45,7 +45,6 @@ const PLANS: Record<string, string> = {
   'cookies for one iteration': group({ users: 2, loops: 2 }, cookies(true), a, login, a),
   'no cookie manager': group({ loops: 2 }, login, a),
   'no keep-alive': group({ loops: 3 }, closing),
-  'one request without keep-alive': group({ loops: 2 }, a, closing, a),
   'continuing after errors': group({ users: 2, loops: 2 }, broken, get('/status/503')),
   'the next loop after an error': onError('startnextloop', group({ users: 2, loops: 2 }, a, broken, login)),
   'stopping a thread after a failed assertion': onError(
@@ -79,6 +78,18 @@ function planFor(base: string, groups: string): string {
     .replaceAll('elementType="X"', 'elementType="Arguments"')
 }
 
+/** The first request of a JVM is slow, which would shift the course of the load. The JVM ends with this process. */
+async function startWarm(folder: string): Promise<JMeter> {
+  const jmeter = new JMeter()
+  await record((base) => {
+    writeFiles(folder, { 'warm.jmx': planFor(base, group({}, cookies(false), login)) })
+    return jmeter.run(join(folder, 'warm.jmx'))
+  })
+  return jmeter
+}
+
+let started: Promise<JMeter> | undefined
+
 export const cases: Cases = {}
 
 for (const [name, groups] of Object.entries(PLANS)) {
@@ -87,15 +98,8 @@ for (const [name, groups] of Object.entries(PLANS)) {
       writeFiles(folder, { 'plan.jmx': planFor(base, groups) })
       return join(folder, 'plan.jmx')
     }
-    const jmeter = new JMeter()
-    const theirs = await (async () => {
-      // The first request of a JVM is slow, which would shift the course of the load.
-      await record((base) => {
-        writeFiles(folder, { 'warm.jmx': planFor(base, group({}, cookies(false), login)) })
-        return jmeter.run(join(folder, 'warm.jmx'))
-      })
-      return record((base) => jmeter.run(write(base)))
-    })().finally(() => jmeter.close())
+    const jmeter = await (started ??= startWarm(folder))
+    const theirs = await record((base) => jmeter.run(write(base)))
     const ours = await record((base) => runIn(folder, [...STAMPEDE, write(base), '-l', 'errors<1%']))
     assert.equal(ours.result.code, theirs.result.some(({ isFailed }) => isFailed) ? 99 : 0, ours.result.output)
     return assertSameLoad(ours.requests, theirs.requests)

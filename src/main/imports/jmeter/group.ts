@@ -18,7 +18,7 @@ import { noteSpacing, pacingOf, timedRate } from './rates.ts'
 import { onFailureOf, stopsOf } from './failures.ts'
 import { connectionsOf, cookiesOf } from './sessions.ts'
 import { GroupSteps } from './steps.ts'
-import { followsRedirects, timeChecks, transportOf, withKeepAlive } from './transport.ts'
+import { followsRedirects, timeChecks, transportOf } from './transport.ts'
 import type { UnreadParts } from './unread.ts'
 import type { PlanValues } from './values.ts'
 import { ConditionColumns } from './condition-columns.ts'
@@ -157,7 +157,7 @@ export class GroupReader {
         const checks = [...(step.checks ?? []), ...timeChecks(sampler, sent, values)]
         return {
           ...(hasUsers ? step : withoutUsers(step)),
-          ...found.authorized(withKeepAlive(step.request, sampler, transport), i),
+          ...found.authorized(step.request, i),
           ...(checks.length === 0 ? {} : { checks }),
           ...onFailureOf(sampler, group, notes),
           ...(follow && !followsRedirects(sampler) ? { follow: false } : {}),

@@ -135,7 +135,7 @@ export function headersOf({ scope, values, place, notes, isLater }: RequestSourc
       seen.add(name.toLowerCase())
       if (loginInHeader(value, values) !== null) continue
       // Before the login, there is no token yet. JMeter would send the name of the variable.
-      const isNeeded = !isLater(value) && (!isSetByTransport(name) || /close/i.test(value))
+      const isNeeded = !isLater(value) && !isSetByTransport(name)
       if (isNeeded) headers.addIfSound(name, values.template(value, place).trim())
     }
   }

@@ -1,6 +1,5 @@
 import { isIP } from 'node:net'
-import type { RequestSpec, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
-import { findHeader } from '../../../shared/task/request/header-name.ts'
+import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { isHttp, isTcp } from './element-kinds.ts'
 import type { Sampler } from './flow.ts'
@@ -26,13 +25,16 @@ export function transportOf(
   const [proxy, ...others] = new Set(samplers.map((sampler) => proxyOf(sampler, values)))
   if (others.length > 0) notes.skip('HTTPSampler.proxyHost', 'only-some')
   const isHttp1 = insecure && !samplers.some(({ element }) => element.type.startsWith('HTTP2'))
+  const closing = samplers.filter((sampler) => !keepsAlive(sampler))
+  const keepAlive = closing.length < samplers.length
+  if (keepAlive) for (const { element } of closing) notes.skip(`Connection: close (${element.place})`, 'only-some')
   const resolve = fixedAddresses(samplers, steps)
   return {
     follow,
     ...(insecure ? { insecure } : {}),
     ...(timeout > 0 ? { timeout: `${Math.round(timeout)}ms` } : {}),
     ...(isHttp1 ? { protocol: 'http1' } : {}),
-    ...(samplers.some(keepsAlive) ? {} : { keepAlive: false }),
+    ...(keepAlive ? {} : { keepAlive: false }),
     ...(resolve.length > 0 ? { resolve } : {}),
     ...(proxy ? { proxy } : {}),
   }
@@ -46,19 +48,13 @@ function proxyOf(sampler: Sampler, values: PlanValues): string {
 }
 
 /** JMeter 5.6 leaves the setting out of the file if it is switched off. */
-function keepsAlive({ element }: Sampler): boolean {
-  return !isHttp(element) || element.properties.flag('HTTPSampler.use_keepalive', element.type.startsWith('HTTP2'))
-}
-
-/** Lets a request without keep-alive close its connection, if the others keep theirs. */
-export function withKeepAlive(
-  request: RequestSpec,
-  sampler: Sampler,
-  { keepAlive }: Partial<TaskSpec['transport']>,
-): RequestSpec {
-  if (keepsAlive(sampler) || keepAlive === false) return request
-  const hasOwn = findHeader(Object.entries(request.headers), 'connection') !== undefined
-  return hasOwn ? request : { ...request, headers: { ...request.headers, Connection: 'close' } }
+function keepsAlive({ element, scope }: Sampler): boolean {
+  if (!isHttp(element)) return true
+  const header = scope
+    .flatMap(({ properties }) => properties.items('HeaderManager.headers'))
+    .find((one) => /^connection$/i.test(one.text('Header.name').trim()))
+  const isOn = element.properties.flag('HTTPSampler.use_keepalive', element.type.startsWith('HTTP2'))
+  return isOn && !/close/i.test(header?.text('Header.value') ?? '')
 }
 
 /** A task has one timeout, so a request with a shorter timeout than others in its group gets a duration check. */

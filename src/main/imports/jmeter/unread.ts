@@ -60,7 +60,7 @@ export class UnreadParts {
     if (this.#sent.has(element)) return true
     if (this.#unsent.has(element)) return false
     if (/Controller$/.test(type) && !/^(?:Module|Include)/.test(type)) return [...element.all()].some(isExecuted)
-    if (!isApplied(element) || parent === null || isScript(element)) return true
+    if (!isApplied(element) || parent === null || isApplied(parent) || isScript(element)) return true
     // Without a request, its headers, defaults and extractors do nothing.
     if (/Manager$|Extractor$|^(?:ConfigTestElement|JSONPostProcessor)$/.test(type)) return false
     return [parent, ...parent.all()].some(isExecuted)
@@ -75,7 +75,7 @@ function noteUnread(element: PlanElement, notes: ImportNotes): void {
     : properties.wasRead ||
       isRequest(element) ||
       WITHOUT_SETTINGS.test(type) ||
-      (isKnown(element) && unread.length === 0 && !/Timer$|Assertion$/.test(type))
+      (isKnown(element) && !/Timer$|Assertion$/.test(type))
   if (!isConverted) notes.skip(place, reasonFor(element))
   // The name comes first, because a long note is cut. The value can be a secret.
   else for (const [name] of unread) notes.skip(`${name} (${place})`, 'unread-setting')

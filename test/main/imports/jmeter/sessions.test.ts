@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { skippedOf } from '../imported.ts'
-import { element, group, http, importGroup, importPlan, plan } from './plan-text.ts'
+import { element, group, headers, http, importGroup, importPlan, plan } from './plan-text.ts'
 
 const [a, b] = [http('A', 'GET /a'), http('B', 'GET /b')]
 const cookies = element('CookieManager', 'Cookies', { 'CookieManager.controlledByThreadGroup': true })
@@ -32,10 +32,13 @@ describe('the users of a JMeter plan', () => {
     })
   })
 
-  it('close the connection after a request without keep-alive', async () => {
-    const { spec } = await importGroup(a, element('HTTPSamplerProxy', 'B', { 'HTTPSampler.path': '/b' }))
-    expect(spec.steps!.map(({ request }) => request.headers)).toEqual([{}, { Connection: 'close' }])
-  })
+  it.each([element('HTTPSamplerProxy', 'B'), http('B', 'GET /', {}, headers({ Connection: 'close' }))])(
+    'close their connections if all requests say so (%#)',
+    async (closing) => {
+      expect((await importGroup(closing)).spec.transport.keepAlive).toBe(false)
+      expect(skippedOf(await importGroup(a, closing))).toEqual({ 'Connection: close (Users / B)': 'only-some' })
+    },
+  )
 
   it('use HTTP/1.1, and wait for a response longer than for a connection', async () => {
     const { spec } = await importGroup(
