@@ -4,10 +4,10 @@ import type { Problem, WireError } from '../../shared/errors.ts'
 import type { Sample, UserProgress } from '../../shared/results/sample.ts'
 import type { LoadProfile, LoadGrowth } from '../../shared/task/load/load.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
-import type { ScriptExports } from '../script/api/program.ts'
+import type { NeededModule } from '../script/load/required-modules.ts'
 import type { ScriptHost } from '../script/host.ts'
 import type { GivenScript } from '../script/load/given-script.ts'
-import type { CalledScript, ScriptCall, ScriptInspection } from './script/call-script.ts'
+import type { CalledScript, InspectedScript, ScriptCall, ScriptInspection } from './script/call-script.ts'
 import type { EnginePlan, EngineRun } from './plan.ts'
 import type { TryEvent } from '../../shared/contract/try-event.ts'
 import type { LogSettings } from './measure/log/request-log.ts'
@@ -74,7 +74,7 @@ export type ScriptReport =
   /** The init code has ended, and the function is called. */
   | { type: 'calling' }
   | { type: 'seen'; event: TryEvent }
-  | { type: 'inspected'; exports: ScriptExports; files: Record<string, Uint8Array> }
+  | ({ type: 'inspected' } & (InspectedScript | NeededModule))
   | ({ type: 'read' } & GivenScript)
   /** Null: the script does not export the function. */
   | { type: 'called'; end: CalledScript | null }

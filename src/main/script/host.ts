@@ -12,6 +12,8 @@ import type { LogLevel, LogSource } from '../core/script-log.ts'
 export interface VirtualUser {
   /** The reason, once this user has called `exec.test.fail()`. */
   readonly runFailure?: string | null
+  /** What the script has set in `exec.vu.tags`. */
+  readonly tags?: ScriptTags | null
   /** Executes the script's function once. Resolves when everything that it started has ended; never rejects. */
   iterate(iteration: IterationNumbers): Promise<IterationEnd>
   /**
@@ -97,7 +99,9 @@ export interface ScriptReply {
   body: Uint8Array | null
   /** The body as UTF-8, from a host that has it at a lower cost than the bytes. */
   text?: string | undefined
-  protocol: 'HTTP/1.1' | 'HTTP/2.0'
+  protocol: 'HTTP/1.0' | 'HTTP/1.1' | 'HTTP/2.0'
+  /** With the names of k6, such as `tls1.3`. Undefined without TLS or without a response. */
+  tls?: { version: string; cipherSuite: string } | undefined
   error: { kind: ErrorKind; message: Text } | null
   /** In ms; 0 for a phase that did not occur, e.g. connecting on a reused connection. */
   timings: {

@@ -7,6 +7,16 @@ export const MAKE_FIELDS_OWN: unique symbol = Symbol('make fields own')
  */
 export abstract class LazyFields {
   abstract [MAKE_FIELDS_OWN](): void
+
+  hasOwnProperty(name: PropertyKey): boolean {
+    this[MAKE_FIELDS_OWN]()
+    return Object.hasOwn(this, name)
+  }
+
+  propertyIsEnumerable(name: PropertyKey): boolean {
+    this[MAKE_FIELDS_OWN]()
+    return Object.prototype.propertyIsEnumerable.call(this, name)
+  }
 }
 
 /** Returns the value, with its fields as ordinary properties. */

@@ -16,7 +16,7 @@ export interface UserContext {
   readFile(path: string): Uint8Array
   /** A random number from 0 to below 1. After `randomSeed()`, each run of the script gets the same ones. */
   random(): number
-  /** Keeps the iteration from ending until the promise has settled. */
+  /** Keeps the iteration from ending until the promise has settled. The script gets the result as an event. */
   waitFor<T>(promise: Promise<T>): Promise<T>
   /** Returns this user's instance of another built-in module. */
   use<S extends keyof UsedModules>(specifier: S): UsedModules[S]

@@ -5,10 +5,12 @@ import type { RequestMetrics, Summary } from '../../../shared/results/summary.ts
 import { FAILED_REQUESTS } from '../../../shared/task/thresholds/k6-metrics.ts'
 import { MAX_LOCAL_FILE_BYTES, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { createProgram, type CallEnd, type ScriptExports } from '../../script/api/program.ts'
+import type { CallEnd, ScriptExports } from '../../script/api/program.ts'
 import type { CompiledScript } from '../../script/compile/compiled-script.ts'
 import type { ScriptHost } from '../../script/host.ts'
 import { readScriptFile, RefusedRead, type ScriptFolders } from '../../script/load/script-folders.ts'
+import { firstReading } from '../../script/load/first-reading.ts'
+import type { NeededModule } from '../../script/load/required-modules.ts'
 import { programOf } from '../../script/load/script-program.ts'
 import { mayReachFor } from '../request/destination.ts'
 import { scrubberOf, scrubberOfScript, type Scrub } from '../request/scrubber.ts'
@@ -51,13 +53,15 @@ export interface InspectedScript {
   variables: string[]
   /** The files that it was not allowed to read. */
   refused: Problem[]
+  /** The files that it has asked for in vain. */
+  lacking: string[]
 }
 
 /** Executes the init code. Returns what the script exports, and the files that it has opened. */
 export async function inspectScript(
   { script, modules, folders, localEnv, env }: ScriptInspection,
   log: ScriptHost['log'],
-): Promise<InspectedScript> {
+): Promise<InspectedScript | NeededModule> {
   const scrub = scrubberOfScript({ env, localEnv, modules })
   const files: Record<string, Uint8Array> = {}
   const refused = new Map<string, Problem>()
@@ -72,10 +76,11 @@ export async function inspectScript(
     }
   }
   const envWatcher = new VariableReads(Object.keys(localEnv))
-  const program = await createProgram(script, { readFile, env, localEnv, envWatcher, options: {} })
   try {
-    const exports = await program.readExports((level, text, source) => log(level, scrub(text), source))
-    return { exports, files, variables: envWatcher.used(), refused: [...refused.values()] }
+    const found = await firstReading(script, { readFile, env, localEnv, envWatcher }, (level, text, source) =>
+      log(level, scrub(text), source),
+    )
+    return 'needs' in found ? found : { ...found, files, variables: envWatcher.used(), refused: [...refused.values()] }
   } catch (error) {
     if (!(error instanceof AppError)) throw error
     // A refusal that the script has caught is often the cause of its error.

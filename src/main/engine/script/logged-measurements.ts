@@ -67,7 +67,7 @@ export class LoggedMeasurements {
   }
 
   #logBytes(user: ScriptUser, now: number): void {
-    this.#log.measured(builtInValues(this.#bytes.get(user)!), this.tagsOf(user), now)
+    this.#log.measured(builtInValues(this.#bytes.get(user)!), this.tagsOf(user, [user.program?.tags ?? null]), now)
     this.#bytes.delete(user)
   }
 }

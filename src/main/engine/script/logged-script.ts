@@ -3,6 +3,7 @@ import { cached } from '../measure/log/log-masking.ts'
 import { LoggedRequest, type RequestLog } from '../measure/log/request-log.ts'
 import { scrubberOfScript } from '../request/scrubber.ts'
 import type { ScriptWatcher } from './script-recorder.ts'
+import { connectionTags } from './script-reply.ts'
 import type { ScriptExchange } from './script-requests.ts'
 import type { ScriptUser } from './script-user.ts'
 import { LoggedMeasurements } from './logged-measurements.ts'
@@ -48,8 +49,7 @@ export function loggedScript(
       const request = exchange.sentAt === 0 ? begin(exchange) : inFlight.get(exchange)
       if (request === undefined) return
       inFlight.delete(exchange)
-      if (request.tags !== null && head != null)
-        request.tags['proto'] = head.toString('latin1', 0, 8).replace(/^HTTP\/2.*/, 'HTTP/2.0')
+      if (request.tags !== null && head != null) Object.assign(request.tags, connectionTags(head, exchange.target))
       request.headAt = exchange.headAt
       request.status = status || null
       request.bytesReceived = request.bytesSent === null ? null : exchange.received

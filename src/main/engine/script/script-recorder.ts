@@ -1,13 +1,14 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { english, type Text } from '../../../shared/messages/message.ts'
 import type { FoundNames } from '../../../shared/results/counting/found-names.ts'
-import { errorCodeOf } from '../../script/api/http/failures.ts'
+import { errorCodeOf, errorTextOf } from '../../script/api/http/failures.ts'
 import type { IterationEnd, ScriptMetric, ScriptTags } from '../../script/host.ts'
 import { micros, recordTimes } from '../measure/recorder.ts'
 import type { Recorder } from '../measure/recorder.ts'
 import { isTimeout, type Failure } from '../transport/common/failure.ts'
 import { statusText } from '../transport/common/response-head.ts'
 import { nameOfRequest, shortName } from './request-name.ts'
+import { connectionTags } from './script-reply.ts'
 import type { ScriptExchange, ScriptRequestSink } from './script-requests.ts'
 import type { OpenGroup, ScriptUser } from './script-user.ts'
 import type { ThresholdMetrics } from './threshold-metrics.ts'
@@ -96,7 +97,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     const tally = this.#countAt(user!, exchange.plannedAt)
     tally.statuses[status]!++
     tally.firstByte.record(micros(headAt - sentAt))
-    const place = this.#ended(exchange, status, failure)
+    const place = this.#ended(exchange, status, failure, head)
     this.#recordTimes(exchange, place, status, failure !== null)
     if (failure !== null) this.#failure(exchange, place, failure, status, head, body)
   }
@@ -105,7 +106,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     this.watcher?.ended(exchange, 0, failure)
     if (!exchange.user!.isActive) return
     this.#countAt(exchange.user!, exchange.plannedAt)
-    const place = this.#ended(exchange, 0, failure)
+    const place = this.#ended(exchange, 0, failure, null)
     exchange.user!.isUnanswered = true
     if (isTimeout(failure) || failedAfterSending(exchange, failure)) this.#recordTimes(exchange, place, 0, true)
     this.#failure(exchange, place, failure, 0, null, null)
@@ -160,7 +161,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     step.service.record(us)
     const path = { group: `${pathOf(user)}::${group.name}` }
     // k6's `group_duration` includes pauses, unlike the transaction time recorded above.
-    this.#limit(user, 'group_duration', now - group.enteredAt, now, [path])
+    this.#limit(user, 'group_duration', now - group.enteredAt, now, [path, user.program?.tags ?? null])
   }
 
   ended(user: ScriptUser, { error: thrown, abort, failsRun }: IterationEnd, now: number): void {
@@ -221,7 +222,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     metric: string,
     value: number,
     now: number,
-    tags: readonly (ScriptTags | null)[] = [],
+    tags: readonly (ScriptTags | null)[] = [user.program?.tags ?? null],
     kind?: ScriptMetric,
   ): void {
     this.watcher?.measurements?.add(user, kind ?? metric, value, now, tags)
@@ -247,7 +248,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   }
 
   /** @param status 0 without a response. */
-  #limitRequest(exchange: Exchange, status: number, failure: Failure | null): void {
+  #limitRequest(exchange: Exchange, status: number, failure: Failure | null, head: Buffer | null): void {
     const { user, request, endedAt } = exchange
     const { method, url, name } = request
     if (!/^https?:/i.test(url)) return
@@ -259,19 +260,21 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
       status,
       expected_response: failure === null,
       error_code: code === 0 ? null : code,
+      error: status === 0 ? errorTextOf({ error: failure }) : null,
     }
+    const connection = head && connectionTags(head, exchange.target)
     const unsent = failure !== null && isTimeout(failure) ? { http_req_duration: endedAt - exchange.dueAt } : {}
     const times = status !== 0 || failedAfterSending(exchange, failure) ? timesOf(exchange) : unsent
     const values = { http_reqs: 1, http_req_failed: failure === null ? 0 : 1, ...times }
     for (const [metric, value] of Object.entries(values))
-      this.#limit(user!, metric, value, endedAt, [measured, request.tags])
+      this.#limit(user!, metric, value, endedAt, [measured, connection, request.tags])
   }
 
   /** Counts a request and returns the index of its name. */
-  #ended(exchange: Exchange, status: number, failure: Failure | null): number {
+  #ended(exchange: Exchange, status: number, failure: Failure | null, head: Buffer | null): number {
     const { user, name, received } = exchange
     const { tally } = user!
-    if (!this.#limited.isEmpty) this.#limitRequest(exchange, status, failure)
+    if (!this.#limited.isEmpty) this.#limitRequest(exchange, status, failure, head)
     const place = this.#names.placeOfRequest(name)
     const step = tally.script!.step(place)
     this.transferred(user!, 0, received)

@@ -1,6 +1,8 @@
+import type { TLSSocket } from 'node:tls'
 import type { ScriptReply } from '../../script/host.ts'
 import { utf8Of } from '../request/variable-places.ts'
 import type { Failure } from '../transport/common/failure.ts'
+import { statusText } from '../transport/common/response-head.ts'
 import { keepBody, type KeptBody } from './kept-body.ts'
 
 /** How long it took to open the connection of a request, ms. */
@@ -26,6 +28,39 @@ export interface ReplyTimes {
 export interface Origin {
   address: string
   port: number
+  /** Of the latest connection. */
+  tls?: ScriptReply['tls']
+}
+
+export function tlsOf(socket: TLSSocket): ScriptReply['tls'] {
+  const version = (socket.getProtocol() ?? '').replace(/v1$/, 'v1.0').replace('TLSv', 'tls')
+  return { version, cipherSuite: socket.getCipher().standardName }
+}
+
+function protocolOf(statusLine: string): ScriptReply['protocol'] {
+  if (statusLine.startsWith('HTTP/2')) return 'HTTP/2.0'
+  return statusLine.startsWith('HTTP/1.0') ? 'HTTP/1.0' : 'HTTP/1.1'
+}
+
+/** The tags of k6 that describe how a response has arrived. */
+export function connectionTags(head: Buffer, origin: Origin | null): Record<string, string> {
+  const proto = protocolOf(head.toString('latin1', 0, 8))
+  return origin?.tls === undefined ? { proto } : { proto, tls_version: origin.tls.version }
+}
+
+/** HTTP/2 has no reason phrases, so k6 adds its own. These are the ones that differ from ours. */
+const REASONS_OF_K6: Readonly<Record<number, string>> = {
+  207: 'Multi-Status',
+  208: 'Already Reported',
+  226: 'IM Used',
+  305: 'Use Proxy',
+  413: 'Request Entity Too Large',
+  414: 'Request URI Too Long',
+  416: 'Requested Range Not Satisfiable',
+  418: "I'm a teapot",
+  422: 'Unprocessable Entity',
+  506: 'Variant Also Negotiates',
+  510: 'Not Extended',
 }
 
 const STATUS_LINE = /^HTTP\/(\S+) \d{3} ?([^\r\n]*)/
@@ -104,11 +139,16 @@ export class Reply implements ScriptReply {
   }
 
   get statusText(): string {
+    if (this.protocol === 'HTTP/2.0') return REASONS_OF_K6[this.status] ?? statusText(this.status).slice('200 '.length)
     return STATUS_LINE.exec(this.head.statusLine)?.[2] ?? ''
   }
 
   get protocol(): ScriptReply['protocol'] {
-    return this.head.statusLine.startsWith('HTTP/2') ? 'HTTP/2.0' : 'HTTP/1.1'
+    return protocolOf(this.head.statusLine)
+  }
+
+  get tls(): ScriptReply['tls'] {
+    return this.status === 0 ? undefined : this.origin.tls
   }
 
   get headers(): [name: string, value: string][] {

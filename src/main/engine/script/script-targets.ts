@@ -13,7 +13,7 @@ import { checkPermission, hostForbidden } from '../transport/common/permission.t
 import { closeSurplus } from '../transport/common/surplus-lanes.ts'
 import { loadLane } from '../transport/load-lane.ts'
 import type { RequestTarget } from './request-text.ts'
-import type { Origin, ResponseHead } from './script-reply.ts'
+import { tlsOf, type Origin, type ResponseHead } from './script-reply.ts'
 import { inBackground } from './in-background.ts'
 import { connectionScopeOf } from '../../core/task/running/connection-scope.ts'
 import type { UserConnections } from '../transport/common/user-connections.ts'
@@ -133,6 +133,7 @@ export class ScriptTargets {
       lane: null,
       failure: null,
       head: null,
+      tls: undefined,
       waiting: [],
     }
     targets.set(timeoutMs, target)
@@ -148,7 +149,7 @@ export class ScriptTargets {
       await checkPermission(request, { mayReach, forbidden: hostForbidden })
       const createLane = await loadLane((await decideLane(spec, request)).lane)
       target.request = request
-      target.lane = createLane({ ...request, source }, this.#optionsFor(target.timeoutMs), sinkFor(target))
+      target.lane = createLane({ ...request, source }, this.#optionsFor(target), sinkFor(target))
       this.#lanes.set(target, target.lane)
       for (const unused of closeSurplus(this.#lanes, [target.lane])) this.#forget(unused)
       if (this.#isClosed) target.lane.close()
@@ -163,7 +164,7 @@ export class ScriptTargets {
     this.#targets.get(origin)!.delete(timeoutMs)
   }
 
-  #optionsFor(timeoutMs: number): LaneOptions {
+  #optionsFor(target: ScriptTarget): LaneOptions {
     const { spec, options, mayReach, perUser, connectionsOf } = this.#parts
     const lanes = this.#lanes
     const { maxConnections: _, ...same } = options
@@ -175,7 +176,8 @@ export class ScriptTargets {
       },
       ...same,
       maxInFlight: Infinity,
-      timeoutMs,
+      timeoutMs: target.timeoutMs,
+      secured: (socket) => (target.tls = tlsOf(socket)),
       transport: spec.transport,
       maxBodyBytes: MAX_BODY_BYTES,
       mayReach,

@@ -1,6 +1,7 @@
 import { posix } from 'node:path'
 import { fileOfUrl } from '../compile/file-url.ts'
 import { createWebCrypto } from '../library/web-crypto.ts'
+import { asJob } from '../waiting/callbacks.ts'
 import { createConsole } from './modules/console.ts'
 import { cached } from './user/cached.ts'
 import type { User } from './user/virtual-user.ts'
@@ -13,6 +14,15 @@ export interface GlobalSource extends EnvSource {
   readFile(path: string): Uint8Array
   /** What `open()` has returned, if other scenarios use the same files. */
   data?: { texts: Map<string, string>; buffers: Map<string, ArrayBuffer> } | undefined
+  watcher?: FileWatcher
+}
+
+/** Is told what the init code does not get, because the script may catch the error. */
+export interface FileWatcher {
+  /** A file cannot be opened, or cannot be loaded as a module. */
+  lacks(path: string): void
+  /** `require()` asks for a file that the compiler has not tried. */
+  needsModule(path: string): void
 }
 
 export type GlobalValue = (user: User, file: string) => unknown
@@ -25,12 +35,24 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
   // Users share the contents of files.
   const texts = source.data?.texts ?? new Map<string, string>()
   const buffers = source.data?.buffers ?? new Map<string, ArrayBuffer>()
-  const open = (user: User, file: string, path: string, mode?: string): string | ArrayBuffer => {
-    if (user.isStarted) throw new Error('open() can only be used outside of functions.')
-    const place = resolvePath(file, String(path))
-    return mode === 'b'
+  const read = (place: string, mode?: string): string | ArrayBuffer =>
+    mode === 'b'
       ? cached(buffers, place, () => new Uint8Array(source.readFile(place)).buffer)
       : cached(texts, place, () => new TextDecoder('utf-8', { ignoreBOM: true }).decode(source.readFile(place)))
+  const open = (user: User, file: string, path: string, mode?: string): string | ArrayBuffer => {
+    if (user.isStarted) throw new Error('open() can only be used outside of functions.')
+    // k6 starts from the module that is being loaded, and has announced a change to the file with the call.
+    const places = [user.loadingFile ?? user.shared.files.at(-1)!, file].map((from) => resolvePath(from, String(path)))
+    let failure: unknown
+    for (const place of new Set(places)) {
+      try {
+        return read(place, mode)
+      } catch (error) {
+        failure ??= error
+      }
+    }
+    source.watcher?.lacks(places[0]!)
+    throw failure
   }
   const createEnv = envFactory(source)
   const timer =
@@ -48,7 +70,7 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
     clearTimeout: timer('clearTimeout'),
     clearInterval: timer('clearInterval'),
     // With Node's own `queueMicrotask`, an error in the callback would end the thread.
-    queueMicrotask: () => (callback: () => unknown) => void Promise.resolve().then(callback),
+    queueMicrotask: () => (callback: () => unknown) => void Promise.resolve().then(asJob(callback)),
   }
   const ownGlobal: GlobalValue = (user, file) => (user.ownGlobal ??= globalObject(names, user, file))
   return {
@@ -74,7 +96,7 @@ function ownCopy(user: User, builtIn: object, replaced: object = {}): object {
   return cached(user.ownBuiltIns, builtIn, () => Object.assign(Object.create(builtIn) as object, replaced))
 }
 
-/** Resolves a path that the script opens against `from`, the file that contains the call. The result uses `/`. */
+/** Resolves a path that the script opens against the file `from`. The result uses `/`. */
 export function resolvePath(from: string, path: string): string {
   const own = fileOfUrl(path)
   if (own !== null) return own

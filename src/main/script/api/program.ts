@@ -4,7 +4,8 @@ import { scenarioName } from '../../../shared/task/script.ts'
 import type { CompiledScript } from '../compile/compiled-script.ts'
 import { prepareScript, type ModuleExports } from '../compile/run-modules.ts'
 import type { IterationEnd, ScriptHost, VirtualUser } from '../host.ts'
-import { globalNames, resolvePath, type GlobalSource } from './global-names.ts'
+import { moduleFinder } from './find-module.ts'
+import { globalNames, resolvePath, type FileWatcher, type GlobalSource } from './global-names.ts'
 import { frozenArray } from './modules/data.ts'
 import { isBuiltInModule, loadModules } from './modules/registry.ts'
 import { withUsualNames } from '../../../shared/task/k6-option-names.ts'
@@ -48,6 +49,7 @@ export interface CallEnd extends IterationEnd {
 export interface ProgramInput extends EnvSource {
   /** Returns the bytes of a file that the script opens. The path has the same base folder as the script's own path. */
   readFile(path: string): Uint8Array
+  watcher?: FileWatcher
   /** Timeout of HTTP requests that do not set their own. The default is that of k6. */
   timeoutMs?: number
   /** Name of the exported function that an iteration calls. Default: `default`. */
@@ -84,6 +86,7 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
     findSource: sourceFinder(script.modules, (path) => input.readFile(path)),
     readFile: fileReader(file, input),
     modules: await loadModules(usedModules(script)),
+    findModule: moduleFinder(script, input),
     globalsOf: (user, from) => Object.fromEntries(used.map((name) => [name, globals[name]!(user as User, from)])),
   }
 
@@ -137,7 +140,13 @@ function fileReader(file: string, input: ProgramInput): SharedState['readFile'] 
   const opened = input.data?.files ?? new Map<string, Uint8Array>()
   return (path) => {
     const place = resolvePath(file, path)
-    return cached(opened, place, () => input.readFile(place))
+    try {
+      return cached(opened, place, () => input.readFile(place))
+    } catch (error) {
+      // A gRPC client tries several folders.
+      if (!place.endsWith('.proto')) input.watcher?.lacks(place)
+      throw error
+    }
   }
 }
 
@@ -182,7 +191,7 @@ function stateOf({
   data,
   timeoutMs,
   usesPromises = false,
-}: ProgramInput): Omit<SharedState, 'files' | 'modules' | 'readFile' | 'globalsOf'> {
+}: ProgramInput): Omit<SharedState, 'files' | 'modules' | 'readFile' | 'findModule' | 'globalsOf'> {
   const arrays = data?.arrays ?? new Map<string, readonly unknown[]>()
   for (const [name, json] of Object.entries(sharedArrays)) cached(arrays, name, () => frozenArray(json))
   const seen = testOptions(options)

@@ -1,7 +1,8 @@
 import type { CompiledScript, ScriptSource } from './compiled-script.ts'
+import { missingExports } from './link-modules.ts'
 import { globalVariables } from './print-globals.ts'
 import { printModule, type Positions } from './print-module.ts'
-import { loadModules } from './source-module.ts'
+import { computesRequire, loadModules } from './source-module.ts'
 import { findWaits } from './waits.ts'
 
 /**
@@ -10,10 +11,16 @@ import { findWaits } from './waits.ts'
  * Throws an AppError `bad-input` if the script has errors.
  */
 export function compileScript(entry: string, source: ScriptSource): CompiledScript {
-  const modules = loadModules(entry, source)
+  const unloadable = new Map<string, string>()
+  const modules = loadModules(entry, source, unloadable)
   const waits = findWaits(modules)
   const builtIn = modules.flatMap(({ imports }) => [...imports.values()].filter((one) => typeof one === 'string'))
   const positions: Positions = new Map([...modules, ...new Set(builtIn)].map((module, position) => [module, position]))
   const variables = globalVariables(modules)
-  return { modules: modules.map((module) => printModule(module, waits, positions, variables)) }
+  return {
+    modules: modules.map((module) => printModule(module, waits, positions, variables)),
+    unloadable: Object.fromEntries(unloadable),
+    computesRequire: modules.some(computesRequire),
+    missingExports: missingExports(modules),
+  }
 }

@@ -1,3 +1,5 @@
+import type { Problem } from '../../../shared/errors.ts'
+
 /** Where a script and its imports are read from. */
 export interface ScriptSource {
   read(file: string): string
@@ -6,20 +8,33 @@ export interface ScriptSource {
    * such module.
    */
   resolve(specifier: string, from: string): string | null
+  /** Further files, which a `require()` with a computed name may ask for. */
+  required?: readonly string[]
 }
 
 /** A script that was rewritten to await its blocking calls. Plain data, so that it can be sent to threads. */
 export interface CompiledScript {
   /** A module comes after those that it imports, the script itself last. */
   modules: CompiledModule[]
+  /** Why `require()` cannot load a file, by its path. */
+  unloadable?: Record<string, string>
+  /** Whether the init code can ask for modules that the compiler has not seen. */
+  computesRequire?: boolean
+  /** Imports of names that their module does not export. */
+  missingExports?: { used: Problem[]; unused: Problem[] }
 }
 
 export interface CompiledModule {
   file: string
   /** A function body that takes the parameters listed in `run-modules.ts`. Its line numbers match the source file. */
   code: string
-  /** Whether the top-level code may wait. */
+  /** Whether it has an `await` outside of functions. */
   isAsync: boolean
+  /**
+   * Only for an ES module. Its code returns a generator, whose first step defines its exports. The list has the modules
+   * in its `export *` whose names are only known at run time.
+   */
+  openExports?: number[]
   dependencies: ModuleDependency[]
   /** Only if the file has a source map: the mappings from `code`, without its first `offset` characters, to the file. */
   edits?: { mappings: string; offset: number }

@@ -1,10 +1,11 @@
-import type { AnyNode, CallExpression } from 'acorn'
+import type { AnyNode, CallExpression, NewExpression } from 'acorn'
 import type MagicString from 'magic-string'
 import { memberName, parentOf } from './syntax-tree.ts'
 import { wrap } from './text-edits.ts'
 
-/** Functions of `Object` that see only the own properties of their arguments. */
-const LISTING = new Set(['assign', 'entries', 'getOwnPropertyNames', 'hasOwn', 'keys', 'values'])
+/** Functions that see only the own properties of their arguments, or let another object stand for them. */
+const LISTING =
+  /^(?:Object\.(?:assign|create|entries|getOwnProperty\w+|hasOwn|keys|values)|Reflect\.(?:ownKeys|getOwn\w+)|Proxy(?:\.revocable)?|(?:hasOwnProperty|propertyIsEnumerable)\.call)$/
 /** Expressions whose value cannot be a response. */
 const PLAIN = new Set(['Literal', 'ObjectExpression', 'ArrayExpression', 'SpreadElement'])
 
@@ -16,7 +17,7 @@ export function copiedValues(nodes: readonly AnyNode[]): AnyNode[] {
     else if (node.type === 'ForInStatement') found.push(node.right)
     else if (node.type === 'VariableDeclarator' && node.init && hasRest(node.id)) found.push(node.init)
     else if (node.type === 'AssignmentExpression' && hasRest(node.left)) found.push(node.right)
-    else if (node.type === 'CallExpression') found.push(...listedBy(node))
+    else if (node.type === 'CallExpression' || node.type === 'NewExpression') found.push(...listedBy(node))
   }
   return found.filter(({ type }) => !PLAIN.has(type))
 }
@@ -30,7 +31,13 @@ function hasRest(pattern: AnyNode): boolean {
   return pattern.type === 'ObjectPattern' && pattern.properties.at(-1)?.type === 'RestElement'
 }
 
-function listedBy({ callee, arguments: given }: CallExpression): AnyNode[] {
-  if (callee.type !== 'MemberExpression' || callee.object.type !== 'Identifier') return []
-  return callee.object.name === 'Object' && LISTING.has(memberName(callee) ?? '') ? given : []
+function listedBy({ callee, arguments: given }: CallExpression | NewExpression): AnyNode[] {
+  const name = callee.type === 'MemberExpression' ? `${lastName(callee.object)}.${lastName(callee)}` : lastName(callee)
+  if (!LISTING.test(name)) return []
+  return name === 'Object.assign' ? given : given.slice(0, 1)
+}
+
+function lastName(node: AnyNode): string {
+  if (node.type === 'Identifier') return node.name
+  return node.type === 'MemberExpression' ? (memberName(node) ?? '') : ''
 }

@@ -3,7 +3,7 @@ import type { Variable } from 'eslint-scope'
 import type MagicString from 'magic-string'
 import { BODY_PREFIX } from './compiled-script.ts'
 import type { SourceModule } from './source-module.ts'
-import { isFunction, memberName, parentOf, propertyName, type FunctionNode } from './syntax-tree.ts'
+import { isFunction, memberName, parentOf, propertyName, yieldsToWait, type FunctionNode } from './syntax-tree.ts'
 import { findToken, withLabels, wrap } from './text-edits.ts'
 import { isConstructor, isMethod, ownerOf } from './wait-places.ts'
 
@@ -17,8 +17,9 @@ type Around = readonly [before: string, after: string]
 /** Goes around the body of an async function, or of a module with a top-level `await`. */
 export const ASYNC_BODY: Around = ['const $_frame=new $support.Frame(true);try{', '}finally{$_frame.release()}']
 
-export function printFunction(code: MagicString, node: FunctionNode, module: SourceModule): void {
-  const [before, after] = aroundBody(code, node, module)
+export function printFunction(code: MagicString, node: FunctionNode, module: SourceModule, declarations: string): void {
+  const [start, after] = aroundBody(code, node, module)
+  const before = start + declarations
   const { body } = node
   if (body.type === 'BlockStatement') {
     const directive = body.body.findLast((statement) => 'directive' in statement)
@@ -94,6 +95,9 @@ export function hoistRedeclared(code: MagicString, node: AnyNode, module: Source
   return hoisted
 }
 
+/** Where an async function can go on after an `await`, other than with its value. */
+const RESUME_IN_TURN = 'if($_frame.isHeld())await $_frame.turn();$_frame.resume();'
+
 const CONTROL_FLOW = new Set([
   'ReturnStatement',
   'TryStatement',
@@ -105,14 +109,15 @@ const CONTROL_FLOW = new Set([
 /** Tells the frame of a function where control leaves the function, and where it comes back. */
 export function printControlFlow(code: MagicString, node: AnyNode, functions: ReadonlySet<AnyNode>): void {
   const owner = CONTROL_FLOW.has(node.type) ? ownerOf(node) : undefined
-  if (owner === undefined || !functions.has(owner) || (isFunction(owner) && owner.generator && !owner.async)) return
+  if (owner === undefined || !functions.has(owner) || yieldsToWait(owner)) return
   if (node.type === 'ReturnStatement' && isFunction(owner)) printReturn(code, node, owner)
   else if (node.type === 'ForOfStatement' && node.await) printAsyncLoop(code, node)
   else if (node.type === 'TryStatement') {
-    for (const block of [node.handler?.body, node.finalizer])
-      if (block) code.appendLeft(block.start + 1, '$_frame.resume();')
+    const resume = isFunction(owner) && !owner.async ? '$_frame.resume();' : RESUME_IN_TURN
+    for (const block of [node.handler?.body, node.finalizer]) if (block) code.appendLeft(block.start + 1, resume)
   } else if (node.type === 'AwaitExpression' || node.type === 'YieldExpression') {
-    wrap(code, node, ' $_frame.resume(', node.argument ? ')' : ' $_frame.release())')
+    const inTurn = ')&&await $_frame.turn(),$_frame.resume($_frame.value))'
+    wrap(code, node, '($_frame.isHeld(', node.argument ? inTurn : ` $_frame.release()${inTurn}`)
     if (node.argument) wrap(code, node.argument, ' $_frame.release(', ')')
   }
 }
@@ -127,7 +132,7 @@ function printReturn(code: MagicString, { start, argument }: ReturnStatement, ow
 
 /** `for await` waits before and after each round. */
 function printAsyncLoop(code: MagicString, loop: ForOfStatement): void {
-  code.appendRight(withLabels(loop).start, 'try{').prependRight(loop.end, '}finally{$_frame.resume()}')
+  code.appendRight(withLabels(loop).start, 'try{').prependRight(loop.end, `}finally{${RESUME_IN_TURN}}`)
   wrap(code, loop.right, ' $_frame.release(', ')')
-  code.appendRight(loop.body.start, 'try{$_frame.resume();').prependRight(loop.end, '}finally{$_frame.release()}')
+  code.appendRight(loop.body.start, `try{${RESUME_IN_TURN}`).prependRight(loop.end, '}finally{$_frame.release()}')
 }

@@ -1,13 +1,13 @@
-import type { AnyNode, ExportDefaultDeclaration, ExportNamedDeclaration, Identifier } from 'acorn'
+import type { ExportDefaultDeclaration, Identifier } from 'acorn'
 import MagicString from 'magic-string'
 import type { CompiledModule } from './compiled-script.ts'
-import { urlOfFile } from './file-url.ts'
+import { exportsOf, importedBy, openExportsOf, problemOfImport, type Imported } from './link-modules.ts'
 import { copiedValues, printCopy } from './print-copies.ts'
 import { ASYNC_BODY, hoistRedeclared, syncBody } from './print-functions.ts'
 import { printFirstIteration, printGlobals, replaceName } from './print-globals.ts'
 import { printWaits } from './print-waits.ts'
-import type { SourceModule } from './source-module.ts'
-import { declaredNames, exportName, lineBreaksIn, visitAll } from './syntax-tree.ts'
+import { isTypeScript, type SourceModule } from './source-module.ts'
+import { lineBreaksIn, visitAll } from './syntax-tree.ts'
 import type { Waits } from './waits.ts'
 
 /** The index of each module in `$modules`: the files, then the built-in modules. */
@@ -24,26 +24,23 @@ export function printModule(
   globalVariables: ReadonlySet<string>,
 ): CompiledModule {
   const code = new MagicString(module.text)
-  const own = `$modules[${positions.get(module)!}]`
-  const mayWait = waits.functions.has(module.program)
-  const isAsync = module.awaits || mayWait
-  const [before, after] = mayWait ? (module.awaits ? ASYNC_BODY : syncBody()) : ['', '']
+  const [before, after] = aroundModule(module, waits.functions.has(module.program), positions)
 
   if (module.text.startsWith('#!')) code.update(0, 2, '//')
   printImportedNames(code, module, positions)
   const globals = printGlobals(code, module, globalVariables)
   printExpressions(code, module, waits)
-  const exports = module.isCommonJs ? [] : printExports(code, module, positions)
+  removeExports(code, module)
   for (const position of module.missingSemicolons) code.appendLeft(position, ';')
 
   const isStrict = !module.isCommonJs || startsWithUseStrict(module)
-  const start = [isStrict ? '"use strict";' : '', globals, module.awaits ? 'return (async () => {' : '{']
-  start.push(before, hoistRedeclared(code, module.program, module))
-  if (!module.isCommonJs) start.push(`${own} = {${exports.join(', ')}};`)
+  const start = [isStrict ? '"use strict";' : '', globals, before, waits.chains.declarationsOf(module.program)]
+  start.push(hoistRedeclared(code, module.program, module))
   return {
     file: module.file,
-    code: `${start.join('')} ${code.toString()}\n${after}}${module.awaits ? ')()' : ''}`,
-    isAsync,
+    code: `${start.join('')} ${code.toString()}\n${after}`,
+    isAsync: module.awaits,
+    ...(!module.isCommonJs && { openExports: openExportsOf(module).map((one) => positions.get(one)!) }),
     ...(module.text.includes('# sourceMappingURL=') && {
       edits: { mappings: code.generateMap().mappings, offset: start.join('').length + 1 },
     }),
@@ -54,6 +51,23 @@ export function printModule(
       ...(typeof imported !== 'string' && !hasImport(module, specifier) && !needsAwait(imported) && { isLazy: true }),
     })),
   }
+}
+
+/** An ES module pauses before its first statement. Its exports and function declarations exist from then on. */
+function aroundModule(module: SourceModule, mayWait: boolean, positions: Positions): [before: string, after: string] {
+  if (module.isCommonJs) {
+    const [before, after] = mayWait ? (module.awaits ? ASYNC_BODY : syncBody()) : ['', '']
+    return module.awaits ? [`return (async () => {${before}`, `${after}})()`] : [`{${before}`, `${after}}`]
+  }
+  const getters = exportsOf(module).map(
+    ([name, value]) =>
+      `get ${JSON.stringify(name)}() { return ${typeof value === 'string' ? value : valueOf(value, positions)} }`,
+  )
+  const link = `${valueOf({ from: module }, positions)} = {${getters.join(', ')}};`
+  if (!module.awaits) return [`return function*(){let $_value;${link}yield;`, '}.call(this)']
+  if (!mayWait) return [`return async function*(){${link}yield;`, '}.call(this)']
+  const [before, after] = ASYNC_BODY
+  return [`return async function*(){${before}${link}$_frame.resume(yield $_frame.release());`, `${after}}.call(this)`]
 }
 
 function hasImport({ program }: SourceModule, specifier: string): boolean {
@@ -89,87 +103,55 @@ function printImportedNames(code: MagicString, module: SourceModule, positions: 
     for (const specifier of node.specifiers) {
       const references = module.variables.get(specifier.local)?.references ?? []
       if (references.length === 0) continue
-      const value = importedValue(module, specifier.local, positions)!
+      const imported = importedBy(module, specifier.local)!
+      const missing = problemOfImport(module, specifier, imported)
+      // Such a script is refused when it is read. One that is stored already runs until it needs the value.
+      const value = missing
+        ? `($user.abort(${JSON.stringify(`${missing.path}: ${missing.message}`)}).value)`
+        : valueOf(imported, positions)
       for (const { identifier } of references) replaceName(code, identifier as Identifier, value)
     }
   }
   if (module.text.includes('import.meta')) {
-    const meta = `$support.importMeta(${JSON.stringify(urlOfFile(module.file))})`
+    const meta = `$support.importMeta(${JSON.stringify(module.file)})`
     visitAll(module.program, (node) => {
       if (node.type === 'MetaProperty' && node.meta.name === 'import') code.update(node.start, node.end, meta)
     })
   }
 }
 
-/** Returns the code for an imported variable, or undefined for other variables. */
-function importedValue(module: SourceModule, name: AnyNode, positions: Positions): string | undefined {
-  const definition = module.variables.get(name)?.defs[0]
-  if (definition?.type !== 'ImportBinding') return undefined
-  const specifier = definition.node as unknown as AnyNode
-  const { source } = definition.parent as unknown as { source: { value: string } }
-  const imported = `$modules[${positions.get(module.imports.get(source.value)!)!}]`
-  if (specifier.type === 'ImportDefaultSpecifier') return `${imported}.default`
-  return specifier.type === 'ImportSpecifier' ? imported + member(exportName(specifier.imported)) : imported
+function valueOf({ from, name }: Imported, positions: Positions): string {
+  return `$modules[${positions.get(from)!}]${name === undefined ? '' : member(name)}`
 }
 
 function member(name: string): string {
   return /^[\p{L}$_][\p{L}\d$_]*$/u.test(name) ? `.${name}` : `[${JSON.stringify(name)}]`
 }
 
-/** Removes the `export` keywords. Returns the getters of the exported names. */
-function printExports(code: MagicString, module: SourceModule, positions: Positions): string[] {
-  const getters: string[] = []
-  const add = (name: string, value: string): number => getters.push(`get ${JSON.stringify(name)}() { return ${value} }`)
+function removeExports(code: MagicString, module: SourceModule): void {
   for (const node of module.program.body) {
-    if (node.type === 'ExportDefaultDeclaration') add('default', printDefault(code, node, module.text))
-    else if (node.type === 'ExportNamedDeclaration') {
-      if (node.declaration) {
-        code.update(node.start, node.start + 'export'.length, ' ')
-        for (const { name } of declaredNames(node.declaration)) add(name, name)
-      } else {
-        code.update(node.start, node.end, `;${lineBreaksIn(module.text.slice(node.start, node.end))}`)
-        for (const [name, value] of exportedValues(node, module, positions)) add(name, value)
-      }
-    } else if (node.type === 'ExportAllDeclaration') {
-      const source = `$modules[${positions.get(module.imports.get(String(node.source.value))!)!}]`
-      const all = node.exported ? '' : `$support.exportAll($modules[${positions.get(module)!}], ${source})`
-      if (node.exported) add(exportName(node.exported), source)
-      code.update(node.start, node.end, `${all};${lineBreaksIn(module.text.slice(node.start, node.end))}`)
-    }
+    if (node.type === 'ExportDefaultDeclaration') printDefault(code, node, module)
+    else if (node.type === 'ExportNamedDeclaration' && node.declaration)
+      code.update(node.start, node.start + 'export'.length, ' ')
+    else if (node.type.startsWith('Export'))
+      code.update(node.start, node.end, `;${lineBreaksIn(module.text.slice(node.start, node.end))}`)
   }
-  return getters
 }
 
-/** Returns the name of the default export. */
-function printDefault(code: MagicString, { start, declaration }: ExportDefaultDeclaration, text: string): string {
+/** A default export without a name gets the name `$default`. */
+function printDefault(code: MagicString, { start, declaration }: ExportDefaultDeclaration, module: SourceModule): void {
+  const { text } = module
   const keywords = /^export\s+default\b/.exec(text.slice(start))?.[0] ?? 'export default'
   const end = start + keywords.length
   const isDeclaration = declaration.type === 'FunctionDeclaration' || declaration.type === 'ClassDeclaration'
-  if (isDeclaration && declaration.id) {
-    code.update(start, end, ` ${lineBreaksIn(keywords)}`)
-    return declaration.id.name
-  }
   code.update(start, end, `${isDeclaration ? ' ' : 'const $default ='}${lineBreaksIn(keywords)}`)
-  if (isDeclaration) {
+  if (isDeclaration && !declaration.id) {
     const beforeName = /^(async\s+)?(function\s*\*?|class)/.exec(text.slice(declaration.start))![0]
     code.appendLeft(declaration.start + beforeName.length, ' $default ')
+  } else if (declaration.type === 'Identifier' && isTypeScript(module.file) && !module.variables.has(declaration)) {
+    // A global variable or a type.
+    code.appendLeft(end, ` typeof ${declaration.name} === "undefined" ? globalThis.${declaration.name} :`)
   }
-  return '$default'
-}
-
-/** Returns the names and values of `export { … }`. */
-function exportedValues(
-  { specifiers, source }: ExportNamedDeclaration,
-  module: SourceModule,
-  positions: Positions,
-): [name: string, value: string][] {
-  return specifiers.map(({ local, exported }) => {
-    const name = exportName(local)
-    const value = source
-      ? `$modules[${positions.get(module.imports.get(String(source.value))!)!}]${member(name)}`
-      : (importedValue(module, local, positions) ?? name)
-    return [exportName(exported), value]
-  })
 }
 
 function startsWithUseStrict({ program }: SourceModule): boolean {

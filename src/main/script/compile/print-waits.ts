@@ -2,8 +2,8 @@ import type { AnyNode, CallExpression, ForOfStatement, MemberExpression, Propert
 import type MagicString from 'magic-string'
 import { printControlFlow, printFunction } from './print-functions.ts'
 import type { SourceModule } from './source-module.ts'
-import { isFunction, memberName, parentOf } from './syntax-tree.ts'
-import { findToken, withLabels, wrap } from './text-edits.ts'
+import { isFunction, memberName, parentOf, yieldsToWait } from './syntax-tree.ts'
+import { withLabels, wrap } from './text-edits.ts'
 import { ownerOf } from './wait-places.ts'
 import type { Waits } from './waits.ts'
 
@@ -12,16 +12,16 @@ export function printWaits(code: MagicString, node: AnyNode, module: SourceModul
   if (waits.iterated.has(node)) printIterated(code, node)
   if (waits.checks.has(node)) printCheck(code, node)
   if (waits.callbacks.has(node)) printCallback(code, node as CallExpression)
-  if (isFunction(node) && waits.functions.has(node)) printFunction(code, node, module)
+  if (isFunction(node) && waits.functions.has(node))
+    printFunction(code, node, module, waits.chains.declarationsOf(node))
   if (node.type === 'PropertyDefinition') printField(code, node)
-  if (node.type === 'ChainExpression') keepShortCircuit(code, node.expression, waits)
+  waits.chains.print(code, node)
   printControlFlow(code, node, waits.functions)
 }
 
 /** Returns the code before and after an expression that may wait. `$_frame` is the `Frame` of its function. */
 function checkAround(node: AnyNode): [before: string, after: string] {
-  const owner = ownerOf(node)!
-  return isFunction(owner) && owner.generator && !owner.async
+  return yieldsToWait(ownerOf(node)!)
     ? ['($_value=', ',$support.isWaiting()?yield $_value:$_value)']
     : ['($_frame.waits(', ')?$_frame.resume(await $_frame.value):$_frame.value)']
 }
@@ -67,22 +67,4 @@ function printField(code: MagicString, field: PropertyDefinition): void {
   if (!value || field.static || !('superClass' in owner && owner.superClass)) return
   const isConstant = isFunction(value) || value.type === 'Literal' || value.end - value.start === '[]'.length
   if (!isConstant) wrap(code, value, '($support.expectNoWait(),', ')')
-}
-
-/** `a?.b().c` ends early if `a` is undefined. With parentheses around `a?.b()`, the rest needs a `?.` of its own. */
-function keepShortCircuit(code: MagicString, chain: AnyNode, { checks, callbacks }: Waits): void {
-  const links: (MemberExpression | CallExpression)[] = []
-  for (let link = chain; link.type === 'MemberExpression' || link.type === 'CallExpression'; link = leftOf(link))
-    links.unshift(link)
-  for (const link of links.slice(links.findIndex(({ optional }) => optional))) {
-    const left = leftOf(link)
-    const isWrapped = checks.has(left) || (link !== chain && callbacks.has(parentOf(link)))
-    if (link.optional || !isWrapped) continue
-    const token = link.type === 'CallExpression' ? '(' : link.computed ? '[' : '.'
-    code.appendRight(findToken(code.original, token, left.end), token === '.' ? '?' : '?.')
-  }
-}
-
-function leftOf(link: MemberExpression | CallExpression): AnyNode {
-  return link.type === 'MemberExpression' ? link.object : link.callee
 }

@@ -1,5 +1,6 @@
 import { compileFunction } from 'node:vm'
 import { runSteps, type Steps } from '../waiting/frame.ts'
+import { exportAll, namespaceOf, type ModuleObject } from './common-js.ts'
 import type { CompiledModule, CompiledScript } from './compiled-script.ts'
 import * as supportModule from './support.ts'
 
@@ -29,6 +30,13 @@ export interface ModuleContext {
   globalsOf(file: string): Readonly<Record<string, unknown>>
   /** Returns a module of k6 or of our own library, with its functions and `default`. */
   builtIn(specifier: string): object
+  /** The file whose code outside of functions is being executed. */
+  loadingFile: string | null
+  /**
+   * For a `require()` that the compiler has not resolved. Returns the position of a file, or null once a built-in module
+   * is ready. It may block, and throws if there is no such module.
+   */
+  findModule(specifier: string, from: string): unknown
 }
 
 /** Names that the compiler writes into the code. */
@@ -48,7 +56,7 @@ export function prepareScript(script: CompiledScript, globalNames: readonly stri
     async start(user) {
       const modules = new UserModules({ script, functions, globalNames }, user)
       const entry = script.modules.length - 1
-      for (const done of modules.load(entry)) await done
+      for (const done of modules.load(entry, true)) if (done instanceof Promise) await done
       return modules.exports[entry]!
     },
   }
@@ -60,16 +68,21 @@ interface ThreadCode {
   globalNames: readonly string[]
 }
 
+interface LinkedFile {
+  own: ModuleObject
+  /** The paused code of an ES module. */
+  body: Steps | null
+  isStarted: boolean
+  failure: { error: unknown } | null
+}
+
 /** The modules of one virtual user. */
 class UserModules {
   /** `$modules` */
   readonly exports: ModuleExports[] = []
   readonly #code: ThreadCode
   readonly #user: ModuleContext
-  /** The `module` object of each file that has begun to load. */
-  readonly #started: { exports: unknown }[] = []
-  readonly #isCommonJs: boolean[] = []
-  readonly #failures: { error: unknown }[] = []
+  readonly #files: LinkedFile[] = []
 
   constructor(code: ThreadCode, user: ModuleContext) {
     this.#code = code
@@ -77,43 +90,75 @@ class UserModules {
   }
 
   /** Executes a file after its imports, at most once. A file that has failed throws the same error again. */
-  *load(position: number): Steps<void> {
-    if (this.#failures[position]) throw this.#failures[position].error
-    if (this.#started[position]) return
-    const own = (this.#started[position] = { exports: {} })
+  *load(position: number, canAwait: boolean): Steps<void> {
+    const file = this.#link(position)
+    if (file.failure !== null) throw file.failure.error
+    if (file.isStarted) return
     const module = this.#code.script.modules[position]!
+    if (module.isAsync && !canAwait)
+      throw new Error(`require() cannot wait for the await in ${module.file}. Use import.`)
+    const { body, own } = file
+    const outer = this.#user.loadingFile
+    file.isStarted = true
     try {
-      for (const { builtIn, index, isLazy } of module.dependencies) {
-        if (builtIn !== null) this.exports[index] ??= this.#user.builtIn(builtIn) as ModuleExports
-        else if (!isLazy) yield* this.load(index)
-      }
-      const globals = this.#user.globalsOf(module.file)
-      const done = this.#code.functions[position]!.call(
-        own.exports,
-        this.exports,
-        this.#user,
-        support,
-        (specifier: string) => runSteps(this.#require(module, specifier)),
-        own,
-        own.exports,
-        ...this.#code.globalNames.map((name) => globals[name]),
-      )
-      if (module.isAsync) yield done
+      for (const { builtIn, index, isLazy } of module.dependencies)
+        if (builtIn === null && !isLazy) yield* this.load(index, canAwait)
+      this.#user.loadingFile = module.file
+      yield body === null ? this.#call(position, own) : module.isAsync ? body.next() : runSteps(body)
+      if (body === null) this.#files.forEach((_, other) => this.#passOnExports(other, position))
     } catch (error) {
-      this.#failures[position] = { error }
+      file.failure = { error }
       throw error
+    } finally {
+      file.body = null
+      this.#user.loadingFile = outer
     }
-    // An ES module has already stored its exports; a CommonJS module has not.
-    this.#isCommonJs[position] = this.exports[position] === undefined
-    this.exports[position] ??= { default: own.exports, ...own.exports }
+  }
+
+  /** Defines the exports of a file and of all that it imports, without executing any of them. */
+  #link(position: number): LinkedFile {
+    if (this.#files[position] !== undefined) return this.#files[position]
+    const file: LinkedFile = { own: { exports: {} }, body: null, isStarted: false, failure: null }
+    const { openExports, dependencies } = this.#code.script.modules[position]!
+    this.#files[position] = file
+    if (openExports === undefined) this.exports[position] = namespaceOf(file.own)
+    else (file.body = this.#call(position, file.own) as Steps).next()
+    for (const { builtIn, index, isLazy } of dependencies) {
+      if (builtIn === null && !isLazy) this.#link(index)
+      if (builtIn === null || this.exports[index] !== undefined) continue
+      this.exports[index] = this.#user.builtIn(builtIn) as ModuleExports
+      this.#files.forEach((_, other) => this.#passOnExports(other, index))
+    }
+    for (const source of openExports ?? []) this.#passOnExports(position, source)
+    return file
+  }
+
+  #passOnExports(position: number, source: number): void {
+    if (this.#code.script.modules[position]!.openExports?.includes(source) === true)
+      exportAll(this.exports[position]!, this.exports[source] ?? {})
+  }
+
+  #call(position: number, own: ModuleObject): unknown {
+    const module = this.#code.script.modules[position]!
+    const globals = this.#user.globalsOf(module.file)
+    return this.#code.functions[position]!.call(
+      own.exports,
+      this.exports,
+      this.#user,
+      support,
+      (specifier: unknown) => runSteps(this.#require(module, String(specifier))),
+      own,
+      own.exports,
+      ...this.#code.globalNames.map((name) => globals[name]),
+    )
   }
 
   *#require(from: CompiledModule, specifier: string): Steps {
     const dependency = from.dependencies.find((one) => one.specifier === specifier)
-    if (dependency === undefined) throw new Error(`The module ${specifier} cannot be loaded.`)
-    const { builtIn, index } = dependency
-    if (builtIn === null) yield* this.load(index)
-    const isUnfinished = this.exports[index] === undefined
-    return isUnfinished || this.#isCommonJs[index] ? this.#started[index]!.exports : this.exports[index]
+    const index = dependency?.index ?? ((yield this.#user.findModule(specifier, from.file)) as number | null)
+    if (index === null || dependency?.builtIn != null) return this.#user.builtIn(specifier)
+    yield* this.load(index, false)
+    const isCommonJs = this.#code.script.modules[index]!.openExports === undefined
+    return isCommonJs ? this.#files[index]!.own.exports : this.exports[index]
   }
 }

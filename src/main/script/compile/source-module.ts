@@ -1,7 +1,7 @@
 import type { AnyNode, ImportDeclaration, Program } from 'acorn'
 import { analyze, type Reference, type ScopeManager, type Variable } from 'eslint-scope'
 import { dirname, isAbsolute, relative } from 'node:path'
-import { inputError, problem, reasonOf } from '../../../shared/errors.ts'
+import { AppError, inputError, problem, reasonOf } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/compile.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { ScriptSource } from './compiled-script.ts'
@@ -31,8 +31,15 @@ export interface SourceModule {
   globalReferences: Reference[]
 }
 
-/** Reads a script and all modules that it imports. Returns them in order of execution, the script last. */
-export function loadModules(entry: string, source: ScriptSource): SourceModule[] {
+/**
+ * Reads a script and all modules that it imports. Returns them in order of execution, the script last.
+ * @param unloadable receives the files that only `require()` asks for and that cannot be loaded, with the reason.
+ */
+export function loadModules(
+  entry: string,
+  source: ScriptSource,
+  unloadable = new Map<string, string>(),
+): SourceModule[] {
   const modules = new Map<string, SourceModule>()
   const inOrder: SourceModule[] = []
 
@@ -44,19 +51,48 @@ export function loadModules(entry: string, source: ScriptSource): SourceModule[]
     for (const { specifier, node, isOptional } of importsOf(module)) {
       if (module.imports.has(specifier)) continue
       try {
-        const imported = source.resolve(specifier, file)
-        module.imports.set(specifier, imported === null ? specifier : load(imported))
+        const path = source.resolve(specifier, file)
+        const imported = path === null ? specifier : (isOptional ? tryToLoad : load)(path)
+        if (imported !== undefined) module.imports.set(specifier, imported)
       } catch (error) {
         if (isOptional) continue
-        const isOwnProblem = error instanceof Error && 'problems' in error && (error.problems as unknown[]).length > 0
-        throw isOwnProblem ? error : refusal(module, node, reasonOf(error), msg('compile.checkImport'))
+        throw hasPlace(error) ? error : refusal(module, node, reasonOf(error), msg('compile.checkImport'))
       }
     }
+    if (file === entry && [...modules.values()].some(computesRequire)) source.required?.forEach(tryToLoad)
     inOrder.push(module)
     return module
   }
+  const tryToLoad = (file: string): SourceModule | undefined => {
+    const [begun, done] = [modules.size, inOrder.length]
+    try {
+      return load(file)
+    } catch (error) {
+      // Its imports may import it in turn.
+      for (const added of [...modules.keys()].slice(begun)) modules.delete(added)
+      inOrder.length = done
+      const [first] = hasPlace(error) ? error.problems : []
+      unloadable.set(file, first === undefined ? (error as Error).message : `${first.path}: ${first.message}`)
+      return undefined
+    }
+  }
   load(entry)
   return inOrder
+}
+
+function hasPlace(error: unknown): error is AppError {
+  return error instanceof AppError && error.problems.length > 0
+}
+
+/** Whether a module uses `require` in another way than to call it with a fixed name. */
+export function computesRequire(module: SourceModule): boolean {
+  return module.globalReferences.some(
+    ({ identifier }) => identifier.name === 'require' && !requiredModule(parentOf(identifier as AnyNode), module),
+  )
+}
+
+export function isTypeScript(file: string): boolean {
+  return /\.[cm]?ts$/.test(file)
 }
 
 /** The error for a place in a module. */
@@ -65,7 +101,7 @@ function refusal(module: SourceModule, node: AnyNode, message: Text, hint: Text)
 }
 
 /** Returns the file and line of a node, e.g. `lib/cart.js:12`. */
-function placeOf({ name, text }: SourceModule, { start }: { start: number }): string {
+export function placeOf({ name, text }: SourceModule, { start }: { start: number }): string {
   return `${name}:${text.slice(0, start).split('\n').length}`
 }
 
@@ -74,10 +110,10 @@ function readModule(file: string, entry: string, source: ScriptSource): SourceMo
   const name = path.replaceAll('\\', '/')
   let text = source.read(file)
   try {
-    if (/\.[cm]?ts$/.test(file)) text = stripTypes(text)
-    let parsed = parseText(text)
+    if (isTypeScript(file)) text = stripTypes(text)
+    let parsed = parseText(text, isTypeScript(file))
     const inlined = inlineEval(text, parsed.nodes)
-    if (inlined !== null) parsed = parseText((text = inlined))
+    if (inlined !== null) parsed = parseText((text = inlined), isTypeScript(file))
     return { file, name, text, ...parsed, imports: new Map(), ...resolveNames(parsed.program, parsed.isCommonJs) }
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
@@ -133,9 +169,7 @@ function importsOf(module: SourceModule): ImportPlace[] {
     if ('source' in node && node.source) found.push({ specifier: String(node.source.value), node, isOptional: false })
   }
   // After `const load = require`, any call with the name of a module may load it.
-  const hasAlias = module.globalReferences.some(
-    ({ identifier }) => identifier.name === 'require' && !requiredModule(parentOf(identifier as AnyNode), module),
-  )
+  const hasAlias = computesRequire(module)
   for (const node of module.nodes) {
     if (node.type === 'ImportExpression') {
       throw refusal(module, node, msg('compile.dynamicImport'), msg('compile.importAtTop'))
@@ -171,7 +205,7 @@ export function requiredModule(node: AnyNode, module: SourceModule): string | un
 /** TypeScript leaves out imports whose names are only used as types. */
 function importsOnlyTypes({ specifiers }: ImportDeclaration, module: SourceModule): boolean {
   return (
-    /\.[cm]?ts$/.test(module.file) &&
+    isTypeScript(module.file) &&
     specifiers.length > 0 &&
     specifiers.every(({ local }) => module.variables.get(local)?.references.length === 0)
   )

@@ -1,6 +1,6 @@
 import { stripTypeScriptTypes } from 'node:module'
-import { parse } from 'acorn'
 import { decode } from '@jridgewell/sourcemap-codec'
+import { StrippedParser } from './syntax-tree.ts'
 
 /** Turns TypeScript into JavaScript with the same lines. Throws the error of the parser. */
 export function stripTypes(text: string): string {
@@ -45,7 +45,7 @@ function withoutWarning<T>(action: () => T): T {
 function restoreLines(code: string, mappings: string): string {
   const comments: [start: number, end: number][] = []
   const templates: [start: number, end: number][] = []
-  parse(code, {
+  StrippedParser.parse(code, {
     ecmaVersion: 'latest',
     sourceType: 'module',
     onComment: (_isBlock, _text, start, end) => comments.push([start, end]),

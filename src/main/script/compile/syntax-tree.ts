@@ -1,4 +1,4 @@
-import { parse, type AnyNode, type Declaration, type Identifier, type Pattern, type Program } from 'acorn'
+import { Parser, type AnyNode, type Declaration, type Identifier, type Pattern, type Program } from 'acorn'
 
 export interface ParsedText {
   program: Program
@@ -12,8 +12,13 @@ export interface ParsedText {
   awaits: boolean
 }
 
+/** After the types are removed, `export { Item }` can name something that is not declared. */
+export class StrippedParser extends Parser {
+  checkLocalExport(): void {}
+}
+
 /** Parses JavaScript, and gives each node its parent. Throws the SyntaxError of the parser. */
-export function parseText(text: string): ParsedText {
+export function parseText(text: string, hadTypes = false): ParsedText {
   const missingSemicolons: number[] = []
   const options = {
     ecmaVersion: 'latest',
@@ -24,13 +29,13 @@ export function parseText(text: string): ParsedText {
   let program: Program
   let isCommonJs = false
   try {
-    program = parse(text, { ...options, sourceType: 'module' })
+    program = (hadTypes ? StrippedParser : Parser).parse(text, { ...options, sourceType: 'module' })
     isCommonJs = !program.body.some(({ type }) => type.startsWith('Import') || type.startsWith('Export'))
   } catch (error) {
     // Old libraries use syntax that modules do not allow, such as octal numbers.
     if (/^\s*(import|export)\b/m.test(text)) throw error
     missingSemicolons.length = 0
-    program = parse(text, { ...options, sourceType: 'script' })
+    program = Parser.parse(text, { ...options, sourceType: 'script' })
     isCommonJs = true
   }
   const nodes: AnyNode[] = []
@@ -41,6 +46,7 @@ export function parseText(text: string): ParsedText {
     const isAwait = node.type === 'AwaitExpression' || (node.type === 'ForOfStatement' && node.await)
     if (isAwait && functionAround(node) === undefined) awaits = true
   })
+  if (!isCommonJs) Object.assign(program, { generator: true, async: awaits })
   return { program, isCommonJs, missingSemicolons, nodes, awaits }
 }
 
@@ -59,6 +65,11 @@ export type FunctionNode = Extract<AnyNode, { params: unknown }>
 export function isFunction(node: AnyNode): node is FunctionNode {
   const { type } = node
   return type === 'FunctionExpression' || type === 'ArrowFunctionExpression' || type === 'FunctionDeclaration'
+}
+
+/** Whether code waits with `yield` in place of `await`. An ES module counts as a generator, because it becomes one. */
+export function yieldsToWait(owner: AnyNode): boolean {
+  return 'generator' in owner && owner.generator && !owner.async
 }
 
 export function parentOf(node: AnyNode): AnyNode {

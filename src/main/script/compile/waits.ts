@@ -1,5 +1,6 @@
 import type { AnyNode, CallExpression, MemberExpression, NewExpression } from 'acorn'
-import { CALLBACK_POSITIONS } from '../waiting/callbacks.ts'
+import { CALLBACK_POSITIONS, PROMISE_METHODS } from '../waiting/callbacks.ts'
+import { CutChains, optionalBefore } from './optional-chains.ts'
 import { builtInMethods, callsBuiltIn, isData, knownFunction } from './plain-calls.ts'
 import type { SourceModule } from './source-module.ts'
 import { constantText, functionAround, isFunction, memberName, parentOf, propertyName } from './syntax-tree.ts'
@@ -15,6 +16,7 @@ export interface Waits {
   callbacks: Set<AnyNode>
   /** Expressions whose iterator may wait, such as `pages` in `[...pages]`. */
   iterated: Set<AnyNode>
+  chains: CutChains
 }
 
 /** What a check depends on: a function, the accessors of a name (`get token`), or `iterator` for all iterators. */
@@ -27,7 +29,13 @@ export function findWaits(modules: readonly SourceModule[]): Waits {
 }
 
 class WaitFinder {
-  readonly #waits: Waits = { functions: new Set(), checks: new Set(), callbacks: new Set(), iterated: new Set() }
+  readonly #waits: Waits = {
+    functions: new Set(),
+    checks: new Set(),
+    callbacks: new Set(),
+    iterated: new Set(),
+    chains: new CutChains(),
+  }
   readonly #methods: ReadonlySet<string>
   readonly #mayWait = new Set<Cause>()
   readonly #effects = new Map<Cause, (() => void)[]>()
@@ -40,6 +48,8 @@ class WaitFinder {
     if (node.type === 'CallExpression' || node.type === 'NewExpression') this.#examineCall(node, module)
     else if (node.type === 'TaggedTemplateExpression') this.#add(node)
     else if (node.type === 'MemberExpression') this.#examineMember(node)
+    // After an `await`, a function may have to wait for a blocking call of other code.
+    else if (isFunction(node) && node.async) this.#waits.functions.add(node)
     if (isIterated(node)) this.#when('iterator', () => this.#add(node, this.#waits.iterated))
   }
 
@@ -49,8 +59,11 @@ class WaitFinder {
       if (typeof cause !== 'string') for (const role of rolesOf(cause)) this.#mayWait.add(role)
       for (const effect of this.#effects.get(cause) ?? []) effect()
     }
-    const { functions, checks } = this.#waits
-    for (const node of checks) if (!functions.has(ownerOf(node)!)) checks.delete(node)
+    const { functions, checks, chains } = this.#waits
+    for (const node of checks) {
+      if (functions.has(ownerOf(node)!)) chains.cutAfter(node)
+      else checks.delete(node)
+    }
     return this.#waits
   }
 
@@ -59,10 +72,11 @@ class WaitFinder {
     if (!callsBuiltIn(node, module, this.#methods)) this.#when(knownFunction(callee, module), () => this.#add(node))
     if (node.type === 'NewExpression' || callee.type !== 'MemberExpression' || callee.object.type === 'Super') return
     const useVariant = (): void => {
-      this.#waits.callbacks.add(node)
+      this.#addCallback(node, callee)
       this.#add(node)
     }
     const name = memberName(callee) ?? ''
+    if (PROMISE_METHODS.includes(name)) this.#addCallback(node, callee)
     if (name === 'from') this.#when('iterator', useVariant)
     if (/^(?:call|apply|bind)$/.test(name) && knownFunction(callee.object, module) === undefined) useVariant()
     const position = CALLBACK_POSITIONS.get(name)
@@ -71,6 +85,16 @@ class WaitFinder {
       const mayBeCallback = i === position || name === 'then' || given.type === 'SpreadElement'
       if (mayBeCallback && !isData(given)) this.#when(knownFunction(given, module), useVariant)
     }
+  }
+
+  #addCallback(node: AnyNode, callee: MemberExpression): void {
+    if (optionalBefore(callee) !== undefined) {
+      const owner = ownerOf(node)
+      if (owner === undefined) return
+      this.#waits.functions.add(owner)
+      this.#waits.chains.cutAfter(callee.object)
+    }
+    this.#waits.callbacks.add(node)
   }
 
   #examineMember(node: MemberExpression): void {

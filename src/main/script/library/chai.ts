@@ -1,4 +1,4 @@
-import { Assertion, AssertionError, util } from 'chai'
+import { assert, Assertion, AssertionError, util } from 'chai'
 import { RunAborted, type ModuleFactory, type UserContext } from '../user-context.ts'
 
 /**
@@ -11,7 +11,7 @@ export function createChai(version: string): ModuleFactory {
     const owner = new Owner(user, config)
     const expect = (value: unknown, message?: string) => new Assertion(value, message, owner as never, true)
     const describe = (name: string, callback: () => unknown) => describeFor(user, name, callback)
-    const chai = { expect, config, AssertionError, ...forPlugins(owner, expect) }
+    const chai = { expect, assert: assertOf(owner), config, AssertionError, ...forPlugins(owner, expect) }
     const use = (plugin: (library: object, helpers: object) => void): object => {
       plugin(chai, chai.util)
       return chai
@@ -48,6 +48,26 @@ class Owner {
   }
 }
 
+/** Set during a call of `chai.assert`, which creates its assertions itself. */
+let asserting: Owner | null = null
+
+function assertOf(owner: Owner): object {
+  const apply = (call: () => unknown, self: unknown, args: unknown[]): unknown => {
+    const outer = asserting
+    asserting = owner
+    try {
+      return Reflect.apply(call, self, args)
+    } finally {
+      asserting = outer
+    }
+  }
+  const get = (all: object, name: PropertyKey): unknown => {
+    const found: unknown = Reflect.get(all, name)
+    return typeof found === 'function' ? new Proxy(found as () => unknown, { apply }) : found
+  }
+  return new Proxy(assert as unknown as () => unknown, { apply, get })
+}
+
 type AddedAssertion = (this: object, ...args: unknown[]) => unknown
 
 /**
@@ -82,7 +102,7 @@ const shared = Assertion.prototype as { assert: (this: object, ...args: Chai.Ass
 const assertOfChai = shared.assert
 
 shared.assert = function (...args) {
-  const owner: unknown = util.flag(this, 'ssfi')
+  const owner: unknown = asserting ?? util.flag(this, 'ssfi')
   if (owner instanceof Owner) assertFor(owner, this, args)
   else assertOfChai.apply(this, args)
 }

@@ -3,7 +3,8 @@ import { msg } from '../../../shared/messages/en/script.ts'
 import type { CompiledScript } from '../compile/compiled-script.ts'
 import type { CompileCache, ReadModule } from './compile-cache.ts'
 import type { RemoteModules } from './remote-modules.ts'
-import { isRemote, readingFrom } from './read-modules.ts'
+import { isRemote } from '../api/find-module.ts'
+import { readingFrom } from './read-modules.ts'
 import { readScriptFile, RefusedRead, type ScriptFolders } from './script-folders.ts'
 
 export interface CollectedModules {
@@ -18,6 +19,7 @@ export interface CollectedModules {
  * Reads a script with all modules that it imports. The compiler is synchronous, so it is started again after missing
  * modules have been downloaded. Throws AppError `bad-input`.
  * @param text the source of the script, if it is not read from a file.
+ * @param required the modules whose names the script computes.
  */
 export async function collectModules(
   file: string,
@@ -25,6 +27,7 @@ export async function collectModules(
   remote: RemoteModules,
   text?: string,
   cache?: CompileCache,
+  required: readonly string[] = [],
 ): Promise<CollectedModules> {
   const refusals = new Map<string, Problem>()
   const read = (module: string): string => {
@@ -45,19 +48,26 @@ export async function collectModules(
     if (await remote.loadMissing()) continue
     let refusal: unknown
     try {
-      script ??= await compile(file, collect, cache)
+      script ??= await compile(file, collect, cache, required)
     } catch (error) {
       refusal = error
     }
     if (await remote.loadMissing()) continue
     if (script === null) throw refused(refusal)
+    const problems = script.missingExports?.used ?? []
+    if (problems.length > 0) throw new AppError('bad-input', msg('script.hasErrors'), { problems })
     return { script, modules, refused: [...refusals.values()] }
   }
 }
 
-async function compile(file: string, read: ReadModule, cache: CompileCache | undefined): Promise<CompiledScript> {
+async function compile(
+  file: string,
+  read: ReadModule,
+  cache: CompileCache | undefined,
+  required: readonly string[],
+): Promise<CompiledScript> {
   const { compileScript } = await import('../compile/compile-script.ts')
-  const compileFrom = (source: ReadModule): CompiledScript => compileScript(file, readingFrom(source))
+  const compileFrom = (source: ReadModule): CompiledScript => compileScript(file, readingFrom(source, required))
   return cache?.fill(read, compileFrom) ?? compileFrom(read)
 }
 

@@ -8,6 +8,6 @@ import { entryOf } from './script-program.ts'
 export function compileSpec({ file, modules }: ScriptSpec): CompiledScript {
   return compileScript(
     file,
-    readingFrom((module) => entryOf(modules, module)),
+    readingFrom((module) => entryOf(modules, module), Object.keys(modules)),
   )
 }

@@ -1,17 +1,23 @@
 import { posix } from 'node:path'
-import { AppError, problem, reasonOf, TranslatableError, type Problem } from '../../../shared/errors.ts'
+import { AppError, changingResult, problem, reasonOf, TranslatableError, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { resolvePath } from '../api/global-names.ts'
 import { isBuiltInModule } from '../api/modules/registry.ts'
-import { createProgram, type ScriptExports } from '../api/program.ts'
+import type { ScriptExports } from '../api/program.ts'
 import { compileScript } from '../compile/compile-script.ts'
+import { firstReading } from './first-reading.ts'
 import { readingFrom } from './read-modules.ts'
+import { withRequiredModules, type NeededModule } from './required-modules.ts'
 
 export interface GivenScript {
   exports: ScriptExports
   /** The script with all modules and files. Each one that was used is stored under the path written in the script. */
   script: ScriptSpec
+  /** The imports that the script uses, although their modules do not export them. */
+  missingExports: Problem[]
+  /** Unused imports of that kind, and files whose absence the script has caught. */
+  warnings: Problem[]
 }
 
 /**
@@ -21,7 +27,7 @@ export interface GivenScript {
 export async function readGivenScript(given: ScriptSpec): Promise<GivenScript> {
   const [texts, contents] = [new GivenEntries(given.modules, given.file), new GivenEntries(given.files)]
   try {
-    return await read(given, texts, contents)
+    return await withRequiredModules((required) => read(given, texts, contents, required))
   } catch (error) {
     if (!(error instanceof AppError) || !error.problems.some(isMissing)) throw error
     const others = missingFiles(texts, contents).filter(({ path }) => error.problems.every((one) => one.path !== path))
@@ -29,19 +35,35 @@ export async function readGivenScript(given: ScriptSpec): Promise<GivenScript> {
   }
 }
 
-async function read({ file, env = {} }: ScriptSpec, texts: GivenEntries, contents: GivenEntries): Promise<GivenScript> {
+async function read(
+  { file, env = {} }: ScriptSpec,
+  texts: GivenEntries,
+  contents: GivenEntries,
+  required: readonly string[],
+): Promise<GivenScript | NeededModule> {
   const compiled = compileScript(
     file,
-    readingFrom((path) => texts.use(path) ?? texts.add(path, textOf(contents.use(path))) ?? missing(path)),
+    readingFrom((path) => texts.use(path) ?? texts.add(path, textOf(contents.use(path))) ?? missing(path), required),
   )
   const readFile = (path: string): Uint8Array => {
     const content = contents.use(path) ?? contents.add(path, base64Of(texts.use(path))) ?? missing(path)
     return Buffer.from(content, 'base64')
   }
-  const program = await createProgram(compiled, { readFile, env, options: {} })
   // Discard the script's log output. The script is read after every edit, so the output would be repeated.
-  const exports = await program.readExports(() => undefined)
-  return { exports, script: { file, modules: texts.all(), files: contents.all(), env } }
+  const found = await firstReading(compiled, { readFile, env }, () => undefined)
+  if ('needs' in found) return found
+  const { used = [], unused = [] } = compiled.missingExports ?? {}
+  const lacking = found.lacking.map((path) => {
+    const reason = texts.has(path) ? compiled.unloadable?.[path] : undefined
+    return changingResult(
+      problem(
+        path,
+        reason === undefined ? msg('script.goesOnWithoutFile') : msg('script.goesOnWithoutModule', { reason }),
+      ),
+    )
+  })
+  const script = { file, modules: texts.all(), files: contents.all(), env }
+  return { exports: found.exports, script, missingExports: used, warnings: [...unused, ...lacking] }
 }
 
 /** Modules or files, found by path or by base name, because a browser does not know the folder of a dropped file. */

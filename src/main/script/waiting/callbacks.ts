@@ -1,6 +1,6 @@
-import { callScript, isWaiting } from './current-wait.ts'
+import { callScript, current, isWaiting } from './current-wait.ts'
 import { runSteps, type Steps } from './frame.ts'
-import { collect, mayWait } from './iterators.ts'
+import { mayWait } from './iterators.ts'
 
 /**
  * The built-in functions of JavaScript cannot wait for their callbacks, so compiled code calls variants that can:
@@ -57,7 +57,8 @@ function add(owner: object, names: string, position: number, variant: Variant = 
   const variantOf = (native: Callback): Callback =>
     function (...args) {
       const callsScript = typeof args[position] === 'function' || (variant === from && mayWait(args[0]))
-      return callsScript ? runSteps(variant(this as never, args, native)) : native.apply(this, args)
+      const lacksList = position === 0 && (this === undefined || this === null)
+      return callsScript && !lacksList ? runSteps(variant(this as never, args, native)) : native.apply(this, args)
     }
   for (const name of names.split(' ')) register(owner, name, position, variantOf)
 }
@@ -90,14 +91,20 @@ function repeating(position: number): Variant {
   }
 }
 
+/** The length of an object that is used as an array. */
+function lengthOf({ length }: ArrayLike<unknown>): number {
+  return Math.min(Math.max(0, Math.trunc(length) || 0), Number.MAX_SAFE_INTEGER)
+}
+
 /** Calls back for each element that is not an empty slot, until `take` returns true. Returns whether it did. */
 function* visit(
   self: unknown,
   [callback, that]: unknown[],
   take: (result: unknown, value: unknown, index: number) => unknown,
+  length = lengthOf(self as unknown[]),
 ): Steps<boolean> {
   const list = Object(self) as unknown[]
-  for (let i = 0, { length } = list; i < length; i++) {
+  for (let i = 0; i < length; i++) {
     if (!(i in list)) continue
     const value = list[i]
     const result = (callback as Callback).call(that, value, i, list)
@@ -113,9 +120,8 @@ function emptyLike(list: unknown[]): unknown[] {
 
 function* map(list: unknown[], args: unknown[]): Steps<unknown[]> {
   const results = emptyLike(list)
-  const { length = 0 } = list
-  yield* visit(list, args, (result, _, i) => void (results[i] = result))
-  results.length = length
+  const length = (results.length = lengthOf(list))
+  yield* visit(list, args, (result, _, i) => void (results[i] = result), length)
   return results
 }
 
@@ -125,9 +131,16 @@ function* filter(list: unknown[], args: unknown[]): Steps {
   return kept
 }
 
-function* find(list: unknown[], [callback, that]: unknown[], { name }: Callback): Steps {
+function* flatMap(list: unknown[], args: unknown[]): Steps {
+  const results = emptyLike(list)
+  yield* visit(list, args, (result) => (Array.isArray(result) ? result : [result]).forEach((one) => results.push(one)))
+  return results
+}
+
+function* find(self: unknown, [callback, that]: unknown[], { name }: Callback): Steps {
+  const list = Object(self) as unknown[]
   const [fromEnd, wantsIndex] = [name.includes('Last'), name.endsWith('Index')]
-  for (let n = 0, { length } = list; n < length; n++) {
+  for (let n = 0, length = lengthOf(list); n < length; n++) {
     const i = fromEnd ? length - 1 - n : n
     const value = list[i]
     const result = (callback as Callback).call(that, value, i, list)
@@ -140,7 +153,7 @@ function* reduce(self: unknown, args: unknown[], { name }: Callback): Steps {
   const list = Object(self) as unknown[]
   const callback = args[0] as Callback
   let [result, hasResult] = [args[1], args.length > 1]
-  for (let n = 0, { length } = list; n < length; n++) {
+  for (let n = 0, length = lengthOf(list); n < length; n++) {
     const i = name === 'reduce' ? n : length - 1 - n
     if (!(i in list)) continue
     result = hasResult ? callback(result, list[i], i, list) : list[i]
@@ -151,16 +164,39 @@ function* reduce(self: unknown, args: unknown[], { name }: Callback): Steps {
   return result
 }
 
-function* from(self: unknown, [source, callback, that]: unknown[], native: Callback): Steps {
-  const list = native.call(self, mayWait(source) ? yield* collect(source, Infinity) : source) as unknown[]
-  if (callback !== undefined)
-    for (let i = 0; i < list.length; i++) list[i] = yield (callback as Callback).call(that, list[i], i)
-  return list
+/** Reads each value only after the callback for the previous one, which may change the source. */
+function* mapValues(source: Iterable<unknown>, callback: (value: unknown, index: number) => unknown): Steps<unknown[]> {
+  const iterator = (yield source[Symbol.iterator]()) as Iterator<unknown>
+  const results: unknown[] = []
+  for (;;) {
+    let step = iterator.next()
+    if (isWaiting()) step = (yield step) as typeof step
+    if (step.done) return results
+    try {
+      const result = callback(step.value, results.length)
+      results.push(isWaiting() ? yield result : result)
+    } catch (error) {
+      yield iterator.return?.()
+      throw error
+    }
+  }
+}
+
+function* elementsOf(list: ArrayLike<unknown>): Generator {
+  for (let i = 0, length = lengthOf(list); i < length; i++) yield list[i]
+}
+
+function* from(self: unknown, [given, callback, that]: unknown[], native: Callback): Steps {
+  const source = given as unknown[]
+  const values = yield* mapValues(source[Symbol.iterator] == null ? elementsOf(source) : source, (value, i) =>
+    callback === undefined ? value : (callback as Callback).call(that, value, i),
+  )
+  return self === Array ? values : native.call(self, values)
 }
 
 function* groupBy(self: unknown, [source, callback]: unknown[], native: Callback): Steps {
-  const list = yield* collect(source as Iterable<unknown>, Infinity)
-  const keys = yield* map(list, [callback])
+  const list: unknown[] = []
+  const keys = yield* mapValues(source as unknown[], (value, i) => (callback as Callback)((list[i] = value), i))
   return native.call(self, list, (_: unknown, i: number) => keys[i])
 }
 
@@ -168,15 +204,23 @@ function* forEachEntry(self: Map<unknown, unknown>, [callback, that]: unknown[])
   for (const [key, value] of self.entries()) yield (callback as Callback).call(that, value, key, self)
 }
 
-/** A promise accepts a callback that waits. This only makes sure that a missed wait in the callback is noticed. */
-function watchingCallbacks(native: Callback): Callback {
-  const watched = (given: unknown): unknown =>
-    typeof given === 'function' ? (value: unknown) => callScript(given as Callback, value) : given
-  return function (first, second) {
-    return native.call(this, watched(first), watched(second))
+/** Returns the callback of a promise as one that does not interrupt a blocking call of the current user. */
+export function asJob(callback: unknown): Callback | undefined {
+  if (typeof callback !== 'function') return undefined
+  const loop = current.hasCaller ? current.loop : null
+  return (...args) => {
+    const run = (): unknown => callScript(loop, () => (callback as Callback)(...args))
+    return loop?.isBusy === true ? loop.turn('job').then(run) : run()
   }
 }
 
+function withJobs(native: Callback): Callback {
+  return function (first, second) {
+    return native.call(this, asJob(first), asJob(second))
+  }
+}
+
+export const PROMISE_METHODS: readonly string[] = ['then', 'catch', 'finally']
 const FINDING = 'find findIndex findLast findLastIndex'
 const TYPED_ARRAY = Object.getPrototypeOf(Uint8Array.prototype) as object
 
@@ -194,13 +238,11 @@ for (const owner of [Array.prototype, TYPED_ARRAY]) {
 }
 add(Array.prototype, 'map', 0, map)
 add(Array.prototype, 'filter', 0, filter)
-add(Array.prototype, 'flatMap', 0, function* (list, args) {
-  return (yield* map(list, args)).flat()
-})
+add(Array.prototype, 'flatMap', 0, flatMap)
 add(TYPED_ARRAY, 'map filter', 0)
 add(Array, 'from', 1, from)
 add(String.prototype, 'replace replaceAll', 1)
 add(JSON, 'parse stringify', 1)
 for (const owner of [Object, Map]) add(owner, 'groupBy', 1, groupBy)
 for (const { prototype } of [Map, Set, URLSearchParams]) add(prototype, 'forEach', 0, forEachEntry)
-for (const name of ['then', 'catch', 'finally']) register(Promise.prototype, name, 0, watchingCallbacks)
+for (const name of PROMISE_METHODS) register(Promise.prototype, name, 0, withJobs)

@@ -1,5 +1,6 @@
 import { msg } from '../../../shared/messages/en/compile.ts'
 import { TranslatableError } from '../../../shared/errors.ts'
+import type { EventLoop } from './event-loop.ts'
 
 /**
  * How a blocking call tells its caller to wait. It returns a promise, and notes a {@link Wait} here. Compiled code looks
@@ -31,7 +32,12 @@ export type Receiver = 'script' | 'built-in' | 'event-loop'
 export const ANY_RESULT: unique symbol = Symbol('any result')
 
 /** One state serves all users of a thread: a wait is taken over before control returns to the event loop. */
-export const current: { wait: Wait | null; hasCaller: boolean } = { wait: null, hasCaller: false }
+export const current: {
+  wait: Wait | null
+  hasCaller: boolean
+  /** That of the user whose code is running. Only valid with `hasCaller`. */
+  loop: EventLoop | null
+} = { wait: null, hasCaller: false, loop: null }
 
 /** Marks the promise that a function of k6 is about to return as one that the script has to wait for. */
 export function blocking<T>(user: WaitingUser, promise: Promise<T>): Promise<T> {
@@ -56,10 +62,11 @@ export function missed({ user, promise }: Wait): never {
 }
 
 /** Calls a function of the script for an iteration or an event. If the function waits, the result is a promise. */
-export function callScript<T, R>(execute: (argument: T) => R, argument?: T): R {
+export function callScript<T, R>(loop: EventLoop | null, execute: (argument: T) => R, argument?: T): R {
   expectNoWait()
   const { hasCaller } = current
   current.hasCaller = true
+  current.loop = loop
   try {
     const result = execute(argument as T)
     if (result instanceof Promise || current.wait?.placeholder === ANY_RESULT) current.wait = null

@@ -24,6 +24,9 @@ export class Frame {
   private hasFailed = false
   private isRunning = true
   private hadCaller = current.hasCaller
+  private readonly loop = current.hasCaller ? current.loop : (current.loop = null)
+  /** The function is at an `await` of the script, where other code of its user may run. */
+  private isReleased = false
   /** Set once the function has waited. */
   private user: WaitingUser | null = null
   /** Returns `this` of a constructor. */
@@ -64,11 +67,23 @@ export class Frame {
     }
   }
 
+  /** Takes the result of the script's own `await`. Returns true if the function has to await its {@link turn}. */
+  isHeld(result?: unknown): boolean {
+    this.value = result
+    return this.isReleased && !current.hasCaller && this.loop !== null && this.loop.isBusy
+  }
+
+  turn(): Promise<void> {
+    return this.loop!.turn('job')
+  }
+
   /** Follows each `await`, and begins each `catch` and `finally`. Returns the awaited value. */
   resume(value?: unknown): unknown {
     if (!this.isRunning) {
       this.isRunning = true
+      this.isReleased = false
       this.hadCaller = current.hasCaller
+      current.loop = this.loop
     }
     current.hasCaller = true
     expectNoWait()
@@ -78,6 +93,7 @@ export class Frame {
   /** Precedes the script's own `await`, and ends an async function. */
   release(value?: unknown): unknown {
     this.pause()
+    this.isReleased = true
     this.releaseCaller?.()
     this.releaseCaller = null
     expectNoWait()

@@ -98,7 +98,7 @@ export function listOf(source: unknown, limit = Infinity): unknown {
   return mayWait(source) ? runSteps(collect(source, limit)) : source
 }
 
-export function* collect(source: Iterable<unknown>, limit: number): Steps<unknown[]> {
+function* collect(source: Iterable<unknown>, limit: number): Steps<unknown[]> {
   const iterator = (yield source[Symbol.iterator]()) as Iterator<unknown>
   const values: unknown[] = []
   while (values.length < limit) {

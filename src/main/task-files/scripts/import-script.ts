@@ -1,4 +1,7 @@
 import type { Imported } from '../../../shared/contract/contract.ts'
+import { AppError } from '../../../shared/errors.ts'
+import { msg } from '../../../shared/messages/en/script.ts'
+import type { GivenScript } from '../../script/load/given-script.ts'
 import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
@@ -14,9 +17,17 @@ const INIT_LIMIT_MS = 20_000
  * @param process entry file of that process: `engine-process.ts`.
  */
 export async function importScript(process: URL, given: ScriptSpec): Promise<Imported> {
-  const { exports, script } = await inScriptProcess(process, { type: 'read', script: given }, 'read', {
-    limitMs: INIT_LIMIT_MS,
-  })
+  const read = await readGiven(process, given)
+  if (read.missingExports.length > 0)
+    throw new AppError('bad-input', msg('script.hasErrors'), { problems: read.missingExports })
+  return importedFrom(read, given)
+}
+
+export function readGiven(process: URL, script: ScriptSpec): Promise<GivenScript> {
+  return inScriptProcess(process, { type: 'read', script }, 'read', { limitMs: INIT_LIMIT_MS })
+}
+
+export function importedFrom({ exports, script }: GivenScript, given: ScriptSpec): Imported {
   const read = { script, ...exports }
   checkOptions(read)
   const scenarios = Object.keys(Object(exports.options['scenarios']) as object)

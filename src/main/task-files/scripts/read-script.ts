@@ -1,12 +1,15 @@
 import { basename, join } from 'node:path'
 import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { ScriptExports } from '../../script/api/program.ts'
-import { collectModules } from '../../script/load/collect-modules.ts'
+import { collectModules, type CollectedModules } from '../../script/load/collect-modules.ts'
 import { RemoteModules } from '../../script/load/remote-modules.ts'
 import { confinedFolders, foldersOf } from '../../script/load/script-folders.ts'
 import { fetchWithSystemTrust } from '../../system/tls.ts'
 import { inScriptProcess } from './script-process.ts'
-import type { Problem } from '../../../shared/errors.ts'
+import { changingResult, problem, type Problem } from '../../../shared/errors.ts'
+import { msg } from '../../../shared/messages/en/script.ts'
+import { isRemote } from '../../script/api/find-module.ts'
+import { withRequiredModules } from '../../script/load/required-modules.ts'
 import { withheldNames } from '../../script/api/environment.ts'
 import type { LocalParts } from './local-scripts.ts'
 import { divideVariables } from '../../script/load/used-variables.ts'
@@ -48,30 +51,31 @@ export interface ReadScript extends ScriptExports {
 export async function readScript(
   path: string,
   options: ScriptReading,
-): Promise<ReadScript & { local: LocalParts; refused: Problem[] }> {
+): Promise<ReadScript & { local: LocalParts; warnings: Problem[] }> {
   const archive =
     options.archive &&
     (await (await import('../../script/load/k6-archive.ts')).readArchive(options.archive, basename(path)))
   const { folders, file } =
     archive ?? (options.root === undefined ? foldersOf(path, options.current) : confinedFolders(path, options.root))
   const remote = new RemoteModules(join(options.dataDir, 'modules'), fetchWithSystemTrust)
-  const cache = cacheOf(options.dataDir, folders.root, file)
-  const { script, modules, refused: refusedModules } = await collectModules(file, folders, remote, options.text, cache)
-  options.check?.({ file, modules })
+  const { collected, inspected, env, localEnv } = await withRequiredModules(async (required) => {
+    const cache = required.length === 0 ? cacheOf(options.dataDir, folders.root, file) : undefined
+    const collected = await collectModules(file, folders, remote, options.text, cache, required)
+    const { script, modules } = collected
+    options.check?.({ file, modules })
+    const { named, others: localEnv } = divideVariables(modules, { ...archive?.env, ...options.environment })
+    const env = { ...named, ...options.env, ...(mentions({ file, modules }, 'k6/secrets') && options.secrets) }
+    const inspected = await inScriptProcess(
+      options.process,
+      { type: 'inspect', script, modules, folders, localEnv, env },
+      'inspected',
+      { limitMs: INIT_LIMIT_MS, readable: folders.readable },
+    )
+    return 'needs' in inspected ? inspected : { collected, inspected, env, localEnv }
+  })
+  const { script, modules } = collected
+  const { exports, files: opened, variables, refused, lacking } = inspected
   rememberCompiled({ file, modules }, script)
-  const { named, others: localEnv } = divideVariables(modules, { ...archive?.env, ...options.environment })
-  const env = { ...named, ...options.env, ...(mentions({ file, modules }, 'k6/secrets') && options.secrets) }
-  const {
-    exports,
-    files: opened,
-    variables,
-    refused,
-  } = await inScriptProcess(
-    options.process,
-    { type: 'inspect', script, modules, folders, localEnv, env },
-    'inspected',
-    { limitMs: INIT_LIMIT_MS, readable: folders.readable },
-  )
   for (const [name, value] of Object.entries(localEnv)) if (variables.includes(name)) env[name] ??= value
   const files = withSourceMaps(opened, modules, folders)
   const withheld = Object.keys(localEnv).filter((name) => !Object.hasOwn(env, name))
@@ -80,7 +84,7 @@ export async function readScript(
     ...exports,
     options: archive?.options ?? exports.options,
     local: { env: localEnv, project: folders.project, files: ofFiles.withheldFiles === undefined ? undefined : files },
-    refused: [...refusedModules, ...refused],
+    warnings: [...moduleWarnings(collected, lacking), ...refused],
     script: {
       file,
       modules,
@@ -89,6 +93,14 @@ export async function readScript(
       ...(withheld.length === 0 ? {} : { withheldEnv: withheldNames(withheld) }),
     },
   }
+}
+
+/** A module that is not on the disk needs no warning, because k6 lacks it too. */
+function moduleWarnings({ script, modules, refused }: CollectedModules, lacking: readonly string[]): Problem[] {
+  const failed = Object.entries(script.unloadable ?? {})
+    .filter(([path]) => lacking.includes(path) && (isRemote(path) || Object.hasOwn(modules, path)))
+    .map(([path, reason]) => changingResult(problem(path, msg('script.goesOnWithoutModule', { reason }))))
+  return [...refused, ...failed, ...(script.missingExports?.unused ?? [])]
 }
 
 /**

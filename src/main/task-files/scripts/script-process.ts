@@ -5,7 +5,6 @@ import { restrictedProcess } from '../../system/restricted-process.ts'
 import { AwakeClock } from '../../system/awake-clock.ts'
 import type { TryListener } from '../../../shared/contract/try-event.ts'
 import { withLocalEnv } from './local-scripts.ts'
-import type { InspectedScript } from '../../engine/script/call-script.ts'
 import { initLimitMs, tookTooLong } from '../../engine/init-limit.ts'
 import { limitWork } from '../../system/work-clock.ts'
 import { shareCompiled, type CompiledMessage } from '../../engine/share-compiled.ts'
@@ -14,7 +13,7 @@ import type { LogLevel } from '../../core/script-log.ts'
 /** How often the time limit is checked, ms. */
 const CHECK_MS = 50
 
-type Answer<T> = T extends 'inspected' ? InspectedScript : Extract<ScriptReport, { type: T }>
+type Answer<T> = Extract<ScriptReport, { type: T }>
 
 export interface ScriptProcessOptions {
   /**

@@ -75,7 +75,7 @@ export async function readScriptTask(
   const canDiffer = overridden.length > 0 && mentions(written.script, '__ENV')
   const read = { ...written, options, script: { ...written.script, ...(canDiffer && { overridden }) } }
   keepLocalParts(read.script, written.local)
-  notes.push(...written.refused, ...unusedSettings(written.script, flags, variables))
+  notes.push(...written.warnings, ...unusedSettings(written.script, flags, variables))
   const scenarios = isRecord(task['scenarios']) ? task['scenarios'] : null
   const scenario = scenarios === null ? knownScenario(read.options, replaced.flags.scenario) : undefined
   const hasSeveral = scenario === undefined && Object.keys(Object(read.options['scenarios']) as object).length > 1

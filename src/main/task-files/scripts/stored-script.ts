@@ -1,3 +1,4 @@
+import type { Imported } from '../../../shared/contract/contract.ts'
 import { valuesOf, type ResolvedEnvironment } from '../../../shared/environments/environment.ts'
 import { requireSecrets, scriptVariables } from '../../../shared/environments/variables.ts'
 import { AppError, type Problem } from '../../../shared/errors.ts'
@@ -8,7 +9,7 @@ import { FROM_OPTIONS, mentions, type ScriptSpec } from '../../../shared/task/sc
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { scriptWarnings } from '../sources/left-out.ts'
 import type { RawTask } from '../sources/task-source.ts'
-import { importScript } from './import-script.ts'
+import { importedFrom, readGiven } from './import-script.ts'
 import { taskOfOptions } from './script-task.ts'
 import { unreadScriptTask } from '../../../shared/task/schema/unread-script.ts'
 
@@ -25,19 +26,34 @@ export async function readStoredScript(
   const script = scriptField.safeParse(task['script']).data
   if (script === undefined) return task
   const canDiffer = environment !== null && Object.keys(valuesOf(environment)).length > 0 && mentions(script, '__ENV')
+  const { file, modules, files, scenario } = script
+  const read = async (env: ScriptSpec['env'], found: Problem[] = []): Promise<Imported> => {
+    const given = await readGiven(process, defined<ScriptSpec>({ file, modules, files, scenario, env }))
+    found.push(...given.missingExports, ...given.warnings)
+    return importedFrom(given, script)
+  }
   if (!canDiffer || script.withheldFiles !== undefined) {
     warnings.push(...warningsOfOptions(script))
+    // An error that the script does not catch is reported by the run.
+    if (mayCatchMissingFile(script)) await read(script.env, warnings).catch(() => null)
     return task
   }
   requireSecrets({ script }, environment)
-  const { file, modules, files, scenario } = script
-  const read = (env: ScriptSpec['env']): ReturnType<typeof importScript> =>
-    importScript(process, defined<ScriptSpec>({ file, modules, files, scenario, env }))
-  const { spec: after, skipped } = await read({ ...script.env, ...scriptVariables(environment) })
+  const { spec: after, skipped } = await read({ ...script.env, ...scriptVariables(environment) }, warnings)
   warnings.push(...scriptWarnings(skipped))
   if (isSame(after.script!.options, script.options)) return task
   const before = await read(script.env).catch(() => null)
   return withOptionsOf(after, before?.spec ?? null, task, script)
+}
+
+/** Such a script falls back to its defaults if the task lacks a file, and these may name another system. */
+function mayCatchMissingFile(script: ScriptSpec): boolean {
+  const reads = /(?<![.'"])\b(?:open|require)\b(?!\(['"]k6)|k6\/experimental\/fs|\bglobalThis\.open\b/
+  return (
+    script.withheldFiles === undefined &&
+    mentions(script, /\b(?:catch|allSettled)\b|\.then\b/) &&
+    mentions(script, reads)
+  )
 }
 
 /**

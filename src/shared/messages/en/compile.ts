@@ -6,6 +6,8 @@ export const compile = {
   'compile.syntax': 'There is a syntax error: {reason}.',
   'compile.checkSyntax': 'Correct the line, or the one before it.',
   'compile.checkImport': 'Check the import.',
+  'compile.missingExport': '{file} does not export {name}.',
+  'compile.ambiguousExport': '{file} gets {name} from more than one export *.',
   'compile.dynamicImport': 'import() cannot be used in a script.',
   'compile.importAtTop': "Import the module at the top of the file: import … from '…'.",
   'compile.missedWait':

@@ -11,6 +11,11 @@ export const script = {
   'script.optionsWrong': 'Nothing was sent. The script has invalid options:',
   'script.notGiven':
     'The file {file} is missing. Drop it together with the script, or use stampede run on the command line.',
+  'script.goesOnWithoutFile':
+    'The task lacks this file, and the script goes on without it. If the file exists, add it to the task, or run the script file with stampede run.',
+  'script.goesOnWithoutModule': 'The script goes on without this module, which cannot be loaded. {reason}',
+  'script.requireByName':
+    'Not all modules of the script were found. Call require() with at most {most} computed names, and not in eval().',
   'script.variablesSent':
     'The script copies __ENV or computes names of variables. Other machines get only these: {names}. Pass others with -e NAME=value.',
   'script.filesWithheld':

@@ -4,6 +4,8 @@ export const compile: Record<keyof typeof english, string> = {
   'compile.syntax': '存在语法错误：{reason}。',
   'compile.checkSyntax': '请更正该行或上一行。',
   'compile.checkImport': '请检查该导入。',
+  'compile.missingExport': '{file} 没有导出 {name}。',
+  'compile.ambiguousExport': '{file} 通过多个 export * 得到了 {name}。',
   'compile.dynamicImport': '脚本中不能使用 import()。',
   'compile.importAtTop': "请在文件开头导入该模块：import … from '…'。",
   'compile.missedWait':

@@ -8,6 +8,11 @@ export const script: Record<keyof typeof english, string> = {
   'script.hasErrors': '未发送任何请求。脚本有错误：',
   'script.optionsWrong': '未发送任何请求。脚本的选项有误：',
   'script.notGiven': '缺少文件{file}。请将它与脚本一起拖入，或在命令行使用 stampede run。',
+  'script.goesOnWithoutFile':
+    '任务中缺少此文件，脚本将在没有它的情况下继续。如果该文件存在，请将它加入任务，或用 stampede run 运行脚本文件。',
+  'script.goesOnWithoutModule': '无法加载此模块，脚本将在没有它的情况下继续。{reason}',
+  'script.requireByName':
+    '未能找到脚本的全部模块。require() 最多使用 {most} 个计算得出的名称，且不能在 eval() 中调用。',
   'script.variablesSent':
     '脚本会复制 __ENV 或动态计算变量名。其他机器只会收到这些变量：{names}。其余变量请用 -e NAME=value 传入。',
   'script.filesWithheld': '脚本打开的文件超过 6 MiB 或 1,000 个，因此这些文件不会随任务保存，也不会发送到集群。',

@@ -2,6 +2,7 @@ import { compileScript } from '../../../../src/main/script/compile/compile-scrip
 import { printModule } from '../../../../src/main/script/compile/print-module.ts'
 import { prepareScript } from '../../../../src/main/script/compile/run-modules.ts'
 import { loadModules } from '../../../../src/main/script/compile/source-module.ts'
+import { findWaits } from '../../../../src/main/script/compile/waits.ts'
 import { blocking, callScript } from '../../../../src/main/script/waiting/current-wait.ts'
 
 /** Files by name; the script is `/script.js`. Other specifiers are built-in modules. */
@@ -35,7 +36,7 @@ export function runAsWritten(script, options = {}) {
   const modules = loadModules(options.entry ?? '/script.js', sourceOf(filesOf(script)))
   const builtIn = modules.flatMap(({ imports }) => [...imports.values()].filter((one) => typeof one === 'string'))
   const positions = new Map([...modules, ...new Set(builtIn)].map((module, position) => [module, position]))
-  const waits = { functions: new Set(), checks: new Set(), callbacks: new Set(), iterated: new Set() }
+  const waits = findWaits([])
   return run({ modules: modules.map((module) => printModule(module, waits, positions, new Set())) }, false, options)
 }
 
@@ -46,7 +47,7 @@ async function run(compiled, isAsync, { iterations = 2, seed = 1 }) {
   const step = async (name, ...args) => {
     trace.push(name)
     try {
-      const result = await callScript(() => exports[name]?.(...args))
+      const result = await callScript(null, () => exports[name]?.(...args))
       await user.idle()
       return result
     } catch (error) {

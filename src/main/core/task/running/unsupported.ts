@@ -8,6 +8,7 @@ import { scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
 import { templatesOf } from '../../../../shared/task/workload/template-problems.ts'
+import { newInScript } from './script-features.ts'
 import { unknownField } from './known-fields.ts'
 import { firstOf, newerFeatureOf, newerThresholdOf } from './newer-features.ts'
 import { blocksIn, loopsIn } from '../../../../shared/task/workload/flow.ts'
@@ -37,6 +38,7 @@ export function unsupportedByWorker(task: TaskSpec, minor: number): string | nul
     (minor < 2 ? firstOf(workloadsOf(spec), newInVersion2) : null) ??
     (minor < 3 ? firstOf(workloadsOf(spec), newValues) : null) ??
     (minor < 3 ? firstOf(workloadsOf(spec), newForUsers) : null) ??
+    (minor < 3 ? firstOf(workloadsOf(spec), newInScript) : null) ??
     (minor < 3 && workloadsOf(spec).some(outlastsWarmup) ? 'warmup + thinkTime, sleep()' : null) ??
     null
   )

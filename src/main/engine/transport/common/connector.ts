@@ -1,3 +1,4 @@
+import type { TLSSocket } from 'node:tls'
 import { createDial, firstHopOf } from './dial.ts'
 import type { Destination, Dial } from './dial.ts'
 import { isAboutAddress, describeSocketError, LaneFailure } from './failure.ts'
@@ -19,7 +20,10 @@ export interface ConnectorOwner {
   mayOpen(): void
 }
 
-type ConnectorOptions = Pick<LaneOptions, 'timeoutMs' | 'connectsPerTurn' | 'transport' | 'mayReach' | 'forbidden'>
+type ConnectorOptions = Pick<
+  LaneOptions,
+  'timeoutMs' | 'connectsPerTurn' | 'transport' | 'mayReach' | 'forbidden' | 'secured'
+>
 
 /**
  * How long to wait for the TCP connection while other addresses are left, so that one unreachable address does not use up
@@ -53,7 +57,7 @@ export class Connector {
   constructor(owner: ConnectorOwner, destination: Destination, options: ConnectorOptions) {
     this.owner = owner
     const route = firstHopOf(destination)
-    this.dial = createDial(destination)
+    this.dial = reportingTls(createDial(destination), options)
     this.hasProxy = destination.proxy !== null
     this.timeoutMs = options.timeoutMs
     this.budget = new ConnectBudget(options.connectsPerTurn)
@@ -154,6 +158,18 @@ export class Connector {
     const failure = describeSocketError(error, true)
     return this.hasProxy ? proxyFailure(failure) : failure
   }
+}
+
+function reportingTls(dial: Dial, { secured }: ConnectorOptions): Dial {
+  if (secured === undefined) return dial
+  return (address, events) =>
+    dial(address, {
+      ...events,
+      opened(open) {
+        if (!Number.isNaN(open.tlsMs)) secured(open.socket as TLSSocket)
+        events.opened(open)
+      },
+    })
 }
 
 const FIRST_PAUSE_MS = 5

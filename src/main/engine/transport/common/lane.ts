@@ -1,3 +1,4 @@
+import type { TLSSocket } from 'node:tls'
 import type { Share } from '../../../../shared/cluster/cluster.ts'
 import type { Text } from '../../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../../shared/errors.ts'
@@ -147,6 +148,8 @@ export interface LaneSink {
 export type MayReach = (host: string, resolve: Resolve) => Promise<boolean>
 
 export interface LaneOptions {
+  /** Called after each TLS handshake with the target. */
+  secured?: (socket: TLSSocket) => void
   /** Limit of open connections. May be changed while the lane runs; connections already open above it stay open. */
   maxConnections: number
   /** Limit of waiting and in-flight iterations. May be changed, too. */

@@ -53,9 +53,10 @@ export function siteOf(url: string): CookieSite {
 
 /** Returns `user:password` without percent encoding. */
 export function decodeCredentials(credentials: string): string {
+  const pair = credentials.includes(':') ? credentials : `${credentials}:`
   try {
-    return decodeURIComponent(credentials)
+    return decodeURIComponent(pair)
   } catch {
-    return credentials
+    return pair
   }
 }

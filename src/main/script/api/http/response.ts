@@ -22,6 +22,8 @@ export class Response extends LazyFields implements HttpResponse {
   #cookies: Record<string, ResponseCookie[]> | undefined
   #timings: Record<string, number> | undefined
   #json: unknown
+  /** What selectors read. The script never gets a part of it, so it cannot change it. */
+  #searched: unknown
   /** URL of the last request, after redirects. */
   url: string
 
@@ -63,17 +65,18 @@ export class Response extends LazyFields implements HttpResponse {
     return this.#reply.remotePort
   }
 
-  /** TLS details are not available. The fields exist as in k6, but are empty. */
   get tls_version(): string {
-    return ''
+    return this.#reply.tls?.version ?? ''
   }
 
   get tls_cipher_suite(): string {
-    return ''
+    return this.#reply.tls?.cipherSuite ?? ''
   }
 
+  /** Servers are not asked for the status of their certificate. */
   get ocsp(): object {
-    return { produced_at: 0, this_update: 0, next_update: 0, revoked_at: 0, revocation_reason: '', status: '' }
+    const status = this.#reply.tls === undefined ? '' : 'unknown'
+    return { produced_at: 0, this_update: 0, next_update: 0, revoked_at: 0, revocation_reason: '', status }
   }
 
   get headers(): Record<string, string> {
@@ -122,30 +125,53 @@ export class Response extends LazyFields implements HttpResponse {
     }
   }
 
-  /** Returns undefined if nothing matches. @param selector a path in GJSON syntax, such as `data.items.0.id`. */
-  json(selector?: string): unknown {
-    const text = this.#textFor('json()')
-    if (this.#json === undefined) {
-      try {
-        this.#json = JSON.parse(text)
-      } catch (error) {
-        if (selector !== undefined) return undefined
-        const start = text === '' ? 'the body is empty' : (error as Error).message
-        throw new Error(`${this.#request.method} ${this.url} returned no JSON (status ${this.status}): ${start}`)
-      }
-    }
-    if (selector === undefined) return this.#json
-    const value = selectJson(this.#json, String(selector))
-    return value === MISSING ? undefined : value
+  /** As in k6, the methods also work without their response: `const { json } = response`. */
+  get json(): (selector?: string) => unknown {
+    return (selector) => (selector === undefined ? this.#wholeJson() : this.#selectJson(String(selector)))
   }
 
-  html(selector?: string): HtmlSelection {
+  get html(): (selector?: string) => HtmlSelection {
+    return (selector) => this.#html(selector)
+  }
+
+  get submitForm(): (options?: FormOptions) => Promise<HttpResponse> {
+    return (options) => this.#submitForm(options)
+  }
+
+  get clickLink(): (options?: LinkOptions) => Promise<HttpResponse> {
+    return (options) => this.#clickLink(options)
+  }
+
+  /** As in k6, each call returns the same value. */
+  #wholeJson(): unknown {
+    const text = this.#textFor('json()')
+    try {
+      return (this.#json ??= JSON.parse(text) as unknown)
+    } catch (error) {
+      const start = text === '' ? 'the body is empty' : (error as Error).message
+      throw new Error(`${this.#request.method} ${this.url} returned no JSON (status ${this.status}): ${start}`)
+    }
+  }
+
+  /** Returns a new value, or undefined if nothing matches. @param selector a GJSON path, such as `items.0.id`. */
+  #selectJson(selector: string): unknown {
+    const text = this.#textFor('json()')
+    try {
+      this.#searched ??= JSON.parse(text)
+    } catch {
+      return undefined
+    }
+    const value = selectJson(this.#searched, selector)
+    return value === MISSING ? undefined : copyOfJson(value)
+  }
+
+  #html(selector?: string): HtmlSelection {
     const page = this.#user.use('k6/html').parseHTML(this.#textFor('html()'), this.url)
     return selector === undefined ? page : page.find(selector)
   }
 
   /** Sends the form of a page as a browser does. */
-  submitForm(options: FormOptions = {}): Promise<HttpResponse> {
+  #submitForm(options: FormOptions = {}): Promise<HttpResponse> {
     const { formSelector = 'form', submitSelector = '[type="submit"]', fields, params = null } = options ?? {}
     const form = this.#element(formSelector)
     const method = (form.attr('method') ?? 'GET').toUpperCase()
@@ -161,7 +187,7 @@ export class Response extends LazyFields implements HttpResponse {
     return http.request('GET', url.href, null, params)
   }
 
-  clickLink(options: LinkOptions = {}): Promise<HttpResponse> {
+  #clickLink(options: LinkOptions = {}): Promise<HttpResponse> {
     const { selector = 'a[href]', params = null } = options ?? {}
     const target = this.#element(selector).attr('href')
     if (target === undefined) throw new Error(`The element "${selector}" on ${this.url} has no href.`)
@@ -183,9 +209,7 @@ export class Response extends LazyFields implements HttpResponse {
     const { url } = this
     // Remove `url` and add it again below, so that the fields have the same order as in k6.
     Reflect.deleteProperty(this, 'url')
-    const methods = (['clickLink', 'html', 'json', 'submitForm'] as const).map(
-      (name) => [name, this[name].bind(this)] as const,
-    )
+    const methods = (['clickLink', 'html', 'json', 'submitForm'] as const).map((name) => [name, this[name]] as const)
     for (const [name, value] of [...Object.entries({ ...this.toJSON(), url }), ...methods] as [string, unknown][])
       Object.defineProperty(this, name, { value, enumerable: true, writable: true, configurable: true })
   }
@@ -218,6 +242,15 @@ interface FormOptions {
 interface LinkOptions {
   selector?: string
   params?: unknown
+}
+
+/** Several times faster than `structuredClone()`. */
+function copyOfJson(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value
+  if (Array.isArray(value)) return value.map(copyOfJson)
+  const copy: Record<string, unknown> = { ...value }
+  for (const name in copy) if (typeof copy[name] === 'object') copy[name] = copyOfJson(copy[name])
+  return copy
 }
 
 function decodeBody(reply: ScriptReply, type: ResponseType): Body {

@@ -61,9 +61,12 @@ function stepOf(part: string): Step {
   if (query !== null) return queryStep(query[1]!, query[2] === '#')
   const modify = Object.hasOwn(MODIFIERS, part) ? MODIFIERS[part]! : null
   if (modify !== null) return (value, steps, next) => follow(modify(value), steps, next)
-  if (/^[@[{!]/.test(part)) throw new Error(`json() does not support "${part}" in a selector.`)
+  if (UNSUPPORTED.test(part)) throw new Error(`json() does not support "${part}" in a selector.`)
   return fieldStep(part)
 }
+
+/** Other names with `@` are fields, such as `@id` in JSON-LD. */
+const UNSUPPORTED = /^(?:[[{!]|@(?:dig|flatten|fromstr|group|join|pretty|tostr|ugly|valid)(?::|$))/
 
 const MODIFIERS: Readonly<Record<string, (value: unknown) => unknown>> = {
   '@this': (value) => value,

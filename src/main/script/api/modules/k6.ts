@@ -35,7 +35,7 @@ function check(
 ): boolean | Promise<boolean> {
   expectNoWait()
   if (!user.isStarted) throw new Error('check() can only be used within functions.')
-  if (typeof checks !== 'object' || checks === null) throw new Error('check() needs an object with checks.')
+  if (checks === undefined || checks === null) throw new Error('check() needs an object with checks.')
   const tags = joinedTags(user.tags, given)
   let passed = true
   const names = Object.keys(checks)

@@ -1,5 +1,5 @@
 import { callScript } from '../../waiting/current-wait.ts'
-import { nextTurn, type User } from '../user/virtual-user.ts'
+import type { User } from '../user/virtual-user.ts'
 
 type Handler = () => unknown
 
@@ -23,16 +23,6 @@ export class HandlerQueue {
     this.#wake?.()
   }
 
-  /**
-   * Makes {@link run} wait for a handler that was called outside the queue, and report its error. Works even if the
-   * queue is closed.
-   */
-  waitFor(handler: Promise<unknown>): void {
-    handler.catch(() => {})
-    this.#handlers.push(() => handler)
-    this.#wake?.()
-  }
-
   /** Drops the handlers that have not begun, and accepts no others. */
   close(): void {
     this.#isClosed = true
@@ -40,21 +30,22 @@ export class HandlerQueue {
     this.#wake?.()
   }
 
-  /** Resolves when the queue is closed. Rejects with what a handler throws. */
-  async run(): Promise<void> {
-    for (;;) {
+  /**
+   * Resolves when the queue is closed. Rejects with what a handler throws.
+   * @param isWithinCall the handlers are part of a blocking call, and not events of the user's loop.
+   */
+  async run(isWithinCall = false): Promise<void> {
+    const { loop } = this.#user
+    while (!this.#isClosed) {
+      if (this.#handlers.length === 0) await new Promise<void>((resolve) => (this.#wake = resolve))
+      if (!isWithinCall && loop.isBusy) await loop.turn('event')
       // No code of the script is executed after the end of its iteration.
       if (this.#user.isOver) await new Promise(() => {})
-      if (this.#handlers.length > 0 && this.#user.isBlocked) {
-        await this.#user.untilFree()
-        continue
-      }
-      const handler = this.#handlers.shift()
-      if (handler !== undefined) {
-        const result = callScript(handler)
-        if (result instanceof Promise) await untilIdle(this.#user, result)
-      } else if (this.#isClosed) return
-      else await new Promise<void>((resolve) => (this.#wake = resolve))
+      // All messages that have arrived share a turn. Otherwise a fast server would leave the user behind.
+      let waiting: Promise<void> | undefined
+      while (waiting === undefined && this.#handlers.length > 0 && !this.#user.isOver)
+        waiting = callHandler(this.#user, this.#handlers.shift()!)
+      if (waiting !== undefined) await waiting
     }
   }
 }
@@ -62,24 +53,25 @@ export class HandlerQueue {
 /** Calls handlers in order. Returns a promise if one of them has to wait. */
 export function callAll(user: User, handlers: readonly Handler[]): Promise<void> | undefined {
   for (const [i, handler] of handlers.entries()) {
-    const result = callScript(handler)
-    if (result instanceof Promise) {
-      return untilIdle(user, result).then(() => callAll(user, handlers.slice(i + 1)))
-    }
+    const waiting = callHandler(user, handler)
+    if (waiting !== undefined) return waiting.then(() => callAll(user, handlers.slice(i + 1)))
   }
   return undefined
 }
 
-/** Resolves once the handler has finished, or once it is waiting for something other than a request or a pause. */
-async function untilIdle(user: User, result: Promise<unknown>): Promise<void> {
-  let isDone = false
-  const done = result.then(() => void (isDone = true))
-  for (;;) {
-    await Promise.race([done, nextTurn()])
-    if (isDone) return
-    if (!user.isBlocked) break
-    // An empty blocking call queues behind the current one, and so waits for its end.
-    await Promise.race([done, user.block(async () => {})])
-  }
-  done.catch((error: unknown) => user.fail(error))
+function callHandler(user: User, handler: Handler): Promise<void> | undefined {
+  const { loop } = user
+  const depth = loop.calls
+  const result = callScript(loop, handler)
+  return result instanceof Promise || loop.calls > depth ? untilIdle(user, result, depth) : undefined
+}
+
+/**
+ * Resolves once the handler has finished, or once it is waiting for something other than a blocking call.
+ * @param depth the number of calls that were in progress before it.
+ */
+async function untilIdle(user: User, result: unknown, depth: number): Promise<void> {
+  await Promise.race([result, user.loop.untilFree(depth)])
+  Promise.resolve(result).catch((error: unknown) => user.fail(error))
+  if (user.loop.calls > depth) await user.loop.untilFree(depth)
 }

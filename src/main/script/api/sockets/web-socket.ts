@@ -197,6 +197,7 @@ export class ScriptWebSocket {
     const user = this.#user
     try {
       const reply = await connect(user, call, this.#events())
+      if (reply.socket === null && user.loop.isBusy) await user.loop.turn('event')
       if (this.#state === CLOSED) return reply.socket?.close(NORMAL)
       this.#socket = reply.socket
       if (reply.socket === null) await this.#end(errorTextOf(reply) || 'websocket: bad handshake', 0, '')

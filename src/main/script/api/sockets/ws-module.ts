@@ -14,7 +14,11 @@ const GOING_AWAY = 1001
 
 /** `k6/ws`. */
 export const createWs = createModule<User>({
-  connect: (user, url: unknown, ...args: unknown[]) => blocking(user, connectAndWait(user, url, ...args)),
+  connect: (user, url: unknown, ...args: unknown[]) =>
+    blocking(
+      user,
+      user.loop.within(() => connectAndWait(user, url, ...args)),
+    ),
 })
 
 /** What `ws.connect()` returns: the response that opened the WebSocket, or refused it. */
@@ -35,17 +39,17 @@ async function connectAndWait(user: User, url: unknown, ...args: unknown[]): Pro
   const call = prepareSocket(user, String(url), params)
   const startedAt = performance.now()
   const session = new Session(user, setUp as Callback, call.tags)
-  user.socketCalls++
-  return user.waitFor(
-    (async () => {
-      // The handlers may send requests, so the user is only blocked until the WebSocket is open.
-      const reply = await user.block(() => connect(user, call, session))
-      if (reply.socket !== null) await session.run(reply.socket)
-      user.host.record(METRICS.duration, performance.now() - startedAt, call.tags)
-      if (reply.socket === null && user.http.throws) throw new Error(errorTextOf(reply) || 'websocket: bad handshake')
-      return responseOf(reply, call.request.url)
-    })().finally(() => user.socketCalls--),
-  )
+  user.hold()
+  try {
+    // The handlers may send requests, so these only have to wait until the WebSocket is open.
+    const reply = await user.block(() => connect(user, call, session))
+    if (reply.socket !== null) await session.run(reply.socket)
+    user.host.record(METRICS.duration, performance.now() - startedAt, call.tags)
+    if (reply.socket === null && user.http.throws) throw new Error(errorTextOf(reply) || 'websocket: bad handshake')
+    return responseOf(reply, call.request.url)
+  } finally {
+    user.release()
+  }
 }
 
 function responseOf(reply: SocketReply, url: string): ConnectResponse {
@@ -100,9 +104,9 @@ class Session implements SocketEvents {
   async run(socket: ScriptSocket): Promise<void> {
     this.#socket = socket
     try {
-      await this.#queue.run()
+      await this.#queue.run(true)
     } catch (error) {
-      this.#close(GOING_AWAY)
+      await this.#close(GOING_AWAY)
       throw error
     }
   }
@@ -156,15 +160,16 @@ class Session implements SocketEvents {
     }
   }
 
-  #send(message: string | ArrayBuffer): void {
+  #send(message: string | ArrayBuffer): unknown {
     if (this.#isClosed) return this.#refuse()
     this.#socket.send(message)
     this.#user.host.record(METRICS.sent, 1, this.#tags)
+    return undefined
   }
 
   /** Reports that the script uses a closed WebSocket. */
-  #refuse(): void {
-    this.#callNow('error', new SocketError('websocket: close sent'))
+  #refuse(): unknown {
+    return this.#callNow('error', new SocketError('websocket: close sent'))
   }
 
   #startTimer(name: 'setTimeout' | 'setInterval', callback: unknown, ms: number): void {
@@ -192,18 +197,19 @@ class Session implements SocketEvents {
   }
 
   /** Closes the WebSocket and calls the `close` handlers at once, even while another handler is running. */
-  #close(code: number): void {
-    if (this.#isClosed) return
+  #close(code: number): unknown {
+    if (this.#isClosed) return undefined
     this.#isClosed = true
     this.#clearTimers()
     this.#socket.close(code)
     this.#queue.close()
-    this.#callNow('close', code)
+    return this.#callNow('close', code)
   }
 
-  #callNow(event: string, value: unknown): void {
-    const handling = this.#emit(event, value)
-    if (handling !== undefined) this.#queue.waitFor(handling)
+  /** Blocks its caller if a handler does. */
+  #callNow(event: string, value: unknown): unknown {
+    const handling = this.#user.loop.within(() => this.#emit(event, value))
+    return handling && blocking(this.#user, handling)
   }
 
   #emit(event: string, ...values: unknown[]): Promise<void> | undefined {

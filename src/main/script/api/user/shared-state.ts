@@ -16,7 +16,7 @@ export interface SharedState {
   readonly files: readonly string[]
   readonly findSource?: FindSource
   /** Modules that the script can import, by specifier. */
-  readonly modules: ReadonlyMap<string, ModuleFactory>
+  readonly modules: Map<string, ModuleFactory>
   readonly metrics: Map<string, ScriptMetric>
   readonly arrays: Map<string, readonly unknown[]>
   /** When the scenario started, ms since the epoch; 0 before its first iteration. */
@@ -29,6 +29,8 @@ export interface SharedState {
   readonly counts: { users: number; active: number; completed: number; interrupted: number }
   /** Returns the bytes of a file; the path is relative to the script. */
   readFile(path: string): Uint8Array
+  /** See `ModuleContext`. */
+  findModule(user: UserContext, specifier: string, from: string): unknown
   /** The values of global names for a user in one file. */
   globalsOf(user: UserContext, file: string): Readonly<Record<string, unknown>>
 }

@@ -1,13 +1,12 @@
 import { callScript } from '../../waiting/current-wait.ts'
+import type { EventLoop } from '../../waiting/event-loop.ts'
 
 /** The longest delay that Node supports. A timer with a longer one would fire at once. */
 export const MAX_DELAY_MS = 2 ** 31 - 1
 
 /** The user whose iteration lasts until all timers have ended. */
 interface TimerUser {
-  readonly isBlocked: boolean
-  readonly socketCalls: number
-  untilFree(): Promise<void>
+  readonly loop: EventLoop
   hold(): void
   release(): void
   /** A callback threw an error. Ends all timers. */
@@ -34,7 +33,7 @@ export class Timers {
     }
     const fire = async (): Promise<void> => {
       // As in k6, a timer does not interrupt a request or `sleep()`. The script may clear the timer in the meantime.
-      if (this.#user.isBlocked) await this.#user.untilFree()
+      if (this.#user.loop.isBusy) await this.#user.loop.turn('event')
       if (!this.#handles.has(id)) return
       await this.#execute(() => (callback as (...args: unknown[]) => unknown)(...args))
       if (repeats && this.#handles.has(id)) schedule()
@@ -50,11 +49,9 @@ export class Timers {
    * are not awaited, so that they cannot delay the next call of `setInterval`.
    */
   async #execute(callback: () => unknown): Promise<void> {
-    const done = new Promise((resolve) => resolve(callScript(callback))).catch((error: unknown) =>
-      this.#user.fail(error),
-    )
-    await this.#user.untilFree()
-    if (this.#user.socketCalls > 0) await done
+    const { loop } = this.#user
+    new Promise((resolve) => resolve(callScript(loop, callback))).catch((error: unknown) => this.#user.fail(error))
+    if (loop.calls > 0) await loop.untilFree()
   }
 
   clear(id: unknown): void {

@@ -3,6 +3,7 @@ import type { ModuleContext } from '../../compile/run-modules.ts'
 import type { IterationEnd, IterationNumbers, ScriptHost, VirtualUser } from '../../host.ts'
 import { RunAborted, type UsedModules, type UserContext } from '../../user-context.ts'
 import { callScript, expectNoWait } from '../../waiting/current-wait.ts'
+import { EventLoop, nextTurn } from '../../waiting/event-loop.ts'
 import { isExpectedByDefault, type HttpSettings, type StatusTest } from './http-settings.ts'
 import { unwatchUser, watchUser, type WatchedUser } from './watched-users.ts'
 import { describeError } from './script-error.ts'
@@ -31,6 +32,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   #firstIteration: number | null = null
   /** False while the init code runs, which cannot send requests. */
   isStarted = false
+  loadingFile: string | null = null
   /** The cookies that servers set; null as long as there are none. */
   jar: CookieJar | null = null
   /** Whether a status counts as success; `http.setResponseCallback()` changes it. */
@@ -54,8 +56,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   timers: Timers | null = null
   /** WebSockets and gRPC streams that stay open while the script continues; null until the first one is opened. */
   sockets: Set<{ abandon(): void }> | null = null
-  /** Calls of `ws.connect()` that have not returned. They do not block the user, because handlers can send requests. */
-  socketCalls = 0
+  loop: EventLoop = new EventLoop(this)
   /** Set by `randomSeed()`. */
   seededRandom: (() => number) | null = null
   /** The iteration has done nothing since the last idle check, see `watched-users.ts`. */
@@ -128,6 +129,10 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     return (this.#modules[specifier] ??= this.shared.modules.get(specifier)!(this))
   }
 
+  findModule(specifier: string, from: string): unknown {
+    return this.shared.findModule(this, specifier, from)
+  }
+
   globalsOf(file: string): Readonly<Record<string, unknown>> {
     return this.shared.globalsOf(this, file)
   }
@@ -174,7 +179,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     let value: unknown
     let error: string | null = null
     try {
-      const returned = callScript(execute, argument)
+      const returned = callScript(this.loop, execute, argument)
       value = returned instanceof Promise ? await returned : returned
       // The function may have called an async function without awaiting it.
       if (!(returned instanceof Promise) || this.shared.usesPromises) await nextTurn()
@@ -253,11 +258,6 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     return `${place}: ${message}`
   }
 
-  /** Whether a blocking call is in progress. */
-  get isBlocked(): boolean {
-    return this.#isBlocked
-  }
-
   /** Executes a blocking call. As in k6, a user makes only one at a time. */
   async block<T>(call: () => Promise<T>): Promise<T> {
     const turn = this.beginCall()
@@ -277,6 +277,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   beginCall(): Promise<void> | null {
     if (this.isOver) return new Promise(() => {})
     this.hold()
+    this.loop.beginCall()
     if (this.#isBlocked) return new Promise((resolve) => (this.#queue ??= []).push(resolve))
     this.#isBlocked = true
     return null
@@ -286,16 +287,8 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     const next = this.#queue?.shift()
     if (next === undefined) this.#isBlocked = false
     else next()
+    this.loop.endCall()
     this.release()
-  }
-
-  /** Waits until no blocking call is in progress, and the script does not start another one right away. */
-  async untilFree(): Promise<void> {
-    // An empty blocking call queues behind the current one, and so waits for its end.
-    while (this.#isBlocked) {
-      await this.block(async () => {})
-      await nextTurn()
-    }
   }
 
   async waitFor<T>(promise: Promise<T>): Promise<T> {
@@ -304,6 +297,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     try {
       return await promise
     } finally {
+      if (this.loop.isBusy) await this.loop.turn('event')
       this.release()
     }
   }
@@ -317,8 +311,4 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   release(): void {
     if (--this.#pending === 0) this.#onDone?.()
   }
-}
-
-export function nextTurn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve))
 }

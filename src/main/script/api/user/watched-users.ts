@@ -9,7 +9,6 @@ export interface WatchedUser {
   /** `isWaitingForNothing` was true at the last check, and the user has done nothing since. */
   isIdle: boolean
   readonly runsAlone: boolean
-  untilFree(): Promise<void>
   waitFor<T>(promise: Promise<T>): Promise<T>
   fail(error: unknown): void
   endIteration(): void
@@ -65,7 +64,7 @@ export function reportRejection(reason: unknown, promise: Promise<unknown>): voi
 
 /** As in k6, the script may still handle the promise after its current requests and pauses. */
 async function failUnlessHandled(user: WatchedUser, reason: unknown, promise: Promise<unknown>): Promise<void> {
-  await user.waitFor(user.untilFree())
+  await user.waitFor(Promise.resolve())
   if (handledLater.has(promise)) return
   user.fail(reason)
   user.endIteration()

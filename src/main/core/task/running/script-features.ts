@@ -1,0 +1,58 @@
+import { mentions, type ScriptSpec } from '../../../../shared/task/script.ts'
+import type { TaskSpec } from '../../../../shared/task/task.ts'
+
+/** What workers before protocol 1.3 get wrong in scripts. A master executes no script, so it judges by the text. */
+
+const IMPORTED = /\b(?:from|import|require\s*\()\s*['"`]([^'"`\n]+)['"`]/g
+const OPENED = /\bopen\s*\(\s*(?:import\.meta\.resolve\(\s*)?['"`]([^'"`\n]+)['"`]/g
+const COMPUTED_REQUIRE = /\brequire\b(?!\s*\(\s*['"][^'"]*['"]\s*\))/
+/** Async functions that run at the same time. */
+const PARALLEL = /\bPromise\.(?:all|allSettled|any|race)\b/
+const BLOCKING = /\bhttp\.(?:get|post|put|patch|del|request|batch)\(/
+
+export function newInScript({ script, thresholds }: TaskSpec): string | undefined {
+  if (script === undefined) return undefined
+  const limits = (pattern: RegExp): boolean =>
+    [...thresholds, ...(script.wholeThresholds ?? [])].some((one) => pattern.test(one))
+  if (mentions(script, /\.tls_(?:version|cipher_suite)\b/) || limits(/[{,]\s*(?:proto|tls_version):/))
+    return 'proto, tls_version'
+  if (mentions(script, /\bvu\.(?:metrics\.)?tags\b/) && limits(/\b(?:iteration|data_|group_)\w+\{/))
+    return 'exec.vu.tags'
+  if (mentions(script, PARALLEL) && mentions(script, BLOCKING)) return 'Promise.all() + http.get()'
+  const imports = namedPaths(script, IMPORTED)
+  const imported = reachedFrom(urlOf(script.file), imports).add(urlOf(script.file))
+  if ([...imports.keys()].some((url) => !imported.has(url)) && mentions(script, COMPUTED_REQUIRE)) return 'require(…)'
+  for (const [path, text] of Object.entries(script.modules))
+    if (/\bexport\s*\*/.test(text) && reachedFrom(urlOf(path), imports).has(urlOf(path))) return 'export *'
+  return opensForOthers(script) ? 'open(…)' : undefined
+}
+
+/** Whether a module may open a file relative to a module in another folder. */
+function opensForOthers(script: ScriptSpec): boolean {
+  const modules = Object.entries(script.modules)
+  if (new Set(modules.map(([path]) => urlOf('.', urlOf(path)))).size === 1) return false
+  if (!modules.some(([path, text]) => path !== script.file && /(?<!\.)\bopen\s*\(/.test(text))) return false
+  const opened = [...namedPaths(script, OPENED).values()].flat()
+  return Object.keys(script.files ?? {}).some((path) => !/\.(?:map|proto)$/.test(path) && !opened.includes(urlOf(path)))
+}
+
+/** The paths that each module names literally, as URLs. */
+function namedPaths({ modules }: ScriptSpec, pattern: RegExp): Map<string, string[]> {
+  return new Map(
+    Object.entries(modules).map(([path, text]) => [
+      urlOf(path),
+      [...text.matchAll(pattern)].map(([, name]) => urlOf(name!, urlOf(path))),
+    ]),
+  )
+}
+
+function reachedFrom(url: string, imports: Map<string, string[]>): Set<string> {
+  const reached = new Set(imports.get(url))
+  for (const one of reached) for (const next of imports.get(one) ?? []) reached.add(next)
+  return reached
+}
+
+/** The base is deep, because paths can begin with `../`. */
+function urlOf(path: string, base = 'file:///1/2/3/4/5/6/'): string {
+  return URL.parse(path, base)?.href ?? path
+}
