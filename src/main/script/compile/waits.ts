@@ -49,7 +49,7 @@ class WaitFinder {
     else if (node.type === 'TaggedTemplateExpression') this.#add(node)
     else if (node.type === 'MemberExpression') this.#examineMember(node)
     // After an `await`, a function may have to wait for a blocking call of other code.
-    else if (isFunction(node) && node.async) this.#waits.functions.add(node)
+    else if (suspendsAsyncFunction(node)) this.#waits.functions.add(functionAround(node)!)
     if (isIterated(node)) this.#when('iterator', () => this.#add(node, this.#waits.iterated))
   }
 
@@ -123,6 +123,14 @@ class WaitFinder {
     // A function that only returns the result of a call leaves the waiting to its caller.
     if (!isTailCall(node, owner)) this.#waits.functions.add(owner)
   }
+}
+
+function suspendsAsyncFunction(node: AnyNode): boolean {
+  const { type } = node
+  if (type !== 'AwaitExpression' && type !== 'YieldExpression' && !(type === 'ForOfStatement' && node.await))
+    return false
+  const around = functionAround(node)
+  return around !== undefined && isFunction(around) && around.async
 }
 
 /** Returns how JavaScript may call a function without a call in the source: as a getter, a setter or an iterator. */

@@ -147,3 +147,10 @@ function catchError(run) {
   }
   return null
 }
+
+test('chai.assert counts checks for its own user', async () => {
+  const [first, second] = [await chai(), await chai()]
+  first.default.assert.strictEqual(1, 1, 'id')
+  expect(() => second.default.assert(false, 'has stock')).toThrow('has stock')
+  expect([first.events, second.events]).toEqual([['passed: expected id to equal 1'], ['failed: has stock']])
+})

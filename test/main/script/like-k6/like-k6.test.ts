@@ -1,0 +1,58 @@
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { expect, test } from 'vitest'
+import { createProgram } from '../../../../src/main/script/api/program.ts'
+import { compileSpec } from '../../../../src/main/script/load/compile-spec.ts'
+import { readGivenScript } from '../../../../src/main/script/load/given-script.ts'
+import { fileReader } from '../../../../src/main/script/load/script-program.ts'
+import { runCommand } from '../../../support/command.ts'
+import { folderWith } from '../../../support/script-project.ts'
+import { ScriptedHost } from '../api/scripted-host.ts'
+import { BLOCKING } from './blocking.ts'
+import { CONNECTIONS, seenDuring } from './connections.ts'
+import { MODULES } from './modules.ts'
+import { ENTRY, filesOf, type ScriptCase } from './script-case.ts'
+import { VALUES } from './values.ts'
+
+/** Two users run at the same time, compiled from the task as on a worker. */
+async function seenByUsers(one: ScriptCase): Promise<unknown[]> {
+  const env = { BASE: 'http://shop.test' }
+  const { script } = await readGivenScript({ file: ENTRY, modules: filesOf(one), env })
+  const program = await createProgram(compileSpec(script), { env, options: {}, readFile: fileReader(script) })
+  return Promise.all(
+    [1, 2].map(async (id) => {
+      const host = Object.assign(new ScriptedHost(({ body }) => ({ body })), { pause: sleep })
+      const user = await program.createUser(id, host)
+      const { error } = await user.iterate({ ofUser: 0, ofRun: 0 })
+      user.stop()
+      return error ?? host.requests.at(-1)?.body
+    }),
+  )
+}
+
+test.each(Object.entries({ ...MODULES, ...VALUES, ...BLOCKING }))('%s', async (_, one) => {
+  expect(await seenByUsers(one)).toEqual([one.seen, one.seen])
+})
+
+test('async generators and for await, which k6 lacks, wait for blocking calls too', async () => {
+  const body = `async function* pages() { yield slow('page'); yield }
+    queueMicrotask(() => slow('task'))
+    const reading = (async () => { for await (const _ of pages()) see('read') })()
+    slow('a')
+    await reading`
+  const seen = '(page page) (a a) (task task) read read'
+  expect(await seenByUsers({ body, seen })).toEqual([seen, seen])
+})
+
+test.each(Object.entries(CONNECTIONS))('%s', async (_, one) => {
+  const cwd = folderWith(filesOf(one))
+  const seen = await seenDuring(async (env) => {
+    const { code, stdout, stderr } = await runCommand(['run', ENTRY, '--allow-saturated'], {
+      cwd,
+      env,
+      dataDir: join(cwd, 'data'),
+    })
+    expect(code, stdout + stderr).toBe(0)
+  })
+  expect(seen).toEqual([one.seen])
+})
