@@ -9,6 +9,7 @@ import { valueOf } from '../request/variables.ts'
 import type { IterationValues } from './conditions.ts'
 import type { Assignment, Instruction } from './flow-instructions.ts'
 import { greatestDivisor } from '../../core/divisor.ts'
+import { fieldWriter } from './value-fields.ts'
 
 /** Compiles the parts of a flow that pause, set a value or count. */
 
@@ -24,7 +25,8 @@ export function compileAction(action: FlowAction, seed: number, context: ActionC
   const name = 'set' in action ? action.set : action.count
   const [place, typeAt] = [context.placeOf(name), context.placeOf(typeNameOf(name))]
   const value = 'set' in action ? compileValue(action.value, seed, context) : compileCounter(action, context)
-  return { do: 'assign', place, typeAt, value, data: 'count' in action ? action.rowOf : undefined }
+  const writeFields = fieldWriter(context.values.stepNames ?? [], name)
+  return { do: 'assign', place, typeAt, value, writeFields, data: 'count' in action ? action.rowOf : undefined }
 }
 
 /** If a value in the text is missing, so is the result. */

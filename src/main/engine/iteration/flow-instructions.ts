@@ -1,5 +1,6 @@
 import { seededRandom } from '../request/random-values.ts'
 import type { Iteration } from './iteration.ts'
+import type { WriteFields } from './value-fields.ts'
 import type { LoopTest } from './loops.ts'
 
 /** Where an iteration is in the program. Reused, like the iteration itself. */
@@ -35,7 +36,14 @@ export type Instruction =
   | { do: 'step'; step: number }
   | { do: 'pause'; minMs: number; maxMs: number; seed: number }
   /** `typeAt` is where the JSON type of an extracted value with the same name is kept, or −1. */
-  | { do: 'assign'; place: number; typeAt: number; value: Assignment; data: string | undefined }
+  | {
+      do: 'assign'
+      place: number
+      typeAt: number
+      value: Assignment
+      data: string | undefined
+      writeFields: WriteFields | undefined
+    }
   /** Determines how often the block up to `end` is executed, and skips it for 0. */
   | { do: 'repeat'; min: number; max: number; seed: number; end: number }
   /** Ends a repeated block. Jumps back to its start while repetitions are left. */

@@ -203,6 +203,7 @@ function act(
   iteration.values[place] = value(iteration, before)
   if (data !== undefined)
     (iteration.user.countedRows ??= new Map()).set(data, Math.max(1, Number(iteration.values[place])))
+  instruction.writeFields?.(iteration.values)
   if (typeAt >= 0) iteration.values[typeAt] = null
 }
 

@@ -77,6 +77,8 @@ function unwrapped(text: string): { text: string; language: string } {
 }
 
 function comparisonIn(text: string, isJavaScript: boolean): Comparison | null {
+  const [, flag] = /^\s*\$\{([^{}()]+)\}\s*$/.exec(text) ?? []
+  if (flag !== undefined) return { name: flag.trim(), operator: '==', value: 'true' }
   const equal = EQUALS.exec(text)
   if (equal !== null) {
     const [, negated, , braces, get, value = ''] = equal

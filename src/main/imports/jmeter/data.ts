@@ -6,23 +6,22 @@ import { columnsOf, dataName, DELIMITERS, headerIn, type DataSets } from '../com
 import type { FilesBeside } from '../common/files-beside.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { encodingNamed } from './charset.ts'
-import { isOnlyStep } from './element-kinds.ts'
 import { elementWith, type PlanElement } from './plan.ts'
 import type { PlanValues } from './values.ts'
 
-/** Data files, and other elements that set variables once per iteration. */
+/** The data files of a plan, and the rows that are written in it. `thread/sequences.ts` decides how they are read. */
 
 /** Limit for the rows of generated numbers, such as one row for each virtual user. */
-const MAX_NUMBERS = 1000
+const MAX_NUMBERS = 100_000
 /** How much of a file is read to get example values. */
 const EXAMPLE_CHARACTERS = 10_000
 
 /** As in JMeter, users start again at the first row if there are too few. */
-const PER_USER = { mode: 'user', reuse: true } as const
-/** Written out, so that counters go on counting even if a login reads them. */
-const PER_ITERATION = { mode: 'sequential' } as const
+export const PER_USER = { mode: 'user', reuse: true } as const
+/** Written out, so that each iteration gets a new row even if a login reads them. */
+export const PER_ITERATION = { mode: 'sequential' } as const
 
-type RowOrder = typeof PER_USER | typeof PER_ITERATION
+type RowOrder = Pick<DataSpec, 'mode' | 'reuse'>
 
 /** The number of users and iterations of a thread group. */
 export interface GroupSize {
@@ -40,12 +39,10 @@ export class PlanData {
   readonly #values: PlanValues
   readonly #notes: ImportNotes
   readonly #files: FilesBeside
-  /** Element → name of its data. */
-  readonly #known = new Map<PlanElement, string>()
+  /** The names of the data, by element or thread group, and by how it is read. */
+  readonly #known = new Map<object, Map<unknown, string>>()
   /** Files that functions read, by path. */
   readonly #read = new Map<string, PlanElement>()
-  /** Thread group → the variable for the numbers of its users. */
-  readonly #userNumbers = new Map<GroupSize, string>()
   readonly #headers = new Map<PlanElement, readonly string[]>()
 
   constructor(values: PlanValues, notes: ImportNotes, files: FilesBeside) {
@@ -54,81 +51,17 @@ export class PlanData {
     this.#files = files
   }
 
-  /** Translates a JMeter variable that an element in scope sets to a task variable. Null if no element sets it. */
-  variable(name: string, scope: readonly PlanElement[], size: GroupSize): string | null {
-    for (const element of scope) {
-      const found = this.#variableOf(name, element, size)
-      if (found !== null) return found
-    }
-    return null
+  /** The variables that a data set sets. */
+  variablesOf(element: PlanElement): readonly string[] {
+    const names = this.#namesIn(element)
+    return names.length > 0 ? names : this.#headerOf(element)
   }
 
-  /** Whether the element is a data set whose file has this column. Unlike {@link variable}, it adds nothing to the task. */
-  hasColumn(element: PlanElement, name: string): boolean {
-    if (element.type !== 'CSVDataSet') return false
-    const columns = namesIn(element.properties.text('variableNames'))
-    if (columns.length === 0) return this.#headerOf(element).includes(name)
-    return columns.includes(name) && columns.indexOf(name) < this.#widthOf(element)
-  }
-
-  /** A column of a file, which `${__CSVRead(users.csv,0)}` reads without a data set. Null if the file cannot be read. */
-  column(filename: string, place: number, size: GroupSize): string | null {
-    const width = headerIn(this.#files.startOf(filename), ',').length
-    if (place >= width || this.#files.startOf(filename) === '') return null
-    const names = Array.from({ length: width }, (_, i) => `column${i + 1}`)
-    const element = this.#read.get(filename) ?? elementWith('CSVDataSet', { filename, variableNames: names.join(',') })
-    this.#read.set(filename, element)
-    return this.#variableOf(names[place]!, element, size)
-  }
-
-  #variableOf(name: string, element: PlanElement, size: GroupSize): string | null {
-    const { type, properties } = element
-    switch (type) {
-      case 'CSVDataSet':
-      case 'RandomCSVDataSetConfig': {
-        const columns = namesIn(properties.text('variableNames'))
-        const at = columns.indexOf(name)
-        // JMeter sets variables without a value in the file to an empty text.
-        if (at >= this.#widthOf(element)) {
-          this.#values.define(name, '')
-          return null
-        }
-        if (columns.length > 0)
-          return at === -1
-            ? null
-            : this.#columnOf(element, `${this.#fileOf(element, columns, size)}.${columnsOf(columns)[at]}`, at)
-        const place = this.#headerOf(element).indexOf(name)
-        const column = columnsOf(this.#headerOf(element))[place]
-        return place === -1 ? null : this.#columnOf(element, `${this.#fileOf(element, [], size)}.${column}`, place)
-      }
-      case 'RandomVariableConfig': {
-        if (properties.text('variableName').trim() !== name) return null
-        const [min, max] = ['minimumValue', 'maximumValue'].map((one) =>
-          Math.round(this.#values.number(properties.text(one))),
-        ) as [number, number]
-        this.#values.defineDrawn(name, this.#randomNumber(element, Math.min(min, max), Math.max(min, max)))
-        return `draw.${this.#values.nameOf(name)}`
-      }
-      case 'CounterConfig': {
-        if (properties.text('CounterConfig.name').trim() !== name) return null
-        return this.#counterOf(element, size)
-      }
-      case 'UserParameters': {
-        const columns = properties.texts('UserParameters.names').map((one) => one.trim())
-        const at = columns.indexOf(name)
-        const [first = [], ...others] = properties.rows('UserParameters.thread_values')
-        // A single row can contain functions.
-        if (at !== -1 && others.length === 0 && this.#values.fixed(first[at] ?? '') === null) {
-          this.#values.define(name, first[at]!)
-          return null
-        }
-        return at === -1 ? null : `${this.#parametersOf(element, columns)}.${columnsOf(columns)[at]}`
-      }
-    }
-    return null
-  }
-
-  #columnOf(element: PlanElement, variable: string, place: number): string {
+  /** Null if the rows are too short for the variable. */
+  columnOf(element: PlanElement, file: string, name: string): string | null {
+    const place = this.variablesOf(element).indexOf(name)
+    if (place >= this.#widthOf(element)) return null
+    const variable = `${file}.${columnsOf(this.variablesOf(element))[place]}`
     if (!this.examples.has(variable)) {
       const rows = this.#rowsIn(element, this.#textOf(element, EXAMPLE_CHARACTERS))
       if (rows.length > 0) this.examples.set(variable, rows.map((row) => row[place] ?? '').join('\n'))
@@ -136,73 +69,57 @@ export class PlanData {
     return variable
   }
 
-  /** Returns a variable for the virtual user's number, from 1. */
-  userNumber(group: GroupSize, isOnce: boolean): string {
-    const { users } = group
-    if (isOnce || users > MAX_NUMBERS) return 'seq'
-    const variable =
-      this.#userNumbers.get(group) ?? this.#numbers(`user_of_${users}`, users, (row) => row + 1, PER_USER)
-    this.#userNumbers.set(group, variable)
-    return variable
+  /** Infinity if the file is large or cannot be read. */
+  rowCount(element: PlanElement): number {
+    const text = this.#textOf(element, MAX_OF_DATA_FILE)
+    const hasHeader = this.#namesIn(element).length === 0 || element.properties.flag('ignoreFirstLine')
+    return text === '' || text.length >= MAX_OF_DATA_FILE - 1
+      ? Infinity
+      : this.#rowsIn(element, text).length - Number(hasHeader)
   }
 
-  /** Returns a variable for the number of iterations that the virtual user has begun. */
-  userIteration({ users, iterations }: GroupSize): string {
-    if (users === 1 || iterations > MAX_NUMBERS) return 'seq'
-    return this.#numbers(`iteration_of_${users}`, iterations, (row) => Math.floor(row / users) + 1)
+  /** A column of a file, which `${__CSVRead(users.csv,0)}` reads without a data set. Null if the file cannot be read. */
+  column(filename: string, place: number, order: RowOrder): string | null {
+    const width = headerIn(this.#files.startOf(filename), ',').length
+    if (place >= width || this.#files.startOf(filename) === '') return null
+    const names = Array.from({ length: width }, (_, i) => `column${i + 1}`)
+    const element = this.#read.get(filename) ?? elementWith('CSVDataSet', { filename, variableNames: names.join(',') })
+    this.#read.set(filename, element)
+    return this.columnOf(element, this.fileOf(element, order), names[place]!)
   }
 
-  #numbers(title: string, rows: number, numberAt: (row: number) => number, order: RowOrder = PER_ITERATION): string {
+  /** Returns a variable for the virtual user's number, from 1. After `last`, the numbers begin again. */
+  userNumber(group: GroupSize, last: number = Math.min(group.users, MAX_NUMBERS)): string {
+    const numbers = (): string[][] => Array.from({ length: last }, (_, row) => [String(row + 1)])
+    return `${this.#once(group, last, () => this.#addRows(`user_of_${last}`, ['number'], numbers()))}.number`
+  }
+
+  /** The column for one of the User Parameters. */
+  parameter(element: PlanElement, name: string, group: GroupSize): string {
+    const names = element.properties.texts('UserParameters.names').map((one) => one.trim())
+    const rows = element.properties.rows('UserParameters.thread_values')
+    const users = rows.map((row) => names.map((_, i) => this.#values.fixed(row[i] ?? '') ?? ''))
     // Thread groups that share data would get different rows of it.
-    const name = order === PER_USER ? dataName(title, this.data) : dataName(title, this.data, title)
-    const numbers = Array.from({ length: rows }, (_, row) => [String(numberAt(row))])
-    this.data[name] ??= { csv: `${name}.csv`, ...order, content: writeCsv([['number'], ...numbers], ',') }
-    return `${name}.number`
+    const data = this.#once(group, element, () => this.#addRows(element.name, columnsOf(names), users))
+    return `${data}.${columnsOf(names)[names.indexOf(name)]}`
   }
 
-  /** Translates a counter: to the iteration number if possible, otherwise to data rows that list its values. */
-  #counterOf(element: PlanElement, { users, iterations }: GroupSize): string {
-    const known = this.#known.get(element)
-    if (known !== undefined) return `${known}.number`
-    const { properties } = element
-    const setting = (name: string, otherwise: number): number =>
-      this.#values.number(properties.text(`CounterConfig.${name}`), otherwise)
-    const [start, step, end] = [setting('start', 0), setting('incr', 0), setting('end', Infinity)]
-    // How many iterations get the same number. With a counter per user, each user gets every number once.
-    const repeats = properties.flag('CounterConfig.per_user') ? users : 1
-    const numbers = step > 0 ? Math.floor((end - start) / step) + 1 : 1
-    const rows = Math.min(iterations, numbers * repeats)
-    const [, prefix = '', digits] = /^([^0#.,;%']*)#*(0*)$/.exec(properties.text('CounterConfig.format')) ?? []
-    if (
-      !isInLoop(element) &&
-      start === 1 &&
-      step === 1 &&
-      repeats === 1 &&
-      prefix === '' &&
-      !digits &&
-      rows === iterations
-    )
-      return 'seq'
-    if (rows < 1 || rows > MAX_NUMBERS || digits === undefined || isInLoop(element)) {
-      this.#notes.skip(element.place, 'counter')
-      return 'seq'
-    }
-    const numberAt = (row: number): string =>
-      String(start + Math.floor(row / repeats) * step).padStart(digits.length, '0')
-    return `${this.#addRows(
-      element,
-      ['number'],
-      Array.from({ length: rows }, (_, row) => [prefix + numberAt(row)]),
-    )}.number`
+  /** Returns the name of the data. */
+  fileOf(element: PlanElement, order: RowOrder): string {
+    return this.#once(element, order.mode, () => this.#addFile(element, order))
   }
 
-  #fileOf(element: PlanElement, columns: readonly string[], size: GroupSize): string {
-    const known = this.#known.get(element)
-    if (known !== undefined) return known
-    const path = this.#files.dataPath(this.#writtenPath(element), element.place)
+  #once(owner: object, key: unknown, add: () => string): string {
+    const known = this.#known.get(owner) ?? new Map<unknown, string>()
+    this.#known.set(owner, known.set(key, known.get(key) ?? add()))
+    return known.get(key)!
+  }
+
+  #addFile(element: PlanElement, mode: RowOrder): string {
+    const columns = this.#namesIn(element)
+    const path = this.#files.dataPath(this.writtenPath(element), element.place)
     const name = dataName(path, this.data)
     const encoding = encodingOf(element)
-    const mode = modeOf(element, size)
     const normalized = this.#normalizedRows(element, columns)
     this.data[name] =
       normalized === null
@@ -214,7 +131,6 @@ export class PlanData {
             ...this.#columnsFor(element, columns),
           }
         : { csv: path, ...mode, content: writeCsv(normalized, ',') }
-    this.#known.set(element, name)
     return name
   }
 
@@ -252,7 +168,7 @@ export class PlanData {
   }
 
   #textOf(element: PlanElement, max?: number): string {
-    return this.#files.startOf(this.#writtenPath(element), max, encodingOf(element))
+    return this.#files.startOf(this.writtenPath(element), max, encodingOf(element))
   }
 
   /** Without *Allow quoted data*, JMeter splits the lines at each delimiter and keeps quotes and spaces. */
@@ -264,24 +180,15 @@ export class PlanData {
     return rows.filter((row) => row.some((cell) => cell.trim() !== ''))
   }
 
-  /** The format is a prefix followed by zeros, which give the minimum number of digits. */
-  #randomNumber(element: PlanElement, min: number, max: number): string {
-    const format = element.properties.text('outputFormat').trim()
-    const [, prefix = '', zeros] = /^([^0#.,;%'\d]*)#*(0+)$/.exec(format) ?? []
-    if (format !== '' && (zeros === undefined || (min < 0 && zeros !== '0')))
-      this.#notes.skip(element.place, 'number-format')
-    return `${prefix}{{int ${min < 0 ? min : String(min).padStart(zeros?.length ?? 0, '0')} ${max}}}`
-  }
-
   /** The delimiter for the task. If the plan's delimiter is unsupported, picks one that is not in the file. */
   #delimiterOf(element: PlanElement): Delimiter {
     const known = DELIMITERS[element.properties.text('delimiter') || ',']
     if (known !== undefined) return known
-    const text = this.#files.startOf(this.#writtenPath(element))
+    const text = this.#files.startOf(this.writtenPath(element))
     return [',', '\t', '|', ';'].find((sign): sign is Delimiter => !text.includes(sign)) ?? ','
   }
 
-  #writtenPath({ properties }: PlanElement): string {
+  writtenPath({ properties }: PlanElement): string {
     return this.#values.fixed(properties.text('filename'))?.trim() ?? ''
   }
 
@@ -290,7 +197,7 @@ export class PlanData {
     const known = this.#headers.get(element)
     if (known !== undefined) return known
     // JMeter removes the quotes around column names, even without *Allow quoted data*.
-    const isHeader = namesIn(element.properties.text('variableNames')).length === 0
+    const isHeader = this.#namesIn(element).length === 0
     const [first = ['']] = this.#rowsIn(element, this.#textOf(element), isHeader || allowsQuotes(element))
     const header = first.map((one) => one.trim())
     this.#headers.set(element, header)
@@ -303,39 +210,17 @@ export class PlanData {
     return header.length === 1 && header[0] === '' ? Infinity : header.length
   }
 
-  #parametersOf(element: PlanElement, columns: readonly string[]): string {
-    const users = element.properties
-      .rows('UserParameters.thread_values')
-      .map((row) => row.map((one) => this.#values.fixed(one) ?? one))
-    return this.#known.get(element) ?? this.#addRows(element, columnsOf(columns), users, PER_USER)
+  #namesIn({ properties }: PlanElement): string[] {
+    const written = this.#values.fixed(properties.text('variableNames')) ?? ''
+    return written.trim() === '' ? [] : written.split(',').map((one) => one.trim())
   }
 
-  /** Adds data rows that are written in the plan instead of a file. */
-  #addRows(
-    element: PlanElement,
-    columns: readonly string[],
-    rows: readonly string[][],
-    order: RowOrder = PER_ITERATION,
-  ): string {
-    const name = dataName(element.name, this.data)
-    this.data[name] = { csv: `${name}.csv`, ...order, content: writeCsv([[...columns], ...rows], ',') }
-    this.#known.set(element, name)
+  /** Adds rows that the users take in turn. */
+  #addRows(title: string, columns: readonly string[], rows: readonly string[][]): string {
+    const name = dataName(title, this.data)
+    this.data[name] = { csv: `${name}.csv`, ...PER_USER, content: writeCsv([[...columns], ...rows], ',') }
     return name
   }
-}
-
-/** Without a mode, a file that a login reads has a row per user, and any other a row per iteration. */
-function modeOf({ properties, parent }: PlanElement, { isOneLoop }: GroupSize): Partial<DataSpec> {
-  if (properties.flag('randomOrder')) return { mode: 'random' }
-  // A data set outside the only loop is read once by each user.
-  if (isOneLoop === true && /(?:ThreadGroup|TestPlan)$/.test(parent?.type ?? '')) return PER_USER
-  return !properties.flag('recycle', true) && properties.flag('stopThread') ? { mode: 'unique' } : {}
-}
-
-/** Whether the element is in a loop within an iteration. A counter there increases with each repetition. */
-function isInLoop({ parent }: PlanElement): boolean {
-  if (parent === null) return false
-  return (/^(?:Loop|While|Foreach)Controller$/.test(parent.type) && !isOnlyStep(parent)) || isInLoop(parent)
 }
 
 /** The *File encoding* of a data set. Undefined if it is UTF-8 or unknown; the encoding is then detected. */
@@ -352,8 +237,4 @@ function allowsQuotes({ type, properties }: PlanElement): boolean {
 function unusualDelimiter({ properties }: PlanElement): string | null {
   const delimiter = properties.text('delimiter') || ','
   return Object.hasOwn(DELIMITERS, delimiter) ? null : delimiter
-}
-
-function namesIn(written: string): string[] {
-  return written.trim() === '' ? [] : written.split(',').map((one) => one.trim())
 }

@@ -42,15 +42,3 @@ export function isSilent({ type }: PlanElement): boolean {
 export function isKnown(element: PlanElement): boolean {
   return SILENT.test(element.type) || isSocketAction(element) || (APPLIED.test(element.type) && !isScript(element))
 }
-
-/**
- * Whether this controller is the only step of its thread group, directly or within simple controllers. Its loop then
- * counts as the loop of the group.
- */
-export function isOnlyStep({ parent }: PlanElement): boolean {
-  if (parent === null || parent.children.filter((one) => one.isEnabled && !isKnown(one)).length !== 1) return false
-  return (
-    /^(?!Setup|Post)\w*ThreadGroup$/.test(parent.type) ||
-    (/^(?:Generic|Recording)Controller$/.test(parent.type) && isOnlyStep(parent))
-  )
-}

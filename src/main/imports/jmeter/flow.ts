@@ -1,17 +1,20 @@
-import { MAX_LOOP_LIMIT, stepsIn } from '../../../shared/task/workload/flow.ts'
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
-import type { ImportNotes, PlainReason } from '../common/notes.ts'
-import { StepNames } from '../common/names.ts'
-import { chosen, inRandomOrder, withJoinedShares } from './choices.ts'
-import { readCondition, type PlanCondition } from './conditions.ts'
-import { appliedIn, isKnown, isOnlyStep, isRequest } from './element-kinds.ts'
-import { firstOfLoop, listOfLoop } from './for-each.ts'
-import { aliasElement, type PlanElement } from './plan.ts'
-import type { PlanValues } from './values.ts'
+import { withLists } from '../../../shared/task/workload/enabled-steps.ts'
+import { blocksIn, stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
+import { onlySteps } from '../common/flow-parts.ts'
+import type { ImportNotes } from '../common/notes.ts'
+import type { PlanElement } from './plan.ts'
+import { isOfType, iterationOf, type ThreadIteration } from './thread/iteration.ts'
+import { isPause, tidyFlow } from './thread/tidy-flow.ts'
+import { allIn, contentOf, TreeReader, type ThreadNode, type TreeParts } from './thread/tree.ts'
+import { Usage } from './thread/usage.ts'
+import type { ThreadContext } from './thread/variables.ts'
+import { FlowWriter } from './thread/writer.ts'
+import type { PlanValues, ThreadValues } from './values.ts'
 
 /**
- * Reads the controllers of a thread group: which requests an iteration sends, and in which order. Elements such as
- * timers apply to sibling requests and to all requests nested below them.
+ * Translates the controllers, timers and variables of a thread group. `thread/tree.ts` puts them into the order in which
+ * JMeter executes them, `usage.ts` follows the variables, and `writer.ts` writes the flow once the load is known.
  */
 
 /** A request of the plan at the place where it is executed. */
@@ -21,10 +24,12 @@ export interface Sampler {
   element: PlanElement
   /** The elements that apply to it, the nearest first. */
   scope: readonly PlanElement[]
-  /** The pause before this request from a *Flow Control Action*, ms. Timers are not included. */
-  pauseMs: number
   /** Set if the step is not executed in every iteration, see {@link StepSpec.once}. */
   once: StepSpec['once']
+  /** How often an iteration sends it on average. */
+  perIteration: number
+  /** Its variables, and its calls that store their result → variables of the task. Set when the flow is written. */
+  bindings: ReadonlyMap<string, string>
 }
 
 /** What a controller can refer to. */
@@ -33,334 +38,147 @@ export interface PlanParts {
   notes: ImportNotes
   /** The element at a path of names from the top of the plan. */
   elementAt: (path: readonly string[]) => PlanElement | null
-  /** Whether a request extracts this variable. */
-  isExtracted: (name: string) => boolean
-  /** What stands for a column of a data set in a condition; null if there is no such column. */
-  columnOf: (name: string) => string | null
 }
 
-const MAX_REPETITIONS = 1000
-/** Maximum number of values that a ForEach controller loops over. */
-const MAX_VALUES = 20
-/** Maximum number of elements that are executed in a random order. */
-const MAX_SHUFFLED = 10
-/** A condition on a counter, such as `${count} % 10 == 0`, also within a function that evaluates it. */
-const EVERY_NTH = /^(?:\$\{__\w+\()?\s*\$\{[^{}]+\}\s*%\s*(\d+)\s*===?\s*\d+\s*(?:,?\)\})?$/
+export interface WrittenFlow {
+  /** Also names the steps that are executed once. */
+  parts: FlowPart[]
+  once: Map<string, StepSpec['once']>
+  thinkTimes: Map<string, string>
+}
+
+export interface FlowSettings extends Pick<ThreadContext, 'size' | 'shared' | 'placeOf'> {
+  hasTimers: boolean
+  /** The same users execute several iterations. */
+  hasUsers: boolean
+}
 
 export class FlowReader {
-  /** All requests read so far. Those that are never executed are missing from the flow. */
-  readonly samplers: Sampler[] = []
-  readonly #parts: PlanParts
-  readonly #names = new StepNames()
-  readonly #modules: PlanElement[] = []
-  /** Name in the plan → name in the task. */
-  readonly #transactions = new Map<string, string>()
-  /** The transactions around the current element. */
-  readonly #around: string[] = []
-  #pauseMs = 0
-  #onceOnly: StepSpec['once'] = undefined
-  #isEndless = false
-  #loops = 1
+  /** Those that are never executed are missing from the flow. */
+  readonly samplers: Sampler[]
+  readonly values: ThreadValues = { changing: new Map(), constants: new Map() }
+  readonly #group: PlanElement
+  readonly #parts: TreeParts
+  readonly #stage: StepSpec['once']
+  readonly #iteration: ThreadIteration
 
-  constructor(parts: PlanParts) {
+  /** @param isStage the thread group is executed before or after all others. */
+  constructor(group: PlanElement, plan: PlanElement, parts: TreeParts, isStage = false) {
+    this.#group = group
     this.#parts = parts
+    this.#stage = !isStage ? undefined : group.type === 'PostThreadGroup' ? 'teardown' : 'setup'
+    const nodes = new TreeReader(parts).read(group, plan)
+    const requests = [...new Set(allIn(nodes))].filter((node) => node.kind === 'request')
+    this.samplers = requests.map(({ sampler }) => sampler)
+    this.#iteration = parts.values.within(this.values, () => {
+      this.#findValues(nodes)
+      const iteration = isStage ? { nodes, loops: 1, isEndless: false } : iterationOf(group, nodes, parts)
+      const { reach } = new Usage(iteration.nodes, parts)
+      for (const node of requests) {
+        node.sampler.perIteration = reach.get(node)?.mean ?? 0
+        node.sampler.once = this.#stage ?? (reach.get(node)?.once && 'user')
+      }
+      return iteration
+    })
   }
 
-  /** Whether a thread group ends with an endless loop. The steps before the loop are then executed once per user. */
+  /** Whether a thread group ends with an endless loop. */
   get isEndless(): boolean {
-    return this.#isEndless
+    return this.#iteration.isEndless
   }
 
   /** How often a loop around all requests of the thread group repeats them. */
   get loops(): number {
-    return this.#loops
+    return this.#iteration.loops
   }
 
-  /** @param around the elements of enclosing scopes that apply here, nearest first. */
-  read(parent: Pick<PlanElement, 'children'>, around: readonly PlanElement[]): FlowPart[] {
-    const scope = [...appliedIn(parent), ...around]
-    return withJoinedShares(parent.children.flatMap((child) => (child.isEnabled ? this.#part(child, scope) : [])))
+  /** Whether a loop repeats as often as the responses demand. */
+  get hasOpenLoop(): boolean {
+    return allIn(this.#iteration.nodes).some((node) => isOfType(node, /^(?:While|Foreach)Controller$/))
   }
 
-  /** Reads a thread group that is executed before or after all others. Returns the names of its requests. */
-  readOnce(group: PlanElement, around: readonly PlanElement[]): string[] {
-    const kind = group.type === 'PostThreadGroup' ? 'teardown' : 'setup'
-    return stepsIn(this.#once(kind, () => this.read(group, around)))
-  }
-
-  #part(element: PlanElement, scope: readonly PlanElement[]): FlowPart[] {
-    const { type, properties } = element
-    if (isRequest(element)) return [this.#sampler(element, scope)]
-    if (isKnown(element)) return []
-    const inside = (): FlowPart[] => this.read(element, scope)
-    switch (type) {
-      case 'GenericController':
-      case 'RecordingController':
-      case 'IncludeController':
-        return inside()
-      case 'TransactionController':
-        return this.#transaction(element, inside)
-      case 'LoopController':
-        return this.#loop(element, inside())
-      case 'IfController':
-        return this.#condition(element, inside())
-      case 'SwitchController':
-        return this.#switch(element, scope)
-      case 'RandomController':
-        return this.#choice(element, scope)
-      case 'WeightedSwitchController':
-        return this.#weighted(element, scope)
-      case 'InterleaveControl':
-        return this.#noted(element, 'in-turn', this.#choice(element, scope))
-      case 'ThroughputController':
-        return this.#share(element, inside())
-      case 'ModuleController':
-        return this.#module(element, scope)
-      case 'OnceOnlyController':
-        return this.#once('user', inside)
-      case 'WhileController':
-        return this.#while(element, inside())
-      case 'ForeachController':
-        return this.#forEach(element, scope)
-      case 'RunTime':
-        return this.#noted(element, 'once-per-iteration', inside())
-      case 'CriticalSectionController':
-        return this.#noted(element, 'at-once', inside())
-      case 'RandomOrderController':
-        return this.#randomOrder(element, scope)
-      case 'ParallelSampler':
-      case 'ParallelController':
-        return this.#parallel(element, inside())
-      case 'TestAction':
-        return this.#action(element, properties.text('ActionProcessor.action'))
-    }
-    return inside()
-  }
-
-  #noted(element: PlanElement, reason: PlainReason, parts: FlowPart[]): FlowPart[] {
-    if (parts.length > 0) this.#parts.notes.skip(element.place, reason)
-    return parts
-  }
-
-  #sampler(element: PlanElement, scope: readonly PlanElement[]): string {
-    const name = this.#names.of(this.#parts.values.fixed(element.name)?.trim() || element.name)
-    const own = element.children.filter(({ isEnabled }) => isEnabled)
-    this.samplers.push({ name, element, scope: [...own, ...scope], pauseMs: this.#pauseMs, once: this.#onceOnly })
-    this.#pauseMs = 0
-    return name
-  }
-
-  /** Transactions with the same name are counted together, as in JMeter, unless one is inside the other. */
-  #transaction(element: PlanElement, inside: () => FlowPart[]): FlowPart[] {
-    const known = this.#transactions.get(element.name)
-    const isOpen = known !== undefined && this.#around.includes(known)
-    const name = known === undefined || isOpen ? this.#names.of(element.name) : known
-    this.#transactions.set(element.name, name)
-    this.#around.push(name)
-    const parts = inside()
-    this.#around.pop()
-    return parts.length === 0 ? [] : [{ transaction: name, do: parts }]
-  }
-
-  #loop(element: PlanElement, parts: FlowPart[]): FlowPart[] {
-    const { properties } = element
-    const loops = this.#parts.values.number(properties.text('LoopController.loops'), 1)
-    if (parts.length === 0 || loops === 0) return []
-    if (loops < 0) return this.#endless(element, parts)
-    if (isOnlyStep(element)) {
-      this.#loops = Math.round(loops)
-      return parts
-    }
-    return loops === 1 ? parts : [{ repeat: Math.min(Math.round(loops), MAX_REPETITIONS), do: parts }]
-  }
-
-  /** @param parts what the loop repeats. */
-  #endless(element: PlanElement, parts: FlowPart[]): FlowPart[] {
-    if (!/ThreadGroup$/.test(element.parent?.type ?? '') && !isOnlyStep(element))
-      return this.#noted(element, 'once-per-iteration', parts)
-    const repeated = new Set(stepsIn(parts))
-    for (const sampler of this.samplers) if (!repeated.has(sampler.name)) sampler.once ??= 'user'
-    this.#isEndless = true
-    return parts
-  }
-
-  /** Converts a ForEach controller. A loop over variables that the plan defines is unrolled. */
-  #forEach(element: PlanElement, scope: readonly PlanElement[]): FlowPart[] {
-    const { values } = this.#parts
-    const setting = (name: string): string => element.properties.text(`ForeachController.${name}`).trim()
-    const list = listOfLoop(element, values)
-    if (list !== null && this.#parts.isExtracted(list)) {
-      const [forEach, as] = [`step.${values.nameOf(list)}`, values.nameOf(setting('returnVal'))]
-      const inside = this.read(element, [aliasElement(setting('returnVal'), setting('returnVal')), ...scope])
-      return inside.length === 0 ? [] : [{ forEach, as, limit: MAX_LOOP_LIMIT, do: inside }]
-    }
-    const source = firstOfLoop(element, values)
-    const [, input = '', first] = /^(.*_)(\d+)$/s.exec(source)!
-    const last = Math.min(Number(first) + MAX_VALUES - 1, values.number(setting('endIndex'), Infinity))
-    const numbered = Array.from(
-      { length: Math.max(0, last - Number(first) + 1) },
-      (_, i) => input + (Number(first) + i),
+  /** Returns a function that gives the flow for the selected steps. */
+  write(settings: FlowSettings): (selected: ReadonlySet<string>) => WrittenFlow {
+    const isStage = this.#stage !== undefined
+    const isOnce = isStage || settings.size.iterations === settings.size.users
+    const nodes = this.#iteration.nodes.flatMap((node) =>
+      isOnce && isOfType(node, /^OnceOnly/) ? contentOf(node) : [node],
     )
-    const defined = numbered.filter((name) => values.isDefined(name))
-    const parts = (defined.length > 0 ? defined : [source]).flatMap((name) =>
-      this.read(element, [aliasElement(setting('returnVal'), name), ...scope]),
-    )
-    return defined.length > 0 ? parts : this.#noted(element, 'once-per-iteration', parts)
-  }
-
-  /** Converts a While controller that repeats until a request extracts a certain value, such as the state of a job. */
-  #while(element: PlanElement, parts: FlowPart[]): FlowPart[] {
-    if (parts.length === 0) return []
-    const written = element.properties.text('WhileController.condition').trim()
-    const condition = this.#readCondition(written)
-    // Without a condition, the loop ends after an error.
-    if (/^(?:LAST)?$/i.test(written)) {
-      if (isOnlyStep(element)) this.#parts.notes.skip(element.place, 'after-error')
-      return this.#endless(element, parts)
-    }
-    if (condition === true) return this.#endless(element, parts)
-    if (condition === false) return []
-    // A row does not change within an iteration, so a loop that waits for that would never end.
-    const check = condition !== null && this.#parts.isExtracted(condition.name) ? this.#conditionText(condition) : null
-    if (check === null) return this.#noted(element, 'once-per-iteration', parts)
-    this.#parts.notes.skip(element.place, 'at-most', { most: MAX_REPETITIONS })
-    return [{ while: check, limit: MAX_REPETITIONS, do: parts }]
-  }
-
-  #readCondition(written: string): PlanCondition | null {
-    return readCondition(written, this.#parts.values, (name) => this.#variableOf(name))
-  }
-
-  #variableOf(name: string): string | null {
-    return this.#parts.isExtracted(name) ? `step.${this.#parts.values.nameOf(name)}` : this.#parts.columnOf(name)
-  }
-
-  /** Null if the task does not have the value that a condition compares. */
-  #conditionText({ name, comparison }: Exclude<PlanCondition, boolean>): string | null {
-    const variable = this.#variableOf(name)
-    return variable === null ? null : `${variable} ${comparison}`
-  }
-
-  #once(kind: StepSpec['once'], inside: () => FlowPart[]): FlowPart[] {
-    const around = this.#onceOnly
-    this.#onceOnly ??= kind
-    const parts = inside()
-    this.#onceOnly = around
-    return parts
-  }
-
-  #condition(element: PlanElement, parts: FlowPart[]): FlowPart[] {
-    if (parts.length === 0) return []
-    const written = element.properties.text('IfController.condition')
-    const n = Number(EVERY_NTH.exec(written.trim())?.[1] ?? 0)
-    if (n > 1) {
-      this.#parts.notes.skip(element.place, 'every-nth', { n })
-      return chosen([
-        { weight: 1, do: parts },
-        { weight: n - 1, do: [] },
-      ])
-    }
-    const condition = this.#readCondition(written)
-    if (condition === true) return parts
-    if (condition === false) return []
-    const check = condition === null ? null : this.#conditionText(condition)
-    return check === null ? this.#noted(element, 'condition', parts) : [{ if: check, do: parts }]
-  }
-
-  /** The flow of each child, as a separate list. */
-  #branches(element: PlanElement, scope: readonly PlanElement[]): { name: string; parts: FlowPart[] }[] {
-    const inner = [...appliedIn(element), ...scope]
-    return element.children.flatMap((child) => {
-      const parts = child.isEnabled ? this.#part(child, inner) : []
-      return parts.length === 0 ? [] : [{ name: child.name, parts }]
+    return this.#parts.values.within(this.values, () => {
+      const usage = new Usage(nodes, this.#parts)
+      const writer = new FlowWriter({ ...this.#parts, ...settings, usage, isStage }, settings.hasTimers)
+      const idle = (part: FlowPart): boolean =>
+        [...writer.onceOnly.values()].some((one) => one.block === part && one.parts.length === 0)
+      const written = writer.write(nodes).filter((part) => !idle(part))
+      const login = settings.hasUsers && !isStage ? loginIn(written, writer, usage) : undefined
+      const { block, parts: once = [] } = isStage ? { parts: written } : (login && writer.onceOnly.get(login)) || {}
+      const start = isStage
+        ? []
+        : [...writer.variables.firstValues(login), ...writer.variables.restarts(allIn(nodes), 'group')]
+      const repeated = isStage ? [] : [...start, ...written.filter((part) => part !== block)]
+      if (isStage && !isSequence(once)) this.#parts.notes.skip(this.#group.name, 'plain-setup')
+      return (selected) => {
+        const thinkTimes = new Map<string, string>()
+        const only = (parts: readonly FlowPart[]): FlowPart[] =>
+          parts.flatMap((part): FlowPart[] => {
+            if (typeof part === 'string') return [part]
+            return writer.pauses.has(part) && !selected.has(writer.pauses.get(part)!) ? [] : [withLists(part, only)]
+          })
+        const [first = [], flow = []] = [once, repeated].map((parts) =>
+          tidyFlow(onlySteps(only(parts), selected), thinkTimes),
+        )
+        const mayBeEmpty =
+          stepsIn(flow).length > 0 &&
+          sumOfFlow(
+            flow,
+            'min',
+            () => 1,
+            0,
+            (one) => Number(isPause(one)),
+          ) === 0
+        const parts = [...stepsIn(first), ...flow, ...(mayBeEmpty ? [{ pause: '0s' }] : [])]
+        return { parts, thinkTimes, once: new Map(stepsIn(first).map((name) => [name, this.#stage ?? 'user'])) }
+      }
     })
   }
 
-  #choice(element: PlanElement, scope: readonly PlanElement[]): FlowPart[] {
-    return chosen(this.#branches(element, scope).map(({ parts }) => ({ do: parts })))
-  }
-
-  #randomOrder(element: PlanElement, scope: readonly PlanElement[]): FlowPart[] {
-    const lists = this.#branches(element, scope).map(({ parts }) => parts)
-    return lists.length > MAX_SHUFFLED ? this.#noted(element, 'in-order', lists.flat()) : inRandomOrder(lists)
-  }
-
-  /** Chooses one child by weight. Each child has a row with its name, its weight and whether it is enabled. */
-  #weighted(element: PlanElement, scope: readonly PlanElement[]): FlowPart[] {
-    const weights = new Map(element.properties.rows('weights').map(([name = '', weight = '']) => [name.trim(), weight]))
-    return chosen(
-      this.#branches(element, scope).map(({ name, parts }) => ({
-        weight: this.#parts.values.number(weights.get(name) ?? '', 0),
-        do: parts,
-      })),
-    )
-  }
-
-  /** Converts a Switch controller. Its value selects a child by name or by index, from 0. */
-  #switch(element: PlanElement, scope: readonly PlanElement[]): FlowPart[] {
-    const { values, isExtracted } = this.#parts
-    const written = element.properties.text('SwitchController.value').trim()
-    const branches = this.#branches(element, scope)
-    if (branches.length === 0) return []
-    const fixed = values.fixed(written)
-    if (fixed !== null) {
-      return branches.find(({ name }, i) => name === fixed || String(i) === (fixed || '0'))?.parts ?? []
+  /** A variable that always gets the same text before it is read is as good as a user defined one. */
+  #findValues(nodes: readonly ThreadNode[]): void {
+    const { changing, constants } = this.values
+    const { values, extractedIn } = this.#parts
+    for (const name of this.samplers.flatMap(({ scope }) => extractedIn(scope))) changing.set(name, 'extracted')
+    for (const node of allIn(nodes)) {
+      if (node.kind === 'set') for (const name of node.setter.names) changing.set(name, 'set')
+      if (isOfType(node, /^Foreach/))
+        changing.set(node.element.properties.text('ForeachController.returnVal').trim(), 'set')
     }
-    const [, from, to] = /^\$\{__Random\(\s*(\d+)\s*,\s*(\d+)\s*[,)]/.exec(written) ?? []
-    if (from !== undefined)
-      return chosen(
-        branches.map(({ parts }, i) => ({ weight: i >= Number(from) && i <= Number(to) ? 1 : 0, do: parts })),
+    const usage = new Usage(nodes, this.#parts)
+    for (const [name, { setters, writes, isExtracted, isReadEarly }] of usage.variables) {
+      const texts = new Set(
+        setters.flatMap((one) => (one.source === 'text' ? one.texts.map((text) => values.fixed(text)) : [null])),
       )
-    const [, variable] = /^\$\{([^{}]+)\}$/.exec(written) ?? []
-    if (variable === undefined || !isExtracted(variable))
-      return this.#noted(element, 'at-random', chosen(branches.map(({ parts }) => ({ do: parts }))))
-    return branches.map(({ name, parts }, i) => ({
-      if: `step.${values.nameOf(variable)} matches ${JSON.stringify(`^(?:${i}|${name.replace(/[^\w ]/g, '\\$&')})$`)}`,
-      do: parts,
-    }))
-  }
-
-  /** Converts a Throughput controller. A percentage becomes a random choice; a total count is only reported. */
-  #share(element: PlanElement, parts: FlowPart[]): FlowPart[] {
-    const { properties } = element
-    const percent = this.#parts.values.number(properties.text('ThroughputController.percentThroughput'), 100)
-    if (properties.text('ThroughputController.style') === '0') return this.#noted(element, 'every-iteration', parts)
-    if (parts.length === 0 || percent >= 100) return parts
-    if (percent <= 0) return []
-    return [
-      {
-        choose: [
-          { weight: percent, do: parts },
-          { weight: 100 - percent, do: [] },
-        ],
-      },
-    ]
-  }
-
-  #module(element: PlanElement, scope: readonly PlanElement[]): FlowPart[] {
-    const target = this.#parts.elementAt(element.properties.texts('ModuleController.node_path'))
-    if (target === null || this.#modules.includes(target)) {
-      this.#parts.notes.skip(element.place, 'no-module')
-      return []
+      const [text = null] = texts
+      if (text !== null && texts.size === 1 && !isExtracted && !isReadEarly) constants.set(name, text)
+      if (constants.has(name) || writes.length === 0) changing.delete(name)
     }
-    this.#modules.push(target)
-    // A test fragment is only executed where a module controller refers to it.
-    const parts = target.type === 'TestFragmentController' ? this.read(target, scope) : this.#part(target, scope)
-    this.#modules.pop()
-    return parts
   }
+}
 
-  /** Only single requests can be sent in parallel, not sequences of requests. */
-  #parallel(element: PlanElement, parts: FlowPart[]): FlowPart[] {
-    const names = parts.filter((part) => typeof part === 'string')
-    if (names.length === parts.length) return parts.length > 1 ? [{ parallel: names }] : parts
-    return this.#noted(element, 'one-by-one', parts)
-  }
+/** The Once Only controller at the start, if steps with `once: user` can replace it. They run before the flow. */
+function loginIn(flow: readonly FlowPart[], { onceOnly, variables }: FlowWriter, usage: Usage): ThreadNode | undefined {
+  const first = flow.find((part) => stepsIn([part]).length > 0 || blocksIn([part]).some(isPause))
+  const [node, { parts = [] } = {}] = [...onceOnly].find(([, { block }]) => block === first) ?? []
+  const bindings = variables.bindings()
+  const needsFlow = [...usage.variables].some(([name, { reads, writes, setters, isReadEarly }]) => {
+    const isOfFlow = bindings.get(name)?.startsWith('step.') === true && (setters.length > 0 || isReadEarly)
+    return isOfFlow && [...reads, ...writes].some(({ once }) => once === node)
+  })
+  const steps = stepsIn(parts)
+  const isPlain =
+    isSequence(parts) && new Set(steps).size === steps.length && !blocksIn(tidyFlow(parts, new Map())).some(isPause)
+  return isPlain && !needsFlow && steps.length < stepsIn(flow).length ? node : undefined
+}
 
-  /** A flow control action: a pause, or the end of the loop or thread. */
-  #action(element: PlanElement, action: string): FlowPart[] {
-    if (action !== '' && action !== '1') this.#parts.notes.skip(element.place, 'unsupported')
-    else this.#pauseMs += this.#parts.values.number(element.properties.text('ActionProcessor.duration'))
-    return []
-  }
+function isSequence(parts: readonly FlowPart[]): boolean {
+  return blocksIn(parts).every((block) => 'transaction' in block || 'pause' in block)
 }

@@ -13,7 +13,7 @@ export function firstOfLoop(element: PlanElement, values: PlanValues): string {
  */
 export function listOfLoop(element: PlanElement, values: PlanValues): string | null {
   for (let at = element.parent; at !== null; at = at.parent)
-    if (/^(?:OnceOnlyController|SetupThreadGroup|PostThreadGroup)$/.test(at.type)) return null
+    if (/^(?:SetupThreadGroup|PostThreadGroup)$/.test(at.type)) return null
   const input = inputOf(element)
   const end = element.properties.text('ForeachController.endIndex').trim()
   const isWhole = firstOfLoop(element, values) === `${input}_1` && (end === '' || end === `\${${input}_matchNr}`)

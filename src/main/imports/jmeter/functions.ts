@@ -13,14 +13,6 @@ export interface FunctionContext {
   sampler: string
   /** The variable with the number of the virtual user, from 1. */
   userNumber: () => string
-  /** The variable with the number of the user's current iteration, from 1. */
-  userIteration: () => string
-}
-
-interface Translated {
-  value: FunctionValue
-  /** The plan also stores the value as this variable. */
-  storedAs?: string
 }
 
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz'
@@ -32,58 +24,56 @@ const SHIFT = /^([+-]?)P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/i
  * Null if a task has no equivalent.
  * @param given the arguments; null for one whose value is only known during the run.
  */
-export function functionValue(name: string, given: readonly (string | null)[], at: FunctionContext): Translated | null {
-  const [first = '', second = '', third = '', fourth = '', fifth = ''] = given.map((one) => one ?? undefined)
+export function functionValue(
+  name: string,
+  given: readonly (string | null)[],
+  at: FunctionContext,
+): FunctionValue | null {
+  const [first = '', second = '', third = '', fourth = ''] = given.map((one) => one ?? undefined)
   if (given.includes(null)) return null
   switch (name) {
     case 'Random':
       return isWhole(first) && isWhole(second) && Number(first) <= Number(second)
-        ? stored({ variable: `int ${Number(first)} ${Number(second)}` }, third)
+        ? { variable: `int ${Number(first)} ${Number(second)}` }
         : null
     case 'RandomString':
-      return isWhole(first) && Number(first) > 0 ? stored({ variable: randomText(Number(first), second) }, third) : null
+      return isWhole(first) && Number(first) > 0 ? { variable: randomText(Number(first), second) } : null
     case 'chooseRandom':
-      return pick(given.slice(0, -1) as string[], given.at(-1) ?? '')
+      return pick(given.slice(0, -1) as string[])
     case 'UUID':
-      return stored({ variable: 'uuid' })
+      return { variable: 'uuid' }
     case 'time':
-      return stored(timeOf(first), second)
+      return timeOf(first)
     case 'timeShift':
-      return stored(second === '' ? dateOf(first, third) : fixedDate(first, second, third), fifth)
+      return second === '' ? dateOf(first, third) : fixedDate(first, second, third)
     case 'RandomDate':
-      return stored(randomDate(first || 'yyyy-MM-dd', second, third), fifth)
+      return randomDate(first || 'yyyy-MM-dd', second, third)
     case 'threadNum':
-      return stored({ variable: at.userNumber() })
-    case 'counter':
-      return stored({ variable: /^true$/i.test(first) ? at.userIteration() : 'seq' }, second)
-    case 'iterationNum':
-      return stored({ variable: at.userIteration() })
+      return { variable: at.userNumber() }
     // JMeter computes how many users a throughput timer needs. The import uses the upper limit, the third argument.
     case 'tstFeedback':
-      return stored({ text: third })
+      return { text: third }
     case 'threadGroupName':
-      return stored({ text: at.group })
+      return { text: at.group }
     case 'samplerName':
-      return stored({ text: at.sampler }, first)
+      return { text: at.sampler }
     case 'TestPlanName':
-      return stored({ text: at.plan })
+      return { text: at.plan }
     case 'setProperty':
     case 'log':
     case 'logn':
-      return stored({ text: '' })
+      return { text: '' }
     case 'base64Encode':
-      return stored({ text: Buffer.from(first, 'utf8').toString('base64') }, second)
+      return { text: Buffer.from(first, 'utf8').toString('base64') }
     case 'urlencode':
-      return stored({ text: encodeURIComponent(first.toWellFormed()) })
+      return { text: encodeURIComponent(first.toWellFormed()) }
     case 'changeCase':
-      return stored({ text: /^LOWER/i.test(second) ? first.toLowerCase() : first.toUpperCase() }, third)
+      return { text: /^LOWER/i.test(second) ? first.toLowerCase() : first.toUpperCase() }
     case 'intSum':
     case 'longSum':
-      return stored({
-        text: String(given.filter((one) => isWhole(one ?? '')).reduce((sum, one) => sum + Number(one), 0)),
-      })
+      return { text: String(given.filter((one) => isWhole(one ?? '')).reduce((sum, one) => sum + Number(one), 0)) }
     case 'env':
-      return /^\w+$/.test(first) && fourth === '' ? stored({ variable: `env.${first}` }, second) : null
+      return /^\w+$/.test(first) && fourth === '' ? { variable: `env.${first}` } : null
   }
   return null
 }
@@ -93,20 +83,14 @@ export function digestOf(
   call: string,
   given: readonly string[],
   fixed: (text: string) => string | null,
-): { name: string; text: string; storedAs: string } | null {
+): { name: string; text: string } | null {
   if (call !== 'digest' && call !== 'MD5') return null
-  const [algorithm = '', text = '', salt = '', upper = '', storedAs = ''] =
-    call === 'MD5' ? ['MD5', given[0], '', '', given[1]] : given
+  const [algorithm = '', text = '', salt = '', upper = ''] = call === 'MD5' ? ['MD5', given[0]] : given
   const name = fixed(algorithm)?.toLowerCase().replace('-', '') ?? ''
   const isUpper = fixed(upper)?.toLowerCase() === 'true'
   return /^(?:md5|sha(?:1|256|384|512))$/.test(name)
-    ? { name: isUpper ? `${name}-upper` : name, text: text + salt, storedAs }
+    ? { name: isUpper ? `${name}-upper` : name, text: text + salt }
     : null
-}
-
-function stored(value: FunctionValue | null, storedAs = ''): Translated | null {
-  if (value === null) return null
-  return storedAs === '' ? { value } : { value, storedAs }
 }
 
 /** @param characters the characters to choose from; empty for letters and digits. */
@@ -126,9 +110,9 @@ function isWhole(text: string): boolean {
 }
 
 /** One of several values at random. */
-export function pick(values: readonly string[], storedAs = ''): Translated | null {
+export function pick(values: readonly string[]): FunctionValue | null {
   const words = values.map(wordOf)
-  return words.length === 0 || words.includes(null) ? null : stored({ variable: `pick ${words.join(' ')}` }, storedAs)
+  return words.length === 0 || words.includes(null) ? null : { variable: `pick ${words.join(' ')}` }
 }
 
 /** Without a format, milliseconds since 1970; `/1000` for seconds. */

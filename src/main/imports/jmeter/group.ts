@@ -1,17 +1,16 @@
-import { loopsIn, stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
+import { stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import { totalIterations, isClosed } from '../../../shared/task/load/load.ts'
-import { parseThinkTime } from '../../../shared/task/workload/steps.ts'
-import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
+import { longestFlowPausesMs, parseThinkTime } from '../../../shared/task/workload/steps.ts'
+import type { StepSpec } from '../../../shared/task/task.ts'
 import { FoundAuth } from '../common/auth.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
-import { onlySteps } from '../common/flow-parts.ts'
+import { StepNames } from '../common/names.ts'
 import type { ImportNotes, ImportOptions } from '../common/notes.ts'
 import { repaired, type Draft } from '../common/repair.ts'
 import { noteCaches } from './caches.ts'
-import type { PlanData } from './data.ts'
+import { PER_ITERATION, PER_USER, type PlanData } from './data.ts'
 import { extractedBy, type UsedNames } from './extractors.ts'
-import { appliedIn } from './element-kinds.ts'
-import { FlowReader, type PlanParts, type Sampler } from './flow.ts'
+import { FlowReader, type PlanParts, type Sampler, type WrittenFlow } from './flow.ts'
 import { loadOf, noteRepeated, type GroupLoad } from './load.ts'
 import type { PlanElement } from './plan.ts'
 import { noteSpacing, pacingOf, timedRate } from './rates.ts'
@@ -20,8 +19,9 @@ import { connectionsOf, cookiesOf } from './sessions.ts'
 import { GroupSteps } from './steps.ts'
 import { followsRedirects, timeChecks, transportOf } from './transport.ts'
 import type { UnreadParts } from './unread.ts'
-import type { PlanValues } from './values.ts'
-import { ConditionColumns } from './condition-columns.ts'
+import type { Place, PlanValues } from './values.ts'
+import { SharedSequences } from './thread/shared-sequences.ts'
+import { keepsUsers } from '../../../shared/task/workload/user-rows.ts'
 
 /** Converts a thread group to a task of its own. */
 
@@ -39,7 +39,7 @@ interface Context {
   options: ImportOptions
   used: UsedNames
   unread: UnreadParts
-  parts: Omit<PlanParts, 'isExtracted' | 'columnOf'>
+  parts: PlanParts
 }
 
 /** A request that can be selected. */
@@ -72,54 +72,75 @@ export interface OpenGroup {
 
 export class GroupReader {
   readonly #context: Context
+  readonly #shared: SharedSequences
 
   constructor(context: Context) {
     this.#context = context
+    this.#shared = new SharedSequences(context.plan)
   }
 
   /** @param beside thread groups that are executed once before or after the run. */
   open(group: PlanElement, beside: readonly PlanElement[]): OpenGroup {
-    const { plan, values, used, parts } = this.#context
-    const extracted = new Set(
-      extractedBy([...plan.all()], values, used).flatMap(({ name, expression }) => (expression === null ? [] : [name])),
-    )
-    const around = group === plan ? [] : appliedIn(plan)
-    const columns = new ConditionColumns(this.#context.data, [...appliedIn(group), ...around])
-    const reader = new FlowReader({
-      ...parts,
-      isExtracted: (name) => extracted.has(name),
-      columnOf: (name) => columns.mark(name),
-    })
-    const flow = reader.read(group, around)
-    const load = this.#loadOf(group, reader, flow)
-    const once = beside.flatMap((other) => reader.readOnce(other, around))
-    for (const other of beside) noteRepeated(other, values, this.#context.notes)
-    for (const sampler of reader.samplers) this.#context.unread.addRequest(sampler, false)
-    const userNumber = (): string => this.#context.data.userNumber(load, load.isOnce)
-    const steps = new GroupSteps({ ...this.#context, plan: plan.name, group, size: load, userNumber }, reader.samplers)
-    const requests = steps.selectable().map(({ name: step, method, url }): Selectable => {
+    const { plan, values, used, parts, data, notes, options } = this.#context
+    const extractedIn = (elements: readonly PlanElement[]): string[] =>
+      extractedBy(elements, values, used).flatMap(({ name, expression }) => (expression === null ? [] : [name]))
+    const tree = { ...parts, data, names: new StepNames(), extractedIn }
+    const reader = new FlowReader(group, plan, tree)
+    const load = this.#loadOf(group, reader)
+    const readers = [reader, ...beside.map((other) => new FlowReader(other, plan, tree, true))]
+    for (const other of beside) noteRepeated(other, values, notes)
+    const samplers = readers.flatMap((one) => one.samplers)
+    for (const sampler of samplers) this.#context.unread.addRequest(sampler, false)
+    const placeOf = this.#places(group, load, samplers)
+    const settings = { size: load, shared: this.#shared, placeOf, hasTimers: options.thinkTime !== false }
+    const flows = readers.map((one) => one.write({ ...settings, hasUsers: !load.isOnce && keepsUsers(load.load) }))
+    const inGroup = <T>(translate: () => T): T => values.within(reader.values, translate)
+    const steps = inGroup(() => new GroupSteps({ ...this.#context, placeOf }, samplers))
+    const requests = inGroup(() => steps.selectable()).map(({ name: step, method, url }): Selectable => {
       const { origin = '', pathname = '/' } = URL.parse(url.replace(/\{\{[^{}]*\}\}/g, '0')) ?? {}
       return { step, name: step, method, url, path: pathname, origin }
     })
-    return {
-      requests,
-      build: (selected) =>
-        this.#build(
-          group,
-          load,
-          steps,
-          reader.samplers,
-          columns.resolve(onlySteps([...flow, ...once], selected), load),
-        ),
+    const build: OpenGroup['build'] = (selected) => {
+      const all = flows.map((flowOf) => flowOf(selected))
+      const flow = {
+        parts: all.flatMap((one) => one.parts),
+        once: new Map(all.flatMap(({ once }) => [...once])),
+        thinkTimes: new Map(all.flatMap(({ thinkTimes }) => [...thinkTimes])),
+      }
+      return inGroup(() => this.#build(group, load, steps, samplers, flow))
     }
+    return { requests, build }
   }
 
-  #loadOf(group: PlanElement, reader: FlowReader, flow: readonly FlowPart[]): GroupLoad {
+  #places(
+    group: PlanElement,
+    load: GroupLoad,
+    samplers: readonly Sampler[],
+  ): (variable: Place['variable'], sampler?: string) => Place {
+    const { plan, data, notes } = this.#context
+    // With `__CSVRead`, a thread keeps its row until it asks for the next.
+    const moves = ({ properties }: PlanElement): boolean => /__CSVRead\([^()]*,\s*next/.test(properties.allText())
+    const moving = samplers.filter(({ element, scope }) => [element, ...scope].some(moves))
+    const order = moving.length > 0 || [...group.all()].some(moves) ? PER_ITERATION : PER_USER
+    if (moving.reduce((sum, { perIteration }) => sum + perIteration, 0) > 1)
+      notes.skip('${__CSVRead(…,next)}', 'row-per-iteration')
+    return (variable, sampler = '') => ({
+      plan: plan.name,
+      group: group.name,
+      sampler,
+      variable,
+      userNumber: () => (load.isOnce ? 'seq' : data.userNumber(load)),
+      column: (path, at) => data.column(path, at, order),
+      examplesOf: (name) => data.examples.get(name),
+    })
+  }
+
+  #loadOf(group: PlanElement, reader: FlowReader): GroupLoad {
     const { plan, values, notes } = this.#context
-    const timed = timedRate(reader.samplers, flow, plan, values)
-    if (timed !== null && loopsIn(flow).length > 0) notes.skip(group.name, 'rate-with-loop')
-    noteSpacing(reader.samplers, flow, notes)
-    const pacing = pacingOf(group, reader.samplers, flow, values)
+    const timed = timedRate(reader.samplers, plan, values)
+    if (timed !== null && reader.hasOpenLoop) notes.skip(group.name, 'rate-with-loop')
+    noteSpacing(reader.samplers, notes)
+    const pacing = pacingOf(group, reader.samplers, values)
     const untimed = pacing === undefined ? null : loadOf(group, reader, values, null, notes)
     return pacing !== undefined && untimed?.isOnce === false && isClosed(untimed.load)
       ? { ...untimed, pacing }
@@ -131,17 +152,17 @@ export class GroupReader {
     { load, pacing, delay, users, isOnce, isOneLoop }: GroupLoad,
     groupSteps: GroupSteps,
     samplers: readonly Sampler[],
-    parts: readonly FlowPart[],
+    written: WrittenFlow,
   ): ReadGroup | null {
     const isRepeated = ({ name, once }: Sampler): boolean =>
-      once !== 'setup' && once !== 'teardown' && stepsIn(parts).includes(name)
+      once !== 'setup' && once !== 'teardown' && stepsIn(written.parts).includes(name)
     if (!samplers.some(isRepeated)) {
       group.properties.ignore()
       return null
     }
     const { values, notes, data } = this.#context
     const hasUsers = !isOnce && (isClosed(load) || load.userPool !== undefined)
-    const { steps, flow, auths } = groupSteps.build(parts, this.#onceOf(samplers, parts, isOnce, hasUsers))
+    const { steps, flow, auths } = groupSteps.build(written)
     const resolved = (text: string): string =>
       text.replace(/\{\{vars\.([\w-]+)\}\}/g, (_, name: string) => values.vars[name] ?? '')
     const found = new FoundAuth(auths, notes, undefined, resolved)
@@ -177,23 +198,6 @@ export class GroupReader {
     const seconds = secondsOf(own.load!)
     return { group, task: own, delay, seconds: seconds ?? estimatedSeconds(own, users), isEstimated: seconds === null }
   }
-
-  /** Finds the requests that are sent only once per run or per user. A load with a target rate has no users. */
-  #onceOf(
-    samplers: readonly Sampler[],
-    parts: readonly FlowPart[],
-    isOnce: boolean,
-    hasUsers: boolean,
-  ): Map<string, StepSpec['once']> {
-    const sent = new Set(stepsIn(parts))
-    const once = samplers.filter((sampler) => sampler.once !== undefined && sent.has(sampler.name))
-    const ofUsers = once.filter((sampler) => sampler.once === 'user')
-    const areSeparate = hasUsers && once.length < sent.size
-    if (!areSeparate && !isOnce)
-      for (const { element } of ofUsers) this.#context.notes.skip(element.place, 'every-iteration')
-    const separate = areSeparate ? once : once.filter((sampler) => !ofUsers.includes(sampler))
-    return new Map(separate.map((sampler) => [sampler.name, sampler.once]))
-  }
 }
 
 /** With a target rate, there are no virtual users, so files are cached per iteration. */
@@ -220,7 +224,8 @@ function estimatedSeconds({ load = {}, steps, flow, pacing = '0s' }: Draft, user
   }
   const ofIteration = Math.max(
     parseFloat(pacing),
-    sumOfFlow(flow ?? steps.map(({ name }) => name), 'max', secondsFor, ESTIMATED_REPETITIONS),
+    sumOfFlow(flow ?? steps.map(({ name }) => name), 'max', secondsFor, ESTIMATED_REPETITIONS) +
+      longestFlowPausesMs(flow, ESTIMATED_REPETITIONS) / 1000,
   )
   const seconds = parseFloat(load.ramp ?? '0') + ((totalIterations(load) ?? users) / users) * ofIteration
   return Math.min(LONGEST_ESTIMATE, Math.ceil(seconds))

@@ -18,7 +18,6 @@ import { GroupReader, type ReadGroup } from './group.ts'
 import { withIncluded } from './included.ts'
 import { inSeconds, isIdleGroup } from './load.ts'
 import { elementsOf, PlanElement } from './plan.ts'
-import { plainScript } from './scripts.ts'
 import { preparesOthers, sharePassed } from './sharing.ts'
 import { UnreadParts } from './unread.ts'
 import { PlanValues } from './values.ts'
@@ -57,7 +56,6 @@ export function parseJMeter(written: string, options: ImportOptions): Found {
     textOf: (path) => files.startOf(path, MAX_TEXT),
   })
   defineVariables(plan, values)
-  defineByScripts(plan, values)
   const data = new PlanData(values, notes, files)
   const passed = sharePassed(top, values)
   const used = usedNames([
@@ -136,20 +134,6 @@ function defineVariables(plan: PlanElement, values: PlanValues): void {
     values.define(variable.text('Argument.name'), variable.text('Argument.value'))
 }
 
-/** If scripts set a variable to several values, each applies to the requests in its scope, see `scripted.ts`. */
-function defineByScripts(plan: PlanElement, values: PlanValues): void {
-  const given = new Map<string, string>()
-  for (const element of plan.all())
-    for (const { name, text } of plainScript(element)?.sets ?? []) {
-      if ((given.get(name) ?? text) !== text || (values.isDefined(name) && !given.has(name)))
-        values.defineSeveral(name, element.place)
-      else {
-        given.set(name, text)
-        values.define(name, text)
-      }
-    }
-}
-
 /**
  * Separates the main thread groups from those that run once before or after them. A plan fragment without a thread
  * group counts as one group.
@@ -184,7 +168,7 @@ function planParts(
   values: PlanValues,
   notes: ImportNotes,
   unread: UnreadParts,
-): Omit<PlanParts, 'isExtracted' | 'columnOf'> {
+): PlanParts {
   const paths = new Map<string, PlanElement>()
   const visit = (element: PlanElement, above: readonly string[]): void => {
     const path = [...above, element.name]

@@ -38,11 +38,6 @@ export class PlanElement {
   }
 }
 
-/** An element that gives a variable another name, for the elements in its scope. */
-export function aliasElement(variable: string, source: string): PlanElement {
-  return elementWith('Alias', { variable, source })
-}
-
 /** Creates a synthetic element with the given settings. */
 export function elementWith(type: string, settings: Readonly<Record<string, string>>): PlanElement {
   const children = Object.entries(settings).map(([name, text]): XmlNode => ({

@@ -1,6 +1,3 @@
-import { sumOfFlow } from '../../../shared/task/workload/flow.ts'
-import type { FlowPart } from '../../../shared/task/task.ts'
-import { onlySteps } from '../common/flow-parts.ts'
 import type { Sampler } from './flow.ts'
 import { inSeconds, type TimedRate } from './load.ts'
 import type { PlanElement } from './plan.ts'
@@ -16,19 +13,10 @@ const ALL_THREADS = /^(?:1|calcMode\.2|all active threads)$/i
 const ALL_SHARED = /^(?:3|calcMode\.4|all active threads \(shared\))$/i
 
 /** The lowest rate that the throughput timers allow, converted from requests to iterations. */
-export function timedRate(
-  samplers: readonly Sampler[],
-  flow: readonly FlowPart[],
-  plan: PlanElement,
-  values: PlanValues,
-): TimedRate | null {
+export function timedRate(samplers: readonly Sampler[], plan: PlanElement, values: PlanValues): TimedRate | null {
   const timers = new Set(samplers.flatMap(({ scope }) => scope.filter(({ type }) => RATE_TIMERS.test(type))))
   const rates = [...timers].flatMap((timer): (number | { stages: string[][]; factor: number })[] => {
-    const limited = new Set(samplers.filter(({ scope }) => scope.includes(timer)).map(({ name }) => name))
-    const count = Math.max(
-      1,
-      sumOfFlow(flow, 'max', (name) => (limited.has(name) ? 1 : 0), 1),
-    )
+    const count = requestsUnder(timer, samplers) || 1
     const { properties } = timer
     const group = samplers.find(({ scope }) => scope.includes(timer))!.element
     if (timer.type === 'VariableThroughputTimer')
@@ -47,7 +35,7 @@ export function timedRate(
     (timer) =>
       timer.type === 'ConstantThroughputTimer' &&
       !SHARED.test(timer.properties.text('calcMode')) &&
-      sumOfFlow(flow, 'max', (name) => (samplers.find((one) => one.name === name)!.scope.includes(timer) ? 1 : 0)) <= 1,
+      requestsUnder(timer, samplers) <= 1,
   )
   return rates.length === 0 ? null : { rate: Math.min(...(rates as number[])), isFirstFree }
 }
@@ -63,6 +51,11 @@ function shareOf(timer: PlanElement, request: PlanElement, plan: PlanElement, va
   return groups.length > 1 && all > 0 ? usersOf(request, values) / all : 1
 }
 
+/** The mean number of requests that a timer delays in an iteration. */
+function requestsUnder(timer: PlanElement, samplers: readonly Sampler[]): number {
+  return samplers.reduce((sum, { scope, perIteration }) => sum + (scope.includes(timer) ? perIteration : 0), 0)
+}
+
 function pacesEachUser({ type, properties }: PlanElement): boolean {
   return (
     type === 'ConstantThroughputTimer' && /^(?:0|calcMode\.1)?$|this thread only/i.test(properties.text('calcMode'))
@@ -70,25 +63,16 @@ function pacesEachUser({ type, properties }: PlanElement): boolean {
 }
 
 /** Reports the timers that spread the requests of an iteration over its time. */
-export function noteSpacing(samplers: readonly Sampler[], flow: readonly FlowPart[], notes: ImportNotes): void {
+export function noteSpacing(samplers: readonly Sampler[], notes: ImportNotes): void {
   for (const timer of new Set(samplers.flatMap(({ scope }) => scope.filter(({ type }) => RATE_TIMERS.test(type))))) {
-    const limited = new Set(
-      samplers.filter(({ scope, once }) => once === undefined && scope.includes(timer)).map(({ name }) => name),
-    )
-    if (sumOfFlow(flow, 'max', (name) => (limited.has(name) ? 1 : 0), 1) > 1)
-      notes.skip(timer.place, 'paced-iterations')
+    if (requestsUnder(timer, samplers) > 1) notes.skip(timer.place, 'paced-iterations')
   }
 }
 
 /** The time per iteration, if the timers limit each user by itself. */
-export function pacingOf(
-  group: PlanElement,
-  samplers: readonly Sampler[],
-  flow: readonly FlowPart[],
-  values: PlanValues,
-): string | undefined {
+export function pacingOf(group: PlanElement, samplers: readonly Sampler[], values: PlanValues): string | undefined {
   const repeated = samplers.filter(({ once }) => once === undefined)
-  const timed = timedRate(repeated, onlySteps(flow, new Set(repeated.map(({ name }) => name))), group, values)
+  const timed = timedRate(repeated, group, values)
   if (timed === null) {
     const actions = group.children.filter(({ type, isEnabled }) => isEnabled && type === 'TestAction')
     const timer = actions.flatMap(({ children }) => children).find((one) => one.isEnabled && pacesEachUser(one))

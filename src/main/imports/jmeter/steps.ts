@@ -5,20 +5,17 @@ import type { FilesBeside } from '../common/files-beside.ts'
 import { onlySteps, withKnownValues } from '../common/flow-parts.ts'
 import { ImportNotes, type ImportOptions } from '../common/notes.ts'
 import { checksIn } from './assertions.ts'
-import type { GroupSize, PlanData } from './data.ts'
 import { isTcp } from './element-kinds.ts'
 import { embeddedIn } from './embedded.ts'
 import { piecesOf } from './expressions.ts'
 import { noteMissing, withSelectorVariables, type Extracted, type UsedNames } from './extractors.ts'
-import type { Sampler } from './flow.ts'
+import type { Sampler, WrittenFlow } from './flow.ts'
 import { loginOf } from './logins.ts'
 import { extractionsOf } from './missing-values.ts'
 import type { PlanElement } from './plan.ts'
 import type { RequestSource } from './request-source.ts'
 import { baseOf, methodOf, requestOf, settingsOf, urlOf } from './request.ts'
-import { scriptedName } from './scripted.ts'
 import { tcpChecks, tcpRequestOf, tcpUrlOf } from './tcp.ts'
-import { pauseIn, thinkTimeOf, waitForAll, type Pause } from './timers.ts'
 import type { PlanValues, Place } from './values.ts'
 import { isSocketRequest } from './socket-elements.ts'
 import { socketRequestOf, socketUrlOf } from './websocket.ts'
@@ -26,17 +23,13 @@ import { socketRequestOf, socketUrlOf } from './websocket.ts'
 /** The requests of a thread group as steps of a task. */
 
 export interface GroupContext {
-  plan: string
-  group: PlanElement
   values: PlanValues
-  data: PlanData
   files: FilesBeside
   notes: ImportNotes
   options: ImportOptions
   /** Names of the variables that the plan uses. */
   used: UsedNames
-  size: GroupSize
-  userNumber: () => string
+  placeOf: (variable: Place['variable'], sampler: string) => Place
 }
 
 /** The order of the steps in a task. */
@@ -44,7 +37,6 @@ const ORDER: readonly StepSpec['once'][] = ['setup', 'user', undefined, 'teardow
 
 interface Draft extends Sampler {
   extracted: Extracted[]
-  pause: Pause
 }
 
 export class GroupSteps {
@@ -53,18 +45,13 @@ export class GroupSteps {
   readonly #extracted: ReadonlySet<string>
 
   constructor(context: GroupContext, samplers: readonly Sampler[]) {
-    const { values, notes, used, options, size } = context
+    const { values, notes, used } = context
     this.#context = context
     const extractions = extractionsOf(samplers, values, used)
     this.#drafts = samplers.map((sampler) => {
       const extracted = extractions.get(sampler)!
       noteMissing(extracted, notes)
-      const isFirst = sampler === samplers[0] && size.iterations === size.users
-      const areTogether = size.users === 1 || (isFirst && waitForAll(sampler, size.users, values))
-      const pause = pauseIn(sampler.scope, values, notes, areTogether)
-      const { minMs, maxMs } = options.thinkTime === false ? { minMs: 0, maxMs: 0 } : pause
-      const { pauseMs } = sampler
-      return { ...sampler, extracted, pause: { minMs: minMs + pauseMs, maxMs: maxMs + pauseMs } }
+      return { ...sampler, extracted }
     })
     this.#extracted = new Set(this.#drafts.flatMap(({ extracted }) => extracted.map(({ name }) => name)))
   }
@@ -78,14 +65,11 @@ export class GroupSteps {
     })
   }
 
-  /**
-   * @param flow contains only the selected steps.
-   * @param once the steps that are not part of every iteration, by name.
-   */
-  build(
-    flow: readonly FlowPart[],
-    once: ReadonlyMap<string, StepSpec['once']>,
-  ): { steps: StepSpec[]; auths: (AuthSpec | null)[]; flow: FlowPart[] } {
+  build({ parts: flow, once, thinkTimes }: WrittenFlow): {
+    steps: StepSpec[]
+    auths: (AuthSpec | null)[]
+    flow: FlowPart[]
+  } {
     const { notes, values } = this.#context
     const placeOf = (name: string): number => ORDER.indexOf(once.get(name))
     const executed = [...new Set(stepsIn(flow))].sort((one, other) => placeOf(one) - placeOf(other))
@@ -105,13 +89,10 @@ export class GroupSteps {
       },
     )
     const steps = drafts.map((draft, i): StepSpec => {
-      // JMeter pauses before a request, but a task pauses after it. So the pause before the first request is moved to
-      // the last step.
-      const next = drafts[i + 1] ?? drafts.find(({ name }) => !once.has(name))!
       const extract = this.#withVariables(skeleton[i]!.extract!, draft, certain[i]!)
       const asserted = this.#checksOf(draft, certain[i]!)
       const checks = isTcp(draft.element) ? tcpChecks(asserted, draft.element, notes) : asserted
-      const thinkTime = thinkTimeOf(next.pause)
+      const thinkTime = thinkTimes.get(draft.name)
       return {
         name: draft.name,
         request: requests[i]!,
@@ -162,26 +143,14 @@ export class GroupSteps {
 
   /** @param isKnown whether an extracted value can be used in this request. */
   #sourceOf(draft: Draft, isKnown: (name: string) => boolean): RequestSource {
-    const { plan, group, values, data, notes, options, files, size, userNumber } = this.#context
-    const userIteration = (): string => data.userIteration(size)
-    const { element, scope } = draft
-    const variable = (written: string): string | null => {
-      const name = scriptedName(written, scope, values) ?? sourceOf(written, scope) ?? written
-      const ours = values.nameOf(name)
-      if ((this.#extracted.has(name) || sourceOf(name, scope) === name) && isKnown(ours)) return `step.${ours}`
-      return data.variable(name, scope, size) ?? (name === written ? null : values.reference(name, place))
+    const { values, notes, options, files, placeOf } = this.#context
+    const { element, scope, bindings } = draft
+    const variable = (name: string): string | null => {
+      // The setup passes on what it has extracted.
+      const bound = bindings.get(name) ?? (this.#extracted.has(name) ? `step.${values.nameOf(name)}` : null)
+      return bound?.startsWith('step.') === true && !isKnown(bound.slice('step.'.length)) ? null : bound
     }
-    const column = (path: string, at: number): string | null => data.column(path, at, size)
-    const place: Place = {
-      plan,
-      group: group.name,
-      sampler: element.name,
-      userNumber,
-      userIteration,
-      variable,
-      column,
-      examplesOf: (name) => data.examples.get(name),
-    }
+    const place = placeOf(variable, element.name)
     return {
       element,
       scope,
@@ -225,12 +194,6 @@ function converterOf(element: PlanElement): {
 } {
   if (isTcp(element)) return { url: tcpUrlOf, request: tcpRequestOf }
   return isSocketRequest(element) ? { url: socketUrlOf, request: socketRequestOf } : { url: urlOf, request: requestOf }
-}
-
-/** For a loop variable, the variable that it stands for; otherwise undefined. */
-function sourceOf(name: string, scope: readonly PlanElement[]): string | undefined {
-  const alias = scope.find(({ type, properties }) => type === 'Alias' && properties.text('variable') === name)
-  return alias?.properties.text('source')
 }
 
 function onceOf(once: StepSpec['once']): Pick<StepSpec, 'once'> {

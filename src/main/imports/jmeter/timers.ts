@@ -38,6 +38,8 @@ export function pauseIn(
       MAX_THINK_MS,
       pauses.reduce((total, pause) => total + pause[key], 0),
     )
+  if (sum('maxMs') === MAX_THINK_MS && pauses.every(({ maxMs }) => maxMs !== MAX_THINK_MS))
+    notes.skip(scope.at(-1)!.place, 'long-pause')
   return { minMs: sum('minMs'), maxMs: sum('maxMs') }
 }
 
@@ -48,18 +50,27 @@ export function thinkTimeOf({ minMs, maxMs }: Pause): string | undefined {
 
 function pauseOf(element: PlanElement, values: PlanValues, notes: ImportNotes): Pause {
   const { type, properties } = element
-  const delay = Math.max(0, values.number(properties.text('ConstantTimer.delay')))
+  if (type === 'TestAction' && !/^1?$/.test(properties.text('ActionProcessor.action'))) {
+    properties.ignore()
+    notes.skip(element.place, 'unsupported')
+    return { minMs: 0, maxMs: 0 }
+  }
+  const written = properties.text(type === 'TestAction' ? 'ActionProcessor.duration' : 'ConstantTimer.delay')
+  const drawn = values.range(written)
+  const delay = Math.max(0, drawn?.min ?? values.number(written))
+  const longest = Math.max(delay, drawn?.max ?? 0)
   const range = Math.max(0, values.number(properties.text('RandomTimer.range')))
   switch (type) {
+    case 'TestAction':
     case 'ConstantTimer':
-      return { minMs: delay, maxMs: delay }
+      return { minMs: delay, maxMs: longest }
     case 'UniformRandomTimer':
-      return { minMs: delay, maxMs: delay + range }
+      return { minMs: delay, maxMs: longest + range }
     // Tasks only have uniformly distributed pauses, so use the mean ± one standard deviation (`range`).
     case 'GaussianRandomTimer':
-      return { minMs: Math.max(0, delay - range), maxMs: delay + range }
+      return { minMs: Math.max(0, delay - range), maxMs: longest + range }
     case 'PoissonRandomTimer':
-      return { minMs: delay + range, maxMs: delay + range }
+      return { minMs: delay + range, maxMs: longest + range }
   }
   if (/Timer$/.test(type) && !RATE_TIMERS.test(type) && !isScript(element)) notes.skip(element.place, 'unsupported')
   return { minMs: 0, maxMs: 0 }

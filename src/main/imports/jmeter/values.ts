@@ -29,13 +29,21 @@ export interface PlanContext {
 
 /** Where a text is used. */
 export interface Place extends FunctionContext {
-  /** Translates a JMeter variable to a task variable, without braces. Null if it is not defined here. */
+  /** Translates a JMeter variable, or a call that stores its result, to a task variable without braces. Null if it is not defined here. */
   variable: (name: string) => string | null
   /** Some values of a variable that comes from a data file. */
   examplesOf: (variable: string) => string | undefined
   /** The variable for a column of a CSV file, counted from 0; null if the file cannot be read. */
   column: (path: string, place: number) => string | null
 }
+
+/** The variables that a thread group sets itself. They hide user defined ones. */
+export interface ThreadValues {
+  changing: Map<string, 'set' | 'extracted'>
+  constants: Map<string, string>
+}
+
+const NO_THREAD: ThreadValues = { changing: new Map(), constants: new Map() }
 
 export class PlanValues {
   readonly vars: Record<string, string> = {}
@@ -45,8 +53,11 @@ export class PlanValues {
   readonly #defined = new Map<string, string>()
   /** Maps each property that thread groups share to the variable stored in it. */
   readonly #shared = new Map<string, string>()
-  /** Variables that scripts set to several values → the place of such a script. */
-  readonly #several = new Map<string, string>()
+  /** User defined variables with functions, translated. */
+  readonly #evaluated = new Map<string, Part[]>()
+  #thread = NO_THREAD
+  /** The user defined variable that is being translated. */
+  #defining: string | null = null
   readonly #names = new VariableNames()
   readonly #notes: ImportNotes
   readonly #context: PlanContext
@@ -56,22 +67,31 @@ export class PlanValues {
     this.#context = context
   }
 
-  /** Adds a user defined variable. A later one replaces one with the same name. */
-  define(name: string, text: string): void {
-    const { given } = this.#context
-    if (name.trim() !== '') this.#defined.set(name.trim(), given.get(name.trim()) ?? text)
+  /** Adds a user defined variable. A later one replaces one with the same name, except in the definitions so far. */
+  define(written: string, text: string): void {
+    const [name, defined] = [written.trim(), this.#defined]
+    if (name === '') return
+    const [before, former] = [defined.get(name), `${name} ${defined.size}`]
+    defined.set(name, this.#context.given.get(name) ?? text)
+    if (before === undefined) return
+    for (const [other, value] of defined) defined.set(other, value.split(`\${${name}}`).join(`\${${former}}`))
+    defined.set(former, before)
   }
 
-  /**
-   * Records that several scripts set this variable to different values.
-   * @param place of the script, for a note.
-   */
-  defineSeveral(name: string, place: string): void {
-    this.#several.set(name, place)
+  within<T>(thread: ThreadValues, translate: () => T): T {
+    const around = this.#thread
+    this.#thread = thread
+    const result = translate()
+    this.#thread = around
+    return result
   }
 
-  hasSeveral(name: string): boolean {
-    return this.#several.has(name)
+  isChanging(name: string): boolean {
+    return this.#thread.changing.has(name)
+  }
+
+  isOnlyExtracted(name: string): boolean {
+    return this.#thread.changing.get(name) === 'extracted' && !this.isDefined(name)
   }
 
   /** Records that a thread group stores a variable in a property, which other groups can read. */
@@ -83,15 +103,53 @@ export class PlanValues {
     return this.#defined.has(name)
   }
 
-  /** Translates a variable that the plan defines to a task variable; null if there is none. */
-  reference(name: string, place: Place): string | null {
-    const [part, ...others] = this.isDefined(name) ? this.#variable(name, place, 0) : []
-    return typeof part === 'object' && others.length === 0 ? part.variable : null
+  /** What a variable holds until its thread sets it. */
+  firstValue(name: string, place: Place): string {
+    return templateOf(this.isDefined(name) ? this.#variable(name, place, 0) : [`\${${name}}`])
   }
 
-  /** Adds a variable whose value is drawn in each iteration. */
-  defineDrawn(name: string, template: string): void {
-    this.draw[this.nameOf(name)] = template
+  /** Returns a new variable whose value is drawn in each iteration. */
+  drawn(name: string, template: string): string {
+    return `draw.${this.#add(this.draw, name, template, false)}`
+  }
+
+  constant(name: string, text: string): string {
+    return `vars.${this.#add(this.vars, name, text, true)}`
+  }
+
+  #add(values: Record<string, string>, name: string, text: string, mayShare: boolean): string {
+    let ours = this.nameOf(name)
+    for (let n = 2; Object.hasOwn(values, ours) && !(mayShare && values[ours] === text); n++)
+      ours = this.nameOf(`${name} ${n}`)
+    values[ours] = text
+    return ours
+  }
+
+  /** The variables of a thread that a text reads, also through `__V` and `__eval`. */
+  namesIn(text: string, level = 0): string[] {
+    const inScripts = [...text.matchAll(/vars\.get\(\s*["']([^"']+)/g)].map(([, name]) => name!)
+    const found = (level > MAX_LEVELS ? [] : piecesOf(text)).flatMap((piece): string[] => {
+      if (typeof piece === 'string') return []
+      if ('variable' in piece) return [piece.variable]
+      const [first = ''] = piece.given
+      const indirect =
+        piece.call === 'V' ? `\${${this.fixed(first) ?? ''}}` : piece.call === 'eval' ? this.#toEvaluate(first) : ''
+      return this.namesIn([...piece.given, indirect ?? ''].join('\n'), level + 1)
+    })
+    return [...inScripts, ...found]
+  }
+
+  #toEvaluate(text: string): string | null {
+    const [, name = ''] = /^\$\{([^{}]+)\}$/.exec(text) ?? []
+    return this.fixed(text) ?? (this.isChanging(name) ? null : (this.#defined.get(name) ?? null))
+  }
+
+  /** The limits of a text that is nothing but `${__Random(…)}`. */
+  range(text: string): { min: number; max: number } | null {
+    const [piece, ...others] = piecesOf(text.trim())
+    if (typeof piece !== 'object' || !('call' in piece) || piece.call !== 'Random' || others.length > 0) return null
+    const [min = NaN, max = NaN] = piece.given.map((one) => parseInt(this.fixed(one) ?? ''))
+    return min <= max ? { min, max } : null
   }
 
   /** The text with all variables replaced; null if a value is only known during the run, or never. */
@@ -106,7 +164,9 @@ export class PlanValues {
   #fixedPiece(piece: Exclude<Piece, string>, level: number): string | null {
     if ('variable' in piece) {
       const written = this.#defined.get(piece.variable)
-      return written === undefined ? null : this.fixed(written, level)
+      const constant = this.#thread.constants.get(piece.variable)
+      if (constant !== undefined || written === undefined || this.isChanging(piece.variable)) return constant ?? null
+      return this.within(NO_THREAD, () => this.fixed(written, level))
     }
     if (piece.call === 'P' || piece.call === 'property') {
       const written = this.#shared.has(piece.given[0] ?? '') ? undefined : this.#propertyOf(piece)
@@ -117,9 +177,10 @@ export class PlanValues {
     if (piece.call === 'FileToString') return this.#textOfFile(piece.given[0] ?? '', level)
     const scripted = textOfScript(piece)
     if (scripted !== null) return this.fixed(scripted, level)
+    if (/^(?:threadGroup|sampler)Name$/.test(piece.call) && this.#thread !== NO_THREAD) return null
     const given = piece.given.map((one) => this.fixed(one, level))
     const found = functionValue(piece.call, given, NOWHERE)
-    return found !== null && 'text' in found.value ? found.value.text : null
+    return found !== null && 'text' in found ? found.text : null
   }
 
   /** The text that a property stands for; undefined if it has no value. */
@@ -185,13 +246,14 @@ export class PlanValues {
    */
   asserted(text: string, place: Place, isUnknown: (name: string) => boolean): string | null {
     return markedText(
-      piecesOf(text).map((piece) => {
+      piecesOf(text).flatMap((piece): Part[] | Part | null => {
         if (typeof piece === 'string') return piece
         if ('call' in piece) return this.#fixedPiece(piece, 1)
         if (isUnknown(piece.variable)) return null
-        const drawn = this.nameOf(piece.variable)
-        const variable = place.variable(piece.variable) ?? (Object.hasOwn(this.draw, drawn) ? `draw.${drawn}` : null)
-        return variable === null ? this.#fixedPiece(piece, 1) : { variable }
+        const variable = place.variable(piece.variable)
+        if (variable !== null) return { variable }
+        if (this.isChanging(piece.variable) || !this.isDefined(piece.variable)) return null
+        return this.#fixedPiece(piece, 1) ?? this.#variable(piece.variable, place, 1)
       }),
     )
   }
@@ -200,6 +262,8 @@ export class PlanValues {
     if (level > MAX_LEVELS) return []
     if ('variable' in piece) return this.#variable(piece.variable, place, level)
     const { call, given, written } = piece
+    const result = this.#defining === null ? place.variable(written) : null
+    if (result !== null) return [{ variable: result }]
     if (call === 'P' || call === 'property') {
       const shared = place.variable(this.#shared.get(given[0] ?? '') ?? '')
       if (shared !== null) return [{ variable: shared }]
@@ -217,52 +281,40 @@ export class PlanValues {
     }
     const named = call === 'V' ? this.fixed(given[0] ?? '') : null
     if (named !== null) return this.#variable(named, place, level)
-    const evaluated = call === 'eval' ? this.fixed(given[0] ?? '') : null
+    const evaluated = call === 'eval' ? this.#toEvaluate(given[0] ?? '') : null
     if (evaluated !== null) return this.parts(evaluated, place, level)
     const content = call === 'FileToString' ? this.#textOfFile(given[0] ?? '', level) : null
-    if (content !== null) return this.#stored([content], given[2])
-    if (call === 'eval' || (call === 'urlencode' && this.fixed(given[0] ?? '') === null))
-      return this.parts(given[0] ?? '', place, level)
+    if (content !== null) return [content]
+    if (call === 'eval' || (call === 'urlencode' && this.fixed(given[0] ?? '') === null)) {
+      const parts = this.parts(given[0] ?? '', place, level)
+      const hasMore = parts.some((part) => typeof part === 'object' && part.examples?.includes('${'))
+      if (call === 'eval' && hasMore) this.#notes.skip(written, 'unsupported')
+      return parts
+    }
     if (call === 'base64Encode' && this.fixed(given[0] ?? '') === null) {
       const inside = this.parts(given[0] ?? '', place, level).map((part) => this.#named(part))
-      return this.#stored([encoded(inside, 'base64')], given[1])
+      return [encoded(inside, 'base64')]
     }
     const digest = digestOf(call, given, (text) => this.fixed(text))
-    if (digest !== null) return this.#hashed(this.parts(digest.text, place, level), digest)
+    if (digest !== null) return [hashed(this.parts(digest.text, place, level), digest.name)]
     const scripted = textOfScript(piece)
-    if (scripted !== null) return this.#stored(this.parts(scripted, place, level), given[1])
+    if (scripted !== null) return this.parts(scripted, place, level)
     const found = functionValue(
       call,
       given.map((one) => this.fixed(one)),
       place,
     )
     if (found === null) return this.#unknown(written)
-    const { value, storedAs } = found
-    if ('text' in value) return [value.text]
-    if (value.variable.startsWith('env.')) this.env[value.variable.slice(4)] ??= ''
-    return this.#stored([value], storedAs)
-  }
-
-  #hashed(parts: readonly Part[], { name, storedAs }: { name: string; storedAs: string }): Part[] {
-    const hash = [hashed(parts, name)]
-    // `draw` cannot use extracted values.
-    const isExtracted = parts.some((part) => typeof part === 'object' && /\bstep\./.test(part.variable))
-    return isExtracted ? hash : this.#stored(hash, storedAs)
+    if ('text' in found) return [found.text]
+    if (found.variable.startsWith('env.')) this.env[found.variable.slice(4)] ??= ''
+    if (this.#defining === null || /^\w+\./.test(found.variable)) return [found]
+    return [{ variable: `vars.${this.#add(this.vars, this.#defining, `{{once ${found.variable}}}`, false)}` }]
   }
 
   /** Moves a generated value to `draw`, because a task only accepts named values within other variables. */
   #named(part: Part): Part {
     if (typeof part === 'string' || /^\w+\./.test(part.variable)) return part
-    const name = `random ${Object.keys(this.draw).length + 1}`
-    this.defineDrawn(name, `{{${part.variable}}}`)
-    return { variable: `draw.${this.nameOf(name)}` }
-  }
-
-  /** @param name the variable in which the plan also stores the value. */
-  #stored(parts: Part[], name = ''): Part[] {
-    if (name === '' || parts.every((part) => typeof part === 'string')) return parts
-    this.defineDrawn(name, templateOf(parts))
-    return [{ variable: `draw.${this.nameOf(name)}` }]
+    return { variable: this.drawn('random', `{{${part.variable}}}`) }
   }
 
   #textOfFile(path: string, level: number): string | null {
@@ -270,16 +322,12 @@ export class PlanValues {
   }
 
   #variable(name: string, place: Place, level: number): Part[] {
-    const bound = place.variable(name)
+    const bound = this.#defining === null ? place.variable(name) : null
     if (bound !== null) {
+      if (bound.startsWith('vars.')) return [{ variable: bound, value: this.vars[bound.slice(5)]! }]
       const examples = place.examplesOf(bound)
       return [{ variable: bound, ...(examples === undefined ? {} : { examples }) }]
     }
-    // Outside the scope of the scripts, the variable's value depends on which script ran last, so report it.
-    const script = this.#several.get(name)
-    if (script !== undefined) this.#notes.skip(script, 'script')
-    const ours = this.nameOf(name)
-    if (Object.hasOwn(this.draw, ours)) return [{ variable: `draw.${ours}` }]
     const written = this.#defined.get(name)
     if (written === undefined) {
       // JMeter sends a variable that the plan does not define as it is written.
@@ -287,17 +335,15 @@ export class PlanValues {
       this.#notes.skip(`\${${name}}`, 'undefined')
       return [`\${${name}}`]
     }
-    const value = this.fixed(written)
-    if (value !== null) {
-      this.vars[ours] = value
-      return [{ variable: `vars.${ours}`, value }]
-    }
-    const parts = this.parts(written, place, level)
-    const [only] = parts
-    if (parts.length === 1 && typeof only === 'object' && /^\w+\./.test(only.variable)) return parts
-    // A function in a user defined variable is evaluated once, so it has the same value wherever it is used.
-    this.draw[ours] = templateOf(parts)
-    return [{ variable: `draw.${ours}` }]
+    const value = this.within(NO_THREAD, () => this.fixed(written))
+    if (value !== null) return [{ variable: this.constant(name, value), value }]
+    // JMeter evaluates a user defined variable once, before any thread starts.
+    const around = this.#defining
+    this.#defining = name
+    const parts = this.#evaluated.get(name) ?? this.within(NO_THREAD, () => this.parts(written, place, level))
+    this.#defining = around
+    if (templateOf(parts).includes('vars.')) this.#evaluated.set(name, parts)
+    return parts
   }
 
   /** A property that the user sets when starting JMeter. */
@@ -331,10 +377,4 @@ function textOfScript({ call, given }: Extract<Piece, { call: string }>): string
   return textOfExpression((code.includes('${') ? code.replace(/\\([,\\$])/g, '$1') : code).replace(/;\s*$/, ''))
 }
 
-const NOWHERE: FunctionContext = {
-  plan: '',
-  group: '',
-  sampler: '',
-  userNumber: () => 'seq',
-  userIteration: () => 'seq',
-}
+const NOWHERE: FunctionContext = { plan: '', group: '', sampler: '', userNumber: () => 'seq' }

@@ -194,7 +194,16 @@ export const imports = {
   'imports.skipped.large-data':
     'The file is too large to be converted, and is read as standard CSV. JMeter reads some rows differently.',
   'imports.skipped.number-format': 'Its format is not used.',
-  'imports.skipped.counter': 'The iteration number is used instead, starting at 1.',
+  'imports.skipped.skips-values':
+    'Users share it, but not all iterations reach it equally often. Some of its rows or numbers are left out.',
+  'imports.skipped.own-counter': 'Each thread group counts by itself.',
+  'imports.skipped.end-of-file': 'Users do not stop at the end of the file.',
+  'imports.skipped.last-value': 'Several of its functions store their result under one name. All give the last result.',
+  'imports.skipped.fewer-rounds': 'It is repeated at most {most} times.',
+  'imports.skipped.whole-child': 'The chosen child is executed whole, and no other replaces it if it sends nothing.',
+  'imports.skipped.plain-setup': 'Each of its requests is sent once, without its controllers and changing variables.',
+  'imports.skipped.long-pause': 'The pause is shortened to 10 minutes.',
+  'imports.skipped.row-per-iteration': 'Each iteration reads one row.',
   'imports.skipped.choose-data': 'This file is needed and cannot be read from here: choose it in the Data tab.',
   'imports.skipped.data-file': 'There is no such file beside the plan. Put it there, or correct its path in the task.',
   'imports.skipped.unread-setting': 'This setting is not applied.',

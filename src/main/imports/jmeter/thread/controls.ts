@@ -1,0 +1,120 @@
+import { MAX_LOOP_LIMIT } from '../../../../shared/task/workload/flow.ts'
+import type { PlainReason } from '../../common/notes.ts'
+import { readCondition } from '../conditions.ts'
+import { listOfLoop } from '../for-each.ts'
+import type { PlanValues } from '../values.ts'
+import type { Controller } from './tree.ts'
+
+/** How a controller executes its children, with everything decided that is known before the run. */
+export type Control =
+  /** `note`: it does more in JMeter. */
+  | { does: 'all' | 'endless'; note?: PlainReason }
+  | { does: 'nothing' | 'transaction' | 'parallel' | 'once' | 'interleave' | 'shuffle' }
+  | { does: 'repeat'; min: number; max: number }
+  /** `text` is evaluated during the run. For `times`, it is the number of rounds. */
+  | { does: 'if' | 'while' | 'switch' | 'times'; text: string }
+  | { does: 'forEach'; list: string; as: string }
+  | { does: 'choose'; weights: number[] }
+  | { does: 'percent' | 'total'; amount: number; isShared: boolean }
+
+/** How often something is executed. */
+export interface Runs {
+  min: number
+  max: number
+  mean: number
+}
+
+const PLAIN: Readonly<Record<string, Control>> = {
+  TransactionController: { does: 'transaction' },
+  OnceOnlyController: { does: 'once' },
+  InterleaveControl: { does: 'interleave' },
+  RandomOrderController: { does: 'shuffle' },
+  ParallelSampler: { does: 'parallel' },
+  ParallelController: { does: 'parallel' },
+  RunTime: { does: 'all', note: 'once-per-iteration' },
+  CriticalSectionController: { does: 'all', note: 'at-once' },
+}
+
+export function controlOf(node: Controller, values: PlanValues): Control {
+  const { element, branches } = node
+  const { type, properties } = element
+  const setting = (name: string): string => properties.text(`${type}.${name}`).trim()
+  if (branches.length === 0) return { does: 'nothing' }
+  switch (type) {
+    case 'LoopController':
+      return loopControl(setting('loops'), values)
+    case 'IfController':
+    case 'WhileController': {
+      const [text, isLoop] = [setting('condition'), type === 'WhileController']
+      // Without a condition, the loop ends after an error.
+      if (isLoop && /^(?:LAST)?$/i.test(text)) return { does: 'endless', note: 'after-error' }
+      const holds = readCondition(text, values, () => null)
+      if (typeof holds === 'boolean') return { does: !holds ? 'nothing' : isLoop ? 'endless' : 'all' }
+      return { does: isLoop ? 'while' : 'if', text }
+    }
+    case 'ForeachController':
+      return { does: 'forEach', list: listOfLoop(element, values)!, as: setting('returnVal') }
+    case 'SwitchController':
+      return switchControl(node, setting('value'), values)
+    case 'RandomController':
+      return { does: 'choose', weights: branches.map(() => 1) }
+    case 'WeightedSwitchController': {
+      const weights = new Map(properties.rows('weights').map(([name = '', weight = '']) => [name.trim(), weight]))
+      return { does: 'choose', weights: branches.map(({ name }) => values.number(weights.get(name) ?? '', 0)) }
+    }
+    case 'ThroughputController': {
+      properties.ignore(`${type}.percentThroughput`)
+      const isTotal = setting('style') === '0'
+      const amount = isTotal
+        ? values.number(setting('maxThroughput'), 1)
+        : values.number(setting('percentThroughput'), 100)
+      if (amount <= 0 || (!isTotal && amount >= 100)) return { does: amount <= 0 ? 'nothing' : 'all' }
+      return { does: isTotal ? 'total' : 'percent', amount, isShared: !properties.flag(`${type}.perThread`) }
+    }
+  }
+  return Object.hasOwn(PLAIN, type) ? PLAIN[type]! : { does: 'all' }
+}
+
+/** How often a controller begins, for each time that it is reached. A loop without a count is taken to run once. */
+export function runsOf(control: Control): Runs {
+  switch (control.does) {
+    case 'repeat':
+      return { min: control.min, max: control.max, mean: (control.min + control.max) / 2 }
+    case 'while':
+    case 'times':
+    case 'forEach':
+      return { min: 0, max: MAX_LOOP_LIMIT, mean: 1 }
+    case 'if':
+      return { min: 0, max: 1, mean: 1 }
+    case 'percent':
+      return { min: 0, max: 1, mean: control.amount / 100 }
+    case 'once':
+    case 'total':
+      return { min: 0, max: 1, mean: 0 }
+    default:
+      return { min: 1, max: 1, mean: 1 }
+  }
+}
+
+function loopControl(text: string, values: PlanValues): Control {
+  const range = values.range(text)
+  if (range !== null && range.min >= 0 && range.max > 0) return { does: 'repeat', ...range }
+  if (values.namesIn(text).some((name) => values.isChanging(name))) return { does: 'times', text }
+  const loops = Math.round(values.number(text, 1))
+  return loops > 0 ? { does: 'repeat', min: loops, max: loops } : { does: loops === 0 ? 'nothing' : 'endless' }
+}
+
+function switchControl({ branches }: Controller, text: string, values: PlanValues): Control {
+  const fixed = values.fixed(text)?.trim()
+  const range =
+    fixed !== undefined && /^\d*$/.test(fixed) ? { min: Number(fixed), max: Number(fixed) } : values.range(text)
+  if (range !== null) {
+    const weights = branches.map((_, i) => Number(i > 0 && i >= range.min && i <= range.max))
+    // A number that is too large selects the first child.
+    return { does: 'choose', weights: weights.with(0, range.max - range.min + 1 - weights.filter(Boolean).length) }
+  }
+  if (fixed === undefined) return { does: 'switch', text }
+  const selected =
+    branches.find(({ name }) => name === fixed) ?? branches.findLast(({ name }) => /^default$/i.test(name))
+  return { does: 'choose', weights: branches.map((branch) => Number(branch === selected)) }
+}

@@ -1,0 +1,186 @@
+import type { Counter } from '../../../../shared/task/flow-action.ts'
+import type { FlowPart } from '../../../../shared/task/task.ts'
+import { literally } from '../../common/foreign.ts'
+import { PER_ITERATION, PER_USER } from '../data.ts'
+import type { PlanElement } from '../plan.ts'
+import type { Setter } from './setters.ts'
+import type { Reach } from './usage.ts'
+import type { ThreadContext } from './variables.ts'
+
+/** Translates data sets and counters, which give their next value each time that a thread reaches them. */
+
+/** Puts something before or around the parts that follow in the same controller. */
+export type Enclose = (rest: FlowPart[]) => FlowPart[]
+
+export interface NextRow {
+  data: string
+  enclose?: Enclose
+  /** The condition under which the variables are `<EOF>`. */
+  isPastEnd?: string
+  /** Other data sets read from the same position. */
+  isMoved?: boolean
+}
+
+type CounterSetter = Extract<Setter, { source: 'counter' }>
+
+export class Sequences {
+  readonly #context: ThreadContext
+  readonly #shares = new Map<unknown, { first: number; by: number }>()
+
+  constructor(context: ThreadContext) {
+    this.#context = context
+  }
+
+  /** The data sets of the thread group that read from the same position in the same file. */
+  readersOf({ element }: Setter): Setter[] {
+    return this.#setters().filter((one) => one.source === 'file' && this.#keyOf(one.element) === this.#keyOf(element))
+  }
+
+  nextRow(setter: Setter): NextRow {
+    const { data, size, values, notes, shared } = this.#context
+    const { element } = setter
+    const { properties } = element
+    const [readers, key, mode] = [this.readersOf(setter), this.#keyOf(element), sharingOf(element)]
+    const groups = mode === 'thread' || mode === 'group' ? 1 : shared.groupsWith((one) => this.#keyOf(one) === key)
+    const { isRegular, most, total } = this.#useOf(readers)
+    const [recycles, stops] = [properties.flag('recycle', true), properties.flag('stopThread')]
+    const isPrivate = size.users === 1 || mode === 'thread'
+    const inOrder = (order: 'sequential' | 'unique' | 'random'): NextRow => {
+      const name = data.fileOf(element, { mode: order })
+      return most === 1 ? { data: name } : { data: name, enclose: (rest) => [{ repeat: 1, nextRow: [name], do: rest }] }
+    }
+    if (this.#context.isStage) return { data: data.fileOf(element, PER_ITERATION) }
+    const isAlone = readers.length === 1 && (mode !== 'thread' || size.users === 1)
+    if (isAlone && this.#isPerUser(setter) && (groups === 1 || size.iterations === Infinity)) {
+      if (recycles || data.rowCount(element) >= size.users) return { data: data.fileOf(element, PER_USER) }
+    }
+    if (properties.flag('randomOrder')) return inOrder('random')
+    const { first, by } = groups === 1 ? { first: 0, by: 1 } : this.#share(key, total, groups)
+    const rows = data.rowCount(element)
+    const ends =
+      !recycles && (rows === Infinity || first + by * (mode === 'thread' ? total / size.users : total) > rows)
+    if (!isRegular && (!isPrivate || groups > 1)) notes.skip(element.place, 'skips-values')
+    if (isAlone && first === 0 && by === 1 && !this.#reach(setter).once && (isRegular || !isPrivate)) {
+      if (!recycles && stops && isRegular && (most === 1 || (ends && rows % most === 0))) return inOrder('unique')
+      if (!ends) return inOrder('sequential')
+    }
+    const name = data.fileOf(element, PER_ITERATION)
+    const count = values.nameOf(`${data.fileOf(readers[0]!.element, PER_ITERATION)} row`)
+    const counter = { ...counterOf(count, first + 1, by, !isPrivate), rowOf: name }
+    const row: NextRow = { data: name, isMoved: readers.length > 1, enclose: (rest) => [counter, ...rest] }
+    if (ends && (stops || rows === Infinity)) notes.skip(element.place, 'end-of-file')
+    if (!ends || rows === Infinity) return row
+    const isPastEnd = `step.${count} > ${rows}`
+    return { ...row, isPastEnd }
+  }
+
+  /** @param count the name of the counter in the task. `template` gives its text in the plan's format. */
+  counter(setter: CounterSetter, count: string): { counter: Counter | null; template: string } {
+    const { values, size, notes, shared } = this.#context
+    const { element, own } = setter
+    const setting = (name: string, otherwise: number): number =>
+      Math.round(values.number(element.properties.text(`CounterConfig.${name}`), otherwise))
+    const [start, step, end] = own
+      ? [own.from, 1, Infinity]
+      : [setting('start', 0), setting('incr', 0), setting('end', Infinity)]
+    const { before, digits, after } = numberFormat(
+      own ? '' : element.properties.text('CounterConfig.format'),
+      element,
+      this.#context,
+    )
+    if (step === 0 || end < start || this.#context.isStage)
+      return { counter: null, template: before + String(start).padStart(digits, '0') + after }
+    const isShared = own?.isShared ?? !element.properties.flag('CounterConfig.per_user')
+    const { isRegular, total } = this.#useOf(this.#setters().filter((one) => isSameCounter(one, setter)))
+    const hasEnd = step > 0 && Number.isSafeInteger(end)
+    const groups = isShared && element.parent?.type === 'TestPlan' ? shared.groupsWith((one) => one === element) : 1
+    if (isShared && !isRegular && (size.users > 1 || groups > 1)) notes.skip(element.place, 'skips-values')
+    let { first, by } = groups === 1 ? { first: 0, by: 1 } : this.#share(element, total, groups)
+    const wraps = hasEnd && start + step * (first + by * (total - 1)) > end
+    if (wraps && first + by > 1) {
+      notes.skip(element.place, 'own-counter')
+      first %= Math.floor((end - start) / step) + 1
+    }
+    const isTogether = size.users === 1 ? isRegular && this.restartOf(setter) === null : isShared
+    const counter = {
+      ...counterOf(count, start + first * step, step * by, isTogether),
+      ...(wraps && { to: end }),
+      ...(digits > 1 && { digits }),
+    }
+    return { counter, template: `${before}{{step.${count}}}${after}` }
+  }
+
+  restartOf({ own, element: { properties } }: CounterSetter): 'loop' | 'group' | null {
+    if (own !== undefined) return own.restart ?? null
+    const restarts = properties.flag('CounterConfig.reset_on_tg_iteration') && properties.flag('CounterConfig.per_user')
+    return restarts && this.#context.size.isOneLoop !== true ? 'group' : null
+  }
+
+  /** Whether each user needs only one row, for example to log in. */
+  #isPerUser(setter: Setter): boolean {
+    const { usage } = this.#context
+    const { isFirst, min, max } = this.#reach(setter)
+    const isReadFirst = setter.names.every((name) => usage.of(name).reads.every((read) => read.isFirst))
+    return (
+      isFirst === true || (min === 1 && max === 1 && isReadFirst && setter.element.properties.flag('recycle', true))
+    )
+  }
+
+  /** `isRegular`: all iterations take `most` values, or all users one. `total`: of the whole thread group, at most. */
+  #useOf(setters: readonly Setter[]): { isRegular: boolean; most: number; total: number } {
+    const { users, iterations } = this.#context.size
+    const reaches = setters.map((one) => this.#reach(one))
+    const most = reaches.reduce((sum, { max }) => sum + max, 0)
+    if (reaches.every(({ isFirst }) => isFirst)) return { isRegular: true, most, total: most * users }
+    return { isRegular: reaches.every(({ min, max }) => min === max), most, total: most * iterations }
+  }
+
+  #share(key: unknown, total: number, groups: number): { first: number; by: number } {
+    if (!this.#shares.has(key)) this.#shares.set(key, this.#context.shared.take(key, total, groups))
+    return this.#shares.get(key)!
+  }
+
+  #keyOf(element: PlanElement): unknown {
+    return element.type === 'CSVDataSet' ? `${sharingOf(element)} ${this.#context.data.writtenPath(element)}` : element
+  }
+
+  #setters(): Setter[] {
+    return [...this.#context.usage.reach.keys()].filter((one) => 'source' in one)
+  }
+
+  #reach(setter: Setter): Reach {
+    return this.#context.usage.reach.get(setter)!
+  }
+}
+
+export function isSameCounter(one: Setter, other: CounterSetter): boolean {
+  return one.source === 'counter' && one.id === other.id && one.names[0] === other.names[0]
+}
+
+export function counterOf(count: string, from: number, by: number, shared: boolean): Counter {
+  return { count, ...(from !== 1 && { from }), ...(by !== 1 && { by }), ...(shared && { shared }) }
+}
+
+/** Reads a format such as `user_000`, whose zeros give the minimum number of digits. */
+export function numberFormat(
+  written: string,
+  { place }: PlanElement,
+  { values, notes }: ThreadContext,
+): { before: string; digits: number; after: string } {
+  const format = values.fixed(written)
+  const [, before = '', zeros, after = ''] = /^([^0#.,;%']*)#*(0*)([^0#.,;%'E]*)$/.exec(format ?? '.') ?? []
+  if (zeros === undefined) notes.skip(place, 'number-format')
+  return { before: literally(before), digits: zeros?.length ?? 0, after: literally(after) }
+}
+
+/** `all`, `group`, `thread`, or a name that several data sets can have in common. */
+function sharingOf({ properties }: PlanElement): string {
+  const written = properties.text('shareMode').trim()
+  const labels: Record<string, string> = {
+    '': 'all',
+    'All threads': 'all',
+    'Current thread group': 'group',
+    'Current thread': 'thread',
+  }
+  return Object.hasOwn(labels, written) ? labels[written]! : written.replace(/^shareMode\./, '')
+}

@@ -1,0 +1,182 @@
+import type { StepNames } from '../../common/names.ts'
+import type { PlanData } from '../data.ts'
+import { appliedIn, isApplied, isRequest, isSilent } from '../element-kinds.ts'
+import type { PlanParts, Sampler } from '../flow.ts'
+import { firstOfLoop, listOfLoop } from '../for-each.ts'
+import { elementWith, type PlanElement } from '../plan.ts'
+import { isScript } from '../scripts.ts'
+import { isSocketAction } from '../socket-elements.ts'
+import { ITERATION, SetterReader, type Calls, type Setter } from './setters.ts'
+
+/** What a thread of JMeter does, in JMeter's order, with modules and scopes resolved. */
+
+export type ThreadNode =
+  | { kind: 'request'; sampler: Sampler; calls: Calls }
+  /** The timers and Flow Control Actions that pause before a sampler. */
+  | { kind: 'pause'; elements: readonly PlanElement[]; sampler?: Sampler }
+  | { kind: 'set'; setter: Setter }
+  | Controller
+
+export interface Controller {
+  kind: 'controller'
+  element: PlanElement
+  /** Executed each time that the controller, or a round of it, begins. */
+  start: ThreadNode[]
+  /** One for each sampler or controller under it. */
+  branches: { name: string; nodes: ThreadNode[] }[]
+}
+
+export interface TreeParts extends PlanParts {
+  data: PlanData
+  names: StepNames
+  /** The variables that these elements extract. */
+  extractedIn: (elements: readonly PlanElement[]) => string[]
+}
+
+/** Maximum number of user defined variables that a ForEach controller loops over. */
+const MAX_VALUES = 200
+const CONTROLLER = /Controller$|^(?:InterleaveControl|RunTime|ParallelSampler)$|ThreadGroup$/
+/** The texts of these elements become a part of the requests in their scope. */
+export const IN_REQUEST = /Manager$|^ConfigTestElement$/
+
+export function contentOf({ start, branches }: Controller): ThreadNode[] {
+  return [...start, ...branches.flatMap(({ nodes }) => nodes)]
+}
+
+export function allIn(nodes: readonly ThreadNode[]): ThreadNode[] {
+  return nodes.flatMap((node) => (node.kind === 'controller' ? [node, ...allIn(contentOf(node))] : [node]))
+}
+
+export function controllerOf(type: string, nodes: ThreadNode[]): Controller {
+  return { kind: 'controller', element: elementWith(type, {}), start: [], branches: [{ name: '', nodes }] }
+}
+
+export class TreeReader {
+  readonly #parts: TreeParts
+  readonly #setters: SetterReader
+  readonly #modules: PlanElement[] = []
+  readonly #extracted = new Set<string>()
+  #copies = 0
+
+  constructor(parts: TreeParts) {
+    this.#parts = parts
+    this.#setters = new SetterReader(parts.data)
+  }
+
+  /** JMeter appends the elements at the top of the plan to those of each thread group. */
+  read(group: PlanElement, plan: PlanElement): ThreadNode[] {
+    const outer = group === plan ? [] : plan.children.filter((one) => !isExecuted(one))
+    const indexes = [
+      this.#setters.index(group, `__jm__${group.name}__idx`, 0),
+      this.#setters.index(group, ITERATION, 1),
+    ]
+    return [...indexes.map(setNode), ...contentOf(this.#controller(group, [], [...group.children, ...outer]))]
+  }
+
+  /** @param levels the elements that apply, for each enclosing controller, the nearest first. */
+  #controller(element: PlanElement, levels: readonly PlanElement[][], all = element.children): Controller {
+    const children = all.filter(({ isEnabled }) => isEnabled)
+    const applied = appliedIn({ children })
+    const inner = [children.filter((one) => applied.includes(one) || (isScript(one) && !isExecuted(one))), ...levels]
+    // Elements under a sampler also belong to the nearest controller. JMeter begins with the last one.
+    const listeners = children.flatMap((child) => (isSampler(child) ? appliedIn(child) : [child])).reverse()
+    const isLoop = /^(?:Loop|While|Foreach)Controller$/.test(element.type)
+    const start = [
+      ...(isLoop ? [this.#setters.index(element, `__jm__${element.name}__idx`, 0, 'loop')] : []),
+      ...listeners.flatMap((one) => this.#setters.atStart(one)),
+    ]
+    const branches = children
+      .filter(isExecuted)
+      .map((child) => ({ name: child.name, nodes: this.#nodesOf(child, inner) }))
+    return { kind: 'controller', element, start: start.map(setNode), branches }
+  }
+
+  #nodesOf(element: PlanElement, levels: readonly PlanElement[][]): ThreadNode[] {
+    if (isSampler(element)) return this.#sampler(element, levels)
+    if (element.type === 'ModuleController') return this.#module(element, levels)
+    return element.type === 'ForeachController' ? this.#forEach(element, levels) : [this.#controller(element, levels)]
+  }
+
+  /** Pre-processors, timers and post-processors also apply to samplers that send nothing. */
+  #sampler(element: PlanElement, around: readonly PlanElement[][]): ThreadNode[] {
+    const levels = [element.children.filter(({ isEnabled }) => isEnabled), ...around]
+    const [scope, outerFirst] = [levels.flat(), levels.toReversed().flat()]
+    const before = outerFirst.flatMap((one) => this.#setters.before(one)).map(setNode)
+    const timers = scope.filter(({ type }) => type.endsWith('Timer'))
+    if (element.type === 'TestAction') return [...before, { kind: 'pause', elements: [...timers, element] }]
+    const scripts = [element, ...outerFirst.filter(({ type }) => /PostProcessor$|Assertion$|Timer$/.test(type))]
+    const after = scripts.flatMap((one) => this.#setters.ofScript(one)).map(setNode)
+    if (!isRequest(element)) return [...before, { kind: 'pause', elements: timers }, ...after]
+    const { names, values, extractedIn } = this.#parts
+    const name = names.of(values.fixed(element.name)?.trim() || element.name)
+    const sampler: Sampler = { name, element, scope, once: undefined, perIteration: 0, bindings: new Map() }
+    for (const extracted of extractedIn(scope)) this.#extracted.add(extracted)
+    const calls = new Map<string, string>()
+    const called = [element, ...scope.filter(({ type }) => IN_REQUEST.test(type))].flatMap((one) => {
+      const own = new Map<string, string>()
+      const setters = this.#setters.ofCalls(one, one.properties.allText(), own)
+      for (const [written, result] of own) calls.set(written, result)
+      return setters.map(setNode)
+    })
+    return [
+      ...before,
+      { kind: 'pause', elements: timers, sampler },
+      ...called,
+      { kind: 'request', sampler, calls },
+      ...after,
+    ]
+  }
+
+  #module(element: PlanElement, levels: readonly PlanElement[][]): ThreadNode[] {
+    const target = this.#parts.elementAt(element.properties.texts('ModuleController.node_path'))
+    if (target === null || this.#modules.includes(target)) {
+      this.#parts.notes.skip(element.place, 'no-module')
+      return []
+    }
+    const { copy } = this.#setters
+    this.#setters.copy = ++this.#copies
+    this.#modules.push(target)
+    const nodes = this.#nodesOf(target, levels)
+    this.#modules.pop()
+    this.#setters.copy = copy
+    return nodes
+  }
+
+  /** A loop over variables that the plan defines is unrolled. */
+  #forEach(element: PlanElement, levels: readonly PlanElement[][]): ThreadNode[] {
+    const { values, notes } = this.#parts
+    const setting = (name: string): string => element.properties.text(`ForeachController.${name}`).trim()
+    const isList = this.#extracted.has(listOfLoop(element, values) ?? '')
+    if (isList) return [this.#controller(element, levels)]
+    const source = firstOfLoop(element, values)
+    const [, input = '', first] = /^(.*_)(\d+)$/s.exec(source)!
+    const last = Math.min(Number(first) + MAX_VALUES - 1, values.number(setting('endIndex'), Infinity))
+    const defined: string[] = []
+    for (let i = Number(first); i <= last && values.isDefined(input + i); i++) defined.push(input + i)
+    if (defined.length === 0) notes.skip(element.place, 'once-per-iteration')
+    if (defined.length === MAX_VALUES) notes.skip(element.place, 'too-many', { most: MAX_VALUES })
+    // All rounds share the same nodes, and so their steps and counters.
+    const [index, ...content] = contentOf(this.#controller(element, levels))
+    const rounds = (defined.length > 0 ? defined : [source]).flatMap((name, i) => [
+      ...this.#setters.text(element, setting('returnVal'), [`\${${name}}`]).map(setNode),
+      ...(index?.kind === 'set' ? this.#setters.text(element, index.setter.names[0]!, [String(i)]).map(setNode) : []),
+      ...content,
+    ])
+    return [controllerOf('UnrolledLoop', rounds)]
+  }
+}
+
+function setNode(setter: Setter): ThreadNode {
+  return { kind: 'set', setter }
+}
+
+function isSampler(element: PlanElement): boolean {
+  const { type } = element
+  return isRequest(element) || isSocketAction(element) || (/Sampler$|^TestAction$/.test(type) && !CONTROLLER.test(type))
+}
+
+/** An unknown element with children counts as a controller. */
+function isExecuted(element: PlanElement): boolean {
+  if (isSampler(element)) return true
+  return !isSilent(element) && !isApplied(element) && (CONTROLLER.test(element.type) || element.children.length > 0)
+}

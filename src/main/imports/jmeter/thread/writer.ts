@@ -1,0 +1,308 @@
+import type { FlowPart } from '../../../../shared/task/task.ts'
+import { MAX_LOOP_LIMIT, stepsIn, sumOfFlow } from '../../../../shared/task/workload/flow.ts'
+import type { PlainReason } from '../../common/notes.ts'
+import { readCondition } from '../conditions.ts'
+import { pauseIn, thinkTimeOf, waitForAll } from '../timers.ts'
+import { chosen, inRandomOrder, inShareOfTurns, switched } from './choices.ts'
+import { controlOf, type Control } from './controls.ts'
+import { counterOf, type Enclose } from './sequences.ts'
+import { allIn, contentOf, type Controller, type ThreadNode } from './tree.ts'
+import { ThreadVariables, type ThreadContext } from './variables.ts'
+
+/** Writes what a thread does as a flow. */
+
+/** The most requests that `repeat` blocks may send in an iteration. */
+const MAX_REPEATED = 1000
+/** Maximum number of elements that are executed in a random order. */
+const MAX_SHUFFLED = 10
+/** A condition such as `${count} % 10 == 0`, also within a function that evaluates it. */
+const REMAINDER = /^(?:\$\{__\w+\()?\s*\$\{([^{}]+)\}\s*%\s*([1-9]\d*)\s*([=!])==?\s*(\d+)\s*(?:,?\)\})?$/
+
+export class FlowWriter {
+  readonly variables: ThreadVariables
+  /** The step before which each pause stands. */
+  readonly pauses = new Map<FlowPart, string>()
+  /** What each Once Only controller executes. */
+  readonly onceOnly = new Map<ThreadNode, { block: FlowPart; parts: FlowPart[] }>()
+  readonly #context: ThreadContext
+  readonly #hasTimers: boolean
+  /** Name in the plan → name in the task. */
+  readonly #transactions = new Map<string, string>()
+  /** The transactions around the current element. */
+  readonly #around: string[] = []
+  /** The values in which controllers keep their position. */
+  readonly #positions = new Map<ThreadNode, string>()
+  #hasSent = false
+
+  constructor(context: ThreadContext, hasTimers: boolean) {
+    this.#context = context
+    this.#hasTimers = hasTimers
+    this.variables = new ThreadVariables(context)
+  }
+
+  /** @param last writes what follows the nodes. */
+  write(nodes: readonly ThreadNode[], last = (): FlowPart[] => []): FlowPart[] {
+    const all = nodes.map((node): Enclose => {
+      if (node.kind === 'set') return this.variables.set(node.setter)
+      const parts = node.kind === 'controller' ? this.#controller(node) : this.#leaf(node)
+      return (rest) => [...parts, ...rest]
+    })
+    return all.reduceRight((rest, enclose) => enclose(rest), last())
+  }
+
+  #leaf(node: Extract<ThreadNode, { kind: 'request' | 'pause' }>): FlowPart[] {
+    const { size, values, notes } = this.#context
+    if (node.kind === 'request') {
+      node.sampler.bindings = this.variables.bindings(node.calls)
+      const stored = [...node.calls].flatMap(([call, name]) => (node.sampler.bindings.has(call) ? [name] : []))
+      if (new Set(stored).size < stored.length) notes.skip(node.sampler.element.place, 'last-value')
+      this.#hasSent = true
+      return [node.sampler.name]
+    }
+    const isFirst = !this.#hasSent && size.iterations === size.users
+    const areTogether = size.users === 1 || (isFirst && waitForAll(node.sampler, size.users, values))
+    if (!this.#hasTimers)
+      for (const { type, properties } of node.elements) if (type !== 'TestAction') properties.ignore()
+    const elements = node.elements.filter(({ type }) => this.#hasTimers || type === 'TestAction')
+    const pause = thinkTimeOf(pauseIn(elements, values, notes, areTogether))
+    if (pause === undefined) return []
+    const part = { pause }
+    if (node.sampler !== undefined) this.pauses.set(part, node.sampler.name)
+    return [part]
+  }
+
+  #controller(node: Controller): FlowPart[] {
+    const control = controlOf(node, this.#context.values)
+    const inside = (): FlowPart[] => this.write(contentOf(node))
+    switch (control.does) {
+      case 'nothing':
+        for (const { properties } of elementsIn(node)) properties.ignore()
+        return []
+      case 'all':
+        return control.note === undefined ? inside() : this.#noted(node, control.note, inside())
+      case 'endless':
+        return this.#noted(node, 'once-per-iteration', inside())
+      case 'transaction':
+        return this.#transaction(node, inside)
+      case 'parallel':
+        return this.write(node.start, () => this.#parallel(node))
+      case 'once': {
+        const [parts, done] = [inside(), this.#position(node)]
+        const block = { if: `step.${done} != "done"`, do: [{ set: done, value: 'done' }, ...parts] }
+        this.onceOnly.set(node, { block, parts })
+        return [block]
+      }
+      case 'if':
+        return this.#if(node, control.text)
+      case 'percent':
+      case 'total':
+        return this.#throughput(node, control, inside())
+      case 'switch':
+        return this.#switch(node, control.text)
+      case 'choose':
+      case 'interleave':
+      case 'shuffle':
+        return this.write(node.start, () => this.#choice(node, control))
+      default: {
+        const loop = this.#loop(node, control)
+        // A Once Only controller is executed in the first round, each time that its loop is entered.
+        const again = control.does === 'forEach' ? [] : this.#rewound(contentOf(node), /^OnceOnly/)
+        return [...this.variables.restarts(node.start, 'loop'), ...again, ...loop]
+      }
+    }
+  }
+
+  #loop(node: Controller, control: Control): FlowPart[] {
+    const { values, notes, usage } = this.#context
+    const limit = MAX_LOOP_LIMIT
+    const condition = control.does === 'while' ? this.#condition(control.text) : null
+    const rounds = control.does === 'times' ? this.#valueOf(control.text) : null
+    const parts = this.write(contentOf(node))
+    if (parts.length === 0) return []
+    if (control.does === 'forEach')
+      return [{ forEach: `step.${values.nameOf(control.list)}`, as: values.nameOf(control.as), limit, do: parts }]
+    if (control.does === 'repeat') {
+      const { min, max } = control
+      if (max === 1 && min === 1) return parts
+      const requests =
+        usage.reach.get(node)!.max *
+        max *
+        Math.max(
+          1,
+          sumOfFlow(parts, 'max', () => 1, 1),
+        )
+      if (requests <= MAX_REPEATED) return [{ repeat: min === max ? max : `${min}-${max}`, do: parts }]
+      if (max > limit) notes.skip(node.element.place, 'fewer-rounds', { most: limit })
+      const most = Math.min(max, limit)
+      return this.#countDown(node, min >= most ? String(most) : `{{int ${min} ${most}}}`, most, parts)
+    }
+    if (rounds !== null) return this.#countDown(node, rounds, limit, parts)
+    // A row or a drawn value does not change within the loop, which would never end.
+    if (condition?.includes('step.') !== true) return this.#noted(node, 'once-per-iteration', parts)
+    notes.skip(node.element.place, 'at-most', { most: limit })
+    return [{ while: condition, limit, do: parts }]
+  }
+
+  #countDown(node: Controller, value: string, limit: number, parts: FlowPart[]): FlowPart[] {
+    const count = this.#position(node)
+    return [
+      { set: count, value },
+      { while: `step.${count} > 0`, limit, do: [{ count, from: 0, by: -1 }, ...parts] },
+    ]
+  }
+
+  #if(node: Controller, text: string): FlowPart[] {
+    const [, name = '', divisor, sign, remainder] = REMAINDER.exec(text) ?? []
+    const holds = (found: number): boolean => (found === Number(remainder)) === (sign === '=')
+    const condition =
+      divisor === undefined ? this.#condition(text) : this.variables.remainder(name, Number(divisor), holds)
+    const parts = this.write(contentOf(node))
+    if (parts.length === 0) return []
+    if (condition === null && sign === '=') {
+      this.#context.notes.skip(node.element.place, 'every-nth', { n: Number(divisor) })
+      return chosen([
+        { weight: 1, do: parts },
+        { weight: Number(divisor) - 1, do: [] },
+      ])
+    }
+    if (condition === null) return this.#noted(node, 'condition', parts)
+    // A false condition resets the controllers inside.
+    const otherwise = this.#rewound(allIn(contentOf(node)), /^(?:OnceOnly|Interleave)/)
+    return [{ if: condition, do: parts, ...(otherwise.length > 0 && { else: otherwise }) }]
+  }
+
+  /** Null if a task cannot express the condition, or does not have its values. */
+  #condition(text: string): string | null {
+    const { values, usage } = this.#context
+    const bindings = this.variables.bindings()
+    const condition = readCondition(text, values, (name) => bindings.get(name) ?? null)
+    if (condition === null || typeof condition === 'boolean' || !bindings.has(condition.name)) return null
+    const { isReadEarly, setters } = usage.of(condition.name)
+    const variable = bindings.get(condition.name)!
+    // Until it is set, such a variable holds `${name}`, as in JMeter.
+    const hasText =
+      variable.startsWith('step.') && (isReadEarly || setters.length > 0 || values.isDefined(condition.name))
+    return `${variable} ${hasText ? condition.comparison.replace(/exists$/, () => 'matches "^[^$]"') : condition.comparison}`
+  }
+
+  #throughput(
+    node: Controller,
+    { does, amount, isShared }: Extract<Control, { amount: number }>,
+    parts: FlowPart[],
+  ): FlowPart[] {
+    const { usage, size, notes } = this.#context
+    if (parts.length === 0) return []
+    const { min, max, isFirst } = usage.reach.get(node)!
+    const isRegular = min === max || isFirst === true
+    const counter = counterOf(this.#position(node), 1, 1, size.users === 1 ? min === max : isShared)
+    const isExact = isRegular || counter.shared !== true
+    if (does === 'total') {
+      if (!isExact) notes.skip(node.element.place, 'skips-values')
+      return [counter, { if: `step.${counter.count} <= ${amount}`, do: parts }]
+    }
+    const atRandom = chosen([
+      { weight: amount, do: parts },
+      { weight: 100 - amount, do: [] },
+    ])
+    return (isExact ? inShareOfTurns(counter, amount, parts) : null) ?? this.#noted(node, 'in-turn', atRandom)
+  }
+
+  /** The value is read before the elements of the controller set theirs. */
+  #switch(node: Controller, text: string): FlowPart[] {
+    const [value, set] = [this.#valueOf(text), this.#position(node)]
+    const parts = this.write(node.start, () => {
+      const branches = node.branches.map(({ name, nodes }) => ({ name, parts: this.write(nodes) }))
+      return value === null
+        ? this.#noted(node, 'at-random', chosen(branches.map((one) => ({ do: one.parts }))))
+        : switched(set, branches)
+    })
+    return value === null ? parts : [{ set, value }, ...parts]
+  }
+
+  #choice(node: Controller, control: Control): FlowPart[] {
+    const { properties, type } = node.element
+    const weights = control.does === 'choose' ? control.weights : node.branches.map(() => 1)
+    const lists = node.branches.map(({ nodes }, i) => {
+      if (weights[i]! > 0) return this.write(nodes)
+      for (const unused of nodes.flatMap(elementsIn)) unused.properties.ignore()
+      return []
+    })
+    if (control.does === 'shuffle')
+      return lists.length > MAX_SHUFFLED ? this.#noted(node, 'in-order', lists.flat()) : inRandomOrder(lists)
+    if (/^(?:Interleave|Random)/.test(type)) {
+      const hasControllers = node.branches.map(({ nodes }) => nodes.some(({ kind }) => kind === 'controller'))
+      const mayBeEmpty = lists.some((list, i) => hasControllers[i] && sumOfFlow(list, 'min', () => 1) === 0)
+      const takesOne = properties.text('InterleaveControl.style') === '0' && hasControllers.includes(true)
+      if (mayBeEmpty || takesOne) this.#context.notes.skip(node.element.place, 'whole-child')
+    }
+    if (control.does === 'choose')
+      return chosen(lists.map((list, i) => ({ ...(type !== 'RandomController' && { weight: weights[i]! }), do: list })))
+    if (lists.length === 1) return lists[0]!
+    const count = this.#position(node)
+    const turns = lists.map((list, i) => ({ if: `step.${count} == ${i + 1}`, do: list }))
+    const next = { count, to: lists.length }
+    if (!properties.flag('InterleaveControl.accrossThreads')) return [next, ...turns]
+    const value = `{{${this.#context.data.userNumber(this.#context.size, lists.length)}}}`
+    return [{ if: `step.${count} > 0`, do: [next], else: [{ set: count, value }] }, ...turns]
+  }
+
+  /** Only single requests can be sent in parallel, not sequences of requests. Their pauses pass at the same time. */
+  #parallel(node: Controller): FlowPart[] {
+    const lists = node.branches.map(({ nodes }) => this.write(nodes))
+    const [parts, names] = [lists.flat(), stepsIn(lists.flat())]
+    const pauses = parts.filter((part) => this.pauses.has(part))
+    const areSingle =
+      lists.every((list) => stepsIn(list).length <= 1) &&
+      parts.every((part) => typeof part === 'string' || this.pauses.has(part))
+    if (!areSingle) return this.#noted(node, 'one-by-one', parts)
+    return names.length > 1 ? [...pauses.slice(0, 1), { parallel: names }] : parts
+  }
+
+  /** Transactions with the same name are counted together, as in JMeter, unless one is inside the other. */
+  #transaction({ element }: Controller, inside: () => FlowPart[]): FlowPart[] {
+    const known = this.#transactions.get(element.name)
+    const isOpen = known !== undefined && this.#around.includes(known)
+    const name = known === undefined || isOpen ? this.#context.names.of(element.name) : known
+    this.#transactions.set(element.name, name)
+    this.#around.push(name)
+    const parts = inside()
+    this.#around.pop()
+    return stepsIn(parts).length === 0 ? parts : [{ transaction: name, do: parts }]
+  }
+
+  /** Null if a part of the text cannot be translated. */
+  #valueOf(text: string): string | null {
+    const template = this.variables.template(text)
+    return template.includes('${') ? null : template
+  }
+
+  #position(node: Controller): string {
+    if (!this.#positions.has(node))
+      this.#positions.set(node, this.#context.values.nameOf(`${node.element.name} ${this.#positions.size + 1}`))
+    return this.#positions.get(node)!
+  }
+
+  #rewound(nodes: readonly ThreadNode[], types: RegExp): FlowPart[] {
+    const found = nodes.filter(
+      (node) => node.kind === 'controller' && types.test(node.element.type) && this.#positions.has(node),
+    )
+    return found.map((node) => ({ set: this.#positions.get(node)!, value: '' }))
+  }
+
+  #noted({ element }: Controller, reason: PlainReason, parts: FlowPart[]): FlowPart[] {
+    if (parts.length > 0) this.#context.notes.skip(element.place, reason)
+    return parts
+  }
+}
+
+function elementsIn(node: ThreadNode): Controller['element'][] {
+  return allIn([node]).flatMap((one) =>
+    one.kind === 'controller'
+      ? [one.element]
+      : one.kind === 'set'
+        ? [one.setter.element]
+        : one.kind === 'pause'
+          ? one.elements
+          : [],
+  )
+}
