@@ -1,0 +1,83 @@
+import { expect, it } from 'vitest'
+import { openData } from '../../../../src/main/data/open-data.ts'
+import { prepareSteps } from '../../../../src/main/engine/iteration/create-iteration-lane.ts'
+import { Iteration } from '../../../../src/main/engine/iteration/iteration.ts'
+import { VirtualUser } from '../../../../src/main/engine/iteration/virtual-user.ts'
+import { cursorsOf, lastRowOf } from '../../../../src/main/engine/request/variables.ts'
+import { withRunValues } from '../../../../src/main/task-files/run-values.ts'
+import { ofEach } from '../../../../src/shared/records.ts'
+import { totalIterations } from '../../../../src/shared/task/load/load.ts'
+import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
+import { skippedOf } from '../imported.ts'
+import { group, importPlan, plan, readerOf } from './plan-text.ts'
+import { action, counter, csv, defined, fragment, get, loop, module, random, timer, when } from './thread-elements.ts'
+import { FILES, THREAD_PLANS } from './thread-plans.ts'
+
+const imported = (groups: string) => importPlan(plan({}, groups), {}, readerOf(FILES))
+
+/** The paths and pauses of all iterations. The engine goes through them without a network and without waiting. */
+async function executed(groups: string): Promise<(string | number)[]> {
+  const { spec: task, skipped } = await imported(groups)
+  expect(skipped.filter(({ sentence }) => !sentence.key.endsWith('at-most'))).toEqual([])
+  const files = ofEach(task.data ?? {}, (file) => ({ content: FILES['codes.txt'], ...file }))
+  const done: (string | number)[] = []
+  for (const { spec } of workloadsIn(withRunValues(requireTaskSpec({ ...task, data: files })))) {
+    const data = cursorsOf(await openData(spec), 1)
+    const { compiled, requests, iterations } = prepareSteps({ steps: [{ name: 'only', request: spec.request }], ...spec }, { data })
+    const users = Array.from({ length: spec.load.connections! }, (_, i) => new VirtualUser(i + 1, compiled))
+    const iteration = (iterations[0] = new Iteration(0))
+    for (let n = 1; n <= Math.min(totalIterations(spec.load)!, lastRowOf(spec, data)); n++) {
+      iteration.begin(users[(n - 1) % users.length]!, n, 0)
+      for (iteration.step = compiled.first(iteration); iteration.step >= 0; iteration.step = compiled.next(iteration)) {
+        done.push(iteration.pauseMs, requests.requestFor(0).path.slice(1))
+        iteration.pauseMs = compiled.steps[iteration.step]!.thinkMs(n)
+      }
+      done.push(iteration.pauseMs)
+    }
+  }
+  return done.filter((one) => typeof one === 'string' || one > 1)
+}
+
+const [a, b, x] = [get('/a'), get('/b'), get('/${x}')]
+const think = action(0, timer(1000))
+
+it.each(Object.entries(THREAD_PLANS))('sends what JMeter sends for %s', async (_, [groups, sent]) => {
+  expect((await executed(groups)).map(String).sort().join(' ')).toBe(sent)
+})
+
+it.each([
+  ['under a Flow Control Action', group({}, a, think, b, think), ['a', 1000, 'b', 1000]],
+  ['in a module', fragment('Think', think) + group({}, a, module('Think'), b), ['a', 1000, 'b']],
+  ['before the first request, and before an action', group({}, timer(50), a, action(200), b), [50, 'a', 300, 'b']],
+  ['in a loop', group({}, a, loop(2, timer(50), b), a), ['a', 50, 'b', 50, 'b', 'a']],
+  ['in a branch', group({ loops: 2 }, counter('x'), a, when('${x} == 2', timer(50), b)), ['a', 'a', 50, 'b']],
+])('pauses for a timer %s', async (_, groups, expected) => {
+  expect(await executed(groups)).toEqual(expected)
+})
+
+it('keeps apart the variables of thread groups, and the calls that store one name', async () => {
+  const groups = group({}, random('x', 600, 800), x) + group({}, random('x', 10, 30), x)
+  expect((await executed(groups)).join(' ')).toMatch(/^\d{3} \d{2}$/)
+  const calls = group({}, get('/${__Random(1000,9999,x)}'), x, get('/${__Random(1,9,x)}'), x)
+  expect((await executed(calls)).join(' ')).toMatch(/^(\d{4}) \1 (\d) \2$/)
+})
+
+it('evaluates a user defined variable once for the whole run', async () => {
+  const sent = await executed(defined({ x: 'r${__UUID()}' }) + group({ users: 2, loops: 2 }, x) + group({}, x))
+  expect([...new Set(sent)]).toEqual([expect.stringMatching(/^r[\da-f-]{36}$/)])
+})
+
+it('knows the indexes of loops and thread groups', async () => {
+  const groups = group({ loops: 2 }, loop(2, get('/${__jm__Users__idx}${__jm__LoopController__idx}${__iterationNum}')))
+  expect(await executed(groups)).toEqual(['001', '011', '102', '112'])
+})
+
+it('executes all rounds of a long loop', async () => {
+  expect(await executed(group({}, a, loop(1500, b)))).toHaveLength(1501)
+})
+
+it('reports shared rows that only some iterations read', async () => {
+  const result = await imported(group({ users: 2, loops: 2 }, counter('n'), when('${n} == 2', csv('codes.txt', 'x'), x)))
+  expect(skippedOf(result)).toEqual({ 'IfController / codes.txt': 'skips-values' })
+})
