@@ -49,7 +49,7 @@ describe('a JMeter plan', () => {
     const { spec } = await afterLogin(
       element('IfController', 'If', { 'IfController.condition': written }, http('next', 'GET /')),
     )
-    expect(spec.flow![1]).toMatchObject({ if: condition })
+    expect(spec.flow!.at(-1)).toMatchObject({ if: condition })
   })
 
   it('hashes like __digest and __MD5', async () => {

@@ -32,12 +32,14 @@ async function compare(seed: number, folder: string, plant = (task: string): str
   }
   const inStampede = async (base: string): Promise<number> => {
     const { spec, skipped } = await importPlan(planFor(base, elements), {}, readerOf(files))
-    listed = skipped.filter((one) => importWarnings([one])[0]?.changesResult).map(({ sentence }) => sentence.key.split('.').at(-1))
+    listed = skipped
+      .filter((one) => importWarnings([one])[0]?.changesResult)
+      .map(({ sentence }) => sentence.key.split('.').at(-1))
     writeFiles(folder, { 'task.json': plant(JSON.stringify(spec)) })
     const summary = await run(join(folder, 'task.json'), { allowSaturated: true })
     const steps = (summary.scenarios ?? [summary]).flatMap((one) => one.steps)
     const failed = steps.reduce((sum, step) => sum + (step.transaction ? 0 : step.failed), 0)
-    assert.equal(summary.totals.failed > 0, failed > 0, 'Iterations fail if, and only if, requests do.')
+    assert.equal(summary.ledger.failed > 0, failed > 0, 'Iterations fail if, and only if, requests do.')
     return failed
   }
   const visits = async (send: typeof inJMeter): Promise<Visits> => {
@@ -56,7 +58,11 @@ async function compare(seed: number, folder: string, plant = (task: string): str
     const { pauses } = await visits(slower === ours ? inStampede : inJMeter)
     slower.pauses = slower.pauses.map((ms, i) => Math.min(ms, pauses[i] ?? ms))
   }
-  return { requests: theirs.pauses.length, listed, difference: difference ?? differentPause(ours, theirs)?.text ?? null }
+  return {
+    requests: theirs.pauses.length,
+    listed,
+    difference: difference ?? differentPause(ours, theirs)?.text ?? null,
+  }
 }
 
 function chosenSeeds(): number[] {
@@ -78,10 +84,19 @@ async function compareAll(folder: string): Promise<string> {
   await Promise.all(Array.from({ length: SIDE_BY_SIDE }, work))
   const different = outcomes.filter(({ difference }) => difference !== null)
   // The only thing in these plans that a task cannot do, and all that it may change.
-  const isListed = ({ listed, difference }: Outcome): boolean => listed.includes('skips-values') && difference.includes('is "shared values')
+  const isListed = ({ listed, difference }: Outcome): boolean =>
+    listed.includes('skips-values') && difference.includes('is "shared values')
   const wrong = different.filter((one) => !isListed(one))
-  assert(wrong.length === 0, wrong.map(({ seed, difference, listed }) => `\n  plan ${seed}: ${difference} ${[...new Set(listed)].join(' ')}`).join(''))
-  assert(different.length <= Math.ceil(MAX_LISTED * outcomes.length), `${different.length} plans differ after a warning.`)
+  assert(
+    wrong.length === 0,
+    wrong
+      .map(({ seed, difference, listed }) => `\n  plan ${seed}: ${difference} ${[...new Set(listed)].join(' ')}`)
+      .join(''),
+  )
+  assert(
+    different.length <= Math.ceil(MAX_LISTED * outcomes.length),
+    `${different.length} plans differ after a warning.`,
+  )
   const requests = outcomes.reduce((sum, one) => sum + one.requests, 0)
   return `${outcomes.length - different.length} plans are the same, ${different.length} skip shared values and say so; ${requests} requests`
 }
@@ -90,13 +105,16 @@ async function compareAll(folder: string): Promise<string> {
 async function finds(folder: string, plant: (task: string) => string, sign: RegExp): Promise<string> {
   for (let seed = 1; seed <= 20; seed++) {
     const { difference } = await compare(seed, folder, plant)
-    if (sign.test(difference ?? '') && (await compare(seed, folder)).difference === null) return `plan ${seed}: ${difference}`
+    if (sign.test(difference ?? '') && (await compare(seed, folder)).difference === null)
+      return `plan ${seed}: ${difference}`
   }
   throw new Error('The comparison has not found the fault.')
 }
 
 export const cases: Cases = {
   plans: compareAll,
-  'a planted fault: one pause is lost': (folder) => finds(folder, (task) => task.replace(/"thinkTime":"[^"]*"/, '"thinkTime":"0s"'), /^the pause/),
-  'a planted fault: users share their own rows': (folder) => finds(folder, (task) => task.replaceAll('"rowOf"', '"shared":true,"rowOf"'), /^line/),
+  'a planted fault: one pause is lost': (folder) =>
+    finds(folder, (task) => task.replace(/"thinkTime":"[^"]*"/, '"thinkTime":"0s"'), /^the pause/),
+  'a planted fault: users share their own rows': (folder) =>
+    finds(folder, (task) => task.replaceAll('"rowOf"', '"shared":true,"rowOf"'), /^line/),
 }

@@ -73,7 +73,8 @@ class PlanGenerator {
   /** `shown` are requests that send each shared value as soon as a user has taken it. */
   #scoped(place: Place): { elements: string[]; shown: string[]; names: string[] } {
     const elements = this.#some(0, 2, () => this.#applied(place))
-    if (!place.isShared || this.#number(1, place.depth === 0 ? 4 : 16) > 1) return { elements, shown: [], names: place.names }
+    if (!place.isShared || this.#number(1, place.depth === 0 ? 4 : 16) > 1)
+      return { elements, shown: [], names: place.names }
     const name = `S${++this.#ids}`
     const source = this.#call(
       () => make.csv(this.#file(`${name}_`), name, { shareMode: this.#pick('shareMode.all', 'shareMode.group') }),
@@ -87,7 +88,8 @@ class PlanGenerator {
     const isOwn = isShared || this.#flip()
     const shareMode = isOwn ? 'shareMode.thread' : this.#pick('shareMode.all', 'shareMode.group')
     const counting = { per_user: isOwn, reset_on_tg_iteration: this.#flip(), end: this.#pick('', '4') }
-    const value = (): string => this.#pick(`${id}${++this.#ids}`, `${id}${++this.#ids}`, `${id}-\${${this.#pick(...NAMES)}}`, this.#function())
+    const value = (): string =>
+      this.#pick(`${id}${++this.#ids}`, `${id}${++this.#ids}`, `${id}-\${${this.#pick(...NAMES)}}`, this.#function())
     const ownFiles = Object.keys(this.#files).filter((file) => !file.startsWith('S'))
     return this.#call(
       () => make.timer(PAUSE_MS, this.#pick(0, 4)),
@@ -121,7 +123,10 @@ class PlanGenerator {
     const content = (): string[] => this.#content(place)
     const withOwn = (...first: string[]): string[] => this.#content({ ...place, names: [...place.names, own] }, first)
     const simple = (): string => make.controller('GenericController', {}, ...content())
-    const children = (): string[] => [...this.#some(2, 3, () => (this.#flip() ? simple() : this.#request(place))), ...this.#some(0, 1, () => this.#applied(place))]
+    const children = (): string[] => [
+      ...this.#some(2, 3, () => (this.#flip() ? simple() : this.#request(place))),
+      ...this.#some(0, 1, () => this.#applied(place)),
+    ]
     const perThread = place.isShared || this.#flip()
     const poll = make.get(`/${own}`, make.extractor(own, 'turn=(\\d)'))
     return this.#call(
@@ -134,20 +139,29 @@ class PlanGenerator {
       () => make.once(...content()),
       () => make.during(`"\${${own}}" != "0"`, ...withOwn(poll)),
       () => make.forEach('list', own, ...withOwn()),
-      () => make.get('/list', make.extractor(`${own}s`, 'item=(\\w+)', -1)) + make.forEach(`${own}s`, own, ...withOwn()),
+      () =>
+        make.get('/list', make.extractor(`${own}s`, 'item=(\\w+)', -1)) + make.forEach(`${own}s`, own, ...withOwn()),
       () => make.controller('InterleaveControl', { style: 1 }, ...children()),
       () => make.controller('SwitchController', { value: this.#pick('${m}', '${m}', '1', '7') }, ...children()),
       () => make.percent(this.#pick(30, 50, 75), perThread, ...content()),
       () => make.controller('ThroughputController', { style: 0, maxThroughput: 2, perThread }, ...content()),
       // The children look alike, so the choice does not show.
-      () => make.controller(this.#pick('RandomController', 'RandomOrderController'), {}, make.get(`/${own}`), make.get(`/${own}`)),
+      () =>
+        make.controller(
+          this.#pick('RandomController', 'RandomOrderController'),
+          {},
+          make.get(`/${own}`),
+          make.get(`/${own}`),
+        ),
     )
   }
 
   /** The values are in the body, where JMeter also sends `<EOF>` and variables that are not set. */
   #request(place: Place): string {
     const path = `/${this.#number(1, 12) === 1 ? 'fail' : 'r'}${++this.#ids}`
-    const values = [...NAMES, 'm', 'run', ...place.names].filter(() => this.#flip()).map((name) => `${name}=\${${name}}`)
+    const values = [...NAMES, 'm', 'run', ...place.names]
+      .filter(() => this.#flip())
+      .map((name) => `${name}=\${${name}}`)
     const call = this.#number(1, 4) === 1 ? [this.#function(this.#pick('', ...NAMES))] : []
     const own = this.#number(1, 3) === 1 ? [this.#applied(place)] : []
     return http(path, `POST ${path}`, rawBody([...call, ...values, 'end'].join(' ')), ...own)

@@ -1,11 +1,11 @@
 // Thread groups, ramps, connections, extractors and failures give the same load and verdict as in JMeter.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { element, group, http, plan, rawBody } from '../../main/imports/jmeter/plan-text.ts'
+import { element, group, http, rawBody } from '../../main/imports/jmeter/plan-text.ts'
 import { runIn, STAMPEDE, writeFiles, type Cases } from '../programs.ts'
 import { record } from '../recording-server.ts'
 import { assertSameLoad } from '../same-load.ts'
-import { JMeter } from './jmeter.ts'
+import { planFor, warmJMeter } from './real-plans.ts'
 
 const get = (path: string, ...children: string[]): string => http(path, `GET ${path}`, {}, ...children)
 const closing = http('closing', 'GET /closing', { 'HTTPSampler.use_keepalive': false })
@@ -64,32 +64,6 @@ const PLANS: Record<string, string> = {
   'the groups of a match': group({}, get('/a', extract('"(token)":"(\\w+)"')), get('/${v}/${v_g2}')),
 }
 
-/** Adds the classes, which JMeter needs and the import does not. */
-function planFor(base: string, groups: string): string {
-  return plan({}, groups)
-    .replace('shop.test', '127.0.0.1')
-    .replace('>8080<', `>${new URL(base).port}<`)
-    .replace('ConfigTestElementGui', 'HttpDefaultsGui')
-    .replaceAll(
-      'main_controller" elementType="X">',
-      'main_controller" elementType="LoopController"><boolProp name="LoopController.continue_forever">false</boolProp>',
-    )
-    .replaceAll('name="" elementType="X"', 'name="" elementType="HTTPArgument"')
-    .replaceAll('elementType="X"', 'elementType="Arguments"')
-}
-
-/** The first request of a JVM is slow, which would shift the course of the load. The JVM ends with this process. */
-async function startWarm(folder: string): Promise<JMeter> {
-  const jmeter = new JMeter()
-  await record((base) => {
-    writeFiles(folder, { 'warm.jmx': planFor(base, group({}, cookies(false), login)) })
-    return jmeter.run(join(folder, 'warm.jmx'))
-  })
-  return jmeter
-}
-
-let started: Promise<JMeter> | undefined
-
 export const cases: Cases = {}
 
 for (const [name, groups] of Object.entries(PLANS)) {
@@ -98,7 +72,7 @@ for (const [name, groups] of Object.entries(PLANS)) {
       writeFiles(folder, { 'plan.jmx': planFor(base, groups) })
       return join(folder, 'plan.jmx')
     }
-    const jmeter = await (started ??= startWarm(folder))
+    const jmeter = await warmJMeter(folder)
     const theirs = await record((base) => jmeter.run(write(base)))
     const ours = await record((base) => runIn(folder, [...STAMPEDE, write(base), '-l', 'errors<1%']))
     assert.equal(ours.result.code, theirs.result.some(({ isFailed }) => isFailed) ? 99 : 0, ours.result.output)

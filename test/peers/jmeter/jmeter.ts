@@ -4,11 +4,17 @@ import { existsSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
+import { haveTestTools } from '../../../scripts/ready.mjs'
 
 /** The real JMeter, as Debian packages it. */
 
 const HOME = '/usr/share/jmeter'
 const JARS = [`${HOME}/lib/*`, `${HOME}/lib/ext/*`, `${HOME}/bin/ApacheJMeter.jar`].join(':')
+const PACKAGES = {
+  javac: 'default-jdk-headless',
+  [`${HOME}/bin/ApacheJMeter.jar`]: 'jmeter',
+  [`${HOME}/lib/ext/ApacheJMeter_http.jar`]: 'jmeter-http',
+}
 const SOURCES = ['RunPlans.java', 'PlanRunner.java'].map((name) => join(import.meta.dirname, name))
 
 export interface Sample {
@@ -61,8 +67,7 @@ export class JMeter {
 
 /** Returns the folder with the classes. */
 function compiled(): string {
-  if (!existsSync(`${HOME}/lib/ext/ApacheJMeter_http.jar`))
-    throw new Error('JMeter is missing. Debian, Ubuntu: sudo apt-get install jmeter jmeter-http default-jdk-headless')
+  if (!haveTestTools(PACKAGES)) throw new Error('JMeter is missing.')
   const hash = createHash('sha256').update(SOURCES.map((file) => readFileSync(file)).join(''))
   const folder = join(import.meta.dirname, '../../../node_modules/.cache', `jmeter-${hash.digest('hex').slice(0, 12)}`)
   if (existsSync(join(folder, 'PlanRunner.class'))) return folder

@@ -2,7 +2,17 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { group } from '../../main/imports/jmeter/plan-text.ts'
-import { action, csv, fragment, get, loop, module, once, random, timer } from '../../main/imports/jmeter/thread-elements.ts'
+import {
+  action,
+  csv,
+  fragment,
+  get,
+  loop,
+  module,
+  once,
+  random,
+  timer,
+} from '../../main/imports/jmeter/thread-elements.ts'
 import { FILES, THREAD_PLANS } from '../../main/imports/jmeter/thread-plans.ts'
 import { runIn, STAMPEDE, writeFiles, type Cases } from '../programs.ts'
 import { record, type Recorded } from '../recording-server.ts'
@@ -13,8 +23,11 @@ const think = action(0, timer(1000, 100))
 
 const VISITS: Record<string, string> = {
   'ramp and loops': group({ users: 10, ramp: 5, loops: 3 }, once(get('/login')), get('/work')),
-  'think time': fragment('Think', think) + group({ users: 2, loops: 2 }, get('/one'), think, get('/two'), module('Think')),
-  'same name': group({ loops: 3 }, random('n', 600, 800), get('/large?n=${n}')) + group({ loops: 3 }, random('n', 10, 30), get('/small?n=${n}')),
+  'think time':
+    fragment('Think', think) + group({ users: 2, loops: 2 }, get('/one'), think, get('/two'), module('Think')),
+  'same name':
+    group({ loops: 3 }, random('n', 600, 800), get('/large?n=${n}')) +
+    group({ loops: 3 }, random('n', 10, 30), get('/small?n=${n}')),
   'function name': group({}, get('/create?n=${__Random(1000,9999,n)}'), get('/update?n=${__Random(1,9,n)}')),
   'csv in loop': group({}, get('/login'), loop(4, csv('codes.txt', 'code'), get('/redeem?code=${code}'))),
   'a timer before the first request': group({}, get('/now')) + group({}, timer(1000), get('/later')),
@@ -36,11 +49,17 @@ export const cases: Cases = {}
 
 // The ranges of the random numbers differ in their number of digits.
 for (const [name, groups] of Object.entries(VISITS))
-  cases[name] = async (folder) => assertSameLoad(...(await sentByBoth(folder, groups)), { describe: ({ url }) => url.replace(/\d/g, '0') })
+  cases[name] = async (folder) =>
+    assertSameLoad(...(await sentByBoth(folder, groups)), { describe: ({ url }) => url.replace(/\d/g, '0') })
 
 for (const [name, [groups, sent]] of Object.entries(THREAD_PLANS)) {
   cases[name] = async (folder) => {
-    const both = (await sentByBoth(folder, groups)).map((requests) => requests.map(({ url }) => url.slice(1)).sort().join(' '))
+    const both = (await sentByBoth(folder, groups)).map((requests) =>
+      requests
+        .map(({ url }) => url.slice(1))
+        .sort()
+        .join(' '),
+    )
     assert.deepEqual(both, [sent, sent])
     return sent
   }

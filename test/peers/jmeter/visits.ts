@@ -45,7 +45,10 @@ export function visitsOf(requests: Recorded[], failed: number): Visits {
     })
   })
   const totals = [
-    `shared values: ${requests.flatMap(({ url }): string[] => url.match(SHARED) ?? []).sort().join(' ')}`,
+    `shared values: ${requests
+      .flatMap(({ url }): string[] => url.match(SHARED) ?? [])
+      .sort()
+      .join(' ')}`,
     `connections: ${connectionsIn(requests)}, by user ${users.map(([, own]) => connectionsIn(own)).join(' ')}`,
     `failed: ${failed}`,
   ]
@@ -62,5 +65,8 @@ export function differentPause(ours: Visits, theirs: Visits): { text: string; sl
   const at = theirs.pauses.findIndex((ms, i) => Math.abs(ms - ours.pauses[i]) > TOLERANCE_MS)
   if (at < 0) return null
   const [own, other] = [ours.pauses[at], theirs.pauses[at]]
-  return { text: `the pause before "${theirs.lines[at]}" is ${own} ms instead of ${other} ms`, slower: own > other ? ours : theirs }
+  return {
+    text: `the pause before "${theirs.lines[at]}" is ${own} ms instead of ${other} ms`,
+    slower: own > other ? ours : theirs,
+  }
 }

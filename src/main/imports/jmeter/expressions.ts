@@ -51,7 +51,7 @@ function endOf(text: string, start: number): number | null {
 
 /** @param written from `${` to `}`. */
 function pieceOf(written: string): Piece {
-  const [, call, inside] = /^\$\{\s*(__\w+)\s*(?:\(([^]*)\))?\s*\}$/.exec(written) ?? []
+  const [, call, inside] = /^\$\{\s*(__(?!jm__)\w+)\s*(?:\(([^]*)\))?\s*\}$/.exec(written) ?? []
   return call === undefined
     ? { variable: written.slice(2, -1).trim() }
     : { call: call.slice(2), given: inside === undefined ? [] : argumentsOf(inside), written }

@@ -47,7 +47,7 @@ export interface WrittenFlow {
   thinkTimes: Map<string, string>
 }
 
-export interface FlowSettings extends Pick<ThreadContext, 'size' | 'shared' | 'placeOf'> {
+export interface FlowSettings extends Pick<ThreadContext, 'size' | 'kept' | 'shared' | 'placeOf'> {
   hasTimers: boolean
   /** The same users execute several iterations. */
   hasUsers: boolean

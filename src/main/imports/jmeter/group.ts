@@ -22,6 +22,7 @@ import type { UnreadParts } from './unread.ts'
 import type { Place, PlanValues } from './values.ts'
 import { SharedSequences } from './thread/shared-sequences.ts'
 import { keepsUsers } from '../../../shared/task/workload/user-rows.ts'
+import { keptIfMissing } from './missing-values.ts'
 
 /** Converts a thread group to a task of its own. */
 
@@ -92,7 +93,8 @@ export class GroupReader {
     const samplers = readers.flatMap((one) => one.samplers)
     for (const sampler of samplers) this.#context.unread.addRequest(sampler, false)
     const placeOf = this.#places(group, load, samplers)
-    const settings = { size: load, shared: this.#shared, placeOf, hasTimers: options.thinkTime !== false }
+    const kept = keptIfMissing(reader.samplers, values, used)
+    const settings = { kept, size: load, shared: this.#shared, placeOf, hasTimers: options.thinkTime !== false }
     const flows = readers.map((one) => one.write({ ...settings, hasUsers: !load.isOnce && keepsUsers(load.load) }))
     const inGroup = <T>(translate: () => T): T => values.within(reader.values, translate)
     const steps = inGroup(() => new GroupSteps({ ...this.#context, placeOf }, samplers))

@@ -21,7 +21,7 @@ export function extractionsOf(
   const valueBefore = (name: string, { element }: Sampler): string | null => {
     const isRepeated = controllersAround(element).some(({ type }) => /^(?:While|Foreach)/.test(type))
     const written = `\${${name}}`
-    if (extracted.has(name) || isRepeated || conditions.includes(name)) return null
+    if (extracted.has(name) || values.isSetByFlow(name) || isRepeated || conditions.includes(name)) return null
     // JMeter fails a request with braces in its URL without sending it, as a task does if a value is missing.
     return values.fixed(written) ?? (urls.includes(written) ? null : written)
   }
@@ -33,6 +33,17 @@ export function extractionsOf(
       for (const { name } of own) extracted.add(name)
       return [sampler, own]
     }),
+  )
+}
+
+/** The variables that keep their value if an extractor finds nothing, and are then sent. */
+export function keptIfMissing(samplers: readonly Sampler[], values: PlanValues, used: UsedNames): string[] {
+  const urls = samplers.map(({ element }) => unencodedIn(element)).join('\n')
+  return samplers.flatMap(({ scope }) =>
+    extractedBy(scope, values, used)
+      .filter((one) => withFallback(one, null) !== one)
+      .map(({ name }) => name)
+      .filter((name) => values.isDefined(name) || !urls.includes(`\${${name}}`)),
   )
 }
 

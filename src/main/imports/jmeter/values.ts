@@ -90,6 +90,10 @@ export class PlanValues {
     return this.#thread.changing.has(name)
   }
 
+  isSetByFlow(name: string): boolean {
+    return this.#thread.changing.get(name) === 'set'
+  }
+
   isOnlyExtracted(name: string): boolean {
     return this.#thread.changing.get(name) === 'extracted' && !this.isDefined(name)
   }
@@ -103,8 +107,10 @@ export class PlanValues {
     return this.#defined.has(name)
   }
 
-  /** What a variable holds until its thread sets it. */
+  /** What a variable holds until its thread sets it. The flow gives it this value. */
   firstValue(name: string, place: Place): string {
+    this.#thread.changing.set(name, 'set')
+    if (name.endsWith(' all')) return '[]'
     return templateOf(this.isDefined(name) ? this.#variable(name, place, 0) : [`\${${name}}`])
   }
 

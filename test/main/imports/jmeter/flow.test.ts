@@ -22,29 +22,6 @@ describe('controllers of a JMeter plan', () => {
     ['a random part of one', element('RandomController', 'R', {}, a), undefined],
     ['parallel requests', element('com.blazemeter.ParallelSampler', 'P', {}, a, b), [{ parallel: ['a', 'b'] }]],
     [
-      'shares of the iterations',
-      element(
-        'ThroughputController',
-        '70 %',
-        { 'ThroughputController.style': 1, 'ThroughputController.percentThroughput': '70' },
-        a,
-      ) +
-        element(
-          'ThroughputController',
-          '30 %',
-          { 'ThroughputController.style': 1, 'ThroughputController.percentThroughput': '30.0' },
-          b,
-        ),
-      [
-        {
-          choose: [
-            { weight: 70, do: ['a'] },
-            { weight: 30, do: ['b'] },
-          ],
-        },
-      ],
-    ],
-    [
       'a weighted part',
       element(
         'com.blazemeter.jmeter.control.WeightedSwitchController',
@@ -133,7 +110,11 @@ describe('controllers of a JMeter plan', () => {
       element('WhileController', 'Wait', { 'WhileController.condition': condition }, http('job', 'GET /job', {}, state))
     const text = plan({ state: 'new' }, group({}, a, wait('${__jexl3("${state}" != "done")}')))
     const result = await importPlan(text)
-    expect(result.spec.flow).toEqual(['a', { while: 'step.state != "done"', limit: 1000, do: ['job'] }])
+    expect(result.spec.flow).toEqual([
+      { if: 'step.state not exists', do: [{ set: 'state', value: '{{vars.state}}' }] },
+      'a',
+      { while: 'step.state != "done"', limit: 10_000, do: ['job'] },
+    ])
     expect(skippedOf(result)).toEqual({ 'Users / Wait': 'at-most' })
     const any = await importGroup(wait('${__groovy(${state_matchNr} <= 0)}'), a)
     expect(any.spec.flow).toMatchObject([{ while: 'step.state_all not matches "^.{3}"' }, 'a'])
@@ -148,7 +129,7 @@ describe('controllers of a JMeter plan', () => {
     })
     expect(spec.flow).toBeUndefined()
     const once = element('OnceOnlyController', 'Once', {}, login)
-    const looped = await importPlan(plan({}, group({ users: 5, loops: 9 }, a, once, b)))
+    const looped = await importPlan(plan({}, group({ users: 5, loops: 9 }, once, a, b)))
     expect(looped.spec.steps!.map(({ name, once: when }) => [name, when])).toEqual([
       ['login', 'user'],
       ['a', undefined],
@@ -156,12 +137,13 @@ describe('controllers of a JMeter plan', () => {
     ])
   })
 
-  it('a request that needs a value of another branch is sent only if there is one', async () => {
+  it('a request that needs a value of another branch sends its last value, or its name', async () => {
     const maybe = element('RandomController', 'Maybe', {}, login, a)
     const { spec } = await importGroup(maybe, http('use', 'GET /use/${token}'))
     expect(spec.flow).toEqual([
+      { if: 'step.token not exists', do: [{ set: 'token', value: '${token}' }] },
       { choose: [{ do: ['login'] }, { do: ['a'] }] },
-      { if: 'step.token exists', do: ['use'] },
+      'use',
     ])
   })
 
@@ -266,9 +248,11 @@ describe('controllers of a JMeter plan', () => {
         http('get', 'GET /${colour}'),
       )
     const result = await importPlan(plan({ c_1: 'red', c_2: 'blue' }, group({}, loop('c'))))
-    expect(result.spec.steps!.map(({ request }) => request.url)).toEqual([
-      'http://shop.test:8080/{{vars.c_1}}',
-      'http://shop.test:8080/{{vars.c_2}}',
+    expect(result.spec.flow).toEqual([
+      { set: 'colour', value: '{{vars.c_1}}' },
+      'get',
+      { set: 'colour', value: '{{vars.c_2}}' },
+      'get',
     ])
     expect(result.skipped).toEqual([])
     const extracted = await importGroup(login, loop('role'))

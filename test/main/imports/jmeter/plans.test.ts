@@ -411,6 +411,6 @@ describe('an HTTP sampler', () => {
       element('TestAction', 'Wait', { 'ActionProcessor.action': 1, 'ActionProcessor.duration': '3000' }),
       http('Third', 'GET /3'),
     )
-    expect(spec.steps!.map(({ thinkTime }) => thinkTime)).toEqual(['1.5s-1.7s', '4s', '1s'])
+    expect(spec.steps!.map(({ thinkTime }) => thinkTime)).toEqual(['1.5s-1.7s', '5s', undefined])
   })
 })

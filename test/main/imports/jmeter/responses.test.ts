@@ -54,11 +54,16 @@ describe('failures in a JMeter plan', () => {
 
 describe('an extractor of a JMeter plan', () => {
   it('leaves its variable as it was if it finds nothing', async () => {
-    const users = group({}, first(regex('(a)')), first(regex('(b)')), send('${v}'))
-    const extracted = async (variables: Record<string, string>) =>
-      (await importPlan(plan(variables, users))).spec.steps!.flatMap(({ extract }) => extract?.['v'] ?? [])
-    expect(await extracted({})).toEqual(['body "(a)" or "${v}"', 'body "(b)" or keep'])
-    expect(await extracted({ v: 'none' })).toEqual(['body "(a)" or "none"', 'body "(b)" or keep'])
+    const users = (loops: number): string => group({ loops }, first(regex('(a)')), send('${v}'))
+    expect((await importPlan(plan({}, users(1)))).spec.steps![0]!.extract).toEqual({ v: 'body "(a)" or "${v}"' })
+    for (const [text, value] of [
+      [plan({}, users(2)), '${v}'],
+      [plan({ v: 'none' }, users(1)), '{{vars.v}}'],
+    ]) {
+      const { spec } = await importPlan(text!)
+      expect(spec.steps![0]!.extract).toEqual({ v: 'body "(a)" or keep' })
+      expect(spec.flow![0]).toEqual({ if: 'step.v not exists', do: [{ set: 'v', value }] })
+    }
   })
 
   it('takes all groups from the same random match', async () => {

@@ -76,10 +76,10 @@ describe('a script in a JMeter plan', () => {
     const fixed = send('Fixed', 'vars.put("x", "2")')
     const random = send('Random', 'vars.put("x", "3")', 'vars.put("x", new Random().nextInt(5) + "")')
     const result = await importPlan(text(fixed, random))
-    expect(Object.values(requestsOf(result)).map(({ body }) => body)).toEqual(['{{vars.x_Fixed}}', '{{draw.x_Random}}'])
-    expect(result.spec).toMatchObject({ vars: { x_Fixed: '2' }, draw: { x_Random: '{{int 0 4}}' } })
+    const set = (value: string): object => ({ set: 'x', value })
+    expect(result.spec.flow).toEqual([set('2'), 'Fixed', set('3'), set('{{int 0 4}}'), 'Random'])
     expect(result.skipped).toEqual([])
-    expect(skippedOf(await importPlan(text(fixed, send('Other'))))).toEqual({ 'Fixed / Script': 'script' })
+    expect(await importPlan(text(fixed, send('Other')))).toMatchObject({ spec: { vars: { x: '2' } }, skipped: [] })
   })
 
   it.each([

@@ -1,5 +1,17 @@
 import { group } from './plan-text.ts'
-import { controller, counter, csv, defined, during, get, loop, once, parameter, percent, when } from './thread-elements.ts'
+import {
+  controller,
+  counter,
+  csv,
+  defined,
+  during,
+  get,
+  loop,
+  once,
+  parameter,
+  percent,
+  when,
+} from './thread-elements.ts'
 
 /** Plans with the paths that they send, sorted. `test/peers` confirms them with the real JMeter. */
 
@@ -14,7 +26,10 @@ export const THREAD_PLANS: Record<string, [groups: string, sent: string]> = {
   'a data set of two thread groups': [codes() + group({ loops: 2 }, x) + group({ users: 2 }, x), 'A B C D'],
   'a data set for each thread group': [codes({ shareMode: 'shareMode.group' }) + group({}, x) + group({}, x), 'A A'],
   'two data sets with one file': [group({ loops: 2 }, codes(), x, loop(1, codes(), x)), 'A B C D'],
-  'threads that stop at the end of a file': [group({ users: 2, loops: 9 }, codes({ recycle: false, stopThread: true }), x), 'A B C D'],
+  'threads that stop at the end of a file': [
+    group({ users: 2, loops: 9 }, codes({ recycle: false, stopThread: true }), x),
+    'A B C D',
+  ],
   'a loop until the end of a file': [
     group({}, during('"${x}" != "<EOF>"', codes({ recycle: false }), when('"${x}" != "<EOF>"', x)), a),
     'A B C D a',
@@ -23,10 +38,19 @@ export const THREAD_PLANS: Record<string, [groups: string, sent: string]> = {
     group({ loops: 2 }, loop(2, counter('x', { reset_on_tg_iteration: true, format: 'n00' }), x)),
     'n01 n01 n02 n02',
   ],
-  'a shared counter in a loop': [group({ users: 2 }, a, loop(2, counter('x', { per_user: false, end: '3' }), x)), '1 1 2 3 a a'],
+  'a shared counter in a loop': [
+    group({ users: 2 }, a, loop(2, counter('x', { per_user: false, end: '3' }), x)),
+    '1 1 2 3 a a',
+  ],
   'every third count': [group({ loops: 7 }, counter('x'), when('${x} % 3 == 0', x)), '3 6'],
-  'a value of the previous iteration': [group({ loops: 2 }, defined({ x: 'old' }), x, get('/a', parameter('x', ['new']))), 'a a new old'],
-  'a variable that is defined twice': [group({}, defined({ x: '1' }), defined({ y: '${x}' }), defined({ x: '2' }), get('/${x}${y}')), '21'],
+  'a value of the previous iteration': [
+    group({ loops: 2 }, defined({ x: 'old' }), x, get('/a', parameter('x', ['new']))),
+    'a a new old',
+  ],
+  'a variable that is defined twice': [
+    group({}, defined({ x: '1' }), defined({ y: '${x}' }), defined({ x: '2' }), get('/${x}${y}')),
+    '21',
+  ],
   'shares of all users': [group({ users: 5 }, percent(60, false, a), percent(40, false, b)), 'a a a b b'],
   'children in turn': [group({ loops: 3 }, controller('InterleaveControl', { style: 1 }, a, b)), 'a a b'],
   'once in each loop': [group({ loops: 2 }, loop(2, once(a), b)), 'a a b b b b'],

@@ -24,7 +24,10 @@ async function executed(groups: string): Promise<(string | number)[]> {
   const done: (string | number)[] = []
   for (const { spec } of workloadsIn(withRunValues(requireTaskSpec({ ...task, data: files })))) {
     const data = cursorsOf(await openData(spec), 1)
-    const { compiled, requests, iterations } = prepareSteps({ steps: [{ name: 'only', request: spec.request }], ...spec }, { data })
+    const { compiled, requests, iterations } = prepareSteps(
+      { steps: [{ name: 'only', request: spec.request }], ...spec },
+      { data },
+    )
     const users = Array.from({ length: spec.load.connections! }, (_, i) => new VirtualUser(i + 1, compiled))
     const iteration = (iterations[0] = new Iteration(0))
     for (let n = 1; n <= Math.min(totalIterations(spec.load)!, lastRowOf(spec, data)); n++) {
@@ -78,6 +81,8 @@ it('executes all rounds of a long loop', async () => {
 })
 
 it('reports shared rows that only some iterations read', async () => {
-  const result = await imported(group({ users: 2, loops: 2 }, counter('n'), when('${n} == 2', csv('codes.txt', 'x'), x)))
+  const result = await imported(
+    group({ users: 2, loops: 2 }, counter('n'), when('${n} == 2', csv('codes.txt', 'x'), x)),
+  )
   expect(skippedOf(result)).toEqual({ 'IfController / codes.txt': 'skips-values' })
 })

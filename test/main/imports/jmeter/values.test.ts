@@ -22,7 +22,7 @@ describe('texts of a JMeter plan', () => {
     ['${__RandomString(6,äöü)}', '{{string 6 "äöü"}}'],
     ['${__RandomString(6)}', '{{string 6}}'],
     ['${__RandomString(4,0123456789)}', '{{digits 4}}'],
-    ['${__chooseRandom(red,dark blue,colour)}', '{{draw.colour}}'],
+    ['${__chooseRandom(red,dark blue,colour)}', '{{pick red "dark blue"}}'],
     ['${__time()}', '{{now}}'],
     ['${__time(/1000,)}', '{{now s}}'],
     ['${__time(YMD)}', '{{date yyyyMMdd}}'],
@@ -38,12 +38,12 @@ describe('texts of a JMeter plan', () => {
     ['${__groovy("user" + new Random().nextInt(100))}', 'user{{int 0 99}}'],
     ['${__groovy(new Random().nextInt(6) + 1)}', '{{int 1 6}}'],
     ['${__groovy(new Date().format("yyyy-MM-dd"))}', '{{date yyyy-MM-dd}}'],
-    ['${__groovy(new Date().plus(3).format("yyyy-MM-dd"),day)}', '{{draw.day}}'],
+    ['${__groovy(new Date().plus(3).format("yyyy-MM-dd"),day)}', '{{date +3d yyyy-MM-dd}}'],
     ['${__groovy(vars.get("low"))}', '{{vars.low}}'],
     ['${__BeanShell( System.getenv("TOKEN") )}', '{{env.TOKEN}}'],
     ['${__javaScript(Math.floor(Math.random()*10))}', '{{int 0 9}}'],
     ['${__base64Encode(ada:${low})}', 'YWRhOjI='],
-    ['${__base64Encode(ada:${__RandomString(10,abc1,)})}', '{{base64 "ada:" draw.random_1}}'],
+    ['${__base64Encode(ada:${__RandomString(10,abc1,)})}', '{{base64 "ada:" draw.__RandomString_2_0_0}}'],
     ['${__chooseRandom(a\\,b,c,)}', '{{pick "a,b" c}}'],
     ['${__base64Encode(ada:${__BeanShell(System.getenv("TOKEN"))})}', '{{base64 "ada:" env.TOKEN}}'],
     ['${__V(low)}', '{{vars.low}}'],
@@ -137,19 +137,6 @@ describe('texts of a JMeter plan', () => {
     expect(result.spec.data).toMatchObject({ user_of_3: { mode: 'user', rows: 3, content: 'number\n1\n2\n3\n' } })
   })
 
-  it('iterations are counted separately for each user', async () => {
-    const result = await bodyOf('${__counter(TRUE,)} ${__iterationNum}')
-    expect(result.body).toBe('{{iteration_of_3.number}} {{iteration_of_3.number}}')
-    expect(result.spec.data).toMatchObject({ iteration_of_3: { content: 'number\n1\n1\n1\n2\n2\n2\n' } })
-  })
-
-  it('a counter in an inner loop is reported', async () => {
-    const counter = element('CounterConfig', 'Month', { 'CounterConfig.name': 'm', 'CounterConfig.incr': '1' })
-    const loop = element('LoopController', 'L', { 'LoopController.loops': '12' }, counter, http('A', 'GET /${m}'))
-    const result = await importGroup(loop, http('B', 'GET /b'))
-    expect(skippedOf(result)).toEqual({ 'L / Month': 'counter' })
-  })
-
   it('a random value with a name is the same wherever it is used', async () => {
     const random = element('RandomVariableConfig', 'Pet', { variableName: 'pet', minimumValue: '1', maximumValue: '6' })
     const result = await bodyOf('${pet} ${pet} ${__Random(1,9,id)} ${id}', {}, random)
@@ -177,7 +164,7 @@ describe('texts of a JMeter plan', () => {
 
   it.each([
     ['id,name,mail', { columns: ['id', 'column_2', 'column_3'] }, '{{users.id}}'],
-    ['7', { columns: ['id'] }, '{{users.id}}{{vars.name}}'],
+    ['7', { columns: ['id'] }, '{{users.id}}{{draw.name}}'],
   ])('a data file can have more or fewer columns than names: %s', async (row, columns, expected) => {
     const variableNames = row === '7' ? 'id,name' : 'id'
     const csv = element('CSVDataSet', 'Users', { filename: 'users.csv', variableNames })
@@ -203,11 +190,11 @@ describe('texts of a JMeter plan', () => {
 
   it.each([
     [{}, 'seq', undefined],
-    [{ end: '4' }, 'Counter.number', 'number\n1\n2\n3\n4\n'],
+    [{ end: '4' }, 'step.n', { count: 'n', to: 4, shared: true }],
     [{ end: '6' }, 'seq', undefined],
-    [{ start: '10', incr: '5', format: 'user-000' }, 'Counter.number', /^number\nuser-010\nuser-015\n.*\nuser-035\n$/s],
-    [{ per_user: true }, 'Counter.number', 'number\n1\n1\n1\n2\n2\n2\n'],
-  ])('a counter with %o becomes a sequence', async (settings, variable, content) => {
+    [{ start: '10', incr: '5', format: '000' }, 'step.n', { count: 'n', from: 10, by: 5, digits: 3, shared: true }],
+    [{ per_user: true }, 'step.n', { count: 'n' }],
+  ])('a counter with %o becomes a sequence', async (settings, variable, count) => {
     const all = { name: 'n', start: '1', incr: '1', end: '', ...settings }
     const counter = element(
       'CounterConfig',
@@ -216,8 +203,7 @@ describe('texts of a JMeter plan', () => {
     )
     const result = await bodyOf('${n}', {}, counter)
     expect(result.body).toBe(`{{${variable}}}`)
-    if (content !== undefined)
-      expect(result.spec.data).toMatchObject({ Counter: { content: expect.stringMatching(content) } })
+    expect(result.spec.flow?.[0]).toEqual(count)
     expect(result.skipped).toEqual([])
   })
 

@@ -176,7 +176,7 @@ describe('a Taurus scenario', () => {
       { transaction: 'buy', do: [`${SHOP}/cart`, { repeat: 3, do: [`${SHOP}/pay`] }] },
       { if: 'step.role == "admin"', do: [`${SHOP}/admin`] },
       { if: 'step.role != "admin"', do: [`${SHOP}/home`] },
-      { while: 'step.role == "new"', limit: 1000, do: [`${SHOP}/wait`] },
+      { while: 'step.role == "new"', limit: 10_000, do: [`${SHOP}/wait`] },
       { forEach: 'step.xs_all', as: 'x', limit: 10_000, do: [`${SHOP}/x`] },
     ])
     expect(skippedOf(result)).toEqual({

@@ -74,6 +74,7 @@ export class Usage {
     const control = controlOf(node, this.#parts.values)
     if (control.does === 'nothing') return
     const tested = 'text' in control ? this.#parts.values.namesIn(control.text) : []
+    if (control.does === 'forEach') tested.push(control.list)
     this.#read(tested, around, outer)
     for (const name of tested) this.of(name).isTested = true
     const runs = runsOf(control)

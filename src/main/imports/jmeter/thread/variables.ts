@@ -7,6 +7,7 @@ import type { Calls, Setter } from './setters.ts'
 import type { SharedSequences } from './shared-sequences.ts'
 import type { ThreadNode, TreeParts } from './tree.ts'
 import type { Usage } from './usage.ts'
+import { isField, ownerOf } from '../../../../shared/task/expressions/field-names.ts'
 
 /**
  * Translates the variables of a thread. One that has a single source, and is always set before it is read, becomes a
@@ -16,6 +17,8 @@ import type { Usage } from './usage.ts'
 export interface ThreadContext extends TreeParts {
   usage: Usage
   size: GroupSize
+  /** The variables that an extractor may leave as they are. */
+  kept: readonly string[]
   shared: SharedSequences
   /** The thread group becomes the setup or the teardown, which have no flow. */
   isStage: boolean
@@ -62,26 +65,22 @@ export class ThreadVariables {
    * @param login the controller whose steps are executed before the flow.
    */
   firstValues(login: ThreadNode | undefined): FlowPart[] {
-    const { usage, values, placeOf } = this.#context
+    const { usage, values, placeOf, kept, size } = this.#context
     return [...usage.variables].flatMap(([name, use]): FlowPart[] => {
       const ours = values.nameOf(name)
       if (this.#bindings.get(name) !== `step.${ours}` || !this.#isUsed(name)) return []
-      const isKept = use.writes.some(({ once }) => once !== undefined && once !== login)
-      if (!use.isReadEarly && !isKept && !(use.isExtracted && values.isDefined(name))) return []
-      return [
-        {
-          if: `step.${ours} not exists`,
-          do: [
-            {
-              set: ours,
-              value: values.firstValue(
-                name,
-                placeOf(() => null),
-              ),
-            },
-          ],
-        },
-      ]
+      const isOfOnce = use.writes.some(({ once }) => once !== undefined && once !== login)
+      const isRepeated = use.writes.some(({ max, isFirst }) => !isFirst && (max > 1 || size.iterations > size.users))
+      const mayStay =
+        kept.includes(name) && (isRepeated || use.writes.length > 1 || use.isTested || values.isDefined(name))
+      if (!use.isReadEarly && !isOfOnce && !mayStay) return []
+      const value = isField(ours)
+        ? '{}'
+        : values.firstValue(
+            name,
+            placeOf(() => null),
+          )
+      return [{ if: `step.${ownerOf(ours)} not exists`, do: [{ set: ownerOf(ours), value }] }]
     })
   }
 

@@ -173,7 +173,7 @@ export class FlowWriter {
 
   /** Null if a task cannot express the condition, or does not have its values. */
   #condition(text: string): string | null {
-    const { values, usage } = this.#context
+    const { values, usage, kept } = this.#context
     const bindings = this.variables.bindings()
     const condition = readCondition(text, values, (name) => bindings.get(name) ?? null)
     if (condition === null || typeof condition === 'boolean' || !bindings.has(condition.name)) return null
@@ -181,7 +181,8 @@ export class FlowWriter {
     const variable = bindings.get(condition.name)!
     // Until it is set, such a variable holds `${name}`, as in JMeter.
     const hasText =
-      variable.startsWith('step.') && (isReadEarly || setters.length > 0 || values.isDefined(condition.name))
+      variable.startsWith('step.') &&
+      (isReadEarly || setters.length > 0 || kept.includes(condition.name) || values.isDefined(condition.name))
     return `${variable} ${hasText ? condition.comparison.replace(/exists$/, () => 'matches "^[^$]"') : condition.comparison}`
   }
 
