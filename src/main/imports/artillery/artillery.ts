@@ -3,6 +3,7 @@ import { stepsIn } from '../../../shared/task/workload/flow.ts'
 import { formatThinkTime, isStage, MAX_STEPS } from '../../../shared/task/workload/steps.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { AuthSpec, FlowPart, LoadSpec, StepSpec } from '../../../shared/task/task.ts'
+import { accounted, noteUnread, peek } from '../common/accounting.ts'
 import { nameFrom, noteTaken, nothingLeft } from '../common/assemble.ts'
 import { givenValues } from '../common/given-values.ts'
 import { FoundAuth } from '../common/auth.ts'
@@ -14,7 +15,7 @@ import { repaired, written } from '../common/repair.ts'
 import { labelIn, Selection } from '../common/selection.ts'
 import { asJson, capturedBy, EACH, withJsonValues, type Captured, capturesIn } from './captures.ts'
 import { ScriptData } from './data.ts'
-import { expectedOf, expectPluginOf, matchedOf, type TextOf } from './expectations.ts'
+import { allowedStatuses, expectedOf, expectPluginOf, hasStrictMatch, matchedOf, type TextOf } from './expectations.ts'
 import { namesIn, wholeNamesIn } from './expressions.ts'
 import { FlowReader, type Call } from './flow.ts'
 import { loadOf } from './load.ts'
@@ -35,6 +36,15 @@ import { stepRequestOf } from './socket-request.ts'
 const PLUGINS =
   /^(?:ensure|expect|metrics-by-endpoint|apdex|publish-metrics|statsd|cloudwatch|datadog|slack|influxdb.*|.*report.*)$/
 
+/** See `noteUnread`. */
+const NO_EFFECT = `name description tags log $.x-* config.environments config.variables config.processor config.engines
+  config.target config.apdex config.statsInterval config.includeFiles config.bundling http.extendedMetrics
+  defaults.think jitter expect.outputFormat expect.formatter useOnlyRequestNames
+  skipEmptyLines=true loadAll=false skipHeader mode=uniform setContentLengthHeader
+  transports forceNew upgrade reconnection* rejectUnauthorized=true`
+/** Artillery sends this header by default. */
+const COMPRESSED = { 'Accept-Encoding': 'gzip, deflate, br' }
+
 /** Throws AppError `bad-input`. */
 export function parseArtillery(document: unknown, options: ImportOptions): Found {
   const notes = new ImportNotes()
@@ -44,20 +54,19 @@ export function parseArtillery(document: unknown, options: ImportOptions): Found
   const files = new FilesBeside(options, notes)
   const data = new ScriptData(script.config['payload'], files, (path) => values.fixed(path) ?? path)
   values.use(data)
-  for (const name of Object.keys(record(script.config['plugins'])))
-    if (!PLUGINS.test(name)) notes.skip(`plugins: ${name}`, 'unsupported')
+  notePlugins(script, notes)
   const reader = new FlowReader({ script, values, notes, thinkTime: options.thinkTime !== false })
-  const parts = flowOf(script, reader, notes)
+  const parts = flowOf(script, reader, values, notes)
   const { known, kept } = selected(reader.calls, { script, values, options, notes })
   const thresholds = thresholdsOf(script.config, notes)
-  const limitsErrors = thresholds.some((threshold) => threshold.startsWith('errors'))
-  const builder = new StepBuilder({ script, values, notes, files, options, limitsErrors })
+  const builder = new StepBuilder({ script, values, notes, files, options })
   const { steps, flow } = builder.build(kept, onlySteps(parts, new Set(kept.map(({ name }) => name))))
   if (steps.every(isStage)) throw nothingLeft(notes)
   const { vars, env, draw } = values
   const task = repaired(
     {
       load: loadOf(script.config, values, notes),
+      ...(kept.some((call) => socketActionOf(call) === null) ? { headers: COMPRESSED } : {}),
       steps,
       flow,
       thresholds: [...thresholds, ...(builder.hasExpectations ? [ALL_CHECKS] : [])],
@@ -74,6 +83,8 @@ export function parseArtillery(document: unknown, options: ImportOptions): Found
     notes,
   )
   if (task === null) throw nothingLeft(notes)
+  data.accountForUnused()
+  noteUnread(script.document, NO_EFFECT, notes)
   const [only, ...others] = script.scenarios
   const spec = requireTaskSpec({
     ...(others.length === 0 && only!.isNamed ? nameFrom(only!.name) : {}),
@@ -92,20 +103,38 @@ export function parseArtillery(document: unknown, options: ImportOptions): Found
   }
 }
 
+function notePlugins({ config }: Script, notes: ImportNotes): void {
+  for (const [name, settings] of Object.entries(record(config['plugins']))) {
+    if (!PLUGINS.test(name)) notes.skip(`plugins: ${name}`, 'unsupported')
+    if (name !== 'ensure' && name !== 'expect') accounted(settings)
+  }
+}
+
 /** Builds a flow in which each iteration chooses one scenario. `before` and `after` are executed once per run. */
-function flowOf({ scenarios, before, after }: Script, reader: FlowReader, notes: ImportNotes): FlowPart[] {
+function flowOf(
+  { scenarios, before, after }: Script,
+  reader: FlowReader,
+  values: ScriptValues,
+  notes: ImportNotes,
+): FlowPart[] {
   const once = before === null ? [] : reader.read(before, 'setup')
   const choices = scenarios.flatMap((scenario) => {
-    if (scenario.weight === 0) notes.skip(scenario.name, 'disabled')
-    const parts = scenario.weight === 0 ? [] : reader.read(scenario)
-    return parts.length === 0 ? [] : [{ scenario, parts }]
+    const given = values.number(scenario.weight)
+    if (given === null) notes.skip(`${scenario.name}: weight`, 'number-unknown', { value: 1 })
+    const weight = Math.floor(given ?? 1)
+    if (weight <= 0) {
+      notes.skip(scenario.name, 'disabled')
+      accounted(scenario.flow)
+    }
+    const parts = weight <= 0 ? [] : reader.read(scenario)
+    return parts.length === 0 ? [] : [{ scenario, weight, parts }]
   })
   const [only, ...others] = choices
   if (after !== null) once.push(...reader.read(after, 'teardown'))
   if (only === undefined) return once
   if (others.length === 0) return [...once, ...only.parts]
-  const choose = choices.map(({ scenario, parts }) => ({
-    ...(scenario.weight === 1 ? {} : { weight: scenario.weight }),
+  const choose = choices.map(({ scenario, weight, parts }) => ({
+    ...(weight === 1 ? {} : { weight }),
     do: stepsIn(parts).length > 1 ? [{ transaction: reader.transactionName(scenario.name), do: parts }] : parts,
   }))
   return [...once, { choose }]
@@ -126,17 +155,14 @@ function selected(calls: readonly Call[], { script, values, options, notes }: Co
     return { call, name: call.name, method: call.method, url: url.replace(/\?.*$/s, ''), path: pathname, origin }
   })
   const kept = new Selection(options.select).keep(known, notes)
+  for (const one of known) if (!kept.includes(one)) accounted(one.call.request)
   return { known, kept: kept.map(({ call }) => call) }
 }
 
 interface StepContext extends Context {
   files: FilesBeside
-  /** Whether a threshold limits the failed iterations. */
-  limitsErrors: boolean
 }
 
-/** In Artillery, a response with any status is a success. */
-const ANY_STATUS = 'status < 600'
 /** One failed `expect` fails a run of Artillery. */
 const ALL_CHECKS = 'checks >= 100%'
 
@@ -156,7 +182,7 @@ class StepBuilder {
     for (const { name } of all.slice(MAX_STEPS)) notes.skip(name, 'too-many', { most: MAX_STEPS })
     const calls = all.slice(0, MAX_STEPS)
     const compared = comparedIn(calls)
-    const used = new Set([...usedIn(calls, script), ...compared])
+    const used = new Set([...peek(() => usedIn(calls, script)), ...compared])
     const typed = wholeNamesIn(calls.map(({ request: { json, body } }) => [json, typeof body === 'object' && body]))
     const captured = calls.map((call) => withJsonValues(this.#capturedBy(call, used), typed))
     const skeleton = calls.map(({ name, once }, i) => {
@@ -184,7 +210,7 @@ class StepBuilder {
         isKnown,
       })
     })
-    const judged = this.#judged(calls, captured, texts)
+    const judged = this.#judged(calls, texts)
     const pairs = [...typed].map((name) => [values.nameOf(name), values.nameOf(asJson(name))])
     const outlines = withUsedForms(skeleton, [built, flow, judged], pairs)
     const found = new FoundAuth(
@@ -197,7 +223,7 @@ class StepBuilder {
     const someFollow = calls.some(({ request }) => followsRedirects(request))
     const steps = calls.map((call, i): StepSpec => {
       const { extract = {}, ...step } = outlines[i]!
-      const { checks, continues } = judged[i]!
+      const { checks, stops } = judged[i]!
       return {
         ...step,
         ...found.authorized(built[i]!, i),
@@ -205,19 +231,15 @@ class StepBuilder {
         ...(checks.length === 0 ? {} : { checks }),
         ...(call.pause.maxMs === 0 ? {} : { thinkTime: formatThinkTime(call.pause) }),
         ...(someFollow && !followsRedirects(call.request) ? { follow: false as const } : {}),
-        ...(continues ? { onFailure: 'continue' as const } : {}),
+        ...(stops ? {} : { onFailure: 'stop-if-missing' as const }),
       }
     })
     return { steps, flow }
   }
 
-  /** The checks of each step, and whether its iteration continues if it fails. */
-  #judged(
-    calls: readonly Call[],
-    captured: readonly Captured[][],
-    texts: readonly TextOf[],
-  ): { checks: string[]; continues: boolean }[] {
-    const { script, notes, limitsErrors } = this.#context
+  /** The checks of each step, and whether a failed one ends the iteration. An error status alone does not in Artillery. */
+  #judged(calls: readonly Call[], texts: readonly TextOf[]): { checks: string[]; stops: boolean }[] {
+    const { script, notes } = this.#context
     const plugin = expectPluginOf(script.config)
     const expected = calls.map((call, i) =>
       expectedOf(call, socketActionOf(call) === null ? plugin : null, texts[i]!, notes),
@@ -225,19 +247,11 @@ class StepBuilder {
     this.hasExpectations = expected.some((checks) => checks.length > 0)
     return calls.map((call, i) => {
       const checks = [...new Set([...expected[i]!, ...matchedOf(call, texts[i]!, notes)])]
-      if (socketActionOf(call) !== null) return { checks, continues: false }
-      const isExpected = expected[i]!.length > 0
-      // Like Artillery, the step continues after an error status, unless a value that it must capture is missing.
-      const isLenient = !captured[i]!.some(({ isStrict }) => isStrict) && call.once === undefined
-      // A threshold on errors counts failed iterations. If there is one, a request without a response must end its
-      // iteration.
-      const mustStop = isLenient && captured[i]!.length === 0 && limitsErrors && calls.length > 1
-      const continues = isLenient && !mustStop && !(isExpected && plugin!.endsUser)
-      // An ignored `expect` might allow an error status, so the step accepts any status.
-      const mayBeWanted = !isExpected && call.request['expect'] !== undefined && (!continues || limitsErrors)
-      const takesAnyStatus = mustStop || mayBeWanted || (this.hasExpectations && call.once === undefined)
-      if (takesAnyStatus && !checks.some((check) => check.startsWith('status'))) checks.push(ANY_STATUS)
-      return { checks, continues }
+      const stops = hasStrictMatch(call) || call.once !== undefined || (expected[i]!.length > 0 && plugin!.endsUser)
+      if (socketActionOf(call) !== null) return { checks, stops: true }
+      if (checks.some((check) => check.startsWith('status'))) return { checks, stops }
+      if (this.hasExpectations && call.once === undefined) notes.skip(call.place, 'status-checked')
+      return { checks: [...checks, ...allowedStatuses(call)], stops }
     })
   }
 
@@ -250,11 +264,10 @@ class StepBuilder {
   }
 }
 
-function extractionOf({ name, expression, isStrict, isJson }: Captured, compared: ReadonlySet<string>): string {
-  // A value in a condition gets no default, because the condition must see whether it is missing.
-  return isStrict || compared.has(name) || name.includes(EACH)
-    ? expression!
-    : `${expression} or ${JSON.stringify(isJson ? '""' : '')}`
+function extractionOf({ name, expression, isStrict, isJson, isText }: Captured, compared: ReadonlySet<string>): string {
+  if (isStrict || name.includes(EACH)) return expression!
+  // Artillery writes a missing JSON value as JavaScript does. For a condition, it must be falsy.
+  return `${expression} or ${JSON.stringify(isJson ? '""' : isText || compared.has(name) ? '' : 'undefined')}`
 }
 
 /**

@@ -1,3 +1,4 @@
+import { accounted } from '../common/accounting.ts'
 import { jsonExtraction, onlyGroup } from '../common/extractions.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
 import { cssSelector, isValidExtraction, xpathSelector } from '../common/selectors.ts'
@@ -17,24 +18,28 @@ export interface Captured {
 }
 
 /**
- * @param used the names that the script uses. Only these are extracted.
+ * @param used the names that the script uses. Others are only extracted if the scenario ends without them.
  * @param isStrict the script's default for `strict`.
  */
 export function capturedBy(request: Foreign, used: ReadonlySet<string>, isStrict: boolean): Captured[] {
   return capturesIn(request).flatMap((capture) => {
     const as = text(capture['as']) ?? ''
     const isNeeded = (capture['strict'] ?? isStrict) !== false
-    return [...used]
+    const names = [...used]
       .filter((name) => name === as || (name.startsWith(as) && splitName(name).base === as))
-      .map((name) => {
-        const expression = expressionOf(capture, name.slice(as.length))
-        return {
-          name: name.includes(EACH) ? asList(name) : name,
-          expression: expression !== null && isValidExtraction(expression) ? expression : null,
-          isText: capture['json'] === undefined,
-          isStrict: isNeeded,
-        }
-      })
+      .map((name) => (name.includes(EACH) ? `${name.split(EACH)[0]}${EACH}` : name))
+    if (names.length === 0 && !isNeeded) accounted(capture)
+    // With this suffix, null counts as a value.
+    const suffix = names.length === 0 && capture['json'] !== undefined ? ' as json' : ''
+    return [...new Set(names.length === 0 && isNeeded && as !== '' ? [as] : names)].map((name) => {
+      const expression = expressionOf(capture, name.slice(as.length))?.concat(suffix) ?? null
+      return {
+        name: name.includes(EACH) ? asList(name) : name,
+        expression: expression !== null && isValidExtraction(expression) ? expression : null,
+        isText: capture['json'] === undefined,
+        isStrict: isNeeded,
+      }
+    })
   })
 }
 
@@ -46,6 +51,11 @@ export const SEVERAL = /\[\*\]|\.\.|\.\*|\[\?|\[[\d -]*[:,]/
 /** The name for the list of all values that a loop goes through. */
 export function asList(name: string): string {
   return `${name} list`
+}
+
+/** The name for the current element of a loop. */
+export function asElement(list: string): string {
+  return `${list} item`
 }
 
 /** The name for the JSON form of a captured value. It has a space, so no name in a script can be the same. */

@@ -1,6 +1,8 @@
 import type { ScriptValues } from './values.ts'
 import { withVariables } from '../common/check-variables.ts'
 
+/** Any text but an empty one, `0` and `false`. Regular expressions of tasks have no look-ahead. */
+const TRUTHY = '^(?:[^0f]|0.|f.{0,3}$|f[^a]|fa[^l]|fal[^s]|fals[^e]|false.)'
 const VARIABLE = /^(not\s+|!\s*)?([A-Za-z_][\w.]*)$/
 const COMPARISON =
   /^([A-Za-z_][\w.]*)\s*(==|!=|<=|>=|<|>)\s*(?:"([^"]*)"|'([^']*)'|(-?\d+(?:\.\d+)?|true|false)|([A-Za-z_][\w.]*))$/
@@ -24,7 +26,9 @@ export function readCondition(
   if (name !== undefined) {
     const known = fixedValue(name)
     if (known !== null) return ['', '0', 'false'].includes(known) === (not !== undefined)
-    return `step.${values.nameOf(name)} ${not === undefined ? 'exists' : 'not exists'}`
+    const subject = values.compared(`{{ ${name} }}`, () => isCaptured(name))
+    if (subject === null) return null
+    return `${withVariables(subject).slice(2, -2)} ${not === undefined ? '' : 'not '}matches "${TRUTHY}"`
   }
   const [, compared, operator = '', double, single, bare, other] = COMPARISON.exec(text) ?? []
   if (compared === undefined) return null

@@ -1,7 +1,8 @@
-import { writeCsv } from '../../../shared/csv.ts'
+import { accounted } from '../common/accounting.ts'
 import { columnsOf, dataName, DELIMITERS, headerIn, type DataSets } from '../common/data-sets.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
-import { list, record, text, writtenOf, type Foreign } from '../common/foreign.ts'
+import { list, record, text, type Foreign } from '../common/foreign.ts'
+import { keysIn, valueAt } from './expressions.ts'
 
 /** Data files (`payload`), and lists from which each virtual user gets one element. */
 export class ScriptData {
@@ -9,6 +10,8 @@ export class ScriptData {
   readonly #payloads: readonly Foreign[]
   readonly #files: FilesBeside
   readonly #pathOf: (written: string) => string
+  /** For each list, the paths that are used within its elements. */
+  readonly #paths = new Map<unknown, Set<string>>()
   readonly #known = new Map<unknown, string>()
 
   /** @param pathOf replaces variables in a path. */
@@ -32,18 +35,22 @@ export class ScriptData {
    * Stores a list as a data set with random rows, and returns the variable for one column. Used for lists of objects,
    * and of strings that do not fit into `{{pick …}}`.
    */
-  element(name: string, elements: readonly unknown[], column: string): string {
-    const rows = elements.map((element) => (typeof element === 'object' ? record(element) : { value: element }))
-    const columns = [...new Set(rows.flatMap((row) => Object.keys(row)))]
-    const names = columnsOf(columns)
-    let data = this.#known.get(elements)
-    if (data === undefined) {
-      data = dataName(name, this.data)
-      const cells = rows.map((row) => columns.map((one) => writtenOf(row[one])))
-      this.data[data] = { csv: `${data}.csv`, mode: 'random', content: writeCsv([names, ...cells], ',') }
-      this.#known.set(elements, data)
-    }
-    return `${data}.${names[columns.indexOf(column)]}`
+  element(name: string, elements: readonly unknown[], path: string): string {
+    const data = this.#known.get(elements) ?? dataName(name, this.data)
+    const paths = [...(this.#paths.get(elements) ?? new Set<string>()).add(path)]
+    const columns = columnsOf(paths.map((one) => keysIn(one).join('_') || 'value'))
+    const rows = elements.map((element) =>
+      JSON.stringify(Object.fromEntries(paths.map((one, i) => [columns[i]!, valueAt(element, one) ?? null]))),
+    )
+    this.data[data] = { jsonl: `${data}.jsonl`, mode: 'random', content: `${rows.join('\n')}\n` }
+    this.#known.set(elements, data)
+    this.#paths.set(elements, new Set(paths))
+    return `${data}.${columns[paths.indexOf(path)]}`
+  }
+
+  /** The settings of a file have no effect if no request uses it. */
+  accountForUnused(): void {
+    accounted(this.#payloads.filter((one) => !this.#known.has(one)))
   }
 
   #fieldsOf(payload: Foreign): string[] {

@@ -1,3 +1,4 @@
+import { accounted } from '../common/accounting.ts'
 import { escaped, jsonPathOf } from '../common/extractions.ts'
 import { member, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
@@ -35,6 +36,8 @@ export function expectPluginOf(config: Foreign): ExpectPlugin | null {
 export function expectedOf(call: Call, plugin: ExpectPlugin | null, textOf: TextOf, notes: ImportNotes): string[] {
   const { request, place, once } = call
   const written = [request['expect'] ?? []].flat()
+  // Each expectation is converted or listed below.
+  accounted(written)
   if (plugin === null || once !== undefined) {
     if (written.length > 0) notes.skip(`${place}: expect`, 'expect-ignored')
     return []
@@ -45,6 +48,18 @@ export function expectedOf(call: Call, plugin: ExpectPlugin | null, textOf: Text
     place,
     notes,
   )
+}
+
+/** The error statuses that a request expects. They are no errors, even where Artillery ignores `expect`. */
+export function allowedStatuses({ request }: Call): string[] {
+  const codes = [request['expect']].flat().flatMap((one) => member(one, 'statusCode'))
+  const errors = codes.map(Number).filter((code) => code >= 400 && code < 600)
+  return errors.length === 0 ? [] : [`status in 200-399,${errors.join(',')}`]
+}
+
+/** Whether a failed `match` ends the virtual user. */
+export function hasStrictMatch({ request }: Call): boolean {
+  return [request['match'] ?? []].flat().filter((one) => member(one, 'strict') !== false).length > 0
 }
 
 /** The checks of `match`. */

@@ -1,3 +1,6 @@
+import { lazyObject, peek } from '../common/accounting.ts'
+import { member } from '../common/foreign.ts'
+
 /** Splits a text of Artillery into text and expressions in braces: `/orders/{{ id }}`. */
 export type Piece = string | { expression: string; written: string }
 
@@ -43,7 +46,7 @@ export function wholeNamesIn(value: unknown): Set<string> {
 function eachText(value: unknown, visit: (text: string) => void): void {
   if (typeof value === 'string') visit(value)
   else if (typeof value === 'object' && value !== null)
-    for (const [name, inner] of Object.entries(value)) {
+    for (const [name, inner] of peek(() => Object.entries(value))) {
       if (name.includes('{{')) visit(name)
       eachText(inner, visit)
     }
@@ -69,21 +72,24 @@ export function replaced(value: unknown, replace: (expression: string) => unknow
   }
   if (Array.isArray(value)) return value.map((one) => replaced(one, replace))
   if (typeof value !== 'object' || value === null) return value
-  return Object.fromEntries(
-    Object.entries(value).map(([name, inner]) => [String(replaced(name, replace)), replaced(inner, replace)]),
+  return lazyObject(
+    Object.keys(value).map((name) => [String(replaced(name, replace)), () => replaced(member(value, name), replace)]),
   )
 }
 
 /** Looks up a path such as `.name` or `[0].id` in a value. Returns undefined if the path does not exist. */
 export function valueAt(value: unknown, path: string): unknown {
-  const names = [...path.matchAll(/\.?([^.[\]'"]+)|\[['"]?([^\]'"]+)['"]?\]/g)].map(([, name, index]) => name ?? index!)
-  return names.reduce<unknown>(
+  return keysIn(path).reduce<unknown>(
     (inner, name) =>
       typeof inner === 'object' && inner !== null && Object.hasOwn(inner, name)
         ? (inner as Record<string, unknown>)[name]
         : undefined,
     value,
   )
+}
+
+export function keysIn(path: string): string[] {
+  return [...path.matchAll(/\.?([^.[\]'"]+)|\[['"]?([^\]'"]+)['"]?\]/g)].map(([, name, index]) => name ?? index!)
 }
 
 /** `user.items[0]` → `user` and `.items[0]`. */

@@ -1,14 +1,17 @@
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
+import { formatThinkTime } from '../../../shared/task/workload/steps.ts'
 import { MAX_LOOP_LIMIT, stepsIn } from '../../../shared/task/workload/flow.ts'
+import { accounted, lazyObject } from '../common/accounting.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { StepNames } from '../common/names.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { asList, capturedPath, capturesIn, EACH, SEVERAL } from './captures.ts'
+import { asElement, asList, capturedPath, capturesIn, EACH, SEVERAL } from './captures.ts'
 import { readCondition } from './conditions.ts'
 import { namesIn, piecesOf, replaced, splitName, valueAt } from './expressions.ts'
 import { pauseOf, type Pause } from './pauses.ts'
 import type { Scenario, Script } from './script.ts'
 import { listsIn, type ScriptValues } from './values.ts'
+import { hasPool } from './transport.ts'
 import { isSocketEngine, SocketFlow } from './socket-flow.ts'
 
 /** Reads the steps of scenarios: which requests an iteration sends, and in which order. */
@@ -59,10 +62,8 @@ export class FlowReader {
   readonly calls: Call[] = []
   readonly #context: Context
   readonly #names = new StepNames()
-  /** The request to which the next pause belongs; `loop` directly after a loop, where a pause cannot be kept. */
-  #last: Call | 'loop' | null = null
-  /** Names a pause that was left out after a loop. It is reported only if another request follows. */
-  #lostPause: string | null = null
+  /** The request that is always sent directly before this place. A pause here becomes its `thinkTime`. */
+  #last: Call | null = null
   #scenario = ''
   #socket: SocketFlow | null = null
   #cookies: Foreign = {}
@@ -76,28 +77,27 @@ export class FlowReader {
   read(scenario: Scenario, once?: StepSpec['once']): FlowPart[] {
     const { notes } = this.#context
     ;[this.#scenario, this.#once, this.#last, this.#cookies] = [scenario.name, once, null, {}]
-    this.#lostPause = null
     this.#socket = isSocketEngine(scenario.engine) ? new SocketFlow(scenario, this.#context.script.config) : null
     if (scenario.engine !== 'http' && this.#socket === null) {
       notes.skip(`${scenario.name}: ${scenario.engine}`, 'not-http')
+      accounted(scenario.flow)
       return []
     }
     for (const name of scenario.functions) notes.skip(`${scenario.name}: ${name}`, 'script')
-    for (const name of this.#socket?.unsupported ?? []) notes.skip(`${scenario.name}: ${name}`, 'unsupported')
-    const parts = this.#parts(this.#socket?.steps ?? scenario.flow)
-    this.#endWithoutPause()
-    return parts
+    const parts = this.#parts(this.#withoutLastPause(this.#socket?.steps ?? scenario.flow))
+    return stepsIn(parts).length === 0 ? [] : parts
   }
 
-  /** Removes a pause at the end. It delays no request, and only matters if the number of virtual users is limited. */
-  #endWithoutPause(): void {
-    const { notes, script } = this.#context
-    if (this.#last === null || this.#last === 'loop' || this.#last.pause.maxMs === 0) return
-    this.#last.pause = { minMs: 0, maxMs: 0 }
+  /** A pause at the end delays no request. It only matters if the number of virtual users is limited. */
+  #withoutLastPause(flow: readonly unknown[]): readonly unknown[] {
+    const { notes, script, thinkTime } = this.#context
+    const end = flow.findLastIndex((step) => (member(step, 'think') ?? member(step, 'log')) === undefined) + 1
+    const hasPause = flow.slice(end).some((step) => member(step, 'think') !== undefined)
     const isLimited = [script.config, ...list(script.config['phases'])].some(
       (one) => member(one, 'maxVusers') !== undefined,
     )
-    if (isLimited) notes.skip(`${this.#scenario}: think`, 'last-pause')
+    if (thinkTime && hasPause && isLimited) notes.skip(`${this.#scenario}: think`, 'last-pause')
+    return flow.slice(0, end)
   }
 
   /** A name that no step has. */
@@ -124,6 +124,7 @@ export class FlowReader {
     const [method = ''] = Object.keys(step)
     if (METHODS.has(method.toLowerCase())) return this.#request(method, step[method])
     if (method !== '') this.#context.notes.skip(`${this.#scenario}: ${method}`, 'unsupported')
+    accounted(step)
     return []
   }
 
@@ -135,7 +136,9 @@ export class FlowReader {
     )
     const place = `${this.#scenario}: ${name}`
     const condition = this.#conditionOf(request, place)
-    if (condition === false) {
+    const probability = Number(request['probability'] ?? 100)
+    if (condition === false || probability <= 0) {
+      accounted(request)
       this.#context.notes.skip(place, 'disabled')
       return []
     }
@@ -143,10 +146,8 @@ export class FlowReader {
     const cookies = this.#cookies
     const call: Call = { name, method: verb, request, cookies, place, pause: { minMs: 0, maxMs: 0 }, once: this.#once }
     this.calls.push(call)
-    this.#last = call
-    if (this.#lostPause !== null) this.#context.notes.skip(this.#lostPause, 'pause-after-loop')
-    this.#lostPause = null
-    const parts = byChance(name, Number(request['probability'] ?? 100))
+    const parts = byChance(name, probability)
+    this.#last = condition === true && parts[0] === name ? call : null
     return condition === true ? parts : [{ if: condition, do: parts }]
   }
 
@@ -155,7 +156,9 @@ export class FlowReader {
     const written = text(request['ifTrue'])
     if (written === undefined) return true
     const isCaptured = (name: string): boolean =>
-      this.calls.some((call) => capturesIn(call.request).some((one) => one['as'] === name))
+      this.calls.some((call) =>
+        capturesIn(call.request).some((one) => one['as'] === name || one['as'] === splitName(name).base),
+      )
     const condition = readCondition(written, this.#context.values, isCaptured)
     if (condition === null) this.#context.notes.skip(`${place}: ifTrue ${written}`, 'condition')
     return condition ?? true
@@ -163,12 +166,13 @@ export class FlowReader {
 
   #think(step: Foreign): FlowPart[] {
     const { notes, script, thinkTime, values } = this.#context
-    if (!thinkTime) return []
+    if (!thinkTime || this.#once !== undefined) return []
     const pause = pauseOf(step, script.config, values)
     const place = `${this.#scenario}: think ${text(step['think'])}`
+    if (Number(step['think']) % 1 > 0) notes.skip(`think: ${text(step['think'])}`, 'fraction')
     if (pause === null) notes.skip(place, 'pause-unknown')
-    else if (this.#last === 'loop') this.#lostPause = place
-    else if (this.#last !== null) {
+    else if (this.#last === null) return pause.maxMs === 0 ? [] : [{ pause: formatThinkTime(pause) }]
+    else {
       const { minMs, maxMs } = this.#last.pause
       this.#last.pause = { minMs: minMs + pause.minMs, maxMs: maxMs + pause.maxMs }
     }
@@ -185,6 +189,7 @@ export class FlowReader {
     }
     const { body, index, element, place } = loop
     const { over } = step
+    accounted(over)
     const lists = typeof over === 'string' ? listsIn(script.config['variables'], over) : undefined
     if (typeof over === 'string' && lists === undefined) return this.#loopOverCaptured(loop, over)
     if (step['whileTrue'] !== undefined) {
@@ -196,21 +201,20 @@ export class FlowReader {
     return this.#countedLoop(loop, this.#countOf(step, values), null)
   }
 
-  /** A `forEach` block has one value at a time. A loop that needs more runs once, with the first element. */
+  /** A `forEach` block has no index. A loop that needs one runs once, with the first element. */
   #loopOverCaptured({ body, index, element, place }: Loop, over: string): FlowPart[] {
     const { notes, values } = this.#context
-    const [used, ...others] = [...namesIn(body)].map(splitName).filter(({ base }) => base === index || base === element)
+    const used = [...namesIn(body)].map((name) => splitName(name).base)
     const paths = this.calls.flatMap(({ request }) => capturedPath(request, splitName(over).base) ?? [])
     const isList = paths.length > 0 && !paths.some((path) => SEVERAL.test(path)) && !over.includes(EACH)
-    if (!isList || used?.base !== element || others.length > 0 || this.#once !== undefined) {
+    if (!isList || !used.includes(element) || used.includes(index) || this.#once !== undefined) {
       notes.skip(`${place} over ${over}`, 'first-element')
       return this.#repeated(1, withLoopValues(body, { [element]: `{{ ${over}[0] }}`, [index]: 0 }))
     }
-    const name = `${over}${EACH}${used.path}`
-    const parts = this.#parts(withLoopValues(body, { [element]: `{{ ${over}${EACH} }}` }))
-    this.#last = 'loop'
+    const name = `${over}${EACH}`
+    const parts = this.#inBlock(() => this.#parts(withLoopValues(body, { [element]: `{{ ${name} }}` })))
     const forEach = `step.${values.nameOf(asList(name))}`
-    return parts.length === 0 ? [] : [{ forEach, as: values.nameOf(name), limit: MAX_LOOP_LIMIT, do: parts }]
+    return parts.length === 0 ? [] : [{ forEach, as: values.nameOf(asElement(over)), limit: MAX_LOOP_LIMIT, do: parts }]
   }
 
   /** Each iteration goes through one of the lists, chosen at random. */
@@ -221,9 +225,7 @@ export class FlowReader {
     if (lists.length === 1) return over(all)
     if (all.length * loop.body.length > MAX_WRITTEN_OUT)
       return this.#loopAtRandom(loop, { from: 0, to: Math.ceil(all.length / lists.length) }, all)
-    const choose = lists.map((elements) => ({ do: over(elements) }))
-    // Do not attach a later pause to the last request of only one of the lists.
-    this.#last = 'loop'
+    const choose = lists.map((elements) => ({ do: this.#inBlock(() => over(elements)) }))
     return choose.every((choice) => choice.do.length === 0) ? [] : [{ choose }]
   }
 
@@ -259,22 +261,33 @@ export class FlowReader {
     const [, from, to] = /^(\d+)\s*-\s*(\d+)$/.exec(written) ?? []
     if (from !== undefined) return { from: Number(from), to: Number(to) }
     const count = Number(written)
-    if (written !== '' && count >= 0) return { from: 0, to: Math.round(count) }
+    if (written !== '' && count > 0) return { from: 0, to: Math.round(count) }
     this.#context.notes.skip(`${this.#scenario}: loop ${written}`.trim(), 'once-per-iteration')
     return { from: 0, to: 1 }
   }
 
   #repeated(count: number, body: readonly unknown[]): FlowPart[] {
-    const parts = this.#parts(body)
-    // Do not attach a later pause to the last request of the loop, where it would be repeated.
-    if (count > 1 && parts.length > 0) this.#last = 'loop'
+    const parts = count === 1 ? this.#parts(body) : this.#inBlock(() => this.#parts(body))
+    if (count > MAX_REPETITIONS)
+      this.#context.notes.skip(`${this.#scenario}: loop ${count}`, 'fewer-rounds', { most: MAX_REPETITIONS })
     if (parts.length === 0 || count < 1) return []
     return count === 1 ? parts : [{ repeat: Math.min(count, MAX_REPETITIONS), do: parts }]
   }
 
-  /** Only single requests can be sent in parallel. */
+  /** A pause within a block must not join a request outside of it, or the other way round. */
+  #inBlock(read: () => FlowPart[]): FlowPart[] {
+    this.#last = null
+    const parts = read()
+    this.#last = null
+    return parts
+  }
+
+  /** Only single requests can be sent in parallel. On the one connection of a user, they follow each other. */
   #parallel(steps: readonly unknown[]): FlowPart[] {
+    const before = this.calls.length
     const parts = this.#parts(steps)
+    const isOneServer = this.calls.slice(before).every(({ request }) => text(request['url'])?.startsWith('/'))
+    if (isOneServer && !hasPool(this.#context.script.config)) return parts
     const names = parts.filter((part) => typeof part === 'string')
     if (names.length === parts.length) return names.length > 1 ? [{ parallel: names }] : parts
     if (stepsIn(parts).length > 0) this.#context.notes.skip(`${this.#scenario}: parallel`, 'one-by-one')
@@ -292,11 +305,15 @@ function withLoopValues(body: readonly unknown[], given: Readonly<Record<string,
     const isVariable = typeof value === 'string' && value.startsWith('{{')
     return isVariable ? value.replace(/ \}\}$/, `${path} }}`) : (valueAt(value, path) ?? '')
   }
-  return body.flat(5).map((step) => {
-    const { loop, ...others } = record(step)
-    // A loop inside has variables of its own.
-    return loop === undefined ? replaced(step, valueOf) : { ...record(replaced(others, valueOf)), loop }
-  })
+  // A loop inside has variables of its own.
+  return body
+    .flat(5)
+    .map(record)
+    .map((step) =>
+      lazyObject(
+        Object.keys(step).map((key) => [key, () => (key === 'loop' ? step[key] : replaced(step[key], valueOf))]),
+      ),
+    )
 }
 
 /** `/orders/{{ id }}?page=1` → `/orders/{id}?page=1` */

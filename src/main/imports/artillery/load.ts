@@ -25,7 +25,7 @@ export function loadOf(config: Foreign, values: ScriptValues, notes: ImportNotes
   const [only, ...others] = phases
   // Without phases, there is one virtual user.
   if (only === undefined) return { connections: 1, requests: 1 }
-  const limits = limitsOf(config, written, values)
+  const limits = limitsOf(config, written, values, notes)
   if (others.length > 0 || only.from !== only.to) return { stages: stagesOf(phases), ...limits }
   const { seconds, from, count } = only
   const total = Math.max(1, Math.round(count ?? from * seconds))
@@ -72,10 +72,20 @@ function stagesOf(phases: readonly Phase[]): StageSpec[] {
 }
 
 /** Maximum number of virtual users and connections at a time. */
-function limitsOf(config: Foreign, phases: readonly Foreign[], values: ScriptValues): Partial<LoadSpec> {
+function limitsOf(
+  config: Foreign,
+  phases: readonly Foreign[],
+  values: ScriptValues,
+  notes: ImportNotes,
+): Partial<LoadSpec> {
   const users = [config, ...phases].flatMap((one) => values.number(one['maxVusers']) ?? [])
   const pool = values.number(member(config['http'], 'pool'))
   const isRandom = [config, ...phases].some((one) => one['mode'] === 'poisson')
+  const sending = phases.filter(({ pause }) => pause === undefined)
+  const differs = (valueOf: (phase: Foreign) => unknown): boolean => new Set(sending.map(valueOf)).size > 1
+  if (differs(({ maxVusers }) => values.number(maxVusers)))
+    notes.skip('maxVusers', 'all-phases', { value: Math.max(...users) })
+  if (differs(({ mode = config['mode'] }) => mode === 'poisson')) notes.skip('mode', 'all-phases', { value: 'poisson' })
   return {
     ...(users.length === 0 ? {} : { maxInFlight: Math.max(1, ...users) }),
     ...(pool === null || pool < 1 ? {} : { connections: Math.round(pool) }),

@@ -13,11 +13,6 @@ import type { IsKnown, ScriptValues } from './values.ts'
 
 const NO_HOST = 'http://127.0.0.1:8080'
 const IN_URL = new Set(['GET', 'HEAD'])
-/** Settings that are read here or elsewhere, or that change nothing in a load test. */
-const KNOWN = new Set(
-  `url uri name headers cookie json body form formData qs auth capture match expect ifTrue probability followRedirect
-   gzip beforeRequest afterResponse setContentLengthHeader tags`.split(/\s+/),
-)
 
 export interface RequestSource {
   call: Call
@@ -34,16 +29,18 @@ export function requestOf(source: RequestSource): RequestSpec {
   const { call, notes } = source
   for (const hook of ['beforeRequest', 'afterResponse'])
     for (const name of [call.request[hook] ?? []].flat()) notes.skip(`${call.place}: ${hook} ${text(name)}`, 'script')
-  for (const name of Object.keys(call.request))
-    if (!KNOWN.has(name)) notes.skip(`${call.place}: ${name}`, 'unsupported')
   const headers = headersOf(source)
   const body = bodyOf(source, headers)
+  if (call.request['gzip'] === false) headers.addDefault('Accept-Encoding', 'identity')
   return { method: call.method, url: `${urlOf(source)}`, headers: headers.toRecord(), ...body }
 }
 
 export function urlOf(source: Omit<RequestSource, 'files'>): string {
   const { call, values, isKnown, server } = source
-  const written = (text(call.request['url'] ?? call.request['uri']) ?? '').trim().replace(/#[^{}]*$/s, '')
+  const whole = (text(call.request['url'] ?? call.request['uri']) ?? '').trim().replace(/#[^{}]*$/s, '')
+  const isHttp = call.method !== 'WS'
+  // `qs` replaces the query of the URL.
+  const written = isHttp && Object.keys(record(call.request['qs'])).length > 0 ? whole.replace(/\?.*/s, '') : whole
   const parts = withFixedStart(values.parts(written, isKnown))
   const [first = ''] = parts
   const query = queryOf(source, written.includes('?'))
@@ -56,7 +53,10 @@ export function urlOf(source: Omit<RequestSource, 'files'>): string {
     return `${isLink ? baseOf(source) : hostOf(source, written)}/${rest.join('')}${query}`
   }
   const [, base, path = ''] = /^((?:http|ws)s?:\/\/[^/?#]*)([^]*)$/i.exec(first) ?? []
-  if (base === undefined) return `${baseOf(source)}${first.startsWith('/') ? '' : '/'}${inUrl(parts)}${query}`
+  // Artillery joins the target and the path as they are, even if that gives two slashes.
+  const endsWithSlash = isHttp && server === undefined && values.fixed('{{ target }}')?.endsWith('/') === true
+  if (base === undefined)
+    return `${baseOf(source)}${first.startsWith('/') && !endsWithSlash ? '' : '/'}${inUrl(parts)}${query}`
   return moveUrl(`${base}${inUrl([path, ...parts.slice(1)])}${query}`, server)
 }
 

@@ -1,10 +1,13 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
+import { tracked } from '../common/accounting.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { refusal, type ImportNotes } from '../common/notes.ts'
 
 /** Reads the outline of a test script: its configuration, with the chosen environment, and its scenarios. */
 
 export interface Script {
+  /** The whole script with the chosen environment, for `noteUnread`. */
+  document: Foreign
   config: Foreign
   scenarios: readonly Scenario[]
   /** Executed once, before and after the test. */
@@ -22,8 +25,8 @@ export interface Scenario {
   /** For a scenario without a name, a default such as `scenario 2`. */
   name: string
   isNamed: boolean
-  /** How often it is chosen. */
-  weight: number
+  /** How often it is chosen. It may be a variable. */
+  weight: unknown
   flow: readonly unknown[]
   engine: string
   /** Options of Socket.IO that replace those of the script. */
@@ -33,7 +36,7 @@ export interface Scenario {
 }
 
 /** Settings that belong in `config`, but are often written beside it. */
-const OFTEN_BESIDE = ['environments', 'ensure', 'payload', 'phases', 'variables', 'defaults'] as const
+const OFTEN_BESIDE = ['environments', 'ensure', 'payload', 'phases', 'variables', 'defaults']
 const HOOKS = ['beforeScenario', 'afterScenario', 'beforeRequest', 'afterResponse', 'onError']
 
 /** Whether a document is an Artillery script. Its `scenarios` are a list, whereas those of k6 are an object. */
@@ -52,9 +55,12 @@ export function isArtillery({ config, scenarios }: Foreign): boolean {
 
 /** Throws AppError `bad-input` for an unknown environment. @param chosen the name of the environment to use. */
 export function readScript(document: unknown, chosen: string | undefined, notes: ImportNotes): Script {
-  const top = record(document)
-  const beside = OFTEN_BESIDE.flatMap((name) => (top[name] === undefined ? [] : [[name, top[name]] as const]))
-  const written: Foreign = { ...Object.fromEntries(beside), ...record(top['config']) }
+  const { config: own, ...others } = record(document)
+  const { beside = [], rest = [] } = Object.groupBy(Object.entries(others), ([name]) =>
+    OFTEN_BESIDE.includes(name) && member(own, name) === undefined ? 'beside' : 'rest',
+  )
+  for (const [name] of beside) notes.skip(name, 'outside-config')
+  const written: Foreign = { ...Object.fromEntries(beside), ...record(own) }
   const environments = record(written['environments'])
   const environment = chosen ?? neededEnvironment(written, environments, notes)
   if (environment !== undefined && !Object.hasOwn(environments, environment))
@@ -65,9 +71,14 @@ export function readScript(document: unknown, chosen: string | undefined, notes:
         : msg('artillery.environments', { names: Object.keys(environments).join(', ') }),
       'environment',
     )
-  const config = environment === undefined ? written : (merged(written, environments[environment]) as Foreign)
+  const top = tracked<Foreign>({
+    ...Object.fromEntries(rest),
+    config: environment === undefined ? written : merged(written, environments[environment]),
+  })
+  const config = record(top['config'])
   const scenarioOf = (value: unknown, otherwise: string): Scenario => readScenario(record(value), config, otherwise)
   return {
+    document: top,
     config,
     scenarios: list(top['scenarios']).map((one, i) => scenarioOf(one, `scenario ${i + 1}`)),
     before: top['before'] === undefined ? null : scenarioOf(top['before'], 'before'),
@@ -88,11 +99,10 @@ function neededEnvironment(config: Foreign, environments: Foreign, notes: Import
 
 function readScenario(scenario: Foreign, config: Foreign, otherwise: string): Scenario {
   const { flow, testFunction } = scenario
-  const weight = Math.floor(Number(scenario['weight'] ?? 1))
   return {
     name: text(scenario['name'])?.trim() || otherwise,
     isNamed: Boolean(text(scenario['name'])?.trim()),
-    weight: Number.isFinite(weight) ? Math.max(0, weight) : 0,
+    weight: scenario['weight'] ?? 1,
     // YAML references may have inserted nested lists.
     flow: Array.isArray(flow) ? (flow as unknown[]).flat(5) : flow === undefined || flow === null ? [] : [flow],
     engine: text(scenario['engine']) ?? (testFunction === undefined ? text(config['engine']) : undefined) ?? 'http',

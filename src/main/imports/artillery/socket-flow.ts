@@ -1,4 +1,5 @@
 import { isRecord } from '../../../shared/records.ts'
+import { overlay } from '../common/accounting.ts'
 import { list, record, text, type Foreign } from '../common/foreign.ts'
 import type { Scenario } from './script.ts'
 
@@ -12,9 +13,6 @@ export interface SocketAction {
   /** Only for Socket.IO. `data` is what the reply must contain. */
   io?: { path: unknown; auth: unknown; namespace?: unknown; on?: unknown; data?: unknown }
 }
-
-const IO_OPTIONS = /^(?:path|auth|query|extraHeaders|transports|forceNew|upgrade|reconnection\w*)$/
-const WS_OPTIONS = /^(?:target|headers|subprotocols|rejectUnauthorized)$/
 
 export function isSocketEngine(engine: string): boolean {
   return /^(?:ws|socketio(?:-v3)?)$/.test(engine)
@@ -30,15 +28,10 @@ export class SocketFlow {
     const { connect } = record(flow[0])
     const own = typeof connect === 'string' ? { target: connect } : record(connect)
     this.#flow = flow
-    this.#options = { ...record(config[engine === 'ws' ? 'ws' : 'socketio']), ...socketio, ...own }
+    this.#options = overlay(record(config[engine === 'ws' ? 'ws' : 'socketio']), socketio, own)
     const { target = config['target'], path, auth } = this.#options
     this.#io = engine === 'ws' ? undefined : { path, auth }
     this.#url = target
-  }
-
-  /** The options that have no equivalent. */
-  get unsupported(): string[] {
-    return Object.keys(this.#options).filter((name) => !(this.#io === undefined ? WS_OPTIONS : IO_OPTIONS).test(name))
   }
 
   /** Artillery connects before the first step. A pause at the end holds the connection, so a step must follow it. */
@@ -79,14 +72,14 @@ export class SocketFlow {
   #event(step: Foreign): Foreign {
     const { emit } = step
     // Older scripts have these within `emit`.
-    const { channel, data: sent, response, acknowledge, namespace } = { ...record(emit), ...step }
+    const { channel, data: sent, response, acknowledge, namespace } = overlay(record(emit), step)
     const json = isRecord(emit) ? [channel, sent] : [emit].flat()
     const { channel: event, on = event, args, data = args, capture, match } = record(response ?? acknowledge)
     const withPath = (given: unknown): unknown[] =>
       [given ?? []]
         .flat()
         .map(record)
-        .map((one) => ({ ...one, json: (text(one['json']) ?? '$.0').replace(/^\$\.(\d+)/, '$[$1]') }))
+        .map((one) => overlay(one, { json: (text(one['json']) ?? '$.0').replace(/^\$\.(\d+)/, '$[$1]') }))
     const waits = (on ?? acknowledge) !== undefined
     return {
       name: `emit ${text(json[0])}`,

@@ -19,16 +19,18 @@ export function thresholdsOf(config: Foreign, notes: ImportNotes): string[] {
     ...list(ensure['thresholds']).flatMap((one) =>
       Object.entries(record(one)).map(([metric, max]) => ({ metric, operator: '<', limit: text(max) ?? '' })),
     ),
-    ...Object.entries(ensure).flatMap(([name, max]) =>
+    ...Object.keys(ensure).flatMap((name) =>
       name === 'maxErrorRate'
-        ? [{ metric: name, operator: '<=', limit: text(max) ?? '' }]
+        ? [{ metric: name, operator: '<=', limit: text(ensure[name]) ?? '' }]
         : /^(?:min|max|mean|median|p\d+)$/.test(name)
-          ? [{ metric: `http.response_time.${name}`, operator: '<', limit: text(max) ?? '' }]
+          ? [{ metric: `http.response_time.${name}`, operator: '<', limit: text(ensure[name]) ?? '' }]
           : [],
     ),
     ...list(ensure['conditions']).flatMap((one) => conditionsIn(record(one), notes)),
   ]
+  if (limits.length > 0 && member(config['plugins'], 'ensure') === undefined) notes.skip('ensure', 'ensure-ignored')
   return limits.flatMap(({ metric, operator, limit }) => {
+    if (metric === 'vusers.completed') notes.skip(`ensure: ${metric} ${operator} ${limit}`, 'check')
     const threshold = thresholdOf(metric, operator, limit.trim())
     if (threshold !== null && parseThreshold(threshold).ok) return [threshold]
     notes.skip(`ensure: ${metric} ${operator} ${limit}`, 'metric')
@@ -55,14 +57,15 @@ function thresholdOf(metric: string, operator: string, limit: string): string | 
     /^(http\.response_time|vusers\.session_length|latency)\.(min|max|mean|median|p\d+)$/.exec(metric) ?? []
   if (name !== undefined) {
     const time = `${STATISTICS[statistic] ?? statistic} ${operator} ${limit}ms`
-    return name === 'vusers.session_length' ? `iteration_duration: ${time}` : time
+    return name === 'vusers.session_length' ? `iteration_duration: ${time}` : `firstByte.${time}`
   }
   // A limit on failed users can only be converted if it allows no failures at all.
   if (metric === 'vusers.failed')
-    return (operator === '<' && Number(limit) <= 1) || Number(limit) === 0 ? 'errors <= 0%' : null
+    return (operator === '<' && Number(limit) <= 1) || Number(limit) === 0 ? 'stopped <= 0%' : null
+  if (/^http\.codes\.\d{3}$/.test(metric)) return `requests{status:${metric.slice(-3)}} ${operator} ${limit}`
   switch (metric) {
     case 'maxErrorRate':
-      return `errors ${operator} ${limit}%`
+      return `stopped ${operator} ${limit}%`
     case 'http.request_rate':
       return `requests ${operator} ${limit}/s`
     case 'http.requests':

@@ -4,9 +4,9 @@ import { member, record, text, type Foreign } from '../common/foreign.ts'
 import { VariableNames } from '../common/names.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { jsonTextOf, pickOf, templateOf, type Part } from '../common/template-parts.ts'
-import { asJson } from './captures.ts'
+import { asElement, asJson, EACH } from './captures.ts'
 import type { ScriptData } from './data.ts'
-import { piecesOf, splitName, valueAt, wholeExpression } from './expressions.ts'
+import { keysIn, piecesOf, splitName, valueAt, wholeExpression } from './expressions.ts'
 import { markedText } from '../common/check-variables.ts'
 
 /**
@@ -127,7 +127,8 @@ export class ScriptValues {
         if (typeof piece === 'string') return piece
         const { expression } = piece
         const ours = this.nameOf(expression)
-        if (isKnown(ours)) return { variable: `step.${ours}` }
+        const captured = this.#captured(expression, isKnown)
+        if (captured !== null) return captured
         const fixed = this.#fixedExpression(expression, 1)
         if (fixed !== null || this.#extracted.has(ours)) return fixed
         if (expression === '$uuid' || environmentVariable(expression) != null)
@@ -166,8 +167,7 @@ export class ScriptValues {
     const [, variable, fallback] = environmentVariable(expression) ?? []
     if (variable !== undefined) return this.#fromEnvironment(variable, fallback)
     const ours = this.nameOf(expression)
-    if (isKnown(ours)) return { variable: `step.${ours}`, kind: this.#texts.has(ours) ? 'text' : 'unknown' }
-    const defined = this.#defined(expression, isKnown)
+    const defined = this.#captured(expression, isKnown) ?? this.#defined(expression, isKnown)
     if (defined !== null) return defined
     const column = this.#data?.variable(expression) ?? null
     if (column !== null) return { variable: column.variable, kind: column.isText ? 'text' : 'unknown' }
@@ -179,6 +179,17 @@ export class ScriptValues {
     const name = isSecretVariable(ours) ? secretVariableName(ours) : ours
     this.#sources.notes.skip(written, 'no-property', { name })
     return { ...this.#fromEnvironment(name), kind: 'unknown' }
+  }
+
+  /** A value of an earlier response, or a field of the current element of a loop. */
+  #captured(expression: string, isKnown: IsKnown): Value | null {
+    const [list = '', field] = expression.split(EACH)
+    const ours = this.nameOf(field === undefined ? expression : asElement(list))
+    if (!isKnown(ours)) return null
+    return {
+      variable: ['step', ours, ...keysIn(field ?? '')].join('.'),
+      kind: this.#texts.has(ours) ? 'text' : 'unknown',
+    }
   }
 
   #fromEnvironment(name: string, fallback = ''): Value {
@@ -215,9 +226,8 @@ export class ScriptValues {
     const texts = elements.flatMap((one) => text(one) ?? [])
     const picked = texts.length === elements.length && path === '' ? pickOf(texts) : null
     if (picked !== null) return this.#drawn(name, `{{${picked}}}`, kind)
-    const column = path === '' ? 'value' : splitName(path.replace(/^\.|[[\]'"]/g, '')).base
     if (path !== '' && elements.every((one) => valueAt(one, path) === undefined)) return null
-    return { variable: this.#data!.element(name, elements, column), kind: 'unknown' }
+    return { variable: this.#data!.element(name, elements, path), kind: 'unknown' }
   }
 
   #drawn(name: string, template: string, kind: Kind): Value {

@@ -115,7 +115,8 @@ function inside({ path, names, keys }: Position, source: Foreign, key: string): 
   const name = text(element?.['name'])
   const own = element === null ? key : (text(element['key']) ?? String(Number(key) + 1))
   return {
-    path: `${path}.${own.slice(0, 100).replace(/[.=]/g, '_')}`,
+    // The mark keeps an element with the key `id` from matching the entry `id`.
+    path: `${path}.${element === null ? '' : '#'}${own.slice(0, 100).replace(/[.=]/g, '_')}`,
     ...(name ? { names: [...names, name], keys: [] } : { names, keys: [...keys, own] }),
   }
 }
@@ -128,7 +129,10 @@ function labelOf({ names, keys }: Position): string {
 
 function patternOf(noEffect: string): RegExp {
   const entries = (noEffect.match(/\S+/g) ?? []).map((entry) =>
-    entry.replace(/[^\w*]/g, '\\$&').replaceAll('*', '[^.=]*'),
+    entry
+      .replace(/[^\w*]/g, '\\$&')
+      .replaceAll('.', '.#?')
+      .replaceAll('*', '[^.=]*'),
   )
   return new RegExp(`(?:^|\\.)(?:${entries.join('|')})$`)
 }

@@ -35,7 +35,9 @@ export function written({ steps, flow, ...task }: Draft): object {
   const { name: _, request, checks, onFailure: __, ...more } = first ?? { name: '', request: undefined }
   const needsUsers = task.cookies === 'user' || task.pacing !== undefined || task.transport?.connectionScope === 'user'
   const isAlone = others.length === 0 && Object.keys(more).length === 0 && !needsUsers
-  if (isAlone && (flow === undefined || flow.every((part) => typeof part === 'string'))) {
+  // Only a step can fail without ending its iteration.
+  const limitsStops = task.thresholds?.some((one) => one.startsWith('stopped')) === true
+  if (isAlone && !limitsStops && (flow === undefined || flow.every((part) => typeof part === 'string'))) {
     const { cookies: ___, ...rest } = task
     return { ...rest, request, ...(checks === undefined ? {} : { checks }) }
   }

@@ -84,6 +84,7 @@ function bodyOf(body: Foreign, translate: Translate): object | undefined {
     return { mode: 'formdata', formdata: fields.map((one) => partOf(one, translate)) }
   if (/^application\/x-www-form-urlencoded/.test(type) && (fields.length > 0 || !written))
     return { mode: 'urlencoded', urlencoded: pairsOf(fields, translate) }
+  // Insomnia keeps the fields of a form that was chosen before.
   accounted(fields)
   if (file) return { mode: 'file', file: { src: fileName(file) } }
   if (written === undefined || written === '') return undefined

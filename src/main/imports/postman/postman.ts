@@ -32,9 +32,10 @@ const BODILESS = new Set(['GET', 'HEAD', 'COPY', 'PURGE', 'UNLOCK'])
 const NO_EFFECT = `$.info $.name $.version description id uid uuid _* createdAt updatedAt response request.name
   script.type script.name script.packages script.requests variable.*.type variable.*.name variable.*.system
   header.*.type header.*.name header.*.system header.*.warning query.*.type query.*.equals urlencoded.*.type
-  path.*.type body.options enabled=true disabled=false auth.*.*.type saveHelperData showPassword
+  path.*.type options.*.language enabled=true disabled=false auth.*.*.type saveHelperData showPassword
   oauth2.tokenName oauth2.tokenType oauth2.accessToken oauth2.authUrl oauth2.redirect_uri oauth2.useBrowser oauth2.state
-  oauth2.challengeAlgorithm oauth2.refresh* addTokenTo=header addTokenTo.value=header headerPrefix.value=Bearer
+  oauth2.challengeAlgorithm oauth2.refresh* addTokenTo=header oauth2.addTokenTo.value=header
+  oauth2.headerPrefix.value=Bearer headerPrefix=Bearer
   disabledSystemHeaders.accept disabledSystemHeaders.connection disabledSystemHeaders.*=false
   protocolProfileBehavior.*=false protocolVersion=auto`
 /** Settings that apply to a whole task. Each is imported only if every request has the value given here. */

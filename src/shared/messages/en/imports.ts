@@ -232,7 +232,15 @@ export const imports = {
     'Its length depends on the responses. The next scenario begins after {length}, which is an estimate.',
   'imports.skipped.number-unknown': 'Its value is only known when it is executed; {value} is used.',
   'imports.skipped.pause-unknown': 'The length of this pause is only known when it is executed.',
-  'imports.skipped.pause-after-loop': 'A pause after a loop is left out.',
+  'imports.skipped.fraction':
+    'This pause is kept, although Artillery 2 skips a number with a fraction. A value such as 500ms works in both.',
+  'imports.skipped.fewer-rounds': 'It is repeated only {most} times.',
+  'imports.skipped.all-phases': 'The phases differ in this setting; {value} is used for all of them.',
+  'imports.skipped.outside-config': 'It is used here, although Artillery reads it only within config.',
+  'imports.skipped.ensure-ignored':
+    'These limits apply here. Artillery 2 checks them only with ensure in config.plugins.',
+  'imports.skipped.status-checked':
+    'It expects no status. Unlike in Artillery, an error status fails the run as a failed expect does.',
   'imports.skipped.last-pause': 'The final pause is left out, so each virtual user becomes free sooner.',
   'imports.skipped.first-element': 'The list comes from a response; only its first element is used.',
   'imports.skipped.not-strict': 'It does not decide whether the test passes.',

@@ -16,7 +16,7 @@ export const results = {
   'figure.requests': '{of}The number of requests',
   'figure.iterations': '{of}The number of iterations',
   'figure.succeeded': '{of}The number of successes',
-  'figure.stopped': 'iterations stopped by a failure',
+  'figure.stopped': '{of}The share of iterations stopped by a failure',
   'figure.dropped': '{of}The number of dropped iterations',
   'verdict.failed': '{name} was {value}, the threshold is {expression}.',
   'verdict.failed.more': '{name} was {value}, the threshold is {expression}; {n} more failed.',

@@ -14,7 +14,7 @@ export const results: Record<keyof typeof english, string> = {
   'figure.requests': '{of}请求数',
   'figure.iterations': '{of}迭代数',
   'figure.succeeded': '{of}成功次数',
-  'figure.stopped': '因失败而中止的迭代',
+  'figure.stopped': '{of}因失败而中止的迭代比例',
   'figure.dropped': '{of}丢弃的迭代数',
   'verdict.failed': '{name}为 {value}，未满足通过标准 {expression}。',
   'verdict.failed.more': '{name}为 {value}，未满足通过标准 {expression}；另有 {n} 项未满足。',

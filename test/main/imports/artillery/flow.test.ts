@@ -50,7 +50,7 @@ describe('the flow of an Artillery scenario', () => {
   it.each<[string, object, unknown[]]>([
     ['a loop', { loop: [a, b], count: 3 }, [{ repeat: 3, do: ['a', 'b'] }]],
     ['a loop of random length', { loop: [a], count: '2-4' }, [{ repeat: 2, do: ['a'] }]],
-    ['parallel requests', { parallel: [a, b] }, [{ parallel: ['a', 'b'] }]],
+    ['parallel requests on the one connection of a user', { parallel: [a, b] }, ['a', 'b']],
     [
       'a probability',
       { get: { url: '/a', name: 'a', probability: 30 } },
@@ -63,7 +63,6 @@ describe('the flow of an Artillery scenario', () => {
         },
       ],
     ],
-    ['a value that exists', { get: { url: '/a', name: 'a', ifTrue: 'role' } }, [{ if: 'step.role exists', do: ['a'] }]],
     [
       'a comparison',
       { get: { url: '/a', name: 'a', ifTrue: 'role == "admin"' } },
@@ -94,6 +93,38 @@ describe('the flow of an Artillery scenario', () => {
     const flow = [login, { get: { url: '/a', name: 'a', ifTrue: 'role == "admin"' } }]
     const { spec } = await importFlow(flow, { variables: { role: 'guest' } })
     expect(spec.flow).toEqual(['login', { if: 'step.role == "admin"', do: ['a'] }])
+  })
+
+  it('takes an empty text, 0 and false as false', async () => {
+    const { spec } = await importFlow([login, { get: { url: '/a', ifTrue: 'role' } }])
+    const [, pattern] = /step.role matches "(.*)"/.exec((spec.flow![1] as { if: string }).if)!
+    const values = ['', '0', 'false', 'true', '01', 'f', 'fals', 'falsy', 'false1', 'friend']
+    expect(values.filter((value) => !new RegExp(pattern!).test(value))).toEqual(['', '0', 'false'])
+  })
+
+  it('gives each user a connection and accepts compression, and shares the connections of a pool', async () => {
+    expect((await importFlow([a, b])).spec).toMatchObject({
+      headers: { 'Accept-Encoding': 'gzip, deflate, br' },
+      transport: { connectionScope: 'iteration' },
+    })
+    expect((await importFlow([{ parallel: [a, b] }], { http: { pool: 5 } })).spec).toMatchObject({
+      flow: [{ parallel: ['a', 'b'] }],
+      transport: { connectionScope: 'shared' },
+    })
+  })
+
+  it('joins the target and a path as they are', async () => {
+    expect((await importFlow([a], { target: 'http://shop.test/' })).spec.request.url).toBe('http://shop.test//a')
+  })
+
+  it('takes weights from variables, and reports what Artillery executes differently', async () => {
+    const imported = await importScript({
+      variables: { often: 3 },
+      config: { phases: [2, 5].map((maxVusers) => ({ duration: 1, arrivalRate: 1, maxVusers })) },
+      scenarios: [{ weight: '{{ often }}', flow: [a, { think: 0.5 }, b] }, { flow: [{ loop: [c], count: 2000 }] }],
+    })
+    expect(imported.spec.flow).toMatchObject([{ choose: [{ weight: 3 }, {}] }])
+    expect(Object.values(skippedOf(imported))).toEqual(['outside-config', 'fraction', 'fewer-rounds', 'all-phases'])
   })
 
   it('unrolls loops whose requests differ', async () => {
@@ -146,13 +177,13 @@ describe('the flow of an Artillery scenario', () => {
   it('goes through a captured list', async () => {
     const { spec, skipped } = await importFlow([
       login,
-      { loop: [{ get: '/orders/{{ $loopElement.id }}' }], over: 'ids' },
+      { loop: [{ get: '/orders/{{ $loopElement.id }}/{{ $loopElement.tags[0] }}' }], over: 'ids' },
     ])
     expect(spec.steps).toMatchObject([
-      { extract: { ids_id_list: '$.ids[*].id all or "[]"' } },
-      { request: { url: 'http://shop.test/orders/{{step.ids_id}}' } },
+      { extract: { ids_list: '$.ids[*] all or "[]"' } },
+      { request: { url: 'http://shop.test/orders/{{step.ids_item.id}}/{{step.ids_item.tags.0}}' } },
     ])
-    expect(spec.flow![1]).toMatchObject({ forEach: 'step.ids_id_list', as: 'ids_id' })
+    expect(spec.flow![1]).toMatchObject({ forEach: 'step.ids_list', as: 'ids_item' })
     expect(skipped).toEqual([])
   })
 
@@ -163,7 +194,7 @@ describe('the flow of an Artillery scenario', () => {
       { loop: [{ get: '/pages/{{ $loopCount }}' }], count: 200 },
       { loop: [a], whileTrue: 'isWaiting' },
     ])
-    expect(imported.spec.steps![0]!.extract).toEqual({ ids_0_id: '$.ids[0].id' })
+    expect(imported.spec.steps![0]!.extract).toMatchObject({ ids_0_id: '$.ids[0].id' })
     expect(Object.values(requestsOf(imported)).map(({ url }) => url)).toEqual([
       'http://shop.test/login',
       'http://shop.test/orders/{{step.ids_0_id}}/0',
@@ -190,10 +221,20 @@ describe('the flow of an Artillery scenario', () => {
     expect(spec.steps!.map(({ thinkTime }) => thinkTime)).toEqual(['1.4s-1.6s', '1s-3s', undefined])
   })
 
-  it('reports a pause between a loop and the next request, which it cannot keep', async () => {
-    const loop = { loop: [a], count: 3 }
-    expect(skippedOf(await importFlow([loop, { think: 2 }, b]))).toEqual({ 'scenario 1: think 2': 'pause-after-loop' })
-    expect(skippedOf(await importFlow([{ think: 1 }, loop, { think: 2 }]))).toEqual({})
+  it('keeps pauses at the start, within and after a loop, and after a request that may be skipped', async () => {
+    const maybe = { get: { url: '/m', probability: 5 } }
+    const loop = { loop: [{ think: 2 }, a], count: 3 }
+    const { spec, skipped } = await importFlow([{ think: 1 }, c, loop, { think: 3 }, maybe, { think: 4 }, b])
+    expect(spec.flow).toMatchObject([
+      { pause: '1s' },
+      'c',
+      { do: [{ pause: '2s' }, 'a'] },
+      { pause: '3s' },
+      {},
+      { pause: '4s' },
+      'b',
+    ])
+    expect(skipped).toEqual([])
   })
 
   it('reports all custom code, and imports the rest', async () => {

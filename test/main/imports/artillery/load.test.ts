@@ -107,13 +107,13 @@ describe('the limits of an Artillery script', () => {
     [
       'thresholds',
       { thresholds: [{ 'http.response_time.p99': 100 }, { 'vusers.session_length.p95': 5000 }] },
-      ['p99<100ms', 'iteration_duration: p95<5s'],
+      ['firstByte.p99<100ms', 'iteration_duration: p95<5s'],
     ],
-    ['old names', { p95: 200, maxErrorRate: 1 }, ['p95<200ms', 'errors<=1%']],
+    ['old names', { p95: 200, maxErrorRate: 1 }, ['firstByte.p95<200ms', 'stopped<=1%']],
     [
       'conditions',
       { conditions: [{ expression: 'http.response_time.median <= 80 and http.request_rate > 100' }] },
-      ['p50<=80ms', 'requests>100/s'],
+      ['firstByte.p50<=80ms', 'requests>100/s'],
     ],
   ])('become thresholds: %s', async (_, ensure, thresholds) => {
     const imported = await importFlow(flow, { plugins: { ensure } })
@@ -121,24 +121,11 @@ describe('the limits of an Artillery script', () => {
     expect(skippedOf(imported)).toEqual({})
   })
 
-  it('count the users whose requests get no response', async () => {
-    const requests = [
-      { get: { url: '/a', capture: { json: '$.id', as: 'id', strict: false } } },
-      { get: { url: '/b', ifTrue: 'id' } },
-      { get: { url: '/c', expect: [{ statusCode: 200 }] } },
-    ]
-    const { spec } = await importFlow(requests, { ensure: { maxErrorRate: 1 }, plugins: { expect: {} } })
-    expect(spec.steps?.map(({ onFailure, checks }) => [onFailure, checks])).toEqual([
-      ['continue', ['status < 600']],
-      [undefined, ['status < 600']],
-      [undefined, ['status == 200']],
-    ])
-  })
-
   it('are reported if there is no equivalent', async () => {
-    const conditions = [{ expression: 'http.codes.200 > 5' }, { expression: 'http.requests > 5', strict: false }]
+    const conditions = [{ expression: 'orders > 5' }, { expression: 'http.requests > 5', strict: false }]
     expect(skippedOf(await importFlow(flow, { ensure: { conditions } }))).toEqual({
-      'ensure: http.codes.200 > 5': 'metric',
+      ensure: 'ensure-ignored',
+      'ensure: orders > 5': 'metric',
       'ensure: http.requests > 5': 'not-strict',
     })
   })
@@ -148,13 +135,13 @@ describe('a failed expect of an Artillery script', () => {
   const requests = [{ get: { url: '/a', expect: [{ statusCode: 201 }] } }, { get: { url: '/b' } }]
 
   it.each([
-    [{}, 'continue', 'status < 600'],
-    [{ reportFailuresAsErrors: true }, undefined, 'status < 600'],
-    [{ expectDefault200: true }, 'continue', 'status == 200'],
+    [{}, 'stop-if-missing', undefined],
+    [{ reportFailuresAsErrors: true }, undefined, undefined],
+    [{ expectDefault200: true }, 'stop-if-missing', ['status == 200']],
   ])('fails the run with the plugin: %j', async (settings, onFailure, otherCheck) => {
     const { spec } = await importFlow(requests, { plugins: { expect: settings } })
     expect(spec.thresholds).toEqual(['checks>=100%'])
-    expect(spec.steps?.map(({ checks }) => checks)).toEqual([['status == 201'], [otherCheck]])
+    expect(spec.steps?.map(({ checks }) => checks)).toEqual([['status == 201'], otherCheck])
     expect(spec.steps?.[0]?.onFailure).toBe(onFailure)
   })
 
@@ -167,6 +154,6 @@ describe('a failed expect of an Artillery script', () => {
   it('is ignored in the "before" section', async () => {
     const config = { plugins: { expect: {} } }
     const { spec } = await importScript({ config, before: { flow: requests }, scenarios: [{ flow }] })
-    expect([spec.thresholds, spec.steps?.[0]?.checks]).toEqual([[], ['status < 600']])
+    expect([spec.thresholds, spec.steps?.[0]?.checks]).toEqual([[], undefined])
   })
 })

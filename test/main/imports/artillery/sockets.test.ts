@@ -41,7 +41,7 @@ describe('a scenario of Artillery', () => {
     ]
     const config = { target: app.url, socketio: { auth: { token }, query: 'v=2', parser: 'own' } }
     const imported = await importScript({ config, scenarios: [{ name: 'Shop', engine: 'socketio', flow }] })
-    expect(skippedOf(imported)).toEqual({ 'Shop: parser': 'unsupported' })
+    expect(skippedOf(imported)).toEqual({ 'config.socketio.parser': 'unsupported' })
     const { steps } = await tryOnce(imported.spec)
     expect(steps!.map(({ ok }) => ok)).toEqual([true, true, true, true])
     expect(steps![3]!.body).toContain(`x${steps![2]!.extracted['id']}`)

@@ -48,7 +48,9 @@ describe('the variables of an Artillery script', () => {
   it('take all fields from the same randomly chosen object', async () => {
     const { spec, body } = await bodyOf({ name: '{{ people.name }}', age: '{{ people.age }}' }, { variables })
     expect(body).toBe('{"name":{{json people.name}},"age":{{json people.age}}}')
-    expect(spec.data).toMatchObject({ people: { mode: 'random', content: 'name,age\nAda,36\nBen,40\n' } })
+    expect(spec.data).toMatchObject({
+      people: { mode: 'random', content: '{"name":"Ada","age":36}\n{"name":"Ben","age":40}\n' },
+    })
   })
 
   it.each(['$pick(1, 2)', '$randomNumber(1, 100) | pad(3)', '$randomNumber(a, b)', '$randomString(0)'])(
@@ -90,7 +92,7 @@ describe('the captures of an Artillery request', () => {
     ['the last element', { json: '$.items[(@.length-1)].id' }, '$.items[-1].id'],
     ['a random element', { json: '$.items[*].id' }, '$.items[*].id random'],
     ['a chosen element', { json: '$.items[?(@.x==1)].id' }, '$.items[?(@.x == 1)].id random'],
-    ['a value that may be missing', { json: '$.id', strict: false }, '$.id or ""'],
+    ['a value that may be missing', { json: '$.id', strict: false }, '$.id or "undefined"'],
     ['a whole match', { regexp: 'id=(\\d+)' }, 'body "id=(?:\\\\d+)"'],
     ['a group', { regexp: 'a(b)=(?<n>\\d+)', group: 'n', flags: 'i' }, 'body "(?i)a(?:b)=(\\\\d+)"'],
     ['a header', { header: 'Location' }, 'header location'],
@@ -106,13 +108,13 @@ describe('the captures of an Artillery request', () => {
     expect(skippedOf(imported)).toEqual({})
   })
 
-  it('are left out if nothing uses them, and reported if they are not possible', async () => {
+  it('are required even if nothing uses them, and reported if they are not possible', async () => {
     const capture = [
       { json: '$.a', as: 'a' },
       { selector: 'ul > li:first', as: 'b' },
     ]
     const imported = await importFlow([{ get: { url: '/a', capture } }, { get: '/{{ b }}' }])
-    expect(imported.spec.steps![0]!.extract).toBeUndefined()
+    expect(imported.spec.steps![0]!.extract).toEqual({ a: '$.a as json' })
     expect(skippedOf(imported)).toEqual({ 'scenario 1: GET /a: b': 'extraction', '{{ b }}': 'no-property' })
   })
 
@@ -138,6 +140,6 @@ describe('the captures of an Artillery request', () => {
       { get: { url: '/a', capture: { json: '$.id', as: 'id', strict: false } } },
       { post: { url: '/b/{{ id }}', json: ['{{ id }}'] } },
     ])
-    expect(spec.steps![0]!.extract).toEqual({ id: '$.id or ""', id_json: '$.id as json or "\\"\\""' })
+    expect(spec.steps![0]!.extract).toEqual({ id: '$.id or "undefined"', id_json: '$.id as json or "\\"\\""' })
   })
 })

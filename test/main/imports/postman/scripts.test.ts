@@ -328,3 +328,14 @@ describe('other code', () => {
     expect(Object.keys(skippedOf(result))).toEqual(['{{x}}'])
   })
 })
+
+it.each(['found', 'found && found[1]', 'found?.[1]', 'found !== null && found.length > 1'])(
+  'a token of a page is extracted under the condition %s',
+  async (condition) => {
+    const { first, result } = await afterTest(
+      `const found = pm.response.text().match(/content=(.+)/)\nif (${condition}) pm.environment.set('x', found[1])`,
+    )
+    expect(first.extract).toEqual({ x: 'body "content=(.+)"' })
+    expect(result.skipped).toEqual([])
+  },
+)

@@ -66,3 +66,16 @@ it('does not write a secret into the body', async () => {
   })
   expect(spec.request.body).toBe('{"pem":"{{env.privateKey}}"}')
 })
+
+it('a variable keeps its value if a script sets it under a condition, and the response lacks it', async () => {
+  const scripts = { test: "if (pm.response.json().id) pm.collectionVariables.set('id', pm.response.json().id)" }
+  const { spec } = await imported({
+    variable: [{ key: 'id', value: '1' }],
+    item: [item('/a', {}, scripts), item('/b', {}, scripts), item('/{{id}}')],
+  })
+  expect(spec.steps!.map(({ extract }) => extract?.['id'])).toEqual([
+    '$.id joined or "{{vars.id}}"',
+    '$.id joined or keep',
+    undefined,
+  ])
+})
