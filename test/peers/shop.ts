@@ -22,9 +22,17 @@ export function shop(): (request: Recorded) => Answer {
   }
 }
 
-/** The request with the headers that change what a server does. */
+/** The request with the headers that change what a server does. In a query, `+` and `%20` are the same. */
 export function describeFully({ method, url, headers, body }: Recorded): string {
   const own = Object.entries(headers).filter(([name]) => /^(?:authorization|cookie|content-type|x-.*)$/.test(name))
   const compression = /gzip/.test(headers['accept-encoding'] ?? '') && 'gzip'
-  return [method, url, ...own.map((pair) => pair.join(': ')).sort(), compression, body].filter(Boolean).join(' | ')
+  return [
+    method,
+    url.replace(/\?.*/, (query) => query.replaceAll('+', '%20')),
+    ...own.map((pair) => pair.join(': ')).sort(),
+    compression,
+    body,
+  ]
+    .filter(Boolean)
+    .join(' | ')
 }

@@ -17,8 +17,9 @@ function saved(name: string, content: string): string {
 /** Runs one iteration against a server that answers `/N` with that status, and hangs up at `/none`. */
 async function run(file: string | object, ...flags: string[]) {
   const sent: string[] = []
-  const server = createServer(({ url, socket }, response) => {
-    sent.push(url!)
+  const server = createServer(({ url, socket, headers }, response) => {
+    sent.push(url + (headers.cookie ?? ''))
+    if (url === '/login') response.setHeader('set-cookie', 's=1')
     if (url === '/none') socket.end('no HTTP\r\n\r\n')
     else response.writeHead(Number(url!.slice(1)) || 200).end('{"id":7}')
   })
@@ -85,6 +86,13 @@ test('values and data that an import does not use are named', async () => {
       expect(stderr).toMatch(name)
     expect(stderr).not.toMatch(/use .*\bid\b/)
   }
+})
+
+test('a user of a collection keeps its cookies, but each iteration at a rate is a new user', async () => {
+  const collection = { item: [{ request: 'BASE/a?' }, { request: 'BASE/login' }] }
+  expect((await run(collection, '-n', '2')).sent.join()).toContain('s=1')
+  const { code, sent } = await run(collection, '-n', '2', '-r', '20')
+  expect([code, sent.length, sent.join().includes('s=1')]).toEqual([0, 4, false])
 })
 
 test('run names an .http file', async () => {

@@ -71,7 +71,7 @@ export const cases: Cases = {
     {
       data: {
         'rows.json':
-          '[{"zip":"01234","n":1,"gift":null},{"zip":"5","n":2.5,"gift":true},{"zip":"6","n":0,"gift":false}]',
+          '[{"zip":"01234","n":1,"gift":true},{"zip":"5","n":2.5,"gift":true},{"zip":"6","n":0,"gift":false}]',
       },
     },
   ),

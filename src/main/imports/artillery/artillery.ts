@@ -37,7 +37,7 @@ const PLUGINS =
   /^(?:ensure|expect|metrics-by-endpoint|apdex|publish-metrics|statsd|cloudwatch|datadog|slack|influxdb.*|.*report.*)$/
 
 /** See `noteUnread`. */
-const NO_EFFECT = `name description tags log $.x-* config.environments config.variables config.processor config.engines
+const NO_EFFECT = `name description tags log $.x-* $.version config.environments config.variables config.processor config.engines
   config.target config.apdex config.statsInterval config.includeFiles config.bundling http.extendedMetrics
   defaults.think jitter expect.outputFormat expect.formatter useOnlyRequestNames
   skipEmptyLines=true loadAll=false skipHeader mode=uniform setContentLengthHeader

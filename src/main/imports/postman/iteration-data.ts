@@ -1,10 +1,26 @@
+import { parseCsv, type Delimiter } from '../../../shared/csv.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { MAX_OF_DATA_FILE, rowsFormatOf, type FileBeside } from '../../../shared/imports/data-files.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { readDataText } from '../../../shared/task/data/data-text.ts'
 import { isSecretVariable } from '../../../shared/task/secret-names.ts'
 import { dataName, type DataSets } from '../common/data-sets.ts'
+import { isJson, record, type Foreign } from '../common/foreign.ts'
 import type { PostmanVariables } from './variables.ts'
+
+const SAMPLE_CHARACTERS = 65_536
+
+/** The rows at the start of a data file, which show what its columns hold. @param delimiter null for JSON lines. */
+export function firstRows(content: string, delimiter: Delimiter | null): Foreign[] {
+  const start = content.slice(0, SAMPLE_CHARACTERS)
+  if (delimiter === null)
+    return start
+      .split('\n')
+      .filter(isJson)
+      .map((line) => record(JSON.parse(line)))
+  const [names = [], ...rows] = parseCsv(start, delimiter).rows
+  return rows.map((row) => Object.fromEntries(names.map((name, i) => [name, row[i] ?? ''])))
+}
 
 /**
  * Makes the columns of a data file available as variables, as the collection runner of Postman does. Each iteration gets
@@ -19,7 +35,7 @@ export function declareData(file: FileBeside | undefined, variables: PostmanVari
   if (!read.ok)
     throw new AppError('bad-input', msg('postman.dataInvalid', { name: file.name }), { problems: read.problems })
   const name = dataName(file.name, {})
-  variables.declareColumns(name, read.columns)
+  variables.declareColumns(name, read.columns, firstRows(read.content, read.delimiter))
   const secret = read.columns.filter((column) => isSecretVariable(column))
   return { data: { [name]: { [format]: file.name, ...(secret.length === 0 ? {} : { secret }) } } }
 }

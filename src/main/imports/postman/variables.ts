@@ -4,7 +4,7 @@ import { isSecretVariable } from '../../../shared/task/secret-names.ts'
 import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'
 import { accounted } from '../common/accounting.ts'
 import { columnsOf } from '../common/data-sets.ts'
-import { list, literally, record, text } from '../common/foreign.ts'
+import { list, literally, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { DYNAMIC } from './random-values.ts'
 import type { VariableScope } from './script-sandbox.ts'
@@ -29,8 +29,8 @@ const BODY_SYNTAX: readonly (readonly [RegExp, RegExp])[] = [
 type Entry =
   /** `typed` is the value with its original type. If it is set, scripts read it instead of the text. */
   | { value: string; secret: boolean; typed?: unknown }
-  /** Set by a script: a mix of text in Postman's syntax and task variables. */
-  | { parts: readonly (string | { variable: string })[] }
+  /** Set by a script: a mix of text in Postman's syntax and task variables. Or a column, with its first values. */
+  | { parts: readonly (string | { variable: string })[]; samples?: readonly unknown[] }
 
 export class PostmanVariables {
   readonly vars: Record<string, string> = {}
@@ -80,8 +80,12 @@ export class PostmanVariables {
   }
 
   /** @param data the name of the data file in the task. */
-  declareColumns(data: string, columns: readonly string[]): void {
-    for (const column of columns) this.#scopes.data.set(column, { parts: [{ variable: `${data}.${column}` }] })
+  declareColumns(data: string, columns: readonly string[], rows: readonly Foreign[]): void {
+    for (const column of columns)
+      this.#scopes.data.set(column, {
+        parts: [{ variable: `${data}.${column}` }],
+        samples: rows.map((row) => row[column]),
+      })
   }
 
   /** The value that a script reads. @param scope null to search all scopes. */
@@ -211,8 +215,10 @@ export class PostmanVariables {
     return this.translated(
       written.replace(/\{\{([^{}]{1,200})\}\}/g, (whole, name: string) => {
         const entry = this.#find(name.trim())
-        if (entry === undefined || !('value' in entry) || syntax?.test(entry.value) !== true) return whole
-        if (!isSecret(name, entry)) return entry.value
+        if (entry === undefined) return whole
+        const values = 'value' in entry ? [entry.value] : (entry.samples ?? [])
+        if (!values.some((one) => typeof one === 'string' && syntax?.test(one) === true)) return whole
+        if ('value' in entry && !isSecret(name, entry)) return entry.value
         this.#notes.skip(whole, 'escaped')
         return whole
       }),
@@ -266,7 +272,10 @@ export class PostmanVariables {
     const known = this.#find(name)
     // Templates of the target itself, such as {{#each}}, stay text.
     if (known === undefined && !/^[\w.: -]+$/.test(name)) return literally(`{{${name}}}`)
-    if (known !== undefined && 'parts' in known) return this.#nested(name, known.parts, encode)
+    if (known !== undefined && 'parts' in known) {
+      if (known.samples?.includes(null) === true) this.#notes.skip(`${name}: null`, 'null-in-data')
+      return this.#nested(name, known.parts, encode)
+    }
     const value = known === undefined ? '' : this.resolved(known.value)
     if (
       known !== undefined &&

@@ -135,13 +135,24 @@ export async function withDataBeside(data: object, folder: string, { dataFiles =
   return { ...data, ...read }
 }
 
-/** Returns a small stand-in for a data file: its column names with one empty row. The import needs no more. */
+/** Returns a small stand-in for a data file: its first rows, or an empty one. The import needs no more. */
 async function headerOf([name, entry]: [string, FlaggedData]): Promise<FileBeside> {
   const problems: Problem[] = []
   const { readData } = await import('../../data/read-data.ts')
-  const { columns = [] } = (await readData({ [name]: entry }, process.cwd(), problems))[name] as Partial<DataSpec>
+  const {
+    columns = [],
+    content = '',
+    delimiter = ',',
+  } = (await readData({ [name]: entry }, process.cwd(), problems))[name] as Partial<DataSpec>
   if (problems.length > 0) throw new AppError('bad-input', 'Nothing was sent.', { problems })
-  return { name: `${name}.jsonl`, text: JSON.stringify(Object.fromEntries(columns.map((column) => [column, '']))) }
+  const { firstRows } = await import('../../imports/postman/iteration-data.ts')
+  const [first = {}, ...others] = firstRows(content, 'jsonl' in entry ? null : delimiter)
+  const lines = [first, ...others].map((row) =>
+    JSON.stringify(
+      Object.fromEntries(columns.map((column) => [column, Object.hasOwn(row, column) ? row[column] : ''])),
+    ),
+  )
+  return { name: `${name}.jsonl`, text: lines.join('\n') }
 }
 
 /** Replaces the stand-in from {@link headerOf} by the file that `--csv` names. */
@@ -209,8 +220,15 @@ export async function readPlan(
     imported.whole === true || (flags.users ?? flags.connections ?? flags.iterationsPerUser) === undefined
       ? spec.load
       : {}
+  // Their runners keep cookies from one iteration to the next. At a rate, each iteration is a new user.
+  const isCollection = imported.format === 'postman' || imported.format === 'insomnia'
+  const hasUsers = flags.users !== undefined || (load !== spec.load && (flags.rate ?? flags.stage) === undefined)
+  const cookies = isCollection &&
+    hasUsers &&
+    spec.steps !== undefined &&
+    spec.cookies !== false && { cookies: 'user' as const }
   // Variables without a value are dropped here, so that they are read from the environment.
-  return { ...spec, load, env: Object.fromEntries(env.filter(([, value]) => value !== '')) }
+  return { ...spec, ...cookies, load, env: Object.fromEntries(env.filter(([, value]) => value !== '')) }
 }
 
 function originOf(target: string | undefined): string | undefined {
