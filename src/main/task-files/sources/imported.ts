@@ -183,7 +183,14 @@ function environmentOf(values: ReadonlyMap<string, string>): string {
 export async function readPlan(
   text: string,
   source: string,
-  given: ImportFlags & { users?: string; iterationsPerUser?: string; connections?: string; duration?: string },
+  given: ImportFlags & {
+    users?: string
+    iterationsPerUser?: string
+    connections?: string
+    rate?: string
+    stage?: string[]
+    duration?: string
+  },
   notes: Problem[],
   addresses: readonly string[] = [],
 ): Promise<Partial<TaskSpec>> {
