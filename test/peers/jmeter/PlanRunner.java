@@ -20,6 +20,7 @@ public class PlanRunner implements UnaryOperator<String> {
     var home = System.getProperty("jmeter.home");
     JMeterUtils.setJMeterHome(home);
     JMeterUtils.loadJMeterProperties(home + "/bin/jmeter.properties");
+    org.apache.jorphan.logging.LoggingManager.setPriority("WARN");
     JMeterUtils.initLocale();
     // Debian's JMeter does not register its classes with Debian's newer XStream, so its own command opens no plan.
     var reader = SaveService.class.getDeclaredField("JMXSAVER");

@@ -1,4 +1,4 @@
-// Generated plans in JMeter and in Stampede's library. The variable PLANS chooses other seeds: "17,40" or "201-1000".
+// Generated plans in JMeter and in Stampede. The variable PLANS chooses other seeds: "17,40" or "201-1000".
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { importWarnings } from '../../../src/main/task-files/sources/left-out.ts'
@@ -8,8 +8,11 @@ import { record } from '../recording-server.ts'
 import { generatePlan } from './generator.ts'
 import { planFor, warmJMeter } from './real-plans.ts'
 import { answersPerUser, differentLine, differentPause, visitsOf, type Visits } from './visits.ts'
+import { runInProcess, type Failures } from './run-in-process.ts'
 
 const SIDE_BY_SIDE = 6
+/** These plans go through the library, the others straight to the engine. */
+const WHOLE_RUN_EVERY = 10
 const MAX_REPEATS = 6
 /** At most this share of the plans may differ after a warning. */
 const MAX_LISTED = 0.1
@@ -21,10 +24,17 @@ interface Outcome {
   listed: string[]
 }
 
+async function runWhole(file: string): Promise<Failures> {
+  const { run } = await import('../../../out/main/kit.js')
+  const summary = await run(file, { allowSaturated: true })
+  const steps = (summary.scenarios ?? [summary]).flatMap((one) => one.steps).filter(({ transaction }) => !transaction)
+  return { requests: steps.reduce((sum, { failed }) => sum + failed, 0), iterations: summary.ledger.failed }
+}
+
 /** @param plant changes the imported task, as JSON. */
 async function compare(seed: number, folder: string, plant = (task: string): string => task): Promise<Outcome> {
   const { elements, files } = generatePlan(seed)
-  const [jmeter, { run }] = [await warmJMeter(folder), await import('../../../out/main/kit.js')]
+  const jmeter = await warmJMeter(folder)
   let listed: string[] = []
   const inJMeter = async (base: string): Promise<number> => {
     writeFiles(folder, { 'plan.jmx': planFor(base, elements) })
@@ -35,12 +45,11 @@ async function compare(seed: number, folder: string, plant = (task: string): str
     listed = skipped
       .filter((one) => importWarnings([one])[0]?.changesResult)
       .map(({ sentence }) => sentence.key.split('.').at(-1))
-    writeFiles(folder, { 'task.json': plant(JSON.stringify(spec)) })
-    const summary = await run(join(folder, 'task.json'), { allowSaturated: true })
-    const steps = (summary.scenarios ?? [summary]).flatMap((one) => one.steps)
-    const failed = steps.reduce((sum, step) => sum + (step.transaction ? 0 : step.failed), 0)
-    assert.equal(summary.ledger.failed > 0, failed > 0, 'Iterations fail if, and only if, requests do.')
-    return failed
+    const task = plant(JSON.stringify(spec))
+    writeFiles(folder, { 'task.json': task })
+    const failed = await (seed % WHOLE_RUN_EVERY === 0 ? runWhole(join(folder, 'task.json')) : runInProcess(JSON.parse(task), files))
+    assert.equal(failed.iterations > 0, failed.requests > 0, 'Iterations fail if, and only if, requests do.')
+    return failed.requests
   }
   const visits = async (send: typeof inJMeter): Promise<Visits> => {
     const { requests, result } = await record(send, answersPerUser())

@@ -10,6 +10,7 @@ export function planFor(base: string, groups: string): string {
   return plan({}, groups)
     .replace('shop.test', '127.0.0.1')
     .replace('>8080<', `>${new URL(base).port}<`)
+    .replaceAll('HeaderManagerGui', 'HeaderPanel')
     .replace('ConfigTestElementGui', 'HttpDefaultsGui')
     .replaceAll(
       'main_controller" elementType="X">',

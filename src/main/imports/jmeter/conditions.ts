@@ -8,7 +8,7 @@ export type PlanCondition =
   /** `name` is the JMeter variable; `comparison` is the rest of the flow condition, such as `== 1`. */
   { name: string; comparison: string } | boolean
 
-const LANGUAGES = new Set(['jexl2', 'jexl3', 'groovy', 'javaScript', 'BeanShell'])
+const LANGUAGES = new Set(['jexl', 'jexl2', 'jexl3', 'groovy', 'javaScript', 'BeanShell'])
 const VARIABLE = String.raw`(?:\$\{([^{}]+)\}|vars\.get\(\s*["']([^"']+)["']\s*\))`
 const COMPARISON = new RegExp(
   String.raw`^\s*(["']?)${VARIABLE}\1\s*(===?|!==?|<=?|>=?)\s*(?:"([^"]*)"|'([^']*)'|(-?\d+(?:\.\d+)?|true|false|null)|${VARIABLE})\s*;?\s*$`,
