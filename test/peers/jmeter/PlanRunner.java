@@ -5,14 +5,24 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.jmeter.JMeter;
+import org.apache.jmeter.control.ReplaceableController;
 import org.apache.jmeter.engine.StandardJMeterEngine;
 import org.apache.jmeter.engine.util.NoThreadClone;
+import org.apache.jmeter.gui.tree.JMeterTreeModel;
+import org.apache.jmeter.gui.tree.JMeterTreeNode;
 import org.apache.jmeter.samplers.SampleEvent;
 import org.apache.jmeter.samplers.SampleListener;
 import org.apache.jmeter.save.SaveService;
 import org.apache.jmeter.services.FileServer;
 import org.apache.jmeter.testelement.AbstractTestElement;
+import org.apache.jmeter.threads.JMeterContextService;
+import org.apache.jmeter.threads.JMeterThread;
+import org.apache.jmeter.threads.SamplePackage;
+import org.apache.jmeter.timers.ConstantTimer;
+import org.apache.jmeter.timers.Timer;
 import org.apache.jmeter.util.JMeterUtils;
+import org.apache.jorphan.collections.HashTree;
+import org.apache.jorphan.collections.SearchByClass;
 
 /** Runs one plan at a time, and returns its samples as JSON. */
 public class PlanRunner implements UnaryOperator<String> {
@@ -36,6 +46,7 @@ public class PlanRunner implements UnaryOperator<String> {
       var file = new File(path);
       FileServer.getFileServer().setBaseForScript(file);
       var plan = SaveService.loadTree(file);
+      resolveModules(plan);
       JMeter.convertSubTree(plan);
       var samples = new Samples();
       plan.add(plan.getArray()[0], samples);
@@ -51,19 +62,45 @@ public class PlanRunner implements UnaryOperator<String> {
     }
   }
 
-  public static class Samples extends AbstractTestElement implements SampleListener, NoThreadClone {
+  @SuppressWarnings("deprecation")
+  private static void resolveModules(HashTree plan) throws Exception {
+    var modules = new SearchByClass<>(ReplaceableController.class);
+    plan.traverse(modules);
+    if (modules.getSearchResults().isEmpty()) return;
+    var model = new JMeterTreeModel(new Object());
+    var root = (JMeterTreeNode) model.getRoot();
+    model.addSubTree(plan, root);
+    for (var module : modules.getSearchResults()) module.resolveReplacementSubTree(root);
+  }
+
+  /** As a timer, it is asked before each sampler, and notes which pauses JMeter applies there. */
+  public static class Samples extends AbstractTestElement implements SampleListener, Timer, NoThreadClone {
+    final ThreadLocal<Long> pause = ThreadLocal.withInitial(() -> 0L);
     final Queue<String> all = new ConcurrentLinkedQueue<>();
+
+    @Override
+    public long delay() {
+      var context = JMeterContextService.getContext();
+      var applied = (SamplePackage) context.getVariables().getObject(JMeterThread.PACKAGE_OBJECT);
+      // Other timers count their calls.
+      for (var timer : applied.getTimers()) if (timer instanceof ConstantTimer) pause.set(pause.get() + timer.delay());
+      pause.set(pause.get() + context.getCurrentSampler().getPropertyAsLong("ActionProcessor.duration"));
+      return 0;
+    }
 
     @Override
     public void sampleOccurred(SampleEvent event) {
       var result = event.getResult();
+      var isTransaction = String.valueOf(result.getResponseMessage()).startsWith("Number of samples in transaction");
       all.add(String.format(
-          "{\"label\":%s,\"thread\":%s,\"status\":%s,\"isFailed\":%b,\"isTransaction\":%b}",
+          "{\"label\":%s,\"thread\":%s,\"status\":%s,\"isFailed\":%b,\"isTransaction\":%b,\"pauseMs\":%d}",
           json(result.getSampleLabel()),
           json(result.getThreadName()),
           json(result.getResponseCode()),
           !result.isSuccessful(),
-          String.valueOf(result.getResponseMessage()).startsWith("Number of samples in transaction")));
+          isTransaction,
+          pause.get()));
+      if (!isTransaction) pause.set(0L);
     }
 
     @Override

@@ -7,15 +7,15 @@ import { writeFiles, type Cases } from '../programs.ts'
 import { record } from '../recording-server.ts'
 import { generatePlan } from './generator.ts'
 import { planFor, warmJMeter } from './real-plans.ts'
-import { answersPerUser, differentLine, differentPause, visitsOf, type Visits } from './visits.ts'
-import { runInProcess, type Failures } from './run-in-process.ts'
+import { answersPerUser, differencesOf, visitsOf, type Report, type Visits } from './visits.ts'
+import { runInProcess } from './run-in-process.ts'
 
-const SIDE_BY_SIDE = 6
-/** These plans go through the library, the others straight to the engine. */
+const SIDE_BY_SIDE = 4
+/** These plans also get a whole run, through the library. */
 const WHOLE_RUN_EVERY = 10
-const MAX_REPEATS = 6
 /** At most this share of the plans may differ after a warning. */
 const MAX_LISTED = 0.1
+const OF_SHARED = 'instead of "shared values'
 
 interface Outcome {
   requests: number
@@ -24,11 +24,15 @@ interface Outcome {
   listed: string[]
 }
 
-async function runWhole(file: string): Promise<Failures> {
+async function runWhole(file: string): Promise<Report> {
   const { run } = await import('../../../out/main/kit.js')
   const summary = await run(file, { allowSaturated: true })
   const steps = (summary.scenarios ?? [summary]).flatMap((one) => one.steps).filter(({ transaction }) => !transaction)
-  return { requests: steps.reduce((sum, { failed }) => sum + failed, 0), iterations: summary.ledger.failed }
+  return {
+    pauses: [],
+    failed: steps.reduce((sum, { failed }) => sum + failed, 0),
+    failedIterations: summary.ledger.failed,
+  }
 }
 
 /** @param plant changes the imported task, as JSON. */
@@ -36,41 +40,41 @@ async function compare(seed: number, folder: string, plant = (task: string): str
   const { elements, files } = generatePlan(seed)
   const jmeter = await warmJMeter(folder)
   let listed: string[] = []
-  const inJMeter = async (base: string): Promise<number> => {
+  const inJMeter = async (base: string): Promise<Report> => {
     writeFiles(folder, { 'plan.jmx': planFor(base, elements) })
-    return (await jmeter.run(join(folder, 'plan.jmx'))).filter((one) => one.isFailed && !one.isTransaction).length
+    const samples = (await jmeter.run(join(folder, 'plan.jmx'))).filter(({ isTransaction }) => !isTransaction)
+    const failed = samples.filter(({ isFailed }) => isFailed).length
+    const pauses = samples.map(({ thread, pauseMs }) => ({
+      user: thread.replace(/^Group (\d+) \d+/, '$1'),
+      ms: pauseMs,
+    }))
+    return { failed, failedIterations: failed, pauses }
   }
-  const inStampede = async (base: string): Promise<number> => {
+  const inStampede = async (base: string, isWhole = false): Promise<Report> => {
     const { spec, skipped } = await importPlan(planFor(base, elements), {}, readerOf(files))
     listed = skipped
       .filter((one) => importWarnings([one])[0]?.changesResult)
       .map(({ sentence }) => sentence.key.split('.').at(-1))
     const task = plant(JSON.stringify(spec))
     writeFiles(folder, { 'task.json': task })
-    const failed = await (seed % WHOLE_RUN_EVERY === 0 ? runWhole(join(folder, 'task.json')) : runInProcess(JSON.parse(task), files))
-    assert.equal(failed.iterations > 0, failed.requests > 0, 'Iterations fail if, and only if, requests do.')
-    return failed.requests
+    return isWhole ? runWhole(join(folder, 'task.json')) : runInProcess(JSON.parse(task), files)
   }
   const visits = async (send: typeof inJMeter): Promise<Visits> => {
     const { requests, result } = await record(send, answersPerUser())
     return visitsOf(requests, result)
   }
   writeFiles(folder, files)
-  const [ours, theirs] = await Promise.all([visits(inStampede), visits(inJMeter)])
-  assert(theirs.pauses.length > 0, 'JMeter has sent nothing.')
-  writeFiles(folder, { 'stampede.txt': ours.lines.join('\n'), 'jmeter.txt': theirs.lines.join('\n') })
-  const difference = differentLine(ours, theirs)
-  // A busy machine only lengthens pauses, so the shortest of several runs is the one that the tool has intended.
-  for (let repeats = 0; difference === null && repeats < MAX_REPEATS; repeats++) {
-    const { slower } = differentPause(ours, theirs) ?? {}
-    if (slower === undefined) break
-    const { pauses } = await visits(slower === ours ? inStampede : inJMeter)
-    slower.pauses = slower.pauses.map((ms, i) => Math.min(ms, pauses[i] ?? ms))
-  }
+  const [theirs, ...ours] = await Promise.all([visits(inJMeter), visits(inStampede)])
+  if (seed % WHOLE_RUN_EVERY === 0) ours.push(await visits((base) => inStampede(base, true)))
+  const requests = theirs.measured.length
+  assert(requests > 0 && requests === theirs.planned.length, 'The samples of JMeter are not its requests.')
+  writeFiles(folder, { 'stampede.txt': ours.at(-1).lines.join('\n'), 'jmeter.txt': theirs.lines.join('\n') })
+  const differences = ours.flatMap((one) => differencesOf(one, theirs))
+  // A difference that the import has announced must not hide another.
   return {
-    requests: theirs.pauses.length,
+    requests,
     listed,
-    difference: difference ?? differentPause(ours, theirs)?.text ?? null,
+    difference: differences.find((text) => !text.includes(OF_SHARED)) ?? differences[0] ?? null,
   }
 }
 
@@ -94,7 +98,7 @@ async function compareAll(folder: string): Promise<string> {
   const different = outcomes.filter(({ difference }) => difference !== null)
   // The only thing in these plans that a task cannot do, and all that it may change.
   const isListed = ({ listed, difference }: Outcome): boolean =>
-    listed.includes('skips-values') && difference.includes('is "shared values')
+    listed.includes('skips-values') && difference.includes(OF_SHARED)
   const wrong = different.filter((one) => !isListed(one))
   assert(
     wrong.length === 0,

@@ -21,7 +21,7 @@ interface Place {
 }
 
 const NAMES = ['a', 'b', 'c']
-const PAUSE_MS = 80
+const PAUSE_MS = 30
 const [LOW, HIGH] = [100_000_000, 999_999_999]
 
 export function generatePlan(seed: number): GeneratedPlan {
@@ -92,7 +92,7 @@ class PlanGenerator {
       this.#pick(`${id}${++this.#ids}`, `${id}${++this.#ids}`, `${id}-\${${this.#pick(...NAMES)}}`, this.#function())
     const ownFiles = Object.keys(this.#files).filter((file) => !file.startsWith('S'))
     return this.#call(
-      () => make.timer(PAUSE_MS, this.#pick(0, 4)),
+      () => make.timer(PAUSE_MS, this.#pick(0, 1)),
       () => make.csv(this.#file(id), this.#pick(name, `${name},m`), { shareMode, recycle: true }),
       () => make.csv(this.#pick(this.#file(id), ...ownFiles), name, { shareMode: 'shareMode.thread' }),
       () => make.csv(this.#file(`S${id}`, id), name, { shareMode, recycle: false }),

@@ -25,6 +25,8 @@ export interface Sample {
   isFailed: boolean
   /** The sum of a transaction controller. */
   isTransaction: boolean
+  /** What timers and Flow Control Actions have asked for since the previous sample of the thread. */
+  pauseMs: number
 }
 
 /** One JVM for any number of plans, also at the same time. */

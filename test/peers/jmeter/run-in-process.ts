@@ -13,22 +13,18 @@ import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
 import { taskLoad } from '../../../src/shared/task/workload/task-load.ts'
 import { withRowOffsets } from '../../../src/shared/task/workload/user-rows.ts'
-
-export interface Failures {
-  requests: number
-  iterations: number
-}
+import type { Report } from './visits.ts'
 
 /** Only for users that all begin at once, with a number of iterations. */
-export async function runInProcess(task: TaskSpec, files: Record<string, string>): Promise<Failures> {
+export async function runInProcess(task: TaskSpec, files: Record<string, string>): Promise<Report> {
   const data = ofEach(task.data ?? {}, (file) => ({ content: files[file.csv], ...file }))
   const specs = workloadsIn(withRunValues(requireTaskSpec({ ...task, data }))).map(({ spec }) => spec)
-  const failures = { requests: 0, iterations: 0 }
-  await Promise.all(specs.map((spec, i) => runUsers(withRowOffsets(spec, specs, i), failures)))
-  return failures
+  const report = { failed: 0, failedIterations: 0, pauses: [] }
+  await Promise.all(specs.map((spec, i) => runUsers(withRowOffsets(spec, specs, i), report)))
+  return report
 }
 
-async function runUsers(spec: TaskSpec, failures: Failures): Promise<void> {
+async function runUsers(spec: TaskSpec, report: Report): Promise<void> {
   const [{ load }, share, total] = [taskLoad(spec), [{ from: 0, to: 1 }], totalIterations(spec.load)]
   const iterations = spec.load.iterationsPerUser && new UserIterations(load, share, true, Infinity)
   const userPlan = { load, share, iterations, userOfIteration: new Map() }
@@ -36,6 +32,7 @@ async function runUsers(spec: TaskSpec, failures: Failures): Promise<void> {
   const data = cursorsOf(await openData(spec), seed, userPlan.userOfIteration)
   const prepared = prepareSteps({ steps: [{ name: 'only', request: spec.request }], ...spec }, { seed, data })
   const { promise: over, resolve, reject } = Promise.withResolvers<void>()
+  const pausesAtEnd = new Map<object, number>()
   let [begun, ended] = [0, 0]
   const fill = (): void => {
     while (begun < total && lane.send(performance.now(), begun + 1)) begun++
@@ -43,19 +40,29 @@ async function runUsers(spec: TaskSpec, failures: Failures): Promise<void> {
   const lost = (): void => reject(new Error('An iteration was not executed.'))
   const lane = await createIterationLane(prepared, {
     lanes: prepared.specs.map(() => 'http1'),
-    options: { maxConnections: 100, maxInFlight: 100, timeoutMs: 60_000, keepAlive: spec.transport.keepAlive, connectsPerTurn: 8 },
+    options: {
+      maxConnections: 100,
+      maxInFlight: 100,
+      timeoutMs: 60_000,
+      keepAlive: spec.transport.keepAlive,
+      connectsPerTurn: 8,
+    },
     userPlan,
     pausesUsers: true,
     connectionScope: connectionScopeOf(spec),
     sink: {
       wantsContent: () => false,
-      sent() {},
+      sent({ user, text, pauseMs }) {
+        report.pauses.push({ user: /X-User: (\S+)/i.exec(text)?.[1], ms: pauseMs + (pausesAtEnd.get(user) ?? 0) })
+        pausesAtEnd.delete(user)
+      },
       responded() {},
       connected() {},
       judge: ({ step }, exchange) => prepared.compiled.steps[step].checks.judge(exchange, [], []),
-      stepEnded: ({ failure }) => void (failures.requests += Number(failure !== null)),
-      ended({ failed }) {
-        failures.iterations += Number(failed)
+      stepEnded: ({ failure }) => void (report.failed += Number(failure !== null)),
+      ended({ failed, user, pauseMs }) {
+        pausesAtEnd.set(user, pauseMs + (pausesAtEnd.get(user) ?? 0))
+        report.failedIterations += Number(failed)
         if (++ended === total) resolve()
       },
       cancelled: lost,

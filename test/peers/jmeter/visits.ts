@@ -2,18 +2,27 @@
 import type { Answer, Recorded } from '../recording-server.ts'
 import { connectionsIn } from '../same-load.ts'
 
+/** What a tool says about its run. */
+export interface Report {
+  failed: number
+  failedIterations: number
+  /** The pause that it has planned before each request. A whole run of Stampede does not tell. */
+  pauses: { user: string; ms: number }[]
+}
+
 export interface Visits {
   /** One line for each request, user by user, then the totals. */
   lines: string[]
-  /** The pause before each request. */
-  pauses: number[]
+  /** The pause before each request: as planned, and as the server has seen it. */
+  planned: number[]
+  measured: number[]
 }
 
 const SHARED = /\b(S\w+?)_\d+/g
 const RANDOM = /\d{9}/g
 const UUID = /[\da-f]{8}-[\da-f-]{27}/g
 /** Half of the shortest timer. */
-const TOLERANCE_MS = 40
+const TOLERANCE_MS = 15
 
 const userOf = ({ headers }: Recorded): string => String(headers['x-user'])
 
@@ -29,7 +38,7 @@ export function answersPerUser(): (request: Recorded) => Answer {
   }
 }
 
-export function visitsOf(requests: Recorded[], failed: number): Visits {
+export function visitsOf(requests: Recorded[], { failed, failedIterations, pauses }: Report): Visits {
   const users = [...Map.groupBy(requests, userOf)].sort(([a], [b]) => a.localeCompare(b))
   // Random values are numbered as they appear, which shows where one is used again.
   const seen: string[] = []
@@ -50,23 +59,26 @@ export function visitsOf(requests: Recorded[], failed: number): Visits {
       .sort()
       .join(' ')}`,
     `connections: ${connectionsIn(requests)}, by user ${users.map(([, own]) => connectionsIn(own)).join(' ')}`,
-    `failed: ${failed}`,
+    `failed: ${failed} requests, ${failedIterations > 0 ? 'some' : 'no'} iterations`,
   ]
-  const pauses = users.flatMap(([, own]) => own.map(({ at }, i) => Math.round(at - (own[i - 1]?.answeredAt ?? at))))
-  return { lines: [...lines, ...totals], pauses }
-}
-
-export function differentLine(ours: Visits, theirs: Visits): string | null {
-  const at = theirs.lines.findIndex((line, i) => line !== ours.lines[i])
-  return at < 0 ? null : `line ${at + 1} is "${ours.lines[at]}" instead of "${theirs.lines[at]}"`
-}
-
-export function differentPause(ours: Visits, theirs: Visits): { text: string; slower: Visits } | null {
-  const at = theirs.pauses.findIndex((ms, i) => Math.abs(ms - ours.pauses[i]) > TOLERANCE_MS)
-  if (at < 0) return null
-  const [own, other] = [ours.pauses[at], theirs.pauses[at]]
   return {
-    text: `the pause before "${theirs.lines[at]}" is ${own} ms instead of ${other} ms`,
-    slower: own > other ? ours : theirs,
+    lines: [...lines, ...totals],
+    planned: users.flatMap(([user]) => pauses.filter((one) => one.user === user).map(({ ms }) => Math.round(ms))),
+    measured: users.flatMap(([, own]) =>
+      own.map(({ at }, i) => Math.round(at - (own[i - 1]?.answeredAt ?? -Infinity))),
+    ),
   }
+}
+
+/** A busy machine lengthens pauses. So the planned ones must be equal, and the measured ones must not be shorter. */
+export function differencesOf(ours: Visits, theirs: Visits): string[] {
+  const lines = theirs.lines.flatMap((line, i) =>
+    line === ours.lines[i] ? [] : `line ${i + 1} is "${ours.lines[i]}" instead of "${line}"`,
+  )
+  const pauses = theirs.planned.flatMap((ms, i) => {
+    const found = [ours.planned[i] ?? ms, Math.min(ms, ours.measured[i]), Math.min(ms, theirs.measured[i])]
+    const wrong = found.find((one) => Math.abs(one - ms) > TOLERANCE_MS)
+    return wrong === undefined ? [] : `the pause before "${theirs.lines[i]}" is ${wrong} ms instead of ${ms} ms`
+  })
+  return [...lines, ...pauses]
 }

@@ -90,7 +90,8 @@ export class PlanData {
 
   /** Returns a variable for the virtual user's number, from 1. After `last`, the numbers begin again. */
   userNumber(group: GroupSize, last: number = Math.min(group.users, MAX_NUMBERS)): string {
-    const numbers = (): string[][] => Array.from({ length: Math.max(last, Math.min(group.users, MAX_NUMBERS)) }, (_, row) => [String((row % last) + 1)])
+    const numbers = (): string[][] =>
+      Array.from({ length: Math.max(last, Math.min(group.users, MAX_NUMBERS)) }, (_, row) => [String((row % last) + 1)])
     return `${this.#once(group, last, () => this.#addRows(`user_of_${last}`, ['number'], numbers()))}.number`
   }
 
