@@ -102,7 +102,23 @@ export class PlanData {
     const users = rows.map((row) => names.map((_, i) => this.#values.fixed(row[i] ?? '') ?? ''))
     // Thread groups that share data would get different rows of it.
     const data = this.#once(group, element, () => this.#addRows(element.name, columnsOf(names), users))
-    return `${data}.${columnsOf(names)[names.indexOf(name)]}`
+    const variable = `${data}.${columnsOf(names)[names.indexOf(name)]}`
+    this.examples.set(variable, users.map((row) => row[names.indexOf(name)]).join('\n'))
+    return variable
+  }
+
+  /** Notes that a variable can hold several parts of a URL, if it gets such a text. */
+  addExample(variable: string, template: string): void {
+    const text = template.replace(
+      /\{\{(?:vars\.([\w-]+)|(.*?))\}\}/g,
+      (_, constant: string | undefined, other: string) =>
+        (constant === undefined ? this.examples.get(other) : this.#values.vars[constant]) ?? '',
+    )
+    if (/[/?&%]/.test(text))
+      this.examples.set(
+        variable,
+        [...new Set([this.examples.get(variable) ?? text, text])].join('\n').slice(0, EXAMPLE_CHARACTERS),
+      )
   }
 
   /** Returns the name of the data. */

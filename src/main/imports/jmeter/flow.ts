@@ -116,6 +116,9 @@ export class FlowReader {
         ? []
         : [...writer.variables.firstValues(login), ...writer.variables.restarts(allIn(nodes), 'group')]
       const repeated = isStage ? [] : [...start, ...written.filter((part) => part !== block)]
+      for (const [name, text] of Object.entries(this.#parts.values.draw))
+        this.#parts.data.addExample(`draw.${name}`, text)
+      for (const one of blocksIn(repeated)) if ('set' in one) this.#parts.data.addExample(`step.${one.set}`, one.value)
       if (isStage && !isSequence(once)) this.#parts.notes.skip(this.#group.name, 'plain-setup')
       return (selected) => {
         const thinkTimes = new Map<string, string>()

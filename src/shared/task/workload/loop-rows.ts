@@ -1,5 +1,5 @@
 import type { FlowBlock, FlowPart, TaskSpec } from '../task.ts'
-import { blocksIn, isLoop, limitOf, listsIn, repetitionsOf } from './flow.ts'
+import { isAction, blocksIn, isLoop, limitOf, listsIn, repetitionsOf } from './flow.ts'
 
 /**
  * Loops with `nextRow` take a row of a data file in each round. Each iteration owns as many rows as its loops can take, so
@@ -32,7 +32,7 @@ export function maySkipRows({ flow = [] }: Pick<TaskSpec, 'flow'>, name: string)
 
 function rowsTaken(parts: readonly FlowPart[], name: string, extreme: 'min' | 'max'): number {
   return parts.reduce((sum, part) => {
-    if (typeof part === 'string') return sum
+    if (typeof part === 'string' || isAction(part)) return sum
     const inside = Math[extreme](...listsIn(part).map((list) => rowsTaken(list, name, extreme)))
     return sum + roundsOf(part)[extreme] * (Number(nextRowsOf(part).includes(name)) + inside)
   }, 0)

@@ -32,6 +32,7 @@ it.each([
   [twice({ count: 'n', from: 0, by: 5, to: 12, digits: 2 }), '00 00 00 00 05 05 10 10'],
   [[{ set: 'n', value: '' }, ...twice({ count: 'n' })], '1 1 1 1 2 2 2 2'],
   [twice({ count: 'row', rowOf: 'codes' }, { set: 'n', value: '{{codes.code}}' }), 'A A A A B B C C'],
+  [[{ repeat: 3, nextRow: 'codes', do: [{ set: 'n', value: '{{codes.code}}' }] }, 'send'], 'C C C C'],
   [[{ pause: '0s' }, { count: 'n' }, { if: 'step.n == 2', do: ['send'] }], '2 2'],
 ])('two users execute %j', async (flow, expected) => {
   expect((await sentBy(flow)).join(' ')).toBe(expected)

@@ -50,7 +50,7 @@ export class Sequences {
       return most === 1 ? { data: name } : { data: name, enclose: (rest) => [{ repeat: 1, nextRow: [name], do: rest }] }
     }
     if (this.#context.isStage) return { data: data.fileOf(element, PER_ITERATION) }
-    const isAlone = readers.length === 1 && (mode !== 'thread' || size.users === 1)
+    const isAlone = readers.length === 1 && (mode !== 'thread' || (size.users === 1 && stops && !recycles))
     if (isAlone && this.#isPerUser(setter) && (groups === 1 || size.iterations === Infinity)) {
       if (recycles || data.rowCount(element) >= size.users) return { data: data.fileOf(element, PER_USER) }
     }
@@ -66,7 +66,7 @@ export class Sequences {
     }
     const name = data.fileOf(element, PER_ITERATION)
     const count = values.nameOf(`${data.fileOf(readers[0]!.element, PER_ITERATION)} row`)
-    const counter = { ...counterOf(count, first + 1, by, !isPrivate), rowOf: name }
+    const counter = { ...counterOf(count, first + 1, by, !isPrivate || (mode !== 'thread' && isRegular)), rowOf: name }
     const row: NextRow = { data: name, isMoved: readers.length > 1, enclose: (rest) => [counter, ...rest] }
     if (ends && (stops || rows === Infinity)) notes.skip(element.place, 'end-of-file')
     if (!ends || rows === Infinity) return row
@@ -101,7 +101,7 @@ export class Sequences {
       notes.skip(element.place, 'own-counter')
       first %= Math.floor((end - start) / step) + 1
     }
-    const isTogether = size.users === 1 ? isRegular && this.restartOf(setter) === null : isShared
+    const isTogether = isShared && (isRegular || size.users > 1)
     const counter = {
       ...counterOf(count, start + first * step, step * by, isTogether),
       ...(wraps && { to: end }),

@@ -157,12 +157,12 @@ export class TreeReader {
     if (defined.length === MAX_VALUES) notes.skip(element.place, 'too-many', { most: MAX_VALUES })
     // All rounds share the same nodes, and so their steps and counters.
     const [index, ...content] = contentOf(this.#controller(element, levels))
-    const rounds = (defined.length > 0 ? defined : [source]).flatMap((name, i) => [
+    const rounds = (defined.length > 0 ? defined : [source]).map((name, i) => [
       ...this.#setters.text(element, setting('returnVal'), [`\${${name}}`]).map(setNode),
       ...(index?.kind === 'set' ? this.#setters.text(element, index.setter.names[0]!, [String(i)]).map(setNode) : []),
       ...content,
     ])
-    return [controllerOf('UnrolledLoop', rounds)]
+    return rounds.map((round) => controllerOf('Round', round))
   }
 }
 

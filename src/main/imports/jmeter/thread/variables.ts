@@ -142,8 +142,6 @@ export class ThreadVariables {
       const column = data.columnOf(element, file, name)
       if (column === null) return this.#assign(setter, name, '')
       if (isSteady && this.#isDirect(name)) return this.#bind(name, column)
-      const examples = data.examples.get(column)
-      if (examples !== undefined) data.examples.set(`step.${this.#ofUser(name)}`, examples)
       return [{ set: this.#ofUser(name), value: `{{${column}}}` }]
     })
     if (isPastEnd === undefined || sets.length === 0) return (rest) => enclose([...sets, ...rest])

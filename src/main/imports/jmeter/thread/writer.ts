@@ -195,7 +195,7 @@ export class FlowWriter {
     if (parts.length === 0) return []
     const { min, max, isFirst } = usage.reach.get(node)!
     const isRegular = min === max || isFirst === true
-    const counter = counterOf(this.#position(node), 1, 1, size.users === 1 ? min === max : isShared)
+    const counter = counterOf(this.#position(node), 1, 1, isShared && (size.users > 1 || min === max))
     const isExact = isRegular || counter.shared !== true
     if (does === 'total') {
       if (!isExact) notes.skip(node.element.place, 'skips-values')
