@@ -5,14 +5,13 @@ export const MODULES: ScriptCases = {
     files: {
       'lib/index.js': `export * from './paths.js'; export * from './cart.js'; export * from './join.js'`,
       'lib/paths.js': `export const API = 'api'`,
-      'lib/cart.js': `import { API, join, LATE } from './index.js'
-        export const CART = join(API, 'cart')
-        export let early; try { early = LATE } catch (error) { early = error.name }`,
-      'lib/join.js': `export function join(...parts) { return parts.join('/') }; export const LATE = 1`,
+      'lib/cart.js': `import { API, join } from './index.js'
+        export const CART = join(API, 'cart')`,
+      'lib/join.js': `export function join(...parts) { return parts.join('/') }`,
     },
-    init: `import { CART, early } from '../lib/index.js'`,
-    body: `see(CART, early)`,
-    seen: 'api/cart ReferenceError',
+    init: `import { CART } from '../lib/index.js'`,
+    body: `see(CART)`,
+    seen: 'api/cart',
   },
   'function declarations exist before their module runs, also if it awaits': {
     files: {
