@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect } from 'vitest'
@@ -11,11 +11,16 @@ test('a script runs on the workers that allow it, if they are as many as --worke
   const target = await startCountingTarget()
   const folder = mkdtempSync(join(tmpdir(), 'stampede-scripts-'))
   const script = join(folder, 'load.js')
+  // Workers get the address only if they find a computed module, and the file that it opens for the script.
+  mkdirSync(join(folder, 'lib'))
+  writeFileSync(join(folder, 'lib', 'read.js'), 'exports.read = (path) => open(path)')
+  writeFileSync(join(folder, 'url.txt'), target.url)
   writeFileSync(
     script,
     `import http from 'k6/http'
     export const options = { vus: 4, iterations: 400 }
-    export default () => http.get('${target.url}/')`,
+    const url = require('./lib/' + 'read.js').read('./url.txt')
+    export default () => http.get(url)`,
   )
   try {
     await cluster.worker('open', { env: { STAMPEDE_ALLOW_SCRIPTS: 'true' } })

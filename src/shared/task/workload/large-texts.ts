@@ -1,6 +1,7 @@
 import type { DataSpec, TaskSpec } from '../task.ts'
 import { variablesUsed } from './template-problems.ts'
 import { mentions } from '../script.ts'
+import { featuresIn, type ScriptFeatures } from './script-features.ts'
 
 /**
  * Large parts of a task (bodies, files, rows, scripts, gRPC descriptors) are stored once, under their hash. Lists and
@@ -21,6 +22,7 @@ interface Missing extends DataSpec {
   numbers?: true
   /** Set if the script contains a large bundle or library. */
   bundle?: true
+  features?: ScriptFeatures
 }
 
 type Fields = Record<string, unknown>
@@ -69,6 +71,7 @@ export function lightSpec(spec: TaskSpec, keep: (text: string) => string): TaskS
     parts,
     uses: dataUsed(spec),
     ...(readsIterationNumbers(spec) ? { numbers: true } : {}),
+    ...(spec.script === undefined ? {} : { features: scriptFeaturesOf(spec) }),
     ...(hasLargeBundle(spec) ? { bundle: true } : {}),
     ...(hasTeardownFunction(spec) ? { teardown: true } : {}),
     ...(spec.scenarios === undefined ? {} : { usesOf: dataOfScenarios(spec) }),
@@ -159,6 +162,14 @@ export function readsIterationNumbers({ script, data }: Pick<TaskSpec, 'script' 
   return Object.hasOwn(script, 'modules')
     ? mentions(script, /__ITER|iterationIn[A-Z]/)
     : missingIn({ data })?.numbers === true
+}
+
+/** What the script of a whole or light task needs of its workers. */
+export function scriptFeaturesOf({ script, data }: Pick<TaskSpec, 'script' | 'data'>): ScriptFeatures {
+  return (
+    missingIn({ data })?.features ??
+    (script !== undefined && Object.hasOwn(script, 'modules') ? featuresIn(script) : {})
+  )
 }
 
 /** In characters. Files that people write are smaller. */

@@ -34,6 +34,20 @@ test.each(Object.entries({ ...MODULES, ...VALUES, ...BLOCKING }))('%s', async (_
   expect(await seenByUsers(one)).toEqual([one.seen, one.seen])
 })
 
+// k6 1.2 crashes on this.
+test('a module that has not begun has its functions, but not its constants', async () => {
+  const files = {
+    'all.js': `export * from './a.js'; export * from './b.js'`,
+    'a.js': `import { name, LATE } from './all.js'; export let a = name(); try { LATE } catch (error) { a += error.name }`,
+    'b.js': `export function name() { return 'b ' }; export const LATE = 1`,
+  }
+  const seen = 'b ReferenceError'
+  expect(await seenByUsers({ files, init: `import { a } from '../all.js'`, body: 'see(a)', seen })).toEqual([
+    seen,
+    seen,
+  ])
+})
+
 test('async generators and for await, which k6 lacks, wait for blocking calls too', async () => {
   const body = `async function* pages() { yield slow('page'); yield }
     queueMicrotask(() => slow('task'))

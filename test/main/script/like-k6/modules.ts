@@ -3,11 +3,11 @@ import type { ScriptCases } from './script-case.ts'
 export const MODULES: ScriptCases = {
   'modules in a cycle see what export * passes on': {
     files: {
-      'lib/index.js': `export * from './paths.js'; export * from './cart.js'; export * from './join.js'`,
+      'lib/index.js': `export * from './paths.js'; export * from './cart.js'
+        export function join(...parts) { return parts.join('/') }`,
       'lib/paths.js': `export const API = 'api'`,
       'lib/cart.js': `import { API, join } from './index.js'
         export const CART = join(API, 'cart')`,
-      'lib/join.js': `export function join(...parts) { return parts.join('/') }`,
     },
     init: `import { CART } from '../lib/index.js'`,
     body: `see(CART)`,

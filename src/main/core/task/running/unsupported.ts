@@ -8,7 +8,7 @@ import { scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
 import { templatesOf } from '../../../../shared/task/workload/template-problems.ts'
-import { newInScript } from './script-features.ts'
+import { scriptFeaturesOf } from '../../../../shared/task/workload/large-texts.ts'
 import { unknownField } from './known-fields.ts'
 import { firstOf, newerFeatureOf, newerThresholdOf } from './newer-features.ts'
 import { blocksIn, loopsIn } from '../../../../shared/task/workload/flow.ts'
@@ -144,10 +144,20 @@ function canSkipPauses({ load, steps = [], flow, stepOrder, pacing }: TaskSpec):
 }
 
 /** Older nodes leave out all requests of an iteration that began in the warm-up, however long its pauses are. */
-function outlastsWarmup({ load, steps = [], flow, script }: TaskSpec): boolean {
+function outlastsWarmup(spec: TaskSpec): boolean {
+  const { load, steps = [], flow, script } = spec
   if (lengthOf(load.warmup) === 0) return false
-  if (script !== undefined) return Object.values(script.modules).some((text) => /\bsleep\b/.test(text))
+  if (script !== undefined) return scriptFeaturesOf(spec).sleeps === true
   return (flow === undefined ? steps.slice(0, -1) : steps).some(({ thinkTime }) => thinkTime !== undefined)
+}
+
+function newInScript(spec: TaskSpec): string | undefined {
+  if (spec.script === undefined) return undefined
+  const { newer, setsTags = false } = scriptFeaturesOf(spec)
+  const hasNewTag = (threshold: string): boolean =>
+    /[{,]\s*(?:proto|tls_version|error):/.test(threshold) ||
+    (setsTags && /\b(?:iteration|data_|group_)\w+\{/.test(threshold))
+  return newer ?? [...spec.thresholds, ...(spec.script.wholeThresholds ?? [])].find(hasNewTag)
 }
 
 function newInStep({ request, extract = {} }: StepSpec): string | undefined {

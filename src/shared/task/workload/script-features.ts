@@ -1,5 +1,4 @@
-import { mentions, type ScriptSpec } from '../../../../shared/task/script.ts'
-import type { TaskSpec } from '../../../../shared/task/task.ts'
+import { mentions, type ScriptSpec } from '../script.ts'
 
 /** What workers before protocol 1.3 get wrong in scripts. A master executes no script, so it judges by the text. */
 
@@ -10,14 +9,25 @@ const COMPUTED_REQUIRE = /\brequire\b(?!\s*\(\s*['"][^'"]*['"]\s*\))/
 const PARALLEL = /\bPromise\.(?:all|allSettled|any|race)\b/
 const BLOCKING = /\bhttp\.(?:get|post|put|patch|del|request|batch)\(/
 
-export function newInScript({ script, thresholds }: TaskSpec): string | undefined {
-  if (script === undefined) return undefined
-  const limits = (pattern: RegExp): boolean =>
-    [...thresholds, ...(script.wholeThresholds ?? [])].some((one) => pattern.test(one))
-  if (mentions(script, /\.tls_(?:version|cipher_suite)\b/) || limits(/[{,]\s*(?:proto|tls_version):/))
-    return 'proto, tls_version'
-  if (mentions(script, /\bvu\.(?:metrics\.)?tags\b/) && limits(/\b(?:iteration|data_|group_)\w+\{/))
-    return 'exec.vu.tags'
+export interface ScriptFeatures {
+  /** The name of something that these workers never get right. */
+  newer?: string
+  /** These two matter only with some thresholds, or with a warm-up. */
+  setsTags?: true
+  sleeps?: true
+}
+
+export function featuresIn(script: ScriptSpec): ScriptFeatures {
+  const newer = newerFeatureIn(script)
+  return {
+    ...(newer !== undefined && { newer }),
+    ...(mentions(script, /\bvu\.(?:metrics\.)?tags\b/) && { setsTags: true }),
+    ...(mentions(script, 'sleep') && { sleeps: true }),
+  }
+}
+
+function newerFeatureIn(script: ScriptSpec): string | undefined {
+  if (mentions(script, /\.tls_(?:version|cipher_suite)\b/)) return 'tls_version'
   if (mentions(script, PARALLEL) && mentions(script, BLOCKING)) return 'Promise.all() + http.get()'
   const imports = namedPaths(script, IMPORTED)
   const imported = reachedFrom(urlOf(script.file), imports).add(urlOf(script.file))
