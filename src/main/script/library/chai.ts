@@ -65,7 +65,7 @@ function assertOf(owner: Owner): object {
     const found: unknown = Reflect.get(all, name)
     return typeof found === 'function' ? new Proxy(found as () => unknown, { apply }) : found
   }
-  return new Proxy(assert as unknown as () => unknown, { apply, get })
+  return new Proxy(assert, { apply, get })
 }
 
 type AddedAssertion = (this: object, ...args: unknown[]) => unknown
