@@ -229,6 +229,25 @@ export const BY_WARNING: Record<string, Row> = {
       export default function () { http.get(url).json().a.b; sleep(5) }`,
     says: /Failures raised the load: 2 of 2/,
   },
+  'users-restarted': {
+    ...warned,
+    script: `export const options = { thresholds: { http_reqs: ['count>0'] }, scenarios: {
+        first: { executor: 'per-vu-iterations', vus: 4, maxDuration: '1s', gracefulStop: '0s' },
+        second: { executor: 'constant-arrival-rate', rate: 4, duration: '1s', preAllocatedVUs: 4, startTime: '1s' },
+      } }
+      export default function () { if (exec.scenario.name === 'second') http.get(url) }`,
+    flags: ['--threads', '2'],
+    says: /without their variables from an earlier scenario/,
+  },
+  'users-added': {
+    ...warned,
+    script: `import { sleep } from 'k6'
+      export const options = { thresholds: { dropped_iterations: ['count<1'] }, scenarios: {
+        buy: { executor: 'constant-arrival-rate', rate: 3, duration: '1s', preAllocatedVUs: 1, maxVUs: 3 },
+      } }
+      export default function () { http.get(url); sleep(0.8) }`,
+    says: /more than the users in preAllocatedVUs/,
+  },
   'users-not-started': {
     ...warned,
     task: { load: { users: 2, iterations: 1, ramp: '4s' } },

@@ -69,7 +69,8 @@ export async function runScript(
   const limits = { maxConnections: 50, maxInFlight: options.maxInFlight ?? 1000 }
   if (plan.load.model === 'closed') limits.maxConnections = limits.maxInFlight = plan.load.connections
   const [ids, logs]: [number[], string[]] = [[], []]
-  const { lane, recorder } = createScriptLane(spec, {
+  const hosts = new Map<number, ScriptHost>()
+  const { lane, recorder, users } = createScriptLane(spec, {
     ...plan,
     options: Object.assign(limits, {
       timeoutMs: 60_000,
@@ -81,8 +82,10 @@ export async function runScript(
     createUser: async (id, host) => {
       options.createUser?.(id)
       ids.push(id)
-      return { iterate: (iteration) => outcomeOf(iterate(host, { ...iteration, user: id })), stop: () => {} }
+      hosts.set(id, host)
+      return { iterate: (iteration) => outcomeOf(iterate(hosts.get(id)!, { ...iteration, user: id })), stop: () => {} }
     },
+    resumeUser: async (_, id, host) => void hosts.set(id, host),
     log: (level, text, source) => source !== 'stacktrace' && logs.push(`${level}: ${text}`),
   })
   onTestFinished(() => lane.close())
@@ -91,6 +94,7 @@ export async function runScript(
   const run = new ThreadRun({
     plan,
     lane,
+    users,
     limits,
     recorder,
     ticker: null,

@@ -1,7 +1,6 @@
-import { compileLoad } from '../../shared/task/load/load.ts'
-import { userOffsets } from '../core/task/scenarios/scenario-users.ts'
+import { highestInitialUser } from '../core/task/scenarios/scenario-users.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
-import { mentions, scenarioOptions, withoutRunData, type ScriptSpec } from '../../shared/task/script.ts'
+import { mentions, withoutRunData, type ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 
 /**
@@ -12,12 +11,5 @@ export function withPlannedUsers(spec: TaskSpec, given: ScriptSpec): ScriptSpec 
   const script = withoutRunData(given)
   if (!mentions(script, 'vusInitialized')) return script
   const parts = workloadsIn(spec).map((part) => part.spec)
-  const offsets = userOffsets(parts.map(({ load }) => load))
-  return { ...script, plannedUsers: Math.max(...parts.map((part, i) => offsets[i]! + usersAtStart(part))) }
-}
-
-function usersAtStart(spec: TaskSpec): number {
-  const load = compileLoad(spec.load)
-  if (load.model === 'closed') return load.connections
-  return Math.min(load.maxInFlight, Number(scenarioOptions(spec.script!)['preAllocatedVUs']) || 1)
+  return { ...script, plannedUsers: highestInitialUser(parts) }
 }

@@ -22,6 +22,7 @@ import type { StageResults } from '../engine/script/call-script.ts'
 import { decideEnding, judgedBy, warning, type Judged } from '../core/results/verdict/decide-ending.ts'
 import { unmeasuredThresholds } from '../core/results/verdict/warnings.ts'
 import { addRequestMetrics, requestTimes } from '../core/results/counting/request-metrics.ts'
+import { hasSeparateHttp } from '../core/task/thresholds/http-metrics.ts'
 
 export interface Stages {
   setup: StageResults
@@ -86,9 +87,9 @@ function mergedMetrics(summary: Summary, { setup, teardown }: Stages): MetricTot
 
 /** The values of a metric in the run. Null if the values from `setup()` and `teardown()` must not be added to them. */
 function talliesOf(summary: Summary, name: string): MetricTally[] | null {
-  if (name === FAILED_REQUESTS) return failedRequests(summary)
   const metric = summary.metrics?.find((one) => one.name === name)
-  return metric === undefined ? [] : asTallies(metric)
+  if (metric !== undefined) return asTallies(metric)
+  return name === FAILED_REQUESTS && !hasSeparateHttp(summary.metrics) ? failedRequests(summary) : []
 }
 
 function asTallies(metric: MetricResult): MetricTally[] | null {

@@ -97,11 +97,8 @@ async function tryIteration(spec: TaskSpec, options: TryOptions): Promise<boolea
 }
 
 /** Whether the engine has counted a failed check or request, each of which fails the iteration of a script. */
-function hasFailures({ checks, metrics }: StageResults): boolean {
-  return (
-    checks.some(({ failed }) => failed > 0) ||
-    metrics.some((metric) => metric.name === FAILED_REQUESTS && metric.type === 'rate' && metric.passed > 0)
-  )
+function hasFailures({ checks, requests }: StageResults): boolean {
+  return checks.some(({ failed }) => failed > 0) || (requests?.counts[FAILED_REQUESTS] ?? 0) > 0
 }
 
 async function tryRequests(spec: TaskSpec, { allowedHosts, listener, onResult }: TryOptions): Promise<boolean> {

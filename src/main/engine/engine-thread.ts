@@ -36,8 +36,10 @@ import { SharedTicker, type ReadyTicker } from './threads/shared-ticker.ts'
 import { withMaxDuration } from '../../shared/task/load/script-load.ts'
 import { tracerOf } from './transport/common/traceparent.ts'
 import { numberInTask, OF_SCRIPT } from '../core/task/scenarios/user-numbers.ts'
-import type { UserNumbering } from '../../shared/task/load/load.ts'
+import type { UserNumbering } from '../../shared/task/load/user-numbering.ts'
 import { UserIterations } from './schedule/user-iterations.ts'
+import type { ScenarioGroup } from './script/scenario-group.ts'
+import { reuseOf } from './threads/user-threads.ts'
 
 /**
  * Entry point of an engine thread: builds the parts of a run, then executes the commands of the engine. The scenarios of
@@ -73,6 +75,7 @@ const hostedRuns = new Map<OfRun['run'], Hosted>()
 const pausesOfRuns: RunPauses[] = []
 const commonParts = new CommonParts()
 const scriptData = { files: new Map(), texts: new Map(), buffers: new Map(), arrays: new Map() }
+const scenarioGroups = new Map<number | undefined, ScenarioGroup>()
 let sharedTicker: SharedTicker | undefined
 let restricted: Promise<void> | undefined
 
@@ -247,6 +250,7 @@ async function laneForScript(
   const { load, share, script, allowedHosts } = plan
   const { createInitialUsers } = await import('./initial-users.ts')
   const { createScriptLane } = await import('./script/create-script-lane.ts')
+  const { ScenarioGroup } = await import('./script/scenario-group.ts')
   const { keptLog, limitedLog } = await import('./script/limited-log.ts')
   const { programOf } = await import('../script/load/script-program.ts')
   const { pipedLog } = await import('./script/piped-log.ts')
@@ -258,7 +262,10 @@ async function laneForScript(
   const numberOf = (id: number): number => numberInTask(id, spec.script.userOffset ?? 0, numberings.get(OF_SCRIPT))
   const { preload } = await import('./script/preload.ts')
   const [program] = await Promise.all([programOf(spec, script!, log, scriptData), preload(spec)])
+  const group = reuseOf(load)?.group
+  if (group !== undefined && !scenarioGroups.has(group)) scenarioGroups.set(group, new ScenarioGroup())
   const recorded = createScriptLane(spec, {
+    group: scenarioGroups.get(group),
     requestLimit: plan.requestLimit,
     load,
     share,
@@ -266,6 +273,7 @@ async function laneForScript(
     mayReach: mayReachFor(spec, allowedHosts),
     watcher: requestLog?.script(numberOf),
     createUser: (id, host) => program.createUser(numberOf(id), debugged(host, numberOf(id))),
+    resumeUser: (user, id, host) => program.resumeUser(user, debugged(host, numberOf(id))),
     log,
   })
   recorded.recorder.log = kept

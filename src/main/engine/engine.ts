@@ -3,7 +3,7 @@ import { msg } from '../../shared/messages/en/engine.ts'
 import type { Worker } from 'node:worker_threads'
 import { steadyNow } from '../core/clock.ts'
 import type { Share } from '../../shared/cluster/cluster.ts'
-import { subdivide } from '../core/cluster/split.ts'
+import { reuseOf, sharesOfThreads } from './threads/user-threads.ts'
 import { AppError, problem, reasonOf } from '../../shared/errors.ts'
 import type { Problem } from '../../shared/errors.ts'
 import { namedInThresholds } from '../../shared/results/counting/found-names.ts'
@@ -144,6 +144,7 @@ interface Lanes {
 
 /** The part of the plan that is the same for all threads. */
 type SharedPlan = Pick<ThreadPlan, 'data' | 'allowedHosts' | 'script'>
+type PreparedPart = ThreadPart & SharedPlan & Pick<ThreadPlan, 'token'>
 
 /** One run on several engine threads; in the open model each has its own ticker thread. */
 class ThreadedRun implements EngineRun {
@@ -153,6 +154,7 @@ class ThreadedRun implements EngineRun {
   #plan: EnginePlan
   /** The latest share of each thread. */
   #shares: Share[]
+  readonly #divide: (share: Share) => Map<number, Share>
   readonly #stepLanes: LaneName[] | undefined
   readonly #usedLanes: UsedLanes
   readonly #lease = leaseMemory()
@@ -189,8 +191,11 @@ class ThreadedRun implements EngineRun {
     this.lane = lanes.choice
     this.#stepLanes = lanes.steps
     this.#usedLanes = new UsedLanes(lanes.steps ?? (hasScript(plan.spec) ? [] : null))
-    this.threads = threadsFor(plan)
-    this.#shares = subdivide(plan.share, this.threads)
+    const threads = threadsFor(plan)
+    this.#divide = (share) => sharesOfThreads(plan.load, share, threads)
+    const shares = this.#divide(plan.share)
+    this.threads = shares.size
+    this.#shares = [...shares.values()]
     this.#merger = new ThreadMerger(
       plan.runId,
       this.threads,
@@ -200,7 +205,7 @@ class ThreadedRun implements EngineRun {
     )
     this.#readiness = Array.from({ length: this.threads }, () => Promise.withResolvers<void>())
     this.#workers = threadPlans(plan, this.threads, this.lane.lane, this.#shares).map((part, index) =>
-      this.#start(supply, { ...part, ...given, token: tokens?.text ?? '' }, index),
+      this.#start(supply, { ...part, ...given, token: tokens?.text ?? '' }, index, [...shares.keys()][index]!),
     )
     this.#noteUsers(0, 0)
     tokens?.watch(
@@ -239,7 +244,7 @@ class ThreadedRun implements EngineRun {
     this.#shares =
       this.#hasBegun && usersStayOnThreads(this.#plan)
         ? keepingUsers(this.#shares, share, this.#ended)
-        : subdivide(share, this.threads)
+        : [...this.#divide(share).values()]
     this.#change({ share }, (limits, part) => ({ type: 'share', share: part, fromMs, progress, ...limits }))
   }
 
@@ -281,8 +286,8 @@ class ThreadedRun implements EngineRun {
     await this.#terminate()
   }
 
-  #start(supply: ThreadSource, part: ThreadPart & SharedPlan & Pick<ThreadPlan, 'token'>, index: number): RunThread {
-    const need = { runId: this.#plan.runId, load: expectedLoad(part) }
+  #start(supply: ThreadSource, part: PreparedPart, index: number, place: number): RunThread {
+    const need = { runId: this.#plan.runId, load: expectedLoad(part), group: reuseOf(part.load)?.group, place }
     const { worker, ticker } = supply.provide(part.load.model === 'open', need)
     this.#users.wanted += initialUserCount(part)
     if (ticker !== null) this.#tickers.push(ticker.worker)

@@ -7,11 +7,12 @@ import { hasUserRows } from '../../shared/task/workload/user-rows.ts'
 import type { ClosedLoad, OpenLoad, LoadPlan } from '../../shared/task/load/load.ts'
 import { Container } from '../system/container.ts'
 import type { EnginePlan } from './plan.ts'
-import { ActiveUsers } from './schedule/virtual-users.ts'
+import { ActiveUsers, ownedUpTo } from './schedule/virtual-users.ts'
 import type { Limits } from './threads/share-limits.ts'
 import type { ThreadPlan } from './threads/thread-messages.ts'
 import type { LaneName } from './transport/common/lane-choice.ts'
-import { scenarioOptions } from '../../shared/task/script.ts'
+import { preAllocatedOf } from '../../shared/task/load/script-load.ts'
+import { reuseOf } from './threads/user-threads.ts'
 import { shareRequestLimit } from './schedule/request-limit.ts'
 import { addedUsers, plannedIn } from '../core/cluster/added-users.ts'
 import { lastMsOf } from '../core/results/counting/missing-users.ts'
@@ -22,6 +23,8 @@ const RATE_PER_THREAD = 25_000
 const SCENARIO_RATE_PER_THREAD = 100
 /** Virtual users of the closed model that keep one thread busy. */
 const USERS_PER_THREAD = 50
+/** Up to this many users stay on one thread if a scenario with a rate has them too, because it finds only those. */
+const USERS_WITH_RATE = 500
 
 /** Open model: expected service time, used to estimate how many connections to open before the start. */
 const EXPECTED_SERVICE_SECONDS = 0.02
@@ -41,13 +44,15 @@ export function threadsFor(
 ): number {
   const pool = spec?.load.userPool
   const pooled = pool === undefined ? Infinity : Math.floor(pool * measure(share))
+  const reuse = load.model === 'closed' ? reuseOf(load) : undefined
   const connections = Math.max(
     1,
     load.model === 'closed'
-      ? userCount(load, share)
+      ? (reuse?.groupUsers ?? userCount(load, share))
       : Math.min(load.maxConnections, load.maxInFlight, maxInFlight ?? Infinity, pooled),
   )
   if (threads > 0) return Math.min(threads, connections)
+  if (reuse?.groupHasRate === true && connections <= USERS_WITH_RATE) return 1
   const needed =
     load.model === 'closed' || load.isSearch
       ? connections / USERS_PER_THREAD
@@ -81,7 +86,8 @@ export function threadPlans(
 
 /** Whether a thread knows something about its users that another would not: their progress, or their login. */
 export function usersStayOnThreads({ spec, load }: EnginePlan): boolean {
-  return reportsProgress(load) || spec.load.userPool !== undefined || hasUserRows(spec)
+  const isReused = load.model === 'closed' && reuseOf(load) !== undefined
+  return isReused || reportsProgress(load) || spec.load.userPool !== undefined || hasUserRows(spec)
 }
 
 /**
@@ -117,11 +123,11 @@ export function warmConnections({
  * of `preAllocatedVUs`, but at least as many as the rate is expected to need.
  */
 export function initialUserCount(plan: ThreadPart): number {
-  const { spec, load, share, maxInFlight } = plan
+  const { spec, load, share } = plan
   if (spec.script === undefined) return 0
   if (load.model === 'closed') return plannedIn(load, share)
-  const preAllocated = Number(scenarioOptions(spec.script)['preAllocatedVUs']) || 0
-  return Math.max(warmConnections(plan), Math.min(maxInFlight, Math.ceil(preAllocated * measure(share))))
+  const preAllocated = ownedUpTo(preAllocatedOf(spec, load) ?? 0, share)
+  return Math.max(warmConnections(plan), preAllocated)
 }
 
 /** The share of a thread that a scenario is expected to use. */

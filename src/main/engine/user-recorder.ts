@@ -13,7 +13,7 @@ export class UserRecorder extends Recorder {
 
   constructor(options: RecorderOptions, plan: UserPlan) {
     super(options)
-    this.users = new UserPool((number) => ({ number, leave: () => {} }), plan)
+    this.users = new UserPool((number) => ({ number, disconnect: () => {} }), plan)
   }
 
   /** Makes a lane that reports to this recorder take a user for each request. */

@@ -12,6 +12,8 @@ import { withoutScenario, withScenario } from '../core/task/thresholds/scenario-
 import { initialGauges, usersIn } from '../core/results/counting/user-gauges.ts'
 import { parseTaggedMetric } from '../core/task/thresholds/tagged-metric.ts'
 import { seriesThresholdOf } from '../../shared/task/thresholds/series-threshold.ts'
+import { typeOfK6Metric } from '../../shared/task/thresholds/k6-metrics.ts'
+import { hasSeparateHttp, HTTP_METRICS } from '../core/task/thresholds/http-metrics.ts'
 
 /** The results of a run or of one of its scenarios. */
 type Results = Omit<Summary, 'schema' | 'version' | 'points' | 'nodes'>
@@ -147,7 +149,7 @@ function metricsOf(summary: Results, named: ReadonlySet<string | undefined> = ne
     data_received: counter(bytes.received, 'data'),
     data_sent: counter(bytes.sent, 'data'),
     ...(checks.length === 0 ? {} : { checks: share(passed, failed) }),
-    ...statusMetrics(summary),
+    ...(hasSeparateHttp(summary.metrics) ? emptyHttpMetrics() : statusMetrics(summary)),
     ...Object.fromEntries((summary.metrics ?? []).map((metric) => [metric.name, ownMetric(metric)])),
   }
   for (const { expression, ok, value } of summary.thresholds) {
@@ -178,6 +180,11 @@ function metricsOf(summary: Results, named: ReadonlySet<string | undefined> = ne
     if (metric !== undefined) metric.thresholds = { ...metric.thresholds, [expression]: { ok } }
   }
   return withStatusThresholds(metrics as K6Data['metrics'], summary)
+}
+
+function emptyHttpMetrics(): Record<string, object> {
+  const times = HTTP_METRICS.filter((name) => typeOfK6Metric(name) === 'trend')
+  return { ...Object.fromEntries(times.map((name) => [name, trend(NO_TIMES, 0)])), http_req_failed: share(0, 0) }
 }
 
 /** The number of responses with each status, and their times if there are several statuses. */

@@ -9,6 +9,7 @@ import { withoutScenario, withScenario } from '../core/task/thresholds/scenario-
 import { parseTaggedMetric } from '../core/task/thresholds/tagged-metric.ts'
 import { parseStat, type Stat } from '../../shared/task/thresholds/threshold.ts'
 import { canonical, convertedCondition, writtenThresholds } from '../core/task/thresholds/written-thresholds.ts'
+import { hasSeparateHttp, HTTP_METRICS } from '../core/task/thresholds/http-metrics.ts'
 
 /** Adapts the metrics of a k6 summary to a script: its statistics, and the names of its thresholds. */
 
@@ -29,13 +30,17 @@ export function withScriptValues(metrics: Metrics, results: Results, seconds: nu
   const { ended = 0, ...counts } = results.requestMetrics?.counts ?? {}
   const valuesOf = (name: string, { type, values }: K6Metric): K6Metric['values'] => {
     if (type === 'trend') return trendValues(name, values, results, stats ?? Object.keys(values))
-    const count = Object.hasOwn(counts, name) ? counts[name]! : null
+    const count = Object.hasOwn(counts, name) && !isSeparate(name, results) ? counts[name]! : null
     if (type === 'counter') return { count: count ?? values['count']!, rate: (count ?? values['count']!) / seconds }
     return count === null ? values : { rate: count / Math.max(1, ended), passes: count, fails: ended - count }
   }
   return Object.fromEntries(
     Object.entries(metrics).map(([name, one]) => [name, { ...one, values: valuesOf(name, one) }]),
   )
+}
+
+function isSeparate(name: string, { metrics }: Results): boolean {
+  return HTTP_METRICS.includes(name) && hasSeparateHttp(metrics)
 }
 
 function trendValues(name: string, known: K6Metric['values'], results: Results, stats: string[]): K6Metric['values'] {
@@ -56,7 +61,7 @@ function storedTrend(name: string, results: Results): { count: number; stat(stat
     values.mergeEncoded(fromBase64(own.histogram))
     return { count: values.count, stat: (stat) => shownStat({ name, isTime: own.unit === 'ms', values }, stat) }
   }
-  const times = requestTimes(results.requestMetrics, name)
+  const times = isSeparate(name, results) ? null : requestTimes(results.requestMetrics, name)
   return times && { count: times.count, stat: (stat) => shownMs(times, stat) }
 }
 

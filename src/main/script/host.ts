@@ -18,13 +18,13 @@ export interface VirtualUser {
   iterate(iteration: IterationNumbers): Promise<IterationEnd>
   /**
    * Ends the iteration under way, even if the script waits for something that never happens. Its timers stop, and code
-   * that waits for a response is not continued. The user cannot execute another iteration.
+   * that waits for a response is not continued. Another iteration needs `ScriptProgram.resumeUser`.
    */
   stop(): void
 }
 
 export interface IterationNumbers {
-  /** The number among this user's iterations, from 0: `__ITER`. */
+  /** The number among this user's iterations in the scenario, from 0. */
   ofUser: number
   /** The number among all iterations of the run, from 0. */
   ofRun: number

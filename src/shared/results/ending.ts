@@ -86,6 +86,8 @@ export type WarningKind =
   | 'pacing-missed'
   | 'users-held-back'
   | 'users-not-started'
+  | 'users-restarted'
+  | 'users-added'
   | 'load-raised'
   | 'only-redirects'
   | 'threshold-not-measured'

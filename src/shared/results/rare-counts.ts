@@ -14,6 +14,10 @@ export interface RareCounts {
   pausesSkipped?: number
   /** Virtual users that a ramp had not started when the iterations or the unique rows were used up. */
   unstartedUsers?: number
+  /** Users of a script that lack their variables of an earlier scenario, which ran on another thread or node. */
+  restartedUsers?: number
+  /** Users that a rate has needed beyond `preAllocatedVUs`. */
+  unplannedUsers?: number
   /** WebSocket messages that matched `expect` although the request already had its reply. */
   extraReplies?: number
   /** Where the requests that followed redirects have ended. */
@@ -26,6 +30,8 @@ const NAMES = [
   'pacingMissed',
   'failedAtEnd',
   'unstartedUsers',
+  'restartedUsers',
+  'unplannedUsers',
   'pausesSkipped',
   'extraReplies',
 ] as const

@@ -227,6 +227,8 @@ const results = {
     failedAtEnd: count.optional(),
     pacingMissed: count.optional(),
     unstartedUsers: count.optional(),
+    restartedUsers: count.optional(),
+    unplannedUsers: count.optional(),
     pausesSkipped: count.optional(),
     extraReplies: count.optional(),
     redirects: z.array(z.looseObject({ step: text, to: text, count })).optional(),

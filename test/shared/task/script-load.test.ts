@@ -6,6 +6,7 @@ import { withoutStartTime } from '../../../src/shared/task/load/script-load.ts'
 import { unsupportedByMaster } from '../../../src/main/core/task/running/unsupported.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { taskLoad } from '../../../src/shared/task/workload/task-load.ts'
+import { gracefulStopMs } from '../../../src/shared/task/workload/steps.ts'
 
 const script = { file: 'a.js', modules: { 'a.js': '' } }
 const request = { url: 'http://127.0.0.1/' }
@@ -45,4 +46,8 @@ test('the only scenario of a script waits for its startTime', () => {
   expect(taskLoad(requireTaskSpec(withoutStartTime(spec))).load.durationMs).toBe(1000)
   expect(taskOf({ late, other: late }, { scenario: 'late' }).load.durationMs).toBe(1000)
   expect(taskOf({ late }, { load: { connections: 1, duration: '1s' } }).load.durationMs).toBe(1000)
+})
+
+test('externally-controlled gives its last iterations no time', () => {
+  expect(gracefulStopMs({ options: { scenarios: { a: { executor: 'externally-controlled' } } } })).toBe(0)
 })

@@ -100,7 +100,7 @@ export class VirtualUser {
    * Closes what the user holds open. A later ramp may bring it back, so it stays logged in, unless its `once: user`
    * steps have to restore an attachment.
    */
-  leave(): void {
+  disconnect(): void {
     this.connections.close()
     const attachments = this.#attachments
     this.#attachments = null

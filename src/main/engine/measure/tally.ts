@@ -35,6 +35,8 @@ export class LiveTally {
   pacingMissed = 0
   failedAtEnd = 0
   unstartedUsers = 0
+  restartedUsers = 0
+  unplannedUsers = 0
   pausesSkipped = 0
   extraReplies = 0
   bytesSent = 0
@@ -158,6 +160,7 @@ export class LiveTally {
   #clear(): void {
     this.planned = this.started = this.dropped = this.completed = this.failed = this.cancelled = 0
     this.failedAtEnd = 0
+    this.restartedUsers = this.unplannedUsers = 0
     this.resent = this.relogins = this.pacingMissed = this.unstartedUsers = this.pausesSkipped = this.extraReplies = 0
     this.requests = this.bytesSent = this.bytesReceived = 0
     this.statuses.fill(0)

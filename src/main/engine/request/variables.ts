@@ -8,7 +8,7 @@ import type { VariableValue } from './random-values.ts'
 import { binary, placeInBody, type Place } from './variable-places.ts'
 import { digestValue, type SignedValues } from './signing.ts'
 import { numberInTask } from '../../core/task/scenarios/user-numbers.ts'
-import type { UserNumbering } from '../../../shared/task/load/load.ts'
+import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
 import { jsonColumnName } from '../../core/task/request/json-columns.ts'
 import { uploadValue, type RowUpload } from './row-uploads.ts'
 

@@ -16,6 +16,7 @@ import { ActiveUsers } from './virtual-users.ts'
 import type { UserIterations } from './user-iterations.ts'
 import { withUsers } from '../../../shared/task/workload/changed-load.ts'
 import type { UserLimit } from './user-limit.ts'
+import type { StartedNumbers } from './started-numbers.ts'
 
 /** Starts an iteration. Returns false if it was dropped. @param n its number, counted over all nodes from 1. */
 export type StartIteration = (dueMs: number, n: number) => boolean
@@ -56,6 +57,8 @@ const MAX_SINGLE_DROPS = 256
 /** Open model: iterations start at their instants, however slowly the target responds. */
 export class OpenFeed implements Feed {
   readonly schedule: Schedule
+  /** By default, an iteration has the number of its arrival. */
+  numbers: StartedNumbers | undefined
   readonly #startIteration: StartIteration
   readonly #overflow: Overflow
 
@@ -78,10 +81,12 @@ export class OpenFeed implements Feed {
     let drops = 0
     while (schedule.next <= nowMs && schedule.next < beforeMs) {
       const due = schedule.next
-      const { n } = schedule
+      const n = this.numbers?.offer(schedule.n, schedule.share) ?? schedule.n
       schedule.markStarted()
-      if (this.#startIteration(due, n)) drops = 0
-      else if (++drops % MAX_SINGLE_DROPS === 0) this.#dropBefore(Math.min(nowMs, beforeMs))
+      if (this.#startIteration(due, n)) {
+        drops = 0
+        this.numbers?.use()
+      } else if (++drops % MAX_SINGLE_DROPS === 0) this.#dropBefore(Math.min(nowMs, beforeMs))
     }
   }
 
@@ -95,10 +100,12 @@ export class OpenFeed implements Feed {
 
   skip(ms: number): void {
     this.schedule.skip(ms)
+    this.numbers?.reset()
   }
 
   setShare(share: Share, fromMs: number): void {
     this.schedule.setShare(share, fromMs)
+    this.numbers?.reset()
   }
 
   /** Passes over the arrivals that are due before `ms` without starting them, and returns their number. */

@@ -52,7 +52,7 @@ export class Schedule {
   constructor({ profile, share, arrivals, seed }: ScheduleOptions) {
     this.#course = new Course(profile)
     this.#newStream = (total) =>
-      arrivals === 'poisson' ? new PoissonArrivals(total, seed) : new UniformArrivals(total)
+      arrivals === 'poisson' ? new PoissonArrivals(total, seed) : new UniformArrivals(total, profile.phase)
     this.#stream = arrivalsOf(this.profile, this.#newStream)
     this.#assignment = { fromMs: -Infinity, fromX: -Infinity, share }
     this.#assignments = [this.#assignment]
@@ -67,6 +67,11 @@ export class Schedule {
   /** Number of the arrival at {@link next}, counted over all nodes from 1. */
   get n(): number {
     return this.#late[0]?.n ?? this.#stream.n
+  }
+
+  /** The share to which that arrival belongs; null if it was assigned too late to be in order. */
+  get share(): Share | null {
+    return this.#late.length > 0 ? null : this.#assignment.share
   }
 
   get profile(): LoadProfile {

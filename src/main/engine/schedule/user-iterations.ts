@@ -14,7 +14,7 @@ export class UserIterations {
   /** Each user has its own part of the load's iterations. Otherwise any free user takes the next one. */
   readonly isPerUser: boolean
   /** Closed model: called when users have come or gone. */
-  onShare: (share: Share) => void = () => {}
+  onShare: () => void = () => {}
   /** Only with {@link isPerUser}: how many users of this thread have iterations that they have not begun. */
   withWork = 0
   /** False in the warm-up, whose iterations come on top. */
@@ -105,7 +105,7 @@ export class UserIterations {
       for (const id of ids)
         if (this.#begun.has(id) && this.hasNoneLeft(id) && !this.#running.has(id)) this.#finished.add(id)
     }
-    this.onShare(share)
+    this.onShare()
   }
 
   /** Notes that all users outside this share can run elsewhere. */

@@ -60,11 +60,3 @@ export function turnsOfRun(runId: string): RequestLimit {
   turnsOfRuns.set(id, new WeakRef(turns))
   return turns
 }
-
-/**
- * Takes the user that has waited longest from a stack of free users, so that a limit slows all of them alike.
- * @param waiting how many at the top are waiting. The load does not need those below them.
- */
-export function takeLongestWaiting<User>(free: User[], waiting: number): User | undefined {
-  return waiting > 1 ? free.splice(Math.max(0, free.length - waiting), 1)[0] : free.pop()
-}

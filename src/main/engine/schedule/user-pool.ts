@@ -2,10 +2,10 @@ import type { Share } from '../../../shared/cluster/cluster.ts'
 import { without } from '../../core/cluster/share.ts'
 import { userCount } from '../../core/cluster/user-progress.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
-import { UserIds } from './virtual-users.ts'
+import { ownedUpTo, UserIds } from './virtual-users.ts'
 import { addedUsers, plannedIn } from '../../core/cluster/added-users.ts'
 import type { UserIterations } from './user-iterations.ts'
-import { takeLongestWaiting } from './user-limit.ts'
+import { FreeUsers } from './free-users.ts'
 import { scaledLimit } from '../../../shared/task/load/scaled-load.ts'
 
 /** Closed model: a user with a row may go on with its iteration for this long after it has moved elsewhere, ms. */
@@ -21,7 +21,10 @@ export interface PooledUser {
   readonly number: number
   /** Its login has failed. */
   readonly isLockedOut?: boolean
-  leave(): void
+  /** See `UserIterations.begin`. */
+  readonly isNewHere?: boolean
+  /** Closes what the user holds open. @param mayReturn it stays in the pool, but is not needed for now. */
+  disconnect(mayReturn?: boolean): void
 }
 
 /** Executes the `once: leave` steps of a task. */
@@ -38,20 +41,27 @@ export interface UserPlan {
   share: Share
   /** With a rate: the number of users of all nodes together. By default there are as many as the iterations need. */
   userPool?: number | undefined
+  /** With a rate: the users up to this number take turns from the start. Further ones join when all are busy. */
+  preAllocated?: number | undefined
+  /** As in k6, users keep their connections while a planned stage does not need them. */
+  staysConnected?: boolean
   /** Only if users keep rows. The pool enters the number of the user for each iteration in progress. */
   userOfIteration?: Map<number, number> | undefined
-  /** Only if each user has its own number of iterations. */
+  /** Only if the iterations of each user are counted. */
   iterations?: UserIterations | undefined
 }
 
 /**
  * The virtual users of one thread. Each has a number that no other thread or node uses, and executes one iteration at a
- * time. Times are ms on the thread's clock.
+ * time. With a rate, users take turns if the task states their number; otherwise as few as possible are used.
+ * Times are ms on the thread's clock.
  */
 export class UserPool<User extends PooledUser = PooledUser> {
   readonly iterations: UserIterations | undefined
   /** The number of the iteration for which a user was taken last. With {@link iterations} it follows from the user. */
   takenFor = 0
+  /** With {@link iterations}: how many that user had begun before. */
+  begunBefore = 0
   logouts: Logouts<User> | undefined
   readonly #create: (number: number) => User
   /** Null outside a run, where users are simply counted. */
@@ -63,19 +73,15 @@ export class UserPool<User extends PooledUser = PooledUser> {
   readonly #own = new Set<User>()
   /** Users that have moved but are still busy here, with the time of the move. Infinity if they keep no rows. */
   readonly #moved = new Map<User, number>()
-  /** A stack, so that the users who are not needed stay at its bottom. */
-  #free: User[] = []
-  /** In a pool at a rate: free users that wait until all others have had their turn. */
-  #served: User[] = []
+  readonly #free = new FreeUsers<User>()
   readonly #takesTurns: boolean
+  /** How many of the pre-allocated users belong to this thread. */
+  readonly #preAllocated: number
   #share: Share
   #limit: number
   /** While set, no user is added, because it may still be active elsewhere. */
   #arriveAt: number | null = null
-  /** How many users at the bottom of `#free` were not used since `#checkedAt`. */
-  #unused = 0
   #checkedAt = 0
-  #waiting = 0
 
   constructor(create: (number: number) => User, plan?: UserPlan) {
     this.#create = create
@@ -85,30 +91,45 @@ export class UserPool<User extends PooledUser = PooledUser> {
     this.#userOfIteration = plan?.userOfIteration
     this.#isClosedModel = plan?.load.model === 'closed'
     this.#plan = plan
-    this.#takesTurns = plan?.userPool !== undefined
+    this.#takesTurns = (plan?.userPool ?? plan?.preAllocated) !== undefined
     this.#share = plan?.share ?? []
+    this.#preAllocated = ownedUpTo(plan?.preAllocated ?? 0, this.#share)
     this.#limit = this.#limitOfShare()
   }
 
   /** How many users could begin an iteration now. */
   get available(): number {
-    return this.#free.length + this.#served.length + this.#room
+    return this.#free.size + this.#room
   }
 
-  /** See `Lane.setWaiting`. */
+  /** All users that can begin another iteration here. */
+  get own(): ReadonlySet<User> {
+    return this.#own
+  }
+
+  /** Creates up to `count` users before they are needed. They are free when the caller has stopped asking for more. */
+  *addInAdvance(count: number): Generator<User> {
+    const added: User[] = []
+    try {
+      while (added.length < count && this.#room > 0) yield (added[added.length] = this.#add()!)
+    } finally {
+      // Reversed, so that the load begins with the lowest number.
+      for (const user of added.reverse()) this.#free.push(user)
+    }
+  }
+
+  /** Closed model: this many free users are needed, but wait for the node's highest rate. */
   setWaiting(users: number): void {
-    this.#waiting = users
-    this.#unused = Math.max(0, Math.min(this.#unused, this.#free.length - users))
+    this.#free.setWaiting(users)
   }
 
   /** The user for iteration `n`; undefined if all are busy. */
   take(n: number): User | undefined {
-    const added = this.#waiting > this.#free.length ? this.#add() : undefined
-    const user = added ?? takeLongestWaiting(this.#free, this.#waiting) ?? this.#add() ?? this.#beginRound()
-    this.#unused = Math.min(this.#unused, this.#free.length)
+    const user = this.#takesTurns ? this.#nextInTurn() : this.#nextOnDemand()
     if (user === undefined) return undefined
     const { iterations } = this
-    this.takenFor = iterations?.numberInRun(user.number, iterations.begin(user.number, n, false), n) ?? n
+    this.begunBefore = iterations?.begin(user.number, n, user.isNewHere === true) ?? 0
+    this.takenFor = iterations?.numberInRun(user.number, this.begunBefore, n) ?? n
     if (this.hasNoneLeft(user)) this.#own.delete(user)
     this.#userOfIteration?.set(this.takenFor, user.number)
     return user
@@ -118,11 +139,18 @@ export class UserPool<User extends PooledUser = PooledUser> {
     this.#userOfIteration?.delete(n)
     this.iterations?.end(user.number)
     if ((this.#moved.size > 0 && this.#moved.has(user)) || this.hasNoneLeft(user)) this.#remove(user)
-    else if (this.#takesTurns) this.#served.push(user)
+    else if (this.#takesTurns && !this.#isSpare(user)) this.#free.enqueue(user)
     // After an overload, a search must go on with the users that the target has let in.
-    else if (this.#isClosedModel && this.#plan?.load.isSearch && user.isLockedOut) this.#free.unshift(user)
+    else if (this.#isClosedModel && this.#plan?.load.isSearch && user.isLockedOut) this.#free.putAtBottom(user)
     // At a plain rate, each iteration is a visit of its own.
     else if (this.#isClosedModel || this.logouts?.add(user) !== true) this.#free.push(user)
+  }
+
+  /** Lets another object stand for a user that is busy. */
+  replace(user: User, next: User): void {
+    if (this.#own.delete(user)) this.#own.add(next)
+    const movedAt = this.#moved.get(user)
+    if (this.#moved.delete(user)) this.#moved.set(next, movedAt!)
   }
 
   /** Lets a logout read the rows of the user's last iteration, which had the number `n`. */
@@ -133,13 +161,13 @@ export class UserPool<User extends PooledUser = PooledUser> {
   loggedOut(user: User, n: number): void {
     this.#userOfIteration?.delete(n)
     if (!this.#own.has(user) || this.hasNoneLeft(user)) return this.#remove(user)
-    if (this.#isClosedModel) user.leave()
-    this.#free.unshift(user)
+    if (this.#isClosedModel) user.disconnect(true)
+    this.#free.putAtBottom(user)
   }
 
   /** Lets all users that are not in an iteration log out. */
   dismiss(): void {
-    this.#free = this.#withoutLeaving([...this.#free, ...this.#served.splice(0)])
+    this.#free.remove((user) => this.logouts?.add(user) === true)
   }
 
   get hasMoved(): boolean {
@@ -164,21 +192,17 @@ export class UserPool<User extends PooledUser = PooledUser> {
     this.#share = share
     this.#limit = this.#limitOfShare()
     this.#ids?.setShare(share)
-    const idle = new Set([...this.#free, ...this.#served])
     for (const user of this.#own) {
       if (this.#ids?.owns(user.number) !== false) continue
       this.#own.delete(user)
       this.#moved.set(user, this.#userOfIteration === undefined ? Infinity : at)
-      if (idle.has(user)) this.#remove(user)
     }
-    this.#free = this.#free.filter((user) => this.#own.has(user))
-    this.#served = this.#served.filter((user) => this.#own.has(user))
-    this.#unused = 0
+    for (const user of this.#free.remove((free) => !this.#own.has(free))) this.#remove(user)
   }
 
   /** Makes room for the users that a change of the load adds. */
   setLoad(load: LoadPlan): void {
-    this.#plan &&= { ...this.#plan, load }
+    this.#plan &&= { ...this.#plan, load, staysConnected: false }
     this.#limit = Math.max(this.#own.size, this.#limitOfShare())
   }
 
@@ -190,40 +214,33 @@ export class UserPool<User extends PooledUser = PooledUser> {
 
   tick(now: number): void {
     if (now >= (this.#arriveAt ?? Infinity)) this.#arriveAt = null
-    if (!this.#isClosedModel || now < this.#checkedAt + UNUSED_MS) return
-    const unused = this.#free.splice(0, this.#unused)
-    const staying = this.logouts?.keepsUnused === false ? this.#withoutLeaving(unused) : unused
-    for (const user of staying) user.leave()
-    this.#free = staying.concat(this.#free)
-    this.#unused = this.#free.length
+    if (!this.#isClosedModel || this.#plan?.staysConnected === true || now < this.#checkedAt + UNUSED_MS) return
+    const { logouts } = this
+    for (const user of this.#free.keepUnused((one) => logouts?.keepsUnused !== false || !logouts.add(one)))
+      user.disconnect(true)
     this.#checkedAt = now
   }
 
   close(): void {
-    for (const user of [...this.#own, ...this.#moved.keys()]) user.leave()
+    for (const user of [...this.#own, ...this.#moved.keys()]) user.disconnect()
   }
 
   #remove(user: User): void {
     this.#own.delete(user)
     if (this.logouts?.add(user) === true) return
     this.#moved.delete(user)
-    user.leave()
-  }
-
-  #withoutLeaving(users: User[]): User[] {
-    return users.filter((user) => this.logouts?.add(user) !== true)
+    user.disconnect()
   }
 
   /** Users may have used up their iterations elsewhere. */
   #removeFinished(): void {
-    const finished = this.#free.filter((user) => this.hasNoneLeft(user))
-    this.#free = this.#free.filter((user) => !this.hasNoneLeft(user))
-    for (const user of finished) this.#remove(user)
+    for (const user of this.#free.remove((free) => this.hasNoneLeft(free))) this.#remove(user)
   }
 
   /** How many users can be added now. */
   get #room(): number {
-    return this.#arriveAt === null ? Math.max(0, (this.iterations?.withWork ?? this.#limit) - this.#own.size) : 0
+    const limit = this.iterations?.isPerUser === true ? this.iterations.withWork : this.#limit
+    return this.#arriveAt === null ? Math.max(0, limit - this.#own.size) : 0
   }
 
   #add(): User | undefined {
@@ -235,9 +252,21 @@ export class UserPool<User extends PooledUser = PooledUser> {
     return user
   }
 
-  #beginRound(): User | undefined {
-    ;[this.#free, this.#served] = [this.#served.reverse(), this.#free]
-    return this.#free.pop()
+  #nextOnDemand(): User | undefined {
+    return (this.#free.lacksWaiting ? this.#add() : undefined) ?? this.#free.pop() ?? this.#add()
+  }
+
+  /** Each of the stated users has its first turn before any has a second. */
+  #nextInTurn(): User | undefined {
+    const free = this.#free
+    if (this.#plan?.userPool !== undefined) return free.pop() ?? this.#add() ?? free.dequeue()
+    const unused = this.#own.size - free.stacked < this.#preAllocated ? free.pop() : undefined
+    return unused ?? free.dequeue() ?? free.pop() ?? this.#add()
+  }
+
+  /** The users that an overload has added must not keep their connections busy at the later levels of a search. */
+  #isSpare({ number }: User): boolean {
+    return this.#plan?.load.isSearch === true && number > (this.#plan.preAllocated ?? Infinity)
   }
 
   #limitOfShare(): number {

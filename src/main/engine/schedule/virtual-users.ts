@@ -40,6 +40,13 @@ export class ActiveUsers {
   }
 }
 
+/** With a rate and no fixed pool: how many of the users from 1 to `last` belong to a share. */
+export function ownedUpTo(last: number, share: Share): number {
+  let count = 0
+  for (let id = 1; id <= last; id++) if (owns(share, id)) count++
+  return count
+}
+
 /** More than the highest number of virtual users. */
 const USER_RANGE = 2 ** 20
 
@@ -76,12 +83,6 @@ export class UserIds {
     while (this.#used.has(this.#last) || !this.owns(this.#last))
     this.#used.add(this.#last)
     return this.#last
-  }
-
-  /** Lets a new user take the place of one that cannot continue. */
-  release(id: number): void {
-    this.#used.delete(id)
-    this.#last = Math.min(this.#last, id - 1)
   }
 
   /** False if another thread may use the id now. */

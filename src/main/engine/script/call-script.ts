@@ -31,6 +31,8 @@ import type { WithLog } from '../../../shared/results/run-log.ts'
 import { keptLog } from './limited-log.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
 import type { WithServers } from '../../../shared/results/reached-servers.ts'
+import { usesOtherProtocols } from '../../core/task/thresholds/http-metrics.ts'
+import { earlyScenarioVariables } from '../../script/load/scenario-variables.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
 
@@ -80,7 +82,9 @@ export async function inspectScript(
     const found = await firstReading(script, { readFile, env, localEnv, envWatcher }, (level, text, source) =>
       log(level, scrub(text), source),
     )
-    return 'needs' in found ? found : { ...found, files, variables: envWatcher.used(), refused: [...refused.values()] }
+    if ('needs' in found) return found
+    const early = earlyScenarioVariables(envWatcher.names, found.exports.options, Object.values(modules))
+    return { ...found, files, variables: envWatcher.used(), refused: [...refused.values(), ...early] }
   } catch (error) {
     if (!(error instanceof AppError)) throw error
     // A refusal that the script has caught is often the cause of its error.
@@ -169,7 +173,7 @@ export async function callScript(
     lane.send(performance.now())
     const { failsRun, ...end } = await ended.promise
     const { tally, servers } = recorder.drain()
-    const results = { ...resultsIn(tally, namedInThresholds(spec)), ...(servers && { servers }), ...kept.drain() }
+    const results = { ...resultsIn(tally, spec), ...(servers && { servers }), ...kept.drain() }
     if (failsRun !== undefined) results.failure = scrub(failsRun)
     return { ...withPlainValue(name, withoutSecrets(end, scrub)), results }
   } finally {
@@ -205,7 +209,8 @@ function outsideOfScenario(spec: ScriptCall['spec']): TaskSpec {
   return { ...withoutScenarioTags(spec), script: { ...spec.script, scenario: '' } }
 }
 
-function resultsIn(tally: Tally, named: ReadonlySet<string>): StageResults {
+function resultsIn(tally: Tally, spec: TaskSpec): StageResults {
+  const named = namedInThresholds(spec)
   const { names, checks = [], steps = [], metrics = [] } = tally
   const total = new TallyTotal(named)
   total.add(tally)
@@ -219,7 +224,7 @@ function resultsIn(tally: Tally, named: ReadonlySet<string>): StageResults {
         names?.steps.filter(({ name, transaction }) => transaction === true && expression.includes(`${name}: `)) ?? []
       return { expression, ...check, groups: groups.map(({ name }) => name) }
     }),
-    metrics: [...metrics, ...failures],
+    metrics: usesOtherProtocols(spec.script) ? metrics : [...metrics, ...failures],
     ...(failures.length === 0 ? {} : { requests: requestMetricsOf(total, foundParts(total), named) }),
   }
 }

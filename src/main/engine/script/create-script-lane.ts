@@ -6,18 +6,19 @@ import { millisecondsOf } from '../../script/api/user/milliseconds.ts'
 import { Checks } from '../measure/checks.ts'
 import { Recorder } from '../measure/recorder.ts'
 import { scrubberOf, scrubberOfScript } from '../request/scrubber.ts'
-import { UserIds } from '../schedule/virtual-users.ts'
+import type { LaneUsers } from '../schedule/user-pool.ts'
 import { withBlockedHosts } from './blocked-hosts.ts'
 import { ScriptLane } from './script-lane.ts'
 import type { ScriptLaneParts } from './script-lane.ts'
 import { ThresholdMetrics, withoutScenarioTags } from './threshold-metrics.ts'
 import { UserIterations } from '../schedule/user-iterations.ts'
-import { countsPerUser, rpsOf } from '../../../shared/task/load/script-load.ts'
+import { countsPerUser, preAllocatedOf, rpsOf } from '../../../shared/task/load/script-load.ts'
 import { RequestLimit } from '../schedule/request-limit.ts'
+import { OF_SCRIPT } from '../../core/task/scenarios/user-numbers.ts'
 
 export interface RecordedScriptParts extends Pick<
   ScriptLaneParts,
-  'options' | 'mayReach' | 'createUser' | 'log' | 'timers' | 'watcher'
+  'options' | 'mayReach' | 'createUser' | 'resumeUser' | 'group' | 'log' | 'timers' | 'watcher'
 > {
   load: LoadPlan
   share: Share
@@ -35,7 +36,7 @@ const CONNECTIONS_PER_USER = 100
 export function createScriptLane(
   spec: TaskSpec,
   { load, share, requestLimit, ...parts }: RecordedScriptParts,
-): { lane: ScriptLane; recorder: Recorder } {
+): { lane: ScriptLane; recorder: Recorder; users: LaneUsers } {
   const scrubMessage = scrubberOfScript(spec.script ?? {})
   const names = new FoundNames(namedInThresholds(spec), scrubMessage)
   const { method, url } = spec.request
@@ -59,11 +60,17 @@ export function createScriptLane(
     spec,
     recorder,
     names,
-    ids: new UserIds(load, share),
-    userIterations: new UserIterations(load, share, countsPerUser(spec)),
+    numbering: load.numberings?.[OF_SCRIPT],
+    userPlan: {
+      load,
+      share,
+      iterations: new UserIterations(load, share, countsPerUser(spec)),
+      preAllocated: preAllocatedOf(spec, load),
+      staysConnected: !load.isSearch && load.change === undefined,
+    },
     perUser: load.model === 'closed' ? CONNECTIONS_PER_USER : null,
   })
-  return { lane, recorder }
+  return { lane, recorder, users: lane.users }
 }
 
 function limitOf({ script }: TaskSpec, shared: SharedArrayBuffer | undefined): RequestLimit | null {

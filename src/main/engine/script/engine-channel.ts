@@ -69,10 +69,15 @@ export class EngineChannel implements GrpcChannel, CallConnection {
     this.#session?.close()
   }
 
+  /** Ends the calls under way without calling the script. */
+  cancelCalls(): void {
+    for (const call of [...this.#calls]) call.cancel()
+  }
+
   /** Closes the connection without calling the script. */
   destroy(): void {
     this.#isClosed = true
-    for (const call of [...this.#calls]) call.cancel()
+    this.cancelCalls()
     this.#session?.destroy()
   }
 

@@ -15,16 +15,12 @@ import { specOfTarget, type ScriptTargetsParts } from './script-targets.ts'
 import type { ScriptUser } from './script-user.ts'
 import { DEADLINE_EXCEEDED } from './grpc-status.ts'
 import { SERVER_TIMING } from '../transport/common/exchange-details.ts'
+import type { KeptUser } from './kept-user.ts'
 
 const HTTP_OK = 200
 
 export interface ScriptChannelsParts extends Pick<ScriptTargetsParts, 'spec' | 'options' | 'mayReach'> {
   recorder: ScriptRecorder
-  /**
-   * Called before each call. Returns when it was due, in `performance.now()` ms, or null if the user may not send any
-   * more.
-   */
-  dueAt(user: ScriptUser): number | null
 }
 
 /** A server for which connections are opened with the same settings. */
@@ -50,7 +46,7 @@ export class ScriptChannels {
   }
 
   /** Rejects with an error that says why the server cannot be reached. */
-  async open(user: ScriptUser, target: ChannelTarget): Promise<GrpcChannel> {
+  async open(user: KeptUser<ScriptUser>, target: ChannelTarget): Promise<GrpcChannel> {
     const { opener, authority } = this.#serverOf(target)
     const channel = new EngineChannel({
       authority,
@@ -60,13 +56,14 @@ export class ScriptChannels {
         opener.open().catch((error: unknown) => {
           throw new Error(english(reasonOf(error)), { cause: error })
         }),
-      transferred: (sent, received) => this.#parts.recorder.transferred(user, sent, received),
+      transferred: (sent, received) => user.host!.services.sink.transferred(user.host!, sent, received),
     })
     const release = (): void => {
       this.#channels.delete(channel)
       user.channels?.delete(handle)
     }
     const handle = {
+      cancelCalls: () => channel.cancelCalls(),
       destroy: () => {
         release()
         channel.destroy()
@@ -82,7 +79,7 @@ export class ScriptChannels {
       throw error
     }
     return {
-      call: (request, events) => this.#call(user, channel, authority, request, events),
+      call: (request, events) => this.#call(user.host!, channel, authority, request, events),
       close: () => {
         release()
         channel.close()
@@ -102,9 +99,10 @@ export class ScriptChannels {
     request: GrpcRequest,
     events: GrpcEvents,
   ): GrpcCall {
-    const dueAt = this.#parts.dueAt(user)
-    if (dueAt === null) return NO_CALL
-    const { recorder } = this.#parts
+    const { services } = user
+    const dueAt = user.isActive ? services.dueAt(user, services.now()) : 0
+    if (!user.isActive) return NO_CALL
+    const recorder = services.sink
     const exchange = exchangeOf(user, authority, request, dueAt)
     recorder.sent(exchange, 0)
     const metadata = this.#parts.options.tracer?.addToHeaders(request.metadata) ?? request.metadata
@@ -171,6 +169,7 @@ function exchangeOf(
 ): ScriptExchange<ScriptUser> {
   const exchange = new ScriptExchange<ScriptUser>(0)
   exchange.user = user
+  exchange.isHttp = false
   exchange.request = {
     method: 'POST',
     url: `grpc://${authority}${method}`,

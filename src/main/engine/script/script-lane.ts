@@ -1,39 +1,26 @@
-import type {
-  ChannelTarget,
-  GrpcChannel,
-  IterationEnd,
-  ScriptHost,
-  ScriptReply,
-  ScriptRequest,
-  SocketEvents,
-  SocketReply,
-  SocketRequest,
-  VirtualUser,
-} from '../../script/host.ts'
+import type { IterationEnd, ScriptHost, ScriptReply, ScriptRequest, VirtualUser } from '../../script/host.ts'
 import { detailedReasonOf } from '../../../shared/errors.ts'
-import type { Share } from '../../../shared/cluster/cluster.ts'
 import type { FoundNames } from '../../../shared/results/counting/found-names.ts'
 import { ThinkQueue } from '../iteration/think-queue.ts'
 import type { Recorder } from '../measure/recorder.ts'
 import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import type { Timers } from '../schedule/pacer.ts'
 import type { RequestLimit } from '../schedule/request-limit.ts'
-import type { UserIds } from '../schedule/virtual-users.ts'
 import type { Lane } from '../transport/common/lane.ts'
-import type { ScriptChannels } from './script-channels.ts'
 import { ScriptRecorder, type ScriptWatcher } from './script-recorder.ts'
-import { ScriptRequests } from './script-requests.ts'
 import type { ScriptRequestsParts } from './script-requests.ts'
-import type { ScriptSockets } from './script-sockets.ts'
 import { never, ScriptUser } from './script-user.ts'
 import type { ScriptServices } from './script-user.ts'
 import { ThresholdMetrics } from './threshold-metrics.ts'
 import { inBackground } from './in-background.ts'
-import type { UserIterations } from '../schedule/user-iterations.ts'
 import { gracefulRampDownMs } from '../../../shared/task/load/script-load.ts'
 import { RampDown } from './ramp-down.ts'
 import { SkippedSleeps } from './skipped-sleeps.ts'
-import { takeLongestWaiting } from '../schedule/user-limit.ts'
+import { UserPool, type UserPlan } from '../schedule/user-pool.ts'
+import { KeptUser } from './kept-user.ts'
+import { wasElsewhere, type ScenarioGroup } from './scenario-group.ts'
+import { ScriptNetwork } from './script-network.ts'
+import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
 
 export interface ScriptLaneParts extends Pick<
   ScriptRequestsParts<ScriptUser>,
@@ -41,8 +28,12 @@ export interface ScriptLaneParts extends Pick<
 > {
   /** Executes the script's init code for a new user. */
   createUser(id: number, host: ScriptHost): Promise<VirtualUser>
-  ids: UserIds
-  userIterations: UserIterations
+  /** Lets a user go on with another host: after a cancelled iteration, or after another scenario. */
+  resumeUser?(user: VirtualUser, id: number, host: ScriptHost): Promise<void>
+  userPlan: UserPlan
+  /** Both are set if other scenarios have the same users. */
+  group?: ScenarioGroup | undefined
+  numbering?: UserNumbering | undefined
   /** Minimum duration of an iteration. If it ends sooner, its virtual user waits for the rest of this time. */
   minIterationMs: number
   requestLimit: RequestLimit | null
@@ -56,25 +47,15 @@ export interface ScriptLaneParts extends Pick<
   watcher?: ScriptWatcher | undefined
 }
 
-/** How often the lane looks for users that a ramp has stopped, ms. */
-const LEAVE_CHECK_MS = 250
-
-/**
- * Executes iterations of a script. Each has a virtual user of its own: one that is free, or else a new one. The requests
- * of all users share the lanes to their targets.
- */
+/** Executes iterations of a script, each with a user of the pool. All users share the lanes to their targets. */
 export class ScriptLane implements Lane {
-  readonly userIterations: UserIterations
+  readonly users: UserPool<ScriptUser>
+  readonly numbersOnlyStarted = true
   readonly #parts: ScriptLaneParts
   readonly #timers: Timers
   readonly #recorder: ScriptRecorder
-  readonly #requests: ScriptRequests<ScriptUser>
-  /** Null until a script opens a WebSocket. */
-  #sockets: ScriptSockets | null = null
-  /** Null until a script connects a gRPC client. */
-  #channels: ScriptChannels | null = null
+  readonly #network: ScriptNetwork
   readonly #services: ScriptServices
-  readonly #free: ScriptUser[] = []
   readonly #active = new Set<ScriptUser>()
   readonly #pauses: ThinkQueue
   /** The callback that resumes each pause, indexed by slot. */
@@ -85,9 +66,6 @@ export class ScriptLane implements Lane {
   readonly #rampDown: RampDown<ScriptUser> | null
   /** Null with a rate, which failures cannot raise. */
   readonly #skippedSleeps: SkippedSleeps | null
-  #leaveCheckAt = 0
-  /** How many users at the top of `#free` wait for the node's highest rate. */
-  #held = 0
   /** When the load begins, ms since the epoch. */
   #loadStart: number | undefined
   #isClosed = false
@@ -95,22 +73,23 @@ export class ScriptLane implements Lane {
   constructor(parts: ScriptLaneParts) {
     const { recorder, names, timers = SYSTEM_TIMERS } = parts
     this.#parts = parts
-    this.userIterations = parts.userIterations
-    this.userIterations.onShare = (share) => this.setShare(share)
+    this.users = new UserPool((id) => this.#newUser(id), parts.userPlan)
     this.#timers = timers
     this.#skippedSleeps = parts.isScheduled ? null : new SkippedSleeps(parts.spec.script ?? { modules: {} })
     const graceMs = gracefulRampDownMs(parts.spec)
     this.#rampDown = graceMs === null ? null : new RampDown(graceMs)
     this.#recorder = new ScriptRecorder(recorder, names, new ThresholdMetrics(parts.spec), (user) => this.#cancel(user))
     this.#recorder.watcher = parts.watcher
-    this.#requests = new ScriptRequests({ ...parts, sink: this.#recorder })
+    this.#network = new ScriptNetwork({ ...parts, sink: this.#recorder }, () => this.#active.size)
     this.#pauses = new ThinkQueue(timers, (slot) => this.#continue(slot))
     this.#services = {
+      sink: this.#recorder,
       now: () => timers.now(),
+      dueAt: (user, now) => this.#dueAt(user, now),
       send: (user, request) =>
         parts.requestLimit === null ? this.#send(user, request) : this.#sendInTurn(user, request, parts.requestLimit),
-      connect: (user, request, events) => this.#connect(user, request, events),
-      openChannel: (user, target) => this.#openChannel(user, target),
+      connect: (user, request, events) => this.#network.connect(user, request, events),
+      openChannel: (user, target) => this.#network.openChannel(user, target),
       pause: (user, ms) => this.#pause(user, ms),
       check: (user, name, passed, tags) => this.#recorder.check(user, name, passed, timers.now(), tags),
       record: (user, metric, value, tags) => this.#recorder.metric(user, metric, value, timers.now(), tags),
@@ -124,14 +103,11 @@ export class ScriptLane implements Lane {
   }
 
   get queued(): number {
-    return this.#requests.lanes.reduce((sum, { queued }) => sum + queued, 0)
+    return this.#network.queued
   }
 
   get connections(): number {
-    return this.#requests.lanes.reduce(
-      (sum, { connections }) => sum + connections,
-      (this.#sockets?.connections ?? 0) + (this.#channels?.connections ?? 0),
-    )
+    return this.#network.countConnections(new Set([...this.users.own, ...this.#active]))
   }
 
   get pausing(): number {
@@ -139,32 +115,24 @@ export class ScriptLane implements Lane {
   }
 
   keepUsers(wanted: number, now: number): number {
-    this.#rampDown?.keep(wanted, this.#active, ({ id }) => this.#parts.ids.owns(id), now)
+    this.#rampDown?.keep(wanted, this.#active, (user) => this.users.own.has(user), now)
     return this.#rampDown?.size ?? 0
-  }
-
-  setWaiting(users: number): void {
-    this.#held = users
   }
 
   setLoadStart(at: number): void {
     this.#loadStart = Math.floor(Date.now() + at - this.#timers.now())
   }
 
-  setShare(share: Share): void {
-    this.#parts.ids.setShare(share)
-    for (const user of this.#free.splice(0)) this.#makeFree(user)
-  }
-
   send(dueAt: number, n = 1): boolean {
     if (this.#isClosed || this.#active.size + this.#waiting.size >= this.#parts.options.maxInFlight) return false
-    const user =
-      Math.max(1, this.#held) > this.#free.length ? this.#newUser() : takeLongestWaiting(this.#free, this.#held)!
+    const user = this.users.take(n)
+    if (user === undefined) return false
+    const { isNewHere } = user
     this.#active.add(user)
-    const { userIterations } = this
-    user.iterations = userIterations.begin(user.id, n, user.iterations === 0)
-    this.#recorder.began(user, userIterations.numberInRun(user.id, user.iterations, n), dueAt, this.#timers.now())
-    if (user.program !== null) this.#iterate(user, user.program)
+    user.iterations = this.users.begunBefore
+    this.#recorder.began(user, this.users.takenFor, dueAt, this.#timers.now())
+    if (isNewHere) this.#countNew(user)
+    if (user.program !== null && user.kept.host === user) this.#iterate(user, user.program)
     else inBackground(this.#beginNew(user))
     return true
   }
@@ -177,60 +145,62 @@ export class ScriptLane implements Lane {
    * Throws if the script's init code fails.
    */
   async createUsers(count: number, mayContinue: () => boolean): Promise<number> {
-    const users: ScriptUser[] = []
-    while (users.length < count && mayContinue()) {
-      const user = this.#newUser()
-      await this.#prepare(user)
-      users.push(user)
+    let created = 0
+    for (const user of this.users.addInAdvance(count)) {
+      if (!mayContinue()) break
+      await (user.kept.program ?? this.#prepare(user))
+      created++
     }
-    // Reversed, so that a ramp begins with the lowest id.
-    for (const user of users.reverse()) this.#free.push(user)
-    return users.length
+    return created
   }
 
   tick(now: number): void {
-    for (const lane of this.#requests.lanes) lane.tick(now)
+    this.#network.tick(now)
     if (this.#rampDown !== null) for (const user of this.#rampDown.overdue(now)) this.#cancel(user)
     this.#pauses.sweep(now)
-    if (!this.#parts.isScheduled && now >= this.#leaveCheckAt) this.#disconnectStopped(now)
   }
 
   cancel(now: number): void {
     for (const user of [...this.#active]) this.#cancel(user)
-    for (const user of this.#waiting) this.#retire(user)
+    for (const user of this.#waiting) this.users.release(user, user.n)
     this.#waiting.clear()
-    for (const lane of this.#requests.lanes) lane.cancel(now)
+    this.#network.cancel(now)
     this.#pauses.clear()
   }
 
   close(): void {
+    if (this.#isClosed) return
     this.#isClosed = true
-    this.#requests.close()
-    this.#sockets?.close()
-    this.#channels?.close()
+    this.users.close()
+    this.#network.close()
     this.#pauses.clear()
   }
 
-  /** Without a rate, a user stays free only if the load has no place for it. */
-  #disconnectStopped(now: number): void {
-    this.#leaveCheckAt = now + LEAVE_CHECK_MS
-    for (const user of this.#free.slice(0, Math.max(0, this.#free.length - this.#held))) {
-      if (user.wasSeenFree) user.connections.close()
-      user.wasSeenFree = true
-    }
+  /** As in k6, only the users that are created before the start serve several scenarios. */
+  #newUser(id: number): ScriptUser {
+    const { reuse, index = 0 } = this.#parts.numbering ?? {}
+    const known = reuse !== undefined && id <= reuse.count ? this.#parts.group?.userOf(reuse.offset + id) : undefined
+    return new ScriptUser(id, this.#services, (known ?? new KeptUser<ScriptUser>()).claim(index))
   }
 
-  #newUser(): ScriptUser {
-    const { ids } = this.#parts
-    let id = ids.next()
-    while (this.userIterations.hasNoneLeft(id)) id = ids.next()
-    return new ScriptUser(id, this.#services)
+  /** Counts the users that begin in another way than in k6. */
+  #countNew(user: ScriptUser): void {
+    const { numbering, userPlan } = this.#parts
+    if (numbering !== undefined && wasElsewhere(user, numbering)) user.tally.restartedUsers++
+    if (user.id > (userPlan.preAllocated ?? Infinity) && !userPlan.load.isSearch) user.tally.unplannedUsers++
   }
 
+  /** Executes the init code, or takes the program over from its previous host. */
   async #prepare(user: ScriptUser): Promise<VirtualUser> {
-    user.program = await this.#parts.createUser(user.id, user)
+    const { kept, id } = user
+    // The time of the previous scenario is up, but it may not have noticed yet.
+    if (kept.host !== user) kept.host?.services.sink.cancelled(kept.host)
+    kept.host = user
+    const isNew = kept.program === null
+    const program = await (kept.program ??= this.#parts.createUser(id, user))
+    if (!isNew) await this.#parts.resumeUser?.(program, id, user)
     user.whenEnded = (end) => this.#ended(user, end)
-    return user.program
+    return (user.program = program)
   }
 
   async #beginNew(user: ScriptUser): Promise<void> {
@@ -240,6 +210,7 @@ export class ScriptLane implements Lane {
       if (this.#parts.isScheduled) user.lateMs = Math.max(0, this.#timers.now() - user.dueAt)
       if (user.isActive) this.#iterate(user, program)
     } catch (error) {
+      user.kept.program = null
       this.#ended(user, { error: detailedReasonOf(error) })
     }
   }
@@ -258,8 +229,8 @@ export class ScriptLane implements Lane {
     const restMs = this.#parts.minIterationMs - (now - user.dueAt)
     const hasSkipped = this.#skippedSleeps?.ended(user, end.error !== null) === true
     if (hasSkipped && restMs <= 0 && end.abort === undefined) user.tally.pausesSkipped++
-    if (restMs > 0 && !this.userIterations.hasNoneLeft(user.id)) inBackground(this.#wait(user, restMs))
-    else this.#makeFree(user)
+    if (restMs > 0 && !this.users.hasNoneLeft(user)) inBackground(this.#wait(user, restMs))
+    else this.users.release(user, user.n)
     if (end.abort !== undefined) this.cancel(now)
     this.#recorder.idle(now)
   }
@@ -268,30 +239,22 @@ export class ScriptLane implements Lane {
     this.#waiting.add(user)
     await this.#pause(user, ms)
     this.#waiting.delete(user)
-    this.#makeFree(user)
+    this.users.release(user, user.n)
     this.#recorder.idle(this.#timers.now())
   }
 
-  #makeFree(user: ScriptUser): void {
-    if (user.program !== null && this.#parts.ids.owns(user.id) && !this.userIterations.hasNoneLeft(user.id))
-      this.#free.push(user)
-    else this.#retire(user)
-  }
-
-  /** The user executes no further iteration. */
-  #retire(user: ScriptUser): void {
-    user.program?.stop()
-    user.connections.close()
-    this.#parts.ids.release(user.id)
-    if (user.channels !== null) for (const channel of user.channels) channel.destroy()
-  }
-
-  /** Ends an iteration wherever it is. The script cannot be continued, so its user is not used again. */
+  /** Ends an iteration wherever it is. The user keeps its variables. */
   #cancel(user: ScriptUser): void {
     if (!user.isActive) return
     this.#recorder.iterationCancelled(user)
     this.#release(user)
-    this.#retire(user)
+    user.isCancelled = true
+    user.program?.stop()
+    for (const channel of user.kept.channels ?? []) channel.cancelCalls()
+    const next = new ScriptUser(user.id, this.#services, user.kept)
+    next.iterations = user.iterations
+    this.users.replace(user, next)
+    this.users.release(next, user.n)
   }
 
   #release(user: ScriptUser): void {
@@ -299,14 +262,13 @@ export class ScriptLane implements Lane {
     this.#active.delete(user)
     this.#rampDown?.ended(user)
     if (this.#parts.spec.transport.connectionScope === 'iteration') user.connections.close()
-    this.userIterations.end(user.id)
     if (user.sockets !== null) for (const socket of user.sockets) socket.abandon()
   }
 
   #send(user: ScriptUser, request: ScriptRequest): Promise<ScriptReply> {
     const now = this.#timers.now()
     const dueAt = this.#dueAt(user, now)
-    return user.isActive ? this.#requests.send(user, request, now, dueAt) : never()
+    return user.isActive ? this.#network.requests.send(user, request, now, dueAt) : never()
   }
 
   /** The wait for `rps` is a pause, so it is no part of any response time. As in k6, redirects do not wait. */
@@ -322,30 +284,6 @@ export class ScriptLane implements Lane {
     return this.#send(user, request)
   }
 
-  async #connect(user: ScriptUser, request: SocketRequest, events: SocketEvents): Promise<SocketReply> {
-    const now = this.#timers.now()
-    const dueAt = this.#dueAt(user, now)
-    const { ScriptSockets } = await import('./script-sockets.ts')
-    if (!user.isActive || this.#isClosed) return never()
-    this.#sockets ??= new ScriptSockets({ ...this.#parts, recorder: this.#recorder })
-    return this.#sockets.connect(user, request, events, now, dueAt)
-  }
-
-  async #openChannel(user: ScriptUser, target: ChannelTarget): Promise<GrpcChannel> {
-    const { ScriptChannels } = await import('./script-channels.ts')
-    if (!user.isActive || this.#isClosed) return never()
-    this.#channels ??= new ScriptChannels({
-      ...this.#parts,
-      recorder: this.#recorder,
-      dueAt: (caller) => {
-        const dueAt = caller.isActive ? this.#dueAt(caller, this.#timers.now()) : 0
-        return caller.isActive ? dueAt : null
-      },
-    })
-    return this.#channels.open(user, target)
-  }
-
-  /** Returns the due time of a request that is sent now. Cancels the iteration if nothing may be sent any more. */
   #dueAt(user: ScriptUser, now: number): number {
     const dueAt = now - user.lateMs
     user.lateMs = 0
@@ -359,7 +297,7 @@ export class ScriptLane implements Lane {
     user.pausedMs += length
     return new Promise((resolve) => {
       const slot = this.#freePauses.pop() ?? this.#paused.length
-      this.#paused[slot] = resolve
+      this.#paused[slot] = () => user.isCancelled || resolve()
       this.#pauses.add(slot, this.#timers.now() + length)
     })
   }

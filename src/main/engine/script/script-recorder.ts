@@ -18,6 +18,8 @@ import { isRedirect } from '../iteration/redirects.ts'
 
 type Exchange = ScriptExchange<ScriptUser>
 
+const HTTP_REQUESTS: ScriptMetric = { name: 'http_reqs', type: 'counter', isTime: false }
+
 /** Is told about each request, for the request log. */
 export interface ScriptWatcher extends Pick<ScriptRequestSink<ScriptUser>, 'sent' | 'resent'> {
   /** @param status 0 without a response. */
@@ -205,7 +207,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
 
   /** The messages of WebSockets and gRPC streams come long after the request that opened them. */
   #countMessagesAt(user: ScriptUser, now: number): void {
-    if ((user.sockets?.size ?? 0) + (user.channels?.size ?? 0) > 0) this.#countAt(user, now)
+    if ((user.sockets?.size ?? 0) + (user.kept.channels?.size ?? 0) > 0) this.#countAt(user, now)
   }
 
   #failRun(reason: string): void {
@@ -251,6 +253,8 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   #limitRequest(exchange: Exchange, status: number, failure: Failure | null, head: Buffer | null): void {
     const { user, request, endedAt } = exchange
     const { method, url, name } = request
+    // The counter shows that HTTP is measured separately, even if the script sends no such request.
+    if (!exchange.isHttp) return user!.tally.metrics.record(HTTP_REQUESTS, 0, 0)
     if (!/^https?:/i.test(url)) return
     const code = errorCodeOf({ status, error: status === 0 ? failure : null })
     const measured = {

@@ -49,6 +49,8 @@ export class ScriptExchange<User = unknown> {
   /** Bytes of the response. */
   received = 0
   readonly details = new ExchangeDetails()
+  /** False for a WebSocket or a gRPC call. */
+  isHttp = true
   grpcStatus: number | undefined
   resolve: (reply: ScriptReply) => void = NO_CALLBACK
 
@@ -76,7 +78,9 @@ export type ScriptRequestsParts<User> = Pick<ScriptTargetsParts, 'spec' | 'optio
 }
 
 /** Sends the requests of all virtual users of a thread, and gives each of them its reply. */
-export class ScriptRequests<User extends { readonly connections: UserConnections }> implements RequestSource {
+export class ScriptRequests<
+  User extends { readonly connections: UserConnections; readonly isCancelled?: boolean },
+> implements RequestSource {
   readonly #sink: ScriptRequestSink<User>
   readonly #log: ScriptHost['log']
   readonly #targets: ScriptTargets
@@ -101,6 +105,11 @@ export class ScriptRequests<User extends { readonly connections: UserConnections
 
   get lanes(): readonly Lane[] {
     return this.#targets.lanes
+  }
+
+  /** How many requests of some users wait for a connection. */
+  countUnsent(matches: (user: User) => boolean): number {
+    return this.#exchanges.filter(({ user, sentAt }) => user !== null && sentAt === 0 && matches(user)).length
   }
 
   close(): void {
@@ -248,9 +257,9 @@ export class ScriptRequests<User extends { readonly connections: UserConnections
     this.#sink.responded(exchange, status, head, body)
     if (head !== null && target!.head?.equals(head) !== true) target!.head = new ResponseHead(head)
     const reply = new Reply(status, target!.head, content, null, timesOf(exchange), target!)
-    const { resolve } = exchange
+    const { resolve, user } = exchange
     this.#release(exchange)
-    resolve(reply)
+    if (user?.isCancelled !== true) resolve(reply)
   }
 
   #failed(exchange: ScriptExchange<User>, now: number, kind: ErrorKind, message: Text, bytes: number): void {
@@ -261,10 +270,11 @@ export class ScriptRequests<User extends { readonly connections: UserConnections
   }
 
   #fail(exchange: ScriptExchange<User>, failure: Failure, now: number): void {
-    const { target, resolve } = exchange
+    const { target, resolve, user } = exchange
     exchange.endedAt = now
     this.#sink.failed(exchange, failure)
     this.#release(exchange)
+    if (user?.isCancelled === true) return
     resolve(new Reply(0, null, null, failure, timesOf(exchange), target ?? { address: '', port: 0 }))
   }
 

@@ -112,6 +112,7 @@ function exchangeOf(user: ScriptUser, request: SocketRequest, now: number, dueAt
   const { url, headers, name, timeoutMs } = request
   const exchange = new ScriptExchange<ScriptUser>(0)
   exchange.user = user
+  exchange.isHttp = false
   exchange.request = {
     method: 'GET',
     url,

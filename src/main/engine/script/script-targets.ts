@@ -83,9 +83,7 @@ export class ScriptTargets {
 
   constructor(parts: ScriptTargetsParts) {
     this.#parts = parts
-    this.#isPerUser =
-      (parts.options.keepAlive || parts.spec.transport.tlsResumption === true) &&
-      connectionScopeOf(parts.spec) !== 'shared'
+    this.#isPerUser = usersOwnConnections(parts)
   }
 
   get lanes(): Lane[] {
@@ -185,6 +183,10 @@ export class ScriptTargets {
       ...(this.#isPerUser ? { connectionsOf, watchMs: WATCH_MS } : {}),
     }
   }
+}
+
+export function usersOwnConnections({ spec, options }: Pick<ScriptTargetsParts, 'spec' | 'options'>): boolean {
+  return (options.keepAlive || spec.transport.tlsResumption === true) && connectionScopeOf(spec) !== 'shared'
 }
 
 /**

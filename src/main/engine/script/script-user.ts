@@ -13,7 +13,11 @@ import type {
   VirtualUser,
 } from '../../script/host.ts'
 import type { LiveTally } from '../measure/tally.ts'
-import { UserConnections } from '../transport/common/user-connections.ts'
+import type { UserConnections } from '../transport/common/user-connections.ts'
+import type { PooledUser } from '../schedule/user-pool.ts'
+import type { KeptUser } from './kept-user.ts'
+import type { ScriptExchange, ScriptRequestSink } from './script-requests.ts'
+import type { Failure } from '../transport/common/failure.ts'
 
 /** A group that the script has entered and not left. */
 export interface OpenGroup {
@@ -24,9 +28,18 @@ export interface OpenGroup {
   failed: boolean
 }
 
+/** Records the requests of one scenario. */
+export interface ScenarioSink extends ScriptRequestSink<ScriptUser> {
+  answered(exchange: ScriptExchange<ScriptUser>, status: number, failure: Failure | null): void
+  transferred(user: ScriptUser, sent: number, received: number): void
+}
+
 /** What a virtual user needs from the lane. */
 export interface ScriptServices {
+  sink: ScenarioSink
   now(): number
+  /** Returns the due time of a request that is sent now. Cancels the iteration if nothing may be sent any more. */
+  dueAt(user: ScriptUser, now: number): number
   send(user: ScriptUser, request: ScriptRequest): Promise<ScriptReply>
   connect(user: ScriptUser, request: SocketRequest, events: SocketEvents): Promise<SocketReply>
   openChannel(user: ScriptUser, target: ChannelTarget): Promise<GrpcChannel>
@@ -45,9 +58,10 @@ export function never(): Promise<never> {
   return new Promise(() => {})
 }
 
-/** A virtual user with its current iteration. Reused for one iteration after the other. */
-export class ScriptUser implements ScriptHost {
+/** A virtual user in one scenario, with its current iteration. Reused for the next one, unless it is cancelled. */
+export class ScriptUser implements ScriptHost, PooledUser {
   readonly id: number
+  readonly kept: KeptUser<ScriptUser>
   /** The script's side of the user; null until its init code was executed. */
   program: VirtualUser | null = null
   /** Called with the result of each iteration. */
@@ -56,6 +70,8 @@ export class ScriptUser implements ScriptHost {
   iterations = 0
 
   isActive = false
+  /** What the script waits for must never arrive. The user goes on with a new host. */
+  isCancelled = false
   /** Number of the iteration in the whole run, from 1. */
   n = 0
   /** The tally of the latest request. The checks and metrics that follow a request are counted with it. */
@@ -79,23 +95,33 @@ export class ScriptUser implements ScriptHost {
   isUnanswered = false
   readonly groups: OpenGroup[] = []
   /** The user's HTTP connections. */
-  readonly connections = new UserConnections()
-  /** The lane has seen that the user is free, and it has begun no iteration since. */
-  wasSeenFree = false
+  readonly connections: UserConnections
   /** The user's open WebSockets; null until it opens the first one. */
   sockets: Set<{ abandon(): void }> | null = null
-  /** The user's gRPC connections, which stay open for the next iteration; null until it opens the first one. */
-  channels: Set<{ destroy(): void }> | null = null
-  readonly #services: ScriptServices
+  readonly services: ScriptServices
 
-  constructor(id: number, services: ScriptServices) {
+  constructor(id: number, services: ScriptServices, kept: KeptUser<ScriptUser>) {
     this.id = id
-    this.#services = services
+    this.services = services
+    this.kept = kept
+    this.connections = kept.connections
+  }
+
+  get number(): number {
+    return this.id
+  }
+
+  get isNewHere(): boolean {
+    return this.iterations === 0
+  }
+
+  disconnect(mayReturn = false): void {
+    if (!mayReturn) this.kept.release()
+    else if (this.kept.host?.services === this.services) this.connections.close()
   }
 
   begin(n: number, dueAt: number, now: number, tally: LiveTally): void {
     this.isActive = true
-    this.wasSeenFree = false
     this.n = n
     this.tally = tally
     this.dueAt = this.requestDueAt = dueAt
@@ -117,42 +143,42 @@ export class ScriptUser implements ScriptHost {
   }
 
   send(request: ScriptRequest): Promise<ScriptReply> {
-    return this.isActive ? this.#services.send(this, request) : never()
+    return this.isActive ? this.services.send(this, request) : never()
   }
 
   connect(request: SocketRequest, events: SocketEvents): Promise<SocketReply> {
-    return this.isActive ? this.#services.connect(this, request, events) : never()
+    return this.isActive ? this.services.connect(this, request, events) : never()
   }
 
   openChannel(target: ChannelTarget): Promise<GrpcChannel> {
-    return this.isActive ? this.#services.openChannel(this, target) : never()
+    return this.isActive ? this.services.openChannel(this, target) : never()
   }
 
   pause(ms: number): Promise<void> {
     // A `sleep()` in the init code would only delay the start.
     if (this.program === null) return Promise.resolve()
     this.sleeps++
-    return this.isActive ? this.#services.pause(this, ms) : never()
+    return this.isActive ? this.services.pause(this, ms) : never()
   }
 
   check(name: string, passed: boolean, tags: ScriptTags | null = null): void {
-    if (this.isActive) this.#services.check(this, name, passed, tags)
+    if (this.isActive) this.services.check(this, name, passed, tags)
   }
 
   record(metric: ScriptMetric, value: number, tags: ScriptTags | null = null): void {
-    if (this.isActive) this.#services.record(this, metric, value, tags)
+    if (this.isActive) this.services.record(this, metric, value, tags)
   }
 
   enter(name: string): void {
-    this.groups.push({ name, enteredAt: this.#services.now(), pausedMs: this.pausedMs, failed: false })
+    this.groups.push({ name, enteredAt: this.services.now(), pausedMs: this.pausedMs, failed: false })
   }
 
   leave(): void {
     const group = this.groups.pop()
-    if (group !== undefined && this.isActive) this.#services.groupEnded(this, group)
+    if (group !== undefined && this.isActive) this.services.groupEnded(this, group)
   }
 
   log(...line: Parameters<ScriptHost['log']>): void {
-    this.#services.log(...line)
+    this.services.log(...line)
   }
 }

@@ -13,6 +13,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import type { ScriptMetric, ScriptTags } from '../../script/host.ts'
 import { writtenThresholds } from '../../core/task/thresholds/written-thresholds.ts'
+import { HTTP_METRICS, usesOtherProtocols } from '../../core/task/thresholds/http-metrics.ts'
 
 /** These are always measured, also without a threshold. */
 const KNOWN = new Set([FAILED_REQUESTS, ITERATION_DURATION, 'vus', 'vus_max'])
@@ -28,6 +29,7 @@ export class ThresholdMetrics {
 
   constructor({ thresholds, tags, script }: Pick<TaskSpec, 'thresholds' | 'tags' | 'script'>) {
     this.#common = { ...unmaskedTags(tags, script), scenario: scenarioName(script ?? {}) }
+    if (usesOtherProtocols(script)) for (const name of HTTP_METRICS) this.#measure({ name, metric: name, tags: [] })
     for (const text of new Set([...thresholds, ...(script?.wholeThresholds ?? [])])) {
       const parsed = parseThreshold(text)
       const named = parsed.ok && parsed.threshold.step !== undefined ? parseTaggedMetric(parsed.threshold.step) : null
@@ -73,6 +75,10 @@ export class ThresholdMetrics {
     const isOwn = !isK6Metric(metric)
     // Metrics without tags that the script records itself are measured anyway.
     if (tags.length === 0 && (isOwn || KNOWN.has(metric) || /^(ws|grpc)_/.test(metric))) return
+    this.#measure({ name, metric, tags })
+  }
+
+  #measure({ name, metric, tags }: TaggedMetric): void {
     const type = typeOfK6Metric(metric)
     const wanted = this.#byMetric.get(metric) ?? []
     if (wanted.some(({ kind }) => kind.name === name)) return

@@ -27,18 +27,23 @@ export class SharedThreads implements ThreadSource {
     return this.#threads.every(({ hasEnded }) => hasEnded)
   }
 
-  provide(withTicker: boolean, { runId, load }: ThreadNeed): ReturnType<ThreadSource['provide']> {
-    const thread = this.#choose({ runId, load })
+  provide(withTicker: boolean, need: ThreadNeed): ReturnType<ThreadSource['provide']> {
+    const { runId, load, group, place = 0 } = need
+    const known = this.#threads.find(({ places, hasEnded }) => !hasEnded && places.get(group) === place)
+    const thread = known ?? this.#choose(need)
+    if (group !== undefined) thread.places.set(group, place)
     thread.load += load
     thread.runIds.add(runId)
     if (withTicker && thread.ticker === null) thread.addTicker(this.#supply.startTicker())
     return { worker: thread.join(), ticker: null }
   }
 
-  #choose({ runId, load }: ThreadNeed): SharedThread {
+  #choose({ runId, load, group }: ThreadNeed): SharedThread {
     this.#threads = this.#threads.filter(({ hasEnded }) => !hasEnded)
     const count = this.#threads.length
-    const [idlest] = this.#threads.filter(({ runIds }) => !runIds.has(runId)).sort((a, b) => a.load - b.load)
+    const [idlest] = this.#threads
+      .filter(({ runIds, places }) => !runIds.has(runId) && !places.has(group))
+      .sort((a, b) => a.load - b.load)
     if (idlest !== undefined && (count >= this.#cores || (count >= UNSHARED_THREADS && idlest.load + load <= 1)))
       return idlest
     const thread = new SharedThread(this.#supply.provide(false).worker)
@@ -52,6 +57,7 @@ class SharedThread {
   ticker: Worker | null = null
   hasEnded = false
   readonly runIds = new Set<string>()
+  readonly places = new Map<ThreadNeed['group'], number>()
   readonly #worker: Worker
   readonly #common = new CommonParts()
   readonly #links: EventEmitter[] = []

@@ -20,6 +20,7 @@ import { ShareLimits, type Limits } from './share-limits.ts'
 import type { ThreadPlan, ThreadSecond } from './thread-messages.ts'
 import { RunPauses } from './run-pauses.ts'
 import { UserLimit } from '../schedule/user-limit.ts'
+import { StartedNumbers } from '../schedule/started-numbers.ts'
 
 /** Interval for checking timeouts, opening connections and serving virtual users without a connection. */
 export const HOUSEKEEPING_MS = 25
@@ -109,11 +110,12 @@ export class ThreadRun {
     this.#feed = this.#feedOf(parts.plan)
     if (this.#feed instanceof ClosedFeed) {
       this.#feed.laneUsers = parts.users
-      this.#feed.onWaiting = (users) => (parts.users ?? parts.lane).setWaiting?.(users)
+      this.#feed.onWaiting = (users) => parts.users?.setWaiting(users)
       this.#feed.limits = parts.limits
       this.#feed.keepUsers = (wanted) => parts.lane.keepUsers?.(wanted, this.#passAt) ?? 0
-      this.#feed.userIterations = parts.lane.userIterations ?? parts.users?.iterations
-    }
+      this.#feed.userIterations = parts.users?.iterations
+    } else if (this.#feed instanceof OpenFeed && parts.lane.numbersOnlyStarted)
+      this.#feed.numbers = new StartedNumbers()
     this.#pacer = new Pacer((now) => this.#work(now), parts.ticker, this.#timers)
     this.#batches = new Batches(this.#feed, this.#timers, () => this.#mayContinueBatch())
     parts.recorder.onIdle = this.#feed instanceof ClosedFeed ? () => this.#whenUserIdle() : (now) => this.#whenIdle(now)
@@ -129,7 +131,7 @@ export class ThreadRun {
     if (fromMs > 0) {
       this.#feed.skip(fromMs)
       this.#parts.users?.expectMoved(at + fromMs)
-      this.#parts.lane.userIterations?.noteShare([], true)
+      this.#parts.users?.iterations?.noteShare([], true)
     }
     this.#passAt = this.#timers.now()
     this.#parts.recorder.begin(at)
@@ -340,8 +342,7 @@ export class ThreadRun {
       if (mayStart) this.#feed.startDue(nowMs, fromMs)
       this.#limits.change(limits)
       this.#parts.users?.setShare(share, this.#startedAt + fromMs, fromMs > 0)
-      this.#parts.lane.userIterations?.noteShare(share, fromMs > 0 || this.#second > 0)
-      this.#parts.lane.setShare?.(share)
+      this.#parts.users?.iterations?.noteShare(share, fromMs > 0 || this.#second > 0)
     }
   }
 

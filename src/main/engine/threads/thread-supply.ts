@@ -39,6 +39,9 @@ export interface ThreadNeed {
   runId: string
   /** The share of a thread that the run is expected to use. */
   load: number
+  /** Scenarios with the same users have the same group. They get the same thread for the same place. */
+  group?: number | undefined
+  place?: number
 }
 
 export interface ThreadSource {

@@ -11,6 +11,8 @@ import type { ImportNotes } from '../common/notes.ts'
 import { k6Duration } from '../../../shared/task/k6-duration.ts'
 import { scriptThresholds } from '../../core/task/thresholds/written-thresholds.ts'
 import { rulesIn } from '../../core/task/thresholds/abort-rules.ts'
+import type { ScriptSpec } from '../../../shared/task/script.ts'
+import { usesOtherProtocols } from '../../core/task/thresholds/http-metrics.ts'
 
 /** Converts k6 options, from a script or from JSON, to the load, thresholds and connection settings of a task. */
 
@@ -158,14 +160,15 @@ function stagesOf(value: unknown): StageSpec[] {
 /**
  * Converts k6 thresholds (`http_req_duration: ['p(95)<500']`). Metrics without an equivalent are reported. So is
  * `abortOnFail` if only some thresholds have it, because in a task without a script it applies to all or none.
- * @param ofScript whether the task runs the script. If not, thresholds on a single request, a group or a custom metric
+ * @param script set if the task runs the script. If not, thresholds on a single request, a group or a custom metric
  * are reported too, because the task has none of these.
  */
 export function k6Thresholds(
   thresholds: unknown,
   notes: ImportNotes,
-  ofScript = false,
+  script?: ScriptSpec,
 ): { thresholds: string[]; abortOnFail?: true } {
+  const [ofScript, isMixed] = [script !== undefined, usesOtherProtocols(script)]
   const taken = new Set<string>()
   /** The thresholds with `abortOnFail`. Maps each converted threshold to its original text. */
   const aborting = new Map<string, string>()
@@ -174,7 +177,9 @@ export function k6Thresholds(
       const expression = (text(condition) ?? text(record(condition)['threshold']) ?? '').replace(/\s+/g, '')
       const shown = `${metric}: ${expression}`
       const isNamed = ofScript || metric === ITERATION_DURATION
-      const parsed = isNamed ? scriptThresholds(metric, expression) : [parseK6Threshold(`${metric}:${expression}`)]
+      const parsed = isNamed
+        ? scriptThresholds(metric, expression, isMixed)
+        : [parseK6Threshold(`${metric}:${expression}`)]
       const equivalents = parsed.flatMap((one) => (one?.ok === true ? [one.threshold] : []))
       const [first] = equivalents
       if (first === undefined || equivalents.length < parsed.length)

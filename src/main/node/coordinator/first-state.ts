@@ -4,6 +4,7 @@ import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { TaskPart } from '../../core/task/scenarios/scenario-parts.ts'
 import { fractionOf, openedRun, participantOf, runEvent, type ActiveRunState } from '../run/active-run-state.ts'
 import type { Round } from '../run/round.ts'
+import { withoutPhase } from '../../core/task/running/unsupported.ts'
 
 /**
  * Creates the state of a new run. Divides its load among the usable nodes, and adds an event for each node that is too
@@ -13,7 +14,9 @@ export function firstStateOf({ scenario, task, numberings }: TaskPart, wholeId: 
   const opened = openedRun(task, task.runId ?? wholeId, round.now)
   const scenarioOf = scenario === null ? {} : { scenarioOf: { runId: wholeId, name: scenario } }
   const required = task.requiredWorkers?.runId === wholeId ? { requiredWorkers: task.requiredWorkers } : {}
-  const load = numberings ? { ...opened.load, numberings: numberings() } : opened.load
+  const hasOlderNodes = round.usable().some(({ protocol }) => protocol.minor < 3)
+  const planned = hasOlderNodes ? withoutPhase(opened.load) : opened.load
+  const load = numberings ? { ...planned, numberings: numberings(hasOlderNodes) } : planned
   const state = { ...opened, ...required, load, run: { ...opened.run, ...scenarioOf } }
   const missingFeatures = round.tooOldFor(task.spec, load)
   const nodes = round.usable().filter((node) => !missingFeatures.has(node))

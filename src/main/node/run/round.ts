@@ -178,7 +178,7 @@ export class Round {
 /** Returns the highest rate of the scenario `load` while the scenario `other` is also sending. */
 function peakDuring(load: LoadPlan, other: LoadPlan, fromMs: number): number {
   if (load.model === 'closed' || other.model === 'closed') return peakOf(load, fromMs)
-  const beginsMs = instantOf(other.profile, 0.5)
+  const beginsMs = instantOf(other.profile, other.profile.phase ?? 0.5)
   return peakRate(load.profile, Math.max(fromMs, beginsMs), profileDuration(other.profile))
 }
 

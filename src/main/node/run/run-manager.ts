@@ -155,7 +155,8 @@ export class RunManager implements ScenarioRun {
     const { state } = this.run
     const change = wantedChange(task)
     if (change === null || hasApplied(state, task) || state.phase !== 'run' || state.command?.kind === 'start') return
-    if (numberings !== undefined) this.run.setNumberings(numberings())
+    // They are missing if a master of an older release has started the run.
+    if (numberings !== undefined) this.run.setNumberings(this.run.state.load.numberings ?? numberings(true))
     this.run.changeLoad(change, task.revision, round.now, this.#rateLeadMs(round), this.#settledMs(round))
   }
 

@@ -25,13 +25,26 @@ const STORES_TEXTS: ProxyHandler<Variables> = {
 }
 /** Scripts can compute any number of names, such as one for each user. */
 const MAX_CACHED_NAMES = 10_000
+const unwatched = new WeakMap<Variables, Variables>()
 
 /** Returns a function that creates the `__ENV` of a user. */
 export function envFactory({ env, localEnv, withheldEnv, envWatcher }: EnvSource): (user: User) => Variables {
   const values = { ...localEnv, ...withoutSourceSecrets(env) }
   const isIncomplete = withheldEnv !== undefined && localEnv === undefined
-  const watcher = isIncomplete ? withheldGuard(withheldEnv, env) : envWatcher
-  return (user) => new Proxy({ ...values }, watcher === undefined ? STORES_TEXTS : watching(watcher, user))
+  const watcher = isIncomplete ? withheldGuard(withheldEnv) : envWatcher
+  return (user) => {
+    const own = { ...values }
+    const seen = new Proxy(own, watcher === undefined ? STORES_TEXTS : watching(watcher, user))
+    unwatched.set(seen, own)
+    return seen
+  }
+}
+
+/** Gives a user the variables of its next scenario. As in k6, what it has stored in `__ENV` is gone. */
+export function resetEnv(seen: Variables, { env, localEnv }: EnvSource): void {
+  const own = unwatched.get(seen)!
+  for (const name of Object.keys(own)) delete own[name]
+  Object.assign(own, localEnv, withoutSourceSecrets(env))
 }
 
 function watching(watcher: EnvWatcher, user: User): ProxyHandler<Variables> {
@@ -66,14 +79,15 @@ function hashOf(salt: string, name: string): string {
 }
 
 /** Aborts the run if the script reads a withheld variable. Its default value could send the load to the wrong system. */
-function withheldGuard(withheld: string, env: Readonly<Variables>): EnvWatcher {
+function withheldGuard(withheld: string): EnvWatcher {
   const [salt = '', ...hashes] = withheld.split('.')
   const known = new Map<string, boolean>()
   let hasWarned = false
   return {
     read(name, user) {
       if (known.size > MAX_CACHED_NAMES) known.clear()
-      if (Object.hasOwn(env, name) || !cached(known, name, () => hashes.includes(hashOf(salt, name)))) return
+      if (Object.hasOwn(user.shared.env, name) || !cached(known, name, () => hashes.includes(hashOf(salt, name))))
+        return
       user.abort(
         `The variable ${name} was set when the task was created, but is not part of it. Pass it with -e ${name}=VALUE.`,
       )

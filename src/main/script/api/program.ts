@@ -16,8 +16,9 @@ import { describeError } from './user/script-error.ts'
 import { RunAborted } from '../user-context.ts'
 import type { SharedState } from './user/shared-state.ts'
 import { User } from './user/virtual-user.ts'
-import type { EnvSource } from './environment.ts'
+import { resetEnv, type EnvSource } from './environment.ts'
 import { sourceFinder } from './user/source-maps.ts'
+import { nextTurn } from '../waiting/event-loop.ts'
 
 /** A script that was compiled for a thread. Its virtual users share the code, opened files and shared arrays. */
 export interface ScriptProgram {
@@ -27,6 +28,8 @@ export interface ScriptProgram {
   readArrays(): Promise<Map<string, string>>
   /** Executes the init code for a new user with its own variables. Throws AppError if the code throws. */
   createUser(id: number, host: ScriptHost): Promise<VirtualUser>
+  /** Takes over a user of another scenario, or one whose iteration was cancelled. */
+  resumeUser(user: VirtualUser, host: ScriptHost): Promise<void>
   /** Calls an exported function once, as a user of its own: `setup`, `teardown` or `handleSummary`. */
   call(name: string, host: ScriptHost, value?: unknown): Promise<CallEnd>
 }
@@ -120,11 +123,13 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
     },
     async createUser(id, host) {
       const [user, exports] = await load(id, host)
+      user.exports = exports
       user.main = functionOf(exports, input.exec ?? 'default', file)
       if (input.setupData !== undefined) user.setupData = JSON.parse(input.setupData)
       shared.counts.users++
       return user
     },
+    resumeUser: (user, host) => resume(user as User, host, shared, input),
     async call(name, host, value) {
       const [user, exports] = await load(0, host)
       user.group = `::${name}`
@@ -133,6 +138,17 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
       return end
     },
   }
+}
+
+async function resume(user: User, host: ScriptHost, shared: SharedState, input: ProgramInput): Promise<void> {
+  // The sockets of a cancelled iteration must have reported their end.
+  await nextTurn()
+  if (user.shared !== shared) {
+    user.main = functionOf(user.exports, input.exec ?? 'default', shared.files.at(-1)!)
+    if (user.ownEnv !== null) resetEnv(user.ownEnv, input)
+    shared.counts.users++
+  }
+  user.resume(host, shared)
 }
 
 /** Reads each file once. Paths are relative to the script. */

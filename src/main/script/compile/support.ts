@@ -9,8 +9,10 @@ export { importMeta } from './file-url.ts'
 export { ownerOf, repeatable } from './global-support.ts'
 
 /** Returns `exec.vu` with its iterations counted from the first one on this thread. Other objects stay as they are. */
-export function countedHere(vu: { iterationInInstance?: number } | undefined): object | undefined {
-  return vu?.iterationInInstance === undefined ? vu : { iterationInScenario: vu.iterationInInstance }
+export function countedHere(
+  vu: { iterationInScenario: number; [FIRST_HERE]?: number } | undefined,
+): object | undefined {
+  return vu?.[FIRST_HERE] === undefined ? vu : { iterationInScenario: vu.iterationInScenario - vu[FIRST_HERE] }
 }
 
 /** See `optional-chains.ts`. @param name of the property that is read next; null before a call. */
@@ -21,3 +23,6 @@ export function chained(_reset: null, value: unknown, passed: unknown, name: str
     name === null ? `${found} is not a function` : `Cannot read properties of ${found} (reading '${name}')`,
   )
 }
+
+/** In `exec.vu`: the first iteration of the scenario that the user has executed on this thread. */
+export const FIRST_HERE: unique symbol = Symbol('first here')

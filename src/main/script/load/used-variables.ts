@@ -41,6 +41,8 @@ function computesNames(text: string): boolean {
 
 /** Counts how often the init code reads each variable. */
 export class VariableReads implements EnvWatcher {
+  /** Includes variables that are not set. */
+  readonly names = new Set<string>()
   readonly #counts: Map<string, number>
   #hasListed = false
 
@@ -49,6 +51,7 @@ export class VariableReads implements EnvWatcher {
   }
 
   read(name: string): void {
+    this.names.add(name)
     const count = this.#counts.get(name)
     if (count !== undefined) this.#counts.set(name, count + 1)
   }

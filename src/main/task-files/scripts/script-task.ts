@@ -90,7 +90,7 @@ function withScenarios({ script, options, functions }: ReadScript, scenarios: Fi
   }
   return {
     script: { ...script, options },
-    ...thresholdsOf(options['thresholds'], notes),
+    ...thresholdsOf(options['thresholds'], script, notes),
     tags: shownTags(options['tags'], script),
   }
 }
@@ -100,7 +100,7 @@ function withLoad({ script, options, functions }: ReadScript, load: Fields, note
   return {
     script: { ...script, options: others, exec: exportedFunction('default', functions, script.file) },
     load,
-    ...thresholdsOf(options['thresholds'], notes),
+    ...thresholdsOf(options['thresholds'], script, notes),
     tags: shownTags(options['tags'], script),
   }
 }
@@ -134,7 +134,7 @@ function singleScenario(
       exec: exportedFunction(String(exec), functions, script.file),
     },
     load: hasLoad(options) ? scriptLoad({ ...used, rps: null }, notes) : { connections: 1, requests: 1 },
-    ...thresholdsOf(joinThresholds(whole, name === undefined ? {} : ofScenarios[name]), notes),
+    ...thresholdsOf(joinThresholds(whole, name === undefined ? {} : ofScenarios[name]), script, notes),
     tags: { ...shownTags(options['tags'], script), ...shownTags(tags, script) },
   }
 }
@@ -144,7 +144,7 @@ export function thresholdsOfScenario({ script, scenarios }: TaskSpec & { script:
   if (scenarios !== undefined) return []
   const { options = {} } = script
   const { whole, ofScenarios } = divideThresholds(options['thresholds'], Object.keys(scenariosOf(options)))
-  const converted = (written: unknown): string[] => k6Thresholds(written, new ImportNotes(), true).thresholds
+  const converted = (written: unknown): string[] => k6Thresholds(written, new ImportNotes(), script).thresholds
   const ofWhole = converted(whole)
   return converted(ofScenarios[scenarioName(script)]).filter((threshold) => !ofWhole.includes(threshold))
 }
@@ -155,11 +155,11 @@ function severalScenarios(
   notes: ImportNotes,
 ): Fields {
   const { whole, ofScenarios } = divideThresholds(options['thresholds'], Object.keys(scenarios), true)
-  const ofWhole = thresholdsOf(whole, notes)
+  const ofWhole = thresholdsOf(whole, script, notes)
   const scenarioOf = ([name, scenario]: [string, Fields]): [string, Fields] => {
     const { exec = 'default', env, tags, startTime, gracefulStop: _, gracefulRampDown: __, ...own } = scenario
     const startAfter = k6Duration(startTime)
-    const thresholds = thresholdsOf(ofScenarios[name], notes)
+    const thresholds = thresholdsOf(ofScenarios[name], script, notes)
     return [
       name,
       {
@@ -191,8 +191,8 @@ function shownTags(tags: unknown, script: ScriptSpec): Record<string, string> {
   return k6Tags(withMaskedTags({ tags }, script)['tags'])
 }
 
-function thresholdsOf(written: unknown, notes: ImportNotes): Fields {
-  const judged = k6Thresholds(written, notes, true)
+function thresholdsOf(written: unknown, script: ScriptSpec, notes: ImportNotes): Fields {
+  const judged = k6Thresholds(written, notes, script)
   noteThresholds(judged.thresholds.length, notes)
   return judged.thresholds.length === 0 ? {} : { ...judged }
 }

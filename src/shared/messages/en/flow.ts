@@ -63,6 +63,10 @@ export const flow = {
   'users.rowsUsedUp': '{n} of {users} users never started, because the others had used up the unique rows.',
   'leave.inFlow': 'The step {name} runs when a user leaves, so it cannot be part of the flow.',
   'leave.failed': 'The step {name} failed for {n} of {users} users who left. They may still be logged in.',
+  'users.restarted':
+    'Users who began without their variables from an earlier scenario: {n}. That scenario had them on another thread or machine. To keep the variables, as k6 does, run on one machine with --threads 1.',
+  'users.unplanned':
+    'The rate needed {n} more than the users in preAllocatedVUs. k6 drops an iteration for each user that it adds; here these iterations ran. Raise preAllocatedVUs.',
   'users.heldBack':
     'A machine’s limit of {rate} (--max-rate) held the users back, so they sent less load than planned. Their wait is not part of the response times.',
   'relogin.empty': 'relogin needs a status, a time, or both.',

@@ -5,6 +5,8 @@ import { common } from './common.ts'
 export const script = {
   'script.abortsAtStart': 'The script {file} aborts the test before it starts.',
   'script.throwsAtStart': 'The script {file} throws an error before the test starts.',
+  'script.earlyScenarioVariable':
+    'The init code reads {name}, which a scenario sets. In k6 it does not get that value; here it gets that of one of its user’s scenarios. Read it within a function.',
   'script.noFunction': 'The script {file} does not export a function called {name}.',
   'script.exportFunction': 'For example, write: export default function () { http.get("https://…") }',
   'script.hasErrors': 'Nothing was sent. The script has errors:',

@@ -3,6 +3,8 @@ import type { script as english } from '../en/script.ts'
 export const script: Record<keyof typeof english, string> = {
   'script.abortsAtStart': '脚本{file}在测试开始前中止了测试。',
   'script.throwsAtStart': '脚本{file}在测试开始前抛出错误。',
+  'script.earlyScenarioVariable':
+    '初始化代码读取了由场景设置的 {name}。在 k6 中它得不到该值，而这里会得到该用户某个场景的值。请在函数内读取。',
   'script.noFunction': '脚本{file}没有导出名为{name}的函数。',
   'script.exportFunction': '例如：export default function () { http.get("https://…") }',
   'script.hasErrors': '未发送任何请求。脚本有错误：',

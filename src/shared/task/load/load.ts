@@ -2,6 +2,7 @@ import { msg } from '../../messages/en/task.ts'
 import { parseDuration } from '../../duration.ts'
 import { AppError } from '../../errors.ts'
 import type { LoadChange, LoadSpec, StageSpec, UserStage } from '../task.ts'
+import type { UserNumbering } from './user-numbering.ts'
 
 /**
  * A load profile: how many iterations are due by a given time.
@@ -21,6 +22,8 @@ export interface LoadProfile {
   pieces: { durationMs: number; target: number }[]
   /** The load begins at this instant (ms): the rate before it is 0, and cannot be changed. Default: 0. */
   waitMs?: number
+  /** Arrival k is due when N(t) = k − 1 + `phase`. Between 0 and 1; default: ½. Since protocol 1.3. */
+  phase?: number
   /**
    * The profile before this instant (ms) has been merged into one piece (`merged-profile.ts`). For instants before it,
    * `cumulative` is only approximate.
@@ -57,15 +60,6 @@ interface Changeable extends LoadGrowth {
   isSearch?: true
   /** Describes a period in the middle of a run, so iterations are in progress at its start and at its end. */
   isSteady?: true
-}
-
-/** What a scenario must know of the others to number the users that it adds, see `user-numbers.ts`. */
-export interface UserNumbering {
-  /** The planned users of each scenario that can add users, otherwise 0. */
-  counts: number[]
-  index: number
-  /** The highest number of a planned user. */
-  planned: number
 }
 
 /** Open model: iterations start at their planned instants, whether or not earlier ones have ended. */
@@ -227,7 +221,11 @@ export function profileDuration(profile: LoadProfile): number {
 
 /** Number of arrivals in the whole profile. */
 export function plannedTotal(profile: LoadProfile): number {
-  return Math.round(cumulative(profile, Infinity))
+  return dueBy(profile, Infinity)
+}
+
+function dueBy(profile: LoadProfile, ms: number): number {
+  return Math.max(0, Math.round(cumulative(profile, ms) + (0.5 - (profile.phase ?? 0.5))))
 }
 
 /** Numbers of the arrivals due in [fromMs, toMs): from `first` up to, but not including, `end`. */
@@ -252,7 +250,7 @@ export function withRate(
   if (fromMs >= profileDuration(profile)) return profile
   const rest = endMs - fromMs
   const before = until(profile, fromMs)
-  if (before.pieces.length === 0) return { startRate: rate, pieces: [{ durationMs: rest, target: rate }] }
+  if (before.pieces.length === 0) return { ...before, startRate: rate, pieces: [{ durationMs: rest, target: rate }] }
   return { ...before, pieces: [...before.pieces, { durationMs: 0, target: rate }, { durationMs: rest, target: rate }] }
 }
 
@@ -417,8 +415,8 @@ export function until(profile: LoadProfile, ms: number): LoadProfile {
 /** Number of arrivals due before an instant. One that is due exactly at the end of the profile counts as before it. */
 export function dueBefore(profile: LoadProfile, ms: number): number {
   if (ms >= profileDuration(profile)) return plannedTotal(profile)
-  const last = Math.round(cumulative(profile, ms))
-  return last > 0 && roundedInstant(instantOf(profile, last - 0.5)) >= ms ? last - 1 : last
+  const last = dueBy(profile, ms)
+  return last > 0 && roundedInstant(instantOf(profile, last - 1 + (profile.phase ?? 0.5))) >= ms ? last - 1 : last
 }
 
 /**

@@ -26,6 +26,27 @@ export function countsPerUser({ script, load }: Pick<TaskSpec, 'script' | 'load'
   return executor === 'per-vu-iterations' && load.requests === Number(load.connections) * Number(iterations)
 }
 
+/** How many users a script states for its rate. */
+export function preAllocatedOf({ script }: Pick<TaskSpec, 'script'>, load: LoadPlan): number | undefined {
+  if (script === undefined || load.model === 'closed') return undefined
+  const users = Number(scenarioOptions(script)['preAllocatedVUs'])
+  return Number.isNaN(users) ? undefined : Math.min(load.maxInFlight, users)
+}
+
+/** Keeps arrivals off the borders of seconds and stages. */
+const MARGIN = 2 ** -16
+/** In k6, a constant rate begins with an iteration, and a ramping one waits until a whole iteration is due. */
+const PHASES = new Map([
+  ['constant-arrival-rate', MARGIN],
+  ['ramping-arrival-rate', 1 - MARGIN],
+])
+
+/** See `LoadProfile.phase`. */
+export function phaseOf({ script, load }: Pick<TaskSpec, 'script' | 'load'>): number | undefined {
+  if (script === undefined || load.requests !== undefined || load.arrivals === 'poisson') return undefined
+  return PHASES.get(String(scenarioOptions(script)['executor']))
+}
+
 /** The `startTime` of a script's only scenario. If there are several, each has its own `load.startAfter`. */
 export function startTimeOf({ script, scenarios }: Pick<TaskSpec, 'script' | 'scenarios'>): string | undefined {
   if (script === undefined || script.scenario !== undefined || scenarios !== undefined) return undefined

@@ -259,8 +259,8 @@ function closedConflicts(has: (key: keyof LoadSpec) => boolean): (Problem | fals
   ]
 }
 
-/** Reports values that are valid on their own but not together. */
-export function loadInconsistencies(load: LoadSpec): Problem[] {
+/** Reports values that are valid on their own but not together. @param phase see `LoadProfile`. */
+export function loadInconsistencies(load: LoadSpec, phase = 0.5): Problem[] {
   const length = load.duration === undefined ? Infinity : ms(load.duration)
   if (load.ramp !== undefined && ms(load.ramp) > length)
     return [
@@ -279,7 +279,7 @@ export function loadInconsistencies(load: LoadSpec): Problem[] {
       : [problem('load.stages', msg('load.noUser'), msg('load.userStageExample'))]
   const planned =
     load.stages !== undefined ? dueInStages(rateStages(load)) : ((load.rate ?? 0) * (length - ms(load.ramp) / 2)) / 1000
-  if (planned >= 0.5) return []
+  if (planned >= Math.min(0.5, phase)) return []
   const path = load.stages === undefined ? 'load.duration' : 'load.stages'
   return [
     problem(

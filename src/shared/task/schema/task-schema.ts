@@ -56,6 +56,7 @@ import {
   type Workload,
 } from './written-workloads.ts'
 import { withCommonHeaders } from '../workload/common-headers.ts'
+import { phaseOf } from '../load/script-load.ts'
 
 /**
  * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all
@@ -177,7 +178,7 @@ function inconsistencies(
   const requests = parsedWorkloads(parsed).map(({ request }) => request)
   return [
     ...problemsOfAll(workloads, ({ written }, i) => [
-      ...(check.load ? loadInconsistencies(specs[i]!.load) : []),
+      ...(check.load ? loadInconsistencies(specs[i]!.load, phaseOf(specs[i]!)) : []),
       ...thresholdProblems(specs[i]!),
       ...authConflicts(specs[i]!),
       ...otherRequest(asWritten[i]!.spec, requests[i]),

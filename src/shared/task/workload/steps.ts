@@ -152,9 +152,9 @@ function longestScriptMs({ script, load }: TaskSpec & { script: ScriptSpec }): n
 
 /** How long the iterations of a script may go on after the duration of its load, ms. */
 export function gracefulStopMs(script: ScriptSpec): number {
-  const { gracefulStop } = scenarioOptions(script)
+  const { gracefulStop, executor } = scenarioOptions(script)
   const written = typeof gracefulStop === 'number' ? gracefulStop : parseDuration(`${(gracefulStop ?? '') as string}`)
-  return written ?? GRACEFUL_STOP_MS
+  return written ?? (executor === 'externally-controlled' ? 0 : GRACEFUL_STOP_MS)
 }
 
 /** The highest sum of the `pause` parts of a flow. @param loops see `sumOfFlow`. */

@@ -9,7 +9,7 @@ import {
   userStages,
   withRate,
 } from '../load/load.ts'
-import { startTimeOf } from '../load/script-load.ts'
+import { phaseOf, startTimeOf } from '../load/script-load.ts'
 import { parseDuration } from '../../duration.ts'
 import { readsIterationNumbers, dataUsed } from './large-texts.ts'
 import { longestThinkMs } from './steps.ts'
@@ -63,6 +63,8 @@ export function taskLoad(
   const load = compileLoad(delayed, parseDuration(spec.transport.timeout) ?? undefined, longestThinkMs(spec))
   if (load.model === 'closed' && reliesOnNumbers(spec)) load.keepsNumbers = true
   if (load.model === 'closed' && spec.script !== undefined && userStages(spec.load).length > 0) load.wholeSteps = true
+  const phase = phaseOf(spec)
+  if (load.model === 'open' && phase !== undefined) load.profile.phase = phase
   const limiting = limitingData(spec)
   if (spec.tags?.[SEARCH_TAG] !== undefined) return { load: idleLoad(load, limiting), endsWith: null }
   if (limiting === null) return { load, endsWith: null }

@@ -12,7 +12,7 @@ function poolOf(share: Share, load: LoadSpec = { connections: 4 }, hasRows = tru
   const left = new Set<number>()
   const userOfIteration = hasRows ? new Map<number, number>() : undefined
   const plan = { load: compileLoad({ ...load, duration: '1m' }), share, userPool: load.userPool, userOfIteration }
-  const pool = new UserPool((number) => ({ number, leave: () => void left.add(number) }), plan)
+  const pool = new UserPool((number) => ({ number, disconnect: () => void left.add(number) }), plan)
   const takeAll = () => Array.from({ length: pool.available }, (_, i) => pool.take(i + 1)!)
   return { pool, left, userOfIteration, takeAll, numbers: () => takeAll().map(({ number }) => number) }
 }

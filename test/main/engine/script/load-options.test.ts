@@ -89,3 +89,14 @@ test('the time of a scenario counts from its start, not from its first user', as
   const { aggregate } = await runFlow({ load: { stages: ['500ms:1users', '1h:1users'] }, script })
   expect(aggregate.checks()).toMatchObject([{ expression: 'late', failed: 0 }])
 })
+
+test('a script numbers only the iterations that start', async () => {
+  const rows = []
+  const iterate = async (host, { ofRun }) => {
+    rows.push(ofRun)
+    await host.pause(30)
+  }
+  const { aggregate } = await runScript({ rate: 200, duration: '300ms' }, iterate, { maxInFlight: 1 })
+  expect(aggregate.ledger().dropped).toBeGreaterThan(0)
+  expect(rows).toEqual([...rows.keys()])
+})

@@ -64,6 +64,7 @@ describe('client.invoke()', () => {
     expect(metrics).toEqual({
       grpc_req_duration: 2,
       'grpc_req_duration{method:Add,name:add,status:0}': 2,
+      http_reqs: 0,
       iteration_duration: 2,
     })
   })

@@ -360,7 +360,7 @@ describe('a script', () => {
     expect([late, requests]).toEqual([['continued'], []])
   })
 
-  it('sends nothing after the lease has ended, and continues with a new user', async () => {
+  it('sends nothing after the lease has ended, and keeps its user', async () => {
     const { url, requests } = await startServer()
     let maySend = true
     const { aggregate, ids } = await runScript(
@@ -377,8 +377,7 @@ describe('a script', () => {
     expect(requests).not.toContain('GET /after')
     expect(aggregate.ledger().cancelled).toBeGreaterThanOrEqual(1)
     expect(aggregate.ledger()).toMatchObject({ started: 30, failed: 0 })
-    // The new user takes the number of the cancelled one.
-    expect(ids.slice(0, 2)).toEqual([1, 1])
+    expect(ids).toEqual([1])
   })
 
   it('can end the run', async () => {

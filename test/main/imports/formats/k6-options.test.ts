@@ -16,7 +16,7 @@ test('thresholds of a script limit its requests, groups, iterations and own metr
       'basket{region:eu}': ['avg<40'],
     },
     notes,
-    true,
+    { file: 'a.js', modules: {} },
   )
   expect(thresholds).toEqual([
     '"http_req_duration{expected_response:true}": p95<500ms',
@@ -42,7 +42,7 @@ test('thresholds of a script can filter by tags, and use metrics that are only m
       group_duration: ['avg != 3'],
     },
     notes,
-    true,
+    { file: 'a.js', modules: {} },
   )
   expect(thresholds).toEqual([
     '"http_reqs{method:POST,status:200}": count<=30',
@@ -56,7 +56,7 @@ test('thresholds of a script can filter by tags, and use metrics that are only m
 
 test('thresholds of a script can name a request by its URL, and demand a count other than 0', () => {
   const written = { 'http_req_duration{name:http://a.test/cart}': ['max<100'], orders: ['count != 0'] }
-  expect(k6Thresholds(written, new ImportNotes(), true).thresholds).toEqual([
+  expect(k6Thresholds(written, new ImportNotes(), { file: 'a.js', modules: {} }).thresholds).toEqual([
     '"http_req_duration{name:http://a.test/cart}": max<100ms',
     'orders: count>0',
   ])

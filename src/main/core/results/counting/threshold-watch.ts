@@ -25,6 +25,7 @@ import { SlowParts } from './slow-parts.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { failedShare, sumOfRequests, type RequestCounts } from '../../../../shared/results/failed-requests.ts'
 import { errorRateOf } from './recent-totals.ts'
+import { hasSeparateHttp } from '../../task/thresholds/http-metrics.ts'
 
 interface WatchOptions {
   isScript?: boolean
@@ -191,7 +192,7 @@ export function figuresOf(
     },
     ...figuresOfParts(parts, (part, place) => stepFigures(steps[place] ?? NO_STEP, part, inProgress)),
     ofMetric(name) {
-      if (name === FAILED_REQUESTS) return failedRequests(endedRequests)
+      if (name === FAILED_REQUESTS && !hasSeparateHttp(metrics.all())) return failedRequests(endedRequests)
       const metric = metrics.get(name)
       if (metric !== null) return metricFigures(metric, seconds)
       // If every iteration is a single request, its duration is the response time.

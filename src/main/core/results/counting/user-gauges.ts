@@ -1,6 +1,5 @@
 import { mostUsers } from '../../task/scenarios/scenario-users.ts'
 import { workloadsIn } from '../../../../shared/task/scenarios/scenarios.ts'
-import { scenarioOptions } from '../../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import type { ThresholdFigures } from '../../../../shared/task/thresholds/threshold.ts'
 import type { Point } from '../../../../shared/results/summary.ts'
@@ -12,11 +11,7 @@ export type UserGauges = Record<'vus' | 'vus_max', number>
 export function initialGauges(spec: TaskSpec): UserGauges | undefined {
   if (spec.script === undefined) return undefined
   const parts = workloadsIn(spec).map((scenario) => scenario.spec)
-  const loads = parts.map(({ load, script }) => ({
-    ...load,
-    maxInFlight: Number(scenarioOptions(script!)['preAllocatedVUs']) || 1,
-  }))
-  return { vus: 0, vus_max: mostUsers(loads) }
+  return { vus: 0, vus_max: mostUsers(parts) }
 }
 
 export function gaugesAfter(gauges: UserGauges, point: Point): UserGauges {

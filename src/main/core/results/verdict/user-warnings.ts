@@ -32,6 +32,19 @@ export function unstartedUsers({ spec, results: { requests } }: Ended): Message 
   return msg(isByTotal ? 'users.iterationsUsedUp' : 'users.rowsUsedUp', users)
 }
 
+export function restartedUsers({ spec, results: { requests } }: Ended): Message | null {
+  if (spec.scenarios !== undefined || requests.restartedUsers === undefined) return null
+  return msg('users.restarted', { n: count(requests.restartedUsers) })
+}
+
+/** k6 drops an iteration for each user that it adds. That matters if they are many, or if a threshold counts them. */
+export function unplannedUsers({ spec, results: { requests, ledger } }: Ended): Message | null {
+  const { unplannedUsers: users } = requests
+  if (spec.scenarios !== undefined || users === undefined) return null
+  const isJudged = [...spec.thresholds, ...(spec.script?.wholeThresholds ?? [])].some((one) => /^"?dropped/.test(one))
+  return isJudged || users > SIGNIFICANT_SHARE * ledger.started ? msg('users.unplanned', { n: count(users) }) : null
+}
+
 /** Steps with `once: leave` belong to no iteration, so the error rate does not show their failures. */
 export function failedLogouts({ spec, results: { steps } }: Ended): Message | null {
   if (spec.scenarios !== undefined) return null

@@ -15,7 +15,14 @@ import { groupedNames, incompleteThreshold, slowPart } from './name-warnings.ts'
 import { shownErrors, shownThreshold } from '../../../../shared/results/verdict/threshold-value.ts'
 import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE } from './verdict.ts'
 import { pauseWarning } from '../../../../shared/results/verdict/paused.ts'
-import { failedLogouts, heldUsers, raisedByFailures, unstartedUsers } from './user-warnings.ts'
+import {
+  failedLogouts,
+  heldUsers,
+  raisedByFailures,
+  restartedUsers,
+  unplannedUsers,
+  unstartedUsers,
+} from './user-warnings.ts'
 
 /** A run or a scenario that has ended. */
 export interface WarningInput {
@@ -41,6 +48,8 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['pacing-missed', missedPacing],
   ['users-held-back', heldUsers],
   ['users-not-started', unstartedUsers],
+  ['users-restarted', restartedUsers],
+  ['users-added', unplannedUsers],
   ['load-raised', raisedByFailures],
   ['threshold-not-measured', ({ evidence }) => unmeasuredThresholds(evidence.thresholds)],
   ['threshold-incomplete', ({ results }) => incompleteThreshold(results)],

@@ -21,19 +21,22 @@ export interface ArrivalStream {
   seekBefore(x: number): void
 }
 
-/** Arrival n is at x = n − ½: evenly spaced wherever the rate is constant. */
+/** Arrival n is at x = n − 1 + phase: evenly spaced wherever the rate is constant. */
 export class UniformArrivals implements ArrivalStream {
   n = 0
-  x = -0.5
+  x: number
+  readonly #lead: number
   #total: number
 
-  constructor(total: number) {
+  constructor(total: number, phase = 0.5) {
+    this.#lead = 1 - phase
+    this.x = -this.#lead
     this.#total = total
   }
 
   advance(): boolean {
     if (this.n >= this.#total) return false
-    this.x = ++this.n - 0.5
+    this.x = ++this.n - this.#lead
     return true
   }
 
@@ -43,11 +46,11 @@ export class UniformArrivals implements ArrivalStream {
 
   seek(n: number): void {
     this.n = Math.min(n, this.#total)
-    this.x = this.n - 0.5
+    this.x = this.n - this.#lead
   }
 
   seekBefore(x: number): void {
-    this.seek(Math.max(0, Math.ceil(x + 0.5) - 1))
+    this.seek(Math.max(0, Math.ceil(x + this.#lead) - 1))
   }
 }
 

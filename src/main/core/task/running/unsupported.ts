@@ -18,11 +18,12 @@ import { rpsOf, startTimeOf } from '../../../../shared/task/load/script-load.ts'
 import { scenarioOptions } from '../../../../shared/task/script.ts'
 import { withoutMonitors } from '../../../../shared/task/scenarios/without-monitors.ts'
 import { withoutShownPer } from '../../../../shared/task/load/written-load.ts'
-import { lengthOf, isClosed, type LoadPlan } from '../../../../shared/task/load/load.ts'
+import { lengthOf, isClosed, plannedTotal, type LoadPlan } from '../../../../shared/task/load/load.ts'
 import { EACH_TRANSACTION } from '../../../../shared/task/thresholds/threshold.ts'
 import { jsonColumnsOf } from '../request/json-columns.ts'
 import { isField } from '../../../../shared/task/expressions/field-names.ts'
 import { fieldsUsed } from '../../../../shared/task/workload/used-fields.ts'
+import { usesOtherProtocols } from '../thresholds/http-metrics.ts'
 
 /**
  * What older nodes of a cluster cannot execute. Before protocol 1.2, a node ignores what it does not know, and so sends
@@ -40,6 +41,7 @@ export function unsupportedByWorker(task: TaskSpec, minor: number): string | nul
     (minor < 3 ? firstOf(workloadsOf(spec), newForUsers) : null) ??
     (minor < 3 ? firstOf(workloadsOf(spec), newInScript) : null) ??
     (minor < 3 && workloadsOf(spec).some(outlastsWarmup) ? 'warmup + thinkTime, sleep()' : null) ??
+    (minor < 3 && workloadsOf(spec).some(judgesOnlyHttp) ? 'http_req_failed + WebSocket, gRPC' : null) ??
     null
   )
 }
@@ -59,10 +61,20 @@ export function unsupportedByMaster(spec: TaskSpec, minor: number): string | nul
 }
 
 /** Before protocol 1.3, a worker keeps the virtual users and the written limits with which it began. */
-export function unsupportedLoad({ model, change, isSearch, limitScale }: LoadPlan, minor: number): string | null {
+export function unsupportedLoad(load: LoadPlan, minor: number): string | null {
+  const { model, change, isSearch, limitScale } = load
   if (minor >= 3) return null
+  if (Object.values(load.numberings ?? {}).some(({ initial }) => initial !== undefined)) return 'scenarios + maxVUs'
+  if (model === 'open' && load.profile.phase !== undefined) return 'constant-arrival-rate, ramping-arrival-rate'
   if (model === 'open') return limitScale === undefined ? null : 'scale'
   return isSearch ? 'capacity --by users' : change === undefined ? null : 'stampede users'
+}
+
+/** Older workers would shift the arrivals of a script by half an interval. With one of them, all nodes do so. */
+export function withoutPhase(load: LoadPlan): LoadPlan {
+  if (load.model === 'closed') return load
+  const { phase: _, ...profile } = load.profile
+  return plannedTotal(profile) === 0 ? load : { ...load, profile }
 }
 
 function workloadsOf(spec: TaskSpec): TaskSpec[] {
@@ -158,6 +170,12 @@ function newInScript(spec: TaskSpec): string | undefined {
     /[{,]\s*(?:proto|tls_version|error):/.test(threshold) ||
     (setsTags && /\b(?:iteration|data_|group_)\w+\{/.test(threshold))
   return newer ?? [...spec.thresholds, ...(spec.script.wholeThresholds ?? [])].find(hasNewTag)
+}
+
+/** Older nodes count WebSockets and gRPC calls in `http_req_failed`. */
+function judgesOnlyHttp({ script, thresholds }: TaskSpec): boolean {
+  const all = [...thresholds, ...(script?.wholeThresholds ?? [])]
+  return all.some((one) => one.startsWith('"http_req_failed"')) && usesOtherProtocols(script)
 }
 
 function newInStep({ request, extract = {} }: StepSpec): string | undefined {

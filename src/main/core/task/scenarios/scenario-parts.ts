@@ -3,7 +3,7 @@ import { userOffsets, userShares } from './scenario-users.ts'
 import { hasScenarios, scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
 import type { LoadChange, Task, TaskSpec } from '../../../../shared/task/task.ts'
 import { rpsOf } from '../../../../shared/task/load/script-load.ts'
-import type { UserNumbering } from '../../../../shared/task/load/load.ts'
+import type { UserNumbering } from '../../../../shared/task/load/user-numbering.ts'
 import { numberingsOf } from './user-numbers.ts'
 
 /**
@@ -18,7 +18,7 @@ export interface TaskPart {
   scenario: string | null
   task: Task
   /** Only for a scenario. */
-  numberings?: () => Record<string, UserNumbering>
+  numberings?: (hasOlderNodes: boolean) => Record<string, UserNumbering>
 }
 
 export function partId(id: string, index: number): string {
@@ -36,11 +36,11 @@ export function partsOf(task: Task): TaskPart[] {
   if (!hasScenarios(task.spec)) return [{ scenario: null, task }]
   const scenarios = scenarioTasks(task.spec)
   const specs = scenarios.map(({ spec }) => spec)
-  const offsets = task.spec.script === undefined ? [] : userOffsets(scenarios.map(({ spec }) => spec.load))
-  const shares = rpsOf(task.spec.script) === null ? null : userShares(specs.map(({ load }) => load))
+  const offsets = task.spec.script === undefined ? [] : userOffsets(specs)
+  const shares = rpsOf(task.spec.script) === null ? null : userShares(specs)
   return scenarios.map(({ name, spec }, index) => ({
     scenario: name,
-    numberings: () => numberingsOf(specs, index),
+    numberings: (hasOlderNodes) => numberingsOf(specs, index, hasOlderNodes),
     task: {
       ...task,
       id: partId(task.id, index),

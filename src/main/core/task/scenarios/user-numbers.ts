@@ -1,7 +1,8 @@
-import { peakUsers, type LoadPlan, type UserNumbering } from '../../../../shared/task/load/load.ts'
+import { peakUsers, type LoadPlan } from '../../../../shared/task/load/load.ts'
+import type { InitialNumbers, UserNumbering } from '../../../../shared/task/load/user-numbering.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { usersReading } from '../../../../shared/task/workload/user-rows.ts'
-import { highestUserNumber, scriptUsers } from './scenario-users.ts'
+import { highestUserNumber, scriptUsers, userOffsets, userReuse, withoutUnplanned } from './scenario-users.ts'
 import { scaledLimit } from '../../../../shared/task/load/scaled-load.ts'
 import { rowsPerUser } from '../../../../shared/task/workload/loop-rows.ts'
 
@@ -17,6 +18,7 @@ export const OF_SCRIPT = ''
 /** The number of a scenario's user in the whole task. @param offset that of the planned users. */
 export function numberInTask(id: number, offset: number, numbering?: UserNumbering): number {
   const own = numbering?.counts[numbering.index] ?? 0
+  if (numbering?.initial !== undefined && id <= own) return numberAsInK6(id, numbering, numbering.initial)
   if (numbering === undefined || own === 0 || id <= own) return id + offset
   // User k of n is added at the factor (k − ½) / n. At the same factor, earlier scenarios come first.
   return numbering.counts.reduce((number, count, index) => {
@@ -25,13 +27,35 @@ export function numberInTask(id: number, offset: number, numbering?: UserNumberi
   }, numbering.planned)
 }
 
-/** The numberings that one of the scenarios needs. */
-export function numberingsOf(scenarios: readonly TaskSpec[], index: number): Record<string, UserNumbering> {
+/** The users that rates add up to their `maxVUs` follow the initial users of all scenarios, in turns. */
+function numberAsInK6(id: number, { counts, index }: UserNumbering, initial: InitialNumbers): number {
+  const added = id - initial.counts[index]!
+  if (added <= 0) return initial.offset + id
+  return counts.reduce(
+    (number, count, i) => number + Math.min(count - initial.counts[i]!, i <= index ? added : added - 1),
+    initial.highest,
+  )
+}
+
+function scriptNumbering(scenarios: readonly TaskSpec[], index: number, hasOlderNodes: boolean): UserNumbering {
+  // Older nodes know only one range per scenario. That does not do for a script that relies on `vusInitialized`.
+  const hasOneRange = hasOlderNodes && scenarios[index]!.script!.plannedUsers === undefined
+  const ranges = hasOneRange ? scenarios : withoutUnplanned(scenarios)
+  const [counts, highest, reuse] = [scenarios.map(scriptUsers), highestUserNumber(ranges), userReuse(ranges, index)]
+  const numbering = { counts, index, planned: highest, ...(reuse && { reuse }) }
+  if (ranges === scenarios) return numbering
+  const initial = { counts: ranges.map(scriptUsers), offset: userOffsets(ranges)[index]!, highest }
+  return { ...numbering, initial, planned: counts.reduce((sum, count, i) => sum + count - initial.counts[i]!, highest) }
+}
+
+/** The numberings that one of the scenarios needs. @param hasOlderNodes some nodes have a protocol before 1.3. */
+export function numberingsOf(
+  scenarios: readonly TaskSpec[],
+  index: number,
+  hasOlderNodes = false,
+): Record<string, UserNumbering> {
   const own = scenarios[index]!
-  if (own.script !== undefined) {
-    const planned = highestUserNumber(scenarios.map(({ load }) => load))
-    return { [OF_SCRIPT]: { counts: scenarios.map(({ load }) => scriptUsers(load)), index, planned } }
-  }
+  if (own.script !== undefined) return { [OF_SCRIPT]: scriptNumbering(scenarios, index, hasOlderNodes) }
   const files = Object.entries(own.data ?? {}).filter(
     ([name, { mode }]) => mode === 'user' && usersReading([own], name) > 0,
   )

@@ -6,6 +6,7 @@ import { isStatusClass } from '../../../../shared/task/thresholds/status-filter.
 import { parseTaggedMetric } from './tagged-metric.ts'
 import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
 import { formatThreshold, type ParsedThreshold } from '../../../../shared/task/thresholds/threshold.ts'
+import { HTTP_METRICS } from './http-metrics.ts'
 
 /** One condition in the option `thresholds` of a k6 script. */
 export interface WrittenCondition {
@@ -32,11 +33,10 @@ export function writtenThresholds(thresholds: unknown): [metric: string, conditi
   ])
 }
 
-/** The thresholds of a task that a condition becomes, in their canonical form. */
+/** The thresholds of a task that a condition can become, in their canonical form. */
 export function convertedCondition(metric: string, { expression }: WrittenCondition): string[] {
-  return scriptThresholds(metric, expression.replace(/\s+/g, '')).flatMap((one) =>
-    one?.ok === true ? [formatThreshold(one.threshold)] : [],
-  )
+  const forms = [false, true].flatMap((isMixed) => scriptThresholds(metric, expression.replace(/\s+/g, ''), isMixed))
+  return [...new Set(forms.flatMap((one) => (one?.ok === true ? [formatThreshold(one.threshold)] : [])))]
 }
 
 /** All thresholds that come from the options of a script, in their canonical form. */
@@ -61,9 +61,11 @@ const OF_SCRIPT = /^(http_req_failed|group_duration\{.*|(grpc|ws)_\w+|\w+\s*\{\s
 /**
  * Converts a threshold, even if Stampede has no built-in metric for it. In that case the result keeps the k6 metric
  * name and tags, and the metric is measured just for the threshold. `==` becomes a lower and an upper limit.
+ * @param isMixed the script can use other protocols than HTTP, see {@link HTTP_METRICS}.
  */
-export function scriptThresholds(written: string, expression: string): (ParsedThreshold | null)[] {
-  if (!OF_SCRIPT.test(written) && isK6Metric(written.replace(/\{.*/s, '').trim())) {
+export function scriptThresholds(written: string, expression: string, isMixed = false): (ParsedThreshold | null)[] {
+  const keepsName = OF_SCRIPT.test(written) || (isMixed && HTTP_METRICS.includes(written.trim()))
+  if (!keepsName && isK6Metric(written.replace(/\{.*/s, '').trim())) {
     const parsed = parseK6Threshold(`${written}:${expression}`)
     // A single status stays a tag, so that it includes `setup()` and works on older nodes. k6 has no classes.
     const status = parsed?.ok === true ? parsed.threshold.status : undefined

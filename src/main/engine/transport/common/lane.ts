@@ -1,12 +1,10 @@
 import type { TLSSocket } from 'node:tls'
-import type { Share } from '../../../../shared/cluster/cluster.ts'
 import type { Text } from '../../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../../shared/errors.ts'
 import type { Resolve } from '../../../core/task/request/allowed-hosts.ts'
 import type { LaneFailure } from './failure.ts'
 import type { GrpcOutcome } from './response-reader.ts'
 import type { UserConnections } from './user-connections.ts'
-import type { UserIterations } from '../../schedule/user-iterations.ts'
 import type { ModelAnswer } from '../../../../shared/results/counting/stream-total.ts'
 import type { LaneName } from './lane-choice.ts'
 import type { ExchangeDetails } from './exchange-details.ts'
@@ -51,16 +49,12 @@ export interface Lane {
   readonly leaving?: number | undefined
   /** Lets all users leave, after the last iteration. @param isOverdue gives up on those that are not done. */
   dismiss?(now: number, isOverdue: boolean): void
-  /** Closed model: this many free users are needed, but wait for the node's highest rate. */
-  setWaiting?(users: number): void
   /** Closed model: stops the users beyond `wanted`. Returns how many stopped users are still in an iteration. */
   keepUsers?(wanted: number, now: number): number
   /** Tells the lane when its load begins, on the thread's clock. */
   setLoadStart?(at: number): void
-  /** Called when this thread's share of the load has changed, on lanes whose virtual users have ids. */
-  setShare?(share: Share): void
-  /** Only on the lane of a script. */
-  readonly userIterations?: UserIterations
+  /** With a rate: a dropped iteration uses up no number. */
+  readonly numbersOnlyStarted?: boolean
 }
 
 /** Receives the results of a lane. Each engine thread has one, the recorder. */

@@ -17,6 +17,10 @@ export class LaneUser<C = unknown> {
 export class UserConnections {
   readonly #lanes = new Map<UserLane, LaneUser>()
 
+  get size(): number {
+    return [...this.#lanes.values()].reduce((sum, { connections }) => sum + connections.length, 0)
+  }
+
   on<C>(lane: UserLane): LaneUser<C> {
     return (this.#lanes.get(lane) ?? this.#add(lane)) as LaneUser<C>
   }

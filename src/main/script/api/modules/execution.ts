@@ -1,13 +1,14 @@
 import { parseDuration } from '../../../../shared/duration.ts'
 import type { ModuleFactory } from '../../user-context.ts'
 import type { User } from '../user/virtual-user.ts'
+import { FIRST_HERE } from '../../compile/support.ts'
 
 /** `k6/execution`: gives the script information about the run, and lets it abort or fail the run. */
 export const createExecution: ModuleFactory = (user) => new Execution(user as User)
 
 class Execution {
   readonly #user: User
-  #tags: Record<string, unknown> | null = null
+  #tags: { values: Record<string, unknown>; scenario: object } | null = null
 
   constructor(user: User) {
     this.#user = user
@@ -19,12 +20,15 @@ class Execution {
 
   get vu(): object {
     const user = this.#user
-    const tags = (this.#tags ??= tagsOf(user))
+    const { scenario } = user.shared
+    if (this.#tags?.scenario !== scenario) this.#tags = { values: tagsOf(user), scenario }
+    const tags = this.#tags.values
     return {
       idInInstance: user.id,
       idInTest: user.id,
       iterationInInstance: user.iterationHere,
-      iterationInScenario: user.iteration,
+      iterationInScenario: user.iterationInScenario,
+      [FIRST_HERE]: user.firstInScenario ?? 0,
       tags,
       metrics: { tags, metadata: (user.metadata ??= {}) },
     }

@@ -1,5 +1,5 @@
 import type { CookieJar } from '../../../core/cookies.ts'
-import type { ModuleContext } from '../../compile/run-modules.ts'
+import type { ModuleContext, ModuleExports } from '../../compile/run-modules.ts'
 import type { IterationEnd, IterationNumbers, ScriptHost, VirtualUser } from '../../host.ts'
 import { RunAborted, type UsedModules, type UserContext } from '../../user-context.ts'
 import { callScript, expectNoWait } from '../../waiting/current-wait.ts'
@@ -23,13 +23,19 @@ type ScriptFunction = (...args: unknown[]) => unknown
  */
 export class User implements VirtualUser, UserContext, ModuleContext, WatchedUser {
   readonly id: number
-  readonly host: ScriptHost
-  readonly shared: SharedState
+  /** Both can change between iterations, see {@link resume}. */
+  host: ScriptHost
+  shared: SharedState
+  /** `__ITER`, which goes on counting in the next scenario. */
   iteration = 0
+  iterationInScenario = 0
   iterationOfRun = 0
   /** Like `iteration`, but it begins at 0 again when the user has moved. */
   iterationHere = 0
-  #firstIteration: number | null = null
+  /** The first `iterationInScenario` on this thread. */
+  firstInScenario: number | null = null
+  #inEarlierScenarios = 0
+  #begunHere = 0
   /** False while the init code runs, which cannot send requests. */
   isStarted = false
   loadingFile: string | null = null
@@ -61,6 +67,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   seededRandom: (() => number) | null = null
   /** The iteration has done nothing since the last idle check, see `watched-users.ts`. */
   isIdle = false
+  exports: ModuleExports = {}
   /** The function that an iteration calls. */
   main: ScriptFunction | null = null
   /** The argument of `main`: this user's own copy of what `setup()` returned. */
@@ -156,8 +163,10 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   }
 
   iterate({ ofUser, ofRun, loadStart }: IterationNumbers): Promise<IterationEnd> {
-    this.iteration = ofUser
-    this.iterationHere = ofUser - (this.#firstIteration ??= ofUser)
+    this.iteration = this.#inEarlierScenarios + ofUser
+    this.iterationInScenario = ofUser
+    this.iterationHere = this.#begunHere++
+    this.firstInScenario ??= ofUser
     this.group = ''
     this.iterationOfRun = ofRun
     if (this.shared.startedAt === 0) this.shared.startedAt = loadStart ?? Date.now()
@@ -238,6 +247,22 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     unwatchUser(this)
   }
 
+  /** Prepares the user for further iterations, after {@link stop} or in another scenario. It keeps its variables. */
+  resume(host: ScriptHost, shared: SharedState): void {
+    if (shared !== this.shared) {
+      if (this.firstInScenario !== null) this.#inEarlierScenarios = this.iteration + 1
+      this.firstInScenario = this.tags = this.metadata = null
+    }
+    this.host = host
+    this.shared = shared
+    // The calls of a cancelled iteration never return.
+    this.loop = new EventLoop(this)
+    this.#pending = 0
+    this.#isBlocked = false
+    this.#queue = this.#onDone = this.#callbackError = null
+    watchUser(this)
+  }
+
   /** Ends the iteration and the whole run: `exec.test.abort()`. */
   abort(reason: string): never {
     this.#end({ value: undefined, error: null, abort: reason })
@@ -294,10 +319,12 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   async waitFor<T>(promise: Promise<T>): Promise<T> {
     expectNoWait()
     this.hold()
+    const { loop } = this
     try {
       return await promise
     } finally {
-      if (this.loop.isBusy) await this.loop.turn('event')
+      if (loop !== this.loop) await new Promise(() => {})
+      if (loop.isBusy) await loop.turn('event')
       this.release()
     }
   }

@@ -1,0 +1,74 @@
+/** The users of a pool that are not in an iteration, in the order in which they get the next ones. */
+export class FreeUsers<User> {
+  /** Users that are taken only on demand, the latest first. Those that are not needed stay at the bottom. */
+  #stack: User[] = []
+  /** Users that take turns: those that are due in this round, in reverse order, and those that wait for the next. */
+  #due: User[] = []
+  #served: User[] = []
+  /** How many users at the bottom of the stack were not taken since {@link keepUnused}. */
+  #unused = 0
+  /** How many users at the top of the stack wait for the node's highest rate. */
+  #waiting = 0
+
+  get size(): number {
+    return this.#stack.length + this.#due.length + this.#served.length
+  }
+
+  get stacked(): number {
+    return this.#stack.length
+  }
+
+  /** Whether some of the waiting users do not exist yet. */
+  get lacksWaiting(): boolean {
+    return this.#waiting > this.#stack.length
+  }
+
+  setWaiting(users: number): void {
+    this.#waiting = users
+    this.#unused = Math.max(0, Math.min(this.#unused, this.#stack.length - users))
+  }
+
+  push(user: User): void {
+    this.#stack.push(user)
+  }
+
+  putAtBottom(user: User): void {
+    this.#stack.unshift(user)
+  }
+
+  /** Of several waiting users, takes the one that has waited longest, so that a limit slows all of them alike. */
+  pop(): User | undefined {
+    const stack = this.#stack
+    const user = this.#waiting > 1 ? stack.splice(Math.max(0, stack.length - this.#waiting), 1)[0] : stack.pop()
+    this.#unused = Math.min(this.#unused, stack.length)
+    return user
+  }
+
+  enqueue(user: User): void {
+    this.#served.push(user)
+  }
+
+  dequeue(): User | undefined {
+    if (this.#due.length === 0) [this.#due, this.#served] = [this.#served.reverse(), this.#due]
+    return this.#due.pop()
+  }
+
+  /** Removes the users that match, and returns them. */
+  remove(matches: (user: User) => boolean): User[] {
+    const removed = new Set([...this.#stack, ...this.#due, ...this.#served].filter(matches))
+    const stays = (user: User): boolean => !removed.has(user)
+    this.#stack = this.#stack.filter(stays)
+    this.#due = this.#due.filter(stays)
+    this.#served = this.#served.filter(stays)
+    this.#unused = 0
+    return [...removed]
+  }
+
+  /** Of the users that were not taken since the last call, keeps those that match, and returns them. */
+  keepUnused(matches: (user: User) => boolean): User[] {
+    const staying = this.#stack.splice(0, this.#unused).filter(matches)
+    this.#stack = staying.concat(this.#stack)
+    this.#unused = this.#stack.length
+    return staying
+  }
+}
