@@ -4,6 +4,7 @@ import { openData } from '../../../src/main/data/open-data.ts'
 import { compileRequest } from '../../../src/main/engine/request/compile-request.ts'
 import { cursorsOf } from '../../../src/main/engine/request/variables.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
+import { lightSpec } from '../../../src/shared/task/workload/large-texts.ts'
 
 const LINES = ['{"zip":"12345","note":null,"n":10.50}', '{"zip": 7, "note": "true", "o": {"ü": []}}']
 const jsonl = { jsonl: 'b.jsonl', content: LINES.join('\r\n') }
@@ -24,5 +25,6 @@ it.each([
   })
   const { source } = compileRequest(spec, { data: cursorsOf(await openData(spec), 0) })
   expect([1, 2].map((n) => String(source!.requestFor(n).body))).toEqual(expected)
-  expect(unsupportedByWorker(spec, 2) !== null).toBe(isNew)
+  const light = lightSpec({ ...spec, request: { ...spec.request, body: body.padEnd(70_000) } }, () => 'hash')
+  for (const one of [spec, light]) expect(unsupportedByWorker(one, 2) !== null).toBe(isNew)
 })

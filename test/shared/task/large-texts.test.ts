@@ -16,7 +16,7 @@ test('a task with separately stored texts has the same load, and can be restored
   const reduced = lightSpec(spec, (text) => `hash-${texts.push(text) - 1}`)
   expect(JSON.stringify(reduced).length).toBeLessThan(2000)
   expect(taskLoad(reduced)).toEqual(taskLoad(spec))
-  expect(taskLoad(reduced).endsWith).toEqual({ name: 'users', rows: 30 })
+  expect(taskLoad(reduced).endsWith).toEqual({ name: 'users', rows: 30, iterations: 30 })
   expect(lightSpec(reduced, () => 'another')).toEqual(reduced)
   expect(wholeSpec(reduced, (hash) => texts[Number(hash.slice(5))] ?? null)).toEqual(spec)
 })

@@ -85,6 +85,7 @@ function backToTree(event: KeyboardEvent): void {
       :tree="tree"
       :row="row"
       :variables="variables"
+      :data="draft.form.data"
     >
       <UserSettings :draft="draft" />
     </RowForm>

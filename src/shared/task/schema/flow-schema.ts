@@ -253,16 +253,9 @@ function partSchema(levels: number): Record<string, unknown> {
   if (levels === 0) return { type: ['string', 'object'] }
   const parts = { type: 'array', items: partSchema(levels - 1) }
   const { weight, limit, condition, nextRow } = FIELD_SCHEMAS
-  const object = (description: string, required: string[], properties: Record<string, unknown>): object => ({
-    type: 'object',
-    description,
-    required,
-    properties,
-    additionalProperties: false,
-  })
   const disabled = { type: 'boolean', description: 'Keep the block in the task, but do not execute it.' }
-  const block: typeof object = (description, required, properties) =>
-    object(description, required, { ...properties, disabled })
+  const block: typeof objectSchema = (description, required, properties) =>
+    objectSchema(description, required, { ...properties, disabled })
   return {
     anyOf: [
       name,
@@ -310,8 +303,12 @@ function partSchema(levels: number): Record<string, unknown> {
       block('Sets a value of the virtual user.', ['set', 'value'], ACTION_FIELDS.set),
       block('Sets a value to its next number.', ['count'], ACTION_FIELDS.count),
       block('Executes one of several lists, chosen by weight.', ['choose'], {
-        choose: { type: 'array', minItems: 1, items: object('One choice.', ['do'], { weight, do: parts }) },
+        choose: { type: 'array', minItems: 1, items: objectSchema('One choice.', ['do'], { weight, do: parts }) },
       }),
     ],
   }
+}
+
+function objectSchema(description: string, required: string[], properties: Record<string, unknown>): object {
+  return { type: 'object', description, required, properties, additionalProperties: false }
 }

@@ -2,6 +2,8 @@ import type { DataSpec, TaskSpec } from '../task.ts'
 import { variablesUsed } from './template-problems.ts'
 import { mentions } from '../script.ts'
 import { featuresIn, type ScriptFeatures } from './script-features.ts'
+import { isField } from '../expressions/field-names.ts'
+import { WHOLE_ROW } from '../expressions/template-text.ts'
 
 /**
  * Large parts of a task (bodies, files, rows, scripts, gRPC descriptors) are stored once, under their hash. Lists and
@@ -23,6 +25,8 @@ interface Missing extends DataSpec {
   /** Set if the script contains a large bundle or library. */
   bundle?: true
   features?: ScriptFeatures
+  /** See `readsJsonValues`. */
+  json?: true
 }
 
 type Fields = Record<string, unknown>
@@ -72,6 +76,7 @@ export function lightSpec(spec: TaskSpec, keep: (text: string) => string): TaskS
     uses: dataUsed(spec),
     ...(readsIterationNumbers(spec) ? { numbers: true } : {}),
     ...(spec.script === undefined ? {} : { features: scriptFeaturesOf(spec) }),
+    ...(readsJsonValues(spec) ? { json: true } : {}),
     ...(hasLargeBundle(spec) ? { bundle: true } : {}),
     ...(hasTeardownFunction(spec) ? { teardown: true } : {}),
     ...(spec.scenarios === undefined ? {} : { usesOf: dataOfScenarios(spec) }),
@@ -139,6 +144,18 @@ export function dataUsed(
 ): string[] {
   const here = variablesUsed(spec).flatMap((variable) => (variable.kind === 'data' ? [variable.data] : []))
   return [...new Set([...here, ...(missingIn(spec)?.uses ?? [])])]
+}
+
+/** Whether a whole or light task uses a field of an extracted value, a whole row, or the types of a JSON file. */
+export function readsJsonValues(spec: TaskSpec): boolean {
+  return (
+    missingIn(spec)?.json ??
+    variablesUsed(spec).some((one) =>
+      one.kind === 'data'
+        ? one.json && (one.column === WHOLE_ROW || spec.data?.[one.data]?.jsonl !== undefined)
+        : one.kind === 'step' && isField(one.name),
+    )
+  )
 }
 
 /** Whether a whole or light task has teardown steps, or a script with a `teardown()`. */

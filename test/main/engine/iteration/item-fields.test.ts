@@ -54,6 +54,12 @@ it('does not fill a missing field from another item', async () => {
   expect(steps![2]!.error!.message).toBe('not sent: step.item.sku has no value')
 })
 
+it('reads the fields of a value that the flow sets', async () => {
+  const { sent, attempt } = await shop(JSON_PAGE, { items: '$.items' })
+  await attempt(['list', { set: 'item', value: '{{step.items.1}}' }, 'use'])
+  expect(sent).toEqual(['2 s2'])
+})
+
 it('uses fields in conditions and inner loops', async () => {
   const page = '[{"on":true,"tags":[{"id":1},{"id":2}]},{"tags":[{"id":3}]}]'
   const { sent, attempt } = await shop(page, { items: '$' }, '{{step.tag.id}}/{{step.item.tags.0.id}}')

@@ -20,10 +20,10 @@ import { withoutMonitors } from '../../../../shared/task/scenarios/without-monit
 import { withoutShownPer } from '../../../../shared/task/load/written-load.ts'
 import { lengthOf, isClosed, plannedTotal, type LoadPlan } from '../../../../shared/task/load/load.ts'
 import { EACH_TRANSACTION } from '../../../../shared/task/thresholds/threshold.ts'
-import { jsonColumnsOf } from '../request/json-columns.ts'
 import { isField } from '../../../../shared/task/expressions/field-names.ts'
 import { fieldsUsed } from '../../../../shared/task/workload/used-fields.ts'
 import { usesOtherProtocols } from '../thresholds/http-metrics.ts'
+import { readsJsonValues } from '../../../../shared/task/workload/large-texts.ts'
 
 /**
  * What older nodes of a cluster cannot execute. Before protocol 1.2, a node ignores what it does not know, and so sends
@@ -130,10 +130,10 @@ function newInVersion2(spec: TaskSpec): string | undefined {
 
 /** Values that nodes know since protocol 1.3. Older ones guess the types in a JSON file. */
 function newValues(spec: TaskSpec): string | undefined {
-  const { steps = [], data = {} } = spec
+  const { steps = [] } = spec
   const field = [...fieldsUsed(spec), ...steps.flatMap(({ extract = {} }) => Object.keys(extract))].find(isField)
   if (field !== undefined) return `{{step.${field}}}`
-  return firstOf(Object.keys(data), (name) => (jsonColumnsOf(spec, name).length > 0 ? `{{json ${name}…}}` : undefined))
+  return readsJsonValues(spec) ? '{{json …}}' : undefined
 }
 
 /** What virtual users do differently since protocol 1.3. */

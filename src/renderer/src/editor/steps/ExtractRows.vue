@@ -7,7 +7,7 @@ import { useText } from '../../locales/use-text.ts'
 import SectionTitle from '../fields/SectionTitle.vue'
 import TextField from '../fields/TextField.vue'
 import VariableName from '../fields/VariableName.vue'
-import { EXTRACT_SOURCES, addField, fieldSource } from './extract-form.ts'
+import { EXTRACT_SOURCES, addField, fieldSource, usedName } from './extract-form.ts'
 import { nameFor, type StepForm } from './step-form.ts'
 import { isSelector } from '../checks/selector-form.ts'
 import { QUERY_EXAMPLES } from '../checks/selector-syntax.ts'
@@ -70,7 +70,7 @@ function add(): void {
         :placeholder="EXAMPLES[row.source]"
       />
       <span v-else />
-      <span class="use"><VariableName :name="`step.${row.name}`" /></span>
+      <span class="use"><VariableName :name="`step.${usedName(row, rows)}`" /></span>
       <IconButton icon="close" :label="t('editor.remove')" @click="rows.splice(i, 1)" />
       <div v-if="row.source === 'header'" class="pattern">
         <TextField

@@ -83,6 +83,12 @@ export function fieldSource({ name, source, pattern }: ExtractRow): ExtractSourc
   return source === 'body' || (source === 'header' && pattern !== '') ? 'group' : null
 }
 
+/** The name by which steps use a row's value. The field of a list needs an item, here the first. */
+export function usedName({ name }: ExtractRow, rows: readonly ExtractRow[]): string {
+  const owner = rows.find((row) => row.name === ownerOf(name))
+  return owner?.options?.which === 'all' ? name.replace('.', '.0.') : name
+}
+
 /** Adds a field after the other fields of a row. */
 export function addField(rows: ExtractRow[], owner: ExtractRow): void {
   const source = fieldSource(owner)!

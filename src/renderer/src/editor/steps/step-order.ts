@@ -12,6 +12,7 @@ import {
 } from './flow-form.ts'
 import { soleStep, type StepForm, type StepsForm } from './step-form.ts'
 import { protocolOfForm } from '../request/request-protocol.ts'
+import { usedName } from './extract-form.ts'
 
 /** Keeps the steps of a form, and the way in which their order is written, in agreement with its tree. */
 
@@ -121,7 +122,7 @@ export function valuesAt({ flow, steps, stepwise, stepOrder }: StepsForm, at: Fl
     return isTeardown ? once === 'setup' || once === 'teardown' : once !== 'iterations' || stepOrder !== 'weighted'
   })
   const names = [
-    ...known.flatMap(({ extract }) => extract.map(({ name }) => name)),
+    ...known.flatMap(({ extract }) => extract.map((row) => usedName(row, extract))),
     ...nodes.flatMap(({ kind, value }) => (!isTeardown && (kind === 'set' || kind === 'count') ? [value] : [])),
     ...loops.map((loop) => (loop === at ? '' : loop.as)),
   ]

@@ -17,7 +17,12 @@ import { lackText } from './row-text.ts'
 import NextRows from './NextRows.vue'
 
 /** The form of a scenario, a section or a block. The slot holds the settings of virtual users. */
-const props = defineProps<{ tree: TreeState; row: TreeRow; variables: readonly string[] }>()
+const props = defineProps<{
+  tree: TreeState
+  row: TreeRow
+  variables: readonly string[]
+  data: readonly { name: string }[]
+}>()
 const { t, messageText } = useText()
 const edits = new TreeEdits(props.tree)
 const kind = computed(() => props.row.kind as Exclude<TreeRow['kind'], 'step'>)
@@ -50,11 +55,7 @@ const addBranch = computed(() =>
         <input v-model="name" type="text" spellcheck="false" autocomplete="off" data-path="scenario.name" />
       </FieldFrame>
       <BlockFields :row="row" :variables="variables" />
-      <NextRows
-        v-if="['repeat', 'until', 'while', 'forEach'].includes(kind)"
-        :node="row.node"
-        :data="tree.draft.form.data"
-      />
+      <NextRows v-if="['repeat', 'until', 'while', 'forEach'].includes(kind)" :node="row.node" :data="data" />
       <p v-for="(problem, i) in tree.problems.value.get(row.key)" :key="i" class="bad" role="alert">
         {{ lackText(problem, t) ?? messageText(problem) }}
       </p>
