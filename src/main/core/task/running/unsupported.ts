@@ -8,7 +8,7 @@ import { scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
 import { templatesOf } from '../../../../shared/task/workload/template-problems.ts'
-import { scriptFeaturesOf } from '../../../../shared/task/workload/large-texts.ts'
+import { readsJsonValues, scriptFeaturesOf } from '../../../../shared/task/workload/large-texts.ts'
 import { unknownField } from './known-fields.ts'
 import { firstOf, newerFeatureOf, newerThresholdOf } from './newer-features.ts'
 import { blocksIn, loopsIn } from '../../../../shared/task/workload/flow.ts'
@@ -23,7 +23,6 @@ import { EACH_TRANSACTION } from '../../../../shared/task/thresholds/threshold.t
 import { isField } from '../../../../shared/task/expressions/field-names.ts'
 import { fieldsUsed } from '../../../../shared/task/workload/used-fields.ts'
 import { usesOtherProtocols } from '../thresholds/http-metrics.ts'
-import { readsJsonValues } from '../../../../shared/task/workload/large-texts.ts'
 
 /**
  * What older nodes of a cluster cannot execute. Before protocol 1.2, a node ignores what it does not know, and so sends
