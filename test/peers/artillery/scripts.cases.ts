@@ -47,6 +47,8 @@ export const cases: Cases = {
         payload: { path: 'users.csv', fields: ['name', 'age'], order: 'sequence' },
         variables: { shop: [{ address: { zip: '12345' } }] },
       },
+      // The first user of Artillery needs time to compile its conditions.
+      toleranceMs: 900,
       files: { 'users.csv': 'Ada,36\nBen B,7\n' },
     },
   ),
