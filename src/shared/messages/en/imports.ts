@@ -235,7 +235,6 @@ export const imports = {
   'imports.skipped.pause-unknown': 'The length of this pause is only known when it is executed.',
   'imports.skipped.fraction':
     'This pause is kept, although Artillery 2 skips a number with a fraction. A value such as 500ms works in both.',
-  'imports.skipped.fewer-rounds': 'It is repeated only {most} times.',
   'imports.skipped.all-phases': 'The phases differ in this setting; {value} is used for all of them.',
   'imports.skipped.outside-config': 'It is used here, although Artillery reads it only within config.',
   'imports.skipped.ensure-ignored':

@@ -209,7 +209,6 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.number-unknown': '其值只有执行时才知道；此处使用 {value}。',
   'imports.skipped.pause-unknown': '停顿的长度只有执行时才知道。',
   'imports.skipped.fraction': '此停顿会保留，但 Artillery 2 会跳过带小数的数值。写成 500ms 这样的值在两者中都有效。',
-  'imports.skipped.fewer-rounds': '只重复 {most} 次。',
   'imports.skipped.all-phases': '各阶段的此项设置不同；所有阶段都使用 {value}。',
   'imports.skipped.outside-config': '此处会使用它，但 Artillery 只在 config 内读取它。',
   'imports.skipped.ensure-ignored': '这些限制在此处生效。Artillery 2 仅在 config.plugins 含有 ensure 时才检查它们。',
