@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { parseCsv, writeCsv, type Delimiter } from '../../../shared/csv.ts'
 import { MAX_OF_DATA_FILE } from '../../../shared/imports/data-files.ts'
+import type { Counter } from '../../../shared/task/flow-action.ts'
 import type { DataSpec } from '../../../shared/task/task.ts'
 import { columnsOf, dataName, DELIMITERS, headerIn, type DataSets } from '../common/data-sets.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
@@ -93,6 +94,20 @@ export class PlanData {
     const numbers = (): string[][] =>
       Array.from({ length: Math.max(last, Math.min(group.users, MAX_NUMBERS)) }, (_, row) => [String((row % last) + 1)])
     return `${this.#once(group, last, () => this.#addRows(`user_of_${last}`, ['number'], numbers()))}.number`
+  }
+
+  /** A counter as rows, for a task without a flow. */
+  numbersOf({ from = 1, by = 1, to, digits = 1, shared }: Counter, element: PlanElement, size: GroupSize): string {
+    const repeats = shared === true ? 1 : size.users
+    const length = Math.min(size.iterations, repeats * (to === undefined ? Infinity : Math.floor((to - from) / by) + 1))
+    if (length > MAX_NUMBERS) {
+      this.#notes.skip(element.place, 'counter')
+      return 'seq'
+    }
+    const rows = Array.from({ length }, (_, row) => [
+      String(from + by * Math.floor(row / repeats)).padStart(digits, '0'),
+    ])
+    return `${this.#addRows(element.name, ['number'], rows, PER_ITERATION)}.number`
   }
 
   /** The column for one of the User Parameters. */
@@ -232,10 +247,9 @@ export class PlanData {
     return written.trim() === '' ? [] : written.split(',').map((one) => one.trim())
   }
 
-  /** Adds rows that the users take in turn. */
-  #addRows(title: string, columns: readonly string[], rows: readonly string[][]): string {
+  #addRows(title: string, columns: readonly string[], rows: readonly string[][], order: RowOrder = PER_USER): string {
     const name = dataName(title, this.data)
-    this.data[name] = { csv: `${name}.csv`, ...PER_USER, content: writeCsv([[...columns], ...rows], ',') }
+    this.data[name] = { csv: `${name}.csv`, ...order, content: writeCsv([[...columns], ...rows], ',') }
     return name
   }
 }

@@ -11,6 +11,7 @@ import { Usage } from './thread/usage.ts'
 import type { ThreadContext } from './thread/variables.ts'
 import { FlowWriter } from './thread/writer.ts'
 import type { PlanValues, ThreadValues } from './values.ts'
+import { isTcp } from './element-kinds.ts'
 
 /**
  * Translates the controllers, timers and variables of a thread group. `thread/tree.ts` puts them into the order in which
@@ -100,13 +101,17 @@ export class FlowReader {
   /** Returns a function that gives the flow for the selected steps. */
   write(settings: FlowSettings): (selected: ReadonlySet<string>) => WrittenFlow {
     const isStage = this.#stage !== undefined
+    const hasOnlyTcp = this.samplers.length === 1 && isTcp(this.samplers[0]!.element)
     const isOnce = isStage || settings.size.iterations === settings.size.users
     const nodes = this.#iteration.nodes.flatMap((node) =>
       isOnce && isOfType(node, /^OnceOnly/) ? contentOf(node) : [node],
     )
     return this.#parts.values.within(this.values, () => {
       const usage = new Usage(nodes, this.#parts)
-      const writer = new FlowWriter({ ...this.#parts, ...settings, usage, isStage }, settings.hasTimers)
+      const writer = new FlowWriter(
+        { ...this.#parts, ...settings, usage, isStage, isTcp: hasOnlyTcp },
+        settings.hasTimers,
+      )
       const idle = (part: FlowPart): boolean =>
         [...writer.onceOnly.values()].some((one) => one.block === part && one.parts.length === 0)
       const written = writer.write(nodes).filter((part) => !idle(part))
@@ -120,28 +125,9 @@ export class FlowReader {
         this.#parts.data.addExample(`draw.${name}`, text)
       for (const one of blocksIn(repeated)) if ('set' in one) this.#parts.data.addExample(`step.${one.set}`, one.value)
       if (isStage && !isSequence(once)) this.#parts.notes.skip(this.#group.name, 'plain-setup')
-      return (selected) => {
-        const thinkTimes = new Map<string, string>()
-        const only = (parts: readonly FlowPart[]): FlowPart[] =>
-          parts.flatMap((part): FlowPart[] => {
-            if (typeof part === 'string') return [part]
-            return writer.pauses.has(part) && !selected.has(writer.pauses.get(part)!) ? [] : [withLists(part, only)]
-          })
-        const [first = [], flow = []] = [once, repeated].map((parts) =>
-          tidyFlow(onlySteps(only(parts), selected), thinkTimes),
-        )
-        const mayBeEmpty =
-          stepsIn(flow).length > 0 &&
-          sumOfFlow(
-            flow,
-            'min',
-            () => 1,
-            0,
-            (one) => Number(isPause(one)),
-          ) === 0
-        const parts = [...stepsIn(first), ...flow, ...(mayBeEmpty ? [{ pause: '0s' }] : [])]
-        return { parts, thinkTimes, once: new Map(stepsIn(first).map((name) => [name, this.#stage ?? 'user'])) }
-      }
+      if (hasOnlyTcp && blocksIn(repeated).length > 0) this.#parts.notes.skip(this.#group.name, 'only-request')
+      const lists = [once, hasOnlyTcp ? stepsIn(repeated) : repeated]
+      return (selected) => selectedFlow(lists, selected, writer, this.#stage ?? 'user')
     })
   }
 
@@ -165,6 +151,33 @@ export class FlowReader {
       if (constants.has(name) || writes.length === 0) changing.delete(name)
     }
   }
+}
+
+/** @param lists what is executed once, and what is repeated. */
+function selectedFlow(
+  lists: FlowPart[][],
+  selected: ReadonlySet<string>,
+  { pauses }: FlowWriter,
+  once: StepSpec['once'],
+): WrittenFlow {
+  const thinkTimes = new Map<string, string>()
+  const withOwnPauses = (parts: readonly FlowPart[]): FlowPart[] =>
+    parts
+      .filter((part) => !pauses.has(part) || selected.has(pauses.get(part)!))
+      .map((part) => (typeof part === 'string' ? part : withLists(part, withOwnPauses)))
+  const [first = [], flow = []] = lists.map((parts) => tidyFlow(onlySteps(withOwnPauses(parts), selected), thinkTimes))
+  // With a pause, a task accepts an iteration that sends nothing.
+  const mayBeEmpty =
+    stepsIn(flow).length > 0 &&
+    sumOfFlow(
+      flow,
+      'min',
+      () => 1,
+      0,
+      (one) => Number(isPause(one)),
+    ) === 0
+  const parts = [...stepsIn(first), ...flow, ...(mayBeEmpty ? [{ pause: '0s' }] : [])]
+  return { parts, thinkTimes, once: new Map(stepsIn(first).map((name) => [name, once])) }
 }
 
 /** The Once Only controller at the start, if steps with `once: user` can replace it. They run before the flow. */

@@ -197,6 +197,8 @@ export const imports = {
   'imports.skipped.number-format': 'Its format is not used.',
   'imports.skipped.skips-values':
     'Users share it, but not all iterations reach it equally often. Some of its rows or numbers are left out.',
+  'imports.skipped.counter': 'The iteration number is used instead, starting at 1.',
+  'imports.skipped.only-request': 'A task over TCP sends its request without timers and controllers.',
   'imports.skipped.own-counter': 'Each thread group counts by itself.',
   'imports.skipped.end-of-file': 'Users do not stop at the end of the file.',
   'imports.skipped.last-value': 'Several of its functions store their result under one name. All give the last result.',

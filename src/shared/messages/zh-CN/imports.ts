@@ -176,6 +176,8 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.large-data': '文件太大，无法转换，将按标准 CSV 读取。某些行的值与 JMeter 读到的不同。',
   'imports.skipped.number-format': '不使用其格式。',
   'imports.skipped.skips-values': '多个用户共用它，但各次迭代执行到它的次数不同，因此会跳过部分行或数字。',
+  'imports.skipped.counter': '改用迭代序号，从 1 开始。',
+  'imports.skipped.only-request': 'TCP 任务只发送请求，不使用定时器和控制器。',
   'imports.skipped.own-counter': '每个线程组各自计数。',
   'imports.skipped.end-of-file': '用户不会在文件末尾停止。',
   'imports.skipped.last-value': '其中多个函数把结果存入同一个名称，它们都会给出最后一个结果。',

@@ -10,7 +10,7 @@ import { totalIterations } from '../../../../src/shared/task/load/load.ts'
 import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { skippedOf } from '../imported.ts'
-import { group, importPlan, plan, readerOf } from './plan-text.ts'
+import { element, group, importPlan, plan, readerOf } from './plan-text.ts'
 import { action, counter, csv, defined, fragment, get, loop, module, random, timer, when } from './thread-elements.ts'
 import { FILES, THREAD_PLANS } from './thread-plans.ts'
 
@@ -85,4 +85,15 @@ it('reports shared rows that only some iterations read', async () => {
     group({ users: 2, loops: 2 }, counter('n'), when('${n} == 2', csv('codes.txt', 'x'), x)),
   )
   expect(skippedOf(result)).toEqual({ 'IfController / codes.txt': 'skips-values' })
+})
+
+it('counts without a flow over TCP, and reports its timers', async () => {
+  const tcp = element('TCPSampler', 'T', {
+    'TCPSampler.server': 'a.test',
+    'TCPSampler.port': '9',
+    'TCPSampler.request': '${n}',
+  })
+  const result = await imported(group({ users: 2, loops: 2 }, timer(50), counter('n', { start: '5' }), tcp))
+  expect(result.spec.data).toMatchObject({ Counter: { content: 'number\n5\n5\n6\n6\n' } })
+  expect(skippedOf(result)).toMatchObject({ Users: 'only-request' })
 })

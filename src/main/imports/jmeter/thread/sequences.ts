@@ -65,6 +65,10 @@ export class Sequences {
       if (!ends) return inOrder('sequential')
     }
     const name = data.fileOf(element, PER_ITERATION)
+    if (this.#context.isTcp) {
+      notes.skip(element.place, 'row-per-iteration')
+      return { data: name }
+    }
     const count = values.nameOf(`${data.fileOf(readers[0]!.element, PER_ITERATION)} row`)
     const counter = { ...counterOf(count, first + 1, by, !isPrivate || (mode !== 'thread' && isRegular)), rowOf: name }
     const row: NextRow = { data: name, isMoved: readers.length > 1, enclose: (rest) => [counter, ...rest] }

@@ -22,6 +22,8 @@ export interface ThreadContext extends TreeParts {
   shared: SharedSequences
   /** The thread group becomes the setup or the teardown, which have no flow. */
   isStage: boolean
+  /** It becomes a task over TCP, which has a single request and no flow. */
+  isTcp: boolean
   placeOf: (variable: Place['variable']) => Place
 }
 
@@ -153,17 +155,23 @@ export class ThreadVariables {
   }
 
   #counter(setter: Of<'counter'>, name: string): FlowPart[] {
-    const { usage, values } = this.#context
+    const { usage, values, data, size, isTcp } = this.#context
     const count = this.#countOf(setter)
     const { counter, template } = this.#sequences.counter(setter, count)
     if (counter === null) return this.#assign(setter, name, template)
     if (this.#isDirect(name)) this.#counters.set(name, counter)
-    if (count !== values.nameOf(name)) return [counter, { set: this.#ofUser(name), value: template }]
     const isIteration =
       counter.shared === true && Object.keys(counter).length === 2 && usage.reach.get(setter)!.max === 1
-    if (isIteration && this.#isDirect(name) && !usage.of(name).isTested) return this.#bind(name, 'seq')
-    this.#ofUser(name)
-    return [counter]
+    const isPlain = count === values.nameOf(name)
+    if (isPlain && isIteration && this.#isDirect(name) && !usage.of(name).isTested) return this.#bind(name, 'seq')
+    if (isTcp)
+      return this.#assign(
+        setter,
+        name,
+        template.replace(`step.${count}`, data.numbersOf(counter, setter.element, size)),
+      )
+    const set = this.#ofUser(name)
+    return isPlain ? [counter] : [counter, { set, value: template }]
   }
 
   /** A counter needs a value of its own if its variable can hold anything but its last number. */
@@ -221,7 +229,8 @@ export class ThreadVariables {
     const reads = setter.source === 'text' ? values.namesIn(setter.texts[0]!) : []
     const isSteady = reads.every((one) => usage.of(one).writes.every((write) => write.max === 1))
     // `draw` knows no values of the user, and its time is the start of the iteration.
-    const isDrawn = isStage || (!once && max === 1 && isSteady && !/\{\{(?:now|date)\b/.test(template))
+    const isDrawn =
+      isStage || this.#context.isTcp || (!once && max === 1 && isSteady && !/\{\{(?:now|date)\b/.test(template))
     return isDrawn && this.#isDirect(name) && !/\bstep\./.test(template)
       ? this.#bind(name, values.drawn(name, template))
       : [{ set: this.#ofUser(name), value: template }]
