@@ -68,7 +68,7 @@ export class FlowReader {
     this.#group = group
     this.#parts = parts
     this.#stage = !isStage ? undefined : group.type === 'PostThreadGroup' ? 'teardown' : 'setup'
-    const nodes = new TreeReader(parts).read(group, plan)
+    const nodes = new TreeReader(parts, isStage).read(group, plan)
     const requests = [...new Set(allIn(nodes))].filter((node) => node.kind === 'request')
     this.samplers = requests.map(({ sampler }) => sampler)
     this.#iteration = parts.values.within(this.values, () => {

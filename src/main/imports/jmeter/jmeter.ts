@@ -55,17 +55,18 @@ export function parseJMeter(written: string, options: ImportOptions): Found {
     property: (name) => properties.get(name),
     textOf: (path) => files.startOf(path, MAX_TEXT),
   })
-  defineVariables(plan, values)
+  const unread = new UnreadParts()
+  const parts = planParts(top, values, notes, unread)
+  const elements = withModules(plan, parts.elementAt)
+  defineVariables(plan, elements, values)
   const data = new PlanData(values, notes, files)
-  const passed = sharePassed(top, values)
+  const passed = sharePassed([...new Set([...top.flatMap((one) => [one, ...one.all()]), ...elements])], values)
   const used = usedNames([
     ...passed,
     ...[...text.matchAll(USED)].map(([, braces, script]) => (braces ?? script)!.trim()),
-    ...[...plan.all()].flatMap((element) => usedByLoop(element, values)),
+    ...elements.flatMap((element) => usedByLoop(element, values)),
   ])
-  joinGroups([...plan.all()], values, used)
-  const unread = new UnreadParts()
-  const parts = planParts(top, values, notes, unread)
+  joinGroups(elements, values, used)
   const reader = new GroupReader({ plan, values, data, files, notes, options, used, parts, unread })
   const { groups: main, once } = groupsOf(plan, top, values, notes)
   const groups = main.map((group, i) => reader.open(group, i === 0 || passed.length > 0 ? once : []))
@@ -124,11 +125,26 @@ function propertiesBeside(text: string, files: FilesBeside): ReadonlyMap<string,
   )
 }
 
+/** The enabled elements, with the target of each module controller in its place. Targets are usually disabled. */
+function withModules(
+  parent: PlanElement,
+  elementAt: PlanParts['elementAt'],
+  open: readonly PlanElement[] = [],
+): PlanElement[] {
+  return [...parent.all()].flatMap((element) => {
+    const target =
+      element.type === 'ModuleController' ? elementAt(element.properties.texts('ModuleController.node_path')) : null
+    return target === null || open.includes(target)
+      ? [element]
+      : [target, ...withModules(target, elementAt, [...open, target])]
+  })
+}
+
 /** User defined variables apply to the whole plan, wherever they are. */
-function defineVariables(plan: PlanElement, values: PlanValues): void {
+function defineVariables(plan: PlanElement, elements: readonly PlanElement[], values: PlanValues): void {
   const lists = [
     plan.properties.inner('TestPlan.user_defined_variables'),
-    ...[...plan.all()].filter(({ type }) => type === 'Arguments').map(({ properties }) => properties),
+    ...elements.filter(({ type }) => type === 'Arguments').map(({ properties }) => properties),
   ]
   for (const variable of lists.flatMap((list) => list?.items('Arguments.arguments') ?? []))
     values.define(variable.text('Argument.name'), variable.text('Argument.value'))

@@ -11,6 +11,7 @@ import { loginInHeader } from './logins.ts'
 import type { PlanElement, Properties } from './plan.ts'
 import { setting, type RequestSource } from './request-source.ts'
 import type { Place, PlanValues } from './values.ts'
+import { inHeader } from './thread/setters.ts'
 
 /** An HTTP sampler with the defaults and headers that apply to it, as a request of a task. */
 
@@ -136,7 +137,8 @@ export function headersOf({ scope, values, place, notes, isLater }: RequestSourc
       if (loginInHeader(value, values) !== null) continue
       // Before the login, there is no token yet. JMeter would send the name of the variable.
       const isNeeded = !isLater(value) && !isSetByTransport(name)
-      if (isNeeded) headers.addIfSound(name, values.template(value, place).trim())
+      const variable = (one: string): string | null => place.variable(one.startsWith('${') ? inHeader(name, one) : one)
+      if (isNeeded) headers.addIfSound(name, values.template(value, { ...place, variable }).trim())
     }
   }
   if (seen.has('cookie') && scope.some(({ type }) => type === 'CookieManager')) notes.skip('Cookie', 'cookie-header')

@@ -17,8 +17,7 @@ const PUT_PROPERTY = /props\.put\(\s*["']([^"']+)["']\s*,\s*vars\.get\(\s*["']([
 const ONLY_VARIABLE = /^\$\{([^{}]+)\}$/
 
 /** Registers the variables that any thread group passes to others, and returns their names. */
-export function sharePassed(top: readonly PlanElement[], values: PlanValues): string[] {
-  const all = top.flatMap((element) => [element, ...element.all()])
+export function sharePassed(all: readonly PlanElement[], values: PlanValues): string[] {
   const passed = all.flatMap(passedBy)
   for (const { property, variable } of passed) values.share(property, variable)
   for (const { type, properties } of all) {

@@ -1,5 +1,7 @@
-import { group } from './plan-text.ts'
+import { headers, group } from './plan-text.ts'
 import {
+  fragment,
+  module,
   forEach,
   controller,
   counter,
@@ -54,6 +56,11 @@ export const THREAD_PLANS: Record<string, [groups: string, sent: string]> = {
   ],
   'shares of all users': [group({ users: 5 }, percent(60, false, a), percent(40, false, b)), 'a a a b b'],
   'a list of paths': [group({}, defined({ p_1: 'a/b', p_2: 'c?d=1' }), forEach('p', 'x', x)), 'a/b c?d=1'],
+  'variables in a module': [fragment('Part', defined({ x: 'own' }), a) + group({}, x, module('Part')), 'a own'],
+  'a counter in a header and in a path': [
+    group({}, headers({ N: '${__counter(TRUE,)}' }), a, get('/${__counter(TRUE,)}')),
+    '1 a',
+  ],
   'children in turn': [group({ loops: 3 }, controller('InterleaveControl', { style: 1 }, a, b)), 'a a b'],
   'once in each loop': [group({ loops: 2 }, loop(2, once(a), b)), 'a a b b b b'],
   'as many rounds as a variable says': [group({ loops: 2 }, counter('x'), a, loop('${x}', x)), '1 2 2 a a'],

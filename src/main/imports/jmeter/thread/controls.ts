@@ -45,7 +45,9 @@ export function controlOf(node: Controller, values: PlanValues): Control {
       return loopControl(setting('loops'), values)
     case 'IfController':
     case 'WhileController': {
-      const [text, isLoop] = [setting('condition'), type === 'WhileController']
+      const isLoop = type === 'WhileController'
+      // Only the text `false` ends a loop.
+      const text = isLoop ? setting('condition').replace(/^\$\{[^{}()]+\}$/, '"$&" != "false"') : setting('condition')
       // Without a condition, the loop ends after an error.
       if (isLoop && /^(?:LAST)?$/i.test(text)) return { does: 'endless', note: 'after-error' }
       const holds = readCondition(text, values, () => null)

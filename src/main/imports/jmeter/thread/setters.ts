@@ -25,9 +25,14 @@ const RESULT_AT: Readonly<Record<string, number>> = {
 const GENERATES = /^(?:Random\w*|UUID|time\w*|chooseRandom)$/
 export const ITERATION = '__iterationNum'
 
+/** The key of a call in {@link Calls}. Equal calls in different headers have results of their own. */
+export function inHeader(header: string, call: string): string {
+  return header.toLowerCase().replace(/:$/, '') + call
+}
+
 export class SetterReader {
   /** A module controller executes a copy of its target, with counters of its own. */
-  copy = 0
+  readonly copies = new Map<PlanElement, number>()
   readonly #data: PlanData
   readonly #ids = new Map<PlanElement, number>()
 
@@ -46,9 +51,7 @@ export class SetterReader {
       case 'RandomVariableConfig':
         return [{ source: 'random', element, names: named('variableName') }]
       case 'CounterConfig':
-        return [
-          { source: 'counter', element, names: named('CounterConfig.name'), id: `${this.#idOf(element)}_${this.copy}` },
-        ]
+        return [{ source: 'counter', element, names: named('CounterConfig.name'), id: this.#idOf(element) }]
     }
     return type === 'UserParameters' && properties.flag('UserParameters.per_iteration') ? this.#parameters(element) : []
   }
@@ -65,30 +68,57 @@ export class SetterReader {
 
   text(element: PlanElement, name: string, texts: readonly string[]): Setter[] {
     const calls = new Map<string, string>()
-    return [...this.ofCalls(element, texts.join('\n'), calls), { source: 'text', element, names: [name], texts, calls }]
+    return [
+      ...this.#ofCalls([element, name], texts.join('\n'), calls),
+      { source: 'text', element, names: [name], texts, calls },
+    ]
+  }
+
+  /** The calls in a request and in the elements that add to it, the nearest first. A replaced header is not evaluated. */
+  ofRequest(elements: readonly PlanElement[]): { setters: Setter[]; calls: Calls } {
+    const calls = new Map<string, string>()
+    const owners = new Map<string, PlanElement>()
+    const setters = elements.flatMap((element) => {
+      const { type, properties } = element
+      return (type === 'HeaderManager' ? properties.items('HeaderManager.headers') : [properties]).flatMap((part) => {
+        const header = part.text('Header.name').trim().toLowerCase()
+        if (header !== '' && (owners.get(header) ?? element) !== element) return []
+        owners.set(header, element)
+        const own = new Map<string, string>()
+        const found = this.#ofCalls([element, header], part.allText(), own)
+        for (const [written, name] of own) calls.set(inHeader(header, written), name)
+        return found
+      })
+    })
+    return { setters, calls }
   }
 
   /** A number that JMeter itself keeps for a loop or a thread group. */
   index(element: PlanElement, name: string, from: number, restart?: 'loop'): Setter {
     const own = { from, isShared: false, ...(restart && { restart }) }
-    return { source: 'counter', element, names: [name], id: `${this.#idOf(element)}_${this.copy}`, own }
+    return { source: 'counter', element, names: [name], id: this.#idOf(element), own }
   }
 
   /**
    * The calls in a text that count, or that store their result. They are added to `calls`.
    * @param isEncoded a task can only encode values that have a name.
    */
-  ofCalls(element: PlanElement, text: string, calls: Map<string, string>, isEncoded = false): Setter[] {
+  #ofCalls(
+    [element, field]: [PlanElement, string],
+    text: string,
+    calls: Map<string, string>,
+    isEncoded = false,
+  ): Setter[] {
     return piecesOf(text).flatMap((piece): Setter[] => {
       if (typeof piece === 'string' || 'variable' in piece) return []
       const { call, given, written } = piece
       if (call === 'iterationNum') calls.set(written, ITERATION)
-      const inner = this.ofCalls(element, given.join('\n'), calls, call === 'base64Encode')
+      const inner = this.#ofCalls([element, field], given.join('\n'), calls, call === 'base64Encode')
       const stored = Object.hasOwn(RESULT_AT, call) ? (given.at(RESULT_AT[call]!) ?? '') : ''
       const isShared = !/^true$/i.test(given[0] ?? '')
       if (stored === '' && call !== 'counter' && !(isEncoded && GENERATES.test(call))) return inner
       if (call === 'counter' && calls.has(written)) return inner
-      const id = `${this.#idOf(element)}_${element.parent?.type.match(/ThreadGroup$|TestPlan/) ? 0 : this.copy}_${calls.size}`
+      const id = `${this.#idOf(element)}_${field}${calls.size}`
       const names = [stored || `__${call} ${id}`]
       const setter: Setter =
         call === 'counter'
@@ -117,8 +147,8 @@ export class SetterReader {
     )
   }
 
-  #idOf(element: PlanElement): number {
+  #idOf(element: PlanElement): string {
     if (!this.#ids.has(element)) this.#ids.set(element, this.#ids.size + 1)
-    return this.#ids.get(element)!
+    return `${this.#ids.get(element)!}_${this.copies.get(element) ?? 0}`
   }
 }

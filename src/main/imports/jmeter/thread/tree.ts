@@ -56,9 +56,12 @@ export class TreeReader {
   readonly #setters: SetterReader
   readonly #modules: PlanElement[] = []
   readonly #extracted = new Set<string>()
+  readonly #isStage: boolean
   #copies = 0
 
-  constructor(parts: TreeParts) {
+  /** @param isStage the steps will have no flow, so each can have only one place. */
+  constructor(parts: TreeParts, isStage: boolean) {
+    this.#isStage = isStage
     this.#parts = parts
     this.#setters = new SetterReader(parts.data)
   }
@@ -111,17 +114,11 @@ export class TreeReader {
     const name = names.of(values.fixed(element.name)?.trim() || element.name)
     const sampler: Sampler = { name, element, scope, once: undefined, perIteration: 0, bindings: new Map() }
     for (const extracted of extractedIn(scope)) this.#extracted.add(extracted)
-    const calls = new Map<string, string>()
-    const called = [element, ...scope.filter(({ type }) => IN_REQUEST.test(type))].flatMap((one) => {
-      const own = new Map<string, string>()
-      const setters = this.#setters.ofCalls(one, one.properties.allText(), own)
-      for (const [written, result] of own) calls.set(written, result)
-      return setters.map(setNode)
-    })
+    const { setters, calls } = this.#setters.ofRequest([element, ...scope.filter(({ type }) => IN_REQUEST.test(type))])
     return [
       ...before,
       { kind: 'pause', elements: timers, sampler },
-      ...called,
+      ...setters.map(setNode),
       { kind: 'request', sampler, calls },
       ...after,
     ]
@@ -133,12 +130,12 @@ export class TreeReader {
       this.#parts.notes.skip(element.place, 'no-module')
       return []
     }
-    const { copy } = this.#setters
-    this.#setters.copy = ++this.#copies
+    const [copy, copied] = [++this.#copies, [target, ...target.all()]]
+    for (const one of copied) this.#setters.copies.set(one, copy)
     this.#modules.push(target)
     const nodes = this.#nodesOf(target, levels)
     this.#modules.pop()
-    this.#setters.copy = copy
+    for (const one of copied) this.#setters.copies.delete(one)
     return nodes
   }
 
@@ -160,7 +157,7 @@ export class TreeReader {
     const rounds = (defined.length > 0 ? defined : [source]).map((name, i) => [
       ...this.#setters.text(element, setting('returnVal'), [`\${${name}}`]).map(setNode),
       ...(index?.kind === 'set' ? this.#setters.text(element, index.setter.names[0]!, [String(i)]).map(setNode) : []),
-      ...content,
+      ...(this.#isStage && i > 0 ? contentOf(this.#controller(element, levels)).slice(1) : content),
     ])
     return rounds.map((round) => controllerOf('Round', round))
   }

@@ -119,6 +119,6 @@ function times(reach: Reach, { min, max, mean }: Runs): Reach {
 /** Other calls are translated where they stand, unless something reads their result. */
 function neededOf(calls: Calls): string[] {
   return [...calls].flatMap(([written, name]) =>
-    name.startsWith('__') || written.startsWith('${__counter') ? [name] : [],
+    name.startsWith('__') || /^[^$]*\$\{__counter/.test(written) ? [name] : [],
   )
 }
