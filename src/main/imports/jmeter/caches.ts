@@ -1,7 +1,7 @@
 import { sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import type { Sampler } from './flow.ts'
+import type { Sampler } from './sampler.ts'
 
 /** Static files. Servers rarely answer "304 Not Modified" for anything else. */
 const STATIC = /\.(?:js|mjs|css|png|jpe?g|gif|svg|ico|woff2?)(?:\?|$)/i

@@ -10,7 +10,7 @@ import { encodingNamed } from './charset.ts'
 import { elementWith, type PlanElement } from './plan.ts'
 import type { PlanValues } from './values.ts'
 
-/** The data files of a plan, and the rows that are written in it. `thread/sequences.ts` decides how they are read. */
+/** The data files of a plan, and the rows that are written in it. `sequences.ts` decides how they are read. */
 
 /** Limit for the rows of generated numbers, such as one row for each virtual user. */
 const MAX_NUMBERS = 100_000

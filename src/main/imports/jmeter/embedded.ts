@@ -1,7 +1,7 @@
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { EmbeddedSpec, StepSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import type { Sampler } from './flow.ts'
+import type { Sampler } from './sampler.ts'
 import type { PlanElement, Properties } from './plan.ts'
 import type { PlanValues } from './values.ts'
 import { setting } from './request-source.ts'

@@ -2,7 +2,7 @@ import type { StepSpec } from '../../../shared/task/task.ts'
 import { formatStepName } from '../../../shared/task/thresholds/threshold.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { Draft } from '../common/repair.ts'
-import type { Sampler } from './flow.ts'
+import type { Sampler } from './sampler.ts'
 import type { GroupLoad } from './load.ts'
 import type { PlanElement } from './plan.ts'
 

@@ -2,44 +2,21 @@ import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
 import { withLists } from '../../../shared/task/workload/enabled-steps.ts'
 import { blocksIn, stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import { onlySteps } from '../common/flow-parts.ts'
-import type { ImportNotes } from '../common/notes.ts'
+import type { Sampler } from './sampler.ts'
 import type { PlanElement } from './plan.ts'
-import { isOfType, iterationOf, type ThreadIteration } from './thread/iteration.ts'
-import { isPause, tidyFlow } from './thread/tidy-flow.ts'
-import { allIn, contentOf, TreeReader, type ThreadNode, type TreeParts } from './thread/tree.ts'
-import { Usage } from './thread/usage.ts'
-import type { ThreadContext } from './thread/variables.ts'
-import { FlowWriter } from './thread/writer.ts'
-import type { PlanValues, ThreadValues } from './values.ts'
+import { isOfType, iterationOf, type ThreadIteration } from './thread-iteration.ts'
+import { isPause, tidyFlow } from './tidy-flow.ts'
+import { allIn, contentOf, TreeReader, type ThreadNode, type TreeParts } from './thread-tree.ts'
+import { Usage } from './thread-usage.ts'
+import type { ThreadContext } from './thread-context.ts'
+import { FlowWriter } from './flow-writer.ts'
+import type { ThreadValues } from './values.ts'
 import { isTcp } from './element-kinds.ts'
 
 /**
- * Translates the controllers, timers and variables of a thread group. `thread/tree.ts` puts them into the order in which
- * JMeter executes them, `usage.ts` follows the variables, and `writer.ts` writes the flow once the load is known.
+ * Translates the controllers, timers and variables of a thread group. `thread-tree.ts` puts them into the order in which
+ * JMeter executes them, `thread-usage.ts` follows the variables, and `flow-writer.ts` writes the flow.
  */
-
-/** A request of the plan at the place where it is executed. */
-export interface Sampler {
-  /** Unique in the thread group. */
-  name: string
-  element: PlanElement
-  /** The elements that apply to it, the nearest first. */
-  scope: readonly PlanElement[]
-  /** Set if the step is not executed in every iteration, see {@link StepSpec.once}. */
-  once: StepSpec['once']
-  /** How often an iteration sends it on average. */
-  perIteration: number
-  /** Its variables, and its calls that store their result → variables of the task. Set when the flow is written. */
-  bindings: ReadonlyMap<string, string>
-}
-
-/** What a controller can refer to. */
-export interface PlanParts {
-  values: PlanValues
-  notes: ImportNotes
-  /** The element at a path of names from the top of the plan. */
-  elementAt: (path: readonly string[]) => PlanElement | null
-}
 
 export interface WrittenFlow {
   /** Also names the steps that are executed once. */

@@ -1,7 +1,7 @@
 import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
 import { argumentsOf } from './arguments.ts'
 import { extractedBy, type Extracted, type UsedNames } from './extractors.ts'
-import type { Sampler } from './flow.ts'
+import type { Sampler } from './sampler.ts'
 import type { PlanElement } from './plan.ts'
 import type { PlanValues } from './values.ts'
 

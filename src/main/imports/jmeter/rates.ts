@@ -1,4 +1,4 @@
-import type { Sampler } from './flow.ts'
+import type { Sampler } from './sampler.ts'
 import { inSeconds, type TimedRate } from './load.ts'
 import type { PlanElement } from './plan.ts'
 import { RATE_TIMERS } from './timers.ts'

@@ -11,7 +11,7 @@ import { loginInHeader } from './logins.ts'
 import type { PlanElement, Properties } from './plan.ts'
 import { setting, type RequestSource } from './request-source.ts'
 import type { Place, PlanValues } from './values.ts'
-import { inHeader } from './thread/setters.ts'
+import { inHeader } from './setters.ts'
 
 /** An HTTP sampler with the defaults and headers that apply to it, as a request of a task. */
 

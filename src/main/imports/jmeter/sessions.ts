@@ -2,7 +2,7 @@ import type { TransportSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { Draft } from '../common/repair.ts'
 import { isHttp } from './element-kinds.ts'
-import type { Sampler } from './flow.ts'
+import type { Sampler } from './sampler.ts'
 import type { GroupLoad } from './load.ts'
 import type { PlanElement } from './plan.ts'
 

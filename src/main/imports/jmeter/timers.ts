@@ -1,6 +1,6 @@
 import { formatThinkTime, MAX_THINK_MS } from '../../../shared/task/workload/steps.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import type { Sampler } from './flow.ts'
+import type { Sampler } from './sampler.ts'
 import type { PlanElement } from './plan.ts'
 import { isScript } from './scripts.ts'
 import type { PlanValues } from './values.ts'

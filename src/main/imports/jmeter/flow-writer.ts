@@ -1,13 +1,14 @@
-import type { FlowPart } from '../../../../shared/task/task.ts'
-import { MAX_LOOP_LIMIT, stepsIn, sumOfFlow } from '../../../../shared/task/workload/flow.ts'
-import type { PlainReason } from '../../common/notes.ts'
-import { readCondition } from '../conditions.ts'
-import { pauseIn, thinkTimeOf, waitForAll } from '../timers.ts'
+import type { FlowPart } from '../../../shared/task/task.ts'
+import { MAX_LOOP_LIMIT, stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
+import type { PlainReason } from '../common/notes.ts'
+import { readCondition } from './conditions.ts'
+import { pauseIn, thinkTimeOf, waitForAll } from './timers.ts'
 import { chosen, inRandomOrder, inShareOfTurns, switched } from './choices.ts'
 import { controlOf, type Control } from './controls.ts'
 import { counterOf, type Enclose } from './sequences.ts'
-import { allIn, contentOf, type Controller, type ThreadNode } from './tree.ts'
-import { ThreadVariables, type ThreadContext } from './variables.ts'
+import { allIn, contentOf, type Controller, type ThreadNode } from './thread-tree.ts'
+import { ThreadVariables } from './thread-variables.ts'
+import type { ThreadContext } from './thread-context.ts'
 
 /** Writes what a thread does as a flow. */
 
@@ -132,7 +133,7 @@ export class FlowWriter {
           sumOfFlow(parts, 'max', () => 1, 1),
         )
       if (requests <= MAX_REPEATED) return [{ repeat: min === max ? max : `${min}-${max}`, do: parts }]
-      if (max > limit) notes.skip(node.element.place, 'fewer-rounds', { most: limit })
+      if (max > limit) notes.skip(node.element.place, 'long-loop', { most: limit })
       const most = Math.min(max, limit)
       return this.#countDown(node, min >= most ? String(most) : `{{int ${min} ${most}}}`, most, parts)
     }

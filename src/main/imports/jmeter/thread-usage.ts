@@ -1,7 +1,7 @@
-import type { PlanElement } from '../plan.ts'
+import type { PlanElement } from './plan.ts'
 import { controlOf, runsOf, type Runs } from './controls.ts'
 import type { Calls, Setter } from './setters.ts'
-import { IN_REQUEST, type Controller, type ThreadNode, type TreeParts } from './tree.ts'
+import { IN_REQUEST, type Controller, type ThreadNode, type TreeParts } from './thread-tree.ts'
 
 /** Finds out where a thread sets and reads each variable, and how often an iteration executes each node. */
 

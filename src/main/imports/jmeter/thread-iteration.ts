@@ -1,7 +1,7 @@
-import type { PlanElement } from '../plan.ts'
+import type { PlanElement } from './plan.ts'
 import { controlOf } from './controls.ts'
-import { allIn, contentOf, controllerOf, type ThreadNode, type TreeParts } from './tree.ts'
-import { Usage } from './usage.ts'
+import { allIn, contentOf, controllerOf, type ThreadNode, type TreeParts } from './thread-tree.ts'
+import { Usage } from './thread-usage.ts'
 
 /** What becomes one iteration of the task. */
 export interface ThreadIteration {

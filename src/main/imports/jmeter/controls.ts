@@ -1,9 +1,9 @@
-import { MAX_LOOP_LIMIT } from '../../../../shared/task/workload/flow.ts'
-import type { PlainReason } from '../../common/notes.ts'
-import { readCondition } from '../conditions.ts'
-import { listOfLoop } from '../for-each.ts'
-import type { PlanValues } from '../values.ts'
-import type { Controller } from './tree.ts'
+import { MAX_LOOP_LIMIT } from '../../../shared/task/workload/flow.ts'
+import type { PlainReason } from '../common/notes.ts'
+import { readCondition } from './conditions.ts'
+import { listOfLoop } from './for-each.ts'
+import type { PlanValues } from './values.ts'
+import type { Controller } from './thread-tree.ts'
 
 /** How a controller executes its children, with everything decided that is known before the run. */
 export type Control =

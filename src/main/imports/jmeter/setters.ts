@@ -1,7 +1,7 @@
-import { piecesOf } from '../expressions.ts'
-import type { PlanElement } from '../plan.ts'
-import { plainScript } from '../scripts.ts'
-import type { PlanData } from '../data.ts'
+import { piecesOf } from './expressions.ts'
+import type { PlanElement } from './plan.ts'
+import { plainScript } from './scripts.ts'
+import type { PlanData } from './data.ts'
 
 /** The elements and functions that give a value to a variable of a thread, except extractors. */
 

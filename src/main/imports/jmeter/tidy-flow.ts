@@ -1,8 +1,8 @@
-import type { FlowBlock, FlowPart } from '../../../../shared/task/task.ts'
-import { withLists } from '../../../../shared/task/workload/enabled-steps.ts'
-import { isLoop, stepsIn } from '../../../../shared/task/workload/flow.ts'
-import { nextRowsOf } from '../../../../shared/task/workload/loop-rows.ts'
-import { formatThinkTime, MAX_THINK_MS, parseThinkTime } from '../../../../shared/task/workload/steps.ts'
+import type { FlowBlock, FlowPart } from '../../../shared/task/task.ts'
+import { withLists } from '../../../shared/task/workload/enabled-steps.ts'
+import { isLoop, stepsIn } from '../../../shared/task/workload/flow.ts'
+import { nextRowsOf } from '../../../shared/task/workload/loop-rows.ts'
+import { formatThinkTime, MAX_THINK_MS, parseThinkTime } from '../../../shared/task/workload/steps.ts'
 
 /** Shortens a flow without changing what it does. */
 

@@ -1,31 +1,15 @@
-import type { Counter } from '../../../../shared/task/flow-action.ts'
-import type { FlowPart } from '../../../../shared/task/task.ts'
-import type { GroupSize } from '../data.ts'
-import type { Place } from '../values.ts'
+import type { Counter } from '../../../shared/task/flow-action.ts'
+import type { FlowPart } from '../../../shared/task/task.ts'
+import type { ThreadContext } from './thread-context.ts'
 import { counterOf, isSameCounter, numberFormat, Sequences, type Enclose } from './sequences.ts'
 import type { Calls, Setter } from './setters.ts'
-import type { SharedSequences } from './shared-sequences.ts'
-import type { ThreadNode, TreeParts } from './tree.ts'
-import type { Usage } from './usage.ts'
-import { isField, ownerOf } from '../../../../shared/task/expressions/field-names.ts'
+import type { ThreadNode } from './thread-tree.ts'
+import { isField, ownerOf } from '../../../shared/task/expressions/field-names.ts'
 
 /**
  * Translates the variables of a thread. One that has a single source, and is always set before it is read, becomes a
  * column, a constant or a value of `draw`. Any other becomes a value of the virtual user, which the flow sets.
  */
-
-export interface ThreadContext extends TreeParts {
-  usage: Usage
-  size: GroupSize
-  /** The variables that an extractor may leave as they are. */
-  kept: readonly string[]
-  shared: SharedSequences
-  /** The thread group becomes the setup or the teardown, which have no flow. */
-  isStage: boolean
-  /** It becomes a task over TCP, which has a single request and no flow. */
-  isTcp: boolean
-  placeOf: (variable: Place['variable']) => Place
-}
 
 type Of<Source> = Extract<Setter, { source: Source }>
 

@@ -1,11 +1,11 @@
-import type { Counter } from '../../../../shared/task/flow-action.ts'
-import type { FlowPart } from '../../../../shared/task/task.ts'
-import { literally } from '../../common/foreign.ts'
-import { PER_ITERATION, PER_USER } from '../data.ts'
-import type { PlanElement } from '../plan.ts'
+import type { Counter } from '../../../shared/task/flow-action.ts'
+import type { FlowPart } from '../../../shared/task/task.ts'
+import { literally } from '../common/foreign.ts'
+import { PER_ITERATION, PER_USER } from './data.ts'
+import type { PlanElement } from './plan.ts'
 import type { Setter } from './setters.ts'
-import type { Reach } from './usage.ts'
-import type { ThreadContext } from './variables.ts'
+import type { Reach } from './thread-usage.ts'
+import type { ThreadContext } from './thread-context.ts'
 
 /** Translates data sets and counters, which give their next value each time that a thread reaches them. */
 
@@ -99,15 +99,13 @@ export class Sequences {
     const hasEnd = step > 0 && Number.isSafeInteger(end)
     const groups = isShared && element.parent?.type === 'TestPlan' ? shared.groupsWith((one) => one === element) : 1
     if (isShared && !isRegular && (size.users > 1 || groups > 1)) notes.skip(element.place, 'skips-values')
-    let { first, by } = groups === 1 ? { first: 0, by: 1 } : this.#share(element, total, groups)
+    const { first, by } = groups === 1 ? { first: 0, by: 1 } : this.#share(element, total, groups)
     const wraps = hasEnd && start + step * (first + by * (total - 1)) > end
-    if (wraps && first + by > 1) {
-      notes.skip(element.place, 'own-counter')
-      first %= Math.floor((end - start) / step) + 1
-    }
+    if (wraps && first + by > 1) notes.skip(element.place, 'own-counter')
+    const from = wraps ? start : start + first * step
     const isTogether = isShared && (isRegular || size.users > 1)
     const counter = {
-      ...counterOf(count, start + first * step, step * by, isTogether),
+      ...counterOf(count, from, wraps ? step : step * by, isTogether),
       ...(wraps && { to: end }),
       ...(digits > 1 && { digits }),
     }

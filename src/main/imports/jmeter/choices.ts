@@ -1,8 +1,8 @@
-import type { Counter } from '../../../../shared/task/flow-action.ts'
-import type { FlowChoice, FlowPart } from '../../../../shared/task/task.ts'
-import { greatestDivisor } from '../../../core/divisor.ts'
-import { escaped } from '../../common/extractions.ts'
-import { oneOf } from './variables.ts'
+import type { Counter } from '../../../shared/task/flow-action.ts'
+import type { FlowChoice, FlowPart } from '../../../shared/task/task.ts'
+import { greatestDivisor } from '../../core/divisor.ts'
+import { escaped } from '../common/extractions.ts'
+import { oneOf } from './thread-variables.ts'
 
 /** Parts of a plan that only some iterations execute. */
 

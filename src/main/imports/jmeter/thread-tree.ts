@@ -1,11 +1,13 @@
-import type { StepNames } from '../../common/names.ts'
-import type { PlanData } from '../data.ts'
-import { appliedIn, isApplied, isRequest, isSilent } from '../element-kinds.ts'
-import type { PlanParts, Sampler } from '../flow.ts'
-import { firstOfLoop, listOfLoop } from '../for-each.ts'
-import { elementWith, type PlanElement } from '../plan.ts'
-import { isScript } from '../scripts.ts'
-import { isSocketAction } from '../socket-elements.ts'
+import type { StepNames } from '../common/names.ts'
+import type { ImportNotes } from '../common/notes.ts'
+import type { PlanValues } from './values.ts'
+import type { PlanData } from './data.ts'
+import { appliedIn, isApplied, isRequest, isSilent } from './element-kinds.ts'
+import type { Sampler } from './sampler.ts'
+import { firstOfLoop, listOfLoop } from './for-each.ts'
+import { elementWith, type PlanElement } from './plan.ts'
+import { isScript } from './scripts.ts'
+import { isSocketAction } from './socket-elements.ts'
 import { ITERATION, SetterReader, type Calls, type Setter } from './setters.ts'
 
 /** What a thread of JMeter does, in JMeter's order, with modules and scopes resolved. */
@@ -24,6 +26,14 @@ export interface Controller {
   start: ThreadNode[]
   /** One for each sampler or controller under it. */
   branches: { name: string; nodes: ThreadNode[] }[]
+}
+
+/** What a controller can refer to. */
+export interface PlanParts {
+  values: PlanValues
+  notes: ImportNotes
+  /** The element at a path of names from the top of the plan. */
+  elementAt: (path: readonly string[]) => PlanElement | null
 }
 
 export interface TreeParts extends PlanParts {

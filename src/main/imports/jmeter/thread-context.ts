@@ -1,0 +1,19 @@
+import type { GroupSize } from './data.ts'
+import type { SharedSequences } from './shared-sequences.ts'
+import type { Usage } from './thread-usage.ts'
+import type { Place } from './values.ts'
+import type { TreeParts } from './thread-tree.ts'
+
+/** What is known of a thread group when its flow is written. */
+export interface ThreadContext extends TreeParts {
+  usage: Usage
+  size: GroupSize
+  /** The variables that an extractor may leave as they are. */
+  kept: readonly string[]
+  shared: SharedSequences
+  /** The thread group becomes the setup or the teardown, which have no flow. */
+  isStage: boolean
+  /** It becomes a task over TCP, which has a single request and no flow. */
+  isTcp: boolean
+  placeOf: (variable: Place['variable']) => Place
+}
