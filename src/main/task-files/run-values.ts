@@ -1,10 +1,8 @@
 import { AppError, problem } from '../../shared/errors.ts'
 import { ofEach } from '../../shared/records.ts'
-import { parseTemplate } from '../../shared/task/expressions/template-text.ts'
+import { ONCE, parseTemplate } from '../../shared/task/expressions/template-text.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { valueOf } from '../engine/request/variables.ts'
-
-const ONCE = /\{\{\s*once\s+(.+?)\}\}/g
 
 /** Replaces `{{once uuid}}` and the like in `vars`, so that all users, scenarios and nodes of a run get the same value. */
 export function withRunValues(spec: TaskSpec): TaskSpec {

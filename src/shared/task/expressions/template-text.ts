@@ -62,6 +62,9 @@ export interface KnownNames {
 /** The values of `draw` are treated as columns of a data source with this name. */
 export const DRAWN = 'draw'
 
+/** In `vars`: a value that is generated once for each run. */
+export const ONCE: RegExp = /\{\{\s*once\s([^{}]+)\}\}/g
+
 /** The column of `{{json users}}`. */
 export const WHOLE_ROW = ''
 

@@ -1,7 +1,7 @@
 import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/task.ts'
 import { joinPath } from '../../plain-input.ts'
-import { hasVariables, parseTemplate } from '../expressions/template-text.ts'
+import { ONCE, hasVariables, parseTemplate } from '../expressions/template-text.ts'
 import { EXPRESSIONS } from '../masking.ts'
 import { isPasswordName, isSecretHeader } from '../secret-names.ts'
 import { secretKindOf } from '../secrets/secret-fields.ts'
@@ -14,7 +14,7 @@ import { knownNames } from '../workload/template-problems.ts'
 const REPLACED = [
   /^(?:steps\[\d+\]\.)?request\.(?:url|headers|body|bodyFile|send|message|expect|socketio|form|multipart\[\d+\]\.(?:value|file))\b/,
   /^(?:steps\[\d+\]\.)?(?:checks|extract|auth(?!\.name))\b/,
-  /^(?:headers|draw|transport\.passphrase)\b|^flow.*\.(?:if|until|while)$/,
+  /^(?:headers|draw|transport\.passphrase)\b|^flow.*\.(?:if|until|while|value)$/,
   /^monitors\[\d+\]\.(?:url|labels|headers|auth|key|series\[\d+\]\.query)\b/,
 ]
 /** Values from outside the task. Their braces are content, and may be secret. */
@@ -40,6 +40,7 @@ function warningsIn(value: unknown, path: string, isSecret = false): Problem[] {
     return notReplaced(variableInFile(value), path)
   if (typeof value === 'string') {
     if (!hasVariables(value)) return []
+    if (path.startsWith('vars.')) return notReplaced(value.replace(ONCE, ''), path)
     return isReplaced(value, path) ? systemSecrets(value, path, isSecret) : notReplaced(value, path)
   }
   if (Array.isArray(value)) return value.flatMap((item, i) => warningsIn(item, `${path}[${i}]`, isSecret))
