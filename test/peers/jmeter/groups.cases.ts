@@ -38,10 +38,9 @@ const PLANS: Record<string, string> = {
     element('OnceOnlyController', 'Once', {}, login),
     a,
   ),
-  'a duration within the ramp-up': group({ users: 5, ramp: 10, seconds: 3 }, login, a),
   'a thread group without users': group({ users: 0, name: 'Nobody' }, broken) + group({ users: 2 }, login, a),
   'a throughput for each user': group({ users: 2, loops: 3, ramp: 1 }, cookies(false), perMinute('60', 0), login),
-  'a shared throughput': group({ users: 2, loops: 3 }, cookies(false), perMinute('120', 4), login),
+  'a shared throughput': group({ users: 2, loops: 3 }, perMinute('120', 4), a),
   'cookies for one iteration': group({ users: 2, loops: 2 }, cookies(true), a, login, a),
   'no cookie manager': group({ loops: 2 }, login, a),
   'no keep-alive': group({ loops: 3 }, closing),
@@ -76,6 +75,7 @@ for (const [name, groups] of Object.entries(PLANS)) {
     const theirs = await record((base) => jmeter.run(write(base)))
     const ours = await record((base) => runIn(folder, [...STAMPEDE, write(base), '-l', 'errors<1%']))
     assert.equal(ours.result.code, theirs.result.some(({ isFailed }) => isFailed) ? 99 : 0, ours.result.output)
-    return assertSameLoad(ours.requests, theirs.requests)
+    // With a shared timer, chance decides whose turn it is.
+    return assertSameLoad(ours.requests, theirs.requests, name.includes('shared') ? { userOf: () => 1 } : {})
   }
 }

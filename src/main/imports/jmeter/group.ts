@@ -192,7 +192,7 @@ export class GroupReader {
       ...(pacing === undefined ? {} : { pacing }),
       ...stopsOf(sent, group, { users, isOnce }, notes),
       ...found.ofTask,
-      ...cookiesOf(group, sent, { hasUsers, isOneLoop }, notes),
+      ...cookiesOf(group, sent, { hasUsers, isOnce, isOneLoop }, notes),
       transport: { ...transport, ...connectionsOf(group, sent, { load, isOnce, isOneLoop }) },
     }
     const { vars, env, draw } = values

@@ -10,12 +10,12 @@ import { groupStages } from './user-stages.ts'
 import type { PlanValues } from './values.ts'
 import { MIN_RATE, writtenRate } from '../../../shared/task/load/rate-text.ts'
 
-/**
- * The load of a thread group. JMeter defines it by users and loops. It becomes a rate if a timer sets one.
- */
+/** The load of a thread group. JMeter defines it by users and loops. It becomes a rate if a timer sets one. */
 
 /** The duration that is used if the load of the plan has no end. */
 const ENDLESS = '5m'
+/** If users have their turn more often, one slow response makes a pool drop iterations, which JMeter only delays. */
+const MAX_TURNS_PER_SECOND = 4
 
 /** The highest rate of iterations that the timers allow. */
 export interface TimedRate {
@@ -23,6 +23,8 @@ export interface TimedRate {
   rate: number | StageSpec[]
   /** Each user sends its first iteration at once. The timers delay only the later ones. */
   isFirstFree: boolean
+  /** The users log in once, or pause. */
+  needsUsers: boolean
 }
 
 export interface GroupLoad extends GroupSize {
@@ -56,7 +58,10 @@ export function loadOf(
     const { load, seconds } = { load: shaped, seconds: secondsOf(shaped) }
     if (timed !== null && !isClosed(load)) notes.skip(`${group.name}: Throughput Timer`, 'unsupported')
     return {
-      load: timed === null || !isClosed(load) ? load : rateLoad(timed, users, { seconds }, notes),
+      load:
+        timed === null || !isClosed(load)
+          ? load
+          : rateLoad(timed, users, { seconds, ramp: load.stages ? seconds : parseFloat(load.ramp ?? '0') }, notes),
       users,
       iterations: Infinity,
       isOnce: false,
@@ -69,8 +74,8 @@ export function loadOf(
   const isEndless = written < 0 || inside.isEndless
   const seconds = properties.flag('ThreadGroup.scheduler') ? setting('duration') : 0
   const [planned, rampTime] = [Math.max(1, Math.round(setting('num_threads', 1))), setting('ramp_time')]
-  // If the duration ends within the ramp-up, the later users never start.
   const users = seconds > 0 && seconds < rampTime ? Math.ceil((planned * seconds) / rampTime) : planned
+  if (users < planned) notes.skip(`${group.name}: ${planned}`, 'late-users', { n: users })
   const delay = properties.flag('ThreadGroup.scheduler') || seconds > 0 ? setting('delay') : 0
   if (isEndless && seconds === 0 && !Array.isArray(timed?.rate))
     notes.skip(`${group.name}: ∞`, 'endless', { duration: ENDLESS })
@@ -79,7 +84,7 @@ export function loadOf(
   const isOneLoop = written === 1 && (inside.isEndless || inside.loops > 1)
   const whole = { users, iterations, isOnce, isOneLoop, delay }
   if (timed !== null && !(isOnce && timed.isFirstFree))
-    return { load: rateLoad(timed, users, { seconds, iterations }, notes), ...whole }
+    return { load: rateLoad(timed, users, { seconds, iterations, ramp: rampTime }, notes), ...whole }
   const ramp = isOnce && waitForAll(inside.samplers[0], users, values) ? 0 : rampTime
   const load = {
     connections: users,
@@ -111,19 +116,22 @@ export function noteRepeated({ name, properties }: PlanElement, values: PlanValu
 }
 
 function rateLoad(
-  { rate }: TimedRate,
+  { rate, needsUsers }: TimedRate,
   users: number,
-  { seconds, iterations = Infinity }: { seconds: number; iterations?: number },
+  { seconds, ramp, iterations = Infinity }: { seconds: number; ramp: number; iterations?: number },
   notes: ImportNotes,
 ): LoadSpec {
   if (Array.isArray(rate) && (iterations !== Infinity || (seconds > 0 && seconds < secondsOf({ stages: rate }) - 1)))
     notes.skip('Throughput Shaping Timer', 'timer-length')
-  if (Array.isArray(rate)) return { ...withoutStages(rate), userPool: users }
+  const peak = Array.isArray(rate) ? Math.max(...rate.map(({ target }) => target)) : rate
+  const limit = needsUsers || peak / users <= MAX_TURNS_PER_SECOND ? { userPool: users } : { connections: users }
+  if (Array.isArray(rate)) return { ...withoutStages(rate), ...limit }
+  if (users > 1 && ramp > users / rate + 1) notes.skip('Ramp-up', 'timer-ramp')
   if (rate < MIN_RATE) notes.skip(`${rounded(rate * 60)}/min`, 'least-rate', { least: writtenRate(MIN_RATE, 'h') })
   const constant = constantRate(Math.max(MIN_RATE, rate))
   if (iterations !== Infinity && (seconds === 0 || iterations / constant.rate <= seconds))
-    return { ...constant, requests: iterations, userPool: users }
-  return { ...constant, duration: seconds > 0 ? inSeconds(seconds) : ENDLESS, userPool: users }
+    return { ...constant, requests: iterations, ...limit }
+  return { ...constant, duration: seconds > 0 ? inSeconds(seconds) : ENDLESS, ...limit }
 }
 
 /** A single rate that does not change is not written as stages. */

@@ -29,15 +29,21 @@ export function timedRate(samplers: readonly Sampler[], plan: PlanElement, value
     const users = isPerUser ? Math.max(1, usersOf(group, values)) : 1
     return [(throughput / 60 / count) * users * shareOf(timer, group, plan, values)]
   })
+  const isPause = ({ type }: PlanElement): boolean => type.endsWith('Timer') && !RATE_TIMERS.test(type)
+  const needsUsers = samplers.some(
+    ({ once, scope, element }) =>
+      once === 'user' || scope.some(isPause) || element.parent?.children.some(({ type }) => type === 'TestAction'),
+  )
   const shaped = rates.find((one) => typeof one === 'object')
-  if (shaped !== undefined) return { rate: rateStagesOf(shaped.stages, values, 1, shaped.factor), isFirstFree: false }
+  if (shaped !== undefined)
+    return { rate: rateStagesOf(shaped.stages, values, 1, shaped.factor), isFirstFree: false, needsUsers }
   const isFirstFree = [...timers].every(
     (timer) =>
       timer.type === 'ConstantThroughputTimer' &&
       !SHARED.test(timer.properties.text('calcMode')) &&
       requestsUnder(timer, samplers) <= 1,
   )
-  return rates.length === 0 ? null : { rate: Math.min(...(rates as number[])), isFirstFree }
+  return rates.length === 0 ? null : { rate: Math.min(...(rates as number[])), isFirstFree, needsUsers }
 }
 
 /** The part of the throughput for the thread group of a request. Groups that share a timer divide it by their users. */
@@ -81,7 +87,7 @@ export function pacingOf(group: PlanElement, samplers: readonly Sampler[], value
   }
   const timers = samplers.flatMap(({ scope }) => scope.filter(({ type }) => RATE_TIMERS.test(type)))
   if (typeof timed.rate !== 'number' || !timers.every(pacesEachUser)) return undefined
-  return inSeconds(Math.max(1, usersOf(group, values)) / timed.rate)
+  return inSeconds(Math.max(0.001, Math.max(1, usersOf(group, values)) / timed.rate))
 }
 
 /** Virtual users of the thread group around an element. */

@@ -19,7 +19,7 @@ function isSameUser({ type, properties }: PlanElement): boolean {
 export function cookiesOf(
   group: PlanElement,
   samplers: readonly Sampler[],
-  { hasUsers, isOneLoop }: { hasUsers: boolean; isOneLoop: boolean },
+  { hasUsers, isOnce, isOneLoop }: Record<'hasUsers' | 'isOnce' | 'isOneLoop', boolean>,
   notes: ImportNotes,
 ): Pick<Draft, 'cookies'> {
   const managerOf = ({ scope }: Sampler): PlanElement | undefined => scope.find(({ type }) => type === 'CookieManager')
@@ -33,7 +33,9 @@ export function cookiesOf(
   const manager = own.map(managerOf).find((one) => one !== undefined) ?? all[0]
   if (manager === undefined) return { cookies: false }
   if (own.some((one) => managerOf(one) !== manager)) notes.skip(manager.place, 'one-jar')
-  return hasUsers && (lasting.includes(manager) || isOneLoop) ? { cookies: 'user' } : {}
+  const isKept = (lasting.includes(manager) || isOneLoop) && !isOnce && group.type !== 'OpenModelThreadGroup'
+  if (isKept && !hasUsers) notes.skip(manager.place, 'fresh-cookies')
+  return hasUsers && isKept ? { cookies: 'user' } : {}
 }
 
 export function connectionsOf(

@@ -44,6 +44,7 @@ const HARMLESS: readonly string[] = [
   'status-checked',
   'stored-cookies',
   'tail',
+  'timer-ramp',
   'tunnel',
   'webhook',
   'at-most',

@@ -100,7 +100,7 @@ describe('the load of a thread group', () => {
     expect(await loadOf(group(endless, shaping(['500', '500', '600']), home))).toEqual({
       rate: 500,
       duration: '10m',
-      userPool: 50,
+      connections: 50,
     })
     expect(await loadOf(group(endless, shaping(['1', '20', '60'], ['20', '20', '60']), home))).toEqual({
       stages: [

@@ -40,6 +40,14 @@ describe('the users of a JMeter plan', () => {
     },
   )
 
+  it('share connections if their turns are too short for a pool', async () => {
+    const result = await importPlan(
+      plan({}, group({ users: 3, loops: 9, ramp: 9 }, cookies, timer(2).replace('240', '6000'), a)),
+    )
+    expect(result.spec.load).toEqual({ rate: 100, requests: 27, connections: 3 })
+    expect(skippedOf(result)).toEqual({ 'Ramp-up': 'timer-ramp', 'Users / Cookies': 'fresh-cookies' })
+  })
+
   it('use HTTP/1.1, and wait for a response longer than for a connection', async () => {
     const { spec } = await importGroup(
       http('A', 'GET /', { 'HTTPSampler.protocol': 'https', 'HTTPSampler.connect_timeout': 50 }),
