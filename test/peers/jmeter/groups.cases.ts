@@ -40,7 +40,8 @@ const PLANS: Record<string, string> = {
   ),
   'a thread group without users': group({ users: 0, name: 'Nobody' }, broken) + group({ users: 2 }, login, a),
   'a throughput for each user': group({ users: 2, loops: 3, ramp: 1 }, cookies(false), perMinute('60', 0), login),
-  'a shared throughput': group({ users: 2, loops: 3 }, perMinute('120', 4), a),
+  'a shared throughput with one loop': group({ users: 3, ramp: 1 }, perMinute('30', 4), a),
+  'a shared throughput for one user': group({ loops: 3 }, cookies(false), perMinute('120', 4), login),
   'cookies for one iteration': group({ users: 2, loops: 2 }, cookies(true), a, login, a),
   'no cookie manager': group({ loops: 2 }, login, a),
   'no keep-alive': group({ loops: 3 }, closing),
@@ -75,7 +76,6 @@ for (const [name, groups] of Object.entries(PLANS)) {
     const theirs = await record((base) => jmeter.run(write(base)))
     const ours = await record((base) => runIn(folder, [...STAMPEDE, write(base), '-l', 'errors<1%']))
     assert.equal(ours.result.code, theirs.result.some(({ isFailed }) => isFailed) ? 99 : 0, ours.result.output)
-    // With a shared timer, chance decides whose turn it is.
-    return assertSameLoad(ours.requests, theirs.requests, name.includes('shared') ? { userOf: () => 1 } : {})
+    return assertSameLoad(ours.requests, theirs.requests)
   }
 }

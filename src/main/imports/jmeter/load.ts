@@ -126,7 +126,7 @@ function rateLoad(
   const peak = Array.isArray(rate) ? Math.max(...rate.map(({ target }) => target)) : rate
   const limit = needsUsers || peak / users <= MAX_TURNS_PER_SECOND ? { userPool: users } : { connections: users }
   if (Array.isArray(rate)) return { ...withoutStages(rate), ...limit }
-  if (users > 1 && ramp > users / rate + 1) notes.skip('Ramp-up', 'timer-ramp')
+  if (users > 1 && Math.abs(ramp - users / rate) > 1) notes.skip('Ramp-up', 'timer-ramp')
   if (rate < MIN_RATE) notes.skip(`${rounded(rate * 60)}/min`, 'least-rate', { least: writtenRate(MIN_RATE, 'h') })
   const constant = constantRate(Math.max(MIN_RATE, rate))
   if (iterations !== Infinity && (seconds === 0 || iterations / constant.rate <= seconds))

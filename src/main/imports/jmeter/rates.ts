@@ -6,8 +6,6 @@ import { rateStagesOf } from './user-stages.ts'
 import type { PlanValues } from './values.ts'
 import type { ImportNotes } from '../common/notes.ts'
 
-/** In these modes, all users share one schedule, so their first requests are delayed too. */
-const SHARED = /^[34]$|calcMode\.[45]|shared/i
 /** These modes count the users of all thread groups. */
 const ALL_THREADS = /^(?:1|calcMode\.2|all active threads)$/i
 const ALL_SHARED = /^(?:3|calcMode\.4|all active threads \(shared\))$/i
@@ -38,10 +36,7 @@ export function timedRate(samplers: readonly Sampler[], plan: PlanElement, value
   if (shaped !== undefined)
     return { rate: rateStagesOf(shaped.stages, values, 1, shaped.factor), isFirstFree: false, needsUsers }
   const isFirstFree = [...timers].every(
-    (timer) =>
-      timer.type === 'ConstantThroughputTimer' &&
-      !SHARED.test(timer.properties.text('calcMode')) &&
-      requestsUnder(timer, samplers) <= 1,
+    (timer) => timer.type === 'ConstantThroughputTimer' && requestsUnder(timer, samplers) <= 1,
   )
   return rates.length === 0 ? null : { rate: Math.min(...(rates as number[])), isFirstFree, needsUsers }
 }

@@ -220,7 +220,7 @@ export const imports = {
     'This header is sent together with the cookies of responses. In JMeter, those replace it.',
   'imports.skipped.late-users':
     'Only {n} of these users start within the duration. JMeter lets the others send one request after it.',
-  'imports.skipped.timer-ramp': 'The rate of the throughput timer applies from the start, with all users.',
+  'imports.skipped.timer-ramp': 'The users start at the rate of the throughput timer instead.',
   'imports.skipped.fresh-cookies':
     'At this rate, each iteration begins without cookies. To keep them, set load.users and cookies: user.',
   'imports.skipped.one-jar': 'It applies to only some requests, but here all requests of a user share its cookies.',

@@ -197,7 +197,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.setup-each': '其请求在每个场景中各发送一次，而不是整个运行只发送一次。',
   'imports.skipped.cookie-header': '此请求头会与响应设置的 Cookie 一起发送；在 JMeter 中，后者会取代它。',
   'imports.skipped.late-users': '这些用户中只有 {n} 个会在持续时间内启动；JMeter 会让其余用户在结束后各发送一个请求。',
-  'imports.skipped.timer-ramp': '吞吐量定时器的速率从一开始就生效，并使用全部用户。',
+  'imports.skipped.timer-ramp': '用户改为按吞吐量定时器的速率启动。',
   'imports.skipped.fresh-cookies':
     '在此速率下，每次迭代开始时都没有 Cookie。如需保留，请设置 load.users 和 cookies: user。',
   'imports.skipped.one-jar': '它只作用于部分请求，但这里一个用户的所有请求共用其 Cookie。',

@@ -82,11 +82,12 @@ describe('the load of a thread group', () => {
       connections: 10,
       iterationsPerUser: 1,
     })
-    expect(await loadOf(group({ users: 10 }, constant('60.0', 3), home))).toMatchObject({ rate: 1 })
+    expect(await loadOf(group({ users: 10 }, constant('60.0', 3), home))).toMatchObject({ connections: 10 })
     const slow = await importPlan(plan({}, group(users, constant('3', 2), home)))
     expect(slow.spec.load).toMatchObject({ rate: 0.05, shownPer: 'h' })
     expect(skippedOf(await importPlan(plan({}, group(users, constant('0.01', 2), home))))).toEqual({
       '0.01/min': 'least-rate',
+      'Ramp-up': 'timer-ramp',
     })
     const precise = timer('PreciseThroughputTimer', { throughput: '7200', throughputPeriod: 3600 })
     expect(await loadOf(group({ loops: -1, seconds: 30 }, precise, home))).toEqual({
