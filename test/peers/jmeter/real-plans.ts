@@ -12,6 +12,7 @@ export function planFor(base: string, groups: string): string {
     .replace('>8080<', `>${new URL(base).port}<`)
     .replaceAll('HeaderManagerGui', 'HeaderPanel')
     .replace('ConfigTestElementGui', 'HttpDefaultsGui')
+    .replaceAll('CookieManagerGui', 'CookiePanel')
     .replaceAll(
       'main_controller" elementType="X">',
       'main_controller" elementType="LoopController"><boolProp name="LoopController.continue_forever">false</boolProp>',
