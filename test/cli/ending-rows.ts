@@ -235,7 +235,7 @@ export const BY_WARNING: Record<string, Row> = {
         first: { executor: 'per-vu-iterations', vus: 4, maxDuration: '1s', gracefulStop: '0s' },
         second: { executor: 'constant-arrival-rate', rate: 4, duration: '1s', preAllocatedVUs: 4, startTime: '1s' },
       } }
-      export default function () { if (exec.scenario.name === 'second') http.get(url) }`,
+      export default function () { http.get(url) }`,
     flags: ['--threads', '2'],
     says: /without their variables from an earlier scenario/,
   },

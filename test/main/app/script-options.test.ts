@@ -20,6 +20,11 @@ test('accepts the options of every executor', () => {
   expect(problemsOf({ scenarios, vus: 1, stages, thresholds: {}, setupTimeout: '10s', iterations: null })).toEqual({})
 })
 
+test.each(['0m', '0ms', '0h0m0s', '0.0s'])('accepts the duration %s', (duration) => {
+  const a = { executor: 'ramping-vus', startTime: duration, stages: [{ duration, target: 1 }] }
+  expect(problemsOf({ scenarios: { a } })).toEqual({})
+})
+
 test('names metrics of thresholds that do not exist', () => {
   const thresholds = { 'http_req_duration{name:a}': ['p(95)<1'], my_time: ['avg<5'], my_tim: ['avg<5'] }
   const [wrong, ...others] = optionProblems({ thresholds }, (name) => name, ['my_time'])

@@ -11,7 +11,7 @@ test.each([
     [0, 3, 3],
   ],
   ['that follow each other reuse them', [users(3, '1m'), users(5, '1m', '1m')], [0, 0]],
-  ['fill a gap only if it is large enough', [users(2, '10s'), users(1, '1m'), users(3, '9s', '20s')], [0, 2, 3]],
+  ['leave no gap that is too small', [users(2, '10s'), users(1, '1m'), users(3, '9s', '20s')], [0, 3, 0]],
   ['take unused ones first', [users(2, '1m'), users(2, '1m', '1m'), users(5, '1m', '2m')], [0, 2, 0]],
   ['with a rate come last', [{ rate: 9, duration: '1m', maxInFlight: 100 }, users(2, '1m')], [2, 0]],
   ['without a known end keep theirs', [{ connections: 2, requests: 9 }, users(1, '1m', '1h')], [0, 2]],

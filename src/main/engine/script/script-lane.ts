@@ -176,7 +176,7 @@ export class ScriptLane implements Lane {
     this.#pauses.clear()
   }
 
-  /** As in k6, only the users that are created before the start serve several scenarios. */
+  /** Only the users that are created before the start serve several scenarios. */
   #newUser(id: number): ScriptUser {
     const { reuse, index = 0 } = this.#parts.numbering ?? {}
     const known = reuse !== undefined && id <= reuse.count ? this.#parts.group?.userOf(reuse.offset + id) : undefined

@@ -38,6 +38,7 @@ const EXECUTORS: Record<string, { fields: Record<string, Kind>; required: string
     required: ['stages'],
   },
 }
+const ZERO = /^(?:0|(?:0+(?:\.0+)?(?:ms|[dhms]))+)$/
 const OF_SCENARIO: Record<string, Kind> = {
   executor: 'other',
   startTime: 'duration',
@@ -136,7 +137,7 @@ function expected(kind: Kind, value: unknown): Text | null {
     case 'number':
       return typeof value === 'number' && value >= 0 ? null : msg('option.number')
     case 'duration':
-      return value === 0 || value === '0s' || value === '0' || k6Duration(value) !== undefined
+      return value === 0 || (typeof value === 'string' && ZERO.test(value)) || k6Duration(value) !== undefined
         ? null
         : msg('option.duration')
     case 'stages':

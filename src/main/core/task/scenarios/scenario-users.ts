@@ -13,6 +13,8 @@ import { gracefulStopMs } from '../../../../shared/task/workload/steps.ts'
 
 type Scenario = Pick<TaskSpec, 'load' | 'script'>
 
+type Order = (a: Users, b: Users) => number
+
 interface Users {
   /** With a rate it is an upper limit, often large, so such scenarios get the highest numbers. */
   count: number
@@ -34,18 +36,23 @@ export function userOffsets(scenarios: readonly Scenario[]): number[] {
 }
 
 function offsetsOf(all: readonly Users[]): number[] {
-  const lowest = placed(all, 0)
-  const needed = highestInitial(all, lowest)
-  const rested = placed(all, Math.min(needed, mostAtOnce(all)))
-  return highestInitial(all, rested) > needed ? lowest : rested
+  const byStart: Order = (a, b) => a.fromMs - b.fromMs
+  // The numbers of a scenario are adjacent, so small scenarios that come first can leave gaps that nobody fits.
+  const bySize: Order = (a, b) => b.initial - a.initial || byStart(a, b)
+  const needed = mostAtOnce(all)
+  const rested = placed(all, needed, byStart)
+  if (highestInitial(all, rested) === needed) return rested
+  const lowest = placed(all, 0, byStart)
+  const packed = placed(all, 0, bySize)
+  return highestInitial(all, packed) < highestInitial(all, lowest) ? packed : lowest
 }
 
 /** Among the numbers up to `highest`, a scenario gets those that have rested longest, as in k6. Otherwise the lowest. */
-function placed(all: readonly Users[], highest: number): number[] {
+function placed(all: readonly Users[], highest: number, order: Order): number[] {
   const done: (Users & { offset: number })[] = []
   const offsets = new Map<Users, number>()
   for (const users of [...all].sort(
-    (a, b) => Number(a.count > a.initial) - Number(b.count > b.initial) || a.fromMs - b.fromMs,
+    (a, b) => Number(a.count > a.initial) - Number(b.count > b.initial) || order(a, b),
   )) {
     const taken = done.filter((other) => other.fromMs < users.toMs && users.fromMs < other.toMs)
     const edges = done.flatMap(({ offset, initial, count }) => [offset + initial, offset + count])
