@@ -107,14 +107,16 @@ export class UserPool<User extends PooledUser = PooledUser> {
     return this.#own
   }
 
-  /** Creates up to `count` users before they are needed. They are free when the caller has stopped asking for more. */
-  *addInAdvance(count: number): Generator<User> {
+  /**
+   * Creates up to `count` users before they are needed. They are free when the caller has stopped asking for more.
+   * @param rank the load begins with the lowest rank, and within it with the lowest number.
+   */
+  *addInAdvance(count: number, rank: (user: User) => number = () => 0): Generator<User> {
     const added: User[] = []
     try {
       while (added.length < count && this.#room > 0) yield (added[added.length] = this.#add()!)
     } finally {
-      // Reversed, so that the load begins with the lowest number.
-      for (const user of added.reverse()) this.#free.push(user)
+      for (const user of added.sort((a, b) => rank(a) - rank(b)).reverse()) this.#free.push(user)
     }
   }
 

@@ -1,4 +1,4 @@
-import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
+import type { UserNumbering, UserReuse } from '../../../shared/task/load/user-numbering.ts'
 import { KeptUser } from './kept-user.ts'
 import { ScriptRequests, type ScriptRequestSink, type ScriptRequestsParts } from './script-requests.ts'
 import { usersOwnConnections } from './script-targets.ts'
@@ -66,11 +66,22 @@ export class ScenarioGroup {
 
 /** Whether an earlier scenario has had this user on another thread or node, so that its variables are not here. */
 export function wasElsewhere({ id, kept }: ScriptUser, { reuse }: UserNumbering): boolean {
-  if (reuse === undefined || id > reuse.count) return false
-  const number = reuse.offset + id
-  return reuse.earlier.some(
-    ({ index, offset, count }) => offset < number && number <= offset + count && !kept.scenarios.includes(index),
+  return (
+    reuse !== undefined &&
+    id <= reuse.count &&
+    earlierOf(id, reuse).some(({ index }) => !kept.scenarios.includes(index))
   )
+}
+
+/** As in k6, a scenario begins with the users that others have used least. Unplanned ones come last. */
+export function rankOf({ id }: ScriptUser, reuse: UserReuse | undefined): number {
+  if (reuse === undefined) return 0
+  return id > reuse.count ? reuse.earlier.length : earlierOf(id, reuse).length
+}
+
+function earlierOf(id: number, reuse: UserReuse): UserReuse['earlier'] {
+  const number = reuse.offset + id
+  return reuse.earlier.filter(({ offset, count }) => offset < number && number <= offset + count)
 }
 
 /** Reports each request to the scenario of its user, and a new connection with the request that is sent next. */

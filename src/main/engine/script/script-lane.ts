@@ -18,7 +18,7 @@ import { RampDown } from './ramp-down.ts'
 import { SkippedSleeps } from './skipped-sleeps.ts'
 import { UserPool, type UserPlan } from '../schedule/user-pool.ts'
 import { KeptUser } from './kept-user.ts'
-import { wasElsewhere, type ScenarioGroup } from './scenario-group.ts'
+import { rankOf, wasElsewhere, type ScenarioGroup } from './scenario-group.ts'
 import { ScriptNetwork } from './script-network.ts'
 import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
 
@@ -146,7 +146,7 @@ export class ScriptLane implements Lane {
    */
   async createUsers(count: number, mayContinue: () => boolean): Promise<number> {
     let created = 0
-    for (const user of this.users.addInAdvance(count)) {
+    for (const user of this.users.addInAdvance(count, (one) => rankOf(one, this.#parts.numbering?.reuse))) {
       if (!mayContinue()) break
       await (user.kept.program ?? this.#prepare(user))
       created++

@@ -96,7 +96,7 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
   const load = async (id: number, host: ScriptHost): Promise<[User, ModuleExports]> => {
     const user = new User(id, host, shared)
     try {
-      const exports = await user.initialize(() => prepared.start(user))
+      const exports = (user.exports = await user.initialize(() => prepared.start(user)))
       updateOptions(exports.options, input.options)
       return [user, exports]
     } catch (error) {
@@ -123,7 +123,6 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
     },
     async createUser(id, host) {
       const [user, exports] = await load(id, host)
-      user.exports = exports
       user.main = functionOf(exports, input.exec ?? 'default', file)
       if (input.setupData !== undefined) user.setupData = JSON.parse(input.setupData)
       shared.counts.users++

@@ -9,6 +9,7 @@ import { UserPool } from '../../../../src/main/engine/schedule/user-pool.ts'
 import { dueBefore, withRate } from '../../../../src/shared/task/load/load.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { taskLoad } from '../../../../src/shared/task/workload/task-load.ts'
+import { rankOf } from '../../../../src/main/engine/script/scenario-group.ts'
 
 function loadOf(load, startTime?: string) {
   const executor = load.stages === undefined ? 'constant-arrival-rate' : 'ramping-arrival-rate'
@@ -75,4 +76,11 @@ test.each([
   expect(oneByOne(before)).toBe(before)
   together(4)
   expect(oneByOne(after)).toBe(after)
+})
+
+test('a later scenario begins with the users that no other has had', () => {
+  const reuse = { offset: 0, count: 3, earlier: [{ offset: 0, count: 1 }] }
+  const pool = new UserPool((id) => ({ id, number: id, disconnect() {} }))
+  const created = [...pool.addInAdvance(4, (user) => rankOf(user, reuse))]
+  expect(created.map(() => pool.take(1)!.id)).toEqual([2, 3, 1, 4])
 })
