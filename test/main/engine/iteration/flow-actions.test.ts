@@ -22,7 +22,10 @@ const taskOf = (flow: unknown[], site = 'http://127.0.0.1:1') => ({
 async function sentBy(flow: unknown[], more: object = {}): Promise<string[]> {
   const sent: string[] = []
   const site = await startSite(({ path }) => ({ json: sent.push(path.slice(1)) }))
-  const { aggregate } = await runFlow({ ...taskOf(flow, site), ...more })
+  const { aggregate } = await runFlow(
+    { ...taskOf(flow, site), ...more },
+    { threads: JSON.stringify(flow).includes('shared') ? 2 : 1 },
+  )
   expect(aggregate.ledger()).toMatchObject({ started: 4, completed: 4, failed: 0 })
   return sent.sort()
 }

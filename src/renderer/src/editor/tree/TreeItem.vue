@@ -44,7 +44,7 @@ const tooltip = computed(() =>
     </span>
     <span class="notes">
       <span v-if="shareText(row)">{{ shareText(row) }}</span>
-      <span v-if="step && pauseMs > 0" class="pause" :title="text.t('pauses.after', { time: step.thinkTime })">{{
+      <span v-if="step && pauseMs > 0" class="think" :title="text.t('pauses.after', { time: step.thinkTime })">{{
         aboutTime(pauseMs)
       }}</span>
       <span v-if="switchOf(row)?.disabled">{{ text.t('tree.disabled') }}</span>
@@ -153,7 +153,7 @@ const tooltip = computed(() =>
   white-space: nowrap;
 }
 /* The two bars of a pause sign. */
-.pause::before {
+.think::before {
   content: '';
   display: inline-block;
   box-sizing: border-box;
