@@ -1,7 +1,7 @@
 // Thread groups, ramps, connections, extractors and failures give the same load and verdict as in JMeter.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { element, group, http, rawBody } from '../../main/imports/jmeter/plan-text.ts'
+import { element, group, headers, http, rawBody } from '../../main/imports/jmeter/plan-text.ts'
 import { runIn, STAMPEDE, writeFiles, type Cases } from '../programs.ts'
 import { record } from '../recording-server.ts'
 import { assertSameLoad } from '../same-load.ts'
@@ -54,6 +54,12 @@ const PLANS: Record<string, string> = {
   'an expected error status': group({}, get('/status/404', status('404', false)), a),
   'an ignored status': group({}, get('/status/404', status('404', true)), a),
   'a missing value in a body': group({}, get('/a', extract('no(ne)')), http('save', 'POST /save', rawBody('${v}'))),
+  'a match in a body': group(
+    {},
+    headers({ 'Content-Type': 'text/xml' }),
+    get('/a', extract('("token":"t1")')),
+    http('save', 'POST /save', rawBody('<a>${v}</a>')),
+  ),
   'a missing value in a URL': group({}, get('/a', extract('no(ne)')), get('/item/${v}'), a),
   'a value that is not found again': group(
     {},

@@ -25,10 +25,10 @@ describe('parseTaskSpec', () => {
     })
   })
 
-  it('accepts raw values only in a URL', () => {
+  it('accepts raw values only in a URL or a body', () => {
     const request = { url: 'http://a.example/{{raw vars.a}}', headers: { 'x-a': '{{raw vars.a}}' } }
     expect(problemsOf({ load, vars: { a: '1' }, request })).toEqual({
-      'request.headers.x-a': '{{raw}} works only in a URL. Remove "raw".',
+      'request.headers.x-a': '{{raw}} works only in a URL or a body. Remove "raw".',
     })
   })
 

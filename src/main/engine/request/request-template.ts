@@ -184,7 +184,7 @@ export class RequestTemplate implements RequestSource {
           marked,
           sources,
           (before) => placeInBody(contentType, before),
-          asIs,
+          { literal: asIs, rawAfter: () => binary },
         )
       : null
     this.#body = body
@@ -263,7 +263,7 @@ function signedValuesOf({ variables, request }: MarkedRequest, sent: SignedValue
 /**
  * Splits a text at its marks and adds the parts. Variables with a constant value become part of the literals.
  * @param placeAfter returns how to encode a variable, given the text before it. @param literal encodes the text between
- * variables.
+ * variables. @param rawAfter like `placeAfter`, for `{{raw …}}`.
  */
 function fill(
   into: TemplateText,
@@ -271,7 +271,7 @@ function fill(
   { mark, variables }: MarkedRequest,
   sources: ValueSources,
   placeAfter: (before: string) => Place,
-  literal: Place = binary,
+  { literal = binary, rawAfter = rawInUrl }: { literal?: Place; rawAfter?: typeof placeAfter } = {},
 ): TemplateText {
   const pieces = text.split(mark)
   let before = ''
@@ -288,7 +288,7 @@ function fill(
     const place = isPlain(variable)
       ? asIs
       : 'raw' in variable
-        ? rawInUrl(before)
+        ? rawAfter(before)
         : 'json' in variable
           ? placeOfJson(before, variable.kind === 'step' ? sources.step?.(typeNameOf(variable.name)) : undefined)
           : placeAfter(before)

@@ -25,6 +25,7 @@ import type { Place, PlanValues } from './values.ts'
 import { SharedSequences } from './shared-sequences.ts'
 import { keepsUsers } from '../../../shared/task/workload/user-rows.ts'
 import { keptIfMissing } from './missing-values.ts'
+import { withRawBodies } from '../common/raw-bodies.ts'
 
 /** Converts a thread group to a task of its own. */
 
@@ -196,7 +197,12 @@ export class GroupReader {
       transport: { ...transport, ...connectionsOf(group, sent, { load, isOnce, isOneLoop }) },
     }
     const { vars, env, draw } = values
-    const task = repaired({ ...draft, vars, env, draw, data: data.data }, notes)
+    const valuesOf = (variable: string): string | undefined =>
+      data.examples.get(variable) ?? { ...vars, ...env }[variable.replace(/^(?:vars|env)\./, '')]
+    const task = repaired(
+      { ...draft, steps: withRawBodies(draft.steps, valuesOf), vars, env, draw, data: data.data },
+      notes,
+    )
     if (task === null) return null
     const { vars: _, env: __, draw: ___, data: ____, ...own } = task
     const seconds = secondsOf(own.load!)

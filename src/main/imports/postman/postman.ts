@@ -16,6 +16,7 @@ import { enabled, postmanBody, postmanUrl } from './request.ts'
 import { CollectionScripts, eventsOf, type ScriptEvent } from './scripts.ts'
 import { withUsedValues } from './used-values.ts'
 import { PostmanVariables } from './variables.ts'
+import { withRawBodies } from '../common/raw-bodies.ts'
 
 /**
  * Converts a Postman collection (v2.0, v2.1) to requests in the order of the collection. Scripts are never executed:
@@ -104,7 +105,7 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
   const { vars, env } = variables
   const { requests, draw } = withUsedValues(found, variables.draw)
   const spec = assemble(
-    requests,
+    withRawBodies(requests, (variable) => variables.valuesOf(variable)),
     {
       ...nameFrom(text(record(collection['info'])['name'])),
       vars,

@@ -221,10 +221,7 @@ function rawBody(body: Foreign, { headers, variables }: BodyParts): string | und
   const language = text(record(record(body['options'])['raw'])['language']) ?? ''
   const mayHaveComments = language === '' ? JSON_TYPE.test(headers.get('Content-Type')) : language === 'json'
   headers.addDefault('Content-Type', Object.hasOwn(RAW_TYPES, language) ? RAW_TYPES[language]! : 'text/plain')
-  return variables.inBody(
-    mayHaveComments ? stripJsonComments(raw, { whitespace: false }) : raw,
-    headers.get('Content-Type'),
-  )
+  return variables.translated(mayHaveComments ? stripJsonComments(raw, { whitespace: false }) : raw)
 }
 
 /** The fields of a form in a task cannot have variables in their names; such a body stays text. */

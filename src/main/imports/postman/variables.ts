@@ -19,12 +19,6 @@ import { NOTHING, type ScriptValue, type TextPart } from './script-values.ts'
 const MAX_NESTING = 10
 /** In the order in which a variable is looked for. */
 const SCOPES: readonly VariableScope[] = ['local', 'data', 'environment', 'collection', 'globals']
-/** By content type: characters that show that a value is written in the syntax of the body. */
-const BODY_SYNTAX: readonly (readonly [RegExp, RegExp])[] = [
-  [/json/i, /\\/],
-  [/xml/i, /[<&]/],
-  [/urlencoded/i, /^[\w.-]+=[^=]/],
-]
 
 type Entry =
   /** `typed` is the value with its original type. If it is set, scripts read it instead of the text. */
@@ -206,23 +200,12 @@ export class PostmanVariables {
     )
   }
 
-  /**
-   * Like {@link translated}, for a body. Postman never escapes values, so fixed values that contain markup or escapes
-   * are written into the body.
-   */
-  inBody(written: string, contentType: string): string {
-    const syntax = BODY_SYNTAX.find(([type]) => type.test(contentType))?.[1]
-    return this.translated(
-      written.replace(/\{\{([^{}]{1,200})\}\}/g, (whole, name: string) => {
-        const entry = this.#find(name.trim())
-        if (entry === undefined) return whole
-        const values = 'value' in entry ? [entry.value] : (entry.samples ?? [])
-        if (!values.some((one) => typeof one === 'string' && syntax?.test(one) === true)) return whole
-        if ('value' in entry && !isSecret(name, entry)) return entry.value
-        this.#notes.skip(whole, 'escaped')
-        return whole
-      }),
-    )
+  /** The value of a task variable such as `vars.city`, or the first values of a column. */
+  valuesOf(variable: string): string | undefined {
+    const [kind, name = ''] = variable.split('.')
+    if (kind === 'vars' || kind === 'env' || kind === 'draw') return this[kind][name]
+    const column = kind === 'step' ? undefined : this.#scopes.data.get(name)
+    return column && 'parts' in column ? column.samples?.filter((one) => typeof one === 'string').join('\n') : undefined
   }
 
   /** Replaces Postman variables with task variables. @param encode encodes the text between them. */

@@ -236,7 +236,7 @@ export const task = {
   'draw.renameData': 'Give the data another name.',
   'variable.rawInvalid': '{{raw}} needs the name of one value.',
   'variable.rawExample': 'For example, write {{raw step.path}}.',
-  'variable.rawPlace': '{{raw}} works only in a URL.',
+  'variable.rawPlace': '{{raw}} works only in a URL or a body.',
   'variable.rawRemove': 'Remove "raw".',
   'variable.jsonInvalid': '{{json}} needs the name of one value.',
   'variable.jsonExample': 'For example, write {{json step.id}}.',

@@ -229,7 +229,7 @@ export const task: Record<keyof typeof english, string> = {
   'draw.renameData': '请为数据换一个名称。',
   'variable.rawInvalid': '{{raw}} 需要一个值的名称。',
   'variable.rawExample': '例如：{{raw step.path}}。',
-  'variable.rawPlace': '{{raw}} 只能用于 URL。',
+  'variable.rawPlace': '{{raw}} 只能用于 URL 或请求体。',
   'variable.rawRemove': '请去掉 raw，只写名称。',
   'variable.jsonInvalid': '{{json}} 需要一个值的名称。',
   'variable.jsonExample': '例如：{{json step.id}}。',

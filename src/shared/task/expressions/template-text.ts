@@ -17,7 +17,7 @@ import { ownerOf } from './field-names.ts'
  *     {{draw.customer}} a value of `draw`, the same in all requests of the iteration
  *     {{step.token}}    a value extracted by an earlier step of the same iteration; {{step.item.id}} a field of it
  *     {{json users}}    the whole row of a data file
- *     {{raw step.path}} in a URL: any of the named values without percent-encoding
+ *     {{raw step.path}} in a URL or a body: any of the named values without escaping
  *     {{json step.id}}  in a JSON body: any of the named values; numbers, true, false, null, lists and objects stay what they are
  *     {{base64 users.name ":" step.token}}   named values and texts, joined and encoded; {{base64url …}} for URLs
  *     {{sha256 body}}  {{hmac-sha256 env.KEY (now s) body}}   hashes and signatures, see digest.ts
@@ -27,7 +27,7 @@ export type Variable = Named | Generated | Encoded | Hashed | SentPart
 
 type Hashed = Digest<TemplatePart>
 
-/** `raw`: inserted into a URL without percent-encoding. `json`: inserted into a body as a JSON value. */
+/** `raw`: inserted into a URL or a body without escaping. `json`: inserted into a body as a JSON value. */
 type Named = ({ kind: 'data'; data: string; column: string } | { kind: 'vars' | 'env' | 'step'; name: string }) & {
   raw?: true
   json?: true

@@ -27,6 +27,8 @@ interface Missing extends DataSpec {
   features?: ScriptFeatures
   /** See `readsJsonValues`. */
   json?: true
+  /** See `hasRawBody`. */
+  raw?: true
 }
 
 type Fields = Record<string, unknown>
@@ -77,6 +79,7 @@ export function lightSpec(spec: TaskSpec, keep: (text: string) => string): TaskS
     ...(readsIterationNumbers(spec) ? { numbers: true } : {}),
     ...(spec.script === undefined ? {} : { features: scriptFeaturesOf(spec) }),
     ...(readsJsonValues(spec) ? { json: true } : {}),
+    ...(hasRawBody(spec) ? { raw: true } : {}),
     ...(hasLargeBundle(spec) ? { bundle: true } : {}),
     ...(hasTeardownFunction(spec) ? { teardown: true } : {}),
     ...(spec.scenarios === undefined ? {} : { usesOf: dataOfScenarios(spec) }),
@@ -156,6 +159,12 @@ export function readsJsonValues(spec: TaskSpec): boolean {
         : one.kind === 'step' && isField(one.name),
     )
   )
+}
+
+/** Whether a whole or light task inserts a value into a body with `{{raw …}}`. */
+export function hasRawBody(spec: TaskSpec): boolean {
+  const steps = [spec, ...Object.values(spec.scenarios ?? {})].flatMap((part) => [part, ...(part.steps ?? [])])
+  return missingIn(spec)?.raw ?? steps.some(({ request }) => /\{\{\s*raw\s/.test(request?.body ?? ''))
 }
 
 /** Whether a whole or light task has teardown steps, or a script with a `teardown()`. */

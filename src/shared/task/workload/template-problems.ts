@@ -274,7 +274,7 @@ function problemsOf(texts: { path: string; text: string }[], known: KnownNames, 
     if (signs('path') && !isHeader)
       return [problem(path, valuesMsg('digest.pathPlace'), valuesMsg('digest.nameValues'))]
     const has = (how: 'raw' | 'json'): boolean => parsed.parts.some((part) => typeof part === 'object' && how in part)
-    if (has('raw') && path !== 'request.url')
+    if (has('raw') && path !== 'request.url' && path !== 'request.body')
       return [problem(path, msg('variable.rawPlace'), msg('variable.rawRemove'))]
     return has('json') && !/^request\.(?:body|message|send)$/.test(path)
       ? [problem(path, msg('variable.jsonPlace'), msg('variable.jsonRemove'))]

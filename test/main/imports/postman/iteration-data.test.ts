@@ -95,9 +95,6 @@ test('values of a data file that Postman sends differently are named', async () 
   const body = { mode: 'raw', raw: '[{{n}},"{{n}}","{{text}}","{{quoted}}"]', options: { raw: { language: 'json' } } }
   const collection = { item: [{ request: { method: 'POST', url: 'http://shop.test/{{n}}', body } }] }
   const result = await importedFrom(JSON.stringify(collection), '-', { csv: [data] })
-  expect(skippedOf(result)).toEqual({
-    'n: null': 'null-in-data',
-    'text: null': 'null-in-data',
-    '{{quoted}}': 'escaped',
-  })
+  expect(skippedOf(result)).toEqual({ 'n: null': 'null-in-data', 'text: null': 'null-in-data' })
+  expect(result.spec.request.body).toContain('"{{typed.text}}","{{raw typed.quoted}}"')
 })

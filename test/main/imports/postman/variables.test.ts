@@ -64,7 +64,7 @@ it('does not write a secret into the body', async () => {
     variable: [{ key: 'privateKey', value: 'a\\nb' }],
     item: [item('/', { body })],
   })
-  expect(spec.request.body).toBe('{"pem":"{{env.privateKey}}"}')
+  expect(spec.request.body).toBe('{"pem":"{{raw env.privateKey}}"}')
 })
 
 it('a variable keeps its value if a script sets it under a condition, and the response lacks it', async () => {

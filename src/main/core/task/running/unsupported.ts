@@ -8,7 +8,7 @@ import { scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
 import { templatesOf } from '../../../../shared/task/workload/template-problems.ts'
-import { readsJsonValues, scriptFeaturesOf } from '../../../../shared/task/workload/large-texts.ts'
+import { hasRawBody, readsJsonValues, scriptFeaturesOf } from '../../../../shared/task/workload/large-texts.ts'
 import { unknownField } from './known-fields.ts'
 import { firstOf, newerFeatureOf, newerThresholdOf } from './newer-features.ts'
 import { blocksIn, loopsIn } from '../../../../shared/task/workload/flow.ts'
@@ -132,6 +132,7 @@ function newValues(spec: TaskSpec): string | undefined {
   const { steps = [] } = spec
   const field = [...fieldsUsed(spec), ...steps.flatMap(({ extract = {} }) => Object.keys(extract))].find(isField)
   if (field !== undefined) return `{{step.${field}}}`
+  if (hasRawBody(spec)) return 'body: {{raw …}}'
   return readsJsonValues(spec) ? '{{json …}}' : undefined
 }
 

@@ -12,7 +12,10 @@ const props = defineProps<{ form: StepsForm; index: number }>()
 const { t } = useText()
 const step = computed(() => props.form.steps[props.index]!)
 const failures = computed(() =>
-  (['stop', 'continue', 'fail-at-end', 'stop-if-missing'] as const).map((value) => ({ value, label: t(`steps.failure.${value}`) })),
+  (['stop', 'continue', 'fail-at-end', 'stop-if-missing'] as const).map((value) => ({
+    value,
+    label: t(`steps.failure.${value}`),
+  })),
 )
 const times = computed(() =>
   (['iterations', 'user', 'leave', 'setup', 'teardown'] as const).map((value) => ({

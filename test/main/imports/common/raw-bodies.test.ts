@@ -1,0 +1,43 @@
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { unsupportedByWorker } from '../../../../src/main/core/task/running/unsupported.ts'
+import { withRawBodies } from '../../../../src/main/imports/common/raw-bodies.ts'
+import { parseTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
+import { serve } from '../../../support/answering-server.ts'
+import { runCommand } from '../../../support/command.ts'
+import { folderWith } from '../../../support/script-project.ts'
+
+test.each([
+  ['application/json', '["{{step.id}}","{{vars.plain}}","{{raw step.cut}}","{{raw vars.escaped}}"]'],
+  ['text/xml', '<a>{{raw step.id}}{{vars.plain}}{{raw rows.markup}}{{uuid}}</a>'],
+  ['application/x-www-form-urlencoded', 'a={{step.cut}}&{{raw rows.fields}}'],
+  ['text/plain', '{{step.cut}}'],
+])('only values that can have the syntax of the body are inserted as they are: %s', (type, expected) => {
+  const request = { headers: { 'Content-Type': type }, body: expected.replaceAll('raw ', '') }
+  const values = { 'vars.plain': 'a & "b"', 'vars.escaped': 'a\\nb', 'rows.markup': 'a\n<b/>' }
+  const [step] = withRawBodies([{ request, extract: { id: '$.id', cut: 'body "a(.*)"' } }], (name) => values[name])
+  expect(step.request.body).toBe(expected)
+})
+
+test('a part of a response is sent back as it came', async () => {
+  const part = '<b>Köln &amp; Ulm</b>'
+  const { url, seen } = await serve(`<a>${part}</a>`)
+  const exec = "pm.globals.set('part', pm.response.text().match(/<a>(.*)<.a>/)[1])"
+  const body = { mode: 'raw', raw: '<c>{{part}}</c>', options: { raw: { language: 'xml' } } }
+  const item = [
+    { request: url, event: [{ listen: 'test', script: { exec } }] },
+    { request: { url, method: 'POST', body } },
+  ]
+  const cwd = folderWith({ 'c.json': JSON.stringify({ item }) })
+  await runCommand(['run', 'c.json', '-c', '1', '-n', '1'], { cwd, dataDir: join(cwd, 'data') })
+  expect(seen[1].body).toBe(`<c>${part}</c>`)
+})
+
+test('released workers get no raw value in a body', () => {
+  const { value } = parseTaskSpec({
+    load: { rate: 1, duration: '1s' },
+    vars: { a: 'b' },
+    request: { method: 'POST', url: 'http://shop.test', body: '{{raw vars.a}}' },
+  })
+  expect([2, 3].map((minor) => unsupportedByWorker(value, minor))).toEqual(['body: {{raw …}}', null])
+})
