@@ -33,6 +33,8 @@ export interface GroupContext {
   placeOf: (variable: Place['variable'], sampler: string) => Place
 }
 
+const KEEPS = / or keep$/
+
 /** The order of the steps in a task. */
 const ORDER: readonly StepSpec['once'][] = ['setup', 'user', undefined, 'teardown']
 
@@ -131,15 +133,29 @@ export class GroupSteps {
     return checksIn(draft.scope, { text, number: (...given) => values.number(...given) }, notes)
   }
 
-  /** If several extractors set the same variable, the nearest wins, because JMeter runs it last. */
+  /**
+   * If several extractors set the same variable, the nearest wins, because JMeter runs it last. If it finds nothing and
+   * keeps the value, that is the result of the one before.
+   */
   #expressionsOf(extracted: readonly Extracted[]): Record<string, string> {
+    const { values, notes } = this.#context
     const found = extracted.filter(({ expression }) => expression !== null)
-    return Object.fromEntries(
-      found.flatMap(({ name, element, expression }) => {
-        const nearest = found.find((one) => one.name === name)!.element
-        return element.parent === nearest.parent ? [[this.#context.values.nameOf(name), expression!]] : []
-      }),
-    )
+    const entries = [...Map.groupBy(found, ({ name }) => name)].flatMap(([name, own]) => {
+      const inOrder = [...Map.groupBy(own, ({ element }) => element.parent).values()].reverse().flat()
+      const different = inOrder.filter((one, i) => one.expression !== inOrder[i + 1]?.expression)
+      const decisive = different.findLastIndex(({ expression }) => !KEEPS.test(expression!))
+      const chain = different.slice(Math.max(0, decisive))
+      if (decisive < 0 && !values.isSetByFlow(name))
+        for (const { element } of chain.splice(0, chain.length - 1))
+          notes.skip(`${element.place}: ${name}`, 'extraction')
+      const nameAt = (i: number): string =>
+        values.nameOf(i < 0 || i === chain.length - 1 ? name : `${name} outer ${i + 1}`)
+      return chain.map(({ expression }, i): [string, string] => [
+        nameAt(i),
+        chain.length === 1 ? expression! : expression!.replace(KEEPS, ` or "{{step.${nameAt(i - 1)}}}"`),
+      ])
+    })
+    return Object.fromEntries(entries)
   }
 
   /** @param isKnown whether an extracted value can be used in this request. */

@@ -11,7 +11,20 @@ import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { skippedOf } from '../imported.ts'
 import { element, group, importPlan, plan, readerOf } from './plan-text.ts'
-import { action, counter, csv, defined, fragment, get, loop, module, random, timer, when } from './thread-elements.ts'
+import {
+  extractor,
+  action,
+  counter,
+  csv,
+  defined,
+  fragment,
+  get,
+  loop,
+  module,
+  random,
+  timer,
+  when,
+} from './thread-elements.ts'
 import { FILES, THREAD_PLANS } from './thread-plans.ts'
 
 const imported = (groups: string) => importPlan(plan({}, groups), {}, readerOf(FILES))
@@ -96,4 +109,14 @@ it('counts without a flow over TCP, and reports its timers', async () => {
   const result = await imported(group({ users: 2, loops: 2 }, timer(50), counter('n', { start: '5' }), tcp))
   expect(result.spec.data).toMatchObject({ Counter: { content: 'number\n5\n5\n6\n6\n' } })
   expect(skippedOf(result)).toMatchObject({ Users: 'only-request' })
+})
+
+it('falls back on an outer extractor if the nearest finds nothing', async () => {
+  const { spec } = await imported(
+    group({}, defined({ x: '' }), extractor('x', '(a)'), get('/a', extractor('x', '(b)')), x),
+  )
+  expect(spec.steps![0]!.extract).toEqual({
+    x_outer_1: 'body "(a)" or "{{step.x}}"',
+    x: 'body "(b)" or "{{step.x_outer_1}}"',
+  })
 })
