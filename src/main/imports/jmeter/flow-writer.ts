@@ -133,7 +133,7 @@ export class FlowWriter {
           sumOfFlow(parts, 'max', () => 1, 1),
         )
       if (requests <= MAX_REPEATED) return [{ repeat: min === max ? max : `${min}-${max}`, do: parts }]
-      if (max > limit) notes.skip(node.element.place, 'long-loop', { most: limit })
+      if (max > limit) notes.skip(node.element.place, 'fewer-rounds', { most: limit })
       const most = Math.min(max, limit)
       return this.#countDown(node, min >= most ? String(most) : `{{int ${min} ${most}}}`, most, parts)
     }

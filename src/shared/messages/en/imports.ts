@@ -201,7 +201,7 @@ export const imports = {
   'imports.skipped.own-counter': 'Each thread group counts by itself.',
   'imports.skipped.end-of-file': 'Users do not stop at the end of the file.',
   'imports.skipped.last-value': 'Several of its functions store their result under one name. All give the last result.',
-  'imports.skipped.long-loop': 'It is repeated at most {most} times.',
+  'imports.skipped.fewer-rounds': 'It is repeated at most {most} times.',
   'imports.skipped.whole-child': 'The chosen child is executed whole, and no other replaces it if it sends nothing.',
   'imports.skipped.plain-setup': 'Each of its requests is sent once, without its controllers and changing variables.',
   'imports.skipped.long-pause': 'The pause is shortened to 10 minutes.',

@@ -180,7 +180,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.own-counter': '每个线程组各自计数。',
   'imports.skipped.end-of-file': '用户不会在文件末尾停止。',
   'imports.skipped.last-value': '其中多个函数把结果存入同一个名称，它们都会给出最后一个结果。',
-  'imports.skipped.long-loop': '最多重复 {most} 次。',
+  'imports.skipped.fewer-rounds': '最多重复 {most} 次。',
   'imports.skipped.whole-child': '选中的子元素会完整执行；即使它不发送请求，也不会改选其他子元素。',
   'imports.skipped.plain-setup': '其中每个请求只发送一次，不使用其控制器和会变化的变量。',
   'imports.skipped.long-pause': '暂停缩短为 10 分钟。',
