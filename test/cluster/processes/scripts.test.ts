@@ -72,6 +72,26 @@ test('the console has the log of all workers and scenarios, and keeps it out of 
   expect(JSON.stringify([summary, exported])).not.toMatch(/logged key|cm-content/)
 })
 
+test('users keep their variables for a later scenario on their machine, and the others are counted', async ({
+  cluster,
+}) => {
+  const env = { STAMPEDE_ALLOW_SCRIPTS: 'true' }
+  const serve = await cluster.serve('console', { env, args: ['--strategy', 'even'] })
+  await cluster.worker('one', { env })
+  await cluster.joined(serve, 'console', 'one')
+  const source = `import { check } from 'k6'
+    const load = { executor: 'per-vu-iterations', maxDuration: '2s', gracefulStop: '0s' }
+    export const options = { scenarios: { a: { ...load, vus: 4, exec: 'login' }, b: { ...load, vus: 6, startTime: '2s' } } }
+    let token = false
+    export const login = () => (token = true)
+    export default () => check(token, { kept: token })`
+  const script = { file: 'a.js', modules: { 'a.js': source } }
+  const { runId } = await startRun(serve, (await serve.call('import.script', { script })).spec)
+  const { scenarios } = await resultOf(serve, runId)
+  // User 3 is in the second half of four users, but in the first half of six.
+  expect(scenarios![1]).toMatchObject({ checks: [{ passed: 3 }], requests: { restartedUsers: 1 } })
+})
+
 /** Requests that the killed worker had sent in its last seconds, but not reported. */
 const UNREPORTED = 2 * 25
 

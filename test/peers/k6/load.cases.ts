@@ -50,7 +50,7 @@ const LOADS: Record<string, [scenarios: object, iteration?: string, options?: ob
   'back-after-a-ramp': [{ a: DOWN_AND_UP }, 'visit(); sleep(0.7)'],
   'back-after-a-cancelled-iteration': [
     { a: { ...DOWN_AND_UP, gracefulRampDown: '0s' } },
-    "visit(); sleep(3.5); visit('/end')",
+    "visit(); sleep(3.5); http.get(__ENV.BASE + '/end', { headers: { user: String(__VU) } })",
   ],
   'later-scenarios': [
     {
@@ -83,8 +83,12 @@ function visit(path = '/') {
 }
 export default function () { ${iteration} }`
 
-const countsIn = ({ metrics }) =>
-  ['iterations', 'dropped_iterations', 'http_reqs'].map((name) => [name, metrics[name]?.count ?? 0])
+/** `http_reqs` is left out, because here it includes requests that were cancelled in flight. */
+const countsIn = ({ metrics: { iterations, dropped_iterations: dropped, http_req_failed: failed } }) => ({
+  iterations: iterations?.count ?? 0,
+  dropped: dropped?.count ?? 0,
+  endedRequests: failed.passes + failed.fails,
+})
 
 export const cases: Cases = {}
 
@@ -95,6 +99,7 @@ for (const [name, [scenarios, iteration = 'visit()', options]] of Object.entries
     const { ours, theirs } = await runInBoth(folder, 'script.js')
     const load = assertSameLoad(ours.requests, theirs.requests, {
       userOf: ({ headers }) => headers.user,
+      // k6 gives the first turn at a rate to any of its users.
       toleranceMs: name === 'later-scenarios' ? 750 : 250,
     })
     assert.deepEqual(countsIn(ours), countsIn(theirs))
