@@ -94,7 +94,7 @@ test.each([
 })
 
 test('workers of protocol 1.2 get no large script with a new tag in a threshold, or with pauses and a warm-up', () => {
-  const script = { file: 'a.js', modules: { 'a.js': `sleep(exec.vu.tags)${' '.repeat(70_000)}` } }
+  const script = { file: 'a.js', modules: { 'a.js': `import 'k6/ws'; sleep(exec.vu.tags)${' '.repeat(70_000)}` } }
   const load = { connections: 1, duration: '2s' }
   const lacks = (fields: object) =>
     unsupportedByWorker(
@@ -102,6 +102,7 @@ test('workers of protocol 1.2 get no large script with a new tag in a threshold,
       2,
     )
   expect(lacks({})).toBeNull()
+  expect(lacks({ thresholds: ['"http_req_failed": rate<0.1'] })).toContain('WebSocket')
   expect(lacks({ load: { ...load, warmup: '1s' } })).toContain('warmup')
   for (const threshold of ['"http_reqs{proto:HTTP/1.1}": count>0', '"iterations{role:buyer}": count>0'])
     expect(lacks({ thresholds: [threshold] })).toBe(threshold)

@@ -31,8 +31,8 @@ import type { WithLog } from '../../../shared/results/run-log.ts'
 import { keptLog } from './limited-log.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
 import type { WithServers } from '../../../shared/results/reached-servers.ts'
-import { usesOtherProtocols } from '../../core/task/thresholds/http-metrics.ts'
 import { earlyScenarioVariables } from '../../script/load/scenario-variables.ts'
+import { usesOtherProtocols } from '../../../shared/task/workload/script-features.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
 

@@ -13,7 +13,8 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import type { ScriptMetric, ScriptTags } from '../../script/host.ts'
 import { writtenThresholds } from '../../core/task/thresholds/written-thresholds.ts'
-import { HTTP_METRICS, usesOtherProtocols } from '../../core/task/thresholds/http-metrics.ts'
+import { HTTP_METRICS } from '../../core/task/thresholds/http-metrics.ts'
+import { usesOtherProtocols } from '../../../shared/task/workload/script-features.ts'
 
 /** These are always measured, also without a threshold. */
 const KNOWN = new Set([FAILED_REQUESTS, ITERATION_DURATION, 'vus', 'vus_max'])

@@ -12,7 +12,7 @@ import { k6Duration } from '../../../shared/task/k6-duration.ts'
 import { scriptThresholds } from '../../core/task/thresholds/written-thresholds.ts'
 import { rulesIn } from '../../core/task/thresholds/abort-rules.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
-import { usesOtherProtocols } from '../../core/task/thresholds/http-metrics.ts'
+import { usesOtherProtocols } from '../../../shared/task/workload/script-features.ts'
 
 /** Converts k6 options, from a script or from JSON, to the load, thresholds and connection settings of a task. */
 

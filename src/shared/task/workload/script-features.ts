@@ -12,9 +12,10 @@ const BLOCKING = /\bhttp\.(?:get|post|put|patch|del|request|batch)\(/
 export interface ScriptFeatures {
   /** The name of something that these workers never get right. */
   newer?: string
-  /** These two matter only with some thresholds, or with a warm-up. */
+  /** These matter only with some thresholds, or with a warm-up. */
   setsTags?: true
   sleeps?: true
+  hasOtherProtocols?: true
 }
 
 export function featuresIn(script: ScriptSpec): ScriptFeatures {
@@ -23,7 +24,16 @@ export function featuresIn(script: ScriptSpec): ScriptFeatures {
     ...(newer !== undefined && { newer }),
     ...(mentions(script, /\bvu\.(?:metrics\.)?tags\b/) && { setsTags: true }),
     ...(mentions(script, 'sleep') && { sleeps: true }),
+    ...(usesOtherProtocols(script) && { hasOtherProtocols: true }),
   }
+}
+
+/** Whether a script can open WebSockets or make gRPC calls. */
+export function usesOtherProtocols(script: ScriptSpec | undefined): boolean {
+  return (
+    script !== undefined &&
+    mentions(script, /['"`]k6\/(?:ws|(?:experimental\/)?websockets|(?:net|experimental)\/grpc)['"`]/)
+  )
 }
 
 function newerFeatureIn(script: ScriptSpec): string | undefined {

@@ -22,7 +22,6 @@ import { lengthOf, isClosed, plannedTotal, type LoadPlan } from '../../../../sha
 import { EACH_TRANSACTION } from '../../../../shared/task/thresholds/threshold.ts'
 import { isField } from '../../../../shared/task/expressions/field-names.ts'
 import { fieldsUsed } from '../../../../shared/task/workload/used-fields.ts'
-import { usesOtherProtocols } from '../thresholds/http-metrics.ts'
 
 /**
  * What older nodes of a cluster cannot execute. Before protocol 1.2, a node ignores what it does not know, and so sends
@@ -173,9 +172,11 @@ function newInScript(spec: TaskSpec): string | undefined {
 }
 
 /** Older nodes count WebSockets and gRPC calls in `http_req_failed`. */
-function judgesOnlyHttp({ script, thresholds }: TaskSpec): boolean {
-  const all = [...thresholds, ...(script?.wholeThresholds ?? [])]
-  return all.some((one) => one.startsWith('"http_req_failed"')) && usesOtherProtocols(script)
+function judgesOnlyHttp(spec: TaskSpec): boolean {
+  const { script, thresholds } = spec
+  if (script === undefined) return false
+  const all = [...thresholds, ...(script.wholeThresholds ?? [])]
+  return all.some((one) => one.startsWith('"http_req_failed"')) && scriptFeaturesOf(spec).hasOtherProtocols === true
 }
 
 function newInStep({ request, extract = {} }: StepSpec): string | undefined {

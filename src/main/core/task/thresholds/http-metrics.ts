@@ -1,5 +1,3 @@
-import { mentions, type ScriptSpec } from '../../../../shared/task/script.ts'
-
 /**
  * The counts and times of a run include WebSockets and gRPC calls, but the `http_*` metrics of k6 do not. A script that can
  * use those protocols therefore measures these metrics separately. For all others they follow from the totals.
@@ -12,13 +10,6 @@ export const HTTP_METRICS: readonly string[] = [
   'http_req_connecting',
   'http_req_tls_handshaking',
 ]
-
-export function usesOtherProtocols(script: ScriptSpec | undefined): boolean {
-  return (
-    script !== undefined &&
-    mentions(script, /['"`]k6\/(?:ws|(?:experimental\/)?websockets|(?:net|experimental)\/grpc)['"`]/)
-  )
-}
 
 /** Whether results have separate HTTP metrics that differ from their totals. Those without values are missing. */
 export function hasSeparateHttp(metrics: readonly { name: string }[] = []): boolean {
