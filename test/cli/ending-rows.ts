@@ -211,6 +211,18 @@ const warned = { ...passed, label: 'Passed with warnings', junit: ['skipped'] }
 /** Runs that meet their thresholds, by the kind of their only warning. `says` is the text of the warning. */
 export const BY_WARNING: Record<string, Row> = {
   errors: { ...warned, path: '/500', says: /error rate was 100%/ },
+  'empty-iterations': {
+    ...warned,
+    path: '/500',
+    task: {
+      request: undefined,
+      load: { connections: 1, requests: 4 },
+      steps: [{ name: 'a', request: { url: 'URL' } }],
+      flow: [{ count: 'n' }, { if: 'step.n == 2', do: ['a'] }, { pause: '0s' }],
+      thresholds: ['errors >= 100%'],
+    },
+    says: /3 of 4 iterations sent no request. Of the others, 100% failed/,
+  },
   'pacing-missed': {
     ...warned,
     task: {

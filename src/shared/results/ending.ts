@@ -84,6 +84,7 @@ export type WarningKind =
   | 'cancelled'
   | 'slow-part'
   | 'pacing-missed'
+  | 'empty-iterations'
   | 'users-held-back'
   | 'users-not-started'
   | 'users-restarted'

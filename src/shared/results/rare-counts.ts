@@ -10,6 +10,8 @@ export interface RareCounts {
   pacingMissed?: number
   /** Failed iterations that went on to their end. */
   failedAtEnd?: number
+  /** Iterations that only paused. Thresholds on the share of failures leave them out. */
+  emptyIterations?: number
   /** Iterations of a script that a failure has ended before a `sleep()`. */
   pausesSkipped?: number
   /** Virtual users that a ramp had not started when the iterations or the unique rows were used up. */
@@ -29,6 +31,7 @@ const NAMES = [
   'relogins',
   'pacingMissed',
   'failedAtEnd',
+  'emptyIterations',
   'unstartedUsers',
   'restartedUsers',
   'unplannedUsers',

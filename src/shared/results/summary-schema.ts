@@ -225,6 +225,7 @@ const results = {
     resent: count.optional(),
     relogins: count.optional(),
     failedAtEnd: count.optional(),
+    emptyIterations: count.optional(),
     pacingMissed: count.optional(),
     unstartedUsers: count.optional(),
     restartedUsers: count.optional(),

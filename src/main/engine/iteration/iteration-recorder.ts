@@ -200,6 +200,7 @@ class IterationRecorder implements IterationSink {
     if (sentAt === 0) tally.started++
     tally.completed++
     if (failed) tally.failed++
+    else if (sentAt === 0 && !iteration.isUnderway) tally.emptyIterations++
     if (failed && !isStopped && loopFailure === null) tally.failedAtEnd++
     this.#recorder.endCarriedOver(iteration, loopFailure !== null)
     const latest = iteration.isCarriedOver ? this.#recorder.tallyFor(now) : tally

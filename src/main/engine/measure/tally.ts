@@ -34,6 +34,7 @@ export class LiveTally {
   relogins = 0
   pacingMissed = 0
   failedAtEnd = 0
+  emptyIterations = 0
   unstartedUsers = 0
   restartedUsers = 0
   unplannedUsers = 0
@@ -159,7 +160,7 @@ export class LiveTally {
 
   #clear(): void {
     this.planned = this.started = this.dropped = this.completed = this.failed = this.cancelled = 0
-    this.failedAtEnd = 0
+    this.failedAtEnd = this.emptyIterations = 0
     this.restartedUsers = this.unplannedUsers = 0
     this.resent = this.relogins = this.pacingMissed = this.unstartedUsers = this.pausesSkipped = this.extraReplies = 0
     this.requests = this.bytesSent = this.bytesReceived = 0

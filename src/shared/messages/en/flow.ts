@@ -54,6 +54,8 @@ export const flow = {
   'pacing.useSteps': 'Write the request as a step, or use a target rate instead.',
   'pacing.withRate': 'A target rate already determines when iterations start.',
   'pacing.useUsers': 'Remove pacing, or use virtual users without a rate.',
+  'iterations.empty':
+    '{n} of {completed} iterations sent no request. Of the others, {errors} failed; thresholds judge this share.',
   'pacing.missed':
     '{n} of {completed} iterations took longer than their pacing, so the users sent less load than planned.',
   'users.loadRaised':

@@ -157,16 +157,15 @@ export function figuresOf(
   const { achieved, seconds = 0, hasSteps = false, isScript = false, inProgress = 0 } = rates
   const [completed, failed] = [counts.completed + carriedOver.completed, counts.failed + carriedOver.failed]
   const endedRequests = endedRequestsIn(steps, parts)
+  const stopped = counts.failed - (rare.failedAtEnd ?? 0)
+  const empty = rare.emptyIterations ?? 0
   const figures: ThresholdFigures = {
     responseMs: (stat) => statMs(times.response, stat),
     serviceMs: (stat) => statMs(times.service, stat),
     firstByteMs: (stat) => statMs(times.firstByte, stat),
     lagMs: (stat) => statMs(times.lag, stat),
-    errorRate: errorRateOf({ completed, failed }, inProgress).errorRate,
-    stoppedRate: errorRateOf(
-      { completed: counts.completed, failed: counts.failed - (rare.failedAtEnd ?? 0) },
-      inProgress,
-    ).errorRate,
+    errorRate: errorRateOf({ completed: completed - empty, failed }, inProgress).errorRate,
+    stoppedRate: errorRateOf({ completed: counts.completed - empty, failed: stopped }, inProgress).errorRate,
     requestErrorRate: hasSteps ? failedShare(endedRequests) : null,
     rateOfTarget: rates.ofTarget,
     checksRate: judged === 0 ? null : passed / judged,

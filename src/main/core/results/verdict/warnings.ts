@@ -1,4 +1,4 @@
-import { count, elapsed } from '../../../../shared/format.ts'
+import { count, elapsed, percent } from '../../../../shared/format.ts'
 import { msg as flowMsg } from '../../../../shared/messages/en/flow.ts'
 import { msg } from '../../../../shared/messages/en/results.ts'
 import { msg as socketMsg } from '../../../../shared/messages/en/sockets.ts'
@@ -41,6 +41,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['nothing-sent', nothingSent],
   ['no-response', unansweredScript],
   ['errors', manyErrors],
+  ['empty-iterations', dilutedErrors],
   ['slow-part', ({ results }) => slowPart(results.thresholds)],
   ['cancelled', manyCancelled],
   ['only-redirects', onlyRedirects],
@@ -97,6 +98,13 @@ function manyErrors({ cause, evidence: { thresholds, totals, responses } }: Warn
   const { failed, completed } = totals
   if (failed <= SIGNIFICANT_SHARE * completed || responses === 0 || cause === 'error-limit') return null
   return thresholds.some(judgesErrors) ? null : msg('warning.errors', { errors: shownErrors(totals) })
+}
+
+function dilutedErrors({ isScenario, results: { requests, ledger } }: WarningInput): Message | null {
+  const empty = requests.emptyIterations
+  if (isScenario || empty === undefined || ledger.failed === 0) return null
+  const errors = percent(ledger.failed / (ledger.completed - empty))
+  return flowMsg('iterations.empty', { n: count(empty), completed: count(ledger.completed), errors })
 }
 
 /**
