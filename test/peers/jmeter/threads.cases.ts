@@ -1,10 +1,12 @@
 // Timers, data sets and variables give each user the same requests and pauses as in JMeter.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
-import { group } from '../../main/imports/jmeter/plan-text.ts'
+import { group, headers } from '../../main/imports/jmeter/plan-text.ts'
 import {
   action,
+  counter,
   csv,
+  extractor,
   fragment,
   get,
   loop,
@@ -15,7 +17,7 @@ import {
 } from '../../main/imports/jmeter/thread-elements.ts'
 import { FILES, THREAD_PLANS } from '../../main/imports/jmeter/thread-plans.ts'
 import { runIn, STAMPEDE, writeFiles, type Cases } from '../programs.ts'
-import { record, type Recorded } from '../recording-server.ts'
+import { record, type Answer, type Recorded } from '../recording-server.ts'
 import { assertSameLoad } from '../same-load.ts'
 import { planFor, warmJMeter } from './real-plans.ts'
 
@@ -33,14 +35,18 @@ const VISITS: Record<string, string> = {
   'a timer before the first request': group({}, get('/now')) + group({}, timer(1000), get('/later')),
 }
 
-async function sentByBoth(folder: string, groups: string): Promise<[ours: Recorded[], theirs: Recorded[]]> {
+async function sentByBoth(
+  folder: string,
+  groups: string,
+  answer?: (request: Recorded) => Answer,
+): Promise<[ours: Recorded[], theirs: Recorded[]]> {
   const write = (base: string): string => {
     writeFiles(folder, { ...FILES, 'plan.jmx': planFor(base, groups) })
     return join(folder, 'plan.jmx')
   }
   const jmeter = await warmJMeter(folder)
-  const theirs = await record((base) => jmeter.run(write(base)))
-  const ours = await record((base) => runIn(folder, [...STAMPEDE, write(base)]))
+  const theirs = await record((base) => jmeter.run(write(base)), answer)
+  const ours = await record((base) => runIn(folder, [...STAMPEDE, write(base)]), answer)
   assert.equal(ours.result.code, 0, ours.result.output)
   return [ours.requests, theirs.requests]
 }
@@ -64,3 +70,23 @@ for (const [name, [groups, sent]] of Object.entries(THREAD_PLANS)) {
     return sent
   }
 }
+
+const find = get('/find/${n}', extractor('x', 'find/([24])'))
+const EXTRACTED: Record<string, string> = {
+  'a missed value in a URL': group({ loops: 5 }, counter('n'), find, get('/use/${x}')),
+  'a header before its token': group({ loops: 5 }, counter('n'), headers({ Token: '${x}' }), find, get('/use')),
+  'a header before its login': group(
+    { loops: 2 },
+    headers({ Token: '${x}' }),
+    once(get('/in', extractor('x', '(in)'))),
+    get('/use'),
+  ),
+}
+
+for (const [name, groups] of Object.entries(EXTRACTED))
+  cases[`extracted: ${name}`] = async (folder) => {
+    const both = await sentByBoth(folder, groups, ({ url }) => ({ body: url }))
+    const [ours, theirs] = both.map((all) => all.map((one) => `${one.url} ${one.headers['token'] ?? '-'}`).join(', '))
+    assert.equal(ours, theirs)
+    return ours
+  }

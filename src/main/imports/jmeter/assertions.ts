@@ -102,10 +102,11 @@ interface JsonRule {
 }
 
 function jsonCheck(path: string | null, expected: string | null, rule: JsonRule): string | null {
-  if (path === null || expected === null) return null
+  if (path === null) return null
   const place = jsonPathOf(path)
   if (!rule.compares) return `${place} ${rule.isInverted ? 'not exists' : 'exists'}`
   if (rule.isNull) return `${place} ${rule.isInverted ? '!=' : '=='} null`
+  if (expected === null) return null
   const isText = !/^(?:-?\d+(?:\.\d+)?|true|false)$/.test(expected) && /^[\w @/:,-]*$/.test(expected)
   // A pattern is compared with the text of the value, whatever its type.
   if (rule.isPattern && !isText)

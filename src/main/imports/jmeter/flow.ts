@@ -25,7 +25,7 @@ export interface WrittenFlow {
   thinkTimes: Map<string, string>
 }
 
-export interface FlowSettings extends Pick<ThreadContext, 'size' | 'kept' | 'shared' | 'placeOf'> {
+export interface FlowSettings extends Pick<ThreadContext, 'size' | 'kept' | 'keptInUrls' | 'shared' | 'placeOf'> {
   hasTimers: boolean
   /** The same users execute several iterations. */
   hasUsers: boolean

@@ -45,7 +45,7 @@ export function functionValue(
     case 'time':
       return timeOf(first)
     case 'timeShift':
-      return second === '' ? dateOf(first, third) : fixedDate(first, second, third)
+      return shifted(first.trim(), second.trim(), third.trim())
     case 'RandomDate':
       return randomDate(first || 'yyyy-MM-dd', second, third)
     case 'threadNum':
@@ -120,6 +120,24 @@ function timeOf(format: string): FunctionValue | null {
   if (format === '') return { variable: 'now' }
   if (format === '/1000') return { variable: 'now s' }
   return dateOf(TIME_FORMATS[format] ?? format, '')
+}
+
+/** JMeter ignores a date or a shift that it cannot read. */
+function shifted(pattern: string, date: string, written: string): FunctionValue | null {
+  const shift = /^[+-]?P/i.test(written) ? written.replace(/^(PT?)-(\d+[DHMS])$/i, '-$1$2') : ''
+  return meansNow(date, pattern) ? dateOf(pattern, shift) : fixedDate(pattern, date, shift)
+}
+
+function meansNow(date: string, pattern: string): boolean {
+  return date === '' || (!/\d/.test(date) && /^$|[ydHms]/.test(pattern))
+}
+
+/** `__timeShift` from now by a random number of days, as a date without a time. @param shift as it is written. */
+export function randomShift([pattern, date]: readonly (string | null)[], shift = ''): FunctionValue | null {
+  const [, sign, min, max] = /^(-?)P\$\{__Random\((\d+),\s*(\d+),?\)\}D$/.exec(shift.trim()) ?? []
+  if (!pattern || typeof date !== 'string' || !meansNow(date, pattern) || !(Number(min) <= Number(max))) return null
+  if (!/^[yMd./-]+$/.test(pattern) || !parseDateFormat(pattern).ok) return null
+  return { variable: `date ${sign === '-' ? `-${max}d -${min}d` : `+${min}d +${max}d`} ${pattern}` }
 }
 
 /** @param shift as `P2D` or `-PT1H30M`. */

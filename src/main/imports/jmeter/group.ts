@@ -97,7 +97,7 @@ export class GroupReader {
     for (const sampler of samplers) this.#context.unread.addRequest(sampler, false)
     const placeOf = this.#places(group, load, samplers)
     const kept = keptIfMissing(reader.samplers, values, used)
-    const settings = { kept, size: load, shared: this.#shared, placeOf, hasTimers: options.thinkTime !== false }
+    const settings = { ...kept, size: load, shared: this.#shared, placeOf, hasTimers: options.thinkTime !== false }
     const flows = readers.map((one) => one.write({ ...settings, hasUsers: !load.isOnce && keepsUsers(load.load) }))
     const inGroup = <T>(translate: () => T): T => values.within(reader.values, translate)
     const steps = inGroup(() => new GroupSteps({ ...this.#context, placeOf }, samplers))

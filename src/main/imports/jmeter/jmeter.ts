@@ -57,7 +57,10 @@ export function parseJMeter(written: string, options: ImportOptions): Found {
   })
   const unread = new UnreadParts()
   const parts = planParts(top, values, notes, unread)
-  const elements = withModules(plan, parts.elementAt)
+  // If all thread groups are disabled, all are imported, with their variables.
+  const threadGroups = plan.children.filter(({ type }) => type.endsWith('ThreadGroup'))
+  const roots = threadGroups.some(({ isEnabled }) => isEnabled) ? [plan] : [plan, ...threadGroups]
+  const elements = roots.flatMap((root) => withModules(root, parts.elementAt))
   defineVariables(plan, elements, values)
   const data = new PlanData(values, notes, files)
   const passed = sharePassed([...new Set([...top.flatMap((one) => [one, ...one.all()]), ...elements])], values)

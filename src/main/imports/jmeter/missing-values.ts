@@ -3,6 +3,7 @@ import { argumentsOf } from './arguments.ts'
 import { extractedBy, type Extracted, type UsedNames } from './extractors.ts'
 import type { Sampler } from './sampler.ts'
 import type { PlanElement } from './plan.ts'
+import type { ThreadContext } from './thread-context.ts'
 import type { PlanValues } from './values.ts'
 
 /**
@@ -36,15 +37,20 @@ export function extractionsOf(
   )
 }
 
-/** The variables that keep their value if an extractor finds nothing, and are then sent. */
-export function keptIfMissing(samplers: readonly Sampler[], values: PlanValues, used: UsedNames): string[] {
+/** The variables that keep their value if an extractor finds nothing. */
+export function keptIfMissing(
+  samplers: readonly Sampler[],
+  values: PlanValues,
+  used: UsedNames,
+): Pick<ThreadContext, 'kept' | 'keptInUrls'> {
   const urls = samplers.map(({ element }) => unencodedIn(element)).join('\n')
-  return samplers.flatMap(({ scope }) =>
+  const names = samplers.flatMap(({ scope }) =>
     extractedBy(scope, values, used)
       .filter((one) => withFallback(one, null) !== one)
-      .map(({ name }) => name)
-      .filter((name) => values.isDefined(name) || !urls.includes(`\${${name}}`)),
+      .map(({ name }) => name),
   )
+  const keptInUrls = names.filter((name) => !values.isDefined(name) && urls.includes(`\${${name}}`))
+  return { kept: names.filter((name) => !keptInUrls.includes(name)), keptInUrls }
 }
 
 /** @param before the value of the variable before the extraction; null to keep whatever it has. */

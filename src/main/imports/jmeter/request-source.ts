@@ -16,8 +16,8 @@ export interface RequestSource {
   server?: string | undefined
   /** Scheme, host and port of an earlier request, for a link in its response. */
   hostBefore: () => string | null
-  /** Whether a text uses a value that only a later request extracts. */
-  isLater: (text: string) => boolean
+  /** Whether any request of the thread group extracts a variable. */
+  isExtracted: (name: string) => boolean
   /** A file of the plan; null if it is not available, which has been reported. */
   fileOf: (path: string) => Buffer | null
 }

@@ -122,7 +122,7 @@ function queryOf(source: RequestSource, hasQuery: boolean): string {
 }
 
 /** The headers of all managers in scope; for each name the nearest manager decides. */
-export function headersOf({ scope, values, place, notes, isLater }: RequestSource, url: string): ImportHeaders {
+export function headersOf({ scope, values, place, notes, isExtracted }: RequestSource, url: string): ImportHeaders {
   const headers = new ImportHeaders(notes)
   const seen = new Set<string>()
   for (const { properties } of scope.filter(({ type }) => type === 'HeaderManager')) {
@@ -135,10 +135,9 @@ export function headersOf({ scope, values, place, notes, isLater }: RequestSourc
     for (const { name, value } of own) {
       seen.add(name.toLowerCase())
       if (loginInHeader(value, values) !== null) continue
-      // Before the login, there is no token yet. JMeter would send the name of the variable.
-      const isNeeded = !isLater(value) && !isSetByTransport(name)
+      if (isSetByTransport(name)) continue
       const variable = (one: string): string | null => place.variable(one.startsWith('${') ? inHeader(name, one) : one)
-      if (isNeeded) headers.addIfSound(name, values.template(value, { ...place, variable }).trim())
+      headers.addIfSound(name, values.template(value, { ...place, variable, isUnset: isExtracted }).trim())
     }
   }
   if (seen.has('cookie') && scope.some(({ type }) => type === 'CookieManager')) notes.skip('Cookie', 'cookie-header')

@@ -1,3 +1,4 @@
+import { onlyLogs } from './logging-scripts.ts'
 import type { PlanElement } from './plan.ts'
 import { RANDOM } from './random-numbers.ts'
 import { endOfQuote, textOfExpression, unquoted, type Locals } from './script-values.ts'
@@ -49,8 +50,17 @@ export function isScript({ type }: PlanElement): boolean {
 /** Null if the element is not a script, or does more than set, extract or check values. */
 export function plainScript(element: PlanElement): PlainScript | null {
   if (!isScript(element)) return null
-  if (!known.has(element)) known.set(element, new ScriptReader().read(codeOf(element)))
+  if (!known.has(element)) known.set(element, new ScriptReader().read(codeOf(element)) ?? withoutEffect(element))
   return known.get(element)!
+}
+
+/** Only for processors: in a sampler or an assertion, an exception would be a failure. */
+function withoutEffect(element: PlanElement): PlainScript | null {
+  const code = codeOf(element)
+  const statements = element.type.endsWith('Processor') && code.length <= MAX_CHARACTERS ? statementsOf(code) : null
+  return statements !== null && onlyLogs(statements.join('\n'))
+    ? { sets: [], extracts: [], checks: [], shares: [] }
+    : null
 }
 
 function codeOf({ type, properties }: PlanElement): string {

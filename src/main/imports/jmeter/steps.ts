@@ -7,7 +7,6 @@ import { ImportNotes, type ImportOptions } from '../common/notes.ts'
 import { checksIn } from './assertions.ts'
 import { isTcp } from './element-kinds.ts'
 import { embeddedIn } from './embedded.ts'
-import { piecesOf } from './expressions.ts'
 import { noteMissing, withSelectorVariables, type Extracted, type UsedNames } from './extractors.ts'
 import type { WrittenFlow } from './flow.ts'
 import type { Sampler } from './sampler.ts'
@@ -180,15 +179,7 @@ export class GroupSteps {
           .slice(0, this.#drafts.indexOf(draft))
           .reduceRight<string | null>((found, one) => found ?? baseOf(settingsOf(one), values), null),
       server: options.server,
-      isLater: (text) =>
-        piecesOf(text).some(
-          (piece) =>
-            typeof piece === 'object' &&
-            'variable' in piece &&
-            this.#extracted.has(piece.variable) &&
-            variable(piece.variable) === null &&
-            !values.isDefined(piece.variable),
-        ),
+      isExtracted: (name) => this.#extracted.has(name),
       fileOf: (path) => files.upload(path, element.name),
     }
   }

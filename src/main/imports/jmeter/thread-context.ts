@@ -10,6 +10,8 @@ export interface ThreadContext extends TreeParts {
   size: GroupSize
   /** The variables that an extractor may leave as they are. */
   kept: readonly string[]
+  /** Like `kept`, but without a first value: until they have one, their requests fail unsent. */
+  keptInUrls: readonly string[]
   shared: SharedSequences
   /** The thread group becomes the setup or the teardown, which have no flow. */
   isStage: boolean

@@ -63,8 +63,10 @@ export class Usage {
     const namesIn = (elements: PlanElement[]): string[] =>
       elements.flatMap(({ properties }) => values.namesIn(properties.allText()))
     const ofType = (types: RegExp): string[] => namesIn(sampler.scope.filter(({ type }) => types.test(type)))
-    // A header with a token is left out until the token is extracted.
-    const inHeaders = ofType(IN_REQUEST).filter((name) => this.of(name).isExtracted || !values.isOnlyExtracted(name))
+    // In a login, a token that is not extracted yet has no earlier value, so the flow need not keep one.
+    const inHeaders = ofType(IN_REQUEST).filter(
+      (name) => reach.isFirst !== true || this.of(name).isExtracted || !values.isOnlyExtracted(name),
+    )
     this.#read([...namesIn([sampler.element]), ...inHeaders, ...neededOf(calls)], reach, known)
     for (const name of extractedIn(sampler.scope)) this.#write(name, reach, known).isExtracted = true
     this.#read(ofType(/Assertion$|Extractor$|^JSONPostProcessor$/), reach, known)

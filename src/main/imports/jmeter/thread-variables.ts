@@ -51,7 +51,7 @@ export class ThreadVariables {
    * @param login the controller whose steps are executed before the flow.
    */
   firstValues(login: ThreadNode | undefined): FlowPart[] {
-    const { usage, values, placeOf, kept, size } = this.#context
+    const { usage, values, placeOf, kept, keptInUrls, size } = this.#context
     return [...usage.variables].flatMap(([name, use]): FlowPart[] => {
       const ours = values.nameOf(name)
       if (this.#bindings.get(name) !== `step.${ours}` || !this.#isUsed(name)) return []
@@ -59,7 +59,11 @@ export class ThreadVariables {
       const isRepeated = use.writes.some(({ max, isFirst }) => !isFirst && (max > 1 || size.iterations > size.users))
       const mayStay =
         kept.includes(name) && (isRepeated || use.writes.length > 1 || use.isTested || values.isDefined(name))
-      if (!use.isReadEarly && !isOfOnce && !mayStay) return []
+      if (!use.isReadEarly && !isOfOnce && !mayStay) {
+        if (!keptInUrls.includes(name) || !isRepeated || size.iterations === size.users) return []
+        // A user keeps only those values for its next iteration that the flow sets.
+        return [{ if: `step.${ours} exists`, do: [{ set: ours, value: `{{step.${ours}}}` }] }]
+      }
       const value = isField(ours)
         ? '{}'
         : values.firstValue(

@@ -3,6 +3,7 @@ import { withLists } from '../../../shared/task/workload/enabled-steps.ts'
 import { isLoop, stepsIn } from '../../../shared/task/workload/flow.ts'
 import { nextRowsOf } from '../../../shared/task/workload/loop-rows.ts'
 import { formatThinkTime, MAX_THINK_MS, parseThinkTime } from '../../../shared/task/workload/steps.ts'
+import { sumOfPauses } from './pauses.ts'
 
 /** Shortens a flow without changing what it does. */
 
@@ -12,8 +13,7 @@ export function tidyFlow(flow: readonly FlowPart[], thinkTimes: Map<string, stri
   const addTo = (last: FlowPart | undefined, pause: string): boolean => {
     if (typeof last === 'object' && 'transaction' in last) return addTo(last.do.at(-1), pause)
     if (typeof last !== 'string' || steps.indexOf(last) !== steps.lastIndexOf(last)) return false
-    const [one, other] = [parseThinkTime(thinkTimes.get(last) ?? '0s')!, parseThinkTime(pause)!]
-    const sum = { minMs: one.minMs + other.minMs, maxMs: one.maxMs + other.maxMs }
+    const sum = sumOfPauses([parseThinkTime(thinkTimes.get(last) ?? '0s')!, parseThinkTime(pause)!])
     if (sum.maxMs <= MAX_THINK_MS) thinkTimes.set(last, formatThinkTime(sum))
     return sum.maxMs <= MAX_THINK_MS
   }

@@ -1,16 +1,12 @@
 import { formatThinkTime, MAX_THINK_MS } from '../../../shared/task/workload/steps.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { Sampler } from './sampler.ts'
+import { gaussianPause, pauseWith, sumOfPauses, type Pause } from './pauses.ts'
 import type { PlanElement } from './plan.ts'
 import { isScript } from './scripts.ts'
 import type { PlanValues } from './values.ts'
 
 /** Converts timers. Each timer in scope pauses before every request, so their pauses add up. */
-
-export interface Pause {
-  minMs: number
-  maxMs: number
-}
 
 /** Timers that set a rate, see `load.ts`. */
 export const RATE_TIMERS = /^(?:ConstantThroughputTimer|PreciseThroughputTimer|VariableThroughputTimer)$/
@@ -33,14 +29,13 @@ export function pauseIn(
   const pauses = scope
     .filter(({ type }) => type !== 'SyncTimer' || !areTogether)
     .map((element) => pauseOf(element, values, notes))
-  const sum = (key: keyof Pause): number =>
-    Math.min(
-      MAX_THINK_MS,
-      pauses.reduce((total, pause) => total + pause[key], 0),
-    )
-  if (sum('maxMs') === MAX_THINK_MS && pauses.every(({ maxMs }) => maxMs !== MAX_THINK_MS))
-    notes.skip(scope.at(-1)!.place, 'long-pause')
-  return { minMs: sum('minMs'), maxMs: sum('maxMs') }
+  const { minMs, maxMs } = sumOfPauses(pauses)
+  const longest = maxMs + Math.min(0, minMs)
+  if (longest > MAX_THINK_MS) notes.skip(scope.at(-1)!.place, 'long-pause')
+  // The mean is kept. It is reported if that costs more than a tenth of the spread.
+  if (longest < 0.9 * (maxMs - minMs))
+    for (const { type, place } of scope) if (/^(?:Gaussian|Poisson)/.test(type)) notes.skip(place, 'pause-spread')
+  return { minMs: Math.min(MAX_THINK_MS, Math.max(0, minMs)), maxMs: Math.min(MAX_THINK_MS, longest) }
 }
 
 /** As in the steps of a task: `500ms`, `1s-3s`. Undefined without a pause. */
@@ -66,11 +61,10 @@ function pauseOf(element: PlanElement, values: PlanValues, notes: ImportNotes): 
       return { minMs: delay, maxMs: longest }
     case 'UniformRandomTimer':
       return { minMs: delay, maxMs: longest + range }
-    // Tasks only have uniformly distributed pauses, so use the mean ± one standard deviation (`range`).
     case 'GaussianRandomTimer':
-      return { minMs: Math.max(0, delay - range), maxMs: longest + range }
+      return sumOfPauses([gaussianPause((delay + longest) / 2, range), pauseWith(0, (longest - delay) ** 2 / 12)])
     case 'PoissonRandomTimer':
-      return { minMs: delay + range, maxMs: longest + range }
+      return sumOfPauses([{ minMs: delay, maxMs: longest }, pauseWith(range, range)])
   }
   if (/Timer$/.test(type) && !RATE_TIMERS.test(type) && !isScript(element)) notes.skip(element.place, 'unsupported')
   return { minMs: 0, maxMs: 0 }

@@ -1,4 +1,5 @@
 import { isIP } from 'node:net'
+import { MAX_TIMEOUT_MS } from '../../../shared/task/schema/transport-schema.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { isHttp, isTcp } from './element-kinds.ts'
@@ -20,8 +21,7 @@ export function transportOf(
   const follow = samplers.map(followsRedirects).includes(true)
   const insecure = steps.some(({ request }) => /^https:/i.test(request.url))
   if (insecure) notes.take('insecure')
-  const timeouts = samplers.map((sampler) => timeoutOf(sampler, values))
-  const timeout = timeouts.includes(0) ? 0 : Math.max(...timeouts)
+  const timeout = groupTimeout(samplers, values, notes)
   const [proxy, ...others] = new Set(samplers.map((sampler) => proxyOf(sampler, values)))
   if (others.length > 0) notes.skip('HTTPSampler.proxyHost', 'only-some')
   const isHttp1 = insecure && !samplers.some(({ element }) => element.type.startsWith('HTTP2'))
@@ -32,12 +32,27 @@ export function transportOf(
   return {
     follow,
     ...(insecure ? { insecure } : {}),
-    ...(timeout > 0 ? { timeout: `${Math.round(timeout)}ms` } : {}),
+    ...(timeout === null ? {} : { timeout }),
     ...(isHttp1 ? { protocol: 'http1' } : {}),
     ...(keepAlive ? {} : { keepAlive: false }),
     ...(resolve.length > 0 ? { resolve } : {}),
     ...(proxy ? { proxy } : {}),
   }
+}
+
+/** Where JMeter waits without a limit, a task waits as long as it can. Null for the default timeout. */
+function groupTimeout(samplers: readonly Sampler[], values: PlanValues, notes: ImportNotes): string | null {
+  const unlimited = samplers.filter((sampler) => timeoutOf(sampler, values) === 0)
+  if (unlimited.length === 0) return `${Math.max(...samplers.map((sampler) => timeoutOf(sampler, values)))}ms`
+  const waiting = unlimited.filter(({ element }) => isHttp(element) || isTcp(element))
+  // WebSocket samplers always have a limit of a few seconds.
+  if (waiting.length < unlimited.length) {
+    if (waiting.length > 0) notes.skip('HTTPSampler.response_timeout', 'default-timeout')
+    return null
+  }
+  for (const name of ['HTTPSampler.connect_timeout', 'TCPSampler.ctimeout'])
+    if (waiting.some((one) => values.number(setting(settingsOf(one), name)) > 0)) notes.skip(name, 'connect-timeout')
+  return `${MAX_TIMEOUT_MS / 60_000}m`
 }
 
 function proxyOf(sampler: Sampler, values: PlanValues): string {

@@ -4,7 +4,7 @@ import type { ImportNotes } from '../common/notes.ts'
 import { encoded, templateOf, type Part, hashed } from '../common/template-parts.ts'
 import { VariableNames } from '../common/names.ts'
 import { piecesOf, type Piece } from './expressions.ts'
-import { functionValue, type FunctionContext, digestOf } from './functions.ts'
+import { functionValue, type FunctionContext, digestOf, randomShift } from './functions.ts'
 import { textOfExpression } from './script-values.ts'
 import { markedText } from '../common/check-variables.ts'
 
@@ -31,6 +31,8 @@ export interface PlanContext {
 export interface Place extends FunctionContext {
   /** Translates a JMeter variable, or a call that stores its result, to a task variable without braces. Null if it is not defined here. */
   variable: (name: string) => string | null
+  /** Whether a variable that is not defined here has no value in JMeter either. */
+  isUnset?: (name: string) => boolean
   /** Some values of a variable that comes from a data file. */
   examplesOf: (variable: string) => string | undefined
   /** The variable for a column of a CSV file, counted from 0; null if the file cannot be read. */
@@ -305,11 +307,8 @@ export class PlanValues {
     if (digest !== null) return [hashed(this.parts(digest.text, place, level), digest.name)]
     const scripted = textOfScript(piece)
     if (scripted !== null) return this.parts(scripted, place, level)
-    const found = functionValue(
-      call,
-      given.map((one) => this.fixed(one)),
-      place,
-    )
+    const fixed = given.map((one) => this.fixed(one))
+    const found = functionValue(call, fixed, place) ?? (call === 'timeShift' ? randomShift(fixed, given[2]) : null)
     if (found === null) return this.#unknown(written)
     if ('text' in found) return [found.text]
     if (found.variable.startsWith('env.')) this.env[found.variable.slice(4)] ??= ''
@@ -337,6 +336,7 @@ export class PlanValues {
     const written = this.#defined.get(name)
     if (written === undefined) {
       // JMeter sends a variable that the plan does not define as it is written.
+      if (place.isUnset?.(name) === true) return [`\${${name}}`]
       if (this.#context.isSet(name)) return this.#unknown(`\${${name}}`)
       this.#notes.skip(`\${${name}}`, 'undefined')
       return [`\${${name}}`]

@@ -204,6 +204,9 @@ export const imports = {
   'imports.skipped.fewer-rounds': 'It is repeated at most {most} times.',
   'imports.skipped.whole-child': 'The chosen child is executed whole, and no other replaces it if it sends nothing.',
   'imports.skipped.plain-setup': 'Each of its requests is sent once, without its controllers and changing variables.',
+  'imports.skipped.pause-spread': 'The pauses have the same mean as in JMeter, but vary less.',
+  'imports.skipped.default-timeout':
+    'JMeter waits for these responses without a limit. Beside WebSocket steps, the default timeout applies.',
   'imports.skipped.long-pause': 'The pause is shortened to 10 minutes.',
   'imports.skipped.row-per-iteration': 'Each iteration reads one row.',
   'imports.skipped.choose-data': 'This file is needed and cannot be read from here: choose it in the Data tab.',

@@ -183,6 +183,8 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.fewer-rounds': '最多重复 {most} 次。',
   'imports.skipped.whole-child': '选中的子元素会完整执行；即使它不发送请求，也不会改选其他子元素。',
   'imports.skipped.plain-setup': '其中每个请求只发送一次，不使用其控制器和会变化的变量。',
+  'imports.skipped.pause-spread': '暂停的平均时长与 JMeter 相同，但波动较小。',
+  'imports.skipped.default-timeout': 'JMeter 会无限期等待这些响应；与 WebSocket 步骤一起使用时，采用默认超时。',
   'imports.skipped.long-pause': '暂停缩短为 10 分钟。',
   'imports.skipped.row-per-iteration': '每次迭代读取一行。',
   'imports.skipped.choose-data': '需要此文件，但无法从这里读取：请在“数据”标签页中选择它。',

@@ -12,7 +12,7 @@ import { readTargetUrl } from '../request/target-url.ts'
  */
 
 /** The histograms record response times up to ten minutes. */
-const MAX_TIMEOUT_MS = 600_000
+export const MAX_TIMEOUT_MS = 600_000
 const MAX_PEM = 262_144
 /** The limit of OpenSSL, in characters. */
 const MAX_PASSPHRASE = 1024

@@ -56,7 +56,7 @@ describe('a JMeter plan', () => {
     expect(skippedOf(result)).toEqual({})
   })
 
-  it('logs in with rows of a CSV file, and sends the token in later requests only', async () => {
+  it('logs in with rows of a CSV file, and sends the token', async () => {
     const csv = element('CSVDataSet', 'Users', {
       filename: 'C:\\plans\\data\\users.csv',
       delimiter: ';',
@@ -89,7 +89,7 @@ describe('a JMeter plan', () => {
       Login: {
         method: 'POST',
         url: `${SHOP}/login`,
-        headers: { 'Content-Type': 'application/json' },
+        headers: { 'Content-Type': 'application/json', Authorization: 'Bearer {{step.token}}' },
         body: '{"email":"{{users.email}}","password":"{{users.password}}"}',
       },
       Orders: {

@@ -227,7 +227,7 @@ describe('a WebSocket sampler of a JMeter plan', () => {
       { url, expect: 'pong' },
       { url, close: true },
     ])
-    expect(skipped).toEqual([])
+    expect(skipped).toMatchObject([{ sentence: { key: 'imports.skipped.default-timeout' } }])
   })
 
   it('only opens a connection if nothing is sent', async () => {

@@ -10,7 +10,7 @@ import { totalIterations } from '../../../../src/shared/task/load/load.ts'
 import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { skippedOf } from '../imported.ts'
-import { element, group, importPlan, plan, readerOf } from './plan-text.ts'
+import { element, group, headers, importPlan, plan, readerOf } from './plan-text.ts'
 import {
   extractor,
   action,
@@ -21,6 +21,7 @@ import {
   get,
   loop,
   module,
+  once,
   random,
   timer,
   when,
@@ -119,4 +120,66 @@ it('falls back on an outer extractor if the nearest finds nothing', async () => 
     x_outer_1: 'body "(a)" or "{{step.x}}"',
     x: 'body "(b)" or "{{step.x_outer_1}}"',
   })
+})
+
+const randomTimer = (kind: string, delay: number, range: number): string =>
+  element(`${kind}RandomTimer`, kind, { 'ConstantTimer.delay': `${delay}`, 'RandomTimer.range': `${range}` })
+
+it.each([
+  ['a Gaussian timer', randomTimer('Gaussian', 500, 100), '327ms-673ms', {}],
+  ['a Poisson timer', randomTimer('Poisson', 100, 300), '370ms-430ms', {}],
+  ['two timers', timer(0, 300) + timer(0, 400), '100ms-600ms', {}],
+  ['a wide Gaussian timer', randomTimer('Gaussian', 0, 100), '0s-159ms', { '/b / Gaussian': 'pause-spread' }],
+])('keeps the mean and the spread of %s, or reports it', async (_, timers, range, notes) => {
+  const result = await imported(group({}, a, get('/b', timers)))
+  expect(result.spec.steps![0]!.thinkTime).toContain(range)
+  expect(skippedOf(result)).toEqual(notes)
+})
+
+it('keeps an extracted value of a URL for the next iteration', async () => {
+  const { spec } = await imported(group({ loops: 2 }, get('/a', extractor('x', '(a)')), x))
+  expect(spec.flow![0]).toEqual({ if: 'step.x exists', do: [{ set: 'x', value: '{{step.x}}' }] })
+  expect(spec.steps![0]!.extract).toEqual({ x: 'body "(a)" or keep' })
+})
+
+it('sends a header as it is written until the login has extracted its token', async () => {
+  const { spec, skipped } = await imported(
+    group({ loops: 2 }, headers({ T: '${x}' }), once(get('/a', extractor('x', '(a)'))), b),
+  )
+  expect(spec.steps).toMatchObject([
+    { once: 'user', request: { headers: { T: '${x}' } } },
+    { request: { headers: { T: '{{step.x}}' } } },
+  ])
+  expect(skipped).toEqual([])
+})
+
+it('waits as long as it can without a response timeout', async () => {
+  expect((await imported(group({}, a))).spec.transport.timeout).toBe('10m')
+})
+
+it('defines the variables of thread groups that are all disabled', async () => {
+  const { spec } = await imported(group({}, defined({ x: '7' }), x).replace('enabled="true"', 'enabled="false"'))
+  expect(spec.vars).toEqual({ x: '7' })
+})
+
+it.each([
+  ['log.warn("none")', 0],
+  ['vars.put("n", "1")', 1],
+  ['prev.successful = false', 1],
+  ['log.warn(vars.remove("n"))', 1],
+  ['log.warn("${__setProperty(n,1)}")', 1],
+])('reports a script only if it does more than log: %s', async (statement, notes) => {
+  const script = `def n = vars.get("n")\nif (n.equals("0")) { ${statement} }`
+  expect((await imported(group({}, get('/a', element('JSR223PostProcessor', 'S', { script }))))).skipped).toHaveLength(
+    notes,
+  )
+})
+
+it('needs no expected value for a JSON assertion that does not compare', async () => {
+  const assertion = element('JSONPathAssertion', 'J', {
+    JSON_PATH: '$.id',
+    EXPECTED_VALUE: '${x}',
+    JSONVALIDATION: false,
+  })
+  expect((await imported(group({}, get('/a', assertion)))).spec.checks).toEqual(['$.id exists'])
 })
