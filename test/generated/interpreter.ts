@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { FlowPart, Loop } from '../../src/shared/task/task.ts'
 import { CODES, type Step, type Workload } from './generator.ts'
 import type { Answer, Entry } from './server.ts'
+import { maySkipRows } from '../../src/shared/task/workload/loop-rows.ts'
 
 /**
  * The rules of docs/steps.md and docs/flow.md as a program, without any code of the engine. It executes a task with the
@@ -79,6 +80,7 @@ class Iteration {
   #failed = false
   readonly #firstCode: number
   #codesTaken = 0
+  readonly #codes: number[] = []
 
   constructor(workload: Workload, user: User, requests: Entry[], counts: Counts) {
     this.#workload = workload
@@ -222,13 +224,19 @@ class Iteration {
     const sendsToken = this.#logins.length > 0 && step.once !== 'user'
     same(`method ${where}`, sent.method, method)
     same(`value ${where}`, sent.query.value, value)
-    const round = step.once === undefined ? Math.max(0, this.#codesTaken - 1) : 0
-    same(`row of the round ${where}`, Number(sent.query.code), ((this.#firstCode - 1 + round) % CODES) + 1)
+    same(`row of the round ${where}`, Number(sent.query.code), this.#codeOf(step, Number(sent.query.code)))
     same(`token ${where}`, sent.authorization, sendsToken ? `Bearer ${values['token']}` : undefined)
     same(`cookies ${where}`, sent.cookies, [...cookies].map((pair) => pair.join('=')).sort())
     if (answer.cookie !== undefined && this.#workload.cookies !== false) cookies.set(...answer.cookie)
     if (answer.status === 302) return this.#send(step, group, 'GET', value)
     return answer.status === 307 ? this.#send(step, group, method, value) : answer
+  }
+
+  /** If the number of rounds varies, other users take rows in between. All requests of a round still have the same. */
+  #codeOf(step: Step, sent: number): number {
+    const taken = step.once === undefined ? this.#codesTaken : 0
+    if (maySkipRows(this.#workload, 'codes')) return (this.#codes[taken] ??= sent)
+    return ((this.#firstCode - 1 + Math.max(0, taken - 1)) % CODES) + 1
   }
 
   /** Returns false if the step fails for lack of this value. */

@@ -10,7 +10,6 @@ import { uploadsOf } from '../core/task/request/uploads.ts'
 import { verifyUploads } from './upload-files.ts'
 import { maySkipRows, rowsPerIteration } from '../../shared/task/workload/loop-rows.ts'
 import { jsonColumnsOf } from '../core/task/request/json-columns.ts'
-import { greatestDivisor } from '../core/divisor.ts'
 
 /**
  * Prepares the data files of a task for reading rows by number, on the machine that sends the load. Throws AppError
@@ -27,20 +26,17 @@ export async function openData(
     const opened = await openOne(name, spec, onNote)
     rows.push({
       ...opened,
-      stride: spec.rowsPerUser ?? strideOf(task, opened),
+      ...(spec.rowsPerUser === undefined ? orderOf(task, opened) : { stride: spec.rowsPerUser }),
       jsonColumns: jsonColumnsOf({ ...task, data }, name),
     })
   }
   return rows
 }
 
-function strideOf(task: Pick<TaskSpec, 'flow'>, { name, mode, rows }: SharedRows): number {
-  let stride = rowsPerIteration(task, name)
-  if (mode !== 'sequential' || rows < 2 || !maySkipRows(task, name)) return stride
-  // With a common divisor, each pass through the file would skip the same rows.
-  stride %= rows
-  while (greatestDivisor(stride, rows) > 1) stride++
-  return stride
+function orderOf(task: Pick<TaskSpec, 'flow'>, { name, mode }: SharedRows): Pick<SharedRows, 'stride' | 'isOnDemand'> {
+  return mode === 'sequential' && maySkipRows(task, name)
+    ? { isOnDemand: true }
+    : { stride: rowsPerIteration(task, name) }
 }
 
 async function openOne(name: string, spec: DataSpec, onNote: (note: Problem) => void): Promise<SharedRows> {

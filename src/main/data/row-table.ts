@@ -14,6 +14,8 @@ export interface SharedRows {
   rowOffset?: number
   /** The distance between the first rows of two iterations, or of two users. Default: 1. */
   stride?: number
+  /** Loops take a varying number of rows, so each thread reads on from where it is. */
+  isOnDemand?: true
   columns: string[]
   /** Their cells follow those of `columns`, see `json-columns.ts`. */
   jsonColumns?: string[]

@@ -13,6 +13,7 @@ const csv = { csv: 'b.csv', content: 'zip,note\n1,"a""b"\n02,' }
 it.each([
   [jsonl, '[{{json b.zip}},{{json b.note}}]', ['["12345",null]', '[7,"true"]'], true],
   [jsonl, '[{{json b.n}},{{json b.o}},"{{json b.zip}}"]', ['[10.50,null,"12345"]', '[null,{"ü":[]},"7"]'], true],
+  [{ ...jsonl, content: `[${LINES.join()}]` }, '[{{json b.n}}]', ['[10.50]', '[null]'], true],
   [jsonl, '{{json b}}', LINES, true],
   [jsonl, '["{{b.note}}"]', ['[""]', '["true"]'], false],
   [csv, '{{json b}}', [String.raw`{"zip":"1","note":"a\"b"}`, '{"zip":"02","note":""}'], true],

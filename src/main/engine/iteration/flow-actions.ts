@@ -8,8 +8,8 @@ import { numberInTurn } from '../request/random-values.ts'
 import { valueOf } from '../request/variables.ts'
 import type { IterationValues } from './conditions.ts'
 import type { Assignment, Instruction } from './flow-instructions.ts'
-import { greatestDivisor } from '../../core/divisor.ts'
 import { fieldWriter } from './value-fields.ts'
+import { UnusedNumbers } from './unused-numbers.ts'
 
 /** Compiles the parts of a flow that pause, set a value or count. */
 
@@ -17,6 +17,8 @@ export interface ActionContext {
   flow: readonly FlowPart[]
   values: IterationValues
   placeOf: (name: string) => number
+  /** Receives the shared counters that iterations reach unequally often, by name. */
+  counters: Map<string, UnusedNumbers>
 }
 
 /** @param seed differs for each action. */
@@ -61,10 +63,11 @@ function compileCounter(
     const [least, most] = (['min', 'max'] as const).map((end) =>
       sumOfFlow(context.flow, end, () => 0, undefined, assigns),
     )
-    let stride = most!
-    // With a common divisor, each pass would skip the same numbers.
-    if (least !== most && to !== undefined) while (greatestDivisor(stride, length) > 1) stride++
-    return ({ n }, before) => written(from + by * (((n - 1) * stride + before) % length))
+    const nth = (index: number): string => written(from + by * (index % length))
+    if (least === most) return ({ n }, before) => nth((n - 1) * most! + before)
+    const numbers = context.counters.get(count) ?? new UnusedNumbers(most!)
+    context.counters.set(count, numbers)
+    return () => nth(numbers.take())
   }
   const place = context.placeOf(count)
   return ({ values }) => {

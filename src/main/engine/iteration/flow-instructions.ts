@@ -55,7 +55,7 @@ export type Instruction =
   | { do: 'choose'; ends: number[]; starts: number[]; seed: number }
   | { do: 'go'; to: number }
   /** Takes the next row of a data file. */
-  | { do: 'row'; data: string }
+  | { do: 'row'; data: string; nextRound: ((n: number) => number) | undefined }
   | { do: 'begin' | 'end'; transaction: number }
 
 /** How often the iterations of this thread have passed a block, and how often they have executed its `do` in all. */

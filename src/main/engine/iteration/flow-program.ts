@@ -4,7 +4,7 @@ import { isAction, isLoop, repetitionsOf, transactionsIn } from '../../../shared
 import type { FlowBlock, FlowPart } from '../../../shared/task/task.ts'
 import { numberInTurn } from '../request/random-values.ts'
 import type { FlowAction } from '../../../shared/task/flow-action.ts'
-import { compileAction } from './flow-actions.ts'
+import { compileAction, type ActionContext } from './flow-actions.ts'
 import type { Iteration } from './iteration.ts'
 import { compileLoop } from './loops.ts'
 import type { ParallelStep } from './parallel-steps.ts'
@@ -31,6 +31,7 @@ export class FlowProgram {
   readonly #instructions: readonly Instruction[]
   /** Where each iteration is, by its slot. */
   readonly #positions: Position[] = []
+  readonly #counters: ActionContext['counters'] = new Map()
 
   /** @param steps names of all steps. @param placeOf index of an extracted value. */
   constructor(
@@ -49,10 +50,16 @@ export class FlowProgram {
       transactionOf: (name) => this.transactions.indexOf(name),
       placeOf,
       values: values.stepNames ?? [],
+      data: values.data,
       conditionOf: (text) => compileCondition(text, placeOf, values),
       seed: seed ^ 0x51ed270b,
       actionOf: (action) =>
-        compileAction(action, seed ^ Math.imul(instructions.length + 1, 0x27d4eb2f), { flow, values, placeOf }),
+        compileAction(action, seed ^ Math.imul(instructions.length + 1, 0x27d4eb2f), {
+          flow,
+          values,
+          placeOf,
+          counters: this.#counters,
+        }),
     })
     this.groups = groups
     this.#instructions = instructions
@@ -61,6 +68,7 @@ export class FlowProgram {
   /** The first step of an iteration. */
   first(iteration: Iteration): number {
     const position = this.#atStart(iteration)
+    if (this.#counters.size > 0) for (const numbers of this.#counters.values()) numbers.add(iteration)
     const step = this.#stepFrom(0, position, iteration)
     if (step >= 0 || iteration.loopFailure !== null) return step
     // Iterations that send nothing must not keep the thread busy.
@@ -175,7 +183,7 @@ function follow(
       return starts[chosen(ends, position.random(seed, at, n))]!
     }
     case 'row':
-      iteration.takeRow(instruction.data)
+      iteration.takeRow(instruction.data, instruction.nextRound?.(iteration.n))
       return at + 1
     case 'go':
       return instruction.to
@@ -223,6 +231,7 @@ interface Names {
   conditionOf: (text: string) => (iteration: Iteration) => boolean
   /** Names of the extracted values. */
   values: readonly string[]
+  data: IterationValues['data']
   seed: number
   actionOf(action: FlowAction): Instruction
 }
@@ -284,6 +293,7 @@ function compile(parts: readonly FlowPart[], program: Instruction[], names: Name
 }
 
 function compileRound(loop: FlowBlock & { do: FlowPart[] }, program: Instruction[], names: Names): void {
-  for (const name of nextRowsOf(loop)) program.push({ do: 'row', data: name })
+  for (const name of nextRowsOf(loop))
+    program.push({ do: 'row', data: name, nextRound: names.data.get(name)?.nextRound })
   compile(loop.do, program, names)
 }

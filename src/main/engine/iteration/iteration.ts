@@ -168,9 +168,9 @@ export class Iteration {
     this.isUnanswered ||= lacksResponse(kind)
   }
 
-  takeRow(data: string): void {
+  takeRow(data: string, round?: number): void {
     this.#rounds ??= new Map()
-    this.#rounds.set(data, (this.#rounds.get(data) ?? -1) + 1)
+    this.#rounds.set(data, round ?? (this.#rounds.get(data) ?? -1) + 1)
   }
 
   /** Which of its rows the iteration uses now, from 0. A login that interrupts a loop uses the row of the first login. */

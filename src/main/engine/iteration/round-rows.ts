@@ -17,7 +17,7 @@ export function withRoundRows(
     const rows = data.get(name)
     if (rows === undefined) continue
     const row: Rows['row'] = (n) => rows.row(n, roundOf(name))
-    all.set(name, { columns: rows.columns, last: rows.last, changes: true, row })
+    all.set(name, { columns: rows.columns, last: rows.last, changes: true, row, nextRound: rows.nextRound })
   }
   return all
 }

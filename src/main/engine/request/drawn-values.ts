@@ -54,7 +54,9 @@ export function withDrawn({ draw }: Pick<TaskSpec, 'draw'>, sources: ValueSource
   const isOpen = Object.values(draw)
     .flatMap(variablesOf)
     .every((variable) => variable.kind !== 'data' || variable.data === DRAWN || sources.data.has(variable.data))
-  return isOpen ? { ...sources, data: new Map([...sources.data, [DRAWN, new DrawnRow(draw, sources)]]) } : sources
+  return isOpen
+    ? { ...sources, data: new Map<string, Rows>([...sources.data, [DRAWN, new DrawnRow(draw, sources)]]) }
+    : sources
 }
 
 /** The drawn values of at least this many recent iterations are kept, which is the default limit of those in flight. */

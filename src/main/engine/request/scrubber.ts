@@ -71,8 +71,12 @@ export function secretsOfRows(
 ): string[] {
   return Object.entries(data).flatMap(([name, file]) => {
     const { secret = [] } = withNamedSecrets(file)
-    const cursor = secret.length === 0 ? undefined : rows.get(name)
-    return cursor?.row(n, round).filter((_, i) => secret.includes(cursor.columns[i]!)) ?? []
+    const cursor = secret.length === 0 && file.jsonl === undefined ? undefined : rows.get(name)
+    const nestedIn = (cell: string): string[] =>
+      /^[[{]/.test(cell) ? secretsOfValues(secretsInBody(cell.slice(0, SEARCHED_CHARACTERS))) : []
+    return (
+      cursor?.row(n, round).flatMap((cell, i) => (secret.includes(cursor.columns[i]!) ? cell : nestedIn(cell))) ?? []
+    )
   })
 }
 

@@ -203,6 +203,8 @@ export interface Rows {
   row(n: number, round?: number): readonly string[]
   /** The row can change during an iteration. */
   readonly changes?: boolean
+  /** Only with `isOnDemand`: returns the `round` that gives iteration `n` the next row of this thread. */
+  readonly nextRound?: ((n: number) => number) | undefined
 }
 
 /**
@@ -218,6 +220,7 @@ export class DataCursor implements Rows {
   readonly #rows: number
   readonly #offset: number
   readonly #stride: number
+  readonly nextRound: Rows['nextRound']
   readonly #numbering: (() => UserNumbering | undefined) | undefined
   readonly #userOfIteration: ReadonlyMap<number, number> | undefined
   /** The row returned last, cached because its columns are read one by one. */
@@ -238,6 +241,7 @@ export class DataCursor implements Rows {
     this.#stride = shared.stride ?? 1
     this.columns = [...shared.columns, ...(shared.jsonColumns ?? []).map(jsonColumnName)]
     this.last = shared.mode === 'unique' ? Math.floor(shared.rows / this.#stride) : Infinity
+    this.nextRound = shared.isOnDemand && readingOn(shared.rows)
     this.#table = new RowTable(shared)
     this.#random = shared.mode === 'random'
     this.#seed = seed
@@ -282,6 +286,17 @@ export function lastRowOf(spec: Pick<TaskSpec, 'request' | 'steps' | 'draw'>, da
     variable.kind === 'data' ? [data.get(variable.data)?.last ?? Infinity] : [],
   )
   return Math.min(Infinity, ...used)
+}
+
+/** Multiples of this ratio spread the first rows of any number of threads evenly over a file. */
+const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2
+
+function readingOn(rows: number): (n: number) => number {
+  let next: number | undefined
+  return (n) => {
+    next ??= Math.floor((((n - 1) * GOLDEN_RATIO) % 1) * rows)
+    return next++ - (n - 1)
+  }
 }
 
 /** A value that `auth` or an upload puts into requests; templates in a task cannot refer to it. */

@@ -1,6 +1,5 @@
 import type { Counter } from '../../../shared/task/flow-action.ts'
 import type { FlowChoice, FlowPart } from '../../../shared/task/task.ts'
-import { greatestDivisor } from '../../core/divisor.ts'
 import { escaped } from '../common/extractions.ts'
 import { oneOf } from './thread-variables.ts'
 
@@ -56,4 +55,8 @@ export function switched(value: string, branches: readonly { name: string; parts
     { if: test('not matches', keys.join('|')), do: [replaced] },
     ...branches.map(({ parts }, i) => ({ if: test('matches', keys[i]!), do: parts })),
   ]
+}
+
+function greatestDivisor(a: number, b: number): number {
+  return b === 0 ? a : greatestDivisor(b, a % b)
 }

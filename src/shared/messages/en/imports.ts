@@ -195,7 +195,7 @@ export const imports = {
     'The file is too large to be converted, and is read as standard CSV. JMeter reads some rows differently.',
   'imports.skipped.number-format': 'Its format is not used.',
   'imports.skipped.skips-values':
-    'Users share it, but not all iterations reach it equally often. Some of its rows or numbers are left out.',
+    'Users share it, but not all iterations reach it equally often. Rows or numbers may be left out or repeated, and users may reach the end of a file early.',
   'imports.skipped.counter': 'The iteration number is used instead, starting at 1.',
   'imports.skipped.only-request': 'A task over TCP sends its request without timers and controllers.',
   'imports.skipped.own-counter': 'Each thread group counts by itself.',

@@ -174,7 +174,8 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.charset': '这些请求中的变量和部分文本改用 UTF-8 发送。',
   'imports.skipped.large-data': '文件太大，无法转换，将按标准 CSV 读取。某些行的值与 JMeter 读到的不同。',
   'imports.skipped.number-format': '不使用其格式。',
-  'imports.skipped.skips-values': '多个用户共用它，但各次迭代执行到它的次数不同，因此会跳过部分行或数字。',
+  'imports.skipped.skips-values':
+    '用户共用它，但各次迭代到达它的次数不同。部分行或编号可能被跳过或重复，用户也可能提前读到文件末尾。',
   'imports.skipped.counter': '改用迭代序号，从 1 开始。',
   'imports.skipped.only-request': 'TCP 任务只发送请求，不使用定时器和控制器。',
   'imports.skipped.own-counter': '每个线程组各自计数。',

@@ -1,4 +1,4 @@
-import { parseExactly } from '../../long-numbers.ts'
+import { parseAsWritten, parseExactly } from '../../long-numbers.ts'
 import { msg } from '../../messages/en/data.ts'
 import type { Text } from '../../messages/message.ts'
 import { problem, type Problem } from '../../errors.ts'
@@ -261,13 +261,13 @@ function textOfLines(values: readonly unknown[]): string {
 
 /** Converts a JSON array of objects, a common export format, to one object per line. */
 function linesOf(text: string): string {
-  const value = text.trimStart().startsWith('[') ? valueOf(text) : undefined
+  const value = text.trimStart().startsWith('[') ? valueOf(text, parseAsWritten) : undefined
   return Array.isArray(value) ? textOfLines(value) : text
 }
 
-function valueOf(text: string): unknown {
+function valueOf(text: string, parse: (text: string) => unknown = parseExactly): unknown {
   try {
-    return parseExactly(text)
+    return parse(text)
   } catch {
     return undefined
   }

@@ -19,12 +19,12 @@ const taskOf = (flow: unknown[], site = 'http://127.0.0.1:1') => ({
   steps: [{ name: 'send', request: { url: `${site}/{{step.n}}` } }],
 })
 
-async function sentBy(flow: unknown[], more: object = {}): Promise<string[]> {
+async function sentBy(flow: unknown[], more: object = {}, threads = 2): Promise<string[]> {
   const sent: string[] = []
   const site = await startSite(({ path }) => ({ json: sent.push(path.slice(1)) }))
   const { aggregate } = await runFlow(
     { ...taskOf(flow, site), ...more },
-    { threads: JSON.stringify(flow).includes('shared') ? 2 : 1 },
+    { threads: JSON.stringify(flow).includes('shared') ? threads : 1 },
   )
   expect(aggregate.ledger()).toMatchObject({ started: 4, completed: 4, failed: 0 })
   return sent.sort()
@@ -40,6 +40,12 @@ it.each([
   [[{ pause: '0s' }, { count: 'n' }, { if: 'step.n == 2', do: ['send'] }], '2 2'],
 ])('two users execute %j', async (flow, expected) => {
   expect((await sentBy(flow)).join(' ')).toBe(expected)
+})
+
+it('a shared counter in a loop of varying length leaves no gaps on one thread, and repeats nothing on two', async () => {
+  const flow = [{ until: 'step.n exists', limit: 1000, do: twice({ count: 'n', shared: true }) }]
+  expect((await sentBy(flow, {}, 1)).join(' ')).toBe('1 2 3 4 5 6 7 8')
+  expect(new Set(await sentBy(flow)).size).toBe(8)
 })
 
 it('draws a value each time that it is set, and keeps it for the user', async () => {

@@ -43,6 +43,18 @@ it('draws a random row in each round, which drawn values follow', async () => {
   expect(sent).toEqual([...new Set(sent)].flatMap((row) => [row, row]))
 })
 
+it('takes sequential rows one after the other if the number of rounds varies', async () => {
+  const task = { load: { users: 2, iterations: 8 }, flow: [loop('1-5', 'use')], data: codes('sequential', 50) }
+  const sent = await rowsSent((steps) => ({ ...task, steps }))
+  expect(sent.sort((a, b) => a - b)).toEqual(upTo(sent.length))
+})
+
+it('masks a password inside a value of a JSON row', async () => {
+  const site = await startSite(() => ({ status: 500, json: { error: 'opensesame is wrong' } }))
+  const data = { codes: { jsonl: 'a.jsonl', content: '{"id":1,"user":{"password":"opensesame"}}' } }
+  expect((await tryOnce(requireTaskSpec({ load, data, steps: stepsTo(site) }))).body).toContain('••• is wrong')
+})
+
 it('reaches all sequential rows although a loop ends before its limit', async () => {
   const flow = [{ until: 'codes.id exists', nextRow: ['codes'], do: ['use'] }]
   const task = { load: { users: 1, iterations: 5 }, flow, data: codes('sequential', 5) }
