@@ -1,5 +1,5 @@
 import { createPinia, setActivePinia } from 'pinia'
-import { expect, test, vi } from 'vitest'
+import { afterAll, expect, test, vi } from 'vitest'
 import { createApp, nextTick } from 'vue'
 import { useHistoryFilter } from '../../../src/renderer/src/history/use-history-filter.ts'
 import { BRIDGE } from '../../../src/renderer/src/stores/bridge.ts'
@@ -8,6 +8,9 @@ import { useTasks } from '../../../src/renderer/src/stores/tasks.ts'
 import { createScriptedBridge, emptyScript } from '../scripted-bridge.ts'
 import { runView } from '../synthetic-run.ts'
 
+// Test files share their modules. Those that another file has loaded would not see these mocks, and the reverse.
+vi.hoisted(() => vi.resetModules())
+afterAll(() => void vi.resetModules())
 vi.mock('../../../src/renderer/src/locales/use-text.ts', () => ({ useText: () => ({ t: (key: string) => key }) }))
 
 test('the runs of a task that is no longer stored can be chosen by its name', async () => {

@@ -1,5 +1,5 @@
 import { createPinia, setActivePinia } from 'pinia'
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { createApp } from 'vue'
 import { useStart } from '../../../src/renderer/src/composables/use-start.ts'
 import { storeDraft } from '../../../src/renderer/src/editor/draft-storage.ts'
@@ -7,6 +7,9 @@ import { emptyForm } from '../../../src/renderer/src/editor/task-form.ts'
 import { BRIDGE } from '../../../src/renderer/src/stores/bridge.ts'
 import { useNotices } from '../../../src/renderer/src/stores/notices.ts'
 
+// Test files share their modules. Those that another file has loaded would not see these mocks, and the reverse.
+vi.hoisted(() => vi.resetModules())
+afterAll(() => void vi.resetModules())
 vi.mock('../../../src/renderer/src/locales/use-text.ts', () => ({ useText: () => ({ t: (key: string) => key }) }))
 vi.mock('vue-router', () => ({ useRouter: () => ({ push: async () => undefined }) }))
 
