@@ -103,7 +103,7 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
   const shared = sharedSettings(limited, notes)
   if (shared.has('strictSSL')) notes.take('insecure')
   const { vars, env } = variables
-  const { requests, draw } = withUsedValues(found, variables.draw)
+  const { requests, draw } = withUsedValues(found, variables.draw.entries())
   const spec = assemble(
     withRawBodies(requests, (variable) => variables.valuesOf(variable)),
     {
@@ -183,7 +183,8 @@ function stepsOf(
     if (login !== null && hasOwnAuth) notes.skip(`${leaf.name}: user:password@`, 'overridden')
     const { auth, authorized } = scripts.authorization(hasOwnAuth ? leaf.auth : login)
     const request = authorized(plain)
-    const { vars, env, draw } = variables
+    const { vars, env } = variables
+    const draw = variables.draw.entries()
     // Skip the test scripts of a request that is left out, because there is no response to take values from.
     if (!isSound({ name: leaf.name, request }, { vars, env, draw, ...(data && { data }) }, notes)) return []
     const { checks, extract } = scripts.run(leaf.events, 'test')

@@ -1,4 +1,4 @@
-import type { ScriptValue } from './script-values.ts'
+import { asConverted, textPartsOf, type ScriptValue } from './script-values.ts'
 
 /** Calculates with known numbers, dates and random numbers. Null if the result is unknown. */
 export function calculated(left: ScriptValue, operator: string, right: ScriptValue): ScriptValue | null {
@@ -40,16 +40,30 @@ function ofTime({ time }: Extract<ScriptValue, { is: 'time' }>, operator: string
 }
 
 function ofRandom(
-  { from, to, isWhole }: Extract<ScriptValue, { is: 'random' }>,
+  { from, to, isWhole, origin }: Extract<ScriptValue, { is: 'random' }>,
   operator: string,
   by: number,
 ): ScriptValue | null {
   const shift = operator === '+' ? by : operator === '-' ? -by : null
   if (shift !== null)
-    return { is: 'random', from: from + shift, to: to + shift, isWhole: isWhole && Number.isInteger(by) }
-  if (operator === '|') return rounded({ is: 'random', from, to, isWhole }, 'floor')
+    return { is: 'random', from: from + shift, to: to + shift, isWhole: isWhole && Number.isInteger(by), origin }
+  if (operator === '|') return rounded({ is: 'random', from, to, isWhole, origin }, 'floor')
   return operator === '*' && by > 0 && (!isWhole || by === 1)
-    ? { is: 'random', from: from * by, to: to * by, isWhole }
+    ? { is: 'random', from: from * by, to: to * by, isWhole, origin }
+    : null
+}
+
+/** The value after `toString(radix)`. */
+export function inRadix(value: ScriptValue, radix: unknown): ScriptValue | null {
+  if (radix === 10) return asConverted(value)
+  if (typeof radix !== 'number' || !(radix >= 2 && radix <= 36)) return null
+  if (value.is === 'fixed')
+    return typeof value.value === 'number' ? { is: 'fixed', value: value.value.toString(radix) } : value
+  if (value.is === 'random' && !value.isWhole)
+    return radix === 36 ? { is: 'letters', length: 11, start: 0, origin: value.origin } : null
+  const [part] = value.is === 'random' || value.is === 'time' ? (textPartsOf(value) ?? []) : []
+  return typeof part === 'object' && 'template' in part
+    ? { is: 'text', parts: [{ ...part, isApproximate: true }] }
     : null
 }
 
@@ -70,5 +84,5 @@ export function rounded(value: ScriptValue, how: string): ScriptValue | null {
       : how === 'round'
         ? [Math.round(from), Math.round(to)]
         : [Math.floor(from), Math.ceil(to) - 1]
-  return { is: 'random', from: first, to: Math.max(first, last), isWhole: true }
+  return { ...value, from: first, to: Math.max(first, last), isWhole: true }
 }

@@ -1,7 +1,7 @@
 import { javaScriptText } from '../../core/javascript-text.ts'
 import { formatJsonPath } from '../../../shared/task/expressions/json-path.ts'
 import { containing, matching, ofKind, presence, truth } from './script-conditions.ts'
-import { rounded } from './script-numbers.ts'
+import { inRadix, rounded } from './script-numbers.ts'
 import { distanceOf, momentFormat, partOfIso } from './script-time.ts'
 import {
   asConverted,
@@ -133,11 +133,11 @@ function libraryCall(name: string, given: Given): ScriptValue | null {
     case 'Boolean':
       return first === null ? null : asValue(truth(first))
     case 'Math.random':
-      return { is: 'random', from: 0, to: 1, isWhole: false }
+      return { is: 'random', from: 0, to: 1, isWhole: false, origin: {} }
     case '_.random':
     case 'lodash.random':
       return first?.is === 'fixed' && second?.is === 'fixed'
-        ? { is: 'random', from: Number(first.value), to: Number(second.value), isWhole: true }
+        ? { is: 'random', from: Number(first.value), to: Number(second.value), isWhole: true, origin: {} }
         : null
     case 'Date.now':
       return { is: 'time', time: { shiftMs: 0, format: 'ms' } }
@@ -290,7 +290,7 @@ export function calledOn(of: ScriptValue, method: string, given: Given): ScriptV
   if (known !== null) return known
   switch (method) {
     case 'toString':
-      return of.is === 'random' && !of.isWhole && text === 36 ? { is: 'letters', length: 11 } : asConverted(of)
+      return inRadix(of, given.length === 0 ? 10 : text)
     case 'valueOf':
       return of
     case 'trim':
@@ -332,7 +332,7 @@ export function calledOn(of: ScriptValue, method: string, given: Given): ScriptV
 function shortened(of: ScriptValue & { is: 'letters' }, method: string, given: Given): ScriptValue | null {
   const [from = 0, end = 13] = given.map((one) => (one?.is === 'fixed' ? Number(one.value) : NaN))
   const length = method === 'substr' ? end : Math.min(end, 13) - Math.max(from, of.length === 11 ? 2 : 0)
-  return Number.isFinite(length) && length > 0 ? { is: 'letters', length: Math.min(length, 11) } : null
+  return Number.isFinite(length) && length > 0 ? { ...of, length: Math.min(length, 11), start: of.start + from } : null
 }
 
 function timeCall(of: ScriptValue & { is: 'time' }, method: string, given: Given): ScriptValue | null {

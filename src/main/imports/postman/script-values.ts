@@ -32,9 +32,9 @@ export type ScriptValue =
   | { is: 'default'; of: ScriptValue; text: string }
   | { is: 'time'; time: Time }
   /** A random number. The range includes `to` only if `isWhole` is set. */
-  | { is: 'random'; from: number; to: number; isWhole: boolean }
-  /** Random letters and digits. */
-  | { is: 'letters'; length: number }
+  | { is: 'random'; from: number; to: number; isWhole: boolean; origin: object }
+  /** Random lower-case letters and digits. */
+  | { is: 'letters'; length: number; start: number; origin: object }
   | Condition
   | { is: 'function'; node: FunctionNode }
   /** An object of the sandbox, such as `pm.environment`. */
@@ -82,8 +82,19 @@ export type TextPart =
   | string
   /** `isOptional`: the script leaves the variable as it is if the response lacks the value. */
   | { extract: string; isOptional?: boolean }
-  | { template: string }
+  | DrawnPart
   | { variable: string; isOfResponse?: boolean }
+
+/** A random value or a date. */
+export interface DrawnPart {
+  template: string
+  /** Stands for the call that made the value, such as one `Math.random()`. By default the part itself. */
+  origin?: object
+  /** Where it begins in the text of that value. */
+  start?: number
+  /** The script writes the value in a form that no template has. */
+  isApproximate?: true
+}
 
 export const NOTHING: ScriptValue = { is: 'fixed', value: undefined }
 
@@ -100,11 +111,11 @@ export function textPartsOf(value: ScriptValue | null): readonly TextPart[] | nu
     case 'text':
       return value.parts
     case 'time':
-      return [{ template: timeTemplate(value.time) }]
+      return [{ template: timeTemplate(value.time), origin: value.time }]
     case 'random':
-      return value.isWhole ? [{ template: `{{int ${value.from} ${value.to}}}` }] : null
+      return value.isWhole ? [{ template: `{{int ${value.from} ${value.to}}}`, origin: value.origin }] : null
     case 'letters':
-      return [{ template: `{{string ${value.length}}}` }]
+      return [{ template: `{{string ${value.length} a-z0-9}}`, origin: value.origin, start: value.start }]
   }
   const extract = value === null ? null : extractionOf(value)
   return extract === null ? null : [{ extract }]

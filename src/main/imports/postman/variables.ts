@@ -6,9 +6,10 @@ import { accounted } from '../common/accounting.ts'
 import { columnsOf } from '../common/data-sets.ts'
 import { list, literally, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
+import { DrawnValues, free } from './drawn-values.ts'
 import { DYNAMIC } from './random-values.ts'
 import type { VariableScope } from './script-sandbox.ts'
-import { NOTHING, type ScriptValue, type TextPart } from './script-values.ts'
+import { NOTHING, type DrawnPart, type ScriptValue, type TextPart } from './script-values.ts'
 
 /**
  * Converts the variables of a Postman collection. A variable with a value goes to `vars`, or to `env` if it looks like
@@ -29,7 +30,7 @@ type Entry =
 export class PostmanVariables {
   readonly vars: Record<string, string> = {}
   readonly env: Record<string, string> = {}
-  readonly draw: Record<string, string> = {}
+  readonly draw = new DrawnValues()
   /** What the current step extracts, by the name of the variable. */
   extract: Record<string, string> = {}
   /** The server of the previous request. */
@@ -148,24 +149,19 @@ export class PostmanVariables {
 
   #stored(name: string, parts: readonly TextPart[]): (string | { variable: string })[] {
     const isDrawn = parts.every((part) => typeof part === 'string' || 'template' in part)
-    if (isDrawn && parts.some((part) => typeof part !== 'string'))
-      return [this.#drawn(name, parts.map((part) => this.#template(part)).join(''))]
+    if (isDrawn && parts.some((part) => typeof part !== 'string')) return [this.#drawn(name, parts)]
     return parts.map((part) => {
       if (typeof part === 'string' || 'variable' in part) return part
-      if ('template' in part) return this.#drawn(name, part.template)
+      if ('template' in part) return this.#drawn(name, [part])
       return { variable: `step.${this.#extracted(name, part.extract)}` }
     })
   }
 
-  #template(part: string | { template: string }): string {
-    return typeof part === 'string' ? this.translated(part) : part.template
-  }
-
-  /** Adds a random value. Each call adds a new one, as the script would get a new value each time. */
-  #drawn(name: string, template: string): { variable: string } {
-    const ours = free(this.#nameOf(name), (one) => Object.hasOwn(this.draw, one))
-    this.draw[ours] = template
-    return { variable: `draw.${ours}` }
+  #drawn(name: string, parts: readonly (string | DrawnPart)[]): { variable: string } {
+    const pieces = parts.map((part) => (typeof part === 'string' ? this.translated(part) : part))
+    const drawn = this.draw.add(this.#nameOf(name), pieces)
+    if (!drawn.isExact) this.#notes.skip(name, 'similar-value')
+    return { variable: `draw.${drawn.name}` }
   }
 
   #extracted(name: string, expression: string): string {
@@ -194,7 +190,8 @@ export class PostmanVariables {
     return this.translated(written, encode).replace(
       /\{\{([\w-]+)\.([\w-]+)\}\}/g,
       (whole, kind: string, name: string) => {
-        const known = kind === 'vars' || kind === 'env' || kind === 'draw' ? this[kind][name] : undefined
+        const known =
+          kind === 'vars' || kind === 'env' || kind === 'draw' ? this.valuesOf(`${kind}.${name}`) : undefined
         return known && !/[/?&%=+]/.test(known.replace(/\{\{date [-+\w ]+/g, '')) ? whole : `{{raw ${kind}.${name}}}`
       },
     )
@@ -203,7 +200,8 @@ export class PostmanVariables {
   /** The value of a task variable such as `vars.city`, or the first values of a column. */
   valuesOf(variable: string): string | undefined {
     const [kind, name = ''] = variable.split('.')
-    if (kind === 'vars' || kind === 'env' || kind === 'draw') return this[kind][name]
+    if (kind === 'vars' || kind === 'env') return this[kind][name]
+    if (kind === 'draw') return this.draw.templateOf(name)
     const column = kind === 'step' ? undefined : this.#scopes.data.get(name)
     return column && 'parts' in column ? column.samples?.filter((one) => typeof one === 'string').join('\n') : undefined
   }
@@ -317,11 +315,4 @@ export function taskVariableName(name: string): string {
 /** A secret must stay in a variable, because reports could not mask it otherwise. */
 function isSecret(name: string, { secret }: { secret: boolean }): boolean {
   return secret || maskNamed(name, '') === MASK
-}
-
-/** The name, or else the name with the first free number. */
-function free(base: string, isTaken: (name: string) => boolean): string {
-  let name = base
-  for (let n = 2; isTaken(name); n += 1) name = `${base}_${n}`
-  return name
 }

@@ -105,6 +105,8 @@ export const imports = {
   'imports.skipped.response-host': 'Its address comes from a response. The path is used, and sent to {server}.',
   'imports.skipped.carried-over':
     'Each iteration starts with its initial value, not with the one that a script has set in the previous iteration. To count iterations, use the variable seq.',
+  'imports.skipped.similar-value':
+    'It gets a similar value, not the one that its script calculates: numbers and times stay decimal, and a random value does not depend on another.',
   'imports.skipped.null-in-data': 'It is sent as an empty text. Postman leaves the variable as it is written.',
   'imports.skipped.path-value': 'It has no value; 1 is used.',
   'imports.skipped.no-host': 'It has no host, so {server} is used. Set the server with --server URL.',

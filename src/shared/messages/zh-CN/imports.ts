@@ -102,6 +102,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.response-host': '它的地址来自响应。会使用其中的路径，并发送到 {server}。',
   'imports.skipped.carried-over':
     '每次迭代都从其初始值开始，而不是脚本在上一次迭代中设置的值。如需为迭代计数，请使用变量 seq。',
+  'imports.skipped.similar-value': '它得到的是近似的值，而不是脚本计算的值：数字和时间保持十进制，随机值之间互不依赖。',
   'imports.skipped.null-in-data': '它会作为空文本发送。Postman 会保留变量的原始写法。',
   'imports.skipped.path-value': '没有取值；使用了 1。',
   'imports.skipped.no-host': '未说明主机；使用了 {server}。请指定发送地址（--server URL）。',

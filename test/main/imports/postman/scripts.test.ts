@@ -240,7 +240,7 @@ describe('a variable that a pre-request script sets', () => {
     ],
     ["pm.environment.set('x', Math.floor(Math.random() * 100) + 1)", '{{int 1 100}}'],
     ["pm.environment.set('x', _.random(5, 9))", '{{int 5 9}}'],
-    ["pm.environment.set('x', Math.random().toString(36).substring(2, 10))", '{{string 8}}'],
+    ["pm.environment.set('x', Math.random().toString(36).substring(2, 10))", '{{string 8 a-z0-9}}'],
     ["const uuid = require('uuid')\npm.environment.set('x', uuid.v4())", '{{uuid}}'],
     ["pm.environment.set('x', pm.variables.replaceIn('{{$guid}}'))", '{{uuid}}'],
     ["const stamp = Date.now()\npm.variables.set('x', `user${stamp}@shop.test`)", 'user{{now}}@shop.test'],
@@ -251,6 +251,7 @@ describe('a variable that a pre-request script sets', () => {
   })
 
   it.each([
+    ["pm.environment.set('x', (255).toString(16))", 'ff'],
     ["pm.environment.set('x', [1, 'a'])", '1,a'],
     ["pm.environment.set('x', pm.environment.get('list')[1] + 1)", '3'],
     ["pm.environment.set('x', '{{list}} {{none}}')", '1,2 null'],
@@ -275,6 +276,28 @@ describe('a variable that a pre-request script sets', () => {
     const { result, value } = await beforeRequest("pm.environment.set('x', _.random(1, 9))", '{{x}}-{{x}}')
     expect(value).toBe('{{draw.x}}-{{draw.x}}')
     expect(result.spec.draw).toEqual({ x: '{{int 1 9}}' })
+  })
+
+  it.each([
+    ['_.random(1, 9)', '{{int 1 9}}'],
+    ['Math.random().toString(36).slice(2, 6)', '{{string 4 a-z0-9}}'],
+    ["pm.variables.replaceIn('{{$guid}}')", '{{uuid}}'],
+    ['Date.now()', '{{now}}'],
+  ])('shares the result of one call of %s with other variables, but not that of a second call', async (call, drawn) => {
+    const script = `const v = ${call}; pm.globals.set('x', v); pm.globals.set('y', 'a' + v); pm.globals.set('z', ${call})`
+    const { result, value } = await beforeRequest(script, '{{x}} {{y}} {{z}}')
+    expect(value).toBe(`{{draw.x_2}} a{{draw.x_2}} ${drawn}`)
+    expect([result.spec.draw, skippedOf(result)]).toEqual([{ x_2: drawn }, {}])
+  })
+
+  it.each([
+    "pm.globals.set('x', Date.now().toString(36))",
+    "pm.globals.set('x', _.random(1, 99).toString(16))",
+    "const n = _.random(1, 9); pm.globals.set('y', n); pm.globals.set('x', n + 1)",
+    "const s = Math.random().toString(36); pm.globals.set('x', s.slice(2, 5) + s.slice(4, 7))",
+  ])('is reported if it only gets a similar value: %s', async (script) => {
+    const { result } = await beforeRequest(script)
+    expect(result.skipped).toMatchObject([{ what: 'x', sentence: { key: 'imports.skipped.similar-value' } }])
   })
 
   it('keeps its value if the script only sets a missing one', async () => {
