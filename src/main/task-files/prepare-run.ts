@@ -25,6 +25,8 @@ import { withoutUnmeasuredLogins } from '../core/task/running/unmeasured-logins.
 import { msg } from '../../shared/messages/en/start.ts'
 import { withCommonHeaders } from '../../shared/task/workload/common-headers.ts'
 import { withRunValues } from './run-values.ts'
+import { hasExecutor, highestInitialUser, usersInK6 } from '../core/task/scenarios/scenario-users.ts'
+import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 
 export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'> {
   environment?: ResolvedEnvironment | null
@@ -65,8 +67,16 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
     spec: forNodes(withRunValues(measured), written, environment),
     saved: withoutSecretsOf(environment, saved),
     ...(environment?.name && { environment: environment.name }),
-    warnings: withoutSecrets(executed.warnings, placed),
+    warnings: withoutSecrets([...executed.warnings, ...furtherUsers(measured)], placed),
   } as PreparedTask
+}
+
+/** A script may have only as many accounts as k6 has users for it. */
+function furtherUsers(spec: TaskSpec): Problem[] {
+  const scenarios = workloadsIn(spec).map((one) => one.spec)
+  if (scenarios.length < 2 || !scenarios.every(hasExecutor)) return []
+  const [users, inK6] = [highestInitialUser(scenarios), usersInK6(scenarios)]
+  return users > inK6 ? [problem('options.scenarios', msg('start.furtherUsers', { users, inK6 }))] : []
 }
 
 /** With a profile, `--duration` is its length, and no longer changes the task. */

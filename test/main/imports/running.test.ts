@@ -101,3 +101,8 @@ test('run names an .http file', async () => {
     stderr: expect.stringContaining('.http file'),
   })
 })
+
+test('a missing value points to the code that was left out', async () => {
+  const { code, stderr } = await run(artillery({ url: 'BASE/{{ id }}', beforeRequest: 'setId' }))
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/no value: id\.[^]*set by code of the file/)])
+})

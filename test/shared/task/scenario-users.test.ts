@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { userOffsets, userReuse } from '../../../src/main/core/task/scenarios/scenario-users.ts'
+import { userOffsets, userReuse, usersInK6 } from '../../../src/main/core/task/scenarios/scenario-users.ts'
 import { numberingsOf, numberInTask, OF_SCRIPT } from '../../../src/main/core/task/scenarios/user-numbers.ts'
 
 const users = (connections: number, duration: string, startAfter = '0s') => ({ connections, duration, startAfter })
@@ -40,4 +40,13 @@ test.each([
     [1, 2, 3, 4].map((id) => numberInTask(id, offset, numberingsOf(specs, i, hasOlderNodes)[OF_SCRIPT])).join(),
   )
   expect(numbers).toEqual(expected)
+})
+
+test.each([
+  ['0s', 10],
+  ['10s', 15],
+])('k6 hands the users of a falling ramp to a rising one after %s', (gracefulRampDown, expected) => {
+  const script = { options: { scenarios: { a: { executor: 'ramping-vus', gracefulRampDown } } } }
+  const stages = [10, 0].map((count) => ({ duration: '20s', users: count }))
+  expect(usersInK6([{ stages }, { stages, startAfter: '20s' }].map((load) => ({ load, script })))).toBe(expected)
 })

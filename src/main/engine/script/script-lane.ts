@@ -250,6 +250,8 @@ export class ScriptLane implements Lane {
     this.#release(user)
     user.isCancelled = true
     user.program?.stop()
+    // As in k6, the connection of a cancelled request is not used again.
+    if (user.inFlight > 0) user.connections.close()
     for (const channel of user.kept.channels ?? []) channel.cancelCalls()
     const next = new ScriptUser(user.id, this.#services, user.kept)
     next.iterations = user.iterations

@@ -61,6 +61,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     const { user, dueAt, sentAt } = exchange
     const tally = this.#countAt(user!, exchange.plannedAt)
     tally.requests++
+    if (exchange.isHttp) user!.inFlight++
     this.transferred(user!, bytes, 0)
     tally.lag.record(micros(sentAt - dueAt))
     this.#recorder.lastSentAt = sentAt
@@ -282,6 +283,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     const place = this.#names.placeOfRequest(name)
     const step = tally.script!.step(place)
     this.transferred(user!, 0, received)
+    if (exchange.isHttp && exchange.sentAt > 0) user!.inFlight--
     if (exchange.request.redirectedFrom !== undefined && !isRedirect(status)) this.#redirected(exchange)
     step.requests++
     if (failure !== null) {

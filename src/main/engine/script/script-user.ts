@@ -72,6 +72,8 @@ export class ScriptUser implements ScriptHost, PooledUser {
   isActive = false
   /** What the script waits for must never arrive. The user goes on with a new host. */
   isCancelled = false
+  /** HTTP requests of this iteration that were sent and have not ended. */
+  inFlight = 0
   /** Number of the iteration in the whole run, from 1. */
   n = 0
   /** The tally of the latest request. The checks and metrics that follow a request are counted with it. */
@@ -122,6 +124,7 @@ export class ScriptUser implements ScriptHost, PooledUser {
 
   begin(n: number, dueAt: number, now: number, tally: LiveTally): void {
     this.isActive = true
+    this.inFlight = 0
     this.n = n
     this.tally = tally
     this.dueAt = this.requestDueAt = dueAt

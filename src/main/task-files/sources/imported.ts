@@ -206,13 +206,7 @@ export async function readPlan(
   const spec = withDataPaths(imported.spec, flags.config ?? source, source === '-' ? '.' : dirname(source))
   const env = Object.entries(spec.env ?? {})
   const missing = env.flatMap(([name, value]) => (value === '' && environmentValue(name) === undefined ? [name] : []))
-  if (missing.length > 0)
-    throw new AppError('bad-input', `Nothing was sent. These variables have no value: ${missing.join(', ')}.`, {
-      hint:
-        imported.format === 'postman' || imported.format === 'insomnia'
-          ? `Add the exported environment (--env FILE), ${imported.format === 'postman' ? 'a data file (--csv FILE), ' : ''}or single values: --env ${missing[0]}=VALUE`
-          : `Add the values: --env ${missing[0]}=VALUE`,
-    })
+  if (missing.length > 0) throw valuesMissing(imported, missing)
   const isGiven = ({ sentence }: Imported['skipped'][number]): boolean =>
     sentence.key.endsWith('.endless')
       ? given.duration !== undefined
@@ -311,4 +305,17 @@ export function withDataPaths(spec: TaskSpec, source: string, folder: string): T
 function foundBeside(path: string, source: string): string {
   if (existsSync(path)) return path
   return ['.', dirname(source)].map((folder) => resolveWritten(folder, path)).find(existsSync) ?? path
+}
+
+function valuesMissing({ format, skipped }: Imported, names: readonly string[]): AppError {
+  const add =
+    format === 'postman' || format === 'insomnia'
+      ? `Add the exported environment (--env FILE), ${format === 'postman' ? 'a data file (--csv FILE), ' : ''}or single values`
+      : 'Add the values'
+  const cause = skipped.some(({ sentence }) => /\.(?:script|code)$/.test(sentence.key))
+    ? 'They may be set by code of the file, which is not executed; "stampede import" lists it. '
+    : ''
+  return new AppError('bad-input', `Nothing was sent. These variables have no value: ${names.join(', ')}.`, {
+    hint: `${cause}${add}: --env ${names[0]}=VALUE`,
+  })
 }

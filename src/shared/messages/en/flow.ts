@@ -68,7 +68,7 @@ export const flow = {
   'users.restarted':
     'Users who began without their variables from an earlier scenario: {n}. That scenario had them on another thread or machine. To keep the variables, as k6 does, run on one machine with --threads 1.',
   'users.unplanned':
-    'The rate needed {n} more than the users in preAllocatedVUs. k6 drops an iteration for each user that it adds; here these iterations ran. Raise preAllocatedVUs.',
+    'The rate needed {n} more than the users in preAllocatedVUs. k6 drops an iteration for each user that it adds; here these iterations ran. Raise preAllocatedVUs. Added users can have higher __VU numbers than in k6.',
   'users.heldBack':
     'A machine’s limit of {rate} (--max-rate) held the users back, so they sent less load than planned. Their wait is not part of the response times.',
   'relogin.empty': 'relogin needs a status, a time, or both.',

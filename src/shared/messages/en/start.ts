@@ -68,6 +68,8 @@ export const start = {
   'start.usePool': 'To keep users logged in, set their number with --users.',
   'start.thresholdOfAll': 'This threshold counts all scenarios together, so it is left out.',
   'start.thresholdOfRate': 'This threshold is left out, because virtual users have no target rate.',
+  'start.furtherUsers':
+    '__VU goes up to {users} here, and to about {inK6} in k6, which moves users between scenarios that overlap. The number of active users is the same.',
   'start.thresholdOfLogin': '{expression} is left out, because users log in during the ramp, which is not measured.',
   'start.thresholdOfOther': 'This threshold is left out, because its scenario does not run.',
   'start.k6Feature': 'This experimental feature of k6 has no effect here.',

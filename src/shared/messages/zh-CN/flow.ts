@@ -63,7 +63,7 @@ export const flow: Record<keyof typeof english, string> = {
   'users.restarted':
     '有{n}个用户开始时没有先前场景中的变量，因为该场景在另一个线程或机器上运行这些用户。要像 k6 那样保留变量，请在一台机器上使用 --threads 1 运行。',
   'users.unplanned':
-    '该速率所需的用户比 preAllocatedVUs 多{n}个。k6 每增加一个用户就丢弃一次迭代，而这里执行了这些迭代。请提高 preAllocatedVUs。',
+    '该速率所需的用户比 preAllocatedVUs 多{n}个。k6 每增加一个用户就丢弃一次迭代，而这里执行了这些迭代。请提高 preAllocatedVUs。新增用户的 __VU 可能比在 k6 中更大。',
   'users.heldBack':
     '某台机器的速率上限 {rate}（--max-rate）限制了用户，因此发出的负载低于计划。等待时间不计入响应时间。',
   'relogin.empty': 'relogin 需要状态码或时间，也可以两者都写。',

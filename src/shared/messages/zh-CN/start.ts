@@ -63,6 +63,8 @@ export const start: Record<keyof typeof english, string> = {
   'start.usePool': '要让用户保持登录，请用 --users 设置用户数。',
   'start.thresholdOfAll': '此阈值统计的是所有场景的总和，因此被略去。',
   'start.thresholdOfRate': '虚拟用户没有目标速率，因此此阈值被略去。',
+  'start.furtherUsers':
+    '这里 __VU 最大为 {users}，而在 k6 中约为 {inK6}，因为 k6 会在重叠的场景之间转移用户。活跃用户数相同。',
   'start.thresholdOfLogin': '用户在爬升期间登录，而爬升不计入结果，因此 {expression} 被略去。',
   'start.thresholdOfOther': '此阈值所属的场景不运行，因此被略去。',
   'start.k6Feature': 'k6 的这项实验功能在此无效。',

@@ -93,7 +93,7 @@ export function withoutUnplanned(scenarios: readonly TaskSpec[]): readonly TaskS
   return scenarios.map((spec, i) => ({ ...spec, load: { ...spec.load, maxInFlight: all[i]!.initial } }))
 }
 
-function hasExecutor({ script }: Scenario): boolean {
+export function hasExecutor({ script }: Scenario): boolean {
   return script !== undefined && scenarioOptions(script)['executor'] !== undefined
 }
 
@@ -148,6 +148,35 @@ export function dividedUsers(total: number, weights: readonly number[]): number[
 /** The most users that the scenarios have at the same time, without those that a rate adds. */
 export function mostUsers(scenarios: readonly Scenario[]): number {
   return mostAtOnce(scenarios.map(usersOf))
+}
+
+/** Like {@link mostUsers}, but a ramp holds only the users that it needs at the time. That is how k6 plans. */
+export function usersInK6(scenarios: readonly Scenario[]): number {
+  const all = scenarios.map((scenario) => {
+    const users = usersOf(scenario)
+    const corners = [{ ms: users.fromMs, users: 0 }]
+    for (const stage of userStages(scenario.load))
+      corners.push({ ms: corners.at(-1)!.ms + (parseDuration(stage.duration) ?? 0), users: stage.users })
+    return { ...users, corners, heldMs: gracefulRampDownMs(scenario) ?? 0 }
+  })
+  const heldAt = (ms: number, { initial, fromMs, toMs, corners, heldMs }: (typeof all)[number]): number => {
+    if (ms < fromMs || ms >= toMs) return 0
+    if (corners.length === 1) return initial
+    const passed = corners.filter((one) => ms - heldMs <= one.ms && one.ms <= ms).map(({ users }) => users)
+    return Math.max(usersAt(corners, ms - heldMs), usersAt(corners, ms), ...passed)
+  }
+  const moments = all.flatMap(({ corners, heldMs, toMs }) => [
+    toMs - 1,
+    ...corners.flatMap(({ ms }) => [ms, ms + heldMs]),
+  ])
+  return Math.round(Math.max(...[...new Set(moments)].map((ms) => all.reduce((sum, one) => sum + heldAt(ms, one), 0))))
+}
+
+function usersAt(corners: readonly { ms: number; users: number }[], ms: number): number {
+  const last = corners.findLastIndex((one) => one.ms <= ms)
+  const [from, to] = [corners[last], corners[last + 1]]
+  if (from === undefined || to === undefined) return from?.users ?? 0
+  return from.users + ((to.users - from.users) * (ms - from.ms)) / (to.ms - from.ms)
 }
 
 function mostAtOnce(all: readonly Users[]): number {
