@@ -35,10 +35,11 @@ export function shareText({ kind, form, node, parent, path }: TreeRow): string {
   return `${String(Number(((100 * weight(node)) / (total || 1)).toFixed(1)))}%`
 }
 
-/** What a new block still lacks. The parser's own texts for this speak of the syntax of task files. */
+/** What a new block or upload still lacks. The parser's own texts for this speak of the syntax of task files. */
 export function lackText({ messages }: Problem, t: Text['t']): string | undefined {
   const key = messages?.message?.key
   if (key === 'condition.noValue' || key === 'loop.listInvalid') return t('tree.chooseVariable')
+  if (key === 'body.filesNotRead') return t('body.rowColumn')
   return key === 'flow.emptyList' || key === 'flow.choiceEmpty' ? t('tree.empty') : undefined
 }
 
