@@ -36,6 +36,8 @@ export interface StepLine {
   key: string
   part: PartName
   name: string
+  /** The key of the transaction that this is a part of. */
+  parent?: string
   /** Null for a step that only the first run of a comparison has. */
   place: StepPlace | null
   cells: StepCell[]
@@ -58,6 +60,7 @@ export function stepLines(rows: readonly StepRow[], words: TableWords): StepLine
     key: partKey(row),
     part: row,
     name: partName(row, words),
+    ...(row.within !== undefined && { parent: partKey({ ...row, step: row.within, transaction: true }) }),
     place: row.place,
     ...(row.shownPer && { shownPer: row.shownPer }),
     cells: cellsOf(row),

@@ -163,6 +163,8 @@ export type MetricTally = { name: string; /** The values are times in ms. */ isT
 export interface FoundStep {
   name: string
   transaction?: true
+  /** The innermost group around it, while that has always been the same one. */
+  within?: string
 }
 
 /** Parts of streamed responses: SSE events, chunks or gRPC messages. */

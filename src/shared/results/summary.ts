@@ -238,6 +238,8 @@ export interface StepResult {
   name: string
   /** Set for a transaction: `requests` and `failed` count how often it was executed, and its times exclude pauses. */
   transaction?: true
+  /** The innermost transaction around it, if that is always the same one. Missing in older results. */
+  within?: string
   /** Requests of the step that ended, including failed ones. */
   requests: number
   /** `requests` per second of the run or scenario, without its warm-up. Missing in older results. */

@@ -156,7 +156,9 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
 
   groupEnded(user: ScriptUser, group: OpenGroup, now: number): void {
     const { tally, pausedMs } = user
-    const step = tally.script!.step(this.#names.placeOfGroup(shortName(group.name)))
+    const place = this.#names.placeOfGroup(shortName(group.name))
+    this.#names.executedIn(place, innermostGroup(user))
+    const step = tally.script!.step(place)
     const us = micros(now - group.enteredAt - (pausedMs - group.pausedMs))
     step.requests++
     if (group.failed) step.failed++
@@ -281,6 +283,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     const { tally } = user!
     if (!this.#limited.isEmpty) this.#limitRequest(exchange, status, failure, head)
     const place = this.#names.placeOfRequest(name)
+    this.#names.executedIn(place, innermostGroup(user!))
     const step = tally.script!.step(place)
     this.transferred(user!, 0, received)
     if (exchange.isHttp && exchange.sentAt > 0) user!.inFlight--
@@ -325,6 +328,10 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
  */
 function failedAfterSending({ sentAt }: Exchange, failure: Failure | null): boolean {
   return sentAt > 0 && (failure?.kind === 'timeout' || failure?.kind === 'reset' || failure?.kind === 'eof')
+}
+
+function innermostGroup({ groups }: ScriptUser): string | null {
+  return groups.length === 0 ? null : shortName(groups.at(-1)!.name)
 }
 
 /** The groups that the script is in, as k6 writes them: `::checkout::payment`. */

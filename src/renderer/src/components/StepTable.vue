@@ -1,5 +1,6 @@
 <script setup lang="ts">
-import { computed, shallowRef } from 'vue'
+import { computed, reactive, shallowRef } from 'vue'
+import { foldLines, holdsLine, openLines, type FoldedLine } from '../../../shared/compare/step-folds.ts'
 import {
   nextSort,
   sortLines,
@@ -13,7 +14,10 @@ import { useText } from '../locales/use-text.ts'
 import CardBox from './CardBox.vue'
 import ScrolledTable from './ScrolledTable.vue'
 
-/** The sortable table of steps and transactions, of a run or a comparison. `chosen`: the key of the charted line. */
+/**
+ * The sortable table of steps and transactions, of a run or a comparison. Steps fold under their transaction.
+ * `chosen`: the key of the charted line.
+ */
 const props = defineProps<{
   lines: readonly StepLine[]
   sub: string
@@ -24,14 +28,31 @@ defineEmits<{ choose: [line: StepLine] }>()
 const { t } = useText()
 const copy = useCopy()
 const sort = shallowRef<StepSort | null>(null)
-const sorted = computed(() => sortLines(props.lines, sort.value))
+const tree = computed(() => foldLines(props.lines, sort.value))
+const folds = computed(() => openLines(tree.value, () => true).filter(({ inner }) => inner.length > 0))
+const toggled = reactive(new Map<string, boolean>())
+const isOpen = (line: FoldedLine): boolean =>
+  toggled.get(line.key) ?? holdsLine(line, ({ key, verdict }) => key === props.chosen || verdict === 'worse')
+const areAllOpen = computed(() => folds.value.every(isOpen))
+
+/** Leaves room for the buttons that open transactions, if there are any. */
+const indent = ({ depth }: FoldedLine) => ({ paddingLeft: `${(folds.value.length > 0 ? 32 : 14) + 18 * depth}px` })
+
+function openAll(open: boolean): void {
+  for (const { key } of folds.value) toggled.set(key, open)
+}
 </script>
 
 <template>
   <CardBox :title="t('stepTable.title')" :sub="sub" data-testid="step-table">
     <template #right>
       <slot />
-      <button type="button" class="link" @click="copy(stepCsv(sorted))">{{ t('stepTable.copy') }}</button>
+      <button v-if="folds.length > 0" type="button" class="link" @click="openAll(!areAllOpen)">
+        {{ t(areAllOpen ? 'stepTable.foldAll' : 'stepTable.openAll') }}
+      </button>
+      <button type="button" class="link" @click="copy(stepCsv(sortLines(lines, sort)))">
+        {{ t('stepTable.copy') }}
+      </button>
     </template>
     <ScrolledTable class="lines" :label="t('stepTable.title')">
       <thead>
@@ -47,22 +68,33 @@ const sorted = computed(() => sortLines(props.lines, sort.value))
         </tr>
       </thead>
       <tbody>
-        <template v-for="line in sorted" :key="line.key">
+        <template v-for="line in openLines(tree, isOpen)" :key="line.key">
           <tr
             :class="{ chosen: chosen === line.key, transaction: line.part.transaction }"
             :data-verdict="line.verdict"
             data-testid="step-result"
           >
-            <td class="name">
+            <td class="name" :style="indent(line)">
+              <button
+                v-if="line.inner.length > 0"
+                type="button"
+                class="fold"
+                :aria-expanded="isOpen(line)"
+                :aria-label="t('stepTable.stepsOf', { name: line.label })"
+                @click="toggled.set(line.key, !isOpen(line))"
+              >
+                {{ isOpen(line) ? '▾' : '▸' }}
+              </button>
               <button
                 v-if="canChoose?.(line)"
                 type="button"
                 :aria-pressed="chosen === line.key"
                 @click="$emit('choose', line)"
               >
-                {{ line.name }}
+                {{ line.label }}
               </button>
-              <template v-else>{{ line.name }}</template>
+              <template v-else>{{ line.label }}</template>
+              <span v-if="line.onlyStep" class="only dim">{{ line.onlyStep }}</span>
             </td>
             <td
               v-for="cell in line.cells"
@@ -74,7 +106,7 @@ const sorted = computed(() => sortLines(props.lines, sort.value))
             </td>
           </tr>
           <tr v-for="{ status, cells } in line.statuses" :key="status" class="dim">
-            <td>↳ HTTP {{ status }}</td>
+            <td :style="indent(line)">↳ HTTP {{ status }}</td>
             <td v-for="cell in cells" :key="cell.column">{{ cell.text }}</td>
           </tr>
         </template>
@@ -117,12 +149,21 @@ const sorted = computed(() => sortLines(props.lines, sort.value))
   white-space: normal;
   overflow-wrap: anywhere;
 }
-.name button {
+.name button:not(.fold) {
   text-decoration: underline dotted var(--control);
   text-underline-offset: 3px;
 }
-.name button:hover {
+.name button:not(.fold):hover {
   text-decoration-style: solid;
+}
+.lines .fold {
+  margin-left: -24px;
+  text-align: center;
+  color: var(--text-2);
+}
+.only {
+  margin-left: 8px;
+  font-weight: 400;
 }
 .transaction .name {
   font-weight: 600;

@@ -26,12 +26,16 @@ export class FoundNames {
   readonly #requests: Places
   readonly #groups: Places
   readonly #checks: Places
+  readonly #clean: (name: string) => string
+  /** For each of `steps`: the group in which it was first executed, or null outside of groups. */
+  readonly #firstGroups: (string | null)[] = []
 
   /**
    * @param named requests and groups that keep their own results, however many names came before.
    * @param clean removes secrets from a new name.
    */
   constructor(named: ReadonlySet<string> = new Set(), clean: (name: string) => string = (name) => name) {
+    this.#clean = clean
     this.#requests = new Places(OTHER_NAMES.requests, named, clean, (name) => this.steps.push({ name }) - 1)
     this.#groups = new Places(
       OTHER_NAMES.groups,
@@ -56,14 +60,25 @@ export class FoundNames {
     return this.#checks.of(name)
   }
 
+  /** Notes the innermost group around one execution of a request or group. */
+  executedIn(place: number, group: string | null): void {
+    const [first, step] = [this.#firstGroups[place], this.steps[place]!]
+    if (first === undefined) {
+      this.#firstGroups[place] = group
+      if (group !== null) step.within = this.#clean(group)
+    } else if (first !== group && step.within !== undefined) delete step.within
+  }
+
   /** Maps a tally's steps and checks to their indexes in this object. Returns `{}` if the tally has no names. */
   placesOf({ names }: Pick<Tally, 'names'>): { steps?: number[]; checks?: number[] } {
     if (names === undefined) return {}
     this.isUsed = true
     return {
-      steps: names.steps.map(({ name, transaction }) =>
-        transaction === true ? this.placeOfGroup(name) : this.placeOfRequest(name),
-      ),
+      steps: names.steps.map(({ name, transaction, within = null }) => {
+        const place = transaction === true ? this.placeOfGroup(name) : this.placeOfRequest(name)
+        this.executedIn(place, within)
+        return place
+      }),
       checks: names.checks.map((name) => this.placeOfCheck(name)),
     }
   }

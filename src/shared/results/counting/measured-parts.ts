@@ -1,4 +1,4 @@
-import { maxRequestsOf, transactionsIn } from '../../task/workload/flow.ts'
+import { enclosingTransactions, maxRequestsOf, transactionsIn } from '../../task/workload/flow.ts'
 import { fileParts } from '../../task/workload/steps.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { newStepTotal, type StepTotal } from './step-total.ts'
@@ -9,6 +9,8 @@ import type { StepFigures, ThresholdFigures } from '../../task/thresholds/thresh
 export interface MeasuredPart {
   name: string
   transaction?: true
+  /** The innermost transaction around it, if that is always the same one. */
+  within?: string
   /** Maximum number of requests of one execution: 1 unless it is a transaction. */
   maxRequests: number
 }
@@ -18,14 +20,20 @@ export const NO_STEP: StepTotal = newStepTotal()
 
 /** A task's steps, transactions and embedded page files, in the order of the tallies. Empty if it has no steps. */
 export function measuredParts({ steps = [], flow = [] }: TaskSpec): MeasuredPart[] {
+  const enclosing = enclosingTransactions(flow)
+  const around = (name: string): Pick<MeasuredPart, 'within'> => {
+    const within = enclosing.get(name) ?? null
+    return within === null ? {} : { within }
+  }
   return [
-    ...steps.map(({ name }) => ({ name, maxRequests: 1 })),
+    ...steps.map(({ name }) => ({ name, ...around(name), maxRequests: 1 })),
     ...transactionsIn(flow).map((name) => ({
       name,
       transaction: true as const,
+      ...around(name),
       maxRequests: maxRequestsOf(name, flow),
     })),
-    ...fileParts(steps).map((name) => ({ name, maxRequests: 1 })),
+    ...steps.flatMap((step) => fileParts([step]).map((name) => ({ name, ...around(step.name), maxRequests: 1 }))),
   ]
 }
 

@@ -10,6 +10,8 @@ export interface StepRow {
   scenario?: string
   step?: string
   transaction?: true
+  /** The name of the transaction that this is a part of. */
+  within?: string
   place: StepPlace
   count: number
   /** Per second. Like `failed`, it is null if an older version has not reported it. */
@@ -84,6 +86,7 @@ function rowsOf(steps: readonly StepResult[]): StepRow[] {
     .map((result, step): StepRow => ({
       step: result.name,
       ...(result.transaction && { transaction: true }),
+      ...(result.within !== undefined && { within: result.within }),
       place: { step },
       ...figuresOf(result),
     }))

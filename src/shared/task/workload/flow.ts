@@ -13,6 +13,24 @@ export function transactionsIn(parts: readonly FlowPart[]): string[] {
   return [...new Set(transactionBlocks(parts).map(({ transaction }) => transaction))]
 }
 
+/** For each step and transaction: the innermost transaction around it, or null if there is none or it varies. */
+export function enclosingTransactions(parts: readonly FlowPart[]): Map<string, string | null> {
+  const found = new Map<string, string | null>()
+  const note = (name: string, around: string | null): void =>
+    void found.set(name, !found.has(name) || found.get(name) === around ? around : null)
+  const visit = (list: readonly FlowPart[], around: string | null): void => {
+    for (const part of list) {
+      if (typeof part === 'string') note(part, around)
+      else if ('transaction' in part) {
+        note(part.transaction, around)
+        visit(part.do, part.transaction)
+      } else for (const inner of listsIn(part)) visit(inner, around)
+    }
+  }
+  visit(parts, null)
+  return found
+}
+
 /** Maximum number of requests that one execution of a transaction sends. */
 export function maxRequestsOf(name: string, parts: readonly FlowPart[]): number {
   const blocks = transactionBlocks(parts).filter(({ transaction }) => transaction === name)

@@ -322,6 +322,7 @@ describe('a script', () => {
     const [request, group] = aggregate.steps()
     const [iteration] = aggregate.metrics()
     expect(group).toMatchObject({ name: 'visit', transaction: true, requests: 2 })
+    expect([request.within, group.within]).toEqual(['visit', undefined])
     expect(iteration).toMatchObject({ name: 'iteration_duration', type: 'trend', unit: 'ms', count: 2 })
     // Rounded to three digits, like all shown times.
     const longest = iteration.max * 1.01 - 300

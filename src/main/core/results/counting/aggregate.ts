@@ -407,11 +407,12 @@ export class RunAggregate implements MeasuredRun {
 
   /** Results of each step and transaction; empty for a task without steps. */
   steps(): StepResult[] {
-    return this.#measured.map(({ name, transaction }, i) => {
+    return this.#measured.map(({ name, transaction, within }, i) => {
       const { requests, failed, response, service } = this.#total.steps[i] ?? NO_STEP
       return {
         name,
         ...(transaction === undefined ? {} : { transaction }),
+        ...(within === undefined ? {} : { within }),
         requests,
         failed,
         responseTime: distributionOf(response),
