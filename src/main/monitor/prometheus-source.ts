@@ -5,7 +5,7 @@ import { MAX_SERIES } from '../../shared/results/monitoring.ts'
 import type { MonitorSpec } from '../../shared/task/monitor.ts'
 import { TooLarge } from './limits.ts'
 import type { MonitorClient } from './monitor-client.ts'
-import { type QueriedSeries, queriesTo } from './prometheus-api.ts'
+import { apiOf, inParallel, type QueriedSeries, QueryRefused } from './prometheus-api.ts'
 import { reasonOf } from './reason.ts'
 import type { MetricSample } from './samples.ts'
 import { SeriesReader } from './series-reader.ts'
@@ -13,35 +13,37 @@ import type { Source } from './source.ts'
 import { StoredSamples } from './stored-samples.ts'
 import { parseValue } from './text-parser.ts'
 
-/** Leaves most of the 20 queries that Prometheus executes at once to its other users. */
-const PARALLEL_QUERIES = 4
-
-/** Reads a Prometheus server. If a query of the user fails, only its series is missing. */
+/** Reads a Prometheus server. If it refuses a query, only the series of that query are missing. */
 export function prometheusSource(spec: MonitorSpec, client: MonitorClient): Source {
-  const query = queriesTo(spec, client)
+  let warning: Message | undefined
+  const api = apiOf(spec, client, (message) => (warning ??= message))
   const reader = new SeriesReader(spec)
-  const stored = new StoredSamples(query, reader.names, spec.labels)
+  const stored = new StoredSamples(api, reader.names, spec.labels)
   const queries = new Set(reader.queries)
   return async (signal) => {
-    const { previous, latest } = await stored.read(signal)
+    warning = undefined
+    let refusal: QueryRefused | undefined
+    const found = await stored.read(signal).catch((error: unknown) => {
+      if (!(error instanceof QueryRefused)) throw error
+      refusal = error
+    })
     const at = Date.now()
-    const samples = new Map(latest.samples)
-    const waiting = queries.values()
+    const samples = new Map(found?.latest.samples)
     let problem: Message | undefined
-    const evaluateWaiting = async (): Promise<void> => {
-      for (const promql of waiting) {
-        try {
-          samples.set(promql, samplesOf(await query(promql, signal)))
-        } catch (error) {
-          if (error instanceof TooLarge) queries.delete(promql)
-          const series = spec.series?.find((own) => own.query === promql)?.name ?? ''
-          problem ??= msg('scrape.seriesFailed', { monitor: spec.name, series, reason: reasonOf(error, signal) })
-        }
+    await inParallel(queries, async (promql) => {
+      try {
+        samples.set(promql, samplesOf(await api.query(promql, signal)))
+      } catch (error) {
+        if (error instanceof TooLarge) queries.delete(promql)
+        const series = spec.series?.find((own) => own.query === promql)?.name ?? ''
+        problem ??= msg('scrape.seriesFailed', { monitor: spec.name, series, reason: reasonOf(error, signal) })
       }
-    }
-    await Promise.all(Array.from({ length: PARALLEL_QUERIES }, evaluateWaiting))
-    if (previous !== undefined) reader.read(previous)
-    return { at, problem, ...reader.read({ ...latest, samples }) }
+    })
+    if (refusal && samples.size === 0) throw refusal
+    if (refusal) problem ??= msg('scrape.onlyQueries', { monitor: spec.name, reason: reasonOf(refusal, signal) })
+    if (found?.previous) reader.read(found.previous)
+    const reading = reader.read({ at, types: new Map(), ...found?.latest, samples })
+    return { at, ...reading, problem: problem ?? warning ?? reading.problem }
   }
 }
 

@@ -3,6 +3,7 @@ import type { MetricSample, Scrape } from './samples.ts'
 
 interface Tracked extends RawSeries {
   at: number
+  origin: number
   /** When the sample was first seen, by our clock. */
   seenAt: number
 }
@@ -76,11 +77,13 @@ function keyOf(labels: Labels): string {
   return key
 }
 
-function advance(before: Tracked | undefined, { labels, value, at: ownAt }: MetricSample, now: number): Tracked {
+function advance(before: Tracked | undefined, sample: MetricSample, now: number): Tracked {
+  const { labels, value, at: ownAt, origin = 0 } = sample
   const at = ownAt ?? now
   if (before?.at === at) return now - before.seenAt > STALE_MS ? { ...before, value: NaN, rate: NaN } : before
-  const rate = before && at > before.at ? (increase(before.value, value) * 1000) / (at - before.at) : NaN
-  return { labels, value, rate, at, seenAt: now }
+  const rate =
+    before?.origin === origin && at > before.at ? (increase(before.value, value) * 1000) / (at - before.at) : NaN
+  return { labels, value, rate, at, origin, seenAt: now }
 }
 
 function increase(before: number, value: number): number {

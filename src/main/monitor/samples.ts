@@ -6,6 +6,8 @@ export interface MetricSample {
   value: number
   /** When it was measured, ms since the epoch. Only if the source says so, as Prometheus and cAdvisor do. */
   at?: number
+  /** A rate needs two samples of the same origin, such as one process. The default is 0; NaN allows no rate. */
+  origin?: number
 }
 
 /** What a monitor returned at one time. */

@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import type { Message } from '../../shared/messages/message.ts'
 import { parseMetricSelector } from '../../shared/task/metric-selector.ts'
 import type { CustomSeries, MonitorSpec } from '../../shared/task/monitor.ts'
 import { SIGNALS } from '../../shared/task/signals.ts'
@@ -7,6 +8,7 @@ import { Instances } from './exporters/instances.ts'
 import { labelFilter } from './exporters/label-filter.ts'
 import type { Labels } from './exporters/raw-series.ts'
 import { KNOWN_NAMES, recognize } from './exporters/recognize.ts'
+import { ORIGIN_NAMES, Origins } from './origins.ts'
 import { RateTracker } from './rate-tracker.ts'
 import type { Scrape, SeriesValue } from './samples.ts'
 
@@ -16,6 +18,8 @@ export interface SeriesReading {
   recognized: string[]
   /** Those of `recognized` whose exporter says that it cannot reach them. */
   down: string[]
+  /** Why some values are missing or coarse. */
+  problem?: Message | undefined
 }
 
 /** Turns the successive scrapes of one monitor into the values of its series. */
@@ -28,7 +32,8 @@ export class SeriesReader {
   private readonly queried: CustomSeries[] = []
   private readonly hasLabels: (labels: Labels) => boolean
   private readonly rates = new RateTracker()
-  private readonly instances = new Instances()
+  private readonly instances: Instances
+  private readonly origins: Origins
 
   /** Throws if a selector has an invalid regular expression. */
   constructor(spec: MonitorSpec) {
@@ -37,7 +42,9 @@ export class SeriesReader {
       if (selector) this.selected.push(new SelectedSeries(series, selector))
       else this.queried.push(series)
     }
-    this.names = new Set([...KNOWN_NAMES, ...this.selected.flatMap(({ names }) => names)])
+    this.names = new Set([...this.selected.flatMap(({ names }) => names), ...KNOWN_NAMES, ...ORIGIN_NAMES])
+    this.instances = new Instances(spec.type === 'prometheus')
+    this.origins = new Origins(spec, this.instances)
     this.queries = [...new Set(this.queried.map(({ query }) => query))]
     this.hasLabels = labelFilter(
       Object.entries(spec.labels ?? {}).map(([label, value]) => ({ label, operator: '=', value })),
@@ -45,7 +52,10 @@ export class SeriesReader {
   }
 
   read(scrape: Scrape): SeriesReading {
-    const all = this.rates.next(scrape, (name, labels) => this.names.has(name) && this.hasLabels(labels))
+    const all = this.rates.next(
+      this.origins.mark(scrape),
+      (name, labels) => this.names.has(name) && this.hasLabels(labels),
+    )
     const own = this.queried.flatMap((series) => queryValues(series, scrape.samples.get(series.query) ?? []))
     const known: SeriesValue[] = []
     const recognized = new Set<string>()
@@ -63,7 +73,8 @@ export class SeriesReader {
         }
       }
     }
-    return { values: ordered([...own, ...known].map(withPlainSubject)), recognized: [...recognized], down: [...down] }
+    const values = ordered([...own, ...known].map(withPlainSubject))
+    return { values, recognized: [...recognized], down: [...down], problem: this.origins.problem }
   }
 }
 

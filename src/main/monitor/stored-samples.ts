@@ -1,4 +1,5 @@
-import type { QueriedSeries, Query } from './prometheus-api.ts'
+import { ExactNames } from './exact-names.ts'
+import { type PrometheusApi, type QueriedSeries, QueryRefused } from './prometheus-api.ts'
 import type { MetricSample, Scrape } from './samples.ts'
 import { parseValue } from './text-parser.ts'
 
@@ -13,32 +14,51 @@ const STALE_AFTER = { intervals: 3, seconds: 5 }
  * series but has the time of the query, while a range vector has the times of the scrapes but includes stale series.
  */
 export class StoredSamples {
-  readonly #query: Query
+  readonly #api: PrometheusApi
+  readonly #names: string[]
+  readonly #matchers: string
   readonly #selector: string
+  /** Set once the server has refused the pattern of names, and has accepted single ones. */
+  #exact: ExactNames | undefined
   /** From this time on, in seconds of the server's clock, each series has two samples. */
   #since: number | null = null
 
-  constructor(query: Query, names: Iterable<string>, labels: Readonly<Record<string, string>> = {}) {
-    const matchers = Object.entries(labels).map(
-      ([name, value]) => `,${/^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name)}=${JSON.stringify(value)}`,
-    )
-    this.#query = query
-    this.#selector = `{__name__=~"${[...names].join('|')}"${matchers.join('')}}`
+  constructor(api: PrometheusApi, names: Iterable<string>, labels: Readonly<Record<string, string>> = {}) {
+    this.#api = api
+    this.#names = [...names]
+    this.#matchers = Object.entries(labels)
+      .map(([name, value]) => `,${/^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name)}=${JSON.stringify(value)}`)
+      .join('')
+    this.#selector = `{__name__=~"${this.#names.join('|')}"${this.#matchers}}`
   }
 
   /** Returns the latest samples. The first time also those before, so that counters have a rate at once. */
   async read(signal: AbortSignal): Promise<{ previous?: Scrape; latest: Scrape }> {
-    const current = await this.#query(this.#selector, signal)
+    const current = await this.#current(signal)
     const now = current.find(({ value }) => value !== undefined)?.value?.[0]
     if (now === undefined) return { latest: scrapeOf([], -1, Date.now() / 1000) }
     const since = this.#since
-    const range = since === null ? FIRST_RANGE_SECONDS : Math.max(0, Math.ceil(now - since)) + 1
-    const stored = await this.#query(`${this.#selector}[${Math.min(range, MAX_RANGE_SECONDS)}s]`, signal)
+    const seconds = since === null ? FIRST_RANGE_SECONDS : Math.max(0, Math.ceil(now - since)) + 1
+    const range = `[${Math.min(seconds, MAX_RANGE_SECONDS)}s]`
+    const stored = await (this.#exact?.stored(range, signal) ?? this.#api.query(this.#selector + range, signal))
     const currentKeys = new Set(current.map(keyOf))
     const found = stored.filter((series) => currentKeys.has(keyOf(series)))
     this.#since = found.reduce((first, { values = [] }) => Math.min(first, values.slice(-2)[0]?.[0] ?? now), now)
     const fresh = found.filter((series) => !isOverdue(series, now))
     return { ...(since === null ? { previous: scrapeOf(fresh, -2, now) } : {}), latest: scrapeOf(fresh, -1, now) }
+  }
+
+  async #current(signal: AbortSignal): Promise<QueriedSeries[]> {
+    if (this.#exact) return this.#exact.current(signal)
+    try {
+      return await this.#api.query(this.#selector, signal)
+    } catch (error) {
+      if (!(error instanceof QueryRefused)) throw error
+      const exact = new ExactNames(this.#api, this.#names, this.#matchers)
+      const current = await exact.current(signal)
+      this.#exact = exact
+      return current
+    }
   }
 }
 

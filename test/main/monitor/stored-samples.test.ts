@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest'
-import type { Query } from '../../../src/main/monitor/prometheus-api.ts'
+import type { PrometheusApi } from '../../../src/main/monitor/prometheus-api.ts'
 import { StoredSamples } from '../../../src/main/monitor/stored-samples.ts'
 
 /** Returns a function that reads, at a time of the server, a series that has samples at `times`. All in seconds. */
 function readerOf(times: number[]): (now: number) => Promise<{ at: number | undefined; range: number }> {
   const server = { now: 0, range: 0 }
-  const query: Query = async (promql) => {
+  const query: PrometheusApi['query'] = async (promql) => {
     const metric = { __name__: 'a' }
     if (!promql.endsWith(']')) return [{ metric, value: [server.now, '1'] }]
     server.range = Number(/\[(\d+)s\]$/.exec(promql)?.[1])
     const inRange = times.filter((time) => time <= server.now && time > server.now - server.range)
     return inRange.length === 0 ? [] : [{ metric, values: inRange.map((time) => [time, '1']) }]
   }
-  const stored = new StoredSamples(query, ['a'])
+  const stored = new StoredSamples({ query, names: async () => null }, ['a'])
   return async (now) => {
     server.now = now
     const at = (await stored.read(new AbortController().signal)).latest.samples.get('a')?.[0]?.at

@@ -8,6 +8,13 @@ export const scrape = {
   'scrape.noneKnown': 'The monitor {monitor} returned no known series. Check its labels, or add series of your own.',
   'scrape.noneCurrent':
     'The monitor {monitor} returned no current series. Check its labels, and that its targets are up in Prometheus.',
+  'scrape.onlyQueries': 'The monitor {monitor} returns only the results of your queries. {reason}',
+  'scrape.warned': 'The values of the monitor {monitor} may be incomplete. Prometheus warns: {warning}',
+  'scrape.partial': 'The values of the monitor {monitor} may be incomplete: a part of its storage did not answer.',
+  'scrape.repeated':
+    'The monitor {monitor} repeats the values of a service, as a collector does between two pushes. Its rates begin with the second push, and are means between pushes. Let the service push every second, for example with OTEL_METRIC_EXPORT_INTERVAL=1000.',
+  'scrape.severalProcesses':
+    'Several processes answer in turn at the monitor {monitor}, so their rates are left out, and other values are those of any one of them. Let the server add up the metrics of its workers, or watch each at its own address.',
   'scrape.requestFailed': 'The request failed: {failure}.',
   'scrape.slow': 'It did not respond completely within {seconds} s.',
   'scrape.status': 'It responded with status {status}.',

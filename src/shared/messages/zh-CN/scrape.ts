@@ -6,6 +6,13 @@ export const scrape: Record<keyof typeof english, string> = {
   'scrape.seriesFailed': '无法读取监控源{monitor}的序列{series}。{reason}',
   'scrape.noneKnown': '监控源{monitor}没有返回已知的序列。请检查 labels，或添加自定义序列。',
   'scrape.noneCurrent': '监控源{monitor}没有返回最新的序列。请检查 labels，并确认其目标在 Prometheus 中处于正常状态。',
+  'scrape.onlyQueries': '监控源{monitor}只返回了自定义查询的结果。{reason}',
+  'scrape.warned': '监控源{monitor}的数值可能不完整。Prometheus 警告：{warning}',
+  'scrape.partial': '监控源{monitor}的数值可能不完整：它的部分存储没有响应。',
+  'scrape.repeated':
+    '监控源{monitor}在重复某个服务的数值，采集器在两次推送之间就会如此。其速率从第二次推送起才有，且是两次推送之间的平均值。请让服务每秒推送一次，例如设置 OTEL_METRIC_EXPORT_INTERVAL=1000。',
+  'scrape.severalProcesses':
+    '监控源{monitor}由多个进程轮流响应，因此不计算它们的速率，其他数值也只属于其中某一个进程。请让服务器汇总各工作进程的指标，或通过各自的地址分别监控。',
   'scrape.requestFailed': '请求失败：{failure}。',
   'scrape.slow': '它未在{seconds}秒内完成响应。',
   'scrape.status': '它返回了状态码{status}。',
