@@ -69,7 +69,7 @@ export class Origins {
     for (const [name, start] of this.#singleSamples(scrape, START_TIME)) {
       if (start === null || !Number.isFinite(start.value)) continue
       const cpu = cpuTimes.get(name)?.value ?? NaN
-      const sample = { startedAt: start.value, cpu, at: (start.at ?? scrape.at) / 1000 }
+      const sample = { startedAt: start.value, cpu }
       const processes = remembered(this.#processes, name, () => new Processes(sample))
       const origin = processes.see(sample)
       if (origin !== 0) marks.set(name, { origin, ...marks.get(name) })

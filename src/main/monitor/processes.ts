@@ -3,11 +3,9 @@ export interface ProcessSample {
   startedAt: number
   /** NaN if it is not reported. */
   cpu: number
-  /** When this was read. */
-  at: number
 }
 
-/** A start time is computed from the time of the boot, which can move by a second. Clocks differ as well. */
+/** A start time is computed from the time of the boot, which can move by a second. */
 const TOLERANCE_SECONDS = 2
 
 /**
@@ -25,15 +23,14 @@ export class Processes {
     this.#latestStart = first.startedAt
   }
 
-  /** Returns the `origin` of the samples. It stays after a restart, when counters begin at zero. */
+  /** Returns the `origin` of the samples. A single change may also be a restart. */
   see(sample: ProcessSample): number {
-    const { startedAt, cpu, at } = sample
+    const { startedAt, cpu } = sample
     const last = this.#last
     const isNew = startedAt > this.#latestStart
     // Workers that were forked together can have the same start time.
     if (startedAt < this.#latestStart - TOLERANCE_SECONDS || (!isNew && cpu < last.cpu)) this.areSeveral = true
-    const isRestart = isNew && startedAt > last.at - TOLERANCE_SECONDS && startedAt < at + TOLERANCE_SECONDS
-    if (startedAt !== last.startedAt && !isRestart) this.#changes++
+    if (startedAt !== last.startedAt) this.#changes++
     if (isNew) this.#latestStart = startedAt
     this.#last = sample
     return this.areSeveral ? NaN : this.#changes

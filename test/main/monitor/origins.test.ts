@@ -105,7 +105,7 @@ describe('several processes behind one address', () => {
   })
 
   it('are not assumed after restarts', () => {
-    expect(read('-100 -100 1.5 1.5 3.5', '50 51 0.5 1.5 0.5')).toEqual({ values: [null, 1, 0.5, 1, 0.5] })
+    expect(read('-100 -100 1.5 1.5 3.5', '50 51 0.5 1.5 0.5')).toEqual({ values: [null, 1, null, 1, null] })
   })
 
   it('are not assumed if the start time moves with the clock', () => {

@@ -90,7 +90,7 @@ async function scrapesOf(job: string): Promise<{ at: number; page: number }[]> {
   return (data.result[0]?.values ?? []).map(([at, page]) => ({ at, page: Number(page) }))
 }
 
-test('a restart of node_exporter gives a gap, and then the rate since its counter was reset', async () => {
+test('a restart of node_exporter gives a gap, and then the rate of the new process', async () => {
   let exporter = await startNodeExporter()
   onTestFinished(() => exporter.stop())
   const series = [{ name: 'scrapes', query: 'promhttp_metric_handler_requests_total{code="200"}' }]
@@ -105,7 +105,7 @@ test('a restart of node_exporter gives a gap, and then the rate since its counte
     const reading = await monitor.read()
     rates.push(reading.failed ? 'gap' : valuesOf(reading)['scrapes'])
   }
-  expect(rates).toEqual([null, 1, 1, 1, 'gap', 0, 1])
+  expect(rates).toEqual([null, 1, 1, 1, 'gap', null, 1])
 })
 
 describe.each(Object.entries(EXPECTED))(
