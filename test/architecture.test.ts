@@ -152,6 +152,7 @@ const LAYERS: Record<string, string[]> = {
     'cluster',
     'charts',
     'compare',
+    'overview',
     'contract',
   ],
   'shared/task/': TASK_LAYERS,

@@ -89,6 +89,8 @@ export interface RunView extends WithLog, WithTracing {
   recent: RunTotals
   /** All times and bytes, after the end of the run. */
   figures?: Pick<Summary, 'responseTime' | 'serviceTime' | 'scheduleLag' | 'phases' | 'bytes'>
+  /** How the generators did, after the end of the run. */
+  health?: Summary['health']
   /** Groups of failures with samples, the most frequent first. */
   errors: ErrorGroup[]
   statusCodes: Record<string, number>

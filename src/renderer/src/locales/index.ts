@@ -5,6 +5,7 @@ import type { Language } from '../../../shared/messages/message.ts'
 import { chartText } from '../../../shared/locales/charts.ts'
 import { capacityText } from './capacity.ts'
 import { runText } from '../../../shared/locales/run.ts'
+import { overviewText } from '../../../shared/locales/overview.ts'
 import { editorText } from './editor.ts'
 import { environmentText } from './environments.ts'
 import { listText } from './lists.ts'
@@ -36,6 +37,7 @@ export const dictionary = {
   ...taskFieldText,
   ...scenarioText,
   ...runText,
+  ...overviewText,
   ...chartText,
   ...targetText,
   ...trendText,

@@ -1,5 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { factsOfView } from '../../../shared/overview/facts.ts'
+import { overviewOf } from '../../../shared/overview/overview.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import { allThresholds } from '../../../shared/results/scenarios/all-thresholds.ts'
 import AppIcon, { type IconName } from '../components/AppIcon.vue'
@@ -26,13 +28,7 @@ const waiting = computed(() => {
     ? t('run.waitingFor', { names: pending.waitingFor.join(', ') })
     : ''
 })
-/** A live run is not green if it is already known to end with a warning. */
-const tone = computed(() => {
-  const { tone: own, run } = props.view
-  return own === 'ok' && run.endedAt === null && run.preparation?.warnings.some((one) => one.changesResult)
-    ? 'warn'
-    : own
-})
+const tone = computed(() => overviewOf(factsOfView(props.view), null, { words: t, sentence: sentenceText }).tone)
 const parts = computed(() => verdictParts(sentences([sentenceText(props.view.sentence), waiting.value])))
 const chips = computed(() => thresholdChips(props.view.thresholds, t))
 </script>

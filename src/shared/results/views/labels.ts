@@ -49,7 +49,7 @@ export function thresholdValue(result: ThresholdResult): string {
   return result.worst === undefined ? shownResult(result) : `${shownResult(result)} (${partName(result.worst)})`
 }
 
-function limitOf(threshold: Threshold): string {
+export function limitOf(threshold: Threshold): string {
   if ('stat' in threshold) return wholeTime(threshold.limit)
   return 'unit' in threshold
     ? `${threshold.limit.toLocaleString('en', { maximumFractionDigits: 6 })}${threshold.unit.replace(/^\w/, ' $&')}`

@@ -1,4 +1,4 @@
-import { roundedRate } from '../../format.ts'
+import { roundedRate, type RateUnit } from '../../format.ts'
 import { msg } from '../../messages/en/results.ts'
 import { planBorders, profileDuration, type LoadPlan } from '../../task/load/load.ts'
 import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
@@ -119,12 +119,7 @@ function scenariosOf(spec: TaskSpec, summaries: readonly ScenarioSummary[]): Sce
 function resultsOf(spec: TaskSpec, summary: SummaryWithoutPoints | ScenarioSummary) {
   const { responseTime, serviceTime, scheduleLag, phases, bytes } = summary
   const { cause, outcome } = endingOf(summary)
-  const totals = {
-    ...totalsOf(summary),
-    ...(rateUnit(spec) === 'req/s'
-      ? {}
-      : { requestRate: roundedRate(requestRateOf(summary)), endedRequests: endedRequestsOf(summary) }),
-  }
+  const totals = totalsOfSummary(summary, rateUnit(spec))
   return {
     elapsedMs: summary.run.durationMs,
     lane: { lane: summary.run.lane, reason: '' },
@@ -135,6 +130,7 @@ function resultsOf(spec: TaskSpec, summary: SummaryWithoutPoints | ScenarioSumma
     totals,
     recent: totals,
     figures: { responseTime, serviceTime, scheduleLag, phases, bytes },
+    health: summary.health,
     errors: summary.errors,
     statusCodes: summary.statusCodes,
     ...(summary.responseTimeByStatus === undefined ? {} : { responseTimeByStatus: summary.responseTimeByStatus }),
@@ -204,6 +200,16 @@ const NO_TOTALS: RunTotals = {
   lagP99: null,
   inFlight: 0,
   bytesReceived: 0,
+}
+
+export function totalsOfSummary(summary: SummaryWithoutPoints | ScenarioSummary, unit: RateUnit): RunTotals {
+  return unit === 'req/s'
+    ? totalsOf(summary)
+    : {
+        ...totalsOf(summary),
+        requestRate: roundedRate(requestRateOf(summary)),
+        endedRequests: endedRequestsOf(summary),
+      }
 }
 
 function totalsOf({

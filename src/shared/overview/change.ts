@@ -1,0 +1,100 @@
+import { partsOf, shownVerdict, type ComparedPart } from '../compare/cannot-tell.ts'
+import { metricName, metricValue } from '../compare/change-text.ts'
+import type { ComparedMetric, Comparison } from '../compare/comparison.ts'
+import { partKey } from '../compare/part-name.ts'
+import type { OverviewWords, Wording } from '../locales/overview.ts'
+import { shortNames } from './parts.ts'
+import type { StepRow } from '../results/views/step-rows.ts'
+
+const MAX_CHANGES = 3
+/** Of several figures of a part that have changed, the first in this list stands for it. */
+const PREFERRED = ['errors', 'p95', 'p50', 'p90', 'p99']
+
+export interface BaselineChange {
+  tone: 'ok' | 'bad' | 'plain'
+  /** The largest changes beyond noise, the worse ones first. */
+  changes: FigureChange[]
+  /** Why there are no changes, or how many are left out. May be empty. */
+  note: string
+}
+
+export interface FigureChange {
+  key: string
+  tone: 'ok' | 'bad'
+  /** What has changed, such as `Save` or `Save (errors)`. A name alone stands for its p95. */
+  name: string
+  before: string
+  now: string
+  /** For example `Save: 300 ms → 2.60 s`. */
+  text: string
+}
+
+interface Changed {
+  part: ComparedPart
+  metric: ComparedMetric
+  verdict: 'worse' | 'better'
+}
+
+/** What has changed since the baseline, which is the first run of the comparison. */
+export function changeOf(baseline: Comparison, steps: readonly StepRow[], wording: Wording): BaselineChange {
+  const { words } = wording
+  const verdict = shownVerdict(baseline)
+  if (verdict === 'not-comparable') {
+    const [reason] = baseline.warnings
+    return { tone: 'plain', changes: [], note: reason ? wording.sentence(reason) : words('comparison.not-comparable') }
+  }
+  const parts = partsOf(baseline)
+  const all = (['worse', 'better'] as const).flatMap((direction) => {
+    const changed = parts.flatMap((part) => changedIn(part, direction))
+    return changed.filter((one) => !changed.some((other) => explains(other, one, steps))).sort(largestFirst)
+  })
+  if (all.length === 0)
+    return { tone: 'plain', changes: [], note: words(verdict === 'cannot-tell' ? 'result.cannotTell' : 'result.same') }
+  const nameOf = shortNames(parts)
+  return {
+    tone: verdict === 'worse' ? 'bad' : 'ok',
+    changes: all.slice(0, MAX_CHANGES).map((one) => figureChange(one, nameOf(one.part), words)),
+    note: all.length > MAX_CHANGES ? words('compare.more', { count: all.length - MAX_CHANGES }) : '',
+  }
+}
+
+/** The change of the part's response times or errors, and that of each other figure. */
+function changedIn(part: ComparedPart, verdict: Changed['verdict']): Changed[] {
+  const rank = ({ metric }: ComparedMetric): number => (PREFERRED.includes(metric) ? PREFERRED.indexOf(metric) : 9)
+  const changed = part.metrics
+    .filter(({ figures }) => figures[1]?.verdict === verdict)
+    .sort((a, b) => rank(a) - rank(b))
+  return [...Map.groupBy(changed, kindOf).values()].map(([metric]) => ({ part, metric: metric!, verdict }))
+}
+
+function kindOf({ metric }: ComparedMetric): string {
+  return /^p\d/.test(metric) ? 'time' : metric
+}
+
+/** A transaction stands for its steps, and both stand for their scenario and the whole run. */
+function explains(one: Changed, other: Changed, steps: readonly StepRow[]): boolean {
+  if (one === other || kindOf(one.metric) !== kindOf(other.metric)) return false
+  const [part, rest] = [one.part, other.part]
+  if (rest.step === undefined)
+    return rest.scenario === undefined || (rest.scenario === part.scenario && part.step !== undefined)
+  if (part.transaction !== true || rest.transaction === true || part.scenario !== rest.scenario) return false
+  return steps.some((row) => row.within === part.step && partKey(row) === partKey(rest))
+}
+
+function largestFirst(one: Changed, other: Changed): number {
+  const rank = ({ part, metric }: Changed): number =>
+    metric.unit === 'share' ? 0 : metric.unit !== 'ms' ? 3 : part.transaction ? 1 : 2
+  const size = ({ metric: { figures } }: Changed): number =>
+    Math.abs((figures[1]?.value ?? 0) - (figures[0]?.value ?? 0))
+  return rank(one) - rank(other) || size(other) - size(one)
+}
+
+function figureChange({ part, metric, verdict }: Changed, of: string, words: OverviewWords): FigureChange {
+  const [before, now] = [0, 1].map((run) => metricValue(metric, metric.figures[run]?.value ?? null)) as [string, string]
+  const figure = metric.metric === 'p50' ? words('result.median') : metricName(metric.metric, words)
+  const subject = of === '' && kindOf(metric) === 'time' ? words('run.latency') : of
+  const name =
+    subject === '' ? figure : metric.metric === 'p95' ? subject : words('result.figureOf', { name: subject, figure })
+  const text = words('result.change', { name, before, now })
+  return { key: `${partKey(part)}${metric.metric}`, tone: verdict === 'worse' ? 'bad' : 'ok', name, before, now, text }
+}

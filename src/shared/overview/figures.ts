@@ -1,0 +1,80 @@
+import { count, latency, percent, rate, periodOf } from '../format.ts'
+import type { OverviewWords } from '../locales/overview.ts'
+import { failedShare } from '../results/failed-requests.ts'
+import type { RunFacts } from './facts.ts'
+import { isBelowTarget } from './verdict.ts'
+
+export interface KeyFigure {
+  key: 'users' | 'transactions' | 'rate' | 'time' | 'errors'
+  label: string
+  value: string
+  /** What the value means, or what to compare it with. May be empty. */
+  note: string
+  tone?: 'warn' | 'bad'
+}
+
+/** The load, the response time and the errors: in users and transactions for a test of users, otherwise as a rate. */
+export function keyFigures(facts: RunFacts, words: OverviewWords): KeyFigure[] {
+  const { users } = facts.load
+  const time: KeyFigure = {
+    key: 'time',
+    label: words('result.time'),
+    value: latency(facts.shown.p95),
+    note: words('result.p95'),
+  }
+  if (users === null) return [targetRate(facts, words), time, errors(facts, words)]
+  const note = users.varies ? words('result.peak') : ''
+  return [
+    { key: 'users', label: words('result.usersLabel'), value: count(users.amount), note },
+    workOfUsers(facts, words),
+    time,
+    errors(facts, words),
+  ]
+}
+
+function targetRate({ shown, unit, load }: RunFacts, words: OverviewWords): KeyFigure {
+  const target = shown.targetRate ?? load.rate?.amount ?? null
+  const notes = [
+    target !== null && words('result.planned', { rate: rate(target, unit) }),
+    shown.requestRate !== undefined && rate(shown.requestRate),
+  ]
+  return {
+    key: 'rate',
+    label: words(load.rate?.varies === true ? 'result.meanRate' : 'result.rate'),
+    value: rate(shown.completed === 0 && shown.achievedRate === 0 ? null : shown.achievedRate, unit),
+    note: notes.filter(Boolean).join(' · '),
+    ...(isBelowTarget(shown) && { tone: 'warn' }),
+  }
+}
+
+function workOfUsers({ shown, unit, steps }: RunFacts, words: OverviewWords): KeyFigure {
+  const transactions = steps.filter(({ transaction }) => transaction)
+  const requests = shown.requestRate === undefined ? rate(shown.achievedRate, unit) : rate(shown.requestRate)
+  const iterations = shown.requestRate === undefined ? '' : rate(shown.achievedRate, unit)
+  if (transactions.length === 0) return { key: 'rate', label: words('result.rate'), value: requests, note: iterations }
+  const sum = (of: 'count' | 'rate'): number => transactions.reduce((all, row) => all + (row[of] ?? 0), 0)
+  return {
+    key: 'transactions',
+    label: words('result.transactions'),
+    value: count(sum('count')),
+    note: `${rate(sum('rate'), `/${periodOf(unit)}`)} · ${requests}`,
+  }
+}
+
+/** Failed requests. An iteration can also fail without one, by a check of a script, so its share is named too. */
+function errors({ shown }: RunFacts, words: OverviewWords): KeyFigure {
+  const { failed, completed, errorRate, endedRequests = { requests: completed, failed } } = shown
+  const hasSteps = shown.endedRequests !== undefined
+  const notes = [
+    words('result.ofRequests', { failed: count(endedRequests.failed), count: count(endedRequests.requests) }),
+    hasSteps && failed > 0 && words('result.ofIterations', { share: percent(errorRate) }),
+    shown.dropped > 0 && words('tile.dropped', { count: count(shown.dropped) }),
+  ]
+  return {
+    key: 'errors',
+    label: words(hasSteps ? 'tile.failedRequests' : 'tile.errors'),
+    value: percent(failedShare(endedRequests)),
+    note: notes.filter(Boolean).join(' · '),
+    ...(failed + endedRequests.failed > 0 && { tone: 'bad' }),
+  }
+}
