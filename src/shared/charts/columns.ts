@@ -1,8 +1,9 @@
 import { binLowMs } from '../results/heat.ts'
 import type { ChartPoint } from '../results/summary.ts'
 import { monitoredIn, type MonitoredPoint } from '../results/views/monitored.ts'
-import { handledIn, responsesIn, type CountedPoint } from '../results/views/second-counts.ts'
+import { handledIn, responsesIn } from '../results/views/second-counts.ts'
 import { latencySteps, lineSteps, type LineStep } from './line-steps.ts'
+import type { WidePoint } from './wide-points.ts'
 
 /**
  * Converts the seconds of a run to the columns of line charts. `spanMs` is the length of one point: a second by
@@ -181,13 +182,14 @@ export function lastRate(
  * it is scaled to a full second, or left out if it is very short or holds only the last responses of the load.
  * Iterations that take several seconds to finish are shown as they ended.
  */
-export function untilEnd(points: readonly ChartPoint[], spanMs: number, endMs: number): readonly CountedPoint[] {
+export function untilEnd(points: readonly WidePoint[], spanMs: number, endMs: number): readonly WidePoint[] {
   const [before, last] = [points.at(-2), points.at(-1)]
   if (endMs === Infinity || last === undefined) return points
   if (before !== undefined && (last.completed >= before.completed || last.failed > before.failed)) return points
   const earlier = points.slice(0, -1)
   if (last.target === 0 && earlier.some(({ target }) => target > 0)) return before?.target === 0 ? points : earlier
-  const share = Math.min((endMs - last.atMs + spanMs) / spanMs, 1)
+  const lengthMs = last.spanMs ?? spanMs
+  const share = Math.min((endMs - last.atMs + lengthMs) / lengthMs, 1)
   if (share === 1) return points
   if (share < MIN_SHARE) return before === undefined ? points : earlier
   const factor = Math.min(1 / share, (before?.completed ?? Infinity) / last.completed)

@@ -11,9 +11,13 @@ export interface ErrorBar {
 
 const MIN_PX = 5
 
-/** Bars of at least 5 px width, each with the mean rate of failures in its period. `spanMs`: length of one point. */
-export function errorBars(points: readonly ChartPoint[], msPerPx: number, spanMs = 1000): ErrorBar[] {
-  const widthMs = Math.max(Math.ceil((MIN_PX * msPerPx) / spanMs), 1) * spanMs
+/**
+ * Bars of at least 5 px width, each with the mean rate of failures in its period.
+ * @param spanMs length of one point.
+ * @param leastMs the least width of a bar, to match lines whose points cover several seconds.
+ */
+export function errorBars(points: readonly ChartPoint[], msPerPx: number, spanMs = 1000, leastMs = spanMs): ErrorBar[] {
+  const widthMs = Math.max(Math.ceil((MIN_PX * msPerPx) / spanMs) * spanMs, leastMs)
   const bars = new Map<number, { bar: ErrorBar; seen: number }>()
   for (const point of points) {
     const index = Math.floor((point.atMs - spanMs) / widthMs)

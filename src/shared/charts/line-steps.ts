@@ -6,8 +6,9 @@ export interface LineStep<P> {
   point: P | null
 }
 
-type Timed = Pick<ChartPoint, 'atMs'>
-type LatencyPoint = Pick<ChartPoint, 'atMs' | 'p50' | 'failed' | 'errors'>
+/** A point without a length of its own has the usual one. */
+type Timed = Pick<ChartPoint, 'atMs'> & { spanMs?: number }
+type LatencyPoint = Timed & Pick<ChartPoint, 'p50' | 'failed' | 'errors'>
 
 /** Each point is drawn at the middle of its second, because its figures cover all of it. A missing second is a gap. */
 export function lineSteps<P extends Timed>(points: readonly P[], spanMs: number): LineStep<P>[] {
@@ -32,22 +33,26 @@ function withGaps<P extends Timed>(points: readonly P[], spanMs: number): LineSt
   const steps: LineStep<P>[] = []
   let lastMs: number | undefined
   for (const point of points) {
-    if (lastMs !== undefined && point.atMs - lastMs > 1.5 * spanMs) steps.push({ x: lastMs + spanMs / 2, point: null })
-    steps.push({ x: point.atMs - spanMs / 2, point })
+    const lengthMs = point.spanMs ?? spanMs
+    const missingMs = point.atMs - lengthMs - (lastMs ?? Infinity)
+    const isGap = missingMs > (point.spanMs === undefined ? spanMs / 2 : 0)
+    if (isGap) steps.push({ x: lastMs! + Math.min(spanMs, missingMs) / 2, point: null })
+    steps.push({ x: point.atMs - lengthMs / 2, point })
     lastMs = point.atMs
   }
   return steps
 }
 
 /** Extends the ends of the line, and each point between two gaps, to the edges of their seconds, so that all are visible. */
-function withEdges<P>(steps: readonly LineStep<P>[], spanMs: number): LineStep<P>[] {
+function withEdges<P extends Timed>(steps: readonly LineStep<P>[], spanMs: number): LineStep<P>[] {
   const extended: LineStep<P>[] = []
   steps.forEach((step, i) => {
     const { x, point } = step
+    const halfMs = (point?.spanMs ?? spanMs) / 2
     const isAlone = steps[i - 1]?.point === null && steps[i + 1]?.point === null
-    if (point !== null && (isAlone || i === 0)) extended.push({ x: x - spanMs / 2, point })
+    if (point !== null && (isAlone || i === 0)) extended.push({ x: x - halfMs, point })
     extended.push(step)
-    if (point !== null && (isAlone || i === steps.length - 1)) extended.push({ x: x + spanMs / 2, point })
+    if (point !== null && (isAlone || i === steps.length - 1)) extended.push({ x: x + halfMs, point })
   })
   return extended
 }

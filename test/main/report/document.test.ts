@@ -56,7 +56,7 @@ test('the report of one hour has about 600 KB', () => {
       })),
     })),
   )
-  expect(renderReport(reportInput(HOUR)).length).toBeLessThan(650_000)
+  expect(renderReport(reportInput(HOUR)).length).toBeLessThan(670_000)
   // 200 kinds of errors with samples of the maximum size must still fit into an e-mail.
   expect(renderReport(reportInput({ ...HOUR, errors: samples })).length).toBeLessThan(1_000_000)
 })

@@ -2,7 +2,13 @@ import type { Catalog, Language } from '../../../shared/messages/message.ts'
 import type { Comparison } from '../../../shared/compare/compare.ts'
 import { errorKey } from '../../../shared/results/counting/error-groups.ts'
 import type { RequestBody } from '../../../shared/results/views/sample-request.ts'
-import { handledIn, responsesIn, type SecondCounts } from '../../../shared/results/views/second-counts.ts'
+import {
+  handledIn,
+  responsesIn,
+  type CountedPoint,
+  type MeanCounts,
+  type SecondCounts,
+} from '../../../shared/results/views/second-counts.ts'
 import type { ErrorGroup, Point, ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { packStepSeries, type StepSeries } from './step-series.ts'
@@ -176,6 +182,11 @@ interface PackedSeconds {
   figures: Record<Figure, (number | null)[]>
   /** Only if seconds are joined. Each count is stored as its difference from `completed`, which is mostly 0. */
   counts?: Record<keyof SecondCounts, number[]>
+  /**
+   * Only if seconds are joined: the means, from which charts form points of a longer time. `responses` is stored as its
+   * difference from `handled`, which is mostly 0.
+   */
+  means?: Record<keyof MeanCounts, number[]>
   /** For each point: the first non-empty bin of `heat.ts`, then the count of each bin from there on. */
   heat: number[][]
   /** The errors of each point, as pairs: the index of an error group of the run, and its count. */
@@ -203,6 +214,7 @@ function packSeconds(points: readonly Point[], errors: readonly ErrorGroup[]): P
     warmup: joined.filter(({ warmup }) => warmup).length,
     figures,
     ...(spanMs === 1000 ? {} : { counts: { responses: differences(responsesIn), handled: differences(handledIn) } }),
+    ...(spanMs === 1000 ? {} : { means: packMeans(points, spanMs) }),
     heat: joined.map(({ heat }) => packHeat(heat)),
     errors: joined.map((point) => point.errors.flatMap((error) => [indexes.get(errorKey(error)) ?? -1, error.count])),
     statuses: packStatuses(joined),
@@ -224,6 +236,7 @@ function unpackSeconds(
     > &
       Pick<Point, 'p50'>),
     ...unpackCounts(packed, index),
+    ...unpackMeans(packed, index),
     atMs,
     warmup: index < packed.warmup,
     heat: unpackHeat(packed.heat[index] ?? []),
@@ -337,6 +350,23 @@ function packHeat(heat: readonly number[]): number[] {
   const counts: number[] = []
   for (let i = 0; i + 1 < heat.length; i += 2) counts[(heat[i] ?? 0) - first] = heat[i + 1] ?? 0
   return [first, ...Array.from(counts, (count: number | undefined) => count ?? 0)]
+}
+
+function packMeans(points: readonly Point[], spanMs: number): NonNullable<PackedSeconds['means']> {
+  const groups = [...Map.groupBy(points, ({ atMs }) => Math.floor((atMs - 1000) / spanMs)).values()]
+  const means = (of: (point: Point) => number): number[] =>
+    groups.map((group) => Number((group.reduce((sum, point) => sum + of(point), 0) / group.length).toPrecision(3)))
+  return {
+    responses: means((point) => responsesIn(point) - handledIn(point)),
+    handled: means(handledIn),
+    failed: means(({ failed }) => failed),
+  }
+}
+
+function unpackMeans({ means }: PackedSeconds, index: number): Pick<CountedPoint, 'means'> {
+  if (means === undefined) return {}
+  const handled = means.handled[index]!
+  return { means: { responses: Math.max(handled + means.responses[index]!, 0), handled, failed: means.failed[index]! } }
 }
 
 function unpackCounts({ counts, figures }: PackedSeconds, index: number): Partial<SecondCounts> {

@@ -1,3 +1,4 @@
+import { flagText } from '../../../shared/charts/chart-words.ts'
 import { flagsOf } from '../../../shared/charts/flag-marks.ts'
 import { isHealthUnknown } from '../../../shared/results/verdict/outcome.ts'
 import { bytes, count, elapsed, latency, percent, rateNumber } from '../../../shared/format.ts'
@@ -76,10 +77,10 @@ export function events(view: ReportView): Markup {
     data: { summary },
     words,
   } = view
-  const rows = flagsOf(summary.events).map(({ number, event }) => [
+  const rows = flagsOf(summary.events).map(({ number, event, ...flag }) => [
     html`<b class="number">${number}</b>`,
     { shown: elapsed(event.atMs), by: event.atMs },
-    eventText(event, words, nameIn(view), view.data.summary.rate.shownPer),
+    flagText(flag, eventText(event, words, nameIn(view), view.data.summary.rate.shownPer), words),
   ])
   return card(
     'events',

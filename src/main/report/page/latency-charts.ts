@@ -9,7 +9,7 @@ import type { Distribution, Point } from '../../../shared/results/summary.ts'
 import { sumHeat } from './data.ts'
 import { html, type Markup } from './markup.ts'
 import { axes, dotPath, eventLines, hatching, linePath, plotOf, px, svg, type Plot } from './plot.ts'
-import type { ChartScene, ReportWords } from './view.ts'
+import { widened, type ChartScene, type ReportWords } from './view.ts'
 
 const LATENCY_HEIGHT = 216
 /** Only the highest dot is drawn within each interval of this width, px. */
@@ -19,7 +19,8 @@ const FEW = 20
 /** Percentiles of response time per second, on a logarithmic scale; maxima as dots. */
 export function latencyChart(scene: ChartScene, id = 'latency'): Markup {
   const plot = plotOf(LATENCY_HEIGHT, TIME_INSET, scene.window)
-  const { x, columns } = latencyColumns(scene.seconds, scene.spanMs)
+  const wide = widened(scene, 'requests')
+  const { x, columns } = latencyColumns(wide.seconds, wide.spanMs)
   const height = (ms: number): number => heightOn(scene.scale, ms)
   const line = (column: (number | null)[]): string => linePath(plot, x, column, height)
   const dots = latencyDots(scene.seconds, scene.spanMs)
@@ -40,7 +41,7 @@ export function latencyChart(scene: ChartScene, id = 'latency'): Markup {
       <path class="line p50" d="${line(columns.p50)}"/><path class="line p95" d="${line(columns.p95)}"/><path class="line p99 heavy" d="${line(columns.p99)}"/>
       ${scene.seconds.length <= FEW && html`<path class="dot p50" d="${pointMarks(plot, scene, 'p50', height)}"/><path class="dot p95" d="${pointMarks(plot, scene, 'p95', height)}"/><path class="dot p99" d="${pointMarks(plot, scene, 'p99', height)}"/>`}
     </g>
-    ${eventLines(plot, scene.flags, false)}${endLabels(plot, scene)}`,
+    ${eventLines(plot, scene.flags, false)}${endLabels(plot, wide)}`,
   )
 }
 

@@ -1,5 +1,5 @@
-import { isAnyWithin, type Band } from '../../../shared/charts/bands.ts'
-import { flagMarks, widthOf, type Flag } from '../../../shared/charts/flag-marks.ts'
+import { isAnyWithin, shownBands, STRIP_PX, type Band } from '../../../shared/charts/bands.ts'
+import { flagMarks, flagsWithin, widthOf, type Flag } from '../../../shared/charts/flag-marks.ts'
 import { plotBox, type Inset, type PlotBox } from '../../../shared/charts/plot-box.ts'
 import { timeTicks } from '../../../shared/charts/ticks.ts'
 import { elapsed } from '../../../shared/format.ts'
@@ -70,11 +70,11 @@ export function axes(plot: Plot, levels: readonly { part: number; label: string 
 /** Hatches the periods in which the generator had problems. */
 export function hatching(plot: Plot, bands: readonly Band[], id: string): Markup {
   const { box, xOf } = plot
-  const rects = bands.flatMap(({ fromMs, toMs }) => {
+  const rects = shownBands(bands, plot).flatMap(({ fromMs, toMs, count }) => {
     const [from, to] = [Math.max(xOf(fromMs), box.left), Math.min(xOf(toMs), box.left + box.width)]
     return to > from
       ? [
-          html`<rect x="${px(from)}" y="${px(box.top)}" width="${px(to - from)}" height="${px(box.height)}" fill="url(#hatch-${id})"/>`,
+          html`<rect x="${px(from)}" y="${px(box.top)}" width="${px(to - from)}" height="${px(count === undefined ? box.height : STRIP_PX)}" fill="url(#hatch-${id})"/>`,
         ]
       : []
   })
@@ -95,13 +95,17 @@ function stripes(id: string): Markup {
 /** Dashed lines for the events, with their numbers if there is room. */
 export function eventLines(plot: Plot, flags: readonly Flag[], numbers: boolean): Markup {
   const { box, xOf } = plot
-  const seen = flags.filter(({ event }) => event.atMs >= plot.fromMs && event.atMs <= plot.toMs)
-  const marks = flagMarks(seen, xOf)
-  const lines = marks.map(({ atMs }) => `M${px(xOf(atMs))} ${px(box.top)}v${px(box.height)}`)
-  const labels = (numbers ? marks : []).map((mark) => {
-    const [x, width] = [xOf(mark.atMs), widthOf(mark)]
-    return html`<rect class="flag" x="${px(x - width / 2)}" y="${box.top - 14}" width="${width}" height="13" rx="3"/><text class="flag-number" x="${px(x)}" y="${box.top - 4}" text-anchor="middle">${mark.label}</text>`
-  })
+  const marks = flagMarks(flagsWithin(flags, plot), xOf)
+  const lines = marks.map(
+    ({ atMs, repeats }) =>
+      `M${px(xOf(atMs))} ${px(box.top)}${repeats ? `H${px(xOf(repeats.toMs))}` : `v${px(box.height)}`}`,
+  )
+  const labels = marks
+    .filter(({ label }) => numbers && label !== '')
+    .map((mark) => {
+      const [x, width] = [xOf(mark.atMs), widthOf(mark)]
+      return html`<rect class="flag" x="${px(x - width / 2)}" y="${box.top - 14}" width="${width}" height="13" rx="3"/><text class="flag-number" x="${px(x)}" y="${box.top - 4}" text-anchor="middle">${mark.label}</text>`
+    })
   return html`<path class="event" d="${lines.join('')}"/>${labels}`
 }
 

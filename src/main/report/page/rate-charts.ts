@@ -6,7 +6,7 @@ import { shortTick, type RatePeriod } from '../../../shared/format.ts'
 import { handledIn } from '../../../shared/results/views/second-counts.ts'
 import { html, type Markup } from './markup.ts'
 import { areaPath, axes, dotPath, eventLines, hatching, linePath, plotOf, px, svg, type Plot } from './plot.ts'
-import type { ChartScene } from './view.ts'
+import { widened, type ChartScene } from './view.ts'
 import { rateAxis, type MeanRates } from '../../../shared/charts/mean-rates.ts'
 
 const RATE_HEIGHT = 176
@@ -14,7 +14,8 @@ const RATE_HEIGHT = 176
 const FEW = 20
 
 /** The achieved rate with its target as a dashed line, and the failures at the bottom. */
-export function rateChart(scene: ChartScene, id = 'rate', period?: RatePeriod, means?: MeanRates): Markup {
+export function rateChart(bySecond: ChartScene, id = 'rate', period?: RatePeriod, means?: MeanRates): Markup {
+  const scene = widened(bySecond, 'iterations')
   const plot = plotOf(RATE_HEIGHT, RATE_INSET, scene.window)
   const { x, columns } = means ?? rateColumns(scene.seconds, scene.spanMs, Infinity, scene.endMs)
   const { peak, ticks, label } = rateAxis(
@@ -28,7 +29,7 @@ export function rateChart(scene: ChartScene, id = 'rate', period?: RatePeriod, m
   const open = scene.seconds.some(({ target }) => target > 0)
   const line = (column: (number | null)[]): string => linePath(plot, x, column, part)
   const marks =
-    scene.seconds.length > FEW || means !== undefined
+    scene !== bySecond || scene.seconds.length > FEW || means !== undefined
       ? []
       : untilEnd(scene.seconds, scene.spanMs, scene.endMs).map(
           (point) => [plot.xOf(point.atMs - scene.spanMs / 2), plot.yOf(part(handledIn(point)))] as const,
@@ -73,7 +74,8 @@ const REQUEST_HEIGHT = 130
 /** The answered requests of each second, for a run whose iterations send several. */
 export function requestChart(scene: ChartScene): Markup {
   const plot = plotOf(REQUEST_HEIGHT, TIME_INSET, scene.window)
-  const { x, responses, peak } = requestLine(scene.seconds, scene.spanMs)
+  const { seconds, spanMs } = widened(scene, 'requests')
+  const { x, responses, peak } = requestLine(seconds, spanMs)
   const part = (rate: number): number => rate / peak
   const levels = linearTicks(peak, 3).map((value) => ({ part: part(value), label: shortTick(value) }))
   return svg(
@@ -93,7 +95,7 @@ export function errorChart(scene: ChartScene): Markup {
   const { fromMs, toMs } = scene.window
   const plot = plotOf(ERROR_HEIGHT, TIME_INSET, scene.window)
   const seen = pointsWithin(scene.seconds, fromMs, toMs, scene.spanMs)
-  const bars = errorBars(seen, (toMs - fromMs) / plot.box.width, scene.spanMs)
+  const bars = errorBars(seen, (toMs - fromMs) / plot.box.width, scene.spanMs, widened(scene, 'requests').spanMs)
   const max = Math.max(bars.reduce((highest, { total }) => Math.max(highest, total), 0) * 1.15, 2)
   const levels = linearTicks(max, 3).map((value) => ({ part: value / max, label: shortTick(value) }))
   return svg(

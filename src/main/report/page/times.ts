@@ -1,4 +1,5 @@
 import type { Band } from '../../../shared/charts/bands.ts'
+import { flagText } from '../../../shared/charts/chart-words.ts'
 import { count, elapsed, latency } from '../../../shared/format.ts'
 import { eventText } from '../../../shared/results/views/labels.ts'
 import { PHASE_COLUMNS, PHASES, TIME_ROWS } from '../../../shared/results/views/time-rows.ts'
@@ -25,7 +26,7 @@ export function overTime(view: ReportView, window?: Band, showsAllSeries = false
   const unit = unitOfSummary(data.summary)
   const joined =
     scene.spanMs > 1000 && html`<p class="note">${words('report.joined', { seconds: count(scene.spanMs / 1000) })}</p>`
-  const events = html`<span class="flags">${scene.flags.slice(0, EVENTS_IN_TITLE).map(({ number, event }) => html`<span><b>${number}</b> ${elapsed(event.atMs)} ${eventText(event, words, nameIn(view), data.summary.rate.shownPer)}</span>`)}</span>`
+  const events = html`<span class="flags">${scene.flags.slice(0, EVENTS_IN_TITLE).map(({ number, event, ...flag }) => html`<span><b>${number}</b> ${elapsed(event.atMs)} ${flagText(flag, eventText(event, words, nameIn(view), data.summary.rate.shownPer), words)}</span>`)}</span>`
   return html`${joined}${hatchingLegend(scene.bands, scene.window, words('chart.stripes'))}
     ${chartCard('rate', words(unit.startsWith('req') ? 'run.rate' : 'run.iterationRate'), data.meanRates === undefined ? unit : words('chart.movingMean', { unit }), events, rateChart(scene, 'rate', data.summary.rate.shownPer, data.meanRates), words(unit.startsWith('req') ? 'report.rateAlt' : 'report.iterationRateAlt'))}
     ${unit.startsWith('iter') && chartCard('requests', words('run.rate'), words('chart.requestsSub'), null, requestChart(scene), words('report.rateAlt'))}

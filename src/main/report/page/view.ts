@@ -3,6 +3,7 @@ import { isHealthUnknown } from '../../../shared/results/verdict/outcome.ts'
 import { bandsOf, type Band } from '../../../shared/charts/bands.ts'
 import { flagsOf, type Flag } from '../../../shared/charts/flag-marks.ts'
 import { latencyScale, type LatencyScale } from '../../../shared/charts/latency-scale.ts'
+import { widePoints, type WidthOptions } from '../../../shared/charts/wide-points.ts'
 import { chartText } from '../../../shared/locales/charts.ts'
 import { comparisonText } from '../../../shared/locales/comparison.ts'
 import { reportText } from '../locales/report.ts'
@@ -65,6 +66,12 @@ export function sceneOf({ data, seconds, words }: ReportView, window: Band = who
     flags: flagsOf(summary.events),
     bands: bandsOf(seconds, spanMs),
   }
+}
+
+/** The scene for lines, whose points cover several seconds if there are few requests or iterations. */
+export function widened(scene: ChartScene, of: NonNullable<WidthOptions['of']>): ChartScene {
+  const { points, spanMs } = widePoints(scene.seconds, { range: scene.window, spanMs: scene.spanMs, of })
+  return spanMs === scene.spanMs ? scene : { ...scene, seconds: points, spanMs }
 }
 
 function wholeRun(seconds: readonly Point[]): Band {

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 import { computed, useTemplateRef } from 'vue'
 import { useElementSize } from '../composables/use-drawing.ts'
-import { flagMarks } from '../../../shared/charts/flag-marks.ts'
+import { shownBands, STRIP_PX } from '../../../shared/charts/bands.ts'
+import { flagMarks, flagsWithin } from '../../../shared/charts/flag-marks.ts'
 import { plotBox, type Inset } from '../../../shared/charts/plot-box.ts'
 import { useRunCharts } from './run-charts.ts'
 import { useCrosshair } from './use-crosshair.ts'
@@ -34,20 +35,17 @@ const lineStyle = (ms: number) => ({
   top: `${box.value.top}px`,
   height: `${box.value.height}px`,
 })
+const range = computed(() => ({ fromMs: charts.fromMs.value, toMs: charts.toMs.value }))
 const bands = computed(() =>
-  charts.bands.value
-    .map(({ fromMs, toMs }) => ({
+  shownBands(charts.bands.value, range.value)
+    .map(({ fromMs, toMs, count }) => ({
+      height: count === undefined ? box.value.height : STRIP_PX,
       from: Math.max(xOf(fromMs), box.value.left),
       to: Math.min(xOf(toMs), box.value.left + box.value.width),
     }))
     .filter(({ from, to }) => to > from),
 )
-const marks = computed(() =>
-  flagMarks(
-    charts.flags.value.filter(({ event }) => within(event.atMs)),
-    xOf,
-  ),
-)
+const marks = computed(() => flagMarks(flagsWithin(charts.flags.value, range.value), xOf))
 const cursor = useCrosshair(surface, box, charts)
 </script>
 
@@ -75,12 +73,18 @@ const cursor = useCrosshair(surface, box, charts)
           left: `${band.from}px`,
           width: `${band.to - band.from}px`,
           top: plotStyle.top,
-          height: plotStyle.height,
+          height: `${band.height}px`,
         }"
       />
       <template v-if="plain !== true">
-        <div v-for="{ label: text, atMs, kinds } in marks" :key="text" class="line event" :style="lineStyle(atMs)">
-          <b v-if="flags" data-testid="event-flag" :data-kind="kinds.join(' ')">{{ text }}</b>
+        <div
+          v-for="({ label: text, atMs, kinds, repeats }, i) in marks"
+          :key="i"
+          class="line event"
+          :class="{ repeated: repeats }"
+          :style="[lineStyle(atMs), repeats && { width: `${xOf(repeats.toMs) - xOf(atMs)}px` }]"
+        >
+          <b v-if="flags && text" data-testid="event-flag" :data-kind="kinds.join(' ')">{{ text }}</b>
         </div>
       </template>
       <div
@@ -122,6 +126,10 @@ const cursor = useCrosshair(surface, box, charts)
   width: 0;
   border-left: 1px dashed var(--control);
   pointer-events: none;
+}
+.repeated {
+  border-left: none;
+  border-top: 2px solid var(--control);
 }
 .event b {
   position: absolute;

@@ -24,7 +24,9 @@ const seconds = computed(() =>
     ? charts.allInView.value
     : charts.inView.value.map((point) => ({ ...point, errors: [{ ...ANY_ERROR, count: point.failed }] })),
 )
-const bars = computed(() => errorBars(seconds.value, (charts.toMs.value - charts.fromMs.value) / 328))
+const bars = computed(() =>
+  errorBars(seconds.value, (charts.toMs.value - charts.fromMs.value) / 328, 1000, charts.wide.requests.value.spanMs),
+)
 const max = computed(() => Math.max(bars.value.reduce((most, { total }) => Math.max(most, total), 0) * 1.15, 2))
 
 /** Recomputed only when the data changes, because each new painter repaints the canvas. */

@@ -21,7 +21,8 @@ const SMALLEST_ROUND_PX = 1
 const charts = useRunCharts()
 const { t } = useText()
 
-const columns = computed(() => latencyColumns(charts.inView.value, 1000, MAX_COLUMNS))
+const wide = charts.wide.requests
+const columns = computed(() => latencyColumns(wide.value.points, wide.value.spanMs, MAX_COLUMNS))
 const dots = computed(() => latencyDots(charts.inView.value, 1000, MAX_COLUMNS / 4))
 const plot = computed<LinePlot>(() => ({
   inset: TIME_INSET,
@@ -50,7 +51,7 @@ const plot = computed<LinePlot>(() => ({
 const yOf = (box: PlotBox, ms: number): number => box.top + box.height * (1 - heightOn(props.scale, ms))
 
 function endLabels(box: PlotBox) {
-  const last = charts.points.value.findLast((point) => point.p50 !== null)
+  const last = wide.value.points.findLast((point) => point.p50 !== null)
   if (last === undefined || charts.nowMs.value > charts.toMs.value || charts.nowMs.value < charts.fromMs.value)
     return []
   const wanted = [

@@ -14,21 +14,19 @@ import { rateAxis } from '../../../shared/charts/mean-rates.ts'
 /** The achieved rate against the planned target rate (dashed), with failures at the bottom, and the virtual users. */
 const charts = useRunCharts()
 const { means, period } = charts
+const wide = charts.wide.iterations
 const { t } = useText()
 
 const plan = computed(() => charts.planned.value.plan)
 const axis = computed(() => {
   const planned = Math.max(0, ...plan.value.map(([, rate]) => rate))
-  return rateAxis(
-    Math.max(planned * 1.15, (means.value?.peak ?? maxCompleted(charts.points.value)) * 1.05),
-    period.value,
-  )
+  return rateAxis(Math.max(planned * 1.15, (means.value?.peak ?? maxCompleted(wide.value.points)) * 1.05), period.value)
 })
 /** The requests of a step are drawn as counted, also in the incomplete last second. */
 const isStep = computed(() => charts.place.value?.step !== undefined)
 const endMs = computed(() => (charts.live.value || isStep.value ? Infinity : charts.view.value.elapsedMs))
 const plot = computed<LinePlot>(() => {
-  const { x, columns } = means.value ?? rateColumns(charts.inView.value, 1000, MAX_COLUMNS, endMs.value)
+  const { x, columns } = means.value ?? rateColumns(wide.value.points, wide.value.spanMs, MAX_COLUMNS, endMs.value)
   return {
     inset: RATE_INSET,
     log: false,
@@ -55,7 +53,7 @@ function labelX({ left, width }: PlotBox, x: number): number {
 }
 const last = computed(() =>
   means.value === null
-    ? lastRate(charts.points.value, 1000, endMs.value)
+    ? lastRate(wide.value.points, wide.value.spanMs, endMs.value)
     : { atMs: charts.nowMs.value, completed: means.value.columns.achieved.at(-1) ?? 0 },
 )
 const shown = computed(() => charts.nowMs.value >= charts.fromMs.value && charts.nowMs.value <= charts.toMs.value)

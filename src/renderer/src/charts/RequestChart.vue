@@ -15,7 +15,8 @@ const charts = useRunCharts()
 const { t } = useText()
 
 const plot = computed<LinePlot>(() => {
-  const { x, responses, peak } = requestLine(charts.inView.value, 1000, MAX_COLUMNS)
+  const { points, spanMs } = charts.wide.requests.value
+  const { x, responses, peak } = requestLine(points, spanMs, MAX_COLUMNS)
   return {
     inset: TIME_INSET,
     log: false,

@@ -24,6 +24,7 @@ import { createSelection, type ChartSelection } from './chart-selection.ts'
 import type { StepPlace } from '../../../shared/results/more-steps.ts'
 import { reuseEqual } from '../stores/reuse-equal.ts'
 import { meanRateLines, type MeanRates } from '../../../shared/charts/mean-rates.ts'
+import { widePoints, type WidePoints, type WidthOptions } from '../../../shared/charts/wide-points.ts'
 import type { RatePeriod } from '../../../shared/format.ts'
 
 export interface TimeRange {
@@ -38,6 +39,8 @@ export interface RunCharts extends ChartSelection {
   points: Readonly<Ref<readonly ChartPoint[]>>
   /** The points in the visible time range. If a step is selected, they hold only its results. */
   inView: ComputedRef<readonly ChartPoint[]>
+  /** What the lines in view are drawn from: points of several seconds if there are few requests, or few iterations. */
+  wide: Record<'requests' | 'iterations', ComputedRef<WidePoints>>
   /** The points in the visible time range, not limited to the selected step or scenario. */
   allInView: ComputedRef<readonly ChartPoint[]>
   /** The planned virtual users of the run or of the selected scenario. Empty without any. */
@@ -112,9 +115,12 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
   const inView = computed(() =>
     step.value === null ? allInView.value : pointsWithin(points.value, fromMs.value, toMs.value),
   )
+  const wide = (of: NonNullable<WidthOptions['of']>): ComputedRef<WidePoints> =>
+    computed(() => widePoints(points.value, { range: range.value, of, isLive: live.value }))
   return {
     points,
     inView,
+    wide: { requests: wide('requests'), iterations: wide('iterations') },
     allInView,
     ...selection,
     users: usersLine(view, () => scenario.value?.name),

@@ -2,6 +2,7 @@
 import { PopoverContent, PopoverPortal, PopoverRoot, PopoverTrigger } from 'reka-ui'
 import { computed } from 'vue'
 import { elapsed } from '../../../shared/format.ts'
+import { flagText } from '../../../shared/charts/chart-words.ts'
 import { isFrequent } from '../../../shared/charts/flag-marks.ts'
 import { useRunCharts } from '../charts/run-charts.ts'
 import { useText } from '../locales/use-text.ts'
@@ -14,12 +15,12 @@ const cluster = useCluster()
 const { t } = useText()
 const SHOWN = 2
 const events = computed(() =>
-  charts.flags.value.map(({ number, event }) => ({
+  charts.flags.value.map(({ number, event, ...flag }) => ({
     number,
     kind: event.kind,
     frequent: isFrequent(event),
     time: elapsed(event.atMs),
-    text: eventText(event, t, cluster.nameOf, charts.period.value),
+    text: flagText(flag, eventText(event, t, cluster.nameOf, charts.period.value), t),
   })),
 )
 /** The newest events. Those that occur every few seconds are shown only if there is room. */

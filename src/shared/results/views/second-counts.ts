@@ -9,7 +9,10 @@ export interface SecondCounts {
   handled: number
 }
 
-export type CountedPoint = ChartPoint & Partial<SecondCounts & Pick<Point, 'statuses'>>
+/** Per second. A long report keeps them besides the extremes of its joined seconds. */
+export type MeanCounts = SecondCounts & Pick<Point, 'failed'>
+
+export type CountedPoint = ChartPoint & Partial<SecondCounts & Pick<Point, 'statuses'> & { means: MeanCounts }>
 
 export function responsesIn(point: CountedPoint): number {
   if (point.responses !== undefined) return point.responses

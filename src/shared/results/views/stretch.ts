@@ -47,7 +47,7 @@ export function stretchOf(points: readonly ChartPoint[], period?: RatePeriod): S
   if (first === undefined || last === undefined) return null
   const sum = (of: (point: ChartPoint) => number): number => points.reduce((total, point) => total + of(point), 0)
   const [completed, failed] = [sum((point) => point.completed), sum((point) => point.failed)]
-  const cells = cellsOf(points)
+  const { p50, p90, p95, p99, max, serviceP99, lagP99 } = mergedTimes(points)
   return {
     fromMs: first.atMs - SECOND_MS,
     toMs: last.atMs,
@@ -61,19 +61,37 @@ export function stretchOf(points: readonly ChartPoint[], period?: RatePeriod): S
     failed,
     dropped: sum((point) => point.dropped),
     errorRate: completed === 0 ? null : failed / completed,
-    p50: estimate(points, cells, 0.5, 'p50'),
-    p90: estimate(points, cells, 0.9, 'p90'),
-    p95: estimate(points, cells, 0.95, 'p95'),
-    p99: estimate(points, cells, 0.99, 'p99'),
-    max: highest(points, 'max'),
-    maxServiceP99: highest(points, 'serviceP99'),
-    maxLagP99: highest(points, 'lagP99'),
+    p50,
+    p90,
+    p95,
+    p99,
+    max,
+    maxServiceP99: serviceP99,
+    maxLagP99: lagP99,
     maxInFlight: highest(points, 'inFlight') ?? 0,
     errors: failuresOf(points),
   }
 }
 
-type Time = 'p50' | 'p90' | 'p95' | 'p99' | 'max' | 'serviceP99' | 'lagP99' | 'inFlight'
+type Time = 'p50' | 'p90' | 'p95' | 'p99' | 'p999' | 'max' | 'serviceP99' | 'lagP99' | 'inFlight'
+
+/** The times of several seconds together. Those of service and lag are the highest of any second. */
+export function mergedTimes(points: readonly ChartPoint[]): Pick<ChartPoint, Exclude<Time, 'inFlight'> | 'heat'> {
+  const cells = cellsOf(points)
+  const heat: number[] = []
+  cells.forEach((count, bin) => count > 0 && heat.push(bin, count))
+  return {
+    p50: estimate(points, cells, 0.5, 'p50'),
+    p90: estimate(points, cells, 0.9, 'p90'),
+    p95: estimate(points, cells, 0.95, 'p95'),
+    p99: estimate(points, cells, 0.99, 'p99'),
+    p999: estimate(points, cells, 0.999, 'p999'),
+    max: highest(points, 'max'),
+    serviceP99: highest(points, 'serviceP99'),
+    lagP99: highest(points, 'lagP99'),
+    heat,
+  }
+}
 
 /** The percentile of the whole cannot lie outside the range of the percentiles of its parts. */
 function estimate(points: readonly ChartPoint[], cells: Float64Array, quantile: number, name: Time): number | null {

@@ -1,0 +1,319 @@
+import { count, latency, percent, rate, shortTick, timeTick, periodOf, type ShownUnit } from '../format.ts'
+import { addHeat, BINS, quantileOfHeat } from '../results/heat.ts'
+import type { ThresholdResult } from '../results/summary.ts'
+import type { CountedPoint } from '../results/views/second-counts.ts'
+import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
+import { formatStat } from '../task/thresholds/threshold.ts'
+import type { Band } from './bands.ts'
+import { periodText, spanText, type ChartWords } from './chart-words.ts'
+import { untilEnd, type Column } from './columns.ts'
+import type { LatencyScale } from './latency-scale.ts'
+import { latencySteps, lineSteps, type LineStep } from './line-steps.ts'
+import { meanRateLines, rateAxis } from './mean-rates.ts'
+import { targetAt, usersIn } from './plan-line.ts'
+import { pointsWithin } from './plot-box.ts'
+import { endedIn, stallParts } from './stalls.ts'
+import { decadesAround, decadeTicks, linearTicks } from './ticks.ts'
+import { meansOf, widePoints, type WidePoint } from './wide-points.ts'
+
+/**
+ * The one chart of the first screen: load, response time and errors, as lanes above each other on one time axis. Each
+ * lane has its own title and scale. The screen and the report only draw it.
+ */
+export interface OverviewChart {
+  range: Band
+  /** From top to bottom. */
+  lanes: OverviewLane[]
+  /** Periods in which requests waited and none ended, to be shaded in all lanes. `stallName` is their legend. */
+  stalls: Band[]
+  stallName: string
+  /** The usual length of a point, and the same in words (empty for a second). */
+  spanMs: number
+  note: string
+  /** Describes the chart for screen readers. */
+  label: string
+  /** The tooltip at an instant. Null where the run has no point. */
+  readingAt: (ms: number) => OverviewReading | null
+}
+
+export interface OverviewLane {
+  key: 'users' | 'rate' | 'time' | 'errors'
+  title: string
+  /** Follows the title in smaller letters. May be empty. */
+  sub: string
+  /** Its height, relative to the other lanes. */
+  weight: number
+  /** `heightOn(scale, value)` places a value. */
+  scale: LatencyScale
+  tickLabel: (value: number) => string
+  /** In the order of drawing. */
+  lines: OverviewLine[]
+  /** A horizontal line. */
+  goal: { value: number; label: string } | null
+}
+
+export interface OverviewLine {
+  /** For the legend. Empty if the title of the lane says it. */
+  name: string
+  /** The name of a colour token. */
+  colour: 'accent' | 'target' | 'p50' | 'p95' | 'bad'
+  style: 'line' | 'area' | 'dashed'
+  /** In ms since the start of the run. A plan may reach beyond the range, so clip it. */
+  x: number[]
+  values: Column
+}
+
+export interface OverviewReading extends Band {
+  /** `01:00–01:05` */
+  title: string
+  rows: { name: string; value: string; colour: OverviewLine['colour'] }[]
+}
+
+type Corners = readonly (readonly [ms: number, value: number])[]
+
+export interface OverviewInput {
+  /** Of the whole run. */
+  points: readonly CountedPoint[]
+  /** The length of these points. Default: a second. */
+  spanMs?: number
+  range: Band
+  /** When the run ended, ms since its start. Null while it runs. */
+  endMs: number | null
+  /** From `plannedUsers`, which adds up scenarios. If it is empty, the load is shown as a rate. */
+  users: Corners
+  /** The planned rate, `RunView.plan`. Without it, the target is taken from the points. */
+  plan?: Corners
+  unit: ShownUnit
+  thresholds: readonly Pick<ThresholdResult, 'expression' | 'ok'>[]
+}
+
+/** About three pixels for each. */
+const MAX_POINTS = 300
+/** If the times exceed their goal by more than this factor, a linear scale would press the goal to the bottom. */
+const MOST_LINEAR = 8
+
+/** A lane, and its rows in the tooltip of a point. */
+type Built = [OverviewLane, (point: WidePoint, middleMs: number) => OverviewReading['rows']]
+
+/** The points in view, with their usual length. */
+interface Scene extends OverviewInput {
+  wide: readonly WidePoint[]
+  widthMs: number
+  words: ChartWords
+}
+
+export function overviewChart(input: OverviewInput, words: ChartWords): OverviewChart {
+  const { points, spanMs = 1000, range, endMs, users } = input
+  const isRate = users.length === 0
+  const of = isRate && input.unit.startsWith('iter') ? 'iterations' : 'requests'
+  const shown = widePoints(points, { range, spanMs, of, isLive: endMs === null, maxPoints: MAX_POINTS })
+  const scene: Scene = { ...input, wide: shown.points, widthMs: shown.spanMs, words }
+  const hasTarget = (input.plan ?? []).length > 0 || points.some(({ target }) => target > 0)
+  const built = [
+    ...(isRate ? [rateLane(scene, hasTarget)] : [usersLane(scene)]),
+    // The users are only a part of the load if other scenarios have a rate.
+    ...(!isRate && hasTarget ? [responsesLane(scene)] : []),
+    timeLane(scene),
+    errorLane(scene),
+  ]
+  return {
+    range,
+    lanes: built.map(([lane]) => lane),
+    stalls: silences(scene),
+    stallName: words('chart.stall'),
+    spanMs: shown.spanMs,
+    note: spanText(shown.spanMs, words),
+    label: words(isRate ? 'chart.overviewOfRate' : 'chart.overviewOfUsers'),
+    readingAt(ms) {
+      const point = shown.points.find(({ atMs }) => atMs >= ms)
+      const lengthMs = point?.spanMs ?? shown.spanMs
+      if (point === undefined || ms < point.atMs - lengthMs) return null
+      const rows = built.flatMap(([, rowsOf]) => rowsOf(point, point.atMs - lengthMs / 2))
+      return { fromMs: point.atMs - lengthMs, toMs: point.atMs, title: periodText(point.atMs, lengthMs), rows }
+    },
+  }
+}
+
+function usersLane({ users, range, endMs, words }: Scene): Built {
+  const [title, peak] = [words('chart.users'), Math.max(1, ...users.map(([, value]) => value))]
+  const scale = linear(1.1 * peak)
+  // The highest number of users is the figure that readers look for.
+  scale.ticks = [0, peak]
+  const line = cornerLine([...users, [Math.max(range.toMs, users.at(-1)![0]), users.at(-1)![1]]])
+  const lines: OverviewLine[] = [{ name: '', colour: 'accent', style: 'area', ...line }]
+  const sub = endMs === null && line.values.some((value) => value !== peak) ? words('chart.asPlanned') : ''
+  return [
+    { key: 'users', title, sub, weight: 2, scale, tickLabel: count, lines, goal: null },
+    (_, ms) => [{ name: title, value: count(usersIn(users, ms)), colour: 'accent' }],
+  ]
+}
+
+function rateLane(scene: Scene, hasTarget: boolean): Built {
+  const { points, spanMs = 1000, wide, widthMs, endMs, plan = [], unit, words } = scene
+  const steps = lineSteps(untilEnd(wide, widthMs, endMs ?? Infinity), widthMs)
+  const means = spanMs === 1000 ? meanRateLines(points, periodOf(unit)) : null
+  const achieved = means ? { x: means.x, values: means.columns.achieved } : lineOf(steps, (one) => meansOf(one).handled)
+  const target = plan.length > 0 ? cornerLine(plan) : lineOf(steps, (point) => point.target)
+  const lines: OverviewLine[] = [
+    { name: hasTarget ? words('chart.completed') : '', colour: 'accent', style: 'area', ...achieved },
+  ]
+  if (hasTarget) lines.push({ name: words('chart.targetRate'), colour: 'target', style: 'dashed', ...target })
+  const { peak, ticks, label } = rateAxis(1.15 * highest(lines), periodOf(unit))
+  const scale = { ...linear(peak), ticks: ticks.filter((_, i) => ticks.length < 4 || i % 2 === 0) }
+  const sub = words(`chart.per.${unit}`)
+  return [
+    { key: 'rate', title: words('chart.load'), sub, weight: 2, scale, tickLabel: label, lines, goal: null },
+    (point, ms) => {
+      const mean = means?.columns.achieved[means.x.findIndex((x) => x >= ms)]
+      const values = [mean ?? meansOf(point).handled, targetAt(plan, ms) ?? point.target]
+      return lines.map(({ name, colour }, i) => ({
+        name: name || words('chart.load'),
+        value: rate(values[i]!, unit),
+        colour,
+      }))
+    },
+  ]
+}
+
+function responsesLane({ wide, widthMs, words }: Scene): Built {
+  const valueOf = (point: WidePoint): number => meansOf(point).responses
+  const lines: OverviewLine[] = [
+    { name: '', colour: 'accent', style: 'area', ...lineOf(lineSteps(wide, widthMs), valueOf) },
+  ]
+  const [title, sub, scale] = [words('chart.load'), words('chart.per.req/s'), linear(1.15 * (highest(lines) || 1))]
+  return [
+    { key: 'rate', title, sub, weight: 2, scale, tickLabel: shortTick, lines, goal: null },
+    (point) => [{ name: title, value: rate(valueOf(point)), colour: 'accent' }],
+  ]
+}
+
+function timeLane({ wide, widthMs, thresholds, words }: Scene): Built {
+  const goal = goalOf(thresholds)
+  const upper = goal === null || goal.stat === 50 ? 95 : goal.stat
+  const name = (stat: number): string => {
+    if (stat === 50) return words('chart.median')
+    return stat === 100 ? words('chart.slowest') : words('chart.percentile', { stat })
+  }
+  const stats = [
+    { stat: 50, colour: 'p50' },
+    { stat: upper, colour: 'p95' },
+  ] as const
+  const steps = latencySteps(wide, widthMs)
+  const lines = stats.map(({ stat, colour }): OverviewLine => {
+    return { name: name(stat), colour, style: 'line', ...lineOf(steps, (point) => timeIn(point, stat)) }
+  })
+  const scale = timeScale(lines, goal?.limit)
+  const label =
+    goal &&
+    words('chart.goal', { stat: formatStat(goal.stat === 100 ? 'max' : goal.stat), limit: timeTick(goal.limit) })
+  return [
+    {
+      key: 'time',
+      title: words('chart.responseTime'),
+      sub: scale.log ? words('chart.logScale') : '',
+      weight: 4,
+      scale,
+      tickLabel: (ms) => (ms === 0 ? '0' : timeTick(ms)),
+      lines,
+      goal: goal && { value: goal.limit, label: label! },
+    },
+    (point) => stats.map(({ stat, colour }) => ({ name: name(stat), value: latency(timeIn(point, stat)), colour })),
+  ]
+}
+
+/** The goal for all response times that the chart shows: a missed one, otherwise that for p95, otherwise the first. */
+function goalOf(thresholds: OverviewInput['thresholds']): { stat: number; limit: number } | null {
+  const goals = thresholds.flatMap(({ expression, ok }) => {
+    const parsed = parseThreshold(expression)
+    if (!parsed.ok || parsed.threshold.metric !== 'response') return []
+    const { step, status, stat, operator, limit } = parsed.threshold
+    if (step !== undefined || status !== undefined || !operator.startsWith('<') || !(limit > 0)) return []
+    return stat === 'min' || stat === 'mean' ? [] : [{ stat: stat === 'max' ? 100 : stat, limit, ok }]
+  })
+  return goals.find(({ ok }) => !ok) ?? goals.find(({ stat }) => stat === 95) ?? goals[0] ?? null
+}
+
+const STORED: Partial<Record<number, 'p50' | 'p90' | 'p95' | 'p99' | 'p999' | 'max'>> = {
+  50: 'p50',
+  90: 'p90',
+  95: 'p95',
+  99: 'p99',
+  99.9: 'p999',
+  100: 'max',
+}
+
+function timeIn(point: WidePoint, stat: number): number | null {
+  const stored = STORED[stat]
+  if (stored !== undefined || point.max === null) return point[stored ?? 'max']
+  const cells = new Float64Array(BINS)
+  addHeat(point.heat, cells)
+  const estimate = quantileOfHeat(cells, stat / 100)
+  return estimate && Math.min(Math.max(estimate, stat > 50 ? (point.p50 ?? 0) : 0), point.max)
+}
+
+function timeScale(lines: readonly OverviewLine[], limit?: number): LatencyScale {
+  const high = highest(lines)
+  if (limit === undefined || high <= MOST_LINEAR * limit)
+    return linear(Math.max(1.1 * high, 1.25 * (limit ?? 0)) || 100, 3)
+  const low = Math.min(limit / 2, ...lines[0]!.values.filter((ms) => ms !== null))
+  const { min, max } = decadesAround(low, high)
+  const ticks = decadeTicks(min, max)
+  return { log: true, min, max, ticks: ticks.filter((_, i) => ticks.length < 6 || i % 2 === 0) }
+}
+
+function errorLane({ wide, widthMs, words }: Scene): Built {
+  const shareIn = (point: WidePoint): number => {
+    const lengthMs = point.spanMs ?? widthMs
+    const failures = point.errors.reduce((sum, error) => sum + error.count, 0) / (lengthMs / 1000)
+    if (failures > 0) return failures / Math.max(failures, endedIn(point, lengthMs))
+    // The points of a step or a scenario have no list of errors.
+    return point.lagP99 === null && point.failed > 0 ? Math.min(1, point.failed / point.completed) : 0
+  }
+  const line = lineOf(lineSteps(wide, widthMs), shareIn)
+  const most = highest([line])
+  const top = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5].find((share) => share >= most) ?? 1
+  const title = words('chart.errors')
+  return [
+    {
+      key: 'errors',
+      title,
+      sub: words(most === 0 ? 'chart.noErrors' : 'chart.ofRequests'),
+      weight: most === 0 ? 0.5 : 1.5,
+      scale: { log: false, min: 0, max: top, ticks: most === 0 ? [0] : [0, top] },
+      tickLabel: (share) => `${Math.round(share * 100)}%`,
+      lines: [{ name: '', colour: most === 0 ? 'target' : 'bad', style: 'area', ...line }],
+      goal: null,
+    },
+    (point) => [{ name: title, value: percent(shareIn(point)), colour: 'bad' }],
+  ]
+}
+
+function silences({ points, spanMs = 1000, widthMs, range }: Scene): Band[] {
+  const seen = pointsWithin(points, range.fromMs, range.toMs, spanMs)
+  const bands: Band[] = []
+  stallParts(seen, spanMs, widthMs).forEach((part, i) => {
+    if (part !== 'silent') return
+    const [last, { atMs }] = [bands.at(-1), seen[i]!]
+    if (last?.toMs === atMs - spanMs) last.toMs = atMs
+    else bands.push({ fromMs: atMs - spanMs, toMs: atMs })
+  })
+  return bands
+}
+
+type Line = Pick<OverviewLine, 'x' | 'values'>
+
+function lineOf(steps: readonly LineStep<WidePoint>[], valueOf: (point: WidePoint) => number | null): Line {
+  return { x: steps.map(({ x }) => x), values: steps.map(({ point }) => point && valueOf(point)) }
+}
+
+function cornerLine(corners: Corners): Line {
+  return { x: corners.map(([ms]) => ms), values: corners.map(([, value]) => value) }
+}
+
+function highest(lines: readonly Line[]): number {
+  return lines.flatMap(({ values }) => values).reduce<number>((max, value) => Math.max(max, value ?? 0), 0)
+}
+
+function linear(max: number, ticks = 2): LatencyScale {
+  return { log: false, min: 0, max, ticks: linearTicks(max, ticks + 1) }
+}
