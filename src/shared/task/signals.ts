@@ -48,9 +48,12 @@ export const SIGNALS = {
   'db.connections': '',
   'db.connections_limit': '',
   'db.lock_waits': '',
+  // A part of `db.lock_waits`. Without it, that series may miss kinds of locks, and so cannot rule them out.
+  'db.table_lock_waits': '',
 
   'server.rate': '/s',
   'server.time': 'ms',
+  'server.active': '',
   'server.connections': '',
   'server.refused': '/s',
 

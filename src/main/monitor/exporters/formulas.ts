@@ -46,9 +46,9 @@ export const rate = (selector: Selector): Formula => total(selector, (series) =>
 /** The number of matching series. */
 export const count = (selector: Selector): Formula => total(selector, () => 1)
 
-/** A gauge in which 0, -1 or a huge number means that there is no limit. */
+/** A gauge in which 0, -1, NaN or a huge number means that there is no limit. */
 export const limit = (selector: Selector): Formula =>
-  total(selector, ({ value }) => (value <= 0 || value > Number.MAX_SAFE_INTEGER ? undefined : value))
+  total(selector, ({ value }) => (value > 0 && value <= Number.MAX_SAFE_INTEGER ? value : undefined))
 
 export const constant = (value: number): Formula => ({ names: [], of: () => value })
 
@@ -76,9 +76,11 @@ export const minus = (left: Formula, right: Formula): Formula => combine(left, r
 /** The share that is not free. */
 export const usedShare = (free: Formula, whole: Formula): Formula => minus(constant(1), ratio(free, whole))
 
+/** Applies only if the exporter has the series of the condition. */
+export const ifKnown = (condition: Formula, formula: Formula): Formula => combine(condition, formula, (_, b) => b)
+
 /** Applies only if a series matches the selector. */
-export const ifPresent = (selector: Selector, formula: Formula): Formula =>
-  combine(count(selector), formula, (_, b) => b)
+export const ifPresent = (selector: Selector, formula: Formula): Formula => ifKnown(count(selector), formula)
 
 /** The sum of the parts that exist. */
 export function sum(...parts: Formula[]): Formula {

@@ -1,5 +1,6 @@
 import { byLabel, type Exporter } from './exporter.ts'
 import { count, first, gauge, highest, limit, rate, ratio, sum, usedShare } from './formulas.ts'
+import { JOINED_LIMITS } from './pod-limits.ts'
 import type { Labels } from './raw-series.ts'
 
 const nodeCpu = usedShare(rate('node_cpu_seconds_total{mode=~"idle|iowait"}'), rate('node_cpu_seconds_total'))
@@ -69,13 +70,19 @@ export const HOSTS: Exporter[] = [
     // After a restart, the old container is reported for a while beside the new one, with another `id`.
     signals: {
       'process.cpu': rate('container_cpu_usage_seconds_total'),
-      'process.cpu_limit': highest('id', ratio(limit('container_spec_cpu_quota'), gauge('container_spec_cpu_period'))),
+      'process.cpu_limit': first(
+        highest('id', ratio(limit('container_spec_cpu_quota'), gauge('container_spec_cpu_period'))),
+        limit(`${JOINED_LIMITS}{resource="cpu"}`),
+      ),
       'process.throttled': ratio(
         rate('container_cpu_cfs_throttled_periods_total'),
         rate('container_cpu_cfs_periods_total'),
       ),
       'process.memory': highest('id', gauge('container_memory_working_set_bytes')),
-      'process.memory_limit': highest('id', limit('container_spec_memory_limit_bytes')),
+      'process.memory_limit': first(
+        highest('id', limit('container_spec_memory_limit_bytes')),
+        limit(`${JOINED_LIMITS}{resource="memory"}`),
+      ),
       'process.files': highest('id', gauge('container_file_descriptors')),
     },
   },

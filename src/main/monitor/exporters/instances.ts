@@ -1,3 +1,4 @@
+import { withPodLimits } from './pod-limits.ts'
 import { groupBy, type Labels, type Metrics } from './raw-series.ts'
 import { KNOWN_NAMES } from './recognize.ts'
 
@@ -41,7 +42,8 @@ export class Instances {
 
   /** By the name of the instance, which is empty for an exporter that is read directly. */
   split(metrics: Metrics): Map<string, Metrics> {
-    return groupBy(metrics, metrics.keys(), (labels) => this.nameOf(labels))
+    const joined = withPodLimits(metrics)
+    return groupBy(joined, joined.keys(), (labels) => this.nameOf(labels))
   }
 
   nameOf(labels: Labels): string {

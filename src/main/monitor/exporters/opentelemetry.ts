@@ -2,7 +2,7 @@ import { byLabel, type Exporter } from './exporter.ts'
 import { first, type Formula, gauge, limit, mean, meanMs, observations } from './formulas.ts'
 import type { Labels } from './raw-series.ts'
 
-const CONVENTIONS = {
+export const CONVENTIONS = {
   name: 'OpenTelemetry',
   source: 'open-telemetry/semantic-conventions 1.44.0 and its migration guides',
 }
@@ -58,6 +58,7 @@ export const OPENTELEMETRY: Exporter[] = [
         observations('http_server_duration_milliseconds'),
         observations('http_server_duration'),
       ),
+      'server.active': gauge('http_server_active_requests'),
     },
   },
   {

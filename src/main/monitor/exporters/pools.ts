@@ -81,7 +81,8 @@ export const POOLS: Exporter[] = [
     source: 'prometheus/client_golang 1.24.1',
     subject: byLabel('db_name'),
     signals: {
-      // Seconds of waiting per second are the mean number of waiting requests (Little's law).
+      // Seconds of waiting per second are the mean number of waiting requests (Little's law). Go adds a wait only when
+      // it ends, so this holds over several seconds: it is 0 during a stall, and its peak afterwards is no count.
       'pool.waiting': rate('go_sql_wait_duration_seconds_total'),
       'pool.used': gauge('go_sql_in_use_connections'),
       'pool.size': limit('go_sql_max_open_connections'),

@@ -1,5 +1,6 @@
 import { SIGNALS, type Signal } from '../../../shared/task/signals.ts'
 import type { Exporter } from './exporter.ts'
+import { POD_LIMITS } from './pod-limits.ts'
 import { groupBy, type Metrics } from './raw-series.ts'
 import { EXPORTER_MARKS, EXPORTERS } from './table.ts'
 
@@ -21,6 +22,7 @@ const ROWS = EXPORTERS.map((exporter) => ({
 export const KNOWN_NAMES: readonly string[] = [
   ...ROWS.flatMap(({ exporter, names }) => names.concat(exporter.up ?? [])),
   ...EXPORTER_MARKS,
+  POD_LIMITS,
 ]
 
 /** Applies the table to the metrics of one instance. */

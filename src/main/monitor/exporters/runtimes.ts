@@ -1,6 +1,9 @@
 import type { Exporter } from './exporter.ts'
 import { first, gauge, limit, product, rate, scaled, secondsToMs } from './formulas.ts'
 
+/** These collectors of the JVM run beside the application; their pauses are reported separately. */
+export const CONCURRENT_CYCLES = 'ZGC Cycles|ZGC Minor Cycles|ZGC Major Cycles|Shenandoah Cycles'
+
 export const RUNTIMES: Exporter[] = [
   {
     name: 'process',
@@ -64,10 +67,7 @@ export const RUNTIMES: Exporter[] = [
       // From version 1.0, the heap has the same names as in Micrometer.
       'runtime.heap': gauge('jvm_memory_bytes_used{area="heap"}'),
       'runtime.heap_limit': limit('jvm_memory_bytes_max{area="heap"}'),
-      // Cycles run beside the application; their pauses are reported separately.
-      'runtime.gc': rate(
-        'jvm_gc_collection_seconds_sum{gc!~"ZGC Cycles|ZGC Minor Cycles|ZGC Major Cycles|Shenandoah Cycles"}',
-      ),
+      'runtime.gc': rate(`jvm_gc_collection_seconds_sum{gc!~"${CONCURRENT_CYCLES}"}`),
       'process.threads': gauge('jvm_threads_current'),
     },
   },

@@ -2,7 +2,9 @@ import { DATABASES } from './databases.ts'
 import type { Exporter } from './exporter.ts'
 import { HOSTS } from './hosts.ts'
 import { OPENTELEMETRY } from './opentelemetry.ts'
+import { OPENTELEMETRY_RUNTIMES } from './opentelemetry-runtimes.ts'
 import { POOLS } from './pools.ts'
+import { PROXIES } from './proxies.ts'
 import { RUNTIMES } from './runtimes.ts'
 import { SERVERS } from './servers.ts'
 
@@ -13,7 +15,9 @@ export const EXPORTERS: readonly Exporter[] = [
   ...RUNTIMES,
   ...DATABASES,
   ...SERVERS,
+  ...PROXIES,
   ...OPENTELEMETRY,
+  ...OPENTELEMETRY_RUNTIMES,
 ]
 
 /** Samples that show that the process is only an exporter, even if no row finds a series in it. */

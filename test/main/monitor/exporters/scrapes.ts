@@ -36,3 +36,10 @@ export function valuesOf({ values }: SeriesReading): Record<string, number | nul
     values.map(({ subject, name, value }) => [`${subject} ${name}`.trim(), value && Number(value.toFixed(6))]),
   )
 }
+
+export type Case = [exporter: string, title: string, table: string, values: Record<string, number>]
+
+export function lastReading(table: string): { recognized: string[]; values: Record<string, number | null> } {
+  const reading = readAll(table).at(-1)!
+  return { recognized: reading.recognized, values: valuesOf(reading) }
+}

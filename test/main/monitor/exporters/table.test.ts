@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { readAll, valuesOf } from './scrapes.ts'
+import { type Case, lastReading } from './scrapes.ts'
 
-const CASES: [exporter: string, title: string, table: string, values: Record<string, number>][] = [
+const CASES: Case[] = [
   [
     'node_exporter',
     'busiest core and devices',
@@ -72,6 +72,16 @@ const CASES: [exporter: string, title: string, table: string, values: Record<str
      container_memory_working_set_bytes{pod="a",container="POD",name="1f"} 1
      container_memory_working_set_bytes{pod="a",container="web",name="2e"} 70`,
     { 'a/web process.memory': 70 },
+  ],
+  [
+    'cAdvisor',
+    'the limits of kube-state-metrics',
+    `container_cpu_usage_seconds_total{instance="node",namespace="shop",pod="a",container="web"} 0 0.5
+     kube_pod_container_resource_limits{instance="k1",namespace="shop",pod="a",container="web",resource="cpu"} 0.5
+     kube_pod_container_resource_limits{instance="k2",namespace="shop",pod="a",container="web",resource="cpu"} 0.5
+     kube_pod_container_resource_limits{instance="k1",namespace="test",pod="a",container="web",resource="cpu"} 4
+     kube_pod_container_resource_limits{instance="k3",namespace="shop",pod="k",exported_pod="a",container="web",resource="memory"} 90`,
+    { 'node a/web process.cpu': 0.5, 'node a/web process.cpu_limit': 0.5, 'node a/web process.memory_limit': 90 },
   ],
   [
     'process-exporter',
@@ -190,15 +200,16 @@ const CASES: [exporter: string, title: string, table: string, values: Record<str
   [
     'PostgreSQL',
     'with wait events',
-    `pg_stat_activity_count{state="active",backend_type="client backend",wait_event_type="Lock"} 9`,
-    { 'db.lock_waits': 9, 'db.active': 9 },
+    `pg_stat_activity_count{state="active",backend_type="client backend",wait_event_type="Lock",wait_event="tuple"} 7
+     pg_stat_activity_count{state="active",backend_type="client backend",wait_event_type="Lock",wait_event="relation"} 2`,
+    { 'db.lock_waits': 9, 'db.table_lock_waits': 2, 'db.active': 9 },
   ],
   [
     'PostgreSQL',
     'locks that nobody waits for',
     `pg_locks_count{mode="exclusivelock"} 3
      pg_stat_activity_count{state="idle",backend_type="client backend",wait_event_type="Client"} 3`,
-    { 'db.lock_waits': 0 },
+    { 'db.lock_waits': 0, 'db.table_lock_waits': 0 },
   ],
   [
     'MySQL',
@@ -206,6 +217,24 @@ const CASES: [exporter: string, title: string, table: string, values: Record<str
     `mysql_global_status_innodb_row_lock_current_waits 4
      mysql_global_status_questions 10 60`,
     { 'db.lock_waits': 4, 'db.rate': 50 },
+  ],
+  [
+    'MySQL',
+    'all kinds of locks',
+    `mysql_global_status_innodb_row_lock_current_waits 2
+     mysql_exporter_collector_duration_seconds{collector="collect.info_schema.processlist"} 0.01
+     mysql_info_schema_processlist_threads{command="query",state="searching_rows_for_update"} 2
+     mysql_info_schema_processlist_threads{command="query",state="waiting_for_table_metadata_lock"} 50
+     mysql_info_schema_processlist_threads{command="query",state="user_lock"} 1
+     mysql_info_schema_processlist_threads{command="daemon",state="waiting_on_empty_queue"} 1`,
+    { 'db.lock_waits': 53, 'db.table_lock_waits': 50 },
+  ],
+  [
+    'MySQL',
+    'an empty list of sessions',
+    `mysql_global_status_innodb_row_lock_current_waits 0
+     mysql_exporter_collector_duration_seconds{collector="collect.info_schema.processlist"} 0.01`,
+    { 'db.lock_waits': 0, 'db.table_lock_waits': 0 },
   ],
   [
     'Redis',
@@ -288,7 +317,5 @@ const CASES: [exporter: string, title: string, table: string, values: Record<str
 ]
 
 it.each(CASES)('recognizes %s: %s', (exporter, _, table, values) => {
-  const reading = readAll(table).at(-1)!
-  expect(reading.recognized).toEqual([exporter])
-  expect(valuesOf(reading)).toEqual(values)
+  expect(lastReading(table)).toEqual({ recognized: [exporter], values })
 })

@@ -76,3 +76,11 @@ test('workers get neither monitors, nor their thresholds, nor the variables that
     expect(unsupportedByMaster({ ...task, thresholds: [] }, minor)).toBeNull()
   }
 })
+
+test('an older master gets no task that names a signal which it does not know', () => {
+  const limited = monitoredTask([{ name: 'app' }], ['monitor.server.active.max<9'])
+  const series = [{ name: 'locked', query: 'locked', role: 'db.table_lock_waits' as const }]
+  const tasks = [limited, monitoredTask([{ name: 'app', series }], [])]
+  expect(tasks.map((task) => unsupportedByMaster(task, 2))).toEqual(['server.active', 'db.table_lock_waits'])
+  expect(tasks.map((task) => unsupportedByMaster(task, 3) ?? unsupportedByWorker(task, 2))).toEqual([null, null])
+})

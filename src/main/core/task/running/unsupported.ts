@@ -6,6 +6,7 @@ import { authTexts } from '../../../../shared/task/request/auth-texts.ts'
 import { contentTypeOf, sentCharset } from '../../../../shared/task/request/charset.ts'
 import { scenarioTasks } from '../../../../shared/task/scenarios/scenarios.ts'
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
+import { seriesThresholdOf } from '../../../../shared/task/thresholds/series-threshold.ts'
 import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
 import { templatesOf } from '../../../../shared/task/workload/template-problems.ts'
 import { hasRawBody, readsJsonValues, scriptFeaturesOf } from '../../../../shared/task/workload/large-texts.ts'
@@ -49,7 +50,7 @@ export function unsupportedByMaster(spec: TaskSpec, minor: number): string | nul
   const feature =
     unsupportedByWorker(spec, minor) ??
     (minor < 1 ? newerThresholdOf(spec) : null) ??
-    (minor < 3 ? thresholdOfVersion3(spec) : null)
+    (minor < 3 ? (thresholdOfVersion3(spec) ?? signalOfVersion3(spec)) : null)
   if (feature !== null || minor >= 2) return feature
   if (Object.values(spec.scenarios ?? {}).some(({ auth }) => auth === 'none')) return 'auth: none'
   if (workloadsOf(spec).some((one) => abortRulesOf(one).isDetailed)) return 'abortOnFail, delayAbortEval'
@@ -91,6 +92,12 @@ function thresholdOfVersion3(spec: TaskSpec): string | null {
       .flatMap(({ thresholds }) => thresholds)
       .find(isNew) ?? null
   )
+}
+
+function signalOfVersion3({ thresholds, monitors = [] }: TaskSpec): string | null {
+  const roles = monitors.flatMap(({ series = [] }) => series.map(({ role }) => role))
+  const used = [...roles, ...thresholds.map((expression) => seriesThresholdOf(expression)?.series)]
+  return used.find((signal) => signal === 'server.active' || signal === 'db.table_lock_waits') ?? null
 }
 
 function thresholdWith(spec: TaskSpec, kind: 'status' | 'stream' | 'monitor' | 'stopped'): string | undefined {
