@@ -85,7 +85,17 @@ function notify({ run, sentence, elapsedMs }: RunView, language: Language): void
   const body = SEARCH_TAG in run.tags ? translate(language, msg('capacity.ended')) : lines.join('\n')
   const notification = new Notification({ title: run.taskName, body })
   notification.on('click', showMainWindow)
+  // macOS refuses the notifications of an app that is not signed.
+  notification.on('failed', drawAttention)
   notification.show()
+}
+
+/** Bounces the icon in the Dock, or flashes the button in the task bar, until the window has the focus. */
+function drawAttention(): void {
+  const window = mainWindow()
+  if (window === null || window.isFocused()) return
+  window.once('focus', () => window.flashFrame(false))
+  window.flashFrame(true)
 }
 
 interface TrayParts {
