@@ -31,8 +31,8 @@ const ANSWERS = {
   ],
   Gemini: [
     { usageMetadata: { promptTokenCount: 3 } },
-    { candidates: [{ content: { parts: [{ text: 'Hm', thought: true }] } }] },
-    { usageMetadata: { candidatesTokenCount: 11, thoughtsTokenCount: 10 } },
+    { candidates: [{ content: { parts: [{ text: 'Hi' }] } }] },
+    { usageMetadata: { candidatesTokenCount: 21 } },
   ],
   Ollama: [
     { model: 'm', message: { content: '' }, done: false },
@@ -125,6 +125,16 @@ describe.for(['http1', 'http2'])('over %s', (protocol) => {
       expect(ports.size).toBe(1)
     },
   )
+
+  test('an answer that ends early fails, unless its start is all that is expected', async () => {
+    const { url } = await serve(['data: {"choices":[{"delta":{"content":"Hi"},"finish_reason":null}]}\n\n'])
+    const errorsWith = async (more: object): Promise<string[]> => {
+      const { samples } = await runFlow({ ...base, request: { url: `${url}/chat`, stream: 'sse', ...more } })
+      return samples.flatMap(({ tally }) => tally.errors).flatMap(({ kind, count }) => Array<string>(count).fill(kind))
+    }
+    expect(await errorsWith({})).toEqual(Array(4).fill('eof'))
+    expect(await errorsWith({ expect: 'events 1' })).toEqual([])
+  })
 
   test('the example of the manual streams after a login', async () => {
     const { url, ports, seen } = await serve(CHAT)

@@ -132,6 +132,7 @@ export const lanes = {
   'socket.code': 'socket failure ({code})',
   'connection.notInTime': 'no connection in time',
   'streamFailure.error': 'error event in the stream: {reason}',
+  'streamFailure.unfinished': 'the stream ended before the model had finished its answer',
   'streamFailure.ended': 'the stream ended before the expected data arrived',
   'tcpFailure.noMatch': 'no match in the first 16 KiB of the response; use "until" for longer ones',
   'tcpFailure.unexpected': 'the response is not the expected one',

@@ -127,6 +127,7 @@ export const lanes: Record<keyof typeof english, string> = {
   'socket.code': '套接字失败（{code}）',
   'connection.notInTime': '未能及时建立连接',
   'streamFailure.error': '流中出现错误事件：{reason}',
+  'streamFailure.unfinished': '流在模型完成回答之前结束',
   'streamFailure.ended': '流在满足期望之前结束',
   'tcpFailure.noMatch': '响应的前 16 KiB 中没有匹配；更长的响应请使用 "until"',
   'tcpFailure.unexpected': '响应与期望不符',

@@ -43,6 +43,11 @@ export class EventParser {
     this.onEvent = onEvent
   }
 
+  /** The data of an event that has not ended yet. */
+  get pending(): string {
+    return Buffer.concat(this.parts).toString('utf8')
+  }
+
   reset(): void {
     this.state = LINE_START
     this.afterCR = false

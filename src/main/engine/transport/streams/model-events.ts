@@ -10,9 +10,15 @@ type Fields = Record<string, unknown>
 
 const NONE: Fields = {}
 /** Events that may have text. Parsing all others would slow down streams that do not come from a model. */
-const MAY_HAVE_TEXT = /"(?:choices|delta|candidates|done)"/
+const MAY_HAVE_TEXT = /"(?:choices|delta|candidates|done|message_start|redacted_thinking|response\.created)"/
 const MAY_HAVE_RESULT =
   /"(?:error|eval_count|usageMetadata|message_stop|response\.(?:failed|completed|incomplete))"|"usage"\s*:\s*\{/
+/**
+ * Any sign that the model has finished, as many servers leave out one of them. It is found in the text, because a last
+ * event that repeats the whole answer can be too large to parse.
+ */
+const FINISHED =
+  /^\s*\[DONE\]|"(?:finish_reason|stop_reason|finishReason)"\s*:\s*"[^"]|"done"\s*:\s*true|"(?:message_stop|response\.(?:completed|incomplete|failed|cancelled|done))"/
 const LAST_TYPES: ReadonlySet<unknown> = new Set(['message_stop', 'response.completed', 'response.incomplete'])
 /** An answer that arrives within this time was buffered on its way, so the time says nothing about the model. */
 const MIN_GENERATION_MS = 5
@@ -24,7 +30,10 @@ export class ModelEvents {
   isOver = false
   readonly #sentAt: number
   #firstTextAt: number | null = null
-  #showsReasoning = false
+  /** The first text that is not reasoning. */
+  #answerAt: number | null = null
+  #hidesReasoning = false
+  #progress: 'unknown' | 'begun' | 'finished' = 'unknown'
   #usage: Usage | null = null
   #usageAt = 0
 
@@ -36,14 +45,12 @@ export class ModelEvents {
   read(data: string, now: number, isError = false): string | null {
     if (isError) return reasonOf(parsed(data), data)
     if (data === '[DONE]') this.isOver = true
-    if (!MAY_HAVE_RESULT.test(data) && (this.#firstTextAt !== null || !MAY_HAVE_TEXT.test(data))) return null
+    this.readEnd(data)
+    if (!MAY_HAVE_RESULT.test(data) && (this.#answerAt !== null || !MAY_HAVE_TEXT.test(data))) return null
     const event = parsed(data)
     if (reportsError(event)) return reasonOf(event, data)
-    const text = this.#firstTextAt === null ? textIn(event) : null
-    if (text !== null) {
-      this.#firstTextAt = now
-      this.#showsReasoning = text === 'reasoning'
-    }
+    if (this.#progress === 'unknown' && promisesEnd(event)) this.#progress = FINISHED.test(data) ? 'finished' : 'begun'
+    if (this.#answerAt === null) this.#readText(event, now)
     const usage = usageIn(event)
     if (usage !== null) {
       this.#usage = usage
@@ -54,6 +61,16 @@ export class ModelEvents {
     return null
   }
 
+  /** Looks only for the end of the answer, as in an event that lacks its empty line. */
+  readEnd(data: string): void {
+    if (this.#progress === 'begun' && FINISHED.test(data)) this.#progress = 'finished'
+  }
+
+  /** A model has begun an answer, in a format that marks its end, and has not finished it. */
+  get isUnfinished(): boolean {
+    return this.#progress === 'begun'
+  }
+
   get firstTextMs(): number | null {
     return this.#firstTextAt === null ? null : this.#firstTextAt - this.#sentAt
   }
@@ -62,13 +79,39 @@ export class ModelEvents {
   get tokens(): Omit<ModelAnswer, 'firstTextMs'> | null {
     if (this.#usage === null) return null
     const { tokens, reasoning } = this.#usage
-    // The first token, and reasoning that was not sent, were generated before the first text.
-    const later = tokens - 1 - (this.#showsReasoning ? 0 : reasoning)
-    const generationMs = this.#usageAt - (this.#firstTextAt ?? this.#usageAt)
-    const [count, ms] =
-      generationMs < MIN_GENERATION_MS ? [tokens, this.#usageAt - this.#sentAt] : [later, generationMs]
+    // Streamed reasoning may be a summary, which comes after the tokens that it sums up. So the speed is that of the
+    // answer alone, if the usage tells the two apart.
+    const since = reasoning > 0 ? this.#answerAt : this.#hidesReasoning ? null : this.#firstTextAt
+    const generationMs = this.#usageAt - (since ?? this.#usageAt)
+    // The first token was generated before it arrived.
+    const later = tokens - 1 - reasoning
+    const isAtOnce = generationMs < MIN_GENERATION_MS || (reasoning > 0 && later <= 0)
+    const [count, ms] = isAtOnce ? [tokens, this.#usageAt - this.#sentAt] : [later, generationMs]
     return { tokens, tokensPerSecond: count > 0 && ms > 0 ? (1000 * count) / ms : null }
   }
+
+  #readText(event: Fields, now: number): void {
+    const text = textIn(event)
+    if (text !== null) this.#firstTextAt ??= now
+    if (text === 'text') this.#answerAt = now
+    // Anthropic sends only a signature for thinking that it omits.
+    if (this.#firstTextAt === null)
+      this.#hidesReasoning ||=
+        fields(event['delta'])['type'] === 'signature_delta' ||
+        fields(event['content_block'])['type'] === 'redacted_thinking'
+  }
+}
+
+/**
+ * Whether the event is from a server that will mark the end of its answer. Applications that pass on only the text in
+ * a model's format never do, so it takes a field that they would leave out.
+ */
+function promisesEnd(event: Fields): boolean {
+  const { type, choices, candidates, done } = event
+  if (type === 'message_start') return 'usage' in fields(event['message'])
+  if (type === 'response.created') return isRecord(event['response'])
+  if ('content' in first(candidates)) return 'usageMetadata' in event || 'modelVersion' in event
+  return 'finish_reason' in first(choices) || (done === false && 'model' in event)
 }
 
 /** What the event contains of the generated output. Calls of tools count as text. */
@@ -102,7 +145,9 @@ function usageIn(event: Fields): Usage | null {
   const usage = fields(event['usage'] ?? fields(event['response'])['usage'])
   const tokens = countOf(usage['completion_tokens'] ?? usage['output_tokens'] ?? event['eval_count'])
   const details = fields(usage['completion_tokens_details'] ?? usage['output_tokens_details'])
-  return tokens === null ? null : { tokens, reasoning: countOf(details['reasoning_tokens']) ?? 0 }
+  return tokens === null
+    ? null
+    : { tokens, reasoning: countOf(details['reasoning_tokens'] ?? details['thinking_tokens']) ?? 0 }
 }
 
 /** An `error` among other data, as in a stream of log lines or jobs, is content and not a failure of the stream. */

@@ -80,6 +80,8 @@ class StreamedResponse {
   /** Only for a text that is expected in chunks. */
   readonly #finder: DelimiterFinder | null
   #isSatisfied = false
+  /** An event was too large to be read to its end, where it may say that the answer is finished. */
+  #hasLongEvent = false
   #pieces = 0
   #bytes = 0
   #previousAt: number
@@ -109,18 +111,21 @@ class StreamedResponse {
     this.#parser.push(bytes, start, end)
     if (this.#finder !== null && this.#finder.find(bytes, start, end) !== INCOMPLETE) this.#isSatisfied = true
     if (expect.answer === 'bytes') this.#isSatisfied = this.#bytes >= expect.count
-    if (this.#isSatisfied) this.#finish()
+    if (this.#isSatisfied) this.#finish(false)
     return this.#isSatisfied || this.failure !== null
   }
 
   end(): Failure | null {
-    this.#finish()
+    this.#finish(this.#plan.expect.answer === 'end')
     if (this.failure !== null || this.#plan.expect.answer === 'end') return this.failure
     return { kind: 'eof', message: msg('streamFailure.ended') }
   }
 
-  #finish(): void {
+  #finish(needsWholeAnswer: boolean): void {
     if (this.#parser instanceof JsonLines) this.#parser.endLine()
+    else if (this.model.isUnfinished) this.model.readEnd(this.#parser.pending)
+    if (needsWholeAnswer && this.model.isUnfinished && !this.#hasLongEvent)
+      this.failure ??= { kind: 'eof', message: msg('streamFailure.unfinished') }
     const { tokens } = this.model
     if (tokens !== null && this.failure === null)
       this.#sink.answerMeasured?.(this.#dueAt, { firstTextMs: null, ...tokens }, this.#n)
@@ -136,9 +141,11 @@ class StreamedResponse {
 
   #event(data: Buffer, name: string): boolean {
     const text = data.toString('utf8')
+    const isCut = data.length >= MAX_DATA_BYTES
+    this.#hasLongEvent ||= isCut
     this.#piece()
     this.#inspect(text, name === 'error')
-    this.#isSatisfied ||= this.#isExpected(text, data.length >= MAX_DATA_BYTES)
+    this.#isSatisfied ||= this.#isExpected(text, isCut)
     return this.#isSatisfied || this.failure !== null
   }
 
