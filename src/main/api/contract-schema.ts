@@ -148,7 +148,7 @@ export const inputSchemas = {
     format: z.enum(EXPORT_FORMATS).optional(),
     language: z.enum(['en', 'zh-CN']).optional(),
   }),
-  'run.compare': z.strictObject({ ids: z.array(idText).min(2).max(4) }),
+  'run.compare': z.strictObject({ ids: z.array(idText).min(2).max(4), baseline: z.boolean().optional() }),
   'run.trend': z.strictObject({
     taskId: idText.optional(),
     taskName: z.string().max(MAX_TASK_NAME).optional(),

@@ -1,4 +1,5 @@
 import { msg } from '../../shared/messages/en/api.ts'
+import { compareWithBaseline } from '../../shared/compare/baseline.ts'
 import { compareRuns, type ComparableRun } from '../../shared/compare/compare.ts'
 import type { Api, ExportFormat, RunReport } from '../../shared/contract/contract.ts'
 import type { Run } from '../../shared/results/run.ts'
@@ -36,7 +37,10 @@ const MAX_BASELINES = 1000
 export function resultCommands(parts: Parts): Pick<Api, ResultCommand> {
   return {
     'run.report': ({ id, format = 'html', language = 'en' }) => report(parts, id, format, language),
-    'run.compare': async ({ ids }) => compareRuns(await resultsOf(parts, ids)),
+    'run.compare': async ({ ids, baseline }) => {
+      const runs = await resultsOf(parts, ids)
+      return baseline === true && runs.length === 2 ? compareWithBaseline(runs[0]!, runs[1]!) : compareRuns(runs)
+    },
     'run.trend': (wanted) => readTrend(parts.tasks, wanted),
     'run.compareReport': async ({ ids, language = 'en' }) => {
       const runs = await resultsOf(parts, ids)

@@ -96,7 +96,7 @@ async function inputOf(
 export async function comparisonOf({ summary, spec, baseline }: ExportSource): Promise<Comparison | null> {
   return baseline === null
     ? null
-    : (await import('./shareable-comparison.ts')).shareableComparison([baseline, { summary, spec }])
+    : (await import('./shareable-comparison.ts')).shareableBaseline(baseline, { summary, spec })
 }
 
 /** Throws AppError `bad-input` for an unknown format. */

@@ -1,3 +1,4 @@
+import { compareWithBaseline } from '../../shared/compare/baseline.ts'
 import { compareRuns, type ComparableRun, type Comparison } from '../../shared/compare/compare.ts'
 import { shareableSpec } from '../../shared/task/secrets/mask-spec.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
@@ -5,6 +6,11 @@ import { maskUrl } from '../../shared/task/masking.ts'
 /** Compares runs for a document. Secrets are masked first, because warnings and differences quote URLs and headers. */
 export function shareableComparison(runs: readonly ComparableRun[]): Comparison {
   return compareRuns(runs.map(shareable))
+}
+
+/** Like {@link shareableComparison}, for a run and its baseline. */
+export function shareableBaseline(base: ComparableRun, run: ComparableRun): Comparison {
+  return compareWithBaseline(shareable(base), shareable(run))
 }
 
 function shareable({ summary, spec, ...rest }: ComparableRun): ComparableRun {

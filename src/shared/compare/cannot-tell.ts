@@ -1,5 +1,5 @@
 import type { ComparedFigure, ComparedMetric, Comparison } from './comparison.ts'
-import { shareOf, type Metric } from './metrics.ts'
+import { shareOf, timingOf, type Metric, type RowMetric } from './metrics.ts'
 import type { PartName } from './part-name.ts'
 
 /** Finds what a comparison leaves open, so that it is not reported as unchanged. */
@@ -17,7 +17,7 @@ export function partsOf({ metrics, scenarios = [], steps = [] }: ComparedParts):
 
 /** Whether a response time was judged for each of the later runs. */
 export function hasJudgedTime({ metrics }: ComparedPart): boolean {
-  const times = metrics.filter(({ unit }) => unit === 'ms')
+  const times = metrics.filter(({ unit, metric }) => unit === 'ms' && timingOf(metric) === null)
   return (times[0]?.figures ?? []).every(
     (_, run) => run === 0 || times.some(({ figures }) => figures[run]?.verdict !== 'not-judged'),
   )
@@ -27,11 +27,16 @@ export function hasJudgedTime({ metrics }: ComparedPart): boolean {
  * Whether a figure without a verdict may hide a large change. The highest percentiles are left out: nearly every run
  * has too few responses for them, and they often double by chance.
  */
-export function isInDoubt(part: PartName, metric: Metric, { verdict, change, unsteady }: ComparedFigure): boolean {
-  if (verdict !== 'not-judged' || change === null) return false
+export function isInDoubt(
+  part: PartName,
+  metric: RowMetric,
+  { verdict, change, unsteady, unrated }: ComparedFigure,
+): boolean {
+  if (verdict !== 'not-judged' || change === null || unrated === true) return false
   if (unsteady === true) return true
   if (metric === 'errors') return Math.abs(change) > MANY_ERRORS
-  return (shareOf(metric) ?? 1) <= (part.step === undefined ? 0.99 : 0.95) && (change > 1 || change < -0.5)
+  const share = shareOf(timingOf(metric)?.stat ?? (metric as Metric)) ?? 1
+  return share <= (part.step === undefined ? 0.99 : 0.95) && (change > 1 || change < -0.5)
 }
 
 export function isUndecided(part: ComparedPart): boolean {

@@ -1,9 +1,9 @@
-import { change as changeOf, latency, percent, rate, unitPer } from '../format.ts'
+import { change as changeOf, latency, percent, plainNumber, rate, unitPer } from '../format.ts'
 import type { ComparisonTextKey } from '../locales/comparison.ts'
 import type { Words } from '../locales/words.ts'
 import type { ComparedFigure, ComparedMetric, ComparedRun, Comparison } from './compare.ts'
 import type { MessageData } from '../messages/message.ts'
-import type { Metric } from './metrics.ts'
+import { timingOf, type RowMetric, type Timing } from './metrics.ts'
 import {
   cannotTellOf,
   hasJudgedTime,
@@ -17,12 +17,14 @@ import { RUN_LETTERS } from './run-colours.ts'
 
 type ComparisonWords = Words<ComparisonTextKey>
 
-const NEVER_JUDGED: ReadonlySet<Metric> = new Set(['min', 'mean', 'max'])
+const NEVER_JUDGED: ReadonlySet<RowMetric> = new Set(['min', 'mean', 'max'])
 /** Limit for the steps and scenarios that one sentence names. */
 const MAX_NAMED = 5
 
-/** For example `p99` or `Achieved rate`. */
-export function metricName(metric: Metric, words: ComparisonWords): string {
+/** For example `p99`, `Achieved rate` or `First text p95`. */
+export function metricName(metric: RowMetric, words: ComparisonWords): string {
+  const other = timingOf(metric)
+  if (other !== null) return `${timingName(other.timing, words)} ${other.stat}`
   switch (metric) {
     case 'rate':
     case 'errors':
@@ -35,12 +37,17 @@ export function metricName(metric: Metric, words: ComparisonWords): string {
   }
 }
 
+export function timingName(timing: Timing, words: ComparisonWords): string {
+  return timing === 'firstText' || timing === 'iteration' ? words(`metric.${timing}`) : timing.slice('trend.'.length)
+}
+
 /** For example `112 ms`, `0.42%` or `11,964 req/s`. */
 export function metricValue(
   { unit, shownPer }: Pick<ComparedMetric, 'unit' | 'shownPer'>,
   value: number | null,
 ): string {
   if (unit === 'ms') return latency(value)
+  if (unit === '') return plainNumber(value)
   return unit === 'share' ? percent(value) : rate(value, unitPer(unit === '/s' ? 'req/s' : unit, shownPer))
 }
 
@@ -60,11 +67,12 @@ export function changeFigure(unit: ComparedMetric['unit'], change: number | null
  * verdict, the text says so.
  */
 export function changeText(
-  { unit, metric }: Pick<ComparedMetric, 'unit'> & { metric?: Metric },
-  { change, noise, verdict, unsteady, moreErrors }: ComparedFigure,
+  { unit, metric }: Pick<ComparedMetric, 'unit'> & { metric?: RowMetric },
+  { change, noise, verdict, unsteady, moreErrors, unrated }: ComparedFigure,
   words: ComparisonWords,
 ): string {
   const figure = changeFigure(unit, change, words)
+  if (unrated === true) return figure
   if (moreErrors === true) return words('change.moreErrors', { change: figure })
   if (unsteady === true) return words('change.unsteady', { change: figure })
   if (noise === null && change !== null && metric !== undefined && !NEVER_JUDGED.has(metric))
@@ -114,7 +122,7 @@ export function comparisonText(
 /** For example `login: p50, p95`. Empty if no figure of the part passes the test. */
 function figuresText(
   part: ComparedPart,
-  has: (figure: ComparedFigure, metric: Metric) => boolean,
+  has: (figure: ComparedFigure, metric: RowMetric) => boolean,
   words: ComparisonWords,
 ): string[] {
   const names = part.metrics

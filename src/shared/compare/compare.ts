@@ -22,6 +22,8 @@ import { partKey, type PartName } from './part-name.ts'
 import { specDifferences } from './spec-differences.ts'
 import { stepRowsOf } from '../results/views/step-rows.ts'
 import { compareSeries } from './series.ts'
+import { otherCourse, scenarioOf } from './other-load.ts'
+import { compareTiming, matchTimings } from './timings.ts'
 
 /** A run to compare. `spec` is null if only a result file is available. */
 export interface ComparableRun {
@@ -52,20 +54,23 @@ export function compareRuns(runs: readonly ComparableRun[]): Comparison {
   const stepResults = runs.map(({ summary }) => stepRowsOf(summary))
   const series = compareSeries(runs.map(({ summary }) => summary))
   const comparisons = 1 + groups.length
-  const scenarios = groups.map(({ name, ...group }) => ({
+  const [timings = [], ...ofScenarios] = compareTimings([whole, ...groups], runs)
+  const course = whole.obstacles.length > 0 ? [] : runs.slice(1).flatMap((run) => otherCourse(runs[0]!, run) ?? [])
+  const scenarios = groups.map(({ name, ...group }, i) => ({
     name,
     ...compareGroup(
       group,
       comparisons,
+      ofScenarios[i]!,
       steps.filter(({ scenario }) => scenario === name),
     ),
   }))
   return {
     schema: 'stampede.comparison/1',
     runs: runs.map(comparedRun),
-    warnings: [...whole.obstacles, ...remarks],
+    warnings: [...whole.obstacles, ...course.slice(0, 1), ...remarks],
     differences: specDifferences(runs.map(({ spec }) => spec)),
-    ...compareGroup(whole, comparisons, steps, scenarios),
+    ...compareGroup(whole, comparisons, timings, steps, scenarios),
     ...(scenarios.length === 0 ? {} : { scenarios }),
     ...(steps.length === 0 ? {} : { steps }),
     ...(stepResults.some((rows) => rows.length > 1) ? { stepResults } : {}),
@@ -73,8 +78,9 @@ export function compareRuns(runs: readonly ComparableRun[]): Comparison {
   }
 }
 
-export function areComparable(summaries: readonly Summary[]): boolean {
-  return groupsOf(summaries).whole.obstacles.length === 0
+/** Why no change between these runs can be judged. Empty if they are comparable. */
+export function obstaclesOf(summaries: readonly Summary[]): Message[] {
+  return groupsOf(summaries).whole.obstacles
 }
 
 function groupsOf(summaries: readonly Summary[]): {
@@ -100,6 +106,7 @@ function groupsOf(summaries: readonly Summary[]): {
 function compareGroup(
   { part, summaries, obstacles }: Group,
   comparisons: number,
+  timings: ComparedMetric[],
   steps: ComparedStep[],
   scenarios: ComparedScenario[] = [],
 ): Omit<ComparedScenario, 'name'> {
@@ -107,13 +114,26 @@ function compareGroup(
   const measured = summaries.map((summary) => measurementsOf(summary, part))
   const rateUnit = summaries[0] === undefined || rateUnitOf(summaries[0]) === 'req/s' ? '/s' : 'iter/s'
   const shownPer = summaries.at(-1)?.rate.shownPer
-  const metrics = METRICS.map((metric) => ({
+  const metrics = METRICS.map((metric): ComparedMetric => ({
     ...compareMetric(metric, measured, { comparable, comparisons }, rateUnit),
     ...(metric === 'rate' && shownPer && { shownPer }),
-  }))
+  })).concat(timings)
   if (!comparable) return { comparable, metrics, verdict: 'not-comparable' }
   const verdict = worst([...metrics.flatMap(({ figures }) => figures), ...scenarios, ...steps])
   return { comparable, metrics, verdict, ...cannotTellOf({ metrics, scenarios, steps }) }
+}
+
+/** The rows of each group. Like steps, they need a larger change the more of them there are. */
+function compareTimings(groups: readonly Group[], runs: readonly ComparableRun[]): ComparedMetric[][] {
+  const thresholds = runs.flatMap(({ summary }) => summary.thresholds)
+  const matched = groups.map(({ part: { scenario }, summaries }) => {
+    const specs = runs.map((run) => (scenario === undefined ? run : scenarioOf(run, scenario))?.spec ?? null)
+    return matchTimings(summaries, specs, thresholds)
+  })
+  const comparisons = comparisonsFor(matched.flat().flatMap(({ worse, measured: [base] }) => (worse && base) ?? []))
+  return groups.map(({ obstacles }, i) =>
+    matched[i]!.flatMap((timing) => compareTiming(timing, obstacles.length === 0, comparisons)),
+  )
 }
 
 function compareSteps(groups: readonly Group[]): ComparedStep[] {

@@ -1,6 +1,6 @@
 import type { MessageData } from '../messages/message.ts'
 import type { Summary } from '../results/summary.ts'
-import type { Metric } from './metrics.ts'
+import type { RowMetric } from './metrics.ts'
 import type { PartName } from './part-name.ts'
 import type { SpecDifference } from './spec-differences.ts'
 import type { StepRow } from '../results/views/step-rows.ts'
@@ -25,12 +25,14 @@ export interface ComparedFigure {
   unsteady?: true
   /** Set if it is not judged because it only looks better: many more requests have failed. */
   moreErrors?: true
+  /** Set if it is not judged because a change says nothing about the target, as for the size of a basket. */
+  unrated?: true
 }
 
 export interface ComparedMetric {
-  metric: Metric
-  /** `share` is from 0 to 1. */
-  unit: 'ms' | '/s' | 'iter/s' | 'share'
+  metric: RowMetric
+  /** `share` is from 0 to 1. Empty for a trend of a script that is not one of times. */
+  unit: 'ms' | '/s' | 'iter/s' | 'share' | ''
   /** The rate is shown per minute or hour. */
   shownPer?: 'm' | 'h' | undefined
   figures: ComparedFigure[]

@@ -93,12 +93,13 @@ function histogramOf({ histogram }: Summary): Histogram | null {
   }
 }
 
-function ranksOf(count: number, times: Distribution, grid: readonly number[]): Ranks {
+export function ranksOf(count: number, times: Partial<Distribution>, grid: readonly number[]): Ranks {
   const known = new Map(GRID_PERCENTS.map((percent, i) => [percent / 100, grid[i] ?? null]))
-  known.set(0, times.min).set(1, times.max)
+  known.set(0, times.min ?? null).set(1, times.max ?? null)
   for (const metric of METRICS) {
     const share = shareOf(metric)
-    if (share !== null && metric !== 'rate' && metric !== 'errors') known.set(share, times[metric])
+    if (share !== null && metric !== 'rate' && metric !== 'errors')
+      known.set(share, times[metric] ?? known.get(share) ?? null)
   }
   const quantiles = [...known].flatMap(([share, ms]) => (ms === null ? [] : { share, ms }))
   return { count, quantiles: quantiles.sort((a, b) => a.share - b.share) }

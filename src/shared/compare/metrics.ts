@@ -18,6 +18,19 @@ export type Metric = (typeof METRICS)[number]
 /** The figures of steps and transactions that are compared. */
 export const STEP_METRICS: readonly Metric[] = ['errors', 'p50', 'p95', 'p99']
 
+/** What is measured besides response times. `iteration`: the length of visits. `trend.NAME`: a trend of a script. */
+export type Timing = 'firstText' | 'iteration' | `trend.${string}`
+export const TIMING_STATS = ['p50', 'p95'] as const
+
+/** What a row of a comparison is about, such as `p99` or `firstText.p95`. */
+export type RowMetric = Metric | `${Timing}.${(typeof TIMING_STATS)[number]}`
+
+/** Null for a figure of the requests. */
+export function timingOf(metric: RowMetric): { timing: Timing; stat: Metric } | null {
+  const [, timing, stat] = /^(\D.*)\.(p\d+)$/s.exec(metric) ?? []
+  return timing === undefined ? null : { timing: timing as Timing, stat: stat as Metric }
+}
+
 /** For example 0.95 for `p95`. Null for a figure that is not a percentile. */
 export function shareOf(metric: Metric): number | null {
   return metric.startsWith('p') ? Number(metric.slice(1)) / 100 : null

@@ -85,7 +85,7 @@ function hasIterationTimes({ scenarios, steps, metrics = [] }: Summary): boolean
   return scenarios === undefined && steps.length > 1 && !metrics.some(({ name }) => name === ITERATION_DURATION.name)
 }
 
-function isSameLoad(one: number | null, other: number | null): boolean {
+export function isSameLoad(one: number | null, other: number | null): boolean {
   if (one === null || other === null) return true
   return Math.abs(one - other) <= SAME_LOAD * Math.max(one, other)
 }

@@ -3,7 +3,8 @@ import { rateUnitOf } from '../results/counting/iterations.ts'
 import type { Summary } from '../results/summary.ts'
 import { scenarioAsRun } from '../results/scenarios/scenario-as-run.ts'
 import { isUndecided } from './cannot-tell.ts'
-import { areComparable, type ComparableRun, type ComparedMetric } from './compare.ts'
+import { whyNotCompared } from './baseline.ts'
+import type { ComparableRun, ComparedMetric } from './compare.ts'
 import { comparisonsFor, notJudged } from './judge.ts'
 import { measurementsOf, stepMeasurementsOf, valueOf } from './measurements.ts'
 import { STEP_METRICS, unitOf } from './metrics.ts'
@@ -105,7 +106,9 @@ export class TrendBuilder {
 
   /** Adds a run to the series to which it belongs. */
   #place(summary: Summary): Pick<TrendRun, 'series'> & Undecided {
-    const known = this.#series.findLastIndex(({ first }) => areComparable([first, summary]))
+    const known = this.#series.findLastIndex(
+      ({ first }) => whyNotCompared({ summary: first, spec: null }, { summary, spec: null }) === null,
+    )
     const series = known === -1 ? this.#series.push(new Series(summary)) - 1 : known
     return { series, ...this.#series[series]!.add(summary) }
   }

@@ -92,8 +92,11 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, Mon
   'run.delete'(input: { id: string }): Promise<Empty>
   /** The report of a run as text, in one of the {@link EXPORT_FORMATS}. */
   'run.report'(input: { id: string; format?: ExportFormat; language?: 'en' | 'zh-CN' }): Promise<RunReport>
-  /** Compares two to four runs with the first of them. */
-  'run.compare'(input: { ids: string[] }): Promise<Comparison>
+  /**
+   * Compares two to four runs with the first of them. With `baseline`, two runs are compared as a report compares a run
+   * with its baseline: for another load, the result has no changes, only the reason.
+   */
+  'run.compare'(input: { ids: string[]; baseline?: boolean }): Promise<Comparison>
   /**
    * Returns the figures of a task's last finished runs (default: 50), and the runs at which the figures became worse or
    * better. `taskName` selects the runs of all tasks with that name, because `stampede run` creates a task each time.

@@ -6,6 +6,8 @@ export const comparisonText = {
 
   'metric.rate': { en: 'Achieved rate', 'zh-CN': '实际速率' },
   'metric.errors': { en: 'Errors', 'zh-CN': '错误率' },
+  'metric.firstText': { en: 'First text', 'zh-CN': '首字时间' },
+  'metric.iteration': { en: 'Visit length', 'zh-CN': '访问时长' },
   'metric.mean': { en: 'mean', 'zh-CN': '平均' },
   'metric.min': { en: 'min', 'zh-CN': '最小' },
   'metric.max': { en: 'max', 'zh-CN': '最大' },

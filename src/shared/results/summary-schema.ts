@@ -196,6 +196,7 @@ const results = {
     lane: text,
     model: z.enum(['open', 'closed']),
     users: count.optional(),
+    plan: z.array(z.tuple([number, number])).optional(),
     environment: text.optional(),
     profile: z.enum(PROFILES).optional(),
     scale: z.number().optional(),

@@ -43,6 +43,8 @@ export interface StreamResult {
   gap: Distribution
   /** From the actual send to the first generated text. */
   firstText?: Distribution
+  /** How many responses had such text. Missing in older results. */
+  answers?: number
   /** Generated tokens, as the responses report them. */
   tokens?: number
   /** The speed of single answers, after their first text. */
@@ -323,6 +325,11 @@ export interface Summary extends WithLog, WithTracing {
     model: 'open' | 'closed'
     /** The highest number of virtual users; missing in the open model and in older results. */
     users?: number | undefined
+    /**
+     * The corners of the planned virtual users or target rate, `[[ms, level], …]`, with all changes during the run. Missing
+     * in older results, and for a run with scenarios, which have their own.
+     */
+    plan?: [number, number][] | undefined
     /** Name of the environment in which the task was executed, if any. */
     environment?: string | undefined
     /** The profile and the factor with which the run was started, if any. */

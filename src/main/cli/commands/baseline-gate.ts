@@ -13,7 +13,7 @@ import type { BaselineResult } from '../../core/results/verdict/decide-ending.ts
 import { outcomeOf } from '../../../shared/results/verdict/outcome.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { messageOf } from '../../core/results/scenarios/whole-verdict.ts'
-import { shareableComparison } from '../../report/shareable-comparison.ts'
+import { shareableBaseline } from '../../report/shareable-comparison.ts'
 
 /** `run --fail-on worse`: fails a run that is clearly worse than its baseline. */
 export interface BaselineGate {
@@ -46,7 +46,7 @@ export function openGate(
   let last: Comparison | null = null
   return {
     compare(run) {
-      last = baseline === null ? null : shareableComparison([baseline, run])
+      last = baseline === null ? null : shareableBaseline(baseline, run)
       return last === null ? { type: 'not-compared', sentence: msg('warning.no-baseline') } : resultOf(last)
     },
     needsAnotherRun(summary) {

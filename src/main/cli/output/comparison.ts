@@ -8,7 +8,7 @@ import {
   targetRateText,
 } from '../../../shared/compare/change-text.ts'
 import type { Change, ComparedFigure, ComparedMetric, Comparison } from '../../../shared/compare/compare.ts'
-import type { Metric } from '../../../shared/compare/metrics.ts'
+import { timingOf, type RowMetric } from '../../../shared/compare/metrics.ts'
 import { hasChanged, metricRows, partRows, type FigureRow } from '../../../shared/compare/part-rows.ts'
 import { elapsed } from '../../../shared/format.ts'
 import { comparisonText as comparisonWords } from '../../../shared/locales/comparison.ts'
@@ -23,7 +23,7 @@ const MAX_LABEL = 48
 const CHANGE_MARKS: Record<Change, string> = { better: '✓', worse: '✕', 'within-noise': '=', 'not-judged': ' ' }
 const LETTERS = 'ABCD'
 /** The figures that are printed for each scenario; `--json` has all. */
-const OF_SCENARIO: ReadonlySet<Metric> = new Set(['rate', 'errors', 'p50', 'p75', 'p90', 'p95', 'p99'])
+const OF_SCENARIO: ReadonlySet<RowMetric> = new Set(['rate', 'errors', 'p50', 'p75', 'p90', 'p95', 'p99'])
 
 /**
  * Prints a table: metric | A | B | change | verdict. With three or four runs, each has its own columns for change and
@@ -35,8 +35,8 @@ export function compareView(comparison: Comparison, language: Language, color: b
   const verdict = (change: Change, text: string): string =>
     change === 'worse' ? paint('red', text) : change === 'better' ? paint('green', text) : text
   const steps = partRows(comparison.steps ?? [], words)
-  const width = labelWidth(steps.rows)
   const allMetrics = partsOf(comparison).flatMap(({ metrics }) => metrics)
+  const width = labelWidth([...steps.rows, ...metricRows(allMetrics, words)])
   const changes = allMetrics.flatMap(({ unit, figures }) =>
     figures.map(({ change }) => changeFigure(unit, change, words)),
   )
@@ -55,7 +55,7 @@ export function compareView(comparison: Comparison, language: Language, color: b
     '',
     ` ${paint('bold', visible(name))}`,
     ...metricRows(metrics, words)
-      .filter(({ metric }) => OF_SCENARIO.has(metric))
+      .filter(({ metric }) => OF_SCENARIO.has(metric) || timingOf(metric) !== null)
       .map(rowOf),
   ])
   return `${[

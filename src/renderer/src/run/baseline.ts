@@ -74,7 +74,9 @@ async function baselineOf(bridge: Pick<ScreenBridge, 'invoke'>, run: RunView['ru
   const base = await baselineFor(bridge, run)
   if (base === undefined) return null
   const judged =
-    run.endedAt === null ? null : await bridge.invoke('run.compare', { ids: [base.id, run.id] }).catch(() => null)
+    run.endedAt === null
+      ? null
+      : await bridge.invoke('run.compare', { ids: [base.id, run.id], baseline: true }).catch(() => null)
   return { view: await bridge.invoke('run.get', { id: base.id }), judged }
 }
 

@@ -170,6 +170,9 @@ export const results = {
   'compare.models': 'One run has a target rate and the other has virtual users, so they cannot be compared.',
   'compare.users': 'The numbers of virtual users differ: {one} and {other}.',
   'compare.rates': 'The target rates differ, so the latencies cannot be compared: {one} and {other}.',
+  'compare.stages': 'The load rises and falls differently in the two runs.',
+  'compare.changed': 'The load was changed during one of the runs.',
+  'compare.pacing': 'The pacing of the users differs: {one} and {other}.',
   'compare.iterations':
     'The response times of run {run} contain the pauses of its iterations, because an older version measured them. Run it again to compare.',
   'compare.nothing': 'Run {run} has no responses, so there is nothing to compare.',

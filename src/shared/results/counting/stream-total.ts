@@ -91,7 +91,7 @@ export class StreamTotal {
       chunks,
       firstChunk: distributionOf(firstChunk),
       gap: distributionOf(gap),
-      ...(firstText.count === 0 ? {} : { firstText: distributionOf(firstText) }),
+      ...(firstText.count === 0 ? {} : { firstText: distributionOf(firstText), answers: firstText.count }),
       ...(tokens === null ? {} : { tokens }),
       ...(speed.count === 0 ? {} : { tokensPerSecond: { min, p5: shownMs(speed, 5), p50, mean, max } }),
     }

@@ -279,6 +279,11 @@ export function planBorders(profile: LoadProfile): [ms: number, rate: number][] 
   ]
 }
 
+/** The corners of the number of virtual users or of the target rate. @param endMs for users without a planned end. */
+export function levelsOf(load: LoadPlan, endMs: number): [ms: number, level: number][] {
+  return planBorders(load.model === 'open' ? load.profile : usersUntil(load, load.durationMs ?? endMs))
+}
+
 /** Default limit per server. Not derived from `maxInFlight`, because one iteration can use several connections. */
 const DEFAULT_MAX_CONNECTIONS = 4000
 

@@ -7,7 +7,8 @@ import type { Run } from '../../../../shared/results/run.ts'
 import { distributionOf } from '../../../../shared/results/counting/figures.ts'
 import { roundedRate, significant } from '../../../../shared/format.ts'
 import { english, texts, type Text } from '../../../../shared/messages/message.ts'
-import { arrivalsBetween, peakUsers } from '../../../../shared/task/load/load.ts'
+import { hasScenarios } from '../../../../shared/task/scenarios/scenarios.ts'
+import { arrivalsBetween, levelsOf, peakUsers } from '../../../../shared/task/load/load.ts'
 import { isSingleRequest } from '../../../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { statusTimesOf } from '../../../../shared/results/counting/status-results.ts'
@@ -152,6 +153,7 @@ function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summar
     lane,
     model: aggregate.load.model,
     ...(aggregate.load.model === 'closed' ? { users: peakUsers(aggregate.load) } : {}),
+    ...(!hasScenarios(run.spec) && { plan: levelsOf(aggregate.load, Math.round(aggregate.atMs)) }),
     ...(run.environment === undefined ? {} : { environment: run.environment }),
     ...variant,
     ...mergeServers([run, aggregate.reached]),

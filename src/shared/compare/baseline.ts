@@ -1,0 +1,29 @@
+import type { Message } from '../messages/message.ts'
+import { compareRuns, obstaclesOf, type ComparableRun, type Comparison } from './compare.ts'
+import { notJudged } from './judge.ts'
+import { otherCourse } from './other-load.ts'
+
+/**
+ * Why a run is not compared with its baseline, or with earlier runs in its history; null if it is. Nobody has chosen such
+ * a pair, so this is stricter than a comparison that a user asks for.
+ */
+export function whyNotCompared(base: ComparableRun, run: ComparableRun): Message | null {
+  return obstaclesOf([base.summary, run.summary])[0] ?? otherCourse(base, run)
+}
+
+/** If the run cannot be compared, the result has no changes, and the reason as its only warning. */
+export function compareWithBaseline(base: ComparableRun, run: ComparableRun): Comparison {
+  const comparison = compareRuns([base, run])
+  const reason = whyNotCompared(base, run)
+  if (reason === null) return comparison
+  const { schema, runs, differences, metrics } = comparison
+  return {
+    schema,
+    runs,
+    differences,
+    comparable: false,
+    verdict: 'not-comparable',
+    warnings: [reason],
+    metrics: metrics.map((metric) => ({ ...metric, figures: metric.figures.map(({ value }) => notJudged(value)) })),
+  }
+}
