@@ -30,6 +30,8 @@ export interface Evidence {
   missingUsers: number
   /** Whether the target completed nearly all iterations as fast as they came due. */
   keptUp: boolean
+  /** The highest target rate so far, per second. Missing for virtual users. */
+  peakRate?: number | undefined
   /** Set if the run ended in its warm-up. `data`: name of the data whose unique rows ran out, if that was the reason. */
   endedInWarmup: { data: string | null } | null
   /**

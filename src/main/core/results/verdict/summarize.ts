@@ -8,7 +8,7 @@ import { distributionOf } from '../../../../shared/results/counting/figures.ts'
 import { roundedRate, significant } from '../../../../shared/format.ts'
 import { english, texts, type Text } from '../../../../shared/messages/message.ts'
 import { hasScenarios } from '../../../../shared/task/scenarios/scenarios.ts'
-import { arrivalsBetween, levelsOf, peakUsers } from '../../../../shared/task/load/load.ts'
+import { arrivalsBetween, levelsOf, peakRate, peakUsers } from '../../../../shared/task/load/load.ts'
 import { isSingleRequest } from '../../../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { statusTimesOf } from '../../../../shared/results/counting/status-results.ts'
@@ -275,6 +275,7 @@ function evidenceOf(
     overload: aggregate.overload,
     missingUsers: aggregate.missingUsers,
     keptUp: aggregate.keptUp,
+    peakRate: aggregate.load.model === 'open' ? peakRate(aggregate.load.profile, 0, aggregate.atMs) : undefined,
     endedInWarmup: aggregate.hasOnlyWarmup ? { data: exhaustedData(events) } : null,
     errorLimit: errorLimitOf(events),
     isScript: aggregate.isScript,

@@ -255,17 +255,22 @@ function isGeneratorFault({ errors, heldBack, totals }: Evidence): boolean {
 export function shortOfRateText(key: 'warning' | 'live', evidence: Evidence): Message {
   const { limits } = evidence
   const figures = rates(evidence)
+  // The means of a changing rate are not what the target can handle. The findings say that.
+  const { peakRate = 0, totals } = evidence
+  const hasChanged = key === 'warning' && peakRate > 1.1 * (totals.targetRate ?? Infinity)
+  if (hasChanged) figures.target = msg('warning.mean-rate', { rate: figures.target })
   if (limits.connections !== null)
     return msg(`${key}.connections`, { ...figures, connections: count(limits.connections) })
   if (limits.ofNode !== null) return msg(`${key}.node-limit`, { ...figures, iterations: count(limits.ofNode) })
   if (limits.iterations !== null) return msg(`${key}.iterations`, { ...figures, iterations: count(limits.iterations) })
   if (!wereGeneratorsHealthy(evidence)) return msg('warning.short', figures)
+  if (hasChanged) return msg('warning.bound.peak', { peak: rate(peakRate, unitOfTotals(totals)) })
   return key === 'live'
     ? msg('live.bound', { ...figures, waiting: count(evidence.queued + evidence.totals.inFlight) })
     : msg(`${key}.bound`, figures)
 }
 
-function rates({ totals }: Evidence): { achieved: string; target: string } {
+function rates({ totals }: Evidence): { achieved: string; target: Message | string } {
   const unit = unitOfTotals(totals)
   return { achieved: rate(totals.achievedRate, unit), target: rate(totals.targetRate, unit) }
 }

@@ -266,6 +266,24 @@ test('a warning names the target if it is so slow that the default limit of iter
   )
 })
 
+test('a warning does not give the means of a ramp as what the target handled', () => {
+  const load = { stages: [{ target: 200, duration: '10s' }] }
+  const run = new RunAggregate(spec(load, []), compileLoad(load))
+  for (let s = 0; s < 10; s++) {
+    const handled = Math.min(60, 10 + 20 * s)
+    run.add(
+      'a',
+      sample(
+        s,
+        { response: times(handled, 9_000_000), dropped: 10 + 20 * s - handled },
+        { inFlight: 2000, connections: 2000 },
+      ),
+    )
+    run.closeSecond(s)
+  }
+  expect(summaryFor(run).ending.warnings[0].text).toMatch(/^The target did not keep up with a rate of up to 200 req\/s/)
+})
+
 test('a value without the generator delay is never higher than the real one', () => {
   const answers = fc.array(
     fc.record({
