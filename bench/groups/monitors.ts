@@ -6,9 +6,9 @@ import { interleave } from '../rounds.ts'
 import { rowOf, type Row } from '../row.ts'
 import { end, messageFrom, startOn } from '../started.ts'
 
-const GOAL_PERCENT = 5
+const GOAL_PERCENT = 8
 const NAMES = ['a', 'b', 'c', 'd', 'e']
-/** How many of the 2,000 series are used: those of a host with 32 cores, or all. */
+/** How many of the 2,000 series are known: those of a host with 32 cores, or all. */
 const USED = [256, 2000]
 
 /** The CPU time that five monitors add to a run. */
@@ -33,7 +33,7 @@ export async function monitors(bench: Bench): Promise<Row[]> {
     const rounds = await interleave(contestants, { rounds: roundCount(options, 2), say })
     return USED.map((used, index) =>
       rowOf(
-        `added CPU, ${used.toLocaleString('en')} series of each are used`,
+        `added CPU, ${used.toLocaleString('en')} series of each are known`,
         '% of a core',
         GOAL_PERCENT,
         rounds,

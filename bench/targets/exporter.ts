@@ -2,7 +2,10 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { gzipSync } from 'node:zlib'
 
-/** An exporter of 2,000 growing counters. The path, such as /256, says how many of them Stampede uses. */
+/**
+ * An exporter of 2,000 series that all change. The path, such as /256, says how many of them Stampede knows. The others are
+ * gauges and time counters, so each is watched for whether it holds waiting requests.
+ */
 const SERIES = 2000
 const MODES = ['idle', 'iowait', 'irq', 'nice', 'softirq', 'steal', 'system', 'user']
 
@@ -10,9 +13,12 @@ function linesOf(index: number, used: number): string {
   const [group, mode] = [Math.floor(index / MODES.length), index % MODES.length]
   const value = (index * 1000 + process.uptime() / MODES.length).toFixed(2)
   if (index < used) return `node_cpu_seconds_total{cpu="${group}",mode="${MODES[mode]}"} ${value}\n`
-  const name = `shop_operation_${group}_total`
-  const comments = mode === 0 ? `# HELP ${name} Operations since the start.\n# TYPE ${name} counter\n` : ''
-  return `${comments}${name}{method="GET",route="/api/products/${mode}",status="200"} ${value}\n`
+  const [name, type, shown] =
+    group % 2 === 0
+      ? [`shop_operation_${group}_seconds_total`, 'counter', value]
+      : [`shop_operation_${group}_active`, 'gauge', (index + Math.floor(process.uptime())) % 9]
+  const comments = mode === 0 ? `# HELP ${name} Operations of the shop.\n# TYPE ${name} ${type}\n` : ''
+  return `${comments}${name}{method="GET",route="/api/products/${mode}",status="200"} ${shown}\n`
 }
 
 const server = createServer((request, response) => {

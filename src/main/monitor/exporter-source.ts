@@ -1,6 +1,7 @@
 import type { MonitorSpec } from '../../shared/task/monitor.ts'
 import { LabelSets } from './label-sets.ts'
 import { type MonitorClient, readBody, statusError } from './monitor-client.ts'
+import { mayBeOther } from './other-series.ts'
 import { SeriesReader } from './series-reader.ts'
 import type { Source } from './source.ts'
 import { TextParser } from './text-parser.ts'
@@ -22,10 +23,10 @@ export function exporterSource(spec: MonitorSpec, client: MonitorClient): Source
     // Rates need a clock that is never set back.
     const steadyAt = performance.timeOrigin + began + tookMs
     const isOpenMetrics = /^application\/openmetrics-text/i.test(response.headers['content-type'] ?? '')
-    const parser = new TextParser(reader.names, labelSets, isOpenMetrics)
+    const parser = new TextParser(reader.names, labelSets, isOpenMetrics, mayBeOther)
     await readBody(response, (chunk) => parser.write(chunk))
     // A body without a length seems complete when the timeout closes its connection.
     signal.throwIfAborted()
-    return { at, ...reader.read({ at: steadyAt, tookMs, ...parser.end() }) }
+    return { at, ...reader.read({ at: steadyAt, tookMs, ...parser.end() }), others: reader.others.take() }
   }
 }

@@ -45,10 +45,10 @@ export class Monitor {
     try {
       this.#source ??= await this.#createSource()
       const found = await this.#source(timeout.signal)
-      const { at, values, recognized } = found
+      const { at, values, recognized, others } = found
       const problem = this.#problemOf(found)
       this.#wasTooLarge = false
-      return { monitor, at, values, recognized, failed: false, ...(problem && { problem, text: problem.text }) }
+      return { monitor, at, values, recognized, others, failed: false, ...(problem && { problem, text: problem.text }) }
     } catch (error) {
       this.#wasTooLarge = error instanceof TooLarge
       return failedReading(monitor, reasonOf(error, timeout.signal))
@@ -66,11 +66,12 @@ export class Monitor {
     return (await import('./prometheus-source.ts')).prometheusSource(this.#spec, this.#client)
   }
 
-  #problemOf({ values, down, problem }: SourceValues): Message | undefined {
+  #problemOf({ values, others, down, problem }: SourceValues): Message | undefined {
     const { name: monitor, type } = this.#spec
     // Counters need two reads.
-    const staysEmpty = this.#wasEmpty && values.length === 0
-    this.#wasEmpty = values.length === 0
+    const isEmpty = values.length === 0 && !others.hasSeries
+    const staysEmpty = this.#wasEmpty && isEmpty
+    this.#wasEmpty = isEmpty
     if (problem !== undefined) return problem
     if (down.length > 0) return msg('scrape.down', { monitor, service: down.join(', ') })
     return staysEmpty ? msg(type === 'prometheus' ? 'scrape.noneCurrent' : 'scrape.noneKnown', { monitor }) : undefined

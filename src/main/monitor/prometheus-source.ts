@@ -10,6 +10,7 @@ import { reasonOf } from './reason.ts'
 import type { MetricSample } from './samples.ts'
 import { SeriesReader } from './series-reader.ts'
 import type { Source } from './source.ts'
+import { StoredOthers } from './stored-others.ts'
 import { StoredSamples } from './stored-samples.ts'
 import { parseValue } from './text-parser.ts'
 
@@ -19,6 +20,7 @@ export function prometheusSource(spec: MonitorSpec, client: MonitorClient): Sour
   const api = apiOf(spec, client, (message) => (warning ??= message))
   const reader = new SeriesReader(spec)
   const stored = new StoredSamples(api, reader.names, spec.labels)
+  const others = new StoredOthers(api, spec.labels)
   const queries = new Set(reader.queries)
   return async (signal) => {
     warning = undefined
@@ -41,9 +43,10 @@ export function prometheusSource(spec: MonitorSpec, client: MonitorClient): Sour
     })
     if (refusal && samples.size === 0) throw refusal
     if (refusal) problem ??= msg('scrape.onlyQueries', { monitor: spec.name, reason: reasonOf(refusal, signal) })
+    if (found) for (const [name, named] of await others.read(signal)) if (!samples.has(name)) samples.set(name, named)
     if (found?.previous) reader.read(found.previous)
     const reading = reader.read({ at, types: new Map(), ...found?.latest, samples })
-    return { at, ...reading, problem: problem ?? warning ?? reading.problem }
+    return { at, ...reading, others: reader.others.take(), problem: problem ?? warning ?? reading.problem }
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Labels, Metrics, RawSeries } from './exporters/raw-series.ts'
 import type { MetricSample, Scrape } from './samples.ts'
 
-interface Tracked extends RawSeries {
+export interface Tracked extends RawSeries {
   at: number
   origin: number
   /** When the sample was first seen, by our clock. */
@@ -71,13 +71,13 @@ function byLabels<T extends { labels: Labels }>(series: readonly T[]): Map<strin
 /** The parser reuses its objects of labels from one scrape to the next. */
 const KEYS = new WeakMap<Labels, string>()
 
-function keyOf(labels: Labels): string {
+export function keyOf(labels: Labels): string {
   let key = KEYS.get(labels)
   if (key === undefined) KEYS.set(labels, (key = JSON.stringify(labels, Object.keys(labels).sort())))
   return key
 }
 
-function advance(before: Tracked | undefined, sample: MetricSample, now: number): Tracked {
+export function advance(before: Tracked | undefined, sample: MetricSample, now: number): Tracked {
   const { labels, value, at: ownAt, origin = 0 } = sample
   const at = ownAt ?? now
   if (before?.at === at) return now - before.seenAt > STALE_MS ? { ...before, value: NaN, rate: NaN } : before

@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto'
 import type { Message } from '../../shared/messages/message.ts'
 import { parseMetricSelector } from '../../shared/task/metric-selector.ts'
 import type { CustomSeries, MonitorSpec } from '../../shared/task/monitor.ts'
@@ -9,6 +8,8 @@ import { labelFilter } from './exporters/label-filter.ts'
 import type { Labels } from './exporters/raw-series.ts'
 import { KNOWN_NAMES, recognize } from './exporters/recognize.ts'
 import { ORIGIN_NAMES, Origins } from './origins.ts'
+import { OtherSeriesReader } from './other-series.ts'
+import { plainSubject } from './plain-subject.ts'
 import { RateTracker } from './rate-tracker.ts'
 import type { Scrape, SeriesValue } from './samples.ts'
 
@@ -28,6 +29,8 @@ export class SeriesReader {
   readonly names: ReadonlySet<string>
   /** PromQL for the server to evaluate. A scrape holds each result under the text of its query. */
   readonly queries: string[]
+  /** All series of the last scrape, whatever their names. */
+  readonly others = new OtherSeriesReader()
   private readonly selected: SelectedSeries[] = []
   private readonly queried: CustomSeries[] = []
   private readonly hasLabels: (labels: Labels) => boolean
@@ -52,10 +55,10 @@ export class SeriesReader {
   }
 
   read(scrape: Scrape): SeriesReading {
-    const all = this.rates.next(
-      this.origins.mark(scrape),
-      (name, labels) => this.names.has(name) && this.hasLabels(labels),
-    )
+    const marked = this.origins.mark(scrape)
+    this.others.read(marked)
+    const samples = new Map([...marked.samples].filter(([name]) => this.names.has(name)))
+    const all = this.rates.next({ ...marked, samples }, (_, labels) => this.hasLabels(labels))
     const own = this.queried.flatMap((series) => queryValues(series, scrape.samples.get(series.query) ?? []))
     const known: SeriesValue[] = []
     const recognized = new Set<string>()
@@ -73,19 +76,9 @@ export class SeriesReader {
         }
       }
     }
-    const values = ordered([...own, ...known].map(withPlainSubject))
+    const values = ordered([...own, ...known].map((series) => ({ ...series, subject: plainSubject(series.subject) })))
     return { values, recognized: [...recognized], down: [...down], problem: this.origins.problem }
   }
-}
-
-const LONGEST_SUBJECT = 120
-
-/** Subjects are stored and shown. A hash keeps those apart that differ only in what is cut off. */
-function withPlainSubject(series: SeriesValue): SeriesValue {
-  const plain = series.subject.slice(0, LONGEST_SUBJECT).replace(/\p{C}/gu, ' ')
-  if (plain === series.subject) return series
-  const end = series.subject.length > LONGEST_SUBJECT ? `…${hash('sha256', series.subject).slice(0, 6)}` : ''
-  return { ...series, subject: plain + end }
 }
 
 /**

@@ -23,13 +23,12 @@ export class StoredSamples {
   /** From this time on, in seconds of the server's clock, each series has two samples. */
   #since: number | null = null
 
-  constructor(api: PrometheusApi, names: Iterable<string>, labels: Readonly<Record<string, string>> = {}) {
+  /** @param more further matchers, each after a comma. */
+  constructor(api: PrometheusApi, names: Iterable<string>, labels: Readonly<Record<string, string>> = {}, more = '') {
     this.#api = api
     this.#names = [...names]
-    this.#matchers = Object.entries(labels)
-      .map(([name, value]) => `,${/^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name)}=${JSON.stringify(value)}`)
-      .join('')
-    this.#selector = `{__name__=~"${this.#names.join('|')}"${this.#matchers}}`
+    this.#matchers = matchersOf(labels)
+    this.#selector = selectorOf(this.#names, labels, more)
   }
 
   /** Returns the latest samples. The first time also those before, so that counters have a rate at once. */
@@ -60,6 +59,16 @@ export class StoredSamples {
       return current
     }
   }
+}
+
+export function selectorOf(names: readonly string[], labels: Readonly<Record<string, string>>, more: string): string {
+  return `{__name__=~"${names.join('|')}"${more}${matchersOf(labels)}}`
+}
+
+function matchersOf(labels: Readonly<Record<string, string>>): string {
+  return Object.entries(labels)
+    .map(([name, value]) => `,${/^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name)}=${JSON.stringify(value)}`)
+    .join('')
 }
 
 function keyOf({ metric }: QueriedSeries): string {

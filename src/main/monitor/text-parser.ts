@@ -1,7 +1,7 @@
 import { TranslatableError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/scrape.ts'
 import type { LabelSets } from './label-sets.ts'
-import { MAX_LINE_KILOBYTES, MAX_SAMPLES, TooLarge } from './limits.ts'
+import { MAX_LINE_KILOBYTES, MAX_OTHER_SERIES, MAX_SAMPLES, TooLarge } from './limits.ts'
 import type { MetricSample, Scrape } from './samples.ts'
 
 const NAME = /[a-zA-Z_:][\w:.]*/y
@@ -16,6 +16,7 @@ const SUFFIXES = ['', '_total', '_sum', '_count', '_bucket']
  */
 export class TextParser {
   readonly #names: ReadonlySet<string>
+  readonly #isOther: (name: string) => boolean
   readonly #labelSets: LabelSets
   readonly #isOpenMetrics: boolean
   readonly #samples = new Map<string, MetricSample[]>()
@@ -25,11 +26,21 @@ export class TextParser {
   #skipped = ''
   #lines = 0
   #kept = 0
+  #others = 0
+  /** The name of the last line that was kept, and its samples. */
+  #current = { name: '', isNeeded: false, samples: [] as MetricSample[] }
   #content: 'none' | 'other' | 'metrics' = 'none'
   #hasEndMark = false
 
-  constructor(names: ReadonlySet<string>, labelSets: LabelSets, isOpenMetrics: boolean) {
+  /** @param isOther whether to keep a further name, as far as its lines are valid and there is room. */
+  constructor(
+    names: ReadonlySet<string>,
+    labelSets: LabelSets,
+    isOpenMetrics: boolean,
+    isOther: (name: string) => boolean = () => false,
+  ) {
     this.#names = names
+    this.#isOther = isOther
     this.#labelSets = labelSets
     this.#isOpenMetrics = isOpenMetrics
   }
@@ -60,29 +71,38 @@ export class TextParser {
     if (this.#content !== 'metrics') this.#content = SAMPLE.test(line) ? 'metrics' : 'other'
     const { length } = this.#skipped
     if (line[length] === '{' && line.slice(0, length) === this.#skipped) return
+    const current = this.#current
+    if (line[current.name.length] === '{' && line.startsWith(current.name) && current.name !== '')
+      return this.#readSample(line.slice(current.name.length))
     NAME.lastIndex = 0
     if (!NAME.test(line)) return
     const name = line.slice(0, NAME.lastIndex)
-    if (this.#names.has(name)) this.#readSample(name, line.slice(name.length).trimStart())
-    else this.#skipped = name
+    const isNeeded = this.#names.has(name)
+    if (isNeeded || (this.#others < 2 * MAX_OTHER_SERIES && this.#isOther(name))) {
+      this.#current = { name, isNeeded, samples: this.#samples.get(name) ?? [] }
+      this.#readSample(line.slice(name.length).trimStart())
+    } else this.#skipped = name
   }
 
   #readComment(line: string): void {
     if (line === '# EOF') this.#hasEndMark = true
     const [, name, type] = TYPE.exec(line) ?? []
     if (name === undefined || type === undefined) return
-    if (SUFFIXES.some((suffix) => this.#names.has(name + suffix))) this.#types.set(name, type)
+    const isOther = this.#types.size < 2 * MAX_OTHER_SERIES && this.#isOther(name)
+    if (isOther || SUFFIXES.some((suffix) => this.#names.has(name + suffix))) this.#types.set(name, type)
   }
 
-  #readSample(name: string, rest: string): void {
+  #readSample(rest: string): void {
+    const { name, isNeeded, samples } = this.#current
+    if (!isNeeded && this.#others >= 2 * MAX_OTHER_SERIES) return
     const set = this.#labelSets.atStartOf(rest)
     if (set?.isWanted === false) return
     const sample = set === null ? null : this.#sampleOf(set.labels, rest.slice(set.length).trimStart())
-    if (sample === null) throw new TranslatableError(msg('scrape.invalidLine', { line: this.#lines }))
-    if (++this.#kept > MAX_SAMPLES) throw new TooLarge(msg('scrape.tooManySamples', { most: MAX_SAMPLES }))
-    const others = this.#samples.get(name)
-    if (others === undefined) this.#samples.set(name, [sample])
-    else others.push(sample)
+    if (sample === null && isNeeded) throw new TranslatableError(msg('scrape.invalidLine', { line: this.#lines }))
+    if (sample === null) return
+    if (!isNeeded) this.#others++
+    else if (++this.#kept > MAX_SAMPLES) throw new TooLarge(msg('scrape.tooManySamples', { most: MAX_SAMPLES }))
+    if (samples.push(sample) === 1) this.#samples.set(name, samples)
   }
 
   /** @param text the value, then optionally a timestamp and, after `#`, an exemplar. */

@@ -34,6 +34,7 @@ interface Group {
 const GROUPS: Group[] = [
   { title: 'signals.pool', signals: ['pool.used', 'pool.waiting'], limit: 'pool.size' },
   { title: 'signals.workers', signals: ['workers.busy', 'workers.waiting'], limit: 'workers.size' },
+  { title: 'signals.proxy', signals: ['proxy.used', 'proxy.waiting'], limit: 'proxy.size' },
   { signals: ['process.cpu'], limit: 'process.cpu_limit' },
   { signals: ['host.cpu', 'host.busiest_core', 'host.steal'] },
   {
@@ -52,7 +53,7 @@ const GROUPS: Group[] = [
   { signals: ['process.files'], limit: 'process.files_limit' },
 ]
 
-/** Every series is in exactly one chart. The user's own series come first, each in a chart of its own. */
+/** Every series is in exactly one chart. The user's own series come first, and those found during the run last. */
 export function seriesCharts(series: readonly SeriesInfo[], language: Language): SeriesChart[] {
   const placed = series
     .map((info, index) => ({ info, index, ...placeOf(info) }))
@@ -72,7 +73,7 @@ export function seriesCharts(series: readonly SeriesInfo[], language: Language):
 
 function placeOf(info: SeriesInfo): { rank: number; line: number; group?: Group } {
   const signal = recognizedSignal(info)
-  if (signal === null) return { rank: -1, line: 0 }
+  if (signal === null) return { rank: info.usual === undefined ? -1 : GROUPS.length + 1, line: 0 }
   for (const [rank, group] of GROUPS.entries()) {
     const line = [...group.signals, group.limit].indexOf(signal)
     if (line >= 0) return { rank, line, group }

@@ -28,6 +28,9 @@ export const signalText = {
   'signal.workers.busy': { en: 'Busy workers', 'zh-CN': '忙碌的工作线程' },
   'signal.workers.size': { en: 'Worker limit', 'zh-CN': '工作线程上限' },
   'signal.workers.waiting': { en: 'Waiting for a worker', 'zh-CN': '等待工作线程的请求' },
+  'signal.proxy.used': { en: 'Connections to the servers', 'zh-CN': '到服务器的连接' },
+  'signal.proxy.size': { en: 'Limit of the proxy', 'zh-CN': '代理的连接上限' },
+  'signal.proxy.waiting': { en: 'Waiting in the proxy', 'zh-CN': '在代理中等待的请求' },
   'signal.db.query_time': { en: 'Query time', 'zh-CN': '查询耗时' },
   'signal.db.rate': { en: 'Database throughput', 'zh-CN': '数据库吞吐量' },
   'signal.db.active': { en: 'Active queries', 'zh-CN': '执行中的查询' },
@@ -44,6 +47,7 @@ export const signalText = {
   'signal.downstream.time': { en: 'Downstream call time', 'zh-CN': '下游调用耗时' },
 
   'signals.pool': { en: 'Connection pool', 'zh-CN': '连接池' },
+  'signals.proxy': { en: 'Proxy', 'zh-CN': '代理' },
   'signals.workers': { en: 'Workers', 'zh-CN': '工作线程' },
   'signals.database': { en: 'Database sessions', 'zh-CN': '数据库会话' },
   'signals.server': { en: 'Requests in the server', 'zh-CN': '服务端请求' },

@@ -15,6 +15,7 @@ export function diagnosisSchema(sentence: z.ZodType): z.ZodType {
     unit: z.enum(['req/s', 'iter/s', 'users']),
     shownPer: z.enum(['m', 'h']).optional(),
     counts: z.literal('requests').optional(),
+    step: z.string().optional(),
     levels: z.array(level),
     knee: z.looseObject({ load: number, atMs: number }).nullable(),
   })

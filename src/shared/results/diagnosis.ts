@@ -38,7 +38,9 @@ export interface LoadCurve {
   unit: 'req/s' | 'iter/s' | 'users'
   /** Rates are per second, but are shown per minute or hour. */
   shownPer?: 'm' | 'h'
-  /** Set if iterations take long. Throughput and errors then count requests. */
+  /** The step that the first finding names. All figures of the levels are then those of this step. */
+  step?: string
+  /** Set for a step, and if iterations take long. Throughput and errors then count requests. */
   counts?: 'requests'
   /** By rising load. `throughput`: successful iterations per second. `errors`: share from 0 to 1. Times are in ms. */
   levels: { load: number; throughput: number; p50: number | null; p95: number | null; errors: number }[]

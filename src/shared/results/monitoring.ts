@@ -1,7 +1,7 @@
 import type { MessageData } from '../messages/message.ts'
 import type { SeriesUnit, Signal } from '../task/signals.ts'
 
-/** Limit for the series that a run stores, of all monitors together. */
+/** Limit for the known series and those of the user that a run stores, of all monitors together. */
 export const MAX_SERIES = 200
 
 /** A series of the target. Monitor, subject and name identify it. */
@@ -14,6 +14,11 @@ export interface SeriesInfo {
   /** Missing for a series of the user that has no role. */
   signal?: Signal
   unit: SeriesUnit
+  /**
+   * Set for a series that is stored only because it rose when requests waited or failed: its level until then. It has no
+   * earlier values. Its name is that of the metric, or such as `rate(NAME)`, and its subject has its labels.
+   */
+  usual?: number
 }
 
 /** What the monitors of a run have seen. The values are in `Point.monitored`. */
@@ -32,6 +37,8 @@ export interface MonitorState {
   /** Including the failed ones. */
   reads: number
   failedReads: number
+  /** How many series, known or not, are watched for whether requests wait in them. */
+  watched?: number
   /** The first problem, if there was one. */
   problem?: MessageData
 }
@@ -42,9 +49,23 @@ export interface MonitorReading {
   /** Empty if the read failed. */
   values: (Omit<SeriesInfo, 'monitor'> & { value: number | null })[]
   recognized: string[]
+  others?: OtherReading | undefined
   failed: boolean
   /** A read that partly succeeded can have one too. Only the first of a monitor is reported. */
   problem?: MessageData
   /** The problem in English. */
   text?: string
+}
+
+/** A series whose meaning is not known. The unit is `/s` for a counter of failures, and empty for a number of requests. */
+export type OtherSeries = Pick<SeriesInfo, 'name' | 'subject' | 'unit'>
+
+/** All figures of a read that may be numbers of waiting or failed requests. There can be thousands. */
+export interface OtherReading {
+  /** Whether the monitor has any such series, even if all have been 0 so far. */
+  hasSeries: boolean
+  /** The series that earlier reads did not have. They follow those. */
+  added: OtherSeries[]
+  /** NaN: not known. */
+  values: Float32Array
 }

@@ -168,7 +168,16 @@ export const endingSchema: z.ZodType = z.looseObject({
 /** Any signal and unit is accepted, because a newer version may have added them. */
 export const monitoringSchema: z.ZodType = z.looseObject({
   series: z
-    .array(z.looseObject({ monitor: text, subject: text, name: text, signal: text.optional(), unit: text }))
+    .array(
+      z.looseObject({
+        monitor: text,
+        subject: text,
+        name: text,
+        signal: text.optional(),
+        unit: text,
+        usual: z.number().optional(),
+      }),
+    )
     .max(10_000),
   monitors: z.array(
     z.looseObject({
@@ -176,6 +185,7 @@ export const monitoringSchema: z.ZodType = z.looseObject({
       recognized: z.array(text),
       reads: count,
       failedReads: count,
+      watched: count.optional(),
       intervalMs: count.optional(),
       problem: message.optional(),
     }),

@@ -42,6 +42,11 @@ export const SIGNALS = {
   'workers.size': '',
   'workers.waiting': '',
 
+  // The connections that a proxy allows to its servers, such as HAProxy's `maxconn`.
+  'proxy.used': '',
+  'proxy.size': '',
+  'proxy.waiting': '',
+
   'db.query_time': 'ms',
   'db.rate': '/s',
   'db.active': '',

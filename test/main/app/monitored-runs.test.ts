@@ -80,3 +80,25 @@ test('a master does not read a monitor whose host it may not reach', async () =>
   await watching.stop()
   expect(seen).toEqual([])
 })
+
+test('the queue of an unknown service is stored and named, for two scenarios of users who pause', TIMEOUT, async () => {
+  const waiting: (() => void)[] = []
+  const next = setInterval(() => waiting.shift()?.(), 100)
+  onTestFinished(() => clearInterval(next))
+  const [api, { url }, exporter] = await Promise.all([
+    open(),
+    serve(() => new Promise<string>((resolve) => waiting.push(() => resolve('')))),
+    serve(async () => `# TYPE gate_queued gauge\ngate_queued{lane="a"} ${waiting.length}\n`),
+  ])
+  const scenario = {
+    steps: [{ name: 'order', request: { url }, thinkTime: '200ms' }],
+    load: { connections: 15, duration: '14s' },
+  }
+  const { diagnosis, monitoring, ending } = await run(api, {
+    scenarios: { a: scenario, b: scenario },
+    monitors: [{ name: 'gate', url: exporter.url }],
+  })
+  expect(diagnosis?.findings[0]?.text).toContain('Requests wait in "gate": gate_queued{lane="a"}')
+  expect(monitoring?.series[diagnosis!.findings[0]!.series[0]!]).toMatchObject({ name: 'gate_queued', usual: 0 })
+  expect(ending?.warnings.filter(({ kind }) => kind === 'monitor')).toEqual([])
+})

@@ -29,7 +29,11 @@ const EXPECTED = {
 const MARKUP = '<img src="x" onerror=alert(1)>} \\ 池'
 const POOL = `hikaricp_connections_pending{pool=${JSON.stringify(MARKUP)}} 85\n`
 
-const jobs: Record<string, () => Promise<string>> = { pool: async () => POOL, ending: async () => POOL }
+const jobs: Record<string, () => Promise<string>> = {
+  pool: async () => POOL,
+  ending: async () => POOL,
+  gate: async () => `${POOL}gate_waiting{lane="a"} 7\n`,
+}
 const exporters: Record<string, string> = {}
 const started: { stop(): Promise<void> }[] = []
 let prometheus: Prometheus
@@ -176,4 +180,14 @@ test('the series of a target that Prometheus cannot reach are gaps', async () =>
   // The series `up` of the job is still current.
   const reading = await readJob('ending', 'up', { series: [{ name: 'up', query: 'up' }] })
   expect(valuesOf(reading)).toEqual({ up: 0 })
+})
+
+test('Prometheus also returns unknown series that may hold waiting requests', async () => {
+  const { others } = await until('the series', async () => {
+    const reading = await readJob('gate', 'pool.waiting')
+    return reading.others!.added.length > 1 && reading
+  })
+  const index = others!.added.findIndex(({ name }) => name === 'gate_waiting')
+  expect(others!.added[index]!.subject).toContain('lane="a"')
+  expect(others!.values[index]).toBe(7)
 })

@@ -1,11 +1,15 @@
 import { significant } from '../../../shared/format.ts'
 import { msg } from '../../../shared/messages/en/findings.ts'
 import type { Message } from '../../../shared/messages/message.ts'
-import type { Diagnosis, Finding } from '../../../shared/results/diagnosis.ts'
+import type { Diagnosis, Finding, LoadCurve } from '../../../shared/results/diagnosis.ts'
 import type { Point, Summary } from '../../../shared/results/summary.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { finding, findingsOf, loadText, MAX_FINDINGS } from './findings.ts'
-import { findKnee, type Knee } from './evidence/knee.ts'
+import { finding, findingsOf, MAX_FINDINGS } from './findings.ts'
+import { loadText } from './symptom-text.ts'
+import { constantOverload, hasBacklog, isSlow } from './evidence/constant-overload.ts'
+import { findEpisodes } from './evidence/episodes.ts'
+import type { Slowdown } from './evidence/slowdown.ts'
+import { findKnee } from './evidence/knee.ts'
 import { loadAxisOf } from './evidence/load-axis.ts'
 import { atLowLoad, curveOf, MIN_BASELINE, risingPart } from './evidence/load-curve.ts'
 import { Overload } from './evidence/overload.ts'
@@ -33,36 +37,61 @@ function isPlainRamp(task: TaskSpec): boolean {
   return task.tags['capacity'] === undefined && !workloadsIn(task).every(({ spec }) => isCounted(spec))
 }
 
-/** Why the target got slow in a run. Without a knee or growth there is no finding about it. */
+/** Why the target got slow in a run: from a certain load on, at certain times, or throughout. */
 export function diagnose(timeline: Timeline): Diagnosis {
   const rising = { ...timeline, seconds: risingPart(timeline.seconds) }
-  const ofRamp =
-    atLowLoad(rising.seconds).length < MIN_BASELINE ? { findings: [] } : diagnoseKnee(rising, findKnee(rising), true)
+  const isRamp = atLowLoad(rising.seconds).length >= MIN_BASELINE
+  const ofRamp = isRamp ? diagnoseKnee(timeline, findKnee(rising), rising.seconds) : { findings: [] }
+  const ofTarget = ofRamp.findings.length > 0 ? ofRamp.findings : withoutKnee(timeline)
   const growth = growthIn(timeline).map(({ rule, sentence, seconds, index }) =>
     finding(rule, sentence, seconds, [index]),
   )
-  return { ...ofRamp, findings: [...ofRamp.findings, ...growth].slice(0, MAX_FINDINGS) }
+  return { ...ofRamp, findings: [...ofTarget, ...growth].slice(0, MAX_FINDINGS) }
 }
 
-/** @param timeline its seconds are ordered by rising load. */
-export function diagnoseKnee(timeline: Timeline, knee: Knee | null, isRamp = false): Diagnosis {
-  const { seconds } = timeline
-  const curve = curveOf(timeline, isRamp)
-  const ofGenerator = (reason: Message, { load }: Second, during: readonly Second[]): Finding[] => [
-    finding('generator', msg('finding.generator', { load: loadText(load, timeline), reason }), during),
-  ]
+/** @param ramp the seconds of a run without its ramp-downs. Without them, the timeline is ordered by rising load. */
+export function diagnoseKnee(timeline: Timeline, knee: Slowdown | null, ramp?: Second[]): Diagnosis {
+  const seconds = ramp ?? timeline.seconds
+  const curveFor = (step?: string): LoadCurve => curveOf({ ...timeline, seconds }, ramp !== undefined, step)
+  const ofGenerator = (reason: Message, { load }: Second, during: readonly Second[]): Diagnosis => ({
+    curve: curveFor(),
+    findings: [finding('generator', msg('finding.generator', { load: loadText(load, timeline), reason }), during)],
+  })
   if (knee === null) {
     const dropping = droppingSeconds(seconds)
-    return {
-      curve,
-      findings: dropping[0] === undefined ? [] : ofGenerator(msg('finding.generator.dropped'), dropping[0], dropping),
-    }
+    return dropping[0] === undefined
+      ? { curve: curveFor(), findings: [] }
+      : ofGenerator(msg('finding.generator.dropped'), dropping[0], dropping)
   }
   const overload = new Overload(knee, timeline)
   const problem = generatorProblem(overload)
-  if (problem !== null) return { curve, findings: ofGenerator(problem, knee.at, knee.after) }
+  if (problem !== null) return ofGenerator(problem, knee.at, knee.after)
   return {
-    curve: { ...curve, knee: { load: significant(knee.at.load), atMs: knee.at.atMs } },
-    findings: findingsOf(overload, timeline),
+    curve: { ...curveFor(knee.symptom.step), knee: { load: significant(knee.at.load), atMs: knee.at.atMs } },
+    findings: findingsOf(overload),
   }
+}
+
+function withoutKnee(timeline: Timeline): Finding[] {
+  const isBehind = hasBacklog(timeline)
+  const episodes = isBehind ? null : findEpisodes(timeline)
+  const isExplained = ({ rule }: Finding): boolean => rule !== 'unknown'
+  if (episodes !== null) {
+    const overload = new Overload(episodes, timeline)
+    if (episodes.symptom.kind !== 'errors') return findingsOf(overload)
+    // The errors of a run speak for themselves. Many have nothing to do with load, such as those of an expired token.
+    const findings = generatorProblem(overload) === null ? findingsOf(overload).filter(isExplained) : []
+    if (findings.length > 0) return findings
+  }
+  const constant = constantOverload(timeline)
+  if (constant === null) return []
+  const findings = findingsOf(new Overload(constant, timeline))
+  return isBehind
+    ? findings
+    : findings.filter(({ rule }) => showsQueue(rule) || (rule !== 'unknown' && isSlow(constant, timeline)))
+}
+
+/** Elsewhere, a process that uses a whole core may just have that much to do. */
+function showsQueue(rule: string): boolean {
+  return ['pool', 'workers', 'proxy', 'place'].includes(rule)
 }

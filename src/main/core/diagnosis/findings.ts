@@ -1,10 +1,7 @@
-import { count, latency, percent, rate, significant, unitPer } from '../../../shared/format.ts'
-import { msg } from '../../../shared/messages/en/findings.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import type { Finding } from '../../../shared/results/diagnosis.ts'
-import { lastPart } from './evidence/knee.ts'
 import type { Overload } from './evidence/overload.ts'
-import type { Cause, Rule } from './rules/rule.ts'
+import { joined, type Cause, type Rule } from './rules/rule.ts'
 import { connectionLimit } from './rules/connection-limit.ts'
 import { cpuLimit } from './rules/cpu-limit.ts'
 import { database } from './rules/database.ts'
@@ -17,16 +14,16 @@ import { memory } from './rules/memory.ts'
 import { oneCore } from './rules/one-core.ts'
 import { openFiles } from './rules/open-files.ts'
 import { pool } from './rules/pool.ts'
+import { proxy } from './rules/proxy.ts'
 import { queue } from './rules/queue.ts'
 import { lateRefusals, refusals } from './rules/refusals.ts'
 import { serverTiming } from './rules/server-timing.ts'
 import { unknown } from './rules/unknown.ts'
 import { workers } from './rules/workers.ts'
-import { mean, median } from './evidence/statistics.ts'
-import type { Second, Timeline } from './evidence/timeline.ts'
+import { failureCounter, place, placeOf } from './rules/place.ts'
+import { symptomText } from './symptom-text.ts'
+import type { Second } from './evidence/timeline.ts'
 import { busiestCore } from './rules/busiest-core.ts'
-
-type Units = Pick<Timeline, 'unit' | 'shownPer'>
 
 export const MAX_FINDINGS = 3
 
@@ -45,54 +42,47 @@ const RULES: readonly Rule[] = [
   connectionLimit,
   pool,
   workers,
+  proxy,
   queue,
   downstream,
   serverTiming,
   busiestCore,
   lateRefusals,
+  place,
   unknown,
 ]
 
-/** The first finding begins with the knee. */
-export function findingsOf(overload: Overload, units: Units): Finding[] {
+/** The rules whose sentence names the queue. */
+const PLACES: ReadonlySet<string> = new Set([place, pool, workers, proxy, queue].map(({ name }) => name))
+
+/** The first finding says what was seen, then where the requests waited, then why. */
+export function findingsOf(overload: Overload): Finding[] {
+  const { slowdown, timeline } = overload
   const found: (Cause & { name: string })[] = []
-  for (const { name, independentOf = [], find } of RULES) {
+  for (const { name, independentOf = [], worksFromStart = false, find } of RULES) {
+    if (slowdown.shape === 'constant' && !worksFromStart) continue
     const [cause] = found.every((earlier) => independentOf.includes(earlier.name)) ? find(overload) : []
     if (cause !== undefined) found.push({ ...cause, name })
   }
-  return found.slice(0, MAX_FINDINGS).map(({ name, sentence, evidence }, i) =>
-    finding(
-      name,
-      i === 0 ? msg('finding.sentences', { first: kneeText(overload, units), second: sentence }) : sentence,
-      overload.knee.after,
-      evidence.map(({ index }) => index).filter((index) => index >= 0),
-    ),
-  )
+  return found.slice(0, MAX_FINDINGS).map((cause, i) => {
+    const parts = i === 0 ? withPlace(overload, cause) : [cause]
+    const [first, ...others] = [
+      ...(i === 0 ? [symptomText(slowdown, timeline)] : []),
+      ...parts.map((one) => one.sentence),
+    ]
+    const series = parts.flatMap(({ evidence }) => evidence.map(({ index }) => index)).filter((index) => index >= 0)
+    return finding(cause.name, joined(first!, ...others), slowdown.after, [...new Set(series)])
+  })
+}
+
+/** Most causes are a place as well. A queue in front of them, or the counter of refusals, is named besides. */
+function withPlace(overload: Overload, cause: Cause & { name: string }): Cause[] {
+  if (cause.name === 'refusals') return [cause, ...failureCounter(overload)]
+  const queue = overload.holders.find(({ meaning }) => meaning === 'queue')
+  if (queue === undefined || PLACES.has(cause.name)) return [cause]
+  return cause.evidence.some(({ index }) => index === queue.index) ? [cause] : [placeOf(overload, queue), cause]
 }
 
 export function finding(rule: string, sentence: Message, seconds: readonly Second[], series: number[] = []): Finding {
   return { rule, text: sentence.text, sentence, series, fromMs: seconds[0]!.atMs - 1000, toMs: seconds.at(-1)!.atMs }
-}
-
-export function loadText(load: number, { unit, shownPer }: Units): Message | string {
-  return unit === 'users'
-    ? msg('finding.users', { count: count(load) })
-    : rate(shownPer === undefined ? significant(load) : load, unitPer(unit, shownPer))
-}
-
-function kneeText({ knee: { symptom, at, before, after, isFirst } }: Overload, units: Units): Message {
-  const from = loadText(at.load, units)
-  const { step } = symptom
-  const load =
-    step === undefined ? from : msg(isFirst === true ? 'finding.firstIn' : 'finding.alsoIn', { load: from, step })
-  const worst = lastPart(after).map(symptom.valueOf)
-  if (symptom.kind === 'silence') return msg('finding.knee.silence', { load })
-  if (symptom.kind === 'errors') return msg('finding.knee.errors', { load, share: percent(mean(worst)) })
-  const usual = median(before.map(symptom.valueOf))
-  return msg('finding.knee.slow', {
-    load,
-    percentile: symptom.kind,
-    before: latency(usual),
-    after: latency(median(worst)),
-  })
 }

@@ -1,7 +1,8 @@
 import type { SearchDiagnosis } from '../../../shared/results/diagnosis.ts'
 import type { SeriesInfo } from '../../../shared/results/monitoring.ts'
 import { diagnoseKnee } from './diagnose.ts'
-import { earliest, type Knee } from './evidence/knee.ts'
+import { earliest } from './evidence/knee.ts'
+import type { Slowdown } from './evidence/slowdown.ts'
 import { median } from './evidence/statistics.ts'
 import { symptomsOf, type Symptom } from './evidence/symptoms.ts'
 import type { Second, Timeline } from './evidence/timeline.ts'
@@ -33,14 +34,14 @@ export function diagnoseSearch(tested: readonly TestedRate[]): SearchDiagnosis |
   }
 }
 
-function kneeOf(levels: readonly Second[][], symptom: Symptom): Knee | null {
+function kneeOf(levels: readonly Second[][], symptom: Symptom): Slowdown | null {
   const values = levels.map((seconds) => median(seconds.map(symptom.valueOf)))
   const limit = symptom.limit(Math.min(...values.filter((value) => !Number.isNaN(value))))
   const before = levels[values.findIndex((value) => value <= limit)]
   const at = levels[values.findLastIndex((value) => !(value > limit)) + 1]?.[0]
   const after = levels.at(-1)!
   return before !== undefined && at !== undefined && symptom.isClear(before, after)
-    ? { symptom, at, before, after }
+    ? { shape: 'knee', symptom, at, before, after }
     : null
 }
 

@@ -47,9 +47,9 @@ export const PROXIES: Exporter[] = [
     // Its times are means of the last 1,024 requests, which hide a change for too long.
     signals: {
       // Requests that stick to a server wait in the queue of that server.
-      'workers.waiting': sum(gauge('haproxy_backend_current_queue'), gauge('haproxy_server_current_queue')),
-      'workers.busy': ifKnown(haproxySlots, gauge('haproxy_server_current_sessions')),
-      'workers.size': haproxySlots,
+      'proxy.waiting': sum(gauge('haproxy_backend_current_queue'), gauge('haproxy_server_current_queue')),
+      'proxy.used': ifKnown(haproxySlots, gauge('haproxy_server_current_sessions')),
+      'proxy.size': haproxySlots,
       'server.active': gauge('haproxy_backend_current_sessions'),
       'server.rate': first(rate('haproxy_backend_http_responses_total'), rate('haproxy_backend_sessions_total')),
       // Includes the requests whose time in the queue ran out.

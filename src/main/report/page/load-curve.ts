@@ -65,5 +65,5 @@ function curveChart(curve: LoadCurve, words: ReportWords): Markup {
     ${text(14, 14, 'start', words('curve.throughput'))}${text(WIDTH - 14, 14, 'end', words('times.response'))}
     ${text(xOf(maxLoad / 2), HEIGHT - 5, 'middle', loadLabel(curve, words))}
     ${line('p50', 'p50', maxMs)}${line('p95', 'p95', maxMs)}${line('throughput', 'throughput', maxRate)}
-    ${knee !== null && html`<path class="knee" d="${upright(knee.load)}"/><text class="name strong" x="${px(xOf(knee.load))}" y="${box.top - 4}" text-anchor="middle">${kneeText(curve, words)}</text>`}</svg>`
+    ${knee !== null && html`<path class="knee" d="${upright(knee.load)}"/><text class="name strong" x="${px(xOf(knee.load))}" y="${box.top - 4}" text-anchor="middle">${words('curve.knee', { load: loadText(knee.load, curve, words) })}</text>`}</svg>`
 }

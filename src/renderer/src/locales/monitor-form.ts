@@ -41,8 +41,9 @@ export const monitorFormText = {
   'monitorForm.found': { en: '{n} series', 'zh-CN': '{n} 个序列' },
   'monitorForm.recognized': { en: 'Recognized: {names}', 'zh-CN': '已识别：{names}' },
   'monitorForm.nothing': {
-    en: 'The address answers, but no series was recognized. Check the labels, or add series of your own.',
-    'zh-CN': '该地址有响应，但未识别出任何序列。请检查标签，或添加自定义序列。',
+    en: 'The address answers, but no series was recognized. A run still looks among its series for where requests wait. To chart some, add them as your own.',
+    'zh-CN':
+      '该地址有响应，但未识别出任何序列。运行时仍会在其序列中查找请求等待的位置。如需绘制某些序列，请将其添加为自定义序列。',
   },
   'monitorForm.leftOut': {
     en: 'Left out in "{name}", where the load goes to another server. Add a monitor of this name to that environment.',

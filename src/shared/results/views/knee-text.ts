@@ -22,7 +22,13 @@ export function throughputText(perSecond: number, { counts }: LoadCurve): string
   return rate(perSecond, counts === 'requests' ? 'req/s' : '/s')
 }
 
-export function kneeText(curve: LoadCurve, words: Words<UserKey | 'curve.knee' | 'curve.noKnee'>): string {
-  const { knee } = curve
-  return knee === null ? words('curve.noKnee') : words('curve.knee', { load: loadText(knee.load, curve, words) })
+/** Names the step, if the curve is that of a step. */
+export function kneeText(
+  curve: LoadCurve,
+  words: Words<UserKey | `curve.${'knee' | 'kneeOfStep' | 'noKnee'}`>,
+): string {
+  const { knee, step } = curve
+  if (knee === null) return words('curve.noKnee')
+  const load = loadText(knee.load, curve, words)
+  return step === undefined ? words('curve.knee', { load }) : words('curve.kneeOfStep', { step, load })
 }

@@ -4,6 +4,7 @@ import { diagnoseSearch, type TestedRate } from '../../../../src/main/core/diagn
 import type { Responses, Second } from '../../../../src/main/core/diagnosis/evidence/timeline.ts'
 import { median } from '../../../../src/main/core/diagnosis/evidence/statistics.ts'
 import { randomOf } from '../../node/virtual-time.ts'
+import { simulated } from './simulated.ts'
 import { KNEE, queueing, ramp, rulesOf, type Signals } from './timelines.ts'
 
 type Row = [string, Parameters<typeof ramp>[0]]
@@ -21,8 +22,19 @@ describe('the knee', () => {
     expect(diagnose(ramp(change)).curve?.knee).toEqual({ load: 140, atMs: 15_000 })
   })
 
+  it('is at the rate that the target handled, if the load jumped beyond it', () => {
+    const timeline = ramp((i) => ({ ...queueing(i), load: i < KNEE ? 50 : 200 }))
+    expect(diagnose(timeline).curve?.knee).toEqual({ load: 140, atMs: 15_000 })
+  })
+
+  it('stays near the limit in short ramps of users', () => {
+    const users = { load: (at: number) => (90 * at) / 40, pauseMs: 2000, slots: 4, seconds: 40 }
+    const knees = Array.from({ length: 30 }, (_, i) => diagnose(simulated({ ...users, seed: i + 1 })).curve?.knee?.load)
+    expect(knees.filter((load) => !(load! >= 30 && load! <= 58))).toEqual([])
+  })
+
   it.each<Row>([
-    ['after a change of the rate', (i) => ({ ...queueing(i), load: i < KNEE ? 50 : 150 })],
+    ['after a change of the rate', (i) => ({ p50: i < KNEE ? 50 : 900, load: i < KNEE ? 50 : 150 })],
     ['if only the slowest requests suffer', (i) => i >= KNEE && { p95: 900, serviceP99: 950 }],
   ])('is at the first slow rate %s', (_, change) => {
     expect(diagnose(ramp(change)).curve?.knee).toEqual({ load: 150, atMs: 15_000 })
@@ -31,11 +43,8 @@ describe('the knee', () => {
   it.each<Row>([
     ['a healthy ramp', () => false],
     ['a cold start', (i) => i < 8 && { p50: 900 }],
-    ['a passing stall', (i) => i > 16 && i < 28 && { p50: 900 }],
     ['a short stall at the end', (i) => i > 26 && { p50: 900 }],
     ['a few more milliseconds', (i) => ({ p50: 1 + i / 2 })],
-    ['a constant load', (i) => ({ ...queueing(i), load: 100 })],
-    ['a falling load', (i) => ({ ...queueing(i), load: 400 - 10 * i })],
     ['a steady share of failures', (i) => ({ failed: i + 1 })],
     [
       'a slow scenario that starts later',
@@ -45,8 +54,30 @@ describe('the knee', () => {
     expect(rulesOf(ramp(change, { 'host.cpu': [0.5, 1] }))).toEqual([])
   })
 
+  it.each<[...Row, string]>([
+    ['a passing stall', (i) => i > 16 && i < 28 && { p50: 900 }, 'From 00:17 to 00:28'],
+    ['a constant load', (i) => ({ ...queueing(i), load: 100 }), 'From 00:14 to 00:30'],
+    ['a falling load', (i) => ({ ...queueing(i), load: 400 - 10 * i }), 'From 00:14 to 00:30'],
+  ])('is not found in %s, whose finding names the time instead', (_, change, when) => {
+    const { curve, findings } = diagnose(ramp(change))
+    expect(curve?.knee ?? null).toBeNull()
+    expect(findings[0]?.text).toContain(when)
+  })
+
   it('is not found if the target carried the highest load for minutes', () => {
-    expect(rulesOf(ramp((i) => ({ load: Math.min(i + 1, 20), p50: i > 190 ? 900 : 50 }), {}, 200))).toEqual([])
+    const { curve, findings } = diagnose(ramp((i) => ({ load: Math.min(i + 1, 20), p50: i > 190 ? 900 : 50 }), {}, 200))
+    expect(curve?.knee).toBeNull()
+    expect(findings[0]?.text).toContain('From 03:11 to 03:20, responses took up to 900 ms instead of 50.0 ms.')
+  })
+
+  it.each<Row>([
+    ['stood still', () => ({ loopLagMs: 3000 })],
+    ['sent late', () => ({ serviceP99: 60 })],
+  ])('and no stall is blamed on the target if the generator %s', (_, own) => {
+    const stalling = (more: typeof own): string[] =>
+      rulesOf(ramp((i) => ({ load: 50, ...(i % 10 === 5 && { p50: 3000, ...more(i) }) })))
+    expect(stalling(() => ({}))).toEqual(['unknown'])
+    expect(stalling(own)).toEqual([])
   })
 
   it('is near the number of virtual users from which throughput stays flat', () => {

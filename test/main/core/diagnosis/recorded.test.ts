@@ -1,7 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { diagnose } from '../../../../src/main/core/diagnosis/diagnose.ts'
-import type { Timeline } from '../../../../src/main/core/diagnosis/evidence/timeline.ts'
+import { recorded as read, replayed, withoutKnown } from './replay.ts'
 import { rulesOf } from './timelines.ts'
 
 const FOLDER = new URL('recorded/', import.meta.url)
@@ -24,13 +24,57 @@ const RUNS: [name: string, rules: string[], partOfText: string][] = [
   ['node-red-one-core-busy-host', ['event-loop'], 'too little CPU'],
 ]
 
+/** Runs of which all series were recorded. With each: its rule and sentences, and the sentence if no exporter is known. */
+const WITH_ALL_SERIES: [name: string, rule: string, sentences: string[], ifUnknown: string][] = [
+  [
+    'haproxy-queue-users',
+    'place',
+    ['from 44 virtual users, first in "order"', 'handled 20.1 req/s of "order"'],
+    'Requests wait in "haproxy": haproxy_backend_current_queue{proxy="orders"}',
+  ],
+  [
+    'gunicorn-workers-steps',
+    'place',
+    ['The target handled 19.3 req/s', 'in or behind "caddy"'],
+    'They wait before or outside "django"',
+  ],
+  [
+    'go-pool-constant',
+    'pool',
+    ['at its limit throughout', '"shop / shop" (4) were in use and about 48 requests waited'],
+    'rate(go_sql_wait_duration_seconds_total{db_name="shop"})',
+  ],
+  [
+    'mariadb-lock-stall',
+    'database',
+    ['In 4 stalls, one every 15 s', 'in the database "db"'],
+    '"db": mysql_global_status_threads_running',
+  ],
+  [
+    'go-lock-behind-pool',
+    'place',
+    ['connection of the pool "shop / shop", about 39', 'the cause is behind the pool. Monitor the database next.'],
+    'rate(go_sql_wait_duration_seconds_total{db_name="shop"})',
+  ],
+  [
+    'otel-pool-spike',
+    'pool',
+    ['to 5.62 s', 'handled 19.8 req/s', 'recovered 9 s after the load had fallen', '(4) were in use'],
+    'db_client_connection_pending_requests{',
+  ],
+  [
+    'mariadb-connections-ramp',
+    'connection-limit',
+    ['handled 14.2 req/s', 'with a limit of 15'],
+    'counted the failures in rate(mysql_global_status_aborted_connects)',
+  ],
+]
+
 /** Constant load on a flow that keeps 10 kB of every request. */
 const LEAK = 'node-red-leak'
 
 /** The same services without a limit, or below it. */
 const HEALTHY = readdirSync(FOLDER).flatMap((file) => /^healthy-[\w-]+/.exec(file) ?? [])
-
-const read = (name: string): Timeline => JSON.parse(readFileSync(new URL(`${name}.json`, FOLDER), 'utf8')) as Timeline
 
 describe('recorded runs of real services', () => {
   it.each(RUNS)('%s gives the findings %j', (name, rules, partOfText) => {
@@ -52,6 +96,38 @@ describe('recorded runs of real services', () => {
     expect(diagnose(read(name)).curve!.knee!.load / capacity).toBeCloseTo(1, 1)
   })
 
+  it.each(WITH_ALL_SERIES)('%s gives the finding %s', (name, rule, sentences) => {
+    const { findings } = diagnose(replayed(name))
+    expect(findings.map((one) => one.rule)).toEqual([rule])
+    for (const sentence of sentences) expect(findings[0]!.text).toContain(sentence)
+  })
+
+  it.each(WITH_ALL_SERIES)('%s has its place named and charted without the table', (name, _, __, sentence) => {
+    const timeline = withoutKnown(replayed(name))
+    const [finding] = diagnose(timeline).findings
+    expect(finding).toMatchObject({ rule: 'place', text: expect.stringContaining(sentence) })
+    expect(finding!.text).toContain(timeline.series[finding!.series[0]!]!.name.replace(')', ''))
+  })
+
+  it('a healthy run with a slow second gives no finding from all its series', () => {
+    expect(rulesOf(replayed('healthy-otel-users'))).toEqual([])
+  })
+
+  it('the load curve is that of the step that the finding names', () => {
+    const { curve } = diagnose(read('go-lock-behind-pool'))
+    expect(curve).toMatchObject({ step: 'order', counts: 'requests' })
+    expect(curve!.levels[1]!.p50).toBeLessThan(100)
+    expect(curve!.levels.at(-1)!.p50).toBeGreaterThan(1000)
+  })
+
+  it('waits for row locks do not rule out a table lock', () => {
+    const timeline = read('mariadb-lock-stall')
+    const series = timeline.series.map((info) =>
+      info.signal === 'db.active' ? { ...info, signal: undefined, unit: 'ms' as const } : info,
+    )
+    expect(diagnose({ ...timeline, series }).findings[0]!.text).toMatch(/Not ruled out:[^.]*database locks/)
+  })
+
   it('a leak is found without a knee', () => {
     expect(rulesOf(read(LEAK))).toEqual(['memory-growth'])
   })
@@ -62,7 +138,7 @@ describe('recorded runs of real services', () => {
 
   it('are all in the table', () => {
     expect(readdirSync(FOLDER).sort()).toEqual(
-      [...RUNS.map(([name]) => name), LEAK, ...HEALTHY].map((name) => `${name}.json`).sort(),
+      [...[...RUNS, ...WITH_ALL_SERIES].map(([name]) => name), LEAK, ...HEALTHY].map((name) => `${name}.json`).sort(),
     )
   })
 })

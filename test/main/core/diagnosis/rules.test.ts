@@ -31,10 +31,12 @@ describe('the rules', () => {
     ['pool', 'a full pool and a rare lock', { ...POOL, 'db.lock_waits': [0, 1], 'db.active': [3, 10] }],
     ['pool', 'a long wait for connections', { 'pool.wait_time': [0, 900] }],
     ['workers', 'too few workers', WORKERS],
+    ['proxy', 'the limit of a proxy', { 'proxy.waiting': [0, 85], 'proxy.used': [3, 8], 'proxy.size': 8 }],
+    ['place', 'a proxy whose servers got slow', { 'proxy.waiting': [0, 85], 'proxy.used': [3, 50], 'proxy.size': 50 }],
     ['queue', 'a queue', { 'queue.length': [0, 70] }],
     ['downstream', 'calls that hold up the workers', { 'downstream.time': [20, 300], ...WORKERS }],
-    ['unknown', 'workers that something else holds up', { 'workers.busy': [3, 100], 'workers.size': 100 }],
-    ['unknown', 'a pool that something else holds up', { ...POOL, 'pool.used': [3, 50], 'pool.size': 50 }],
+    ['place', 'workers that something else holds up', { 'workers.busy': [3, 100], 'workers.size': 100 }],
+    ['place', 'a pool that something else holds up', { ...POOL, 'pool.used': [3, 50], 'pool.size': 50 }],
     ['unknown', 'a process that passes one core', { 'process.cpu': (i) => (i - 4) / 18 }],
     ['unknown', 'queries that add little', { 'db.query_time': [2, 12] }],
     ['unknown', 'a monitor that stops answering', { 'process.cpu': [0.5, null] }],
@@ -46,9 +48,47 @@ describe('the rules', () => {
     const [finding] = diagnose(ramp(queueing, { ...POOL, 'db.query_time': 12 })).findings
     expect(finding).toMatchObject({ series: [0, 1, 2, 3], fromMs: 14_000, toMs: 30_000 })
     expect(finding?.text).toBe(
-      'Response times rise from 140 req/s (p50 from 50.0 ms to 1.50 s). All connections of the pool "shop" (10) were in use and up to 85 requests waited, while queries stayed at 12.0 ms.',
+      'Response times rise from 140 req/s (p50 from 50.0 ms to 1.50 s). The target handled 140 req/s. All connections of the pool "shop" (10) were in use and up to 85 requests waited, while queries stayed at 12.0 ms.',
     )
     expect(write(chinese, finding!.sentence)).toContain('连接池“shop”的 10 个连接全部被占用，最多有 85 个请求在等待')
+  })
+
+  it('name the queue in front of a cause', () => {
+    expect(diagnose(ramp(queueing, { ...POOL, 'db.query_time': [12, 120] })).findings[0]?.text).toContain(
+      'Requests wait for a connection of the pool "shop", about 85 at a time. The database queries of "shop" took 120 ms',
+    )
+  })
+
+  it('do not call a pool too small if its database is not monitored', () => {
+    expect(diagnose(ramp(queueing, POOL)).findings[0]?.text).toContain(
+      'depends on the database, which is not monitored',
+    )
+  })
+
+  it('rule nothing out with a monitor that is read too rarely', () => {
+    const timeline = ramp(queueing, { 'pool.waiting': 0 })
+    expect(diagnose(timeline).findings[0]?.text).toContain('Ruled out, as far as monitored: connection pools')
+    expect(diagnose({ ...timeline, intervalsMs: { shop: 15_000 } }).findings[0]?.text).not.toContain('Ruled out')
+  })
+
+  it('name a monitor that is silent during stalls', () => {
+    const isStalled = (i: number): boolean => i % 10 >= 5 && i % 10 < 8
+    const timeline = ramp((i) => ({ load: 50, ...(isStalled(i) && { p50: 3000, monitored: [] }) }), {
+      'process.cpu': 0.1,
+    })
+    expect(diagnose(timeline).findings).toMatchObject([
+      { rule: 'place', text: expect.stringContaining('"shop" did not') },
+    ])
+  })
+
+  it.each<[string, Signals, string[]]>([
+    ['a whole core', { 'process.cpu': 0.99 }, ['one-core']],
+    ['workers that have no queue of their own', { 'workers.busy': 8, 'workers.size': 8 }, ['workers']],
+    ['a full pool without a queue', { 'pool.used': 50, 'pool.size': 50, 'pool.waiting': 0 }, []],
+    ['a busy host', { 'host.cpu': 1 }, []],
+  ])('judge %s under users who do nothing but wait', (_, signals, rules) => {
+    const timeline = ramp(() => ({ load: 50, completed: 100, p50: 500 }), signals)
+    expect(rulesOf({ ...timeline, unit: 'users' })).toEqual(rules)
   })
 
   it('take refusals for an effect if another cause came first', () => {

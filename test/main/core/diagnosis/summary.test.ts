@@ -20,7 +20,7 @@ const spec = specOf({
 })
 const run = { id: 'run', taskId: 'task', taskName: 'shop', spec, startedAt: 0 } as Run
 const [point] = measuredPoints(1, 0) as [Point]
-const step = (ms: number): StepPoint => ({ ...point, p50: ms, p95: ms, serviceP99: ms })
+const step = (ms: number): StepPoint => ({ ...point, p50: ms, p95: ms, serviceP99: ms, heat: [] })
 
 /** A run that gets slow after 10 of 20 seconds. */
 function summaryOf(change: (ms: number) => Partial<Point>): Summary {
@@ -30,7 +30,7 @@ function summaryOf(change: (ms: number) => Partial<Point>): Summary {
 }
 
 describe('the diagnosis of a summary', () => {
-  const summary = summaryOf((ms) => ({ p50: ms, serviceP50: ms }))
+  const summary = summaryOf((ms) => ({ p50: ms, serviceP50: ms, heat: [] }))
 
   it('is over the planned virtual users, and changes nothing else', () => {
     const { diagnosis, ...rest } = withDiagnosis(summary, spec)

@@ -20,9 +20,9 @@ const CASES: Case[] = [
      haproxy_backend_connection_errors_total{proxy="orders"} 0 12
      haproxy_frontend_current_sessions{proxy="web"} 21`,
     {
-      'orders workers.waiting': 16,
-      'orders workers.busy': 4,
-      'orders workers.size': 4,
+      'orders proxy.waiting': 16,
+      'orders proxy.used': 4,
+      'orders proxy.size': 4,
       'orders server.active': 20,
       'orders server.rate': 20,
       'orders server.refused': 12,
@@ -49,7 +49,7 @@ const CASES: Case[] = [
      haproxy_server_limit_sessions{backend="orders",server="a"} 1
      haproxy_server_limit_sessions{backend="orders",server="b"} 3
      haproxy_frontend_current_sessions{frontend="web"} 20`,
-    { 'orders workers.waiting': 16, 'orders workers.size': 4, 'web server.connections': 20 },
+    { 'orders proxy.waiting': 16, 'orders proxy.size': 4, 'web server.connections': 20 },
   ],
   [
     'Traefik',

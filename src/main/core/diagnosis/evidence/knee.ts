@@ -1,27 +1,16 @@
 import { atLowLoad, MIN_BASELINE } from './load-curve.ts'
-import { highest, median, shareOf, split } from './statistics.ts'
-import { symptomsOf, type Symptom } from './symptoms.ts'
+import { lastPart, MIN_OVERLOAD, type Slowdown } from './slowdown.ts'
+import { highest, lowest, median, shareOf, split } from './statistics.ts'
+import { completedIn, symptomsOf, type Symptom } from './symptoms.ts'
 import { throughputOf, type Second, type Timeline } from './timeline.ts'
 
-/** Where a symptom began, with the seconds to compare. */
-export interface Knee {
-  symptom: Symptom
-  at: Second
-  /** Healthy seconds at a lower load. */
-  before: Second[]
-  /** The overloaded seconds. */
-  after: Second[]
-  /** Whether the step of the symptom showed it before all others. */
-  isFirst?: boolean
-}
-
-const MIN_OVERLOAD = 4
+const MIN_RESPONSES = 30
 const BACKLOG_MS = 3000
 /** If the target has carried the highest load for so long, the load does not explain a later problem. */
 const CARRIED_MS = 60_000
 
 /** The earliest symptom that begins under a rising load, and lasts. The seconds must not include ramp-downs. */
-export function findKnee(timeline: Timeline): Knee | null {
+export function findKnee(timeline: Timeline): Slowdown | null {
   const knees = symptomsOf(timeline).flatMap((symptom) => kneeOf(timeline.seconds, symptom) ?? [])
   const knee = earliest(knees, ({ at }) => at.atMs, 1000)
   if (knee === null || timeline.unit === 'users') return knee
@@ -30,18 +19,24 @@ export function findKnee(timeline: Timeline): Knee | null {
 
 /**
  * A backlog takes a moment to show, and a steep ramp is then already above the rate that the target can handle. Within
- * that moment, the throughput says where the knee is.
+ * that moment, and after a jump of the rate, the throughput says where the knee is.
  */
-function rateOfKnee({ at, after }: Knee, seconds: readonly Second[]): number {
+function rateOfKnee({ at, after, symptom }: Slowdown, seconds: readonly Second[]): number {
   const earlier = seconds.find(({ atMs }) => atMs >= at.atMs - BACKLOG_MS)!.load
   const isJump = earlier < 0.75 * at.load
   const lastHealthy = seconds[seconds.indexOf(at) - 1]!
   const handled = Math.max(throughputOf([lastHealthy]), throughputOf(after.slice(0, MIN_OVERLOAD)))
-  return isJump ? at.load : Math.min(at.load, Math.max(earlier, handled))
+  if (!isJump) return Math.min(at.load, Math.max(earlier, handled))
+  const reached = throughputOf(after)
+  return symptom.kind === 'p50' && reached > earlier ? Math.min(at.load, reached) : at.load
 }
 
 /** @param tolerance knees whose positions differ by at most this much count as simultaneous. */
-export function earliest(knees: readonly Knee[], positionOf: (knee: Knee) => number, tolerance: number): Knee | null {
+export function earliest(
+  knees: readonly Slowdown[],
+  positionOf: (knee: Slowdown) => number,
+  tolerance: number,
+): Slowdown | null {
   // The tail rises first, but the median is what the means of the target can be compared with.
   const hasMedian = new Set(knees.filter(({ symptom }) => symptom.kind === 'p50').map(({ symptom }) => symptom.step))
   // A step that loses a few milliseconds does not explain why another loses seconds.
@@ -58,11 +53,11 @@ export function earliest(knees: readonly Knee[], positionOf: (knee: Knee) => num
   return { ...first, isFirst }
 }
 
-function addedMedianMs({ symptom: { kind, valueOf }, before, after }: Knee): number {
+function addedMedianMs({ symptom: { kind, valueOf }, before, after }: Slowdown): number {
   return kind === 'p50' ? median(lastPart(after).map(valueOf)) - median(before.map(valueOf)) : NaN
 }
 
-function kneeOf(all: readonly Second[], symptom: Symptom): Knee | null {
+function kneeOf(all: readonly Second[], symptom: Symptom): Slowdown | null {
   const seconds = all.filter((second) => !Number.isNaN(symptom.valueOf(second)))
   const usual = usualValue(seconds, symptom)
   const isBad = (second: Second): boolean => symptom.valueOf(second) > symptom.limit(usual)
@@ -85,19 +80,26 @@ function kneeOf(all: readonly Second[], symptom: Symptom): Knee | null {
   )
   const at = seconds[onset]!
   if (before.length < MIN_BASELINE || !symptom.isClear(before, end) || wasCarried(seconds, at)) return null
-  return { symptom, at, before, after: all.filter(({ atMs }) => atMs >= rest[0]!.atMs && atMs <= rest.at(-1)!.atMs) }
-}
-
-/** The last third, in which an overload is at its worst. */
-export function lastPart(seconds: readonly Second[]): Second[] {
-  return seconds.slice(-Math.max(MIN_OVERLOAD, Math.ceil(seconds.length / 3)))
+  return {
+    shape: 'knee',
+    symptom,
+    at,
+    before,
+    after: all.filter(({ atMs }) => atMs >= rest[0]!.atMs && atMs <= rest.at(-1)!.atMs),
+  }
 }
 
 /** The value in the best period of low load, which need not be the first: a cold target is slow too. */
-function usualValue(seconds: readonly Second[], { valueOf }: Symptom): number {
+function usualValue(seconds: readonly Second[], { valueOf, step }: Symptom): number {
   const low = atLowLoad(seconds)
   const periods = split(low, Math.min(12, Math.floor(low.length / MIN_BASELINE)))
-  return Math.min(...periods.map((period) => median(period.map(valueOf))))
+  // A few responses can be fast by chance, so such a period is judged together with the next.
+  const enough = Math.min(MIN_RESPONSES, completedIn(low, step) / 3)
+  const values = periods.map((_, i) => {
+    const end = periods.findIndex((__, last) => completedIn(periods.slice(i, last + 1).flat(), step) >= enough)
+    return median(periods.slice(i, end + 1).flatMap((period) => period.map(valueOf)))
+  })
+  return lowest(values)
 }
 
 /** The index that best divides good seconds from bad ones. Good ones weigh more, so an earlier stall is left out. */

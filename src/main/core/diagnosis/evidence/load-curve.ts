@@ -30,10 +30,12 @@ export function atLowLoad(seconds: readonly Second[]): Second[] {
 /**
  * One level for each load. If there are too many, neighbours are joined.
  * @param isRamp neighbours are also joined if their load lasted too briefly to be measured.
+ * @param step limits the curve to the requests of this step.
  */
-export function curveOf({ unit, shownPer, seconds: all }: Timeline, isRamp: boolean): LoadCurve {
-  const countsRequests = hasLongIterations(all)
-  const seconds = countsRequests ? all.map(withRequestCounts) : all
+export function curveOf({ unit, shownPer, seconds: all }: Timeline, isRamp: boolean, step?: string): LoadCurve {
+  const countsRequests = step !== undefined || hasLongIterations(all)
+  const counted = (second: Second): Second => (step === undefined ? withRequestCounts(second) : onlyStep(second, step))
+  const seconds = countsRequests ? all.map(counted) : all
   const loads = new Set(seconds.map(({ load }) => load))
   const peak = highest([...loads])
   const byLoad = Map.groupBy(seconds, ({ load }) =>
@@ -44,6 +46,7 @@ export function curveOf({ unit, shownPer, seconds: all }: Timeline, isRamp: bool
     unit,
     ...(shownPer && { shownPer }),
     ...(countsRequests && { counts: 'requests' }),
+    ...(step !== undefined && { step }),
     levels: (isRamp ? measurable(groups) : groups).map((group) => levelOf(group, shownPer)),
     knee: null,
   }
@@ -61,6 +64,10 @@ function hasLongIterations(seconds: readonly Second[]): boolean {
 function withRequestCounts(second: Second): Second {
   const steps = Object.values(second.steps ?? {})
   return { ...second, completed: completedIn(steps), failed: sum(steps.map(({ failed }) => failed)) }
+}
+
+function onlyStep({ times: _, ...second }: Second, step: string): Second {
+  return { ...second, ...(second.steps?.[step] ?? { completed: 0, failed: 0, p50: null, p95: null }) }
 }
 
 function completedIn(parts: readonly Responses[]): number {

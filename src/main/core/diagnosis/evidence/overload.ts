@@ -1,13 +1,17 @@
 import type { SeriesInfo } from '../../../../shared/results/monitoring.ts'
 import type { Signal } from '../../../../shared/task/signals.ts'
-import type { Knee } from './knee.ts'
+import { Places, type Holder } from './place.ts'
+import type { Slowdown } from './slowdown.ts'
 import { highest, known, mean, median, quantile, sum } from './statistics.ts'
 import { responsesIn } from './symptoms.ts'
-import { throughputOf, type Second, type Timeline } from './timeline.ts'
+import { partsOf, type Responses, type Second, type Timeline } from './timeline.ts'
+import { usualTimes } from './waiting.ts'
 
-/** The medians of a figure around the knee. NaN: not known. */
+/** The medians of a figure in the healthy and in the slow seconds. NaN: not known. */
 export interface Change {
   before: number
+  /** Set if the run has no healthy seconds. */
+  isFromStart?: boolean
   /** In the first half of the overload. A cause is there from its start, while many effects take time. */
   early: number
   after: number
@@ -35,21 +39,28 @@ const MISSING: Watched = {
   source: '',
 }
 const MIN_VALUES = 2
+/** Without healthy seconds, the usual time is taken to be this multiple of the fastest response. */
+const FASTEST_TO_USUAL = 2
 
-/** What the rules ask about: the target before and after the knee. */
+/** What the rules ask about: the target while it was healthy, and while it was slow. */
 export class Overload {
-  readonly knee: Knee
-  readonly unit: Timeline['unit']
+  readonly slowdown: Slowdown
+  readonly timeline: Timeline
+  readonly places: Places
+  /** The series that hold the waiting requests, the most telling first. */
+  readonly holders: Holder[]
   /** The response time of the step that has the symptom, ms. */
   readonly time: Change
   readonly #series: (Watched & SeriesInfo)[]
 
-  constructor(knee: Knee, { series, unit }: Omit<Timeline, 'seconds'>) {
-    this.knee = knee
-    this.unit = unit
-    const { kind, step } = knee.symptom
+  constructor(slowdown: Slowdown, timeline: Timeline) {
+    this.slowdown = slowdown
+    this.timeline = timeline
+    this.places = new Places(slowdown, timeline)
+    this.holders = this.places.holders()
+    const { kind, step } = slowdown.symptom
     this.time = this.change((second) => responsesIn(second, step)?.[kind === 'p95' ? 'p95' : 'p50'])
-    this.#series = series
+    this.#series = timeline.series
       .map((info, index) => ({
         ...info,
         index,
@@ -62,27 +73,59 @@ export class Overload {
   /** How much slower responses got, ms. NaN if requests only failed. */
   get addedMs(): number {
     const { before, after } = this.time
-    return this.knee.symptom.kind !== 'errors' || after > 2 * before + 5 ? after - before : NaN
+    return this.slowdown.symptom.kind !== 'errors' || after > 2 * before + 5 ? after - before : NaN
   }
 
-  /** The most requests that would be in progress at the throughput of the overload, had they stayed fast (Little's law). */
+  /** The steps that got slower. The others do not use what the requests wait for. `''` is a task without steps. */
+  get slowSteps(): string[] {
+    const { symptom, before, after } = this.slowdown
+    const [usual, slow] = [usualTimes(before), usualTimes(after)]
+    const slower = [...slow].filter(([step, ms]) => ms > 1.5 * usual.get(step)! + 5).map(([step]) => step)
+    if (slower.length > 0) return slower
+    return symptom.step === undefined ? [...slow.keys()] : [symptom.step]
+  }
+
+  /** The responses per second of the slow steps. */
+  responsesPerSecond(seconds: readonly Second[]): number {
+    const steps = new Set(this.slowSteps)
+    return (
+      sum(seconds.flatMap(partsOf).map(([step, { completed }]) => (steps.has(step) ? completed : 0))) / seconds.length
+    )
+  }
+
+  /**
+   * The most requests of the slow steps that would be in progress at the throughput of the overload, had they stayed fast
+   * (Little's law).
+   */
   get healthyConcurrency(): number {
-    const busy = (second: Second): number =>
-      sum(Object.values(second.steps ?? { second }).map(({ completed, p95 }) => (completed * (p95 ?? 0)) / 1000))
-    const { before, after } = this.knee
-    return (median(before.map(busy)) * throughputOf(after)) / throughputOf(before)
+    const { before, after } = this.slowdown
+    const ofStep = (seconds: readonly Second[], step: string): Responses[] =>
+      seconds.flatMap(partsOf).flatMap(([name, responses]) => (name === step ? [responses] : []))
+    return sum(
+      this.slowSteps.map((step) => {
+        const usualMs =
+          before.length > 0
+            ? median(ofStep(before, step).map(({ p95 }) => p95))
+            : FASTEST_TO_USUAL * (this.timeline.fastestMs?.[step] ?? Infinity)
+        return Math.min(
+          1e9,
+          (sum(ofStep(after, step).map(({ completed }) => completed)) * usualMs) / 1000 / after.length,
+        )
+      }),
+    )
   }
 
   /** The load of the overload as a multiple of the healthy load. */
   get loadFactor(): number {
-    return mean(this.knee.after.map(({ load }) => load)) / mean(this.knee.before.map(({ load }) => load))
+    return mean(this.slowdown.after.map(({ load }) => load)) / mean(this.slowdown.before.map(({ load }) => load))
   }
 
   change(valueOf: (second: Second) => number | null | undefined): Change {
-    const values = known(this.knee.after.map(valueOf))
+    const values = known(this.slowdown.after.map(valueOf))
     const after = values.length < MIN_VALUES ? [] : values
     return {
-      before: median(this.knee.before.map(valueOf)),
+      before: median(this.slowdown.before.map(valueOf)),
+      isFromStart: this.slowdown.shape === 'constant',
       early: median(after.slice(0, Math.max(3, after.length / 2))),
       after: median(after),
       low: quantile(after, 0.25),
@@ -103,9 +146,19 @@ export class Overload {
     return near.find((one) => one.subject === subject) ?? near.find((one) => one.subject === '') ?? MISSING
   }
 
+  /** A series by its index. */
+  at(index: number): Watched {
+    return this.#series.find((one) => one.index === index) ?? MISSING
+  }
+
+  /** The values of a series in some seconds. */
+  valuesOf({ index }: Watched, seconds: readonly Second[]): number[] {
+    return known(seconds.map(({ monitored }) => monitored?.[index]))
+  }
+
   /** The parts of `Server-Timing`, those that grew most first. */
   timings(): (Change & { name: string })[] {
-    return [...new Set(this.knee.before.flatMap(({ timing = {} }) => Object.keys(timing)))]
+    return [...new Set(this.slowdown.before.flatMap(({ timing = {} }) => Object.keys(timing)))]
       .map((name) => ({ name, ...this.change(({ timing }) => timing?.[name]) }))
       .filter(({ after }) => !Number.isNaN(after))
       .sort((a, b) => b.after - b.before - (a.after - a.before))
@@ -121,14 +174,14 @@ export function gotSlower({ before, after }: Change): boolean {
   return after > 2 * before + 2
 }
 
-/** Whether something that was rare before the knee has been at least at this level since. */
-export function roseTo({ before, early, after }: Change, level: number): boolean {
-  return early >= level && after >= level && after > 3 * before
+/** Whether something that is rare in healthy seconds was at least at this level in the slow ones. */
+export function roseTo({ before, early, after, isFromStart = false }: Change, level: number): boolean {
+  return early >= level && after >= level && (isFromStart || after > 3 * before)
 }
 
-/** Whether something has been at its limit since the knee, and was not before. */
-export function reached({ before, early, after }: Change, limit: number, share = 0.9): boolean {
-  return limit > 0 && Math.min(early, after) >= share * limit && before < share * limit
+/** Whether something was at its limit in the slow seconds, and not in the healthy ones. */
+export function reached({ before, early, after, isFromStart = false }: Change, limit: number, share = 0.9): boolean {
+  return limit > 0 && Math.min(early, after) >= share * limit && (isFromStart || before < share * limit)
 }
 
 export function sourceOf({ monitor, subject, name, signal }: SeriesInfo): string {

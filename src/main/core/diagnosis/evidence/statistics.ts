@@ -31,6 +31,24 @@ export function highest(values: Values): number {
   return quantile(values, 1)
 }
 
+export function lowest(values: Values): number {
+  return quantile(values, 0)
+}
+
+/** Each value becomes the mean of itself and of `reach` neighbours on each side. */
+export function smoothed(values: Values, reach: number): number[] {
+  return values.map((_, i) => mean(values.slice(Math.max(0, i - reach), i + reach + 1)))
+}
+
+/** Pearson's coefficient, over the places where both are known. */
+export function correlation(one: readonly number[], other: readonly number[]): number {
+  const both = one.flatMap((x, i) => (Number.isFinite(x + other[i]!) ? [{ x, y: other[i]! }] : []))
+  const [meanX, meanY] = [mean(both.map(({ x }) => x)), mean(both.map(({ y }) => y))]
+  const total = (term: (x: number, y: number) => number): number =>
+    sum(both.map(({ x, y }) => term(x - meanX, y - meanY)))
+  return total((x, y) => x * y) / Math.sqrt(total((x) => x * x) * total((_, y) => y * y))
+}
+
 export function shareOf<T>(items: readonly T[], test: (item: T) => boolean): number {
   return items.filter(test).length / items.length
 }

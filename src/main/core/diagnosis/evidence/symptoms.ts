@@ -5,7 +5,7 @@ import { MIN_FOR_TAIL, throughputOf, type Responses, type Second, type Timeline 
 export interface Symptom {
   kind: 'p50' | 'p95' | 'errors' | 'silence'
   /** Missing for the whole task. */
-  step?: string
+  step?: string | undefined
   /** NaN if the second says nothing about it. */
   valueOf: (second: Second) => number
   /** Above this, a second is bad. */
@@ -20,9 +20,11 @@ const MIN_FAILURES = 8
 /** Each step is judged by itself. The times of the whole task also change with the mix of fast and slow steps. */
 export function symptomsOf({ seconds, unit }: Timeline): Symptom[] {
   const steps = new Set(seconds.flatMap((second) => Object.keys(second.steps ?? {})))
-  const symptoms = (steps.size < 2 ? [undefined] : [...steps]).flatMap((step) =>
-    [errors(step), slowMedian(step, unit), slowTail(step)].map((one) => (step === undefined ? one : { ...one, step })),
-  )
+  const symptoms = (steps.size < 2 ? [undefined] : [...steps]).flatMap((step) => [
+    errors(step),
+    slowMedian(step, unit),
+    slowTail(step),
+  ])
   return [...symptoms, SILENCE]
 }
 
@@ -30,15 +32,16 @@ export function responsesIn(second: Second, step: string | undefined): Responses
   return step === undefined ? second : second.steps?.[step]
 }
 
-function completedIn(seconds: readonly Second[], step: string | undefined): number {
+export function completedIn(seconds: readonly Second[], step: string | undefined): number {
   return sum(seconds.map((second) => responsesIn(second, step)?.completed))
 }
 
-function errors(step: string | undefined): Symptom {
+export function errors(step: string | undefined): Symptom {
   const failed = (second: Second): number => responsesIn(second, step)?.failed ?? NaN
   const valueOf = (second: Second): number => failed(second) / (responsesIn(second, step)?.completed ?? NaN)
   return {
     kind: 'errors',
+    step,
     valueOf,
     limit: (usual) => 2 * usual + 0.02,
     isClear: (before, after) => {
@@ -52,11 +55,12 @@ function errors(step: string | undefined): Symptom {
   }
 }
 
-function slowMedian(step: string | undefined, unit: Timeline['unit']): Symptom {
+export function slowMedian(step: string | undefined, unit: Timeline['unit']): Symptom {
   const valueOf = (second: Second): number => responsesIn(second, step)?.p50 ?? NaN
   const perUser = (seconds: readonly Second[]): number => throughputOf(seconds) / mean(seconds.map(({ load }) => load))
   return {
     kind: 'p50',
+    step,
     valueOf,
     limit: (usual) => (unit === 'users' ? 1.5 * usual + 1 : 2 * usual + 5),
     isClear: (before, after) => {
@@ -64,17 +68,21 @@ function slowMedian(step: string | undefined, unit: Timeline['unit']): Symptom {
       const isFlat = unit === 'users' && perUser(after) < 0.6 * perUser(before)
       // A few responses can be fast by chance.
       const factor = Math.max(2, 16 / Math.sqrt(completedIn(before, step)))
+      // Where responses are either fast or slow, the median jumps between them while the mean stays.
+      const meanIn = (seconds: readonly Second[]): number => mean(seconds.map((one) => responsesIn(one, step)?.mean))
+      if (meanIn(after) < 1.5 * meanIn(before)) return false
       return median(after.map(valueOf)) > factor * median(before.map(valueOf)) + (isFlat ? 0 : MIN_ADDED_MS)
     },
   }
 }
 
-function slowTail(step: string | undefined): Symptom {
+export function slowTail(step: string | undefined): Symptom {
   const p95 = (second: Second): number => responsesIn(second, step)?.p95 ?? NaN
   const limit = (usual: number): number => 4 * usual + 100
   const isTelling = (second: Second): boolean => (responsesIn(second, step)?.completed ?? 0) >= MIN_FOR_TAIL
   return {
     kind: 'p95',
+    step,
     valueOf: (second) => (isTelling(second) ? p95(second) : NaN),
     limit,
     isClear: (before, after) => median(after.map(p95)) > limit(mean(before.map(p95))),

@@ -1,10 +1,10 @@
 import { OWN_FAULTS } from '../../../../shared/errors.ts'
 import type { LoadCurve } from '../../../../shared/results/diagnosis.ts'
 import type { SeriesInfo } from '../../../../shared/results/monitoring.ts'
-import { MAX_STEPS_PER_POINT, type Point, type Summary } from '../../../../shared/results/summary.ts'
+import { MAX_STEPS_PER_POINT, type Point, type StepPoint, type Summary } from '../../../../shared/results/summary.ts'
 import { stepsIn } from '../../../../shared/results/views/step-seconds.ts'
-import { sum } from './statistics.ts'
-import { timedIn, timesIn } from './second-times.ts'
+import { lowest, sum } from './statistics.ts'
+import { meanTimeIn, timedIn, timesIn, unansweredIn } from '../../results/counting/second-times.ts'
 
 /** All that a diagnosis reads of a run. */
 export interface Timeline {
@@ -13,10 +13,17 @@ export interface Timeline {
   series: SeriesInfo[]
   /** In order, without the warm-up. Of a long run there may be only a sample. */
   seconds: Second[]
+  /** The fastest successful response of each step, or under `''` of a task without steps, ms. */
+  fastestMs?: Record<string, number>
+  /** How often each monitor was read, by its name. */
+  intervalsMs?: Record<string, number>
 }
 
 /** The responses of one second, of the whole task or of a step. */
-export type Responses = Pick<Point, 'completed' | 'failed' | 'p50' | 'p95' | 'serviceP99'>
+export interface Responses extends Pick<Point, 'completed' | 'failed' | 'p50' | 'p95' | 'serviceP99'> {
+  /** Estimated from the heat map, ms. */
+  mean?: number
+}
 
 export interface Second
   extends
@@ -24,6 +31,8 @@ export interface Second
     Pick<Point, 'atMs' | 'serviceP50' | 'dropped' | 'inFlight' | 'loopLagMs' | 'statuses' | 'monitored'> {
   /** The target rate, or the number of virtual users. */
   load: number
+  /** How many requests were sent beyond those that ended, if most of them did not. */
+  unanswered?: number
   /** Failures that the generator's machine caused. */
   ownFaults?: number
   /** The generator had no CPU to spare. */
@@ -57,12 +66,38 @@ export function timelineOf(summary: Summary, { loadOf, ...units }: LoadAxis): Ti
   const seconds = points
     .filter((_, i) => i % stride === 0)
     .map((point) => ({ ...secondOf(point, loadOf(point)), ...stepsOf(point, summary) }))
-  return { ...units, series: summary.monitoring?.series ?? [], seconds: seconds.filter(({ load }) => load > 0) }
+  const { series = [], monitors = [] } = summary.monitoring ?? {}
+  return {
+    ...units,
+    series,
+    seconds: seconds.filter(({ load }) => load > 0),
+    fastestMs: fastestOf(summary),
+    intervalsMs: Object.fromEntries(monitors.map(({ name, intervalMs = 1000 }) => [name, intervalMs])),
+  }
+}
+
+function fastestOf(summary: Summary): Record<string, number> {
+  const parts = (summary.scenarios ?? [{ ...summary, name: undefined }]).flatMap((scenario) => [
+    { name: scenario.name ?? '', times: scenario },
+    ...scenario.steps.map((step) => ({ name: nameOf(scenario.name, step.name), times: step })),
+  ])
+  return Object.fromEntries(
+    parts.flatMap(({ name, times: { responseTime, responseTimeByStatus = { 200: responseTime } } }) => {
+      const successful = Object.entries(responseTimeByStatus).filter(([status]) => /^[23]/.test(status))
+      const ms = lowest(successful.map(([, { min }]) => min))
+      return Number.isNaN(ms) ? [] : [[name, ms]]
+    }),
+  )
+}
+
+function nameOf(scenario: string | undefined, step: string | undefined): string {
+  return [scenario, step].filter((part) => part !== undefined).join(' / ')
 }
 
 function secondOf(point: Point, load: number): Second {
   const { atMs, serviceP50, dropped, inFlight, loopLagMs, statuses, monitored, serverTiming } = point
   const ownFaults = sum(point.errors.map(({ kind, count }) => (OWN_FAULTS.has(kind) ? count : 0)))
+  const unanswered = unansweredIn(point)
   return {
     atMs,
     load,
@@ -75,6 +110,7 @@ function secondOf(point: Point, load: number): Second {
     ...(timedIn(point) < MIN_FOR_TAIL && {
       times: timesIn(point).flatMap(({ ms, count }) => Array<number>(count).fill(ms)),
     }),
+    ...(unanswered > 0 && { unanswered }),
     ...(ownFaults > 0 && { ownFaults }),
     ...(point.problems.includes('cpu') && { saturated: true }),
     ...(monitored && { monitored }),
@@ -82,8 +118,10 @@ function secondOf(point: Point, load: number): Second {
   }
 }
 
-function responsesOf({ completed, failed, p50, p95, serviceP99 }: Responses): Responses {
-  return { completed, failed, p50, p95, serviceP99 }
+function responsesOf(point: StepPoint): Responses {
+  const { completed, failed, p50, p95, serviceP99 } = point
+  const mean = meanTimeIn(point)
+  return { completed, failed, p50, p95, serviceP99, ...(mean > 0 && { mean }) }
 }
 
 /** Leaves out transactions and scenarios with several steps, which only add up other steps. */
@@ -92,7 +130,7 @@ function stepsOf(point: Point, { steps, scenarios }: Summary): Pick<Second, 'ste
     const scenario = scenarios?.[place.scenario ?? -1]
     const step = (scenario?.steps ?? steps)[place.step ?? -1]
     const isShown = scenario?.steps.length === 1 ? step === undefined : step !== undefined && !step.transaction
-    const name = [scenario?.name, step?.name].filter((part) => part !== undefined).join(' / ')
+    const name = nameOf(scenario?.name, step?.name)
     return isShown && responses.completed > 0 ? [[name, responsesOf(responses)]] : []
   })
   return named.length === 0 ? {} : { steps: Object.fromEntries(named) }
@@ -105,4 +143,15 @@ export function throughputOf(seconds: readonly Responses[]): number {
 
 export function errorShareOf(seconds: readonly Responses[]): number {
   return sum(seconds.map(({ failed }) => failed)) / Math.max(1, sum(seconds.map(({ completed }) => completed)))
+}
+
+/** The responses of each step of a second, or under `''` those of a task without steps. */
+export function partsOf(second: Second): [step: string, responses: Responses][] {
+  if (second.steps !== undefined) return Object.entries(second.steps)
+  // Iterations that end in a second without responses have only paused in it.
+  return second.p50 === null && second.failed === 0 ? [] : [['', second]]
+}
+
+export function hasSteps(seconds: readonly Second[]): boolean {
+  return seconds.some(({ steps }) => steps !== undefined)
 }

@@ -3,7 +3,7 @@ import type { StepPoint, Summary } from '../../../../shared/results/summary.ts'
 import type { JudgedThreshold } from '../../../../shared/results/verdict/evidence.ts'
 import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION, formatThreshold, type Threshold } from '../../../../shared/task/thresholds/threshold.ts'
-import { slowerThan, timedIn, timesIn } from '../evidence/second-times.ts'
+import { slowerThan, timedIn, timesIn } from '../../results/counting/second-times.ts'
 import { sum } from '../evidence/statistics.ts'
 
 /** Responses, and how much of a goal's budget they have used. Unlike percentiles, this can be added up. */

@@ -19,7 +19,7 @@ export const connectionLimit: Rule = {
     }),
     ...overload
       .all('server.refused')
-      .filter((refused) => overload.knee.symptom.kind === 'errors' && roseTo(refused, 1))
+      .filter((refused) => overload.slowdown.symptom.kind === 'errors' && roseTo(refused, 1))
       .map((refused) => ({
         sentence: msg('finding.connectionsRefused', { source: refused.source, count: count(refused.after) }),
         evidence: [refused, overload.beside(refused, 'server.connections')],

@@ -7,6 +7,7 @@ import type { Rule } from './rule.ts'
 export const cpuLimit: Rule = {
   name: 'cpu-limit',
   independentOf: ['refusals'],
+  worksFromStart: true,
   find: (overload) => [
     ...overload
       .all('process.throttled')

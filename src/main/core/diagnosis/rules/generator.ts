@@ -7,7 +7,7 @@ import type { Second } from '../evidence/timeline.ts'
 
 /** Why the knee is the generator's and not the target's; null if it is the target's. */
 export function generatorProblem(overload: Overload): Message | null {
-  const { symptom, after } = overload.knee
+  const { symptom, after } = overload.slowdown
   // An overloaded target also wears out the generator in the end, so only the start counts.
   const early = after.slice(0, Math.max(4, after.length / 2))
   if (symptom.kind === 'errors' || symptom.kind === 'silence') {
@@ -26,7 +26,7 @@ export function generatorProblem(overload: Overload): Message | null {
 
 /** Whether the time from the actual send stayed about as it was. */
 function waitedBeforeSending(overload: Overload): boolean {
-  const { kind, step } = overload.knee.symptom
+  const { kind, step } = overload.slowdown.symptom
   const service = overload.change((second) =>
     kind === 'p50' && step === undefined ? second.serviceP50 : responsesIn(second, step)?.serviceP99,
   )

@@ -10,14 +10,15 @@ import type { Rule } from './rule.ts'
 export const locks: Rule = {
   name: 'locks',
   independentOf: ['refusals'],
+  worksFromStart: true,
   find: (overload) =>
     overload.all('db.lock_waits').flatMap((waits) => {
       const active = overload.beside(waits, 'db.active')
-      const isMost = roseTo(waits, 1) && !(waits.after < 0.3 * active.after)
+      const isMost = roseTo(waits, waits.isFromStart === true ? 3 : 1) && !(waits.after < 0.3 * active.after)
       // Older exporters of PostgreSQL show only a few of the sessions that wait for a row, and not in every reading.
       const seenIn = (seconds: readonly Second[]): number =>
         shareOf(known(seconds.map(({ monitored }) => monitored?.[waits.index])), (sessions) => sessions >= 1)
-      const isFrequent = seenIn(overload.knee.after) >= 0.3 + seenIn(overload.knee.before)
+      const isFrequent = seenIn(overload.slowdown.after) >= 0.3 + seenIn(overload.slowdown.before)
       const queries = overload.beside(waits, 'db.query_time')
       const isSlow = pileUp(overload, active) || (waits.low >= 1 && gotSlower(queries))
       if (!isMost && !(isFrequent && isSlow)) return []
@@ -27,7 +28,7 @@ export const locks: Rule = {
             ? msg('finding.locks', { source: waits.source, count: count(waits.max) })
             : msg('finding.locksOften', {
                 source: waits.source,
-                share: percent(seenIn(overload.knee.after)),
+                share: percent(seenIn(overload.slowdown.after)),
                 count: count(active.max),
               }),
         evidence: [waits, active],

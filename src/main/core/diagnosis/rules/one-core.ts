@@ -6,6 +6,7 @@ import type { Rule } from './rule.ts'
 export const oneCore: Rule = {
   name: 'one-core',
   independentOf: ['refusals'],
+  worksFromStart: true,
   find: (overload) =>
     overload.all('process.cpu').flatMap((cpu) => {
       const lag = overload.beside(cpu, 'runtime.loop_lag')
@@ -17,7 +18,13 @@ export const oneCore: Rule = {
         cpu.after >= 0.7 &&
         cpu.after <= 1.08 &&
         overload.all('host.busiest_core').some((core) => reached(core, 1, 0.97))
-      if (!staysAtOne && !(needsOne && (isLagging || fillsCore))) return []
+      if (!(staysAtOne && (cpu.isFromStart !== true || cpu.low >= 0.88)) && !(needsOne && (isLagging || fillsCore)))
+        return []
+      if (cpu.isFromStart === true)
+        return {
+          sentence: msg('finding.oneCoreThroughout', { source: cpu.source, after: ofCore(cpu.after) }),
+          evidence: [cpu, lag],
+        }
       const figures = { source: cpu.source, before: ofCore(cpu.before), after: ofCore(cpu.after) }
       return { sentence: msg('finding.oneCore', figures), evidence: [cpu, lag] }
     }),

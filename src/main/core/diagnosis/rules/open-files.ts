@@ -11,7 +11,7 @@ export const openFiles: Rule = {
   find: (overload) =>
     overload.all('process.files').flatMap((files) => {
       const limit = overload.beside(files, 'process.files_limit')
-      const atKnee = median(overload.knee.after.slice(0, 3).map(({ monitored }) => monitored?.[files.index]))
+      const atKnee = median(overload.slowdown.after.slice(0, 3).map(({ monitored }) => monitored?.[files.index]))
       if (!reached(files, limit.after) || atKnee < 0.9 * limit.after) return []
       const figures = { source: files.source, used: count(files.max), limit: count(limit.after) }
       return { sentence: msg('finding.openFiles', figures), evidence: [files, limit] }

@@ -1,13 +1,15 @@
 import { count, latency } from '../../../../shared/format.ts'
 import { msg } from '../../../../shared/messages/en/findings.ts'
 import { gotSlower } from '../evidence/overload.ts'
-import type { Rule } from './rule.ts'
+import { watchesDatabase, withQueue } from './place.ts'
+import { joined, type Rule } from './rule.ts'
 import { areHeldLonger, fullSlots } from '../evidence/slots.ts'
 
 /** A pool is too small only if its connections are given back as quickly as before. */
 export const pool: Rule = {
   name: 'pool',
   independentOf: ['refusals'],
+  worksFromStart: true,
   find: (overload) => [
     ...fullSlots(overload, 'pool').flatMap((slots) => {
       const { source, used, size, waiting } = slots
@@ -17,11 +19,12 @@ export const pool: Rule = {
         slots.count > 0
           ? msg('finding.pool', { source, count: count(slots.count) })
           : msg('finding.poolOfUnknownSize', { source })
-      const state = waiting.max >= 1 ? msg('finding.andWaited', { full, count: count(waiting.max) }) : full
-      const sentence =
+      const state = withQueue(overload, full, waiting)
+      const said =
         queries.before >= 0
           ? msg('finding.queriesStayed', { state, time: latency(queries.after) })
           : msg('finding.fullStop', { state })
+      const sentence = watchesDatabase(overload) ? said : joined(said, msg('finding.unwatchedDatabase'))
       return { sentence, evidence: [waiting, used, size, queries] }
     }),
     ...overload

@@ -8,13 +8,13 @@ import type { Second } from '../evidence/timeline.ts'
 /** The target turned requests away before it got slow. Limiters and broken servers both send 503, so neither is named. */
 export const refusals: Rule = {
   name: 'refusals',
-  find: (overload) => (overload.knee.symptom.kind === 'errors' ? refused(overload) : []),
+  find: (overload) => (overload.slowdown.symptom.kind === 'errors' ? refused(overload) : []),
 }
 
 /** A limiter may delay requests before it refuses them. Other causes end like that too, so their rules come first. */
 export const lateRefusals: Rule = { name: 'refusals', find: refused }
 
-function refused({ knee: { before, after } }: Overload): Cause[] {
+function refused({ slowdown: { before, after } }: Overload): Cause[] {
   const total = (seconds: readonly Second[], code: string): number => sum(seconds.map(({ statuses }) => statuses[code]))
   const share = (seconds: readonly Second[], code: string): number =>
     total(seconds, code) / sum(seconds.flatMap(({ statuses }) => Object.values(statuses)))

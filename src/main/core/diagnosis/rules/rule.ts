@@ -1,3 +1,4 @@
+import { msg } from '../../../../shared/messages/en/findings.ts'
 import type { Message } from '../../../../shared/messages/message.ts'
 import type { Overload, Watched } from '../evidence/overload.ts'
 
@@ -11,6 +12,12 @@ export interface Rule {
   name: string
   /** The earlier rules beside which it is a cause of its own. After any other it is taken for an effect. */
   independentOf?: string[]
+  /** Whether it can tell a limit without healthy seconds to compare with. */
+  worksFromStart?: true
   /** All matches, the strongest first. */
   find: (overload: Overload) => Cause[]
+}
+
+export function joined(first: Message, ...others: Message[]): Message {
+  return others.reduce((all, second) => msg('finding.sentences', { first: all, second }), first)
 }

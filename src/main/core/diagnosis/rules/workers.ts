@@ -1,5 +1,6 @@
 import { count } from '../../../../shared/format.ts'
 import { msg } from '../../../../shared/messages/en/findings.ts'
+import { withQueue } from './place.ts'
 import type { Rule } from './rule.ts'
 import { areHeldLonger, fullSlots, slowCalls } from '../evidence/slots.ts'
 
@@ -7,6 +8,7 @@ import { areHeldLonger, fullSlots, slowCalls } from '../evidence/slots.ts'
 export const workers: Rule = {
   name: 'workers',
   independentOf: ['refusals'],
+  worksFromStart: true,
   find: (overload) =>
     fullSlots(overload, 'workers').flatMap((slots) => {
       const { source, used, size, waiting } = slots
@@ -18,7 +20,7 @@ export const workers: Rule = {
         slots.count > 0
           ? msg('finding.workers', { source, count: count(slots.count) })
           : msg('finding.workersOfUnknownNumber', { source })
-      const state = waiting.max >= 1 ? msg('finding.andWaited', { full, count: count(waiting.max) }) : full
+      const state = withQueue(overload, full, waiting)
       return { sentence: msg('finding.fullStop', { state }), evidence: [used, size, waiting] }
     }),
 }

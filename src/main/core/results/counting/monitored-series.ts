@@ -14,6 +14,7 @@ import {
   type SeriesInfo,
 } from '../../../../shared/results/monitoring.ts'
 import type { Point } from '../../../../shared/results/summary.ts'
+import { FoundSeries } from './found-series.ts'
 import { SeriesStatistics, type SavedStatistics } from './series-statistics.ts'
 import { SeriesTable } from './series-table.ts'
 import { intervalOf } from '../../task/monitors/monitor-interval.ts'
@@ -27,6 +28,12 @@ interface Watched extends MonitorState {
   missed: number
   /** How many series of its latest reading are not stored, and the thresholds that limit some of them. */
   omitted: { series: number; thresholds: string[] }
+}
+
+interface WaitingReading {
+  atMs: number
+  values: [index: number, value: number][]
+  others: Float32Array | undefined
 }
 
 export interface SavedMonitored {
@@ -46,6 +53,7 @@ const SETTLED_READS = 3
 /** Gaps give a warning if they are longer than both of these. */
 const TOLERATED = { seconds: 3, share: 0.25 }
 const DIGITS = 6
+const FOUND_DIGITS = 4
 
 /**
  * What the monitors of a run have seen. A second never waits for a monitor: it gets the latest reading that has arrived
@@ -57,17 +65,19 @@ export class MonitoredSeries {
   readonly #table: SeriesTable
   #statistics: SeriesStatistics
   #fromMs = 0
-  readonly #waiting = new Map<Watched, { atMs: number; values: [index: number, value: number][] }[]>()
+  readonly #waiting = new Map<Watched, WaitingReading[]>()
+  readonly #found: FoundSeries
 
   constructor({ monitors = [], thresholds }: Pick<TaskSpec, 'monitors' | 'thresholds'>, saved?: SavedMonitored) {
     this.#thresholds = thresholds.flatMap((text) => seriesThresholdOf(text) ?? [])
     this.#monitors = saved?.monitors ?? monitors.map(unread)
     this.#table = new SeriesTable(monitors, this.#thresholds, saved?.series ?? [])
     this.#statistics = new SeriesStatistics(saved?.statistics)
+    this.#found = new FoundSeries(this.#table.series, (info) => this.#table.indexOf(info) !== undefined)
   }
 
   /** @param atMs when it was taken, ms of the run. */
-  add({ monitor: name, values, recognized, failed, problem, text }: MonitorReading, atMs: number): void {
+  add({ monitor: name, values, recognized, others, failed, problem, text }: MonitorReading, atMs: number): void {
     const monitor = this.#monitors.find((one) => one.name === name)
     if (monitor === undefined) return
     const offered = values.map(({ value, ...info }) => ({ info: { monitor: name, ...info }, value: rounded(value) }))
@@ -82,29 +92,49 @@ export class MonitoredSeries {
       const index = this.#table.indexOf(info)
       return index === undefined || value === null ? [] : [[index, value]]
     })
-    this.#waiting.set(monitor, [...(this.#waiting.get(monitor) ?? []), { atMs, values: stored }].slice(-MAX_WAITING))
+    if (others !== undefined) this.#found.name(name, others)
+    if (others?.hasSeries === true) monitor.watched = others.values.length
+    const reading = { atMs, values: stored, others: others?.values }
+    this.#waiting.set(monitor, [...(this.#waiting.get(monitor) ?? []), reading].slice(-MAX_WAITING))
   }
 
   /** Returns the values of a second, and counts them for the thresholds. Seconds must be closed in order. */
-  closeSecond({ atMs: endMs, warmup }: Pick<Point, 'atMs' | 'warmup'>): Pick<Point, 'monitored'> {
+  closeSecond(point: Point): Pick<Point, 'monitored'> {
+    const { atMs: endMs, warmup } = point
+    const others = new Map<string, Float32Array>()
     const values = this.#monitors.flatMap((monitor) => {
-      const readings = this.#waiting.get(monitor) ?? []
-      const latest = readings.findLastIndex(({ atMs }) => atMs < endMs + AFTER_SECOND_MS)
-      readings.splice(0, Math.max(0, latest))
-      monitor.seconds++
-      if (latest >= 0 && endMs - readings[0]!.atMs < monitor.intervalMs + JITTER_MS) return readings[0]!.values
-      monitor.missed++
-      return []
+      const reading = this.#readingFor(monitor, endMs)
+      if (reading?.others !== undefined) others.set(monitor.name, reading.others)
+      return reading?.values ?? []
     })
+    if (others.size > 0)
+      for (const [info, value] of this.#found.closeSecond(point, others)) {
+        const index = this.#table.addFound(info)
+        // The user may have named the same series.
+        if (this.#table.series[index]!.usual !== undefined)
+          values.push([index, Number(value.toPrecision(FOUND_DIGITS))])
+      }
     if (values.length === 0) return {}
     const { series } = this.#table
     const monitored = series.map((): number | null => null)
     for (const [index, value] of values) {
       monitored[index] = value
-      if (!warmup && endMs > this.#fromMs && this.#thresholds.some((threshold) => isAbout(threshold, series[index]!)))
+      const info = series[index]!
+      const isCounted = !warmup && endMs > this.#fromMs && info.usual === undefined
+      if (isCounted && this.#thresholds.some((threshold) => isAbout(threshold, info)))
         this.#statistics.record(index, value)
     }
     return { monitored }
+  }
+
+  #readingFor(monitor: Watched, endMs: number): WaitingReading | undefined {
+    const readings = this.#waiting.get(monitor) ?? []
+    const latest = readings.findLastIndex(({ atMs }) => atMs < endMs + AFTER_SECOND_MS)
+    readings.splice(0, Math.max(0, latest))
+    monitor.seconds++
+    if (latest >= 0 && endMs - readings[0]!.atMs < monitor.intervalMs + JITTER_MS) return readings[0]
+    monitor.missed++
+    return undefined
   }
 
   /** Lets thresholds forget all values before this time of the run. */
@@ -128,9 +158,10 @@ export class MonitoredSeries {
 
   monitoring(ended: boolean): Monitoring {
     const monitors = this.#monitors.map((monitor) => {
-      const { name, recognized, reads, failedReads, intervalMs } = monitor
+      const { name, recognized, reads, failedReads, intervalMs, watched } = monitor
       const problem = problemOf(monitor, ended)
-      return { name, recognized, reads, failedReads, intervalMs, ...(problem === null ? {} : { problem }) }
+      const state = { name, recognized, reads, failedReads, intervalMs, ...(watched !== undefined && { watched }) }
+      return { ...state, ...(problem === null ? {} : { problem }) }
     })
     return { series: [...this.#table.series], monitors }
   }

@@ -49,17 +49,24 @@ export class SeriesTable {
   add(monitor: string, offered: readonly OfferedSeries[]): SeriesInfo[] {
     if (offered.length === 0) return []
     const wanted = this.#wanted.get(monitor) ?? []
-    const stored = this.series.filter((info) => info.monitor === monitor)
+    const limited = this.series.filter(({ usual }) => usual === undefined)
+    const stored = limited.filter((info) => info.monitor === monitor)
     const added = byImportance(offered, wanted).filter(({ info }) => this.indexOf(info) === undefined)
     // Many series appear only under load, so a place is kept for each wanted one.
     const awaited = wanted.filter((is) => !stored.some(is) && !added.some(({ info }) => is(info))).length
     this.#needs.set(monitor, stored.length + added.length + awaited)
-    const free = Math.min(MAX_SERIES - this.series.length, this.#shareOf(monitor) - stored.length)
+    const free = Math.min(MAX_SERIES - limited.length, this.#shareOf(monitor) - stored.length)
     const room = Math.max(0, free - Math.min(awaited, Math.ceil(this.#shareOf(monitor) / 2)))
     // A series without a value keeps its place, because a rate is known only from the second reading on.
     for (const { info, value } of added.slice(0, room))
       if (value !== null && this.indexOf(info) === undefined) this.#append(info)
     return added.slice(room).flatMap(({ info, value }) => (value === null ? [] : [info]))
+  }
+
+  /** Returns the index of a series that was found during the run. These have a limit of their own. */
+  addFound(info: SeriesInfo): number {
+    if (this.indexOf(info) === undefined) this.#append(info)
+    return this.indexOf(info)!
   }
 
   #shareOf(monitor: string): number {

@@ -97,7 +97,11 @@ function thresholdOfVersion3(spec: TaskSpec): string | null {
 function signalOfVersion3({ thresholds, monitors = [] }: TaskSpec): string | null {
   const roles = monitors.flatMap(({ series = [] }) => series.map(({ role }) => role))
   const used = [...roles, ...thresholds.map((expression) => seriesThresholdOf(expression)?.series)]
-  return used.find((signal) => signal === 'server.active' || signal === 'db.table_lock_waits') ?? null
+  return (
+    used.find((signal) =>
+      /^(?:server\.active|db\.table_lock_waits|proxy\.(?:used|size|waiting))$/.test(signal ?? ''),
+    ) ?? null
+  )
 }
 
 function thresholdWith(spec: TaskSpec, kind: 'status' | 'stream' | 'monitor' | 'stopped'): string | undefined {

@@ -32,7 +32,7 @@ const times = computed(() =>
 <template>
   <CardBox class="curve" :title="t('curve.title')" tabindex="-1" data-testid="load-curve">
     <template #right>
-      <span :class="{ warn: curve.knee }">{{ kneeText(curve, t) }}</span>
+      <span class="knee" :class="{ warn: curve.knee }" :title="kneeText(curve, t)">{{ kneeText(curve, t) }}</span>
       <IconButton
         class="toggle"
         :icon="asTable ? 'chart' : 'table'"
@@ -89,6 +89,12 @@ const times = computed(() =>
 }
 .curve:focus {
   border-color: var(--accent);
+}
+.knee {
+  max-width: 240px;
+  overflow: hidden;
+  text-overflow: ellipsis;
+  white-space: nowrap;
 }
 .toggle {
   width: 24px;

@@ -10,9 +10,9 @@ const props = defineProps<{ monitoring: Monitoring; live: boolean }>()
 const { t, sentenceText } = useText()
 const SHAPES = { ok: '✓', warn: '▲', bad: '✕', pending: '○' } as const
 
-function toneOf({ problem, failedReads }: MonitorState, series: number): keyof typeof SHAPES {
+function toneOf({ problem, failedReads, watched }: MonitorState, series: number): keyof typeof SHAPES {
   const isHealthy = problem === undefined && failedReads === 0
-  if (series > 0) return isHealthy ? 'ok' : 'warn'
+  if (series > 0 || watched !== undefined) return isHealthy ? 'ok' : 'warn'
   return isHealthy && props.live ? 'pending' : 'bad'
 }
 
@@ -22,7 +22,8 @@ const rows = computed(() =>
     const tone = toneOf(state, series)
     const facts = [
       state.recognized.join(', '),
-      series === 0 ? t(`monitored.${tone}`) : t('monitored.series', { count: series }),
+      series > 0 ? t('monitored.series', { count: series }) : '',
+      series === 0 ? t(state.watched === undefined ? `monitored.${tone}` : 'monitored.watched') : '',
       state.failedReads === 0 ? '' : t('monitored.failedReads', { count: count(state.failedReads) }),
     ]
     return { ...state, tone, facts: facts.filter(Boolean).join(' · ') }

@@ -1,6 +1,5 @@
 import { binHighMs, binLowMs } from '../../../../shared/results/heat.ts'
-import type { StepPoint } from '../../../../shared/results/summary.ts'
-import { sum } from './statistics.ts'
+import type { Point, StepPoint } from '../../../../shared/results/summary.ts'
 
 /** A stored second has no histogram, only coarse bins and a few exact percentiles. Together they give good estimates. */
 
@@ -31,6 +30,21 @@ export function timesIn(point: StepPoint): { ms: number; count: number }[] {
   }))
 }
 
+/** NaN without responses. */
+export function meanTimeIn(point: StepPoint): number {
+  return sum(timesIn(point).map(({ ms, count }) => ms * count)) / timedIn(point)
+}
+
+/**
+ * How many more requests were sent than ended, in a second in which most did not end. A smaller difference says nothing,
+ * because redirects and the files of a page are sent but have no time of their own.
+ */
+export function unansweredIn(point: Point): number {
+  const sent = point.requests ?? point.started
+  const ended = Math.max(timedIn(point), sum(Object.values(point.statuses))) + point.failed + point.cancelled
+  return ended < sent / 4 ? sent - ended : 0
+}
+
 /** How many responses took longer than a time. */
 export function slowerThan(limitMs: number, point: StepPoint): number {
   const shareOf = (bin: number): number =>
@@ -42,4 +56,8 @@ export function slowerThan(limitMs: number, point: StepPoint): number {
     slower = (point[name] ?? 0) > limitMs ? Math.max(slower, behind + 1) : Math.min(slower, behind)
   }
   return slower
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((all, value) => all + value, 0)
 }
