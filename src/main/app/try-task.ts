@@ -51,7 +51,9 @@ const ITERATION_LIMIT_MS = 600_000
  * passed. Throws AppError if the setup fails.
  */
 export async function tryTask({ spec: task }: PreparedTask, options: TryOptions): Promise<boolean> {
-  const listener = withoutSecrets(task, options)
+  // Loaded only now, because the parser of HTML would slow down the start of the app.
+  const withPage = (await import('../engine/try/tried-page.ts')).pageReader(options.showsTokens)
+  const listener = withoutSecrets(task, { ...options, listener: (event) => options.listener(withPage(event)) })
   const allowedHosts = async (): Promise<readonly string[]> => options.allowedHosts
   const steps = new StepStages(allowedHosts, options.warn, ({ stage, scenario, result, scrub }) => {
     listener({ type: 'stage', stage, scenario })

@@ -36,6 +36,10 @@ export interface TryResult {
   body: string
   bodyBytes: number
   truncated: boolean
+  /** Only for an HTML response. */
+  page?: TriedPage
+  /** Up to 1 MiB of a truncated HTML response. It is replaced by `page` before the result is shown. */
+  longBody?: { body: string; truncated: boolean }
   timings: {
     dnsMs: number | null
     connectMs: number | null
@@ -55,6 +59,17 @@ export interface TryResult {
   visits?: Record<string, number>
   /** Set if the flow had more steps than are tried: how many were executed. */
   stoppedAfter?: number
+}
+
+/** An HTML response as a reader would see it. */
+export interface TriedPage {
+  text: string
+  /** The messages in the text that the page marks as errors. */
+  errors: string[]
+  /** A document that loads nothing and runs nothing. */
+  html: string
+  /** The end of the page is missing. */
+  truncated: boolean
 }
 
 /** A request as it was sent: variables have their values, and secrets are masked. */

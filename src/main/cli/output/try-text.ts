@@ -23,6 +23,11 @@ const WORDS = {
   found: { en: 'found', 'zh-CN': '实际为' },
   binary: { en: 'binary data', 'zh-CN': '二进制数据' },
   more: { en: '… (--full shows up to 64 KiB)', 'zh-CN': '…（--full 最多显示 64 KiB）' },
+  pageText: {
+    en: '(text of the HTML page; --full shows its source)',
+    'zh-CN': '（HTML 页面的文本；--full 显示其源码）',
+  },
+  pageError: { en: 'The page says', 'zh-CN': '页面提示' },
   passed: { en: 'PASSED', 'zh-CN': '通过' },
   failed: { en: 'FAILED', 'zh-CN': '未通过' },
 }
@@ -53,14 +58,20 @@ export function resultLine(hasPassed: boolean, style: TryStyle): string {
 }
 
 function stepLines(step: TryStep, style: TryStyle): string[] {
-  const { name, method, url, ok, sent, head, body, timings, extracted, checks, error } = step
+  const { name, method, url, ok, sent, head, body, page, timings, extracted, checks, error } = step
   const { language } = style
   const title = [name || `${method} ${url}`, step.status, `${timings.totalMs.toFixed(1)} ms`].filter(Boolean).join('  ')
   const withBody = (lines: string[], text: string): string[] =>
     text === '' ? lines : [...lines, ...(lines.length === 0 ? [] : ['']), ...bodyLines(text, style)]
   const binary = (bytes: number): string => `(${WORDS.binary[language]}, ${bytes} B)`
   const request = [`${method} ${url}`, ...(sent?.headers ?? []).map((field) => field.join(': '))]
+  const response = head.split('\r\n').filter(Boolean)
+  const received =
+    page !== undefined && page.text !== '' && !ok && !style.isFull
+      ? [...response, '', WORDS.pageText[language], ...bodyLines(page.text, style)]
+      : withBody(response, body.includes('\0') ? binary(step.bodyBytes) : body)
   const results = [
+    ...(page?.errors ?? []).map((text) => visible(`${WORDS.pageError[language]}: ${text}`)),
     ...Object.entries(extracted).map(([key, value]) => visible(`${key} = ${bodyLines(value, style).join(' ')}`)),
     ...checks.map((check) => {
       const found = ` (${WORDS.found[language]}: ${translateField(language, check, 'actual')})`
@@ -74,7 +85,7 @@ function stepLines(step: TryStep, style: TryStyle): string[] {
       '>',
       withBody(request, sent?.binaryBytes === undefined ? (sent?.body ?? '') : binary(sent.binaryBytes)),
     ),
-    ...prefixed('<', withBody(head.split('\r\n').filter(Boolean), body.includes('\0') ? binary(step.bodyBytes) : body)),
+    ...prefixed('<', received),
     ...results.map((line) => `  ${line}`),
   ]
 }

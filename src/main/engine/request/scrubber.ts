@@ -188,15 +188,16 @@ export function stepWithoutSecrets(step: TryStep, scrub: Scrub): TryStep {
   }
 }
 
-function withoutSecretsIn<T extends Pick<TryResult, 'head' | 'body' | 'checks' | 'error' | 'sent'>>(
+function withoutSecretsIn<T extends Pick<TryResult, 'head' | 'body' | 'longBody' | 'checks' | 'error' | 'sent'>>(
   result: T,
   scrub: Scrub,
 ): T {
-  const { head, body, checks, error, sent } = result
+  const { head, body, longBody, checks, error, sent } = result
   return {
     ...result,
     head: scrub(head, true),
     body: scrub(body, true),
+    ...(longBody && { longBody: { ...longBody, body: scrub(longBody.body, true) } }),
     checks: checks.map((check) => ({
       ...check,
       ...texts({ actual: mapText(textOf(check, 'actual'), (text) => scrub(text, true)) }),

@@ -23,7 +23,7 @@ import type { LaneName } from '../transport/common/lane-choice.ts'
 import { loadHttpLanes, loadLane, type CreateLane } from '../transport/load-lane.ts'
 import type { SingleOutcome } from '../transport/exchange-once.ts'
 import { describeSent, withReports } from './sent-request.ts'
-import { added, judge, bodyOf, SHOWN_BODY_BYTES } from './try-report.ts'
+import { added, judge, bodyOf, PAGE_BYTES } from './try-report.ts'
 import type { IterationOptions } from '../iteration/iteration-lane.ts'
 import type { LogTarget } from '../measure/log/request-log.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
@@ -168,7 +168,7 @@ function optionsOf(
   return {
     timeoutMs: parseDuration(transport.timeout) ?? 10_000,
     keepAlive: transport.keepAlive,
-    maxBodyBytes: Math.max(SHOWN_BODY_BYTES + 1, checks.maxBodyBytes),
+    maxBodyBytes: Math.max(PAGE_BYTES, checks.maxBodyBytes),
   }
 }
 

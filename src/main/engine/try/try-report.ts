@@ -10,12 +10,15 @@ import { JsonReader } from '../json/json-reader.ts'
 import { Checks, sizeOf } from '../measure/checks.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { headerValues } from '../transport/common/response-head.ts'
+import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
 import { withBodyLimit } from '../measure/unread-body.ts'
 
 /** Formats the result of a single exchange for the user. */
 
 /** Limit of the body shown, bytes. */
 export const SHOWN_BODY_BYTES = 65_536
+/** Limit of an HTML page that is read for its text, bytes. Why a form was refused is often far down. */
+export const PAGE_BYTES: number = SEARCHED_BODY_BYTES
 /** Limit of the text shown for a check, characters. */
 const SHOWN_ACTUAL = 120
 
@@ -35,8 +38,19 @@ export const NO_RESPONSE: Omit<TryResult, 'lane' | 'ok'> = {
 export function lastResponse(steps: readonly TryStep[]): typeof NO_RESPONSE {
   const last = steps.at(-1)
   if (last === undefined) return NO_RESPONSE
-  const { status, head, body, bodyBytes, truncated, timings, checks, error, sent } = last
-  return { status, head, body, bodyBytes, truncated, timings, checks, error, ...(sent && { sent }) }
+  const { status, head, body, bodyBytes, truncated, timings, checks, error, sent, page } = last
+  return {
+    status,
+    head,
+    body,
+    bodyBytes,
+    truncated,
+    timings,
+    checks,
+    error,
+    ...(sent && { sent }),
+    ...(page && { page }),
+  }
 }
 
 /** Sums the durations of a connection phase, such as TLS, over several connections. Ignores NaN. */
@@ -44,12 +58,34 @@ export function added(sum: number | null, ms: number): number | null {
   return Number.isNaN(ms) ? sum : (sum ?? 0) + ms
 }
 
-export function bodyOf(exchange: Exchange | null): Pick<TryResult, 'body' | 'bodyBytes' | 'truncated'> {
+type ShownBody = Pick<TryResult, 'body' | 'bodyBytes' | 'truncated' | 'longBody'>
+
+export function bodyOf(exchange: Exchange | null): ShownBody {
   if (exchange?.head == null || exchange.body === null) return { body: '', bodyBytes: 0, truncated: false }
   const { body } = exchange
-  const truncated = body.length > SHOWN_BODY_BYTES
-  const bodyBytes = truncated ? Math.max(body.length, exchange.bytesReceived - exchange.head.length) : body.length
-  return { body: body.toString('utf8', 0, SHOWN_BODY_BYTES), bodyBytes, truncated }
+  const shown = shownBody(exchange.head.toString('latin1'), body, exchange.unread != null)
+  if (!shown.truncated) return shown
+  return { ...shown, bodyBytes: Math.max(body.length, exchange.bytesReceived - exchange.head.length) }
+}
+
+/** @param bytes in UTF-8. @param isCut the response had more. */
+export function shownBody(head: string, bytes: Buffer, isCut = false): ShownBody {
+  const truncated = bytes.length > SHOWN_BODY_BYTES
+  const shown = { body: bytes.toString('utf8', 0, SHOWN_BODY_BYTES), bodyBytes: bytes.length, truncated }
+  if (!truncated || !isPage(head, shown.body)) return shown
+  const longBody = { body: bytes.toString('utf8', 0, PAGE_BYTES), truncated: isCut || bytes.length > PAGE_BYTES }
+  return { ...shown, longBody }
+}
+
+/** Whether a response is HTML. Some servers give that type to JSON and plain text too, and some name no type. */
+export function isPage(head: string, body: string): boolean {
+  const type = contentTypeIn(head)
+  if (type === '') return /^\s*<(?:!doctype html|html)/i.test(body)
+  return /^(?:text\/html|application\/xhtml\+xml)/i.test(type) && !/^\s*[[{]/.test(body) && /<[!a-z]/i.test(body)
+}
+
+export function contentTypeIn(head: string): string {
+  return /\ncontent-type:[ \t]*([^\r\n]*)/i.exec(head)?.[1] ?? ''
 }
 
 /** Returns the result of each check, with the value it found. @param filled see {@link Checks.filled}. */

@@ -16,7 +16,7 @@ import { ContentDecoder } from '../measure/content-decoder.ts'
 import type { ValueSources } from '../request/variables.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { describeSent, urlOf, watchRequests } from './sent-request.ts'
-import { SHOWN_BODY_BYTES, added, judge, bodyOf, lastResponse } from './try-report.ts'
+import { PAGE_BYTES, SHOWN_BODY_BYTES, added, judge, bodyOf, isPage, lastResponse } from './try-report.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { blocksIn, stepsIn } from '../../../shared/task/workload/flow.ts'
 import { tracedFlow, traceOf, type FlowTrace } from './flow-trace.ts'
@@ -82,7 +82,7 @@ export async function trySteps(
     {
       lanes: lanes.steps,
       options,
-      minBodyBytes: SHOWN_BODY_BYTES + 1,
+      minBodyBytes: PAGE_BYTES,
       pausesUsers: true,
       sink: watch({ ...prepared, compiled }, seen, resolve, trace),
     },
@@ -139,7 +139,7 @@ function watch(
   const built = new Map<number, Partial<CompiledRequest>>()
   const sent = new Map<number, CompiledRequest>()
   watchRequests(requests, (slot, parts) => built.set(slot, parts))
-  const decoder = new ContentDecoder(SHOWN_BODY_BYTES + 1)
+  const decoder = new ContentDecoder(PAGE_BYTES)
   let phases: Phases = { dnsMs: null, connectMs: null, tlsMs: null }
   let filled: Seen['filled'] = []
   const see = (iteration: Iteration, exchange: Exchange | null, now: number): void => {
@@ -174,7 +174,7 @@ function watch(
     responded: (iteration, exchange, now) => {
       const shown = { ...exchange, head: copyOf(exchange.head), body: copyOf(exchange.body) }
       if (!compiled.steps[iteration.step]!.readsBody || isRefusal(compiled, iteration, exchange)) decoder.decode(shown)
-      see(iteration, shown, now)
+      see(iteration, withNeededBody(shown, compiled.maxBodyBytes), now)
     },
     stepEnded: (iteration, now) => {
       const { step, failure, loading, stepDueAt } = iteration
@@ -245,6 +245,15 @@ function stepResultOf(
     ...(cookieNames.length === 0 ? {} : { cookieNames }),
     error: failure === null || failed ? null : { kind: failure.kind, ...texts({ message: failure.message }) },
   }
+}
+
+/** Hundreds of responses are kept. Only pages, and bodies that steps examine, are needed beyond what is shown. */
+function withNeededBody(exchange: Exchange, examinedBytes: number): Exchange {
+  const { head, body } = exchange
+  const needed = Math.max(examinedBytes, SHOWN_BODY_BYTES + 1)
+  if (head === null || body === null || body.length <= needed) return exchange
+  if (isPage(head.toString('latin1'), body.toString('utf8', 0, SHOWN_BODY_BYTES))) return exchange
+  return { ...exchange, body: copyOf(body.subarray(0, needed)) }
 }
 
 function copyOf(bytes: Buffer | null): Buffer | null {

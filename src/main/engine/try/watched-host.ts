@@ -4,7 +4,8 @@ import { texts } from '../../../shared/messages/message.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import type { GrpcChannel, ScriptHost, ScriptReply, ScriptRequest, ScriptSocket } from '../../script/host.ts'
 import { sentBody } from './sent-request.ts'
-import { SHOWN_BODY_BYTES } from './try-report.ts'
+import { utf8Converter } from '../../content/decode-text.ts'
+import { contentTypeIn, SHOWN_BODY_BYTES, shownBody } from './try-report.ts'
 
 /** Wraps the host of a script's virtual user, so that a listener sees its requests, responses, messages and checks. */
 export function watchedHost(host: ScriptHost, listener: TryListener): ScriptHost {
@@ -111,6 +112,7 @@ function stepOf(
   const { method } = request
   const url = maskUrl(request.url)
   const sent: SentRequest = { method, url, headers: request.headers, ...sentBody(Buffer.from(request.body ?? '')) }
+  const head = status === 0 ? '' : [statusLine.trim(), ...headers.map((field) => field.join(': '))].join('\r\n')
   const bytes = Buffer.from(body ?? '')
   return {
     name: request.name ?? '',
@@ -119,10 +121,9 @@ function stepOf(
     ok,
     sent,
     status: status === 0 ? null : status,
-    head: status === 0 ? '' : [statusLine.trim(), ...headers.map((field) => field.join(': '))].join('\r\n'),
-    body: bytes.toString('utf8', 0, SHOWN_BODY_BYTES),
+    head,
+    ...shownBody(head, typeof body === 'string' ? bytes : utf8Converter(contentTypeIn(head))(bytes)),
     bodyBytes: bytes.length,
-    truncated: bytes.length > SHOWN_BODY_BYTES,
     timings: { dnsMs: null, connectMs: null, tlsMs: null, firstByteMs: null, totalMs: ms },
     checks: [],
     extracted: {},

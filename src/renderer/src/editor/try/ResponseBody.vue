@@ -1,5 +1,6 @@
 <script setup lang="ts">
-import { computed, ref, useTemplateRef, watch } from 'vue'
+import { computed, useTemplateRef, watch } from 'vue'
+import type { TryResult } from '../../../../shared/contract/try-event.ts'
 import SegmentedControl from '../../components/SegmentedControl.vue'
 import { useCopy } from '../../composables/export-text.ts'
 import { useText } from '../../locales/use-text.ts'
@@ -7,30 +8,37 @@ import { jsonFault, looksLikeJson } from '../fields/json-text.ts'
 import { formatMarkup, looksLikeMarkup } from '../fields/markup-text.ts'
 import JsonValues from './JsonValues.vue'
 import { markedText, type ResponseValue } from './response-value.ts'
+import { PAGE_VIEWS, SOURCE_VIEWS, useBodyView } from './use-body-view.ts'
 import { useFind } from './use-find.ts'
 
 /**
- * Shows a response body, either raw or formatted as JSON, HTML or XML. The user can select a JSON value or any piece of
- * text. `isWhole` is false if the body was truncated.
+ * Shows a response body, either raw or formatted as JSON, HTML or XML; HTML also as its text or as a page. The user can
+ * select a JSON value or any piece of text.
  */
-const props = defineProps<{ body: string; isWhole: boolean }>()
-const chosen = defineModel<ResponseValue | null>({ required: true })
+const props = defineProps<{ response: Pick<TryResult, 'body' | 'truncated' | 'page' | 'ok'> }>()
+const chosen = defineModel<ResponseValue | null>({ default: null })
 const { t } = useText()
 const copy = useCopy()
 const box = useTemplateRef<HTMLElement>('box')
 
+const body = computed(() => props.response.body)
+const page = computed(() => props.response.page)
 const kind = computed(() => {
-  if (looksLikeMarkup(props.body)) return 'markup'
-  return props.isWhole && looksLikeJson(props.body) && jsonFault(props.body) === null ? 'json' : 'text'
+  if (page.value !== undefined || looksLikeMarkup(body.value)) return 'markup'
+  return !props.response.truncated && looksLikeJson(body.value) && jsonFault(body.value) === null ? 'json' : 'text'
 })
-const view = ref<'pretty' | 'raw'>('pretty')
-const views = computed(() => (['pretty', 'raw'] as const).map((value) => ({ value, label: t(`try.${value}`) })))
-const isJson = computed(() => kind.value === 'json' && view.value === 'pretty')
-const text = computed(() =>
-  kind.value === 'markup' && view.value === 'pretty' ? formatMarkup(props.body) : props.body,
+const view = useBodyView(() => ({ isPage: page.value !== undefined, ok: props.response.ok }))
+const views = computed(() =>
+  (page.value === undefined ? SOURCE_VIEWS : PAGE_VIEWS).map((value) => ({ value, label: t(`try.${value}`) })),
 )
+const isSource = computed(() => view.value === 'pretty' || view.value === 'raw')
+const isJson = computed(() => kind.value === 'json' && view.value === 'pretty')
+const text = computed(() => {
+  if (!isSource.value) return page.value?.text ?? ''
+  return kind.value === 'markup' && view.value === 'pretty' ? formatMarkup(body.value) : body.value
+})
 const { text: wanted, matches, index, current, go } = useFind(box, () => [text.value, isJson.value])
-watch([() => props.body, view], () => (chosen.value = null))
+watch([body, view], () => (chosen.value = null))
 
 /** Sets `chosen` to the text that the user has highlighted with the mouse or the keyboard. */
 function mark(): void {
@@ -51,17 +59,24 @@ function find(by: 1 | -1): void {
 
 function select(range: Range): void {
   if (box.value?.contains(range.commonAncestorContainer) !== true || range.toString().trim() === '') return
+  if (!isSource.value) {
+    // Checks read the source, in which the same words may be written differently.
+    const marked = range.toString().trim()
+    chosen.value = body.value.includes(marked) ? { ...markedText(body.value, '', marked), extract: null } : null
+    return
+  }
   const before = range.cloneRange()
   before.setStart(box.value, 0)
   before.setEnd(range.startContainer, range.startOffset)
-  chosen.value = markedText(props.body, (before.toString().split('\n').at(-1) ?? '').trimStart(), range.toString())
+  chosen.value = markedText(body.value, (before.toString().split('\n').at(-1) ?? '').trimStart(), range.toString())
 }
 </script>
 
 <template>
   <div class="tools">
     <SegmentedControl v-if="kind !== 'text'" v-model="view" :options="views" :label="t('try.view')" />
-    <label class="text-box">
+    <span v-if="view === 'page'" class="dim truncate inert">{{ t('try.inert') }}</span>
+    <label v-else class="text-box">
       <input
         v-model="wanted"
         type="text"
@@ -76,14 +91,42 @@ function select(range: Range): void {
       />
       <small v-if="wanted" role="status">{{ matches.length === 0 ? 0 : index + 1 }}/{{ matches.length }}</small>
     </label>
-    <button type="button" class="link" @click="copy(body)">{{ t('try.copy') }}</button>
+    <button type="button" class="link" @click="copy(view === 'text' ? text : body)">{{ t('try.copy') }}</button>
   </div>
+  <!-- The empty sandbox allows nothing: no scripts, forms or windows, and no access to the app. -->
+  <iframe
+    v-if="page && view === 'page'"
+    :key="page.html"
+    sandbox=""
+    :srcdoc="page.html"
+    :title="t('try.pageFrame')"
+    data-testid="page-frame"
+  />
   <!-- The element scrolls, so the keyboard must reach it. -->
-  <div ref="box" class="body mono" tabindex="0" role="region" :aria-label="t('try.body')" @mouseup="mark" @keyup="mark">
+  <div
+    v-else
+    ref="box"
+    class="body"
+    :class="{ mono: isSource }"
+    tabindex="0"
+    role="region"
+    :aria-label="t('try.body')"
+    @mouseup="mark"
+    @keyup="mark"
+  >
     <JsonValues v-if="isJson" v-model="chosen" :text="body" />
-    <pre v-else>{{ text }}</pre>
+    <pre v-else-if="isSource">{{ text }}</pre>
+    <template v-else-if="page">
+      <dl v-if="page.errors.length > 0" data-testid="page-errors">
+        <dt>{{ t('try.pageErrors') }}</dt>
+        <dd v-for="error in page.errors" :key="error">{{ error }}</dd>
+      </dl>
+      <pre data-testid="page-text">{{ text || t('try.noText') }}</pre>
+    </template>
   </div>
-  <p v-if="!isWhole" class="dim cut">{{ t('try.cut') }}</p>
+  <p v-if="isSource ? response.truncated : page?.truncated" class="dim cut">
+    {{ t(isSource ? 'try.cut' : 'try.pageCut') }}
+  </p>
   <p v-else-if="isJson && chosen === null" class="dim cut">{{ t('try.click') }}</p>
 </template>
 
@@ -126,6 +169,33 @@ pre {
   font: inherit;
   white-space: pre-wrap;
   overflow-wrap: anywhere;
+}
+.inert {
+  margin-left: auto;
+  line-height: 26px;
+}
+iframe {
+  flex: 1;
+  min-height: 0;
+  margin: 8px 14px 10px;
+  border: 1px solid var(--border);
+  border-radius: 6px;
+  /* Pages expect a white background, also in the dark theme. */
+  background: #fff;
+}
+dl {
+  margin: 0 0 8px;
+  padding-left: 10px;
+  border-left: 2px solid var(--bad);
+  overflow-wrap: anywhere;
+}
+dt {
+  font-size: 12px;
+}
+dd {
+  margin: 0;
+  font-weight: 600;
+  color: var(--text);
 }
 .cut {
   flex: none;

@@ -141,7 +141,7 @@ const shownValue = computed(() =>
       <p v-if="response.error" class="error bad">{{ fieldText(response.error, 'message') }}</p>
       <TabbedPane v-model="tab" :tabs="tabs" :label="t('try.title')" :whole="['response-body']">
         <template #response-body>
-          <ResponseBody v-if="response.body" v-model="chosen" :body="response.body" :is-whole="!response.truncated" />
+          <ResponseBody v-if="response.body" v-model="chosen" :response="response" />
           <p v-else class="hint">{{ t('try.noBody') }}</p>
         </template>
         <template #response-headers>

@@ -5,6 +5,7 @@ import { latency } from '../../../../shared/format.ts'
 import { texts } from '../../../../shared/messages/message.ts'
 import { useText } from '../../locales/use-text.ts'
 import SectionTitle from '../fields/SectionTitle.vue'
+import ResponseBody from './ResponseBody.vue'
 import SentRequest from './SentRequest.vue'
 
 /** One thing that a tried script has done. A request opens to show what was sent and received. */
@@ -24,8 +25,11 @@ const isOpen = ref(false)
     </summary>
     <div v-if="isOpen" class="exchange">
       <pre class="mono">{{ event.step.head.trim() }}</pre>
-      <pre class="mono">{{ event.step.body }}</pre>
-      <p v-if="event.step.truncated" class="dim">{{ t('try.cut') }}</p>
+      <div v-if="event.step.page" class="page"><ResponseBody :response="event.step" /></div>
+      <template v-else>
+        <pre class="mono">{{ event.step.body }}</pre>
+        <p v-if="event.step.truncated" class="dim">{{ t('try.cut') }}</p>
+      </template>
       <template v-if="event.step.sent">
         <SectionTitle :title="t('try.sent')" />
         <SentRequest :sent="event.step.sent" />
@@ -70,6 +74,14 @@ summary > * {
   padding-left: 10px;
   border-left: 2px solid var(--border);
   line-height: 18px;
+}
+.page {
+  display: flex;
+  flex-direction: column;
+  height: 320px;
+  margin-bottom: 8px;
+  border: 1px solid var(--border);
+  border-radius: 8px;
 }
 pre {
   margin: 0 0 8px;
