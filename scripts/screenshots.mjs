@@ -15,6 +15,7 @@ import { root, say } from './process.mjs'
 import { installElectron } from './test-electron.mjs'
 import { ownDisplay } from '../test/support/display.ts'
 import { ELECTRON_FLAGS } from '../test/support/electron.ts'
+import { openSections } from '../test/e2e/sections.ts'
 import { startApp } from '../test/support/started-app.ts'
 
 const images = join(root, 'docs', 'images')
@@ -98,11 +99,11 @@ async function raiseRate(page) {
   await page.waitForTimeout(8000)
 }
 
-/** The run of `stampede demo --bottleneck`, from the verdict down to the charts of its finding. */
+/** The run of `stampede demo --bottleneck`: its first screen, and the charts of its finding. */
 async function takeFindings(browser) {
   const flags = ['-Q', '--json', '--allow-saturated', '--data-dir', join(work, 'laptop'), '--node-name', 'laptop']
   const { run } = JSON.parse(execFileSync(process.execPath, [cli, 'demo', '--bottleneck', ...flags]))
-  const page = await browser.newPage({ viewport: { ...SIZE, height: 1100 }, locale: 'en' })
+  const page = await browser.newPage({ viewport: SIZE, locale: 'en' })
   await page.goto(await stampede('laptop', ['serve', '--port', '0'], /Console: (\S+)/))
   await page.getByRole('navigation').waitFor()
   await page.goto(new URL(`/#/runs/${run.id}`, page.url()).href)
@@ -112,7 +113,9 @@ async function takeFindings(browser) {
     await dismiss.click()
     await dismiss.waitFor({ state: 'detached' })
   }
-  await take(page, 'findings-light', 'light')
+  await take(page, 'result-light', 'light')
+  await page.setViewportSize({ ...SIZE, height: 1700 })
+  await take(page, 'findings-light', 'light', () => page.getByRole('button', { name: 'Show chart' }).first().click())
   await page.close()
 }
 
@@ -211,7 +214,9 @@ async function takeStates(page) {
   await page.locator('[data-path="load.rate"]').fill('200')
   await page.keyboard.press('ControlOrMeta+Enter')
   await page.waitForTimeout(8000)
+  await openSections(page, 'errors')
   await page.locator('section[aria-label="Errors"] button[aria-expanded]').first().click()
+  await page.locator('[data-fold="errors"]').evaluate((section) => section.scrollIntoView({ block: 'end' }))
   await take(page, 'errors-light', 'light')
   await page.keyboard.press('ControlOrMeta+.')
   await page.getByTestId('rerun-button').waitFor({ timeout: 60_000 })
@@ -230,7 +235,7 @@ async function takeStates(page) {
   await page.getByText('简体中文').click()
   await page.keyboard.press('ControlOrMeta+3')
   await page.getByTestId('history-row').nth(1).click()
-  await page.getByTestId('chart-rate').waitFor()
+  await page.getByTestId('chart-overview').waitFor()
   await take(page, 'run-zh-light', 'light')
   target.closeAllConnections()
   target.close()

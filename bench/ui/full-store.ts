@@ -104,7 +104,7 @@ async function measure(folder: string, longRunId: string): Promise<FullStore> {
     const visits = {
       tasks: { address: '/#/tasks', shown: '[data-testid="task-row"]' },
       history: { address: '/#/history', shown: '[data-testid="history-row"]' },
-      longRun: { address: `/#/runs/${longRunId}`, shown: '[data-testid="chart-rate"]' },
+      longRun: { address: `/#/runs/${longRunId}`, shown: '[data-testid="chart-overview"]' },
     }
     const live = await startLive(page)
     const heaps: number[] = []

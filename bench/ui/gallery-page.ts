@@ -46,7 +46,7 @@ export async function openGallery(scene: string): Promise<GalleryPage> {
   const session = await page.context().newCDPSession(page)
   const whole = await browser.newBrowserCDPSession()
   await page.goto(`${server.resolvedUrls?.local[0] ?? ''}gallery.html?scene=${scene}&theme=dark`)
-  await page.getByTestId('chart-rate').waitFor({ timeout: 60_000 })
+  await page.getByTestId('chart-overview').waitFor({ timeout: 60_000 })
   // Drops the other simulated points. The product does not keep them in the page, and here they would hide the growth
   // of its memory.
   await page.evaluate((kept) => {

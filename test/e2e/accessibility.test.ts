@@ -12,6 +12,7 @@ import { dropFiles } from './drop.ts'
 import { open, type Host } from './host.ts'
 import { paste } from './paste.ts'
 import { touchingWords } from './touching-words.ts'
+import { openSections } from './sections.ts'
 import { TIMEOUT } from '../support/until.ts'
 
 /** The themes differ only in their colours, so the light one is checked only against the colour rules. */
@@ -52,12 +53,14 @@ describe('accessibility', () => {
     await page.getByTestId('run-button').waitFor(TIMEOUT)
     await expectAccessible(page, 'first run')
     await page.getByTestId('run-button').click()
-    await page.getByTestId('chart-rate').waitFor(TIMEOUT)
-    await expect.poll(() => page.getByTestId('tile-achieved').innerText(), TIMEOUT).toMatch(/\d/)
+    await page.getByTestId('chart-overview').waitFor(TIMEOUT)
+    await expect.poll(() => page.getByTestId('tile-rate').innerText(), TIMEOUT).toMatch(/\d/)
     await expectAccessible(page, 'a live run')
     await page.getByTestId('stop-button').click()
     await page.getByTestId('rerun-button').waitFor(TIMEOUT)
     await expectAccessible(page, 'an ended run')
+    await openSections(page)
+    await expectAccessible(page, 'the details of an ended run')
     for (const place of [/^Tasks/, /^History/, /^Nodes/, /^Find capacity/, /^Settings/]) {
       await goTo(page, place)
       await expectAccessible(page, String(place))

@@ -10,6 +10,7 @@ import { startWiki, useWiki } from '../support/wiki-app.ts'
 import * as tester from './assignment.ts'
 import { HOSTS, open, type HostName } from './host.ts'
 import { headlessBrowserIn } from './recording.ts'
+import { openSections } from './sections.ts'
 
 /** The log of the wiki after one run. */
 const REQUESTS = tester.ACCOUNTS.flatMap((user) => [
@@ -68,6 +69,7 @@ test.each(HOSTS)(
     expect(staging.log.splice(0).toSorted()).toEqual(REQUESTS)
     await tester.runAgain(job)
     expect(staging.log.splice(0).toSorted()).toEqual(REQUESTS)
+    await openSections(page, 'generators')
     await expect.poll(() => page.getByTestId('generator-row').count()).toBe(2)
     await tester.compare(job)
     await expect.poll(() => page.getByRole('main').innerText()).toContain('Recent Changes')

@@ -7,6 +7,7 @@ import { refusingUrl } from '../support/refusing-port.ts'
 import { dropFiles } from './drop.ts'
 import { open, type Host } from './host.ts'
 import { paste } from './paste.ts'
+import { openSections } from './sections.ts'
 import { TIMEOUT } from '../support/until.ts'
 
 /** Names, units and technical terms that are the same in every language, text written by users or servers, and keys. */
@@ -100,10 +101,11 @@ describe('Chinese', () => {
     await page.getByTestId('run-button').waitFor(TIMEOUT)
     await expectChinese(page, 'the first screen')
     await page.getByTestId('run-button').click()
-    await expect.poll(() => page.getByTestId('tile-achieved').innerText(), TIMEOUT).toMatch(/\d/)
+    await expect.poll(() => page.getByTestId('tile-rate').innerText(), TIMEOUT).toMatch(/\d/)
     await expectChinese(page, 'a live run')
     await page.getByTestId('stop-button').click()
     await page.getByTestId('rerun-button').waitFor(TIMEOUT)
+    await openSections(page)
     await expectChinese(page, 'an ended run')
     for (const place of ['任务', '节点', '历史', '查找容量', '设置']) {
       await page

@@ -53,16 +53,14 @@ async function choose(name: string, action: string): Promise<void> {
 
 /** Returns the achieved rate in the live view, requests per second. */
 async function achieved(): Promise<number> {
-  return Number(
-    /([\d.,]+)\s*req\/s/.exec(await page.getByTestId('tile-achieved').innerText())?.[1]?.replaceAll(',', ''),
-  )
+  return Number(/([\d.,]+)\s*req\/s/.exec(await page.getByTestId('tile-rate').innerText())?.[1]?.replaceAll(',', ''))
 }
 
 async function openRun(): Promise<string> {
   const { runId } = await startRun(desk, constantLoad(nginx.url, RATE, '60s'))
   await page.getByRole('link', { name: 'History' }).click()
   await page.getByTestId('history-row').first().click()
-  await page.getByTestId('chart-rate').waitFor(TIMEOUT)
+  await page.getByTestId('chart-overview').waitFor(TIMEOUT)
   await expect.poll(achieved, TIMEOUT).toBeGreaterThan(RATE * 0.9)
   return runId
 }

@@ -9,6 +9,7 @@ import { violations } from './axe.ts'
 import { dropFiles } from './drop.ts'
 import { desktopTest, open, type Host } from './host.ts'
 import { holdAnswer } from './held-answer.ts'
+import { openSections } from './sections.ts'
 
 let host: Host
 let target: Awaited<ReturnType<typeof startCountingTarget>>
@@ -104,6 +105,7 @@ export function teardown() {
   expect(await violations(page)).toEqual([])
 
   await page.getByTestId('run-button').click()
+  await openSections(page, 'script')
   await expect.poll(log, TIMEOUT).toMatch(/^Setup\s+key •••.*status 200/s)
   await page.getByTestId('stop-button').click()
   await expect.poll(log, TIMEOUT).toMatch(/^Setup\s+key •••\s+0.*status 200\s+Teardown\s+bye$/s)

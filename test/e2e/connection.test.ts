@@ -39,7 +39,7 @@ test('the page reports a lost server, reconnects by itself, and asks to sign in 
   const { port } = new URL(link)
   const { page, context } = await openPage(link)
   await page.getByTestId('run-button').click()
-  await page.getByTestId('chart-rate').waitFor()
+  await page.getByTestId('chart-overview').waitFor()
   const banner = page.getByTestId('connection-banner')
 
   await kill()

@@ -10,12 +10,12 @@ test('a banner reports that the generator cannot keep the rate, and a button low
   const folder = temporaryFolder()
   const host = await open('console', { dataDir: folder.path, locale: 'en' })
   const { page } = host
-  const achieved = page.getByTestId('tile-achieved')
+  const achieved = page.getByTestId('tile-rate')
   try {
     // Runs against the built-in target.
     await page.getByTestId('run-button').click()
-    await page.getByTestId('chart-rate').waitFor(TIMEOUT)
-    await expect.poll(() => achieved.innerText(), TIMEOUT).toMatch(/target 500/)
+    await page.getByTestId('chart-overview').waitFor(TIMEOUT)
+    await expect.poll(() => achieved.innerText(), TIMEOUT).toMatch(/planned 500/)
     await expect.poll(() => page.getByTestId('run-state').innerText(), TIMEOUT).toContain('Running')
     await page.keyboard.press('r')
     await page.keyboard.press('ControlOrMeta+a')
@@ -26,7 +26,7 @@ test('a banner reports that the generator cannot keep the rate, and a button low
     await banner.waitFor(TIMEOUT)
     expect(await banner.innerText()).toMatch(/has not kept up since 00:\d\d\./)
     expect(await banner.getByRole('button').first().innerText()).toBe('Add a worker')
-    expect(await page.getByTestId('stripes-legend').innerText()).toContain('a load generator did not keep up')
+    expect(await page.getByTestId('stripes-legend').innerText()).toContain('A load generator was')
     await banner.getByTestId('lower-rate').click()
     await expect.poll(() => achieved.innerText(), TIMEOUT).not.toContain('2,000,000')
     await page.getByTestId('stop-button').click()

@@ -33,7 +33,7 @@ test('a frozen page does not slow the load, and shows every second when it is ac
   await page.locator('[data-path="load.rate"]').fill('50')
   await page.locator('[data-path="load.duration"]').fill('6s')
   await page.keyboard.press('ControlOrMeta+Enter')
-  await expect.poll(() => page.getByTestId('tile-achieved').innerText(), TIMEOUT).toMatch(/\d/)
+  await expect.poll(() => page.getByTestId('tile-rate').innerText(), TIMEOUT).toMatch(/\d/)
 
   const session = await page.context().newCDPSession(page)
   await session.send('Page.setWebLifecycleState', { state: 'frozen' })

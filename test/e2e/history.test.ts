@@ -55,13 +55,12 @@ test('runs can be found, annotated, set as baseline, compared, reported, deleted
     await page.getByRole('button', { name: '★ baseline' }).waitFor(TIMEOUT)
     const baseline = new URL(page.url()).hash
 
-    // The next run is compared with the baseline, both live and after its end.
+    // The next run is compared with the baseline after its end.
     await page.getByTestId('rerun-button').click()
     await expect.poll(() => new URL(page.url()).hash, TIMEOUT).not.toBe(baseline)
-    const change = page.getByTestId('tile-p99').getByTestId('tile-change')
+    const change = page.getByTestId('baseline-change')
     await change.waitFor(TIMEOUT)
-    await page.getByTestId('compare-button').waitFor(TIMEOUT)
-    await expect.poll(() => change.innerText(), TIMEOUT).toMatch(/[\d.]+%/)
+    expect(await change.getByRole('link').getAttribute('href')).toContain(`compare/${baseline.split('/').at(-1)}`)
     await page.getByTestId('compare-button').click()
     await page.getByTestId('comparison').waitFor(TIMEOUT)
     expect(await page.getByTestId('comparison').getByRole('link').first().getAttribute('href')).toBe(baseline)

@@ -104,13 +104,13 @@ describe('with only the keyboard', () => {
     await page.keyboard.type('40')
     await page.keyboard.press('ControlOrMeta+Enter')
     await expect.poll(() => textOf(page, 'run-state'), TIMEOUT).toContain('Running')
-    await expect.poll(() => textOf(page, 'tile-achieved'), TIMEOUT).toMatch(/\d/)
+    await expect.poll(() => textOf(page, 'tile-rate'), TIMEOUT).toMatch(/\d/)
 
     await page.keyboard.press('r')
     await page.keyboard.press('ControlOrMeta+a')
     await page.keyboard.type('60')
     await page.keyboard.press('Enter')
-    await expect.poll(() => textOf(page, 'tile-achieved'), TIMEOUT).toMatch(/target 60/)
+    await expect.poll(() => textOf(page, 'tile-rate'), TIMEOUT).toMatch(/planned 60/)
 
     await tabTo(page, '[role="application"]')
     await page.keyboard.press('ArrowLeft')

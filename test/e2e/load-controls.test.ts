@@ -46,7 +46,7 @@ scenarios:
     await expectUsers(20, 15, 5)
 
     await page.getByTestId('stop-button').click()
-    await page.getByTestId('scenario-row').getByText('20 virtual users').waitFor()
+    await page.getByTestId('scenario-row').getByText('20 users').waitFor()
     await page.getByTestId('rerun-button').click()
     await expectUsers(8, 6, 2)
     expect(await page.getByTestId('run-variant').textContent()).toContain('Soak test, load × 2')

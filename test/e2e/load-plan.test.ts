@@ -68,7 +68,7 @@ test('a rate per hour is saved, shown and changed in that unit', async () => {
   await page.locator('[data-path="load.rate"]').fill('600/h')
   await expect.poll(() => saved().load.rate).toBe('600/h')
   await page.getByTestId('run-button').click()
-  await page.getByTestId('tile-achieved').getByText('target 600').waitFor()
+  await page.getByTestId('tile-rate').getByText('planned 600').waitFor()
   await page.getByTestId('rate-input').fill('700')
   await page.keyboard.press('Enter')
   await page

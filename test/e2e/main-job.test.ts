@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { HOSTS, open, type Host } from './host.ts'
 import { paste } from './paste.ts'
+import { command } from './command.ts'
 import { TIMEOUT } from '../support/until.ts'
 
 let dataDir: string
@@ -37,22 +38,22 @@ describe.each(HOSTS)('first run on the %s', (name) => {
     host = await open(name, { dataDir })
     const { page } = host
     await startFirstRun(host)
-    await page.getByTestId('chart-rate').waitFor()
-    await expect.poll(async () => /\d/.test(await textOf(host as Host, 'tile-achieved')), TIMEOUT).toBe(true)
+    await page.getByTestId('chart-overview').waitFor()
+    await expect.poll(async () => /\d/.test(await textOf(host as Host, 'tile-rate')), TIMEOUT).toBe(true)
     await expect.poll(() => textOf(host as Host, 'run-state'), TIMEOUT).toContain('Running')
 
     await page.keyboard.press('r')
     await page.keyboard.press('ControlOrMeta+a')
     await page.keyboard.type('900')
     await page.keyboard.press('Enter')
-    await expect.poll(() => textOf(host as Host, 'tile-achieved'), TIMEOUT).toMatch(/target 900/)
+    await expect.poll(() => textOf(host as Host, 'tile-rate'), TIMEOUT).toMatch(/planned 900/)
 
     await page.getByTestId('stop-button').click()
     await page.getByTestId('rerun-button').waitFor(TIMEOUT)
     const verdict = await textOf(host, 'verdict')
     expect(verdict.trim()).not.toBe('')
-    const p99 = await textOf(host, 'tile-p99')
-    expect(p99).toMatch(/\d/)
+    const time = await textOf(host, 'tile-time')
+    expect(time).toMatch(/\d\s?[mµ]?s/)
 
     await host.close()
     host = await open(name, { dataDir })
@@ -62,20 +63,24 @@ describe.each(HOSTS)('first run on the %s', (name) => {
     expect(await rows.first().innerText()).toContain('demo')
     await rows.first().click()
     await expect.poll(() => textOf(host as Host, 'verdict'), TIMEOUT).toBe(verdict)
-    expect(await textOf(host, 'tile-p99')).toBe(p99)
+    expect(await textOf(host, 'tile-time')).toBe(time)
   })
 
   test('a run whose process was killed is shown as aborted with the recorded results', async () => {
     host = await open(name, { dataDir })
     await startFirstRun(host)
-    await expect.poll(async () => /\d/.test(await textOf(host as Host, 'tile-p99')), TIMEOUT).toBe(true)
+    // A second is shown before it is stored.
+    await expect.poll(() => textOf(host as Host, 'tile-time'), TIMEOUT).toMatch(/\d\s?[mµ]?s/)
+    const { page } = host
+    const id = page.url().split('/').at(-1)!
+    await expect.poll(async () => (await command(page, 'run.points', { id })).points.length, TIMEOUT).toBeGreaterThan(2)
     await host.kill()
 
     host = await open(name, { dataDir })
     await host.page.getByRole('link', { name: 'History' }).click()
     await host.page.getByTestId('history-row').first().click()
     await expect.poll(() => textOf(host as Host, 'run-state'), TIMEOUT).toContain('Aborted')
-    expect(await textOf(host, 'tile-p99')).toMatch(/\d/)
+    expect(await textOf(host, 'tile-time')).toMatch(/\d\s?[mµ]?s/)
   })
 })
 

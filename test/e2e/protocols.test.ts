@@ -9,6 +9,7 @@ import { SHOP_PROTO, startGrpcServer, type GrpcServer } from '../support/grpc-se
 import { startNginx, type Nginx } from '../support/nginx.ts'
 import { startRedis, type RedisServer } from '../support/redis.ts'
 import { open, type Host } from './host.ts'
+import { openSections } from './sections.ts'
 import { TIMEOUT } from '../support/until.ts'
 
 // Fills in the editor for each protocol, runs the task against an independent server and compares the counts.
@@ -125,6 +126,7 @@ test('HTTP/2 over TLS: accepts a self-signed certificate if selected', async () 
   const before = await nginx.requests()
   expect(await run()).toContain(`0 of ${String(TOTAL)}`)
   expect((await nginx.requests()) - before).toBe(TOTAL)
+  await openSections(page, 'generators')
   await expect.poll(() => page.getByText('http2').count(), TIMEOUT).toBeGreaterThan(0)
 })
 
@@ -239,9 +241,10 @@ test('two steps: a click extracts a value from the first response for the second
   await page.keyboard.press('Enter')
   expect(await page.getByLabel('Value of authorization').inputValue()).toBe('Bearer {{step.token}}')
   received = []
-  expect(await run()).toContain(`0 of ${String(TOTAL)}`)
+  expect(await run()).toContain(`0 of ${String(2 * TOTAL)}`)
   expect(received.filter((line) => line.startsWith('/login'))).toHaveLength(TOTAL)
   expect(new Set(received.filter((line) => line.startsWith('/ Bearer t'))).size).toBe(TOTAL)
+  await openSections(page, 'steps')
   const rows = await page.getByTestId('step-result').allInnerTexts()
   expect(rows.map((row) => row.split(/\s+/).slice(0, 2).join(' '))).toEqual([
     `login ${String(TOTAL)}`,

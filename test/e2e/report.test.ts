@@ -12,6 +12,7 @@ import { temporaryFolder } from '../support/folder.ts'
 import { holdRefusingPort } from '../support/refusing-port.ts'
 import { violations } from './axe.ts'
 import { browser, open } from './host.ts'
+import { openSections } from './sections.ts'
 import { shopWithSteps } from '../shared/stepped-run.ts'
 import { diagnosedRun } from '../main/report/monitored-run.ts'
 
@@ -75,6 +76,7 @@ test('a report has the same values as the console, the terminal and --json', asy
     const tile = async (name: string): Promise<string> =>
       host.page.getByTestId(`tile-${name}`).locator('.value').innerText()
     await host.page.getByTestId('rerun-button').waitFor()
+    await openSections(host.page, 'times')
     for (const [name, figure] of Object.entries({ p50, p95, p99, errors }))
       expect(compact(await tile(name)), name).toBe(compact(figure))
   } finally {

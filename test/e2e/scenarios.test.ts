@@ -27,7 +27,7 @@ function rowOf(page: Page, name: string) {
   return { row, slider: row.getByRole('slider'), target, achieved }
 }
 
-const numberIn = (text: string): number => Number(text.replaceAll(',', ''))
+const numberIn = (text: string): number => Number.parseFloat(text.replaceAll(',', ''))
 
 test('two scenarios are added, run with their own rates, and shown alone and together', async () => {
   const { url, counts } = await startTarget()

@@ -5,6 +5,7 @@ import { runCli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { startNginx } from '../support/nginx.ts'
 import { open } from './host.ts'
+import { openSections } from './sections.ts'
 import { TIMEOUT } from '../support/until.ts'
 
 const [RATE, SECONDS] = [20, 4]
@@ -45,21 +46,22 @@ test('all charts of a run can show a single step', async () => {
       .getByRole('link', { name: /^History/ })
       .click()
     await page.getByTestId('history-row').first().click()
-    await page.getByTestId('chart-rate').waitFor(TIMEOUT)
+    await page.getByTestId('chart-overview').waitFor(TIMEOUT)
+    await openSections(page, 'steps', 'times')
     await page.getByTestId('step-table').getByRole('button', { name: 'Failed' }).click()
     expect(await page.getByTestId('step-result').getByRole('button').allInnerTexts()).toEqual(['order', 'browse'])
-    const height = async (): Promise<number> => (await page.getByTestId('chart-rate').boundingBox())?.height ?? 0
+    const height = async (): Promise<number> => (await page.getByTestId('chart-overview').boundingBox())?.height ?? 0
     await page.getByRole('button', { name: 'Enlarge' }).first().click()
     await expect.poll(height, TIMEOUT).toBeGreaterThan(700)
     await page.keyboard.press('Escape')
-    await expect.poll(height, TIMEOUT).toBeLessThan(500)
-    await page.getByRole('button', { name: 'order', exact: true }).press('Enter')
-    await expect.poll(() => shown.allInnerTexts(), TIMEOUT).toEqual(['order', 'order', 'order'])
+    await expect.poll(height, TIMEOUT).toBeLessThan(650)
+    await page.getByTestId('step-table').getByRole('button', { name: 'order', exact: true }).press('Enter')
+    await expect.poll(() => shown.allInnerTexts(), TIMEOUT).toEqual(['order', 'order', 'order', 'order'])
     await page.getByRole('button', { name: 'Show as table' }).first().click()
     await expect.poll(async () => sum(await column('Failed')), TIMEOUT).toBe(RATE * SECONDS)
     expect(sum(await column('Achieved'))).toBe(RATE * SECONDS)
 
-    await page.getByRole('button', { name: 'browse', exact: true }).press('Enter')
+    await page.getByTestId('slowest-parts').getByRole('button', { name: 'browse', exact: true }).press('Enter')
     await expect.poll(async () => sum(await column('Failed')), TIMEOUT).toBe(0)
     expect(sum(await column('Achieved'))).toBe(RATE * SECONDS)
     await page.getByTestId('all-steps').click()

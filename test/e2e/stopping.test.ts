@@ -34,7 +34,7 @@ test(
 
     const { runId } = await startRun(desk, constantLoad(nginx.url, 60, '10m'))
     await page.evaluate((id) => (location.hash = `#/runs/${id}`), runId)
-    await page.getByTestId('chart-rate').waitFor(TIMEOUT)
+    await page.getByTestId('chart-overview').waitFor(TIMEOUT)
     hand.freeze()
     await page.keyboard.press('ControlOrMeta+.')
     await expect.poll(() => page.getByTestId('stop-button').innerText(), TIMEOUT).toMatch(/Stopping… \d of 2 left/)

@@ -3,11 +3,13 @@ import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import type { Locator, Page } from 'playwright-core'
 import { expect, test } from 'vitest'
-import { plotBox, RATE_INSET } from '../../src/shared/charts/plot-box.ts'
+import { LANES_INSET } from '../../src/renderer/src/charts/lane-layout.ts'
+import { plotBox } from '../../src/shared/charts/plot-box.ts'
 import type { Summary } from '../../src/shared/results/summary.ts'
 import { runCli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { open } from './host.ts'
+import { openSections } from './sections.ts'
 import { TIMEOUT } from '../support/until.ts'
 
 const RATE = 100
@@ -35,8 +37,9 @@ const read = async (locator: Locator): Promise<string> => (await locator.innerTe
 
 /** Selects a part (0 to 1) of the time axis by dragging. */
 async function drag(page: Page, from: number, to: number): Promise<void> {
-  const box = (await page.getByTestId('chart-rate').boundingBox())!
-  const plot = plotBox(box.width, box.height, RATE_INSET)
+  await page.getByTestId('chart-overview').scrollIntoViewIfNeeded()
+  const box = (await page.getByTestId('chart-overview').boundingBox())!
+  const plot = plotBox(box.width, box.height, LANES_INSET)
   const [left, width, y] = [box.x + plot.left, plot.width, box.y + box.height / 2]
   await page.mouse.move(left + from * width, y)
   await page.mouse.down()
@@ -64,10 +67,11 @@ test('tiles and errors show the selected time range, selected by mouse or keyboa
       .getByRole('link', { name: /^History/ })
       .click()
     await page.getByTestId('history-row').getByRole('link').click()
-    await page.getByTestId('chart-rate').waitFor(TIMEOUT)
+    await page.getByTestId('chart-overview').waitFor(TIMEOUT)
     const whole = await read(errors)
     expect(whole).toContain('of 800')
     expect(await tiles.count()).toBe(0)
+    await openSections(page, 'times')
     const drawn = (await page.getByTestId('chart-rate').locator('.uplot').elementHandle())!
 
     // Nothing failed in the first three seconds. On a busy machine the last responses add a ninth second to the chart.
@@ -75,11 +79,10 @@ test('tiles and errors show the selected time range, selected by mouse or keyboa
     await tiles.waitFor(TIMEOUT)
     // Creating the chart again at every change would double the CPU of a run in progress.
     expect(await drawn.evaluate((element) => element.isConnected)).toBe(true)
-    expect(await read(errors)).toBe(`Errors 0% 0 of ${completed(0, 3)}`)
-    expect(await read(page.getByTestId('tile-achieved'))).toMatch(/00:00 – 00:03 \d+ ?req\/s target 100 · [\d.]+%/)
-    expect(await read(page.getByTestId('tile-p99'))).toMatch(
-      /max [\d.]+ (ms|µs) ≈ [\d.]+ ?(ms|µs) service ≤ [\d.]+ (ms|µs)/,
-    )
+    expect(await read(errors)).toBe(`Errors 00:00 – 00:03 0% 0 of ${completed(0, 3)}`)
+    expect(await read(page.getByTestId('tile-rate'))).toMatch(/00:00 – 00:03 \d+ ?req\/s planned 100 req\/s/)
+    for (const tile of ['tile-time', 'tile-p99'])
+      expect(await read(page.getByTestId(tile))).toMatch(/≈ [\d.]+ ?(ms|µs)/)
     expect(await read(page.getByRole('region', { name: 'Errors' }))).toContain('No errors in this time range')
 
     await page.keyboard.press('Escape')
@@ -88,19 +91,19 @@ test('tiles and errors show the selected time range, selected by mouse or keyboa
 
     // Selects the last two seconds with the keyboard.
     await page.mouse.move(0, 0)
-    await page.getByTestId('chart-rate').focus()
+    await page.getByTestId('chart-overview').focus()
     for (const key of ['ArrowRight', 'Enter', 'ArrowLeft', 'Enter']) await page.keyboard.press(key)
     await tiles.waitFor(TIMEOUT)
     const last = points.at(-1)!.atMs / 1000
     const failed = completed(last - 2, last)
-    expect(await read(errors)).toBe(`Errors 100% ${failed} of ${failed}`)
+    expect(await read(errors)).toMatch(new RegExp(`^Errors [\\d:]+ – [\\d:]+ 100% ${failed} of ${failed}$`))
     expect(await read(page.getByRole('region', { name: 'Errors' }))).toMatch(
       new RegExp(`${failed} in this time range.*503 Service Unavailable ${failed} 100%`),
     )
 
     await page.keyboard.press('Escape')
     await page.keyboard.press('Escape')
-    const chart = (await page.getByTestId('chart-rate').boundingBox())!
+    const chart = (await page.getByTestId('chart-overview').boundingBox())!
     await page.mouse.click(chart.x + chart.width / 3, chart.y + chart.height / 2)
     const second = page.getByTestId('second')
     await expect.poll(() => second.innerText(), TIMEOUT).toContain('Response time p99')

@@ -8,6 +8,7 @@ import { TIMEOUT } from '../support/until.ts'
 import { violations } from './axe.ts'
 import { command } from './command.ts'
 import { open } from './host.ts'
+import { openSections } from './sections.ts'
 
 const POOL = '<img src=x>{a}|b'
 const METRICS = `hikaricp_connections_active{pool="${POOL}"} 7
@@ -61,6 +62,7 @@ test("shows the target's metrics live, with findings and in a comparison, and ma
   const { id } = await command(page, 'task.create', { spec })
   const { runId } = await command(page, 'task.start', { id })
   await go(`runs/${runId}`)
+  await openSections(page, 'target')
   await charts.first().scrollIntoViewIfNeeded(TIMEOUT)
   await textOf(charts.first()).toContain(`shop · ${POOL} Connections in use 7 Waiting for a connection 0 Pool size 10`)
   await textOf(page.getByTestId('monitor-state').first()).toContain('HikariCP')
@@ -74,6 +76,9 @@ test("shows the target's metrics live, with findings and in a comparison, and ma
   await textOf(page.getByTestId('finding').first()).toContain(POOL)
   await page.getByLabel('Filter metrics').fill('shop memory')
   await textOf(charts).toContain('Process memory')
+  await page.getByRole('button', { name: /^Load curve and target metrics/ }).click()
+  expect(await charts.count()).toBe(0)
+  await page.getByTestId('more-findings').click()
   const links = page.getByRole('button', { name: 'Show chart' })
   await links.nth(2).click()
   await textOf(page.locator(':focus')).toContain('Knee at 20 req/s')

@@ -56,7 +56,8 @@ export const SCENES: Record<string, () => Scene> = {
   details: () => ({
     ...live(done, 300),
     act: (page) => {
-      page.querySelector<HTMLElement>('[data-testid="figures"] summary')?.click()
+      for (const button of page.querySelectorAll<HTMLElement>('[data-fold] > h2 > [aria-expanded="false"]'))
+        button.click()
       page.querySelector<HTMLElement>('[aria-expanded="false"].row')?.click()
     },
   }),
@@ -78,7 +79,7 @@ export const SCENES: Record<string, () => Scene> = {
   second: () => ({
     ...live(steps, 192, false, withSteps),
     act: () => {
-      const chart = document.querySelector<HTMLElement>('[data-testid="chart-rate"]')
+      const chart = document.querySelector<HTMLElement>('[data-testid="chart-overview"]')
       for (const key of [...Array<string>(52).fill('ArrowLeft'), ' '])
         chart?.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true }))
     },
@@ -86,7 +87,7 @@ export const SCENES: Record<string, () => Scene> = {
   steps: () => live(steps, 192, false, withSteps),
   'steps-one': () => ({
     ...live(steps, 192, false, withSteps),
-    act: () => void document.querySelectorAll<HTMLElement>('[data-testid="step-result"] button')[2]?.click(),
+    act: () => void document.querySelectorAll<HTMLElement>('[data-testid="slowest-parts"] li button')[1]?.click(),
   }),
   scenarios: () => live(withScenarios, 192, false, withScenarioPoints),
   'scenarios-one': () => ({

@@ -261,7 +261,11 @@ function timeScale(lines: readonly OverviewLine[], limit?: number): LatencyScale
   return { log: true, min, max, ticks: ticks.filter((_, i) => ticks.length < 6 || i % 2 === 0) }
 }
 
-function errorLane({ wide, widthMs, words }: Scene): Built {
+function errorLane({ wide, widthMs, endMs, words }: Scene): Built {
+  // The last few responses after the end of the load would turn one failure into 100 %.
+  const [before, last] = [wide.at(-2), wide.at(-1)]
+  const ended = (point: WidePoint): number => endedIn(point, point.spanMs ?? widthMs)
+  const isRest = endMs !== null && before && last && last.atMs > endMs && ended(last) < ended(before) / 4
   const shareIn = (point: WidePoint): number => {
     const lengthMs = point.spanMs ?? widthMs
     const failures = point.errors.reduce((sum, error) => sum + error.count, 0) / (lengthMs / 1000)
@@ -269,7 +273,7 @@ function errorLane({ wide, widthMs, words }: Scene): Built {
     // The points of a step or a scenario have no list of errors.
     return point.lagP99 === null && point.failed > 0 ? Math.min(1, point.failed / point.completed) : 0
   }
-  const line = lineOf(lineSteps(wide, widthMs), shareIn)
+  const line = lineOf(lineSteps(isRest ? wide.slice(0, -1) : wide, widthMs), shareIn)
   const most = highest([line])
   const top = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5].find((share) => share >= most) ?? 1
   const title = words('chart.errors')

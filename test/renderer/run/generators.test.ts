@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { generatorRemedy, generatorRows } from '../../../src/renderer/src/run/generators.ts'
+import { generatorRemedy, generatorRows } from '../../../src/renderer/src/run/common/generators.ts'
 import { bandsOf } from '../../../src/shared/charts/bands.ts'
 import type { NodeRow } from '../../../src/shared/contract/contract.ts'
 import type { RunNode, RunView } from '../../../src/shared/results/run.ts'

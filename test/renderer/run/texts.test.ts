@@ -1,18 +1,9 @@
 import { expect, test } from 'vitest'
-import { figureParts, verdictParts } from '../../../src/renderer/src/run/split-text.ts'
+import { figureParts } from '../../../src/renderer/src/run/common/split-text.ts'
 import { gotNoResponse, runState, viewState } from '../../../src/renderer/src/labels/run-state.ts'
 import { NO_TOTALS, runView } from '../synthetic-run.ts'
 import type { ErrorKind } from '../../../src/shared/errors.ts'
 import type { ErrorGroup } from '../../../src/shared/results/summary.ts'
-
-test('splits the verdict after its first clause, never within a number', () => {
-  expect(verdictParts('p99 was 112 ms, the threshold is p99<100ms.')).toEqual({
-    lead: 'p99 was 112 ms,',
-    rest: ' the threshold is p99<100ms.',
-  })
-  expect(verdictParts('It holds 99.7% so far.')).toEqual({ lead: 'It holds 99.7% so far.', rest: '' })
-  expect(verdictParts('目前结果不可信：w3 过载。')).toEqual({ lead: '目前结果不可信：', rest: 'w3 过载。' })
-})
 
 test('splits a value into number and unit', () => {
   expect(figureParts('6.12 ms')).toEqual({ number: '6.12', unit: 'ms' })

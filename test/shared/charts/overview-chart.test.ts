@@ -85,3 +85,13 @@ test('hours are a few hundred points, and a run without points has its scales', 
   for (const { lines } of chartOf({ points, range, endMs: null }).lanes) expect(lines[0]!.x.length).toBeLessThan(310)
   for (const { scale } of chartOf({ points: [], endMs: null }).lanes) expect(scale.max).toBeGreaterThan(0)
 })
+
+test('a failure among the last few responses after the end is no peak of errors', () => {
+  const errors = [{ kind: 'check' as const, status: 503, message: '', count: 1 }]
+  const steady = Array.from({ length: 20 }, (_, i) =>
+    secondWith(i + 1, Array<number>(50).fill(40), { failed: 1, errors }),
+  )
+  const points = [...steady, secondWith(21, [40], { failed: 1, errors })]
+  const { lanes } = chartOf({ points, range: { fromMs: 0, toMs: 21_000 }, endMs: 20_040 })
+  expect(lanes.at(-1)?.scale.max).toBe(0.02)
+})

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import type { OverviewChart } from '../../../shared/charts/overview-chart.ts'
 import { usersIn } from '../../../shared/charts/plan-line.ts'
 import type { PlotBox } from '../../../shared/charts/plot-box.ts'
 import { count, elapsed, latency, percent, rateWithPeriod } from '../../../shared/format.ts'
@@ -13,10 +14,16 @@ import { useRunCharts } from './run-charts.ts'
  * Screen readers announce them when the crosshair moves. This is a separate component so that pointer moves do not
  * re-render the chart.
  */
-const props = defineProps<{ box: PlotBox; width: number; xOf: (ms: number) => number; tooltip: boolean }>()
+const props = defineProps<{
+  box: PlotBox
+  width: number
+  xOf: (ms: number) => number
+  tooltip: boolean
+  readingAt?: OverviewChart['readingAt'] | undefined
+}>()
 const charts = useRunCharts()
 const { t } = useText()
-const TOOLTIP_PX = 216
+const TOOLTIP_PX = 236
 
 const point = computed(() => {
   const found = charts.cursorPoint.value
@@ -30,6 +37,13 @@ const tooltipStyle = computed(() => ({
   left: `${x.value + TOOLTIP_PX + 14 > props.width ? x.value - TOOLTIP_PX - 10 : x.value + 10}px`,
   width: `${TOOLTIP_PX}px`,
 }))
+
+const tip = computed(() => {
+  if (point.value === null || !props.tooltip) return null
+  const reading = props.readingAt?.(point.value.atMs - 500) ?? null
+  if (reading === null) return { title: elapsed(point.value.atMs), figures: figuresOf(point.value) }
+  return { title: reading.title, figures: reading.rows.map(({ name, value, colour }) => [name, value, colour]) }
+})
 
 /** Name, value and colour of each figure. */
 function figuresOf(second: ChartPoint): [string, string, string?][] {
@@ -62,10 +76,10 @@ function figuresOf(second: ChartPoint): [string, string, string?][] {
 <template>
   <template v-if="point">
     <div class="cursor" :style="{ transform: `translateX(${x}px)`, top: `${box.top}px`, height: `${box.height}px` }" />
-    <div v-if="tooltip" class="tip" role="status" aria-live="polite" :style="tooltipStyle">
-      <p>{{ elapsed(point.atMs) }} <span v-if="point.warmup" class="dim">{{ t('chart.warmup') }}</span></p>
+    <div v-if="tip" class="tip" role="status" aria-live="polite" :style="tooltipStyle">
+      <p>{{ tip.title }} <span v-if="point.warmup" class="dim">{{ t('chart.warmup') }}</span></p>
       <dl>
-        <template v-for="[name, value, colour] in figuresOf(point)" :key="name">
+        <template v-for="[name, value, colour] in tip.figures" :key="name">
           <dt><i :style="colour ? { background: `var(--${colour})` } : {}" />{{ name }}</dt>
           <dd>{{ value }}</dd>
         </template>

@@ -3,8 +3,9 @@ import { computed, useTemplateRef } from 'vue'
 import { useElementSize } from '../composables/use-drawing.ts'
 import { shownBands, STRIP_PX } from '../../../shared/charts/bands.ts'
 import { flagMarks, flagsWithin } from '../../../shared/charts/flag-marks.ts'
+import type { OverviewChart } from '../../../shared/charts/overview-chart.ts'
 import { plotBox, type Inset } from '../../../shared/charts/plot-box.ts'
-import { useRunCharts } from './run-charts.ts'
+import { isStriped, useRunCharts } from './run-charts.ts'
 import { useCrosshair } from './use-crosshair.ts'
 import ChartCursor from './ChartCursor.vue'
 
@@ -13,7 +14,17 @@ import ChartCursor from './ChartCursor.vue'
  * striped time ranges, event marks and a line at the current time. The `default` slot, which holds the chart, is drawn
  * below all of these, and the `labels` slot on top.
  */
-const props = defineProps<{ inset: Inset; label: string; flags?: boolean; plain?: boolean; noTooltip?: boolean }>()
+const props = defineProps<{
+  inset: Inset
+  label: string
+  flags?: boolean
+  plain?: boolean
+  noTooltip?: boolean
+  /** Shows late load generators only as a strip above the plot. */
+  calm?: boolean
+  /** Replaces the figures of the second in the tooltip. */
+  readingAt?: OverviewChart['readingAt']
+}>()
 const surface = useTemplateRef<HTMLElement>('surface')
 const size = useElementSize(surface)
 const charts = useRunCharts()
@@ -39,13 +50,17 @@ const range = computed(() => ({ fromMs: charts.fromMs.value, toMs: charts.toMs.v
 const bands = computed(() =>
   shownBands(charts.bands.value, range.value)
     .map(({ fromMs, toMs, count }) => ({
-      height: count === undefined ? box.value.height : STRIP_PX,
+      top: box.value.top - (props.calm ? STRIP_PX + 4 : 0),
+      height: count === undefined && !props.calm ? box.value.height : STRIP_PX,
       from: Math.max(xOf(fromMs), box.value.left),
       to: Math.min(xOf(toMs), box.value.left + box.value.width),
     }))
     .filter(({ from, to }) => to > from),
 )
-const marks = computed(() => flagMarks(flagsWithin(charts.flags.value, range.value), xOf))
+const marks = computed(() => {
+  const flags = charts.flags.value.filter(({ event }) => !props.calm || !isStriped(event))
+  return flagMarks(flagsWithin(flags, range.value), xOf)
+})
 const cursor = useCrosshair(surface, box, charts)
 </script>
 
@@ -69,10 +84,11 @@ const cursor = useCrosshair(surface, box, charts)
         v-for="(band, i) in bands"
         :key="i"
         class="band stripes"
+        :class="{ calm }"
         :style="{
           left: `${band.from}px`,
           width: `${band.to - band.from}px`,
-          top: plotStyle.top,
+          top: `${band.top}px`,
           height: `${band.height}px`,
         }"
       />
@@ -103,7 +119,13 @@ const cursor = useCrosshair(surface, box, charts)
           height: plotStyle.height,
         }"
       />
-      <ChartCursor :box="box" :width="size.width.value" :x-of="xOf" :tooltip="cursor.here.value && !noTooltip" />
+      <ChartCursor
+        :box="box"
+        :width="size.width.value"
+        :x-of="xOf"
+        :reading-at="readingAt"
+        :tooltip="cursor.here.value && !noTooltip"
+      />
     </template>
   </div>
 </template>
@@ -151,6 +173,10 @@ const cursor = useCrosshair(surface, box, charts)
 .band {
   position: absolute;
   pointer-events: none;
+}
+.band.calm {
+  border-radius: 2px;
+  background-color: color-mix(in srgb, var(--warn) 30%, transparent);
 }
 .chosen {
   position: absolute;

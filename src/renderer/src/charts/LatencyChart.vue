@@ -15,7 +15,7 @@ import { MAX_COLUMNS, useRunCharts } from './run-charts.ts'
  * Response time percentiles per second. The thin dashed line is the service time, which does not include the wait
  * before sending.
  */
-const props = defineProps<{ scale: LatencyScale; thresholds: { label: string; ms: number }[] }>()
+const props = defineProps<{ scale: LatencyScale; thresholds: { label: string; ms: number }[]; withService: boolean }>()
 /** Radius up to which a dot is drawn as a square. */
 const SMALLEST_ROUND_PX = 1
 const charts = useRunCharts()
@@ -41,7 +41,7 @@ const plot = computed<LinePlot>(() => ({
   yLabel: timeTick,
   data: [
     columns.value.x,
-    columns.value.columns.service,
+    props.withService ? columns.value.columns.service : columns.value.x.map(() => null),
     columns.value.columns.p50,
     columns.value.columns.p95,
     columns.value.columns.p99,
@@ -59,7 +59,7 @@ function endLabels(box: PlotBox) {
     { name: 'p99', value: last.p99, colour: 'p99' },
     { name: 'p95', value: last.p95, colour: 'p95' },
     { name: 'p50', value: last.p50, colour: 'p50' },
-    { name: t('chart.service'), value: last.serviceP99, colour: 'text-3' },
+    { name: t('chart.service'), value: props.withService ? last.serviceP99 : null, colour: 'text-3' },
   ]
   const labels = wanted.flatMap(({ name, value, colour }) =>
     value === null ? [] : [{ name, colour, y: yOf(box, value) }],

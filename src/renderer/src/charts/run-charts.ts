@@ -11,10 +11,10 @@ import {
   type Ref,
 } from 'vue'
 import { bandsOf, type Band } from '../../../shared/charts/bands.ts'
-import { flagsOf, type Flag } from '../../../shared/charts/flag-marks.ts'
+import { flagsOf, isFrequent, type Flag } from '../../../shared/charts/flag-marks.ts'
 import { targetAt } from '../../../shared/charts/plan-line.ts'
 import { pointAt, pointsWithin } from '../../../shared/charts/plot-box.ts'
-import type { ChartPoint } from '../../../shared/results/summary.ts'
+import type { ChartPoint, RunEvent } from '../../../shared/results/summary.ts'
 import { secondsOfStep } from '../../../shared/results/views/step-seconds.ts'
 import { stretchOf, type Stretch } from '../../../shared/results/views/stretch.ts'
 import type { RunView, ScenarioView } from '../../../shared/results/run.ts'
@@ -185,6 +185,11 @@ function pointsOf(seconds: readonly ChartPoint[], place: StepPlace, { plan }: Pi
   const points = secondsOfStep(seconds, place)
   for (const point of points) point.target = targetAt(plan, point.atMs - HALF_SECOND_MS) ?? 0
   return points
+}
+
+/** Whether an event only says what the stripes of a chart show: that a load generator was late. */
+export function isStriped(event: RunEvent): boolean {
+  return event.kind === 'generator-problem' && isFrequent(event)
 }
 
 /** Whether to show an event. While a scenario is selected, the events of other scenarios are hidden. */

@@ -11,6 +11,7 @@ import {
 } from '../../../shared/compare/step-table.ts'
 import { useCopy } from '../composables/export-text.ts'
 import { useText } from '../locales/use-text.ts'
+import AppIcon from './AppIcon.vue'
 import CardBox from './CardBox.vue'
 import ScrolledTable from './ScrolledTable.vue'
 
@@ -83,7 +84,7 @@ function openAll(open: boolean): void {
                 :aria-label="t('stepTable.stepsOf', { name: line.label })"
                 @click="toggled.set(line.key, !isOpen(line))"
               >
-                {{ isOpen(line) ? '▾' : '▸' }}
+                <AppIcon name="chevron" />
               </button>
               <button
                 v-if="canChoose?.(line)"
@@ -94,7 +95,7 @@ function openAll(open: boolean): void {
                 {{ line.label }}
               </button>
               <template v-else>{{ line.label }}</template>
-              <span v-if="line.onlyStep" class="only dim">{{ line.onlyStep }}</span>
+              <span v-if="line.onlyStep" class="only dim">{{ ` ${line.onlyStep}` }}</span>
             </td>
             <td
               v-for="cell in line.cells"
@@ -157,12 +158,17 @@ function openAll(open: boolean): void {
   text-decoration-style: solid;
 }
 .lines .fold {
+  display: inline-grid;
+  place-items: center;
   margin-left: -24px;
-  text-align: center;
+  vertical-align: middle;
   color: var(--text-2);
 }
+.fold[aria-expanded='false'] {
+  transform: rotate(-90deg);
+}
 .only {
-  margin-left: 8px;
+  margin-left: 4px;
   font-weight: 400;
 }
 .transaction .name {

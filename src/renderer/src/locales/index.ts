@@ -13,6 +13,7 @@ import { monitorFormText } from './monitor-form.ts'
 import { nodeText } from './nodes.ts'
 import { recordText } from './record.ts'
 import { requestText } from './request.ts'
+import { runScreenText } from './run-screen.ts'
 import { scenarioText } from './scenarios.ts'
 import { shellText } from './shell.ts'
 import { stepText } from './steps.ts'
@@ -38,6 +39,7 @@ export const dictionary = {
   ...scenarioText,
   ...runText,
   ...overviewText,
+  ...runScreenText,
   ...chartText,
   ...targetText,
   ...trendText,

@@ -3,7 +3,6 @@ export const scenarioText = {
   'scenarios.title': { en: 'Scenarios', 'zh-CN': '场景' },
   'scenarios.all': { en: 'All scenarios', 'zh-CN': '全部场景' },
   'scenarios.target': { en: 'Load', 'zh-CN': '负载' },
-  'scenarios.achieved': { en: 'Achieved, {unit}', 'zh-CN': '实际（{unit}）' },
   'scenarios.users': { en: '1 virtual user | {n} virtual users', 'zh-CN': '{n} 个虚拟用户' },
   'scenarios.rateOf': { en: 'Target rate of {name}', 'zh-CN': '{name}的目标速率' },
   'scenarios.usersOf': { en: 'Virtual users of {name}', 'zh-CN': '{name}的虚拟用户数' },

@@ -4,7 +4,6 @@ import { useRouter } from 'vue-router'
 import { useRunCharts } from '../charts/run-charts.ts'
 import AppButton from '../components/AppButton.vue'
 import BannerLine from '../components/BannerLine.vue'
-import ClusterBanner from '../components/ClusterBanner.vue'
 import { elapsed, rate, rateShort } from '../../../shared/format.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type { Point } from '../../../shared/results/summary.ts'
@@ -12,11 +11,11 @@ import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
-import { generatorRemedy, type GeneratorRow } from './generators.ts'
+import { generatorRemedy, type GeneratorRow } from './common/generators.ts'
 import { unitOfView } from '../../../shared/results/views/rate-units.ts'
 
 /**
- * Banners for cluster and generator problems that affect this run. If generators do not keep up, a banner says which
+ * Banners for load generators that cannot send the load of this run. If generators do not keep up, a banner says which
  * ones and since when, and offers remedies as buttons.
  * `newest`: the points for the last seconds of the run.
  */
@@ -51,18 +50,15 @@ async function moveOff(row: GeneratorRow): Promise<void> {
 </script>
 
 <template>
-  <template v-if="view.run.endedAt === null">
-    <ClusterBanner live />
-    <BannerLine
-      v-if="view.deficitPerSecond > 0"
-      icon="warn"
-      tone="warn"
-      :lead="t('banner.deficit', { rate: rate(view.deficitPerSecond, unitOfView(view)) })"
-      :rest="t('banner.deficitCure')"
-      data-testid="cluster-banner"
-      data-kind="deficit"
-    />
-  </template>
+  <BannerLine
+    v-if="view.run.endedAt === null && view.deficitPerSecond > 0"
+    icon="warn"
+    tone="warn"
+    :lead="t('banner.deficit', { rate: rate(view.deficitPerSecond, unitOfView(view)) })"
+    :rest="t('banner.deficitCure')"
+    data-testid="cluster-banner"
+    data-kind="deficit"
+  />
   <BannerLine
     v-if="remedy"
     icon="warn"

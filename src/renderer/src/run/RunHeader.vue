@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useRouter } from 'vue-router'
+import { elapsed } from '../../../shared/format.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import AppButton from '../components/AppButton.vue'
@@ -28,7 +29,7 @@ const [tasks, runs] = [useTasks(), useRuns()]
 const notices = useNotices()
 const router = useRouter()
 const repeat = useRerun()
-const { t, sentenceText } = useText()
+const { t, sentenceText, language } = useText()
 
 const run = computed(() => props.view.run)
 const variant = computed(() => variantOf(run.value.spec))
@@ -49,6 +50,11 @@ const target = computed(() => {
 /** The task of the run does not exist here, for example after an import or a capacity search. */
 const isTaskGone = computed(() => tasks.loaded && !tasks.rows.some(({ task }) => task.id === run.value.taskId))
 const forTask = computed(() => (isTaskGone.value ? { disabled: true, title: t('tasks.gone') } : {}))
+const when = computed(() => {
+  const { startedAt, headline } = run.value
+  const start = new Intl.DateTimeFormat(language.value, { dateStyle: 'medium', timeStyle: 'short' }).format(startedAt)
+  return `${start} · ${elapsed(headline?.durationMs ?? props.view.elapsedMs)}`
+})
 const sharing = ref(false)
 
 async function rerun(): Promise<void> {
@@ -70,8 +76,8 @@ useShortcuts({ 'mod+Enter': () => void (live.value ? undefined : rerun()) })
   <header :class="{ ended: justEnded }">
     <div class="who">
       <div class="line">
-        <RouterLink class="name truncate" :to="{ name: 'task', params: { id: run.taskId } }" :title="t('run.openTask')">
-          <h1 class="truncate">{{ run.taskName }}</h1>
+        <RouterLink class="name" :to="{ name: 'task', params: { id: run.taskId } }" :title="t('run.openTask')">
+          <h1>{{ run.taskName }}</h1>
         </RouterLink>
         <StatePill
           :shape="state.shape"
@@ -81,6 +87,7 @@ useShortcuts({ 'mod+Enter': () => void (live.value ? undefined : rerun()) })
         />
       </div>
       <div class="url truncate" :title="target">
+        <template v-if="!live">{{ `${when} · ` }}</template>
         <b v-if="!isOwnLoad(variant)" data-testid="run-variant">{{ `${sentenceText(variantName(variant))} · ` }}</b>
         <b v-if="run.environment" :title="t('environments.one')" data-testid="run-environment">{{
           `${run.environment} · `
@@ -91,8 +98,8 @@ useShortcuts({ 'mod+Enter': () => void (live.value ? undefined : rerun()) })
         {{ target }}
       </div>
     </div>
-    <RunProgress :view="view" />
     <template v-if="live">
+      <RunProgress :view="view" />
       <LoadStepper :view="view" />
       <StopButton :view="view" />
     </template>
@@ -123,13 +130,9 @@ useShortcuts({ 'mod+Enter': () => void (live.value ? undefined : rerun()) })
 header {
   display: flex;
   align-items: center;
-  gap: 14px;
+  gap: 8px;
   flex: none;
-  height: 66px;
-}
-/* Leaves room for the name. */
-header:has(.environment) {
-  gap: 6px;
+  padding-top: 12px;
 }
 .ended > button {
   pointer-events: none;
@@ -145,6 +148,8 @@ header:has(.environment) {
   min-width: 0;
 }
 .name {
+  min-width: 0;
+  overflow-wrap: anywhere;
   color: inherit;
   border-radius: 3px;
 }
@@ -153,20 +158,17 @@ header:has(.environment) {
   text-decoration-color: var(--text-3);
 }
 .url {
-  font: 12px/16px var(--mono);
+  font-size: 12px;
+  line-height: 16px;
   color: var(--text-2);
-  font-variant-ligatures: none;
 }
 .url b {
   color: var(--text);
   font-weight: 600;
 }
-@media (max-width: 1000px) {
+@media (max-width: 1200px) {
   header {
     flex-wrap: wrap;
-    gap: 8px 12px;
-    height: auto;
-    padding: 12px 0;
   }
   .who {
     flex-basis: 100%;

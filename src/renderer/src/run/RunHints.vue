@@ -35,7 +35,6 @@ function dismiss(hint: string): void {
   flex-wrap: wrap;
   gap: 8px;
   flex: none;
-  margin: 0 0 12px;
 }
 li {
   display: flex;

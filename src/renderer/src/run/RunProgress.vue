@@ -7,19 +7,17 @@ import { useNow } from '../composables/use-now.ts'
 
 /** Elapsed, planned and remaining time. The clock also advances between the reported seconds. */
 const props = defineProps<{ view: RunView }>()
-const { t, language } = useText()
+const { t } = useText()
 const BAR_PX = 168
-const live = computed(() => props.view.run.endedAt === null)
 /** Updates arrive every second. The timer is slightly slower, so that it only acts when an update is late. */
 const now = useNow(
   1100,
-  () => live.value,
+  () => props.view.run.endedAt === null,
   () => props.view,
 )
 const elapsedMs = computed(() => {
   const { run, elapsedMs: known, plannedMs } = props.view
   if (run.status === 'starting') return 0
-  if (!live.value) return run.headline?.durationMs ?? known
   const ms = Math.min(Math.max(now.value - run.startedAt, known), known + 5000)
   return plannedMs === null ? ms : Math.min(ms, Math.max(plannedMs, known))
 })
@@ -31,13 +29,10 @@ const passed = computed(() => elapsed(elapsedMs.value))
 const left = computed(() =>
   props.view.plannedMs === null ? '' : elapsed(Math.max(props.view.plannedMs - elapsedMs.value, 0)),
 )
-const ended = computed(() =>
-  new Intl.DateTimeFormat(language.value, { dateStyle: 'medium', timeStyle: 'short' }).format(props.view.run.startedAt),
-)
 </script>
 
 <template>
-  <div v-if="live" class="progress">
+  <div class="progress">
     <span>
       <b>{{ passed }}</b>
       <template v-if="view.plannedMs !== null">{{ ` ${t('run.of')} ${elapsed(view.plannedMs)}` }}</template>
@@ -54,10 +49,6 @@ const ended = computed(() =>
       <i :style="{ width: `${part * 100}%` }" />
     </div>
   </div>
-  <div v-else class="ended">
-    <b>{{ passed }}</b>
-    <span> · {{ ended }}</span>
-  </div>
 </template>
 
 <style scoped>
@@ -66,6 +57,7 @@ const ended = computed(() =>
   grid-template-columns: auto auto;
   gap: 5px 10px;
   min-width: 168px;
+  margin-right: 6px;
   flex: none;
   font-size: 12px;
   line-height: 14px;
@@ -91,15 +83,5 @@ b {
   display: block;
   height: 100%;
   background: var(--accent);
-}
-.ended {
-  font-size: 12px;
-  color: var(--text-2);
-  white-space: nowrap;
-}
-@media (max-width: 1340px) {
-  .ended span {
-    display: none;
-  }
 }
 </style>

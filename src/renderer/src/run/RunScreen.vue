@@ -2,109 +2,95 @@
 import { computed, nextTick, shallowRef, toRef, useTemplateRef } from 'vue'
 import { useRoute } from 'vue-router'
 import type { RunView } from '../../../shared/results/run.ts'
-import { latencyScale, type LatencyScale } from '../../../shared/charts/latency-scale.ts'
 import { DEMO_NAME } from '../../../shared/task/demo-task.ts'
-import StripesLegend from '../charts/StripesLegend.vue'
+import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import { provideRunCharts } from '../charts/run-charts.ts'
+import ClusterBanner from '../components/ClusterBanner.vue'
 import EmptyState from '../components/EmptyState.vue'
-import CurveCard from './findings/CurveCard.vue'
+import { useShortcuts } from '../composables/use-keys.ts'
+import { failedToStart, gotNoResponse } from '../labels/run-state.ts'
+import { viewOfScenario } from '../labels/scenario-view.ts'
+import { useText } from '../locales/use-text.ts'
+import { useBridge } from '../stores/bridge.ts'
+import { useCluster } from '../stores/cluster.ts'
+import type { PointSeries } from '../stores/point-series.ts'
+import { reuseEqual } from '../stores/reuse-equal.ts'
+import { useTasks } from '../stores/tasks.ts'
+import { matteringFolds, useFolds } from './details/folds.ts'
+import RunDetails from './details/RunDetails.vue'
 import { evidenceIn, type Evidence } from './findings/evidence.ts'
 import FindingsCard from './findings/FindingsCard.vue'
-import { failedToStart, gotNoResponse } from '../labels/run-state.ts'
-import { useShortcuts } from '../composables/use-keys.ts'
-import { useText } from '../locales/use-text.ts'
-import { useCluster } from '../stores/cluster.ts'
-import { reuseEqual } from '../stores/reuse-equal.ts'
-import type { PointSeries } from '../stores/point-series.ts'
-import { useTasks } from '../stores/tasks.ts'
-import ChecksCard from './ChecksCard.vue'
-import ErrorsCard from './ErrorsCard.vue'
-import FiguresCard from './FiguresCard.vue'
-import GeneratorsCard from './GeneratorsCard.vue'
-import MetricsCard from './MetricsCard.vue'
-import NoResponseCard from './NoResponseCard.vue'
-import { generatorRows, type GeneratorRow } from './generators.ts'
+import { generatorRows, type GeneratorRow } from './common/generators.ts'
+import LogCard from './details/LogCard.vue'
+import NoResponseCard from './overview/NoResponseCard.vue'
+import KeyFigures from './overview/KeyFigures.vue'
+import OverviewCard from './overview/OverviewCard.vue'
+import SlowestCard from './overview/SlowestCard.vue'
+import { followBaseline, useOverview } from './overview/use-overview.ts'
+import VerdictCard from './overview/VerdictCard.vue'
 import RunBanners from './RunBanners.vue'
-import RunHints from './RunHints.vue'
 import RunHeader from './RunHeader.vue'
-import RunTiles from './RunTiles.vue'
-import { viewOfScenario } from '../labels/scenario-view.ts'
-import ScenariosCard from './scenarios/ScenariosCard.vue'
+import RunHints from './RunHints.vue'
 import SecondCard from './SecondCard.vue'
-import StatusCodesCard from './StatusCodesCard.vue'
-import StepsCard from './StepsCard.vue'
-import StreamCard from './StreamCard.vue'
-import TargetCard from './target/TargetCard.vue'
-import TimeCharts from './TimeCharts.vue'
-import VerdictLine from './VerdictLine.vue'
-import { latencyThresholds } from '../../../shared/results/views/labels.ts'
-import { stepRowsOfView } from '../../../shared/results/views/step-rows.ts'
-import LogCard from './LogCard.vue'
-import TracingCards from './TracingCards.vue'
 
 /**
- * The run screen, most important first: header, verdict, six key figures, then charts and details. With scenarios, the
- * figures and everything below them show the selected one.
+ * The run screen. Its first screen says whether the run held, what was slow, and why; the rest is folded below. Key
+ * figures, charts and details show the selected scenario, if there is one.
  */
 const props = defineProps<{ view: RunView; series: PointSeries }>()
 const [cluster, tasks] = [useCluster(), useTasks()]
 const { t } = useText()
 const charts = provideRunCharts(props.series.points, toRef(props, 'view'))
-const scenario = computed(() => charts.scenario.value)
-/** The selected scenario, or the whole run. */
+const { scenario, live } = charts
 const shown = computed(() => (scenario.value === null ? props.view : viewOfScenario(props.view, scenario.value)))
-/**
- * The latency thresholds of the selected step or scenario, or else of the whole run. An equal result reuses the old
- * array, so that the charts are redrawn only when a limit changes.
- */
-const thresholds = computed<ReturnType<typeof latencyThresholds>>((before) =>
-  reuseEqual(before, [
-    ...latencyThresholds(props.view.thresholds, t, charts.part.value.step ?? charts.part.value.scenario),
-    ...latencyThresholds(scenario.value?.thresholds ?? [], t, charts.part.value.step),
-  ]),
+const baseline = followBaseline(useBridge(), () => props.view)
+const overview = useOverview(
+  () => props.view,
+  () => baseline.value,
 )
-const scale = computed<LatencyScale>((before) =>
-  reuseEqual(
-    before,
-    latencyScale(
-      charts.points.value,
-      charts.scale.value,
-      thresholds.value.map(({ ms }) => ms),
-    ),
-  ),
+const ofScenario = useOverview(() => shown.value)
+const shownOverview = computed(() => (scenario.value === null ? overview : ofScenario).value)
+/** A live run has the card before its first response, so that the chart keeps its width. */
+const showsSlowest = computed(
+  () =>
+    overview.value.slowest.rows.length > 0 ||
+    (live.value && props.view.totals.completed === 0 && rateUnit(props.view.run.spec) === 'iter/s'),
 )
 const generators = computed<GeneratorRow[]>((before) =>
   reuseEqual(before, generatorRows(props.view, props.series.newest.value, cluster.nodes, [...props.series.nodeIds])),
 )
-const steps = computed(() => stepRowsOfView(props.view))
-/** The table of steps divides the screen into the main charts and cards above it, and the details below. */
-const sections = computed(() =>
-  steps.value.length === 0
-    ? [{ main: true, details: true }]
-    : [
-        { main: true, details: false },
-        { main: false, details: true },
-      ],
-)
+const folds = useFolds(() => matteringFolds(props.view, overview.value.matters))
 const screen = useTemplateRef<HTMLElement>('screen')
+const evidence = shallowRef(evidenceIn(useRoute().query))
+if (evidence.value !== null) folds.reveal('target')
 
-async function showLatencyChart(): Promise<void> {
+async function scrollTo(selector: string, block: ScrollLogicalPosition = 'nearest'): Promise<HTMLElement | null> {
   await nextTick()
-  screen.value?.querySelector('.latency')?.scrollIntoView({ block: 'nearest' })
+  const element = screen.value?.querySelector<HTMLElement>(selector) ?? null
+  element?.scrollIntoView({ block })
+  return element
 }
 
-const evidence = shallowRef(evidenceIn(useRoute().query))
+async function showSteps(): Promise<void> {
+  folds.reveal('steps')
+  ;(await scrollTo('[data-fold="steps"]'))?.querySelector('button')?.focus({ preventScroll: true })
+}
 
-function showEvidence(finding: Evidence): void {
+async function showEvidence(finding: Evidence): Promise<void> {
   charts.zoom.value = null
   charts.span.value = 'whole'
+  folds.reveal('target')
   // A copy, so that a second click scrolls there again.
   if (finding.series.length > 0) evidence.value = { ...finding }
-  else screen.value?.querySelector<HTMLElement>('.curve')?.focus()
+  else (await scrollTo('.curve'))?.focus()
 }
 
 useShortcuts({
-  l: () => (charts.scale.value = charts.scale.value === 'log' ? 'linear' : 'log'),
+  l: () => {
+    charts.scale.value = charts.scale.value === 'log' ? 'linear' : 'log'
+    if (screen.value?.querySelector('.latency') === null) folds.reveal('times')
+    void scrollTo('.latency')
+  },
   w: () => {
     charts.zoom.value = null
     charts.span.value = charts.span.value === 'whole' ? 'recent' : 'whole'
@@ -119,108 +105,77 @@ useShortcuts({
 
 <template>
   <div ref="screen" class="screen">
-    <RunHeader :view="view" />
-    <RunBanners :view="view" :rows="generators" :newest="series.newest.value" />
-    <VerdictLine :view="view" />
-    <FindingsCard v-if="view.diagnosis" class="part" :diagnosis="view.diagnosis" @show="showEvidence" />
-    <ScenariosCard v-if="view.scenarios" :view="view" />
-    <VerdictLine v-if="scenario" class="part" :view="shown" />
-    <EmptyState v-if="failedToStart(view)" :title="t('run.notStarted')" :text="t('run.notStartedAdvice')" />
-    <template v-else>
-      <RunTiles :view="shown" :stretch="charts.stretch.value" :scenario="scenario?.name ?? null" />
-      <RunHints v-if="view.run.endedAt !== null && tasks.rows.length < 2" :is-demo="view.run.spec.name === DEMO_NAME" />
-      <StripesLegend />
-      <template v-for="({ main, details }, i) in sections" :key="i">
-        <StepsCard v-if="!main" class="steps" :rows="steps" @charted="showLatencyChart" />
-        <div class="grid" :class="{ only: main && details }">
-          <div class="column">
-            <TimeCharts
-              v-if="!gotNoResponse(shown)"
-              v-bind="{ scale, thresholds, main, details }"
-              :is-loading="series.isLoading.value"
-            >
-              <TargetCard v-if="main && view.monitoring" :monitoring="view.monitoring" :chosen="evidence" />
-            </TimeCharts>
-            <template v-else-if="main">
-              <NoResponseCard :view="shown" />
-              <TargetCard v-if="view.monitoring" :monitoring="view.monitoring" :chosen="evidence" />
-            </template>
-          </div>
-          <div class="column">
-            <template v-if="main">
-              <SecondCard v-if="charts.second.value !== null" class="whole" :view="view" />
-              <CurveCard v-if="view.diagnosis?.curve" :curve="view.diagnosis.curve" />
-              <StreamCard v-if="shown.stream" :stream="shown.stream" />
-              <ErrorsCard :view="shown" />
-              <StatusCodesCard class="whole" :view="shown" />
-            </template>
-            <template v-if="details">
-              <ChecksCard v-if="shown.checks.length > 0 && (scenario || view.run.spec.script)" :checks="shown.checks" />
-              <MetricsCard v-if="shown.metrics" :metrics="shown.metrics" />
-              <FiguresCard v-if="shown.figures" class="whole" :figures="shown.figures" />
-            </template>
-            <GeneratorsCard v-if="main" class="whole" :view="view" :rows="generators" />
-          </div></div
-      ></template>
-    </template>
-    <TracingCards />
-    <LogCard :view="view" />
+    <div class="first" data-testid="first-screen">
+      <RunHeader :view="view" />
+      <ClusterBanner v-if="live" live />
+      <VerdictCard :view="view" :overview="overview" :label="t('run.verdict')" />
+      <template v-if="failedToStart(view)">
+        <EmptyState :title="t('run.notStarted')" :text="t('run.notStartedAdvice')" />
+        <LogCard :view="view" />
+      </template>
+      <template v-else>
+        <KeyFigures :view="shown" :figures="shownOverview.figures" />
+        <div class="middle">
+          <NoResponseCard v-if="gotNoResponse(shown)" :view="shown" />
+          <OverviewCard v-else :is-loading="series.isLoading.value" :generator="overview.generator" />
+          <SlowestCard v-if="showsSlowest" class="slowest" :slowest="overview.slowest" @all="showSteps" />
+        </div>
+        <FindingsCard
+          :diagnosis="view.diagnosis"
+          :change="overview.change"
+          :compared="baseline?.runs.map(({ id }) => id).join() ?? ''"
+          @show="showEvidence"
+        />
+        <RunBanners :view="view" :rows="generators" :newest="series.newest.value" />
+        <RunHints v-if="!live && tasks.rows.length < 2" :is-demo="view.run.spec.name === DEMO_NAME" />
+      </template>
+    </div>
+    <RunDetails
+      v-if="!failedToStart(view)"
+      v-bind="{ view, shown, overview, shownOverview, generators, evidence, folds }"
+      @charted="scrollTo('.middle')"
+    />
+    <SecondCard v-if="charts.second.value !== null" :view="view" />
   </div>
 </template>
 
 <style scoped>
 .screen {
-  display: flex;
-  flex-direction: column;
-  min-height: 100%;
+  flex: none;
   padding-bottom: 14px;
 }
-.part {
-  margin-top: 12px;
-}
-.grid {
-  display: grid;
-  grid-template-columns: minmax(0, 1fr) 384px;
-  gap: var(--gap);
-}
-.only {
-  flex: 1;
-}
-.grid:has(.enlarged, > .column:empty) {
-  grid-template-columns: minmax(0, 1fr);
-}
-.column:empty {
-  display: none;
-}
-.column {
+/* The chart takes the room that is left. The first sections stay in sight: during a run, the sliders of scenarios. */
+.first {
   display: flex;
   flex-direction: column;
-  gap: var(--gap);
-  min-width: 0;
-  min-height: 0;
+  gap: 10px;
+  min-height: min(100vh - 180px, 720px);
 }
-/* The target's charts make the first column much longer than the second. */
-.column:has(> .target) + .column > * {
-  flex: none;
+.first:has(> .findings) {
+  min-height: min(100vh - 46px, 860px);
 }
-.steps {
-  flex: none;
-  margin: var(--gap) 0;
+.first > :deep(.banner) {
+  margin: 0;
 }
-.whole {
-  flex: none;
+.middle {
+  display: grid;
+  grid-auto-flow: column;
+  grid-template-columns: minmax(0, 1fr);
+  grid-auto-columns: 310px;
+  gap: 10px;
+  flex: 1 0 auto;
+  scroll-margin: 14px;
 }
-@media (max-width: 1240px) {
-  .grid {
-    grid-template-columns: minmax(0, 1fr) 340px;
-  }
+.middle > :first-child {
+  min-height: 320px;
+}
+.middle:has(.enlarged) > .slowest {
+  display: none;
 }
 @media (max-width: 1000px) {
-  .grid {
-    grid-template-columns: minmax(0, 1fr);
-  }
-  .column {
-    min-height: auto;
+  .middle {
+    grid-auto-flow: row;
+    grid-template-rows: minmax(340px, 1fr);
   }
 }
 </style>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { shallowRef, useTemplateRef, watch } from 'vue'
+import { shallowRef, watch } from 'vue'
 import { count, elapsed, latency } from '../../../shared/format.ts'
 import { explainSecond, unusualSeries, type Finding } from '../../../shared/results/views/explain-second.ts'
 import { errorLabel } from '../../../shared/results/views/labels.ts'
@@ -49,10 +49,6 @@ function show(point: Point | null): void {
         ]
 }
 
-// The chart that was clicked can be far from this card.
-const card = useTemplateRef<{ $el: HTMLElement }>('card')
-watch(second, () => card.value?.$el.scrollIntoView({ block: 'nearest' }), { flush: 'post' })
-
 function nameOf({ what }: Finding): string {
   switch (what.kind) {
     case 'step':
@@ -76,7 +72,7 @@ function textOf({ what }: Finding, value: number): string {
 </script>
 
 <template>
-  <CardBox v-if="second" ref="card" :title="elapsed(second.atMs)" :sub="t('second.sub')" data-testid="second">
+  <CardBox v-if="second" class="second" :title="elapsed(second.atMs)" :sub="t('second.sub')" data-testid="second">
     <template #right>
       <button type="button" class="link" @click="charts.second.value = null">{{ t('shell.close') }}</button>
     </template>
@@ -103,6 +99,17 @@ function textOf({ what }: Finding, value: number): string {
 </template>
 
 <style scoped>
+/* Floats, because the chart that was clicked can be anywhere on the page. */
+.card.second {
+  position: fixed;
+  right: 24px;
+  bottom: 16px;
+  z-index: 6;
+  width: min(384px, 100vw - 48px);
+  max-height: 45vh;
+  border-color: var(--border-2);
+  box-shadow: var(--pop-shadow);
+}
 .name {
   white-space: normal;
   overflow-wrap: anywhere;

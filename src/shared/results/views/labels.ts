@@ -61,7 +61,7 @@ export function limitOf(threshold: Threshold): string {
  * @param step the step or transaction that the chart shows. Default: the whole run.
  */
 export function latencyThresholds(
-  results: readonly ThresholdResult[],
+  results: readonly Pick<ThresholdResult, 'expression'>[],
   t: Words<RunTextKey>,
   step?: string,
 ): { label: string; ms: number }[] {

@@ -1,14 +1,16 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { elapsed, latency, percent, rateNumber, rate } from '../../../../shared/format.ts'
+import { elapsed, latency, percent, rate } from '../../../../shared/format.ts'
 import { shareOfTarget, SHORT_OF_TARGET } from '../../../../shared/results/counting/iterations.ts'
 import type { RunView, ScenarioView } from '../../../../shared/results/run.ts'
+import { usersText } from '../../../../shared/overview/load.ts'
+import { goalOf } from '../../../../shared/overview/overview.ts'
+import { unitOfView } from '../../../../shared/results/views/rate-units.ts'
 import StateMark from '../../components/StateMark.vue'
 import { runState, viewState, type StateLabel } from '../../labels/run-state.ts'
 import { useText } from '../../locales/use-text.ts'
 import LoadSlider from '../rates/LoadSlider.vue'
 import { ratePlan } from '../rates/rate-plan.ts'
-import { MARKS, thresholdChips } from '../../labels/threshold-chips.ts'
 import { beginsAt, hasEnded, usersOf, viewOfScenario } from '../../labels/scenario-view.ts'
 import { loadSettingsOf } from '../../../../shared/results/views/load-settings.ts'
 
@@ -39,16 +41,16 @@ const isSlow = computed(() => {
   const { achievedRate: achieved, targetRate: target, planned } = figures.value
   return waitsUntil.value === null && (shareOfTarget({ achieved, target }, planned) ?? 1) < SHORT_OF_TARGET
 })
-/** Names the period if it is not that of the heading. */
-function inUnit(perSecond: number | null): string {
-  const { shownPer } = shown.value.totals
-  return shownPer === props.view.totals.shownPer
-    ? rateNumber(perSecond, shownPer)
-    : rate(perSecond, `/${shownPer ?? 's'}`)
-}
-const chips = computed(() => thresholdChips(shown.value.thresholds, t))
-/** The threshold that is shown: one that is not met, or the first. */
-const chip = computed(() => chips.value.find((each) => each.state === 'fails') ?? chips.value[0])
+const inUnit = (perSecond: number | null): string => rate(perSecond, unitOfView(shown.value))
+/** A rate is in the unit of its target. Users have none, so theirs is that of their requests. */
+const achieved = computed(() => {
+  const { completed, achievedRate, requestRate } = figures.value
+  if (plan.value.length === 0 && requestRate) return rate(requestRate)
+  return completed === 0 && achievedRate === 0 ? '–' : inUnit(achievedRate)
+})
+const goals = computed(() => shown.value.thresholds.map((result) => goalOf(result, live.value, t)))
+/** The goal that is shown: one that is not met, or the first. */
+const goal = computed(() => goals.value.find((each) => each.state === 'fails') ?? goals.value[0])
 </script>
 
 <template>
@@ -73,26 +75,23 @@ const chip = computed(() => chips.value.find((each) => each.state === 'fails') ?
         :setting="setting"
         :label="t(setting === 'rate' ? 'scenarios.rateOf' : 'scenarios.usersOf', { name })"
       />
-      <span v-else-if="plan.length === 0" class="dim">{{ t('scenarios.users', { n: usersOf(shown) }) }}</span>
+      <span v-else-if="plan.length === 0" class="dim">{{ usersText(usersOf(shown), t) }}</span>
       <span v-else-if="waitsUntil !== null" class="dim">{{ inUnit(highest) }}</span>
       <template v-else>{{ inUnit(figures.targetRate) }}</template>
     </td>
     <td class="achieved" :class="{ warn: isSlow }" data-testid="scenario-achieved">
-      {{ figures.completed === 0 && figures.achievedRate === 0 ? '–' : inUnit(figures.achievedRate) }}
+      {{ achieved }}
     </td>
     <td class="p50">{{ latency(figures.p50) }}</td>
     <td class="p95">{{ latency(figures.p95) }}</td>
     <td>{{ latency(figures.p99) }}</td>
     <td :class="{ bad: figures.failed > 0 }">{{ percent(figures.errorRate) }}</td>
-    <td
-      class="thresholds"
-      :title="chips.map(({ state: met, label, value }) => `${MARKS[met]} ${label}: ${value}`).join('\n')"
-    >
-      <span v-if="chip" :class="chip.state">
-        <i :aria-label="t(`threshold.${chip.state}`)" role="img">{{ MARKS[chip.state] }}</i>
-        <span class="label">{{ chip.label }}</span> <b>{{ chip.value }}</b>
+    <td class="thresholds" :title="goals.map(({ mark, label, value }) => `${mark} ${label}: ${value}`).join('\n')">
+      <span v-if="goal" :class="goal.state">
+        <i :aria-label="goal.stateText" role="img">{{ goal.mark }}</i>
+        <span class="label">{{ goal.label }}</span> <b>{{ goal.value }}</b>
       </span>
-      <small v-if="chips.length > 1"> +{{ chips.length - 1 }}</small>
+      <small v-if="goals.length > 1"> +{{ goals.length - 1 }}</small>
     </td>
   </tr>
 </template>

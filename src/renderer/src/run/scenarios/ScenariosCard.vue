@@ -25,17 +25,14 @@ function choose(scenario: number): void {
     <ScrolledTable class="scroll" :label="t('scenarios.title')">
       <thead>
         <tr>
-          <th scope="col" class="title">
-            <h2>{{ t('scenarios.title') }}</h2>
-            {{ t(view.run.endedAt === null ? 'tile.recent' : 'tile.whole') }}
-          </th>
+          <th scope="col">{{ t(view.run.endedAt === null ? 'tile.recent' : 'tile.whole') }}</th>
           <th scope="col">{{ t('scenarios.target') }}</th>
-          <th scope="col">{{ t('scenarios.achieved', { unit: unitOfView(view) }) }}</th>
+          <th scope="col">{{ t('result.rate') }}</th>
           <th scope="col" class="p50">p50</th>
           <th scope="col" class="p95">p95</th>
           <th scope="col">p99</th>
-          <th scope="col">{{ t('run.errors') }}</th>
-          <th scope="col">{{ t('run.thresholds') }}</th>
+          <th scope="col">{{ t(unitOfView(view).startsWith('req') ? 'run.errors' : 'tile.failedIterations') }}</th>
+          <th scope="col">{{ t('result.goals') }}</th>
         </tr>
       </thead>
       <tbody>
@@ -56,19 +53,10 @@ function choose(scenario: number): void {
 <style scoped>
 .card {
   flex: none;
-  margin-top: 12px;
 }
 .scroll {
   max-height: 290px;
   margin-bottom: 2px;
-}
-h2 {
-  display: inline;
-  margin-right: 8px;
-  font-size: 13px;
-  line-height: 22px;
-  font-weight: 600;
-  color: var(--text);
 }
 .scroll :deep(:is(th, td):not(:first-child)) {
   padding-left: 14px;

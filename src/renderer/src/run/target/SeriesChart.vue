@@ -88,7 +88,7 @@ function rangeStyle(box: PlotBox, { fromMs, toMs }: TimeRange): Record<string, s
 <template>
   <figure ref="figure" data-testid="series-chart" @focusin="hasFocus = true" @focusout="hasFocus = false">
     <figcaption>
-      <b class="truncate">{{ chart.title }}</b>
+      <b class="truncate" :title="chart.title">{{ chart.title }}</b>
       <span class="dim truncate" :title="seriesSource(chart)">{{ seriesSource(chart) }}</span>
       <p
         :class="{ several: lines.length > 1 }"
@@ -119,7 +119,7 @@ figure {
 }
 figcaption {
   display: grid;
-  grid-template-columns: auto minmax(0, 1fr) auto;
+  grid-template-columns: fit-content(55%) minmax(0, 1fr) auto;
   gap: 0 8px;
   padding: 5px 20px 0 14px;
   font-size: 12px;

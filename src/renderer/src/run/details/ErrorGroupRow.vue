@@ -1,0 +1,155 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { count, elapsed, latency, percent } from '../../../../shared/format.ts'
+import type { ErrorGroup } from '../../../../shared/results/summary.ts'
+import { familyOf } from '../../../../shared/charts/error-bars.ts'
+import { useText } from '../../locales/use-text.ts'
+import { errorLabel } from '../../../../shared/results/views/labels.ts'
+import { bodyOfSample, type RequestBody } from '../../../../shared/results/views/sample-request.ts'
+
+const props = defineProps<{
+  group: ErrorGroup
+  share: number
+  open: boolean
+  copyable: boolean
+  bodies: readonly RequestBody[]
+  nodeOf: (id: string) => string | null
+}>()
+defineEmits<{ toggle: []; copy: [] }>()
+const { t, fieldText } = useText()
+const label = computed(() => errorLabel(props.group, fieldText(props.group, 'message'), t))
+const newest = computed(() =>
+  props.open
+    ? props.group.samples
+        .slice(-3)
+        .reverse()
+        .map((sample) => ({ ...sample, requestBody: bodyOfSample(props.bodies, sample) }))
+    : [],
+)
+</script>
+
+<template>
+  <button type="button" class="row" :class="{ open }" :aria-expanded="open" @click="$emit('toggle')">
+    <span class="arrow" aria-hidden="true">{{ open ? '▾' : '▸' }}</span>
+    <span class="label"
+      ><i :style="{ background: `var(--err-${familyOf(group.kind, group.status)})` }" aria-hidden="true" />{{
+        label
+      }}</span
+    >
+    <b>{{ count(group.count) }}</b>
+    <span class="share">{{ percent(share) }}</span>
+  </button>
+  <div v-if="open" class="samples">
+    <p class="first">
+      {{ t('error.first', { time: elapsed(group.firstAtMs) }) }}
+      <button v-if="copyable" type="button" class="link" data-testid="copy-curl" @click="$emit('copy')">
+        {{ t('tasks.copyCurl') }}
+      </button>
+    </p>
+    <article v-for="sample in newest" :key="sample.atMs" class="mono">
+      <p class="request"><b>{{ sample.method }}</b> {{ sample.url }}</p>
+      <template v-if="sample.requestBody">
+        <h3>{{ t('error.requestBody') }}</h3>
+        <pre class="body" tabindex="0">{{ sample.requestBody }}</pre>
+      </template>
+      <h3>
+        {{ t('error.response') }} <b class="bad">{{ sample.status || group.kind }}</b>
+        {{ latency(sample.responseTimeMs) }}, {{ elapsed(sample.atMs)
+        }}<template v-if="nodeOf(sample.nodeId ?? '')">, {{ nodeOf(sample.nodeId ?? '') }}</template>
+      </h3>
+      <pre v-if="sample.head" tabindex="0">{{ sample.head.trim() }}</pre>
+      <pre v-if="sample.body" class="body" tabindex="0">{{ sample.body }}</pre>
+      <p v-if="!sample.head && !sample.body" class="dim">{{ fieldText(sample, 'message') }}</p>
+    </article>
+    <p v-if="newest.length === 0" class="dim">{{ t('error.noSample') }}</p>
+  </div>
+</template>
+
+<style scoped>
+.row {
+  display: grid;
+  grid-template-columns: 10px minmax(0, 1fr) auto 40px;
+  gap: 8px;
+  align-items: center;
+  width: 100%;
+  min-height: 28px;
+  padding: 4px 14px;
+  border-top: 1px solid var(--border);
+  font-size: 12px;
+}
+.row:hover,
+.open {
+  background: var(--raised);
+}
+.row:focus-visible {
+  outline-offset: -2px;
+}
+.label {
+  overflow-wrap: anywhere;
+}
+.arrow {
+  color: var(--text-3);
+}
+.open .arrow {
+  color: var(--bad);
+}
+.row b {
+  font-weight: 600;
+  text-align: right;
+}
+.share {
+  color: var(--text-3);
+  text-align: right;
+}
+i {
+  display: inline-block;
+  width: 8px;
+  height: 8px;
+  margin-right: 8px;
+  border-radius: 2px;
+}
+.samples {
+  padding: 2px 14px 10px 32px;
+  background: var(--raised);
+  font-size: 12px;
+  color: var(--text-2);
+}
+.first {
+  color: var(--text-3);
+}
+article {
+  margin-top: 4px;
+  line-height: 17px;
+}
+.request {
+  word-break: break-all;
+}
+h3 {
+  margin-top: 4px;
+  font: 12px/17px var(--font);
+  color: var(--text-3);
+}
+article + article {
+  padding-top: 6px;
+  border-top: 1px solid var(--border-2);
+}
+article b {
+  color: var(--text);
+  font-weight: 600;
+}
+article b.bad {
+  color: var(--bad);
+}
+pre {
+  max-height: 88px;
+  margin: 2px 0 0;
+  font: inherit;
+  white-space: pre-wrap;
+  overflow-wrap: anywhere;
+  overflow: auto;
+  color: var(--text-3);
+}
+.body {
+  color: var(--text-2);
+}
+</style>

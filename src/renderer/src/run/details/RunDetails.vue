@@ -1,0 +1,155 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { count } from '../../../../shared/format.ts'
+import type { RunView } from '../../../../shared/results/run.ts'
+import { kneeText } from '../../../../shared/results/views/knee-text.ts'
+import type { Overview } from '../../../../shared/overview/overview.ts'
+import { stepRowsOfView } from '../../../../shared/results/views/step-rows.ts'
+import { useRunCharts } from '../../charts/run-charts.ts'
+import { gotNoResponse, noResponsesKey } from '../../labels/run-state.ts'
+import { useText } from '../../locales/use-text.ts'
+import ChecksCard from './ChecksCard.vue'
+import ErrorsCard from './ErrorsCard.vue'
+import FiguresCard from './FiguresCard.vue'
+import CurveCard from '../findings/CurveCard.vue'
+import type { Evidence } from '../findings/evidence.ts'
+import type { GeneratorRow } from '../common/generators.ts'
+import GeneratorsCard from './GeneratorsCard.vue'
+import LogCard from './LogCard.vue'
+import MetricsCard from './MetricsCard.vue'
+import VerdictCard from '../overview/VerdictCard.vue'
+import ScenariosCard from '../scenarios/ScenariosCard.vue'
+import StatusCodesCard from './StatusCodesCard.vue'
+import StepsCard from './StepsCard.vue'
+import StreamCard from './StreamCard.vue'
+import TargetCard from '../target/TargetCard.vue'
+import TracingCards from './TracingCards.vue'
+import type { Folds } from './folds.ts'
+import FoldSection from './FoldSection.vue'
+import LatencyCard from './LatencyCard.vue'
+import RateCards from './RateCards.vue'
+import TimeTiles from './TimeTiles.vue'
+
+/** Everything below the first screen of a run. `shown` is the selected scenario, or else the whole run. */
+const props = defineProps<{
+  view: RunView
+  shown: RunView
+  overview: Overview
+  shownOverview: Overview
+  generators: readonly GeneratorRow[]
+  evidence: Evidence | null
+  folds: Folds
+}>()
+defineEmits<{ charted: [] }>()
+const { scenario } = useRunCharts()
+const { t } = useText()
+const steps = computed(() => stepRowsOfView(props.view))
+const curve = computed(() => props.view.diagnosis?.curve)
+const isAnswered = computed(() => !gotNoResponse(props.shown))
+const isScript = computed(() => props.view.run.spec.script !== undefined)
+const hasChecks = computed(() => props.shown.checks.length > 0 && (scenario.value !== null || isScript.value))
+const errors = computed(() => {
+  const n = props.shown.errors.reduce((sum, group) => sum + group.count, 0)
+  if (n > 0) return { summary: t('fold.errorCount', { n, count: count(n) }), tone: 'bad' }
+  return { summary: t(Object.keys(props.shown.statusCodes).length > 0 ? 'run.noErrors' : noResponsesKey(props.shown)) }
+})
+const target = computed(() => {
+  const { monitoring } = props.view
+  const title = t(monitoring === undefined ? 'curve.title' : curve.value ? 'fold.target' : 'monitored.title')
+  const unread = monitoring?.monitors.find(({ problem }) => problem !== undefined)
+  if (unread !== undefined) return { title, summary: t('fold.monitorProblem', { name: unread.name }), tone: 'warn' }
+  return { title, summary: curve.value && kneeText(curve.value, t) }
+})
+</script>
+
+<template>
+  <div class="details">
+    <FoldSection
+      v-if="view.scenarios"
+      :folds="folds"
+      name="scenarios"
+      :title="t('scenarios.title')"
+      :summary="view.scenarios.map(({ name }) => name).join(', ')"
+    >
+      <ScenariosCard :view="view" />
+      <VerdictCard v-if="scenario" :view="shown" :overview="shownOverview" :label="scenario.name" />
+    </FoldSection>
+    <FoldSection :folds="folds" name="errors" :title="t('fold.errors')" v-bind="errors">
+      <div class="columns">
+        <div><ErrorsCard :view="shown" /></div>
+        <div><StatusCodesCard :view="shown" /><ChecksCard v-if="hasChecks" :checks="shown.checks" /></div>
+      </div>
+    </FoldSection>
+    <FoldSection v-if="steps.length > 0" :folds="folds" name="steps" :title="t('stepTable.title')">
+      <StepsCard class="untitled" :rows="steps" @charted="$emit('charted')" />
+    </FoldSection>
+    <FoldSection v-if="isAnswered" :folds="folds" name="times" :title="t('fold.times')" :summary="t('fold.timesHold')">
+      <TimeTiles :view="shown" :matters="overview.matters" />
+      <div class="columns">
+        <div><LatencyCard :with-service="overview.matters.serviceTime" with-heat /><RateCards /></div>
+        <div v-if="shown.stream || shown.figures || (!isScript && shown.metrics)">
+          <StreamCard v-if="shown.stream" :stream="shown.stream" />
+          <FiguresCard v-if="shown.figures" :figures="shown.figures" />
+          <MetricsCard v-if="!isScript && shown.metrics" :metrics="shown.metrics" />
+        </div>
+      </div>
+      <TracingCards />
+    </FoldSection>
+    <FoldSection v-if="view.monitoring || curve" :folds="folds" name="target" v-bind="target">
+      <div class="columns">
+        <div v-if="view.monitoring">
+          <!-- The target's metrics are read against the response times. -->
+          <LatencyCard v-if="isAnswered && !folds.isOpen('times')" :with-service="overview.matters.serviceTime" />
+          <TargetCard :monitoring="view.monitoring" :chosen="evidence" />
+        </div>
+        <div v-if="curve"><CurveCard :curve="curve" /></div>
+      </div>
+    </FoldSection>
+    <FoldSection
+      v-if="(isScript && shown.metrics) || view.scriptLog"
+      :folds="folds"
+      name="script"
+      :title="t('fold.script')"
+    >
+      <MetricsCard v-if="shown.metrics" :metrics="shown.metrics" />
+      <LogCard :view="view" />
+    </FoldSection>
+    <FoldSection
+      :folds="folds"
+      name="generators"
+      :title="t('run.generators')"
+      :summary="overview.generator.text"
+      :tone="overview.matters.generator ? 'warn' : undefined"
+    >
+      <GeneratorsCard class="untitled" :view="view" :rows="generators" />
+    </FoldSection>
+  </div>
+</template>
+
+<style scoped>
+.details {
+  flex: none;
+  margin-top: 6px;
+}
+.columns {
+  display: grid;
+  grid-auto-flow: column;
+  grid-template-columns: minmax(0, 1fr);
+  grid-auto-columns: 384px;
+  gap: var(--gap);
+}
+.columns > div {
+  display: flex;
+  flex-direction: column;
+  gap: var(--gap);
+  min-width: 0;
+}
+@media (max-width: 1100px) {
+  .columns {
+    grid-auto-flow: row;
+  }
+}
+.columns:has(.enlarged) {
+  grid-auto-flow: row;
+}
+</style>
