@@ -1,6 +1,7 @@
 import { fromBase64 } from '../../../shared/base64.ts'
 import { cdfOf, LISTED_SHARES, timeOfShare, type Cdf } from '../../../shared/charts/cdf.ts'
 import { latencySteps } from '../../../shared/charts/line-steps.ts'
+import { widePoints } from '../../../shared/charts/wide-points.ts'
 import type { Comparison } from '../../../shared/compare/compare.ts'
 import type { Catalog, Language } from '../../../shared/messages/message.ts'
 import { Histogram } from '../../../shared/results/histogram.ts'
@@ -39,7 +40,8 @@ export type LineStat = (typeof LINE_STATS)[number]
 
 export function lineOf(points: readonly Point[]): RunLine {
   const { spanMs, joined } = joinSeconds(points)
-  const steps = latencySteps(joined, spanMs)
+  const wide = widePoints(points, { range: { fromMs: 0, toMs: points.at(-1)?.atMs ?? 0 } })
+  const steps = wide.spanMs > spanMs ? latencySteps(wide.points, wide.spanMs) : latencySteps(joined, spanMs)
   const column = (stat: LineStat): (number | null)[] =>
     steps.map(({ point }) => (point?.[stat] == null ? null : Number(point[stat].toPrecision(4))))
   return { atMs: steps.map(({ x }) => x), p50: column('p50'), p99: column('p99') }

@@ -1,5 +1,6 @@
 import { latencyColumns, monitoredColumns, type Column } from '../../../shared/charts/columns.ts'
 import { pointAt } from '../../../shared/charts/plot-box.ts'
+import { widePoints } from '../../../shared/charts/wide-points.ts'
 import type { ComparedSeries } from '../../../shared/compare/series.ts'
 import { latency } from '../../../shared/format.ts'
 import type { Language } from '../../../shared/messages/message.ts'
@@ -19,9 +20,15 @@ export interface Overlay {
 type Runs = readonly (readonly Point[])[]
 
 export function latencyOverlay(runs: Runs, stat: 'p50' | 'p99'): Overlay {
-  const lines = runs.map((points) => {
-    const { x, columns } = latencyColumns(points, 1000, MAX_COLUMNS)
-    return { x, values: columns[stat], textAt: (atMs: number) => latency(secondAt(points, atMs)?.[stat] ?? null) }
+  const range = { fromMs: 0, toMs: endOf(runs) }
+  const lines = runs.map((seconds) => {
+    const { points, spanMs } = widePoints(seconds, { range })
+    const { x, columns } = latencyColumns(points, spanMs, MAX_COLUMNS)
+    const textAt = (atMs: number): string => {
+      const second = secondAt(seconds, atMs)
+      return latency((second && points.find((point) => point.atMs >= second.atMs))?.[stat] ?? null)
+    }
+    return { x, values: columns[stat], textAt }
   })
   return {
     lines,
