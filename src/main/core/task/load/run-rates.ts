@@ -114,7 +114,9 @@ export function begunRate(basis: RateBasis): number | undefined {
  */
 function steadyCount({ planned, answered, missed, minMs, trend }: RateBasis, ms: number): number {
   const inProgress = (planned * (trend?.meanMs ?? minMs)) / ms
-  return Math.min(planned - missed, answered + 2 + STANDARD_ERRORS * Math.sqrt(inProgress))
+  const atMost = answered + 2 + STANDARD_ERRORS * Math.sqrt(inProgress)
+  // Far behind, the benefit of the doubt changes no verdict, and would only overstate what the target handled.
+  return atMost < 0.9 * (planned - missed) ? answered : Math.min(planned - missed, atMost)
 }
 
 /**

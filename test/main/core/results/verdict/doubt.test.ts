@@ -284,6 +284,17 @@ test('a warning does not give the means of a ramp as what the target handled', (
   expect(summaryFor(run).ending.warnings[0].text).toMatch(/^The target did not keep up with a rate of up to 200 req\/s/)
 })
 
+test('a level of a search that is far too high has the rate that the target handled', () => {
+  const load = { rate: 32, duration: '10s' }
+  const run = new RunAggregate(spec(load, []), { ...compileLoad(load), isSteady: true })
+  for (let s = 0; s < 8; s++) {
+    const one = sample(s, { response: times(20, 3_000_000) })
+    run.add('a', { ...one, tally: { ...one.tally, planned: 32, started: 32 } })
+    run.closeSecond(s)
+  }
+  expect(run.totals().achievedRate).toBe(20)
+})
+
 test('a value without the generator delay is never higher than the real one', () => {
   const answers = fc.array(
     fc.record({
