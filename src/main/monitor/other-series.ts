@@ -32,7 +32,7 @@ interface Metric {
 }
 
 const NEVER = /_(?:bucket|created|info)$|bytes|^go_(?:memstats|gc)_|^promhttp_|^scrape_/
-const TIME = /seconds|duration|latency|time(?!_?out|s_|r)|millis|_ms(?:_|$)|nanos|micros/
+const TIME = /seconds|duration|latency|(?<!run|real)time(?!_?out|s_|r)|millis|_ms(?:_|$)|nanos|micros/
 const NO_WAIT = /cpu|idle|uptime|timestamp|_gc_|scrape|_count$|_calls_total$/
 /** Limits, records, rates and spare capacity. */
 const NO_COUNT =

@@ -28,6 +28,7 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
   readonly #runs: Map<string, RunManager>
   readonly #wholes: Map<string, WholeRun>
   readonly #distributor: Distributor
+  readonly #monitors: RunMonitors
   readonly #results: ResultProcessor
   readonly #clock: RunClock
   /**
@@ -57,6 +58,7 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
       clock: this.#clock,
       onChange,
     })
+    this.#monitors = new RunMonitors(deps, this.#runs, this.#wholes, () => this.distributeNow())
     this.#results = new ResultProcessor(
       deps,
       { active, wholes, ended: endedRuns },
@@ -128,6 +130,7 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
     this.#followClock()
     if (this.clusterNodes.hasMemberList) await this.#nodeCommands.carryOut()
     if (!signal.aborted && this.#pendingTasks !== null) await this.#distributor.distribute(this.#pendingTasks)
+    this.#monitors.follow()
   }
 
   #followClock(): void {
@@ -150,12 +153,11 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
   }
 
   #processResults(signal: AbortSignal): Promise<void> {
-    const monitors = new RunMonitors(this.deps, this.#runs, this.#wholes)
     return rounds(
       async () => {
         this.#followClock()
         await this.#results.process()
-        monitors.follow()
+        this.#monitors.follow()
         if (this.#results.isBehind) this.#processNow()
       },
       {
@@ -167,6 +169,6 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
           return this.deps.cluster.watch('results', wake)
         },
       },
-    ).finally(() => monitors.close())
+    ).finally(() => this.#monitors.close())
   }
 }

@@ -16,15 +16,25 @@ export class RunMonitors {
   readonly #runs: ReadonlyMap<string, RunManager>
   readonly #wholes: ReadonlyMap<string, WholeRun>
   readonly #watched = new Map<MonitoredSeries, { watching: Watching | null; isAligned: boolean }>()
+  readonly #onFirstReadings: () => void
+  #isClosed = false
 
-  constructor(deps: MasterDeps, runs: ReadonlyMap<string, RunManager>, wholes: ReadonlyMap<string, WholeRun>) {
+  /** @param onFirstReadings is called when all monitors of a run have been read, which its start waits for. */
+  constructor(
+    deps: MasterDeps,
+    runs: ReadonlyMap<string, RunManager>,
+    wholes: ReadonlyMap<string, WholeRun>,
+    onFirstReadings: () => void,
+  ) {
     this.#deps = deps
     this.#runs = runs
     this.#wholes = wholes
+    this.#onFirstReadings = onFirstReadings
   }
 
   /** Starts to watch new runs, and stops for those that have ended. It waits for nothing. */
   follow(): void {
+    if (this.#isClosed) return
     const active = new Map([
       ...[...this.#runs.values()].map(({ run, aggregate }) => [aggregate.gauges.monitored, run.state.run] as const),
       ...[...this.#wholes.values()].map(({ run, monitored }) => [monitored, run] as const),
@@ -42,17 +52,23 @@ export class RunMonitors {
   }
 
   close(): void {
+    this.#isClosed = true
     for (const series of this.#watched.keys()) this.#stop(series)
   }
 
   #start({ id, spec }: Run, series: MonitoredSeries): Watching | null {
     const { watchMonitors } = this.#deps
     if (watchMonitors !== undefined)
-      return watchMonitors(spec, id, (reading) => series.add(reading, reading.at - (this.#startOf(id) ?? reading.at)))
+      return watchMonitors(spec, id, (reading) => {
+        const { wereRead } = series
+        series.add(reading, reading.at - (this.#startOf(id) ?? reading.at))
+        if (!wereRead && series.wereRead) this.#onFirstReadings()
+      })
     for (const { name } of spec.monitors ?? []) {
       const problem = msg('monitored.notStarted', { name, reason: msg('monitored.notWatched') })
       series.add({ monitor: name, values: [], recognized: [], failed: true, problem, text: problem.text }, 0)
     }
+    this.#onFirstReadings()
     return null
   }
 

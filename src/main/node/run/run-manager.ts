@@ -195,7 +195,8 @@ export class RunManager implements ScenarioRun {
   /** Takes the next step that the nodes are ready for. Scenario runs are started by `WholeRun`. */
   next(round: Round): void {
     const { phase, run } = this.run.state
-    if (phase === 'prepare' && run.scenarioOf === undefined) prepareStart(this.run, round)
+    if (phase === 'prepare' && run.scenarioOf === undefined)
+      prepareStart(this.run, round, this.aggregate.gauges.monitored)
     else if (phase === 'run') this.#shares.next(this.run, round)
     this.run.confirmCommand(this.#deps.term.lease.epoch)
   }

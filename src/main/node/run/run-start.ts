@@ -10,6 +10,7 @@ import {
   type ActiveRunState,
   type Participant,
 } from './active-run-state.ts'
+import type { MonitoredSeries } from '../../core/results/counting/monitored-series.ts'
 import type { ActiveRun } from './active-run.ts'
 import { lackOfWorkers } from './required-workers.ts'
 import type { Round } from './round.ts'
@@ -21,14 +22,19 @@ import { LONGEST_LEAD_MS } from '../common/run-times.ts'
  */
 const REPORTS_WITHIN_MS = 10_000
 const READY_WITHIN_MS = 20_000
+/** How long the start waits for the first reading of the monitors, which shows the target without the load, ms. */
+const MONITORS_WITHIN_MS = 3000
 /** The start of many scenarios takes longer to reach the engines, so it is planned later. */
 const FEW_SCENARIOS = 8
 const LEAD_MS_PER_SCENARIO = 10
 
+type Monitored = Pick<MonitoredSeries, 'wereRead'> | null
+
 /** Starts a run when all nodes are ready, see {@link getReady}. */
-export function prepareStart(run: ActiveRun, round: Round): void {
+export function prepareStart(run: ActiveRun, round: Round, monitored: Monitored = null): void {
   waitWhilePreparing([run], round)
-  if (getReady(run, round)) run.begin(round.now, round.leadTimes(run.state).startMs)
+  if (getReady(run, round) && !awaitsMonitors(run, round, monitored))
+    run.begin(round.now, round.leadTimes(run.state).startMs)
 }
 
 /**
@@ -37,7 +43,7 @@ export function prepareStart(run: ActiveRun, round: Round): void {
  * @param runs the scenario runs that have not ended.
  * @param scenarios number of scenarios of the task.
  */
-export function startTogether(runs: readonly ActiveRun[], scenarios: number, round: Round): void {
+export function startTogether(runs: readonly ActiveRun[], scenarios: number, round: Round, monitored: Monitored): void {
   if (runs.some(({ state }) => state.refusal !== undefined)) return
   const waiting = runs.filter(({ state }) => state.phase === 'prepare')
   waitWhilePreparing(waiting, round)
@@ -46,11 +52,16 @@ export function startTogether(runs: readonly ActiveRun[], scenarios: number, rou
   // Some nodes may have begun already, if the previous master started the run but could not save that. The others then
   // use the same start time.
   const begun = runs.find(({ state }) => hasBegun(state))?.state
+  if (begun === undefined && ready.some((run) => awaitsMonitors(run, round, monitored))) return
   const ofNodesMs = Math.max(...ready.map(({ state }) => round.leadTimes(state).startMs))
   const leadMs = Math.min(LONGEST_LEAD_MS, ofNodesMs + Math.max(0, scenarios - FEW_SCENARIOS) * LEAD_MS_PER_SCENARIO)
   for (const run of ready)
     if (begun === undefined) run.begin(round.now, leadMs)
     else run.begin(begun.startAt, 0, begun.run.startedAt)
+}
+
+function awaitsMonitors({ state }: ActiveRun, { now }: Round, monitored: Monitored): boolean {
+  return monitored?.wereRead === false && now - state.openedAt < MONITORS_WITHIN_MS
 }
 
 function waitWhilePreparing(runs: readonly ActiveRun[], { now }: Round): void {

@@ -139,7 +139,7 @@ export class WholeRun {
   prepareStart(round: Round, isSynced: (run: ActiveRun) => boolean): void {
     const runs = this.#scenarios.flatMap(({ run }) => (run?.state.run.endedAt === null ? [run] : []))
     if (runs.some(({ state }) => state.phase === 'prepare') && runs.every(isSynced))
-      startTogether(runs, this.#scenarios.length, round)
+      startTogether(runs, this.#scenarios.length, round, this.monitored)
   }
 
   /** Whether a scenario run was saved after this parent run was last saved. */

@@ -55,6 +55,10 @@ describe('the place where requests wait, on a service that is not in the table',
     for (const load of [LOADS.users, LOADS.stalls]) expect(textOf(load, { metrics })).toContain(sentence)
   })
 
+  it('is found if the first reading is late, and falls into a stall', () => {
+    expect(textOf(LOADS.stalls, { firstRead: 8 })).toContain('gate_waiters held about')
+  })
+
   it('is found behind a backlog that grows from the start', () => {
     const metrics: Simulation['metrics'] = ({ queued, working }) => gauge('gate_in_flight', queued + working)
     expect(textOf(LOADS.constant, { metrics })).toContain('gate_in_flight rose')

@@ -19,6 +19,8 @@ export interface Simulation {
   stalls?: [from: number, to: number][]
   /** The lines of its exporter that have to do with requests. */
   metrics?: (state: { queued: number; working: number; waitedMs: number }) => string
+  /** The first second in which the monitor answers. */
+  firstRead?: number
   /** Further series, which drift and jump at random. */
   noise?: number
 }
@@ -71,7 +73,7 @@ export function simulated(simulation: Simulation): Timeline {
     seconds,
     fastestMs: { [pauseMs === undefined ? '' : 'order']: fastest },
   }
-  return withFound(timeline, (second) => [['shop', textAt(second)]])
+  return withFound(timeline, (second) => (second < (simulation.firstRead ?? 0) ? [] : [['shop', textAt(second)]]))
 }
 
 function requestsOf(simulation: Simulation, random: () => number): Request[] {

@@ -26,7 +26,7 @@ function report(id: string, changes: Partial<WorkReport> = {}): void {
   onChange.mockClear()
 }
 
-function prepareAt(now: number, nodeIds: readonly string[], stamp: Stamp = STAMP): void {
+function prepareAt(now: number, nodeIds: readonly string[], stamp: Stamp = STAMP, wereRead = true): void {
   const nodes = new ClusterNodes(TIMINGS)
   nodes.update(
     nodeIds.map((id) => ({ info: nodeOf(id), connected: null })),
@@ -42,7 +42,7 @@ function prepareAt(now: number, nodeIds: readonly string[], stamp: Stamp = STAMP
     self: 'a',
     runs: [run.state],
   })
-  prepareStart(run, round)
+  prepareStart(run, round, { wereRead })
 }
 
 describe('a run that has not started when a new master takes over', () => {
@@ -61,6 +61,15 @@ describe('a run that has not started when a new master takes over', () => {
     expect([run.state.phase, onChange.mock.calls.length]).toEqual(['prepare', 0])
     prepareAt(NOW, ['a', 'b'])
     expect([run.state.phase, run.state.startAt, onChange.mock.calls.length]).toEqual(['run', NOW + 1000, 1])
+  })
+
+  test('waits for the first reading of its monitors, but for no more than 3 s', () => {
+    report('a')
+    report('b')
+    prepareAt(NOW, ['a', 'b'], STAMP, false)
+    expect(run.state.phase).toBe('prepare')
+    prepareAt(NOW + 1000, ['a', 'b'], STAMP, false)
+    expect(run.state.phase).toBe('run')
   })
 
   test('uses the start time that a node already follows', () => {

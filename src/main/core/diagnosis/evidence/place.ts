@@ -56,6 +56,7 @@ const GAUGE_MARGIN = 0.12
 const FIT_TOLERANCE = 0.12
 /** With fewer requests waiting, any series may fit by chance. */
 const MIN_WAITING = 2
+const MIN_UNKNOWN_QUEUE = 5
 /** The healthy seconds before a knee that say how high a series was by then. */
 const RECENT_SECONDS = 8
 
@@ -149,8 +150,8 @@ export class Places {
     const { after, symptom } = this.#slowdown
     const responses = after.map((second) => responsesIn(second, symptom.step))
     const ofStep = responses.map((one) => one && (one.completed * meanOf(one)) / 1000)
-    const fastestMs = this.#timeline.fastestMs?.[symptom.step ?? ''] ?? NaN
-    const isSlow = mean(responses.map((one) => one && meanOf(one))) > 1.5 * fastestMs
+    const isSlow =
+      mean(responses.map((one) => one && meanOf(one))) > 1.5 * (this.#timeline.fastestMs?.[symptom.step ?? ''] ?? NaN)
     const isFilled = (values: readonly (number | null | undefined)[], ours: number): boolean =>
       median(values) >= Math.max(MIN_WAITING, FITS.queue.least * ours) && median(values) <= FITS.queue.most * ours
     return this.#candidates(meaningOfSeries).filter(({ meaning, info, index }) => {
@@ -158,10 +159,12 @@ export class Places {
       if (meaning !== 'queue' || known(values).length < after.length / 2 || !isFilled(values, mean(ofStep)))
         return false
       if (info.signal !== undefined && info.signal !== 'queue.length') return true
+      if (isRate(info.name)) return isSlow
       // Any list of jobs may be that long. Ours was empty before the run, and filled at once.
-      const start = Math.ceil(after.length / 5)
-      const wasEmpty = isRate(info.name) || (info.usual ?? 0) <= 0.1 * median(values.slice(0, start))
-      return wasEmpty && (isSlow || isRate(info.name)) && isFilled(values.slice(0, start), mean(ofStep.slice(0, start)))
+      const start = Math.max(3, Math.ceil((2 * (this.#timeline.intervalsMs?.[info.monitor] ?? 0)) / 1000))
+      const wasEmpty = (info.usual ?? 0) <= 0.1 * median(values.slice(0, start))
+      const isLong = Math.min(median(values), mean(ofStep)) >= MIN_UNKNOWN_QUEUE
+      return wasEmpty && isSlow && isLong && isFilled(values.slice(0, start), mean(ofStep.slice(0, start)))
     })
   }
 
@@ -189,7 +192,11 @@ export class Places {
     const isKnown = ({ info }: Holder): boolean => info.signal !== undefined
     // A counter of the waits that ended is uneven, but it cannot drift.
     const toleranceOf = (one: Holder): number => (isKnown(one) || isRate(one.info.name) ? 1 : FIT_TOLERANCE)
-    return candidates.filter((one, i) => fits[i]! >= highest(fits) - toleranceOf(one))
+    // A rough fit of a small series must not hide the close fit of a large one, which also holds other traffic.
+    const isOutdone = (one: Holder, fit: number): boolean =>
+      toleranceOf(one) < 1 &&
+      candidates.some((other, k) => other.meaning === one.meaning && 1 - fit > 3 * (1 - fits[k]!) + 0.02)
+    return candidates.filter((one, i) => fits[i]! >= highest(fits) - toleranceOf(one) && !isOutdone(one, fits[i]!))
   }
 
   /** How closely a series follows our figures. NaN if it does not hold them. */
@@ -198,7 +205,8 @@ export class Places {
     const values = seconds.map(({ monitored }) => monitored?.[index] ?? NaN)
     // A series that was found during the run has no values from before that.
     const stored = values.findIndex((value) => !Number.isNaN(value))
-    if (info.usual !== undefined) values.fill(info.usual, 0, Math.max(0, stored))
+    if (info.usual !== undefined) for (let i = 0; i < stored; i++) if (this.#isSlow[i] !== true) values[i] = info.usual
+    if (known(values.filter((_, i) => this.#isSlow[i])).length < this.#slowdown.after.length / 3) return NaN
     const inSlow = (all: readonly number[]): number =>
       mean(all.filter((_, i) => this.#isSlow[i] === true && !Number.isNaN(values[i]! + ours[i]!)))
     const [held, waiting] = [inSlow(values), inSlow(ours)]
@@ -209,7 +217,8 @@ export class Places {
     if (!(waiting >= least && share >= fit.least && share <= fit.most && before <= MOST_USUAL[meaning] * held))
       return NaN
     const reach = Math.max(1, Math.round((intervalsMs?.[info.monitor] ?? 1000) / 1000)) + 1
-    const found = correlation(smoothed(values, reach), smoothed(ours, reach))
+    const whereKnown = ours.map((count, i) => (Number.isNaN(values[i]) ? NaN : count))
+    const found = correlation(smoothed(values, reach), smoothed(whereKnown, reach))
     // A gauge has no excuse for noise.
     const isGauge = info.signal === undefined && !isRate(info.name)
     return found >= fit.correlation + (isGauge ? GAUGE_MARGIN : 0) ? found : NaN

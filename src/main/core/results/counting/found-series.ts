@@ -30,6 +30,7 @@ interface Candidate {
   /** Its level in healthy seconds, and its mean distance from that. */
   usual: number
   noise: number
+  healthySeconds: number
   isStored: boolean
 }
 
@@ -83,7 +84,8 @@ export class FoundSeries {
     for (let turn = 0; turn < BEST; turn++)
       for (const candidate of best.flatMap((ofMonitor) => ofMonitor[turn] ?? []))
         if (!candidate.isStored && this.#stored < Math.min(MAX_FOUND, most)) this.#store(candidate)
-    const isHealthy = requests.waiting < MIN_WAITING && requests.failed < MIN_WAITING
+    // Until there is a usual time, no second is known to be healthy.
+    const isHealthy = this.#usualMs < Infinity && Math.max(requests.waiting, requests.failed) < MIN_WAITING
     const stored: [SeriesInfo, number][] = []
     for (const { candidates, values } of all)
       for (let i = 0; i < values.length && i < candidates.length; i++) {
@@ -137,15 +139,22 @@ function candidateOf(info: SeriesInfo, usual: number): Candidate {
     isRequestTime: info.unit === '' && isOwnRequestTime(info.name),
     usual,
     noise: 0,
+    healthySeconds: 0,
     isStored: false,
   }
 }
 
-/** While the target is slow, the usual level can only fall. That is all there is to learn from a run that begins slow. */
+/**
+ * The first value is from before the load, so that of the first healthy second replaces it. While the target is slow, the usual
+ * level can only fall. That is all there is to learn from a run that begins slow.
+ */
 function learn(candidate: Candidate, value: number, isHealthy: boolean): void {
   const { usual, noise } = candidate
-  if (isHealthy || value < usual) candidate.usual = usual + WEIGHT * (value - usual)
-  if (isHealthy) candidate.noise = noise + WEIGHT * (Math.abs(value - usual) - noise)
+  if (isHealthy) {
+    const weight = Math.max(WEIGHT, 1 / ++candidate.healthySeconds)
+    candidate.usual = usual + weight * (value - usual)
+    if (weight < 1) candidate.noise = noise + WEIGHT * (Math.abs(value - usual) - noise)
+  } else if (value < usual) candidate.usual = candidate.healthySeconds === 0 ? value : usual + WEIGHT * (value - usual)
 }
 
 /** The series of a monitor that fit a second best. */
@@ -162,7 +171,7 @@ function bestOf(candidates: readonly Candidate[], values: Float32Array, requests
       if (value - usual > 3 * noise && isAbout(value - usual, failed)) counting.push({ candidate, value })
     } else if (hasRisen && isAbout(value - usual, waiting)) holding.push({ candidate, value })
     // An overload from the start has no usual time, but its queue holds much of what is in progress.
-    else if (hasRisen && rank === 0 && value >= MIN_WAITING && isAbout(value, inProgress))
+    else if (rank === 0 && hasRisen && value >= MIN_WAITING && isAbout(value, inProgress))
       holding.push({ candidate, value })
     // A service that still has only its usual number in progress is not where they wait.
     else if (candidate.isRequestTime && waiting >= MIN_WAITING && value > 0) working.push({ candidate, value })

@@ -76,6 +76,11 @@ export class MonitoredSeries {
     this.#found = new FoundSeries(this.#table.series, (info) => this.#table.indexOf(info) !== undefined)
   }
 
+  /** Whether each monitor has answered or failed at least once. */
+  get wereRead(): boolean {
+    return this.#monitors.every(({ reads }) => reads > 0)
+  }
+
   /** @param atMs when it was taken, ms of the run. */
   add({ monitor: name, values, recognized, others, failed, problem, text }: MonitorReading, atMs: number): void {
     const monitor = this.#monitors.find((one) => one.name === name)

@@ -16,7 +16,7 @@ export const MOST_USUAL: Record<Meaning, number> = { queue: 0.2, progress: 0.5, 
 const words = (list: string): RegExp => new RegExp(`(?<![a-z])(?:${list})(?![a-z])`)
 
 const QUEUE = words(
-  '\\w*queue[ds]?\\w*|wait(?:s|ing|ers|ed)?|\\w+wait|pending|backlog|blocked|lock|acquire|acquisition|delayed|deferred|sleep',
+  '\\w*queue[ds]?\\w*|wait(?:s|ing|ers|ed)?|\\w+wait|pending|backlog|blocked|lock|acquire|acquisition|delayed|deferred',
 )
 const PROGRESS = words(
   'in_?flight|in_?progress|active|running|busy|current|concurren(?:t|cy)|outstanding|processing|executing|in_?use|requests?|rq|queries|calls',
