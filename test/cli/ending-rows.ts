@@ -60,14 +60,19 @@ const unanswered = {
 }
 
 export const BY_CAUSE: Record<Cause, Row> = {
-  'thresholds-met': { ...passed, script: `${options()}${GET}export function teardown() {}`, junit: [], says: /is met/ },
+  'thresholds-met': {
+    ...passed,
+    script: `${options()}${GET}export function teardown() {}`,
+    junit: [],
+    says: /(is|was) met/,
+  },
   'no-thresholds': {
     task: { thresholds: [] },
     code: 0,
     label: 'Finished',
     verdict: 'no-thresholds',
     junit: [],
-    says: /No thresholds/,
+    says: /No thresholds|no goals/,
   },
   'threshold-failed': {
     ...failed,
@@ -140,7 +145,7 @@ export const BY_CAUSE: Record<Cause, Row> = {
     code: 97,
     label: 'Worse than the baseline',
     junit: ['failure baseline'],
-    says: /worse than the baseline: p50 .* → /,
+    says: /worse than (the baseline: p50|before\.) .* → /,
   },
   'counts-differ': {
     ...untrusted,

@@ -55,7 +55,7 @@ test('profiles and factors are named, have their own baseline and trend, and lea
   const { stdout, stderr } = await stampede(...smoke, 'last', '-o', 'report.html', '--lang', 'zh-CN')
   expect(stderr).toContain('no earlier run of "shop" (Smoke test)')
   expect(stdout).toContain('冒烟测试')
-  expect(readFileSync(join(options.cwd, 'report.html'), 'utf8')).toContain('<dd>冒烟测试</dd>')
+  expect(readFileSync(join(options.cwd, 'report.html'), 'utf8')).toContain('<span>冒烟测试</span>')
   expect((await stampede(...smoke, own.run.id)).stderr).toContain('that run was "Planned load"')
   expect((await stampede('history')).stdout).toMatch(/\[Smoke test\]\n.*shop\n.*\[Load × 3\]\n/)
   expect(JSON.parse((await stampede('trend', 'shop', '--json')).stdout)).toMatchObject({

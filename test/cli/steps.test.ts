@@ -71,12 +71,12 @@ test('--explain shows the extractions and checks of each step without secrets, a
 test('the summary lists the steps in a table and names the step of each error', async () => {
   const { code, stdout } = await runCommand(['run', task, '-Q', '--allow-saturated'], options)
   const lines = stdout.split('\n')
-  const head = lines.findIndex((line) => /^ {3}steps +requests +failed +p50 +p99 +p99 service$/.test(line))
+  const head = lines.findIndex((line) => /^ {3}steps +executed +failed +p50 +p95 +p99\b/.test(line))
   expect(head, stdout).toBeGreaterThan(0)
   const time = String.raw`[\d.]+ (?:µs|ms|s)`
   const rows = lines
     .slice(head + 1, head + 5)
-    .map((line) => new RegExp(`^ +(\\w+) +(\\d+) +(\\d+) +${time} +${time} +${time}$`).exec(line)?.slice(1))
+    .map((line) => new RegExp(`^ +(\\w+) +(\\d+) +(\\d+) +${time} +${time} +${time}`).exec(line)?.slice(1))
   expect(rows, stdout).toEqual([
     ['login', '40', '0'],
     ['list', '40', '0'],

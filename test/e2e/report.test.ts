@@ -13,6 +13,7 @@ import { holdRefusingPort } from '../support/refusing-port.ts'
 import { violations } from './axe.ts'
 import { browser, open } from './host.ts'
 import { openSections } from './sections.ts'
+import { runOfSteps, stepsOf } from '../shared/compare/simulated-steps.ts'
 import { shopWithSteps } from '../shared/stepped-run.ts'
 import { diagnosedRun } from '../main/report/monitored-run.ts'
 
@@ -52,6 +53,12 @@ async function writeReport(name: string, summary: Summary, ...flags: string[]): 
   return to
 }
 
+/** Also works without the script of the report. */
+async function openFolds(page: Page): Promise<void> {
+  const closed = page.locator('.fold:not([open]) > summary')
+  while ((await closed.count()) > 0) await closed.first().click()
+}
+
 const figures = (page: Page): Promise<string[]> => page.locator('.tiles .figure').allInnerTexts()
 
 test('a report has the same values as the console, the terminal and --json', async () => {
@@ -62,7 +69,8 @@ test('a report has the same values as the console, the terminal and --json', asy
   const summary = JSON.parse(ended.stdout) as Summary
   const shown = await runCli(['history', summary.run.id, '--lang', 'en'], { dataDir: folder.path })
   const { page, complaints } = await openReport(html)
-  const [, p50 = '', p95 = '', p99 = '', errors = ''] = await figures(page)
+  const [, p95 = '', errors = ''] = await figures(page)
+  const [p50 = '', , , p99 = ''] = await page.locator('section:has(#slowest) td').allInnerTexts()
   expect(complaints).toEqual([])
   const compact = (text: string): string => text.replace(/\s+/g, '')
   const { responseTime } = summary
@@ -84,11 +92,12 @@ test('a report has the same values as the console, the terminal and --json', asy
   }
 })
 
-test('the report of a run of one hour has no errors, meets WCAG 2.2 AA in both themes, and has about 600 KB', async () => {
+test('the report of a run of one hour has no errors, meets WCAG 2.2 AA in both themes, and has about 700 KB', async () => {
   const path = await writeReport('hour', syntheticSummary(3600))
-  expect(readFileSync(path).length).toBeLessThan(650_000)
+  expect(readFileSync(path).length).toBeLessThan(720_000)
   for (const colorScheme of ['light', 'dark'] as const) {
     const { page, complaints } = await openReport(path, { colorScheme })
+    await openFolds(page)
     await page.locator('details.samples summary').click()
     expect(await violations(page), colorScheme).toEqual([])
     expect(complaints).toEqual([])
@@ -99,7 +108,8 @@ test('the report of a run of one hour has no errors, meets WCAG 2.2 AA in both t
 test('a report shows its charts without JavaScript', async () => {
   const path = await writeReport('still', syntheticSummary(60))
   const { page } = await openReport(path, { javaScriptEnabled: false })
-  expect(await page.locator('svg[data-chart]').count()).toBe(4)
+  await openFolds(page)
+  expect(await page.locator('svg[data-chart]').count()).toBe(5)
   const box = await page.locator('svg[data-chart="latency"] .line.p99').boundingBox()
   expect(box?.width).toBeGreaterThan(700)
   expect(await page.getByRole('button').count()).toBe(0)
@@ -108,6 +118,7 @@ test('a report shows its charts without JavaScript', async () => {
 test('a report can change its language, zoom, sort, show single seconds and export its data', async () => {
   const { page, complaints } = await openReport(await writeReport('lively', syntheticSummary(300)))
   const english = await figures(page)
+  await page.getByRole('button', { name: 'Open or close all details' }).click()
   await page.getByRole('button', { name: '中文' }).click()
   expect(await page.locator('html').getAttribute('lang')).toBe('zh-CN')
   expect(await page.locator('main').innerText()).toContain('未通过')
@@ -120,13 +131,14 @@ test('a report can change its language, zoom, sort, show single seconds and expo
   if (box === null) throw new Error('The chart has no place.')
   await page.mouse.move(box.x + 300, box.y + 80)
   expect(await chart.locator('.tip').innerText()).toMatch(/p99\s+[\d.]+ ms/)
-  expect(await page.locator('.cross:not([hidden])').count()).toBe(4)
+  expect(await page.locator('.cross:not([hidden])').count()).toBe(5)
   await page.mouse.down()
   await page.mouse.move(box.x + 500, box.y + 80, { steps: 4 })
   await page.mouse.up()
   const from = async (): Promise<number> =>
     Number(await page.locator('svg[data-chart="latency"]').getAttribute('data-from'))
   await expect.poll(from).toBeGreaterThan(60_000)
+  expect(Number(await page.locator('svg[data-chart="overview"]').getAttribute('data-from'))).toBe(await from())
   await chart.focus()
   await page.keyboard.press('Escape')
   await expect.poll(from).toBe(0)
@@ -194,22 +206,23 @@ test('a report escapes all texts of the results, and sends no requests', async (
   })
   const { page, complaints } = await openReport(path)
   const broken = (): Promise<unknown> => page.evaluate(() => (window as unknown as { broken?: unknown }).broken)
+  await openFolds(page)
   await page.locator('details.samples summary').click()
   await page.locator('[data-plot="rate"][data-label]').hover()
   await page.getByRole('button', { name: '中文' }).click()
   expect(await broken()).toBeUndefined()
-  expect(await page.locator('img, iframe, object, a, script:not(#data)').count()).toBe(1)
+  expect(await page.locator('img, iframe, object, a:not([href^="#fold-"]), script:not(#data)').count()).toBe(1)
   expect(complaints).toEqual([])
   await other.release()
 })
 
 test('a report prints on A4 without cutting charts at page breaks', async () => {
   const { page } = await openReport(await writeReport('paper', syntheticSummary(300)))
-  const pdf = (await page.pdf({ preferCSSPageSize: true })).toString('latin1')
+  await openFolds(page)
+  const pdf = (await page.pdf({ format: 'A4' })).toString('latin1')
   const pages = pdf.match(/\/Type\s*\/Page\b/g)?.length ?? 0
   expect(pages).toBeGreaterThanOrEqual(2)
-  expect(pages).toBeLessThanOrEqual(6)
-  expect(pdf).toMatch(/\/MediaBox\s*\[\s*0 0 59[45][\d.]* 84[12]/)
+  expect(pages).toBeLessThanOrEqual(7)
   await page.emulateMedia({ media: 'print' })
   const cut = await page
     .locator('.chart')
@@ -225,6 +238,7 @@ test('a report prints on A4 without cutting charts at page breaks', async () => 
 test('the steps of a report can be sorted, copied and charted', async () => {
   const path = await writeReport('steps', shopWithSteps(3, () => 400).summary)
   const { page, complaints } = await openReport(path, { permissions: ['clipboard-read', 'clipboard-write'] })
+  await openFolds(page)
   const steps = page.getByRole('region', { name: 'Steps and transactions' })
   await steps.getByRole('button', { name: 'p95' }).click()
   await steps.getByRole('button', { name: 'Copy as CSV' }).click()
@@ -240,22 +254,106 @@ test("a finding leads to the target's series, which share crosshair and zoom wit
   await page.getByRole('link', { name: 'Show chart' }).first().click()
   expect(await page.locator(':target').innerText()).toContain('<img src=x>')
   const chart = page.locator('[data-plot="series-8"]')
+  await chart.scrollIntoViewIfNeeded()
   const valuesOf = (selector: string, name: string): Promise<(string | null)[]> =>
     page
       .locator(selector)
       .evaluateAll((all, attribute) => [...new Set(all.map((one) => one.getAttribute(attribute)))], name)
-  const { x, y } = (await chart.boundingBox())!
-  await page.mouse.move(x + 260, y + 60)
+  const { x, y, width } = (await chart.boundingBox())!
+  const scale = width / 974
+  await page.mouse.move(x + 260 * scale, y + 60)
   expect(await chart.locator('.tip').innerText()).toMatch(/00:03\s+Queue length\s+3\s/)
-  expect(await valuesOf('#over-time .cross', 'x1')).toEqual(['262'])
+  expect(await valuesOf('.fold .cross', 'x1')).toEqual(['262'])
   await page.mouse.down()
-  await page.mouse.move(x + 510, y + 60)
+  await page.mouse.move(x + 510 * scale, y + 60)
   expect(await chart.locator('.tip').innerText()).toMatch(/Queue length\s+–/)
   await page.mouse.up()
   await page.getByRole('button', { name: 'Show all 9 charts' }).click()
   await page.getByRole('button', { name: '中文' }).click()
   expect(await page.locator('[data-chart^="series-"]').count()).toBe(9)
-  expect(await valuesOf('#over-time [data-chart]', 'data-from')).toEqual([expect.stringMatching(/^2\d{3}/)])
-  expect(await page.locator('.findings').innerText()).toContain('队列')
+  expect(await valuesOf('[data-chart]', 'data-from')).toEqual([expect.stringMatching(/^2\d{3}/)])
+  expect(await page.locator('.findings').first().innerText()).toContain('队列')
   expect(complaints).toEqual([])
+})
+
+/** A ramp that has all parts of the first screen, with more of each than there is room for. */
+async function crowdedReport(): Promise<string> {
+  const diagnosed = diagnosedRun()
+  const [before, now] = [20, 100].map((medianMs) => {
+    const steps = stepsOf(8, { medianMs }).map((step) => ({
+      ...step,
+      name: `POST /admin/shop/order/${step.name}/?next=/`,
+    }))
+    return runOfSteps(steps, medianMs)
+  }) as [Summary, Summary]
+  const text = 'writing: 7 of 54 iterations took longer than their pacing.'
+  const warnings = Array.from({ length: 3 }, () => ({ kind: 'pacing-missed' as const, text }))
+  const goal = (ms: number) => ({
+    expression: `p95<${ms}ms`,
+    value: 140,
+    unit: 'ms' as const,
+    ok: ms > 140,
+    failingSinceMs: null,
+  })
+  const base = join(folder.path, 'base.json')
+  writeFileSync(base, JSON.stringify(before))
+  const summary: Summary = {
+    ...now,
+    ending: { outcome: 'failed', cause: 'threshold-failed', warnings },
+    thresholds: [900, 800, 700, 600, 500, 400, 100].map(goal),
+    diagnosis: diagnosed.diagnosis,
+    monitoring: diagnosed.monitoring,
+  }
+  return writeReport('crowded', summary, '--baseline', base)
+}
+
+test('the first screen and the first printed page have the whole answer, in few words', async () => {
+  const { page, complaints } = await openReport(await crowdedReport(), { viewport: { width: 1366, height: 768 } })
+  const parts = [
+    'h1',
+    '.verdict',
+    '.tiles',
+    '[data-chart="overview"]',
+    '.findings',
+    ...['goals', 'slowest', 'change'].map((id) => `section:has(> #${id})`),
+  ]
+  const bottom = async (): Promise<number> => {
+    const boxes = await Promise.all(parts.map((part) => page.locator(part).first().boundingBox()))
+    return Math.max(...boxes.map((box) => box!.y + box!.height))
+  }
+  const wordsIn = async (selector: string): Promise<number> =>
+    (await page.locator(selector).allInnerTexts()).join(' ').match(/\S*[\p{L}\d]\S*/gu)!.length
+  expect(await bottom()).toBeLessThanOrEqual(768)
+  expect(await page.locator('section:has(> #goals) tr').first().innerText()).toMatch(/✕\s*p95 < 100 ms/)
+  expect(await wordsIn('header, .verdict, .tiles, .chart-notes, .reasons')).toBeLessThanOrEqual(150)
+  expect(await wordsIn('main')).toBeLessThan(400)
+  await page.locator('[data-plot="overview"][data-label]').hover()
+  expect(await page.locator('.tip').innerText()).toMatch(/Median\s+[\d.]+ ms/)
+  expect([...complaints, ...(await violations(page))]).toEqual([])
+  for (const format of ['A4', 'Letter'])
+    expect((await page.pdf({ format })).toString('latin1').match(/\/Type\s*\/Page\b/g), format).toHaveLength(1)
+  await page.getByRole('button', { name: '中文' }).click()
+  expect(await bottom()).toBeLessThanOrEqual(768)
+})
+
+test('a link opens its fold, and steps fold under their transaction', async () => {
+  const plain = syntheticSummary(20)
+  const step = (name: string, more: object) => ({ ...plain.steps[0]!, name, ...more })
+  const steps = [
+    ...['form', 'post'].map((name) => step(name, { within: 'Save' })),
+    step('query', { within: 'Search' }),
+    ...['Save', 'Search'].map((name) => step(name, { transaction: true })),
+  ]
+  const { page, complaints } = await openReport(await writeReport('folded', { ...plain, steps }))
+  expect(await page.locator('#errors').isVisible()).toBe(false)
+  await page.locator('.reasons').getByRole('link', { name: 'Details' }).click()
+  expect(await page.locator('#errors').isVisible()).toBe(true)
+  await page.locator('#fold-steps > summary').click()
+  const names = async (): Promise<string[]> =>
+    (await page.locator('.steps tbody th').allInnerTexts()).map((name) => name.replace(/[▸▾]\s*/, ''))
+  expect(await names()).toEqual(['Save', 'Search query'])
+  await page.getByRole('button', { name: 'Steps of Save' }).click()
+  await page.getByRole('button', { name: '中文' }).click()
+  expect(await names()).toEqual(['Save', 'form', 'post', 'Search query'])
+  expect([...complaints, ...(await violations(page))]).toEqual([])
 })

@@ -8,9 +8,12 @@ import { isForCurl, toCurl } from '../../shared/task/commands/to-curl.ts'
 import script from './client/main.ts?script'
 import { htmlDocument } from './html-document.ts'
 import { bodyOf } from './page/body.ts'
-import { packReport, type ReportInput, type TaskTexts } from './page/data.ts'
+import { packReport, type PlannedLoad, type ReportInput, type TaskTexts } from './page/data.ts'
 import { viewReport } from './page/view.ts'
 import { notesOf } from '../../shared/results/verdict/outcome.ts'
+import { progressOf, reachedLoad } from '../../shared/overview/reached-load.ts'
+import type { Summary } from '../../shared/results/summary.ts'
+import { plannedUsers } from '../../shared/results/views/planned-users.ts'
 import { variantName } from '../../shared/task/load/load-variant.ts'
 import { withWrittenLoads } from '../../shared/task/load/written-load.ts'
 
@@ -37,6 +40,11 @@ export function renderReport(input: ReportInput): string {
     data,
     script,
   })
+}
+
+export function plannedLoad(summary: Summary, spec: TaskSpec): PlannedLoad {
+  const progress = progressOf(summary)
+  return { load: reachedLoad(spec, progress), users: plannedUsers(spec, undefined, progress.scenarios, progress) }
 }
 
 /**

@@ -37,7 +37,12 @@ export async function exportRun(format: ExportFormat, source: ExportSource, opti
     case 'html':
       return (await import('./document.ts')).renderReport(await inputOf(source, options))
     case 'md':
-      return (await import('./markdown.ts')).markdownOf(summary, await comparisonOf(source), options.language)
+      return (await import('./markdown.ts')).markdownOf(
+        summary,
+        await comparisonOf(source),
+        options.language,
+        source.spec,
+      )
     case 'junit':
       return (await import('./junit.ts')).junitOf(summary)
     case 'csv':
@@ -85,11 +90,13 @@ async function inputOf(
   { language, now = Date.now(), zone = ownZone() }: ExportOptions,
 ): Promise<ReportInput> {
   const { summary, spec, note = '', tags = spec?.tags ?? {} } = source
-  const task = spec === null ? null : await (await import('./document.ts')).taskTexts(spec)
+  const { plannedLoad, taskTexts } = await import('./document.ts')
+  const task = spec === null ? null : await taskTexts(spec)
+  const planned = spec === null ? {} : { planned: plannedLoad(summary, spec) }
   const requests =
     spec === null ? [] : (await import('../../shared/results/views/request-bodies.ts')).failedRequests(spec, summary)
   const baseline = await comparisonOf(source)
-  return { summary, task, requests, baseline, note, tags, language, madeAt: now, zone }
+  return { summary, ...planned, task, requests, baseline, note, tags, language, madeAt: now, zone }
 }
 
 /** Compares the run with its baseline, with secrets masked. Null if there is no baseline. */

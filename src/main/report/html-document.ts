@@ -4,6 +4,7 @@ import type { Language } from '../../shared/messages/message.ts'
 import tokens from '../../shared/tokens.css?raw'
 import { SHADES } from './page/latency-charts.ts'
 import { html, jsonIn, Markup } from './page/markup.ts'
+import firstRules from './first-screen.css?raw'
 import rules from './report.css?raw'
 import stepRules from './step-table.css?raw'
 import targetRules from './target.css?raw'
@@ -57,7 +58,7 @@ const [fonts = '', dark = '', light = ''] = [
 ].map((block) => block.exec(tokens)?.[1])
 
 const STYLE =
-  `:root{${fonts}${light}}${shades(light)}@media screen and (prefers-color-scheme:dark){:root{${dark}}${shades(dark)}}${rules}${stepRules}${targetRules}`.replace(
+  `:root{${fonts}${light}}${shades(light)}@media screen and (prefers-color-scheme:dark){:root{${dark}}${shades(dark)}}${rules}${stepRules}${targetRules}${firstRules}`.replace(
     /\s*\n\s*/g,
     ' ',
   )

@@ -5,60 +5,114 @@ import { partsOf, shownVerdict } from '../../shared/compare/cannot-tell.ts'
 import { metricRows, partRows } from '../../shared/compare/part-rows.ts'
 import type { Comparison } from '../../shared/compare/compare.ts'
 import { bytes, count, elapsed, latency, percent, rate } from '../../shared/format.ts'
-import type { Language } from '../../shared/messages/message.ts'
-import { errorLabel, judgedLabel, thresholdValue } from '../../shared/results/views/labels.ts'
-import { allThresholds } from '../../shared/results/scenarios/all-thresholds.ts'
+import type { Language, MessageData } from '../../shared/messages/message.ts'
+import { errorLabel } from '../../shared/results/views/labels.ts'
 import { requestRateOf, unitOfSummary } from '../../shared/results/counting/iterations.ts'
-import { notesOf, outcomeOf } from '../../shared/results/verdict/outcome.ts'
+import { outcomeOf } from '../../shared/results/verdict/outcome.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import { statusesOf, statusList } from '../../shared/results/views/status-shares.ts'
-import { maskUrl } from '../../shared/task/masking.ts'
-import { generatorSentence, reportWords, type ReportWords } from './page/view.ts'
+import { isOwnLoad, variantName } from '../../shared/task/load/load-variant.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
+import { reportWords, type ReportWords } from './page/view.ts'
 import { OUTCOME_MARKS } from '../../shared/results/ending.ts'
 import { linesOfRun } from '../../shared/compare/step-changes.ts'
 import { stepHeads, type StepCell } from '../../shared/compare/step-table.ts'
 import { MAX_ROWS } from '../../shared/results/views/long-lists.ts'
-import { overviewOf } from './page/overview.ts'
+import { foldLines, openLines } from '../../shared/compare/step-folds.ts'
+import { factsOfSummary } from '../../shared/overview/run-facts.ts'
+import { loadOfSummary } from '../../shared/overview/reached-load.ts'
+import { overviewOf, type Overview } from '../../shared/overview/overview.ts'
+import { testedText } from './page/tested.ts'
 import { endedRequestsOf, failedShare } from '../../shared/results/failed-requests.ts'
 import { firstRedirects, redirectText } from '../../shared/results/redirects.ts'
 
-const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜' } as const
+const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜', pending: '⬜' } as const
 const MAX_ERRORS = 5
 const MAX_FINDING_CHARS = 4000
 
-/** The run as a comment for a pull request: verdict, thresholds, figures and errors. */
-export function markdownOf(summary: Summary, baseline: Comparison | null, language: Language): string {
+/** The run as a comment for a pull request: what the HTML report shows first, and then the details, folded. */
+export function markdownOf(
+  summary: Summary,
+  baseline: Comparison | null,
+  language: Language,
+  spec: TaskSpec | null = null,
+): string {
   const words = reportWords(language)
+  const sentence = (message: MessageData, text?: string): string => translate(language, message, text)
+  const overview = overviewOf(factsOfSummary(summary, loadOfSummary(summary, spec)), baseline, { words, sentence })
+  const { outcome, notes, generator, matters } = overview
   const { run } = summary
-  const outcome = outcomeOf(summary)
-  const parts = [
-    `### ${EMOJI[OUTCOME_MARKS[outcome].tone]} ${plain(run.name)}: ${words(`outcome.${outcome}`)}`,
-    plain(translate(language, summary.sentence)),
-    notesOf(summary)
-      .map((note) => `- ${note.isWarning ? '⚠️ ' : ''}${plain(translateField(language, note, 'text'))}`)
-      .join('\n'),
-    `${summary.scenarios === undefined ? code(`${run.method} ${maskUrl(run.target)}`) : words('report.scenarioCount', { count: summary.scenarios.length })}, ${elapsed(run.durationMs)}, ${words('report.run', { id: run.id })}`,
-    overviewOf(summary, baseline, words, (message) => translate(language, message))
-      .map(({ label, text }) => `- **${label}:** ${plain(text)}`)
-      .join('\n'),
-    findingRows(summary, words, language),
-    thresholdRows(summary, words),
+  const facts = [
+    code(testedText(summary, words)),
+    plain(run.environment ?? ''),
+    isOwnLoad(run) ? '' : plain(sentence(variantName(run))),
+    words('report.lasted', { duration: elapsed(run.durationMs) }),
+    words('report.run', { id: plain(run.id) }),
+  ]
+  const details = paragraphs([
+    plain(overview.limit),
     scenarioRows(summary, words),
     baseline === null ? figures(summary, words) : comparedFigures(baseline, words, language),
     stepRows(summary, baseline, words),
     statusRows(summary, words),
     redirectRows(summary, words),
+    matters.generator ? '' : generator.text,
+  ])
+  return `${paragraphs([
+    `### ${EMOJI[overview.tone]} ${plain(run.name)}: ${outcome?.label}`,
+    `**${plain(overview.verdict).trim()}**`,
+    notes.map(({ text, isWarning }) => `- ${isWarning ? '⚠️ ' : ''}${plain(text)}`).join('\n'),
+    facts.filter((fact) => fact !== '').join(', '),
+    overview.figures.map(({ label, value, note }) => `- ${label}: **${value}**${note && ` (${note})`}`).join('\n'),
+    goalRows(overview, words),
+    slowestRows(overview, words),
+    findingRows(overview, words),
+    changeRows(overview, words),
     errorRows(summary, words, language),
-    `${summary.health.ok ? '' : '⚠️ '}${generatorSentence(summary, words)}`,
-  ]
-  return `${parts.filter((part) => part !== '').join('\n\n')}\n`
+    overview.waiting,
+    matters.generator && generator.text !== '' ? `⚠️ ${generator.text}` : '',
+    `<details><summary>${words('report.details')}</summary>`,
+    details,
+    '</details>',
+  ])}\n`
 }
 
-function findingRows({ diagnosis }: Summary, words: ReportWords, language: Language): string {
-  const rows = (diagnosis?.findings ?? []).map(
-    ({ sentence, text }, i) => `${i + 1}. ${plain(translate(language, sentence, text), MAX_FINDING_CHARS)}`,
+function paragraphs(parts: readonly string[]): string {
+  return parts.filter((part) => part !== '').join('\n\n')
+}
+
+function goalRows({ goals }: Overview, words: ReportWords): string {
+  if (goals.length === 0) return ''
+  return table(
+    [words('result.goals'), words('report.measured')],
+    goals.map(({ tone, label, value, doubt }) => [
+      `${EMOJI[tone]} ${plain(label)}`,
+      plain(doubt === '' ? value : `${value}, ${doubt}`),
+    ]),
   )
+}
+
+function slowestRows({ slowest: { title, rows, more } }: Overview, words: ReportWords): string {
+  if (rows.length === 0) return ''
+  const heads = [title, 'p95', words('stepTable.errors'), words('stepTable.count')]
+  return paragraphs([
+    table(
+      heads,
+      rows.map((row) => [plain(row.name), row.p95, row.errors, row.count]),
+    ),
+    more,
+  ])
+}
+
+function findingRows({ findings }: Overview, words: ReportWords): string {
+  const rows = findings.map(({ text }, i) => `${i + 1}. ${plain(text, MAX_FINDING_CHARS)}`)
   return rows.length === 0 ? '' : `**${words('findings.title')}**\n\n${rows.join('\n')}`
+}
+
+function changeRows({ change }: Overview, words: ReportWords): string {
+  if (change === null) return ''
+  const lines = change.changes.map(({ tone, text }) => `- ${EMOJI[tone]} ${plain(text)}`)
+  return paragraphs([`**${words('result.since')}**`, lines.join('\n'), plain(change.note)])
 }
 
 /** One row per scenario with its main results. */
@@ -88,19 +142,6 @@ function scenarioRows({ scenarios }: Summary, words: ReportWords): string {
         statusList(statusesOf(scenario), words('run.noResponse')),
       ]
     }),
-  )
-}
-
-function thresholdRows(summary: Summary, words: ReportWords): string {
-  const thresholds = allThresholds(summary)
-  if (thresholds.length === 0) return ''
-  return table(
-    ['', words('report.threshold'), words('report.measured')],
-    thresholds.map((result) => [
-      !result.ok ? '❌' : result.missedBy ? '⚠️' : '✅',
-      plain(judgedLabel(result, words)),
-      plain(thresholdValue(result)),
-    ]),
   )
 }
 
@@ -169,7 +210,7 @@ function figures(summary: Summary, words: ReportWords): string {
 
 /** The steps and transactions of all scenarios. The figures that are judged also show their value in the baseline. */
 function stepRows(summary: Summary, baseline: Comparison | null, words: ReportWords): string {
-  const lines = linesOfRun(summary, baseline, words)
+  const lines = openLines(foldLines(linesOfRun(summary, baseline, words)), () => true)
   if (lines.length === 0) return ''
   const textOf = ({ text, before, detail }: StepCell): string =>
     before === undefined || detail === undefined ? text : `${before.text} → ${text}`
@@ -178,7 +219,9 @@ function stepRows(summary: Summary, baseline: Comparison | null, words: ReportWo
   )
   const shown = table(
     heads,
-    lines.slice(0, MAX_ROWS).map(({ name, cells }) => [plain(name), ...cells.map(textOf)]),
+    lines
+      .slice(0, MAX_ROWS)
+      .map(({ label, depth, cells }) => [`${'↳ '.repeat(depth)}${plain(label)}`, ...cells.map(textOf)]),
   )
   return lines.length <= MAX_ROWS
     ? shown

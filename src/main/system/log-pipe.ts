@@ -60,12 +60,17 @@ export class LogPipes {
     })
   }
 
-  async finish(): Promise<void> {
+  /** Resolves when all that has been logged so far is read. */
+  async drain(): Promise<void> {
     for (let seen = -1; this.#open.size > 0 && seen !== this.#chunks;) {
       seen = this.#chunks
       await this.#waiting
       await new Promise((resolve) => setTimeout(() => setImmediate(resolve), QUIET_MS))
     }
+  }
+
+  async finish(): Promise<void> {
+    await this.drain()
     for (const pipe of this.#open) pipe.removeAllListeners('data')
     await this.#waiting
   }

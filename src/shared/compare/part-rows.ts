@@ -36,7 +36,7 @@ export function partRows(parts: readonly ComparedPart[], words: Words<Comparison
   }
 }
 
-export function hasChanged(metric: ComparedMetric): boolean {
+function hasChanged(metric: ComparedMetric): boolean {
   return has(metric, 'worse') || has(metric, 'better')
 }
 

@@ -17,7 +17,7 @@ export const overviewText = {
     en: 'a mean of {achieved} of the planned {target}',
     'zh-CN': '平均 {achieved}（计划 {target}）',
   },
-  'result.part': { en: '{part} of {whole}', 'zh-CN': '{part}（最高 {whole}）' },
+  'result.part': { en: '{part} of {whole}', 'zh-CN': '{part}（峰值 {whole}）' },
 
   'result.met': { en: 'The goals were met {at}.', 'zh-CN': '{at}，全部达标。' },
   'result.met.one': { en: 'The goal was met {at}.', 'zh-CN': '{at}，已达标。' },
@@ -44,7 +44,7 @@ export const overviewText = {
     en: 'the error rate of “{name}” was {value}, the goal is {limit}',
     'zh-CN': '“{name}”的错误率为 {value}，要求{limit}',
   },
-  'result.miss.other': { en: '{value} was measured for “{goal}”', 'zh-CN': '“{goal}”的实测值为 {value}' },
+  'result.miss.other': { en: 'the result for “{goal}” was {value}', 'zh-CN': '“{goal}”的实测值为 {value}' },
   'result.under': { en: 'under {limit}', 'zh-CN': '低于 {limit}' },
   'result.atMost': { en: 'at most {limit}', 'zh-CN': '不超过 {limit}' },
   'result.over': { en: 'over {limit}', 'zh-CN': '高于 {limit}' },
@@ -94,10 +94,15 @@ export const overviewText = {
   'result.median': { en: 'median', 'zh-CN': '中位数' },
   'result.same': { en: 'No change beyond noise.', 'zh-CN': '没有超出噪声范围的变化。' },
   'result.cannotTell': {
-    en: 'No clear change, but some figures have too little data, or are too unsteady to judge.',
-    'zh-CN': '没有明确的变化，但部分指标数据太少或波动太大，无法判断。',
+    en: 'Cannot tell for {names} (too little data, or too unsteady). Nothing else has changed.',
+    'zh-CN': '无法判断：{names}（数据太少或波动太大）。其余没有变化。',
   },
 
+  'result.withoutDelay': { en: '{value} without the generator’s own delay', 'zh-CN': '不计发压端自身的延迟为 {value}' },
+  'result.waiting': {
+    en: 'Requests waited to be sent: p99 is {response} with that wait, and {service} without it.',
+    'zh-CN': '请求在发送前有等待：计入等待时 p99 为 {response}，不计时为 {service}。',
+  },
   'result.generator.kept-up': {
     en: 'The load generators kept up, so these figures describe the target.',
     'zh-CN': '发压端运行正常，因此这些数据反映的是被测服务。',

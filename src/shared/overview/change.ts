@@ -1,6 +1,7 @@
-import { partsOf, shownVerdict, type ComparedPart } from '../compare/cannot-tell.ts'
+import { isUndecided, partsOf, shownVerdict, type ComparedPart } from '../compare/cannot-tell.ts'
 import { metricName, metricValue } from '../compare/change-text.ts'
 import type { ComparedMetric, Comparison } from '../compare/comparison.ts'
+import { timingOf } from '../compare/metrics.ts'
 import { partKey } from '../compare/part-name.ts'
 import type { OverviewWords, Wording } from '../locales/overview.ts'
 import { shortNames } from './parts.ts'
@@ -8,7 +9,7 @@ import type { StepRow } from '../results/views/step-rows.ts'
 
 const MAX_CHANGES = 3
 /** Of several figures of a part that have changed, the first in this list stands for it. */
-const PREFERRED = ['errors', 'p95', 'p50', 'p90', 'p99']
+const PREFERRED = ['p95', 'p50', 'p90', 'p99']
 
 export interface BaselineChange {
   tone: 'ok' | 'bad' | 'plain'
@@ -48,9 +49,8 @@ export function changeOf(baseline: Comparison, steps: readonly StepRow[], wordin
     const changed = parts.flatMap((part) => changedIn(part, direction))
     return changed.filter((one) => !changed.some((other) => explains(other, one, steps))).sort(largestFirst)
   })
-  if (all.length === 0)
-    return { tone: 'plain', changes: [], note: words(verdict === 'cannot-tell' ? 'result.cannotTell' : 'result.same') }
   const nameOf = shortNames(parts)
+  if (all.length === 0) return { tone: 'plain', changes: [], note: unchangedText(baseline, nameOf, words) }
   return {
     tone: verdict === 'worse' ? 'bad' : 'ok',
     changes: all.slice(0, MAX_CHANGES).map((one) => figureChange(one, nameOf(one.part), words)),
@@ -58,9 +58,25 @@ export function changeOf(baseline: Comparison, steps: readonly StepRow[], wordin
   }
 }
 
-/** The change of the part's response times or errors, and that of each other figure. */
+/** What could not be judged must not pass for unchanged. */
+function unchangedText(baseline: Comparison, nameOf: (part: ComparedPart) => string, words: OverviewWords): string {
+  if (baseline.cannotTell === undefined) return words('result.same')
+  if (baseline.cannotTell === 'all') return words('comparison.too-few')
+  const names = new Set(
+    partsOf(baseline)
+      .filter(isUndecided)
+      .map((part) => nameOf(part) || words('compare.wholeRun')),
+  )
+  const more = names.size > MAX_CHANGES ? ` ${words('compare.more', { count: names.size - MAX_CHANGES })}` : ''
+  return words('result.cannotTell', { names: `${[...names].slice(0, MAX_CHANGES).join(', ')}${more}` })
+}
+
+/** One change for each kind of figure, such as response time, errors or time to the first text. */
 function changedIn(part: ComparedPart, verdict: Changed['verdict']): Changed[] {
-  const rank = ({ metric }: ComparedMetric): number => (PREFERRED.includes(metric) ? PREFERRED.indexOf(metric) : 9)
+  const rank = ({ metric }: ComparedMetric): number => {
+    const place = PREFERRED.indexOf(timingOf(metric)?.stat ?? metric)
+    return place < 0 ? PREFERRED.length : place
+  }
   const changed = part.metrics
     .filter(({ figures }) => figures[1]?.verdict === verdict)
     .sort((a, b) => rank(a) - rank(b))
@@ -68,7 +84,7 @@ function changedIn(part: ComparedPart, verdict: Changed['verdict']): Changed[] {
 }
 
 function kindOf({ metric }: ComparedMetric): string {
-  return /^p\d/.test(metric) ? 'time' : metric
+  return timingOf(metric)?.timing ?? (/^p\d/.test(metric) ? 'time' : metric)
 }
 
 /** A transaction stands for its steps, and both stand for their scenario and the whole run. */
@@ -82,8 +98,10 @@ function explains(one: Changed, other: Changed, steps: readonly StepRow[]): bool
 }
 
 function largestFirst(one: Changed, other: Changed): number {
+  // Longer visits and a lower rate mostly follow from slower responses.
+  const follows = (metric: ComparedMetric): boolean => metric.unit !== 'ms' || kindOf(metric) === 'iteration'
   const rank = ({ part, metric }: Changed): number =>
-    metric.unit === 'share' ? 0 : metric.unit !== 'ms' ? 3 : part.transaction ? 1 : 2
+    metric.unit === 'share' ? 0 : follows(metric) ? 3 : part.transaction ? 1 : 2
   const size = ({ metric: { figures } }: Changed): number =>
     Math.abs((figures[1]?.value ?? 0) - (figures[0]?.value ?? 0))
   return rank(one) - rank(other) || size(other) - size(one)

@@ -1,39 +1,13 @@
-import type { ShownUnit } from '../format.ts'
-import type { MessageData } from '../messages/message.ts'
 import { answersOf } from '../results/counting/answers.ts'
-import { rateUnitOf, unitOfSummary } from '../results/counting/iterations.ts'
-import type { Diagnosis } from '../results/diagnosis.ts'
-import type { Cause } from '../results/ending.ts'
-import type { RunTotals, RunView } from '../results/run.ts'
+import type { RunView } from '../results/run.ts'
 import { allThresholds } from '../results/scenarios/all-thresholds.ts'
-import type { RunEvent, Summary, SummaryWithoutPoints } from '../results/summary.ts'
-import type { JudgedThreshold } from '../results/verdict/evidence.ts'
-import { causeOfView, type EndedRun } from '../results/verdict/outcome.ts'
-import { reachedLoad, type ReachedLoad } from './load.ts'
+import { causeOfView } from '../results/verdict/outcome.ts'
 import { unitOfView } from '../results/views/rate-units.ts'
-import { totalsOfSummary } from '../results/views/run-view.ts'
-import { stepRowsOf, stepRowsOfView, type StepRow } from '../results/views/step-rows.ts'
+import { stepRowsOfView } from '../results/views/step-rows.ts'
+import { reachedLoad } from './reached-load.ts'
+import type { RunFacts } from './run-facts.ts'
 
-/** What the overview needs to know of a run. The screen takes it from its view; reports take it from the summary. */
-export interface RunFacts {
-  /** How it ended, or how it stands while it continues. */
-  state: { ended: EndedRun } | { live: { cause: Cause | undefined; tone: RunView['tone'] } }
-  sentence: MessageData
-  elapsedMs: number
-  load: ReachedLoad
-  unit: ShownUnit
-  totals: RunTotals
-  /** What the key figures show: the last seconds of a live run, otherwise the whole run. */
-  shown: RunTotals
-  isAnswered: boolean
-  thresholds: JudgedThreshold[]
-  steps: StepRow[]
-  events: readonly RunEvent[]
-  /** Missing while the run continues. */
-  health: Summary['health'] | undefined
-  diagnosis: Diagnosis | undefined
-}
-
+/** The facts of a run on the screen, which may still be running. */
 export function factsOfView(view: RunView): RunFacts {
   const { run, totals } = view
   const isLive = run.endedAt === null
@@ -53,25 +27,5 @@ export function factsOfView(view: RunView): RunFacts {
     events: view.events,
     health: view.health,
     diagnosis: view.diagnosis,
-  }
-}
-
-/** @param load see `loadOfSummary`. */
-export function factsOfSummary(summary: SummaryWithoutPoints, load: ReachedLoad): RunFacts {
-  const totals = totalsOfSummary(summary, rateUnitOf(summary))
-  return {
-    state: { ended: summary },
-    sentence: summary.sentence,
-    elapsedMs: summary.run.durationMs,
-    load,
-    unit: unitOfSummary(summary),
-    totals,
-    shown: totals,
-    isAnswered: answersOf(totals, summary.errors, summary.statusCodes) > 0,
-    thresholds: allThresholds(summary),
-    steps: stepRowsOf(summary),
-    events: summary.events,
-    health: summary.health,
-    diagnosis: summary.diagnosis,
   }
 }

@@ -1,7 +1,7 @@
 import { count, latency, percent, rate, periodOf } from '../format.ts'
 import type { OverviewWords } from '../locales/overview.ts'
 import { failedShare } from '../results/failed-requests.ts'
-import type { RunFacts } from './facts.ts'
+import type { RunFacts } from './run-facts.ts'
 import { isBelowTarget } from './verdict.ts'
 
 export interface KeyFigure {

@@ -1,9 +1,11 @@
+import { latency } from '../format.ts'
+import type { RunTotals } from '../results/run.ts'
 import type { OverviewWords } from '../locales/overview.ts'
 import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
 import type { Cause } from '../results/ending.ts'
 import { isPauseEvent } from '../results/pauses.ts'
 import { causeOfLoad } from '../results/verdict/outcome.ts'
-import type { RunFacts } from './facts.ts'
+import type { RunFacts } from './run-facts.ts'
 
 /** A wait before sending matters from this length and this share of the response time. */
 const WAIT = { ms: 5, share: 0.1 }
@@ -42,16 +44,29 @@ function generatorState(facts: RunFacts): GeneratorStatement['state'] {
 }
 
 export function mattersOf(facts: RunFacts): Matters {
-  const { p99, serviceP99, lagP99 } = facts.totals
-  const isLong = (ms: number): boolean => ms >= WAIT.ms && ms >= WAIT.share * (p99 ?? 0)
+  const { totals } = facts
   const limited = facts.thresholds.map(({ expression }) => parseThreshold(expression))
   const hasGoal = (metric: string): boolean => limited.some((one) => one.ok && one.threshold.metric === metric)
   const hasLostLoad = facts.events.some(({ kind }) => ['node-lost', 'gap', 'deficit'].includes(kind))
   return {
-    serviceTime: hasGoal('service') || (p99 !== null && serviceP99 !== null && isLong(p99 - serviceP99)),
-    lag: hasGoal('lag') || isLong(lagP99 ?? 0),
+    serviceTime: hasGoal('service') || hasWaited(totals),
+    lag: hasGoal('lag') || isLong(totals.lagP99 ?? 0, totals),
     generator: ['late', 'paused'].includes(generatorState(facts)) || OF_NODES.has(causeOf(facts)) || hasLostLoad,
   }
+}
+
+export function waitingText({ totals }: RunFacts, words: OverviewWords): string {
+  return hasWaited(totals)
+    ? words('result.waiting', { response: latency(totals.p99), service: latency(totals.serviceP99) })
+    : ''
+}
+
+function hasWaited(totals: RunTotals): boolean {
+  return totals.p99 !== null && totals.serviceP99 !== null && isLong(totals.p99 - totals.serviceP99, totals)
+}
+
+function isLong(waitMs: number, { p99 }: RunTotals): boolean {
+  return waitMs >= WAIT.ms && waitMs >= WAIT.share * (p99 ?? 0)
 }
 
 function causeOf({ state }: RunFacts): Cause | undefined {

@@ -6,12 +6,13 @@ import { OUTCOME_MARKS, type Outcome } from '../results/ending.ts'
 import type { RunView } from '../results/run.ts'
 import type { JudgedThreshold } from '../results/verdict/evidence.ts'
 import { notesOf, outcomeOf } from '../results/verdict/outcome.ts'
+import { shownResult } from '../results/verdict/threshold-value.ts'
 import { heldText } from '../results/views/held-text.ts'
 import { judgedLabel, thresholdValue } from '../results/views/labels.ts'
 import { changeOf, type BaselineChange } from './change.ts'
-import type { RunFacts } from './facts.ts'
+import type { RunFacts } from './run-facts.ts'
 import { keyFigures, type KeyFigure } from './figures.ts'
-import { generatorOf, mattersOf, type GeneratorStatement, type Matters } from './generator.ts'
+import { generatorOf, mattersOf, waitingText, type GeneratorStatement, type Matters } from './generator.ts'
 import { slowestOf, type Slowest } from './parts.ts'
 import { verdictSentence } from './verdict.ts'
 
@@ -34,6 +35,8 @@ export interface Overview {
   /** Null without a baseline. */
   change: BaselineChange | null
   generator: GeneratorStatement
+  /** How long requests waited to be sent, if the service time matters. Otherwise empty. */
+  waiting: string
   matters: Matters
 }
 
@@ -49,6 +52,8 @@ export interface Goal {
   stateText: string
   /** Since when it has not been met; otherwise empty. */
   since: string
+  /** The value without the delay of the generators, if that would change the state. Otherwise empty. */
+  doubt: string
 }
 
 export const GOAL_MARKS = {
@@ -84,6 +89,7 @@ export function overviewOf(facts: RunFacts, baseline: Comparison | null, wording
     })),
     change,
     generator: generatorOf(facts, words),
+    waiting: waitingText(facts, words),
     matters: mattersOf(facts),
   }
 }
@@ -96,16 +102,24 @@ function outcomeIn(state: RunFacts['state'], words: OverviewWords): Pick<Overvie
 }
 
 export function goalOf(result: JudgedThreshold, isLive: boolean, words: OverviewWords): Goal {
-  const { scenario = '', expression, failingSinceMs } = result
+  const { scenario = '', expression, failingSinceMs, withoutDelay } = result
   const state = stateOf(result, isLive)
   return {
     key: `${scenario} ${expression}`,
     label: judgedLabel(result, words),
-    value: thresholdValue(result),
+    // The key figure beside it counts failed requests, which is another share.
+    value:
+      result.failedRequests === undefined
+        ? thresholdValue(result)
+        : words('result.ofIterations', { share: thresholdValue(result) }),
     state,
     ...GOAL_MARKS[state],
     stateText: words(`threshold.${state}`),
     since: failingSinceMs === null ? '' : words('run.failingSince', { time: elapsed(failingSinceMs) }),
+    doubt:
+      withoutDelay === undefined
+        ? ''
+        : words('result.withoutDelay', { value: shownResult({ ...result, value: withoutDelay }) }),
   }
 }
 

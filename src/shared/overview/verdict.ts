@@ -13,7 +13,7 @@ import { partName, shownResult } from '../results/verdict/threshold-value.ts'
 import { loadText } from '../results/views/knee-text.ts'
 import { judgedLabel, limitOf, thresholdValue } from '../results/views/labels.ts'
 import type { BaselineChange } from './change.ts'
-import type { RunFacts } from './facts.ts'
+import type { RunFacts } from './run-facts.ts'
 import { reachedText, usersText } from './load.ts'
 
 const BOUNDS = { '<': 'under', '<=': 'atMost', '>': 'over', '>=': 'atLeast' } as const

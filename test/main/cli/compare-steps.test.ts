@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { baselineLines } from '../../../src/main/cli/output/comparison.ts'
+import { renderSummary } from '../../../src/main/cli/output/summary.ts'
 import { compareRuns } from '../../../src/shared/compare/compare.ts'
 import { runOfSteps, stepsOf } from '../../shared/compare/simulated-steps.ts'
 import { temporaryFolder } from '../../support/folder.ts'
@@ -31,7 +31,8 @@ test.each([
     expect(text).toContain(sentence)
     expect(text).toMatch(/login: p95|login[ <].*p95 \+\d{3}%/)
   }
-  expect(baselineLines(compareRuns(runs.map((summary) => ({ summary, spec: null }))), 'en', false)[0]).toContain(
-    sentence,
+  const baseline = compareRuns(runs.map((summary) => ({ summary, spec: null })))
+  expect(renderSummary(runs[1]!, 'en', false, baseline)).toMatch(
+    code === 0 ? /baseline +Cannot tell for login/ : /baseline +✕ login: [\d.]+ ms → [\d.]+ ms/,
   )
 })

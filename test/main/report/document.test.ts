@@ -38,7 +38,7 @@ test('HTML and JSON templates escape any text, and the text can be read back', (
   )
 })
 
-test('the report of one hour has about 600 KB', () => {
+test('the report of one hour has about 700 KB', () => {
   const samples = HOUR.errors.flatMap((group) =>
     Array.from({ length: 200 / HOUR.errors.length }, (_, i) => ({
       ...group,
@@ -56,7 +56,7 @@ test('the report of one hour has about 600 KB', () => {
       })),
     })),
   )
-  expect(renderReport(reportInput(HOUR)).length).toBeLessThan(670_000)
+  expect(renderReport(reportInput(HOUR)).length).toBeLessThan(720_000)
   // 200 kinds of errors with samples of the maximum size must still fit into an e-mail.
   expect(renderReport(reportInput({ ...HOUR, errors: samples })).length).toBeLessThan(1_000_000)
 })
@@ -189,12 +189,12 @@ test('metrics of a script are in a table, in both languages', () => {
 })
 
 test('the report explains the hatched periods of its charts, if there are any in the visible time', () => {
-  const explained = 'a load generator did not keep up'
+  const explained = 'A load generator was late'
   const points = HOUR.points.map((point) => ({ ...point, problems: point.atMs === 60_000 ? ['cpu' as const] : [] }))
-  const troubled = viewReport(packReport(reportInput({ ...HOUR, points })))
+  const troubled = viewReport(packReport(reportInput({ ...HOUR, points, health: { ok: false, problems: [] } })))
   expect(overTime(troubled).text).toContain(explained)
   expect(overTime(troubled, { fromMs: 0, toMs: 90_000 }).text).toContain(explained)
-  expect(overTime(troubled, { fromMs: 600_000, toMs: 900_000 }).text).not.toMatch(/did not keep up|url\(#hatch/)
+  expect(overTime(troubled, { fromMs: 600_000, toMs: 900_000 }).text).not.toMatch(/was late|url\(#hatch/)
   const calm = HOUR.points.map((point) => ({ ...point, problems: [] }))
   expect(overTime(viewReport(packReport(reportInput({ ...HOUR, points: calm })))).text).not.toContain(explained)
 })
@@ -209,7 +209,7 @@ test('rates in the report leave out the warm-up, like the counts that they come 
       nodes: [{ ...HOUR.nodes[0]!, started: 3900, completed: 3885 }],
     }),
   ).replace(/<script[^]*?<\/script>/g, '')
-  expect(/Received[^]*?<\/dd>/.exec(text)![0].replace(/<[^>]*>|\s/g, '')).toContain('20.0kB/s')
+  expect(text).toContain('Received: 100 kB (20.0 kB/s)')
   expect(text).toContain('>777<')
 })
 

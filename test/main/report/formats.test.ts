@@ -48,7 +48,7 @@ test('Markdown is short enough for a comment, and escapes markup in names', asyn
   const text = await exportAs('md', { run: { ...summary.run, name: 'a | b @team <img src=x> [x](javascript:1) &lt;' } })
   expect(text).toContain('\\&lt;')
   expect(text).toContain('❌')
-  expect(text).toContain('| ❌ | p99 \\< 100 ms | 112 ms |')
+  expect(text).toContain('| ❌ p99 \\< 100 ms | 112 ms |')
   expect(text).not.toMatch(/[^\\]<img|@team/)
   expect(text.length).toBeLessThan(4000)
 })
@@ -59,7 +59,7 @@ test.each(['md', 'html'] as const)('%s does not vouch for a result that is not t
   const shown = async (changes: Partial<Summary>) => (await exportAs(format, changes)).split('<script')[0]
   expect(await shown({ health })).toContain('these figures describe the target')
   expect(await shown({ health, verdict: 'not-trustworthy' })).not.toContain('these figures describe the target')
-  expect(await shown({ health: { ...health, ok: false } })).toContain('these times include their own delay')
+  expect(await shown({ health: { ...health, ok: false } })).toContain('the times include its own delay')
 })
 
 test('reports name the rates of iterations and of requests, if an iteration sends several requests', async () => {
@@ -72,7 +72,7 @@ test('reports name the rates of iterations and of requests, if an iteration send
   expect(text).toContain('| 10 iter/s / 10 iter/s |')
   expect(text).toContain('| Requests | 30 req/s |')
   const page = await exportAs('html', changes)
-  expect(page).toContain('100% of 10 iter/s, 30 req/s')
+  expect(page).toContain('planned 10 iter/s · 30 req/s')
   expect(page).toContain('Iteration rate <small>iter/s</small>')
 })
 
@@ -83,7 +83,7 @@ test('thresholds of a step appear in JUnit, Markdown and the k6 format', async (
     thresholds: [{ expression: '"Log in": p99<100ms', value: 112, unit: 'ms' as const, ok: false, failingSinceMs: 0 }],
   }
   expect(await exportAs('junit', changes)).toContain('message="&quot;Log in&quot;: p99&lt;100ms: was 112 ms"')
-  expect(await exportAs('md', changes)).toContain('| ❌ | "Log in": p99 \\< 100 ms | 112 ms |')
+  expect(await exportAs('md', changes)).toContain('| ❌ "Log in": p99 \\< 100 ms | 112 ms |')
   const { metrics } = JSON.parse(await exportAs('k6', changes))
   expect(metrics['http_req_duration{name:Log in}']).toMatchObject({
     values: { 'p(99)': step!.responseTime.p99 },
@@ -177,8 +177,8 @@ test.each(['md', 'html'] as const)(
     const health = { ok: true, problems: [] }
     const ledger = { ...summary.ledger, started: 0, completed: 0, failed: 0 }
     const shown = async (changes) => (await exportAs(format, changes)).replace(/<script[^]*?<\/script>/g, '')
-    expect(await shown({ health })).toContain('were fast enough')
-    expect(await shown({ health, ledger, errors: [] })).not.toMatch(/were fast enough|There were no errors/)
+    expect(await shown({ health })).toContain('generators kept up')
+    expect(await shown({ health, ledger, errors: [] })).not.toMatch(/generators kept up|without errors/)
   },
 )
 

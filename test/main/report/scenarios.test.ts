@@ -32,9 +32,8 @@ test('the HTML report has a table of all scenarios, and a section for each', () 
     .replace(/<style[\s\S]*?<\/style>/g, '')
     .replace(/<[^>]*>/g, ' ')
     .replace(/\s+/g, ' ')
-  expect(text).toContain('buy: p95 was 500 ms, the threshold is buy: p95&lt;100ms.')
-  expect(text).toContain('2 scenarios')
-  const [whole = '', browse = '', buy = ''] = page.split(/<section aria-labelledby="scenario-\d"/)
+  expect(text).toContain('at 110 req/s: “buy” took 500 ms (p95), the goal is under 100 ms.')
+  const [whole = '', browse = '', buy = ''] = page.split(/<details class="fold" id="fold-scenario-\d"/)
   expect(whole).toContain('browse: p99 &lt; 20 ms')
   expect(whole).toContain('buy: p95 &lt; 100 ms')
   expect(browse).toContain('The threshold p99&lt;20ms is met.')
@@ -61,7 +60,7 @@ test('JUnit names the threshold of a scenario after the scenario', async () => {
 
 test('Markdown has a row for each scenario, in English and Chinese', async () => {
   expect(await exportAs('md')).toContain('| ❌ | buy | 10 req/s | 10% | 500 ms | 500 ms | 500 ms |')
-  expect(await exportAs('md', 'zh-CN')).toContain('2 个场景')
+  expect(await exportAs('md', 'zh-CN')).toContain('| 场景 |')
 })
 
 test('CSV has columns for each scenario after those of the run', async () => {

@@ -7,8 +7,9 @@ import { runText } from '../../../src/shared/locales/run.ts'
 import { targetText } from '../../../src/shared/locales/target.ts'
 import { translate } from '../../../src/shared/locales/translate.ts'
 import { wordsIn } from '../../../src/shared/locales/words.ts'
-import { factsOfSummary, factsOfView } from '../../../src/shared/overview/facts.ts'
-import { loadOfSummary, reachedLoad } from '../../../src/shared/overview/load.ts'
+import { factsOfSummary } from '../../../src/shared/overview/run-facts.ts'
+import { factsOfView } from '../../../src/shared/overview/facts.ts'
+import { loadOfSummary, reachedLoad } from '../../../src/shared/overview/reached-load.ts'
 import { overviewOf } from '../../../src/shared/overview/overview.ts'
 import { viewOfEnded } from '../../../src/shared/results/views/run-view.ts'
 import { syntheticSummary } from '../../main/report/report-run.ts'
@@ -78,7 +79,7 @@ describe('the verdict', () => {
       'The goals held up to 35 of 70 users; the response time (p95) was 5.81 s, the goal is under 1 s.',
     )
     expect(overview({ ...shop, diagnosis: ramp }, null, 'zh-CN').verdict).toBe(
-      '负载不超过 35（最高 70 个用户）时达标；响应时间（p95）为 5.81 s，要求低于 1 s。',
+      '负载不超过 35（峰值 70 个用户）时达标；响应时间（p95）为 5.81 s，要求低于 1 s。',
     )
     expect(overview({ ...shop, ...ending('passed', 'thresholds-met'), diagnosis: ramp }).verdict).toBe(
       'The goals were met overall, but held only up to 35 of 70 users.',
@@ -162,6 +163,23 @@ describe('the change since the baseline', () => {
     expect(texts(overview(shop, { verdict: 'worse', metrics: [], steps }))).toEqual([
       'Save: 300 ms → 2.60 s',
       'home: 5.00 ms → 10.0 ms',
+    ])
+  })
+
+  test('names other timings once, and the length of visits last', () => {
+    const slower = (metric, before, now) => ({
+      metric,
+      unit: 'ms',
+      figures: [{ value: before }, { value: now, verdict: 'worse' }],
+    })
+    const metrics = [
+      slower('iteration.p95', 9000, 12_000),
+      slower('firstText.p50', 100, 200),
+      slower('firstText.p95', 300, 900),
+    ]
+    expect(texts(overview(single, { verdict: 'worse', metrics }))).toEqual([
+      'First text p95: 300 ms → 900 ms',
+      'Visit length p95: 9.00 s → 12.0 s',
     ])
   })
 

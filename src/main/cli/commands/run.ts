@@ -25,6 +25,8 @@ import { msg as scriptMsg } from '../../../shared/messages/en/script.ts'
 import { withScriptLog } from '../output/with-script-log.ts'
 import { localPartsOf } from '../../task-files/scripts/local-scripts.ts'
 import { prepareTarget } from '../../app/single-run/prepare-target.ts'
+import { currentLogPipes } from '../../system/log-pipe.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { PreparedTask } from '../../core/task/running/prepared-task.ts'
 import { announced } from '../output/preparation.ts'
 import { maskSpec } from '../../../shared/task/secrets/mask-spec.ts'
@@ -107,7 +109,7 @@ async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outp
       const printed = hasScript(spec) ? await summaryOfScript(app, spec.script, runId, summary) : null
       const run = outputs.needsRun ? ((await app.api['run.get']({ id: runId }).catch(() => null))?.run ?? null) : null
       const isWritten = await outputs.summary({ summary, spec, run, baseline }, language, flags.color, printed)
-      if (printed !== null) await printProblems(summary, language)
+      if (printed !== null) await printProblems(summary, spec, language)
       gate?.explain()
       saveCompiledCode('run')
       const exitCode = exitCodeOf(summary, signal)
@@ -119,11 +121,13 @@ async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outp
 }
 
 /** Prints the headline on stderr if the run has failed or has warnings, which a script's own summary does not say. */
-async function printProblems(summary: Summary, language: Language): Promise<void> {
+async function printProblems(summary: Summary, spec: TaskSpec, language: Language): Promise<void> {
   const { tone } = OUTCOME_MARKS[outcomeOf(summary)]
   if (tone === 'ok' || tone === 'plain') return
-  const { headline } = await import('../output/summary.ts')
-  process.stderr.write(`${headline(summary, language, painter(process.stderr, false))}\n`)
+  const { headline, overviewIn } = await import('../output/overview-rows.ts')
+  // The last lines of the script's log may still be on their way.
+  await currentLogPipes()?.drain()
+  process.stderr.write(`${headline(overviewIn(language, summary, spec), painter(process.stderr, false))}\n`)
 }
 
 interface EndedRun {

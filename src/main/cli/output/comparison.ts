@@ -1,7 +1,6 @@
 import { partsOf, shownVerdict } from '../../../shared/compare/cannot-tell.ts'
 import {
   changeFigure,
-  changeText,
   comparisonText,
   metricValue,
   noiseFigure,
@@ -9,7 +8,7 @@ import {
 } from '../../../shared/compare/change-text.ts'
 import type { Change, ComparedFigure, ComparedMetric, Comparison } from '../../../shared/compare/compare.ts'
 import { timingOf, type RowMetric } from '../../../shared/compare/metrics.ts'
-import { hasChanged, metricRows, partRows, type FigureRow } from '../../../shared/compare/part-rows.ts'
+import { metricRows, partRows, type FigureRow } from '../../../shared/compare/part-rows.ts'
 import { elapsed } from '../../../shared/format.ts'
 import { comparisonText as comparisonWords } from '../../../shared/locales/comparison.ts'
 import { translate } from '../../../shared/locales/translate.ts'
@@ -80,21 +79,6 @@ export function compareView(comparison: Comparison, language: Language, color: b
     ` ${sentenceOf(comparison, language, color)}`,
     '',
   ].join('\n')}\n`
-}
-
-/** For the summary of a run: the result of the comparison with its baseline, and the steps that have changed. */
-export function baselineLines(comparison: Comparison, language: Language, color: boolean): string[] {
-  const words = wordsIn(language, comparisonWords)
-  const changed = partRows(partsOf(comparison).slice(1), words).rows.filter(hasChanged)
-  const width = labelWidth(changed)
-  return [
-    sentenceOf(comparison, language, color),
-    ...changed.map((row) => {
-      const values = row.figures.map(({ value }) => metricValue(row, value)).join(' → ')
-      const now = row.figures[1]!
-      return `${CHANGE_MARKS[now.verdict]} ${labelOf(row, width)}${pad(values, 22)}${changeText(row, now, words)}`
-    }),
-  ]
 }
 
 function sentenceOf(comparison: Comparison, language: Language, color: boolean): string {

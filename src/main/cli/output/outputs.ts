@@ -70,7 +70,7 @@ export function openOutputs(flags: RunFlags): Outputs {
 
 async function readableSummary(source: ExportSource, language: Language, color: boolean): Promise<string> {
   const { renderSummary } = await import('./summary.ts')
-  return renderSummary(source.summary, language, color, await comparisonOf(source), source.spec ?? {})
+  return renderSummary(source.summary, language, color, await comparisonOf(source), source.spec)
 }
 
 export function refuseFileOfLog(flags: RunFlags, targets: readonly (string | undefined)[]): void {

@@ -1,6 +1,6 @@
 import { count, latency, percent, rate, type ShownUnit } from '../../../shared/format.ts'
 import type { ScenarioView } from '../../../shared/results/run.ts'
-import type { ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
+import type { Summary } from '../../../shared/results/summary.ts'
 import { fitName, nameWidth, pad, type painter } from './terminal.ts'
 import type { Word } from './words.ts'
 import { unitOfTotals } from '../../../shared/results/views/rate-units.ts'
@@ -40,13 +40,6 @@ export function scenarioRows(
       ),
     ),
   ]
-}
-
-/** Returns the steps of all multi-step scenarios, named `scenario: step`. */
-export function stepsOfScenarios({ scenarios = [] }: Summary): Summary['steps'] {
-  return scenarios
-    .filter(({ steps }) => steps.length > 1)
-    .flatMap(({ name, steps }: ScenarioSummary) => steps.map((step) => ({ ...step, name: `${name}: ${step.name}` })))
 }
 
 export const STATE_MARKS = { ok: '✓', bad: '✕', warn: '▲', pending: '◐', plain: '●' } as const

@@ -22,24 +22,29 @@ const MAX_COMPARED = 20
 const MAX_LABEL = 48
 const MAX_BARS = 20
 
-/** The end of a run's summary: the main series of the target, the load curve and the findings. */
+/** The end of a run's summary: the main series of the target, and the load curve. */
 export function targetRows(summary: Summary, language: Language, paint: Paint): string[] {
   const words = wordsIn(language, targetReportText)
   return [
     ...section(words('targetRow.monitors'), seriesLines(summary, language), paint),
-    ...diagnosisRows(summary.diagnosis, language, paint),
+    ...curveRows(summary.diagnosis, language, paint),
   ]
 }
 
 export function diagnosisRows(diagnosis: Diagnosis | undefined, language: Language, paint: Paint): string[] {
   const words = wordsIn(language, targetReportText)
-  const { curve, findings = [] } = diagnosis ?? {}
+  const { findings = [] } = diagnosis ?? {}
   const texts = findings.map(({ sentence, text }) => paint('bold', visible(translate(language, sentence, text))))
+  return [...curveRows(diagnosis, language, paint), ...section(words('targetRow.findings'), texts, paint)]
+}
+
+function curveRows(diagnosis: Diagnosis | undefined, language: Language, paint: Paint): string[] {
+  const words = wordsIn(language, targetReportText)
+  const curve = diagnosis?.curve
   const held = visible(heldText(diagnosis, wordsIn(language, { ...runText, ...targetReportText })))
   return [
     ...section(words('targetRow.held'), held === '' ? [] : [paint('bold', held)], paint),
     ...section(words('targetRow.curve'), curve === undefined ? [] : curveLines(curve, language), paint),
-    ...section(words('targetRow.findings'), texts, paint),
   ]
 }
 

@@ -66,6 +66,11 @@ export function nameWidth(rows: readonly { name: string }[]): number {
   return Math.min(32, Math.max(10, ...rows.map(({ name }) => displayWidth(name))))
 }
 
+/** Width of a column of goals or checks. Very long ones are ignored, so that they do not widen every row. */
+export function columnWidth(texts: readonly string[]): number {
+  return Math.max(22, ...texts.map(displayWidth).filter((width) => width <= 44))
+}
+
 /** Replaces control characters, which could move the cursor. Result files and tags may come from anyone. */
 export function visible(text: string): string {
   return text.replace(/\p{Cc}/gu, '\ufffd')

@@ -1,10 +1,12 @@
 import type { Band } from '../../../shared/charts/bands.ts'
+import type { OverviewChart } from '../../../shared/charts/overview-chart.ts'
 import { pointAt } from '../../../shared/charts/plot-box.ts'
 import { count, elapsed, latency, percent, rateWithPeriod } from '../../../shared/format.ts'
 import type { Point } from '../../../shared/results/summary.ts'
 import { rateUnitOf } from '../../../shared/results/counting/iterations.ts'
 import { handledIn, responsesIn } from '../../../shared/results/views/second-counts.ts'
 import { html } from '../page/markup.ts'
+import { chartOfRun } from '../page/overview-chart.ts'
 import type { ReportView } from '../page/view.ts'
 import { valuesOfChart } from '../page/monitored.ts'
 
@@ -31,17 +33,22 @@ type Figure =
 /** Shows the second under the pointer, or the one chosen with the arrow keys, on all charts. Dragging zooms in. */
 export class Crosshair {
   readonly #view: () => ReportView
+  readonly #window: () => Band | undefined
   readonly #zoom: (window: Band | undefined) => void
+  /** The data of the first chart, whose points may cover several seconds. */
+  #overview: OverviewChart | null = null
   #atMs: number | null = null
   #pressed: number | null = null
 
-  constructor(view: () => ReportView, zoom: (window: Band | undefined) => void) {
+  constructor(view: () => ReportView, shown: () => Band | undefined, zoom: (window: Band | undefined) => void) {
     this.#view = view
+    this.#window = shown
     this.#zoom = zoom
   }
 
   /** Attaches to the charts that are in the page now. */
   attach(): void {
+    this.#overview = null
     for (const plot of document.querySelectorAll<HTMLElement>('[data-plot][data-label]')) {
       plot.tabIndex = 0
       plot.setAttribute('role', 'application')
@@ -102,10 +109,19 @@ export class Crosshair {
     for (const svg of document.querySelectorAll<SVGSVGElement>('svg[data-chart]')) placeLine(svg, this.#atMs)
     plot.querySelector('.tip')?.remove()
     if (point === null || this.#atMs === null) return
-    plot.insertAdjacentHTML('beforeend', this.#tip(point, plot.dataset['plot'] ?? ''))
+    const chart = plot.dataset['plot'] ?? ''
+    plot.insertAdjacentHTML('beforeend', chart === 'overview' ? this.#overviewTip(this.#atMs) : this.#tip(point, chart))
     const tip = plot.querySelector<HTMLElement>('.tip')
     const x = pxOf(plot, this.#atMs)
     if (tip !== null) tip.style.left = `${x + TIP_PX > plot.clientWidth ? x - TIP_PX : x + 12}px`
+  }
+
+  #overviewTip(ms: number): string {
+    this.#overview ??= chartOfRun(this.#view(), this.#window())
+    const reading = this.#overview.readingAt(ms)
+    if (reading === null) return ''
+    return html`<div class="tip" role="status"><p>${reading.title}</p><dl>${reading.rows.map(({ name, value }) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl></div>`
+      .text
   }
 
   #tip(point: Point, chart: string): string {

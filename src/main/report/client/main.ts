@@ -6,9 +6,11 @@ import type { Language } from '../../../shared/messages/message.ts'
 import { bodyOf } from '../page/body.ts'
 import { summaryIn, type ReportData } from '../page/data.ts'
 import { html, table } from '../page/markup.ts'
-import { overTime } from '../page/times.ts'
+import { overviewCard } from '../page/overview-chart.ts'
+import { overTime, targetOverTime } from '../page/times.ts'
 import { viewReport, type ReportView } from '../page/view.ts'
 import { Crosshair } from './crosshair.ts'
+import { keepingFolds, openLinkedFolds, toggleAllFolds } from './folds.ts'
 import { stepTableOf } from '../page/steps.ts'
 import { activateStepTable } from './step-table.ts'
 
@@ -23,6 +25,7 @@ let showsAllSeries = false
 
 const crosshair = new Crosshair(
   () => view,
+  () => zoom,
   (window) => {
     zoom = window
     drawCharts()
@@ -31,7 +34,7 @@ const crosshair = new Crosshair(
 
 function drawAll(): void {
   const main = document.querySelector('main')
-  if (main !== null) main.outerHTML = bodyOf(view).text
+  if (main !== null) keepingFolds(document.body, () => (main.outerHTML = bodyOf(view).text))
   activateStepTable(stepTableOf(view))
   document.documentElement.lang = view.language
   document.title = view.words('report.title', { name: data.summary.run.name })
@@ -40,9 +43,16 @@ function drawAll(): void {
 }
 
 function drawCharts(): void {
-  const place = document.getElementById('over-time')
-  if (place !== null) place.innerHTML = overTime(view, zoom, showsAllSeries).text
-  document.querySelector('[data-reset]')?.toggleAttribute('hidden', zoom === undefined)
+  const charts = {
+    overview: overviewCard(view, zoom),
+    'over-time': overTime(view, zoom),
+    'target-over-time': targetOverTime(view, zoom, showsAllSeries),
+  }
+  for (const [id, markup] of Object.entries(charts)) {
+    const place = document.getElementById(id)
+    if (place !== null) keepingFolds(place, () => (place.innerHTML = markup?.text ?? ''))
+  }
+  document.querySelector('.fold [data-reset]')?.toggleAttribute('hidden', zoom === undefined)
   addHandlers()
 }
 
@@ -98,12 +108,14 @@ document.addEventListener('click', ({ target }) => {
     drawCharts()
     document.querySelector<HTMLElement>('[data-all-series]')?.focus({ preventScroll: showsAllSeries })
   } else if (button.dataset['copy'] !== undefined) void copy(button)
+  else if (button.dataset['allFolds'] !== undefined) toggleAllFolds()
   else if (button.dataset['download'] !== undefined) download()
 })
 
 document.documentElement.classList.add('scripted')
 activateStepTable(stepTableOf(view))
 addHandlers()
+openLinkedFolds()
 
 /** The data of the charts as a table. It is created when it is opened, because most readers never open it. */
 function secondsTable(

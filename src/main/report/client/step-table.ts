@@ -4,9 +4,9 @@ import { stepCard, type StepChoice, type StepTable } from '../page/step-table.ts
 /** By the id of the table. Kept when the language changes. */
 const choices = new Map<string, StepChoice>()
 
-/** Draws a table of steps again, with the buttons that sort it, copy it and chart a line. */
+/** Draws a table of steps again, with the buttons that sort it, copy it, open a transaction and chart a line. */
 export function activateStepTable(table: StepTable): void {
-  const choice = choices.get(table.id) ?? { sort: null, charted: null }
+  const choice = choices.get(table.id) ?? { sort: null, charted: null, toggled: new Map<string, boolean>() }
   choices.set(table.id, choice)
   const card = cardOf(table)
   if (card === null) return
@@ -22,6 +22,7 @@ function press(button: HTMLButtonElement, table: StepTable, choice: StepChoice):
   const { name, value } = button
   if (name === 'csv') return void copy(stepCsv(sortLines(table.lines, choice.sort)), button, table)
   if (name === 'sort') choice.sort = nextSort(choice.sort, value as StepColumn)
+  else if (name === 'fold') choice.toggled.set(value, button.ariaExpanded !== 'true')
   else choice.charted = choice.charted === value ? null : value
   activateStepTable(table)
   const buttons = [...(cardOf(table)?.querySelectorAll('button') ?? [])]

@@ -2,56 +2,32 @@
 export const reportText = {
   'report.title': { en: 'Load test of {name}', 'zh-CN': '{name} 的压测报告' },
   'report.span': { en: '{from} to {to} ({duration})', 'zh-CN': '{from} 至 {to}（{duration}）' },
-  'report.generators': { en: '{count} generators', 'zh-CN': '{count} 个发压端' },
-  'report.generator': { en: '1 generator', 'zh-CN': '1 个发压端' },
+  'report.lasted': { en: 'duration {duration}', 'zh-CN': '时长 {duration}' },
   'report.run': { en: 'run {id}', 'zh-CN': '运行 {id}' },
   'report.language': { en: 'Language', 'zh-CN': '语言' },
 
-  'report.say.rate': {
-    en: 'The run achieved {achieved}; the target rate was {target}.',
-    'zh-CN': '目标速率 {target}，实际达到 {achieved}。',
-  },
-  'report.say.closed': { en: 'The virtual users achieved {achieved}.', 'zh-CN': '虚拟用户达到 {achieved}。' },
-  'report.say.requests': { en: 'That is {requests}.', 'zh-CN': '即 {requests}。' },
-  'report.say.latency': {
-    en: 'Half of the responses took at most {p50}, 99% at most {p99}.',
-    'zh-CN': '一半响应在 {p50} 内返回，99% 在 {p99} 内返回。',
-  },
-  'report.say.since': { en: '{threshold} has not been met since {time}.', 'zh-CN': '{threshold} 自 {time} 起未达标。' },
-  'report.say.errors': { en: '{errors} of the requests failed.', 'zh-CN': '{errors} 的请求失败。' },
-  'report.say.failedIterations': { en: '{errors} of the iterations failed.', 'zh-CN': '{errors} 的迭代失败。' },
-  'report.say.noErrors': { en: 'There were no errors.', 'zh-CN': '没有错误。' },
-  'report.say.trust': {
-    en: 'The load generators were fast enough, so these figures describe the target.',
-    'zh-CN': '发压端运行正常，因此这些数据反映的是被测服务。',
-  },
-  'report.say.paused': {
-    en: 'A load generator was paused for part of the run.',
-    'zh-CN': '发压端在部分时间内处于暂停状态。',
-  },
-  'report.say.doubt': {
-    en: 'The load generators were too slow for part of the run, so these times include their own delay.',
-    'zh-CN': '发压端在部分时间内滞后，这些时间包含其自身的延迟。',
-  },
-  'report.say.lost': { en: '{lost} iterations were never sent.', 'zh-CN': '有 {lost} 次迭代从未发出。' },
-  'report.say.dropped': {
-    en: '{dropped} planned iterations were dropped.',
-    'zh-CN': '有 {dropped} 次计划的迭代被丢弃。',
-  },
+  'report.servers': { en: 'Servers', 'zh-CN': '服务器' },
 
-  'report.threshold': { en: 'Threshold', 'zh-CN': '通过标准' },
+  'report.goalsMet': { en: '{met} of {count} met', 'zh-CN': '{count} 项中 {met} 项达标' },
+  'report.remarks': { en: 'Remarks: {count}', 'zh-CN': '备注：{count} 条' },
+  'report.finding': { en: 'Finding', 'zh-CN': '诊断结论' },
+  'report.moreFindings': { en: 'Further findings: {count}', 'zh-CN': '其他诊断结论：{count} 条' },
+  'report.mainError': { en: 'Main error', 'zh-CN': '主要错误' },
+  'report.within': { en: '{percent}% within ({stat})', 'zh-CN': '{percent}% 不超过（{stat}）' },
+  'report.slowestOne': { en: 'The slowest', 'zh-CN': '最慢' },
+  'report.lateGenerator': { en: 'A load generator was late.', 'zh-CN': '发压端滞后。' },
+  'report.details': { en: 'Details', 'zh-CN': '详情' },
+  'report.openAll': { en: 'Open or close all details', 'zh-CN': '展开或收起全部详情' },
+  'report.responseTimes': { en: 'Response times', 'zh-CN': '响应时间' },
+  'report.responsesAndChecks': { en: 'Status codes and checks', 'zh-CN': '状态码与检查' },
+  'report.generatorsAndEvents': { en: 'Load generators and events', 'zh-CN': '发压端与事件' },
+  'report.taskAndData': { en: 'Task and data', 'zh-CN': '任务与数据' },
+
   'report.measured': { en: 'Measured', 'zh-CN': '实测' },
-  'report.failingSince': { en: 'Not met since', 'zh-CN': '未达标始于' },
   'report.baseline': { en: 'Baseline {run}', 'zh-CN': '基线 {run}' },
   'report.change': { en: 'Change', 'zh-CN': '变化' },
-  'report.noThresholds': {
-    en: 'No thresholds were set, so the run has neither passed nor failed.',
-    'zh-CN': '未设置通过标准，因此没有通过或未通过的结论。',
-  },
 
   'report.meanRate': { en: 'Mean rate', 'zh-CN': '平均速率' },
-  'report.requests': { en: '{count} requests', 'zh-CN': '{count} 个请求' },
-  'report.ofTarget': { en: '{percent} of {target}', 'zh-CN': '目标 {target} 的 {percent}' },
   'report.errorsOf': { en: '{failed} of {completed}', 'zh-CN': '{completed} 中有 {failed}' },
   'report.relogins': { en: 'New logins', 'zh-CN': '重新登录' },
   'report.resent': {
@@ -59,7 +35,6 @@ export const reportText = {
     'zh-CN': '因服务器已关闭连接而重发',
   },
   'report.received': { en: 'Received', 'zh-CN': '已接收' },
-  'report.inAll': { en: '{bytes} in total', 'zh-CN': '共 {bytes}' },
 
   'report.overTime': { en: 'Over time', 'zh-CN': '随时间变化' },
   'report.joined': {
@@ -112,10 +87,8 @@ export const reportText = {
   'report.scriptMetric': { en: 'Metric', 'zh-CN': '指标' },
   'report.metricValue': { en: 'Result', 'zh-CN': '结果' },
   'report.scenarios': { en: 'Scenarios', 'zh-CN': '场景' },
-  'report.scenarioCount': { en: '{count} scenarios', 'zh-CN': '{count} 个场景' },
-  'report.wholeRun': { en: 'The whole run', 'zh-CN': '整个运行' },
   'report.scenario': { en: 'Scenario', 'zh-CN': '场景' },
-  'report.target': { en: 'Target', 'zh-CN': '目标' },
+  'report.load': { en: 'Load', 'zh-CN': '负载' },
   'report.iterations': { en: 'Iterations', 'zh-CN': '迭代次数' },
   'report.stepRequests': { en: 'Requests', 'zh-CN': '请求数' },
   'report.failedCount': { en: 'Failed', 'zh-CN': '失败' },
@@ -137,17 +110,9 @@ export const reportText = {
   'report.mean': { en: 'mean', 'zh-CN': '平均' },
   'report.loopLag': { en: 'Loop lag p99', 'zh-CN': '循环延迟 p99' },
   'report.lostAt': { en: 'lost {time}', 'zh-CN': '离线 {time}' },
-  'report.trust': {
-    en: 'The load generators were fast enough: schedule lag p99 {lag}, busiest engine thread {cpu} of a core. The results describe the target.',
-    'zh-CN': '发压端足够快：发送延迟 p99 为 {lag}，最忙的引擎线程占单核 {cpu}。结果反映的是被测服务。',
-  },
-  'report.distrust': {
-    en: 'The load generators were too slow for part of the run, so the times include their own delay:',
-    'zh-CN': '发压端在部分时间内滞后，测得的时间包含其自身的延迟：',
-  },
-  'report.troubles': {
-    en: 'Some seconds had problems, but too few to affect the result:',
-    'zh-CN': '个别秒出现问题，但不足以影响结果：',
+  'report.busiest': {
+    en: 'Schedule lag p99 {lag}, busiest engine thread {cpu} of a core.',
+    'zh-CN': '发送延迟 p99 为 {lag}，最忙的引擎线程占单核 {cpu}。',
   },
   'report.until': { en: '{from} to {to}, {node}: {detail}', 'zh-CN': '{from} 至 {to}，{node}：{detail}' },
   'report.ledger': {

@@ -10,6 +10,7 @@ import {
   type SecondCounts,
 } from '../../../shared/results/views/second-counts.ts'
 import type { ErrorGroup, Point, ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
+import { loadInResults, type ReachedLoad } from '../../../shared/overview/load.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { packStepSeries, type StepSeries } from './step-series.ts'
 import { seriesFigures, type SeriesFigures } from '../../../shared/results/views/series-figures.ts'
@@ -19,6 +20,8 @@ import { meanRateLines, type MeanRates } from '../../../shared/charts/mean-rates
 /** The input for a report of one run. */
 export interface ReportInput {
   summary: Summary
+  /** The load that the task has planned. Without it, the load is read from the results. */
+  planned?: PlannedLoad
   /** The task as text with masked secrets; null if only the results are known. */
   task: TaskTexts | null
   /** Bodies of the requests that failed, without secrets. */
@@ -34,6 +37,12 @@ export interface ReportInput {
   zone: string
 }
 
+export interface PlannedLoad {
+  load: ReachedLoad
+  /** See `plannedUsers`. */
+  users: [number, number][]
+}
+
 export interface TaskTexts {
   yaml: string
   curl: string | null
@@ -41,7 +50,7 @@ export interface TaskTexts {
 }
 
 /** The data in the file, which is enough to render the report in both languages. */
-export interface ReportData extends Omit<ReportInput, 'summary'> {
+export interface ReportData extends Omit<ReportInput, 'summary' | 'planned'>, PlannedLoad {
   schema: 'stampede.report/1'
   summary: Omit<Summary, 'points'>
   /** The texts of its messages in each language. */
@@ -66,7 +75,7 @@ const MAX_BODY = 1024
 const MAX_ROWS = 200
 
 export function packReport(
-  { summary, ...rest }: ReportInput,
+  { summary, planned, ...rest }: ReportInput,
   texts: ReportData['texts'] = { en: {}, 'zh-CN': {} },
 ): ReportData {
   const { points, errors, run, events, nodes, health, scenarios, ...figures } = summary
@@ -84,6 +93,7 @@ export function packReport(
   const indexes = summary.monitoring?.series.map((_, index) => index) ?? []
   return {
     ...rest,
+    ...(planned ?? { load: loadInResults(summary), users: [] }),
     schema: 'stampede.report/1',
     summary: short,
     texts,

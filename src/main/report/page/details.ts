@@ -1,7 +1,6 @@
 import { flagText } from '../../../shared/charts/chart-words.ts'
 import { flagsOf } from '../../../shared/charts/flag-marks.ts'
-import { isHealthUnknown } from '../../../shared/results/verdict/outcome.ts'
-import { bytes, count, elapsed, latency, percent, rateNumber } from '../../../shared/format.ts'
+import { bytes, bytesPerSecond, count, elapsed, latency, percent, rateNumber } from '../../../shared/format.ts'
 import { eventText } from '../../../shared/results/views/labels.ts'
 import { measuredMs } from '../../../shared/results/run-length.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
@@ -44,13 +43,13 @@ export function generators(view: ReportView): Markup {
   return card(
     'generators',
     words('run.generators'),
-    html`${summary.nodes.length > 0 && table(words('run.generators'), heads, rows)}${!isHealthUnknown(summary) && trust(view)}<p class="note">${ledger(summary, words)}${summary.requests.resent !== undefined && html` ${words('report.resent')}: ${count(summary.requests.resent)}.`}${summary.requests.relogins !== undefined && html` ${words('report.relogins')}: ${count(summary.requests.relogins)}.`}</p>`,
+    html`${summary.nodes.length > 0 && table(words('run.generators'), heads, rows)}${trust(view)}<p class="note">${ledger(summary, words)} ${words('report.received')}: ${bytes(summary.bytes.received)} (${bytesPerSecond(summary.bytes.received / seconds)}).${summary.requests.resent !== undefined && html` ${words('report.resent')}: ${count(summary.requests.resent)}.`}${summary.requests.relogins !== undefined && html` ${words('report.relogins')}: ${count(summary.requests.relogins)}.`}</p>`,
   )
 }
 
-function trust({ data: { summary }, seconds, words, fieldText }: ReportView): Markup {
+function trust({ data: { summary }, seconds, overview, words, fieldText }: ReportView): Markup {
   const {
-    health: { ok, problems },
+    health: { problems },
     scheduleLag,
   } = summary
   const cpu = Math.round(seconds.reduce((max, { cpuPercent }) => Math.max(max, cpuPercent), 0))
@@ -60,8 +59,10 @@ function trust({ data: { summary }, seconds, words, fieldText }: ReportView): Ma
     return html`<li>${words('report.until', { from: elapsed(atMs), to: elapsed(untilMs), node, detail })}</li>`
   })
   const list = problems.length > 0 && html`<ul>${items}</ul>`
-  if (!ok) return html`<p class="trust"><b class="warn">▲ ${words('report.distrust')}</b></p>${list}`
-  return html`<p class="trust"><span class="ok" aria-hidden="true">✓ </span>${words('report.trust', { lag: latency(scheduleLag.p99), cpu: `${cpu}%` })}</p>${problems.length > 0 && html`<p class="trust">${words('report.troubles')}</p>${list}`}`
+  const { state, text } = overview.generator
+  if (state === 'unknown') return html`${list}`
+  const statement = state === 'late' || state === 'paused' ? html`<b class="warn">▲ ${text}</b>` : text
+  return html`<p class="trust">${statement} ${words('report.busiest', { lag: latency(scheduleLag.p99), cpu: `${cpu}%` })}</p>${list}`
 }
 
 const LEDGER = ['planned', 'started', 'dropped', 'lost', 'completed', 'failed', 'cancelled'] as const
@@ -109,6 +110,7 @@ export function task({ data: { task: texts }, words }: ReportView): Markup {
 /** The version, the time and the machines of the run, its notes, and a button to download the data. */
 export function about({ data: { summary, note, tags, madeAt, zone }, words }: ReportView): Markup {
   const machines = (summary.nodes as readonly Node[]).filter(({ version }) => version !== undefined)
+  const { servers = [] } = summary.run
   const tagged = Object.entries(tags)
     .map(([name, value]) => `${name}=${value}`)
     .join(', ')
@@ -117,6 +119,8 @@ export function about({ data: { summary, note, tags, madeAt, zone }, words }: Re
     words('report.about'),
     html`
     ${note !== '' && html`<p>${words('report.note')}: ${note}</p>`}${tagged !== '' && html`<p>${words('report.tags')}: ${tagged}</p>`}
+    <p>${words('report.run', { id: summary.run.id })}, ${words('report.span', { from: moment(summary.run.startedAt, zone), to: moment(summary.run.endedAt, zone), duration: elapsed(summary.run.durationMs) })}</p>
+    ${servers.length > 0 && html`<p>${words('report.servers')}: ${servers.join(', ')}</p>`}
     <p>${words('report.version', { version: summary.version, lane: summary.run.lane })}, ${words('report.made', { time: moment(madeAt, zone) })}. ${words('report.zone', { zone })}</p>
     ${machines.map(({ name, version = '', cores = 0, memoryBytes = 0, clockOffsetMs = 0 }) => html`<p>${words('report.machine', { name, version, cores, memory: bytes(memoryBytes), offset: latency(clockOffsetMs) })}</p>`)}
     <p class="note">${words('report.dataNote')}</p><p class="js"><button type="button" data-download="">${words('report.download')}</button></p>`,

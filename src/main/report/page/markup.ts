@@ -69,6 +69,12 @@ export function card(id: string, title: string, content: Part, sub: string | nul
   return html`<section class="card" aria-labelledby="${id}"><h3 id="${id}">${title}${sub !== null && html` <small>${sub}</small>`}</h3>${content}</section>`
 }
 
+/** A part of the report that the reader can open. It is left out if it has no content. */
+export function fold(id: string, title: Part, content: readonly Part[], isOpen = false): Markup | null {
+  if (content.every((part) => part === null || part === false)) return null
+  return html`<details class="fold" id="fold-${id}"${isOpen && html` open=""`}><summary><h2>${title}</h2></summary>${content}</details>`
+}
+
 function shown(cell: Cell): Part {
   return isSorted(cell) ? cell.shown : cell
 }

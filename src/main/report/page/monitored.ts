@@ -29,8 +29,7 @@ export function monitoredSection(view: ReportView, scene: ChartScene, showsAll: 
   const { spanMs } = data.monitored
   const evidence = new Set(data.summary.diagnosis?.findings.flatMap((finding) => chartsOfFinding(finding, charts)))
   const first = charts.slice(0, Math.max(FIRST_CHARTS, evidence.size))
-  return html`<h2>${words('monitored.title')}</h2>
-    ${spanMs > scene.spanMs && html`<p class="note">${words('report.joined', { seconds: count(spanMs / 1000) })}</p>`}
+  return html`${spanMs > scene.spanMs && html`<p class="note">${words('report.joined', { seconds: count(spanMs / 1000) })}</p>`}
     ${(showsAll ? charts : first).map((chart) => seriesCard(chart, view, scene))}
     ${first.length < charts.length && html`<p class="note js"><button type="button" data-all-series="">${words(showsAll ? 'monitored.fewer' : 'monitored.all', { count: charts.length })}</button></p>`}
     ${figuresTable(view)}`

@@ -25,10 +25,10 @@ export const WIDTH = 974
 /** Decimal places of coordinates; enough for print. */
 const DIGITS = 1
 
-export function plotOf(height: number, inset: Inset, { fromMs, toMs }: Band): Plot {
-  const box = plotBox(WIDTH, height, inset)
+export function plotOf(height: number, inset: Inset, { fromMs, toMs }: Band, width = WIDTH): Plot {
+  const box = plotBox(width, height, inset)
   return {
-    width: WIDTH,
+    width,
     height,
     box,
     fromMs,
@@ -57,14 +57,14 @@ export function chartCard(
 }
 
 /** Grid and labels of both axes. */
-export function axes(plot: Plot, levels: readonly { part: number; label: string }[]): Markup {
+export function axes(plot: Plot, levels: readonly { part: number; label: string }[], hasTimes = true): Markup {
   const { box, width, height, xOf, yOf } = plot
   const times = timeTicks(plot.fromMs, plot.toMs)
   const grid = [
     ...times.map((ms) => `M${px(xOf(ms))} ${px(box.top)}v${px(box.height)}`),
     ...levels.map(({ part }) => `M${px(box.left)} ${px(yOf(part))}h${px(box.width)}`),
   ]
-  return html`<path class="grid" d="${grid.join('')}"/>${times.map((ms) => html`<text x="${px(xOf(ms))}" y="${height - 5}" text-anchor="${xOf(ms) > width - 18 ? 'end' : 'middle'}">${elapsed(ms)}</text>`)}${levels.map(({ part, label }) => html`<text x="${box.left - 8}" y="${px(yOf(part) + 4)}" text-anchor="end">${label}</text>`)}`
+  return html`<path class="grid" d="${grid.join('')}"/>${hasTimes && times.map((ms) => html`<text x="${px(xOf(ms))}" y="${height - 5}" text-anchor="${xOf(ms) > width - 18 ? 'end' : 'middle'}">${elapsed(ms)}</text>`)}${levels.map(({ part, label }) => html`<text x="${box.left - 8}" y="${px(yOf(part) + 4)}" text-anchor="end">${label}</text>`)}`
 }
 
 /** Hatches the periods in which the generator had problems. */
@@ -83,9 +83,9 @@ export function hatching(plot: Plot, bands: readonly Band[], id: string): Markup
 }
 
 /** Explains the hatched periods, if any is visible. */
-export function hatchingLegend(bands: readonly Band[], window: Band, text: string): Markup | null {
+export function hatchingLegend(bands: readonly Band[], window: Band, text: string, id = 'legend'): Markup | null {
   if (!isAnyWithin(bands, window)) return null
-  return html`<p class="note legend"><svg viewBox="0 0 22 12" aria-hidden="true">${stripes('legend')}<rect width="22" height="12" fill="url(#hatch-legend)"/></svg>${text}</p>`
+  return html`<p class="note legend"><svg viewBox="0 0 22 12" aria-hidden="true">${stripes(id)}<rect width="22" height="12" fill="url(#hatch-${id})"/></svg>${text}</p>`
 }
 
 function stripes(id: string): Markup {

@@ -1,11 +1,14 @@
 import { comparisonsOfScenarios } from '../../../shared/compare/scenario-comparisons.ts'
 import { count, percent, rate } from '../../../shared/format.ts'
 import type { ScenarioSummary } from '../../../shared/results/summary.ts'
-import { card, html, table, type Markup } from './markup.ts'
+import { baselineTable } from './baseline.ts'
+import { card, fold, html, table, type Markup } from './markup.ts'
 import { errors, metrics, responses } from './results.ts'
 import { sorted } from './times.ts'
-import { thresholdSection, tiles, verdictMark, warningList } from './verdict.ts'
-import type { ReportView } from './view.ts'
+import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
+import { outcomeOf } from '../../../shared/results/verdict/outcome.ts'
+import { usersText } from '../../../shared/overview/load.ts'
+import type { ReportView, ReportWords } from './view.ts'
 import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 
 /** The main results of all scenarios. */
@@ -14,8 +17,8 @@ export function scenarioTable({ data: { summary }, words }: ReportView): Markup 
   const title = words('report.scenarios')
   const heads = [
     words('report.scenario'),
+    words('report.load'),
     words('report.meanRate'),
-    words('report.target'),
     words('report.iterations'),
     words('report.errors'),
     'p50',
@@ -24,13 +27,15 @@ export function scenarioTable({ data: { summary }, words }: ReportView): Markup 
     'max',
   ]
   const rows = summary.scenarios.map((scenario, i) => {
-    const { name, rate: rates, ledger, responseTime: time } = scenario
+    const { name, run, rate: rates, ledger, responseTime: time } = scenario
     const unit = unitOfSummary(scenario)
     const failed = ledger.completed === 0 ? null : ledger.failed / ledger.completed
     return [
-      html`${verdictMark(scenario, words)}<a href="#${idOf(i)}">${name}</a>`,
+      html`${verdictMark(scenario, words)}<a href="#fold-${idOf(i)}">${name}</a>`,
+      run.users === undefined
+        ? { shown: rate(rates.target, unit), by: rates.target }
+        : { shown: usersText(run.users, words), by: run.users },
       { shown: rate(rates.achieved, unit), by: rates.achieved },
-      { shown: rate(rates.target, unit), by: rates.target },
       { shown: count(ledger.completed), by: ledger.completed },
       { shown: percent(failed), by: failed },
       sorted(time.p50),
@@ -42,23 +47,20 @@ export function scenarioTable({ data: { summary }, words }: ReportView): Markup 
   return card('scenarios', title, table(title, heads, rows))
 }
 
-/** A section for each scenario with its thresholds, checks and errors. */
-export function scenarioSections(view: ReportView): Markup[] {
-  return (view.data.summary.scenarios ?? []).map((scenario, i) => section(scenario, i, view))
+function verdictMark(scenario: ScenarioSummary, words: ReportWords): Markup {
+  const outcome = outcomeOf(scenario)
+  const { mark, tone } = OUTCOME_MARKS[outcome]
+  return html`<span class="mark ${tone}" role="img" aria-label="${words(`outcome.${outcome}`)}">${mark}</span>`
 }
 
-function section(scenario: ScenarioSummary, place: number, whole: ReportView): Markup {
-  const view = viewOf(scenario, place, whole)
-  const { method, target } = scenario.run
-  return html`<section aria-labelledby="${idOf(place)}">
-    <h2 id="${idOf(place)}">${verdictMark(scenario, view.words)} ${scenario.name} <small class="mono">${method} ${target}</small></h2>
-    <p class="note">${view.sentence(scenario.sentence)}</p>${warningList(scenario, view)}
-    ${(scenario.thresholds.length > 0 || view.data.baseline !== null) && thresholdSection(view)}
-    ${tiles(view)}
-    ${metrics(view)}
-    ${responses(view)}
-    ${errors(view)}
-  </section>`
+/** A fold for each scenario with its checks and errors. Its goals and warnings are among those of the run. */
+export function scenarioSections(whole: ReportView): (Markup | null)[] {
+  return (whole.data.summary.scenarios ?? []).map((scenario, i) => {
+    const view = viewOf(scenario, i, whole)
+    const title = html`${scenario.name} <small class="mono">${scenario.run.method} ${scenario.run.target}</small>`
+    const ending = html`<p class="note">${view.sentence(scenario.sentence)}</p>`
+    return fold(idOf(i), title, [ending, baselineTable(view), metrics(view), responses(view), errors(view)])
+  })
 }
 
 /** A view of one scenario as if it were a whole run, so that the same functions can render it. */

@@ -16,25 +16,28 @@ import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 const EVENTS_IN_TITLE = 3
 
 /**
- * Renders the charts of rate, percentiles, heat map, errors and the target's series, stacked on the same time axis.
+ * Renders the charts of rate, percentiles, heat map and errors, stacked on the same time axis.
  * @param window the period to zoom into.
  */
-export function overTime(view: ReportView, window?: Band, showsAllSeries = false): Markup {
-  const { words, data, seconds } = view
-  if (seconds.length === 0) return html`<p class="note">${words('report.noSeconds')}</p>`
+export function overTime(view: ReportView, window?: Band): Markup {
+  const { words, data, overview } = view
   const scene = sceneOf(view, window)
   const unit = unitOfSummary(data.summary)
   const joined =
     scene.spanMs > 1000 && html`<p class="note">${words('report.joined', { seconds: count(scene.spanMs / 1000) })}</p>`
   const events = html`<span class="flags">${scene.flags.slice(0, EVENTS_IN_TITLE).map(({ number, event, ...flag }) => html`<span><b>${number}</b> ${elapsed(event.atMs)} ${flagText(flag, eventText(event, words, nameIn(view), data.summary.rate.shownPer), words)}</span>`)}</span>`
-  return html`${joined}${hatchingLegend(scene.bands, scene.window, words('chart.stripes'))}
+  return html`${joined}${hatchingLegend(scene.bands, scene.window, overview.generator.text || words('report.lateGenerator'))}
     ${chartCard('rate', words(unit.startsWith('req') ? 'run.rate' : 'run.iterationRate'), data.meanRates === undefined ? unit : words('chart.movingMean', { unit }), events, rateChart(scene, 'rate', data.summary.rate.shownPer, data.meanRates), words(unit.startsWith('req') ? 'report.rateAlt' : 'report.iterationRateAlt'))}
     ${unit.startsWith('iter') && chartCard('requests', words('run.rate'), words('chart.requestsSub'), null, requestChart(scene), words('report.rateAlt'))}
     ${chartCard('latency', words('run.latency'), words('report.logScale'), null, latencyChart(scene), words('report.latencyAlt'))}
     ${chartCard('heat', words('run.heat'), words('run.heatSub'), null, heatChart(scene), words('report.heatAlt'))}
     ${data.summary.errors.length > 0 && chartCard('errors', words('run.errors'), words('run.errorsSub'), null, errorChart(scene), words('report.errorsAlt'))}
-    <details class="card table-of" data-seconds=""><summary>${words('report.asTable')}</summary></details>
-    ${monitoredSection(view, scene, showsAllSeries)}`
+    <details class="card table-of" data-seconds=""><summary>${words('report.asTable')}</summary></details>`
+}
+
+/** The series of the target, on the same time axis. */
+export function targetOverTime(view: ReportView, window?: Band, showsAll = false): Markup | null {
+  return view.seconds.length === 0 ? null : monitoredSection(view, sceneOf(view, window), showsAll)
 }
 
 /** Returns a function that looks up a node's name, because events contain only its id. */

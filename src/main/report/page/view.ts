@@ -1,5 +1,6 @@
 import { type MessageData, type Translatable, write } from '../../../shared/messages/message.ts'
-import { isHealthUnknown } from '../../../shared/results/verdict/outcome.ts'
+import { factsOfSummary } from '../../../shared/overview/run-facts.ts'
+import { overviewOf, type Overview } from '../../../shared/overview/overview.ts'
 import { bandsOf, type Band } from '../../../shared/charts/bands.ts'
 import { flagsOf, type Flag } from '../../../shared/charts/flag-marks.ts'
 import { latencyScale, type LatencyScale } from '../../../shared/charts/latency-scale.ts'
@@ -10,16 +11,18 @@ import { reportText } from '../locales/report.ts'
 import { runText } from '../../../shared/locales/run.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { wordsIn, type Words } from '../../../shared/locales/words.ts'
-import type { ChartPoint, Point, Summary } from '../../../shared/results/summary.ts'
+import type { ChartPoint, Point } from '../../../shared/results/summary.ts'
 import { latencyThresholds } from '../../../shared/results/views/labels.ts'
 import { secondsIn, type ReportData } from './data.ts'
-import { overviewText } from '../locales/overview.ts'
+import { overviewText } from '../../../shared/locales/overview.ts'
 import { targetReportText } from '../locales/target-report.ts'
 
 /** Everything that is needed to render a report in one language. */
 export interface ReportView {
   data: ReportData
   seconds: readonly Point[]
+  /** Of the whole run, also in the section of a scenario. */
+  overview: Overview
   /** Prefix for the ids of headings in the section of a scenario. */
   section: string
   language: Language
@@ -32,17 +35,20 @@ export interface ReportView {
 
 export function viewReport(data: ReportData, language: Language = data.language): ReportView {
   const texts = data.texts[language]
+  const words = reportWords(language)
+  const sentence = (message: MessageData, text?: string): string => write(texts, message, text)
   return {
     data,
     seconds: secondsIn(data),
+    overview: overviewOf(factsOfSummary(data.summary, data.load), data.baseline, { words, sentence }),
     section: '',
     language,
-    words: reportWords(language),
+    words,
     fieldText: (object, field) => {
       const message = object.messages?.[field]
       return message === undefined ? object[field] : write(texts, message, object[field])
     },
-    sentence: (message) => write(texts, message),
+    sentence,
   }
 }
 
@@ -101,16 +107,6 @@ export type ReportWords = Words<keyof typeof TEXTS>
 /** The texts of the screens, and those that are only in reports. */
 export function reportWords(language: Language): ReportWords {
   return wordsIn(language, TEXTS)
-}
-
-/**
- * Says whether the figures describe the target or include the generators' delay. Empty if the result is not
- * trustworthy for another reason, such as a lost node, or if nothing was sent.
- */
-export function generatorSentence(summary: Pick<Summary, 'health' | 'ledger' | 'verdict'>, words: ReportWords): string {
-  if (summary.health.problems.some(({ paused }) => paused)) return words('report.say.paused')
-  if (!summary.health.ok) return words('report.say.doubt')
-  return summary.verdict === 'not-trustworthy' || isHealthUnknown(summary) ? '' : words('report.say.trust')
 }
 
 /** Formats a time like `2026-11-23 14:02:11` in the author's time zone, so that all readers see the same text. */

@@ -1,5 +1,3 @@
-import type { StepResult } from '../summary.ts'
-
 /** Lists of steps, checks and metrics with more rows than this are too long to read. */
 export const MAX_ROWS = 50
 
@@ -18,12 +16,4 @@ export function sortedIfLong<T>(all: readonly T[], compare: Compare<T>): readonl
 
 export function byFailures(one: { failed?: number }, other: { failed?: number }): number {
   return (other.failed ?? 0) - (one.failed ?? 0)
-}
-
-/** Runs stored by older versions have no number of failures for a step. */
-type Step = Pick<StepResult, 'responseTime'> & { failed?: number }
-
-/** Steps with failures come first, then the slowest. */
-export function worstStepFirst(one: Step, other: Step): number {
-  return byFailures(one, other) || (other.responseTime.p99 ?? 0) - (one.responseTime.p99 ?? 0)
 }

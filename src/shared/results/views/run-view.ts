@@ -1,11 +1,9 @@
-import { roundedRate, type RateUnit } from '../../format.ts'
 import { msg } from '../../messages/en/results.ts'
 import { planBorders, profileDuration, type LoadPlan } from '../../task/load/load.ts'
 import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
 import { isSingleRequest, rateUnit } from '../../task/workload/steps.ts'
 import type { Task, TaskSpec } from '../../task/task.ts'
 import { wholeLoad } from '../../task/load/whole-load.ts'
-import { requestRateOf } from '../counting/iterations.ts'
 import type { Run, RunTotals, RunView, ScenarioView } from '../run.ts'
 import type { ScenarioSummary, Summary, SummaryWithoutPoints } from '../summary.ts'
 import { OUTCOME_MARKS } from '../ending.ts'
@@ -13,7 +11,7 @@ import { endingOf } from '../verdict/outcome.ts'
 import { stepsWithRates } from './step-rows.ts'
 import { loadAfterEvents } from '../../task/workload/changed-load.ts'
 import { ratePeriod } from '../../task/workload/shown-unit.ts'
-import { endedRequestsOf } from '../failed-requests.ts'
+import { totalsOfSummary } from './totals.ts'
 
 /**
  * Views of runs that have not started yet or have ended. They are built only from stored data, so an ended run looks
@@ -200,48 +198,6 @@ const NO_TOTALS: RunTotals = {
   lagP99: null,
   inFlight: 0,
   bytesReceived: 0,
-}
-
-export function totalsOfSummary(summary: SummaryWithoutPoints | ScenarioSummary, unit: RateUnit): RunTotals {
-  return unit === 'req/s'
-    ? totalsOf(summary)
-    : {
-        ...totalsOf(summary),
-        requestRate: roundedRate(requestRateOf(summary)),
-        endedRequests: endedRequestsOf(summary),
-      }
-}
-
-function totalsOf({
-  ledger,
-  rate,
-  responseTime,
-  serviceTime,
-  scheduleLag,
-  bytes,
-}: SummaryWithoutPoints | ScenarioSummary): RunTotals {
-  return {
-    targetRate: rate.target,
-    achievedRate: rate.achieved,
-    ...(rate.shownPer && { shownPer: rate.shownPer }),
-    planned: ledger.planned,
-    started: ledger.started,
-    completed: ledger.completed,
-    failed: ledger.failed,
-    dropped: ledger.dropped,
-    errorRate: ledger.completed === 0 ? null : ledger.failed / ledger.completed,
-    p50: responseTime.p50,
-    p90: responseTime.p90,
-    p95: responseTime.p95,
-    p99: responseTime.p99,
-    p999: responseTime['p99.9'],
-    max: responseTime.max,
-    serviceP50: serviceTime.p50,
-    serviceP99: serviceTime.p99,
-    lagP99: scheduleLag.p99,
-    inFlight: 0,
-    bytesReceived: bytes.received,
-  }
 }
 
 /** The planned load, with every change made during the run. */

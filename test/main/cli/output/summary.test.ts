@@ -4,6 +4,7 @@ import '../../../../src/shared/locales/load-chinese.ts'
 import { msg as engineMsg } from '../../../../src/shared/messages/en/engine.ts'
 import { msg as laneMsg } from '../../../../src/shared/messages/en/lanes.ts'
 import { texts } from '../../../../src/shared/messages/message.ts'
+import { spec as specOf } from '../../../shared/samples.ts'
 import { syntheticSummary } from '../../report/report-run.ts'
 
 const summary = syntheticSummary(30, {
@@ -46,7 +47,8 @@ test('the summary says if the same user was signed in several times when errors 
   const errors = [
     { kind: 'check' as const, status: 401, message: 'status 401', count: 3, firstAtMs: 1000, samples: [] },
   ]
-  const spec = { data: { users: { csv: 'users.csv', mode: 'sequential' as const, secret: ['password'], rows: 4 } } }
+  const data = { users: { csv: 'users.csv', mode: 'sequential' as const, secret: ['password'], rows: 4 } }
+  const spec = { ...specOf({ rate: 10, duration: '30s' }), data }
   const points = summary.points.map((point) => ({ ...point, inFlight: 18 }))
   const text = (change: object): string => renderSummary({ ...summary, points, ...change }, 'en', false, null, spec)
   expect(text({ errors })).toContain('Up to 18 iterations ran at once with 4 users (users)')
@@ -64,7 +66,7 @@ test('the summary of a long flow shows the 50 slowest steps, and checks that fai
   }))
   const checks = steps.map(({ name, failed }) => ({ expression: `${name} ok`, passed: 10 - failed, failed }))
   const text = rowsOf({ steps, checks }).join('\n')
-  const shown = [...text.matchAll(/^[a-z ]+(step \d+) {2}/gm)].map(([, name]) => name)
+  const shown = [...text.matchAll(/^[a-z ]+(step \d+) +10 /gm)].map(([, name]) => name)
   expect(shown).toEqual(['step 2', ...steps.slice(11).map(({ name }) => name)])
   expect(text).toMatch(/checks +✓ step 0 ok +10\n +✓ step 1 ok +10\n +✕ step 2 ok +9 \/ ✕ 1\n/)
   expect(text.match(/^ +\+10$/gm)).toHaveLength(2)
@@ -175,6 +177,37 @@ test('the summary cuts long lists, but keeps the rows that thresholds name', () 
     metrics: names.map((name) => ({ name, type: 'rate', passed: 1, total: 1 })),
     thresholds: [{ expression: 'n999: p95<1s', value: 1, unit: 'ms', ok: true, failingSinceMs: null }],
   })
-  expect(rows.filter((row) => row.trim() === '+950')).toHaveLength(3)
+  expect(rows.map((row) => row.trim()).filter((row) => row.startsWith('+'))).toEqual(['+1900', '+950'])
   expect(rows.filter((row) => row.includes(' n999 '))).toHaveLength(3)
+})
+
+test('the summary leads with goals and the slowest transactions, and indents steps under them', () => {
+  const step = (name: string, p95: number, more = {}) => ({
+    ...summary.steps[0]!,
+    name,
+    requests: 10,
+    failed: 0,
+    responseTime: { ...summary.responseTime, p95 },
+    ...more,
+  })
+  const steps = [
+    step('query', 30, { within: 'Search' }),
+    step('form', 50, { within: 'Save' }),
+    step('post', 700, { within: 'Save' }),
+    step('Search', 30, { transaction: true }),
+    step('Save', 750, { transaction: true }),
+  ]
+  const text = rowsOf({ steps }).join('\n')
+  expect(text).toMatch(/\n {3}goals [^]*\n {3}slowest +Save +p95 750 ms\n +Search +p95 30.0 ms\n\n {3}requests /)
+  expect(text).toMatch(/\n {15}Search +10 .*\n {15}Save +10 .*\n {17}form +10 .*\n {17}post +10 /)
+  expect(text).not.toContain('query')
+})
+
+test('the summary shows the service time and the generator only if they matter', () => {
+  const calm = { events: [], health: { ok: true, problems: [] } }
+  expect(rowsOf(calm).join('\n')).not.toMatch(/service|generator|schedule lag/)
+  expect(rowsOf(calm, { serviceTime: { ...summary.serviceTime, p99: 20 } }).join('\n')).toMatch(/p99 +112 ms +20.0 ms/)
+  expect(rowsOf(calm, { health: { ok: false, problems: [] } }).join('\n')).toMatch(
+    /generator +▲ A load generator was late/,
+  )
 })

@@ -1,0 +1,79 @@
+import { foldLines, openLines, type FoldedLine } from '../../../shared/compare/step-folds.ts'
+import { stepLines, type StepCell } from '../../../shared/compare/step-table.ts'
+import { partKey } from '../../../shared/compare/part-name.ts'
+import { latency } from '../../../shared/format.ts'
+import { comparisonText } from '../../../shared/locales/comparison.ts'
+import { wordsIn } from '../../../shared/locales/words.ts'
+import type { Language } from '../../../shared/messages/message.ts'
+import { ITERATION_DURATION } from '../../../shared/results/counting/iterations.ts'
+import { namedInThresholds, OTHER_NAMES } from '../../../shared/results/counting/found-names.ts'
+import { allThresholds } from '../../../shared/results/scenarios/all-thresholds.ts'
+import type { Summary } from '../../../shared/results/summary.ts'
+import { byFailures, mostImportant } from '../../../shared/results/views/long-lists.ts'
+import { stepRowsOf, type StepRow } from '../../../shared/results/views/step-rows.ts'
+import { displayWidth, nameWidth, pad, visible, type painter } from './terminal.ts'
+import { words } from './words.ts'
+
+const COLUMNS = ['count', 'failed', 'p50', 'p95', 'p99'] as const
+
+/** The table of transactions, with their steps indented. Empty for a single step. */
+export function stepTable(
+  summary: Summary,
+  showsService: boolean,
+  language: Language,
+  paint: ReturnType<typeof painter>,
+): string[] {
+  // Scenarios with a single request are in the table of scenarios.
+  const all = stepRowsOf(summary).filter(({ step }) => step !== undefined)
+  if (all.length < 2) return []
+  const word = words(language)
+  const shown = mostImportantSteps(all, summary)
+  const service = new Map(shown.map((row) => [partKey(row), serviceP99(row, summary)]))
+  const lines = openLines(foldLines(stepLines(shown, wordsIn(language, comparisonText))), () => true)
+  const nameOf = ({ depth, label }: FoldedLine): string => `${'  '.repeat(depth)}${visible(label)}`
+  const width = nameWidth(lines.map((line) => ({ name: nameOf(line) })))
+  const text = (name: string, cells: readonly string[], last = ''): string =>
+    `${pad(name, width + 2)}${cells.map((cell) => pad(cell, 11)).join('')}${showsService ? last : ''}`.trimEnd()
+  const figures = (cells: readonly StepCell[]): string[] =>
+    COLUMNS.map((name) => cells.find(({ column }) => column === name)?.text ?? '')
+  const rows = lines.flatMap((line) => {
+    const fits = displayWidth(nameOf(line)) <= width
+    const indent = '  '.repeat(line.depth + 1)
+    return [
+      ...(fits ? [] : [nameOf(line)]),
+      text(fits ? nameOf(line) : '', figures(line.cells), service.get(line.key)),
+      ...line.statuses.map(({ status, cells }) => paint('dim', text(`${indent}${status}`, figures(cells).with(1, '')))),
+    ]
+  })
+  const heads = [word('executed'), word('failed'), ...COLUMNS.slice(2)]
+  return [paint('dim', text('', heads, `p99 ${word('service')}`)), ...rows, ...leftOut(all, shown)]
+}
+
+/** Steps and transactions each have their own limit. */
+function mostImportantSteps(all: readonly StepRow[], summary: Summary): StepRow[] {
+  const isNamed = namedIn(summary)
+  const worstFirst = (one: StepRow, other: StepRow): number =>
+    Number(isNamed(other.step ?? '')) - Number(isNamed(one.step ?? '')) ||
+    byFailures({ failed: one.failed ?? 0 }, { failed: other.failed ?? 0 }) ||
+    (other.times.p99 ?? 0) - (one.times.p99 ?? 0)
+  return [...Map.groupBy(all, ({ transaction }) => transaction).values()].flatMap((rows) =>
+    mostImportant(rows, worstFirst),
+  )
+}
+
+function serviceP99({ place: { scenario, step = 0 } }: StepRow, summary: Summary): string {
+  const owner = scenario === undefined ? summary : summary.scenarios?.[scenario]
+  return latency(owner?.steps[step]?.serviceTime.p99 ?? null)
+}
+
+/** In a list that is cut, what a threshold names stays visible, and so do the rows that add up further names. */
+export function namedIn(summary: Summary): (name: string) => boolean {
+  const thresholds = allThresholds(summary).map(({ expression }) => expression)
+  const named = new Set([...namedInThresholds({ thresholds }), ...Object.values(OTHER_NAMES), ITERATION_DURATION.name])
+  return (name) => named.has(name)
+}
+
+/** The last line of a list that is cut. Result files contain all rows. */
+export function leftOut(all: readonly unknown[], shown: readonly unknown[]): string[] {
+  return shown.length < all.length ? [`+${all.length - shown.length}`] : []
+}

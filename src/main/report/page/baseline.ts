@@ -1,0 +1,31 @@
+import { changeText, comparisonText, metricValue } from '../../../shared/compare/change-text.ts'
+import { metricRows } from '../../../shared/compare/part-rows.ts'
+import { card, html, table, type Markup } from './markup.ts'
+import type { ReportView } from './view.ts'
+
+/** All figures of a run or a scenario, compared with the baseline. */
+export function baselineTable({ data: { baseline }, words, sentence, section }: ReportView): Markup | null {
+  if (baseline === null) return null
+  const rows = metricRows(baseline.metrics, words).map((metric) => {
+    const [before, now] = metric.figures
+    const tone = now?.verdict === 'worse' ? 'bad' : now?.verdict === 'better' ? 'ok' : ''
+    return [
+      metric.label,
+      metricValue(metric, before?.value ?? null),
+      metricValue(metric, now?.value ?? null),
+      html`${now === undefined ? '–' : html`<span class="${tone}">${tone !== '' && html`<span aria-hidden="true">${tone === 'bad' ? '✕ ' : '✓ '}</span>`}${changeText(metric, now, words)}</span>`}`,
+    ]
+  })
+  const notes = baseline.warnings.map((warning) => html`<p class="note">▲ ${sentence(warning)}</p>`)
+  const heads = [
+    words('report.metric'),
+    words('report.baseline', { run: baseline.runs[0]?.id.slice(-8) ?? '' }),
+    words('report.thisRun'),
+    words('report.change'),
+  ]
+  return card(
+    `${section}against`,
+    words('report.compared'),
+    html`<p class="note"><b>${comparisonText(baseline, words)}</b></p>${notes}${table(words('report.compared'), heads, rows)}`,
+  )
+}

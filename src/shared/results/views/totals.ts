@@ -1,0 +1,48 @@
+import { roundedRate, type RateUnit } from '../../format.ts'
+import { requestRateOf } from '../counting/iterations.ts'
+import { endedRequestsOf } from '../failed-requests.ts'
+import type { RunTotals } from '../run.ts'
+import type { ScenarioSummary, SummaryWithoutPoints } from '../summary.ts'
+
+/** The results of an ended run or scenario, in the form in which a live run has them. */
+export function totalsOfSummary(summary: SummaryWithoutPoints | ScenarioSummary, unit: RateUnit): RunTotals {
+  return unit === 'req/s'
+    ? totalsOf(summary)
+    : {
+        ...totalsOf(summary),
+        requestRate: roundedRate(requestRateOf(summary)),
+        endedRequests: endedRequestsOf(summary),
+      }
+}
+
+function totalsOf({
+  ledger,
+  rate,
+  responseTime,
+  serviceTime,
+  scheduleLag,
+  bytes,
+}: SummaryWithoutPoints | ScenarioSummary): RunTotals {
+  return {
+    targetRate: rate.target,
+    achievedRate: rate.achieved,
+    ...(rate.shownPer && { shownPer: rate.shownPer }),
+    planned: ledger.planned,
+    started: ledger.started,
+    completed: ledger.completed,
+    failed: ledger.failed,
+    dropped: ledger.dropped,
+    errorRate: ledger.completed === 0 ? null : ledger.failed / ledger.completed,
+    p50: responseTime.p50,
+    p90: responseTime.p90,
+    p95: responseTime.p95,
+    p99: responseTime.p99,
+    p999: responseTime['p99.9'],
+    max: responseTime.max,
+    serviceP50: serviceTime.p50,
+    serviceP99: serviceTime.p99,
+    lagP99: scheduleLag.p99,
+    inFlight: 0,
+    bytesReceived: bytes.received,
+  }
+}
