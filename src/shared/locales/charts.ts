@@ -11,10 +11,6 @@ export const chartText = {
   'chart.inFlight': { en: 'In flight', 'zh-CN': '在途请求' },
   'chart.lagP99': { en: 'Schedule lag p99', 'zh-CN': '发送延迟 p99' },
   'chart.warmup': { en: 'warm-up, not counted', 'zh-CN': '预热，不计入结果' },
-  'chart.stripes': {
-    en: 'Striped: a load generator did not keep up, so results in this period are unreliable.',
-    'zh-CN': '斜纹：此时段发压端跟不上发送节奏，结果不可靠。',
-  },
   'chart.rateLabel': {
     en: 'Request rate over time. Arrow keys move the cursor.',
     'zh-CN': '请求速率随时间变化。用方向键移动光标。',
