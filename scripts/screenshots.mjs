@@ -114,7 +114,7 @@ async function takeFindings(browser) {
     await dismiss.waitFor({ state: 'detached' })
   }
   await take(page, 'result-light', 'light')
-  await page.setViewportSize({ ...SIZE, height: 1700 })
+  await page.setViewportSize({ ...SIZE, height: 1760 })
   await take(page, 'findings-light', 'light', () => page.getByRole('button', { name: 'Show chart' }).first().click())
   await page.close()
 }

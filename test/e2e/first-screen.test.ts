@@ -48,17 +48,29 @@ function crowded({ schema, run, summary }: RunBundle): RunBundle {
     sentence: { key: 'later', params: {} },
     fromMs: 0,
     toMs: 3000,
-    series: [],
+    series: [0],
   }
   const warnings = Array.from({ length: 8 }, (_, i) => ({
     kind: 'preparation',
     text: `Warning ${i} is about this run.`,
   }))
+  const monitoring = {
+    monitors: [{ name: 'balancer', recognized: [], reads: 6, failedReads: 0 }],
+    series: [{ monitor: 'balancer', name: 'haproxy_backend_current_queue', subject: 'proxy="orders"', unit: '' }],
+  }
+  const points = summary.points.map((point) => ({ ...point, monitored: [41] }))
   const ending = { ...summary.ending!, warnings }
   return {
     schema,
     run: { ...run, id: 'copy', ending },
-    summary: { ...summary, ending, run: { ...summary.run, id: 'copy' }, diagnosis: { findings: [finding, finding] } },
+    summary: {
+      ...summary,
+      ending,
+      monitoring,
+      points,
+      run: { ...summary.run, id: 'copy' },
+      diagnosis: { findings: [finding, finding] },
+    },
   } as RunBundle
 }
 
@@ -108,6 +120,11 @@ test('the first screen of a ramp of users with two scenarios holds the whole ans
   expect(await page.getByTestId('first-screen').innerText()).not.toMatch(/iter\/s|service|lag/i)
   expect(await page.locator('canvas, [data-testid="step-result"]').count()).toBe(0)
   expect(await violations(page)).toEqual([])
+
+  await page.getByRole('button', { name: 'Show chart' }).click()
+  await expect
+    .poll(() => page.getByTestId('series-chart').innerText())
+    .toMatch(/haproxy_backend_current_queue\s+balancer · proxy="orders"\s+max 41/)
 
   await page.getByTestId('more-warnings').click()
   expect(await page.getByTestId('warnings').getByRole('listitem').count()).toBeGreaterThanOrEqual(8)

@@ -39,6 +39,8 @@ const notes = computed(() => {
   const early = (preparation?.warnings ?? []).filter(({ changesResult }) => changesResult)
   return early.map((warning) => ({ text: fieldText(warning, 'text'), isWarning: true }))
 })
+/** While all is well, the sentence follows the load of a ramp, which a screen reader should not announce every second. */
+const isQuiet = computed(() => props.view.run.status === 'running' && ['ok', 'plain'].includes(props.overview.tone))
 const hasNoGoals = computed(
   () => props.overview.goals.length === 0 && !['failed', 'starting'].includes(props.view.run.status),
 )
@@ -47,7 +49,7 @@ const hasNoGoals = computed(
 <template>
   <section class="verdict" :class="overview.tone" :aria-label="label" data-testid="verdict">
     <AppIcon :name="ICONS[overview.tone]" :size="20" class="icon" />
-    <p class="sentence" aria-live="polite">{{ sentences([overview.verdict, waiting]) }}</p>
+    <p class="sentence" :aria-live="isQuiet ? 'off' : 'polite'">{{ sentences([overview.verdict, waiting]) }}</p>
     <div v-if="view.run.status !== 'failed' || goals.length > 0" class="goals">
       <ul v-if="goals.length > 0" :aria-label="t('result.goals')" data-testid="goals">
         <li v-for="goal in goals" :key="goal.key" :class="goal.state" :title="goal.since || undefined">

@@ -109,11 +109,13 @@ tr.chosen td {
 tr.chosen td:first-child {
   box-shadow: inset 2px 0 var(--accent);
 }
+/* Wide enough for every figure, so that the sliders stay in place during a run. */
 td {
+  width: 8%;
   height: 32px;
 }
 .name {
-  width: 22%;
+  width: 17%;
   max-width: 0;
 }
 .name > * {
@@ -136,17 +138,18 @@ small {
   margin-left: 8px;
 }
 .target {
-  width: 26%;
+  width: 22%;
   min-width: 170px;
 }
 .achieved {
+  width: 10%;
   font-weight: 600;
 }
 .ended td:not(.name) {
   color: var(--text-2);
 }
 .thresholds {
-  width: 24%;
+  width: 19%;
   color: var(--text-2);
 }
 .thresholds i {
