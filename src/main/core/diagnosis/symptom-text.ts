@@ -42,13 +42,16 @@ function kneeText({ symptom, at, before, after, isFirst }: Slowdown, units: Unit
   return msg('finding.knee.slow', { load, percentile: symptom.kind, before: latency(usual), after: latency(peak) })
 }
 
-/** The throughput that the target reached, which the load that was offered does not tell. */
+/** The throughput that the target reached, which the load that was offered does not tell. The step has just been named. */
 function handledText({ symptom, after }: Slowdown, units: Units): Message[] {
   if (symptom.kind === 'silence') return []
   const [early, , late] = split(after, 3).map((part) => successesIn(part, symptom.step)) as [number, number, number]
-  const text = (perSecond: number): Message | string => throughputText(perSecond, symptom.step, units)
+  const text = (perSecond: number): Message | string => {
+    const figure = throughputText(perSecond, units)
+    return symptom.step === undefined ? figure : msg('finding.ofThatStep', { figure })
+  }
   if (after.length >= 9 && late < 0.6 * early)
-    return [msg('finding.handledLess', { first: text(early), then: throughputText(late, undefined, units) })]
+    return [msg('finding.handledLess', { first: text(early), then: throughputText(late, units) })]
   const handled = late > 1.2 * early ? late : successesIn(after, symptom.step)
   return handled > 0 ? [msg('finding.handled', { rate: text(handled) })] : []
 }
@@ -58,9 +61,8 @@ function successesIn(seconds: readonly Second[], step: string | undefined): numb
   return sum(parts.map(([, { completed, failed }]) => completed - failed)) / seconds.length
 }
 
-function throughputText(perSecond: number, step: string | undefined, { shownPer }: Units): Message | string {
-  const text = loadText(perSecond, { unit: 'req/s', ...(shownPer && { shownPer }) })
-  return step === undefined ? text : msg('finding.ofStep', { figure: text, step })
+function throughputText(perSecond: number, { shownPer }: Units): Message | string {
+  return loadText(perSecond, { unit: 'req/s', ...(shownPer && { shownPer }) })
 }
 
 function recoveryText(recovery: Recovery | null): Message[] {
@@ -71,8 +73,10 @@ function recoveryText(recovery: Recovery | null): Message[] {
 }
 
 function constantText({ symptom, after }: Slowdown, units: Units): Message {
+  const { step } = symptom
+  const figure = throughputText(successesIn(after, step), units)
   return msg('finding.constant', {
-    rate: throughputText(successesIn(after, symptom.step), symptom.step, units),
+    rate: step === undefined ? figure : msg('finding.ofStep', { figure, step }),
     time: latency(median(after.map(symptom.valueOf))),
   })
 }

@@ -14,6 +14,7 @@ export const findings = {
   'finding.handled': 'The target handled {rate}.',
   'finding.handledLess': 'The target handled {first} at first, and only {then} in the end.',
   'finding.ofStep': '{figure} of "{step}"',
+  'finding.ofThatStep': '{figure} of that step',
   'finding.recovered': 'It recovered {seconds} s after the load had fallen.',
   'finding.recoveredAtOnce': 'It recovered as soon as the load fell.',
   'finding.notRecovered': 'It had not recovered {seconds} s after the load had fallen.',

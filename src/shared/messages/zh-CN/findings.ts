@@ -13,6 +13,7 @@ export const findings: Record<keyof typeof english, string> = {
   'finding.handled': '被测服务实际处理了 {rate}。',
   'finding.handledLess': '被测服务起初处理了 {first}，最终只有 {then}。',
   'finding.ofStep': '{figure}（“{step}”）',
+  'finding.ofThatStep': '{figure}（该步骤）',
   'finding.recovered': '负载回落 {seconds} 秒后恢复正常。',
   'finding.recoveredAtOnce': '负载回落后立即恢复正常。',
   'finding.notRecovered': '负载回落 {seconds} 秒后仍未恢复。',

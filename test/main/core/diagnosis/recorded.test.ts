@@ -29,7 +29,7 @@ const WITH_ALL_SERIES: [name: string, rule: string, sentences: string[], ifUnkno
   [
     'haproxy-queue-users',
     'place',
-    ['from 44 virtual users, first in "order"', 'handled 20.1 req/s of "order"'],
+    ['from 44 virtual users, first in "order"', 'handled 20.1 req/s of that step'],
     'Requests wait in "haproxy": haproxy_backend_current_queue{proxy="orders"}',
   ],
   [

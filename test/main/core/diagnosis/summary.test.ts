@@ -67,6 +67,6 @@ describe('the diagnosis of a summary', () => {
       { ...summary, name: 'browse' },
       { ...summary, name: 'buy', steps },
     ]
-    expect(withDiagnosis({ ...whole, scenarios }, spec).diagnosis?.findings[0]?.text).toContain('first in "buy / pay"')
+    expect(withDiagnosis({ ...whole, scenarios }, spec).diagnosis?.findings[0]?.text).toContain('first in "buy › pay"')
   })
 })

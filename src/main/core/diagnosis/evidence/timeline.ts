@@ -91,7 +91,7 @@ function fastestOf(summary: Summary): Record<string, number> {
 }
 
 function nameOf(scenario: string | undefined, step: string | undefined): string {
-  return [scenario, step].filter((part) => part !== undefined).join(' / ')
+  return [scenario, step].filter((part) => part !== undefined).join(' › ')
 }
 
 function secondOf(point: Point, load: number): Second {
