@@ -89,6 +89,8 @@ function kindOf({ metric }: ComparedMetric): string {
 
 /** A transaction stands for its steps, and both stand for their scenario and the whole run. */
 function explains(one: Changed, other: Changed, steps: readonly StepRow[]): boolean {
+  // Users who wait longer complete fewer iterations, which says nothing new.
+  if (other.metric.metric === 'rate' && one.part.transaction === true && kindOf(one.metric) === 'time') return true
   if (one === other || kindOf(one.metric) !== kindOf(other.metric)) return false
   const [part, rest] = [one.part, other.part]
   if (rest.step === undefined)

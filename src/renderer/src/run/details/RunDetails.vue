@@ -83,7 +83,13 @@ const target = computed(() => {
     <FoldSection v-if="steps.length > 0" :folds="folds" name="steps" :title="t('stepTable.title')">
       <StepsCard class="untitled" :rows="steps" @charted="$emit('charted')" />
     </FoldSection>
-    <FoldSection v-if="isAnswered" :folds="folds" name="times" :title="t('fold.times')" :summary="t('fold.timesHold')">
+    <FoldSection
+      v-if="isAnswered"
+      :folds="folds"
+      name="times"
+      :title="t('fold.times')"
+      :summary="overview.waiting || t('fold.timesHold')"
+    >
       <TimeTiles :view="shown" :matters="overview.matters" />
       <div class="columns">
         <div><LatencyCard :with-service="overview.matters.serviceTime" with-heat /><RateCards /></div>

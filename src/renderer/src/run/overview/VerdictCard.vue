@@ -54,6 +54,7 @@ const hasNoGoals = computed(
       <ul v-if="goals.length > 0" :aria-label="t('result.goals')" data-testid="goals">
         <li v-for="goal in goals" :key="goal.key" :class="goal.state" :title="goal.since || undefined">
           <i :aria-label="goal.stateText" role="img">{{ goal.mark }}</i>{{ goal.label }} <b>{{ goal.value }}</b>
+          <template v-if="goal.doubt">{{ ` (${goal.doubt})` }}</template>
         </li>
         <li v-if="overview.goals.length > MOST_GOALS">
           <button type="button" class="link" :aria-expanded="showsGoals" @click="showsGoals = !showsGoals">
