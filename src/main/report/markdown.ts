@@ -52,7 +52,7 @@ export function markdownOf(
   const details = paragraphs([
     plain(overview.limit),
     scenarioRows(summary, words),
-    baseline === null ? figures(summary, words) : comparedFigures(baseline, words, language),
+    baseline?.comparable === true ? comparedFigures(baseline, words, language) : figures(summary, words),
     stepRows(summary, baseline, words),
     statusRows(summary, words),
     redirectRows(summary, words),

@@ -43,7 +43,7 @@ export function renderSummary(
   const row = (label: Word | '', ...cells: string[]): string =>
     `   ${paint('dim', pad(label === '' ? '' : word(label), 12))}${cells.join('')}`
   const servers = summary.scenarios === undefined ? furtherServers(summary) : (summary.run.servers ?? [])
-  const against = baseline === null ? null : { baseline, words: wordsIn(language, comparisonText) }
+  const against = baseline?.comparable === true ? { baseline, words: wordsIn(language, comparisonText) } : null
   const overview = overviewIn(language, summary, spec, baseline)
   const { serviceTime } = overview.matters
   const steps = stepTable(summary, serviceTime, language, paint)

@@ -5,7 +5,7 @@ import type { ReportView } from './view.ts'
 
 /** All figures of a run or a scenario, compared with the baseline. */
 export function baselineTable({ data: { baseline }, words, sentence, section }: ReportView): Markup | null {
-  if (baseline === null) return null
+  if (baseline?.comparable !== true) return null
   const rows = metricRows(baseline.metrics, words).map((metric) => {
     const [before, now] = metric.figures
     const tone = now?.verdict === 'worse' ? 'bad' : now?.verdict === 'better' ? 'ok' : ''
