@@ -26,7 +26,7 @@ export function withDiagnosis(summary: Summary, spec: TaskSpec, points: Point[] 
   const whole = { ...summary, points }
   const timeline = timelineOf(whole, loadAxisOf(spec, summary))
   const diagnosis = diagnose(timeline)
-  const held = diagnosis.curve && isPlainRamp(spec) && heldLoad(whole, risingPart(timeline.seconds), diagnosis.findings)
+  const held = diagnosis.curve && isPlainRamp(spec) && heldLoad(whole, risingPart(timeline.seconds), diagnosis)
   if (held) diagnosis.held = held
   return diagnosis.curve === undefined && diagnosis.findings.length === 0 ? summary : { ...summary, diagnosis }
 }

@@ -14,6 +14,8 @@ import { joined } from './rules/rule.ts'
 
 type Units = Pick<Timeline, 'unit' | 'shownPer'>
 
+const MIN_STEP_SHARE = 0.12
+
 export function loadText(load: number, { unit, shownPer }: Units): Message | string {
   return unit === 'users'
     ? msg('finding.users', { count: count(load) })
@@ -43,17 +45,27 @@ function kneeText({ symptom, at, before, after, isFirst }: Slowdown, units: Unit
 }
 
 /** The throughput that the target reached, which the load that was offered does not tell. The step has just been named. */
-function handledText({ symptom, after }: Slowdown, units: Units): Message[] {
+function handledText({ symptom, after: all }: Slowdown, units: Units): Message[] {
   if (symptom.kind === 'silence') return []
-  const [early, , late] = split(after, 3).map((part) => successesIn(part, symptom.step)) as [number, number, number]
+  const after = units.unit === 'users' ? withoutEnd(all) : all
+  // The rate of a rare step, such as a login, says nothing about what the target can handle.
+  const step =
+    successesIn(after, symptom.step) >= MIN_STEP_SHARE * successesIn(after, undefined) ? symptom.step : undefined
+  const [early, , late] = split(after, 3).map((part) => successesIn(part, step)) as [number, number, number]
   const text = (perSecond: number): Message | string => {
     const figure = throughputText(perSecond, units)
-    return symptom.step === undefined ? figure : msg('finding.ofThatStep', { figure })
+    return step === undefined ? figure : msg('finding.ofThatStep', { figure })
   }
   if (after.length >= 9 && late < 0.6 * early)
     return [msg('finding.handledLess', { first: text(early), then: throughputText(late, units) })]
-  const handled = late > 1.2 * early ? late : successesIn(after, symptom.step)
+  const handled = late > 1.2 * early ? late : successesIn(after, step)
   return handled > 0 ? [msg('finding.handled', { rate: text(handled) })] : []
+}
+
+/** Leaves out the last seconds of a run, in which the users only finish their iterations. */
+function withoutEnd(seconds: readonly Second[]): Second[] {
+  const usual = median(seconds.map(({ inFlight }) => inFlight))
+  return seconds.slice(0, seconds.findLastIndex(({ inFlight }) => inFlight >= 0.8 * usual) + 1)
 }
 
 function successesIn(seconds: readonly Second[], step: string | undefined): number {

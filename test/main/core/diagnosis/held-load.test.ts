@@ -72,6 +72,11 @@ describe('the load up to which the goals held', () => {
     expect(markdownOf(summary, null, 'en')).toContain(text)
   })
 
+  it('is no higher than the rate that the target handled', () => {
+    const backlog = (rate: number) => responses(Math.min(rate, 40), rate > 40 ? 100 * (rate - 38) : 100)
+    expect(heldIn([goal('p95<10s', true)], backlog, undefined, 'target')).toMatchObject({ load: 40, missed: null })
+  })
+
   it.each([1, 2, 3, 4, 5])('is within 15 percent with three scattered responses per second (seed %i)', (seed) => {
     const random = randomOf(seed)
     // Exponential times, whose true p95 reaches 1 s at 40 users.

@@ -7,8 +7,8 @@ import { rulesOf } from './timelines.ts'
 const FOLDER = new URL('recorded/', import.meta.url)
 
 /**
- * Ramps against real services, each with one limit set in its configuration. To add one:
- * `node scripts/findings-fixture.ts RESULT.json NAME`.
+ * Runs against real services, each with one limit set in its configuration. To add one:
+ * `node scripts/findings-fixture.ts RUN.stampede NAME`.
  */
 const RUNS: [name: string, rules: string[], partOfText: string][] = [
   ['dokuwiki-fpm-children', ['workers'], 'All workers of "php" (1) were busy'],
@@ -19,6 +19,22 @@ const RUNS: [name: string, rules: string[], partOfText: string][] = [
   ['hotrod-customer-service', ['downstream'], '"hotrod / customer" took 1.54 s'],
   ['httpbin-apache-workers', ['workers'], 'All workers of "apache" (8) were busy'],
   ['node-red-one-core', ['one-core'], 'from 43% to 100% of a core'],
+  // Ramps, a spike, stalls and a constant overload that were not used to write the rules.
+  ['prometheus-query-gate', ['place'], 'rate(prometheus_engine_query_duration_seconds_sum{slice="queue_time"})'],
+  ['postgres-hot-row', ['locks'], 'first in "buy › checkout"'],
+  ['bullmq-worker-spike', ['place'], 'recovered 9 s after the load had fallen. Requests wait in "bullmq"'],
+  ['flask-one-core', ['one-core'], '"auth" was limited by one CPU core'],
+  [
+    'nginx-limit-other-traffic',
+    ['place'],
+    'in or behind "nginx", about 137 at a time. They wait before or outside "app"',
+  ],
+  // Its queue holds only a small part of the waiting requests.
+  ['varnish-threads', ['unknown'], 'The target handled 28.3 req/s.'],
+  ['redis-paused-writes', ['place'], 'In 4 stalls, one every 12 s'],
+  ['minio-requests-max', ['refusals'], 'counted the failures in rate(minio_api_requests_4xx_errors_total'],
+  ['php-fpm-constant', ['workers'], 'All workers of "php" (5) were busy'],
+  ['traefik-client-pool', ['downstream'], 'first in "quote"'],
   // Other programs kept the host's CPU busy. Node-RED got less than a third of its core.
   ['gitea-row-lock-busy-host', ['locks'], 'first in "rename label"'],
   ['node-red-one-core-busy-host', ['event-loop'], 'too little CPU'],
@@ -82,9 +98,10 @@ describe('recorded runs of real services', () => {
     expect(diagnose(read(name)).findings[0]?.text ?? '').toContain(partOfText)
   })
 
-  it.each(RUNS)('%s gives no finding up to its knee', (name) => {
+  it.each(RUNS)('%s gives no finding before its slow period', (name) => {
     const timeline = read(name)
-    const kneeMs = diagnose(timeline).curve?.knee?.atMs ?? Infinity
+    const { curve, findings } = diagnose(timeline)
+    const kneeMs = curve?.knee?.atMs ?? findings[0]!.fromMs
     expect(rulesOf({ ...timeline, seconds: timeline.seconds.filter(({ atMs }) => atMs < kneeMs) })).toEqual([])
   })
 
