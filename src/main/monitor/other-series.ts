@@ -19,6 +19,7 @@ interface Figure extends OtherSeries {
 }
 
 interface Sample {
+  labels: Labels
   figures: Figure[]
   last?: Tracked
   /** A sample without a type is taken for a counter until it has fallen. */
@@ -27,11 +28,12 @@ interface Sample {
 
 interface Metric {
   samples: Map<string, Sample>
+  inOrder: Sample[]
   /** The sums of a time counter over its labels, one for each unit. */
   sums: Figure[]
 }
 
-const NEVER = /_(?:bucket|created|info)$|bytes|^go_(?:memstats|gc)_|^promhttp_|^scrape_/
+const NEVER = /^node_cpu_|_(?:bucket|created|info)$|bytes|^go_(?:memstats|gc)_|^promhttp_|^scrape_/
 const TIME = /seconds|duration|latency|(?<!run|real)time(?!_?out|s_|r)|millis|_ms(?:_|$)|nanos|micros/
 const NO_WAIT = /cpu|idle|uptime|timestamp|_gc_|scrape|_count$|_calls_total$/
 /** Limits, records, rates and spare capacity. */
@@ -67,8 +69,14 @@ export class OtherSeriesReader {
       const metric = this.#metricOf(name, types)
       if (metric === undefined) continue
       let total = NaN
-      for (const sample of named) {
-        const rate = this.#readSample(metric, name, sample, types, at)
+      for (let i = 0; i < named.length; i++) {
+        const sample = named[i]!
+        // The parser reuses its objects of labels, and the order of the samples usually stays.
+        const state =
+          metric.inOrder[i]?.labels === sample.labels ? metric.inOrder[i] : this.#find(metric, name, sample, types)
+        if (state === undefined) continue
+        metric.inOrder[i] = state
+        const rate = state.figures.length === 0 ? NaN : this.#readSample(state, sample, at)
         if (!Number.isNaN(rate)) total = (total || 0) + rate
       }
       if (named.length > 1) for (const sum of metric.sums) this.#set(sum, total * sum.factor!)
@@ -87,23 +95,28 @@ export class OtherSeriesReader {
     if (known !== undefined || this.#samples >= 2 * MAX_OTHER_SERIES || !/^[\w:.]{1,200}$/.test(name)) return known
     if (!mayBeOther(name)) return undefined
     const isTime = kindOf(name, types) !== 'gauge' && isTimeCounter(name)
-    const metric = { samples: new Map(), sums: isTime ? timeFigures(name, '', (rate) => `sum(${rate})`) : [] }
+    const metric = {
+      samples: new Map(),
+      inOrder: [],
+      sums: isTime ? timeFigures(name, '', (rate) => `sum(${rate})`) : [],
+    }
     this.#samples++
     this.#metrics.set(name, metric)
     return metric
   }
 
+  #find(metric: Metric, name: string, { labels }: MetricSample, types: Scrape['types']): Sample | undefined {
+    const key = keyOf(labels)
+    if (!metric.samples.has(key) && this.#samples++ < 2 * MAX_OTHER_SERIES)
+      metric.samples.set(key, { labels, ...figuresOf(name, labels, types) })
+    const state = metric.samples.get(key)
+    if (state !== undefined) state.labels = labels
+    return state
+  }
+
   /** Returns the rate of the sample, if it is needed. */
-  #readSample(metric: Metric, name: string, sample: MetricSample, types: Scrape['types'], at: number): number {
-    const key = keyOf(sample.labels)
-    let state = metric.samples.get(key)
-    if (state === undefined) {
-      if (this.#samples >= 2 * MAX_OTHER_SERIES) return NaN
-      this.#samples++
-      metric.samples.set(key, (state = sampleOf(name, sample.labels, types)))
-    }
+  #readSample(state: Sample, sample: MetricSample, at: number): number {
     const { figures, last } = state
-    if (figures.length === 0) return NaN
     if (state.awaitsFall && sample.value < (last?.value ?? -Infinity)) state.awaitsFall = false
     if (state.awaitsFall || figures[0]!.factor !== undefined) state.last = advance(last, sample, at)
     const rate = state.last?.rate ?? NaN
@@ -129,7 +142,7 @@ export class OtherSeriesReader {
   }
 }
 
-function sampleOf(name: string, labels: Labels, types: Scrape['types']): Sample {
+function figuresOf(name: string, labels: Labels, types: Scrape['types']): Pick<Sample, 'figures' | 'awaitsFall'> {
   const kind = kindOf(name, types)
   const subject = subjectOf(labels)
   const text = textOf({ name, subject })

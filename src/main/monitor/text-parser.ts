@@ -42,6 +42,7 @@ export class TextParser {
     this.#names = names
     this.#isOther = isOther
     this.#labelSets = labelSets
+    labelSets.rewind()
     this.#isOpenMetrics = isOpenMetrics
   }
 
@@ -50,7 +51,8 @@ export class TextParser {
     const text = chunk.toString('latin1')
     let start = 0
     for (let end = text.indexOf('\n'); end !== -1; end = text.indexOf('\n', start)) {
-      this.#readLine(limited(this.#incomplete + text.slice(start, end)).trim())
+      const line = text.slice(start, end)
+      this.#readLine(limited(start === 0 ? this.#incomplete + line : line).trim())
       this.#incomplete = ''
       start = end + 1
     }
@@ -72,8 +74,9 @@ export class TextParser {
     const { length } = this.#skipped
     if (line[length] === '{' && line.slice(0, length) === this.#skipped) return
     const current = this.#current
-    if (line[current.name.length] === '{' && line.startsWith(current.name) && current.name !== '')
-      return this.#readSample(line.slice(current.name.length))
+    const end = current.name.length
+    // Comparing a slice is several times as fast as `startsWith`.
+    if (end > 0 && line[end] === '{' && line.slice(0, end) === current.name) return this.#readSample(line.slice(end))
     NAME.lastIndex = 0
     if (!NAME.test(line)) return
     const name = line.slice(0, NAME.lastIndex)

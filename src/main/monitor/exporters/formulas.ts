@@ -32,9 +32,18 @@ const namesOf = (formulas: Formula[]): string[] => formulas.flatMap(({ names }) 
 function total(selector: Selector, valueOf: (series: RawSeries) => number | undefined): Formula {
   const { name, matchers } = parsed(selector)
   const matches = labelFilter(matchers)
-  const valueIfMatched = (series: RawSeries): number | undefined =>
-    matches(series.labels) ? valueOf(series) : undefined
-  return { names: [name], of: (metrics) => reduceKnown(metrics.get(name)?.map(valueIfMatched) ?? [], add) }
+  // This runs for every series in every second, so it creates no lists.
+  const of = (metrics: Metrics): number | undefined => {
+    let all: number | undefined
+    for (const series of metrics.get(name) ?? []) {
+      const value = matchers.length === 0 || matches(series.labels) ? valueOf(series) : undefined
+      if (value === undefined) continue
+      if (Number.isFinite(value)) all = (all || 0) + value
+      else all ??= NaN
+    }
+    return all
+  }
+  return { names: [name], of }
 }
 
 /** The sum of the matching series. */
