@@ -37,8 +37,8 @@ export interface WidthOptions {
   maxPoints?: number
 }
 
-/** Chance changes a count of this size by less than a fifth. */
-const WANTED_PER_POINT = 30
+/** With this many, a p95 has three responses above it, and no longer jumps with each slow one. */
+const WANTED_PER_POINT = 60
 /** A line has at least this many points in view. */
 const FEWEST_POINTS = 16
 const WIDTHS_S = [1, 2, 3, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600]

@@ -25,7 +25,10 @@ export const overviewText = {
     en: 'The goals were met overall, but held only up to {held}.',
     'zh-CN': '总体达标，但负载超过 {held}后不再达标。',
   },
-  'result.held': { en: 'The goals held up to {held}; {why}.', 'zh-CN': '负载不超过 {held}时达标；{why}。' },
+  'result.held': {
+    en: 'The goals held up to {held}; over the whole run, {why}.',
+    'zh-CN': '负载不超过 {held}时达标；整个运行中，{why}。',
+  },
   'result.missed': { en: '{count} goals were missed {at}: {why}.', 'zh-CN': '{at}，{count} 项未达标：{why}。' },
   'result.missed.one': { en: 'A goal was missed {at}: {why}.', 'zh-CN': '{at}，1 项未达标：{why}。' },
   'result.miss.time': {
@@ -76,7 +79,7 @@ export const overviewText = {
   'result.meanRate': { en: 'Mean rate', 'zh-CN': '平均速率' },
   'result.planned': { en: 'planned {rate}', 'zh-CN': '计划 {rate}' },
   'result.time': { en: 'Response time, p95', 'zh-CN': '响应时间 p95' },
-  'result.p95': { en: '95% took at most this long', 'zh-CN': '95% 的请求不超过此时间' },
+  'result.p95': { en: '95% of requests were faster', 'zh-CN': '95% 的请求快于此时间' },
   'result.ofRequests': { en: '{failed} of {count}', 'zh-CN': '{failed} / {count}' },
   'result.ofIterations': { en: '{share} of iterations', 'zh-CN': '占迭代的 {share}' },
 
@@ -113,8 +116,8 @@ export const overviewText = {
   },
   'result.generator.moments': { en: 'A load generator was late for moments.', 'zh-CN': '发压端曾短暂滞后。' },
   'result.generator.late': {
-    en: 'A load generator was late for part of the run, so the times include its own delay.',
-    'zh-CN': '发压端在部分时间内滞后，这些时间包含其自身的延迟。',
+    en: 'A load generator was late during the run, so the times include its own delay.',
+    'zh-CN': '发压端在运行中滞后，这些时间包含其自身的延迟。',
   },
   'result.generator.paused': {
     en: 'A load generator was paused for part of the run.',

@@ -17,7 +17,7 @@ test('few requests per second give an even line, with the percentiles of all res
 })
 
 test('a busy run and a zoomed one keep their seconds', () => {
-  const busy = Array.from({ length: 180 }, (_, i) => secondWith(i + 1, times(40, 10)))
+  const busy = Array.from({ length: 180 }, (_, i) => secondWith(i + 1, times(80, 10)))
   expect(widePoints(busy, upTo(180))).toEqual({ spanMs: 1000, points: busy })
   expect(widePoints(sparseRun(180), upTo(90, 60))).toEqual({ spanMs: 1000, points: sparseRun(180).slice(60, 90) })
 })

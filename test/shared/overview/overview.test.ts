@@ -76,10 +76,10 @@ describe('the verdict', () => {
 
   test('of a ramp says up to how many users the goals held', () => {
     expect(overview({ ...shop, diagnosis: ramp }).verdict).toBe(
-      'The goals held up to 35 of 70 users; the response time (p95) was 5.81 s, the goal is under 1 s.',
+      'The goals held up to 35 of 70 users; over the whole run, the response time (p95) was 5.81 s, the goal is under 1 s.',
     )
     expect(overview({ ...shop, diagnosis: ramp }, null, 'zh-CN').verdict).toBe(
-      '负载不超过 35（峰值 70 个用户）时达标；响应时间（p95）为 5.81 s，要求低于 1 s。',
+      '负载不超过 35（峰值 70 个用户）时达标；整个运行中，响应时间（p95）为 5.81 s，要求低于 1 s。',
     )
     expect(overview({ ...shop, ...ending('passed', 'thresholds-met'), diagnosis: ramp }).verdict).toBe(
       'The goals were met overall, but held only up to 35 of 70 users.',

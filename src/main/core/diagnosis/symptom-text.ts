@@ -45,12 +45,12 @@ function kneeText({ symptom, at, before, after, isFirst }: Slowdown, units: Unit
 }
 
 /** The throughput that the target reached, which the load that was offered does not tell. The step has just been named. */
-function handledText({ symptom, after: all }: Slowdown, units: Units): Message[] {
+function handledText({ symptom, after: all, isFirst = true }: Slowdown, units: Units): Message[] {
   if (symptom.kind === 'silence') return []
   const after = units.unit === 'users' ? withoutEnd(all) : all
-  // The rate of a rare step, such as a login, says nothing about what the target can handle.
-  const step =
-    successesIn(after, symptom.step) >= MIN_STEP_SHARE * successesIn(after, undefined) ? symptom.step : undefined
+  // The rate of one of several slow steps, or of a rare one such as a login, says little about what the target can handle.
+  const isFrequent = successesIn(after, symptom.step) >= MIN_STEP_SHARE * successesIn(after, undefined)
+  const step = isFirst && isFrequent ? symptom.step : undefined
   const [early, , late] = split(after, 3).map((part) => successesIn(part, step)) as [number, number, number]
   const text = (perSecond: number): Message | string => {
     const figure = throughputText(perSecond, units)

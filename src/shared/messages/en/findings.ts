@@ -78,7 +78,7 @@ export const findings = {
   'finding.poolOfUnknownSize': 'The pool "{source}" had no free connection',
   'finding.poolWait': 'The wait for a connection of the pool "{source}" took {after}, up from {before}.',
   'finding.andWaited': '{full} and up to {count} requests waited',
-  'finding.unwatchedDatabase': 'Whether more would help depends on the database, which is not monitored.',
+  'finding.unwatchedDatabase': 'Whether more connections would help depends on the database, which is not monitored.',
   'finding.andAboutWaited': '{full} and about {count} requests waited at a time',
   'finding.queriesStayed': '{state}, while queries stayed at {time}.',
   'finding.workers': 'All workers of "{source}" ({count}) were busy',
