@@ -27,6 +27,8 @@ export interface OverviewChart {
   /** Periods in which requests waited and none ended, to be shaded in all lanes. `stallName` is their legend. */
   stalls: Band[]
   stallName: string
+  /** The visible part of the warm-up, to be shaded likewise. The figures beside the chart leave it out. */
+  warmup: (Band & { name: string }) | null
   /** The usual length of a point, and the same in words (empty for a second). */
   spanMs: number
   note: string
@@ -83,6 +85,8 @@ export interface OverviewInput {
   users: Corners
   /** The planned rate, `RunView.plan`. Without it, the target is taken from the points. */
   plan?: Corners
+  /** Whether some scenarios have a rate. Beside scenarios of users, the points then have no target. */
+  hasRates?: boolean
   unit: ShownUnit
   thresholds: readonly Pick<ThresholdResult, 'expression' | 'ok'>[]
 }
@@ -109,10 +113,12 @@ export function overviewChart(input: OverviewInput, words: ChartWords): Overview
   const shown = widePoints(points, { range, spanMs, of, isLive: endMs === null, maxPoints: MAX_POINTS })
   const scene: Scene = { ...input, wide: shown.points, widthMs: shown.spanMs, words }
   const hasTarget = (input.plan ?? []).length > 0 || points.some(({ target }) => target > 0)
+  const warmupMs =
+    points[0]?.warmup === true ? (points.find(({ warmup }) => !warmup)?.atMs ?? range.toMs + spanMs) - spanMs : 0
   const built = [
     ...(isRate ? [rateLane(scene, hasTarget)] : [usersLane(scene)]),
     // The users are only a part of the load if other scenarios have a rate.
-    ...(!isRate && hasTarget ? [responsesLane(scene)] : []),
+    ...(!isRate && (hasTarget || input.hasRates === true) ? [responsesLane(scene)] : []),
     timeLane(scene),
     errorLane(scene),
   ]
@@ -121,6 +127,7 @@ export function overviewChart(input: OverviewInput, words: ChartWords): Overview
     lanes: built.map(([lane]) => lane),
     stalls: silences(scene),
     stallName: words('chart.stall'),
+    warmup: warmupMs > range.fromMs ? { fromMs: range.fromMs, toMs: warmupMs, name: words('chart.warmup') } : null,
     spanMs: shown.spanMs,
     note: spanText(shown.spanMs, words),
     label: words(isRate ? 'chart.overviewOfRate' : 'chart.overviewOfUsers'),

@@ -8,7 +8,7 @@ import type { Words } from './words.ts'
 export const overviewText = {
   'result.user': { en: '1 user', 'zh-CN': '1 个用户' },
   'result.users': { en: '{count} users', 'zh-CN': '{count} 个用户' },
-  'result.upTo': { en: 'up to {load}', 'zh-CN': '最高 {load}' },
+  'result.upTo': { en: 'up to {load}', 'zh-CN': '{load}（峰值）' },
   'result.both': { en: '{one} and {other}', 'zh-CN': '{one}加 {other}' },
   'result.with': { en: 'with {load}', 'zh-CN': '负载为 {load}' },
   'result.at': { en: 'at {load}', 'zh-CN': '速率为 {load}' },

@@ -16,6 +16,7 @@ export function diagnosisSchema(sentence: z.ZodType): z.ZodType {
     shownPer: z.enum(['m', 'h']).optional(),
     counts: z.literal('requests').optional(),
     step: z.string().optional(),
+    handled: number.optional(),
     levels: z.array(level),
     knee: z.looseObject({ load: number, atMs: number }).nullable(),
   })

@@ -46,6 +46,8 @@ export interface LoadCurve {
   levels: { load: number; throughput: number; p50: number | null; p95: number | null; errors: number }[]
   /** The load from which the target got slower or failed, and when the run reached it. */
   knee: { load: number; atMs: number } | null
+  /** The highest rate that the target could handle, if the load went beyond it. */
+  handled?: number
 }
 
 export interface Finding {

@@ -123,6 +123,13 @@ test('the points of a short run are complete, except for the values per node', (
   )
 })
 
+test('errors that occurred only in the warm-up keep their kind', () => {
+  const summary = syntheticSummary(5)
+  const errors = [{ kind: 'check' as const, status: 503, message: 'still starting', count: 7 }]
+  const points = summary.points.map((point, i) => (i === 0 ? { ...point, warmup: true, errors } : point))
+  expect(summaryIn(packReport(reportInput({ ...summary, points }))).points[0]!.errors).toEqual(errors)
+})
+
 test('the content security policy allows only the script of the report', () => {
   const text = renderReport(reportInput(syntheticSummary(5)))
   const script = /<script>([\s\S]*)<\/script>/.exec(text)?.[1] ?? ''

@@ -17,6 +17,22 @@ function chartOf(input: Partial<OverviewInput>, language: 'en' | 'zh-CN' = 'en')
   )
 }
 
+test('the warm-up is marked while it is in view', () => {
+  const points = sparseRun(180).map((point) => ({ ...point, warmup: point.atMs <= 10_000 }))
+  expect(chartOf({ points }).warmup).toEqual({ fromMs: 0, toMs: 10_000, name: 'warm-up, not counted' })
+  expect(chartOf({ points, range: { fromMs: 60_000, toMs: 90_000 } }).warmup).toBeNull()
+  expect(chartOf({}).warmup).toBeNull()
+})
+
+test('scenarios with a rate beside users get a lane for the load', () => {
+  expect(chartOf({ users: RAMP, hasRates: true }).lanes.map(({ key }) => key)).toEqual([
+    'users',
+    'rate',
+    'time',
+    'errors',
+  ])
+})
+
 test('a test of users shows its users, the median and p95, and that it had no errors', () => {
   const { lanes, note, readingAt } = chartOf({ users: RAMP, unit: 'iter/s' })
   expect(lanes.map(({ title, sub }) => `${title} ${sub}`.trim())).toEqual([

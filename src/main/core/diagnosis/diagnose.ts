@@ -1,4 +1,4 @@
-import { significant } from '../../../shared/format.ts'
+import { roundedRate, significant } from '../../../shared/format.ts'
 import { msg } from '../../../shared/messages/en/findings.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import type { Diagnosis, Finding, LoadCurve } from '../../../shared/results/diagnosis.ts'
@@ -9,13 +9,14 @@ import { loadText } from './symptom-text.ts'
 import { constantOverload, hasBacklog, isSlow } from './evidence/constant-overload.ts'
 import { findEpisodes } from './evidence/episodes.ts'
 import type { Slowdown } from './evidence/slowdown.ts'
+import { handledRate } from './evidence/handled-rate.ts'
 import { findKnee } from './evidence/knee.ts'
 import { loadAxisOf } from './evidence/load-axis.ts'
 import { atLowLoad, curveOf, MIN_BASELINE, risingPart } from './evidence/load-curve.ts'
 import { Overload } from './evidence/overload.ts'
 import { droppingSeconds, generatorProblem } from './rules/generator.ts'
 import { growthIn } from './rules/growth.ts'
-import { timelineOf, type Second, type Timeline } from './evidence/timeline.ts'
+import { timelineOf, type LoadAxis, type Second, type Timeline } from './evidence/timeline.ts'
 import { heldLoad } from './goals/held-load.ts'
 import { isClosed, totalIterations } from '../../../shared/task/load/load.ts'
 import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
@@ -24,11 +25,23 @@ import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 export function withDiagnosis(summary: Summary, spec: TaskSpec, points: Point[] = summary.points): Summary {
   if (points.length <= MIN_BASELINE) return summary
   const whole = { ...summary, points }
-  const timeline = timelineOf(whole, loadAxisOf(spec, summary))
-  const diagnosis = diagnose(timeline)
-  const held = diagnosis.curve && isPlainRamp(spec) && heldLoad(whole, risingPart(timeline.seconds), diagnosis)
-  if (held) diagnosis.held = held
+  const diagnoseBy = (axis: LoadAxis): Diagnosis => {
+    const timeline = timelineOf(whole, axis)
+    const found = diagnose(timeline)
+    const held = found.curve && isPlainRamp(spec) && heldLoad(whole, risingPart(timeline.seconds), found)
+    return held ? { ...found, held } : found
+  }
+  const first = diagnoseBy(loadAxisOf(spec, summary))
+  const byRates = isAboutRates(first, summary) ? diagnoseBy(loadAxisOf(spec, summary, true)) : undefined
+  const diagnosis = byRates?.curve === undefined ? first : byRates
   return diagnosis.curve === undefined && diagnosis.findings.length === 0 ? summary : { ...summary, diagnosis }
+}
+
+/** Whether the load was counted in users, although what got slow or missed its goal is a scenario with a rate. */
+function isAboutRates({ curve, held }: Diagnosis, { scenarios = [] }: Summary): boolean {
+  const name = curve?.step ?? held?.missed?.scenario ?? held?.missed?.expression.split(':')[0]
+  const isNamed = (scenario: string): boolean => name === scenario || name?.startsWith(`${scenario} › `) === true
+  return curve?.unit === 'users' && scenarios.some((one) => one.run.model === 'open' && isNamed(one.name))
 }
 
 /** A search has its own answer. Users with a number of iterations leave at times that the plan does not know. */
@@ -41,12 +54,24 @@ function isPlainRamp(task: TaskSpec): boolean {
 export function diagnose(timeline: Timeline): Diagnosis {
   const rising = { ...timeline, seconds: risingPart(timeline.seconds) }
   const isRamp = atLowLoad(rising.seconds).length >= MIN_BASELINE
-  const ofRamp = isRamp ? diagnoseKnee(timeline, findKnee(rising), rising.seconds) : { findings: [] }
+  const ofRamp = isRamp ? diagnoseRamp(timeline, rising.seconds) : { findings: [] }
   const ofTarget = ofRamp.findings.length > 0 ? ofRamp.findings : withoutKnee(timeline)
   const growth = growthIn(timeline).map(({ rule, sentence, seconds, index }) =>
     finding(rule, sentence, seconds, [index]),
   )
   return { ...ofRamp, findings: [...ofTarget, ...growth].slice(0, MAX_FINDINGS) }
+}
+
+function diagnoseRamp(timeline: Timeline, seconds: Second[]): Diagnosis {
+  const knee = findKnee({ ...timeline, seconds })
+  const handled = knee === null ? Infinity : handledRate(knee, timeline)
+  // A target that collapses handles less afterwards than at its knee.
+  const isTooHigh =
+    knee !== null && knee.symptom.step !== undefined && handled < knee.at.load && handled > 0.6 * knee.at.load
+  const diagnosis = diagnoseKnee(timeline, isTooHigh ? { ...knee, at: { ...knee.at, load: handled } } : knee, seconds)
+  const { curve } = diagnosis
+  if (curve?.knee == null || handled === Infinity) return diagnosis
+  return { ...diagnosis, curve: { ...curve, handled: Math.max(curve.knee.load, roundedRate(handled, curve.shownPer)) } }
 }
 
 /** @param ramp the seconds of a run without its ramp-downs. Without them, the timeline is ordered by rising load. */

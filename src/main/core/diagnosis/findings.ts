@@ -13,6 +13,7 @@ import { locks } from './rules/locks.ts'
 import { memory } from './rules/memory.ts'
 import { oneCore } from './rules/one-core.ts'
 import { openFiles } from './rules/open-files.ts'
+import { outage } from './rules/outage.ts'
 import { pool } from './rules/pool.ts'
 import { proxy } from './rules/proxy.ts'
 import { queue } from './rules/queue.ts'
@@ -48,6 +49,7 @@ const RULES: readonly Rule[] = [
   serverTiming,
   busiestCore,
   lateRefusals,
+  outage,
   place,
   unknown,
 ]

@@ -23,7 +23,7 @@ import { LONGEST_LEAD_MS } from '../common/run-times.ts'
 const REPORTS_WITHIN_MS = 10_000
 const READY_WITHIN_MS = 20_000
 /** How long the start waits for the first reading of the monitors, which shows the target without the load, ms. */
-const MONITORS_WITHIN_MS = 3000
+const MONITORS_WITHIN_MS = 8000
 /** The start of many scenarios takes longer to reach the engines, so it is planned later. */
 const FEW_SCENARIOS = 8
 const LEAD_MS_PER_SCENARIO = 10

@@ -138,7 +138,7 @@ function shortened(group: ErrorGroup, index: number, groups = MAX_GROUPS): Error
 }
 
 export function secondsIn({ seconds, summary }: ReportData): Point[] {
-  return unpackSeconds(seconds, summary.errors)
+  return unpackSeconds(seconds, [...summary.errors, ...(seconds.moreErrors ?? [])])
 }
 
 /** The complete summary, for "Download data". */
@@ -179,6 +179,11 @@ const FIGURES = [
 ] as const satisfies readonly (keyof Point)[]
 type Figure = (typeof FIGURES)[number]
 
+type ErrorName = Pick<ErrorGroup, 'kind' | 'status' | 'message'>
+
+/** Further ones count as `other`. */
+const MAX_MORE_ERRORS = 50
+
 interface PackedSeconds {
   /**
    * Length of one point, ms. If it is above 1000, the points come in pairs. One point of a pair has the lowest values
@@ -201,6 +206,8 @@ interface PackedSeconds {
   heat: number[][]
   /** The errors of each point, as pairs: the index of an error group of the run, and its count. */
   errors: number[][]
+  /** The groups that the run lacks, because they occurred only in the warm-up. Their indexes follow the run's. */
+  moreErrors?: ErrorName[]
   /** For each status, its count in each point. */
   statuses: Record<string, (number | null)[]>
   /** By index, for the points that have any. */
@@ -218,6 +225,10 @@ function packSeconds(points: readonly Point[], errors: readonly ErrorGroup[]): P
   ) as PackedSeconds['figures']
   const differences = (of: (point: Point) => number): number[] => joined.map((point) => of(point) - point.completed)
   const indexes = new Map(errors.map((group, index) => [errorKey(group), index]))
+  const moreErrors: ErrorName[] = []
+  for (const { count: _, ...error } of joined.flatMap((point) => (point.warmup ? point.errors : [])))
+    if (!indexes.has(errorKey(error)) && moreErrors.length < MAX_MORE_ERRORS)
+      indexes.set(errorKey(error), errors.length + moreErrors.push(error) - 1)
   return {
     spanMs,
     advances: joined.map(({ atMs }, i) => (atMs - (joined[i - 1]?.atMs ?? 0)) / 1000),
@@ -227,16 +238,14 @@ function packSeconds(points: readonly Point[], errors: readonly ErrorGroup[]): P
     ...(spanMs === 1000 ? {} : { means: packMeans(points, spanMs) }),
     heat: joined.map(({ heat }) => packHeat(heat)),
     errors: joined.map((point) => point.errors.flatMap((error) => [indexes.get(errorKey(error)) ?? -1, error.count])),
+    ...(moreErrors.length > 0 && { moreErrors }),
     statuses: packStatuses(joined),
     problems: Object.fromEntries(joined.flatMap(({ problems }, i) => (problems.length === 0 ? [] : [[i, problems]]))),
   }
 }
 
 /** Restores the points, without the figures of individual nodes. */
-function unpackSeconds(
-  packed: PackedSeconds,
-  errors: readonly Pick<ErrorGroup, 'kind' | 'status' | 'message'>[],
-): Point[] {
+function unpackSeconds(packed: PackedSeconds, errors: readonly ErrorName[]): Point[] {
   let endMs = 0
   const ends = packed.advances.map((seconds) => (endMs += Math.round(seconds * 1000)))
   return ends.map((atMs, index) => ({
@@ -388,10 +397,7 @@ function unpackHeat([first, ...counts]: readonly number[]): number[] {
   return first === undefined ? [] : counts.flatMap((count, index) => (count === 0 ? [] : [first + index, count]))
 }
 
-function unpackErrors(
-  packed: readonly number[],
-  groups: readonly Pick<ErrorGroup, 'kind' | 'status' | 'message'>[],
-): Point['errors'] {
+function unpackErrors(packed: readonly number[], groups: readonly ErrorName[]): Point['errors'] {
   const errors: Point['errors'] = []
   for (let i = 0; i + 1 < packed.length; i += 2) {
     const { kind = 'other', status = 0, message = 'other' } = groups[packed[i] ?? -1] ?? {}

@@ -20,6 +20,7 @@ export function chartOfRun(view: ReportView, window?: Band): OverviewChart {
     range: sceneOf(view, window).window,
     endMs: summary.run.durationMs,
     users: data.users,
+    hasRates: summary.scenarios?.some(({ run }) => run.model === 'open') === true,
     unit: unitOfSummary(summary),
     thresholds: summary.thresholds,
   }
@@ -34,12 +35,16 @@ export function overviewCard(view: ReportView, window?: Band): Markup {
   const { bands } = sceneOf(view, window)
   const plot = plotOf(HEIGHT, INSET, chart.range, WIDTH)
   const unit = (plot.box.height - TITLE * chart.lanes.length) / weightOf(chart.lanes)
+  const shaded = [
+    ...(chart.warmup === null ? [] : [{ ...chart.warmup, kind: 'warmup' }]),
+    ...chart.stalls.map((band) => ({ ...band, kind: 'stall' })),
+  ]
   const lanes = chart.lanes.map((lane, i) => {
     const top = TITLE * (i + 1) + unit * weightOf(chart.lanes.slice(0, i))
     const own = plotOf(HEIGHT, { ...INSET, top, bottom: HEIGHT - top - unit * lane.weight }, chart.range, WIDTH)
-    const stalls = chart.stalls.map(
-      ({ fromMs, toMs }) =>
-        html`<rect class="stall" x="${px(own.xOf(fromMs))}" y="${px(top)}" width="${px(own.xOf(toMs) - own.xOf(fromMs))}" height="${px(own.box.height)}"/>`,
+    const stalls = shaded.map(
+      ({ kind, fromMs, toMs }) =>
+        html`<rect class="${kind}" x="${px(own.xOf(fromMs))}" y="${px(top)}" width="${px(own.xOf(toMs) - own.xOf(fromMs))}" height="${px(own.box.height)}"/>`,
     )
     // Stripes are shown only if they say something about the result.
     const stripes = lane.key === 'time' && overview.matters.generator && hatching(own, bands, 'overview')
@@ -49,6 +54,7 @@ export function overviewCard(view: ReportView, window?: Band): Markup {
   const statement = overview.matters.generator ? overview.generator.text : ''
   const notes = [
     chart.note !== '' && html`<span>${chart.note}</span>`,
+    chart.warmup !== null && html`<span><i class="key warmup" aria-hidden="true"></i>${chart.warmup.name}</span>`,
     chart.stalls.length > 0 && html`<span><i class="key stall" aria-hidden="true"></i>${chart.stallName}</span>`,
     statement !== '' &&
       (hatchingLegend(bands, chart.range, statement, 'overview-legend') ?? html`<span>${statement}</span>`),

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { useId } from 'vue'
+import { computed, useId } from 'vue'
 import type { OverviewChart } from '../../../shared/charts/overview-chart.ts'
 import type { PlotBox } from '../../../shared/charts/plot-box.ts'
 import { timeTicks } from '../../../shared/charts/ticks.ts'
@@ -14,6 +14,10 @@ const { t, sentences } = useText()
 const clip = useId()
 const MIN_TICK_GAP_PX = 13
 
+const shaded = computed(() => [
+  ...(props.chart.warmup === null ? [] : [{ ...props.chart.warmup, kind: 'warmup' }]),
+  ...props.chart.stalls.map((band) => ({ ...band, kind: 'stall' })),
+])
 const lanesIn = (box: PlotBox): PlacedLane[] => placeLanes(props.chart.lanes, box)
 const linesOf = (lane: PlacedLane, xOf: (ms: number) => number) =>
   lane.lines.map((line) => ({ ...line, paths: linePaths(line, xOf, lane) }))
@@ -46,9 +50,9 @@ function ticksOf({ scale, yOf }: PlacedLane): number[] {
           </template>
           <g :clip-path="`url(#${clip})`">
             <rect
-              v-for="{ fromMs, toMs } in chart.stalls"
-              :key="fromMs"
-              class="stall"
+              v-for="{ kind, fromMs, toMs } in shaded"
+              :key="`${kind}${fromMs}`"
+              :class="kind"
               :x="xOf(fromMs)"
               :y="lane.top"
               :width="xOf(toMs) - xOf(fromMs)"
@@ -83,6 +87,7 @@ function ticksOf({ scale, yOf }: PlacedLane): number[] {
         <template v-for="{ name, colour, style } in lane.lines" :key="name">
           <span v-if="name"><i :class="style" :style="{ color: `var(--${colour})` }" />{{ name }}</span>
         </template>
+        <span v-if="lane.key === 'errors' && chart.warmup"><i class="warmup" />{{ chart.warmup.name }}</span>
         <span v-if="lane.goal"><i class="goal" />{{ lane.goal.label }}</span>
         <span v-if="lane.key === 'time' && chart.stalls.length > 0"><i class="stall" />{{ chart.stallName }}</span>
       </p>
@@ -130,6 +135,9 @@ path.goal {
   stroke-width: 1.25;
   stroke-dasharray: 2 3;
 }
+.warmup {
+  fill: color-mix(in srgb, var(--text-3) 20%, transparent);
+}
 .stall {
   fill: color-mix(in srgb, var(--bad) 14%, transparent);
 }
@@ -168,10 +176,14 @@ i.dashed {
 i.goal {
   border-top: 2px dotted var(--bad);
 }
+i.warmup,
 i.stall {
   height: 10px;
   border: 0;
   background: color-mix(in srgb, var(--bad) 14%, transparent);
   vertical-align: -1px;
+}
+i.warmup {
+  background: color-mix(in srgb, var(--text-3) 20%, transparent);
 }
 </style>

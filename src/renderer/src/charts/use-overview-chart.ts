@@ -13,6 +13,11 @@ export function useOverviewChart(charts: RunCharts): ComputedRef<OverviewChart> 
   const unit = computed(() => unitOfSelection(charts).shown)
   const plan = computed<[number, number][]>((before) => reuseEqual(before, charts.planned.value.plan))
   const thresholds = computed<OverviewInput['thresholds']>((before) => reuseEqual(before, goalsOfSelection(charts)))
+  const hasRates = computed(
+    () =>
+      charts.scenario.value === null &&
+      charts.view.value.scenarios?.some(({ totals }) => totals.targetRate !== null) === true,
+  )
   return computed(() =>
     overviewChart(
       {
@@ -21,6 +26,7 @@ export function useOverviewChart(charts: RunCharts): ComputedRef<OverviewChart> 
         endMs: endMs.value,
         users: charts.users.value,
         plan: plan.value,
+        hasRates: hasRates.value,
         unit: unit.value,
         thresholds: thresholds.value,
       },

@@ -87,6 +87,7 @@ export const findings = {
   'finding.queue': 'The queue "{source}" grew from {before} to {after} entries.',
   'finding.downstream': 'The downstream calls "{source}" took {after}, up from {before}.',
   'finding.serverTiming': 'According to Server-Timing, "{name}" took {after}, up from {before}.',
+  'finding.outage': 'They got no response, as when a service is down or restarts.',
   'finding.unknown': 'The cause is unknown.',
   'finding.inside': 'The time is spent inside the service, which measured {after}, up from {before}.',
   'finding.outside': 'The service itself measured only {time}, so requests wait before it handles them.',

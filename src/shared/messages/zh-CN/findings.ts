@@ -82,6 +82,7 @@ export const findings: Record<keyof typeof english, string> = {
   'finding.queue': '队列“{source}”的长度从 {before} 增至 {after}。',
   'finding.downstream': '下游调用“{source}”的耗时从 {before} 升至 {after}。',
   'finding.serverTiming': '根据 Server-Timing，“{name}”的耗时从 {before} 升至 {after}。',
+  'finding.outage': '这些请求没有得到响应，如同服务停止或重启。',
   'finding.unknown': '原因未知。',
   'finding.inside': '时间消耗在服务内部：它自己测得的耗时从 {before} 升至 {after}。',
   'finding.outside': '服务自己测得的耗时仅为 {time}，因此请求是在被处理之前等待。',

@@ -27,6 +27,15 @@ describe('the knee', () => {
     expect(diagnose(timeline).curve?.knee).toEqual({ load: 140, atMs: 15_000 })
   })
 
+  it('is at the rate that a step handled, although a pause before it delays its effect', () => {
+    const order = (i: number): Responses => ({ ...step(i < 19 ? 50 : 900), completed: 2 * Math.min(140, 10 * (i + 1)) })
+    const timeline = ramp((i) => ({ steps: { home: step(5), order: order(i) } }))
+    expect(diagnose({ ...timeline, perIteration: { home: 1, order: 2 } }).curve).toMatchObject({
+      knee: { load: 140 },
+      handled: 140,
+    })
+  })
+
   it('stays near the limit in short ramps of users', () => {
     const users = { load: (at: number) => (90 * at) / 40, pauseMs: 2000, slots: 4, seconds: 40 }
     const knees = Array.from({ length: 30 }, (_, i) => diagnose(simulated({ ...users, seed: i + 1 })).curve?.knee?.load)
@@ -127,6 +136,11 @@ describe('the knee', () => {
 })
 
 describe('the load curve', () => {
+  it('has no seconds of a slow ramp-down', () => {
+    const timeline = ramp((i) => (i < 30 ? false : { load: 300 - 6 * (i - 29), p50: 900 }), {}, 50)
+    expect(diagnose(timeline).curve?.levels.filter(({ p50 }) => p50 !== 50)).toEqual([])
+  })
+
   it('has one level for each stage, and at most 40', () => {
     expect(diagnose(ramp((i) => (i < KNEE ? { load: 50 } : { load: 100, failed: 25, p50: 80 }))).curve?.levels).toEqual(
       [

@@ -91,6 +91,13 @@ describe('the rules', () => {
     expect(rulesOf({ ...timeline, unit: 'users' })).toEqual(rules)
   })
 
+  it('name an outage, but not failures that have nothing to explain them', () => {
+    const failing = (statuses: Record<string, number>): string[] =>
+      rulesOf(ramp((i) => ({ load: 20, ...(i >= 10 && i < 16 && { failed: 20, statuses }) })))
+    expect(failing({})).toEqual(['outage'])
+    expect(failing({ 401: 20 })).toEqual([])
+  })
+
   it('take refusals for an effect if another cause came first', () => {
     const refusing = { failed: 40, statuses: { 200: 100, 503: 40 } }
     const late = (i: number): Partial<Second> => ({ ...queueing(i), ...(i > 20 && refusing) })

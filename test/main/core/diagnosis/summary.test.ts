@@ -57,6 +57,22 @@ describe('the diagnosis of a summary', () => {
     expect(withDiagnosis(stopped, spec).diagnosis?.findings).toEqual([])
   })
 
+  it('is over the rate if that of a scenario rose too, and that scenario got slow', () => {
+    const whole = summaryOf((ms) => ({ steps: [step(5), step(ms)] }))
+    const points = whole.points.map((one, i) => ({
+      ...one,
+      steps: [one.steps![0]!, { ...one.steps![1]!, planned: 5 * (i + 1) }],
+    }))
+    const unitWith = (model: 'open' | 'closed'): string | undefined => {
+      const scenarios = [
+        { ...summary, name: 'people' },
+        { ...summary, name: 'api', run: { ...summary.run, model } },
+      ]
+      return withDiagnosis({ ...whole, points, scenarios }, spec).diagnosis?.curve?.unit
+    }
+    expect([unitWith('open'), unitWith('closed')]).toEqual(['req/s', 'users'])
+  })
+
   it('names a step with its scenario', () => {
     const whole = summaryOf((ms) => ({
       steps: [step(5), step(ms)],

@@ -63,12 +63,12 @@ describe('a run that has not started when a new master takes over', () => {
     expect([run.state.phase, run.state.startAt, onChange.mock.calls.length]).toEqual(['run', NOW + 1000, 1])
   })
 
-  test('waits for the first reading of its monitors, but for no more than 3 s', () => {
+  test('waits for the first reading of its monitors, but for no more than 8 s', () => {
     report('a')
     report('b')
     prepareAt(NOW, ['a', 'b'], STAMP, false)
     expect(run.state.phase).toBe('prepare')
-    prepareAt(NOW + 1000, ['a', 'b'], STAMP, false)
+    prepareAt(NOW + 6000, ['a', 'b'], STAMP, false)
     expect(run.state.phase).toBe('run')
   })
 

@@ -6,8 +6,8 @@ import { sum } from './statistics.ts'
 import type { LoadAxis } from './timeline.ts'
 import { ratePeriod } from '../../../../shared/task/workload/shown-unit.ts'
 
-/** What counts as the load of a run. If its scenarios have both virtual users and rates, the users count if they change. */
-export function loadAxisOf(spec: TaskSpec, { run, events, scenarios = [] }: Summary): LoadAxis {
+/** What counts as the load of a run. If its scenarios have both virtual users and rates, the users count if they change, unless `byRates` is set. */
+export function loadAxisOf(spec: TaskSpec, { run, events, scenarios = [] }: Summary, byRates = false): LoadAxis {
   const shownPer = ratePeriod(spec)
   const ofRates = { unit: rateUnit(spec), ...(shownPer !== 's' && { shownPer }) }
   if (run.model === 'open') return { ...ofRates, loadOf: ({ target }) => target }
@@ -15,7 +15,7 @@ export function loadAxisOf(spec: TaskSpec, { run, events, scenarios = [] }: Summ
   const corners = plannedUsers(spec, undefined, ended, { events, elapsedMs: run.durationMs })
   const isOpen = scenarios.map((scenario) => scenario.run.model === 'open')
   const usersRise = corners.some(([, users], i) => users > (corners[i - 1]?.[1] ?? Infinity))
-  if (usersRise || !isOpen.includes(true))
+  if ((usersRise && !byRates) || !isOpen.includes(true))
     return { unit: 'users', loadOf: ({ atMs }) => Math.round(valueAt(corners, atMs - 500)) }
   return {
     ...ofRates,

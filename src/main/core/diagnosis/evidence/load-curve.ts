@@ -15,11 +15,16 @@ export const MIN_BASELINE = 3
 
 /** Leaves out ramp-downs, in which the target still works off the requests of the higher load. */
 export function risingPart(seconds: readonly Second[]): Second[] {
-  let peak = 0
-  return seconds.filter(({ load }) => {
-    peak = Math.max(peak, load)
-    return load >= 0.9 * peak
-  })
+  const rising: Second[] = []
+  let [peak, lastAtPeak] = [0, 0]
+  for (const second of seconds) {
+    peak = Math.max(peak, second.load)
+    if (second.load >= 0.99 * peak) lastAtPeak = rising.push(second)
+    else if (second.load >= 0.9 * peak) rising.push(second)
+    // Only now is it clear that the load has been falling since its peak, and did not just vary.
+    else rising.length = lastAtPeak
+  }
+  return rising
 }
 
 export function atLowLoad(seconds: readonly Second[]): Second[] {

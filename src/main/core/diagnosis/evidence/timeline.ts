@@ -15,6 +15,8 @@ export interface Timeline {
   seconds: Second[]
   /** The fastest successful response of each step, or under `''` of a task without steps, ms. */
   fastestMs?: Record<string, number>
+  /** How many requests of each step belong to one iteration of the target rate. Steps of virtual users are missing. */
+  perIteration?: Record<string, number>
   /** How often each monitor was read, by its name. */
   intervalsMs?: Record<string, number>
 }
@@ -72,6 +74,7 @@ export function timelineOf(summary: Summary, { loadOf, ...units }: LoadAxis): Ti
     series,
     seconds: seconds.filter(({ load }) => load > 0),
     fastestMs: fastestOf(summary),
+    perIteration: perIterationOf(summary),
     intervalsMs: Object.fromEntries(monitors.map(({ name, intervalMs = 1000 }) => [name, intervalMs])),
   }
 }
@@ -88,6 +91,16 @@ function fastestOf(summary: Summary): Record<string, number> {
       return Number.isNaN(ms) ? [] : [[name, ms]]
     }),
   )
+}
+
+function perIterationOf(summary: Summary): Record<string, number> {
+  const open = (summary.scenarios ?? [{ ...summary, name: undefined }]).filter(({ run }) => run.model === 'open')
+  const iterations = sum(open.map(({ ledger }) => ledger.started))
+  const counts = open.flatMap(({ name, ledger, steps }): [string, number][] => [
+    [name ?? '', ledger.started],
+    ...steps.map((step): [string, number] => [nameOf(name, step.name), step.requests]),
+  ])
+  return Object.fromEntries(counts.flatMap(([name, count]) => (count > 0 ? [[name, count / iterations]] : [])))
 }
 
 function nameOf(scenario: string | undefined, step: string | undefined): string {

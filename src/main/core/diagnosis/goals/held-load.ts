@@ -1,10 +1,9 @@
-import { roundedRate } from '../../../../shared/format.ts'
 import { ITERATION_DURATION } from '../../../../shared/results/counting/iterations.ts'
-import type { Diagnosis, GoalName, HeldLoad, LoadCurve } from '../../../../shared/results/diagnosis.ts'
+import type { Diagnosis, GoalName, HeldLoad } from '../../../../shared/results/diagnosis.ts'
 import { allThresholds } from '../../../../shared/results/scenarios/all-thresholds.ts'
 import type { Point, Summary } from '../../../../shared/results/summary.ts'
 import { stepIn } from '../../../../shared/results/views/step-seconds.ts'
-import { highest, mean, sum } from '../evidence/statistics.ts'
+import { highest, sum } from '../evidence/statistics.ts'
 import type { Second } from '../evidence/timeline.ts'
 import { droppingSeconds } from '../rules/generator.ts'
 import { measuresOf, type GoalMeasure, type Usage } from './goal-measures.ts'
@@ -45,30 +44,14 @@ export function heldLoad(summary: Summary, rising: readonly Second[], { curve, f
   // A load that was not sent in full, or never answered, was not tested.
   const sent = seconds.slice(0, seconds.length - droppingSeconds(seconds).length)
   const answered = highest(judged.map(({ levels }) => levels.at(-1)!.load))
-  const load = Math.min(
-    first?.held ?? answered,
-    highest(sent.map((second) => second.load)),
-    handledRate(curve, seconds),
-  )
+  // Beyond the rate that the target handles, goals hold only until the backlog has grown.
+  const load = Math.min(first?.held ?? answered, highest(sent.map((second) => second.load)), curve?.handled ?? Infinity)
   return {
     load: load === 0 ? null : load,
     missed: first === undefined ? null : { load: first.load, ...nameOf(first.goal) },
     notJudged: goals.flatMap(({ goal, measures }) => (measures.length === 0 ? [nameOf(goal)] : [])),
     ...(load > 0 && isSteep(seconds, load, summary) && { rough: true }),
   }
-}
-
-/**
- * Beyond the knee, a rate may be more than the target handles. The goals then hold only until the backlog has grown.
- * Infinity if the target kept up, and for virtual users, who wait.
- */
-function handledRate(curve: LoadCurve | undefined, seconds: readonly Second[]): number {
-  if (curve?.knee == null || curve.unit === 'users') return Infinity
-  const { atMs, load } = curve.knee
-  const completed = seconds.filter((second) => second.atMs >= atMs).map((second) => second.completed)
-  const handled = Math.max(load, mean(completed), mean(completed.slice(-Math.ceil(completed.length / 3))))
-  const offered = mean(seconds.slice(-Math.ceil(completed.length / 3)).map((second) => second.load))
-  return handled < 0.9 * offered ? roundedRate(handled, curve.shownPer) : Infinity
 }
 
 function nameOf({ expression, scenario }: GoalName): GoalName {

@@ -1,3 +1,4 @@
+import { unansweredRequests } from '../../../../shared/results/counting/answers.ts'
 import { count, elapsed, latency, percent, rate } from '../../../../shared/format.ts'
 import { OWN_FAULTS } from '../../../../shared/errors.ts'
 import { isRemainder } from '../../../../shared/results/counting/error-groups.ts'
@@ -259,6 +260,13 @@ export function shortOfRateText(key: 'warning' | 'live', evidence: Evidence): Me
   const { peakRate = 0, totals } = evidence
   const hasChanged = key === 'warning' && peakRate > 1.1 * (totals.targetRate ?? Infinity)
   if (hasChanged) figures.target = msg('warning.mean-rate', { rate: figures.target })
+  // Requests without a response do not count as handled. If they are what is missing, neither side was too slow.
+  const unanswered = unansweredRequests(
+    evidence.errors.filter(({ kind }) => kind !== 'timeout' && !OWN_FAULTS.has(kind)),
+  )
+  const missing = totals.planned * (1 - totals.achievedRate / (totals.targetRate ?? Infinity))
+  if (key === 'warning' && unanswered >= 0.7 * missing && unanswered > 0)
+    return msg('warning.unanswered', { ...figures, n: count(unanswered) })
   if (limits.connections !== null)
     return msg(`${key}.connections`, { ...figures, connections: count(limits.connections) })
   if (limits.ofNode !== null) return msg(`${key}.node-limit`, { ...figures, iterations: count(limits.ofNode) })

@@ -295,6 +295,27 @@ test('a level of a search that is far too high has the rate that the target hand
   expect(run.totals().achievedRate).toBe(20)
 })
 
+test('an outage is not blamed on a generator that was late for a moment', () => {
+  const refused = { kind: 'refused' as const, status: 0, message: 'connection refused', count: 100 }
+  const run = runOf([], (s) => {
+    const one = sample(s, { response: times(100, 1000) }, { problems: s === 1 ? [late] : [] })
+    const empty = sample(s, { response: [] }).tally
+    const tally = {
+      ...empty,
+      planned: 100,
+      started: 100,
+      completed: 100,
+      failed: 100,
+      requests: 100,
+      errors: [refused],
+    }
+    return [s >= 4 && s < 7 ? { ...one, tally } : one]
+  })
+  expect(summaryFor(run).ending.warnings.map(({ text }) => text)).toContain(
+    'Only 70 req/s of 100 req/s were handled, because 300 requests got no response.',
+  )
+})
+
 test('a value without the generator delay is never higher than the real one', () => {
   const answers = fc.array(
     fc.record({
