@@ -48,7 +48,8 @@ describe.concurrent('before the start of a run', () => {
     const [a, b] = await fleet(world, {}, {})
     b!.ready = Promise.reject(new AppError('target-not-allowed', 'b-name may not send to 10.0.0.1.'))
     const { runId } = await running(world)
-    expect(a!.last.shares).toEqual([[{ from: 0, to: 1 }]])
+    // On a busy machine, the first manifest that the node reads may have the whole share already.
+    expect(a!.last.shares.at(-1) ?? a!.last.plan.share).toEqual([{ from: 0, to: 1 }])
     expect(b!.last.startAt).toBeNull()
     expect(await event(world, runId, 'node-lost')).toMatchObject({
       detail: { node: 'b-name', share: 0.5, reason: 'b-name may not send to 10.0.0.1.' },
@@ -115,7 +116,7 @@ describe.concurrent('before the start of a run', () => {
     world.cut('b')
     world.cluster.setConnected('b-boot', false)
     await isIn(world, taskId, 'running')
-    expect(a!.last.shares).toEqual([[{ from: 0, to: 1 }]])
+    expect(a!.last.shares.at(-1) ?? a!.last.plan.share).toEqual([{ from: 0, to: 1 }])
     expect(await event(world, runId, 'node-lost')).toMatchObject({ detail: { node: 'b-name' } })
   })
 

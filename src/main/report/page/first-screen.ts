@@ -12,13 +12,18 @@ import { moment, type ReportView } from './view.ts'
 /** Longer lists are folded, so that everything fits on one screen and one sheet of paper. */
 const SHOWN = { warnings: 2, goals: 5, findings: 1 }
 const MAX_ERROR_CHARS = 160
+/** Tags say what was tested, such as its release. All of them are in the last fold. */
+const MAX_TAGS = 3
 
 /** The name of the run, what it has tested, and when. */
-export function head({ data: { summary, zone }, words, sentence }: ReportView): Markup {
+export function head({ data: { summary, zone, tags }, words, sentence }: ReportView): Markup {
   const { run } = summary
   const facts = [
     ...(run.environment === undefined ? [] : [run.environment]),
     ...(isOwnLoad(run) ? [] : [sentence(variantName(run))]),
+    ...Object.entries(tags)
+      .slice(0, MAX_TAGS)
+      .map(([name, value]) => `${name}=${value}`),
     moment(run.startedAt, zone).slice(0, 16),
     words('report.lasted', { duration: elapsed(run.durationMs) }),
   ]
