@@ -56,6 +56,7 @@ test('a result and a comparison are shared by a link that shows only them, until
     expect(await colleague.page.content()).not.toContain('hunter2')
     await colleague.page.getByRole('button', { name: '中文' }).click()
     expect(await colleague.page.locator('html').getAttribute('lang')).toBe('zh-CN')
+    await colleague.page.locator('#fold-task > summary').click()
     const [data] = await Promise.all([
       colleague.page.waitForEvent('download'),
       colleague.page.getByRole('button', { name: '下载数据' }).click(),
