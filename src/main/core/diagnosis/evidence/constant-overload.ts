@@ -1,9 +1,9 @@
 import { risingPart } from './load-curve.ts'
 import type { Slowdown } from './slowdown.ts'
-import { highest, mean, median, shareOf, split, sum } from './statistics.ts'
+import { highest, mean, median, shareOf, split } from './statistics.ts'
 import { slowMedian } from './symptoms.ts'
-import { hasSteps, partsOf, throughputOf, type Second, type Timeline } from './timeline.ts'
-import { inProgress, meanOf } from './waiting.ts'
+import { throughputOf, type Second, type Timeline } from './timeline.ts'
+import { inProgress, slowestStep } from './waiting.ts'
 
 const MIN_SECONDS = 8
 const MIN_USERS = 4
@@ -19,11 +19,7 @@ export function constantOverload({ seconds, unit }: Timeline): Slowdown | null {
   const peak = highest(loaded.map(({ load }) => load))
   const after = loaded.filter(({ load }) => load >= 0.8 * peak).slice(SETTLING)
   if (after.length < Math.max(MIN_SECONDS, loaded.length / 2) || isOwnLimit(after)) return null
-  const byStep = Map.groupBy(after.flatMap(partsOf), ([step]) => step)
-  const [slowest] = [...byStep]
-    .map(([step, parts]) => ({ step, ms: sum(parts.map(([, one]) => one.completed * meanOf(one))) }))
-    .sort((a, b) => b.ms - a.ms)
-  const symptom = slowMedian(hasSteps(after) && slowest?.step !== '' ? slowest?.step : undefined, unit)
+  const symptom = slowMedian(slowestStep(after), unit)
   return { shape: 'constant', symptom, at: after[0]!, before: [], after }
 }
 

@@ -3,7 +3,7 @@ import type { Slowdown } from './slowdown.ts'
 import { highest, median, quantile, shareOf, sum } from './statistics.ts'
 import { errors, responsesIn, slowMedian, slowTail } from './symptoms.ts'
 import { errorShareOf, partsOf, type Second, type Timeline } from './timeline.ts'
-import { inProgress, isComplete, meanOf, usualTimes, waitingIn, type UsualTimes } from './waiting.ts'
+import { inProgress, isComplete, meanOf, slowestStep, usualTimes, waitingIn, type UsualTimes } from './waiting.ts'
 
 /** The usual value is this quantile of all seconds, so that the slow ones may be the majority. */
 const USUAL = 0.3
@@ -35,17 +35,9 @@ export function periodOf(episodes: readonly Second[][]): number | null {
 }
 
 function slowEpisodes({ seconds, unit }: Timeline): Slowdown | null {
-  const usual = usualTimes(seconds, (means) => quantile(means, USUAL))
+  const usual = usualTimes(seconds, (all) => quantile(all.map(meanOf), USUAL))
   const { atOnce, ended } = waitingIn(seconds, usual)
-  const perLoad = (counts: readonly number[], share: number): number =>
-    quantile(
-      counts.map((count, i) => count / seconds[i]!.load),
-      share,
-    )
-  const working = perLoad(
-    seconds.map((second) => inProgress(second, usual)),
-    0.5,
-  )
+  const working = median(seconds.map((second) => inProgress(second, usual) / second.load))
   // A few users without pauses are all waiting already when twice as many are in progress.
   const leastAt = (load: number): number =>
     unit === 'users'
@@ -53,7 +45,7 @@ function slowEpisodes({ seconds, unit }: Timeline): Slowdown | null {
       : Math.max(MIN_WAITING, working * load)
   const isBad = seconds.map(({ load }, i) => atOnce[i]! >= leastAt(load) || ended[i]! >= leastAt(load))
   const healthy = seconds.filter((_, i) => !isBad[i] && isBad[i - 1] !== true && isBad[i + 1] !== true)
-  const tails = usualTails(healthy)
+  const tails = usualTimes(healthy, (all) => median(all.map(({ p95 }) => p95)))
   const measured = runsOf(seconds, isBad).flatMap((episode) => {
     const delay = delayIn(episode, usual, tails)
     const least = unit === 'users' ? Math.min(MIN_DELAYED, 0.7 * episode[0]!.load) : MIN_DELAYED
@@ -77,11 +69,6 @@ interface Delay {
   count: number
   /** How much of `ms` passed after the actual send. */
   serviceMs: number
-}
-
-function usualTails(healthy: readonly Second[]): UsualTimes {
-  const byStep = Map.groupBy(healthy.flatMap(partsOf), ([step]) => step)
-  return new Map([...byStep].map(([step, parts]) => [step, median(parts.map(([, { p95 }]) => p95))]))
 }
 
 function delayIn(episode: readonly Second[], usual: UsualTimes, tails: UsualTimes): Delay {
@@ -133,20 +120,12 @@ function significant(measured: readonly (Delay & { episode: Second[] })[], isCom
     .map(({ episode }) => episode)
 }
 
-/** The step that lost the most time. Undefined for a task with one request. */
-function slowestStep(seconds: readonly Second[], usual: UsualTimes): string | undefined {
-  const parts = seconds.flatMap(partsOf)
-  const lostBy = (step: string): number =>
-    sum(parts.map(([name, one]) => (name === step ? one.completed * (meanOf(one) - usual.get(step)!) : 0)))
-  const steps = [...usual.keys()].filter((step) => step !== '')
-  return steps.map((step) => ({ step, lost: lostBy(step) })).sort((a, b) => b.lost - a.lost)[0]?.step
-}
-
 function failingEpisodes({ seconds }: Timeline): Slowdown | null {
   const shares = seconds.map(({ failed, completed }) => failed / completed)
   const middle = quantile(shares, 0.6)
-  const calm = seconds.filter((_, i) => shares[i]! <= (middle > 0.5 ? quantile(shares, USUAL) : middle))
-  const isBad = seconds.map(({ failed }, i) => failed >= 2 && shares[i]! > 5 * errorShareOf(calm) + 0.1)
+  const mostCalm = middle > 0.5 ? quantile(shares, USUAL) : middle
+  const usual = errorShareOf(seconds.filter((_, i) => shares[i]! <= mostCalm))
+  const isBad = seconds.map(({ failed }, i) => failed >= 2 && shares[i]! > 5 * usual + 0.1)
   const episodes = runsOf(seconds, isBad).filter((one) => sum(one.map(({ failed }) => failed)) >= MIN_FAILURES)
   const after = episodes.flat()
   const before = seconds.filter((_, i) => !isBad[i])

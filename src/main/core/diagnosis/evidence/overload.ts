@@ -4,7 +4,7 @@ import { Places, type Holder } from './place.ts'
 import type { Slowdown } from './slowdown.ts'
 import { highest, known, mean, median, quantile, sum } from './statistics.ts'
 import { responsesIn } from './symptoms.ts'
-import { partsOf, type Responses, type Second, type Timeline } from './timeline.ts'
+import { partsOf, responsesByStep, type Second, type Timeline } from './timeline.ts'
 import { usualTimes } from './waiting.ts'
 
 /** The medians of a figure in the healthy and in the slow seconds. NaN: not known. */
@@ -51,6 +51,8 @@ export class Overload {
   readonly holders: Holder[]
   /** The response time of the step that has the symptom, ms. */
   readonly time: Change
+  /** The steps that got slower. The others do not use what the requests wait for. `''` is a task without steps. */
+  readonly slowSteps: string[]
   readonly #series: (Watched & SeriesInfo)[]
 
   constructor(slowdown: Slowdown, timeline: Timeline) {
@@ -58,6 +60,7 @@ export class Overload {
     this.timeline = timeline
     this.places = new Places(slowdown, timeline)
     this.holders = this.places.holders()
+    this.slowSteps = slowStepsOf(slowdown)
     const { kind, step } = slowdown.symptom
     this.time = this.change((second) => responsesIn(second, step)?.[kind === 'p95' ? 'p95' : 'p50'])
     this.#series = timeline.series
@@ -76,15 +79,6 @@ export class Overload {
     return this.slowdown.symptom.kind !== 'errors' || after > 2 * before + 5 ? after - before : NaN
   }
 
-  /** The steps that got slower. The others do not use what the requests wait for. `''` is a task without steps. */
-  get slowSteps(): string[] {
-    const { symptom, before, after } = this.slowdown
-    const [usual, slow] = [usualTimes(before), usualTimes(after)]
-    const slower = [...slow].filter(([step, ms]) => ms > 1.5 * usual.get(step)! + 5).map(([step]) => step)
-    if (slower.length > 0) return slower
-    return symptom.step === undefined ? [...slow.keys()] : [symptom.step]
-  }
-
   /** The responses per second of the slow steps. */
   responsesPerSecond(seconds: readonly Second[]): number {
     const steps = new Set(this.slowSteps)
@@ -99,18 +93,16 @@ export class Overload {
    */
   get healthyConcurrency(): number {
     const { before, after } = this.slowdown
-    const ofStep = (seconds: readonly Second[], step: string): Responses[] =>
-      seconds.flatMap(partsOf).flatMap(([name, responses]) => (name === step ? [responses] : []))
+    const [healthy, slow] = [responsesByStep(before), responsesByStep(after)]
     return sum(
       this.slowSteps.map((step) => {
         const usualMs =
           before.length > 0
-            ? median(ofStep(before, step).map(({ p95 }) => p95))
+            ? median((healthy.get(step) ?? []).map(({ p95 }) => p95))
             : FASTEST_TO_USUAL * (this.timeline.fastestMs?.[step] ?? Infinity)
-        return Math.min(
-          1e9,
-          (sum(ofStep(after, step).map(({ completed }) => completed)) * usualMs) / 1000 / after.length,
-        )
+        const responses = sum((slow.get(step) ?? []).map(({ completed }) => completed))
+        // Without a usual time, any number may be healthy. `sum` would leave out an infinite one.
+        return Math.min(1e9, (responses * usualMs) / 1000 / after.length)
       }),
     )
   }
@@ -168,6 +160,13 @@ export class Overload {
   explains(time: Change): boolean {
     return gotSlower(time) && time.after - time.before >= this.addedMs / 3
   }
+}
+
+function slowStepsOf({ symptom, before, after }: Slowdown): string[] {
+  const [usual, slow] = [usualTimes(before), usualTimes(after)]
+  const slower = [...slow].filter(([step, ms]) => ms > 1.5 * usual.get(step)! + 5).map(([step]) => step)
+  if (slower.length > 0) return slower
+  return symptom.step === undefined ? [...slow.keys()] : [symptom.step]
 }
 
 export function gotSlower({ before, after }: Change): boolean {

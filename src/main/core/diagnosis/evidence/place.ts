@@ -28,6 +28,8 @@ export interface Holder {
   count: number
 }
 
+export type Unaffected = Pick<Holder, 'index' | 'info'> & { ms: number }
+
 /** The signals that count requests, the innermost first. */
 const SIGNAL_MEANINGS = new Map<Signal, Meaning>([
   ['db.lock_waits', 'queue'],
@@ -65,12 +67,19 @@ export class Places {
   readonly #slowdown: Slowdown
   readonly #timeline: Timeline
   readonly #isSlow: boolean[]
+  /** Our requests in progress in the last healthy seconds. */
+  readonly #working: number
+  /** The load of the slow seconds as a multiple of the load in those. */
+  readonly #loadFactor: number
 
   constructor(slowdown: Slowdown, timeline: Timeline) {
     this.#slowdown = slowdown
     this.#timeline = timeline
     const after = new Set(slowdown.after)
     this.#isSlow = timeline.seconds.map((second) => after.has(second))
+    const recent = slowdown.before.slice(-RECENT_SECONDS)
+    this.#working = mean(recent.map((second) => inProgress(second)))
+    this.#loadFactor = mean(slowdown.after.map(({ load }) => load)) / mean(recent.map(({ load }) => load))
   }
 
   /** The most telling first, and among equals the innermost: the one that holds least when all is well. */
@@ -107,7 +116,7 @@ export class Places {
    * The time counters of services that handled requests as fast as usual, so that ours waited outside them. `ms` is that
    * time, if the counter has as many requests in progress as we would have without waiting. Otherwise it is NaN.
    */
-  unaffected(): { index: number; info: SeriesInfo; ms: number }[] {
+  unaffected(): Unaffected[] {
     const { before, after } = this.#slowdown
     const usual = usualTimes(before)
     const working = mean(after.map((second) => inProgress(second, usual)))
@@ -176,7 +185,8 @@ export class Places {
       if (meaning === null) return []
       const valuesIn = (seconds: readonly Second[]): number[] =>
         known(seconds.map(({ monitored }) => monitored?.[index]))
-      const usual = valuesIn(healthy).length >= 3 ? median(valuesIn(healthy)) : info.usual
+      const whenHealthy = valuesIn(healthy)
+      const usual = whenHealthy.length >= 3 ? median(whenHealthy) : info.usual
       const count = mean(valuesIn(shape === 'knee' ? lastPart(after) : after))
       return [{ index, info, meaning, before: usual ?? NaN, count: count || mean(valuesIn(after)) }]
     })
@@ -196,7 +206,8 @@ export class Places {
     const isOutdone = (one: Holder, fit: number): boolean =>
       toleranceOf(one) < 1 &&
       candidates.some((other, k) => other.meaning === one.meaning && 1 - fit > 3 * (1 - fits[k]!) + 0.02)
-    return candidates.filter((one, i) => fits[i]! >= highest(fits) - toleranceOf(one) && !isOutdone(one, fits[i]!))
+    const best = highest(fits)
+    return candidates.filter((one, i) => fits[i]! >= best - toleranceOf(one) && !isOutdone(one, fits[i]!))
   }
 
   /** How closely a series follows our figures. NaN if it does not hold them. */
@@ -222,16 +233,6 @@ export class Places {
     // A gauge has no excuse for noise.
     const isGauge = info.signal === undefined && !isRate(info.name)
     return found >= fit.correlation + (isGauge ? GAUGE_MARGIN : 0) ? found : NaN
-  }
-
-  /** Our requests in progress in the last healthy seconds. */
-  get #working(): number {
-    return mean(this.#slowdown.before.slice(-RECENT_SECONDS).map((second) => inProgress(second)))
-  }
-
-  get #loadFactor(): number {
-    const { before, after } = this.#slowdown
-    return mean(after.map(({ load }) => load)) / mean(before.slice(-RECENT_SECONDS).map(({ load }) => load))
   }
 }
 

@@ -165,6 +165,12 @@ export function partsOf(second: Second): [step: string, responses: Responses][] 
   return second.p50 === null && second.failed === 0 ? [] : [['', second]]
 }
 
+/** The responses of each step, with one entry for each of these seconds that has some. */
+export function responsesByStep(seconds: readonly Second[]): Map<string, Responses[]> {
+  const byStep = Map.groupBy(seconds.flatMap(partsOf), ([step]) => step)
+  return new Map([...byStep].map(([step, parts]) => [step, parts.map(([, responses]) => responses)]))
+}
+
 export function hasSteps(seconds: readonly Second[]): boolean {
   return seconds.some(({ steps }) => steps !== undefined)
 }

@@ -1,5 +1,5 @@
 import { median, sum } from './statistics.ts'
-import { hasSteps, partsOf, type Responses, type Second } from './timeline.ts'
+import { hasSteps, partsOf, responsesByStep, type Responses, type Second } from './timeline.ts'
 
 /**
  * How many of our requests were waiting in each second, beyond those that would be in progress anyway. Targets count them
@@ -18,10 +18,21 @@ export type UsualTimes = ReadonlyMap<string, number>
 /** The response times of a second are represented by this many. */
 const SAMPLES = 10
 
-/** @param pick takes the usual one from the mean times of a step. */
-export function usualTimes(seconds: readonly Second[], pick: (means: number[]) => number = median): UsualTimes {
-  const byStep = Map.groupBy(seconds.flatMap(partsOf), ([step]) => step)
-  return new Map([...byStep].map(([step, parts]) => [step, pick(parts.map(([, responses]) => meanOf(responses)))]))
+/** @param pick takes the usual time from the seconds of a step. Default: the median of their means. */
+export function usualTimes(
+  seconds: readonly Second[],
+  pick = (all: Responses[]): number => median(all.map(meanOf)),
+): UsualTimes {
+  return new Map([...responsesByStep(seconds)].map(([step, all]) => [step, pick(all)]))
+}
+
+/** The step that took the most time in these seconds, beyond `usual` if given. Undefined for a task with one request. */
+export function slowestStep(seconds: readonly Second[], usual?: UsualTimes): string | undefined {
+  const byStep = responsesByStep(seconds)
+  const lostBy = (step: string): number =>
+    sum((byStep.get(step) ?? []).map((one) => one.completed * (meanOf(one) - (usual?.get(step) ?? 0))))
+  const steps = [...(usual ?? byStep).keys()].filter((step) => step !== '')
+  return steps.map((step) => ({ step, lost: lostBy(step) })).sort((a, b) => b.lost - a.lost)[0]?.step
 }
 
 /** NaN without responses. */

@@ -15,13 +15,14 @@ export const place: Rule = {
   name: 'place',
   worksFromStart: true,
   find: (overload) => {
-    const failures = failureCounter(overload)
+    const { symptom, shape } = overload.slowdown
     const waiting = overload.holders.slice(0, 1).map((holder) => withSurroundings(overload, holder))
-    const silent = overload.places
-      .silentMonitors()
-      .map((monitor) => ({ sentence: msg('finding.place.silent', { monitor }), evidence: [] }))
-    if (overload.slowdown.symptom.kind === 'errors') return [...failures, ...waiting]
-    return [...waiting, ...(overload.slowdown.shape === 'episodes' ? silent : [])]
+    if (symptom.kind === 'errors') return [...failureCounter(overload), ...waiting]
+    const silent = shape === 'episodes' ? overload.places.silentMonitors() : []
+    return [
+      ...waiting,
+      ...silent.map((monitor) => ({ sentence: msg('finding.place.silent', { monitor }), evidence: [] })),
+    ]
   },
 }
 

@@ -3,6 +3,7 @@ import { msg } from '../../../../shared/messages/en/findings.ts'
 import type { Message } from '../../../../shared/messages/message.ts'
 import type { Signal } from '../../../../shared/task/signals.ts'
 import type { Change, Overload, Watched } from '../evidence/overload.ts'
+import type { Unaffected } from '../evidence/place.ts'
 import { known, median } from '../evidence/statistics.ts'
 import { joined, type Rule } from './rule.ts'
 import { TOTAL_TIME } from './server-timing.ts'
@@ -40,9 +41,10 @@ export const unknown: Rule = {
         isFine: isWatched && series.every((one) => wasReadOften(one, overload) && isFine(one, overload)),
       }
     })
+    const unaffected = overload.places.unaffected()
     const sentence = joined(
       msg('finding.unknown'),
-      ...placeOfDelay(overload),
+      ...placeOfDelay(overload, unaffected),
       ...listed(
         'finding.ruledOut',
         areas.filter(({ isFine }) => isFine),
@@ -53,15 +55,7 @@ export const unknown: Rule = {
       ),
       ...listed('finding.watchNext', areas.filter(({ isWatched }) => !isWatched).slice(0, MAX_SUGGESTIONS)),
     )
-    return [
-      {
-        sentence,
-        evidence: overload.places
-          .unaffected()
-          .slice(0, 1)
-          .map(({ index }) => overload.at(index)),
-      },
-    ]
+    return [{ sentence, evidence: unaffected.slice(0, 1).map(({ index }) => overload.at(index)) }]
   },
 }
 
@@ -98,12 +92,11 @@ function listed(key: `finding.${'ruledOut' | 'notRuledOut' | 'watchNext'}`, area
     : [msg(key, { list: names.reduce((first, second) => msg('finding.list', { first, second })) })]
 }
 
-function placeOfDelay(overload: Overload): Message[] {
+function placeOfDelay(overload: Overload, unaffected: readonly Unaffected[]): Message[] {
   const times = [...overload.timings().filter(({ name }) => TOTAL_TIME.test(name)), ...overload.all('server.time')]
   const slow = times.find((time) => overload.explains(time))
   if (slow !== undefined) return [msg('finding.inside', { before: latency(slow.before), after: latency(slow.after) })]
   if (overload.slowdown.symptom.kind !== 'p50' || !times.every((time) => isSteady(time, overload))) return []
-  const unaffected = overload.places.unaffected()
   const [ms] = known([...times.map(({ after }) => after), ...unaffected.map((one) => one.ms)])
   if (ms !== undefined) return [msg('finding.outside', { time: latency(ms) })]
   return unaffected.slice(0, 1).map(({ info: { monitor } }) => msg('finding.place.before', { monitor }))
