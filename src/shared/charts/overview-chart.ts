@@ -141,6 +141,12 @@ export function overviewChart(input: OverviewInput, words: ChartWords): Overview
   }
 }
 
+/** The parts of the time axis that all lanes shade. */
+export function shadedBands({ warmup, stalls }: OverviewChart): (Band & { kind: 'warmup' | 'stall' })[] {
+  const bands = stalls.map((band) => ({ ...band, kind: 'stall' as const }))
+  return warmup === null ? bands : [{ ...warmup, kind: 'warmup' }, ...bands]
+}
+
 function usersLane({ users, range, endMs, words }: Scene): Built {
   const [title, peak] = [words('chart.users'), Math.max(1, ...users.map(([, value]) => value))]
   const scale = linear(1.1 * peak)

@@ -1,6 +1,11 @@
 import type { Band } from '../../../shared/charts/bands.ts'
 import { heightOn } from '../../../shared/charts/latency-scale.ts'
-import { overviewChart, type OverviewChart, type OverviewLane } from '../../../shared/charts/overview-chart.ts'
+import {
+  overviewChart,
+  shadedBands,
+  type OverviewChart,
+  type OverviewLane,
+} from '../../../shared/charts/overview-chart.ts'
 import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 import { html, type Markup } from './markup.ts'
 import { areaPath, axes, hatching, hatchingLegend, linePath, plotOf, px, svg, type Plot } from './plot.ts'
@@ -35,10 +40,7 @@ export function overviewCard(view: ReportView, window?: Band): Markup {
   const { bands } = sceneOf(view, window)
   const plot = plotOf(HEIGHT, INSET, chart.range, WIDTH)
   const unit = (plot.box.height - TITLE * chart.lanes.length) / weightOf(chart.lanes)
-  const shaded = [
-    ...(chart.warmup === null ? [] : [{ ...chart.warmup, kind: 'warmup' }]),
-    ...chart.stalls.map((band) => ({ ...band, kind: 'stall' })),
-  ]
+  const shaded = shadedBands(chart)
   const lanes = chart.lanes.map((lane, i) => {
     const top = TITLE * (i + 1) + unit * weightOf(chart.lanes.slice(0, i))
     const own = plotOf(HEIGHT, { ...INSET, top, bottom: HEIGHT - top - unit * lane.weight }, chart.range, WIDTH)

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, useId } from 'vue'
-import type { OverviewChart } from '../../../shared/charts/overview-chart.ts'
+import { shadedBands, type OverviewChart } from '../../../shared/charts/overview-chart.ts'
 import type { PlotBox } from '../../../shared/charts/plot-box.ts'
 import { timeTicks } from '../../../shared/charts/ticks.ts'
 import { elapsed } from '../../../shared/format.ts'
@@ -14,10 +14,7 @@ const { t, sentences } = useText()
 const clip = useId()
 const MIN_TICK_GAP_PX = 13
 
-const shaded = computed(() => [
-  ...(props.chart.warmup === null ? [] : [{ ...props.chart.warmup, kind: 'warmup' }]),
-  ...props.chart.stalls.map((band) => ({ ...band, kind: 'stall' })),
-])
+const shaded = computed(() => shadedBands(props.chart))
 const lanesIn = (box: PlotBox): PlacedLane[] => placeLanes(props.chart.lanes, box)
 const linesOf = (lane: PlacedLane, xOf: (ms: number) => number) =>
   lane.lines.map((line) => ({ ...line, paths: linePaths(line, xOf, lane) }))

@@ -1,5 +1,6 @@
 import type { Task } from '../../../shared/task/task.ts'
 import { draftKey } from '../stores/draft-key.ts'
+import { remember, remembered } from '../stores/remembered.ts'
 
 /** A draft notes the version of the task on which it is based, so that it never overwrites a newer one unasked. */
 
@@ -16,17 +17,9 @@ export function versionOf({ file, spec }: Task): string {
 
 /** Null if it is not known, as for drafts of earlier releases. */
 export function versionOfDraft(id: string): string | null {
-  try {
-    return localStorage.getItem(keyOf(id))
-  } catch {
-    return null
-  }
+  return remembered(keyOf(id))
 }
 
 export function setVersionOfDraft(id: string, version: string): void {
-  try {
-    localStorage.setItem(keyOf(id), version)
-  } catch {
-    // Without storage there are no drafts.
-  }
+  remember(keyOf(id), version)
 }

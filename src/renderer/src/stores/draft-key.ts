@@ -1,3 +1,5 @@
+import { remembered } from './remembered.ts'
+
 /** Returns the localStorage key for a task's unsaved changes. `id` is null for a new task. */
 export function draftKey(id: string | null): string {
   return `stampede.draft.3.${id ?? 'new'}`
@@ -5,9 +7,5 @@ export function draftKey(id: string | null): string {
 
 /** Whether the editor has unsaved changes to this task. */
 export function hasDraft(id: string): boolean {
-  try {
-    return localStorage.getItem(draftKey(id)) !== null
-  } catch {
-    return false // Without storage, the editor keeps no drafts.
-  }
+  return remembered(draftKey(id)) !== null
 }

@@ -4,6 +4,7 @@ import type { EnvironmentChange, EnvironmentList } from '../../../shared/contrac
 import { isSame } from '../../../shared/plain-input.ts'
 import { useBridge } from './bridge.ts'
 import { createReads } from './reads.ts'
+import { remember, remembered } from './remembered.ts'
 
 const KEY = 'stampede.environment'
 /** Many tasks can change at once. The environments are read once for all of them, after this many ms. */
@@ -15,8 +16,8 @@ export const useEnvironments = defineStore('environments', () => {
   const list = shallowRef<EnvironmentList>({ environments: [], setSecrets: {}, file: null, error: null })
   const all = computed(() => list.value.environments)
   /** Empty for none. A name stays if its environment disappears, so that a run fails instead of going elsewhere. */
-  const selected = ref(remembered())
-  watch(selected, remember)
+  const selected = ref(remembered(KEY) ?? '')
+  watch(selected, (name) => remember(KEY, name))
   /** For the input of commands. */
   const choice = computed<{ environment?: string }>(() =>
     selected.value === '' ? {} : { environment: selected.value },
@@ -70,19 +71,3 @@ export const useEnvironments = defineStore('environments', () => {
 
   return { list, all, selected, choice, load, listen, save, remove, importPostman }
 })
-
-function remembered(): string {
-  try {
-    return localStorage.getItem(KEY) ?? ''
-  } catch {
-    return ''
-  }
-}
-
-function remember(name: string): void {
-  try {
-    localStorage.setItem(KEY, name)
-  } catch {
-    // Without storage, the choice lasts as long as the window.
-  }
-}

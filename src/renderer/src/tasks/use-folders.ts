@@ -1,12 +1,13 @@
 import { computed, shallowRef } from 'vue'
 import type { Task } from '../../../shared/task/task.ts'
 import { useNotices } from '../stores/notices.ts'
+import { remember, rememberedNames } from '../stores/remembered.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { folderNames, tagsIn } from './folders.ts'
 
 const KEY = 'stampede.closed-folders'
 /** The names of the closed folders, for all lists of this window. */
-const closed = shallowRef<ReadonlySet<string>>(storedNames())
+const closed = shallowRef<ReadonlySet<string>>(new Set(rememberedNames(KEY)))
 
 /** Lists the task folders, opens and closes them, and moves tasks between them. */
 export function useFolders() {
@@ -16,11 +17,7 @@ export function useFolders() {
   function toggle(folder: string): void {
     const others = [...closed.value].filter((name) => name !== folder)
     closed.value = new Set(closed.value.has(folder) ? others : [...others, folder])
-    try {
-      localStorage.setItem(KEY, JSON.stringify([...closed.value]))
-    } catch {
-      // Without storage, all folders are open after a reload.
-    }
+    remember(KEY, JSON.stringify([...closed.value]))
   }
 
   /** Moves tasks to a folder, or out of their folders if `folder` is empty. */
@@ -36,13 +33,4 @@ export function useFolders() {
   }
 
   return { names, closed, toggle, move }
-}
-
-function storedNames(): Set<string> {
-  try {
-    const names: unknown = JSON.parse(localStorage.getItem(KEY) ?? '[]')
-    return new Set(Array.isArray(names) ? names.filter((name) => typeof name === 'string') : [])
-  } catch {
-    return new Set()
-  }
 }

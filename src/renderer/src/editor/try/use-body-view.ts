@@ -1,11 +1,12 @@
 import { computed, ref, type WritableComputedRef } from 'vue'
+import { remember, remembered } from '../../stores/remembered.ts'
 
 export const SOURCE_VIEWS = ['pretty', 'raw'] as const
 export const PAGE_VIEWS = ['text', 'page', ...SOURCE_VIEWS] as const
 export type BodyView = (typeof PAGE_VIEWS)[number]
 
 const KEY = 'stampede.page-view'
-const pageView = ref(remembered())
+const pageView = ref(PAGE_VIEWS.find((view) => view === remembered(KEY)))
 
 /**
  * How a body is shown. The choice for HTML is remembered. Until there is one, a failed step shows its text, which says
@@ -16,24 +17,8 @@ export function useBodyView(response: () => { isPage: boolean; ok: boolean }): W
   return computed({
     get: () => (response().isPage ? (pageView.value ?? (response().ok ? 'pretty' : 'text')) : otherView.value),
     set(view) {
-      if (response().isPage) remember((pageView.value = view))
+      if (response().isPage) remember(KEY, (pageView.value = view))
       else otherView.value = view
     },
   })
-}
-
-function remembered(): BodyView | undefined {
-  try {
-    return PAGE_VIEWS.find((view) => view === localStorage.getItem(KEY))
-  } catch {
-    return undefined
-  }
-}
-
-function remember(view: BodyView): void {
-  try {
-    localStorage.setItem(KEY, view)
-  } catch {
-    // Without storage, the choice lasts as long as the window.
-  }
 }

@@ -1,6 +1,7 @@
 import { reactive, watch } from 'vue'
 import type { RunView } from '../../../../shared/results/run.ts'
 import type { Matters } from '../../../../shared/overview/generator.ts'
+import { remember, rememberedNames } from '../../stores/remembered.ts'
 
 const FOLDS = ['scenarios', 'steps', 'errors', 'times', 'target', 'script', 'generators'] as const
 export type FoldName = (typeof FOLDS)[number]
@@ -20,7 +21,7 @@ const KEY = 'stampede.open-sections'
  * user closes it, so that a live run does not flicker.
  */
 export function useFolds(mattering: () => readonly FoldName[]): Folds {
-  const open = reactive(new Set(remembered()))
+  const open = reactive(new Set(rememberedFolds()))
   const offered = new Set<FoldName>()
   watch(
     mattering,
@@ -37,7 +38,8 @@ export function useFolds(mattering: () => readonly FoldName[]): Folds {
     reveal: (name) => void open.add(name),
     toggle(name) {
       if (!open.delete(name)) open.add(name)
-      remember([...remembered().filter((one) => one !== name), ...(open.has(name) ? [name] : [])])
+      const others = rememberedFolds().filter((one) => one !== name)
+      remember(KEY, JSON.stringify(open.has(name) ? [...others, name] : others))
     },
   }
 }
@@ -53,19 +55,7 @@ export function matteringFolds(view: RunView, matters: Matters): FoldName[] {
   return FOLDS.filter((name) => reasons[name])
 }
 
-function remembered(): FoldName[] {
-  try {
-    const names: unknown = JSON.parse(localStorage.getItem(KEY) ?? '[]')
-    return FOLDS.filter((name) => Array.isArray(names) && names.includes(name))
-  } catch {
-    return []
-  }
-}
-
-function remember(names: readonly FoldName[]): void {
-  try {
-    localStorage.setItem(KEY, JSON.stringify(names))
-  } catch {
-    // Without storage, the choice lasts while this run is shown.
-  }
+function rememberedFolds(): FoldName[] {
+  const names = rememberedNames(KEY)
+  return FOLDS.filter((name) => names.includes(name))
 }
