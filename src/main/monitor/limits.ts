@@ -5,7 +5,7 @@ export const MAX_MEGABYTES = 20
 export const MAX_LINE_KILOBYTES = 64
 /** Counts only the samples that are kept. */
 export const MAX_SAMPLES = 20_000
-/** Of the other series, this many that are not always 0 are watched, among the first twice as many. The rest is ignored. */
+/** Of the other series, this many that are not always 0 are watched, among the first twice as many. */
 export const MAX_OTHER_SERIES = 5000
 export const TIMEOUT_MS = 5000
 

@@ -59,11 +59,13 @@ export class OtherSeriesReader {
   #samples = 0
   #count = 0
   #hasSeries = false
+  #isPartial = false
   /** The figures that have got their index since the last reading was taken. */
   #added: Figure[] = []
   #values = new Float32Array(0)
 
-  read({ samples, types, at }: Scrape): void {
+  read({ samples, types, at, isPartial = false }: Scrape): void {
+    this.#isPartial ||= isPartial
     this.#values = new Float32Array(Math.min(MAX_OTHER_SERIES, 2 * this.#count + 256)).fill(NaN)
     for (const [name, named] of samples) {
       const metric = this.#metricOf(name, types)
@@ -87,7 +89,8 @@ export class OtherSeriesReader {
   take(): OtherReading {
     const added = this.#added.map(({ name, subject, unit }) => ({ name, subject, unit }))
     this.#added = []
-    return { hasSeries: this.#hasSeries, added, values: this.#values.slice(0, this.#count) }
+    const isPartial = this.#isPartial || this.#count >= MAX_OTHER_SERIES || this.#samples >= 2 * MAX_OTHER_SERIES
+    return { hasSeries: this.#hasSeries, isPartial, added, values: this.#values.slice(0, this.#count) }
   }
 
   #metricOf(name: string, types: Scrape['types']): Metric | undefined {

@@ -45,7 +45,13 @@ export function prometheusSource(spec: MonitorSpec, client: MonitorClient): Sour
     if (refusal) problem ??= msg('scrape.onlyQueries', { monitor: spec.name, reason: reasonOf(refusal, signal) })
     if (found) for (const [name, named] of await others.read(signal)) if (!samples.has(name)) samples.set(name, named)
     if (found?.previous) reader.read(found.previous)
-    const reading = reader.read({ at, types: new Map(), ...found?.latest, samples })
+    const reading = reader.read({
+      at,
+      types: new Map(),
+      ...found?.latest,
+      samples,
+      isPartial: !found || others.hasGivenUp,
+    })
     return { at, ...reading, others: reader.others.take(), problem: problem ?? warning ?? reading.problem }
   }
 }

@@ -20,6 +20,8 @@ export interface Scrape {
   samples: ReadonlyMap<string, readonly MetricSample[]>
   /** The declared types, such as `counter`, by the name of the metric. */
   types: ReadonlyMap<string, string>
+  /** Set if samples that might show where requests wait were left out. */
+  isPartial?: boolean
 }
 
 /** The present value of a series; null if it cannot be computed, such as a mean of no operations. */

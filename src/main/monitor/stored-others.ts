@@ -24,6 +24,10 @@ export class StoredOthers {
     this.#stored = new StoredSamples(api, NAMES, labels, NOT_NAMES)
   }
 
+  get hasGivenUp(): boolean {
+    return this.#state === 'given up'
+  }
+
   /** Never rejects: the other series of the monitor do not depend on these. */
   async read(signal: AbortSignal): Promise<Scrape['samples']> {
     try {

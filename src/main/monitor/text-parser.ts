@@ -63,7 +63,11 @@ export class TextParser {
     this.#readLine(this.#incomplete.trim())
     if (this.#content === 'other') throw new TranslatableError(msg('scrape.notMetrics'))
     if (this.#isOpenMetrics && !this.#hasEndMark) throw new TranslatableError(msg('scrape.incomplete'))
-    return { samples: this.#samples, types: this.#types }
+    return {
+      samples: this.#samples,
+      types: this.#types,
+      ...(this.#others >= 2 * MAX_OTHER_SERIES && { isPartial: true }),
+    }
   }
 
   #readLine(line: string): void {

@@ -39,6 +39,8 @@ export interface MonitorState {
   failedReads: number
   /** How many series, known or not, are watched for whether requests wait in them. */
   watched?: number
+  /** Set if it has further series, which are too many or could not be read. */
+  partlyWatched?: true
   /** The first problem, if there was one. */
   problem?: MessageData
 }
@@ -64,6 +66,8 @@ export type OtherSeries = Pick<SeriesInfo, 'name' | 'subject' | 'unit'>
 export interface OtherReading {
   /** Whether the monitor has any such series, even if all have been 0 so far. */
   hasSeries: boolean
+  /** Whether some are left out, because there are too many or reading them has failed. */
+  isPartial: boolean
   /** The series that earlier reads did not have. They follow those. */
   added: OtherSeries[]
   /** NaN: not known. */

@@ -186,6 +186,7 @@ export const monitoringSchema: z.ZodType = z.looseObject({
       reads: count,
       failedReads: count,
       watched: count.optional(),
+      partlyWatched: z.literal(true).optional(),
       intervalMs: count.optional(),
       problem: message.optional(),
     }),

@@ -59,3 +59,15 @@ test('labels that keep changing do not make the list grow without a limit', () =
     `# TYPE a gauge\n${Array.from({ length: 3000 }, (_, i) => `a{id="${n}-${i}"} 1\n`).join('')}`
   expect(Object.keys(figuresOf(...[1, 2, 3, 4, 5].map(page)))).toHaveLength(MAX_OTHER_SERIES)
 })
+
+test.each([
+  [MAX_OTHER_SERIES - 1, 1, false],
+  [MAX_OTHER_SERIES + 1, 1, true],
+  [2 * MAX_OTHER_SERIES + 1, 0, true],
+])('of %d series with the value %d, some are left out: %s', (length, value, isPartial) => {
+  const parser = new TextParser(new Set(), new LabelSets(), false, mayBeOther)
+  parser.write(Buffer.from(Array.from({ length }, (_, i) => gauge(`a${i} ${value}`)).join('')))
+  const reader = new OtherSeriesReader()
+  reader.read({ at: 0, ...parser.end() })
+  expect(reader.take().isPartial).toBe(isPartial)
+})

@@ -93,6 +93,7 @@ export const findings = {
   'finding.outside': 'The service itself measured only {time}, so requests wait before it handles them.',
   'finding.ruledOut': 'Ruled out, as far as monitored: {list}.',
   'finding.notRuledOut': 'Not ruled out: {list}.',
+  'finding.partlyWatched': 'Not all series of the monitor {monitor} could be searched. Select fewer with labels.',
   'finding.watchNext': 'Monitor next: {list}.',
   'finding.area.hostCpu': 'host CPU',
   'finding.area.processCpu': 'process CPU',

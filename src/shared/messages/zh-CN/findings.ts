@@ -88,6 +88,7 @@ export const findings: Record<keyof typeof english, string> = {
   'finding.outside': '服务自己测得的耗时仅为 {time}，因此请求是在被处理之前等待。',
   'finding.ruledOut': '在监控范围内已排除：{list}。',
   'finding.notRuledOut': '未能排除：{list}。',
+  'finding.partlyWatched': '未能查找监控源{monitor}的全部序列。请用 labels 缩小范围。',
   'finding.watchNext': '建议接下来监控：{list}。',
   'finding.area.hostCpu': '主机 CPU',
   'finding.area.processCpu': '进程 CPU',

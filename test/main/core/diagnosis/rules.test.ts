@@ -114,6 +114,11 @@ describe('the rules', () => {
     expect(diagnose(timeline).findings[0]?.text).toContain('"tax" took 900 ms, up from 30.0 ms')
   })
 
+  it('say that a cause may be among series that were left out', () => {
+    const timeline = { ...ramp(queueing, { 'host.cpu': 0.1 }), partlyWatched: ['shop'] }
+    expect(diagnose(timeline).findings[0]?.text).toContain('Not all series of the monitor shop could be searched.')
+  })
+
   it('say what is ruled out and what to watch if the cause is unknown', () => {
     const timeline = ramp(queueing, {
       'host.cpu': 0.95,

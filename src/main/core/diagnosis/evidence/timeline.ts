@@ -19,6 +19,8 @@ export interface Timeline {
   perIteration?: Record<string, number>
   /** How often each monitor was read, by its name. */
   intervalsMs?: Record<string, number>
+  /** The monitors that have more series than were searched for waiting requests. */
+  partlyWatched?: string[]
 }
 
 /** The responses of one second, of the whole task or of a step. */
@@ -76,6 +78,7 @@ export function timelineOf(summary: Summary, { loadOf, ...units }: LoadAxis): Ti
     fastestMs: fastestOf(summary),
     perIteration: perIterationOf(summary),
     intervalsMs: Object.fromEntries(monitors.map(({ name, intervalMs = 1000 }) => [name, intervalMs])),
+    partlyWatched: monitors.filter(({ partlyWatched }) => partlyWatched).map(({ name }) => name),
   }
 }
 

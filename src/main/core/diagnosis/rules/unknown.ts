@@ -53,6 +53,7 @@ export const unknown: Rule = {
         'finding.notRuledOut',
         areas.filter(({ isWatched, isFine }) => isWatched && !isFine),
       ),
+      ...(overload.timeline.partlyWatched ?? []).map((monitor) => msg('finding.partlyWatched', { monitor })),
       ...listed('finding.watchNext', areas.filter(({ isWatched }) => !isWatched).slice(0, MAX_SUGGESTIONS)),
     )
     return [{ sentence, evidence: unaffected.slice(0, 1).map(({ index }) => overload.at(index)) }]

@@ -99,6 +99,7 @@ export class MonitoredSeries {
     })
     if (others !== undefined) this.#found.name(name, others)
     if (others?.hasSeries === true) monitor.watched = others.values.length
+    if (others?.isPartial === true) monitor.partlyWatched = true
     const reading = { atMs, values: stored, others: others?.values }
     this.#waiting.set(monitor, [...(this.#waiting.get(monitor) ?? []), reading].slice(-MAX_WAITING))
   }
@@ -163,10 +164,10 @@ export class MonitoredSeries {
 
   monitoring(ended: boolean): Monitoring {
     const monitors = this.#monitors.map((monitor) => {
-      const { name, recognized, reads, failedReads, intervalMs, watched } = monitor
+      const { name, recognized, reads, failedReads, intervalMs, watched, partlyWatched } = monitor
       const problem = problemOf(monitor, ended)
       const state = { name, recognized, reads, failedReads, intervalMs, ...(watched !== undefined && { watched }) }
-      return { ...state, ...(problem === null ? {} : { problem }) }
+      return { ...state, ...(partlyWatched && { partlyWatched }), ...(problem === null ? {} : { problem }) }
     })
     return { series: [...this.#table.series], monitors }
   }
