@@ -14,7 +14,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   data: { shared: 'all' },
   content: { shared: 'all' },
   proto: { shared: 'all' },
-  script: { shared: 'all', proto: 'all' },
+  script: { shared: 'all', content: 'all', proto: 'all' },
   engine: { shared: 'all', content: 'all', data: 'all', proto: 'all', system: 'all', script: 'all' },
   backend: { shared: 'all', system: 'all' },
   system: { shared: 'all' },

@@ -1,6 +1,5 @@
 import type { Document } from 'domhandler'
-import { parse } from 'parse5'
-import { adapter } from 'parse5-htmlparser2-tree-adapter'
+import { parsePage } from './html/parse-page.ts'
 
 /** A body in HTML or XML. */
 export interface Markup {
@@ -25,5 +24,5 @@ export type MarkupQuery = (markup: Markup, within?: object) => Selected | null
 
 /** The tree that a browser without JavaScript builds. */
 export function htmlOf(markup: Markup): Document {
-  return (markup.html ??= parse(markup.text, { treeAdapter: adapter, scriptingEnabled: false }))
+  return (markup.html ??= parsePage(markup.text, { scriptingEnabled: false, templateFragments: true }).document)
 }

@@ -1,5 +1,5 @@
 import { compile } from 'css-select'
-import { Comment, Element, hasChildren, Text, type AnyNode } from 'domhandler'
+import { Comment, Element, hasChildren, isTag, Text, type AnyNode } from 'domhandler'
 
 /** Queries on the nodes of a page. Lists of nodes contain each node once. */
 
@@ -35,7 +35,7 @@ export function matcher(selector: string): Predicate {
   let test: Predicate
   try {
     const matches = compile<AnyNode, Element>(withOwnPseudoClasses(selector), { pseudos: PSEUDO_CLASSES })
-    test = (node) => node instanceof Element && matches(node)
+    test = (node) => isTag(node) && matches(node)
   } catch {
     test = () => false
   }
@@ -58,14 +58,22 @@ export function childElementsOf(node: AnyNode): Element[] {
 /** Returns the descendants of these nodes that pass `test`, in document order. */
 export function find(nodes: readonly AnyNode[], test: Predicate): Element[] {
   const found: Element[] = []
-  const visit = (node: AnyNode) => {
-    for (const child of childrenOf(node)) {
-      if (child instanceof Element && test(child)) found.push(child)
-      visit(child)
+  for (const root of nodes) {
+    let node: AnyNode | null = childrenOf(root)[0] ?? null
+    while (node !== null) {
+      if (isTag(node)) {
+        if (test(node)) found.push(node)
+        node = node.children.length > 0 ? node.children[0]! : nodeAfter(node, root)
+      } else node = nodeAfter(node, root)
     }
   }
-  nodes.forEach(visit)
   return nodes.length > 1 ? unique(found) : found
+}
+
+/** The node in `root` that follows a node and all its descendants. */
+function nodeAfter(node: AnyNode, root: AnyNode): AnyNode | null {
+  for (let one = node; one !== root; one = one.parent!) if (one.next !== null) return one.next
+  return null
 }
 
 /** Elements around a node, the nearest first. */

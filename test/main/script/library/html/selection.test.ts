@@ -235,3 +235,8 @@ describe('selections', () => {
     expect(() => page.find(5)).toThrow('A selector, a selection or an element is expected, not number.')
   })
 })
+
+test('finds an element however deeply it is nested', () => {
+  const deep = parseHTML(`${'<div>'.repeat(50_000)}<input name=a value=b>`)
+  expect(deep.find('input[name=a]').val()).toBe('b')
+})

@@ -1,0 +1,168 @@
+import type { Document } from 'domhandler'
+import { Token, TokenizerMode } from 'parse5'
+import { WITH_FRAGMENTS, WITHOUT_FRAGMENTS } from './light-nodes.ts'
+import { copyOf, textAt, tokensOf } from './page-strings.ts'
+import { codeAt, Tag, UNFINISHED } from './tag.ts'
+import { TreeBuilder } from './tree-builder.ts'
+
+/**
+ * Builds the same tree as `parse()` of parse5. Its tokenizer passes each character through a state machine, and makes a
+ * token of each word. The scanner here jumps from one piece of markup to the next instead. It stops at NUL, at
+ * `<plaintext>` and at markup that has no end, and leaves the rest of the page to that tokenizer.
+ */
+
+export interface PageOptions {
+  /** As in a browser that runs scripts, the content of `<noscript>` is text. */
+  scriptingEnabled: boolean
+  /** The content of a `<template>` is a fragment below it. Otherwise it is its ordinary children. */
+  templateFragments: boolean
+}
+
+export interface ParsedPage {
+  document: Document
+  /** How many characters were left to parse5's tokenizer. */
+  unscanned: number
+}
+
+export function parsePage(source: string, { scriptingEnabled, templateFragments }: PageOptions): ParsedPage {
+  const treeAdapter = templateFragments ? WITH_FRAGMENTS : WITHOUT_FRAGMENTS
+  const builder = new TreeBuilder({ scriptingEnabled, treeAdapter })
+  const page = source.includes('\r') ? source.replace(/\r\n?/g, '\n') : source
+  const nul = page.indexOf('\0')
+  const scanned = scan(nul < 0 ? page : page.slice(0, nul), builder)
+  // Also if nothing is left, because the tokenizer reports the end of the page.
+  builder.tokenizer.write(page.slice(scanned), true)
+  return { document: builder.document, unscanned: page.length - scanned }
+}
+
+const { START_TAG, END_TAG, COMMENT } = Token.TokenType
+const EXCLAMATION_MARK = 0x21
+const SLASH = 0x2f
+const LESS_THAN = 0x3c
+const QUESTION_MARK = 0x3f
+
+/** Returns the position at which the builder's tokenizer must go on. */
+function scan(page: string, builder: TreeBuilder): number {
+  let at = 0
+  while (at < page.length) {
+    const start = nextMarkup(page, at)
+    if (start > at) builder.onText(page, at, start, textAt)
+    if (start === page.length) return start
+    at = readMarkup(page, start, builder)
+    if (at === UNFINISHED) return start
+    // After the start tag of a script, a style or the like, the builder asks for another state.
+    if (builder.tokenizer.state === TokenizerMode.DATA) continue
+    const end = readRawText(page, at, builder)
+    if (end === UNFINISHED) return at
+    at = end
+  }
+  return at
+}
+
+/** Returns the length of the page if no markup follows. As in `a < b`, not every `<` starts some. */
+function nextMarkup(page: string, from: number): number {
+  for (let at = from; ; at++) {
+    if (codeAt(page, at) !== LESS_THAN) at = page.indexOf('<', at)
+    if (at < 0) return page.length
+    const code = codeAt(page, at + 1)
+    if (isLetter(code) || code === SLASH || code === EXCLAMATION_MARK || code === QUESTION_MARK) return at
+  }
+}
+
+function isLetter(code: number): boolean {
+  const lower = code | 0x20
+  return lower >= 0x61 && lower <= 0x7a
+}
+
+/** Like the other `read` functions, returns the position after what it has read, or {@link UNFINISHED}. */
+function readMarkup(page: string, start: number, builder: TreeBuilder): number {
+  const isEnd = page.charCodeAt(start + 1) === SLASH
+  const name = start + (isEnd ? 2 : 1)
+  if (!isLetter(codeAt(page, name))) return readDeclaration(page, start, builder)
+  const closed = isEnd ? builder.closeCurrent(page, name) : null
+  if (closed !== null) return closed
+  const tag = new Tag(isEnd ? END_TAG : START_TAG, page, name)
+  if (tag.end === UNFINISHED) return UNFINISHED
+  if (isEnd) builder.onEndTag(tag)
+  else {
+    builder.tokenizer.lastStartTagName = tag.tagName
+    builder.onStartTag(tag)
+  }
+  return tag.end
+}
+
+/** Reads markup that is no tag. */
+function readDeclaration(page: string, start: number, builder: TreeBuilder): number {
+  if (page.startsWith('<!--', start)) return readComment(page, start + '<!--'.length, builder)
+  if (builder.tokenizer.inForeignNode && page.startsWith('<![CDATA[', start))
+    return readCdata(page, start + '<![CDATA['.length, builder)
+  const close = page.indexOf('>', start)
+  if (close < 0) return UNFINISHED
+  // A doctype, something like `<?xml … ?>` that becomes a comment, or `</>`, which is dropped.
+  for (const token of tokensOf(copyOf(page, start, close + 1))) builder._processToken(token)
+  return close + 1
+}
+
+/** `<!-->` and `<!--->` are whole comments. */
+const COMMENT_END_AT_ONCE = /-?>/y
+const COMMENT_END = /--!?>/g
+
+function readComment(page: string, from: number, builder: TreeBuilder): number {
+  const end = search(COMMENT_END_AT_ONCE, page, from) ?? search(COMMENT_END, page, from)
+  if (end === null) return UNFINISHED
+  builder.onComment({ type: COMMENT, data: copyOf(page, from, end.index), location: null })
+  return end.index + end[0].length
+}
+
+function readCdata(page: string, from: number, builder: TreeBuilder): number {
+  const to = page.indexOf(']]>', from)
+  if (to < 0) return UNFINISHED
+  if (to > from) builder.onText(page, from, to, copyOf)
+  return to + ']]>'.length
+}
+
+/** Reads the content of an element that cannot contain tags, up to its end tag. */
+function readRawText(page: string, from: number, builder: TreeBuilder): number {
+  const { tokenizer } = builder
+  const { state } = tokenizer
+  if (state === TokenizerMode.PLAINTEXT) return UNFINISHED
+  const to =
+    state === TokenizerMode.SCRIPT_DATA ? endOfScript(page, from) : endOfRawText(page, from, tokenizer.lastStartTagName)
+  if (to === UNFINISHED) return UNFINISHED
+  if (to > from) builder.onText(page, from, to, state === TokenizerMode.RCDATA ? textAt : copyOf)
+  tokenizer.state = TokenizerMode.DATA
+  return to
+}
+
+/** By name. Only a handful of elements have raw text. */
+const END_TAGS: Record<string, RegExp> = {}
+
+function endOfRawText(page: string, from: number, name: string): number {
+  const endTag = (END_TAGS[name] ??= new RegExp(`</${name}[ \\n\\t\\f/>]`, 'gi'))
+  return search(endTag, page, from)?.index ?? UNFINISHED
+}
+
+/** What ends each state of a script. After `<!--`, a `<script>` hides the next `</script>`. */
+const PLAIN = /<\/script[ \n\t\f/>]|<!(?=--)/gi
+const ESCAPED = /<\/?script[ \n\t\f/>]|-->/gi
+const DOUBLE_ESCAPED = /<\/script[ \n\t\f/>]|-->/gi
+
+function endOfScript(page: string, from: number): number {
+  let state = PLAIN
+  for (let at = from; ;) {
+    const found = search(state, page, at)
+    if (found === null) return UNFINISHED
+    const [mark] = found
+    if (mark === '<!') state = ESCAPED
+    else if (mark === '-->') state = PLAIN
+    else if (!mark.startsWith('</')) state = DOUBLE_ESCAPED
+    else if (state === DOUBLE_ESCAPED) state = ESCAPED
+    else return found.index
+    at = found.index + mark.length
+  }
+}
+
+function search(pattern: RegExp, page: string, from: number): RegExpExecArray | null {
+  pattern.lastIndex = from
+  return pattern.exec(page)
+}
