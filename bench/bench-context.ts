@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import type { Build } from './builds.ts'
 import type { Options } from './options.ts'
 import type { Nginx } from './targets/nginx.ts'
 
@@ -9,6 +10,8 @@ export interface Bench {
   /** Servers and clients run on different cores, so that they do not compete for CPU. */
   cores: { server: number; client: number }
   nginx: Nginx
+  /** This checkout, and then the one of `--against`. */
+  builds: [Build, ...Build[]]
   /** Temporary folder for the data of our runs and the files of contestants. */
   folder: string
   say: (line: string) => void

@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { inRepository, type Bench } from './bench-context.ts'
+import { buildsOf } from './builds.ts'
 import { cpu } from './groups/cpu.ts'
 import { fleet } from './groups/fleet.ts'
 import { idle } from './groups/idle.ts'
@@ -20,7 +21,7 @@ import { start } from './groups/start.ts'
 import { chooseCores, describeMachine, idleNoise } from './machine.ts'
 import { formatNoise } from './noise.ts'
 import { HELP, isComplete, parseOptions, shownCommand, type GroupName, type Options } from './options.ts'
-import { haveNeeded } from './peers/programs.ts'
+import { haveNeeded, installK6 } from './peers/programs.ts'
 import { markdownOf, rowLine, type GroupResult } from './report.ts'
 import { emptyRow, outcomeOf, type Outcome, type Row } from './row.ts'
 import { endAllAtExit } from './started.ts'
@@ -56,6 +57,7 @@ async function main(argv: string[]): Promise<number> {
   }
   if (process.platform !== 'linux') throw new Error('The benchmarks read /proc and pin to cores: they need Linux.')
   haveNeeded(options.peers, say)
+  if (options.groups.includes('k6')) installK6(say)
   endAllAtExit()
   const results = await measureAll(options)
   write(options, results)
@@ -66,11 +68,12 @@ async function measureAll(options: Options): Promise<GroupResult[]> {
   mkdirSync(inRepository('.bench'), { recursive: true })
   const folder = mkdtempSync(inRepository('.bench', 'run-'))
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }))
+  const builds = await buildsOf(options, folder)
   const noise = await idleNoise()
   say(`At rest: ${formatNoise(noise)}${noise.loud ? '. This machine is busy: figures will be poor.' : ''}`)
   const cores = chooseCores()
   const nginx = await startNginx(cores.server, folder)
-  const bench: Bench = { options, cores, nginx, folder, say }
+  const bench: Bench = { options, cores, nginx, builds, folder, say }
   const results: GroupResult[] = []
   try {
     for (const group of options.groups) results.push(await measureGroup(bench, group))
@@ -85,14 +88,15 @@ async function measureGroup(bench: Bench, group: GroupName): Promise<GroupResult
   const rows = await MEASURE[group](bench).catch((error: unknown) => [
     emptyRow(group, '', null, error instanceof Error ? error.message : String(error)),
   ])
-  for (const row of rows) say(rowLine(row))
+  // A group with several tables takes long, and has shown its rows as they came.
+  for (const row of rows) if (row.table === undefined) say(rowLine(row))
   return { group, rows }
 }
 
 function write(options: Options, results: GroupResult[]): void {
   const path = options.out ?? inRepository(isComplete(options) ? 'docs' : '.bench', 'benchmarks.md')
   const measured = results.filter(({ rows }) => rows.length > 0)
-  const machine = describeMachine(chooseCores(), options.groups)
+  const machine = describeMachine(chooseCores(), options)
   const command = shownCommand(process.argv.slice(2))
   mkdirSync(dirname(path), { recursive: true })
   const page = markdownOf(measured, machine, command)

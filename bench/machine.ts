@@ -2,20 +2,23 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { availableParallelism, cpus, loadavg, release, totalmem } from 'node:os'
 import { nodeCommand } from '../scripts/node-snapshot.mjs'
+import { installedElectron } from '../scripts/test-electron.mjs'
 import { inRepository } from './bench-context.ts'
 import { isLoud, watchNoise, type Noise } from './noise.ts'
-import type { GroupName } from './options.ts'
-import { findProgram } from './peers/programs.ts'
+import type { Options } from './options.ts'
+import { findK6 } from './peers/programs.ts'
 import { setTimeout as sleep } from 'node:timers/promises'
+
+const NO_OPTIONS = { groups: [], against: null, electron: false }
 
 /** The conditions of the measurement, as pairs for a list. */
 export function describeMachine(
   cores: { server: number; client: number },
-  groups: readonly GroupName[] = [],
+  { groups, against, electron }: Pick<Options, 'groups' | 'against' | 'electron'> = NO_OPTIONS,
 ): [string, string][] {
   const peers: [string, string][] = []
   if (groups.includes('k6'))
-    peers.push(['k6', firstLine(findProgram('k6', 'K6') ?? 'k6', ['version']).replace(/^k6 v?(\S+).*$/, '$1')])
+    peers.push(['k6', firstLine(findK6() ?? 'k6', ['version']).replace(/^k6 v?(\S+).*$/, '$1')])
   if (groups.includes('cpu')) peers.push(['autocannon', autocannonVersion()])
   return [
     [
@@ -23,14 +26,24 @@ export function describeMachine(
       `${availableParallelism()} × ${cpus()[0]?.model.trim() ?? 'unknown'}, ${Math.round(totalmem() / 2 ** 30)} GiB; server on core ${cores.server}, clients on core ${cores.client}`,
     ],
     ['kernel', `Linux ${release()}`],
-    ['Node', `${process.versions.node}${nodeCommand().length > 1 ? ', with a start-up snapshot added' : ''}`],
+    ['Node', electron ? electronsNode() : ownNode()],
     ['stampede', ownVersion()],
+    ...(against === null ? [] : [['compared with', commitOf(against) ?? 'another checkout'] as [string, string]]),
     ['nginx', firstLine('nginx', ['-v']).replace(/^.*nginx\//, '')],
     ['wrk', firstLine('wrk', ['-v']).replace(/^wrk (\S+).*$/, '$1')],
     ...peers,
     ['load average', `${loadavg()[2]?.toFixed(1)} over the last 15 minutes; the benchmark itself causes 1 to 3`],
     ['date', new Date().toISOString().slice(0, 16).replace('T', ' ') + ' UTC'],
   ]
+}
+
+function ownNode(): string {
+  return `${process.versions.node}${nodeCommand().length > 1 ? ', with a start-up snapshot added' : ''}`
+}
+
+function electronsNode(): string {
+  const { binary, version } = installedElectron()!
+  return `${firstLine('env', ['ELECTRON_RUN_AS_NODE=1', binary, '-p', 'process.versions.node'])} of Electron ${version}`
 }
 
 function ownVersion(): string {

@@ -20,19 +20,26 @@ export const GROUPS = [
 ] as const
 export type GroupName = (typeof GROUPS)[number]
 
+/** These groups run parts of the product from its sources, so `--electron` cannot apply to them. */
+const GROUPS_OF_SOURCES: readonly GroupName[] = ['idle', 'record', 'overhead', 'fleet', 'lanes']
+
 /** The parts of the group `k6`. */
 const USUAL_WORKLOADS = [
   'tiny',
-  'shop',
-  'thinking',
   'html',
   'large',
   'handshakes',
+  'shop',
+  'http2',
+  'websocket',
+  'thinking',
+  'laptop',
+  'crowd',
   'small',
   'bundle',
   'scenarios',
 ] as const
-const WORKLOADS = [...USUAL_WORKLOADS, 'changing', 'resumed', 'http2'] as const
+const WORKLOADS = [...USUAL_WORKLOADS, 'resumed'] as const
 export type WorkloadName = (typeof WORKLOADS)[number]
 
 export interface Options {
@@ -47,21 +54,24 @@ export interface Options {
   long: boolean
   /** Also measures tools without a goal, and installs those that Debian has. */
   peers: boolean
-  /** Folder of another built checkout, which the group `release` compares with this one. */
+  /** Folder of another built checkout, which the groups `k6`, `cpu` and `release` measure in the same rounds. */
   against: string | null
+  /** Runs Stampede on the Node of Electron, as the desktop app does. */
+  electron: boolean
   /** File for the table. Null: docs/benchmarks.md for a complete run, otherwise .bench/benchmarks.md. */
   out: string | null
 }
 
 export const HELP = `npm run bench -- [groups] [flags]
-  groups    ${GROUPS.join(' ')}  (default: all, 25 to 50 minutes)
+  groups    ${GROUPS.join(' ')}  (default: all, 40 to 65 minutes)
   --quick   short rounds, to see that everything works
   --rounds N  rounds per measurement; use 15 or more if a ratio is within 10 % of its goal
   --long    memory over 10 minutes
   --peers   also measure hey, ab, h2load, siege, bombardier, vegeta; installs those that Debian has
-  --against DIR  the group release compares this build with that of another checkout
+  --against DIR  the groups k6, cpu and release also measure another built checkout, in the same rounds
+  --electron  runs Stampede on Electron's Node; not for ${GROUPS_OF_SOURCES.join(', ')}
   --out F   where the table goes
-  --workloads A,B  parts of the group k6: ${WORKLOADS.join(' ')}  (default: all but the last three)
+  --workloads A,B  parts of the group k6: ${WORKLOADS.join(' ')}  (default: all but the last)
 Environment: K6, VEGETA, BOMBARDIER, GST (go-stress-testing), WRK2 name programs that are not on PATH;
 SERVER_CORE, CLIENT_CORE (default 0 and 1) name the cores.`
 
@@ -76,6 +86,7 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
       long: { type: 'boolean' },
       peers: { type: 'boolean' },
       against: { type: 'string' },
+      electron: { type: 'boolean' },
       out: { type: 'string' },
       workloads: { type: 'string' },
       help: { type: 'boolean', short: 'h' },
@@ -87,7 +98,11 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
     throw new Error('The group "release" needs --against with the folder of another checkout.')
   if (values.rounds !== undefined && !/^[1-9]\d*$/.test(values.rounds))
     throw new Error(`--rounds must be a whole number above 0, not "${values.rounds}".`)
-  const groups = positionals.length === 0 ? [...GROUPS] : GROUPS.filter((name) => positionals.includes(name))
+  const electron = values.electron === true
+  const possible = GROUPS.filter((name) => !electron || !GROUPS_OF_SOURCES.includes(name))
+  const refused = positionals.find((name) => !(possible as string[]).includes(name))
+  if (refused !== undefined) throw new Error(`The group "${refused}" cannot run with --electron.`)
+  const groups = possible.filter((name) => positionals.length === 0 || positionals.includes(name))
   return {
     groups,
     quick: values.quick === true,
@@ -95,6 +110,7 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
     long: values.long === true,
     peers: values.peers === true,
     against: values.against ?? null,
+    electron,
     out: values.out ?? null,
     workloads: parseWorkloads(values.workloads),
     help: values.help === true,

@@ -1,15 +1,10 @@
-import { join } from 'node:path'
-import { nodeCommand } from '../scripts/node-snapshot.mjs'
 import type { Summary } from '../src/shared/results/summary.ts'
 import { inRepository, type Bench } from './bench-context.ts'
+import { cliOf, type Build } from './builds.ts'
 import { measure, type Measured, type Probe } from './measure.ts'
 import { roundCount } from './options.ts'
 import { interleave, type Rounds, type RoundsPlan } from './rounds.ts'
-
-/** The built command line of a checkout, which is measured as users start it. */
-export function cliOf(checkout: string): string {
-  return join(checkout, 'out', 'main', 'cli.js')
-}
+import { trusting } from './targets/certificates.ts'
 
 export const CLI = cliOf(inRepository())
 
@@ -19,8 +14,13 @@ export const CLI = cliOf(inRepository())
  */
 const GOOD_ENDS = [0, 98]
 
-export function ourCommand(bench: Bench, url: string, flags: readonly string[], cli: string = CLI): string[] {
-  return [...nodeCommand(), cli, 'run', url, ...flags, '--json', '-Q', '--data-dir', bench.folder]
+export function ourCommand(
+  bench: Bench,
+  url: string,
+  flags: readonly string[],
+  { command, dataFolder }: Build = bench.builds[0],
+): string[] {
+  return trusting(bench.nginx.root, [...command, 'run', url, ...flags, '--json', '-Q', '--data-dir', dataFolder])
 }
 
 export interface OurRun<P> extends Measured<P> {
@@ -46,12 +46,12 @@ export function runOurs<P>(
 /** Executes a run with any flags, and kills it if it takes 30 s longer than `seconds`. */
 export async function runProgram<P>(
   bench: Bench,
-  { cli, url, flags, seconds }: { cli?: string; url: string; flags: readonly string[]; seconds: number },
+  { build, url, flags, seconds }: { build?: Build; url: string; flags: readonly string[]; seconds: number },
   servers: readonly number[],
   probe: Probe<P>,
 ): Promise<OurRun<P>> {
   const measured = await measure({
-    argv: ourCommand(bench, url, flags, cli),
+    argv: ourCommand(bench, url, flags, build),
     core: bench.cores.client,
     servers,
     limitSeconds: seconds + 30,

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Probe } from './measure.ts'
-import { processCpu, residentMb } from './proc.ts'
+import { residentMb, treeCpu } from './proc.ts'
 
 /** Measurements of a run without its start-up and its end. Null if the program ended too early. */
 export type Steady = { cpuSeconds: number; seconds: number; requests: number } | null
@@ -10,12 +10,12 @@ export const SETTLED = 3.5
 
 /** CPU time per request, µs. NaN if the program ended too early. */
 export function costOf(run: { probed: Steady } | undefined): number {
-  return run?.probed ? (run.probed.cpuSeconds / run.probed.requests) * 1e6 : NaN
+  return run?.probed && run.probed.requests > 0 ? (run.probed.cpuSeconds / run.probed.requests) * 1e6 : NaN
 }
 
 /**
- * Measures CPU time and requests between two instants of a run, to leave out its start-up. The instants are in seconds
- * after the first request at the target, because a busy machine starts programs late.
+ * Measures the CPU time of all processes and the requests between two instants of a run, to leave out its start-up. The
+ * instants are in seconds after the first request at the target, because a busy machine starts programs late.
  * @param requests returns the number of requests that the target has counted so far.
  */
 export function steadyBetween(fromSeconds: number, toSeconds: number, requests: () => Promise<number>): Probe<Steady> {
@@ -26,7 +26,7 @@ export function steadyBetween(fromSeconds: number, toSeconds: number, requests: 
     const look = async (atSeconds: number): Promise<{ at: number; cpu: number; requests: number }> => {
       await pause(first + atSeconds * 1000 - performance.now(), ended)
       const count = await requests()
-      return { at: performance.now(), cpu: valueOr(NaN, () => processCpu(pid)), requests: count }
+      return { at: performance.now(), cpu: valueOr(NaN, () => treeCpu(pid)), requests: count }
     }
     const before = await look(fromSeconds)
     const after = await look(toSeconds)

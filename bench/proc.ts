@@ -40,6 +40,25 @@ export function parseMemory(text: string, field: 'VmRSS' | 'VmHWM'): number {
 }
 
 /**
+ * Returns the proportional set size (PSS) of some processes together, in MB, as it would be if they ran alone. The
+ * kernel's own figure also gives a part of the pages of Node to every other Node on the machine, such as this one, which
+ * would favour Stampede. So a mapped file counts once, with as many pages as the process that has most of them.
+ * @param texts content of /proc/PID/smaps of each process
+ */
+export function parsePss(texts: readonly string[]): number {
+  const mapping = /^[\da-f]+-[\da-f]+ \S+ (\S+ \S+ \d+)[^]*?^Rss: +(\d+) kB[^]*?^Anonymous: +(\d+) kB/gm
+  const fileKb = new Map<string, number>()
+  let ownKb = 0
+  for (const text of texts) {
+    for (const [, place = '', resident, anonymous] of text.matchAll(mapping)) {
+      ownKb += Number(anonymous)
+      fileKb.set(place, Math.max(fileKb.get(place) ?? 0, Number(resident) - Number(anonymous)))
+    }
+  }
+  return [...fileKb.values()].reduce((sum, kb) => sum + kb, ownKb) / 1024
+}
+
+/**
  * Returns the soft limit of open files.
  * @param text content of /proc/PID/limits
  */

@@ -5,9 +5,9 @@ import { english } from '../../src/shared/messages/message.ts'
  *   node bench/engine/closed-loop.ts URL [connections = 50] [seconds = 3] [warm-up seconds = 1]
  *
  * Prints requests per second, CPU microseconds per request (user + system of the whole process) and peak memory, all
- * measured after the warm-up. Any certificate is accepted. With VARIABLES=1 each request is built with three values;
- * with VARIABLES=0 it has the same length and never changes. PROTOCOL is http1 (default) or http2. Over `ws:` the text
- * SEND is echoed. With JSON=1 it prints only {"requests", "failed", "cpuUs"}.
+ * measured after the warm-up. Certificates are verified. With VARIABLES=1 each request is built with three values;
+ * with VARIABLES=0 it has the same length and never changes. PROTOCOL is http1 (default) or http2. Over `ws:` it sends
+ * the text SEND, and waits for a reply. With JSON=1 it prints only {"requests", "failed", "cpuUs"}.
  */
 import { chooseLane } from '../../src/main/engine/transport/choose-lane.ts'
 import { compileRequest } from '../../src/main/engine/request/compile-request.ts'
@@ -33,7 +33,7 @@ const spec: TaskSpec = {
       variables === undefined
         ? {}
         : { 'x-request': variables === '1' ? '{{uuid}}' : '0b5c1d3e-6a7f-4f0e-9c1b-2d3e4f5a6b7c' },
-    ...(process.env.SEND === undefined ? {} : { send: process.env.SEND, expect: 'echo' }),
+    ...(process.env.SEND === undefined ? {} : { send: process.env.SEND, expect: 'any' }),
     ...(bodyBytes > 0 ? { body: 'x'.repeat(bodyBytes) } : {}),
   },
   checks: [],
@@ -42,7 +42,7 @@ const spec: TaskSpec = {
     protocol: process.env.PROTOCOL === 'http2' ? 'http2' : url.startsWith('ws') ? 'auto' : 'http1',
     timeout: '10s',
     keepAlive: process.env.CLOSE === undefined,
-    insecure: true,
+    insecure: false,
     follow: false,
   },
   tags: {},

@@ -20,6 +20,7 @@ const connections = Number(wanted)
 const FEW = 10
 const WARM_UP_REQUESTS = 5000
 
+let sent = 0
 let done = 0
 let onDone = (): void => undefined
 const sink: LaneSink = {
@@ -48,12 +49,12 @@ lane.close()
 warmUp.close()
 
 async function laneOf(maxConnections: number): Promise<Lane> {
-  const sent = process.env.SEND === undefined ? {} : { send: process.env.SEND, expect: 'echo' }
+  const echoed = process.env.SEND === undefined ? {} : { send: process.env.SEND, expect: 'echo' }
   const parsed = parseTaskSpec({
     schema: 'stampede.task/1',
     name: 'idle',
     load: { connections: 1, duration: '1s' },
-    request: { url, ...sent },
+    request: { url, ...echoed },
   })
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems))
   const createLane = await loadLane(chooseLane(parsed.value).lane)
@@ -77,10 +78,10 @@ async function requests(lane: Lane, count: number, atOnce: number): Promise<void
   let left = count - atOnce
   done = 0
   onDone = () => {
-    if (left-- > 0) lane.send(performance.now())
+    if (left-- > 0) lane.send(performance.now(), ++sent)
     else if (done === count) resolve()
   }
-  for (let i = 0; i < atOnce; i++) lane.send(performance.now())
+  for (let i = 0; i < atOnce; i++) lane.send(performance.now(), ++sent)
   await promise
 }
 

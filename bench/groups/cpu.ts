@@ -1,7 +1,8 @@
 import type { Bench } from '../bench-context.ts'
-import { measure, type Measured } from '../measure.ts'
+import { measure, noProbe, type Measured } from '../measure.ts'
 import { roundCount } from '../options.ts'
 import { autocannon, namedPeers, otherPeers, ours, wrk, type Contestant } from '../peers/contestants.ts'
+import { runProgram } from '../our-cli.ts'
 import { haveAutocannon } from '../peers/programs.ts'
 import { costOf, SETTLED, steadyBetween, type Steady } from '../probes.ts'
 import { interleave, type Rounds } from '../rounds.ts'
@@ -18,9 +19,14 @@ export async function cpu(bench: Bench): Promise<Row[]> {
     bench.say('autocannon cannot be installed, because the npm registry cannot be reached: its rows are left out')
   const named = [wrk(bench), ...(peer === null ? [] : [autocannon(bench, peer.script)])]
   const rows: Row[] = []
+  // Compiled code is cached between launches, so the first launch is not measured.
+  for (const build of bench.builds) {
+    const oneRequest = { build, url: SMALL.url(bench), flags: ['-c', '1', '-n', '1'], seconds: 0 }
+    await runProgram(bench, oneRequest, bench.nginx.pids, noProbe)
+  }
   for (const target of TARGETS) {
     bench.say(`cpu, ${target.name}:`)
-    rows.push(...(await compare(bench, target, [ours(bench), ...named])))
+    rows.push(...(await compare(bench, target, named)))
   }
   return [...rows, ...(await others(bench))]
 }
@@ -52,29 +58,30 @@ interface Loop extends Measured<Steady> {
   served: number
 }
 
-async function compare(bench: Bench, target: Target, contestants: Contestant[]): Promise<Row[]> {
+async function compare(bench: Bench, target: Target, peers: Contestant[]): Promise<Row[]> {
+  const builds = bench.builds.map((build) => ours(bench, build))
+  const contestants = [...builds, ...peers]
   const rounds = await race(bench, target, contestants, roundCount(bench.options, target === SMALL ? 7 : 4, 2))
-  const names = contestants.map(({ name }) => name)
+  const ratios = (a: Contestant, b: Contestant): Row[] => {
+    const [i, j] = [contestants.indexOf(a), contestants.indexOf(b)]
+    const what = `${target.name}: ${a.name} / ${b.name}`
+    const goal = (againstWrk: number): number | null => (i === 0 ? goalOf(target, b.name, againstWrk) : null)
+    return [
+      rowOf(what, '×', goal(WHOLE_RUN_GOAL), rounds, (round) => whole(round[i]) / whole(round[j])),
+      rowOf(
+        `${what}, start-up excluded`,
+        '×',
+        goal(target.goal),
+        rounds,
+        (round) => costOf(round[i]) / costOf(round[j]),
+      ),
+    ]
+  }
   return [
-    ...names.map((name, i) => rowOf(`${target.name}: ${name}`, 'µs/request', null, rounds, (round) => whole(round[i]))),
-    ...names
-      .slice(1)
-      .flatMap((name, i) => [
-        rowOf(
-          `${target.name}: stampede / ${name}`,
-          '×',
-          goalOf(target, name, WHOLE_RUN_GOAL),
-          rounds,
-          (round) => whole(round[0]) / whole(round[i + 1]),
-        ),
-        rowOf(
-          `${target.name}: stampede / ${name}, start-up excluded`,
-          '×',
-          goalOf(target, name, target.goal),
-          rounds,
-          (round) => costOf(round[0]) / costOf(round[i + 1]),
-        ),
-      ]),
+    ...contestants.map(({ name }, i) =>
+      rowOf(`${target.name}: ${name}`, 'µs/request', null, rounds, (round) => whole(round[i])),
+    ),
+    ...peers.flatMap((peer) => builds.flatMap((build) => ratios(build, peer))),
   ]
 }
 

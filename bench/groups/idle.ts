@@ -1,12 +1,10 @@
-import { once } from 'node:events'
-import { createInterface } from 'node:readline'
 import { inRepository, type Bench } from '../bench-context.ts'
 import { measure, noProbe, type Measured } from '../measure.ts'
 import { roundCount } from '../options.ts'
 import { openFiles } from '../proc.ts'
 import { interleave } from '../rounds.ts'
 import { emptyRow, rowOf, type Row } from '../row.ts'
-import { end, startOn } from '../started.ts'
+import { startEcho } from '../targets/start-echo.ts'
 import { startRecordingTarget } from '../targets/start-recording.ts'
 
 const GOAL_KB = 6
@@ -17,24 +15,24 @@ const OTHER_FILES = 100
 
 /** Number of open connections that are measured; the memory for 100,000 is extrapolated from it. */
 const HELD = 15_000
-const MESSAGE = 'are you there?'
+const MESSAGE = 'are you there, {{seq}}?'
 
 /** Memory per idle keep-alive connection that has received one response, in the lanes of the engine. */
 export async function idle(bench: Bench): Promise<Row[]> {
   return [
     ...(await kept(bench)),
-    ...(await held(bench, 'WebSocket', 'ws', 'ws-echo.ts')),
-    ...(await held(bench, 'TCP connection', 'tcp', 'tcp-echo.ts')),
+    ...(await held(bench, 'WebSocket', 'ws')),
+    ...(await held(bench, 'TCP connection', 'tcp')),
   ]
 }
 
 /** Open WebSockets and TCP connections that have received one echo. */
-async function held(bench: Bench, what: string, scheme: string, target: string): Promise<Row[]> {
+async function held(bench: Bench, what: string, scheme: 'ws' | 'tcp'): Promise<Row[]> {
   const name = `idle ${what}, of ${HELD.toLocaleString('en')}`
   if (openFiles() < HELD + OTHER_FILES)
     return [emptyRow(name, 'KB', null, `only ${openFiles()} open files allowed (ulimit -n)`)]
   bench.say(`idle ${what}s:`)
-  const rounds = await interleave([() => heldMemory(bench, scheme, target)], {
+  const rounds = await interleave([() => heldMemory(bench, scheme)], {
     rounds: roundCount(bench.options, 3),
     say: bench.say,
   })
@@ -49,15 +47,12 @@ async function held(bench: Bench, what: string, scheme: string, target: string):
  * Starts a new server for each round, because the ports of the client stay in TIME_WAIT, which applies only to the same
  * server port.
  */
-async function heldMemory(bench: Bench, scheme: string, target: string): Promise<Idle> {
-  const server = startOn(bench.cores.server, [process.execPath, inRepository('bench', 'targets', target)], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  })
+async function heldMemory(bench: Bench, scheme: 'ws' | 'tcp'): Promise<Idle> {
+  const echo = await startEcho(bench.cores.server, scheme)
   try {
-    const [port] = (await once(createInterface(server.stdout!), 'line')) as [string]
-    return await idleMemory(bench, `${scheme}://127.0.0.1:${port}`, server.pid ?? 0, HELD, { SEND: MESSAGE })
+    return await idleMemory(bench, echo.url, echo.pids[0]!, HELD, { SEND: MESSAGE })
   } finally {
-    await end(server)
+    await echo.stop()
   }
 }
 

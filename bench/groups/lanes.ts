@@ -1,5 +1,3 @@
-import { once } from 'node:events'
-import { createInterface } from 'node:readline'
 import { CONNECTIONS, inRepository, type Bench } from '../bench-context.ts'
 import { measure, noProbe } from '../measure.ts'
 import type { Noise } from '../noise.ts'
@@ -7,7 +5,8 @@ import { roundCount } from '../options.ts'
 import { findProgram } from '../peers/programs.ts'
 import { interleave, type Rounds } from '../rounds.ts'
 import { emptyRow, rowOf, type Row } from '../row.ts'
-import { end, startOn } from '../started.ts'
+import { trusting } from '../targets/certificates.ts'
+import { REPLY_ID, startEcho } from '../targets/start-echo.ts'
 
 /**
  * CPU per exchange of single lanes in a closed loop, after the JIT compiler has optimized the code. HTTP/1.1 on 50
@@ -27,8 +26,8 @@ const WARM_UP_SECONDS = 2
  * of its response are kept for the cookies.
  */
 const STEPS_GOAL = 2
-/** A message of 100 bytes. */
-const MESSAGE = `{"id":1,"pad":"${'x'.repeat(83)}"}`
+/** A message of 100 bytes. Each reply has another id. */
+const MESSAGE = `{"id":"${REPLY_ID}","pad":"${'x'.repeat(46)}"}`
 
 interface Cost {
   cpuUs: number
@@ -81,28 +80,21 @@ async function http2(bench: Bench): Promise<Row[]> {
 }
 
 async function webSocket(bench: Bench): Promise<Row[]> {
-  const server = startOn(bench.cores.server, [process.execPath, inRepository('bench', 'targets', 'ws-echo.ts')], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  })
+  const echo = await startEcho(bench.cores.server, 'ws')
   try {
-    const [port] = (await once(createInterface(server.stdout!), 'line')) as [string]
-    const url = `ws://127.0.0.1:${port}/`
+    const url = `${echo.url}/`
     bench.say('lanes, WebSocket echoes of 100 bytes:')
-    const rounds = await race(
-      bench,
-      [server.pid ?? 0],
-      [
-        { argv: script('engine/closed-loop.ts', url), env: { SEND: MESSAGE } },
-        { argv: script('peers/ws-client.ts', url), env: { SEND: MESSAGE } },
-        { argv: script('peers/ws-bytes.ts', url), env: { SEND: MESSAGE } },
-      ],
-    )
+    const rounds = await race(bench, echo.pids, [
+      { argv: script('engine/closed-loop.ts', url), env: { SEND: MESSAGE } },
+      { argv: script('peers/ws-client.ts', url), env: { SEND: MESSAGE } },
+      { argv: script('peers/ws-bytes.ts', url), env: { SEND: MESSAGE } },
+    ])
     return rowsOf('WebSocket', rounds, [
       ['ws', 0.5],
       ['the same bytes without parsing', null],
     ])
   } finally {
-    await end(server)
+    await echo.stop()
   }
 }
 
@@ -121,13 +113,13 @@ function script(path: string, url: string): string[] {
 }
 
 function race(
-  { cores, options, say }: Bench,
+  { nginx, cores, options, say }: Bench,
   servers: readonly number[],
   runners: readonly Runner[],
 ): Promise<Rounds<Cost>> {
   const run = async ({ argv, env, cost = ownCost }: Runner): Promise<Cost> => {
     const measured = await measure({
-      argv,
+      argv: trusting(nginx.root, argv),
       env: { ...env, JSON: '1' },
       core: cores.client,
       servers,

@@ -23,7 +23,7 @@ export async function open(bench: Bench): Promise<Row[]> {
   const closedLoop = { url, seconds, post: false }
   const wrkCommand = wrk(bench).argv(closedLoop)
   const commands: Record<string, string[]> = {
-    open: ourCommand(bench, url, ['-r', String(RATE), '-d', `${seconds}s`, '--threads', '1', '-k']),
+    open: ourCommand(bench, url, ['-r', String(RATE), '-d', `${seconds}s`, '--threads', '1']),
     closed: ours(bench).argv(closedLoop),
     ...(wrk2 === null ? {} : { wrk2: [wrk2, `-R${RATE}`, ...wrkCommand.slice(1)], wrk: wrkCommand }),
   }

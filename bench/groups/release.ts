@@ -1,10 +1,8 @@
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import type { Bench } from '../bench-context.ts'
-import { commitOf } from '../machine.ts'
+import type { Build } from '../builds.ts'
 import { noProbe } from '../measure.ts'
 import { roundCount } from '../options.ts'
-import { CLI, cliOf, runProgram, type OurRun } from '../our-cli.ts'
+import { runProgram, type OurRun } from '../our-cli.ts'
 import { ourFlags } from '../peers/contestants.ts'
 import { interleave, type Rounds } from '../rounds.ts'
 import { rowOf, type Row } from '../row.ts'
@@ -30,17 +28,22 @@ const lag = ({ summary }: Run): number => summary.scheduleLag.p50 ?? NaN
  * from different days cannot show a change, because virtual machines differ more than most changes do.
  */
 export async function release(bench: Bench): Promise<Row[]> {
-  const { against } = bench.options
-  if (against === null) return []
-  const other = cliOf(against)
-  if (!existsSync(other)) throw new Error(`${other} does not exist. Run "npm run build" in that checkout.`)
-  const label = commitOf(against) ?? 'the other checkout'
+  const [, other] = bench.builds
+  if (other === undefined) return []
   const rows: Row[] = []
   for (const compared of casesOf(bench)) {
     bench.say(`release, ${compared.name}:`)
-    const rounds = await race(bench, compared, other)
+    const rounds = await race(bench, compared)
     for (const [figure, of] of Object.entries(compared.figures))
-      rows.push(rowOf(`${compared.name}: ${figure} / ${label}`, '×', 1, rounds, ([now, then]) => of(now!) / of(then!)))
+      rows.push(
+        rowOf(
+          `${compared.name}: ${figure} / the same${other.suffix}`,
+          '×',
+          1,
+          rounds,
+          ([now, then]) => of(now!) / of(then!),
+        ),
+      )
   }
   return rows
 }
@@ -58,7 +61,7 @@ function casesOf(bench: Bench): Case[] {
   const open = (rate: number): Case => ({
     name: `${rate.toLocaleString('en')}/s`,
     url,
-    flags: ['-r', String(rate), '-d', `${seconds}s`, '--threads', '1', '-k'],
+    flags: ['-r', String(rate), '-d', `${seconds}s`, '--threads', '1'],
     rounds: 5,
     figures: { 'CPU per request': cpuPerRequest, 'schedule lag p50': lag, 'peak RSS': memory },
   })
@@ -76,17 +79,12 @@ function casesOf(bench: Bench): Case[] {
   ]
 }
 
-async function race(bench: Bench, { url, flags, rounds }: Case, other: string): Promise<Rounds<Run>> {
-  const { nginx, folder, options, say } = bench
-  // Each build has its own data, because a newer one may store what an older one cannot read.
-  const builds = [
-    { cli: CLI, folder },
-    { cli: other, folder: join(folder, 'other-checkout') },
-  ]
-  const run = (build: (typeof builds)[number], flags: string[]): Promise<Run> =>
-    runProgram({ ...bench, folder: build.folder }, { cli: build.cli, url, flags, seconds: 5 }, nginx.pids, noProbe)
+async function race(bench: Bench, { url, flags, rounds }: Case): Promise<Rounds<Run>> {
+  const { nginx, builds, options, say } = bench
+  const run = (build: Build, flags: string[]): Promise<Run> =>
+    runProgram(bench, { build, url, flags, seconds: 5 }, nginx.pids, noProbe)
   // Node caches compiled code between launches, so the first launch is not measured.
-  for (const build of builds) await run(build, ['-c', '1', '-n', '1', '-k'])
+  for (const build of builds) await run(build, ['-c', '1', '-n', '1'])
   return interleave(
     builds.map((build) => () => run(build, flags)),
     { rounds: roundCount(options, rounds), say },

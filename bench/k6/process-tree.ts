@@ -1,11 +1,13 @@
+import { readFile } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Probe } from '../measure.ts'
-import { childrenOf, residentMb } from '../proc.ts'
+import { childrenOf, parsePss } from '../proc.ts'
 
 /** Number of the system call `prctl`. */
 const PRCTL: Partial<Record<string, number>> = { x64: 157, arm64: 167 }
 const PR_SET_CHILD_SUBREAPER = 36
-const LOOK_MS = 200
+/** Not more often, because the kernel walks the page tables of a process for each reading. */
+const LOOK_MS = 500
 
 /**
  * Wraps a command so that its CPU time includes that of processes which outlive their parent. The kernel adds the time
@@ -23,7 +25,7 @@ export function withOrphans(argv: readonly string[]): string[] {
 }
 
 export interface TreePeak {
-  /** Sum of the resident memory of all processes. */
+  /** PSS of all processes. */
   mb: number
   processes: number
 }
@@ -32,10 +34,9 @@ export interface TreePeak {
 export const treePeak: Probe<TreePeak> = async (pid, _launchedAt, ended) => {
   const peak = { mb: 0, processes: 0 }
   while (!ended.aborted) {
-    const sizes = descendantsOf(pid).map(sizeOf).filter(Number.isFinite)
-    const mb = sizes.reduce((sum, size) => sum + size, 0)
-    peak.mb = Math.max(peak.mb, mb)
-    peak.processes = Math.max(peak.processes, sizes.length)
+    const maps = (await Promise.all(descendantsOf(pid).map(mapsOf))).filter((text) => text !== '')
+    peak.mb = Math.max(peak.mb, parsePss(maps))
+    peak.processes = Math.max(peak.processes, maps.length)
     await sleep(LOOK_MS, undefined, { signal: ended }).catch(() => undefined)
   }
   return peak
@@ -45,11 +46,7 @@ function descendantsOf(pid: number): number[] {
   return childrenOf(pid).flatMap((child) => [child, ...descendantsOf(child)])
 }
 
-/** NaN if the process has ended. */
-function sizeOf(pid: number): number {
-  try {
-    return residentMb(pid)
-  } catch {
-    return NaN
-  }
+/** Empty if the process has ended. */
+function mapsOf(pid: number): Promise<string> {
+  return readFile(`/proc/${pid}/smaps`, 'latin1').catch(() => '')
 }

@@ -2,12 +2,16 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Summary } from '../../src/shared/results/summary.ts'
 import type { Bench } from '../bench-context.ts'
-import { measure, type Measured } from '../measure.ts'
+import type { Build } from '../builds.ts'
+import { measure, type Measured, type Probe } from '../measure.ts'
 import { roundCount } from '../options.ts'
 import { ourCommand } from '../our-cli.ts'
 import type { ReportedRequests } from '../peers/contestants.ts'
-import { findProgram } from '../peers/programs.ts'
+import { findK6 } from '../peers/programs.ts'
+import { steadyBetween, type Steady } from '../probes.ts'
 import { interleave, type Rounds } from '../rounds.ts'
+import { trusting } from '../targets/certificates.ts'
+import type { Counted } from '../targets/counted.ts'
 import { treePeak, withOrphans, type TreePeak } from './process-tree.ts'
 
 export interface Command {
@@ -17,12 +21,23 @@ export interface Command {
   parse: (stdout: string) => ReportedRequests
 }
 
-export interface TreeRun extends Measured<TreePeak> {
+export interface TreeRun extends Omit<Measured<unknown>, 'probed'> {
   /** Requests that the server has counted. */
   served: number
+  peak: TreePeak
+  steady: Steady
 }
 
-const LIMIT_SECONDS = 120
+export interface Course {
+  server: Counted
+  /** The duration of the load. Without it, no steady state is measured. */
+  seconds?: number
+}
+
+/** A run is killed if it takes this much longer than its load. */
+const SPARE_SECONDS = 120
+/** The steady state begins after this part of the duration, and ends this long before the load does. */
+const STEADY = { fromPart: 0.4, marginSeconds: 0.5 }
 
 /** Returns the path of the new file. */
 export function written({ folder }: Bench, name: string, content: string | object): string {
@@ -31,61 +46,86 @@ export function written({ folder }: Bench, name: string, content: string | objec
   return path
 }
 
-export function inStampede(bench: Bench, file: string, flags: readonly string[] = []): Command {
-  return { name: 'stampede', argv: ourCommand(bench, file, ['-k', '--allow-saturated', ...flags]), parse: parseOurs }
+/** @param kind what the file is, for the name of the contestant */
+export function inStampede(
+  bench: Bench,
+  build: Build,
+  kind: string,
+  file: string,
+  flags: readonly string[] = [],
+): Command {
+  const argv = ourCommand(bench, file, ['--allow-saturated', ...flags], build)
+  return { name: kind + build.suffix, argv, parse: parseOurs }
 }
 
-export function inK6({ folder }: Bench, script: string): Command {
-  const program = findProgram('k6', 'K6')
-  if (program === null) throw new Error('k6 is not on PATH, and the variable K6 does not name it')
+export function inK6({ folder, nginx }: Bench, script: string): Command {
+  const program = findK6()
+  if (program === null)
+    throw new Error('k6 is not on PATH, the variable K6 does not name it, and micromamba did not install it')
   const summary = join(folder, 'k6-summary.json')
+  const flags = ['-q', '--no-usage-report', '--address', '', '--summary-export', summary]
   return {
     name: 'k6',
-    argv: [program, 'run', '-q', '--no-usage-report', '--address', '', '--summary-export', summary, script],
+    argv: trusting(nginx.root, [program, 'run', ...flags, script]),
     parse: () => parseK6(readFileSync(summary, 'utf8')),
   }
 }
 
-function parseOurs(stdout: string): ReportedRequests {
-  const { requests, ledger, errors, checks } = JSON.parse(stdout) as Summary
+/** For a script with WebSockets, each message that got its reply counts as a request. */
+export function parseOurs(stdout: string): ReportedRequests {
+  const { requests, ledger, errors, checks, metrics } = JSON.parse(stdout) as Summary
+  const replies = metrics?.find(({ name }) => name === 'ws_msgs_received')
   const failedChecks = checks.reduce((sum, { failed }) => sum + failed, 0)
-  return { done: requests.sent, failed: Math.max(requests.failed, ledger.failed, errors.length, failedChecks) }
+  return {
+    done: replies?.type === 'counter' ? replies.count : requests.sent,
+    failed: Math.max(requests.failed, ledger.failed, errors.length, failedChecks),
+    reason: errors[0]?.message,
+  }
 }
 
 /** k6 does not count exceptions. They show as requests without a passed check. */
 export function parseK6(summary: string): ReportedRequests {
   const { metrics } = JSON.parse(summary) as { metrics: Partial<Record<string, { count?: number; passes?: number }>> }
-  const done = metrics['http_reqs']?.count ?? 0
+  const done = (metrics['ws_msgs_received'] ?? metrics['http_reqs'])?.count ?? 0
   return { done, failed: Math.max(metrics['http_req_failed']?.passes ?? 0, done - (metrics['checks']?.passes ?? 0)) }
 }
 
 /** Throws unless all requests have succeeded and arrived. Up to 1 % may be in flight when a tool stops counting. */
-export function checkRequests(name: string, { done, failed }: ReportedRequests, served: number): void {
-  if (failed > 0) throw new Error(`${name}: ${failed} failed requests or checks`)
+export function checkRequests(name: string, { done, failed, reason }: ReportedRequests, served: number): void {
+  if (failed > 0)
+    throw new Error(`${name}: ${failed} failed requests or checks${reason === undefined ? '' : ` (${reason})`}`)
   if (served === 0 || !(Math.abs(done - served) <= served / 100))
     throw new Error(`${name} reports ${done} requests, the target counted ${served}`)
 }
 
-export async function runTree({ nginx, cores }: Bench, { name, argv, parse }: Command): Promise<TreeRun> {
-  const before = await nginx.requests()
-  const run = await measure({
+/** Measures one run with all of its processes. Throws unless it passes {@link checkRequests}. */
+export async function checkedRun({ cores }: Bench, { name, argv, parse }: Command, course: Course): Promise<TreeRun> {
+  const { server, seconds = 0 } = course
+  const before = await server.requests()
+  const { probed, ...run } = await measure({
     argv: withOrphans(argv),
     core: cores.client,
-    servers: nginx.pids,
-    limitSeconds: LIMIT_SECONDS,
-    probe: treePeak,
+    servers: server.pids,
+    limitSeconds: seconds + SPARE_SECONDS,
+    probe: (...program) => Promise.all([treePeak(...program), steadyOf(course)(...program)]),
   })
   if (run.code !== 0) throw new Error(`${name} ended with ${run.code}: ${run.stderr.slice(-300)}`)
-  const served = (await nginx.requests()) - before
+  const served = (await server.requests()) - before
   checkRequests(name, parse(run.stdout), served)
-  return { ...run, served }
+  const [peak, steady] = probed
+  return { ...run, served, peak, steady }
+}
+
+function steadyOf({ server, seconds }: Course): Probe<Steady> {
+  if (seconds === undefined) return async () => null
+  return steadyBetween(seconds * STEADY.fromPart, seconds - STEADY.marginSeconds, server.requests)
 }
 
 /** Disturbed rounds are not repeated, so that the group takes a known time. */
-export function race(bench: Bench, commands: readonly Command[]): Promise<Rounds<TreeRun>> {
+export function race(bench: Bench, commands: readonly Command[], course: Course): Promise<Rounds<TreeRun>> {
   const rounds = roundCount(bench.options, 3)
   return interleave(
-    commands.map((command) => () => runTree(bench, command)),
+    commands.map((command) => () => checkedRun(bench, command, course)),
     { rounds, most: rounds, say: bench.say },
   )
 }

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { inRepository, type Bench } from '../bench-context.ts'
+import type { Rounds } from '../rounds.ts'
 import { plainRow, rowOf, type Row } from '../row.ts'
-import { inK6, inStampede, race, runTree, written } from './runs.ts'
+import { checkedRun, inK6, inStampede, race, written, type Command, type TreeRun } from './runs.ts'
 import { get, scriptText } from './workloads.ts'
 
 const SCENARIOS = 20
@@ -10,12 +11,8 @@ export async function smallScript(bench: Bench): Promise<Row[]> {
   const { code, task } = get(`${bench.nginx.url}/`)
   const script = written(bench, 'small.js', scriptText(code, { vus: 1, iterations: 100 }))
   const file = written(bench, 'small.json', { ...task, load: { connections: 1, requests: 100 } })
-  const rounds = await race(bench, [inStampede(bench, script), inStampede(bench, file), inK6(bench, script)])
-  const what = 'CPU of a run with 100 requests'
-  return [
-    ...['script', 'task', 'k6'].map((name, i) => rowOf(`${what}: ${name}`, 's', null, rounds, (r) => r[i]!.cpuSeconds)),
-    rowOf(`${what}: script / task`, '×', 2, rounds, ([ours, plain]) => ours!.cpuSeconds / plain!.cpuSeconds),
-  ]
+  const raced = await warmRace(bench, script, file)
+  return rowsOf(raced, 'CPU of a run with 100 requests', 's', 1, ({ cpuSeconds }) => cpuSeconds)
 }
 
 /** The time from launch to exit of a script that imports all of lodash and sends one request. */
@@ -23,13 +20,12 @@ export async function largeBundle(bench: Bench): Promise<Row[]> {
   written(bench, 'lodash.js', readFileSync(inRepository('node_modules', 'lodash', 'lodash.js'), 'utf8'))
   const code = `check(http.get('${bench.nginx.url}/' + _.kebabCase('Some Path')), { ok: (r) => r.status === 200 })`
   const script = written(bench, 'bundle.js', scriptText(code, { iterations: 1 }, `import _ from './lodash.js'`))
-  const first = await runTree(bench, inStampede(bench, script))
-  const rounds = await race(bench, [inStampede(bench, script), inK6(bench, script)])
+  const raced = await warmRace(bench, script)
   const what = 'one request with a 550 kB bundle'
   return [
-    plainRow(`${what}: script, first start`, 's', null, [first.wallSeconds]),
-    ...['script', 'k6'].map((name, i) => rowOf(`${what}: ${name}`, 's', null, rounds, (r) => r[i]!.wallSeconds)),
-    rowOf(`${what}: script / k6`, '×', 5, rounds, ([ours, k6]) => ours!.wallSeconds / k6!.wallSeconds),
+    plainRow(`${what}: script, first start`, 's', null, [raced.first.wallSeconds]),
+    ...rowsOf(raced, what, 's', null, ({ wallSeconds }) => wallSeconds),
+    rowOf(`${what}: script / k6`, '×', 5, raced.rounds, (round) => round[0]!.wallSeconds / round.at(-1)!.wallSeconds),
   ]
 }
 
@@ -42,12 +38,42 @@ export async function manyScenarios(bench: Bench): Promise<Row[]> {
   const options = all({ executor: 'constant-arrival-rate', ...load, preAllocatedVUs: 4 })
   const script = written(bench, 'scenarios.js', scriptText(code, options))
   const file = written(bench, 'scenarios.json', all({ ...task, load }))
-  const rounds = await race(bench, [inStampede(bench, script), inStampede(bench, file), inK6(bench, script)])
+  const raced = await warmRace(bench, script, file)
   const what = `${SCENARIOS} scenarios`
   return [
-    rowOf(`${what}, processes besides the command: script`, '', 1, rounds, ([ours]) => ours!.probed.processes - 1),
-    ...['script', 'task', 'k6'].map((name, i) =>
-      rowOf(`${what}, RSS of all processes: ${name}`, 'MB', i === 0 ? 300 : null, rounds, (r) => r[i]!.probed.mb),
-    ),
+    rowOf(`${what}, processes besides the command: script`, '', 1, raced.rounds, ([ours]) => ours!.peak.processes - 1),
+    ...rowsOf(raced, `${what}, PSS of all processes`, 'MB', 300, ({ peak }) => peak.mb),
   ]
+}
+
+interface Raced {
+  /** The script in this checkout comes first, and k6 last. */
+  commands: Command[]
+  rounds: Rounds<TreeRun>
+  /** The run of the first command before the rounds. */
+  first: TreeRun
+}
+
+/** Compiled code is cached between launches, so each command runs once before the rounds. */
+async function warmRace(bench: Bench, script: string, task?: string): Promise<Raced> {
+  const { builds, nginx } = bench
+  const commands = [
+    ...builds.map((build) => inStampede(bench, build, 'script', script)),
+    ...(task === undefined ? [] : builds.map((build) => inStampede(bench, build, 'task', task))),
+    inK6(bench, script),
+  ]
+  const firstRuns: TreeRun[] = []
+  for (const command of commands) firstRuns.push(await checkedRun(bench, command, { server: nginx }))
+  return { commands, rounds: await race(bench, commands, { server: nginx }), first: firstRuns[0]! }
+}
+
+/** @param goal for the script in this checkout */
+function rowsOf(
+  { commands, rounds }: Raced,
+  what: string,
+  unit: string,
+  goal: number | null,
+  of: (run: TreeRun) => number,
+): Row[] {
+  return commands.map(({ name }, i) => rowOf(`${what}: ${name}`, unit, i === 0 ? goal : null, rounds, (r) => of(r[i]!)))
 }

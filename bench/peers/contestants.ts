@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { nodeCommand } from '../../scripts/node-snapshot.mjs'
 import { CONNECTIONS, inRepository, type Bench } from '../bench-context.ts'
+import type { Build } from '../builds.ts'
 import { ourCommand } from '../our-cli.ts'
 import { findProgram } from './programs.ts'
 
@@ -24,12 +25,14 @@ export interface Contestant {
 export interface ReportedRequests {
   done: number
   failed: number
+  /** The first error, if the tool names it. */
+  reason?: string | undefined
 }
 
-export function ours(bench: Bench): Contestant {
+export function ours(bench: Bench, build: Build = bench.builds[0]): Contestant {
   return {
-    name: 'stampede',
-    argv: (loop) => ourCommand(bench, loop.url, ourFlags(bench, loop)),
+    name: `stampede${build.suffix}`,
+    argv: (loop) => ourCommand(bench, loop.url, ourFlags(bench, loop), build),
     parse: (stdout) => {
       const { ledger } = JSON.parse(stdout) as { ledger: { completed: number; failed: number } }
       return { done: ledger.completed, failed: ledger.failed }
@@ -45,7 +48,6 @@ export function ourFlags(bench: Bench, { seconds, post }: Omit<ClosedLoop, 'url'
     `${seconds}s`,
     '--threads',
     '1',
-    '-k',
     ...(post ? ['-X', 'POST', '--data-file', bodyFile(bench), '-H', 'content-type: text/plain'] : []),
   ]
 }

@@ -33,6 +33,25 @@ function isExecutable(path: string): boolean {
   }
 }
 
+/** `npm run test:peers` uses the same folder. */
+const K6_FOLDER = inRepository('node_modules', '.cache', 'k6', 'program')
+
+/** The k6 that the variable K6 names, the one on PATH, or the one of {@link installK6}; null if there is none. */
+export function findK6(): string | null {
+  const own = join(K6_FOLDER, 'bin', 'k6')
+  return findProgram('k6', 'K6') ?? (isExecutable(own) ? own : null)
+}
+
+/** Installs k6 from conda-forge, if there is no k6 but micromamba. */
+export function installK6(say: (line: string) => void): void {
+  if (findK6() !== null || findProgram('micromamba', '') === null) return
+  say('Installing k6 from conda-forge …')
+  const packages = ['--override-channels', '--channel', 'conda-forge', 'k6']
+  spawnSync('micromamba', ['create', '--yes', '--quiet', '--prefix', K6_FOLDER, ...packages], {
+    stdio: ['ignore', 2, 2],
+  })
+}
+
 /** Installs missing programs if this is Debian and the user is root. Otherwise throws an error that names them. */
 export function haveNeeded(withPeers: boolean, say: (line: string) => void): void {
   if (withPeers) installMissing(DEBIAN_PEERS, say)

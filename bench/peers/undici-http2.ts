@@ -4,8 +4,9 @@
  *
  *   node bench/peers/undici-http2.ts URL [streams = 50] [seconds = 2] [warm-up seconds = 1]
  *
- * Prints {"requests", "failed", "cpuUs"} after the warm-up.
+ * SSL_CERT_FILE names the root certificate. Prints {"requests", "failed", "cpuUs"} after the warm-up.
  */
+import { readFileSync } from 'node:fs'
 import { Client } from 'undici'
 import type { Dispatcher } from 'undici'
 import { loop } from './peer-loop.ts'
@@ -16,7 +17,7 @@ const client = new Client(origin, {
   allowH2: true,
   headersTimeout: 0,
   bodyTimeout: 0,
-  connect: { rejectUnauthorized: false },
+  connect: { ca: readFileSync(process.env.SSL_CERT_FILE!) },
   h2Options: { maxConcurrentStreams: 100, pingInterval: 0 },
 })
 

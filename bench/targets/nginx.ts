@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { Agent, get } from 'node:http'
 import { join } from 'node:path'
@@ -6,22 +5,24 @@ import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { childrenOf } from '../proc.ts'
 import { end, startOn } from '../started.ts'
+import { createCertificates, type Certificates } from './certificates.ts'
+import type { Counted } from './counted.ts'
 import { freePorts } from './free-ports.ts'
 import { shopFiles } from './shop-files.ts'
 
-export interface Nginx {
+/** No two responses are equal: each has a new id in its body and in the header `X-Request-Id`. */
+export interface Nginx extends Counted {
   /**
    * HTTP, without a slash at the end. `/` returns 100 bytes, `/10k` 10,240 bytes; `/login` sets a cookie and returns a
-   * token. `/items` is a gzipped JSON list, `/page` an HTML page, `/1m` and `/changing` have 1 MiB.
+   * token. `/items` is a JSON list, gzipped on request, `/page` an HTML page, and `/1m` has 1 MiB.
    */
   url: string
+  /** `/new-connection` fails on a connection that was used before, `/new-session` also on a resumed TLS session. */
   tlsUrl: string
-  /** TLS with HTTP/2. */
+  /** TLS. Requests over HTTP/1.1 fail. */
   http2Url: string
-  /** The worker process and the master process of nginx. */
-  pids: number[]
-  /** Number of requests so far, as counted by nginx, without those of this function. */
-  requests: () => Promise<number>
+  /** Path of the root certificate of its chain. */
+  root: string
   stop(): Promise<void>
 }
 
@@ -32,9 +33,10 @@ export interface Nginx {
 export async function startNginx(core: number, scratch: string): Promise<Nginx> {
   const [port = 0, tlsPort = 0, http2Port = 0] = await freePorts(3)
   const folder = mkdtempSync(join(scratch, 'nginx-'))
-  prepare(folder, [port, tlsPort, http2Port])
+  const certificates = createCertificates(folder)
+  prepare(folder, configuration([port, tlsPort, http2Port], certificates))
   const child = startOn(core, ['nginx', '-p', folder, '-c', join(folder, 'nginx.conf'), '-g', 'daemon off;'], {
-    stdio: 'ignore',
+    stdio: ['ignore', 'ignore', 'inherit'],
     env: { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin` },
   })
   const agent = new Agent({ keepAlive: true, maxSockets: 1 })
@@ -47,6 +49,7 @@ export async function startNginx(core: number, scratch: string): Promise<Nginx> 
     url,
     tlsUrl: `https://127.0.0.1:${tlsPort}`,
     http2Url: `https://127.0.0.1:${http2Port}`,
+    root: certificates.root,
     pids: [child.pid ?? 0, ...childrenOf(child.pid ?? 0)],
     requests,
     async stop() {
@@ -76,27 +79,31 @@ async function untilAnswers(requests: () => Promise<number>): Promise<void> {
   throw new Error('nginx does not answer; is it installed? (Debian: apt-get install nginx-light)')
 }
 
-function prepare(folder: string, ports: readonly number[]): void {
-  const name = ['-subj', '/CN=127.0.0.1', '-addext', 'subjectAltName=IP:127.0.0.1']
-  const key = [
-    '-newkey',
-    'ec',
-    '-pkeyopt',
-    'ec_paramgen_curve:prime256v1',
-    '-nodes',
-    '-keyout',
-    join(folder, 'key.pem'),
-  ]
-  execFileSync('openssl', ['req', '-x509', ...key, '-out', join(folder, 'cert.pem'), '-days', '30', ...name], {
-    stdio: 'ignore',
-  })
+function prepare(folder: string, settings: string): void {
   mkdirSync(join(folder, 'html'))
-  writeFileSync(join(folder, 'html', '10k'), 'x'.repeat(10_240))
   for (const [name, content] of Object.entries(shopFiles())) writeFileSync(join(folder, 'html', name), content)
-  writeFileSync(join(folder, 'nginx.conf'), configuration(ports))
+  writeFileSync(join(folder, 'nginx.conf'), settings)
 }
 
-function configuration([port, tlsPort, http2Port]: readonly number[]): string {
+/** Length of `$request_id`. */
+const ID_BYTES = 32
+
+function configuration([port, tlsPort, http2Port]: readonly number[], { chain, key }: Certificates): string {
+  const tiny = `return 200 '{"ok":true,"id":"$request_id","pad":"${'0123456789'.repeat(4)}"}';`
+  const requestId = 'add_header X-Request-Id $request_id;'
+  const locations = `
+    ${requestId}
+    default_type application/json;
+    root html;
+    ssi_types *;
+    location / { ${tiny} }
+    location = /new-connection { if ($connection_requests != 1) { return 412; } ${tiny} }
+    location = /new-session { if ($connection_requests != 1) { return 412; } if ($ssl_session_reused = r) { return 412; } ${tiny} }
+    location = /login { ${requestId} add_header Set-Cookie "sid=$request_id; Path=/; HttpOnly"; return 200 '{"user":{"id":7,"name":"Ada"},"token":"$request_id"}'; }
+    location = /10k { default_type text/plain; return 200 '$request_id\\n${'x'.repeat(1023 - ID_BYTES)}${'$kib'.repeat(9)}'; }
+    location = /items { ssi on; gzip on; gzip_types application/json; }
+    location = /page { ssi on; default_type 'text/html; charset=utf-8'; }
+    location = /1m { ssi on; default_type text/plain; }`
   return `
 user root;
 worker_processes 1;
@@ -113,21 +120,18 @@ http {
   tcp_nodelay on;
   open_file_cache max=100 inactive=600s;
   open_file_cache_valid 600s;
-  ssl_certificate cert.pem;
-  ssl_certificate_key key.pem;
+  ssl_certificate "${chain}";
+  ssl_certificate_key "${key}";
   ssl_protocols TLSv1.2 TLSv1.3;
+  map '' $kib { default ${'x'.repeat(1024)}; }
   server {
     listen 127.0.0.1:${port} backlog=4096;
     listen 127.0.0.1:${tlsPort} ssl backlog=4096;
+    location = /status { stub_status; }${locations}
+  }
+  server {
     listen 127.0.0.1:${http2Port} ssl http2 backlog=4096;
-    location / { default_type application/json; return 200 '{"ok":true,"pad":"0123456789012345678901234567890123456789012345678901234567890123456789012345678"}\\n'; }
-    location = /login { default_type application/json; add_header Set-Cookie "sid=0123456789abcdef; Path=/; HttpOnly"; return 200 '{"user":{"id":7,"name":"Ada"},"token":"0123456789abcdef0123456789abcdef"}'; }
-    location = /10k { root html; output_buffers 1 32k; }
-    location = /items { root html; default_type application/json; add_header Content-Encoding gzip; }
-    location = /page { root html; default_type text/html; ssi on; }
-    location = /changing { root html; default_type text/html; ssi on; }
-    location = /1m { root html; }
-    location = /status { stub_status; }
+    if ($server_protocol != HTTP/2.0) { return 505; }${locations}
   }
 }`
 }

@@ -1,8 +1,9 @@
+import { randomUUID } from 'node:crypto'
 import { createServer, type AddressInfo, type Socket } from 'node:net'
 
 /**
- * A target that records when each request arrived. It uses raw sockets and a prepared response, so that 20,000 requests
- * per second are far below its limit. Started by `start-recording.ts`, which communicates with it over IPC.
+ * A target that records when each request arrived. It uses raw sockets, so that 20,000 requests per second are far below
+ * its limit. Each response has a new id. Started by `start-recording.ts`, which communicates with it over IPC.
  *
  *   recording-target.ts [freeze ms = 0] [every ms = 5000] [first after ms = 2000]
  *
@@ -12,10 +13,8 @@ const [freezeMs = 0, everyMs = 5000, firstMs = 2000] = process.argv.slice(2).map
 
 const END_OF_HEAD = Buffer.from('\r\n\r\n')
 const NOTHING = Buffer.alloc(0)
-const BODY = `{"ok":true,"pad":"${'0'.repeat(80)}"}`
-const ANSWER = Buffer.from(
-  `HTTP/1.1 200 OK\r\ncontent-type: application/json\r\ncontent-length: ${BODY.length}\r\n\r\n${BODY}`,
-)
+const bodyOf = (id: string): string => `{"ok":true,"id":"${id}","pad":"${'0'.repeat(36)}"}`
+const HEAD = `HTTP/1.1 200 OK\r\ncontent-type: application/json\r\ncontent-length: ${bodyOf(randomUUID()).length}\r\n`
 /** Further arrivals are counted and answered, but not recorded. */
 const KEPT = 1_000_000
 
@@ -28,8 +27,13 @@ function arrive(socket: Socket): void {
   if (count < KEPT) arrivals[count] = now
   count++
   const thawsIn = freezeMs > 0 ? delayAt(now - (arrivals[0] ?? now)) : 0
-  if (thawsIn === 0) return void socket.write(ANSWER)
+  if (thawsIn === 0) return answer(socket)
   if (frozen.push(socket) === 1) setTimeout(answerFrozen, thawsIn)
+}
+
+function answer(socket: Socket): void {
+  const id = randomUUID()
+  socket.write(`${HEAD}x-request-id: ${id}\r\n\r\n${bodyOf(id)}`, 'latin1')
 }
 
 /** How long a request must wait that arrives `ms` after the first one. */
@@ -41,7 +45,7 @@ function delayAt(ms: number): number {
 function answerFrozen(): void {
   const waiting = frozen
   frozen = []
-  for (const socket of waiting) socket.write(ANSWER)
+  for (const socket of waiting) answer(socket)
 }
 
 const server = createServer({ noDelay: true }, (socket) => {

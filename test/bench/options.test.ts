@@ -24,6 +24,14 @@ describe('parseOptions', () => {
     expect(() => parseOptions(['k6', '--workloads', 'huge'])).toThrow('no workload "huge"')
   })
 
+  test('--electron leaves out the groups that run sources, and does not write the page', () => {
+    const options = parseOptions(['--electron'])
+    expect(options.groups).toEqual(expect.arrayContaining(['k6', 'cpu']))
+    expect(options.groups).not.toContain('lanes')
+    expect(isComplete(options)).toBe(false)
+    expect(() => parseOptions(['k6', 'lanes', '--electron'])).toThrow('"lanes" cannot run with --electron')
+  })
+
   test('--rounds replaces the number of rounds of a group', () => {
     const counts = [[], ['--quick'], ['--rounds', '15']].map((argv) => roundCount(parseOptions(argv), 5))
     expect(counts).toEqual([5, 1, 15])

@@ -5,6 +5,7 @@ import {
   parseMemory,
   parseOpenFiles,
   parseProcessCpu,
+  parsePss,
   treeCpu,
 } from '../../bench/proc.ts'
 
@@ -22,6 +23,17 @@ test('parseMemory returns MB, or NaN for a missing value', () => {
   expect(parseMemory(text, 'VmRSS')).toBe(70)
   expect(parseMemory(text, 'VmHWM')).toBe(110)
   expect(parseMemory('Name:\tkthreadd\n', 'VmRSS')).toBeNaN()
+})
+
+test('parsePss counts own pages of each process, and the pages of a file once, whoever else shares them', () => {
+  const mapping = (place: string, residentMb: number, anonymousMb: number): string =>
+    `55d0-55e0 r-xp ${place}\nSize: 999999 kB\nRss:  ${residentMb * 1024} kB\nPss:  ${anonymousMb * 1024 + 1} kB\nAnonymous:  ${anonymousMb * 1024} kB\nVmFlags: rd ex\n`
+  const [code, data, heap] = ['00000000 fe:00 77  /bin/node', '00a00000 fe:00 77  /bin/node', '00000000 00:00 0']
+  const command = mapping(code, 40, 0) + mapping(data, 3, 1) + mapping(heap, 20, 20) + mapping(heap, 5, 5)
+  const engine = mapping(code, 30, 0) + mapping(data, 3, 1) + mapping(heap, 50, 50)
+  expect(parsePss([command])).toBe(68)
+  expect(parsePss([command, engine])).toBe(68 + 1 + 50)
+  expect(parsePss([])).toBe(0)
 })
 
 test('parseOpenFiles returns the soft limit', () => {

@@ -1,0 +1,63 @@
+import type { Bench } from '../bench-context.ts'
+import type { Build } from '../builds.ts'
+import { parseWrk, wrk } from '../peers/contestants.ts'
+import { laptopThreads } from './laptop-threads.ts'
+import { checkedRun, inK6, inStampede, written, type Command } from './runs.ts'
+import { scriptText, type Workload } from './workloads.ts'
+
+/** A tool with its input. */
+export interface Entrant extends Command {
+  kind: 'script' | 'script on one thread' | 'task' | 'k6' | 'wrk'
+  /** Only for Stampede. */
+  build?: Build
+  /** Only if the number is not left to Stampede. */
+  threads?: number
+}
+
+/** Without `seconds`, each user makes one iteration. */
+interface Load {
+  users: number
+  seconds?: number
+}
+
+/** The contestants of a workload: the script and the task in each build, k6, and for one URL also wrk. */
+export async function entrantsOf(bench: Bench, workload: Workload, { users, seconds }: Load): Promise<Entrant[]> {
+  const { name, iteration, options, pauses, flags = [] } = workload
+  const isTimed = seconds !== undefined
+  const duration = `${seconds}s`
+  const code = isTimed && pauses ? [pauses.before, iteration.code, pauses.after].join('\n  ') : iteration.code
+  const scriptLoad = isTimed ? { vus: users, duration } : { vus: users, iterations: users }
+  const taskLoad = isTimed ? { connections: users, duration } : { connections: users, requests: users }
+  const script = written(bench, `${name}.js`, scriptText(code, { ...scriptLoad, ...options }, iteration.imports))
+  const task = written(bench, `${name}.json`, { ...iteration.task, load: taskLoad })
+  const entrants: Entrant[] = []
+  for (const build of bench.builds) {
+    const add = (kind: Entrant['kind'], file: string, threads?: number): void => {
+      const own = threads === undefined ? flags : [...flags, '--threads', String(threads)]
+      entrants.push({ ...inStampede(bench, build, kind, file, own), kind, build, ...(threads && { threads }) })
+    }
+    add('script', script, workload.onLaptop && (await laptopThreads(build.checkout, workload.users)))
+    if (workload.onLaptop) add('script on one thread', script, 1)
+    if (!workload.scriptOnly) add('task', task)
+  }
+  entrants.push({ ...inK6(bench, script), kind: 'k6' })
+  if (name === 'tiny' && isTimed) {
+    const argv = wrk(bench).argv({ url: `${bench.nginx.url}/`, seconds, post: false })
+    entrants.push({ kind: 'wrk', name: 'wrk', argv, parse: parseWrk })
+  }
+  return entrants
+}
+
+/**
+ * Lets each contestant make two iterations, and throws unless the server counts exactly their requests: a tool that
+ * does less work per iteration cannot be compared. It also fills the code cache of each build.
+ */
+export async function rehearse(bench: Bench, workload: Workload): Promise<void> {
+  const users = 2
+  const wanted = users * workload.iteration.requests
+  for (const entrant of await entrantsOf(bench, workload, { users })) {
+    const { served } = await checkedRun(bench, entrant, { server: workload.server })
+    if (served !== wanted)
+      throw new Error(`${entrant.name} sent ${served} requests in ${users} iterations, not ${wanted}`)
+  }
+}
