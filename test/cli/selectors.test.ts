@@ -19,3 +19,16 @@ test('the built program loads the libraries for selectors and charsets', async (
   expect(ended).toMatchObject({ code: 0, stdout: expect.stringContaining('<n id="1">张三</n>') })
   expect(server.requests[0]).toContain('<n id="1">\xd5\xc5\xc8\xfd</n>')
 })
+
+test('a script of the built program loads the HTML parser, which it shares with selectors', async () => {
+  const server = await startRawServer(() => responseOf('<input name=csrf value="a&amp;b">'))
+  onTestFinished(() => server.close())
+  const file = join(folder.path, 'page.js')
+  const script = `import http from 'k6/http'
+    export default function () {
+      http.post('${server.url}', 'token ' + http.get('${server.url}').html().find('input[name=csrf]').val())
+    }`
+  writeFileSync(file, script)
+  expect(await startCli(['try', file], { dataDir: folder.path }).ended).toMatchObject({ code: 0 })
+  expect(server.requests[1]).toContain('token a&b')
+})

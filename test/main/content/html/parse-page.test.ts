@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import fc from 'fast-check'
+import { html } from 'parse5'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { parsePage } from '../../../../src/main/content/html/parse-page.ts'
 import { Tag } from '../../../../src/main/content/html/tag.ts'
@@ -48,6 +49,12 @@ describe('the tree is that of parse5', { timeout: 180 * numRuns }, () => {
     )
     expect(stopped / runs).toBeGreaterThan(0.1)
     expect(stopped / runs).toBeLessThan(0.9)
+  })
+
+  test('for each tag that parse5 knows', () => {
+    for (const name of Object.values(html.TAG_NAMES))
+      for (const around of ['', '<body><p><b>', '<table><td>', '<svg>'])
+        expectSameTrees(`${around}<${name} id=a>\nb</${name}>c<${name}><i></${name}>\nd</b></p>e`)
   })
 
   test('for a page beyond the 64 KB after which parse5 drops what it has read', () => {
