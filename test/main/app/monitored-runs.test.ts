@@ -102,3 +102,10 @@ test('the queue of an unknown service is stored and named, for two scenarios of 
   expect(monitoring?.series[diagnosis!.findings[0]!.series[0]!]).toMatchObject({ name: 'gate_queued', usual: 0 })
   expect(ending?.warnings.filter(({ kind }) => kind === 'monitor')).toEqual([])
 })
+
+test('the result says that a monitor has more series than are watched', TIMEOUT, async () => {
+  const gauges = Array.from({ length: 5001 }, (_, i) => `queue{id="${i}"} 1\n`).join('')
+  const [api, { url }, exporter] = await Promise.all([open(), serve(), serve(`# TYPE queue gauge\n${gauges}`)])
+  const summary = await run(api, { request: { url }, load: { rate: 5, duration: '1s' }, monitors: [exporter.url] })
+  expect(summary.monitoring?.monitors).toMatchObject([{ watched: 5000, partlyWatched: true }])
+})
