@@ -38,6 +38,6 @@ async function compare(bench: Bench, workload: Workload): Promise<Row[]> {
   const { users, server } = workload
   const seconds = bench.options.quick ? Math.round(workload.seconds / 4) : workload.seconds
   await rehearse(bench, workload)
-  const entrants = await entrantsOf(bench, workload, { users, seconds })
+  const entrants = entrantsOf(bench, workload, { users, seconds })
   return workloadRows(workload, entrants, await race(bench, entrants, { server, seconds }))
 }

@@ -1,7 +1,6 @@
-import type { Bench } from '../bench-context.ts'
+import { inRepository, type Bench } from '../bench-context.ts'
 import type { Build } from '../builds.ts'
 import { parseWrk, wrk } from '../peers/contestants.ts'
-import { laptopThreads } from './laptop-threads.ts'
 import { checkedRun, inK6, inStampede, written, type Command } from './runs.ts'
 import { scriptText, type Workload } from './workloads.ts'
 
@@ -10,8 +9,6 @@ export interface Entrant extends Command {
   kind: 'script' | 'script on one thread' | 'task' | 'k6' | 'wrk'
   /** Only for Stampede. */
   build?: Build
-  /** Only if the number is not left to Stampede. */
-  threads?: number
 }
 
 /** Without `seconds`, each user makes one iteration. */
@@ -21,7 +18,7 @@ interface Load {
 }
 
 /** The contestants of a workload: the script and the task in each build, k6, and for one URL also wrk. */
-export async function entrantsOf(bench: Bench, workload: Workload, { users, seconds }: Load): Promise<Entrant[]> {
+export function entrantsOf(bench: Bench, workload: Workload, { users, seconds }: Load): Entrant[] {
   const { name, iteration, options, pauses, flags = [] } = workload
   const isTimed = seconds !== undefined
   const duration = `${seconds}s`
@@ -32,12 +29,11 @@ export async function entrantsOf(bench: Bench, workload: Workload, { users, seco
   const task = written(bench, `${name}.json`, { ...iteration.task, load: taskLoad })
   const entrants: Entrant[] = []
   for (const build of bench.builds) {
-    const add = (kind: Entrant['kind'], file: string, threads?: number): void => {
-      const own = threads === undefined ? flags : [...flags, '--threads', String(threads)]
-      entrants.push({ ...inStampede(bench, build, kind, file, own), kind, build, ...(threads && { threads }) })
-    }
-    add('script', script, workload.onLaptop && (await laptopThreads(build.checkout, workload.users)))
-    if (workload.onLaptop) add('script on one thread', script, 1)
+    const started = workload.onLaptop ? onEightCores(build) : build
+    const add = (kind: Entrant['kind'], file: string, ...more: string[]): void =>
+      void entrants.push({ ...inStampede(bench, started, kind, file, [...flags, ...more]), kind, build })
+    add('script', script)
+    if (workload.onLaptop) add('script on one thread', script, '--threads', '1')
     if (!workload.scriptOnly) add('task', task)
   }
   entrants.push({ ...inK6(bench, script), kind: 'k6' })
@@ -48,6 +44,10 @@ export async function entrantsOf(bench: Bench, workload: Workload, { users, seco
   return entrants
 }
 
+export function onEightCores(build: Build): Build {
+  return { ...build, command: build.command.toSpliced(-1, 0, `--require=${inRepository('bench/k6/eight-cores.cjs')}`) }
+}
+
 /**
  * Lets each contestant make two iterations, and throws unless the server counts exactly their requests: a tool that
  * does less work per iteration cannot be compared. It also fills the code cache of each build.
@@ -55,7 +55,7 @@ export async function entrantsOf(bench: Bench, workload: Workload, { users, seco
 export async function rehearse(bench: Bench, workload: Workload): Promise<void> {
   const users = 2
   const wanted = users * workload.iteration.requests
-  for (const entrant of await entrantsOf(bench, workload, { users })) {
+  for (const entrant of entrantsOf(bench, workload, { users })) {
     const { served } = await checkedRun(bench, entrant, { server: workload.server })
     if (served !== wanted)
       throw new Error(`${entrant.name} sent ${served} requests in ${users} iterations, not ${wanted}`)

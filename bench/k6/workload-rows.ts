@@ -24,7 +24,7 @@ const THREADS_GOAL = 1.1
 
 type Period = 'steady' | 'whole'
 type Measurement = Pick<TreeRun, 'cpuSeconds' | 'served' | 'steady' | 'peak'>
-type Named = Pick<Entrant, 'name' | 'kind' | 'build' | 'threads'>
+type Named = Pick<Entrant, 'name' | 'kind' | 'build'>
 
 /** µs per request. */
 const COSTS: Record<Period, (run: Measurement) => number> = {
@@ -46,7 +46,7 @@ export function workloadRows(
     return (['steady', 'whole'] as const).map((period) => {
       const cost = (round: Measurement[], entrant: Named): number => COSTS[period](runOf(round, entrant))
       const micros = (entrant: Named): string => `${formatFigure(median(rounds.kept.map((r) => cost(r, entrant))))} µs`
-      const note = `${micros(a)} / ${micros(b)}${a.threads === undefined ? '' : `; threads: ${a.threads}`}`
+      const note = `${micros(a)} / ${micros(b)}`
       const most = goalOf(a, goals[period] ?? null)
       const row = rowOf(`${title}: ${a.name} / ${b.name}`, '×', most, rounds, (r) => cost(r, a) / cost(r, b), note)
       return { ...row, table: TABLES[period] }

@@ -15,7 +15,10 @@ import { askForFineClock } from './threads/ticker-clock.ts'
 import { useAwakeClock } from '../system/awake-clock.ts'
 import { useLocalIps } from '../system/local-ips.ts'
 import { CommonParts } from './threads/common-parts.ts'
-import { SharedThreads } from './threads/shared-threads.ts'
+import { SharedThreads, UNSHARED_THREADS } from './threads/shared-threads.ts'
+import { threadHeapMb } from './threads/thread-heaps.ts'
+import { threadsFor } from './thread-plans.ts'
+import { wholeOf } from '../core/task/scenarios/scenario-parts.ts'
 import type { OfRun } from './threads/thread-messages.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { CompiledScript } from '../script/compile/compiled-script.ts'
@@ -46,6 +49,7 @@ const commonParts = new CommonParts()
 let compiledByNode: CompiledScript | undefined
 let compiling: Promise<void> | undefined
 let engine: Engine | undefined
+let memoryWatch: NodeJS.Timeout | undefined
 /** Difference between the monotonic clocks of this process and the node, ms. */
 let clockDifference = 0
 let siblingsPercent = 0
@@ -55,8 +59,11 @@ let scrub: Scrub = (text) => text
 async function executeRun(plan: EnginePlan, given: ProcessInput, index: OfRun['run']): Promise<void> {
   const send = (report: ProcessReport): void => node.send({ ...report, run: index })
   try {
-    engine ??= engineOf(given)
-    if (plan.spec.script !== undefined) await (compiling ??= compile(plan.spec.script))
+    const { script } = plan.spec
+    memoryWatch ??= limitMemory(given.memoryMb)
+    if (script !== undefined) await (compiling ??= compile(script))
+    plan.threads = threadsFor(plan, script && (await compiledOf(script)).work, given.cores)
+    engine ??= engineOf(given, plan)
     if (given.requestLog !== undefined)
       plan.requestLog = { settings: given.requestLog, write: (lines) => send({ type: 'requests', lines }) }
     plan.onUsers = (users) => send({ type: 'users', users })
@@ -76,20 +83,23 @@ async function compile(script: ScriptSpec): Promise<void> {
   else node.send({ type: 'compiled', compiled: await compiledOf(script) })
 }
 
-function engineOf(given: ProcessInput): Engine {
+/** @param first the run, or the first of its scenarios. */
+function engineOf(given: ProcessInput, first: EnginePlan): Engine {
   clockDifference = clockLead() - given.clockLead
   // It lasts until the process ends. The ticker threads cannot ask for it, because they may not load addons.
   askForFineClock(given.clockAddon)
   const entries = { thread: new URL(given.thread), ticker: new URL(given.ticker) }
+  const cores = Math.ceil(given.cores)
+  const threads = Math.max(first.threads, wholeOf(first.runId) === null ? 1 : Math.min(cores, UNSHARED_THREADS))
   const supply = new ThreadSupply(entries, {
     execArgv: threadRights(entries.thread),
-    heapMb: given.heapMb,
+    heapMb: threadHeapMb(given.heapsMb, threads),
     youngMb: YOUNG_GENERATION_MB,
   })
-  limitMemory(given.memoryMb)
   return createThreadEngine(
-    new SharedThreads(supply, given.cores),
+    new SharedThreads(supply, cores),
     async () => given.allowedHosts,
+    given.cores,
     () => siblingsPercent,
   )
 }
@@ -99,8 +109,8 @@ function sendRequests(lines: string): void {
 }
 
 /** Limits the memory of the whole process, because the heap limit does not cover buffers such as bodies. */
-function limitMemory(maxMb: number): void {
-  setInterval(() => {
+function limitMemory(maxMb: number): NodeJS.Timeout {
+  return setInterval(() => {
     if (usedBytes() > maxMb * 2 ** 20) fail(new AppError('internal', msg('process.tooMuchMemory', { most: maxMb })))
   }, MEMORY_CHECK_MS).unref()
 }

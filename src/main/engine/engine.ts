@@ -23,7 +23,7 @@ import { expectedLoad, initialUserCount, type ThreadPart } from './thread-plans.
 import { leaseMemory, extendLease } from './threads/run-lease.ts'
 import type { Limits } from './threads/share-limits.ts'
 import { SilenceWatch, WATCH_MS } from './threads/silence-watch.ts'
-import { ThreadMerger, SampleStream } from './threads/thread-merger.ts'
+import { ThreadMerger, SampleStream, type Machine } from './threads/thread-merger.ts'
 import type { ThreadPlan, ThreadCommand, ThreadReport } from './threads/thread-messages.ts'
 import { ThreadSupply } from './threads/thread-supply.ts'
 import type { EngineEntries, RunThread, ThreadSource } from './threads/thread-supply.ts'
@@ -35,6 +35,7 @@ import { UsedLanes } from './transport/used-lanes.ts'
 import { withScopeOfRequest } from '../core/task/running/connection-scope.ts'
 import { uploadsOf } from '../core/task/request/uploads.ts'
 import { compiledOf } from '../script/load/compiled-scripts.ts'
+import { Container } from '../system/container.ts'
 import { threadsOfTasks } from './threads/shared-threads.ts'
 import { withUsers } from '../../shared/task/workload/changed-load.ts'
 import type { RequestLimit } from './schedule/request-limit.ts'
@@ -71,11 +72,13 @@ export function createEngine(
 
 /**
  * Executes every run in threads of this process. See {@link createEngine}.
+ * @param cores by default those of this process.
  * @param siblingsPercent see {@link otherProgramsMeter}.
  */
 export function createThreadEngine(
   supply: ThreadSource,
   allowedHosts: (runId: string) => Promise<readonly string[]>,
+  cores?: number,
   siblingsPercent?: () => number,
 ): Engine {
   return {
@@ -95,7 +98,7 @@ export function createThreadEngine(
         },
         tokens,
         supply,
-        otherProgramsMeter(siblingsPercent),
+        { cores: cores ?? new Container().cores, othersCpu: otherProgramsMeter(siblingsPercent) },
       )
       run.onLog = (text) => onNote?.(problem(spec.script?.file ?? '', text))
       await run.ready()
@@ -183,7 +186,7 @@ class ThreadedRun implements EngineRun {
     given: SharedPlan,
     tokens: TokenRenewer | null,
     supply: ThreadSource,
-    othersCpu: () => number | null,
+    machine: Machine,
   ) {
     this.#plan = plan
     this.#script = given.script
@@ -191,18 +194,12 @@ class ThreadedRun implements EngineRun {
     this.lane = lanes.choice
     this.#stepLanes = lanes.steps
     this.#usedLanes = new UsedLanes(lanes.steps ?? (hasScript(plan.spec) ? [] : null))
-    const threads = threadsFor(plan)
+    const threads = threadsFor(plan, given.script?.work, machine.cores)
     this.#divide = (share) => sharesOfThreads(plan.load, share, threads)
     const shares = this.#divide(plan.share)
     this.threads = shares.size
     this.#shares = [...shares.values()]
-    this.#merger = new ThreadMerger(
-      plan.runId,
-      this.threads,
-      processCpuMeter(),
-      othersCpu,
-      namedInThresholds(plan.spec),
-    )
+    this.#merger = new ThreadMerger(plan.runId, this.threads, processCpuMeter(), machine, namedInThresholds(plan.spec))
     this.#readiness = Array.from({ length: this.threads }, () => Promise.withResolvers<void>())
     this.#workers = threadPlans(plan, this.threads, this.lane.lane, this.#shares).map((part, index) =>
       this.#start(supply, { ...part, ...given, token: tokens?.text ?? '' }, index, [...shares.keys()][index]!),
@@ -287,7 +284,8 @@ class ThreadedRun implements EngineRun {
   }
 
   #start(supply: ThreadSource, part: PreparedPart, index: number, place: number): RunThread {
-    const need = { runId: this.#plan.runId, load: expectedLoad(part), group: reuseOf(part.load)?.group, place }
+    const load = expectedLoad(part, part.script?.work)
+    const need = { runId: this.#plan.runId, load, group: reuseOf(part.load)?.group, place }
     const { worker, ticker } = supply.provide(part.load.model === 'open', need)
     this.#users.wanted += initialUserCount(part)
     if (ticker !== null) this.#tickers.push(ticker.worker)

@@ -17,7 +17,7 @@ export interface EnginePlan {
   load: LoadPlan
   /** Which arrivals (open model) or virtual users (closed model) this engine executes. */
   share: Share
-  /** Number of engine threads; 0: chosen by rate and cores. */
+  /** Number of engine threads; 0: chosen by work and cores. */
   threads: number
   /** Limit of waiting and in-flight iterations on this node, whatever the task allows (open model); none by default. */
   maxInFlight?: number | null

@@ -6,27 +6,13 @@ import { initLimitMs } from './init-limit.ts'
 import type { Engine } from './plan.ts'
 import { clockLead, type ProcessInput } from './process-messages.ts'
 import { RunProcess } from './run-process.ts'
-import { threadsFor } from './thread-plans.ts'
-import { UNSHARED_THREADS } from './threads/shared-threads.ts'
 import type { EngineEntries } from './threads/thread-supply.ts'
 import { findClockAddon } from './threads/ticker-clock.ts'
+import { allHeapsMb } from './threads/thread-heaps.ts'
 import { appCpuMeter } from './threads/vitals.ts'
 
 /** The fraction of this machine's memory that a run may use; the rest is left for the node and other programs. */
 const MEMORY_SHARE = 0.5
-/** Limit of the heap of an engine thread, MB. */
-const MAX_HEAP_MB = 2048
-/**
- * In Electron, all heaps of a process share 4 GB of addresses, and the process aborts when these run out. This leaves
- * room for the young generations, the tickers and the main thread. MB.
- */
-const ELECTRON_HEAPS_MB = 3072
-
-/** Limit of the heap of each engine thread in a process that may use `memoryMb`. */
-export function threadHeapMb(memoryMb: number, threads: number): number {
-  const allMb = 'electron' in process.versions ? Math.min(memoryMb, ELECTRON_HEAPS_MB) : memoryMb
-  return Math.min(MAX_HEAP_MB, Math.round(allMb / threads))
-}
 
 /**
  * Executes each run in a restricted process of its own, because its script is untrusted code. Its scenarios share it.
@@ -56,17 +42,16 @@ export function createProcessEngine(
           () => reportSiblings(processes, appPercent()),
         )
       processes.set(process, runId)
-      const threads = threadsFor(plan)
       const given: ProcessInput = {
         thread: entries.thread.href,
         ticker: entries.ticker.href,
         clockAddon,
         allowedHosts: hosts,
-        ...limitsOf(threads, isScenario),
+        ...limits(),
         clockLead: clockLead(),
         requestLog: requestLog?.settings,
       }
-      const run = process.add({ ...plan, threads }, given, (report) => {
+      const run = process.add(plan, given, (report) => {
         if (report.type === 'requests') requestLog?.write(report.lines)
         else if (report.type === 'note') onNote(report.note)
         // The numbers go into heartbeats, so they must be numbers whatever the process sends.
@@ -82,12 +67,10 @@ export function createProcessEngine(
 }
 
 /** Computed here, because the restricted process cannot read the limits of its container. */
-function limitsOf(threads: number, isScenario: boolean): Pick<ProcessInput, 'heapMb' | 'memoryMb' | 'cores'> {
+function limits(): Pick<ProcessInput, 'heapsMb' | 'memoryMb' | 'cores'> {
   const container = new Container()
-  const cores = Math.ceil(container.cores)
   const memoryMb = Math.round((memoryLimit(container) * MEMORY_SHARE) / 2 ** 20)
-  const expected = isScenario ? Math.max(threads, Math.min(cores, UNSHARED_THREADS)) : threads
-  return { heapMb: threadHeapMb(memoryMb, expected), memoryMb, cores }
+  return { heapsMb: allHeapsMb(memoryMb), memoryMb, cores: container.cores }
 }
 
 /** Forgets the processes that have ended, and tells each of the others how much CPU the rest of the node uses. */

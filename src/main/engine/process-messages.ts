@@ -37,9 +37,10 @@ export interface ProcessInput {
   clockAddon: string | undefined
   /** Public hosts that redirects may lead to, in addition to those in the task. */
   allowedHosts: readonly string[]
-  /** Memory limit of each engine thread and of the whole process, MB. */
-  heapMb: number
+  /** Memory limit of the heaps of all engine threads, and of the whole process, MB. */
+  heapsMb: number
   memoryMb: number
+  /** May be a fraction. */
   cores: number
   /** See {@link clockLead}. */
   clockLead: number

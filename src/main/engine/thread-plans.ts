@@ -5,7 +5,8 @@ import { reportsProgress, userCount } from '../core/cluster/user-progress.ts'
 import type { Sample } from '../../shared/results/sample.ts'
 import { hasUserRows } from '../../shared/task/workload/user-rows.ts'
 import type { ClosedLoad, OpenLoad, LoadPlan } from '../../shared/task/load/load.ts'
-import { Container } from '../system/container.ts'
+import type { ScriptWork } from '../script/compile/compiled-script.ts'
+import { BUSY_USERS, expectedWork, heaviestWork } from './expected-work.ts'
 import type { EnginePlan } from './plan.ts'
 import { ActiveUsers, ownedUpTo } from './schedule/virtual-users.ts'
 import type { Limits } from './threads/share-limits.ts'
@@ -17,34 +18,29 @@ import { shareRequestLimit } from './schedule/request-limit.ts'
 import { addedUsers, plannedIn } from '../core/cluster/added-users.ts'
 import { lastMsOf } from '../core/results/counting/missing-users.ts'
 
-/** What one engine thread can send per second, with some reserve. */
-const RATE_PER_THREAD = 25_000
-/** The rate at which a scenario gets a thread of its own. It is low, because iterations can have many requests. */
-const SCENARIO_RATE_PER_THREAD = 100
-/** Virtual users of the closed model that keep one thread busy. */
-const USERS_PER_THREAD = 50
 /** Up to this many users stay on one thread if a scenario with a rate has them too, because it finds only those. */
 const USERS_WITH_RATE = 500
+/** So little work beyond the full threads gets no further one. */
+const SMALL_EXCESS = 0.01
 
 /** Open model: expected service time, used to estimate how many connections to open before the start. */
 const EXPECTED_SERVICE_SECONDS = 0.02
 /** Opening thousands of connections in advance needs much memory, and overflows the backlog of small servers. */
 const MAX_WARM_CONNECTIONS = 200
 
-/** Number of engine threads for a plan: as requested, or by rate and cores; never more than connections. */
+/**
+ * Number of engine threads for a plan: as requested, or as many as its work needs, leaving one core free; never more
+ * than connections.
+ */
 export function threadsFor(
-  {
-    threads,
-    load,
-    share,
-    maxInFlight,
-    spec,
-  }: Pick<EnginePlan, 'threads' | 'load' | 'share' | 'maxInFlight'> & Partial<EnginePlan>,
-  cores: number = new Container().cores,
+  plan: Pick<EnginePlan, 'threads' | 'spec' | 'load' | 'share' | 'maxInFlight'>,
+  script: ScriptWork | undefined,
+  cores: number,
 ): number {
-  const pool = spec?.load.userPool
+  const { threads, spec, load, share, maxInFlight } = plan
+  const pool = spec.load.userPool
   const pooled = pool === undefined ? Infinity : Math.floor(pool * measure(share))
-  const reuse = load.model === 'closed' ? reuseOf(load) : undefined
+  const reuse = reuseOf(load)
   const connections = Math.max(
     1,
     load.model === 'closed'
@@ -52,12 +48,15 @@ export function threadsFor(
       : Math.min(load.maxConnections, load.maxInFlight, maxInFlight ?? Infinity, pooled),
   )
   if (threads > 0) return Math.min(threads, connections)
-  if (reuse?.groupHasRate === true && connections <= USERS_WITH_RATE) return 1
+  const hasUsersOfGroup = reuse !== undefined && !(load.model === 'open' && load.isSearch)
+  if (hasUsersOfGroup && reuse.groupHasRate && reuse.groupUsers <= USERS_WITH_RATE) return 1
   const needed =
-    load.model === 'closed' || load.isSearch
-      ? connections / USERS_PER_THREAD
-      : (peakRate(load) * measure(share)) / RATE_PER_THREAD
-  return Math.max(1, Math.min(Math.floor(cores) - 1, Math.ceil(needed), connections))
+    load.model === 'closed'
+      ? connections * (reuse === undefined ? expectedWork : heaviestWork)(spec, script).loadOfUser
+      : load.isSearch
+        ? connections / BUSY_USERS
+        : expectedLoad(plan, script)
+  return Math.max(1, Math.min(Math.floor(cores) - 1, Math.ceil(needed - SMALL_EXCESS), connections))
 }
 
 /** The part of a plan that differs between threads. */
@@ -130,12 +129,16 @@ export function initialUserCount(plan: ThreadPart): number {
   return Math.max(warmConnections(plan), preAllocated)
 }
 
-/** The share of a thread that a scenario is expected to use. */
-export function expectedLoad({ load, share }: ThreadPart): number {
+/** How many threads a share of a load is expected to keep busy. */
+export function expectedLoad(
+  { spec, load, share }: Pick<ThreadPart, 'spec' | 'load' | 'share'>,
+  script: ScriptWork | undefined,
+): number {
   if (load.isSearch) return 1
+  const work = expectedWork(spec, script)
   return load.model === 'closed'
-    ? userCount(load, share) / USERS_PER_THREAD
-    : (peakRate(load) * measure(share)) / SCENARIO_RATE_PER_THREAD
+    ? userCount(load, share) * work.loadOfUser
+    : (peakRate(load) * measure(share) * work.cpuMs) / 1000
 }
 
 /**

@@ -175,13 +175,13 @@ describe('too much memory', () => {
       restricted.kill()
       return restricted.ended
     })
-    const given = { thread: entries.thread.href, ticker: entries.ticker.href, allowedHosts: [], clockLead: 0 }
+    const given = { thread: entries.thread.href, ticker: entries.ticker.href, allowedHosts: [], clockLead: 0, cores: 2 }
     restricted.send({ type: 'plan', plan, given: { ...given, ...limits } })
     return new Promise((resolve) => restricted.onMessage((report) => types.includes(report.type) && resolve(report)))
   }
 
   test('is reported for the whole process', async () => {
-    const { error } = await reportOf(planOf({ rate: 1, duration: '60s' }), { heapMb: 512, memoryMb: 10 })
+    const { error } = await reportOf(planOf({ rate: 1, duration: '60s' }), { heapsMb: 512, memoryMb: 10 })
     expect(error.message).toBe('The script needs more than 10 MB of memory.')
   })
 
@@ -190,7 +190,7 @@ describe('too much memory', () => {
       export default () => rows`
     const plan = planOf({ connections: 1, requests: 1 })
     plan.spec = requireTaskSpec({ load: plan.spec.load, script: { file: 'a.js', modules: { 'a.js': code } } })
-    expect((await reportOf(plan, { heapMb: 64, memoryMb: 4096 }, ['failed', 'ready'])).error).toMatchObject({
+    expect((await reportOf(plan, { heapsMb: 64, memoryMb: 4096 }, ['failed', 'ready'])).error).toMatchObject({
       code: 'cannot-start',
       message: 'The script needs more than 64 MB of memory in one thread.',
       hint: expect.stringContaining('SharedArray'),

@@ -127,5 +127,8 @@ test('engine threads leave one core free, but there is at least one thread', () 
     },
     share: [{ from: 0, to: 1 }],
   }
-  expect([0.5, 1.5, 2.5, 3.9, 8].map((cores) => threadsFor(plan, cores))).toEqual([1, 1, 1, 2, 7])
+  const spec = { request: { url: 'http://shop/' }, checks: [], load: {}, transport: { keepAlive: true } }
+  expect([0.5, 1.5, 2.5, 3.9, 8].map((cores) => threadsFor({ ...plan, spec }, undefined, cores))).toEqual([
+    1, 1, 1, 2, 7,
+  ])
 })

@@ -13,6 +13,8 @@ export interface SecondFigures {
   errors: ErrorTally[]
   /** CPU used by other programs, % of the whole machine; null where it is unknown. */
   othersPercent?: number | null
+  /** The cores of the machine, and the CPU of this process, % of one core. */
+  cpu?: { cores: number; ownPercent: number }
   pause?: Pause | undefined
 }
 
@@ -63,7 +65,7 @@ export function problemsOf(figures: SecondFigures): HealthProblem[] {
   // Measurements across a pause say nothing about the generator or other programs.
   if (figures.pause !== undefined) return [pauseProblem(figures.pause), ...exhaustion(figures.errors)]
   const threads = figures.threads.filter(({ windowMs }) => windowMs >= SHORTEST_WINDOW_MS)
-  const own = [cpuProblem(threads, figures.dropped), loopProblem(threads), latenessProblem(threads, figures)].filter(
+  const own = [cpuProblem(threads, figures), loopProblem(threads), latenessProblem(threads, figures)].filter(
     (problem) => problem !== null,
   )
   return [...byOthers(own, threads, figures.othersPercent ?? 0), ...exhaustion(figures.errors)]
@@ -81,14 +83,25 @@ function byOthers(problems: HealthProblem[], threads: ThreadVitals[], othersPerc
   }))
 }
 
-function cpuProblem(threads: ThreadVitals[], dropped: number): HealthProblem | null {
+function cpuProblem(threads: ThreadVitals[], figures: SecondFigures): HealthProblem | null {
   const cpu = greatest(threads.map(({ cpuPercent }) => cpuPercent))
-  if (cpu > (dropped > 0 ? CPU_PERCENT_WITH_DROPS : CPU_PERCENT))
-    return { kind: 'cpu', ...texts({ detail: msg('health.thread', { percent: Math.round(cpu) }) }) }
+  if (cpu > (figures.dropped > 0 ? CPU_PERCENT_WITH_DROPS : CPU_PERCENT)) {
+    const [percent, more] = [Math.round(cpu), possibleThreads(figures)]
+    if (more === null) return { kind: 'cpu', ...texts({ detail: msg('health.thread', { percent }) }) }
+    return { kind: 'cpu', ...texts({ detail: msg('health.threadWithCores', { percent, threads: more }) }) }
+  }
   const busy = greatest(threads.map(({ busyPercent }) => busyPercent))
   if (busy > BUSY_PERCENT)
     return { kind: 'cpu', ...texts({ detail: msg('health.threadLimited', { percent: Math.round(cpu) }) }) }
   return null
+}
+
+/** How many threads the idle cores allow, leaving one free. Null if that is no more than there are. */
+function possibleThreads({ threads, cpu, othersPercent }: SecondFigures): number | null {
+  if (cpu === undefined) return null
+  const idle = Math.round(cpu.cores * (1 - (othersPercent ?? 0) / 100) - cpu.ownPercent / 100) - 1
+  const possible = Math.min(Math.floor(cpu.cores) - 1, threads.length + idle)
+  return possible > threads.length ? possible : null
 }
 
 function loopProblem(threads: ThreadVitals[]): HealthProblem | null {

@@ -18,6 +18,12 @@ import type { ThreadSecond } from './thread-messages.ts'
 import { mergeLogs } from '../../../shared/results/run-log.ts'
 import { mergeServers } from '../../../shared/results/reached-servers.ts'
 
+export interface Machine {
+  cores: number
+  /** CPU of other programs since the last call, % of the machine. */
+  othersCpu: () => number | null
+}
+
 /** Merges the seconds of all threads into one Sample per second, in order and without gaps. */
 export class ThreadMerger {
   readonly #runId: string
@@ -26,7 +32,7 @@ export class ThreadMerger {
   readonly #ended: boolean[]
   readonly #quota = new SampleQuota()
   readonly #processCpu: () => number
-  readonly #othersCpu: () => number | null
+  readonly #machine: Machine
   readonly #scratch = new Histogram()
   readonly #named: ReadonlySet<string>
   #next = 0
@@ -34,15 +40,14 @@ export class ThreadMerger {
   #progress: UserProgress[] = []
 
   /**
-   * Both functions measure since their last call.
-   * @param processCpu CPU of the process, % of a core. @param othersCpu CPU of other programs, % of the machine.
+   * @param processCpu CPU of the process since the last call, % of a core.
    * @param named the requests and groups that thresholds name.
    */
   constructor(
     runId: string,
     threads: number,
     processCpu: () => number,
-    othersCpu: () => number | null = () => null,
+    machine: Machine = { cores: 1, othersCpu: () => null },
     named: ReadonlySet<string> = new Set(),
   ) {
     this.#named = named
@@ -50,7 +55,7 @@ export class ThreadMerger {
     this.#waiting = Array.from({ length: threads }, () => [])
     this.#ended = Array.from({ length: threads }, () => false)
     this.#processCpu = processCpu
-    this.#othersCpu = othersCpu
+    this.#machine = machine
   }
 
   /** Sets the number of the first second. */
@@ -85,6 +90,7 @@ export class ThreadMerger {
     const warmup = warmups.length === 0 ? null : mergeTallies(warmups, this.#named)
     const failure = parts.find((part) => part.failure !== undefined)?.failure
     const sleptMs = parts.find((part) => part.sleptMs !== undefined)?.sleptMs
+    const vitals = this.#vitals(parts)
     return {
       runId: this.#runId,
       second: this.#next++,
@@ -93,14 +99,15 @@ export class ThreadMerger {
       inFlight: sum(parts.map(({ inFlight }) => inFlight)),
       queued: sum(parts.map(({ queued }) => queued)),
       connections: sum(parts.map(({ connections }) => connections)),
-      vitals: this.#vitals(parts),
+      vitals,
       problems: problemsOf({
         threads: parts.map(({ vitals }) => vitals),
         medianResponseMs: this.#medianMs(warmup === null ? [tally.response] : [tally.response, warmup.response]),
         // Virtual users only drop iterations that the end of the load cut off, which does not indicate overload.
         dropped: parts.some(({ users }) => users !== undefined) ? 0 : tally.dropped + (warmup?.dropped ?? 0),
         errors: [...tally.errors, ...(warmup?.errors ?? [])],
-        othersPercent: this.#othersCpu(),
+        othersPercent: this.#machine.othersCpu(),
+        cpu: { cores: this.#machine.cores, ownPercent: vitals.processCpuPercent },
         pause: parts.find((part) => part.pause !== undefined)?.pause,
       }),
       ...(failure === undefined ? {} : { failure }),

@@ -2,6 +2,7 @@ import type { CompiledScript, ScriptSource } from './compiled-script.ts'
 import { missingExports } from './link-modules.ts'
 import { globalVariables } from './print-globals.ts'
 import { printModule, type Positions } from './print-module.ts'
+import { scriptWork } from './script-work.ts'
 import { computesRequire, loadModules } from './source-module.ts'
 import { findWaits } from './waits.ts'
 
@@ -22,5 +23,6 @@ export function compileScript(entry: string, source: ScriptSource): CompiledScri
     unloadable: Object.fromEntries(unloadable),
     computesRequire: modules.some(computesRequire),
     missingExports: missingExports(modules),
+    work: scriptWork(modules),
   }
 }

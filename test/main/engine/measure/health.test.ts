@@ -29,6 +29,17 @@ describe('problemsOf', () => {
     ).toEqual([])
   })
 
+  it('names the number of threads that idle cores allow', () => {
+    const thread = { windowMs: 1000, cpuPercent: 99, busyPercent: 100, loopLagMs: 0, latenessMs: 0 }
+    const figures = { threads: [thread], medianResponseMs: 1, dropped: 0, errors: [] }
+    const adviceOf = (cores: number, ownPercent: number, othersPercent: number) =>
+      /--threads \d+/.exec(problemsOf({ ...figures, cpu: { cores, ownPercent }, othersPercent })[0].detail)?.[0]
+    expect(adviceOf(8, 110, 2)).toBe('--threads 7')
+    expect(adviceOf(8, 110, 40)).toBe('--threads 4')
+    expect(adviceOf(8, 700, 2)).toBeUndefined()
+    expect(adviceOf(2, 100, 0)).toBeUndefined()
+  })
+
   it('reports an engine thread that uses more than 90 % of a core or is always busy', () => {
     expect(kinds({ cpuPercent: 91 })).toEqual(['cpu'])
     expect(kinds({ cpuPercent: 60, busyPercent: 99 })).toEqual(['cpu'])
