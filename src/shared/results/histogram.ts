@@ -43,6 +43,8 @@ export class Histogram {
    * twice as long.
    */
   readonly #totals = new Float64Array(EMPTY)
+  /** The slots of the ranks that were asked for at this count. A result asks for the same percentiles many times. */
+  #found: { count: number; slots: Map<number, number> } | null = null
 
   /** A dense histogram takes 80 KB. A sparse one grows with its values, for uses that need thousands of them. */
   constructor(layout: 'dense' | 'sparse' = 'dense') {
@@ -107,7 +109,7 @@ export class Histogram {
     const rank = Math.ceil(((count * p) / 100) * (1 - 1e-12))
     if (rank <= 1) return min
     if (rank >= count) return max
-    const slot = this.#sparse?.slotOfRank(rank) ?? slotOfRank(this.#slots, this.#firstSlot, this.#lastSlot, rank)
+    const slot = this.#sparse?.slotOfRank(rank) ?? this.#denseSlotOf(rank)
     return Math.min(max, Math.max(min, middleOf(slot)))
   }
 
@@ -163,6 +165,14 @@ export class Histogram {
     this.#sparse?.clear()
     this.#slots.fill(0, this.#firstSlot, this.#lastSlot + 1)
     this.#totals.set(EMPTY)
+    this.#found = null
+  }
+
+  #denseSlotOf(rank: number): number {
+    if (this.#found?.count !== this.count) this.#found = { count: this.count, slots: new Map() }
+    const { slots } = this.#found
+    if (!slots.has(rank)) slots.set(rank, slotOfRank(this.#slots, this.#firstSlot, this.#lastSlot, rank))
+    return slots.get(rank)!
   }
 
   /** The slots of the minimum and the maximum. In an empty histogram, the last is below the first. */

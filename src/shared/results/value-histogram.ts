@@ -25,6 +25,8 @@ export class ValueHistogram {
   #max = -Infinity
   /** Counts by slot. Negative values have negative slots. */
   readonly #slots = new Map<number, number>()
+  /** Kept until the next change, because a result asks for many percentiles. */
+  #inOrder: SortedSlots | null = null
 
   record(value: number): void {
     this.#add(slotOf(value), 1)
@@ -53,9 +55,10 @@ export class ValueHistogram {
     let left = Math.ceil(((this.count * p) / 100) * (1 - 1e-12))
     if (left <= 1) return this.#min
     if (left >= this.count) return this.#max
-    for (const [slot, count] of this.#sorted()) {
-      left -= count
-      if (left <= 0) return Math.min(this.#max, Math.max(this.#min, valueOf(slot)))
+    const { slots, counts } = this.#sorted()
+    for (let i = 0; i < slots.length; i++) {
+      left -= counts[i]!
+      if (left <= 0) return Math.min(this.#max, Math.max(this.#min, valueOf(slots[i]!)))
     }
     return this.#max
   }
@@ -63,17 +66,16 @@ export class ValueHistogram {
   /** Sum, minimum and maximum, then for each slot the distance to the previous one and the count. */
   encode(): Uint8Array {
     const writer = new ByteWriter()
-    let previous = -SLOTS
-    for (const [slot, count] of this.#sorted()) {
-      writer.write(slot - previous)
-      writer.write(count)
-      previous = slot
+    const { slots, counts } = this.#sorted()
+    for (let i = 0, previous = -SLOTS; i < slots.length; previous = slots[i++]!) {
+      writer.write(slots[i]! - previous)
+      writer.write(counts[i]!)
     }
-    const slots = writer.take()
-    const bytes = new Uint8Array(HEAD_BYTES + slots.length)
+    const written = writer.take()
+    const bytes = new Uint8Array(HEAD_BYTES + written.length)
     const head = new DataView(bytes.buffer)
     for (const [i, value] of [this.#sum, this.#min, this.#max].entries()) head.setFloat64(i * 8, value, true)
-    bytes.set(slots, HEAD_BYTES)
+    bytes.set(written, HEAD_BYTES)
     return bytes
   }
 
@@ -101,16 +103,31 @@ export class ValueHistogram {
     this.#min = Infinity
     this.#max = -Infinity
     this.#slots.clear()
+    this.#inOrder = null
   }
 
   #add(slot: number, count: number): void {
     this.count += count
+    this.#inOrder = null
     this.#slots.set(slot, (this.#slots.get(slot) ?? 0) + count)
   }
 
-  #sorted(): [slot: number, count: number][] {
-    return [...this.#slots].sort(([a], [b]) => a - b)
+  #sorted(): SortedSlots {
+    return (this.#inOrder ??= sorted(this.#slots))
   }
+}
+
+interface SortedSlots {
+  slots: Int32Array
+  counts: Float64Array
+}
+
+/** A typed array is sorted natively, without a call for each comparison. */
+function sorted(countOfSlot: ReadonlyMap<number, number>): SortedSlots {
+  const slots = new Int32Array([...countOfSlot.keys()]).sort()
+  const counts = new Float64Array(slots.length)
+  for (let i = 0; i < slots.length; i++) counts[i] = countOfSlot.get(slots[i]!)!
+  return { slots, counts }
 }
 
 /** Decodes and verifies a histogram. Throws AppError `bad-input`. */

@@ -183,3 +183,14 @@ describe('Histogram', () => {
     })
   })
 })
+
+it('follows each change after a percentile was read', () => {
+  const histogram = new Histogram()
+  const medianWith = (...values: number[]) => {
+    for (const value of values) histogram.record(value)
+    return histogram.percentile(50)
+  }
+  expect([medianWith(10, 20, 30), medianWith(1)]).toEqual([20, 10])
+  histogram.clear()
+  expect(medianWith(5, 6, 7, 8)).toBe(6)
+})

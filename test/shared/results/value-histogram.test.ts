@@ -50,3 +50,13 @@ describe('ValueHistogram', () => {
     expect([histogram.count, histogram.max]).toEqual([1, 1])
   })
 })
+
+it('follows each change after a percentile was read', () => {
+  const histogram = of(1, 2, 3)
+  expect(histogram.percentile(50)).toBe(2)
+  histogram.mergeEncoded(of(7, 8, 9, 10).encode())
+  expect(histogram.percentile(50)).toBe(7)
+  histogram.clear()
+  for (const value of [11, 12, 13, 14, 15, 16, 17]) histogram.record(value)
+  expect(histogram.percentile(50)).toBe(14)
+})
