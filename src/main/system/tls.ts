@@ -25,12 +25,16 @@ let isDefault = false
 export function authorities(): { ca?: string[] } {
   if (known === undefined) {
     const { getCACertificates } = loadTls()
-    const trusted = new Set(getCACertificates('default'))
-    const before = trusted.size
-    for (const certificate of [...getCACertificates('system'), ...fromFile()]) trusted.add(certificate)
-    known = trusted.size === before ? null : [...trusted]
+    const own = distinct(getCACertificates('default'))
+    const trusted = distinct([...own, ...getCACertificates('system'), ...fromFile()])
+    known = trusted.length === own.length ? null : trusted
   }
   return known === null ? {} : { ca: known }
+}
+
+/** The system has most of Node's certificates too, with other line breaks. Each thread would parse them twice. */
+function distinct(certificates: readonly string[]): string[] {
+  return [...new Map(certificates.map((pem) => [pem.replaceAll(/[\r\n]+/g, ''), pem])).values()]
 }
 
 /** Reads SSL_CERT_FILE on systems other than Linux, where Node ignores it. */
