@@ -23,6 +23,14 @@ const loaded: CachedFile[] = []
 /** A restricted process reads the cache of the program that has started it. It cannot write to it. */
 const givenFolder = process.permission === undefined ? undefined : process.env['STAMPEDE_CODE_CACHE']
 
+// Before version 13, V8 refuses code from a process with another heap limit. Without the flag, the limit stays in force.
+if (givenFolder !== undefined && Number.parseInt(process.versions.v8) < 13 && process.execArgv.some(isHeapLimit))
+  process.getBuiltinModule('node:v8').setFlagsFromString('--max-old-space-size=0')
+
+function isHeapLimit(flag: string): boolean {
+  return flag.startsWith('--max-old-space-size=')
+}
+
 /** The folder that holds this cache and nothing else, or undefined if there is no cache. */
 export function codeCacheFolder(): string | undefined {
   const parent = getCompileCacheDir()
@@ -59,6 +67,7 @@ export function saveCompiledCode(purpose: string): void {
 
 /** A cache file has a line of text with a checksum and the saved purposes, followed by the data of V8. */
 export class CachedFile {
+  readonly isFromCache: boolean
   readonly #script: Script
   readonly #cachePath: string
   readonly #sourceChecksum: number
@@ -71,7 +80,8 @@ export class CachedFile {
     this.#sourceChecksum = crc32(source)
     const cache = this.#read()
     this.#script = new vm.Script(source.toString('utf8', EXPORT.length), { filename: path, cachedData: cache?.data })
-    if (cache === null || this.#script.cachedDataRejected === true) return
+    this.isFromCache = this.#script.cachedDataRejected === false
+    if (cache === null || !this.isFromCache) return
     this.#purposes = cache.purposes
     this.#savedBytes = cache.data.length
   }

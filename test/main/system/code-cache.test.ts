@@ -1,6 +1,9 @@
+import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { build } from 'vite'
 import { expect, onTestFinished, test } from 'vitest'
+import { nodeCommand } from '../../../scripts/node-snapshot.mjs'
 import { CachedFile } from '../../../src/main/system/code-cache.ts'
 import { temporaryFolder } from '../../support/folder.ts'
 
@@ -73,4 +76,21 @@ test('a file runs although its cache cannot be written', () => {
   const { folder, path } = setUp()
   expect(new CachedFile(path, join(path, 'no-folder')).run()()()).toEqual([1])
   expect(readdirSync(folder)).toEqual(['part.cjs'])
+})
+
+test('restricted processes and their threads accept the cache of the program that starts them', async () => {
+  const { folder, write } = setUp()
+  const ssr = join(import.meta.dirname, '../../support/cache-readers.ts')
+  await build({ configFile: false, logLevel: 'error', build: { ssr, outDir: folder, emptyOutDir: false } })
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
+  write(1)
+  const [node, ...flags] = 'electron' in process.versions ? [process.execPath] : nodeCommand()
+  const { stdout } = spawnSync(node, [...flags, join(folder, 'cache-readers.js')], {
+    env: { ...process.env, NODE_COMPILE_CACHE: join(folder, 'cache') },
+    encoding: 'utf8',
+  })
+  const { heapMb, ...accepted } = JSON.parse(stdout)
+  expect(accepted).toEqual({ first: false, stage: true, run: true, thread: true })
+  // The young generation comes on top of the 100 MB.
+  expect(heapMb).toBeLessThan(500)
 })
