@@ -11,8 +11,32 @@ export async function smallScript(bench: Bench): Promise<Row[]> {
   const { code, task } = get(`${bench.nginx.url}/`)
   const script = written(bench, 'small.js', scriptText(code, { vus: 1, iterations: 100 }))
   const file = written(bench, 'small.json', { ...task, load: { connections: 1, requests: 100 } })
-  const raced = await warmRace(bench, script, file)
-  return rowsOf(raced, 'CPU of a run with 100 requests', 's', 1, ({ cpuSeconds }) => cpuSeconds)
+  const cpuOf = ({ cpuSeconds }: TreeRun): number => cpuSeconds
+  return [
+    ...rowsOf(await warmRace(bench, script, file), 'CPU of a run with 100 requests', 's', 1, cpuOf),
+    ...rowsOf(
+      await warmRace(bench, withStages(bench)),
+      'the same with HTTPS, setup, teardown and summary',
+      's',
+      1.5,
+      cpuOf,
+    ),
+  ]
+}
+
+/** Its summary goes to stderr, because the result is read from stdout. */
+function withStages(bench: Bench): string {
+  const { tlsUrl } = bench.nginx
+  const stages = `export function setup() {
+  const login = http.get('${tlsUrl}/login')
+  check(login, { 'logged in': (r) => r.status === 200 })
+  return login.json()
+}
+export function teardown() {}
+export function handleSummary() {
+  return { stderr: 'done' }
+}`
+  return written(bench, 'stages.js', scriptText(get(`${tlsUrl}/`).code, { vus: 1, iterations: 100 }, stages))
 }
 
 /** The time from launch to exit of a script that imports all of lodash and sends one request. */

@@ -82,6 +82,8 @@ export interface AppOptions extends OwnNodeOptions {
   requiredWorkers?: number
   /** In a cluster, the tasks that this process creates are removed when it closes. Their runs stay. */
   temporaryTasks?: boolean
+  /** The caller will ask for `scripts.handleSummary()` after each run. */
+  callsSummary?: boolean
   /** Receives the warnings that arise while the app closes. */
   warn?: (text: Text) => void
 }
@@ -233,6 +235,7 @@ async function openContext(options: AppOptions): Promise<Context> {
     entry: options.entries.process,
     allowedHosts,
     requestLog: options.requestLog,
+    callsSummary: options.callsSummary,
     onSetup: (runId, setup) => results.showSetupLog(runId, setup),
   })
   const steps = new StepStages(allowedHosts, (text) => board.notify('warn', text), undefined, options.requestLog)

@@ -11,6 +11,7 @@ import { NO_RESULTS, type Stages } from './stage-results.ts'
 import type { TryListener } from '../../shared/contract/try-event.ts'
 import type { NodeLog } from './request-log.ts'
 import { thresholdsOfScript } from '../core/task/thresholds/written-thresholds.ts'
+import { KeptProcess } from '../task-files/scripts/kept-process.ts'
 import type { ScriptProcessOptions } from '../task-files/scripts/script-process.ts'
 
 /** Time limits for `setup()`, `teardown()` and `handleSummary()`, the same as in k6. */
@@ -30,7 +31,8 @@ const LATE = {
 } as const
 const SWITCHED_OFF_BY = { setup: 'noSetup', teardown: 'noTeardown', handleSummary: 'noSummary' } as const
 
-type Stage = 'setup' | 'teardown' | 'handleSummary'
+const STAGES = ['setup', 'teardown', 'handleSummary'] as const
+type Stage = (typeof STAGES)[number]
 
 export interface ScriptStagesParts {
   /** Entry of the process that executes the functions: `engine-process.ts`. */
@@ -41,6 +43,8 @@ export interface ScriptStagesParts {
   /** Sees the requests and checks of the functions. */
   listener?: TryListener
   onLog?: ScriptProcessOptions['onLog']
+  /** Whether {@link ScriptStages.handleSummary} is called after each run. */
+  callsSummary?: boolean | undefined
   onSetup?: (runId: string, results: StageResults) => void
 }
 
@@ -53,12 +57,13 @@ export interface ScriptTeardown {
 interface StartedRun {
   spec: ScriptTask
   setup: StageResults
+  kept: KeptProcess
   teardown: Promise<ScriptTeardown> | null
 }
 
 /**
  * Calls `setup()` of a script before its run, and `teardown()` and `handleSummary()` after it. This happens only on the
- * node on which the run was started.
+ * node on which the run was started. Stages that follow each other soon share a process.
  */
 export class ScriptStages {
   readonly #parts: ScriptStagesParts
@@ -75,12 +80,13 @@ export class ScriptStages {
   async setUp(spec: TaskSpec, runId: string): Promise<TaskSpec> {
     if (!hasScript(spec)) return spec
     for (const [id, { teardown }] of this.#runs) if (teardown !== null) this.#runs.delete(id)
-    const script = await this.#withArrays({ ...spec, script: withPlannedUsers(spec, spec.script) })
-    const called = await this.#execute('setup', runId, { ...spec, script })
+    const kept = new KeptProcess(this.#closing.signal)
+    const script = await this.#withArrays({ ...spec, script: withPlannedUsers(spec, spec.script) }, kept)
+    const called = await this.#execute('setup', runId, { spec: { ...spec, script }, kept })
     refuseFailed('setup', called)
     const setupData = JSON.stringify(called?.value)
     const ready: ScriptTask = { ...spec, script: { ...script, ...(setupData === undefined ? {} : { setupData }) } }
-    this.#runs.set(runId, { spec: ready, setup: called?.results ?? NO_RESULTS, teardown: null })
+    this.#runs.set(runId, { spec: ready, setup: called?.results ?? NO_RESULTS, kept, teardown: null })
     if (called?.results.scriptLog !== undefined) {
       // The secrets in the value of `setup()` were not known yet when it logged these lines.
       const scrub = await this.scrubberOf(runId)
@@ -91,11 +97,13 @@ export class ScriptStages {
   }
 
   /** Adds the shared arrays that each thread would otherwise create differently (`generated-arrays.ts`). */
-  async #withArrays(spec: ScriptTask): Promise<ScriptSpec> {
+  async #withArrays(spec: ScriptTask, kept: KeptProcess): Promise<ScriptSpec> {
     const { script } = spec
     if (!mentions(script, 'SharedArray') || !mentions(script, RANDOM_OR_TIME)) return script
     const { inScriptProcess } = await import('../task-files/scripts/script-process.ts')
-    const { sharedArrays } = await inScriptProcess(this.#parts.entry, { type: 'generate', spec }, 'generated', {
+    const command = { type: 'generate', spec, isFollowed: this.#callsAny(STAGES, script) } as const
+    const { sharedArrays } = await inScriptProcess(this.#parts.entry, command, 'generated', {
+      kept,
       limitMs: ARRAYS_LIMIT_MS,
       signal: this.#closing.signal,
     })
@@ -108,11 +116,11 @@ export class ScriptStages {
     return run === undefined ? { stages: null, error: null } : (run.teardown ??= this.#tearDown(runId, run))
   }
 
-  async #tearDown(runId: string, { spec, setup }: StartedRun): Promise<ScriptTeardown> {
+  async #tearDown(runId: string, { spec, setup, kept }: StartedRun): Promise<ScriptTeardown> {
     let teardown = NO_RESULTS
     let error: Error | null = null
     try {
-      const called = await this.#execute('teardown', runId, spec, dataOf(spec))
+      const called = await this.#execute('teardown', runId, { spec, kept }, dataOf(spec))
       teardown = called?.results ?? NO_RESULTS
       refuseFailed('teardown', called)
     } catch (thrown) {
@@ -130,11 +138,13 @@ export class ScriptStages {
 
   /** Calls the script's `handleSummary()` and returns its result; null if the script has no such function. */
   async handleSummary(runId: string, resultsOf: (spec: TaskSpec) => object): Promise<Record<string, unknown> | null> {
-    const spec = this.#runs.get(runId)?.spec
-    if (spec !== undefined && isSwitchedOff('handleSummary', spec.script)) return {}
-    if (spec === undefined || !mentions(spec.script, 'handleSummary')) return null
+    const run = this.#runs.get(runId)
+    if (run === undefined) return null
+    const { spec } = run
+    if (isSwitchedOff('handleSummary', spec.script)) return {}
+    if (!mentions(spec.script, 'handleSummary')) return null
     const data = { ...resultsOf(spec), ...(spec.script.setupData === undefined ? {} : { setup_data: dataOf(spec) }) }
-    const called = await this.#execute('handleSummary', runId, spec, data)
+    const called = await this.#execute('handleSummary', runId, run, data)
     refuseFailed('handleSummary', called)
     return called === null ? null : ((called.value ?? {}) as Record<string, unknown>)
   }
@@ -145,14 +155,23 @@ export class ScriptStages {
     return scrubberOfScript(this.#runs.get(runId)?.spec.script ?? {})
   }
 
-  /** Ends a `setup()` under way, and refuses further ones. */
+  /** Ends a `setup()` under way, and refuses further ones. No process waits for a later stage any more. */
   cancelSetup(): void {
     this.#closing.abort()
   }
 
+  #callsAny(stages: readonly Stage[], script: ScriptSpec): boolean {
+    return stages.some((name) => mayCall(name, script) && (name !== 'handleSummary' || this.#parts.callsSummary))
+  }
+
   /** Returns null if the script does not export the function, or an option switches it off. */
-  async #execute(name: Stage, runId: string, spec: ScriptTask, argument?: unknown): Promise<CalledScript | null> {
-    if (!mentions(spec.script, name) || isSwitchedOff(name, spec.script)) return null
+  async #execute(
+    name: Stage,
+    runId: string,
+    { spec, kept }: Pick<StartedRun, 'spec' | 'kept'>,
+    argument?: unknown,
+  ): Promise<CalledScript | null> {
+    if (!mayCall(name, spec.script)) return null
     const { entry, allowedHosts, listener } = this.#parts
     if (name !== 'handleSummary') listener?.({ type: 'stage', stage: name })
     const log = this.#parts.requestLog?.target({ run: runId, scenario: null, stage: name })
@@ -168,10 +187,12 @@ export class ScriptStages {
         allowedHosts: await allowedHosts(),
         requestLog: log?.settings,
         isWatched: listener !== undefined,
+        isFollowed: this.#callsAny(STAGES.slice(STAGES.indexOf(name) + 1), spec.script),
       },
       'called',
       {
         limitMs: limitOf(name, spec.script.options),
+        kept,
         listener,
         onLog: this.#parts.onLog,
         ...LATE[name],
@@ -191,6 +212,10 @@ function refuseFailed(name: Stage, end: CalledScript | null): void {
       end?.abort === undefined ? 'script-failed' : 'script-aborted',
       msg('script.stageFailed', { name, reason: problem }),
     )
+}
+
+function mayCall(name: Stage, script: ScriptSpec): boolean {
+  return mentions(script, name) && !isSwitchedOff(name, script)
 }
 
 function isSwitchedOff(name: Stage, { options }: ScriptSpec): boolean {

@@ -29,7 +29,7 @@ import { httpDebugOf } from './try/http-debug.ts'
 
 /**
  * Entry point of the process for tasks with a script. The process executes either the scenarios of one run,
- * controlled by `process-engine.ts`, or a part of a script outside of a run.
+ * controlled by `process-engine.ts`, or parts of a script outside of a run.
  */
 
 const MEMORY_CHECK_MS = 250
@@ -53,6 +53,8 @@ let memoryWatch: NodeJS.Timeout | undefined
 /** Difference between the monotonic clocks of this process and the node, ms. */
 let clockDifference = 0
 let siblingsPercent = 0
+let isPreparedForStages = false
+let hasTraces: (() => boolean) | undefined
 /** Removes the secrets of the script from its errors. */
 let scrub: Scrub = (text) => text
 
@@ -126,33 +128,40 @@ function usedBytes(): number {
 
 async function executeScript(command: ScriptCommand): Promise<void> {
   scrub = scrubberOf(command)
-  if ('spec' in command) await compile(command.spec.script)
   const log = pipedLog(scrub, (level, text) => node.send({ type: 'log', level, text: maskLog(text) }))
   if (command.type === 'read') {
     const { readGivenScript } = await import('../script/load/given-script.ts')
     prepareThread()
     return node.send({ type: 'read', ...(await readGivenScript(command.script)) })
   }
+  const { callScript, inspectScript } = await import('./script/call-script.ts')
+  if (command.type === 'inspect') {
+    prepareThread(command.folders.readable)
+    return node.send({ type: 'inspected', ...(await inspectScript(command, log)) })
+  }
+  await (compiling ??= compile(command.spec.script))
+  const isClean = await prepareStage(command.isFollowed === true)
   if (command.type === 'generate') {
     const { generatedArrays } = await import('../script/load/generated-arrays.ts')
-    prepareThread()
-    return node.send({ type: 'generated', sharedArrays: await generatedArrays(command.spec, log) })
+    const sharedArrays = await generatedArrays(command.spec, log)
+    return node.send({ type: 'generated', sharedArrays, isReusable: isClean() })
   }
-  const { callScript, inspectScript } = await import('./script/call-script.ts')
-  prepareThread(command.type === 'inspect' ? command.folders.readable : [])
-  if (command.type === 'call') useAwakeClock()
-  if (command.type === 'inspect') node.send({ type: 'inspected', ...(await inspectScript(command, log)) })
-  else
-    node.send({
-      type: 'called',
-      end: await callScript(
-        command,
-        log,
-        sendRequests,
-        command.isWatched ? await watcher() : await httpDebugOf(command.spec.script),
-        () => node.send({ type: 'calling' }),
-      ),
-    })
+  const wrap = command.isWatched ? await watcher() : await httpDebugOf(command.spec.script)
+  const end = await callScript(command, log, sendRequests, wrap, () => node.send({ type: 'calling' }))
+  // A function that has failed may have been interrupted anywhere.
+  node.send({ type: 'called', end, isReusable: (end?.abort ?? end?.error ?? null) === null && isClean() })
+}
+
+/** Returns a function that tells whether the process can execute the stage that follows. */
+async function prepareStage(isFollowed: boolean): Promise<() => boolean> {
+  if (!isPreparedForStages) {
+    isPreparedForStages = true
+    prepareThread()
+    useAwakeClock()
+  }
+  if (!isFollowed) return () => false
+  hasTraces ??= (await import('../script/load/shared-traces.ts')).watchTraces()
+  return () => !hasTraces!()
 }
 
 async function watcher(): Promise<(host: ScriptHost) => ScriptHost> {

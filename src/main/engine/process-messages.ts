@@ -59,18 +59,29 @@ export type ProcessReport =
   /** The plan was refused, or the run cannot go on. */
   | { type: 'failed'; error: WireError }
 
-/** Sent instead of a plan: the process executes a part of a script outside of a run, and is then ended. */
+/** Sent instead of a plan: the process executes a part of a script outside of a run. It is then ended, or gets the next stage. */
 export type ScriptCommand =
   /** Creates the shared arrays that all threads of a run get. */
-  | { type: 'generate'; spec: ScriptCall['spec'] }
+  | ({ type: 'generate'; spec: ScriptCall['spec'] } & Stage)
   | ({ type: 'inspect' } & ScriptInspection)
   /** Reads a script that a browser has sent, with its modules and files. */
   | { type: 'read'; script: ScriptSpec }
-  | ({ type: 'call'; isWatched?: boolean } & ScriptCall)
+  | ({ type: 'call'; isWatched?: boolean } & ScriptCall & Stage)
+
+/** Stages have the same rights, so they can share a process. The process that reads a script has more. */
+interface Stage {
+  /** Another stage of the same run will follow. */
+  isFollowed?: boolean
+}
+
+interface EndedStage {
+  /** The script has left nothing in the process that the next stage could notice. */
+  isReusable: boolean
+}
 
 export type ScriptReport =
   | LoggedRequests
-  | { type: 'generated'; sharedArrays: Record<string, string> }
+  | ({ type: 'generated'; sharedArrays: Record<string, string> } & EndedStage)
   | { type: 'log'; level: Parameters<ScriptHost['log']>[0]; text: string }
   /** The init code has ended, and the function is called. */
   | { type: 'calling' }
@@ -78,7 +89,7 @@ export type ScriptReport =
   | ({ type: 'inspected' } & (InspectedScript | NeededModule))
   | ({ type: 'read' } & GivenScript)
   /** Null: the script does not export the function. */
-  | { type: 'called'; end: CalledScript | null }
+  | ({ type: 'called'; end: CalledScript | null } & EndedStage)
   | { type: 'failed'; error: WireError }
 
 /**

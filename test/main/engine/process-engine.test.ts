@@ -8,6 +8,7 @@ import { compileLoad } from '../../../src/shared/task/load/load.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { startCountingTarget } from '../../support/counting-target.ts'
 import { entries, PATIENT } from '../../support/entries.ts'
+import { isRunning } from '../../support/is-running.ts'
 import { until, TIMEOUT } from '../../support/until.ts'
 import { createEngine } from '../../../src/main/engine/engine.ts'
 import { ThreadSupply } from '../../../src/main/engine/threads/thread-supply.ts'
@@ -49,15 +50,6 @@ function processesOf(parent) {
     return found.trim().split('\n').map(Number)
   } catch {
     return []
-  }
-}
-
-/** A process that has ended may be listed as a zombie (Z) until its parent has noticed. */
-function isRunning(pid) {
-  try {
-    return !execFileSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' }).startsWith('Z')
-  } catch {
-    return false
   }
 }
 

@@ -24,7 +24,7 @@ export interface Entries {
 }
 
 /** Options for programs that use Stampede as a library. CLI commands use the defaults. */
-interface Embedding extends Pick<AppOptions, 'memoryStore' | 'requestLog'> {
+interface Embedding extends Pick<AppOptions, 'memoryStore' | 'requestLog' | 'callsSummary'> {
   /** Environment variables that configure the cluster. Default: `process.env`. */
   env?: NodeJS.ProcessEnv
   /** Ends the wait for workers. */

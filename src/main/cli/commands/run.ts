@@ -61,7 +61,7 @@ export async function execute(
         async () => announced(await prepare(flags), flags),
         async (app, prepared) =>
           follow(app, { id: id ?? (await app.store(prepared, target)), prepared, isStored }, flags, outputs),
-        { isScript, isStored, requestLog },
+        { isScript, isStored, requestLog, callsSummary: true },
       ),
     )
   } finally {

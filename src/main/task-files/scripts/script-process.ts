@@ -7,7 +7,8 @@ import type { TryListener } from '../../../shared/contract/try-event.ts'
 import { withLocalEnv } from './local-scripts.ts'
 import { initLimitMs, tookTooLong } from '../../engine/init-limit.ts'
 import { limitWork } from '../../system/work-clock.ts'
-import { shareCompiled, type CompiledMessage } from '../../engine/share-compiled.ts'
+import { shareCompiled } from '../../engine/share-compiled.ts'
+import type { KeptProcess, ScriptProcess } from './kept-process.ts'
 import type { LogLevel } from '../../core/script-log.ts'
 
 /** How often the time limit is checked, ms. */
@@ -30,10 +31,12 @@ export interface ScriptProcessOptions {
   listener?: TryListener | undefined
   /** Receives the log of the script, unless the command prints it. Default: standard error. */
   onLog?: ((level: LogLevel, text: string) => void) | undefined
+  /** Has the process of the previous stage, if that can be used again. Gets this one if the command `isFollowed`. */
+  kept?: KeptProcess
 }
 
 /**
- * Executes a part of a script outside of a run, in a restricted process of its own. Throws AppError if it fails or takes
+ * Executes a part of a script outside of a run, in a restricted process. Throws AppError if it fails or takes
  * too long.
  * @param entry of the process: `engine-process.ts`.
  * @param answer the report to wait for.
@@ -50,38 +53,49 @@ export async function inScriptProcess<T extends 'inspected' | 'read' | 'generate
     onRequests,
     listener,
     onLog = printLog,
+    kept,
   }: ScriptProcessOptions,
 ): Promise<Answer<T>> {
-  const process = restrictedProcess<ScriptCommand | CompiledMessage, ScriptReport>({ entry, readable })
-  if ('spec' in command) shareCompiled(process, command.spec.script)
+  const started = kept?.take() ?? start(entry, command, readable)
+  const { process } = started
   const result = Promise.withResolvers<Answer<T>>()
-  process.onMessage((report) => {
-    if (report.type === 'log') onLog(report.level, report.text)
+  const initMs = initLimitMs(modulesOf(command), command.type === 'call' ? undefined : limitMs)
+  const init = limitWork(process.pid, initMs, () => result.reject(tookTooLong(initMs)))
+  let timer: NodeJS.Timeout | undefined
+  started.listener = (report) => {
+    if (report.type === 'calling') {
+      init.clear()
+      timer ??= whenAwakeFor(limitMs, () => result.reject(tookTooLong(limitMs, lateCode)))
+    } else if (report.type === 'log') onLog(report.level, report.text)
     else if (report.type === 'seen') listener?.(report.event)
     else if (report.type === 'requests') onRequests?.(report.lines)
     else if (report.type === 'failed') result.reject(AppError.from(report.error))
     else if (report.type === answer) result.resolve(report as Answer<T>)
-  })
+  }
   void process.ended.then((problem) =>
     result.reject(new AppError('cannot-start', processMsg('process.problem', { problem }))),
   )
   signal?.addEventListener('abort', () => result.reject(signal.reason))
-  const initMs = initLimitMs(modulesOf(command), command.type === 'call' ? undefined : limitMs)
-  const init = limitWork(process.pid, initMs, () => result.reject(tookTooLong(initMs)))
-  let timer: NodeJS.Timeout | undefined
-  process.onMessage(({ type }) => {
-    if (type !== 'calling') return
-    init.clear()
-    timer ??= whenAwakeFor(limitMs, () => result.reject(tookTooLong(limitMs, lateCode)))
-  })
-  void process.ended.then(() => clearInterval(timer))
+  let isReusable = false
   try {
     process.send('spec' in command ? { ...command, spec: withLocalEnv(command.spec) } : command)
-    return await result.promise
+    const report = await result.promise
+    isReusable = 'isFollowed' in command && command.isFollowed === true && Reflect.get(report, 'isReusable') === true
+    return report
   } finally {
     init.clear()
-    process.kill()
+    clearInterval(timer)
+    started.listener = null
+    if (isReusable && kept !== undefined) kept.keep(started)
+    else process.kill()
   }
+}
+
+function start(entry: URL, command: ScriptCommand, readable: readonly string[]): ScriptProcess {
+  const started: ScriptProcess = { process: restrictedProcess({ entry, readable }), listener: null }
+  if ('spec' in command) shareCompiled(started.process, command.spec.script)
+  started.process.onMessage((report) => started.listener?.(report))
+  return started
 }
 
 function modulesOf(command: ScriptCommand): Record<string, string> {
