@@ -9,7 +9,7 @@ import type { Plugin } from 'vite'
 import { visitAll } from '../src/main/script/compile/syntax-tree.ts'
 
 /** See `start-chunks.ts`. */
-const START_CHUNK = /^chunks\/(engine|process|command|app|script)-parts-/
+const START_CHUNK = /^chunks\/(engine|process|command|app|user|script|reading)-parts-/
 
 /** Functions of modules that take up to 10 ms to load, and that many threads never call. */
 const LOADED_AT_FIRST_CALL = /^node:(?:crypto\.(?:create|random)|v8\.get|stream\/consumers\.)/

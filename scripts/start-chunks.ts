@@ -1,9 +1,12 @@
 // Defines which modules the build joins, so that a run loads a few files before its first request instead of a hundred.
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import type { Rolldown } from 'vite'
+import { normalizePath, type Rolldown } from 'vite'
 
-/** These modules are not joined. Scripts use some of them, but other tasks must not load the file for scripts. */
+/**
+ * These modules are not joined. Those that scripts use too go into `user-parts`, because other tasks must not load the
+ * file for scripts.
+ */
 const OWN_FILES = ''
 
 /**
@@ -35,11 +38,21 @@ const FILES: Record<string, string[]> = {
     'engine/script/preload.ts',
     'engine/initial-users.ts',
     'script/load/read-modules.ts',
+    'script/load/required-modules.ts',
+    'script/load/shared-traces.ts',
+  ],
+  // What the node needs for a script.
+  'reading-parts': [
+    'task-files/scripts/script.ts',
+    'engine/process-engine.ts',
+    'report/k6-data.ts',
+    'cli/output/script-summary.ts',
   ],
 }
 
 const FOR_SCRIPTS = [OWN_FILES, 'script-parts']
-const FOR_COMMANDS: (string | undefined)[] = ['command-parts', 'app-parts']
+const FOR_COMMANDS = ['command-parts', 'app-parts']
+const IMPORTS = normalizePath(resolve('src/main/imports'))
 
 /** A group for the option `codeSplitting` of the bundler. Throws if a module was moved and is not found any more. */
 export function startChunks(): Rolldown.CodeSplittingGroup {
@@ -58,12 +71,20 @@ function assign(graph: Rolldown.ChunkingContext): Map<string, string> {
     const waiting = roots.map((root) => resolve('src/main', root))
     for (const id of waiting) {
       const module = graph.getModuleInfo(id)
-      const isCommon = FOR_SCRIPTS.includes(file) && FOR_COMMANDS.includes(files.get(id))
-      if (module === null || (files.has(id) && !isCommon)) continue
+      const place = placeOf(id, file, files.get(id))
+      if (module === null || place === null) continue
       // An entry file stays separate, because importing it would start it.
-      if (!module.isEntry) files.set(id, isCommon ? 'process-parts' : file)
+      if (!module.isEntry) files.set(id, place)
       waiting.push(...module.importedIds)
     }
   }
   return files
+}
+
+/** Where a module goes that `file` needs. Null: it stays where it is. */
+function placeOf(id: string, file: string, earlier: string | undefined): string | null {
+  // The thread for imports must not load the app with these.
+  if (earlier === undefined) return file === 'reading-parts' && normalizePath(id).startsWith(IMPORTS) ? null : file
+  if (FOR_SCRIPTS.includes(file) && FOR_COMMANDS.includes(earlier)) return 'process-parts'
+  return file === 'script-parts' && earlier === OWN_FILES ? 'user-parts' : null
 }

@@ -72,13 +72,15 @@ test.each(['given-script', 'call-script', 'create-script-lane'])(
   (name) => {
     const files = importedBy(readdirSync(CHUNKS).find((file) => file.startsWith(`${name}-`))!)
     expect(files.filter((file) => file.startsWith('engine-parts-'))).toHaveLength(1)
-    expect(files.filter((file) => /^(command|app)-parts-/.test(file))).toEqual([])
+    expect(files.filter((file) => /^(command|app|reading)-parts-/.test(file))).toEqual([])
   },
 )
 
 test('the files that a run loads at its start are ASCII, which V8 keeps at one byte per character', () => {
-  const files = readdirSync(CHUNKS).filter((file) => /^(engine|process|command|app|script)-parts-/.test(file))
-  expect(files).toHaveLength(10)
+  const files = readdirSync(CHUNKS).filter((file) =>
+    /^(engine|process|command|app|user|script|reading)-parts-/.test(file),
+  )
+  expect(files).toHaveLength(14)
   for (const file of files)
     expect(readFileSync(join(CHUNKS, file), 'utf8').match(/^.*\P{ASCII}.*$/gmu) ?? [], file).toEqual([])
 })
@@ -120,4 +122,12 @@ test('the threads of a script do not load the compiler, and those of steps nothi
   expect(loadedWith('compile-spec-').join()).toContain('acorn')
   expect(loadedWith('script-parts-').join()).not.toContain('acorn')
   expect(loadedWith('iteration-recorder-').join()).not.toContain('script-parts')
+})
+
+test('RE2 is not in the files that every process and thread loads', () => {
+  const files = readdirSync(CHUNKS).filter((file) =>
+    readFileSync(join(CHUNKS, file), 'utf8').includes('RE2JSSyntaxException'),
+  )
+  expect(files).not.toEqual([])
+  expect(files.filter((file) => file.includes('-parts-'))).toEqual([])
 })

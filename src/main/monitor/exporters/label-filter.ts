@@ -1,5 +1,4 @@
-import { createRequire } from 'node:module'
-import type * as Re2 from 're2js'
+import { compileRe2 } from '../../engine/transport/common/pattern.ts'
 import type { LabelMatcher } from '../../../shared/task/metric-selector.ts'
 import type { Labels } from './raw-series.ts'
 
@@ -19,7 +18,6 @@ function compile(source: string): (text: string) => boolean {
     const simple = new RegExp(`^(?:${source})$`, 's')
     return (text) => simple.test(text)
   }
-  const { RE2JS } = createRequire(import.meta.url)('re2js') as typeof Re2
-  const compiled = RE2JS.compile(source, RE2JS.DOTALL)
+  const compiled = compileRe2(source, true)
   return (text) => compiled.matches(text)
 }

@@ -1,7 +1,8 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
 import { createRequire } from 'node:module'
-import type * as Re2 from 're2js'
+import type { RE2JS } from 're2js'
 import { AppError, problem } from '../../../../shared/errors.ts'
+import type * as Re2 from './re2.ts'
 
 /** A regular expression of a user, matched in linear time (RE2), so that it cannot stall the generator. */
 export interface Pattern {
@@ -64,11 +65,14 @@ export function compileGroupFinder(
   }
 }
 
-function compiledOf(source: string, path: string): Re2.RE2JS {
-  // Loaded at the first use, because few tasks have a regular expression.
-  const { RE2JS } = createRequire(import.meta.url)('re2js') as typeof Re2
+/** Loads RE2 at the first use, because few tasks have a regular expression. Throws if the expression is invalid. */
+export function compileRe2(source: string, dotMatchesAll = false): RE2JS {
+  return (createRequire(import.meta.url)('./re2.ts') as typeof Re2).compile(source, dotMatchesAll)
+}
+
+function compiledOf(source: string, path: string): RE2JS {
   try {
-    return RE2JS.compile(source)
+    return compileRe2(source)
   } catch (cause) {
     const message = msg('expression.unusable', {
       expression: JSON.stringify(source),
