@@ -38,11 +38,11 @@ function examine(bytes: Buffer, offsets: number[]): void {
     const whole = parse([bytes], { collect: true })
     responses += whole.responses.length
     for (const pieces of [cutAt(bytes, offsets), cutAt(bytes, Array.from(bytes.keys()))]) {
-      const run = parse(pieces, { collect: true, memo: true })
+      const run = parse(pieces, { collect: true })
       if (!isDeepStrictEqual(outcome(run), outcome(whole)))
         throw new Error(`cut at ${offsets.join()}: ${JSON.stringify(run)} instead of ${JSON.stringify(whole)}`)
     }
-    const [one, two] = parse([bytes, bytes], { collect: true, memo: true }).responses
+    const [one, two] = parse([bytes, bytes], { collect: true }).responses
     if (two !== undefined && !isDeepStrictEqual(one, two))
       throw new Error(`the second time it was ${JSON.stringify(two)} instead of ${JSON.stringify(one)}`)
   } catch (error) {

@@ -1,5 +1,4 @@
 import { english } from '../../src/shared/messages/message.ts'
-import { HeadMemo } from '../../src/main/engine/transport/http1/http1-head.ts'
 import { Http1Parser } from '../../src/main/engine/transport/http1/http1-parser.ts'
 
 /** Result of parsing some bytes. */
@@ -13,14 +12,13 @@ export interface ParseRun {
 export interface ParseOptions {
   collect: boolean
   headOnly?: boolean
-  memo?: boolean
 }
 
 /**
  * Parses the pieces from a single read buffer, as with a socket: each piece overwrites the previous one. After a
  * response, the rest of its piece is dropped, as on a real connection.
  */
-export function parse(pieces: Uint8Array[], { collect, headOnly = false, memo = false }: ParseOptions): ParseRun {
+export function parse(pieces: Uint8Array[], { collect, headOnly = false }: ParseOptions): ParseRun {
   const readBuffer = Buffer.alloc(Math.max(8, ...pieces.map((piece) => piece.length)))
   const run: ParseRun = { responses: [], error: null, clean: null }
   let head = ''
@@ -38,7 +36,6 @@ export function parse(pieces: Uint8Array[], { collect, headOnly = false, memo = 
       },
     },
     headOnly,
-    memo ? new HeadMemo(readBuffer) : null,
   )
   for (const piece of pieces) {
     readBuffer.fill(0xee).set(piece)

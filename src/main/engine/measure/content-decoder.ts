@@ -25,6 +25,7 @@ const BROTLI: Coding = {
 const ZSTD: Coding = { decode: zlib.zstdDecompressSync, end: ZSTD_e_end, flush: ZSTD_e_flush }
 
 const FIELD = /\ncontent-encoding:([^\r\n]*)/gi
+const HAS_FIELD = /\ncontent-encoding:/i
 const TYPE = /\ncontent-type:[ \t]*([^\r\n]*)/i
 /** More codings than this are treated as an attack, as curl does. */
 const MAX_CODINGS = 5
@@ -37,10 +38,6 @@ const MAX_OUTPUT_FACTOR = 4
  */
 export class ContentDecoder {
   readonly #maxBytes: number
-  /** Cached codings of the last head, because most responses of a task have the same one. */
-  #head: Buffer = Buffer.alloc(0)
-  /** Null if they cannot be undone. */
-  #codings: readonly string[] | null = []
   #contentType = ''
   #toUtf8 = utf8Converter('')
   readonly #keepsCharset: boolean
@@ -54,28 +51,33 @@ export class ContentDecoder {
   /**
    * Replaces the collected body by its decoded content. Returns an error message if the body does not match its
    * Content-Encoding (and leaves it unchanged), or null.
+   * @param headText the head with one character per byte, if the caller has it already.
    */
-  decode(exchange: Exchange): Text | null {
-    const wrong = this.#decompress(exchange)
-    const { head, body, unread } = exchange
+  decode(exchange: Exchange, headText?: string): Text | null {
+    const { head, body: received } = exchange
+    const text = head === null || received === null ? '' : (headText ?? head.toString('latin1'))
+    const wrong = this.#decompress(exchange, text)
+    const { body, unread } = exchange
     if (this.#keepsCharset || head === null || body === null || unread === 'encoded') return wrong
+    const contentType = TYPE.exec(text)?.[1] ?? ''
+    if (contentType !== this.#contentType) this.#toUtf8 = utf8Converter((this.#contentType = contentType))
     exchange.body = this.#toUtf8(body)
     if (exchange.body !== body) exchange.encodedBytes ??= body.length
     return null
   }
 
-  #decompress(exchange: Exchange): Text | null {
-    const { head, body } = exchange
+  #decompress(exchange: Exchange, head: string): Text | null {
+    const { body } = exchange
     exchange.encodedBytes = null
     let isCut = body !== null && body.length >= this.#maxBytes
     exchange.unread = isCut ? { afterBytes: this.#maxBytes } : null
-    if (head === null || body === null || body.length === 0) return null
-    if (!head.equals(this.#head)) this.#readHead(head)
+    if (body === null || body.length === 0 || !HAS_FIELD.test(head)) return null
+    const codings = codingsOf(head)
     // Some servers name a character set as the coding of plain text.
-    if (this.#codings === null && !isUtf8(body)) exchange.unread ??= 'encoded'
-    if (this.#codings === null || this.#codings.length === 0) return null
+    if (codings === null && !isUtf8(body)) exchange.unread ??= 'encoded'
+    if (codings === null || codings.length === 0) return null
     let content = body
-    for (const name of this.#codings) {
+    for (const name of codings) {
       try {
         const coding = codingOf(name, content)
         const whole = this.#decoded(coding, content, isCut ? coding.flush : coding.end)
@@ -90,19 +92,6 @@ export class ContentDecoder {
     exchange.body = content
     if (isCut) exchange.unread = { afterBytes: this.#maxBytes }
     return null
-  }
-
-  #readHead(head: Buffer): void {
-    this.#head = Buffer.from(head)
-    const text = head.toString('latin1')
-    const contentType = TYPE.exec(text)?.[1] ?? ''
-    if (contentType !== this.#contentType) this.#toUtf8 = utf8Converter((this.#contentType = contentType))
-    const named = [...text.matchAll(FIELD)]
-      .flatMap(([, value = '']) => value.split(','))
-      .map((name) => name.trim().toLowerCase())
-    const codings = named.filter((name) => name !== '' && name !== 'identity')
-    // A body with an unknown coding is left unchanged.
-    this.#codings = codings.length <= MAX_CODINGS && codings.every((name) => KNOWN.has(name)) ? codings.reverse() : null
   }
 
   /** Returns null when the output exceeds the limit. */
@@ -143,6 +132,18 @@ function gunzip(bytes: Buffer, options: zlib.ZlibOptions): Buffer {
 }
 
 const KNOWN = new Set(['gzip', 'x-gzip', 'deflate', 'br', 'zstd'])
+
+/** The codings of a body, in the order in which to undo them. Null if that is not possible; the body then stays as it is. */
+function codingsOf(head: string): string[] | null {
+  const codings: string[] = []
+  for (let field = FIELD.exec(head); field !== null; field = FIELD.exec(head)) {
+    for (const item of field[1]!.split(',')) {
+      const name = item.trim().toLowerCase()
+      if (name !== '' && name !== 'identity') codings.push(name)
+    }
+  }
+  return codings.length <= MAX_CODINGS && codings.every((name) => KNOWN.has(name)) ? codings.reverse() : null
+}
 
 function codingOf(name: string, bytes: Buffer): Coding {
   switch (name) {

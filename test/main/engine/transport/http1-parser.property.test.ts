@@ -4,13 +4,12 @@ import { parse, cutAt } from '../../../support/parse-run.ts'
 import { responseLike, cuts } from '../../../support/response-like.ts'
 
 describe('HTTP/1.1 parser with any input', () => {
-  it('returns the same result wherever the bytes are split, with and without a memo', () => {
+  it('returns the same result wherever the bytes are split', () => {
     fc.assert(
       fc.property(responseLike, cuts, (bytes, offsets) => {
         const whole = first(parse([bytes], { collect: true }))
         const pieces = cutAt(bytes, offsets)
         expect(first(parse(pieces, { collect: true }))).toEqual(whole)
-        expect(first(parse(pieces, { collect: true, memo: true }))).toEqual(whole)
       }),
       { numRuns: 600 },
     )
@@ -19,7 +18,7 @@ describe('HTTP/1.1 parser with any input', () => {
   it('returns the same result for a repeated head', () => {
     fc.assert(
       fc.property(responseLike, (bytes) => {
-        const [one, two] = parse([bytes, bytes], { collect: true, memo: true }).responses
+        const [one, two] = parse([bytes, bytes], { collect: true }).responses
         if (two !== undefined) expect(two).toEqual(one)
       }),
       { numRuns: 500 },

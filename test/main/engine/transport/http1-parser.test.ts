@@ -164,10 +164,8 @@ const BAD: [name: string, input: string, error: RegExp][] = [
 ]
 
 describe.each([
-  ['that only counts', { collect: false, memo: false }],
-  ['that collects responses', { collect: true, memo: false }],
-  ['that only counts, with a memo', { collect: false, memo: true }],
-  ['that collects responses, with a memo', { collect: true, memo: true }],
+  ['that only counts', { collect: false }],
+  ['that collects responses', { collect: true }],
 ])('HTTP/1.1 parser %s', (_, options) => {
   it.each(CASES)(
     'reads $name, wherever the bytes are split',
@@ -243,25 +241,22 @@ describe('bytes after a response', () => {
 describe('the collected head', () => {
   it('joins folded lines with a space, wherever the bytes are split and also when the head is repeated', () => {
     const input = Buffer.from(`${OK}X: a\r\n b\n\t c\r\nContent-Length: 0\r\n\r\n`)
-    for (const memo of [false, true]) {
-      for (let at = 0; at < input.length; at++) {
-        const { responses } = parse([...cutAt(input, [at]), input], { collect: true, memo })
-        expect(responses.map(({ head }) => head)).toEqual(Array(2).fill(`${OK}X: a b c\r\nContent-Length: 0\r\n`))
-      }
+    for (let at = 0; at < input.length; at++) {
+      const { responses } = parse([...cutAt(input, [at]), input], { collect: true })
+      expect(responses.map(({ head }) => head)).toEqual(Array(2).fill(`${OK}X: a b c\r\nContent-Length: 0\r\n`))
     }
   })
 
   it('contains neither the empty line nor interim responses', () => {
     const head = `HTTP/1.1 404 Not\r\nX: 1\nY:2\r\nContent-Length: 0\r\n`
     const input = Buffer.from(`HTTP/1.1 100 Go on\r\nZ: 3\r\n\r\n${head}\r\n`)
-    for (const memo of [false, true])
-      for (let at = 0; at < input.length; at++)
-        expect(parse(cutAt(input, [at]), { collect: true, memo }).responses[0]!.head).toBe(head)
+    for (let at = 0; at < input.length; at++)
+      expect(parse(cutAt(input, [at]), { collect: true }).responses[0]!.head).toBe(head)
   })
 
   it('is the same for a repeated head', () => {
     const piece = Buffer.from(`${OK}X: 1\r\nContent-Length: 2\r\n\r\nhi`)
-    const run = parse([piece, piece, piece], { collect: true, memo: true })
+    const run = parse([piece, piece, piece], { collect: true })
     expect(run.responses).toEqual(
       Array(3).fill({ status: 200, reusable: true, head: `${OK}X: 1\r\nContent-Length: 2\r\n`, body: 'hi' }),
     )

@@ -51,6 +51,24 @@ export function nameEnd(bytes: Uint8Array, start: number, end: number): number {
   return at > start && at < end && bytes[at] === COLON ? at : -1
 }
 
+/** The bytes that were searched last, as words. All sockets of a thread read into the same buffer. */
+let viewed: Uint8Array = VERSION
+let words: DataView = new DataView(VERSION.buffer, VERSION.byteOffset, VERSION.length)
+
+/** Offset of the first byte below a space, such as the CR that ends a line; `end` if there is none. */
+export function controlAt(bytes: Uint8Array, start: number, end: number): number {
+  if (bytes !== viewed) words = new DataView((viewed = bytes).buffer, bytes.byteOffset, bytes.length)
+  const view = words
+  let at = start
+  for (; at + 4 <= end; at += 4) {
+    const word = view.getInt32(at, true)
+    // Four bytes at a time: only a byte below a space gains its highest bit by the subtraction.
+    if (((word - 0x20202020) & ~word & 0x80808080) !== 0) break
+  }
+  while (at < end && bytes[at]! >= SPACE) at++
+  return at
+}
+
 /** Compares ASCII text, ignoring case; `text` must be lower case. */
 export function sameText(bytes: Uint8Array, start: number, end: number, text: string): boolean {
   if (end - start !== text.length) return false

@@ -3,7 +3,6 @@ import type { Socket } from 'node:net'
 import type { Text } from '../../../../shared/messages/message.ts'
 import { isRepeatableMessage } from '../common/compiled-request.ts'
 import type { CompiledRequest, RequestSource } from '../common/compiled-request.ts'
-import { readBuffer } from '../common/dial.ts'
 import type { Dial } from '../common/dial.ts'
 import type { Failure } from '../common/failure.ts'
 import type { LaneOptions, LaneSink, Lane } from '../common/lane.ts'
@@ -12,7 +11,6 @@ import type { Address } from '../common/resolver.ts'
 import { SerialLane } from '../common/serial-lane.ts'
 import type { SerialOwner } from '../common/serial-lane.ts'
 import { SerialSocket } from '../common/serial-socket.ts'
-import { HeadMemo } from './http1-head.ts'
 import { Http1Parser } from './http1-parser.ts'
 import type { ParserHandler } from './http1-parser.ts'
 import { streamReaders, type StreamReader } from '../streams/stream-reader.ts'
@@ -34,7 +32,6 @@ export function createHttp1Lane(request: CompiledRequest, options: LaneOptions, 
     wire,
     source: options.tracer === undefined ? source : traced(source ?? fixedSource(wire, headOnly), options.tracer),
     headOnly,
-    memo: new HeadMemo(readBuffer),
     reader: streamReaders(request, sink),
   }
   const destination = { ...request, alpn: ['http/1.1'], isForwarded: forwarding !== null }
@@ -74,7 +71,6 @@ interface Http1Traits {
   /** Set when requests differ between iterations. */
   source: Messages | null
   headOnly: boolean
-  memo: HeadMemo
   /** Creates the reader for streamed responses; null if responses need not be inspected as they arrive. */
   reader: (() => StreamReader) | null
 }
@@ -106,7 +102,7 @@ class Http1Connection extends SerialSocket implements ParserHandler {
     owner: SerialOwner,
     dial: Dial,
     address: Address,
-    { target, wire, source, headOnly, memo, reader }: Http1Traits,
+    { target, wire, source, headOnly, reader }: Http1Traits,
     deadline: number,
   ) {
     super(owner, dial, address, deadline)
@@ -114,7 +110,7 @@ class Http1Connection extends SerialSocket implements ParserHandler {
     this.wire = wire
     this.source = source
     this.length = wire.length
-    this.parser = new Http1Parser(this, headOnly, memo)
+    this.parser = new Http1Parser(this, headOnly)
     this.reader = reader === null ? null : reader()
   }
 

@@ -1,9 +1,8 @@
 import type { Text } from '../../../../shared/messages/message.ts'
 import { msg } from '../../../../shared/messages/en/lanes.ts'
 import { MAX_INTERIM } from '../common/response-head.ts'
-import { MAX_LINE_BYTES, PartialLine, nameEnd, mayBeStatusLine, chunkSizeOf } from './http1-bytes.ts'
+import { MAX_LINE_BYTES, PartialLine, nameEnd, controlAt, mayBeStatusLine, chunkSizeOf } from './http1-bytes.ts'
 import { Http1Head } from './http1-head.ts'
-import type { HeadMemo } from './http1-head.ts'
 
 /** Receives what the parser finds. */
 export interface ParserHandler {
@@ -75,12 +74,9 @@ export class Http1Parser {
   serverTiming = ''
 
   private readonly handler: ParserHandler
-  private readonly memo: HeadMemo | null
   private readonly head = new Http1Head()
   private readonly partial = new PartialLine()
   private state = STATUS
-  /** The current head began with the first byte of this read. */
-  private whole = false
   private collect = false
   private interim = 0
   /** Bytes of the current head, or of the current line between chunks. */
@@ -90,11 +86,9 @@ export class Http1Parser {
   /** No byte of the current chunk has arrived. */
   private fresh = true
 
-  /** @param memo shared by the parsers of one target; null: do not use one. */
-  constructor(handler: ParserHandler, headOnly: boolean, memo: HeadMemo | null) {
+  constructor(handler: ParserHandler, headOnly: boolean) {
     this.handler = handler
     this.headOnly = headOnly
-    this.memo = memo
   }
 
   /** True while the status line or the fields are being read. */
@@ -107,10 +101,10 @@ export class Http1Parser {
    * bytes after it are dropped.
    */
   push(bytes: Uint8Array, start: number, end: number): boolean {
-    let at = this.untouched && start < end ? this.begin(bytes, start, end) : start
+    if (start < end) this.untouched = false
+    let at = start
     while (at < end && this.state < COMPLETE)
       at = this.state < LENGTH_BODY ? this.text(bytes, at, end) : this.data(bytes, at, end)
-    this.whole = false
     if (this.state === COMPLETE) this.finish(at === end)
     return this.state !== FAILED
   }
@@ -120,19 +114,6 @@ export class Http1Parser {
     if (this.state !== CLOSE_BODY) return this.untouched
     this.finish(false)
     return true
-  }
-
-  /** Handles the first bytes of a response. Returns the offset after a head that the memo recognises, else `start`. */
-  private begin(bytes: Uint8Array, start: number, end: number): number {
-    const { memo } = this
-    this.untouched = false
-    this.whole = start === 0 && memo !== null
-    if (memo === null || start !== 0 || !memo.matches(bytes, end)) return start
-    this.head.copy(memo.head)
-    this.statusKnown()
-    if (this.collect) this.handler.onHeadLines(bytes, 0, withoutLineEnd(bytes, 0, memo.length - 1))
-    this.headComplete()
-    return memo.length
   }
 
   private finish(exact: boolean): void {
@@ -168,18 +149,17 @@ export class Http1Parser {
    */
   private fields(bytes: Uint8Array, start: number, end: number): number {
     let at = start
-    for (;;) {
-      const colon = nameEnd(bytes, at, end)
-      if (colon < 0) return at
-      let lineEnd = colon + 1
-      while (lineEnd < end && bytes[lineEnd]! >= SPACE) lineEnd++
-      if (lineEnd + 1 >= end || bytes[lineEnd] !== CR || bytes[lineEnd + 1] !== LF) return at
+    for (let colon = nameEnd(bytes, at, end); colon >= 0; colon = nameEnd(bytes, at, end)) {
+      const lineEnd = controlAt(bytes, colon + 1, end)
+      if (lineEnd + 1 >= end || bytes[lineEnd] !== CR || bytes[lineEnd + 1] !== LF) break
       this.headBytes += lineEnd + 2 - at
       if (this.headBytes > MAX_HEAD_BYTES) return this.fail(TOO_LARGE)
-      const problem = this.field(bytes, at, colon, lineEnd + 1)
+      const problem = this.head.readField(bytes, at, colon, lineEnd)
       if (problem !== null) return this.fail(problem)
       at = lineEnd + 2
     }
+    if (this.collect && at > start) this.handler.onHeadLines(bytes, start, at)
+    return at
   }
 
   /** Continues a line whose beginning was saved. */
@@ -212,7 +192,7 @@ export class Http1Parser {
   private findLineEnd(bytes: Uint8Array, start: number, end: number): number {
     let at = start
     for (;;) {
-      while (at < end && bytes[at]! >= SPACE) at++
+      at = controlAt(bytes, at, end)
       if (at === end) return INCOMPLETE
       const byte = bytes[at]!
       if (byte === LF) return at
@@ -241,7 +221,7 @@ export class Http1Parser {
     const end = withoutLineEnd(bytes, start, lineEnd)
     switch (this.state) {
       case FIELD:
-        return start === end ? this.endOfHead(bytes, lineEnd + 1) : this.field(bytes, start, colon, lineEnd)
+        return start === end ? this.endOfHead() : this.field(bytes, start, colon, lineEnd)
       case STATUS:
         return start === end ? null : this.statusLine(bytes, start, lineEnd)
       case CHUNK_SIZE:
@@ -259,13 +239,9 @@ export class Http1Parser {
     if (problem !== null) return problem
     this.state = FIELD
     if (this.head.status < 200) return null
-    this.statusKnown()
+    this.collect = this.handler.onStatus(this.head.status)
     if (this.collect) this.handler.onHeadLines(bytes, start, lineEnd + 1)
     return null
-  }
-
-  private statusKnown(): void {
-    this.collect = this.handler.onStatus(this.head.status)
   }
 
   private field(bytes: Uint8Array, start: number, colon: number, lineEnd: number): Text | null {
@@ -278,16 +254,13 @@ export class Http1Parser {
     let from = start
     while (isBlank(bytes[from]!)) from++
     if (from === start || !this.head.hasFields) return msg('httpFailure.header')
-    // A head with a folded line is not stored in the memo, because the joined head differs from the received bytes.
-    this.whole = false
     if (this.collect) this.handler.onFold(bytes, from, lineEnd + 1)
     return this.head.continueField(bytes, from, withoutLineEnd(bytes, from, lineEnd))
   }
 
-  private endOfHead(bytes: Uint8Array, behind: number): Text | null {
+  private endOfHead(): Text | null {
     if (!this.head.complete) return msg('httpFailure.contentLength')
     if (this.head.status < 200) return this.endOfInterim()
-    if (this.whole) this.memo?.remember(bytes, behind, this.head)
     this.headComplete()
     return null
   }
@@ -297,7 +270,6 @@ export class Http1Parser {
     if (++this.interim > MAX_INTERIM) return msg('httpFailure.interim')
     this.head.clear()
     this.headBytes = 0
-    this.whole = false
     this.state = STATUS
     return null
   }

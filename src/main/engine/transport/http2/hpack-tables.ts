@@ -104,11 +104,8 @@ function codeTable(): Uint32Array {
  * The code as a tree: the branches of node i are at 2i and 2i + 1. A positive value is the next node, −s − 1 is the
  * symbol s, and 0 is an invalid code.
  */
-let tree: Int16Array | null = null
-
 function codeTree(): Int16Array {
-  if (tree !== null) return tree
-  tree = new Int16Array(CODE_LENGTHS.length * 2)
+  const tree = new Int16Array(CODE_LENGTHS.length * 2)
   let nodes = 1
   for (const [symbol, code] of codeTable().entries()) {
     let node = 0
@@ -119,6 +116,37 @@ function codeTree(): Int16Array {
     tree[node * 2 + (code & 1)] = -symbol - 1
   }
   return tree
+}
+
+/** Parts of a step: the node that it leads to, and the symbol that it completes on the way, if any. */
+const NODE_MASK = 0xff
+const HAS_SYMBOL = 0x100
+/** The bits since the last symbol are valid padding: fewer than 8, and all ones. */
+const MAY_END = 0x200
+const SYMBOL_SHIFT = 16
+const INVALID = -1
+
+/**
+ * The step from each node of the tree for the next four bits, at 16 × node + bits. It completes at most one symbol,
+ * because the shortest codes have 5 bits. Computed on first use.
+ */
+let steps: Int32Array | null = null
+
+function stepTable(): Int32Array {
+  const tree = codeTree()
+  const padding = [0]
+  while (padding.length < 8) padding.push(tree[padding.at(-1)! * 2 + 1]!)
+  return new Int32Array((NODE_MASK + 1) * 16).map((_, index) => {
+    let node = index >> 4
+    let symbol = 0
+    for (let bit = 3; bit >= 0; bit--) {
+      const next = tree[node * 2 + ((index >> bit) & 1)]!
+      if (next === 0 || next === -END_OF_STRING - 1) return INVALID
+      if (next < 0) symbol = ((-next - 1) << SYMBOL_SHIFT) | HAS_SYMBOL
+      node = Math.max(0, next)
+    }
+    return symbol | (padding.includes(node) ? MAY_END : 0) | node
+  })
 }
 
 /** Number of bytes that {@link encodeHuffman} returns for a text. */
@@ -153,31 +181,21 @@ export function maxDecoded(length: number): number {
 }
 
 /**
- * Decodes `[start, end)` into `out`, which must hold {@link maxDecoded} bytes. Returns the length of the text, or −1
- * for an invalid code, an end-of-string symbol within the text, or wrong padding (§5.2).
+ * Decodes `[start, end)` into `out`, which must have room for {@link maxDecoded} bytes after `offset`. Returns the offset
+ * after the text, or −1 for an invalid code, an end-of-string symbol within the text, or wrong padding (§5.2).
  */
-export function decodeHuffman(bytes: Uint8Array, start: number, end: number, out: Uint8Array): number {
-  const branches = codeTree()
-  let length = 0
-  let node = 0
-  let pending = 0
-  let allOnes = true
+export function decodeHuffman(bytes: Uint8Array, start: number, end: number, out: Uint8Array, offset = 0): number {
+  const table = (steps ??= stepTable())
+  let to = offset
+  let step = MAY_END
   for (let at = start; at < end; at++) {
     const byte = bytes[at]!
-    for (let bit = 7; bit >= 0; bit--) {
-      const one = (byte >> bit) & 1
-      const next = branches[node * 2 + one]!
-      pending++
-      if (one === 0) allOnes = false
-      if (next > 0) node = next
-      else if (next === 0 || next === -END_OF_STRING - 1) return -1
-      else {
-        out[length++] = -next - 1
-        node = 0
-        pending = 0
-        allOnes = true
-      }
-    }
+    step = table[((step & NODE_MASK) << 4) | (byte >> 4)]!
+    if (step === INVALID) return -1
+    if ((step & HAS_SYMBOL) !== 0) out[to++] = step >> SYMBOL_SHIFT
+    step = table[((step & NODE_MASK) << 4) | (byte & 15)]!
+    if (step === INVALID) return -1
+    if ((step & HAS_SYMBOL) !== 0) out[to++] = step >> SYMBOL_SHIFT
   }
-  return pending < 8 && allOnes ? length : -1
+  return (step & MAY_END) === 0 ? -1 : to
 }

@@ -160,6 +160,18 @@ export class HpackReader {
     return coded ? decoded(this.bytes, start, this.at) : latin1(this.bytes, start, this.at)
   }
 
+  /** Reads a text into `out`. Returns the offset after it; −1 also if it may not fit. */
+  copyText(out: Uint8Array, offset: number): number {
+    const coded = this.at < this.end && this.peek >= 0x80
+    const length = this.textLength()
+    if (length < 0 || offset + maxDecoded(length) > out.length) return -1
+    const { bytes, at: start } = this
+    this.at += length
+    if (coded) return decodeHuffman(bytes, start, this.at, out, offset)
+    for (let i = 0; i < length; i++) out[offset + i] = bytes[start + i]!
+    return offset + length
+  }
+
   /** Skips these bytes, if they come next. */
   take(expected: Uint8Array): boolean {
     if (expected.length > this.end - this.at) return false

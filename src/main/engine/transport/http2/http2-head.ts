@@ -3,12 +3,9 @@ import { msg } from '../../../../shared/messages/en/lanes.ts'
 import { STATIC_TABLE } from './hpack-tables.ts'
 import { encodeHeaderBlock, HpackReader } from './hpack.ts'
 import type { HpackDecoder } from './hpack.ts'
+import { headText, NAME, OF_CONNECTION } from './head-text.ts'
 import { joinValues, SERVER_TIMING } from '../common/exchange-details.ts'
 
-/** Header fields about connections, which HTTP/2 forbids (RFC 9113 §8.2.2). */
-const OF_CONNECTION = new Set(['connection', 'keep-alive', 'proxy-connection', 'transfer-encoding', 'upgrade'])
-/** Characters allowed in field names, apart from pseudo-headers (RFC 9113 §8.2.1). */
-const NAME = /^[!#$%&'*+\-.^_`|~0-9a-z]+$/
 const FORBIDDEN_IN_VALUE = /[\0\r\n]/
 const STATUS = /^[1-9]\d\d$/
 const LENGTH = /^\d{1,15}$/
@@ -24,8 +21,7 @@ const STATUSES = STATIC_TABLE.slice(FIRST_STATUS - 1, LAST_STATUS).map(([, value
 
 /**
  * Reads the header blocks of a server. Usually only status, content length and Server-Timing are needed; other texts
- * are skipped. A block is decoded whole while the server uses a dynamic table, when the text of the head is needed, and
- * when something looks unusual.
+ * are skipped. A block is decoded whole while the server uses a dynamic table, and when something looks unusual.
  */
 export class Http2Head {
   status = 0
@@ -40,9 +36,6 @@ export class Http2Head {
   /** Fields of the current block, if it was decoded whole: name, value, name, value, … */
   private fields: string[] = []
   private readonly addField = (name: string, value: string): void => void this.fields.push(name, value)
-  /** The last block whose text was needed, and that text. */
-  private known: Buffer = Buffer.alloc(0)
-  private knownText: Buffer = Buffer.alloc(0)
 
   constructor(decoder: HpackDecoder) {
     this.decoder = decoder
@@ -68,15 +61,16 @@ export class Http2Head {
   }
 
   /**
-   * Formats the head just read like HTTP/1: `HTTP/2 200`, then the fields. Returns null on an error, see {@link error}.
+   * Formats the head just read like HTTP/1: `HTTP/2 200`, then the fields. The result is valid until the next head is
+   * read. Returns null on an error, see {@link error}.
    */
   text(bytes: Uint8Array, start: number, end: number): Buffer | null {
-    const stateless = this.decoder.stateless
-    if (stateless && this.known.length > 0 && this.known.compare(bytes, start, end) === 0) return this.knownText
-    if (this.fields.length === 0 && !(this.readWhole(bytes, start, end) && this.judge(true))) return null
-    this.knownText = this.format()
-    this.known = stateless ? Buffer.from(bytes.subarray(start, end)) : Buffer.alloc(0)
-    return this.knownText
+    if (this.fields.length === 0) {
+      this.reader.open(bytes, start, end)
+      const usual = headText(this.skimStatus(), this.reader)
+      if (usual !== null) return usual
+    }
+    return this.readFields(bytes, start, end) ? Buffer.from(`HTTP/2 ${this.status}\r\n${this.lines()}`, 'latin1') : null
   }
 
   /**
@@ -106,11 +100,7 @@ export class Http2Head {
     this.contentLength = -1
     this.serverTiming = ''
     this.error = null
-    this.fields = []
-  }
-
-  private format(): Buffer {
-    return Buffer.from(`HTTP/2 ${this.status}\r\n${this.lines()}`, 'latin1')
+    if (this.fields.length > 0) this.fields = []
   }
 
   private readWhole(bytes: Uint8Array, start: number, end: number): boolean {
@@ -182,7 +172,7 @@ export class Http2Head {
   private judgeField(name: string, value: string): Text | null {
     if (!NAME.test(name)) return msg('http2Failure.headerName')
     if (FORBIDDEN_IN_VALUE.test(value)) return msg('httpFailure.controlCharacter')
-    if (OF_CONNECTION.has(name)) return msg('http2Failure.connectionHeader')
+    if (OF_CONNECTION.includes(name)) return msg('http2Failure.connectionHeader')
     if (name === SERVER_TIMING) this.addTiming(value)
     if (name === 'content-length' && !this.lengthKnown(value))
       return LENGTH.test(value) ? msg('httpFailure.twoLengths') : msg('httpFailure.contentLength')
