@@ -95,10 +95,14 @@ export interface ScriptReply {
   statusText: string
   /** In the order of the response, with names as received. */
   headers: [name: string, value: string][]
-  /** Decoded, if the response was compressed. Null if the script does not need it. Replies may share these bytes. */
+  /** Whether there is a Set-Cookie header, from a host that knows it at a lower cost than all headers. */
+  setsCookies?: boolean
+  /** Decoded, if the response was compressed. Null if the script does not need it. */
   body: Uint8Array | null
   /** The body as UTF-8, from a host that has it at a lower cost than the bytes. */
   text?: string | undefined
+  /** The body will never be read, so that the host can use its memory again. */
+  dropBody?(): void
   protocol: 'HTTP/1.0' | 'HTTP/1.1' | 'HTTP/2.0'
   /** With the names of k6, such as `tls1.3`. Undefined without TLS or without a response. */
   tls?: { version: string; cipherSuite: string } | undefined

@@ -1,5 +1,6 @@
 /** A symbol, so that scripts do not see the method. */
 export const MAKE_FIELDS_OWN: unique symbol = Symbol('make fields own')
+export const DROP_BODY: unique symbol = Symbol('drop body')
 
 /**
  * An object whose fields are getters of its class, because most of them are never read. In k6 they are ordinary
@@ -7,6 +8,8 @@ export const MAKE_FIELDS_OWN: unique symbol = Symbol('make fields own')
  */
 export abstract class LazyFields {
   abstract [MAKE_FIELDS_OWN](): void
+
+  [DROP_BODY](): void {}
 
   hasOwnProperty(name: PropertyKey): boolean {
     this[MAKE_FIELDS_OWN]()
@@ -22,6 +25,12 @@ export abstract class LazyFields {
 /** Returns the value, with its fields as ordinary properties. */
 export function withOwnFields(value: unknown): unknown {
   if (value instanceof LazyFields) value[MAKE_FIELDS_OWN]()
+  return value
+}
+
+/** Returns a response whose body the script cannot read (`compile/unread-bodies.ts`), after freeing that body. */
+export function withoutBody(value: unknown): unknown {
+  if (value instanceof LazyFields) value[DROP_BODY]()
   return value
 }
 

@@ -3,7 +3,7 @@ import type { ScriptReply } from '../../script/host.ts'
 import { utf8Of } from '../request/variable-places.ts'
 import type { Failure } from '../transport/common/failure.ts'
 import { statusText } from '../transport/common/response-head.ts'
-import { keepBody, type KeptBody } from './kept-body.ts'
+import { bytesOf, dropBody, type KeptBody } from './kept-body.ts'
 
 /** How long it took to open the connection of a request, ms. */
 export interface OpeningTimes {
@@ -65,86 +65,70 @@ const REASONS_OF_K6: Readonly<Record<number, string>> = {
 
 const STATUS_LINE = /^HTTP\/(\S+) \d{3} ?([^\r\n]*)/
 
-/** The head of a response. Responses with the same head share it, so that it is read only once. */
-export class ResponseHead {
-  private readonly bytes: Buffer
-  private read: { statusLine: string; fields: ScriptReply['headers'] } | null = null
+const SET_COOKIE = /\nset-cookie:/i
 
-  /** @param bytes as received; copied, because the lane uses them again. Empty without a response. */
-  constructor(bytes: Buffer) {
-    this.bytes = Buffer.from(bytes)
-  }
-
-  equals(bytes: Buffer): boolean {
-    return this.bytes.equals(bytes)
-  }
-
-  get statusLine(): string {
-    return this.content.statusLine
-  }
-
-  get fields(): ScriptReply['headers'] {
-    return this.content.fields
-  }
-
-  private get content(): { statusLine: string; fields: ScriptReply['headers'] } {
-    return (this.read ??= contentOf(this.bytes.toString('latin1')))
-  }
-}
-
-const NO_HEAD = new ResponseHead(Buffer.alloc(0))
-
-function contentOf(head: string): { statusLine: string; fields: ScriptReply['headers'] } {
-  const [statusLine = '', ...lines] = head.split('\n')
+function fieldsOf(head: string): ScriptReply['headers'] {
+  const isAscii = utf8Of(head) === head
   const fields: ScriptReply['headers'] = []
-  for (const line of lines) {
-    const colon = line.indexOf(':')
-    if (colon > 0) fields.push([line.slice(0, colon), utf8Of(line.slice(colon + 1).trim())])
+  for (let end = head.indexOf('\n'); end >= 0;) {
+    const start = end + 1
+    end = head.indexOf('\n', start)
+    const colon = head.indexOf(':', start)
+    const lineEnd = end < 0 ? head.length : end
+    if (colon <= start || colon > lineEnd) continue
+    const value = head.slice(colon + 1, lineEnd)
+    fields.push([head.slice(start, colon), (isAscii ? value : utf8Of(value)).trim()])
   }
-  return { statusLine, fields }
+  return fields
 }
 
 /** The reply to a script. Most scripts look only at the status, so the rest is computed when it is needed. */
 export class Reply implements ScriptReply {
   readonly status: number
   readonly error: Failure | null
-  private readonly kept: KeptBody | null
-  private readonly head: ResponseHead
+  private kept: KeptBody | null
+  private readonly head: string
+  private fields: ScriptReply['headers'] | null = null
   private readonly times: ReplyTimes
   private readonly origin: Origin
 
-  /** @param head null without a response. @param body is copied. */
+  /** @param head one character per byte; empty without a response. */
   constructor(
     status: number,
-    head: ResponseHead | null,
-    body: Buffer | null,
+    head: string,
+    body: KeptBody | null,
     error: Failure | null,
     times: ReplyTimes,
     origin: Origin,
   ) {
     this.status = status
-    this.head = head ?? NO_HEAD
-    this.kept = body === null ? null : keepBody(body)
+    this.head = head
+    this.kept = body
     this.error = error
     this.times = times
     this.origin = origin
   }
 
   get body(): Uint8Array | null {
-    return typeof this.kept === 'string' ? Buffer.from(this.kept) : this.kept
+    return this.kept === null ? null : bytesOf(this.kept)
   }
 
   get text(): string | undefined {
     return this.kept?.toString()
   }
 
+  dropBody(): void {
+    dropBody(this.kept)
+    this.kept = null
+  }
+
   get statusText(): string {
     if (this.protocol === 'HTTP/2.0') return REASONS_OF_K6[this.status] ?? statusText(this.status).slice('200 '.length)
-    return STATUS_LINE.exec(this.head.statusLine)?.[2] ?? ''
+    return STATUS_LINE.exec(this.head)?.[2] ?? ''
   }
 
   get protocol(): ScriptReply['protocol'] {
-    return protocolOf(this.head.statusLine)
+    return protocolOf(this.head)
   }
 
   get tls(): ScriptReply['tls'] {
@@ -152,7 +136,11 @@ export class Reply implements ScriptReply {
   }
 
   get headers(): [name: string, value: string][] {
-    return this.head.fields
+    return (this.fields ??= fieldsOf(this.head))
+  }
+
+  get setsCookies(): boolean {
+    return SET_COOKIE.test(this.head)
   }
 
   get timings(): ScriptReply['timings'] {

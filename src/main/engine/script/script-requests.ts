@@ -9,10 +9,11 @@ import type { CompiledRequest, RequestSource } from '../transport/common/compile
 import { withTimeout } from '../transport/common/failure.ts'
 import type { Failure } from '../transport/common/failure.ts'
 import { WARM_LIMIT_MS, type Lane, type LaneSink } from '../transport/common/lane.ts'
+import { keepBody } from './kept-body.ts'
 import { nameOfRequest, shortName } from './request-name.ts'
 import { compiledOf, flawOfMethod, textOfHeaders, textOfRequest } from './request-text.ts'
 import type { HeaderText } from './request-text.ts'
-import { KEPT_CONNECTION, Reply, ResponseHead } from './script-reply.ts'
+import { KEPT_CONNECTION, Reply } from './script-reply.ts'
 import type { ReplyTimes } from './script-reply.ts'
 import { MAX_BODY_BYTES, ScriptTargets } from './script-targets.ts'
 import type { KnownUrl, ScriptTarget, ScriptTargetsParts } from './script-targets.ts'
@@ -243,20 +244,21 @@ export class ScriptRequests<
     exchange.headAt = headAt
     exchange.endedAt = now
     exchange.received = bytes
+    const headText = head?.toString('latin1') ?? ''
     let content = request.needsBody ? body : null
     if (content !== null && content.length > 0) {
       const response = this.#response
       response.head = head
       response.body = content
-      const wrong = this.#decoder.decode(response)
+      const wrong = this.#decoder.decode(response, headText)
       if (wrong !== null) return this.#fail(exchange, { kind: 'protocol', message: wrong }, now)
       content = response.body
       if (content.length === MAX_BODY_BYTES)
         this.#log('warn', `${exchange.name}: a script gets only the first ${MAX_BODY_BYTES / 2 ** 20} MiB of a body.`)
     }
     this.#sink.responded(exchange, status, head, body)
-    if (head !== null && target!.head?.equals(head) !== true) target!.head = new ResponseHead(head)
-    const reply = new Reply(status, target!.head, content, null, timesOf(exchange), target!)
+    const kept = content === null ? null : keepBody(content, content !== body)
+    const reply = new Reply(status, headText, kept, null, timesOf(exchange), target!)
     const { resolve, user } = exchange
     this.#release(exchange)
     if (user?.isCancelled !== true) resolve(reply)
@@ -275,7 +277,7 @@ export class ScriptRequests<
     this.#sink.failed(exchange, failure)
     this.#release(exchange)
     if (user?.isCancelled === true) return
-    resolve(new Reply(0, null, null, failure, timesOf(exchange), target ?? { address: '', port: 0 }))
+    resolve(new Reply(0, '', null, failure, timesOf(exchange), target ?? { address: '', port: 0 }))
   }
 
   #cancel(exchange: ScriptExchange<User>): void {

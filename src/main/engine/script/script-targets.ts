@@ -13,7 +13,7 @@ import { checkPermission, hostForbidden } from '../transport/common/permission.t
 import { closeSurplus } from '../transport/common/surplus-lanes.ts'
 import { loadLane } from '../transport/load-lane.ts'
 import type { RequestTarget } from './request-text.ts'
-import { tlsOf, type Origin, type ResponseHead } from './script-reply.ts'
+import { tlsOf, type Origin } from './script-reply.ts'
 import { inBackground } from './in-background.ts'
 import { connectionScopeOf } from '../../core/task/running/connection-scope.ts'
 import type { UserConnections } from '../transport/common/user-connections.ts'
@@ -30,8 +30,6 @@ export interface ScriptTarget extends RequestTarget, Origin {
   lane: Lane | null
   /** Why nothing can be sent to it. */
   failure: Failure | null
-  /** Head of the last response, reused while responses have the same head. */
-  head: ResponseHead | null
   /** Slots of the requests that wait for the lane. */
   waiting: number[]
 }
@@ -130,7 +128,6 @@ export class ScriptTargets {
       request: null,
       lane: null,
       failure: null,
-      head: null,
       tls: undefined,
       waiting: [],
     }

@@ -4,6 +4,7 @@ import { globalVariables } from './print-globals.ts'
 import { printModule, type Positions } from './print-module.ts'
 import { scriptWork } from './script-work.ts'
 import { computesRequire, loadModules } from './source-module.ts'
+import { unreadRequests } from './unread-bodies.ts'
 import { findWaits } from './waits.ts'
 
 /**
@@ -18,8 +19,9 @@ export function compileScript(entry: string, source: ScriptSource): CompiledScri
   const builtIn = modules.flatMap(({ imports }) => [...imports.values()].filter((one) => typeof one === 'string'))
   const positions: Positions = new Map([...modules, ...new Set(builtIn)].map((module, position) => [module, position]))
   const variables = globalVariables(modules)
+  const unread = unreadRequests(modules)
   return {
-    modules: modules.map((module) => printModule(module, waits, positions, variables)),
+    modules: modules.map((module) => printModule(module, waits, positions, variables, unread)),
     unloadable: Object.fromEntries(unloadable),
     computesRequire: modules.some(computesRequire),
     missingExports: missingExports(modules),

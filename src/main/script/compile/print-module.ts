@@ -1,4 +1,4 @@
-import type { ExportDefaultDeclaration, Identifier } from 'acorn'
+import type { AnyNode, ExportDefaultDeclaration, Identifier } from 'acorn'
 import MagicString from 'magic-string'
 import type { CompiledModule } from './compiled-script.ts'
 import { exportsOf, importedBy, openExportsOf, problemOfImport, type Imported } from './link-modules.ts'
@@ -8,6 +8,7 @@ import { printFirstIteration, printGlobals, replaceName } from './print-globals.
 import { printWaits } from './print-waits.ts'
 import { isTypeScript, type SourceModule } from './source-module.ts'
 import { lineBreaksIn, visitAll } from './syntax-tree.ts'
+import { wrap } from './text-edits.ts'
 import type { Waits } from './waits.ts'
 
 /** The index of each module in `$modules`: the files, then the built-in modules. */
@@ -22,6 +23,7 @@ export function printModule(
   waits: Waits,
   positions: Positions,
   globalVariables: ReadonlySet<string>,
+  unread: ReadonlySet<AnyNode>,
 ): CompiledModule {
   const code = new MagicString(module.text)
   const [before, after] = aroundModule(module, waits.functions.has(module.program), positions)
@@ -29,7 +31,7 @@ export function printModule(
   if (module.text.startsWith('#!')) code.update(0, 2, '//')
   printImportedNames(code, module, positions)
   const globals = printGlobals(code, module, globalVariables)
-  printExpressions(code, module, waits)
+  printExpressions(code, module, waits, unread)
   removeExports(code, module)
   for (const position of module.missingSemicolons) code.appendLeft(position, ';')
 
@@ -85,11 +87,12 @@ function needsAwait(module: SourceModule): boolean {
 }
 
 /** Edits outer expressions before inner ones, because several can start or end at the same position. */
-function printExpressions(code: MagicString, module: SourceModule, waits: Waits): void {
+function printExpressions(code: MagicString, module: SourceModule, waits: Waits, unread: ReadonlySet<AnyNode>): void {
   const copied = new Set(copiedValues(module.nodes))
   for (const node of module.nodes) {
     // `withOwnFields()` comes first, because it must enclose an `await` of the same expression.
     if (copied.has(node)) printCopy(code, node)
+    if (unread.has(node)) wrap(code, node, ' $support.withoutBody(', ')')
     printWaits(code, node, module, waits)
     printFirstIteration(code, node)
   }

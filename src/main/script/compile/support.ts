@@ -1,6 +1,6 @@
 /** What compiled code calls as `$support`. */
 
-export { withOwnFields } from '../lazy-fields.ts'
+export { withoutBody, withOwnFields } from '../lazy-fields.ts'
 export { awaiting } from '../waiting/callbacks.ts'
 export { assigned, constructed, expectNoWait, inherited, isWaiting } from '../waiting/current-wait.ts'
 export { Frame } from '../waiting/frame.ts'

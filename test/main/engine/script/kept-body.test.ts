@@ -1,29 +1,82 @@
-import { expect, test } from 'vitest'
-import { keepBody } from '../../../../src/main/engine/script/kept-body.ts'
+import { randomBytes } from 'node:crypto'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+import { beforeEach, expect, test } from 'vitest'
+import { bytesOf, dropBody, keepBody, type KeptBody } from '../../../../src/main/engine/script/kept-body.ts'
+import { CollectorPool } from '../../../../src/main/engine/transport/common/response-collector.ts'
+
+const pool = new CollectorPool(2 ** 24)
+
+/** Keeps a body as a lane delivers it. Also returns the memory in which it has arrived. */
+function receive(bytes: Buffer): { kept: KeptBody; memory: ArrayBufferLike } {
+  const collector = pool.acquire()
+  collector.addBody(bytes, 0, bytes.length)
+  const received = { kept: keepBody(collector.body, false), memory: collector.body.buffer }
+  pool.release(collector)
+  return received
+}
+
+const LARGE = Buffer.alloc(200_001, 'abcdefg')
+
+// The first body tells the size of the next ones.
+beforeEach(() => dropBody(receive(LARGE).kept))
 
 test.each([
   ['ASCII', Buffer.from('abc')],
   ['UTF-8', Buffer.from('张三')],
   ['bytes that are not UTF-8', Buffer.from([0xff, 0x80])],
-  ['many bytes', Buffer.alloc(200_001, 'abcdefg')],
-])('a body with %s stays the same when the lane reuses its buffer', (_, bytes) => {
-  const lent = Buffer.from(bytes)
-  const kept = keepBody(lent)
-  lent.fill(0)
-  expect(Buffer.from(kept).equals(bytes)).toBe(true)
+  ['much ASCII', LARGE],
+  ['much UTF-8 after a byte order mark', Buffer.from(`\ufeff${'张三'.repeat(40_000)}`)],
+  ['many bytes that are not UTF-8', randomBytes(200_000)],
+])('a body with %s stays the same while others arrive, however it is read', (_, bytes) => {
+  const readers = [
+    (kept: KeptBody) => kept.toString() === bytes.toString(),
+    (kept: KeptBody) => bytesOf(kept).equals(bytes),
+  ]
+  for (const reads of [readers, readers.toReversed()]) {
+    const { kept } = receive(bytes)
+    for (const isRight of [...reads, ...reads]) {
+      receive(Buffer.alloc(bytes.length))
+      expect(isRight(kept)).toBe(true)
+    }
+  }
 })
 
-test('large bodies share a copy only if all their bytes are equal', () => {
-  const bytes = Buffer.alloc(100_000, 'a')
-  const first = keepBody(bytes)
-  expect(keepBody(bytes) === first).toBe(true)
-  const changed = keepBody(bytes.fill('b', 99_999))
-  expect([first, changed].map((body) => body.toString().at(-1))).toEqual(['a', 'b'])
+test.each([
+  ['read as text', String],
+  ['read as bytes', bytesOf],
+  ['dropped', dropBody],
+])('the buffer of a large body is used again once the body is %s', (_, use) => {
+  const first = receive(LARGE)
+  expect(receive(LARGE).memory === first.memory).toBe(false)
+  use(first.kept)
+  use(first.kept)
+  expect([receive(LARGE), receive(LARGE)].map(({ memory }) => memory === first.memory)).toEqual([true, false])
 })
 
-test('a copy is forgotten after 16 MB of other bodies', () => {
-  const bytes = Buffer.alloc(100_000, 'c')
-  const first = keepBody(bytes)
-  keepBody(Buffer.alloc(16 * 2 ** 20))
-  expect(keepBody(bytes) === first).toBe(false)
+test('the buffer of an unread body is used again when the script can no longer reach the body', async () => {
+  setFlagsFromString('--expose-gc')
+  const collectGarbage = runInNewContext('gc') as () => void
+  const lost = receive(LARGE).memory
+  // Held, so that each of them takes another spare buffer.
+  const later: ReturnType<typeof receive>[] = []
+  for (let round = 0; round < 10 && !later.some(({ memory }) => memory === lost); round++) {
+    await nextTurn()
+    collectGarbage()
+    await nextTurn()
+    later.push(...Array.from({ length: 50 }, () => receive(LARGE)))
+  }
+  expect(later.some(({ memory }) => memory === lost)).toBe(true)
+})
+
+test('a body does not hold a buffer that is much larger than itself', () => {
+  receive(Buffer.alloc(2 ** 23))
+  const { kept, memory } = receive(LARGE)
+  expect(memory.byteLength).toBe(2 ** 23)
+  expect(Buffer.isBuffer(kept) && kept.buffer.byteLength).toBe(LARGE.length)
+})
+
+test('a large body is copied from any other buffer, unless it is its own', () => {
+  expect([true, false].map((isOwn) => keepBody(LARGE, isOwn) === LARGE)).toEqual([true, false])
 })

@@ -12,6 +12,8 @@ test('the buffer of a large body is used again, but never for two responses at o
     for (let i = 0; i < 100; i++) collector.addBody(Buffer.alloc(10_000, letter), 0, 10_000)
     return collector
   }
+  // The first body tells the size of the next ones.
+  pool.release(collect('a'))
   const first = collect('a')
   const { buffer } = first.body
   pool.release(first)
@@ -24,6 +26,8 @@ test('the buffer of a large body is used again, but never for two responses at o
 test('buffers are kept only up to the limit', () => {
   const spare = new SpareBuffers(10)
   const buffers = [spare.take(6), spare.take(6)]
-  for (const buffer of buffers) spare.giveBack(buffer)
-  expect([spare.take(6), spare.take(6)].map((buffer) => buffers.indexOf(buffer))).toEqual([0, -1])
+  for (const buffer of buffers) spare.release(buffer.buffer)
+  expect(
+    [spare.take(6), spare.take(6)].map((buffer) => buffers.findIndex((one) => one.buffer === buffer.buffer)),
+  ).toEqual([1, -1])
 })

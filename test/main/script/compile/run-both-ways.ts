@@ -37,7 +37,11 @@ export function runAsWritten(script, options = {}) {
   const builtIn = modules.flatMap(({ imports }) => [...imports.values()].filter((one) => typeof one === 'string'))
   const positions = new Map([...modules, ...new Set(builtIn)].map((module, position) => [module, position]))
   const waits = findWaits([])
-  return run({ modules: modules.map((module) => printModule(module, waits, positions, new Set())) }, false, options)
+  return run(
+    { modules: modules.map((module) => printModule(module, waits, positions, new Set(), new Set())) },
+    false,
+    options,
+  )
 }
 
 async function run(compiled, isAsync, { iterations = 2, seed = 1 }) {

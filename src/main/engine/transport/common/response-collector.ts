@@ -1,4 +1,4 @@
-import { SpareBuffers } from './spare-buffers.ts'
+import { LARGE_BYTES, largeBuffers, roundedSize } from './spare-buffers.ts'
 
 /** Limit of a collected head, bytes. The parsers accept no larger one. */
 export const MAX_COLLECTED_HEAD = 65_536
@@ -7,10 +7,10 @@ const SPACE = Buffer.from(' ')
 const LINE_END = Buffer.from('\r\n')
 const FIRST_HEAD_BYTES = 2048
 const FIRST_BODY_BYTES = 4096
-const KEPT_BODY_BYTES = 262_144
 const KEPT_COLLECTORS = 64
-/** Buffers for bodies above `KEPT_BODY_BYTES`, for all lanes of a thread. */
-const largeBuffers = new SpareBuffers(64 * 2 ** 20)
+
+/** Length of the last large body. The next one is likely to be similar, and then fits its first buffer. */
+let lastLarge = 0
 
 /**
  * Collects head and body of one response up to their limits. Reused, so the returned views are valid only until it is
@@ -69,10 +69,10 @@ export class ResponseCollector {
   }
 
   clear(): void {
+    if (this.bodyLength > LARGE_BYTES) lastLarge = this.bodyLength
     this.headLength = 0
     this.bodyLength = 0
-    if (this.bodyBytes !== this.ownBytes) largeBuffers.giveBack(this.bodyBytes)
-    this.bodyBytes = this.ownBytes
+    this.giveBack()
   }
 
   private growHead(needed: number): void {
@@ -83,10 +83,25 @@ export class ResponseCollector {
 
   private reserve(needed: number): void {
     if (needed <= this.bodyBytes.length) return
-    const size = Math.min(this.maxBodyBytes, Math.max(FIRST_BODY_BYTES, 2 ** Math.ceil(Math.log2(needed))))
-    const larger = size > KEPT_BODY_BYTES ? largeBuffers.take(size) : (this.ownBytes = Buffer.allocUnsafeSlow(size))
+    const larger = needed > LARGE_BYTES ? this.borrow(needed) : this.allocate(needed)
     this.bodyBytes.copy(larger, 0, 0, this.bodyLength)
+    this.giveBack()
+    if (needed <= LARGE_BYTES) this.ownBytes = larger
     this.bodyBytes = larger
+  }
+
+  private allocate(needed: number): Buffer {
+    const size = Math.max(FIRST_BODY_BYTES, 2 ** Math.ceil(Math.log2(needed)))
+    return Buffer.allocUnsafeSlow(Math.min(this.maxBodyBytes, size))
+  }
+
+  private borrow(needed: number): Buffer {
+    return largeBuffers.take(Math.min(this.maxBodyBytes, roundedSize(needed <= lastLarge ? lastLarge : needed * 1.5)))
+  }
+
+  private giveBack(): void {
+    if (this.bodyBytes !== this.ownBytes) largeBuffers.release(this.bodyBytes.buffer)
+    this.bodyBytes = this.ownBytes
   }
 }
 

@@ -1,7 +1,7 @@
 import { findHeader } from '../../../../shared/task/request/header-name.ts'
 import type { HtmlSelection, HttpResponse, UserContext } from '../../user-context.ts'
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
-import { allowAssignments, LazyFields, MAKE_FIELDS_OWN } from '../../lazy-fields.ts'
+import { allowAssignments, DROP_BODY, LazyFields, MAKE_FIELDS_OWN } from '../../lazy-fields.ts'
 import { responseCookies, type ResponseCookie } from './cookies.ts'
 import { errorCodeOf, errorTextOf, UnsentReply } from './failures.ts'
 import type { ResponseType } from '../user/http-settings.ts'
@@ -212,6 +212,10 @@ export class Response extends LazyFields implements HttpResponse {
     const methods = (['clickLink', 'html', 'json', 'submitForm'] as const).map((name) => [name, this[name]] as const)
     for (const [name, value] of [...Object.entries({ ...this.toJSON(), url }), ...methods] as [string, unknown][])
       Object.defineProperty(this, name, { value, enumerable: true, writable: true, configurable: true })
+  }
+
+  override [DROP_BODY](): void {
+    this.#reply.dropBody?.()
   }
 
   #element(selector: string): HtmlSelection {

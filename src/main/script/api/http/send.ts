@@ -48,10 +48,10 @@ export async function send(
 }
 
 /** Whether the reply needs no further handling: no redirect, 401, error or cookie. True for most. */
-function isFinal({ status, headers, error }: ScriptReply): boolean {
+function isFinal(reply: ScriptReply): boolean {
+  const { status, error } = reply
   if ((status >= 300 && status < 400) || status === 401 || error !== null) return false
-  for (const header of headers) if (isSetCookie(header[0])) return false
-  return true
+  return !(reply.setsCookies ?? reply.headers.some(([name]) => isSetCookie(name)))
 }
 
 /** Stores cookies, follows redirects and authenticates. */
