@@ -10,7 +10,7 @@ export interface Certificate {
 }
 
 export interface Certificates {
-  /** The authority that signed all of the following except `selfSigned`. */
+  /** The authority that signed all of the following except `selfSigned` and `belowIntermediate`. */
   ca: string
   /** For localhost, 127.0.0.1 and ::1. */
   good: Certificate
@@ -22,6 +22,10 @@ export interface Certificates {
   wrongHost: Certificate
   /** For localhost, signed by itself. */
   selfSigned: Certificate
+  /** The certificate of an authority between `ca` and `belowIntermediate`. */
+  intermediate: string
+  /** Like `good`, but valid only together with `intermediate`. */
+  belowIntermediate: Certificate
   /** A client certificate. */
   client: Certificate
 }
@@ -68,6 +72,8 @@ function make(): Certificates {
       expired: signed(folder, 'expired', LOCAL, ['-startdate', '20190101000000Z', '-enddate', '20200101000000Z']),
       wrongHost: signed(folder, 'other', 'DNS:other.example'),
       selfSigned: selfSigned(folder, 'lonely', `subjectAltName=${LOCAL}`),
+      intermediate: issued(folder, 'middle', 'basicConstraints=critical,CA:TRUE', 'ca').cert,
+      belowIntermediate: issued(folder, 'below', `subjectAltName=${LOCAL}`, 'middle'),
       client: signed(folder, 'client', 'DNS:client.example'),
     }
   } finally {
@@ -92,7 +98,11 @@ function selfSigned(folder: string, name: string, extension: string): Certificat
   return read(folder, name)
 }
 
-function signed(folder: string, name: string, subjectAltName: string, dates = ['-days', '30']): Certificate {
+function signed(folder: string, name: string, subjectAltName: string, dates?: string[]): Certificate {
+  return issued(folder, name, `subjectAltName=${subjectAltName}`, 'ca', dates)
+}
+
+function issued(folder: string, name: string, extension: string, issuer: string, dates = ['-days', '30']): Certificate {
   openssl(folder, [
     'req',
     ...newKey(name),
@@ -101,7 +111,7 @@ function signed(folder: string, name: string, subjectAltName: string, dates = ['
     '-subj',
     `/CN=${name}`,
     '-addext',
-    `subjectAltName=${subjectAltName}`,
+    extension,
     '-out',
     `${name}.csr`,
   ])
@@ -112,9 +122,9 @@ function signed(folder: string, name: string, subjectAltName: string, dates = ['
     '-config',
     'ca.cnf',
     '-cert',
-    'ca.pem',
+    `${issuer}.pem`,
     '-keyfile',
-    'ca.key',
+    `${issuer}.key`,
     ...dates,
     '-in',
     `${name}.csr`,

@@ -1,3 +1,4 @@
+import type { KeyExchangeGroup } from './key-exchange.ts'
 import type { FlowAction } from './flow-action.ts'
 import type { Translatable } from '../messages/message.ts'
 import type { Problem } from '../errors.ts'
@@ -198,6 +199,8 @@ export interface TransportSpec {
   connectionScope?: 'shared' | 'user' | 'iteration'
   /** New connections of a virtual user resume its TLS session. By default each has a full handshake. */
   tlsResumption?: boolean
+  /** The groups that a TLS handshake offers for its key exchange, the preferred one first. Default: as in a browser. */
+  keyExchange?: KeyExchangeGroup[]
   /** Accept any server certificate. */
   insecure: boolean
   /** Follow redirects, at most 10. */

@@ -21,6 +21,7 @@ test.each([
   ['--proxy http://proxy.test:3128', { proxy: 'http://proxy.test:3128' }],
   ['--resolve a:443:127.0.0.1 --resolve b:443:127.0.0.2', { resolve: ['a:443:127.0.0.1', 'b:443:127.0.0.2'] }],
   ['--connect-to a:443:b:8443 -k --sni c', { connectTo: ['a:443:b:8443'], insecure: true, sni: 'c' }],
+  ['--key-exchange X25519 --key-exchange P-256', { keyExchange: ['X25519', 'P-256'] }],
 ])('"%s" sets its fields, and these give the same flags again', (line, transport) => {
   const words = line.split(' ').filter(Boolean)
   expect(transportOfFlags(addRunFlags(new Command()).parse(words, { from: 'user' }).opts())).toEqual(transport)

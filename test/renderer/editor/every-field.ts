@@ -77,6 +77,7 @@ const workload = {
     connectionAge: '30s',
     connectionScope: 'iteration',
     tlsResumption: true,
+    keyExchange: ['X25519', 'P-256'],
     insecure: true,
     follow: true,
     proxy: 'http://proxy.test:3128',

@@ -67,10 +67,11 @@ function targetOf(from: CompiledRequest, url: URL): CompiledRequest {
   const proxy = from.proxies === undefined ? from.proxy : proxyTo(from.proxies, host, port)
   const to = { ...from, secure, host, port, http2, proxy, path: url.pathname + url.search }
   if (keyOf(to) === keyOf(from)) return to
-  const { rejectUnauthorized, ca } = from.tls ?? from.trust ?? { rejectUnauthorized: true, ca: undefined }
+  const { rejectUnauthorized, ca, keyExchange } = from.tls ?? from.trust ?? { rejectUnauthorized: true, ca: undefined }
+  const trust = { rejectUnauthorized, ca, ...(keyExchange && { keyExchange }) }
   return {
     ...to,
-    tls: secure ? { rejectUnauthorized, ca, servername: serverNameOf(host), cert: undefined, key: undefined } : null,
-    trust: { rejectUnauthorized, ca },
+    tls: secure ? { ...trust, servername: serverNameOf(host), cert: undefined, key: undefined } : null,
+    trust,
   }
 }

@@ -55,9 +55,9 @@ export async function fetchToken(spec: TaskSpec, auth: OAuth2Spec, watch?: Token
   return { text, lifetimeMs: Number(seconds) > 0 ? Number(seconds) * 1000 : null }
 }
 
-/** The request for a token as a task. SNI is left out, because it names the target of the load. */
+/** The request for a token as a task. SNI and key exchange are left out, because they are meant for the target of the load. */
 function tokenTask(spec: TaskSpec, auth: OAuth2Spec): TaskSpec {
-  const { sni: _sni, ...transport } = spec.transport
+  const { sni: _sni, keyExchange: _groups, ...transport } = spec.transport
   const [id, secret, scope, audience] = [auth.clientId, auth.clientSecret, auth.scope, auth.audience].map((text) =>
     text === undefined ? undefined : (constantText(text, spec) ?? ''),
   )

@@ -18,18 +18,22 @@ export function connectionOf(
   const { proxy, noProxy } = transport
   return {
     tls: secure ? tlsOf(spec, host) : null,
-    trust: { rejectUnauthorized: !transport.insecure, ca: transport.cacert },
+    trust: trustOf(transport),
     proxy: proxyTo(transport, host, port),
     ...(noProxy === undefined || proxy === undefined ? {} : { proxies: { proxy, noProxy } }),
     ...routesOf(transport),
   }
 }
 
+/** The settings that apply to every server, also after a redirect. */
+function trustOf({ insecure, cacert, keyExchange }: TransportSpec): NonNullable<CompiledRequest['trust']> {
+  return { rejectUnauthorized: !insecure, ca: cacert, ...(keyExchange && { keyExchange }) }
+}
+
 function tlsOf({ transport, vars = {}, env = {} }: TaskSpec, host: string): NonNullable<CompiledRequest['tls']> {
   return {
     servername: transport.sni ?? serverNameOf(host),
-    rejectUnauthorized: !transport.insecure,
-    ca: transport.cacert,
+    ...trustOf(transport),
     cert: transport.cert,
     key: transport.key,
     ...(transport.pfx === undefined ? {} : { pfx: transport.pfx }),

@@ -126,7 +126,7 @@ function ofConnections(spec: TaskSpec, flags: RunFlags): Found {
   return [
     isScript && ifGiven(flags, ['follow'], msg('flags.scriptRedirects')),
     neverUsesTls(spec) &&
-      ifGiven(flags, ['insecure', 'sni', 'cacert', 'cert', 'key', 'tlsResumption'], msg('flags.noTls')),
+      ifGiven(flags, ['insecure', 'sni', 'cacert', 'cert', 'key', 'tlsResumption', 'keyExchange'], msg('flags.noTls')),
     flags.proxy === 'env' &&
       (isScript || protocolOf(spec.request.url) !== 'http') &&
       problem(

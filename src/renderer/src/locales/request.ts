@@ -127,6 +127,8 @@ export const requestText = {
     en: 'As in a browser: later connections of a user skip the full handshake.',
     'zh-CN': '与浏览器一致：同一用户的后续连接无需完整握手。',
   },
+  'transport.keyExchange': { en: 'Key exchange', 'zh-CN': '密钥交换' },
+  'transport.keyExchangeNone': { en: 'as in a browser; e.g. X25519', 'zh-CN': '与浏览器一致；例如 X25519' },
   'transport.sni': { en: 'Server name (SNI)', 'zh-CN': '服务器名称（SNI）' },
   'transport.sniNone': { en: 'host of the URL', 'zh-CN': 'URL 中的主机' },
   'pem.set': { en: '1 certificate | {n} certificates', 'zh-CN': '{n} 个证书' },

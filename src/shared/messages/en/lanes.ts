@@ -91,6 +91,8 @@ export const lanes = {
   'tls.checkPassphrase': 'Check {ways}',
   'tls.keyWrong': 'The key does not belong to the client certificate.',
   'tls.giveMatchingKey': 'Give the private key of this certificate.',
+  'tls.groupMissing': 'The TLS library of this installation ({library}) lacks the key exchange {group}.',
+  'tls.groupsAvailable': 'In transport.keyExchange or --key-exchange, use only {groups}.',
   'tls.unusable': 'The TLS certificate or key cannot be used: {reason}',
   'tls.pemExpected': 'cert, key and cacert must be PEM text, and the key must belong to the certificate.',
   'socket.hostNotFound': 'host name not found',
@@ -121,7 +123,8 @@ export const lanes = {
   'handshake.version': 'the server supports neither TLS 1.2 nor TLS 1.3',
   'handshake.needsCertificate': 'the server requires a client certificate',
   'handshake.certificateRefused': 'the server refused the client certificate, or none was sent',
-  'handshake.refused': 'the server refused the TLS handshake; it may require a client certificate or other ciphers',
+  'handshake.refused':
+    'the server refused the TLS handshake; it may require a client certificate, other ciphers or another key exchange',
   'handshake.name': 'the server has no certificate for this host name',
   'handshake.protocol': 'the server does not support this version of HTTP',
   'socket.noTls': 'the server does not support TLS on this port',

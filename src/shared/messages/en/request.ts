@@ -234,6 +234,8 @@ export const request = {
   'tls.passphraseNotText': 'A passphrase must be text, not {value}.',
   'tls.passphraseControl': 'The passphrase contains a line break or another control character.',
   'tls.passphraseTooLong': 'The passphrase is longer than 1,024 characters.',
+  'tls.groupUnknown': '{value} is not a known group for the key exchange.',
+  'tls.groupsKnown': 'Use one or more of {groups}.',
   'tls.sniInvalid': '{value} is not a valid host name for SNI.',
   'tls.sniExample': 'For example, write api.example.com.',
   'path.fileExpected': '{name} must be a file path, not {value}.',

@@ -229,6 +229,8 @@ export const request: Record<keyof typeof english, string> = {
   'tls.passphraseNotText': '口令应为文本，而不是{value}。',
   'tls.passphraseControl': '口令中含有换行或其他控制字符。',
   'tls.passphraseTooLong': '口令超过 1,024 个字符。',
+  'tls.groupUnknown': '{value}不是已知的密钥交换组。',
+  'tls.groupsKnown': '请使用以下一个或多个：{groups}。',
   'tls.sniInvalid': '{value}不是 SNI 主机名。',
   'tls.sniExample': '例如：api.example.com。',
   'path.fileExpected': '{name}应为文件路径，而不是{value}。',

@@ -61,6 +61,13 @@ const TABLE = {
   },
   insecure: { flags: '-k, --insecure', text: 'accept any certificate', field: 'insecure', isTls: true },
   sni: { flags: '--sni <name>', text: 'server name for TLS', field: 'sni', isTls: true },
+  keyExchange: {
+    flags: '--key-exchange <group>',
+    text: 'offer only this key exchange, such as X25519; repeatable',
+    field: 'keyExchange',
+    many: true,
+    isTls: true,
+  },
 } as const satisfies Record<string, ConnectionFlag>
 
 type Table = typeof TABLE

@@ -2,6 +2,7 @@ import { msg } from '../../messages/en/request.ts'
 import { problem, type Problem } from '../../errors.ts'
 import { z } from 'zod'
 import { durationMeta, field, readDuration, type Refuse } from './task-fields.ts'
+import { groupNamed, KEY_EXCHANGE_GROUPS, type KeyExchangeGroup } from '../key-exchange.ts'
 import { MASK } from '../secrets/mask-spec.ts'
 import { show } from '../../suggest.ts'
 import { formatConnectTo, formatResolve, parseConnectTo, parseResolve, type Parsed } from '../running/route.ts'
@@ -55,6 +56,11 @@ export const transportObject = z
         description: 'New connections of a virtual user resume its TLS session, as in a browser. Default: false.',
       })
       .optional(),
+    keyExchange: field(readGroups, {
+      ...RULES_META,
+      description: `Groups for the key exchange of TLS, the preferred one first: ${KEY_EXCHANGE_GROUPS.join(', ')}. Default: as in a browser.`,
+      examples: [['X25519', 'P-256']],
+    }).optional(),
     insecure: z.boolean().meta({ description: 'Accept any certificate.' }).optional(),
     follow: z.boolean().meta({ description: 'Follow redirects, at most 10.' }).optional(),
     proxy: field(readProxy, {
@@ -166,6 +172,21 @@ function readRules<T>(parse: (text: string) => Parsed<T>, format: (rule: T) => s
     })
     return rules.length === 0 ? refuse(msg('rules.empty'), msg('rules.removeOrWrite')) : rules
   }
+}
+
+/** A text may list several groups, as in the configuration of a server: `X25519:P-256`. */
+function readGroups(value: unknown, refuse: Refuse): KeyExchangeGroup[] | undefined {
+  const hint = msg('tls.groupsKnown', { groups: KEY_EXCHANGE_GROUPS.join(', ') })
+  const groups = new Set<KeyExchangeGroup>()
+  for (const [index, text] of (Array.isArray(value) ? (value as unknown[]) : [value]).entries()) {
+    for (const name of typeof text === 'string' ? text.trim().split(/\s*[,:]\s*/) : [text]) {
+      const group = typeof name === 'string' ? groupNamed(name) : undefined
+      if (group === undefined)
+        return refuse(msg('tls.groupUnknown', { value: show(name) }), hint, Array.isArray(value) ? [index] : [])
+      groups.add(group)
+    }
+  }
+  return groups.size === 0 ? refuse(msg('rules.empty'), hint) : [...groups]
 }
 
 /** The URL of a proxy may contain credentials, because there is no other field for them. */

@@ -43,6 +43,7 @@ const TRANSPORT: Versions<Spec.TransportSpec> = {
   ...since(0, 'protocol timeout keepAlive insecure follow proxy cert key cacert sni resolve connectTo'),
   ...since(1, 'connectionAge noProxy pfx passphrase'),
   ...since(2, 'connectionScope tlsResumption'),
+  ...since(3, 'keyExchange'),
 }
 const STEP: Versions<Spec.StepSpec> = {
   ...since(0, 'name request extract checks thinkTime weight onFailure'),

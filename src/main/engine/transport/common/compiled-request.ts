@@ -25,9 +25,10 @@ export interface CompiledRequest {
     key: string | undefined
     pfx?: string
     passphrase?: string
+    keyExchange?: TransportSpec['keyExchange']
   } | null
-  /** Which certificates to accept if `tls` is null, but a redirect or the proxy uses HTTPS. */
-  trust?: { rejectUnauthorized: boolean; ca: string | undefined }
+  /** The settings for TLS if `tls` is null, but a redirect or the proxy uses HTTPS. */
+  trust?: { rejectUnauthorized: boolean; ca: string | undefined; keyExchange?: TransportSpec['keyExchange'] }
   proxy: string | null
   /** Proxy rules of the task, for redirects to other hosts. */
   proxies?: Pick<TransportSpec, 'proxy' | 'noProxy'>

@@ -11,6 +11,7 @@ import { describeSocketError } from './failure.ts'
 import type { Failure } from './failure.ts'
 import { openTunnel, proxyFailure, tunnelRequest } from './proxy.ts'
 import { loadTls } from '../../../system/tls.ts'
+import { withKnownCertificates } from './server-certificate.ts'
 import { secureContextOf } from './tls-context.ts'
 import { setAwakeTimeout } from '../../../system/awake-clock.ts'
 import { nextLocalIp } from '../../../system/local-ips.ts'
@@ -59,7 +60,7 @@ export type Dial = (address: string, events: DialEvents) => Attempt
  * One read buffer for all sockets of a thread, so that reads allocate nothing. This is safe because libuv fills the
  * buffer and calls back before it reads from the next socket; the callback must consume the bytes at once.
  */
-export const readBuffer = Buffer.allocUnsafeSlow(65_536)
+const readBuffer = Buffer.allocUnsafeSlow(65_536)
 
 /** Idle time before a TCP keep-alive probe. Without probes, firewalls forget idle connections, and requests time out. */
 const KEEP_ALIVE_MS = 30_000
@@ -168,8 +169,9 @@ export class Attempt {
 
   private secure(options: ConnectionOptions): TLSSocket {
     const { session } = this.events
-    if (session === undefined || this.isAtProxy) return loadTls().connect(options)
-    const socket = loadTls().connect({ ...options, session: session.ticket })
+    const resumes = session !== undefined && !this.isAtProxy
+    const socket = withKnownCertificates(loadTls().connect(resumes ? { ...options, session: session.ticket } : options))
+    if (!resumes) return socket
     return socket.on('session', (ticket: Buffer) => (session.ticket = ticket))
   }
 

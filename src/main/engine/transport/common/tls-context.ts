@@ -2,8 +2,9 @@ import type { Text } from '../../../../shared/messages/message.ts'
 import { msg } from '../../../../shared/messages/en/lanes.ts'
 import type Tls from 'node:tls'
 import { AppError } from '../../../../shared/errors.ts'
-import { authorities, loadTls, usesBoringSsl } from '../../../system/tls.ts'
+import { authorities, loadTls } from '../../../system/tls.ts'
 import type { CompiledRequest } from './compiled-request.ts'
+import { offerOf } from './tls-offer.ts'
 
 /** The contexts that were created last, by their settings as JSON. */
 const recent = new Map<string, Tls.SecureContext>()
@@ -12,42 +13,27 @@ const recent = new Map<string, Tls.SecureContext>()
  */
 const MAX_RECENT = 3
 
-/** BoringSSL's default list, with P-521 and Ed25519, which it accepts from a server only if they are named. */
-const SIGNATURES = [
-  'ecdsa_secp256r1_sha256',
-  'rsa_pss_rsae_sha256',
-  'rsa_pkcs1_sha256',
-  'ecdsa_secp384r1_sha384',
-  'rsa_pss_rsae_sha384',
-  'rsa_pkcs1_sha384',
-  'ecdsa_secp521r1_sha512',
-  'rsa_pss_rsae_sha512',
-  'rsa_pkcs1_sha512',
-  'ed25519',
-  'rsa_pkcs1_sha1',
-].join(':')
-
 /**
  * Returns a TLS context that connections can share, because creating one costs more than a handshake.
- * Throws AppError `bad-input` if a certificate or key cannot be used.
+ * Throws AppError `bad-input` if a certificate, a key or a key exchange cannot be used.
  */
 export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): Tls.SecureContext {
-  const { ca, cert, key, pfx, passphrase, rejectUnauthorized = true } = trust ?? {}
+  const { ca, cert, key, pfx, passphrase, keyExchange, rejectUnauthorized = true } = trust ?? {}
   const own = {
     ...(cert === undefined ? {} : { cert }),
     ...(key === undefined ? {} : { key }),
     ...(pfx === undefined ? {} : { pfx: Buffer.from(pfx, 'base64') }),
   }
-  // As with curl, `ca` may also be an intermediate certificate, or that of the server itself.
-  const trusted = ca !== undefined ? { ca, allowPartialTrustChain: true } : rejectUnauthorized ? authorities() : {}
-  const settings = JSON.stringify([ca, cert, key, pfx, passphrase, rejectUnauthorized])
+  const settings = JSON.stringify([ca, cert, key, pfx, passphrase, rejectUnauthorized, keyExchange])
   const cached = recent.get(settings)
   if (cached !== undefined) return cached
+  const trusted = trustOf(ca, rejectUnauthorized, cert !== undefined || pfx !== undefined)
+  const offer = offerOf(keyExchange)
   try {
     const context = loadTls().createSecureContext({
       ...trusted,
       ...own,
-      ...(usesBoringSsl() ? { sigalgs: SIGNATURES } : {}),
+      ...offer,
       ...(passphrase === undefined ? {} : { passphrase }),
     })
     if (recent.size >= MAX_RECENT) recent.delete(recent.keys().next().value!)
@@ -56,6 +42,14 @@ export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): T
   } catch (cause) {
     throw refusal(cause, trust ?? {})
   }
+}
+
+function trustOf(ca: string | undefined, verifies: boolean, hasCertificate: boolean): Tls.SecureContextOptions {
+  // As with curl, `ca` may also be an intermediate certificate, or that of the server itself.
+  if (ca !== undefined) return { ca, allowPartialTrustChain: true }
+  if (verifies) return authorities()
+  // Without authorities, no time is spent on a result that nobody uses. But they complete the chain of a client certificate.
+  return hasCertificate ? {} : { ca: [] }
 }
 
 const PASSPHRASE_HINT = msg('tls.passphraseWays')

@@ -167,6 +167,14 @@ function optional(name: 'proxy' | 'connectionAge' | 'passphrase' | 'sni') {
           :placeholder="t('transport.sniNone')"
         />
       </LabelledControl>
+      <LabelledControl beside class="route" :label="t('transport.keyExchange')">
+        <ListField
+          v-model="transport.keyExchange"
+          path="transport.keyExchange"
+          :label="t('transport.keyExchange')"
+          :placeholder="transport.keyExchange?.length ? 'P-256' : t('transport.keyExchangeNone')"
+        />
+      </LabelledControl>
     </section>
   </div>
 </template>
