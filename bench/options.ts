@@ -39,7 +39,7 @@ const USUAL_WORKLOADS = [
   'bundle',
   'scenarios',
 ] as const
-const WORKLOADS = [...USUAL_WORKLOADS, 'resumed'] as const
+const WORKLOADS = [...USUAL_WORKLOADS, 'x25519', 'resumed'] as const
 export type WorkloadName = (typeof WORKLOADS)[number]
 
 export interface Options {
@@ -54,6 +54,8 @@ export interface Options {
   long: boolean
   /** Also measures tools without a goal, and installs those that Debian has. */
   peers: boolean
+  /** The group `k6` also measures a bare Node program, which shows the least that a workload can cost on Node. */
+  bare: boolean
   /** Folder of another built checkout, which the groups `k6`, `cpu` and `release` measure in the same rounds. */
   against: string | null
   /** Runs Stampede on the Node of Electron, as the desktop app does. */
@@ -68,10 +70,11 @@ export const HELP = `npm run bench -- [groups] [flags]
   --rounds N  rounds per measurement; use 15 or more if a ratio is within 10 % of its goal
   --long    memory over 10 minutes
   --peers   also measure hey, ab, h2load, siege, bombardier, vegeta; installs those that Debian has
+  --bare    the group k6 also measures a Node program that only sends and reads
   --against DIR  the groups k6, cpu and release also measure another built checkout, in the same rounds
   --electron  runs Stampede on Electron's Node; not for ${GROUPS_OF_SOURCES.join(', ')}
   --out F   where the table goes
-  --workloads A,B  parts of the group k6: ${WORKLOADS.join(' ')}  (default: all but the last)
+  --workloads A,B  parts of the group k6: ${WORKLOADS.join(' ')}  (default: all but the last two)
 Environment: K6, VEGETA, BOMBARDIER, GST (go-stress-testing), WRK2 name programs that are not on PATH;
 SERVER_CORE, CLIENT_CORE (default 0 and 1) name the cores.`
 
@@ -85,6 +88,7 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
       rounds: { type: 'string' },
       long: { type: 'boolean' },
       peers: { type: 'boolean' },
+      bare: { type: 'boolean' },
       against: { type: 'string' },
       electron: { type: 'boolean' },
       out: { type: 'string' },
@@ -109,6 +113,7 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
     rounds: values.rounds === undefined ? null : Number(values.rounds),
     long: values.long === true,
     peers: values.peers === true,
+    bare: values.bare === true,
     against: values.against ?? null,
     electron,
     out: values.out ?? null,

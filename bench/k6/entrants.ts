@@ -1,12 +1,14 @@
+import { nodeCommand } from '../../scripts/node-snapshot.mjs'
 import { inRepository, type Bench } from '../bench-context.ts'
 import type { Build } from '../builds.ts'
-import { parseWrk, wrk } from '../peers/contestants.ts'
+import type { BarePlan } from '../peers/bare-node.ts'
+import { parseWrk, wrk, type ReportedRequests } from '../peers/contestants.ts'
 import { checkedRun, inK6, inStampede, written, type Command } from './runs.ts'
 import { scriptText, type Workload } from './workloads.ts'
 
 /** A tool with its input. */
 export interface Entrant extends Command {
-  kind: 'script' | 'script on one thread' | 'task' | 'k6' | 'wrk'
+  kind: 'script' | 'script on one thread' | 'task' | 'k6' | 'wrk' | 'bare Node'
   /** Only for Stampede. */
   build?: Build
 }
@@ -37,6 +39,17 @@ export function entrantsOf(bench: Bench, workload: Workload, { users, seconds }:
     if (!workload.scriptOnly) add('task', task)
   }
   entrants.push({ ...inK6(bench, script), kind: 'k6' })
+  if (bench.options.bare && iteration.bare !== undefined) {
+    const closes = flags.includes('--no-keepalive')
+    const plan: BarePlan = { ...iteration.bare, root: bench.nginx.root, closes, users, seconds: seconds ?? 0 }
+    const argv = [...nodeCommand(), inRepository('bench', 'peers', 'bare-node.ts'), JSON.stringify(plan)]
+    entrants.push({
+      kind: 'bare Node',
+      name: 'bare Node',
+      argv,
+      parse: (stdout) => JSON.parse(stdout) as ReportedRequests,
+    })
+  }
   if (name === 'tiny' && isTimed) {
     const argv = wrk(bench).argv({ url: `${bench.nginx.url}/`, seconds, post: false })
     entrants.push({ kind: 'wrk', name: 'wrk', argv, parse: parseWrk })

@@ -63,6 +63,7 @@ export function workloadRows(
     ...all('script').flatMap((script) => ratios(script, 'script on one thread', { whole: THREADS_GOAL })),
     ...all('task').flatMap((task) => ratios(task, 'k6', {})),
     ...all('task').flatMap((task) => ratios(task, 'wrk', { steady: WRK_GOAL })),
+    ...all('bare Node').flatMap((bare) => [...ratios(bare, 'k6', {}), ...ratios(bare, 'wrk', {})]),
     ...(['script', 'script on one thread', 'task', 'k6'] as const).flatMap(all).map(memory),
   ]
 }

@@ -1,5 +1,6 @@
 import { CONNECTIONS } from '../bench-context.ts'
 import type { WorkloadName } from '../options.ts'
+import type { BareIteration } from '../peers/bare-node.ts'
 import type { Counted } from '../targets/counted.ts'
 import type { Nginx } from '../targets/nginx.ts'
 import { ITEMS } from '../targets/shop-files.ts'
@@ -12,6 +13,8 @@ export interface Iteration {
   imports?: string
   /** The task without its load. */
   task: object
+  /** For the bare Node program. It has no HTTP/2 and no WebSocket. */
+  bare?: BareIteration
   /** How many requests or WebSocket messages the server must count for it. */
   requests: number
 }
@@ -44,6 +47,7 @@ export function workloadsOf(nginx: Nginx, echo: Echo & Counted): Workload[] {
   const { url, tlsUrl, http2Url } = nginx
   const usual = { goal: null, server: nginx, users: CONNECTIONS, seconds: 8 }
   const unkept = { ...usual, options: { noConnectionReuse: true }, flags: ['--no-keepalive'] }
+  const { bare: _, ...overHttp2 } = visit(http2Url)
   const thinking = {
     ...usual,
     users: 300,
@@ -64,13 +68,20 @@ export function workloadsOf(nginx: Nginx, echo: Echo & Counted): Workload[] {
     },
     {
       ...unkept,
+      name: 'x25519',
+      title: 'the same with the key exchange of k6',
+      iteration: get(`${tlsUrl}/new-session`),
+      flags: [...unkept.flags, '--key-exchange', 'X25519:P-256:P-384:P-521'],
+    },
+    {
+      ...unkept,
       name: 'resumed',
       title: 'new TLS connections, which only Stampede resumes',
       iteration: get(`${tlsUrl}/new-connection`),
       flags: [...unkept.flags, '--tls-resumption'],
     },
     { ...usual, name: 'shop', title: 'a visit over HTTPS', iteration: visit(tlsUrl) },
-    { ...usual, name: 'http2', title: 'a visit over HTTP/2', goal: 0.6, iteration: visit(http2Url) },
+    { ...usual, name: 'http2', title: 'a visit over HTTP/2', goal: 0.6, iteration: overHttp2 },
     { ...usual, name: 'websocket', title: 'WebSocket messages', server: echo, iteration: chat(echo.url) },
     { ...thinking, name: 'thinking', title: '300 users who think', goal: 0.6 },
     { ...thinking, name: 'laptop', title: "300 users who think, a laptop's threads", scriptOnly: true, onLaptop: true },
@@ -80,7 +91,7 @@ export function workloadsOf(nginx: Nginx, echo: Echo & Counted): Workload[] {
       title: '2,000 users who think, HTTP/2',
       users: 2000,
       seconds: 60,
-      iteration: visit(http2Url),
+      iteration: overHttp2,
       pauses: { before: 'if (__ITER === 0) sleep(6 * Math.random())', after: 'sleep(4 + 4 * Math.random())' },
       // The users of a task cannot pause before their first step, so all would connect at once.
       scriptOnly: true,
@@ -93,6 +104,7 @@ export function get(url: string): Iteration {
     requests: 1,
     code: `check(http.get('${url}'), { ok: (r) => r.status === 200 })`,
     task: { request: { url }, checks: ['status == 200'] },
+    bare: { kind: 'get', url },
   }
 }
 
@@ -103,6 +115,7 @@ function page(origin: string): Iteration {
     code: `const token = http.get('${url}').html().find('input[name=csrf]').attr('value')
   check(token, { found: (value) => value.length === 32 })`,
     task: { steps: [{ request: { url }, extract: { csrf: 'input csrf' } }] },
+    bare: { kind: 'text', url },
   }
 }
 
@@ -112,6 +125,7 @@ function visit(origin: string, thinkTime?: string): Iteration {
   const headers = { ...json, 'Accept-Encoding': 'gzip', Authorization: 'Bearer {{step.token}}' }
   return {
     requests: 3,
+    bare: { kind: 'visit', url: origin, thinks: thinkTime !== undefined },
     code: `const json = { 'Content-Type': 'application/json' }
   const login = http.post('${origin}/login', JSON.stringify({ user: 'ada' }), { headers: json })
   check(login, { 'logged in': (r) => r.status === 200 })

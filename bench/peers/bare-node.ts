@@ -1,0 +1,135 @@
+// The least that a workload costs on Node: sockets, TLS, gzip and JSON, and nothing else. It measures nothing, keeps no
+// body that it does not read, and looks only at the framing of a response. Its argument is a `BarePlan` as JSON.
+import { readFileSync } from 'node:fs'
+import net from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
+import tls from 'node:tls'
+import { gunzipSync } from 'node:zlib'
+
+export interface BareIteration {
+  /** `get` ignores the body, and `text` decodes it. */
+  kind: 'get' | 'text' | 'visit'
+  url: string
+  /** Pauses for 1 to 3 s after each iteration. */
+  thinks?: boolean
+}
+
+export interface BarePlan extends BareIteration {
+  /** Path of the trusted certificate. */
+  root: string
+  /** Opens a connection for each request. */
+  closes: boolean
+  users: number
+  /** 0: each user makes one iteration. */
+  seconds: number
+}
+
+const plan = JSON.parse(process.argv[2]!) as BarePlan
+const { protocol, hostname: host, port, pathname } = new URL(plan.url)
+const ciphers = `TLS_AES_128_GCM_SHA256:${tls.DEFAULT_CIPHERS}`
+const secureContext = tls.createSecureContext({ ca: readFileSync(plan.root), ciphers })
+const buffer = Buffer.allocUnsafeSlow(65_536)
+const counts = { done: 0, failed: 0 }
+
+const CR = 13
+const LF = 10
+
+class Client {
+  #socket: net.Socket | null = null
+  #resolve: (body: Buffer) => void = () => {}
+  /** Where the body is collected, if it is read. */
+  readonly #body = Buffer.allocUnsafeSlow(plan.kind === 'get' ? 0 : 2 ** 17)
+  #length = 0
+  #state: 'head' | 'content' | 'size' | 'chunk' | 'last chunk' = 'head'
+  /** Bytes of the content, or of the chunk with its line end. */
+  #left = 0
+
+  send(method: string, path: string, fields = '', body = ''): Promise<Buffer> {
+    const length = body === '' ? '' : `Content-Length: ${body.length}\r\n`
+    const close = plan.closes ? 'Connection: close\r\n' : ''
+    this.#socket ??= this.#connect()
+    this.#socket.write(`${method} ${path} HTTP/1.1\r\nHost: ${host}\r\n${fields}${length}${close}\r\n${body}`, 'latin1')
+    return new Promise((resolve) => (this.#resolve = resolve))
+  }
+
+  close(): void {
+    this.#socket?.destroy()
+    this.#socket = null
+  }
+
+  #connect(): net.Socket {
+    const options = { host, port: Number(port), onread: { buffer, callback: (count: number) => this.#read(count) } }
+    if (protocol === 'http:') return net.connect(options).setNoDelay()
+    // The chain is verified, but not the name.
+    const socket = tls.connect({ ...options, secureContext, checkServerIdentity: () => undefined })
+    return Object.assign(socket, { getPeerCertificate: () => null }).setNoDelay()
+  }
+
+  #read(end: number): boolean {
+    for (let at = this.#state === 'head' ? this.#readHead() : 0; at < end;)
+      at = this.#state === 'size' ? this.#readSize(at) : this.#readContent(at, end)
+    return true
+  }
+
+  /** nginx sends a head in one piece. */
+  #readHead(): number {
+    const end = buffer.indexOf('\r\n\r\n') + 4
+    const head = buffer.toString('latin1', 0, end)
+    if (!head.startsWith('HTTP/1.1 200')) counts.failed++
+    this.#left = Number(/Content-Length: (\d+)/.exec(head)?.[1] ?? 0)
+    this.#state = this.#left > 0 ? 'content' : 'size'
+    this.#length = 0
+    return end
+  }
+
+  #readSize(at: number): number {
+    const byte = buffer[at]!
+    if (byte === LF) {
+      this.#state = this.#left === 0 ? 'last chunk' : 'chunk'
+      this.#left += 2
+    } else if (byte !== CR) this.#left = this.#left * 16 + parseInt(String.fromCharCode(byte), 16)
+    return at + 1
+  }
+
+  #readContent(at: number, end: number): number {
+    const count = Math.min(end - at, this.#left)
+    const content = this.#state === 'content' ? count : Math.min(count, this.#left - 2)
+    if (content > 0 && plan.kind !== 'get') this.#length += buffer.copy(this.#body, this.#length, at, at + content)
+    this.#left -= count
+    if (this.#left === 0 && this.#state === 'chunk') this.#state = 'size'
+    else if (this.#left === 0) this.#complete()
+    return at + count
+  }
+
+  #complete(): void {
+    this.#state = 'head'
+    counts.done++
+    if (plan.closes) this.close()
+    this.#resolve(this.#body.subarray(0, this.#length))
+  }
+}
+
+async function visit(client: Client): Promise<void> {
+  const json = 'Content-Type: application/json\r\n'
+  const login = await client.send('POST', '/login', json, JSON.stringify({ user: 'ada' }))
+  const { token } = JSON.parse(login.toString()) as { token: string }
+  const fields = `${json}Accept-Encoding: gzip\r\nAuthorization: Bearer ${token}\r\n`
+  const list = gunzipSync(await client.send('GET', '/items', fields), { chunkSize: 40_000 })
+  const { items } = JSON.parse(list.toString()) as { items: { id: number }[] }
+  await client.send('POST', '/orders', fields, JSON.stringify({ id: items.at(-1)!.id }))
+}
+
+async function user(until: number): Promise<void> {
+  const client = new Client()
+  do {
+    if (plan.kind === 'visit') await visit(client)
+    else if (plan.kind === 'get') await client.send('GET', pathname)
+    else if (!(await client.send('GET', pathname)).toString().includes('csrf')) counts.failed++
+    if (plan.thinks === true && plan.seconds > 0) await sleep(1000 + 2000 * Math.random())
+  } while (performance.now() < until)
+  client.close()
+}
+
+const until = performance.now() + plan.seconds * 1000
+await Promise.all(Array.from({ length: plan.users }, () => user(until)))
+console.log(JSON.stringify(counts))
