@@ -45,10 +45,20 @@ export function parseAddress(address: unknown): Address {
   return { url: parsed.origin + requestPath(url, parsed) + parsed.hash, credentials }
 }
 
+/** By URL, because scripts repeat most of them. */
+const sites = new Map<string, Readonly<CookieSite>>()
+const MAX_SITES = 1000
+
 /** The parts of a URL that decide which cookies apply. */
-export function siteOf(url: string): CookieSite {
-  const { protocol, hostname, pathname } = new URL(url)
-  return { secure: protocol === 'https:', host: withoutBrackets(hostname), path: pathname }
+export function siteOf(url: string): Readonly<CookieSite> {
+  const known = sites.get(url)
+  if (known !== undefined) return known
+  const { protocol, hostname, pathname, href } = new URL(url)
+  const site = { secure: protocol === 'https:', host: withoutBrackets(hostname), path: pathname }
+  if (sites.size === MAX_SITES) sites.clear()
+  // The key is a copy, because a URL that was cut out of a response would keep all of it in memory.
+  sites.set(href, site)
+  return site
 }
 
 /** Returns `user:password` without percent encoding. */
