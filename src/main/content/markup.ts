@@ -1,9 +1,10 @@
+import { isUtf8 } from 'node:buffer'
 import type { Document } from 'domhandler'
-import { parsePage } from './html/parse-page.ts'
+import { parsePage, parseUtf8, type PageOptions } from './html/parse-page.ts'
 
 /** A body in HTML or XML. */
 export interface Markup {
-  readonly text: string
+  readonly body: Buffer
   /** Its Content-Type is that of HTML. */
   readonly hasHtmlType: boolean
   /** Set by {@link htmlOf}. */
@@ -22,7 +23,17 @@ export interface Selected {
 /** Returns null if the body cannot be parsed. */
 export type MarkupQuery = (markup: Markup, within?: object) => Selected | null
 
+export function textOf({ body }: Markup): string {
+  return body.toString().trimStart()
+}
+
+const WITHOUT_SCRIPTS: PageOptions = { scriptingEnabled: false, templateFragments: true }
+
 /** The tree that a browser without JavaScript builds. */
 export function htmlOf(markup: Markup): Document {
-  return (markup.html ??= parsePage(markup.text, { scriptingEnabled: false, templateFragments: true }).document)
+  if (markup.html !== undefined) return markup.html
+  const bytes = isUtf8(markup.body) ? markup.body.toString('latin1').trimStart() : ''
+  // Other characters at the start may be blanks, such as a byte order mark.
+  const page = bytes.startsWith('<') ? parseUtf8(bytes, WITHOUT_SCRIPTS) : parsePage(textOf(markup), WITHOUT_SCRIPTS)
+  return (markup.html = page.document)
 }

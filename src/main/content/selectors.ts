@@ -21,7 +21,7 @@ export function compileSelector(selector: Selector, path: string): Select {
   return ({ head, body, within }) => {
     if (body === null) return null
     try {
-      return query(within === undefined ? markupOf(head, body) : latest!.markup, within)
+      return query(within === undefined ? markupOf(head, body) : latest!, within)
     } catch {
       // A document that is nested too deeply overflows the stack.
       return null
@@ -82,13 +82,13 @@ function validated<T>(compile: () => T, query: string, path: string, example: st
 
 const HTML_TYPE = /\ncontent-type:[ \t]*(?:text\/html|application\/xhtml)/i
 
-/** The latest body. It is a copy, because lanes reuse their buffers. */
-let latest: { body: Buffer; markup: Markup } | null = null
+/** Its body is a copy, because lanes reuse their buffers. */
+let latest: Markup | null = null
 
 /** All selectors of a response get the same object, so that the body is parsed once. */
 export function markupOf(head: Buffer | null, body: Buffer): Markup {
   const hasHtmlType = HTML_TYPE.test(head?.toString('latin1') ?? '')
-  if (latest?.markup.hasHtmlType !== hasHtmlType || !latest.body.equals(body))
-    latest = { body: Buffer.from(body), markup: { text: body.toString('utf8').trimStart(), hasHtmlType } }
-  return latest.markup
+  if (latest?.hasHtmlType !== hasHtmlType || !latest.body.equals(body))
+    latest = { body: Buffer.from(body), hasHtmlType }
+  return latest
 }

@@ -22,7 +22,7 @@ const { NodeTest, FunctionCall, VariableReference, XNodeSet, XPath, XPathContext
   XPathContext: Class<object>
 }
 
-const EMPTY = documentOf({ text: '<empty/>', hasHtmlType: false })!
+const EMPTY = documentOf({ body: Buffer.from('<empty/>'), hasHtmlType: false })!
 /** The document that is being searched. */
 let current = EMPTY
 

@@ -101,6 +101,8 @@ export interface ScriptReply {
   body: Uint8Array | null
   /** The body as UTF-8, from a host that has it at a lower cost than the bytes. */
   text?: string | undefined
+  /** The body with one character per byte, if it is valid UTF-8. */
+  utf8Bytes?: string | undefined
   /** The body will never be read, so that the host can use its memory again. */
   dropBody?(): void
   protocol: 'HTTP/1.0' | 'HTTP/1.1' | 'HTTP/2.0'

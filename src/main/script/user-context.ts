@@ -65,6 +65,8 @@ export interface HttpResponse {
 export interface HtmlModule {
   /** @param url address of the page, for links that are relative to it. */
   parseHTML(text: string, url?: string): HtmlSelection
+  /** @param bytes valid UTF-8, with one character per byte. */
+  [PARSE_UTF8](bytes: string, url: string): HtmlSelection
 }
 
 /** What `response.submitForm()` and `response.clickLink()` need of a selection. */
@@ -86,3 +88,6 @@ export interface ExecutionModule {
   }
   test: { options: Readonly<Record<string, unknown>>; abort(reason?: string): void }
 }
+
+/** A symbol, so that scripts do not see the method. */
+export const PARSE_UTF8: unique symbol = Symbol('parse UTF-8')

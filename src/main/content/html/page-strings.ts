@@ -1,12 +1,21 @@
 import { Tokenizer, type Token } from 'parse5'
 
-/** Turns parts of a page into strings. None of them keeps the page in memory, however long a script holds it. */
+/**
+ * Turns parts of a page into strings. None of them keeps the page in memory, however long a script holds it. A page is
+ * UTF-8 with one character per byte: all markup is ASCII, and V8 creates and searches such a string much faster.
+ */
 
 /** V8 copies shorter substrings. Longer ones point into their parent. */
 const MIN_SHARED_LENGTH = 13
 
+const NOT_ASCII = /[^\0-\x7f]/
+
 export function copyOf(page: string, from: number, to: number): string {
   const part = page.slice(from, to)
+  return NOT_ASCII.test(part) ? Buffer.from(part, 'latin1').toString() : detached(part)
+}
+
+function detached(part: string): string {
   // To cut a joined string, V8 first writes it to new memory.
   return part.length < MIN_SHARED_LENGTH ? part : ` ${part}`.slice(1)
 }
@@ -32,15 +41,14 @@ export class PartCache<T> {
     for (let at = from; at < to; at++) slot = (slot * 37 + page.charCodeAt(at)) & (SLOTS - 1)
     const entry = this.#entries[slot]
     if (entry?.key.length === to - from && isAt(entry.key, page, from)) return entry.value
-    const key = copyOf(page, from, to)
-    const value = this.#read(key)
-    this.#entries[slot] = { key, value }
+    const value = this.#read(copyOf(page, from, to))
+    this.#entries[slot] = { key: detached(page.slice(from, to)), value }
     return value
   }
 }
 
 /** Faster than `startsWith` for a few characters. */
-export function isAt(part: string, page: string, from: number): boolean {
+function isAt(part: string, page: string, from: number): boolean {
   for (let i = 0; i < part.length; i++) if (part.charCodeAt(i) !== page.charCodeAt(from + i)) return false
   return true
 }

@@ -24,15 +24,30 @@ export interface ParsedPage {
   unscanned: number
 }
 
-export function parsePage(source: string, { scriptingEnabled, templateFragments }: PageOptions): ParsedPage {
-  const treeAdapter = templateFragments ? WITH_FRAGMENTS : WITHOUT_FRAGMENTS
-  const builder = new TreeBuilder({ scriptingEnabled, treeAdapter })
-  const page = source.includes('\r') ? source.replace(/\r\n?/g, '\n') : source
+export function parsePage(source: string, options: PageOptions): ParsedPage {
+  const bytes = Buffer.from(source)
+  // UTF-8 cannot express half of a surrogate pair, and has a replacement character there.
+  if (bytes.includes('\ufffd') && !source.isWellFormed()) return finish(builderFor(options), source)
+  return parseUtf8(bytes.toString('latin1'), options)
+}
+
+/** @param bytes valid UTF-8, with one character per byte. */
+export function parseUtf8(bytes: string, options: PageOptions): ParsedPage {
+  const builder = builderFor(options)
+  const page = bytes.includes('\r') ? bytes.replace(/\r\n?/g, '\n') : bytes
   const nul = page.indexOf('\0')
   const scanned = scan(nul < 0 ? page : page.slice(0, nul), builder)
+  return finish(builder, copyOf(page, scanned, page.length))
+}
+
+function builderFor({ scriptingEnabled, templateFragments }: PageOptions): TreeBuilder {
+  return new TreeBuilder({ scriptingEnabled, treeAdapter: templateFragments ? WITH_FRAGMENTS : WITHOUT_FRAGMENTS })
+}
+
+function finish(builder: TreeBuilder, rest: string): ParsedPage {
   // Also if nothing is left, because the tokenizer reports the end of the page.
-  builder.tokenizer.write(page.slice(scanned), true)
-  return { document: builder.document, unscanned: page.length - scanned }
+  builder.tokenizer.write(rest, true)
+  return { document: builder.document, unscanned: rest.length }
 }
 
 const { START_TAG, END_TAG, COMMENT } = Token.TokenType

@@ -1,4 +1,4 @@
-import { html, type Token } from 'parse5'
+import { foreignContent, html, type Token } from 'parse5'
 import { PartCache, valueAt } from './page-strings.ts'
 
 /** Reads tags, from a page without carriage returns and NUL. */
@@ -37,6 +37,8 @@ export class Tag implements Token.TagToken {
   selfClosing = false
   ackSelfClosing = false
   location = null
+  /** Some names of its attributes must be written as SVG has them, such as `viewBox`. */
+  isSvg = false
   /** The position after the tag, or {@link UNFINISHED}. */
   readonly end: number
   readonly #page: string
@@ -56,13 +58,17 @@ export class Tag implements Token.TagToken {
     this.end = this.#readAttributes(null)
   }
 
-  /** The tree builder reads this for a few tags, and changes names in it for SVG and MathML. */
+  /** The tree builder reads this for a few tags, and changes names in it for MathML. */
   get attrs(): Token.Attribute[] {
     return (this.#list ??= Object.entries(this.#written()).map(([name, value]) => ({ name, value })))
   }
 
   /** They are read once, because a `<b>` without an end opens another element in each later paragraph. */
   attributes(): Attributes {
+    if (this.#attributes === null && this.isSvg) {
+      foreignContent.adjustTokenSVGAttrs(this)
+      foreignContent.adjustTokenXMLAttrs(this)
+    }
     return (this.#attributes ??= this.#list === null ? this.#written() : attributesOf(this.#list))
   }
 

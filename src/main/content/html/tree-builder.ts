@@ -1,8 +1,7 @@
 import type { Element } from 'domhandler'
-import { html, InsertionMode, Parser, Token } from 'parse5'
+import { foreignContent, html, InsertionMode, Parser, Token } from 'parse5'
 import type { Htmlparser2TreeAdapterMap } from 'parse5-htmlparser2-tree-adapter'
 import { appendChild, appendText, createElement, type ReadText } from './light-nodes.ts'
-import { isAt } from './page-strings.ts'
 import { codeAt, Tag } from './tag.ts'
 
 const { CHARACTER, WHITESPACE_CHARACTER } = Token.TokenType
@@ -18,6 +17,15 @@ const SIMPLY_CLOSED = idsOf(
 
 function idsOf(names: string): Set<html.TAG_ID> {
   return new Set(names.split(' ').map(html.getTagID))
+}
+
+/** Other characters have several bytes in the page. */
+function isAsciiAt(name: string, page: string, from: number): boolean {
+  for (let i = 0; i < name.length; i++) {
+    const code = name.charCodeAt(i)
+    if (code > 0x7f || code !== page.charCodeAt(from + i)) return false
+  }
+  return true
 }
 
 /** A carriage return can come from a character reference. */
@@ -36,6 +44,14 @@ export class TreeBuilder extends Parser<Htmlparser2TreeAdapterMap> {
     this.openElements.push(this.#attach(token, namespace), token.tagID)
   }
 
+  /** parse5 would read all attributes of SVG, which are often half of a page, to correct their names. */
+  override _processStartTag(token: Token.TagToken): void {
+    if (!(token instanceof Tag) || !this.#prepareForSvg(token)) return super._processStartTag(token)
+    token.isSvg = token.ackSelfClosing = true
+    if (token.selfClosing) this._appendElement(token, html.NS.SVG)
+    else this._insertElement(token, html.NS.SVG)
+  }
+
   /**
    * Handles the usual end tag without a token: that of the innermost open element. Returns the position after it, or
    * null for any other tag. @param from the position of the name.
@@ -45,7 +61,7 @@ export class TreeBuilder extends Parser<Htmlparser2TreeAdapterMap> {
     if ((insertionMode !== IN_BODY && insertionMode !== IN_CELL) || this.currentNotInHTML) return null
     const current = openElements.current as Element
     const nameEnd = from + current.name.length
-    if (codeAt(page, nameEnd) !== GREATER_THAN || !isAt(current.name, page, from)) return null
+    if (codeAt(page, nameEnd) !== GREATER_THAN || !isAsciiAt(current.name, page, from)) return null
     const { newest } = activeFormattingElements
     // A link, `<b>` or the like must also leave the list of elements that are opened again after a wrong end tag.
     if (newest !== null && 'element' in newest && newest.element === current)
@@ -67,6 +83,20 @@ export class TreeBuilder extends Parser<Htmlparser2TreeAdapterMap> {
     if (!this.skipNextNewLine && this.#prepareForAnyText())
       appendText(this.openElements.currentTmplContentOrNode, page, read, from, to)
     else this.#onWords(read(page, from, to))
+  }
+
+  /** Returns false unless the tag is `<svg>` in the body, or an ordinary element in SVG. */
+  #prepareForSvg(tag: Tag): boolean {
+    if (this.currentNotInHTML) {
+      const isInSvg = this.tokenizer.inForeignNode && (this.openElements.current as Element).namespace === html.NS.SVG
+      if (!isInSvg || foreignContent.causesExit(tag)) return false
+      foreignContent.adjustTokenSVGTagName(tag)
+      return true
+    }
+    if (tag.tagID !== html.TAG_ID.SVG || (this.insertionMode !== IN_BODY && this.insertionMode !== IN_CELL))
+      return false
+    this._reconstructActiveFormattingElements()
+    return true
   }
 
   /** Returns false where the content of a text decides where it goes, or whether a frameset may follow. */

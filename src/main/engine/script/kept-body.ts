@@ -22,6 +22,13 @@ export function bytesOf(body: KeptBody): Buffer {
   return body instanceof BorrowedBody ? body.bytes() : body
 }
 
+/** The body with one character per byte; undefined unless it is valid UTF-8. */
+export function utf8BytesOf(body: KeptBody): string | undefined {
+  if (typeof body === 'string') return body
+  if (body instanceof BorrowedBody) return body.utf8Bytes()
+  return isUtf8(body) ? body.toString('latin1') : undefined
+}
+
 /** The body must not be read afterwards. */
 export function dropBody(body: KeptBody | null): void {
   if (body instanceof BorrowedBody) body.replace('')
@@ -32,6 +39,8 @@ const unread = new FinalizationRegistry<ArrayBufferLike>((memory) => largeBuffer
 /** Stays in the buffer in which it has arrived, until the script reads it or can no longer reach it. */
 class BorrowedBody {
   #content: Buffer | string
+  /** How a string in `#content` stands for the bytes. */
+  #encoding: 'utf8' | 'latin1' = 'utf8'
   #borrowed: ArrayBufferLike | null
 
   constructor(bytes: Buffer) {
@@ -42,7 +51,7 @@ class BorrowedBody {
 
   toString(): string {
     const content = this.#content
-    if (typeof content === 'string') return content
+    if (typeof content === 'string') return this.#encoding === 'utf8' ? content : this.bytes().toString()
     const text = content.toString()
     // Other bytes cannot be restored from their text.
     if (isUtf8(content)) this.replace(text)
@@ -50,16 +59,27 @@ class BorrowedBody {
   }
 
   bytes(): Buffer {
-    if (this.#borrowed !== null) this.replace(Buffer.from(this.#content))
-    return bytesOf(this.#content)
+    const content = this.#content
+    if (typeof content === 'string') return Buffer.from(content, this.#encoding)
+    return this.#borrowed === null ? content : this.replace(Buffer.from(content))
+  }
+
+  utf8Bytes(): string | undefined {
+    const content = this.#content
+    if (typeof content === 'string' && this.#encoding === 'latin1') return content
+    const bytes = typeof content === 'string' ? Buffer.from(content) : content
+    return isUtf8(bytes) ? this.replace(bytes.toString('latin1'), 'latin1') : undefined
   }
 
   /** Gives the buffer back. */
-  replace(content: Buffer | string): void {
+  replace<T extends Buffer | string>(content: T, encoding: 'utf8' | 'latin1' = 'utf8'): T {
     this.#content = content
-    if (this.#borrowed === null) return
-    unread.unregister(this)
-    largeBuffers.release(this.#borrowed)
+    this.#encoding = encoding
+    if (this.#borrowed !== null) {
+      unread.unregister(this)
+      largeBuffers.release(this.#borrowed)
+    }
     this.#borrowed = null
+    return content
   }
 }

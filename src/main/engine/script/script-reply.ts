@@ -3,7 +3,7 @@ import type { ScriptReply } from '../../script/host.ts'
 import { utf8Of } from '../request/variable-places.ts'
 import type { Failure } from '../transport/common/failure.ts'
 import { statusText } from '../transport/common/response-head.ts'
-import { bytesOf, dropBody, type KeptBody } from './kept-body.ts'
+import { bytesOf, dropBody, utf8BytesOf, type KeptBody } from './kept-body.ts'
 
 /** How long it took to open the connection of a request, ms. */
 export interface OpeningTimes {
@@ -115,6 +115,10 @@ export class Reply implements ScriptReply {
 
   get text(): string | undefined {
     return this.kept?.toString()
+  }
+
+  get utf8Bytes(): string | undefined {
+    return this.kept === null ? undefined : utf8BytesOf(this.kept)
   }
 
   dropBody(): void {

@@ -15,7 +15,9 @@ import { OF_SCRIPTS, OF_TASKS, outline, parse5Tree } from './trees.ts'
 const numRuns = Number(process.env['HTML_PAGES'] ?? 1000)
 
 /** Returns how many characters the scanner left to parse5, in scripts and in tasks. */
-function expectSameTrees(page: string): number[] {
+function expectSameTrees(given: string): number[] {
+  // With half of a surrogate pair, the whole page would be left to parse5.
+  const page = given.toWellFormed()
   return [OF_SCRIPTS, OF_TASKS].map((options) => {
     const { document, unscanned } = parsePage(page, options)
     expect(outline(document)).toBe(outline(parse5Tree(page, options)))
@@ -61,6 +63,25 @@ describe('the tree is that of parse5', { timeout: 180 * numRuns }, () => {
     const long = PAGE.repeat(40)
     expect(expectSameTrees(long)).toEqual([0, 0])
     expect(expectSameTrees(`${long}\0${long}`)).toEqual([long.length + 1, long.length + 1])
+  })
+
+  test('for characters that are not ASCII, in any place', () => {
+    const places = [
+      '<p>_',
+      '<a_ _=_ b="_&amp;_">_</a_>b',
+      '<!--_--><?_>',
+      '<title>_</title><svg _=_><![CDATA[_]]>',
+      '_\0_<b _',
+    ]
+    for (const text of ['é', '张三', '😀', '\ufeff', '\u00a0', '\u0085', '\ufffd'])
+      for (const place of places) expectSameTrees(place.replaceAll('_', text))
+    // The bytes of é are the characters Ã©.
+    expectSameTrees('<body>a<xÃ© Ã©=1 é=2>b</xé>c<xé>d</xÃ©>e')
+  })
+
+  test('for half of a surrogate pair', () => {
+    const page = '<p id="\ud83d">\ude00'
+    expect(outline(parsePage(page, OF_SCRIPTS).document)).toBe(outline(parse5Tree(page, OF_SCRIPTS)))
   })
 
   test('for more names and references than the scanner remembers', () => {

@@ -1,9 +1,16 @@
+import { isUtf8 } from 'node:buffer'
 import { randomBytes } from 'node:crypto'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { beforeEach, expect, test } from 'vitest'
-import { bytesOf, dropBody, keepBody, type KeptBody } from '../../../../src/main/engine/script/kept-body.ts'
+import {
+  bytesOf,
+  dropBody,
+  keepBody,
+  utf8BytesOf,
+  type KeptBody,
+} from '../../../../src/main/engine/script/kept-body.ts'
 import { CollectorPool } from '../../../../src/main/engine/transport/common/response-collector.ts'
 
 const pool = new CollectorPool(2 ** 24)
@@ -33,10 +40,11 @@ test.each([
   const readers = [
     (kept: KeptBody) => kept.toString() === bytes.toString(),
     (kept: KeptBody) => bytesOf(kept).equals(bytes),
+    (kept: KeptBody) => utf8BytesOf(kept) === (isUtf8(bytes) ? bytes.toString('latin1') : undefined),
   ]
-  for (const reads of [readers, readers.toReversed()]) {
+  for (const first of readers) {
     const { kept } = receive(bytes)
-    for (const isRight of [...reads, ...reads]) {
+    for (const isRight of [first, ...readers, ...readers]) {
       receive(Buffer.alloc(bytes.length))
       expect(isRight(kept)).toBe(true)
     }
@@ -46,6 +54,7 @@ test.each([
 test.each([
   ['read as text', String],
   ['read as bytes', bytesOf],
+  ['read as a page', utf8BytesOf],
   ['dropped', dropBody],
 ])('the buffer of a large body is used again once the body is %s', (_, use) => {
   const first = receive(LARGE)

@@ -12,6 +12,8 @@ const SCRIPT = `import http from 'k6/http'
   const held = []
   export default () => {
     held.push(http.get(URL + '/text'), http.get(URL + '/gzip'), http.get(URL + '/binary', { responseType: 'binary' }))
+    const page = http.get(URL + '/text')
+    check(page.html().text(), { decoded: (text) => text[0] === '张' && text === page.body })
     const unread = http.get(URL + '/text')
     check(unread, { ok: (r) => r.status === 200 && r.headers['X-Hash'].length === 64 })
     if (__ITER % 3 === 2)

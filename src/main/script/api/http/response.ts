@@ -1,5 +1,5 @@
 import { findHeader } from '../../../../shared/task/request/header-name.ts'
-import type { HtmlSelection, HttpResponse, UserContext } from '../../user-context.ts'
+import { PARSE_UTF8, type HtmlSelection, type HttpResponse, type UserContext } from '../../user-context.ts'
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
 import { allowAssignments, DROP_BODY, LazyFields, MAKE_FIELDS_OWN } from '../../lazy-fields.ts'
 import { responseCookies, type ResponseCookie } from './cookies.ts'
@@ -166,7 +166,11 @@ export class Response extends LazyFields implements HttpResponse {
   }
 
   #html(selector?: string): HtmlSelection {
-    const page = this.#user.use('k6/html').parseHTML(this.#textFor('html()'), this.url)
+    const html = this.#user.use('k6/html')
+    // Unless the script has read or replaced the body, it need not be decoded.
+    const bytes = this.#body === undefined && hasBody(this.#reply, this.#type) ? this.#reply.utf8Bytes : undefined
+    const page =
+      bytes === undefined ? html.parseHTML(this.#textFor('html()'), this.url) : html[PARSE_UTF8](bytes, this.url)
     return selector === undefined ? page : page.find(selector)
   }
 
@@ -257,9 +261,13 @@ function copyOfJson(value: unknown): unknown {
   return copy
 }
 
+function hasBody({ status }: ScriptReply, type: ResponseType): boolean {
+  return type !== 'none' && status !== 204 && status !== 304
+}
+
 function decodeBody(reply: ScriptReply, type: ResponseType): Body {
   if (reply instanceof UnsentReply && reply.hasInvalidArguments) return []
-  if (type === 'none' || reply.status === 204 || reply.status === 304) return null
+  if (!hasBody(reply, type)) return null
   const body = (type === 'text' ? reply.text : undefined) ?? reply.body
   if (body === null || typeof body === 'string') return body
   if (type === 'text') return Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString()

@@ -1,6 +1,6 @@
 import type { Document } from 'domhandler'
-import { parsePage, type PageOptions } from '../../../content/html/parse-page.ts'
-import type { HtmlModule, ModuleFactory } from '../../user-context.ts'
+import { parsePage, parseUtf8, type PageOptions } from '../../../content/html/parse-page.ts'
+import { PARSE_UTF8, type HtmlModule, type ModuleFactory } from '../../user-context.ts'
 import { Selection } from './selection.ts'
 
 /** `k6/html`. Pages are read as browsers do, so missing tags such as `<tbody>` are added. */
@@ -12,12 +12,20 @@ const AS_IN_K6: PageOptions = { scriptingEnabled: true, templateFragments: false
  * The page that was parsed last. Scripts often call `response.html()` several times, and parsing is slow.
  * Users can share a page, because k6 has no methods that change one.
  */
-let last: { source: string; document: Document } | null = null
+let last: { source: string; parse: typeof parsePage; document: Document } | null = null
 
-function parseHTML(text: string | null | undefined, url = ''): Selection {
-  const source = String(text ?? '')
-  if (last?.source !== source) last = { source, document: parsePage(source, AS_IN_K6).document }
+function selectionOf(source: string, parse: typeof parsePage, url: string): Selection {
+  if (last?.source !== source || last.parse !== parse)
+    last = { source, parse, document: parse(source, AS_IN_K6).document }
   return new Selection([last.document], url)
 }
 
-const MODULE = { parseHTML, default: { parseHTML } } satisfies HtmlModule & { default: object }
+function parseHTML(text: string | null | undefined, url = ''): Selection {
+  return selectionOf(String(text ?? ''), parsePage, url)
+}
+
+const MODULE = {
+  parseHTML,
+  [PARSE_UTF8]: (bytes, url) => selectionOf(bytes, parseUtf8, url),
+  default: { parseHTML },
+} satisfies HtmlModule & { default: object }
