@@ -6,10 +6,16 @@ import { utf8Converter } from '../../content/decode-text.ts'
 import type { Exchange } from './checks.ts'
 
 interface Coding {
-  decode(bytes: Buffer, options: { maxOutputLength: number; finishFlush: number }): Buffer
+  decode(bytes: Buffer, options: { maxOutputLength: number; finishFlush: number; info: true }): unknown
   /** Values of `finishFlush` for complete input, and for input that is cut off. */
   end: number
   flush: number
+}
+
+/** What the functions of zlib return with the option `info`. */
+interface Decoded {
+  buffer: Buffer
+  engine: { _outBuffer: unknown }
 }
 
 const { Z_SYNC_FLUSH, Z_FINISH, BROTLI_OPERATION_FLUSH, BROTLI_OPERATION_FINISH, ZSTD_e_flush, ZSTD_e_end } =
@@ -97,7 +103,11 @@ export class ContentDecoder {
   /** Returns null when the output exceeds the limit. */
   #decoded(coding: Coding, bytes: Buffer, finishFlush: number): Buffer | null {
     try {
-      return coding.decode(bytes, { maxOutputLength: this.#maxBytes * MAX_OUTPUT_FACTOR, finishFlush })
+      const maxOutputLength = this.#maxBytes * MAX_OUTPUT_FACTOR
+      const { buffer, engine } = coding.decode(bytes, { maxOutputLength, finishFlush, info: true }) as Decoded
+      // Only a full garbage collection frees Node's decoder. Until then it would hold the content: 60 MB in a busy thread.
+      engine._outBuffer = null
+      return buffer
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') return null
       throw error

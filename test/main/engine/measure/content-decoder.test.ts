@@ -1,4 +1,6 @@
 import { english } from '../../../../src/shared/messages/message.ts'
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
 import { brotliCompressSync, constants, deflateRawSync, deflateSync, gzipSync, zstdCompressSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
 import type { Exchange } from '../../../../src/main/engine/measure/checks.ts'
@@ -105,4 +107,19 @@ describe('ContentDecoder', () => {
       [null, 'd'],
     ])
   })
+})
+
+it('leaves decoded content to the minor garbage collections', () => {
+  setFlagsFromString('--expose-gc')
+  const collect = runInNewContext('gc') as (options?: { type: 'minor' }) => void
+  const bytesInBuffers = (): number => {
+    // The second collection waits until the buffers that the first has found are freed.
+    for (let i = 0; i < 2; i++) collect({ type: 'minor' })
+    return process.memoryUsage().arrayBuffers
+  }
+  const [count, body] = [200, gzipSync(Buffer.alloc(MOST / 2, 'x'))]
+  collect()
+  const before = bytesInBuffers()
+  for (let i = 0; i < count; i++) decode('gzip', body)
+  expect(bytesInBuffers() - before).toBeLessThan((count * MOST) / 8)
 })
