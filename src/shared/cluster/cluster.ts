@@ -42,6 +42,8 @@ export interface NodeInfo {
   maxRate: number | null
   /** Current rate: iterations started in the last full second. */
   startedPerSecond: number
+  /** Requests sent in that second. Missing for sentinels, other kinds of work and older releases. */
+  requestsPerSecond?: number | undefined
   /** Shortest recent round trip to the cluster state, ms. */
   rttMs: number
   /** Offset of this node's clock from the cluster clock and its maximum error, ms. */

@@ -28,6 +28,7 @@ export const nodeShape = z.looseObject({
   loopLagMs: finite,
   maxRate: finite.nullable(),
   startedPerSecond: finite,
+  requestsPerSecond: finite.optional(),
   rttMs: finite,
   clockOffsetMs: finite,
   clockErrorMs: finite,

@@ -96,7 +96,7 @@ class WorkerStatus implements StatusSource {
   async status(): Promise<string> {
     const info = this.#member.info()
     if (info === null || this.#running.size === 0) return 'idle'
-    return `${[...this.#running].map((runId) => this.#nameOf(runId)).join(', ')}  ${rate(info.startedPerSecond)}  cpu ${Math.round(info.cpuPercent)}%  lag ${latency(info.loopLagMs)}`
+    return `${[...this.#running].map((runId) => this.#nameOf(runId)).join(', ')}  ${rate(info.requestsPerSecond ?? info.startedPerSecond)}  cpu ${Math.round(info.cpuPercent)}%  lag ${latency(info.loopLagMs)}`
   }
 
   async #master(): Promise<string[]> {

@@ -164,7 +164,7 @@ function cellsOf({ info, isMaster, state }: NodeLine): string[] {
     `${percent(info.memoryPercent / 100)} of ${bytes(info.memoryBytes)}`,
     isSentinel ? '–' : latency(info.loopLagMs),
     info.rttMs > 0 ? latency(info.rttMs) : '–',
-    isSentinel ? '–' : info.work.length === 0 ? 'idle' : rate(info.startedPerSecond),
+    isSentinel ? '–' : info.work.length === 0 ? 'idle' : rate(info.requestsPerSecond ?? info.startedPerSecond),
     isSentinel ? '–' : String(info.priority),
     versionText(info),
   ]

@@ -109,6 +109,7 @@ export interface Carried {
   /** Reports on the runs, as sent with heartbeats. */
   readonly reports: WorkReport[]
   readonly startedPerSecond: number
+  readonly requestsPerSecond?: number
   /** Whether the node has no work, now or later, and all its results have arrived. */
   readonly isIdle: boolean
   /** Time since the start of a run, by this node's clock, ms; null if it has not begun here. */

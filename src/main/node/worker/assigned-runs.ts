@@ -47,7 +47,11 @@ export class AssignedRuns implements Carried {
   }
 
   get startedPerSecond(): number {
-    return this.#all.reduce((sum, run) => sum + run.startedPerSecond, 0)
+    return this.#all.reduce((sum, run) => sum + run.perSecond('started'), 0)
+  }
+
+  get requestsPerSecond(): number {
+    return this.#all.reduce((sum, run) => sum + run.perSecond('requests'), 0)
   }
 
   /** Time since the start of a run, by this node's clock, ms; null if it has not begun here. */

@@ -107,6 +107,7 @@ export class MemberDriver implements WorkNodeDriver {
       protocol: PROTOCOL,
       maxRate: limits.maxRate,
       startedPerSecond: this.#work.startedPerSecond,
+      requestsPerSecond: this.#work.requestsPerSecond,
       rttMs: 2 * errorMs,
       clockOffsetMs: offsetMs,
       clockErrorMs: errorMs,

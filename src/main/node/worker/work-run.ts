@@ -121,10 +121,10 @@ export class WorkRun {
       : {}
   }
 
-  /** Iterations started in the last measured second. */
-  get startedPerSecond(): number {
+  /** Iterations started, or requests sent, in the last measured second. */
+  perSecond(count: 'started' | 'requests'): number {
     const { tally, warmup } = this.#lastSample ?? {}
-    return this.#complete ? 0 : (tally?.started ?? 0) + (warmup?.started ?? 0)
+    return this.#complete ? 0 : (tally?.[count] ?? 0) + (warmup?.[count] ?? 0)
   }
 
   /** Time since the start by this node's clock, ms; null if the run has not begun, or that clock stood still. */

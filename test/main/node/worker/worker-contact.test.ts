@@ -8,7 +8,7 @@ import { StressWorkDriver } from '../../../../src/main/node/worker/member-driver
 import type { Assignment, Lease, NodeOrders } from '../../../../src/shared/cluster/cluster.ts'
 import { AppError } from '../../../../src/shared/errors.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
-import { manifestOf, specOf } from '../../../contract/fixtures.ts'
+import { manifestOf, specOf, tallyOf } from '../../../contract/fixtures.ts'
 import { FaultyLink, GOOD_LINK } from '../faulty-link.ts'
 import { ScriptedEngine } from '../scripted-engine.ts'
 import { BORN, randomOf, VirtualTime, type VirtualProcess } from '../virtual-time.ts'
@@ -325,9 +325,9 @@ describe('a worker', () => {
 
   test('reports its current rate, and the round-trip time to the cluster state', async () => {
     await rig.running()
-    rig.engine.last.measure(40)
+    rig.engine.last.measure(40, { tally: { ...tallyOf(40), requests: 120 } })
     await rig.pass(2500)
-    expect(rig.driver.info.startedPerSecond).toBe(40)
+    expect(rig.driver.info).toMatchObject({ startedPerSecond: 40, requestsPerSecond: 120 })
     expect(rig.driver.info.rttMs).toBeGreaterThan(1)
     expect(rig.driver.info.rttMs).toBeLessThan(7)
   })
