@@ -9,6 +9,10 @@ import type { LiveRuns } from '../backend/live-runs.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import type { EventHub } from './events.ts'
 import { liveView, maskedView } from './run-commands.ts'
+import { nullIfUnavailable } from '../core/null-if.ts'
+
+/** Pause before points are read again while the cluster cannot be reached, ms. Nodes report such an outage. */
+const RETRY_MS = 500
 
 /** Feeds turn changes in this process and in the cluster into events. Each returns a function that stops the feed. */
 
@@ -19,6 +23,8 @@ import { liveView, maskedView } from './run-commands.ts'
 export function feedRuns(live: Pick<LiveRuns, 'view' | 'summary' | 'points' | 'watch'>, hub: EventHub): () => void {
   const published = new Map<string, { atMs: number; events: number }>()
   const queues = new Map<string, Promise<void>>()
+  const retries = new Map<string, NodeJS.Timeout>()
+  let isStopped = false
 
   const publish = async (runId: string): Promise<void> => {
     const view = liveView(live, runId)
@@ -33,9 +39,18 @@ export function feedRuns(live: Pick<LiveRuns, 'view' | 'summary' | 'points' | 'w
     if (view !== null) hub.emit('run:changed', maskedView(view))
   }
 
-  return live.watch((runId) => {
+  // The next change of a run would bring the points too, but a run that has ended has none.
+  const retry = (runId: string): void => {
+    clearTimeout(retries.get(runId))
+    if (!isStopped) retries.set(runId, setTimeout(() => queue(runId), RETRY_MS).unref())
+  }
+
+  const queue = (runId: string): void => {
+    clearTimeout(retries.get(runId))
+    retries.delete(runId)
     const next = (queues.get(runId) ?? Promise.resolve())
       .then(() => publish(runId))
+      .catch((error: unknown) => nullIfUnavailable(error) ?? retry(runId))
       .catch((error: unknown) => process.emitWarning(error as Error))
     queues.set(runId, next)
     void next.then(() => {
@@ -43,7 +58,14 @@ export function feedRuns(live: Pick<LiveRuns, 'view' | 'summary' | 'points' | 'w
       queues.delete(runId)
       if (live.view(runId) === null) published.delete(runId)
     })
-  })
+  }
+
+  const stop = live.watch(queue)
+  return () => {
+    isStopped = true
+    stop()
+    retries.forEach((timer) => clearTimeout(timer))
+  }
 }
 
 /**

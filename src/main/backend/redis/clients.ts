@@ -16,12 +16,14 @@ import { AppError } from '../../../shared/errors.ts'
 import { decodeText } from '../../../shared/task/data/encoding.ts'
 import { trustSystemAuthorities } from '../../system/tls.ts'
 import { tolerateMissingInfo } from './ready-check.ts'
+import { timeOutOnSilence } from './silence-timeout.ts'
 
 tolerateMissingInfo()
+timeOutOnSilence()
 
 export type RedisClient = Redis | Cluster
 
-/** A reply that takes longer counts as failed, ms. Shorter than any lease. */
+/** A command fails if nothing arrives from Redis for this long, ms. Shorter than any lease. */
 const COMMAND_TIMEOUT_MS = 1500
 const CONNECT_TIMEOUT_MS = 3000
 const SENTINEL_RECONNECT_MS = 5000

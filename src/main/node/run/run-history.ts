@@ -3,6 +3,7 @@ import type { Point } from '../../../shared/results/summary.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
 
 const PAGE = 20
+const AT_ONCE = 3
 
 /**
  * The points for the diagnosis of a run. A master remembers only the latest of its own term, so the others come from the
@@ -21,6 +22,15 @@ export async function historyOf(
       (latest[0]?.atMs ?? Infinity) <= afterMs ? latest : await tasks.points(runId, { afterMs, limit: PAGE })
     return points.filter(({ atMs }) => atMs > afterMs && atMs <= afterMs + 1000 * PAGE)
   }
-  const pages = Array.from({ length: Math.ceil(endMs / strideMs) }, (_, i) => read(i * strideMs))
-  return (await Promise.all(pages).catch(() => [])).flat()
+  const pages: Point[][] = []
+  try {
+    // A few at a time, so that the renewal of the lease does not wait behind megabytes of points.
+    for (let afterMs = 0; afterMs < endMs; afterMs += AT_ONCE * strideMs) {
+      const starts = Array.from({ length: AT_ONCE }, (_, i) => afterMs + i * strideMs).filter((ms) => ms < endMs)
+      pages.push(...(await Promise.all(starts.map(read))))
+    }
+  } catch {
+    return []
+  }
+  return pages.flat()
 }

@@ -5,6 +5,8 @@ import { MemoryClusterState } from '../../../../src/main/backend/memory/cluster-
 import { RunCopies as RunKeeper } from '../../../../src/main/backend/open/run-copies.ts'
 import { openSqliteTaskStore } from '../../../../src/main/backend/sqlite/task-store.ts'
 import type { LocalTaskStore, TaskStore } from '../../../../src/main/backend/task-store.ts'
+import { decorated } from '../../../../src/main/core/decorated.ts'
+import { AppError } from '../../../../src/shared/errors.ts'
 import type { Lease } from '../../../../src/shared/cluster/cluster.ts'
 import { openRunOf, pointOf, summaryOf, viewOf } from '../../../contract/fixtures.ts'
 import { until } from '../../../support/until.ts'
@@ -131,4 +133,29 @@ test('a full local disk is reported once', async () => {
   await until('a notice arrives', async () => notices.length > 0)
   await subject.close()
   expect(notices).toEqual(['Runs of the cluster are not stored on this machine: the disk is full'])
+})
+
+/** The cluster's store, whose first reads of a summary fail. */
+function failing(reads: number): TaskStore {
+  const late = new AppError('store-unavailable', 'Redis did not answer in time')
+  return decorated(tasks, { summary: async (id) => (reads-- > 0 ? Promise.reject(late) : tasks.summary(id)) })
+}
+
+test('at exit, a run is read again until the cluster answers', async () => {
+  const subject = keeper({ tasks: failing(4) })
+  await store()
+  await commit()
+  await until('the run is visible', async () => live.view('run') !== null)
+  await subject.close()
+  expect(await local.summary('run')).toEqual(await tasks.summary('run'))
+  expect(notices).toEqual([])
+})
+
+test('a run that cannot be read until the exit is reported', async () => {
+  const subject = keeper({ tasks: failing(Infinity) })
+  await store()
+  await commit()
+  await until('the run is visible', async () => live.view('run') !== null)
+  await subject.close()
+  expect(notices).toEqual(['Runs of the cluster are not stored on this machine: Redis did not answer in time'])
 })

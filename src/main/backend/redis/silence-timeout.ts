@@ -1,0 +1,45 @@
+import type { Socket } from 'node:net'
+import { Redis, type Command } from 'ioredis'
+
+/** When each connection has last received data, monotonic ms. */
+const receivedAt = new WeakMap<Socket, { ms: number }>()
+
+/**
+ * Makes `commandTimeout` a limit for the silence of the server. ioredis counts from the send, so it also fails a command
+ * whose reply is still arriving over a slow link, or is waiting unread because this process was busy. This changes the
+ * class, because ioredis creates the clients for a Redis Cluster by itself.
+ */
+export function timeOutOnSilence(): void {
+  const { sendCommand } = Redis.prototype as { sendCommand: (this: Redis, ...args: unknown[]) => unknown }
+  Redis.prototype.sendCommand = function (this: Redis, command: Command, ...rest: unknown[]) {
+    command.setTimeout = (limitMs) => watch(command, limitMs, this.stream)
+    return sendCommand.call(this, command, ...rest)
+  }
+}
+
+function watch(command: Command, limitMs: number, socket: Socket | undefined): void {
+  const received = receptionOf(socket)
+  const check = (): void => {
+    if (command.isSettled) return
+    const leftMs = received.ms + limitMs - performance.now()
+    if (leftMs > 0) wait(leftMs)
+    else command.reject(new Error('Command timed out'))
+  }
+  let timer: NodeJS.Timeout
+  // Timers run before sockets are read, and immediates afterwards.
+  const wait = (ms: number): void => void (timer = setTimeout(() => setImmediate(check), ms))
+  const stop = (): void => clearTimeout(timer)
+  wait(limitMs)
+  command.promise.then(stop, stop)
+}
+
+function receptionOf(socket: Socket | undefined): { ms: number } {
+  const known = socket && receivedAt.get(socket)
+  if (known !== undefined) return known
+  const received = { ms: -Infinity }
+  // A listener would start the flow of data before ioredis reads it.
+  if (socket === undefined || socket.listenerCount('data') === 0) return received
+  socket.on('data', () => void (received.ms = performance.now()))
+  receivedAt.set(socket, received)
+  return received
+}
