@@ -156,7 +156,7 @@ const LAYERS: Record<string, string[]> = {
     'contract',
   ],
   'shared/task/': TASK_LAYERS,
-  'main/core/': ['', 'task', 'environments', 'results', 'diagnosis', 'capacity', 'cluster'],
+  'main/core/': ['', 'changes', 'task', 'environments', 'results', 'diagnosis', 'capacity', 'cluster'],
   'main/core/task/': TASK_LAYERS,
   'main/core/results/': RESULT_LAYERS,
   'main/core/diagnosis/': ['evidence', 'rules', 'goals', ''],

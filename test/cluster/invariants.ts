@@ -1,6 +1,7 @@
 import type { Applied, ClusterState } from '../../src/main/backend/cluster-state.ts'
 import type { Lease, NodeInfo } from '../../src/shared/cluster/cluster.ts'
 import { decorated } from '../../src/main/core/decorated.ts'
+import { SavedChanges } from './saved-changes.ts'
 
 /** A disconnected worker stops within its lease plus this tolerance, ms (guarantee 5 in docs/cluster.md). */
 const RUN_LEASE_MS = 10_000
@@ -54,10 +55,14 @@ export class Invariants {
       written = Math.max(written, lease.epoch)
     }
     const points = new Map<string, number>()
+    const changes = new SavedChanges()
     const guarded: Partial<ClusterState> = {
       acquire: async (...input) => {
         const answer = await state.acquire(...input)
-        if (answer.acquired) this.#hold(answer.lease)
+        if (!answer.acquired) return answer
+        this.#hold(answer.lease)
+        for (const { runId, revision, state: whole } of answer.snapshot.aggregates)
+          if (changes.differsFrom(runId, revision, whole)) this.breaks(`the changes of ${runId} do not give its state`)
         return answer
       },
       commit: async (...input) => {
@@ -69,6 +74,7 @@ export class Invariants {
         const answer = await state.commitAggregate(lease, commit)
         if (!answer.ok || answer.value !== 'done') return answer
         wrote(lease, 'a result')
+        changes.add(commit)
         for (const { atMs } of commit.points) {
           if (atMs <= (points.get(commit.runId) ?? 0)) this.breaks(`second ${atMs} of ${commit.runId} was closed twice`)
           points.set(commit.runId, atMs)

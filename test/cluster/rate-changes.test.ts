@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import type { ClusterState } from '../../src/main/backend/cluster-state.ts'
 import { randomOf, VirtualTime } from '../main/node/virtual-time.ts'
 import { decorated } from '../../src/main/core/decorated.ts'
+import { textOfState } from '../../src/main/core/changes/edition.ts'
 import { Fleet } from './fleet.ts'
 import { withFleet } from './simulate.ts'
 import { SimulatedUser } from './simulated-user.ts'
@@ -23,7 +24,7 @@ function weighed(time: VirtualTime, written: Written[], state: ClusterState): Cl
       return state.commit(lease, commit)
     },
     commitAggregate: (lease, aggregate) => {
-      note('result', [aggregate.state, aggregate.view])
+      note('result', [textOfState(aggregate.state), aggregate.view])
       return state.commitAggregate(lease, aggregate)
     },
   })

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import type { AggregateCommit, ClusterState, Commit, Topic } from '../../src/main/backend/cluster-state.ts'
 import type { Lease } from '../../src/shared/cluster/cluster.ts'
 import { manifestOf, nodeOf, openRunOf, pointOf, sampleOf, viewOf } from './fixtures.ts'
+import { GrowingRun } from './growing-run.ts'
 
 /** An adapter under test, with control over its clock. */
 export interface ClusterUnderTest {
@@ -451,6 +452,60 @@ export function describeClusterState(name: string, open: () => Promise<ClusterUn
         await cluster.forget('run')
         expect(await cluster.views()).toEqual([])
         expect(await cluster.live('run', 0)).toBeNull()
+      })
+    })
+
+    describe('a state that is committed as editions', () => {
+      async function commitSeconds(lease: Lease, run: GrowingRun, from: number, to: number): Promise<void> {
+        for (let second = from; second < to; second++) {
+          const answer = await cluster.commitAggregate(lease, aggregateOf('run', second, `${second}`, run.next()))
+          expect(answer).toEqual({ ok: true, value: 'done' })
+        }
+      }
+
+      test.each([1, 2, 7, 60])(
+        'reaches the next master whole after %i commits, and the one after it',
+        async (count) => {
+          const run = new GrowingRun()
+          let lease = await becomeMaster('a')
+          for (const [term, nodeId] of ['b', 'c'].entries()) {
+            await commitSeconds(lease, run, term * count, (term + 1) * count)
+            await cluster.release(lease)
+            const answer = await cluster.acquire(nodeId, lease.epoch, `${nodeId}-token`)
+            if (!answer.acquired) throw new Error('there is a master')
+            const [saved] = answer.snapshot.aggregates
+            expect(saved).toEqual({
+              runId: 'run',
+              revision: (term + 1) * count,
+              cursor: `${saved!.revision - 1}`,
+              state: run.text,
+            })
+            lease = answer.lease
+          }
+        },
+      )
+
+      test('is shown with its latest view to a reader that follows it, or looks now and then', async () => {
+        const [run, lease] = [new GrowingRun(), await becomeMaster('a')]
+        let second = 0
+        for (const seconds of [1, 1, 1, 2, 40, 1, 5]) {
+          await commitSeconds(lease, run, second, (second += seconds))
+          const [view] = await cluster.views()
+          expect(view).toEqual(run.view)
+          expect((await cluster.views())[0]).toBe(view)
+          expect((await cluster.live('run', 0))?.view).toEqual(run.view)
+        }
+      })
+
+      test('stays right if an edition is left out', async () => {
+        const [run, lease] = [new GrowingRun(), await becomeMaster('a')]
+        await commitSeconds(lease, run, 0, 3)
+        run.next()
+        await commitSeconds(lease, run, 3, 5)
+        await cluster.release(lease)
+        expect(await cluster.acquire('b', 0, 'token')).toMatchObject({
+          snapshot: { aggregates: [{ state: run.text }] },
+        })
       })
     })
 

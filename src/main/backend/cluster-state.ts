@@ -3,6 +3,7 @@ import type { Intent, Lease, Manifest, NodeInfo, ReportBatch } from '../../share
 import type { RunView } from '../../shared/results/run.ts'
 import type { Sample } from '../../shared/results/sample.ts'
 import type { Point, RunEvent, Summary } from '../../shared/results/summary.ts'
+import type { SavedState } from '../core/changes/edition.ts'
 
 /**
  * The state that nodes share, with atomic operations on it. The memory adapter implements each operation as a plain
@@ -52,7 +53,7 @@ export interface ClusterState {
   report(batch: ReportBatch): Promise<{ accepted: number }>
   /** Writes the counts and the read position together, so that the next master continues exactly there. */
   commitAggregate(lease: Lease, aggregate: AggregateCommit): Promise<Guarded<'done' | 'conflict'>>
-  /** The last committed view of each run that is active or has just ended. */
+  /** The last committed view of each run that is active or has just ended. It is the same object until the next commit. */
   views(): Promise<RunView[]>
   /**
    * Reads a run that is active or has just ended: all its events, and at most `limit` points (default: all) after
@@ -223,8 +224,8 @@ export interface AggregateCommit {
    */
   revision: number
   cursor: string
-  /** The master's state of the run; not interpreted here. */
-  state: string
+  /** The master's state of the run; not interpreted here. The next master gets it as text. */
+  state: SavedState
   /** The seconds that were closed since the last commit. */
   points: Point[]
   events: RunEvent[]

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { RunView } from '../../shared/results/run.ts'
 import type { Point, RunEvent, Summary } from '../../shared/results/summary.ts'
 import type { ClusterState } from './cluster-state.ts'
@@ -44,7 +45,7 @@ class Follower {
   readonly #listeners = new Set<(runId: string) => void>()
   readonly #stopWatching: () => void
   readonly #timer: NodeJS.Timeout
-  #runs = new Map<string, { view: RunView; text: string; summary: Summary | null }>()
+  #runs = new Map<string, { view: RunView; summary: Summary | null }>()
   #looking = false
   #again = false
 
@@ -98,17 +99,13 @@ class Follower {
     const before = this.#runs
     const views = (await this.#cluster.views()).filter(({ run }) => run.scenarioOf === undefined)
     const next = new Map(
-      views.map((view) => {
-        const known = before.get(view.run.id)
-        // On one machine, this is called after each scenario is saved, and finds the same object for their parent.
-        const text = known?.view === view ? known.text : JSON.stringify(view)
-        return [view.run.id, { view, text, summary: known?.summary ?? null }]
-      }),
+      views.map((view) => [view.run.id, { view, summary: before.get(view.run.id)?.summary ?? null }]),
     )
     for (const [runId, run] of next)
       if (run.view.run.endedAt !== null && run.summary === null) run.summary = await this.#result(runId)
     this.#runs = next
-    for (const [runId, run] of next) if (before.get(runId)?.text !== run.text) this.#notifyListeners(runId)
+    for (const [runId, run] of next)
+      if (!isDeepStrictEqual(before.get(runId)?.view, run.view)) this.#notifyListeners(runId)
   }
 
   async #result(runId: string): Promise<Summary | null> {

@@ -6,6 +6,7 @@ import { matchesFilter, needsFullScan, type RunFilter } from '../../shared/resul
 import type { Run } from '../../shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../shared/results/summary.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
+import type { SavedState } from '../core/changes/edition.ts'
 import { isLive } from '../core/task/running/transition.ts'
 import type { SyncRecords } from './sync-records.ts'
 
@@ -54,7 +55,7 @@ export interface TaskStore {
    * Adds points and events. `state` (see `run-state.ts`) replaces the previous one. If this process dies, the summary
    * is made from it.
    */
-  appendPoints(runId: string, points: Point[], events: RunEvent[], state?: string): Promise<void>
+  appendPoints(runId: string, points: Point[], events: RunEvent[], state?: SavedState): Promise<void>
   /** All points, or at most `page.limit` after an instant. */
   points(runId: string, page?: PointPage): Promise<Point[]>
   /** Like {@link points}, but returns the text of a JSON array. */

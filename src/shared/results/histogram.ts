@@ -27,6 +27,7 @@ const EMPTY = [0, 0, Infinity, -1]
 
 type Slots = Uint32Array | Float64Array
 
+const NO_BYTES: Uint8Array = new Uint8Array(0)
 const NO_SLOTS = new Uint32Array(0)
 /** A sparse histogram with more non-empty slots than this would need as much memory as a dense one. */
 const MAX_SPARSE_SLOTS = 4096
@@ -45,6 +46,8 @@ export class Histogram {
   readonly #totals = new Float64Array(EMPTY)
   /** The slots of the ranks that were asked for at this count. A result asks for the same percentiles many times. */
   #found: { count: number; slots: Map<number, number> } | null = null
+  /** The last result of {@link encode}, and the count at that time. */
+  #encoded = { count: 0, bytes: NO_BYTES }
 
   /** A dense histogram takes 80 KB. A sparse one grows with its values, for uses that need thousands of them. */
   constructor(layout: 'dense' | 'sparse' = 'dense') {
@@ -142,16 +145,20 @@ export class Histogram {
   /**
    * Encodes the histogram as varints: version, count, sum, minimum, maximum, then for each non-empty slot the distance
    * to the previous one and the count. An empty histogram has no bytes.
+   *
+   * The bytes must not be changed: they are returned again until a value is added.
    */
   encode(): Uint8Array {
     const { count, min, max } = this
-    if (min === null || max === null) return new Uint8Array(0)
+    if (min === null || max === null) return NO_BYTES
+    if (count === this.#encoded.count) return this.#encoded.bytes
     const writer = new ByteWriter()
     for (const number of [VERSION, count, Math.min(this.#totals[SUM]!, Number.MAX_SAFE_INTEGER), min, max])
       writer.write(number)
     if (this.#sparse === null) writeSlots(writer, this.#slots, this.#firstSlot, this.#lastSlot)
     else writeSparse(writer, this.#sparse)
-    return writer.take()
+    this.#encoded = { count, bytes: writer.take() }
+    return this.#encoded.bytes
   }
 
   /** Throws AppError `bad-input` for invalid bytes. */
@@ -166,6 +173,7 @@ export class Histogram {
     this.#slots.fill(0, this.#firstSlot, this.#lastSlot + 1)
     this.#totals.set(EMPTY)
     this.#found = null
+    this.#encoded.count = 0
   }
 
   #denseSlotOf(rank: number): number {

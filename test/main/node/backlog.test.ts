@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { textOfState } from '../../../src/main/core/changes/edition.ts'
 import type { AggregateCommit } from '../../../src/main/backend/cluster-state.ts'
 import { decorated } from '../../../src/main/core/decorated.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
@@ -30,7 +31,8 @@ const secondsOf = ({ points }: Summary): unknown[] => points.map(({ completed, m
 const expected = (length: number, completed: (second: number) => number): unknown[] =>
   Array.from({ length }, (_, second) => [completed(second), completed(second) === 0 ? null : responseMsAt(second)])
 const mostPoints = (commits: AggregateCommit[]): number => Math.max(...commits.map(({ points }) => points.length))
-const largestState = (commits: AggregateCommit[]): number => Math.max(...commits.map(({ state }) => state.length))
+const largestState = (commits: AggregateCommit[]): number =>
+  Math.max(...commits.map(({ state }) => textOfState(state).length))
 
 describe('a master that finds a backlog', () => {
   test('counts several runs in pieces, and ends them at their own time', async () => {

@@ -1,5 +1,6 @@
 import type { ReportBatch } from '../../../shared/cluster/cluster.ts'
 import type { RunView } from '../../../shared/results/run.ts'
+import { textOfState } from '../../core/changes/edition.ts'
 import type { AggregateCommit, LiveRun, Poll, Snapshot } from '../cluster-state.ts'
 
 /** Points kept per run: two hours. The task store has all of them. */
@@ -83,22 +84,20 @@ export class MemoryResults {
   commit(commit: AggregateCommit): 'done' | 'conflict' {
     const known = this.#aggregates.get(commit.runId)
     if ((known?.revision ?? 0) !== commit.expectRevision) return 'conflict'
-    const points = [...(known?.points ?? []), ...commit.points].slice(-KEPT_POINTS)
-    const events = [...(known?.events ?? []), ...commit.events]
+    const points = known?.points ?? []
+    points.push(...commit.points)
+    if (points.length > KEPT_POINTS) points.splice(0, points.length - KEPT_POINTS)
+    const events = known === undefined ? commit.events : known.events.concat(commit.events)
     this.#aggregates.set(commit.runId, { ...commit, points, events })
     this.#trim(commit.runId, Number(commit.cursor))
     return 'done'
   }
 
-  live(runId: string, afterMs: number, limit?: number): LiveRun | null {
+  live(runId: string, afterMs: number, limit: number = Infinity): LiveRun | null {
     const run = this.#aggregates.get(runId)
     if (run === undefined) return null
-    return {
-      points: run.points.filter((point) => point.atMs > afterMs).slice(0, limit),
-      events: run.events,
-      view: run.view,
-      summary: run.summary,
-    }
+    const first = run.points.findLastIndex(({ atMs }) => atMs <= afterMs) + 1
+    return { points: run.points.slice(first, first + limit), events: run.events, view: run.view, summary: run.summary }
   }
 
   views(): RunView[] {
@@ -106,7 +105,12 @@ export class MemoryResults {
   }
 
   aggregates(): Snapshot['aggregates'] {
-    return [...this.#aggregates].map(([runId, { revision, cursor, state }]) => ({ runId, revision, cursor, state }))
+    return [...this.#aggregates].map(([runId, { revision, cursor, state }]) => ({
+      runId,
+      revision,
+      cursor,
+      state: textOfState(state),
+    }))
   }
 
   forget(runId: string): void {

@@ -179,11 +179,12 @@ notifyOfMaster()
 local aggregates = {}
 for _, run in ipairs(redis.call('HKEYS', P .. 'runs')) do
   local kept = redis.pcall('HMGET', P .. 'agg:' .. run, 'cursor', 'state', 'rev')
-  if not kept.err and kept[1] and kept[2] then
+  local state = journal(P .. 'agg:' .. run, 'state') or kept[2]
+  if not kept.err and kept[1] and state then
     aggregates[#aggregates + 1] = run
     aggregates[#aggregates + 1] = int(whole(kept[3]))
     aggregates[#aggregates + 1] = kept[1]
-    aggregates[#aggregates + 1] = kept[2]
+    aggregates[#aggregates + 1] = state
   end
 end
 return { 'acquired', epoch, int(whole(redis.call('GET', P .. 'rev'))), redis.call('HGETALL', P .. 'want'), aggregates, int(former), redis.call('HGETALL', P .. 'heard') }

@@ -44,6 +44,7 @@ import { explainRedis } from './failures.ts'
 import { RedisJobs } from './jobs.ts'
 import { NodeList, nodePlace } from './node-list.ts'
 import { positionsOf, RedisResults } from './results.ts'
+import { RunViews } from './run-views.ts'
 import { electionOf, RedisSentinels } from './sentinels.ts'
 import { intentShape, manifestShape, stopShape } from './shapes.ts'
 import {
@@ -76,6 +77,8 @@ export interface RedisClusterOptions {
 
 /** Version of the layout of the keys. Namespaces with a newer one are refused. */
 const SCHEMA = 1
+/** The first minor version of the protocol in which nodes can read journals. */
+const READS_JOURNALS = 3
 /** What the heartbeat script returns in place of a manifest that the node has already applied. */
 const SAME = '='
 
@@ -104,6 +107,7 @@ export class RedisClusterState implements ClusterState {
   readonly #envelopes: Envelopes
   readonly #vault: Vault
   readonly #results: RedisResults
+  readonly #views: RunViews
   readonly #notifications: NotificationChannel
   readonly #list: NodeList
   readonly #presence: Presence
@@ -120,6 +124,7 @@ export class RedisClusterState implements ClusterState {
     this.#envelopes = new Envelopes(options.secret, options.namespace)
     this.#vault = new Vault(this.#envelopes, onNotice)
     this.#results = new RedisResults(this.#space, this.#vault)
+    this.#views = new RunViews(this.#space, this.#vault)
     this.#notifications = new NotificationChannel(this.#space, (error) =>
       onNotice(msg('redis.slowNotifications', { reason: reasonOf(explainRedis(error, link.label)) })),
     )
@@ -308,15 +313,15 @@ export class RedisClusterState implements ClusterState {
   }
 
   commitAggregate(lease: Lease, aggregate: AggregateCommit): Promise<Guarded<'done' | 'conflict'>> {
-    return this.#results.commit(lease, aggregate)
+    return this.#results.commit(lease, aggregate, this.#list.allSpeak(READS_JOURNALS))
   }
 
   views(): Promise<RunView[]> {
-    return this.#results.views()
+    return this.#views.all()
   }
 
   live(runId: string, afterMs: number, limit?: number): Promise<LiveRun | null> {
-    return this.#results.live(runId, afterMs, limit)
+    return this.#views.live(runId, afterMs, limit)
   }
 
   forget(runId: string): Promise<void> {

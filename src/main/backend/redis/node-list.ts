@@ -41,6 +41,11 @@ export class NodeList {
       .flatMap(([id, { raw }]) => [id, createHash('sha1').update(raw).digest('hex')])
   }
 
+  /** As {@link allNodesSpeak}, for the nodes that were read last. */
+  allSpeak(minor: number): boolean {
+    return [...this.#seen.values()].every(({ info }) => speaks(info, minor))
+  }
+
   /** `raw`: the entry of the node; empty if there is none. */
   open(id: string, raw: string): NodeInfo | null {
     return this.#vault.open<NodeInfo>('node', nodePlace(id), raw, nodeShape, (info) => info.id === id)
@@ -54,8 +59,11 @@ export function nodePlace(id: string): string {
 /** Whether all nodes except sentinels have at least this minor version of the protocol. */
 export async function allNodesSpeak(minor: number, space: RedisSpace, vault: Vault): Promise<boolean> {
   const nodes = pairsOf(await space.ask((redis) => redis.call('HGETALL', `${space.prefix}nodes`)))
-  return nodes.every(([id, sealed]) => {
-    const node = vault.open<NodeInfo>('node', nodePlace(id), textOf(sealed), nodeShape)
-    return node === null || node.role === 'sentinel' || node.protocol.minor >= minor
-  })
+  return nodes.every(([id, sealed]) =>
+    speaks(vault.open<NodeInfo>('node', nodePlace(id), textOf(sealed), nodeShape), minor),
+  )
+}
+
+function speaks(node: NodeInfo | null, minor: number): boolean {
+  return node === null || node.role === 'sentinel' || node.protocol.minor >= minor
 }

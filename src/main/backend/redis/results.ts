@@ -1,22 +1,22 @@
 import type { Lease, ReportBatch } from '../../../shared/cluster/cluster.ts'
 import type { Run, RunView } from '../../../shared/results/run.ts'
 import type { Sample } from '../../../shared/results/sample.ts'
-import type { Point, RunEvent, Summary } from '../../../shared/results/summary.ts'
 import { archivedSpec } from '../../../shared/task/secrets/mask-spec.ts'
-import type { AggregateCommit, Guarded, LiveRun, Poll, Snapshot } from '../cluster-state.ts'
+import { textOfState } from '../../core/changes/edition.ts'
+import type { AggregateCommit, Guarded, Poll, Snapshot } from '../cluster-state.ts'
 import type { Vault } from './envelopes.ts'
+import { Journal } from './journal.ts'
+import { journalUpdate, type HashUpdate, type RunJournals } from './run-journals.ts'
 import { acceptedAt, piecesOf } from './sample-pieces.ts'
 import { script } from './script.ts'
-import { eventShape, pointShape, sampleShape, stateShape, summaryShape, viewShape } from './shapes.ts'
+import { sampleShape, stateShape } from './shapes.ts'
 import {
   comesBefore,
-  entriesOf,
   guardedOf,
   idAfter,
   isStreamId,
   listOf,
   numberOf,
-  pairsOf,
   textOf,
   type RedisSpace,
   type StreamEntry,
@@ -33,15 +33,16 @@ const KEPT_SAMPLES = 10_000
 const KEPT_PER_NODE = 60
 /** How long the data of a run is kept, ms. Longer than any run may take. */
 const RUN_KEPT_MS = 25 * 3_600_000
-/** Points read at once. */
-const PAGE = 2000
 
 type Result = Poll['results'][number]
 
-/** Samples, counts and views of runs in Redis. */
+/** Samples and counts of runs in Redis. `RunViews` reads their views. */
 export class RedisResults {
   readonly #space: RedisSpace
   readonly #vault: Vault
+  /** Of the runs that this process has committed in the term of this epoch. */
+  readonly #journals = new Map<string, RunJournals>()
+  #epoch = 0
 
   constructor(space: RedisSpace, vault: Vault) {
     this.#space = space
@@ -81,10 +82,16 @@ export class RedisResults {
     }
   }
 
-  async commit(lease: Lease, aggregate: AggregateCommit): Promise<Guarded<'done' | 'conflict'>> {
-    const { runId, points, events, summary } = aggregate
-    const { state, view } = aggregate.view.run.endedAt === null ? aggregate : withoutSecrets(aggregate)
+  /** @param asChanges whether all nodes can read journals. Otherwise state and view are written as a whole. */
+  async commit(lease: Lease, aggregate: AggregateCommit, asChanges: boolean): Promise<Guarded<'done' | 'conflict'>> {
+    const { runId, state, view, points, events, summary } = aggregate
     const seal = this.#vault.seal.bind(this.#vault)
+    if (lease.epoch !== this.#epoch) this.#journals.clear()
+    this.#epoch = lease.epoch
+    const { replaces, fields, removed, journals }: HashUpdate & { journals?: RunJournals } =
+      asChanges && typeof state !== 'string' && view.run.endedAt === null
+        ? journalUpdate(this.#vault, { runId, state, view }, this.#journals.get(runId))
+        : this.#wholeUpdate(aggregate)
     const trimmed = positionsOf(aggregate.cursor).get(runId)
     const reply = await this.#space.run(commitAggregate, [
       lease.epoch,
@@ -94,55 +101,34 @@ export class RedisResults {
       aggregate.revision,
       aggregate.cursor,
       trimmed === undefined ? '' : idAfter(trimmed),
-      seal('state', `state/${runId}`, state),
-      seal('view', `view/${runId}`, view),
       summary === null ? '' : seal('summary', `summary/${runId}`, summary),
       KEPT_POINTS,
       RUN_KEPT_MS,
+      replaces ? 'all' : removed.join(' '),
+      fields.length,
       points.length,
+      ...fields.flat(),
       ...points.flatMap((point) => [point.atMs, seal('point', `point/${runId}`, point)]),
       ...events.map((event) => seal('event', `event/${runId}`, event)),
     ])
-    return guardedOf(reply, ([outcome]) => (outcome === 'done' ? 'done' : 'conflict'))
+    const outcome = guardedOf(reply, ([word]): 'done' | 'conflict' => (word === 'done' ? 'done' : 'conflict'))
+    if (journals !== undefined && outcome.ok && outcome.value === 'done') this.#journals.set(runId, journals)
+    else this.#journals.delete(runId)
+    return outcome
   }
 
-  async views(): Promise<RunView[]> {
-    return pairsOf(await this.#space.run(views)).flatMap(([runId, view]) => this.#view(runId, view) ?? [])
-  }
-
-  async live(runId: string, afterMs: number, limit: number = Infinity): Promise<LiveRun | null> {
-    const from = `${Math.max(0, Math.floor(afterMs) + 1)}-0`
-    const [sealedView, sealedSummary, first, events] = listOf(
-      await this.#space.run(live, [runId, from, Math.min(PAGE, limit)]),
-    )
-    const view = this.#view(runId, sealedView)
-    if (view === null) return null
-    const summary = this.#vault.open<Summary>(
-      'summary',
-      `summary/${runId}`,
-      textOf(sealedSummary),
-      summaryShape,
-      ({ run }) => run.id === runId,
-    )
-    const page = entriesOf(first)
-    const entries = limit <= PAGE ? page : await this.#space.wholeStream(`pts:${runId}`, PAGE, page)
-    const points = entries
-      .slice(0, limit)
-      .flatMap(
-        ({ fields }) => this.#vault.open<Point>('point', `point/${runId}`, fields.get('data') ?? '', pointShape) ?? [],
-      )
-    return {
-      view,
-      summary,
-      points,
-      events: entriesOf(events).flatMap(
-        ({ fields }) =>
-          this.#vault.open<RunEvent>('event', `event/${runId}`, fields.get('data') ?? '', eventShape) ?? [],
-      ),
-    }
+  #wholeUpdate({ runId, state: saved, view: shown }: AggregateCommit): HashUpdate {
+    const whole = { state: textOfState(saved), view: shown }
+    const { state, view } = shown.run.endedAt === null ? whole : withoutSecrets(whole)
+    const fields: HashUpdate['fields'] = [
+      ['state', this.#vault.seal('state', `state/${runId}`, state)],
+      ['view', this.#vault.seal('view', `view/${runId}`, view)],
+    ]
+    return { replaces: true, fields, removed: [] }
   }
 
   async forget(runId: string): Promise<void> {
+    this.#journals.delete(runId)
     await this.#space.run(forget, [runId])
   }
 
@@ -151,17 +137,20 @@ export class RedisResults {
    * is lost, and the user is notified.
    */
   aggregates(reply: unknown): Snapshot['aggregates'] {
-    const flat = listOf(reply).map(textOf)
+    const flat = listOf(reply)
     return Array.from({ length: Math.floor(flat.length / 4) }, (_, index) =>
       flat.slice(4 * index, 4 * index + 4),
-    ).flatMap(([runId = '', revision = '', cursor = '', sealed = '']) => {
-      const state = this.#vault.open<string>('state', `state/${runId}`, sealed, stateShape)
-      return state === null ? [] : [{ runId, revision: numberOf(revision), cursor, state }]
+    ).flatMap(([id, revision, cursor, saved]) => {
+      const runId = textOf(id)
+      const state = this.#state(runId, saved)
+      return state === null ? [] : [{ runId, revision: numberOf(revision), cursor: textOf(cursor), state }]
     })
   }
 
-  #view(runId: string, sealed: unknown): RunView | null {
-    return this.#vault.open<RunView>('view', `view/${runId}`, textOf(sealed), viewShape, ({ run }) => run.id === runId)
+  #state(runId: string, reply: unknown): string | null {
+    if (!Array.isArray(reply)) return this.#vault.open<string>('state', `state/${runId}`, textOf(reply), stateShape)
+    const replica = new Journal(this.#vault, 'state', runId).read(reply)
+    return replica && JSON.stringify(replica.value)
   }
 
   /** A sample that cannot be read leaves a gap, which is marked at the next sample from the same source. */
@@ -204,7 +193,7 @@ export class RedisResults {
  * Masks the secrets in the last commit of a run: no node needs them any more, and the commit can stay for a day if no
  * master removes it. The state contains the run several times, and also the runs of its scenarios.
  */
-function withoutSecrets({ state, view }: AggregateCommit): Pick<AggregateCommit, 'state' | 'view'> {
+function withoutSecrets({ state, view }: { state: string; view: RunView }): { state: string; view: RunView } {
   const archived = (run: Run): Run => ({ ...run, spec: archivedSpec(run.spec) })
   const replace = (key: string, value: Partial<Run> | null): unknown =>
     key === 'run' && value?.spec !== undefined && value.taskId !== undefined ? archived(value as Run) : value
@@ -279,14 +268,14 @@ return int(last)
 )
 
 /**
- * Writes the counts of a run together with the read position behind them. Points and events are only appended, so a
- * commit does not grow with the length of the run.
+ * Writes the counts of a run together with the read position behind them. Points, events and the entries of journals
+ * are only appended, so a commit does not grow with the length of the run.
  *
  * KEYS 1 prefix
  * ARGV 1 epoch · 2 token · 3 run · 4 revision expected · 5 new revision · 6 new cursor · 7 stream id from which samples
- *      are still needed, or '' · 8 state · 9 view · 10 summary or '' · 11 points kept
- *      12 how long the data is kept, ms · 13 number of points
- *      then pairs: ms of the run · envelope, and the envelopes of the events
+ *      are still needed, or '' · 8 summary or '' · 9 points kept · 10 how long the data is kept, ms
+ *      11 fields of the run's hash to delete, separated by spaces, or 'all' · 12 number of fields · 13 number of points
+ *      then pairs: field · value, pairs: ms of the run · envelope, and the envelopes of the events
  * returns {'ok', 'done' | 'conflict'} or {'fenced', epoch | '', node | ''}
  */
 const commitAggregate = script(
@@ -295,57 +284,26 @@ const commitAggregate = script(
 local refused = fenced(ARGV[1], ARGV[2])
 if refused then return refused end
 
-local run, kept = ARGV[3], ARGV[12]
+local run, kept = ARGV[3], ARGV[10]
 local aggregate, points, events = P .. 'agg:' .. run, P .. 'pts:' .. run, P .. 'evt:' .. run
 if int(whole(redis.call('HGET', aggregate, 'rev'))) ~= ARGV[4] then return { 'ok', 'conflict' } end
-redis.call('HSET', aggregate, 'rev', ARGV[5], 'cursor', ARGV[6], 'state', ARGV[8], 'view', ARGV[9], 'summary', ARGV[10])
-redis.call('HSETNX', P .. 'runs', run, '1')
+local firstPoint = 14 + 2 * ARGV[12]
+local firstEvent = firstPoint + 2 * ARGV[13]
 
-local first = 14 + 2 * ARGV[13]
-for i = 14, first - 1, 2 do addPoint(points, ARGV[11], ARGV[i], ARGV[i + 1]) end
-for i = first, #ARGV do redis.call('XADD', events, 'MAXLEN', '~', ARGV[11], '*', 'data', ARGV[i]) end
+-- A full Redis refuses only the first write of a script, and never a deletion. So this comes before those.
+redis.call('HSETNX', P .. 'runs', run, '1')
+if ARGV[11] == 'all' then
+  redis.call('DEL', aggregate)
+else
+  for field in string.gmatch(ARGV[11], '%S+') do redis.call('HDEL', aggregate, field) end
+end
+redis.call('HSET', aggregate, 'rev', ARGV[5], 'cursor', ARGV[6], 'summary', ARGV[8], unpack(ARGV, 14, firstPoint - 1))
+for i = firstPoint, firstEvent - 1, 2 do addPoint(points, ARGV[9], ARGV[i], ARGV[i + 1]) end
+for i = firstEvent, #ARGV do redis.call('XADD', events, 'MAXLEN', '~', ARGV[9], '*', 'data', ARGV[i]) end
 if ARGV[7] ~= '' then redis.pcall('XTRIM', P .. 'res:' .. run, 'MINID', ARGV[7]) end
 for _, key in ipairs({ aggregate, points, events }) do redis.call('PEXPIRE', key, kept) end
 notify('live')
 return { 'ok', 'done' }
-`,
-)
-
-/**
- * Returns the last view of each run that is active or has just ended.
- *
- * KEYS 1 prefix
- * returns {run, view's envelope, …}
- */
-const views = script(
-  'views',
-  `
-local found = {}
-for _, run in ipairs(redis.call('HKEYS', P .. 'runs')) do
-  local view = redis.pcall('HGET', P .. 'agg:' .. run, 'view')
-  if type(view) == 'string' then
-    found[#found + 1] = run
-    found[#found + 1] = view
-  end
-end
-return found
-`,
-)
-
-/**
- * Returns a run's view, result, points after an instant, and all events.
- *
- * KEYS 1 prefix
- * ARGV 1 run · 2 stream id of the first point · 3 most points to return
- * returns {} for an unknown run, or {view, summary | '', points, events}, the last two as from XRANGE
- */
-const live = script(
-  'live',
-  `
-local run = ARGV[1]
-local kept = redis.call('HMGET', P .. 'agg:' .. run, 'view', 'summary')
-if not kept[1] then return {} end
-return { kept[1], kept[2] or '', redis.call('XRANGE', P .. 'pts:' .. run, ARGV[2], '+', 'COUNT', ARGV[3]), redis.call('XRANGE', P .. 'evt:' .. run, '-', '+') }
 `,
 )
 

@@ -141,6 +141,29 @@ local function addPoint(key, kept, atMs, point)
 end
 `,
 
+  journal: `
+-- What a reader lacks of a journal (journal.ts) as {head, checkpoint | '', {change, …}}, and the journal's id; nil if
+-- there is none. knownId and knownLast say what the reader has.
+local function journal(key, name, knownId, knownLast)
+  local head = redis.pcall('HGET', key, name .. '.head')
+  local id, first, complete, last = string.match(type(head) == 'string' and head or '', '^(%x+) (%d+) (%d+) (%d+)$')
+  if not id then return nil end
+  first, complete, last = whole(first), whole(complete), whole(last)
+  local function entries(kind, from, to)
+    local found = {}
+    for n = from, to do
+      local entry = redis.call('HGET', key, name .. '.' .. kind .. int(n))
+      if not entry then break end
+      found[#found + 1] = entry
+    end
+    return found
+  end
+  local known = id == knownId and whole(knownLast) or -2
+  if known >= first - 1 and known <= last then return { head, '', entries('c', known + 1, last) }, id end
+  return { head, table.concat(entries('p', first, complete)), entries('c', first + 1, last) }, id
+end
+`,
+
   election: `
 -- The current result of an election as {deputies by line, at, epoch, term}; nil if there is none.
 -- An election in the future means that the clock was set back. It is ignored, because it would block all nodes.

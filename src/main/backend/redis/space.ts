@@ -9,6 +9,15 @@ import { explainRedis } from './failures.ts'
 import type { Script } from './script.ts'
 
 /**
+ * Heartbeats and the master's lease wait behind other commands. So larger writes get a connection of their own, and
+ * streams are read in pages of this size. It takes a second at 1 Mbit/s.
+ */
+const MAX_SHARED_BYTES = 128_000
+/** How many entries of a stream are read before their size is known. */
+export const FIRST_PAGE = 20
+const MAX_PAGE = 2000
+
+/**
  * The part of Redis that belongs to one cluster: all its keys begin with `{stampede:<namespace>}:`. Errors are
  * converted to AppError.
  */
@@ -39,7 +48,8 @@ export class RedisSpace {
    */
   async run(script: Script, args: readonly (string | number | Buffer)[] = []): Promise<unknown> {
     const { source, sha } = this.#link.knowsFlags ? (script.pressing ?? script) : script
-    return this.ask(async (redis) => {
+    const length = args.reduce<number>((sum, arg) => sum + (typeof arg === 'number' ? 0 : arg.length), 0)
+    return this[length > MAX_SHARED_BYTES ? 'transfer' : 'ask'](async (redis) => {
       try {
         return await redis.evalsha(sha, 1, this.prefix, ...args)
       } catch (error) {
@@ -68,12 +78,17 @@ export class RedisSpace {
     }
   }
 
-  /** Reads a whole stream page by page. `first`: the first page, if it was already read. */
-  async wholeStream(key: string, pageLength: number, first?: StreamEntry[]): Promise<StreamEntry[]> {
-    let page = first ?? (await this.streamPage(key, '-', pageLength))
+  /**
+   * Reads at most `limit` entries of a stream, page by page.
+   * @param first the first {@link FIRST_PAGE} entries, if they were already read.
+   */
+  async wholeStream(key: string, first?: StreamEntry[], limit: number = Infinity): Promise<StreamEntry[]> {
+    let length = FIRST_PAGE
+    let page = first ?? (await this.streamPage(key, '-', Math.min(length, limit)))
     const all = [...page]
-    while (page.length === pageLength) {
-      page = await this.streamPage(key, idAfter(page.at(-1)?.id ?? '0-0'), pageLength)
+    while (page.length === length && all.length < limit) {
+      length = Math.min(pageLengthAfter(page), limit - all.length)
+      page = await this.streamPage(key, idAfter(page.at(-1)?.id ?? '0-0'), length)
       all.push(...page)
     }
     return all
@@ -136,6 +151,12 @@ export function entriesOf(reply: unknown): StreamEntry[] {
     const [id, fields] = listOf(entry)
     return { id: textOf(id), fields: new Map(pairsOf(fields).map(([name, value]) => [name, textOf(value)])) }
   })
+}
+
+/** How many entries of a stream to read next, judging by the size of these. */
+export function pageLengthAfter(entries: readonly StreamEntry[]): number {
+  const bytes = entries.reduce((sum, { fields }) => sum + (fields.get('data')?.length ?? 0), 1)
+  return Math.min(MAX_PAGE, Math.ceil((MAX_SHARED_BYTES * entries.length) / bytes))
 }
 
 /** The smallest stream id after this one. */

@@ -9,7 +9,7 @@ import { allNodesSpeak } from './node-list.ts'
 import { fromColumn, toColumn, type Column } from './point-columns.ts'
 import { script } from './script.ts'
 import { pointShape } from './shapes.ts'
-import { entriesOf, numberOf, type RedisSpace, type StreamEntry } from './space.ts'
+import { entriesOf, FIRST_PAGE, numberOf, pageLengthAfter, type RedisSpace, type StreamEntry } from './space.ts'
 
 /** Block n has the points after n × BLOCK_MS, up to and including (n + 1) × BLOCK_MS. Stored data depends on it. */
 const BLOCK_MS = 300_000
@@ -21,8 +21,6 @@ const BLOCKS_AT_ONCE = 2
 const READS_BLOCKS = 2
 /** A higher number in Redis is damaged: it would be a month. */
 const MAX_BLOCKS = 9000
-/** Points read at once. */
-const PAGE = 500
 const COMPRESSION = { params: { [constants.BROTLI_PARAM_QUALITY]: 2 } }
 
 /**
@@ -42,6 +40,7 @@ export class StoredPoints {
   async read(id: string, { afterMs, limit }: PointPage = { afterMs: -1, limit: Infinity }): Promise<Point[]> {
     const points: Point[] = []
     let readMs = afterMs
+    let pageLength = FIRST_PAGE
     let blocks = await this.#blocks(id)
     while (points.length < limit) {
       const block = Math.floor(Math.max(0, readMs) / BLOCK_MS)
@@ -50,15 +49,19 @@ export class StoredPoints {
         readMs = (block + 1) * BLOCK_MS
         continue
       }
-      const length = Math.min(PAGE, limit - points.length)
-      const entries = await this.#space.streamPage(`store:points:${id}`, `${readMs + 1}`, length)
-      // The master may have moved these points to a block in the meantime.
-      blocks = await this.#blocks(id)
+      const length = Math.min(pageLength, limit - points.length)
+      // The master may have moved these points to a block in the meantime. Redis answers in the order of the commands.
+      const [entries, blocksNow] = await Promise.all([
+        this.#space.streamPage(`store:points:${id}`, `${readMs + 1}`, length),
+        this.#blocks(id),
+      ])
+      blocks = blocksNow
       if (block < blocks) continue
       points.push(...this.#open(id, entries))
       const lastMs = Number.parseInt(entries.at(-1)?.id ?? '', 10)
       if (entries.length < length || !Number.isSafeInteger(lastMs)) break
       readMs = lastMs
+      pageLength = pageLengthAfter(entries)
     }
     return points.slice(0, limit)
   }

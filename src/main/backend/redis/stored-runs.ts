@@ -27,8 +27,6 @@ const NEARLY_FULL = 0.8
  * help.
  */
 const DELETED_AT_ONCE = 20
-/** Events read at once. */
-const PAGE = 2000
 
 /** The runs of a cluster in Redis, with points and events. */
 export class StoredRuns {
@@ -123,7 +121,7 @@ export class StoredRuns {
   }
 
   async events(id: string): Promise<RunEvent[]> {
-    return (await this.#space.wholeStream(`store:events:${id}`, PAGE)).flatMap(
+    return (await this.#space.wholeStream(`store:events:${id}`)).flatMap(
       ({ fields }) =>
         this.#vault.open<RunEvent>('event', `store/event/${id}`, fields.get('data') ?? '', eventShape) ?? [],
     )

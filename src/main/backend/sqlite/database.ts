@@ -272,6 +272,10 @@ export const LARGE_TEXT_TABLES: readonly string[] = [
   'CREATE TABLE IF NOT EXISTS large_text_owners (owner TEXT NOT NULL, hash TEXT NOT NULL, PRIMARY KEY (owner, hash)) STRICT, WITHOUT ROWID', // owner: task or run
 ]
 
+/** The changes of open runs since their `state`, in the order of their `rowid`. Created in the same way. */
+export const STATE_CHANGES_TABLE =
+  'CREATE TABLE IF NOT EXISTS state_changes (run_id TEXT NOT NULL, change TEXT NOT NULL) STRICT'
+
 /**
  * Column for the rates of single scenarios. It is added when the first one is stored, and does not raise
  * `user_version`, so that earlier releases can still open the file.

@@ -10,6 +10,7 @@ import { isLive } from '../../core/task/running/transition.ts'
 import type { Owner } from '../owner.ts'
 import type { TaskStore } from '../task-store.ts'
 import { runOf, type Row, type SqliteDatabase } from './database.ts'
+import { SqliteRunStates } from './run-states.ts'
 import { withDiagnosis } from '../../core/diagnosis/diagnose.ts'
 
 /**
@@ -26,8 +27,8 @@ export async function closeOrphans(
   const runs = database
     .all('SELECT id, owner FROM runs WHERE ended_at IS NULL')
     .filter(left)
-    .flatMap((row) => database.all('SELECT * FROM runs WHERE id = ? AND ended_at IS NULL', row['id'] as string))
-  for (const row of runs) await closeOrphanedRun(store, row)
+    .flatMap((row) => database.all('SELECT id, run FROM runs WHERE id = ? AND ended_at IS NULL', row['id'] as string))
+  for (const row of runs) await closeOrphanedRun(store, runOf(row), new SqliteRunStates(database))
   const tasks = database
     .all('SELECT id, status, revision, owner FROM tasks')
     .filter((row) => isLive(row['status'] as TaskStatus) && left(row))
@@ -43,10 +44,9 @@ export async function closeOrphans(
   return runs.map((row) => row['id'] as string)
 }
 
-async function closeOrphanedRun(store: TaskStore, row: Row): Promise<void> {
-  const run = runOf(row)
+async function closeOrphanedRun(store: TaskStore, run: Run, states: SqliteRunStates): Promise<void> {
   const points = await store.points(run.id)
-  const state = stateOf(row)
+  const state = stateOf(run, states)
   const events = state?.eventsBefore === undefined ? null : await store.events(run.id)
   await store.closeRun(
     run.id,
@@ -64,10 +64,10 @@ function summaryFrom(run: Run, state: RunState | null, points: Summary['points']
   }
 }
 
-function stateOf(row: Row): RunState | null {
-  if (row['state'] === null) return null
+function stateOf({ id }: Run, states: SqliteRunStates): RunState | null {
   try {
-    return parseRunState(row['state'] as string)
+    const text = states.read(id)
+    return text === null ? null : parseRunState(text)
   } catch {
     return null
   }

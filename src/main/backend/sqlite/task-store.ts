@@ -21,6 +21,8 @@ import {
   type PointPage,
 } from '../task-store.ts'
 import { runOf, SqliteDatabase, taskOf } from './database.ts'
+import type { SavedState } from '../../core/changes/edition.ts'
+import { SqliteRunStates } from './run-states.ts'
 import { SqliteLargeTexts } from './large-texts.ts'
 import { closeOrphans } from './orphans.ts'
 import { OwnerLocks } from './owner-locks.ts'
@@ -49,6 +51,7 @@ const IS_BASELINE = `AND instr(run, '"baseline":true') > 0`
 class SqliteTaskStore implements LocalTaskStore {
   readonly sync: LocalTaskStore['sync']
   readonly #database: SqliteDatabase
+  readonly #states: SqliteRunStates
   readonly #texts: SqliteLargeTexts
   readonly #list: SqliteTaskList
   readonly #now: () => number
@@ -58,6 +61,7 @@ class SqliteTaskStore implements LocalTaskStore {
   constructor(database: SqliteDatabase, now: () => number, owner: Owner, locks: OwnerLocks) {
     this.sync = syncRecordsIn(database)
     this.#database = database
+    this.#states = new SqliteRunStates(this.#database)
     this.#texts = new SqliteLargeTexts(database)
     this.#list = new SqliteTaskList(database)
     this.#now = now
@@ -176,17 +180,14 @@ class SqliteTaskStore implements LocalTaskStore {
     })
   }
 
-  async appendPoints(runId: string, points: Point[], events: RunEvent[], state?: string): Promise<void> {
-    this.#database.transaction(() => {
+  async appendPoints(runId: string, points: Point[], events: RunEvent[], state?: SavedState): Promise<void> {
+    this.#states.write(runId, state, () => {
       this.#append(runId, points, events)
-      this.#database.run(
-        'UPDATE runs SET state = coalesce(?, state) WHERE id = ? AND ended_at IS NULL',
-        state ?? null,
-        runId,
-      )
+      // Only once, because an update writes the whole row, with the state.
       if (points.length > 0)
         this.#database.run(
-          `UPDATE runs SET run = json_set(run, '$.status', 'running') WHERE id = ? AND ended_at IS NULL`,
+          `UPDATE runs SET run = json_set(run, '$.status', 'running')
+           WHERE id = ? AND ended_at IS NULL AND run ->> '$.status' != 'running'`,
           runId,
         )
     })
@@ -281,11 +282,9 @@ class SqliteTaskStore implements LocalTaskStore {
   }
 
   async runsOfOthers(): ReturnType<LocalTaskStore['runsOfOthers']> {
-    return this.#database.map(
-      'SELECT run, state FROM runs WHERE ended_at IS NULL AND owner IS NOT ?',
-      (row) => ({ run: runOf(row), state: row['state'] as string | null }),
-      this.#owner,
-    )
+    return this.#database
+      .map('SELECT run FROM runs WHERE ended_at IS NULL AND owner IS NOT ?', runOf, this.#owner)
+      .map((run) => ({ run, state: this.#states.read(run.id) }))
   }
 
   /** The size of the database without free pages, tasks and large parts. */
@@ -365,6 +364,7 @@ class SqliteTaskStore implements LocalTaskStore {
       run.endedAt,
       run.id,
     )
+    this.#states.remove(run.id)
   }
 
   #existing(id: string): Task {

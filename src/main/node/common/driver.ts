@@ -284,5 +284,5 @@ export interface RememberedRun {
   task: Task
   run: Run
   /** The results that were saved last, with the points and events that are still in memory. */
-  aggregate: Omit<AggregateCommit, 'expectRevision' | 'revision'>
+  aggregate: Omit<AggregateCommit, 'expectRevision' | 'revision' | 'state'> & { state: string }
 }

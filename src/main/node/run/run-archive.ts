@@ -4,6 +4,7 @@ import { AppError, reasonOf } from '../../../shared/errors.ts'
 import type { Point, RunEvent, Summary } from '../../../shared/results/summary.ts'
 import type { TaskReport } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
+import type { SavedState } from '../../core/changes/edition.ts'
 import type { NodeNotice } from '../common/driver.ts'
 
 /**
@@ -27,7 +28,7 @@ export class RunArchive {
   }
 
   /** Resolves with whether the store has everything. */
-  async append(points: readonly Point[], events: readonly RunEvent[], state?: string): Promise<boolean> {
+  async append(points: readonly Point[], events: readonly RunEvent[], state?: SavedState): Promise<boolean> {
     this.#points.push(...points)
     this.#events.push(...events)
     return this.#attempt(() => this.#store(state))
@@ -51,7 +52,7 @@ export class RunArchive {
     })
   }
 
-  async #store(state?: string): Promise<void> {
+  async #store(state?: SavedState): Promise<void> {
     if (!this.#opened) await this.#tasks.openRun(this.#run)
     this.#opened = true
     const points = this.#points.length

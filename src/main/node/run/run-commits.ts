@@ -3,6 +3,7 @@ import type { Run } from '../../../shared/results/run.ts'
 import type { Point, RunEvent } from '../../../shared/results/summary.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { AggregateCommit } from '../../backend/cluster-state.ts'
+import { Edition, textOfState } from '../../core/changes/edition.ts'
 import type { MasterDeps, RememberedRun } from '../common/driver.ts'
 import { RunArchive } from './run-archive.ts'
 import { historyOf } from './run-history.ts'
@@ -12,10 +13,12 @@ const REMEMBERED_POINTS = 600
 
 type Commit = Omit<AggregateCommit, 'expectRevision' | 'revision' | 'points' | 'events'>
 
-/** What is written of a run each second, besides new points and events. */
-export interface RunSnapshot extends Pick<Commit, 'state' | 'view' | 'summary'> {
-  /** The state to save in the task store, if it differs from `state`, which is for the next master. */
-  storedState?: string
+/** What is saved of a run each second, besides new points and events. Stores write what has changed in it. */
+export interface RunSnapshot extends Pick<Commit, 'view' | 'summary'> {
+  /** For the next master. It is copied at once, see `Edition`. */
+  state: object
+  /** The state to save in the task store, if it differs from `state`. */
+  storedState?: object
   /** Whether screens show the run. Otherwise its view and summary stay on this node. */
   isShown?: boolean
 }
@@ -37,6 +40,7 @@ export class RunCommits {
   #attempt: number
   #cursor: string
   #last: Commit | null = null
+  #stored: Edition | null = null
   #remembered: Point[] = []
 
   constructor(run: Run, deps: MasterDeps, former?: { events: RunEvent[]; revision: number; cursor: string }) {
@@ -51,6 +55,11 @@ export class RunCommits {
   /** What was last committed; null: nothing in this term. */
   get last(): Commit | null {
     return this.#last
+  }
+
+  get lastState(): object | null {
+    const state = this.#last?.state ?? 'null'
+    return typeof state === 'string' ? (JSON.parse(state) as object | null) : state.value
   }
 
   /** Rises with each commit. */
@@ -89,7 +98,10 @@ export class RunCommits {
     this.events.push(...events)
     const { storedState, isShown = true, ...snapshot } = compose()
     const revision = ++this.#attempt
-    const commit = { runId: this.#runId, cursor, ...snapshot }
+    const before = this.#last?.state
+    const state = new Edition(snapshot.state, before instanceof Edition ? before : null)
+    const stored = storedState === undefined ? state : new Edition(storedState, this.#stored)
+    const commit = { runId: this.#runId, cursor, ...snapshot, state }
     const committed = await this.#deps.cluster
       .commitAggregate(this.#deps.term.lease, {
         ...commit,
@@ -108,14 +120,16 @@ export class RunCommits {
     this.#revision = revision
     this.#cursor = cursor
     this.#last = commit
+    this.#stored = stored
     this.#remembered = [...this.#remembered, ...points].slice(-REMEMBERED_POINTS)
-    if (snapshot.summary === null) await this.archive.append(points, events, storedState ?? snapshot.state)
+    if (snapshot.summary === null) await this.archive.append(points, events, stored)
     return true
   }
 
   /** The data that this process needs in its next term to restore the run, if the cluster state has lost it. */
   memory(task: Task | null, run: Run): RememberedRun | null {
     if (this.#last === null || task === null) return null
-    return { task, run, aggregate: { ...this.#last, points: this.#remembered, events: this.events } }
+    const state = textOfState(this.#last.state)
+    return { task, run, aggregate: { ...this.#last, state, points: this.#remembered, events: this.events } }
   }
 }

@@ -2,7 +2,7 @@ import { textOf } from '../../../shared/messages/message.ts'
 import type { RunAggregate } from '../../core/results/counting/aggregate.ts'
 import { viewOfEnded } from '../../../shared/results/views/run-view.ts'
 import type { RunView } from '../../../shared/results/run.ts'
-import { resultOf, type RunState } from '../../core/results/verdict/run-state.ts'
+import { resultOf, type RunState, type Unwritten } from '../../core/results/verdict/run-state.ts'
 import type { Point, RunEvent, Summary } from '../../../shared/results/summary.ts'
 import type { Task, TaskReport } from '../../../shared/task/task.ts'
 import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
@@ -136,8 +136,8 @@ export class RunManager implements ScenarioRun {
     return this.#commits.last?.view ?? this.#view()
   }
 
-  get savedState(): string {
-    return this.#commits.last?.state ?? JSON.stringify(this.#saved())
+  get savedState(): Unwritten<SavedRun> {
+    return (this.#commits.lastState as Unwritten<SavedRun> | null) ?? this.#saved()
   }
 
   get revision(): number {
@@ -346,7 +346,7 @@ export class RunManager implements ScenarioRun {
     const events = [...this.run.takeEvents(), ...this.#results.takeEvents()].sort((a, b) => a.atMs - b.atMs)
     this.#mustSave = false
     const compose = (): RunSnapshot => ({
-      state: JSON.stringify(this.#saved()),
+      state: this.#saved(),
       view: this.#final?.view ?? this.#view(),
       summary: this.#final?.summary ?? null,
       isShown: this.scenario === '',
@@ -368,7 +368,7 @@ export class RunManager implements ScenarioRun {
     return this.scenario === '' ? withPeriod(view, this.period?.view) : view
   }
 
-  #saved(): SavedRun {
+  #saved(): Unwritten<SavedRun> {
     return {
       ...this.#stateWithoutResults(),
       ...latestEvents(this.#events),

@@ -1,6 +1,7 @@
 import { isIdleSecond } from '../../core/results/counting/idle-second.ts'
 import { isCounted } from '../../core/cluster/user-progress.ts'
 import { RunAggregate } from '../../core/results/counting/aggregate.ts'
+import type { Unwritten } from '../../core/results/verdict/run-state.ts'
 import { withRequestTimes } from '../../core/results/counting/older-samples.ts'
 import type { Point, RunEvent } from '../../../shared/results/summary.ts'
 import { sendingEndMs } from '../../core/task/load/run-rates.ts'
@@ -214,8 +215,8 @@ export class RunResults {
     })
   }
 
-  save(): SavedResults {
-    return { aggregate: this.aggregate.serialize(), collector: this.#collector.save() }
+  save(): Unwritten<SavedResults> {
+    return { aggregate: this.aggregate.save(), collector: this.#collector.save() }
   }
 
   #participantOf(result: Result): Participant | undefined {

@@ -9,6 +9,7 @@ import {
   type ScenariosState,
   type ScenarioState,
 } from '../../core/results/scenarios/scenarios-state.ts'
+import type { Unwritten } from '../../core/results/verdict/run-state.ts'
 import { WholeEvents } from '../../core/results/scenarios/whole-events.ts'
 import type { Point, RunEvent, Summary } from '../../../shared/results/summary.ts'
 import type { Task, TaskReport } from '../../../shared/task/task.ts'
@@ -37,7 +38,7 @@ export interface ScenarioRun {
   readonly period?: RunPeriod | null
   /** View and state as last saved. */
   readonly view: RunView
-  readonly savedState: string
+  readonly savedState: Unwritten<SavedScenario>
   /** Rises each time it is saved. */
   readonly revision: number
   /** Null until its end is saved. */
@@ -74,7 +75,7 @@ export class WholeRun {
   #followed = ''
   #final: { view: RunView; summary: Summary } | null = null
   /** Results of scenario runs that have ended, as saved with the parent run. */
-  readonly #ended = new Map<ScenarioRun, string>()
+  readonly #ended = new Map<ScenarioRun, object>()
 
   /** @param scenarios in the order of the task. */
   constructor(
@@ -216,14 +217,14 @@ export class WholeRun {
 
   #snapshot(): RunSnapshot {
     const { events } = this.#commits
-    const own: Omit<SavedWhole, 'scenarios'> = {
+    const own: Unwritten<Omit<SavedWhole, 'scenarios'>> = {
       version: this.#deps.version,
       run: this.#run,
       load: this.#results.load,
       lane: '',
       nodes: [],
       ...latestEvents(events),
-      aggregate: this.#results.serialize(),
+      aggregate: this.#results.save(),
       active: { run: { endedAt: 0 } },
       collector: {
         taken: Object.fromEntries(this.#scenarios.map((scenario) => [scenario.scenario, samplesIn(scenario)])),
@@ -233,14 +234,11 @@ export class WholeRun {
     const scenarios = this.#scenarios.map(({ scenario: name, view }) => ({ name, view }))
     const ended = this.#scenarios.map((scenario) => (scenario.summary === null ? null : this.#endedState(scenario)))
     return {
-      state: withScenarios(
-        own,
-        ended.filter((state) => state !== null),
-      ),
-      storedState: withScenarios(
-        own,
-        ended.map((state, i) => state ?? activeState(this.#scenarios[i]!)),
-      ),
+      state: { ...own, scenarios: ended.filter((state) => state !== null) },
+      storedState: {
+        ...own,
+        scenarios: this.#scenarios.map((one, i) => ended[i] ?? { name: one.scenario, state: one.savedState }),
+      },
       view:
         this.#final?.view ??
         withPeriod(
@@ -251,7 +249,7 @@ export class WholeRun {
     }
   }
 
-  #endedState(scenario: ScenarioRun): string {
+  #endedState(scenario: ScenarioRun): object {
     const known = this.#ended.get(scenario) ?? endedState(scenario)
     this.#ended.set(scenario, known)
     return known
@@ -276,7 +274,7 @@ export function endedScenario({ name, state, summary }: ScenarioState): Scenario
   if (summary === undefined) return null
   const view = { ...viewOfEnded(state.run, summary), events: latestEvents(summary.events).events }
   const { aggregate } = restoreScenario({ name, state })
-  return { scenario: name, aggregate, view, savedState: JSON.stringify({ ...state, summary }), revision: 0, summary }
+  return { scenario: name, aggregate, view, savedState: { ...state, summary }, revision: 0, summary }
 }
 
 /** Parses the separately saved state of a scenario run. */
@@ -285,21 +283,11 @@ export function savedScenario(name: string, savedState: string): ScenarioState {
   return { name, state, ...(summary === undefined ? {} : { summary }) }
 }
 
-/** The data that the parent run needs from an ended scenario run, as JSON. */
-function endedState({ scenario, savedState }: ScenarioRun): string {
-  const { state, summary } = savedScenario(scenario, savedState)
-  const { version, run, load, lane, nodes, events, aggregate } = state
-  return JSON.stringify({ name: scenario, state: { version, run, load, lane, nodes, events, aggregate }, summary })
-}
-
-/** A scenario run that has not ended, as JSON. Its saved state is JSON already, so it is inserted as it is. */
-function activeState({ scenario, savedState }: ScenarioRun): string {
-  return `{"name":${JSON.stringify(scenario)},"state":${savedState}}`
-}
-
-/** @param scenarios as JSON. */
-function withScenarios(own: Omit<SavedWhole, 'scenarios'>, scenarios: readonly string[]): string {
-  return `${JSON.stringify(own).slice(0, -1)},"scenarios":[${scenarios.join()}]}`
+/** The data that the parent run needs from an ended scenario run. */
+function endedState({ scenario, savedState }: ScenarioRun): object {
+  const { version, run, load, lane, nodes, events, aggregate: results, summary } = savedState
+  const aggregate = typeof results === 'string' ? results : results.toJSON()
+  return { name: scenario, state: { version, run, load, lane, nodes, events, aggregate }, summary }
 }
 
 function samplesIn({ run, aggregate }: ScenarioRun): number {

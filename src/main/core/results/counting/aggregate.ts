@@ -1,13 +1,12 @@
 import type { RareCounts } from '../../../../shared/results/rare-counts.ts'
 import { msg } from '../../../../shared/messages/en/results.ts'
-import { bytesFromJson, bytesToJson } from '../../../../shared/base64.ts'
+import { bytesFromJson } from '../../../../shared/base64.ts'
 import type { RunTotals } from '../../../../shared/results/run.ts'
 import { parseDuration } from '../../../../shared/duration.ts'
 import { ErrorGroups } from '../../../../shared/results/counting/error-groups.ts'
 import { AppError } from '../../../../shared/errors.ts'
-import { distributionOf, statMs } from '../../../../shared/results/counting/figures.ts'
+import { statMs } from '../../../../shared/results/counting/figures.ts'
 import { namedInThresholds } from '../../../../shared/results/counting/found-names.ts'
-import { statusesOfStep } from '../../../../shared/results/counting/status-results.ts'
 import { roundedRate } from '../../../../shared/format.ts'
 import { GeneratorDelay, type SavedDelay } from '../../../../shared/results/counting/generator-delay.ts'
 import { healthEvent, HealthRanges, type HealthRange } from '../../../../shared/results/health-ranges.ts'
@@ -18,6 +17,7 @@ import {
   requestsPerSecond,
 } from '../../../../shared/results/counting/iterations.ts'
 import { profileDuration, type LoadPlan } from '../../../../shared/task/load/load.ts'
+import { JsonText } from '../../changes/change.ts'
 import { LoadComparison, type SavedComparison } from './load-comparison.ts'
 import type { MeasuredRun } from './measured-run.ts'
 import { addSample, ledgerOf, newNodeTotal, type NodeTotal } from './node-total.ts'
@@ -62,6 +62,7 @@ import {
 } from '../../../../shared/results/counting/measured-parts.ts'
 import { TallyTotal, TIMES, type SavedTotal, type TimeName } from '../../../../shared/results/counting/tally-total.ts'
 import type { ThresholdFigures } from '../../../../shared/task/thresholds/threshold.ts'
+import { figuresOfStep } from './step-figures.ts'
 import { stoppingThreshold } from './threshold-stop.ts'
 import { endedRequestsIn, figuresOf, ThresholdWatch } from './threshold-watch.ts'
 import {
@@ -408,17 +409,18 @@ export class RunAggregate implements MeasuredRun {
   /** Results of each step and transaction; empty for a task without steps. */
   steps(): StepResult[] {
     return this.#measured.map(({ name, transaction, within }, i) => {
-      const { requests, failed, response, service } = this.#total.steps[i] ?? NO_STEP
+      const step = this.#total.steps[i] ?? NO_STEP
+      const { requests, failed, response } = step
+      const { times, statuses } = figuresOfStep(step)
       return {
         name,
         ...(transaction === undefined ? {} : { transaction }),
         ...(within === undefined ? {} : { within }),
         requests,
         failed,
-        responseTime: distributionOf(response),
-        serviceTime: distributionOf(service),
+        ...times,
         ...(this.ended || this.#load.isSteady ? { percentiles: percentileGrid(response) } : {}),
-        ...(this.#total.unreported.has('statuses') ? {} : statusesOfStep(response)),
+        ...(this.#total.unreported.has('statuses') ? {} : statuses),
       }
     })
   }
@@ -552,7 +554,12 @@ export class RunAggregate implements MeasuredRun {
 
   /** The whole state except the load, as text, so that another master can continue the run. */
   serialize(): string {
-    return bytesToJson({
+    return this.save().toJSON()
+  }
+
+  /** As {@link serialize}, before it is written. It changes with the results. */
+  save(): JsonText {
+    return new JsonText({
       total: this.#total.save(),
       errors: this.#errors.list(),
       health: this.#health.list(),

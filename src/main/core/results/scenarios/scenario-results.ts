@@ -1,3 +1,4 @@
+import { JsonText } from '../../changes/change.ts'
 import type { RareCounts } from '../../../../shared/results/rare-counts.ts'
 import { msg } from '../../../../shared/messages/en/results.ts'
 import { AppError } from '../../../../shared/errors.ts'
@@ -55,7 +56,7 @@ import { sumOfFailures } from '../counting/recent-failures.ts'
  *
  * - each second: `closeSeconds()` returns the points, `takeEvents()` the events about the task's own thresholds,
  *   `WholeEvents.add()` the events of the scenario runs, `viewOfScenarios()` the view;
- * - to save: `serialize()` as the field `aggregate` of a `ScenariosState`, with the saved states of the scenario runs;
+ * - to save: `save()` as the field `aggregate` of a `ScenariosState`, with the saved states of the scenario runs;
  * - after a change of master: `restoreScenario()` for each scenario run that has ended, then the constructor;
  * - after the end of all scenario runs: `summarizeScenarios()`.
  */
@@ -66,7 +67,7 @@ export interface MeasuredScenario {
   aggregate: RunAggregate
 }
 
-/** The saved state, as written by {@link ScenarioResults.serialize}. The results of the scenarios are saved with their runs. */
+/** The saved state, as written by {@link ScenarioResults.save}. The results of the scenarios are saved with their runs. */
 interface Saved extends SavedGauges {
   next: number
   failingSinceMs: (number | null)[]
@@ -99,7 +100,7 @@ export class ScenarioResults implements MeasuredRun {
   /**
    * @param spec the task with all scenarios.
    * @param scenarios in the order of the task.
-   * @param saved written by {@link serialize}. Throws AppError `bad-input` for another text.
+   * @param saved written by {@link save}. Throws AppError `bad-input` for another text.
    */
   constructor(spec: TaskSpec, scenarios: readonly MeasuredScenario[], saved?: string) {
     const { next, failingSinceMs, events, ...gauges } = saved === undefined ? NEW : parsed(saved)
@@ -139,8 +140,8 @@ export class ScenarioResults implements MeasuredRun {
   }
 
   /** This object's state as text, without the scenario runs, so that another master can continue the run. */
-  serialize(): string {
-    return JSON.stringify({
+  save(): JsonText {
+    return new JsonText({
       next: this.#next,
       failingSinceMs: this.#watch.save(),
       ...this.gauges.save(),

@@ -10,7 +10,7 @@ import { ScenarioResults, type MeasuredScenario } from './scenario-results.ts'
 import { summarizeScenarios } from './scenario-summary.ts'
 
 /**
- * Saved state of a run with several scenarios. Its field `aggregate` is written by {@link ScenarioResults.serialize}.
+ * Saved state of a run with several scenarios. Its field `aggregate` is written by {@link ScenarioResults.save}.
  */
 export interface ScenariosState extends RunState {
   /** In the order of the task. */

@@ -1,5 +1,6 @@
 import type { Text } from '../../../../shared/messages/message.ts'
 import { msg } from '../../../../shared/messages/en/results.ts'
+import type { JsonText } from '../../changes/change.ts'
 import { RunAggregate } from '../counting/aggregate.ts'
 import type { Run } from '../../../../shared/results/run.ts'
 import { AppError } from '../../../../shared/errors.ts'
@@ -24,6 +25,9 @@ export interface RunState {
   /** Written by {@link RunAggregate.serialize}. */
   aggregate: string
 }
+
+/** A state on its way to a store, where its results become text. */
+export type Unwritten<State extends { aggregate: string }> = Omit<State, 'aggregate'> & { aggregate: JsonText | string }
 
 /** How a run ended. */
 export interface RunEnding {

@@ -185,7 +185,7 @@ describe('ScenarioResults', () => {
         name,
         aggregate: RunAggregate.restore(spec({ rate: 10 }), run.load, run.serialize()),
       })),
-      results.serialize(),
+      results.save().toJSON(),
     )
     expect(restored.closeSeconds()).toEqual(results.closeSeconds())
     expect(restored.recent()).toEqual(results.recent())

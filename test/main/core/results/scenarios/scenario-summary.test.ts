@@ -164,7 +164,7 @@ describe('summaryOfDeadRun', () => {
       JSON.stringify({
         ...run.states[0]!.state,
         run: run.run,
-        aggregate: run.results.serialize(),
+        aggregate: run.results.save().toJSON(),
         scenarios: run.states.map(({ name, state, aggregate }) => ({
           name,
           state: { ...state, aggregate: aggregate.serialize() },
