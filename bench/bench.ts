@@ -8,6 +8,7 @@ import { idle } from './groups/idle.ts'
 import { k6 } from './groups/k6.ts'
 import { lag } from './groups/lag.ts'
 import { lanes } from './groups/lanes.ts'
+import { long } from './groups/long.ts'
 import { memory } from './groups/memory.ts'
 import { monitors } from './groups/monitors.ts'
 import { overhead } from './groups/overhead.ts'
@@ -42,6 +43,7 @@ const MEASURE: Record<GroupName, (bench: Bench) => Promise<Row[]>> = {
   overhead,
   monitors,
   fleet,
+  long,
   lanes,
   scripts,
   release,

@@ -14,6 +14,7 @@ export const GROUPS = [
   'overhead',
   'monitors',
   'fleet',
+  'long',
   'lanes',
   'scripts',
   'release',
@@ -52,11 +53,13 @@ export interface Options {
   rounds: number | null
   /** Measures memory over 10 minutes instead of one. */
   long: boolean
+  /** Length of the runs of the group `long`. Null: its own default. */
+  minutes: number | null
   /** Also measures tools without a goal, and installs those that Debian has. */
   peers: boolean
   /** The group `k6` also measures a bare Node program, which shows the least that a workload can cost on Node. */
   bare: boolean
-  /** Folder of another built checkout, which the groups `k6`, `cpu` and `release` measure in the same rounds. */
+  /** Folder of another built checkout, which the groups `k6`, `cpu`, `long` and `release` measure in the same rounds. */
   against: string | null
   /** Runs Stampede on the Node of Electron, as the desktop app does. */
   electron: boolean
@@ -69,9 +72,10 @@ export const HELP = `npm run bench -- [groups] [flags]
   --quick   short rounds, to see that everything works
   --rounds N  rounds per measurement; use 15 or more if a ratio is within 10 % of its goal
   --long    memory over 10 minutes
+  --minutes N  length of the runs of the group long (default 6)
   --peers   also measure hey, ab, h2load, siege, bombardier, vegeta; installs those that Debian has
   --bare    the group k6 also measures a Node program that only sends and reads
-  --against DIR  the groups k6, cpu and release also measure another built checkout, in the same rounds
+  --against DIR  the groups k6, cpu, long and release also measure another built checkout, in the same rounds
   --electron  runs Stampede on Electron's Node; not for ${GROUPS_OF_SOURCES.join(', ')}
   --out F   where the table goes
   --workloads A,B  parts of the group k6: ${WORKLOADS.join(' ')}  (default: all but the last two)
@@ -87,6 +91,7 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
       quick: { type: 'boolean' },
       rounds: { type: 'string' },
       long: { type: 'boolean' },
+      minutes: { type: 'string' },
       peers: { type: 'boolean' },
       bare: { type: 'boolean' },
       against: { type: 'string' },
@@ -100,8 +105,6 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
   if (unknown !== undefined) throw new Error(`There is no group "${unknown}". Known: ${GROUPS.join(', ')}.`)
   if (positionals.includes('release') && values.against === undefined)
     throw new Error('The group "release" needs --against with the folder of another checkout.')
-  if (values.rounds !== undefined && !/^[1-9]\d*$/.test(values.rounds))
-    throw new Error(`--rounds must be a whole number above 0, not "${values.rounds}".`)
   const electron = values.electron === true
   const possible = GROUPS.filter((name) => !electron || !GROUPS_OF_SOURCES.includes(name))
   const refused = positionals.find((name) => !(possible as string[]).includes(name))
@@ -110,7 +113,8 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
   return {
     groups,
     quick: values.quick === true,
-    rounds: values.rounds === undefined ? null : Number(values.rounds),
+    rounds: countOf('rounds', values.rounds),
+    minutes: countOf('minutes', values.minutes),
     long: values.long === true,
     peers: values.peers === true,
     bare: values.bare === true,
@@ -120,6 +124,12 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
     workloads: parseWorkloads(values.workloads),
     help: values.help === true,
   }
+}
+
+function countOf(flag: string, text: string | undefined): number | null {
+  if (text === undefined) return null
+  if (!/^[1-9]\d*$/.test(text)) throw new Error(`--${flag} must be a whole number above 0, not "${text}".`)
+  return Number(text)
 }
 
 function parseWorkloads(list: string | undefined): WorkloadName[] {

@@ -24,6 +24,7 @@ const TITLES: Record<GroupName, string> = {
   scripts: 'k6 scripts and scenarios',
   release: 'This build compared with an earlier one, start-up included',
   monitors: 'Five monitors of 2,000 series each, read every second with gzip',
+  long: 'Long runs on three nodes whose master is killed; `--minutes 30` sets their length',
   fleet: 'One master and one Redis under a simulated fleet, each worker with a heartbeat and a sample per second',
 }
 
@@ -125,7 +126,7 @@ const METHOD = [
   '',
   '| flag | effect |',
   '|---|---|',
-  '| `--against ../old` | the groups `k6`, `cpu` and `release` also measure another built checkout, in the same rounds |',
+  '| `--against ../old` | the groups `k6`, `cpu`, `long` and `release` also measure another built checkout, in the same rounds |',
   '| `--electron` | runs Stampede on the Node of Electron, as the desktop app does |',
   '| `--workloads html,large` | measures only these workloads of the group `k6` |',
   '| `--rounds 5` | sets the number of rounds |',
