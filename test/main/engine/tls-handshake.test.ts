@@ -6,7 +6,6 @@ import { createServer } from 'node:net'
 import { connect } from 'node:tls'
 import { describe, expect, test } from 'vitest'
 import { certificateIn } from '../../../src/main/engine/transport/common/server-certificate.ts'
-import { offerOf } from '../../../src/main/engine/transport/common/tls-offer.ts'
 import { usesBoringSsl } from '../../../src/main/system/tls.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { certificates, type Certificate } from '../../support/certificates.ts'
@@ -88,8 +87,15 @@ test.runIf(hasPostQuantum)('a post-quantum key comes with a classic one', async 
   expect(shares).toEqual([X25519MLKEM768, P256])
 })
 
-test.runIf(usesBoringSsl() || !hasPostQuantum)('a group that the TLS library lacks is refused by name', () => {
-  expect(() => offerOf(['X25519', 'SecP256r1MLKEM768'])).toThrow(/SSL.*lacks the key exchange SecP256r1MLKEM768/)
+test.runIf(usesBoringSsl() || !hasPostQuantum).each([
+  ['a task', (url: string) => ({ request: { url } })],
+  ['a script', () => ({ script: { file: 'a.js', modules: { 'a.js': 'export default () => {}' } } })],
+])('%s does not start with a group that the TLS library lacks', async (_, work) => {
+  const { url } = await connectionLog()
+  const transport = { keyExchange: ['X25519', 'SecP256r1MLKEM768'] }
+  await expect(runFlow({ load: ONCE, ...work(url), transport })).rejects.toThrow(
+    /lacks the key exchange SecP256r1MLKEM768/,
+  )
 })
 
 test('groups may have their other names, in a list or in a text', () => {

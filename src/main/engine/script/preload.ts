@@ -1,6 +1,7 @@
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { prepareTls } from '../request/destination.ts'
 import { chooseLane, needsProbe } from '../transport/choose-lane.ts'
+import { requireGroups } from '../transport/common/tls-offer.ts'
 import { loadLane } from '../transport/load-lane.ts'
 import { specOfTarget } from './script-targets.ts'
 
@@ -10,9 +11,10 @@ const NOT_EXECUTED = /^[ \t]*(?:import\b|\} from\b|\/\/|\/?\*).*$/gm
 /**
  * Loads the code and the certificates that the requests of a script will need. This takes up to 100 ms, which would
  * otherwise be part of the first response times. No connection is opened, because a script can also name servers that
- * it does not use.
+ * it does not use. Throws AppError `bad-input` for a key exchange that this machine lacks.
  */
 export async function preload(spec: TaskSpec): Promise<void> {
+  requireGroups(spec.transport.keyExchange)
   const { modules = {}, env = {}, setupData = '' } = spec.script ?? {}
   const sources = Object.values(modules)
   const imports = (name: RegExp): boolean => sources.some((source) => name.test(source))

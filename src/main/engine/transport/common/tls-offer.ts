@@ -36,14 +36,18 @@ const SIGNATURES = [
 ].join(':')
 
 /** Throws AppError `bad-input` if the TLS library lacks one of the groups. */
-export function offerOf(groups: readonly KeyExchangeGroup[] | undefined): Tls.SecureContextOptions {
+export function requireGroups(groups: readonly KeyExchangeGroup[] | undefined): void {
   const missing = groups?.find((group) => !isAvailable(group))
-  if (missing !== undefined) {
-    const library = usesBoringSsl() ? 'BoringSSL' : `OpenSSL ${process.versions.openssl}`
-    throw new AppError('bad-input', msg('tls.groupMissing', { library, group: missing }), {
-      hint: msg('tls.groupsAvailable', { groups: KEY_EXCHANGE_GROUPS.filter(isAvailable).join(', ') }),
-    })
-  }
+  if (missing === undefined) return
+  const library = usesBoringSsl() ? 'BoringSSL' : `OpenSSL ${process.versions.openssl}`
+  throw new AppError('bad-input', msg('tls.groupMissing', { library, group: missing }), {
+    hint: msg('tls.groupsAvailable', { groups: KEY_EXCHANGE_GROUPS.filter(isAvailable).join(', ') }),
+  })
+}
+
+/** Throws like {@link requireGroups}. */
+export function offerOf(groups: readonly KeyExchangeGroup[] | undefined): Tls.SecureContextOptions {
+  requireGroups(groups)
   if (usesBoringSsl())
     return { ciphers: ciphers(), sigalgs: SIGNATURES, ecdhCurve: (groups ?? BROWSER_GROUPS).join(':') }
   return { ciphers: ciphers(), ...(groups && { ecdhCurve: withKeyShares(groups).join(':') }) }
