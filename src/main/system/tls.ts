@@ -4,11 +4,12 @@ import { createRequire } from 'node:module'
 import type Tls from 'node:tls'
 
 const loadModule = createRequire(import.meta.url)
+let tls: typeof Tls | undefined
 /**
  * Loads node:tls on first use, which saves 19 ms at the start of a test over plain TCP. Uses `require`, because threads
  * that execute scripts have no `process.getBuiltinModule()`.
  */
-export const loadTls = (): typeof Tls => loadModule('node:tls') as typeof Tls
+export const loadTls = (): typeof Tls => (tls ??= loadModule('node:tls') as typeof Tls)
 
 /**
  * The trusted certificate authorities for tasks that name none. Undefined until they are read; null if the system adds
