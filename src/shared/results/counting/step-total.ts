@@ -77,8 +77,8 @@ export function encodedSteps(steps: readonly StepTotal[]): Pick<Tally, 'steps'> 
 export function clearSteps(steps: readonly StepTotal[]): void {
   for (const step of steps) {
     step.requests = step.failed = 0
-    step.response.clear()
-    step.service.clear()
+    if (step.response.count > 0) step.response.clear()
+    if (step.service.count > 0) step.service.clear()
     step.stream = undefined
   }
 }

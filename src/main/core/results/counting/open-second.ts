@@ -7,6 +7,7 @@ import type { ErrorTally, HealthKind, Sample, Tally } from '../../../../shared/r
 import {
   addSteps,
   encodedSteps,
+  newStepTotal,
   readSteps,
   type StepTotal,
   clearSteps,
@@ -248,8 +249,11 @@ function percentilesOf(times: Histogram) {
   }
 }
 
+/** Stands for later steps without requests, which a point leaves out. A script can have hundreds of them. */
+const IDLE = stepPointOf(newStepTotal())
+
 function stepsOfPoint(totals: readonly StepTotal[]): Pick<Point, 'steps' | 'moreSteps'> {
-  const steps = totals.map(stepPointOf)
+  const steps = totals.map((total, i) => (i >= MAX_STEPS_PER_POINT && total.requests === 0 ? IDLE : stepPointOf(total)))
   const later = steps.splice(MAX_STEPS_PER_POINT)
   return later.length === 0 ? { steps } : { steps, moreSteps: writeSteps(later, MAX_STEPS_PER_POINT) }
 }
