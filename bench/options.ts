@@ -29,6 +29,7 @@ const USUAL_WORKLOADS = [
   'tiny',
   'html',
   'large',
+  'kept',
   'handshakes',
   'shop',
   'http2',

@@ -34,7 +34,8 @@ export interface TreePeak {
 export const treePeak: Probe<TreePeak> = async (pid, _launchedAt, ended) => {
   const peak = { mb: 0, processes: 0 }
   while (!ended.aborted) {
-    const maps = (await Promise.all(descendantsOf(pid).map(mapsOf))).filter((text) => text !== '')
+    // A process whose parent is just ending can be listed under two parents.
+    const maps = (await Promise.all([...new Set(descendantsOf(pid))].map(mapsOf))).filter((text) => text !== '')
     peak.mb = Math.max(peak.mb, parsePss(maps))
     peak.processes = Math.max(peak.processes, maps.length)
     await sleep(LOOK_MS, undefined, { signal: ended }).catch(() => undefined)

@@ -42,6 +42,7 @@ export interface Workload {
 
 /** Messages that a user sends over one WebSocket. */
 const MESSAGES = 200
+const VERIFY = 'function verify(response) { check(response, { ok: (r) => r.status === 200 }) }'
 
 export function workloadsOf(nginx: Nginx, echo: Echo & Counted): Workload[] {
   const { url, tlsUrl, http2Url } = nginx
@@ -59,6 +60,13 @@ export function workloadsOf(nginx: Nginx, echo: Echo & Counted): Workload[] {
     { ...usual, name: 'tiny', title: 'tiny response, no TLS', goal: 0.2, iteration: get(`${url}/`) },
     { ...usual, name: 'html', title: 'HTML page of 100 kB, one input found', goal: 0.6, iteration: page(url) },
     { ...usual, name: 'large', title: '1 MB over HTTPS, not read', goal: 0.9, iteration: get(`${tlsUrl}/1m`) },
+    {
+      ...usual,
+      name: 'kept',
+      title: '1 MB over HTTPS, not read, but passed on',
+      iteration: { ...get(`${tlsUrl}/1m`), code: `verify(http.get('${tlsUrl}/1m'))`, imports: VERIFY },
+      scriptOnly: true,
+    },
     {
       ...unkept,
       name: 'handshakes',

@@ -43,7 +43,7 @@ describe.skipIf(!hasReleased())('a cluster with the released version and this on
         // A master of the released version can close a second before a joining node has reported its part of it.
         expectBalanced(summary, { late: how === 'downgraded' })
         expect(ledger).toMatchObject({ completed: ledger.started, failed: 0 })
-        expect(await nginx.requests()).toBe(ledger.started)
+        expect(await nginx.requests(), JSON.stringify([ledger, summary.events])).toBe(ledger.started)
         expect(summary.nodes.some(({ name, started }) => name.startsWith('next') && started > 0)).toBe(true)
       }),
   )
