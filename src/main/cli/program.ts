@@ -459,7 +459,7 @@ function addResults(program: Command, _entries: Entries, done: (code: number) =>
         .option('--lang <language>', 'en or zh-CN'),
     )
   add('report <run>', 'export a stored run or a results file')
-    .option('-o, --out <file>', 'output file (default: stdout)')
+    .option('-o, --out <file>', 'output file, or FORMAT=FILE (default: stdout); repeatable', collect)
     .option('--format <form>', 'html, md, junit, csv, json, k6, hgrm or stampede (default: by extension)')
     .option('--baseline <run>', 'compare with a run or a results file')
     .action(async (wanted: string, flags: ReportFlags) =>

@@ -140,7 +140,7 @@ async function executeScript(command: ScriptCommand): Promise<void> {
     return node.send({ type: 'inspected', ...(await inspectScript(command, log)) })
   }
   await (compiling ??= compile(command.spec.script))
-  const isClean = await prepareStage(command.isFollowed === true)
+  const isClean = await prepareStage(command.spec.script, command.isFollowed === true)
   if (command.type === 'generate') {
     const { generatedArrays } = await import('../script/load/generated-arrays.ts')
     const sharedArrays = await generatedArrays(command.spec, log)
@@ -153,14 +153,14 @@ async function executeScript(command: ScriptCommand): Promise<void> {
 }
 
 /** Returns a function that tells whether the process can execute the stage that follows. */
-async function prepareStage(isFollowed: boolean): Promise<() => boolean> {
+async function prepareStage(script: ScriptSpec, isFollowed: boolean): Promise<() => boolean> {
   if (!isPreparedForStages) {
     isPreparedForStages = true
     prepareThread()
     useAwakeClock()
   }
   if (!isFollowed) return () => false
-  hasTraces ??= (await import('../script/load/shared-traces.ts')).watchTraces()
+  hasTraces ??= await (await import('../script/load/shared-traces.ts')).watchTraces(script)
   return () => !hasTraces!()
 }
 

@@ -90,6 +90,8 @@ test.each([
   ['__ENV', `__ENV.LEFT = '1'`, '__ENV.LEFT', true],
   ['a module', 'http.left = 1', 'http.left', true],
   ['the cookie jar', `http.cookieJar().set(URL_, 'left', '1')`, 'http.cookieJar().cookiesForURL(URL_).left', true],
+  ['a module of all users', 'encoding.b64encode = () => 1', `encoding.b64encode('') || undefined`, false],
+  ['a class of a module', 'FormData.prototype.left = 1', 'new FormData().left', false],
   ['the real global object', 'real.left = 1', 'real.left', false],
   ['a prototype', 'Array.prototype.left = 1', '[].left', false],
   ['a built-in function', 'Date.now = () => 1', 'Date.now() === 1 || undefined', false],
@@ -98,13 +100,39 @@ test.each([
   ['a class of Node', 'TextEncoder.prototype.left = 1', 'new TextEncoder().left', false],
   ['a timer of Node', 'real.setTimeout(() => (real.left = 1), 60_000)', 'real.left', false],
 ])('what setup() leaves in %s is gone in teardown()', async (_, setup, teardown, isShared) => {
-  const init = `import http from 'k6/http'; let own; const URL_ = 'http://localhost/'`
+  const init = `import http from 'k6/http'; import encoding from 'k6/encoding'
+    import { FormData } from 'https://jslib.k6.io/formdata/0.0.2/index.js'
+    let own; const URL_ = 'http://localhost/'`
   const { scripts, setUp, pids, values } = stagesOf({ init, setup, teardown })
   await setUp()
   await scripts.tearDown('run')
   expect(values).toEqual(['undefined'])
   expect(pids[0] === pids[1]).toBe(isShared)
   await Promise.all(pids.map(untilEnded))
+})
+
+test('a script that only uses built-in modules keeps its process', async () => {
+  const names = 'browser crypto data encoding execution html metrics net/grpc secrets timers websockets ws'.split(' ')
+  const init = `${names.map((name, i) => `import * as m${i} from 'k6/${name}'`).join('\n')}
+    import { check } from 'k6'; const count = new m6.Counter('count')`
+  const setup = `count.add(1); check(m5.parseHTML('<p>').find('p'), { a: () => m1.md5('a', 'hex') })`
+  const { scripts, setUp, pids } = stagesOf({ init, setup, teardown: '1' })
+  await setUp()
+  await scripts.tearDown('run')
+  expect(pids).toEqual([pids[0], pids[0]])
+})
+
+test('setup() cannot leave anything in the class of responses', async () => {
+  const prototype = `Object.getPrototypeOf(http.get('no URL'))`
+  const functions = {
+    init: `import http from 'k6/http'`,
+    setup: `${prototype}.left = 1`,
+    teardown: `${prototype}.left`,
+  }
+  const { scripts, setUp, values } = stagesOf(functions)
+  await setUp()
+  await scripts.tearDown('run')
+  expect(values).toEqual(['undefined'])
 })
 
 test('two runs of the same script never share a process', async () => {

@@ -111,6 +111,14 @@ test('trend shows since which release a task is slower, over all tasks with its 
   past.remove()
 })
 
+test('report writes each of several outputs, which may name their format', async () => {
+  const outputs = ['-o', file('several.html'), '-o', `csv=${file('several.txt')}`]
+  expect(await runCommand(['report', file('base.json'), ...outputs], { dataDir })).toMatchObject({ code: 0 })
+  expect(readFileSync(file('several.html'), 'utf8')).toMatch(/^<!doctype html/i)
+  const csv = await runCommand(['report', file('base.json'), '--format', 'csv'], { dataDir })
+  expect(readFileSync(file('several.txt'), 'utf8')).toBe(csv.stdout)
+})
+
 test('report refuses a file that does not contain the results of a run', async () => {
   writeFileSync(file('broken.json'), '{"schema":"stampede.summary/1"}')
   writeFileSync(file('not.json'), 'nothing')

@@ -1,6 +1,6 @@
 import { comparisonText } from '../../../shared/compare/change-text.ts'
 import { compareRuns, type Comparison } from '../../../shared/compare/compare.ts'
-import type { ExportFormat } from '../../../shared/contract/contract.ts'
+import { EXPORT_FORMATS, type ExportFormat } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { latency, percent, rate, unitPer } from '../../../shared/format.ts'
 import { comparisonText as comparisonWords } from '../../../shared/locales/comparison.ts'
@@ -85,8 +85,8 @@ async function showRun(id: string, flags: StoreFlags & { lang?: string }): Promi
 }
 
 export interface ReportFlags extends StoreFlags {
-  /** A file, or - for stdout. */
-  out?: string
+  /** Files, each with or without `FORMAT=`, or - for stdout. */
+  out?: string[]
   format?: string
   baseline?: string
   lang?: string
@@ -94,19 +94,26 @@ export interface ReportFlags extends StoreFlags {
 
 /** `stampede report`: converts a stored run, or a results file, into one document. */
 export async function report(wanted: string, flags: ReportFlags): Promise<number> {
-  const out = flags.out ?? '-'
-  const format = flags.format === undefined ? formatOfPath(out) : exportFormat(flags.format)
-  if (format !== 'html' && format !== 'md') {
+  const outputs = (flags.out ?? ['-']).map((out) => outputOf(out, flags.format))
+  if (outputs.every(({ format }) => format !== 'html' && format !== 'md')) {
     const unused = (['baseline', 'lang'] as const).filter((name) => name in flags).map((name) => `--${name}`)
     flagWarning(unused, msg('flags.format')).forEach(warningPrinter(flags))
   }
   const names = flags.baseline === undefined ? [wanted] : [wanted, flags.baseline]
   const [source, baseline = null] = await readRuns(names, flags)
   if (source === undefined) return 0
-  const text = await exportRun(format, { ...source, baseline }, { language: languageOf(flags.lang) })
-  if (out === '-') process.stdout.write(text)
-  else await writeReport(out, text)
+  for (const { format, path } of outputs) {
+    const text = await exportRun(format, { ...source, baseline }, { language: languageOf(flags.lang) })
+    if (path === '-') process.stdout.write(text)
+    else await writeReport(path, text)
+  }
   return 0
+}
+
+function outputOf(out: string, chosen: string | undefined): { format: ExportFormat; path: string } {
+  const named = EXPORT_FORMATS.find((format) => out.startsWith(`${format}=`))
+  if (named !== undefined) return { format: named, path: out.slice(named.length + 1) }
+  return { format: chosen === undefined ? formatOfPath(out) : exportFormat(chosen), path: out }
 }
 
 function formatOfPath(path: string): ExportFormat {

@@ -139,6 +139,15 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
   }
 }
 
+/** Instances of the built-in modules of a script, for a user that executes nothing. Null if it may load further ones. */
+export async function builtInModulesOf(script: CompiledScript): Promise<object[] | null> {
+  if (script.computesRequire === true) return null
+  const names = usedModules(script)
+  const shared = { ...stateOf({ env: {}, options: {} }), modules: await loadModules(names) } as SharedState
+  const user = new User(0, initHost(), shared)
+  return names.map((name) => user.builtIn(name))
+}
+
 async function resume(user: User, host: ScriptHost, shared: SharedState, input: ProgramInput): Promise<void> {
   // The sockets of a cancelled iteration must have reported their end.
   await nextTurn()
@@ -206,7 +215,7 @@ function stateOf({
   data,
   timeoutMs,
   usesPromises = false,
-}: ProgramInput): Omit<SharedState, 'files' | 'modules' | 'readFile' | 'findModule' | 'globalsOf'> {
+}: Omit<ProgramInput, 'readFile'>): Omit<SharedState, 'files' | 'modules' | 'readFile' | 'findModule' | 'globalsOf'> {
   const arrays = data?.arrays ?? new Map<string, readonly unknown[]>()
   for (const [name, json] of Object.entries(sharedArrays)) cached(arrays, name, () => frozenArray(json))
   const seen = testOptions(options)

@@ -1,4 +1,7 @@
 import { runInNewContext } from 'node:vm'
+import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
+import { builtInModulesOf } from '../api/program.ts'
+import { compiledOf } from './compiled-scripts.ts'
 
 /**
  * The variables of a script are created anew for each of its stages, but the built-in objects of a thread are not. In k6,
@@ -10,19 +13,25 @@ const OF_NODE = ['TextDecoder', 'TextEncoder', 'URL', 'URLSearchParams']
 /** Stampede itself sets this property of `Error`. */
 const IGNORED = 'stackTraceLimit'
 
-/** Returns a function that tells whether any built-in object has changed since, or a timer is left. */
-export function watchTraces(): () => boolean {
+/** With these, a script can change a class that no module exports, such as that of responses. */
+const REACHES_PROTOTYPES = /getPrototypeOf|__proto__|\.constructor\b/
+
+/** Returns a function that tells whether the script may have changed a built-in object or module since, or left a timer. */
+export async function watchTraces(script: ScriptSpec): Promise<() => boolean> {
+  // Many parts of a module are the same for all users, so those of another user show the changes.
+  const modules = mentions(script, REACHES_PROTOTYPES) ? null : await builtInModulesOf(await compiledOf(script))
+  if (modules === null) return () => true
   const ofLanguage = runInNewContext('Object.getOwnPropertyNames(globalThis)') as string[]
   const names = [...ofLanguage.filter((name) => name !== 'globalThis' && name !== 'console'), ...OF_NODE]
-  const before = stateOf(names)
+  const before = stateOf(names, modules)
   return () => {
-    const after = stateOf(names)
+    const after = stateOf(names, modules)
     return after.length !== before.length || after.some((part, i) => !Object.is(part, before[i]))
   }
 }
 
-/** Lists all that can be reached from these globals, without calling getters. */
-function stateOf(names: readonly string[]): unknown[] {
+/** Lists all that can be reached from these globals and modules, without calling getters. */
+function stateOf(names: readonly string[], modules: readonly object[]): unknown[] {
   const state: unknown[] = []
   const objects = new Set<object>()
   const add = (value: unknown): void => {
@@ -31,6 +40,7 @@ function stateOf(names: readonly string[]): unknown[] {
   }
   for (const key of Reflect.ownKeys(globalThis)) add(key)
   for (const name of names) add(Reflect.get(globalThis, name))
+  modules.forEach(add)
   for (const hidden of withHiddenPrototypes()) add(Reflect.getPrototypeOf(hidden))
   add(process.getActiveResourcesInfo().filter((type) => type === 'Timeout').length)
   for (const object of objects) {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { ScriptReply } from '../../../../src/main/script/host.ts'
+import { describeSocketError } from '../../../../src/main/engine/transport/common/failure.ts'
 import { execute, ScriptedHost } from './scripted-host.ts'
 
 type Reply = Partial<Omit<ScriptReply, 'body'>> & { body?: string | Uint8Array | null }
@@ -75,6 +76,26 @@ describe('a response', () => {
     [{ status: 0, body: null, error: { kind: 'tls', message: 'bad certificate' } }, 1300, 'bad certificate'],
   ])('has the error code and text of k6 for %j', async (reply, code, text) => {
     expect(await read('[r.error_code, r.error]', reply)).toEqual([code, text])
+  })
+
+  test.each([
+    ['bytes that are not UTF-8', Buffer.from([0xd5, 0xc5]), 1],
+    ['a replacement character of its own', '\ufffd', 0],
+  ])('with %s gives %d warnings, however often it is read as text', async (_, body, warnings) => {
+    const host = new ScriptedHost(() => ({ body }))
+    await execute(`for (const key of [1, 2]) (await http.get('http://a.test/x?key=' + key)).body`, host)
+    expect(host.events.filter((event) => event.startsWith('warn'))).toEqual(
+      Array(warnings).fill(expect.stringContaining('GET http://a.test/x: the body is not UTF-8')),
+    )
+  })
+
+  test.each([
+    ['DEPTH_ZERO_SELF_SIGNED_CERT', 1310],
+    ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', 1310],
+    ['ERR_TLS_CERT_ALTNAME_INVALID', 1311],
+  ])('after %s has the error code %d', async (code, wanted) => {
+    const error = describeSocketError(Object.assign(new Error(), { code }), true)
+    expect(await read('r.error_code', { status: 0, error })).toBe(wanted)
   })
 
   test('with a network error throws if "throw" is set', async () => {

@@ -36,12 +36,19 @@ const FAILURES: Readonly<Record<ErrorKind, [code: number, text: string | null]>>
   other: [OTHER_ERROR, null],
 }
 
+/** Failures of TLS for which k6 has a code of their own, by the code of Node in their message. */
+const CERTIFICATE_CODES: readonly [RegExp, number][] = [
+  [/CERT_UNTRUSTED|SELF_SIGNED_CERT|UNABLE_TO_GET_ISSUER_CERT|UNABLE_TO_VERIFY_LEAF_SIGNATURE/, 1310],
+  [/HOSTNAME_MISMATCH|CERT_ALTNAME_INVALID/, 1311],
+]
+
 /** The `error_code` of a response; 0 without an error. */
 export function errorCodeOf(reply: Pick<ScriptReply, 'status' | 'error'>): number {
   if (reply instanceof UnsentReply) return reply.code
   const { error, status } = reply
-  if (error !== null) return FAILURES[error.kind][0]
-  return status >= 400 ? 1000 + status : 0
+  if (error === null) return status >= 400 ? 1000 + status : 0
+  const known = error.kind === 'tls' ? CERTIFICATE_CODES.find(([code]) => code.test(english(error.message))) : undefined
+  return known?.[1] ?? FAILURES[error.kind][0]
 }
 
 /** The `error` of a response. Statuses such as 404 have a code, but no text. */

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { findHeader } from '../../../../shared/task/request/header-name.ts'
 import { PARSE_UTF8, type HtmlSelection, type HttpResponse, type UserContext } from '../../user-context.ts'
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
@@ -10,6 +11,11 @@ import { MISSING, selectJson } from './select-json.ts'
 
 /** As in k6, the body is an empty array if the request had an invalid URL or invalid parameters. */
 type Body = string | ArrayBuffer | never[] | null
+
+const NOT_UTF8 =
+  "the body is not UTF-8, so its text has lost bytes, which k6 would keep. To hash it or send parts of it again, use responseType: 'binary'."
+/** The users of a thread have the same options, and get one warning together. */
+const warnedOfBytes = new WeakSet<object>()
 
 /** The result of `http.get()`. Most scripts read few fields, so each field is computed on first use. */
 export class Response extends LazyFields implements HttpResponse {
@@ -89,7 +95,7 @@ export class Response extends LazyFields implements HttpResponse {
 
   /** Text or an ArrayBuffer; null without a body, or if the script does not need it. */
   get body(): Body {
-    return (this.#body ??= decodeBody(this.#reply, this.#type))
+    return (this.#body ??= this.#decodedBody())
   }
 
   set body(body: Body) {
@@ -140,6 +146,22 @@ export class Response extends LazyFields implements HttpResponse {
 
   get clickLink(): (options?: LinkOptions) => Promise<HttpResponse> {
     return (options) => this.#clickLink(options)
+  }
+
+  /** k6 keeps invalid bytes inside a text, so that they can be hashed or sent again. JavaScript cannot. */
+  #decodedBody(): Body {
+    const body = decodeBody(this.#reply, this.#type)
+    const { options, host } = this.#user
+    if (
+      typeof body === 'string' &&
+      !warnedOfBytes.has(options) &&
+      body.includes('\ufffd') &&
+      !isUtf8(this.#reply.body!)
+    ) {
+      warnedOfBytes.add(options)
+      host.log('warn', `${this.#request.method} ${this.url.split('?')[0]}: ${NOT_UTF8}`)
+    }
+    return body
   }
 
   /** As in k6, each call returns the same value. */
