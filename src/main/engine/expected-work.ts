@@ -1,9 +1,10 @@
 import { k6DurationMs } from '../../shared/task/k6-duration.ts'
+import { protocolOf } from '../../shared/task/protocol.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { StepSpec, TaskSpec } from '../../shared/task/task.ts'
 import { sumOfFlow } from '../../shared/task/workload/flow.ts'
 import { flowOfVisit, meanMs, meanOfVisit, visitLength } from '../../shared/task/workload/visit-length.ts'
-import type { CodeWork, ScriptWork } from '../script/compile/compiled-script.ts'
+import { PAGE_MS, type CodeWork, type ScriptWork } from '../script/compile/compiled-script.ts'
 
 /** What one iteration is expected to cost. All figures have reserve, because too few threads spoil a result. */
 export interface ExpectedWork {
@@ -17,7 +18,6 @@ const REQUEST_MS = { single: 0.04, step: 0.25, script: 0.5 }
 /** Requests that are spread thinly cost up to three times as much as those of a busy thread, and responses may be large. */
 const RESERVE_OF_USERS = 4
 const HANDSHAKE_MS = 1.5
-const PAGE_MS = 5
 /** The target is taken to respond so fast that this many users without pauses keep a thread busy. */
 export const BUSY_USERS = 50
 /** However long they pause, a thread gets no more users, because they need memory and may all connect at once. */
@@ -48,8 +48,8 @@ export function heaviestWork(spec: TaskSpec, compiled?: ScriptWork): ExpectedWor
 function workOfTask(spec: TaskSpec): ExpectedWork {
   const { steps } = spec
   const sumOf = (costOf: (step: StepSpec) => number): number => {
-    const costs = new Map(steps?.map((step) => [step.name, costOf(step)]))
     if (spec.stepOrder === 'weighted') return meanOfVisit(spec, costOf).sum
+    const costs = new Map(steps?.map((step) => [step.name, costOf(step)]))
     return sumOfFlow(flowOfVisit(spec), 'max', (name) => costs.get(name) ?? 0, ROUNDS_OF_LOOP)
   }
   const pagesOf = ({ checks = [], extract = {} }: Pick<StepSpec, 'checks' | 'extract'>): number =>
@@ -61,8 +61,9 @@ function workOfTask(spec: TaskSpec): ExpectedWork {
   }
   const requests = (steps ?? [spec]).map(({ request }) => request)
   // Messages arrive as often as the server likes, also while a user pauses.
-  const getsMessages = requests.some(({ url, stream }) => stream !== undefined || /^(?:ws|grpc|tcp)/.test(url))
-  const usesTls = requests.some(({ url }) => !/^(?:http|ws|grpc|tcp|udp):/.test(url))
+  const getsMessages = requests.some(({ url, stream }) => stream !== undefined || protocolOf(url) !== 'http')
+  // Unlike with `isSecureUrl`, a URL that is only known at run time counts as secure.
+  const usesTls = requests.some(({ url }) => !/^(?:http|ws|grpc|tcp):/.test(url))
   const requestMs = steps === undefined ? REQUEST_MS.single : REQUEST_MS.step
   const sendingMs = work.requests * requestMs + (usesTls ? handshakesMs(spec, work) : 0)
   return iterationOf(work, sendingMs, meanMs(spec.pacing), getsMessages ? BUSY_USERS : PAUSING_USERS)

@@ -48,15 +48,13 @@ export function threadsFor(
       : Math.min(load.maxConnections, load.maxInFlight, maxInFlight ?? Infinity, pooled),
   )
   if (threads > 0) return Math.min(threads, connections)
-  const hasUsersOfGroup = reuse !== undefined && !(load.model === 'open' && load.isSearch)
-  if (hasUsersOfGroup && reuse.groupHasRate && reuse.groupUsers <= USERS_WITH_RATE) return 1
-  const needed =
-    load.model === 'closed'
-      ? connections * (reuse === undefined ? expectedWork : heaviestWork)(spec, script).loadOfUser
-      : load.isSearch
-        ? connections / BUSY_USERS
-        : expectedLoad(plan, script)
-  return Math.max(1, Math.min(Math.floor(cores) - 1, Math.ceil(needed - SMALL_EXCESS), connections))
+  const within = (needed: number): number =>
+    Math.max(1, Math.min(Math.floor(cores) - 1, Math.ceil(needed - SMALL_EXCESS), connections))
+  if (load.model === 'open' && load.isSearch) return within(connections / BUSY_USERS)
+  if (reuse?.groupHasRate === true && reuse.groupUsers <= USERS_WITH_RATE) return 1
+  if (load.model === 'open') return within(expectedLoad(plan, script))
+  const work = reuse === undefined ? expectedWork(spec, script) : heaviestWork(spec, script)
+  return within(connections * work.loadOfUser)
 }
 
 /** The part of a plan that differs between threads. */

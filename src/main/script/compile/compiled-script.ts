@@ -33,6 +33,9 @@ export interface CodeWork {
   pauseMs: number
 }
 
+/** The `computeMs` of parsing an HTML page. */
+export const PAGE_MS = 5
+
 /** See `script-work.ts`. Null stands for work without a visible bound. */
 export interface ScriptWork {
   /** By the name of their export. */

@@ -1,5 +1,5 @@
 import type { AnyNode } from 'acorn'
-import type { CodeWork, ScriptWork } from './compiled-script.ts'
+import { PAGE_MS, type CodeWork, type ScriptWork } from './compiled-script.ts'
 import { exportsOf } from './link-modules.ts'
 import type { SourceModule } from './source-module.ts'
 import { forEachChild, isFunction, memberName, parentOf, propertyName, type FunctionNode } from './syntax-tree.ts'
@@ -12,9 +12,8 @@ import type { Code, Context, Origin } from './named-values.ts'
  * no pause does. Code whose work has no visible bound gets no figures.
  */
 
-/** CPU time of one expression or statement, of parsing a page, and of a call of `k6/crypto`. */
+/** CPU time of one expression or statement, and of a call of `k6/crypto`. */
 const NODE_MS = 0.00002
-const PAGE_MS = 5
 const HASH_MS = 0.02
 /** The length of a list that is known only at run time. */
 const USUAL_ITEMS = 10
