@@ -80,7 +80,7 @@ test('tiles and errors show the selected time range, selected by mouse or keyboa
     // Creating the chart again at every change would double the CPU of a run in progress.
     expect(await drawn.evaluate((element) => element.isConnected)).toBe(true)
     expect(await read(errors)).toBe(`Errors 00:00 – 00:03 0% 0 of ${completed(0, 3)}`)
-    expect(await read(page.getByTestId('tile-rate'))).toMatch(/00:00 – 00:03 \d+ ?req\/s planned 100 req\/s/)
+    expect(await read(page.getByTestId('tile-rate'))).toMatch(/00:00 – 00:03 [\d.]+ ?req\/s planned 100 req\/s/)
     for (const tile of ['tile-time', 'tile-p99'])
       expect(await read(page.getByTestId(tile))).toMatch(/≈ [\d.]+ ?(ms|µs)/)
     expect(await read(page.getByRole('region', { name: 'Errors' }))).toContain('No errors in this time range')

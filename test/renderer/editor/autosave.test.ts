@@ -36,17 +36,17 @@ async function editedOffline() {
     const [form, scope] = [reactive(emptyForm()), effectScope()]
     const spec = computed(() => requireTaskSpec(specInput(form)))
     await app.runWithContext(() => scope.run(() => createAutosave(form, spec, () => {}))!).open('a')
-    await vi.runAllTimersAsync()
+    await vi.advanceTimersByTimeAsync(5000)
     return { form, scope }
   }
   async function reconnect(): Promise<void> {
     for (const listener of listeners) listener('open')
-    await vi.runAllTimersAsync()
+    await vi.advanceTimersByTimeAsync(5000)
   }
   const { form, scope } = await openEditor()
   server.isUp = false
   form.name = 'mine'
-  await vi.runAllTimersAsync()
+  await vi.advanceTimersByTimeAsync(5000)
   server.isUp = true
   return { server, openEditor, reconnect, close: () => scope.stop() }
 }
@@ -54,7 +54,7 @@ async function editedOffline() {
 test.each(['open', 'closed'])('an edit is saved when the connection is back, with the editor %s', async (editor) => {
   const { server, reconnect, close } = await editedOffline()
   if (editor === 'closed') close()
-  await vi.runAllTimersAsync()
+  await vi.advanceTimersByTimeAsync(5000)
   await reconnect()
   expect(server.spec.name).toBe('mine')
 })
