@@ -25,6 +25,8 @@ interface Listed {
   missingSince: number | null
   /** A user has declared it dead. */
   isDeclaredDead: boolean
+  /** It was counted as lost, and has sent no heartbeat since. Its restart is then part of the same loss. */
+  isLossCounted: boolean
 }
 
 /** The nodes as the master sees them, and which of them may be given load. */
@@ -138,6 +140,9 @@ export class ClusterNodes {
 
   /** Records a loss of this node: its work had to be given to others. See `FLAPPING`. */
   countLoss(id: string): void {
+    const listed = this.#listed.get(id)
+    if (listed === undefined || listed.isLossCounted) return
+    listed.isLossCounted = true
     const since = this.readAt - FLAPPING.quarantineMs
     this.#losses.set(id, [...(this.#losses.get(id) ?? []).filter((at) => at > since), this.readAt])
   }
@@ -146,8 +151,8 @@ export class ClusterNodes {
     const before = this.#membership.find(info.id)
     if (before !== null && this.#isOutdated(info, before)) return
     if (before !== null && before.boot !== info.boot) {
-      this.#remove(before)
       this.countLoss(info.id)
+      this.#remove(before)
     }
     const isSilent = before?.boot === info.boot && before.beat === info.beat
     const hasChanged =
@@ -159,8 +164,8 @@ export class ClusterNodes {
     if (hasChanged || this.#isMissing(info.id)) this.version += 1
     this.#membership.see(info, before === null ? this.#silentBefore(info) : 0)
     this.#gone.delete(bootKey({ nodeId: info.id, boot: info.boot }))
-    const isDeclaredDead = isSilent && this.#listed.get(info.id)?.isDeclaredDead === true
-    this.#listed.set(info.id, { connected, missingSince: null, isDeclaredDead })
+    const known = isSilent ? this.#listed.get(info.id) : undefined
+    this.#listed.set(info.id, { isDeclaredDead: false, isLossCounted: false, ...known, connected, missingSince: null })
   }
 
   /**

@@ -180,6 +180,17 @@ describe('a node that restarts often', () => {
     expect(nodes.usable()).toEqual([])
   })
 
+  test('is lost once per crash, although it is first given up and then restarts', () => {
+    const nodes = newNodes()
+    const usable = [0, 1, 2, 3].map((k) => {
+      watch(nodes, 5000 * k, 5000 * k + 500, () => [nodeOf('a', { boot: `boot-${k}` })])
+      const { length } = nodes.usable()
+      nodes.countLoss('a')
+      return length
+    })
+    expect(usable).toEqual([1, 1, 1, 0])
+  })
+
   test('is used again after five minutes without a restart', () => {
     const nodes = newNodes()
     const stays = flap(nodes, 6)
