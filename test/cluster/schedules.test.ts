@@ -54,6 +54,8 @@ describe('simulated cluster', () => {
     ['sends every arrival if one node receives a lower rate only after an outage of Redis', 990_073_725, {}],
     ['moves the share of a drained master that dies after Redis has lost its data', 980_030_713, {}],
     ['gives load to a node that slept while it was joining', 950_013_466, {}],
+    ['repeats no arrival if the master dies without knowing that it has written a lower rate', 163_023_454, {}],
+    ['gives load to the last node after its second crash', 163_023_546, {}],
     ['repeats no iteration number if the master is lost right after a worker', 960_007_448, { load: 'iterations' }],
     ['repeats no random arrival if a drained node has missed a lower rate', 991_000_617, { load: 'poisson' }],
     ['moves virtual users to a node that had none at the start', 991_000_047, { load: 'iterations' }],

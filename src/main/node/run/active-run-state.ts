@@ -421,40 +421,29 @@ export function executingParticipants(state: ActiveRunState): Participant[] {
  * would repeat these iterations.
  * @param sentMs the node has sent nothing after this time.
  */
-export function aheadUntil(
-  { load, changes, run }: ActiveRunState,
-  participant: Participant,
-  nowMs: number,
-  sentMs = nowMs,
-): number {
+export function aheadUntil(state: ActiveRunState, participant: Participant, nowMs: number, sentMs = nowMs): number {
+  const { load } = state
   if (load.model === 'closed') return nowMs
-  const unknown = changes.filter((change) => !isReceived(change, participant.report))
-  const executed = Math.max(participant.sentAhead, executedBy(unknown, sentMs, load.profile, run.id))
+  const executed = executedBy(state, participant, sentMs, load.profile)
   return Math.max(nowMs, Math.min(instantOf(load.profile, executed), profileDuration(load.profile)))
 }
 
 /**
- * Returns the new value of {@link Participant.sentAhead}. The value rises only if this report is the first to confirm a
- * new load profile.
+ * Returns the value of {@link Participant.sentAhead} for the node's next report. Any report may be the first with a new
+ * load profile: if the reply to a commit is lost, the master does not know which manifests contain that profile.
  * @param sentMs the instant until which the node may have followed the previous profile.
  */
-export function executedAhead(
-  { load, changes, run }: ActiveRunState,
-  participant: Participant,
-  report: Stamp,
-  sentMs: number,
-): number {
-  if (load.model === 'closed' || participant.shareAssignments.length === 0) return participant.sentAhead
-  const received = changes.filter((change) => !isReceived(change, participant.report) && isReceived(change, report))
-  return Math.max(participant.sentAhead, executedBy(received, sentMs, load.profile, run.id))
+export function executedAhead(state: ActiveRunState, participant: Participant, sentMs: number): number {
+  if (state.load.model === 'closed' || participant.shareAssignments.length === 0) return participant.sentAhead
+  return executedBy(state, participant, sentMs, state.load.profile)
 }
 
-/** Returns the position in `profile` that a node has reached by this time if it missed these changes of rate. */
-function executedBy(missed: readonly ProfileChange[], sentMs: number, profile: LoadProfile, runId: string): number {
-  const positions = missed
-    .filter(({ atMs }) => sentMs > atMs)
-    .map(({ before }) => positionAfterChange(cumulative(before, sentMs), before, profile, seedOf(runId)))
-  return Math.max(0, ...positions)
+/** Returns the position in `profile` that a node has reached by this time if it missed all unconfirmed changes of rate. */
+function executedBy(state: ActiveRunState, participant: Participant, sentMs: number, profile: LoadProfile): number {
+  const positions = state.changes
+    .filter((change) => sentMs > change.atMs && !isReceived(change, participant.report))
+    .map(({ before }) => positionAfterChange(cumulative(before, sentMs), before, profile, seedOf(state.run.id)))
+  return Math.max(participant.sentAhead, ...positions)
 }
 
 function isReceived({ writtenIn }: ProfileChange, report: Stamp | null): boolean {

@@ -342,7 +342,7 @@ export class ActiveRun {
         this.#sentUntil(participant, nowMs),
         (report.elapsedMs ?? Infinity) + REACHES_THREADS_MS,
       )
-      this.#set(participant, { sentAhead: executedAhead(this.#state, participant, report, appliedByMs), report })
+      this.#set(participant, { sentAhead: executedAhead(this.#state, participant, appliedByMs), report })
       this.#changed()
     }
     // Right after a sleep, a node does not know the elapsed time of the run, but it may continue to send load.

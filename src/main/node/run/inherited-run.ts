@@ -121,16 +121,15 @@ function inheritDepartures(active: WritableRunState, manifests: readonly Manifes
  * written.
  */
 function inheritChanges(active: WritableRunState, newest: WrittenAssignment | undefined): void {
-  const isWritten = newest !== undefined && JSON.stringify(newest.load) === JSON.stringify(active.load)
-  if (isWritten) {
-    active.changes = active.changes.map((change) => ({ ...change, writtenIn: change.writtenIn ?? newest.stamp }))
-    active.events = [
-      ...active.events,
-      ...active.staged.filter(({ kind }) => kind === 'rate-changed' || kind === 'users-changed'),
-    ]
-  }
+  const hasAll = JSON.stringify(newest?.load) === JSON.stringify(active.load)
+  const writtenUntilMs = hasAll ? Infinity : (newest?.load.change?.atMs ?? -Infinity)
+  active.changes = active.changes.flatMap((change) => {
+    const writtenIn = change.writtenIn ?? (change.atMs <= writtenUntilMs ? newest?.stamp : undefined)
+    return writtenIn === undefined ? [] : [{ ...change, writtenIn }]
+  })
+  const events = active.staged.filter(({ kind }) => kind === 'rate-changed' || kind === 'users-changed')
+  active.events = [...active.events, ...events.filter(({ atMs }) => atMs <= writtenUntilMs)]
   active.staged = []
-  active.changes = active.changes.filter(({ writtenIn }) => writtenIn !== null)
 }
 
 /** Goes back to before the start, because no manifest of this run was ever written. */

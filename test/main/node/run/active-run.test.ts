@@ -161,6 +161,15 @@ describe('a node that receives a lower rate late', () => {
     expect(aheadUntil(run.state, part, 7000)).toBeCloseTo(10_500)
   })
 
+  test('is still ahead if it has confirmed the new rate before the master knew that it was written', () => {
+    const run = begun(runningTask({ spec: specOf({ load: { rate: 30, duration: '60s' } }) }))
+    const part = run.state.participants[0]!
+    run.changeLoad({ rate: 10 }, 4, 2000, 1000)
+    run.receiveReport(part, reportOf(3), 7000)
+    run.markWritten({ epoch: 1, revision: 3 })
+    expect(aheadUntil(run.state, part, 7000)).toBeCloseTo(14_000)
+  })
+
   test('is not ahead if it has confirmed the new rate in time, even if the master reads that late', () => {
     const { run, part } = slowedDown()
     run.receiveReport(part, reportOf(3, { elapsedMs: 1500 }), 4000)

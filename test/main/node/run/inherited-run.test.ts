@@ -62,6 +62,18 @@ describe('after a change of master, a rate change', () => {
     expect(next.load.model === 'open' && rateAt(next.load.profile, 20_000)).toBe(100)
   })
 
+  test('that was written is kept, although a later one was only saved', () => {
+    const run = begun()
+    run.changeLoad({ rate: 40 }, 4, 11_000, 300)
+    const written = manifestOf(run, 3)
+    run.changeLoad({ rate: 20 }, 5, 11_500, 300)
+    expect(inherited(saved(run), [written])).toMatchObject({
+      changes: [{ atMs: 10_300, writtenIn: { epoch: 1, revision: 3 } }],
+      events: [{ kind: 'rate-changed', detail: { from: 100, to: 40 } }],
+      orderNo: 4,
+    })
+  })
+
   test('that was written but not saved is found in the manifests', () => {
     const run = begun()
     const state = saved(run)
