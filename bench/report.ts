@@ -127,7 +127,7 @@ const METHOD = [
   '| flag | effect |',
   '|---|---|',
   '| `--against ../old` | the groups `k6`, `cpu`, `long` and `release` also measure another built checkout, in the same rounds |',
-  '| `--bare` | the group `k6` also measures a Node program that only sends and reads over HTTP/1.1, with the default key exchange and without an HTML parser |',
+  '| `--bare` | the group `k6` also measures a Node program that only sends and reads, with the default key exchange and without an HTML parser |',
   '| `--electron` | runs Stampede on the Node of Electron, as the desktop app does |',
   '| `--workloads html,large` | measures only these workloads of the group `k6` |',
   '| `--rounds 5` | sets the number of rounds |',

@@ -1,9 +1,7 @@
-import { nodeCommand } from '../../scripts/node-snapshot.mjs'
 import { inRepository, type Bench } from '../bench-context.ts'
 import type { Build } from '../builds.ts'
-import type { BarePlan } from '../peers/bare-node.ts'
-import { parseWrk, wrk, type ReportedRequests } from '../peers/contestants.ts'
-import { checkedRun, inK6, inStampede, written, type Command } from './runs.ts'
+import { parseWrk, wrk } from '../peers/contestants.ts'
+import { checkedRun, inBareNode, inK6, inStampede, written, type Command } from './runs.ts'
 import { scriptText, type Workload } from './workloads.ts'
 
 /** A tool with its input. */
@@ -41,14 +39,8 @@ export function entrantsOf(bench: Bench, workload: Workload, { users, seconds }:
   entrants.push({ ...inK6(bench, script), kind: 'k6' })
   if (bench.options.bare && iteration.bare !== undefined) {
     const closes = flags.includes('--no-keepalive')
-    const plan: BarePlan = { ...iteration.bare, root: bench.nginx.root, closes, users, seconds: seconds ?? 0 }
-    const argv = [...nodeCommand(), inRepository('bench', 'peers', 'bare-node.ts'), JSON.stringify(plan)]
-    entrants.push({
-      kind: 'bare Node',
-      name: 'bare Node',
-      argv,
-      parse: (stdout) => JSON.parse(stdout) as ReportedRequests,
-    })
+    const plan = { ...iteration.bare, closes, users, seconds: seconds ?? 0, iterations: 1 }
+    entrants.push({ ...inBareNode(bench, plan), kind: 'bare Node' })
   }
   if (name === 'tiny' && isTimed) {
     const argv = wrk(bench).argv({ url: `${bench.nginx.url}/`, seconds, post: false })

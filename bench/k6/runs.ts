@@ -1,11 +1,14 @@
 import { readFileSync, writeFileSync } from 'node:fs'
+import { stripTypeScriptTypes } from 'node:module'
 import { join } from 'node:path'
+import { nodeCommand } from '../../scripts/node-snapshot.mjs'
 import type { Summary } from '../../src/shared/results/summary.ts'
-import type { Bench } from '../bench-context.ts'
+import { inRepository, type Bench } from '../bench-context.ts'
 import type { Build } from '../builds.ts'
 import { measure, type Measured, type Probe } from '../measure.ts'
 import { roundCount } from '../options.ts'
 import { ourCommand } from '../our-cli.ts'
+import type { BarePlan } from '../peers/bare-node.ts'
 import type { ReportedRequests } from '../peers/contestants.ts'
 import { findK6 } from '../peers/programs.ts'
 import { steadyBetween, type Steady } from '../probes.ts'
@@ -69,6 +72,13 @@ export function inK6({ folder, nginx }: Bench, script: string): Command {
     argv: trusting(nginx.root, [program, 'run', ...flags, script]),
     parse: () => parseK6(readFileSync(summary, 'utf8')),
   }
+}
+
+export function inBareNode(bench: Bench, plan: Omit<BarePlan, 'root'>): Command {
+  // Node would load its TypeScript parser in each run, which costs more time and memory than the program.
+  const code = stripTypeScriptTypes(readFileSync(inRepository('bench', 'peers', 'bare-node.ts'), 'utf8'))
+  const argv = [...nodeCommand(), written(bench, 'bare.mjs', code), JSON.stringify({ ...plan, root: bench.nginx.root })]
+  return { name: 'bare Node', argv, parse: (stdout) => JSON.parse(stdout) as ReportedRequests }
 }
 
 /** For a script with WebSockets, each message that got its reply counts as a request. */

@@ -2,18 +2,20 @@ import { readFileSync } from 'node:fs'
 import { inRepository, type Bench } from '../bench-context.ts'
 import type { Rounds } from '../rounds.ts'
 import { plainRow, rowOf, type Row } from '../row.ts'
-import { checkedRun, inK6, inStampede, race, written, type Command, type TreeRun } from './runs.ts'
+import { checkedRun, inBareNode, inK6, inStampede, race, written, type Command, type TreeRun } from './runs.ts'
 import { get, scriptText } from './workloads.ts'
 
 const SCENARIOS = 20
 
 export async function smallScript(bench: Bench): Promise<Row[]> {
-  const { code, task } = get(`${bench.nginx.url}/`)
+  const { code, task, bare } = get(`${bench.nginx.url}/`)
   const script = written(bench, 'small.js', scriptText(code, { vus: 1, iterations: 100 }))
   const file = written(bench, 'small.json', { ...task, load: { connections: 1, requests: 100 } })
+  const plan = { ...bare!, closes: false, users: 1, seconds: 0, iterations: 100 }
+  const others = bench.options.bare ? [inBareNode(bench, plan)] : []
   const cpuOf = ({ cpuSeconds }: TreeRun): number => cpuSeconds
   return [
-    ...rowsOf(await warmRace(bench, script, file), 'CPU of a run with 100 requests', 's', 1, cpuOf),
+    ...rowsOf(await warmRace(bench, script, file, others), 'CPU of a run with 100 requests', 's', 1, cpuOf),
     ...rowsOf(
       await warmRace(bench, withStages(bench)),
       'the same with HTTPS, setup, teardown and summary',
@@ -79,11 +81,12 @@ interface Raced {
 }
 
 /** Compiled code is cached between launches, so each command runs once before the rounds. */
-async function warmRace(bench: Bench, script: string, task?: string): Promise<Raced> {
+async function warmRace(bench: Bench, script: string, task?: string, others: Command[] = []): Promise<Raced> {
   const { builds, nginx } = bench
   const commands = [
     ...builds.map((build) => inStampede(bench, build, 'script', script)),
     ...(task === undefined ? [] : builds.map((build) => inStampede(bench, build, 'task', task))),
+    ...others,
     inK6(bench, script),
   ]
   const firstRuns: TreeRun[] = []

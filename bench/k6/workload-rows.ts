@@ -64,6 +64,6 @@ export function workloadRows(
     ...all('task').flatMap((task) => ratios(task, 'k6', {})),
     ...all('task').flatMap((task) => ratios(task, 'wrk', { steady: WRK_GOAL })),
     ...all('bare Node').flatMap((bare) => [...ratios(bare, 'k6', {}), ...ratios(bare, 'wrk', {})]),
-    ...(['script', 'script on one thread', 'task', 'k6'] as const).flatMap(all).map(memory),
+    ...(['script', 'script on one thread', 'task', 'bare Node', 'k6'] as const).flatMap(all).map(memory),
   ]
 }

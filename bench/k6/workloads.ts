@@ -13,7 +13,7 @@ export interface Iteration {
   imports?: string
   /** The task without its load. */
   task: object
-  /** For the bare Node program. It has no HTTP/2 and no WebSocket. */
+  /** For the bare Node program. It has no WebSocket. */
   bare?: BareIteration
   /** How many requests or WebSocket messages the server must count for it. */
   requests: number
@@ -48,7 +48,7 @@ export function workloadsOf(nginx: Nginx, echo: Echo & Counted): Workload[] {
   const { url, tlsUrl, http2Url } = nginx
   const usual = { goal: null, server: nginx, users: CONNECTIONS, seconds: 8 }
   const unkept = { ...usual, options: { noConnectionReuse: true }, flags: ['--no-keepalive'] }
-  const { bare: _, ...overHttp2 } = visit(http2Url)
+  const { bare, ...overHttp2 } = visit(http2Url)
   const thinking = {
     ...usual,
     users: 300,
@@ -89,7 +89,13 @@ export function workloadsOf(nginx: Nginx, echo: Echo & Counted): Workload[] {
       flags: [...unkept.flags, '--tls-resumption'],
     },
     { ...usual, name: 'shop', title: 'a visit over HTTPS', iteration: visit(tlsUrl) },
-    { ...usual, name: 'http2', title: 'a visit over HTTP/2', goal: 0.6, iteration: overHttp2 },
+    {
+      ...usual,
+      name: 'http2',
+      title: 'a visit over HTTP/2',
+      goal: 0.6,
+      iteration: { ...overHttp2, bare: { ...bare!, http2: true } },
+    },
     { ...usual, name: 'websocket', title: 'WebSocket messages', server: echo, iteration: chat(echo.url) },
     { ...thinking, name: 'thinking', title: '300 users who think', goal: 0.6 },
     { ...thinking, name: 'laptop', title: "300 users who think, a laptop's threads", scriptOnly: true, onLaptop: true },

@@ -1,6 +1,7 @@
 // The least that a workload costs on Node: sockets, TLS, gzip and JSON, and nothing else. It measures nothing, keeps no
 // body that it does not read, and looks only at the framing of a response. Its argument is a `BarePlan` as JSON.
 import { readFileSync } from 'node:fs'
+import http2 from 'node:http2'
 import net from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import tls from 'node:tls'
@@ -12,6 +13,8 @@ export interface BareIteration {
   url: string
   /** Pauses for 1 to 3 s after each iteration. */
   thinks?: boolean
+  /** Uses the HTTP/2 client of Node. */
+  http2?: boolean
 }
 
 export interface BarePlan extends BareIteration {
@@ -20,8 +23,9 @@ export interface BarePlan extends BareIteration {
   /** Opens a connection for each request. */
   closes: boolean
   users: number
-  /** 0: each user makes one iteration. */
+  /** Each user goes on until both this time and this number are reached. */
   seconds: number
+  iterations: number
 }
 
 const plan = JSON.parse(process.argv[2]!) as BarePlan
@@ -109,7 +113,26 @@ class Client {
   }
 }
 
-async function visit(client: Client): Promise<void> {
+class Http2Client {
+  readonly #session = http2.connect(plan.url, { secureContext })
+
+  send(method: string, path: string, fields = '', body = ''): Promise<Buffer> {
+    const headers: http2.OutgoingHttpHeaders = { ':method': method, ':path': path }
+    for (const [, name, value] of fields.matchAll(/(.+?): (.*)/g)) headers[name!] = value
+    const stream = this.#session.request(headers)
+    if (body !== '') stream.end(body)
+    const chunks: Buffer[] = []
+    stream.on('response', (head) => counts[head[':status'] === 200 ? 'done' : 'failed']++)
+    stream.on('data', (chunk: Buffer) => chunks.push(chunk))
+    return new Promise((resolve) => stream.on('end', () => resolve(Buffer.concat(chunks))))
+  }
+
+  close(): void {
+    this.#session.close()
+  }
+}
+
+async function visit(client: Client | Http2Client): Promise<void> {
   const json = 'Content-Type: application/json\r\n'
   const login = await client.send('POST', '/login', json, JSON.stringify({ user: 'ada' }))
   const { token } = JSON.parse(login.toString()) as { token: string }
@@ -120,13 +143,13 @@ async function visit(client: Client): Promise<void> {
 }
 
 async function user(until: number): Promise<void> {
-  const client = new Client()
-  do {
+  const client = plan.http2 === true ? new Http2Client() : new Client()
+  for (let done = 0; done < plan.iterations || performance.now() < until; done++) {
     if (plan.kind === 'visit') await visit(client)
     else if (plan.kind === 'get') await client.send('GET', pathname)
     else if (!(await client.send('GET', pathname)).toString().includes('csrf')) counts.failed++
     if (plan.thinks === true && plan.seconds > 0) await sleep(1000 + 2000 * Math.random())
-  } while (performance.now() < until)
+  }
   client.close()
 }
 
