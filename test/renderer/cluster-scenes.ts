@@ -333,7 +333,7 @@ function settings(script: Script, part: Partial<Script['settings']['cluster']>, 
   script.settings = {
     ...script.settings,
     allowedHosts: ['api.example.com'],
-    limits: { maxRate: 20_000, maxDurationMs: null, maxInFlight: null, stopAtErrors: null },
+    limits: { maxRate: 20_000, maxDurationMs: null, maxInFlight: null, stopAtErrors: null, threads: null },
     cluster: {
       ...script.settings.cluster,
       mode: 'redis',

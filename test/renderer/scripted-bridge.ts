@@ -74,7 +74,7 @@ export function emptyScript(now: number): Script {
       keepAwake: true,
       dismissedHints: [],
       allowedHosts: [],
-      limits: { maxRate: null, maxDurationMs: null, maxInFlight: null, stopAtErrors: null },
+      limits: { maxRate: null, maxDurationMs: null, maxInFlight: null, stopAtErrors: null, threads: null },
       retention: { runs: 200, days: null, megabytes: 5000 },
       cluster: SINGLE_MACHINE,
     },

@@ -1,4 +1,5 @@
 import { msg } from '../../shared/messages/en/api.ts'
+import { MAX_THREADS } from '../../shared/contract/default-settings.ts'
 import type { Text } from '../../shared/messages/message.ts'
 import { z } from 'zod'
 import { NAMESPACE, holdsPassword } from '../../shared/cluster/redis-address.ts'
@@ -29,6 +30,7 @@ const limits = z.strictObject({
   maxDurationMs: z.int().min(MIN_DURATION_MS).nullable().optional(),
   maxInFlight: z.int().min(1).max(10_000_000).nullable().optional(),
   stopAtErrors: z.number().min(0).max(1).nullable().optional(),
+  threads: z.int().min(1).max(MAX_THREADS).nullable().optional(),
 })
 
 const address = field(readAddress, { type: 'string', description: 'Address of Redis, without user and password.' })

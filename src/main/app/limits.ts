@@ -2,8 +2,8 @@ import type { Api, Settings } from '../../shared/contract/contract.ts'
 import type { NodeConfig } from '../config/cluster.ts'
 import type { NodeLimits } from '../node/common/driver.ts'
 
-type Given = Pick<NodeConfig, keyof NodeLimits>
-type NumericLimit = Exclude<keyof NodeLimits, 'allowScripts'>
+type Given = Pick<NodeConfig, Exclude<keyof NodeLimits, 'threads'>>
+type NumericLimit = Exclude<keyof Given, 'allowScripts'>
 
 /**
  * The limits of this node. Flags, environment and configuration take precedence over the settings, which may change at
@@ -38,6 +38,10 @@ export class Limits implements NodeLimits {
 
   get stopAtErrors(): number | null {
     return this.#of('stopAtErrors')
+  }
+
+  get threads(): number | null {
+    return this.#settings?.threads ?? null
   }
 
   update({ limits }: Settings): void {

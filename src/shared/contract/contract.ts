@@ -496,6 +496,8 @@ export interface Settings {
     maxDurationMs: number | null
     maxInFlight: number | null
     stopAtErrors: number | null
+    /** Engine threads per run; null: as many as its planned work needs. */
+    threads: number | null
   }
   /**
    * Which runs this machine keeps: at most this number, none older than this number of days, and at most this many

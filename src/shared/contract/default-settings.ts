@@ -8,7 +8,7 @@ export const DEFAULT_SETTINGS: Settings = {
   keepAwake: true,
   dismissedHints: [],
   allowedHosts: [],
-  limits: { maxRate: null, maxDurationMs: null, maxInFlight: null, stopAtErrors: null },
+  limits: { maxRate: null, maxDurationMs: null, maxInFlight: null, stopAtErrors: null, threads: null },
   retention: { runs: null, days: null, megabytes: 5000 },
   cluster: {
     mode: 'local',
@@ -23,3 +23,6 @@ export const DEFAULT_SETTINGS: Settings = {
     ca: '',
   },
 }
+
+/** The most engine threads that a user can ask for. */
+export const MAX_THREADS = 256

@@ -68,12 +68,19 @@ describe('cluster settings', () => {
       limits: { maxRate: 20_000, stopAtErrors: 0.5 },
     })
     expect(settings.cluster).toMatchObject({ mode: 'redis', address: 'rediss://redis.lan:6380', priority: 8 })
-    expect(settings.limits).toEqual({ maxRate: 20_000, maxDurationMs: null, maxInFlight: null, stopAtErrors: 0.5 })
+    expect(settings.limits).toEqual({
+      maxRate: 20_000,
+      maxDurationMs: null,
+      maxInFlight: null,
+      stopAtErrors: 0.5,
+      threads: null,
+    })
     expect((await commands['settings.set']({ limits: { maxInFlight: 100 } })).limits).toEqual({
       maxRate: 20_000,
       maxDurationMs: null,
       maxInFlight: 100,
       stopAtErrors: 0.5,
+      threads: null,
     })
   })
 

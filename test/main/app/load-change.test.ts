@@ -13,16 +13,17 @@ const upTo = (n) => Array.from({ length: n }, (_, i) => i + 1)
 /** Starts a task on two threads. */
 async function start(spec, limits = {}) {
   const folder = temporaryFolder()
-  const app = await createApp({ entries, dataDir: folder.path, threads: 2, allowSaturated: true, stays: true })
+  const app = await createApp({ entries, dataDir: folder.path, allowSaturated: true, stays: true })
   onTestFinished(() => app.close().then(() => folder.remove()))
   const { api } = app
-  await api['settings.set']({ limits })
+  await api['settings.set']({ limits: { threads: 2, ...limits } })
   const { id } = await api['task.create']({ spec: { transport: { timeout: PATIENT }, ...spec } })
   const { runId } = await api['task.start']({ id })
   const view = () => api['run.get']({ id: runId })
   const summary = () =>
     until('the result', async () => (await view()).run.endedAt !== null && api['run.summary']({ id: runId }))
   return {
+    api,
     view,
     summary,
     async set(load) {
@@ -102,6 +103,15 @@ test('a factor adds users to all scenarios of a script, each with a __VU of its 
   const byUser = Map.groupBy(server.paths, (path) => path.split('/')[0])
   expect(byUser.size).toBe(21)
   for (const [user, paths] of byUser) expect(paths).toEqual([`${user}/0`, `${user}/1`])
+  server.open()
+})
+
+test('a run gets the number of threads that the settings have at its start', async () => {
+  const server = await holdingServer()
+  const run = await start({ load: { users: 4, duration }, request: { url: server.url } }, { threads: 3 })
+  await server.holds(4)
+  const threads = async () => (await run.api['node.list']({}))[0]?.info.work[0]?.threads
+  expect(await until('the report of the node', threads)).toBe(3)
   server.open()
 })
 

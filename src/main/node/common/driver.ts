@@ -192,6 +192,8 @@ export interface NodeLimits {
    * limit applies.
    */
   maxInFlight: number | null
+  /** Engine threads of the next runs, unless the node was started with a number. By default the engine chooses. */
+  threads?: number | null
   /** Whether it executes tasks with a script. Default: true. */
   allowScripts?: boolean
   /**

@@ -444,7 +444,7 @@ export class StressWorkDriver extends MemberDriver {
           onNote,
           cluster,
           engine,
-          threads,
+          threads: () => (threads > 0 ? threads : (limits.threads ?? 0)),
           now,
           monotonic,
           nodeId: id,

@@ -21,7 +21,8 @@ import { defined } from '../../../shared/records.ts'
 
 export interface WorkRunDeps {
   engine: Engine
-  threads: number
+  /** 0: the engine chooses. */
+  threads: () => number
   /** Maximum number of queued or in-flight iterations per run on this node. If null, the task's limit applies. */
   maxInFlight: () => number | null
   /** Throws AppError if this node does not accept the run. */
@@ -254,7 +255,7 @@ export class WorkRun {
           spec,
           load,
           share,
-          threads: this.#deps.threads,
+          threads: this.#deps.threads(),
           maxInFlight: this.#deps.maxInFlight(),
           seed: seedOf(runId),
           onUsers: (users) => {

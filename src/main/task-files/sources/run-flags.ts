@@ -1,3 +1,4 @@
+import { MAX_THREADS } from '../../../shared/contract/default-settings.ts'
 import { AppError } from '../../../shared/errors.ts'
 import type { ConnectionFlags } from '../../../shared/task/commands/connection-flags.ts'
 import type { NodeFlags } from '../../config/node-flags.ts'
@@ -122,9 +123,9 @@ export const NO_FLAGS: RunFlags = { keepalive: true, color: false }
 export function parseThreads(value: string | undefined): number {
   if (value === undefined) return 0
   const threads = Number(value)
-  if (Number.isInteger(threads) && threads >= 1 && threads <= 256) return threads
+  if (Number.isInteger(threads) && threads >= 1 && threads <= MAX_THREADS) return threads
   throw new AppError('bad-input', `--threads: "${value}" is not a valid number of threads.`, {
-    hint: 'Write a whole number from 1 to 256, e.g. --threads 4.',
+    hint: `Write a whole number from 1 to ${MAX_THREADS}, e.g. --threads 4.`,
   })
 }
 

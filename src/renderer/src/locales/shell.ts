@@ -173,6 +173,13 @@ export const shellText = {
     'zh-CN': '请输入 0% 到 100% 的百分比，例如 50%。',
   },
   'limits.none': { en: 'no limit', 'zh-CN': '不限' },
+  'limits.threads': { en: 'Threads', 'zh-CN': '线程数' },
+  'limits.threadsNote': {
+    en: 'Threads that send the load of a run. Set this if a run reports an overloaded thread while cores are idle.',
+    'zh-CN': '单次运行中发送负载的线程数。若运行提示线程过载而仍有核心空闲，请设置此项。',
+  },
+  'limits.threadsWrong': { en: 'Enter a whole number from 1 to 256.', 'zh-CN': '请输入 1 到 256 的整数。' },
+  'limits.automatic': { en: 'automatic', 'zh-CN': '自动' },
   'limits.durationWrong': {
     en: 'Enter a duration such as 5m, 300s or 1h30m.',
     'zh-CN': '请输入时长，例如 5m、300s 或 1h30m。',

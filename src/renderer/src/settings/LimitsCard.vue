@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import type { Settings } from '../../../shared/contract/contract.ts'
+import { MAX_THREADS } from '../../../shared/contract/default-settings.ts'
 import { formatDuration, parseDuration } from '../../../shared/duration.ts'
 import { AppError, inputError } from '../../../shared/errors.ts'
 import { count, percent, plainNumber } from '../../../shared/format.ts'
@@ -32,17 +33,20 @@ async function saveDuration(text: string): Promise<void> {
   return save({ maxDurationMs: readBy(parseDuration, text, 'limits.durationWrong') })
 }
 async function saveInFlight(text: string): Promise<void> {
-  const whole = (written: string): number | null => {
-    const parsed = parseDecimal(written)
-    return parsed !== null && Number.isInteger(parsed) && parsed > 0 ? parsed : null
-  }
-  return save({ maxInFlight: readBy(whole, text, 'limits.inFlightWrong') })
+  return save({ maxInFlight: readBy(parseCount, text, 'limits.inFlightWrong') })
+}
+async function saveThreads(text: string): Promise<void> {
+  return save({ threads: readBy((written) => parseCount(written, MAX_THREADS), text, 'limits.threadsWrong') })
 }
 async function saveErrors(text: string): Promise<void> {
   return save({ stopAtErrors: readBy(parsePercent, text, 'limits.errorsWrong') })
 }
 function save(change: Partial<Settings['limits']>): Promise<void> {
   return store.change({ limits: change })
+}
+function parseCount(text: string, most = Infinity): number | null {
+  const parsed = parseDecimal(text)
+  return parsed !== null && Number.isInteger(parsed) && parsed > 0 && parsed <= most ? parsed : null
 }
 /** Parses a limit. An empty text means no limit. */
 function readBy(parse: (text: string) => number | null, text: string, wrong: Parameters<typeof t>[0]): number | null {
@@ -89,6 +93,15 @@ function readBy(parse: (text: string) => number | null, text: string, wrong: Par
       :save="saveErrors"
       :placeholder="t('limits.none')"
       testid="limit-errors"
+    />
+    <TextSetting
+      narrow
+      :label="t('limits.threads')"
+      :note="t('limits.threadsNote')"
+      :value="String(limits.threads ?? '')"
+      :save="saveThreads"
+      :placeholder="t('limits.automatic')"
+      testid="limit-threads"
     />
   </CardBox>
 </template>

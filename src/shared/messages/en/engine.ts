@@ -51,7 +51,8 @@ export const engine = {
   'lane.script': 'a script chooses its targets; HTTP/2 is used where an https server offers it',
   'health.others': '{problem}, while other programs used {percent} % of the CPU',
   'health.thread': 'engine thread at {percent} % of a core',
-  'health.threadWithCores': 'engine thread at {percent} % of a core, while others are idle; try --threads {threads}',
+  'health.threadWithCores':
+    'engine thread at {percent} % of a core, while others are idle; try --threads {threads}, or Threads in the app’s settings',
   'health.threadLimited': 'engine thread always busy, but with only {percent} % of a core',
   'health.loopLag': 'event loop late by {ms} ms (p99)',
   'health.sentLate': 'sent late by {ms} ms (p99)',

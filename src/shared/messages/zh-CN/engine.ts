@@ -47,7 +47,8 @@ export const engine: Record<keyof typeof english, string> = {
   'lane.script': '目标由脚本决定；https 服务器支持 HTTP/2 时使用 HTTP/2',
   'health.others': '{problem}，期间其他程序占用了{percent}%的 CPU',
   'health.thread': '引擎线程占用单核的{percent}%',
-  'health.threadWithCores': '引擎线程占用单核的{percent}%，其他核心仍空闲；可尝试 --threads {threads}',
+  'health.threadWithCores':
+    '引擎线程占用单核的{percent}%，其他核心仍空闲；可尝试 --threads {threads}，或应用设置中的“线程数”',
   'health.threadLimited': '引擎线程从未空闲，却只分到单核的{percent}%',
   'health.loopLag': '事件循环延迟{ms} ms（p99）',
   'health.sentLate': '发送滞后{ms} ms（p99）',
