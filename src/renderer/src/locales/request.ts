@@ -112,7 +112,7 @@ export const requestText = {
   'call.name': { en: 'Name', 'zh-CN': '名称' },
 
   'transport.proxy': { en: 'Proxy', 'zh-CN': '代理' },
-  'transport.plain': { en: 'not used with this URL', 'zh-CN': '此 URL 不使用 TLS' },
+  'transport.tlsNote': { en: 'for HTTPS and other encrypted connections', 'zh-CN': '用于 HTTPS 等加密连接' },
   'transport.ca': { en: 'CA certificate', 'zh-CN': 'CA 证书' },
   'transport.caNone': { en: 'system certificates', 'zh-CN': '使用系统证书' },
   'transport.cert': { en: 'Client certificate', 'zh-CN': '客户端证书' },

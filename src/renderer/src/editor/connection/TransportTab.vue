@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { isSecureUrl, protocolOf } from '../../../../shared/task/protocol.ts'
+import { protocolOf } from '../../../../shared/task/protocol.ts'
 import type { TransportSpec } from '../../../../shared/task/task.ts'
 import LabelledControl from '../../components/LabelledControl.vue'
 import SegmentedControl from '../../components/SegmentedControl.vue'
@@ -124,7 +124,7 @@ function optional(name: 'proxy' | 'connectionAge' | 'passphrase' | 'sni') {
       </LabelledControl>
     </section>
     <section>
-      <SectionTitle class="title" title="TLS" :note="isSecureUrl(url) ? undefined : t('transport.plain')" />
+      <SectionTitle class="title" title="TLS" :note="t('transport.tlsNote')" />
       <SwitchField v-model="transport.insecure" :label="t('editor.insecure')" :note="t('editor.insecureNote')" />
       <SwitchField v-model="resumes" :label="t('transport.tlsResumption')" :note="t('transport.tlsResumptionNote')" />
       <PemField
