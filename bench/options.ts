@@ -147,7 +147,7 @@ export function roundCount({ rounds, quick }: Options, usual: number, ifQuick = 
   return rounds ?? (quick ? ifQuick : usual)
 }
 
-/** Without `--out`, only a complete run replaces docs/benchmarks.md. The page has no comparison with other builds. */
+/** Without `--out`, only a complete run of this build alone replaces docs/benchmarks.md. */
 export function isComplete({ groups, quick, against }: Options): boolean {
   return groups.length === GROUPS.length && !quick && against === null
 }
