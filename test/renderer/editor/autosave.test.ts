@@ -4,11 +4,11 @@ import { computed, createApp, effectScope, reactive } from 'vue'
 import { createAutosave } from '../../../src/renderer/src/editor/autosave.ts'
 import { emptyForm, specInput } from '../../../src/renderer/src/editor/task-form.ts'
 import { BRIDGE } from '../../../src/renderer/src/stores/bridge.ts'
+import { useTasks } from '../../../src/renderer/src/stores/tasks.ts'
 import { defaultTaskSpec, requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
 
-/** A stored task that was renamed in an editor while the server was away. */
-async function editedOffline() {
+function appWith(bridge: object) {
   vi.useFakeTimers()
   const items = new Map<string, string>()
   vi.stubGlobal('localStorage', {
@@ -17,12 +17,17 @@ async function editedOffline() {
     removeItem: items.delete.bind(items),
   })
   onTestFinished(() => void vi.useRealTimers().unstubAllGlobals())
-  const server = { isUp: true, spec: defaultTaskSpec('http://a.test/') }
-  const listeners = new Set<(state: string) => void>()
   const pinia = createPinia()
   const app = createApp({}).use(pinia)
   setActivePinia(pinia)
-  app.provide(BRIDGE as symbol, {
+  return app.provide(BRIDGE as symbol, bridge)
+}
+
+/** A stored task that was renamed in an editor while the server was away. */
+async function editedOffline() {
+  const server = { isUp: true, spec: defaultTaskSpec('http://a.test/') }
+  const listeners = new Set<(state: string) => void>()
+  const app = appWith({
     async invoke(_: string, { spec = server.spec }: { spec?: TaskSpec }) {
       if (!server.isUp) throw new Error('no response')
       return { id: 'a', spec: (server.spec = spec) }
@@ -73,4 +78,38 @@ test('a draft does not overwrite a task that has changed since', async () => {
   expect((await openEditor()).form.name).toBe('mine')
   await reconnect()
   expect(server.spec.name).toBe('theirs')
+})
+
+test.each([
+  ['broken', null, { name: 'mine', isLost: true }],
+  ['changed', 'theirs', { name: 'theirs', isLost: false }],
+])('the editor notices a file that is %s before its own save is confirmed', async (_, next, expected) => {
+  const named = (name: string) => ({
+    id: 'a',
+    spec: { ...defaultTaskSpec('http://a.test/'), name },
+    file: { path: 'a.yaml', version: name },
+  })
+  let onDisk: object | null = null
+  const saved = Promise.withResolvers()
+  const app = appWith({
+    invoke: async (command: string) =>
+      command === 'project.save' ? saved.promise : (onDisk ?? Promise.reject(new Error('broken'))),
+  })
+  async function write(name: string | null): Promise<void> {
+    onDisk = name === null ? null : named(name)
+    Object.assign(app.runWithContext(useTasks), { rows: onDisk === null ? [] : [{ task: onDisk }] })
+    await vi.advanceTimersByTimeAsync(5000)
+  }
+  await write('first')
+  const form = reactive(emptyForm())
+  const spec = computed(() => requireTaskSpec(specInput(form)))
+  const editor = app.runWithContext(() => effectScope().run(() => createAutosave(form, spec, () => {}))!)
+  await editor.open('a')
+  await vi.advanceTimersByTimeAsync(5000)
+  form.name = 'mine'
+  await vi.advanceTimersByTimeAsync(5000)
+  await write(next)
+  saved.resolve(named('mine'))
+  await vi.advanceTimersByTimeAsync(5000)
+  expect({ name: form.name, isLost: editor.isFileLost.value }).toEqual(expected)
 })

@@ -157,22 +157,20 @@ function followOtherChanges({ id, state, known }: Saving, file: EditedFile, show
   const listed = (): Task | undefined => tasks.rows.find(({ task }) => task.id === id.value)?.task
   const reads = createReads()
   watch([id, known, file.base], reads.outdate, { flush: 'sync' })
-  watch(
-    () => listed()?.file?.version ?? listed()?.updatedAt,
-    async (version) => {
-      const [taskId, before, base] = [id.value, known.value, file.base.value]
-      const { isFileLost } = file.shown
-      if (version !== undefined) isFileLost.value = false
-      if (taskId === null || version === base?.version || (version !== undefined && state.value !== 'saved')) return
-      const answer = tasks.get(taskId).catch(() => null)
-      await reads.read(answer, (task) => {
-        if (task === null) return void (isFileLost.value = base !== undefined && listed() === undefined)
-        const isChanged =
-          task.file === undefined ? JSON.stringify(task.spec) !== before : task.file.version !== base?.version
-        if (isChanged && state.value === 'saved') show(task)
-      })
-    },
-  )
+  // A new base is compared too: the file can change again before the reply to a save arrives.
+  watch([() => listed()?.file?.version ?? listed()?.updatedAt, file.base], async ([version]) => {
+    const [taskId, before, base] = [id.value, known.value, file.base.value]
+    const { isFileLost } = file.shown
+    if (version !== undefined) isFileLost.value = false
+    if (taskId === null || version === base?.version || (version !== undefined && state.value !== 'saved')) return
+    const answer = tasks.get(taskId).catch(() => null)
+    await reads.read(answer, (task) => {
+      if (task === null) return void (isFileLost.value = base !== undefined && listed() === undefined)
+      const isChanged =
+        task.file === undefined ? JSON.stringify(task.spec) !== before : task.file.version !== base?.version
+      if (isChanged && state.value === 'saved') show(task)
+    })
+  })
 }
 
 /** Actions that write the file of the task, and then show what it contains. */
