@@ -1,4 +1,4 @@
-# Packages for testers' desktops and for worker hosts; docs/packaging.md says what was run where.
+# Packages for testers' desktops and for worker hosts; docs/internals/tested.md says what was run where.
 # Everything the product needs is bundled into out/: no node_modules go along.
 appId: io.stampede.app
 productName: Stampede

@@ -96,7 +96,7 @@ async function measureGroup(bench: Bench, group: GroupName): Promise<GroupResult
 }
 
 function write(options: Options, results: GroupResult[]): void {
-  const path = options.out ?? inRepository(isComplete(options) ? 'docs' : '.bench', 'benchmarks.md')
+  const path = options.out ?? inRepository(isComplete(options) ? 'docs/internals' : '.bench', 'benchmarks.md')
   const measured = results.filter(({ rows }) => rows.length > 0)
   const machine = describeMachine(chooseCores(), options)
   const command = shownCommand(process.argv.slice(2))

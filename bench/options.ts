@@ -64,7 +64,7 @@ export interface Options {
   against: string | null
   /** Runs Stampede on the Node of Electron, as the desktop app does. */
   electron: boolean
-  /** File for the table. Null: docs/benchmarks.md for a complete run, otherwise .bench/benchmarks.md. */
+  /** File for the table. Null: docs/internals/benchmarks.md for a complete run, otherwise .bench/benchmarks.md. */
   out: string | null
 }
 
@@ -147,7 +147,7 @@ export function roundCount({ rounds, quick }: Options, usual: number, ifQuick = 
   return rounds ?? (quick ? ifQuick : usual)
 }
 
-/** Without `--out`, only a complete run of this build alone replaces docs/benchmarks.md. */
+/** Without `--out`, only a complete run of this build alone replaces docs/internals/benchmarks.md. */
 export function isComplete({ groups, quick, against }: Options): boolean {
   return groups.length === GROUPS.length && !quick && against === null
 }

@@ -51,7 +51,7 @@ export function rowLine(row: Row): string {
   return `  ${[`${what}: ${figure}`, ...remarks.filter((remark) => remark !== '')].join('; ')}`
 }
 
-/** The content of docs/benchmarks.md. */
+/** The content of docs/internals/benchmarks.md. */
 export function markdownOf(
   results: readonly GroupResult[],
   machine: readonly [string, string][],

@@ -1,4 +1,4 @@
-# Workers, three sentinels and the console. Redis, the secret "stampede" and the image come first: see docs/fleet.md.
+# Workers, three sentinels and the console. Redis, the secret "stampede" and the image come first: see docs/reference/fleet.md.
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: stampede-worker, labels: { app: stampede, role: worker } }

@@ -6,11 +6,13 @@ import { root } from './process.mjs'
 
 export function hashOfSources() {
   return hashOf([
-    ...filesIn('src'),
+    ...['src', 'docs', 'examples'].flatMap(filesIn),
+    'CHANGELOG.md',
     'electron.vite.config.ts',
     'scripts/cached-chunks.ts',
     'scripts/inline-script.mjs',
     'scripts/kit-types.mjs',
+    'scripts/manual/build.ts',
     'scripts/start-chunks.ts',
     'package.json',
     'package-lock.json',

@@ -47,7 +47,7 @@ export async function runDesktop(binary) {
 
 function causeIn(errors) {
   if (/SUID sandbox helper|No usable sandbox/.test(errors))
-    return 'this system does not allow its sandbox, as is usual since Ubuntu 24.04. To get the window, see docs/packaging.md#if-the-window-does-not-open.'
+    return 'this system does not allow its sandbox, as is usual since Ubuntu 24.04. To get the window, see docs/guide/troubleshooting.md#the-window-does-not-open.'
   if (errors.includes('Missing X server')) return 'the display cannot be opened.'
   const library = /error while loading shared libraries: ([^:]+)/.exec(errors)?.[1]
   return library === undefined ? null : `the library ${library} is missing.`

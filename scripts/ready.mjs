@@ -45,13 +45,21 @@ export async function build() {
     [join('node_modules', 'electron-vite', 'bin', 'electron-vite.js'), 'build', '--logLevel', 'warn'],
     { ...onStderr, env },
   )
-  const isBuilt = done.status === 0 && (await writeKitTypes(fresh))
+  const isBuilt = done.status === 0 && buildManual(fresh) && (await writeKitTypes(fresh))
   if (isBuilt) {
     writeFileSync(join(fresh, '.stamp'), sources)
     changeOver(fresh, join(root, 'out'))
   } else say('The build failed; see above.')
   rmSync(fresh, { recursive: true, force: true })
   return isBuilt
+}
+
+/** The manual lies among the files of the screens, so that the console and the desktop app both find it. */
+function buildManual(out) {
+  const args = [join('scripts', 'manual', 'build.ts'), join(out, 'renderer', 'manual')]
+  const { status, stdout, stderr } = spawnSync(modernNode(), args, { cwd: root, encoding: 'utf8' })
+  if (status !== 0) process.stderr.write(stdout + stderr)
+  return status === 0
 }
 
 /**

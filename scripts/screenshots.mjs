@@ -1,6 +1,6 @@
 // `npm run screenshots`: takes the pictures for the docs from the built product during real runs. Needs the programs
 // of `npm test`, ImageMagick and a Chinese font (Debian: fonts-noto-cjk). On a busy machine, the pictures show its warnings.
-// `node scripts/screenshots.mjs findings` takes only the picture of docs/findings.md, and `… window` that of the README.
+// `node scripts/screenshots.mjs findings` takes only the picture of a finding, and `… window` that of the README.
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -119,9 +119,9 @@ async function takeFindings(browser) {
   await page.close()
 }
 
-/** The report and the editor, with the files of docs/getting-started.md. */
+/** The report and the editor, with the files of docs/guide/first-test.md. */
 async function takeTutorial(browser, language) {
-  const text = readFileSync(join(root, 'docs', 'getting-started.md'), 'utf8')
+  const text = readFileSync(join(root, 'docs', 'guide', 'first-test.md'), 'utf8')
   const [, users, task, thresholds] = [...text.matchAll(/^```(?:yaml|csv)\n([^]*?)^```/gm)].map(([, code]) => code)
   writeFileSync(join(work, 'users.csv'), users)
   writeFileSync(join(work, 'shop.yaml'), task + thresholds)
@@ -178,7 +178,7 @@ async function rehearse(page) {
   await page.getByTestId('stop-button').waitFor()
 }
 
-/** The states shown in docs/app.md. Each comes from the real product and a real target. */
+/** The states shown in the guide. Each comes from the real product and a real target. */
 async function takeStates(page) {
   const target = createHttpServer((_request, response) => {
     response
@@ -197,15 +197,6 @@ async function takeStates(page) {
   await page.getByTestId('url-input').press('Enter')
   await page.getByTestId('try-status').waitFor()
   await take(page, 'editor-dark', 'dark')
-  await page
-    .getByRole('tab', { name: /^Checks/ })
-    .first()
-    .click()
-  await page.getByRole('button', { name: /^Add check/ }).click()
-  await page.getByRole('menuitem', { name: /JSON/ }).click()
-  await page.getByPlaceholder('$.items[0].sku').fill('$.items[0.sku')
-  await page.keyboard.press('Tab')
-  await take(page, 'editor-problem-light', 'light')
   await page.getByTestId('url-input').focus()
 
   await page.keyboard.press('ControlOrMeta+n')

@@ -50,7 +50,8 @@ async function main(argv: string[]): Promise<number> {
     promises.push(...found)
   }
   const path =
-    values.out ?? inRepository(...(positionals.length === 0 ? ['docs'] : ['.bench']), 'benchmarks-cluster.md')
+    values.out ??
+    inRepository(...(positionals.length === 0 ? ['docs', 'internals'] : ['.bench']), 'benchmarks-cluster.md')
   mkdirSync(dirname(path), { recursive: true })
   writeFileSync(path, markdownOf(promises, ['npm run bench:cluster --', ...argv].join(' ').replace(/ --$/, '')))
   say(`Written to ${relative(process.cwd(), path)}`)
@@ -70,7 +71,7 @@ function markdownOf(promises: readonly Promised[], command: string): string {
     '',
     'All processes, Redis and the target run on one machine, and all nodes use the default timings. Times come from the log',
     'of the target (nginx, in milliseconds) and from the clock of Redis, not from the product. A guarantee is kept if its',
-    'highest value is within the limit. [benchmarks.md](benchmarks.md) shows what a thousand workers cost one',
+    'highest value is within the limit. [benchmarks-fleet.md](benchmarks-fleet.md) shows what a thousand workers cost one',
     'master and one Redis.',
     '',
     '| guarantee | limit | p50 | p99 | max | n | |',

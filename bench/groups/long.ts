@@ -3,7 +3,7 @@ import { longRun, type LongRun, type Minute } from '../long/long-run.ts'
 import { LONG_WORKLOADS, type LongWorkload } from '../long/workloads.ts'
 import { emptyRow, plainRow, type Row } from '../row.ts'
 
-/** docs/cluster.md: a new master within 8 s, and a killed worker loses at most the results of its last two seconds. */
+/** docs/reference/cluster.md: a new master within 8 s, and a killed worker loses at most the results of its last two seconds. */
 const GUARANTEES = { takeoverSeconds: 8, lostSeconds: 2 }
 const NODES = 3
 /** The minute with which the last ones are compared. By then, all names have occurred. */

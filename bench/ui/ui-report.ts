@@ -5,7 +5,7 @@ import { markdownTable } from '../report.ts'
 import type { Row } from '../row.ts'
 import { browserVersion } from './gallery-page.ts'
 
-/** Writes docs/benchmarks-ui.md. */
+/** Writes docs/internals/benchmarks-ui.md. */
 export async function writeUiReport(file: string, rows: readonly Row[], command: string): Promise<void> {
   const machine = [
     `${cpus().length} × ${cpus()[0]?.model.trim() ?? 'unknown'}, ${Math.round(totalmem() / 2 ** 30)} GiB, Linux ${release()}, no graphics card`,

@@ -1,4 +1,4 @@
-// Starts an installed desktop app and waits for its first screen. A blank window or an error box fails.
+// Starts an installed desktop app and waits for its first screen and its manual. A blank window or an error box fails.
 import { chromium } from 'playwright-core'
 import { InstalledProgram } from './installed-program.ts'
 
@@ -16,6 +16,12 @@ try {
   const page = context.pages()[0] ?? (await context.waitForEvent('page', { timeout }))
   await page.getByTestId('run-button').waitFor({ timeout })
   console.log('The first screen is shown.')
+  const [manual] = await Promise.all([
+    context.waitForEvent('page', { timeout }),
+    page.getByTestId('manual').click({ timeout }),
+  ])
+  await manual.getByRole('heading', { name: 'The Stampede manual' }).waitFor({ timeout })
+  console.log('The manual is shown.')
 } finally {
   await app.stop()
 }

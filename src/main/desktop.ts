@@ -14,6 +14,7 @@ import { keychain } from './desktop/keychain.ts'
 import { forwardEvents, handle, handleCommands, restrictPage, switchOffSpellChecker } from './desktop/page.ts'
 import { applyTheme, followSettings, languageOf } from './desktop/settings.ts'
 import { LiveRunList, RunTray, showRunsInSystem } from './desktop/live-runs.ts'
+import { showManual } from './desktop/manual.ts'
 import { setMenu } from './desktop/menu.ts'
 import { installCommand } from './desktop/install-command.ts'
 import { registerApp } from './desktop/registration.ts'
@@ -55,6 +56,7 @@ async function start(): Promise<void> {
     void product.api[command]({}).then(show, (error: unknown) => dialogs.showError(error))
   const system = {
     showData: () => void shell.openPath(dataDir),
+    showManual: () => showManual(),
     openFiles: () => void dialogs.chooseFiles().then((paths) => opening.addFiles(paths)),
     openFolder: () => changeFolder('project.open'),
     closeFolder: () => changeFolder('project.close'),

@@ -156,7 +156,7 @@ test.skipIf(!existsSync('/dev/full')).each([
 })
 
 test('the manual lists every cause with its exit code', () => {
-  const rows = readFileSync(new URL('../../docs/results.md', import.meta.url), 'utf8').split('\n')
+  const rows = readFileSync(new URL('../../docs/reference/endings.md', import.meta.url), 'utf8').split('\n')
   for (const [cause, { code, label }] of Object.entries(BY_CAUSE))
     expect(
       rows.find((row) => row.startsWith(`| \`${cause}\` |`)),

@@ -7,9 +7,9 @@ import { summaryOf } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
 
-/** The first example below a heading of docs/flow.md. */
+/** The first example below a heading of docs/reference/flow.md. */
 function exampleOf(heading: string): string {
-  const docs = readFileSync(new URL('../../docs/flow.md', import.meta.url), 'utf8')
+  const docs = readFileSync(new URL('../../docs/reference/flow.md', import.meta.url), 'utf8')
   return /```yaml\n([^]*?)```/.exec(docs.slice(docs.indexOf(`${heading}\n`)))![1]!
 }
 

@@ -7,9 +7,11 @@ import { runCommand } from '../support/command.ts'
 import { freePort, startRedis } from '../support/redis.ts'
 
 function blocksOf(page: string): { language: string; code: string }[] {
-  const text = readFileSync(new URL(`../../docs/${page}.md`, import.meta.url), 'utf8')
+  const text = readFileSync(new URL(`../../docs/guide/${page}.md`, import.meta.url), 'utf8')
   return [...text.matchAll(/^```(\w+)\n([^]*?)^```/gm)].map(([, language = '', code = '']) => ({ language, code }))
 }
+
+const TUTORIAL = ['first-test', 'several-machines'].flatMap(blocksOf)
 
 /** What the commands that keep running print when they are ready. */
 const READY: Record<string, RegExp> = { 'demo-server': /Demo target/, worker: /joined/, serve: /Console/ }
@@ -77,14 +79,14 @@ class Reader {
   }
 }
 
-test('the files and commands of Getting started lead to a report from two nodes', { timeout: 180_000 }, async () => {
+test('the files and commands of the tutorial lead to a report from two nodes', { timeout: 180_000 }, async () => {
   const reader = new Reader()
   onTestFinished(async () => {
     await reader.stop()
     reader.folder.remove()
   })
   const port = await freePort()
-  for (const { language, code } of blocksOf('getting-started')) await reader.follow(language, code, port)
+  for (const { language, code } of TUTORIAL) await reader.follow(language, code, port)
   expect(reader.runs).toEqual([
     [0, 25, 0, 1],
     [0, 10, 0, 1],
@@ -100,5 +102,5 @@ test('the files and commands of Getting started lead to a report from two nodes'
 })
 
 test('the Chinese page has the same files and commands', () => {
-  expect(blocksOf('getting-started.zh-CN')).toEqual(blocksOf('getting-started'))
+  expect(blocksOf('first-test.zh-CN')).toEqual(TUTORIAL)
 })

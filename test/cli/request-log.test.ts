@@ -115,7 +115,7 @@ test('the log has no secrets of the task, of its rows or of responses', async ()
 
 test('the commands of the manual write CSV, and the failed requests as compressed JSON lines', async () => {
   file('checkout.yaml', { load: { connections: 1, requests: 2 }, steps: [step('a, "b"', '/'), step('gone', '/gone')] })
-  const manual = readFileSync(new URL('../../docs/request-log.md', import.meta.url), 'utf8')
+  const manual = readFileSync(new URL('../../docs/reference/request-log.md', import.meta.url), 'utf8')
   for (const [, command] of manual.matchAll(/^stampede run (.*)/gm)) await run(...command!.split(' '))
   const [header, ...rows] = parseCsv(read('requests.csv'), ',').rows
   expect(rows.map((row) => row[header!.indexOf('step')])).toEqual(['a, "b"', 'gone', 'a, "b"', 'gone'])

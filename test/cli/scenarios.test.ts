@@ -27,9 +27,9 @@ async function given(task: string) {
   return { counts, run, folder: folder.path }
 }
 
-/** The example in docs/scenarios.md, with its minutes shortened to seconds. */
+/** The example in docs/reference/scenarios.md, with its minutes shortened to seconds. */
 function example(): string {
-  const docs = readFileSync(new URL('../../docs/scenarios.md', import.meta.url), 'utf8')
+  const docs = readFileSync(new URL('../../docs/reference/scenarios.md', import.meta.url), 'utf8')
   const [, code = ''] = /```yaml\n([^]*?)```/.exec(docs) ?? []
   return code.replace(/(\d)m\b/g, '$1s')
 }

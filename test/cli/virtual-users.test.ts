@@ -28,8 +28,8 @@ async function startGatheringServer(count: number) {
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`, seen, server }
 }
 
-test('the example of virtual users over time in docs/tasks.md reaches exactly its number of users', async () => {
-  const docs = readFileSync(new URL('../../docs/tasks.md', import.meta.url), 'utf8')
+test('the example of virtual users over time in docs/reference/tasks.md reaches exactly its number of users', async () => {
+  const docs = readFileSync(new URL('../../docs/reference/tasks.md', import.meta.url), 'utf8')
   const [, load = ''] = /^(load: .*50users.*\})/m.exec(docs) ?? []
   const { url, seen, server } = await startGatheringServer(50)
   const task = join(folder.path, 'users.yaml')

@@ -40,7 +40,7 @@ export interface InjectedFault {
   lastsMs: number
 }
 
-/** Redis is down for less than 8 s, so that the load continues (guarantee 7 in docs/cluster.md). */
+/** Redis is down for less than 8 s, so that the load continues (guarantee 7 in docs/reference/cluster.md). */
 const OUTAGE_MS = 7000
 /**
  * A run ends if no node executes it for a while, so the last node that can execute it restarts within this time, ms.

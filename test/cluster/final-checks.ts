@@ -27,7 +27,7 @@ const BEGUN_MS = 6000
 const AT_THE_END = 60
 /**
  * Longest Redis outage that does not pause the load, ms: the lease, minus the age of the last heartbeat and the time to
- * reconnect (guarantee 7 in docs/cluster.md).
+ * reconnect (guarantee 7 in docs/reference/cluster.md).
  */
 const OUTAGE_BORNE_MS = 8000
 /** A heartbeat over a slow link is answered this much later, ms (`slow` in `faults.ts`). */
@@ -101,7 +101,7 @@ export function checkLoad(fleet: Fleet, user: SimulatedUser, injector: FaultInje
   )
   const late = traffic.since(takenAt + STOPPED_WITHIN_MS)
   // No node could report the progress of the run when the clock of Redis changed, so nodes may use different start
-  // times ("What is not guaranteed" in docs/cluster.md).
+  // times ("What is not guaranteed" in docs/reference/cluster.md).
   if (injector.progressUnknown) return
   if (late > 0)
     invariants.misses(
@@ -127,7 +127,7 @@ export function checkLoad(fleet: Fleet, user: SimulatedUser, injector: FaultInje
   }
 }
 
-/** Checks that no arrival was sent twice, except in the cases of "What is not guaranteed" in docs/cluster.md. */
+/** Checks that no arrival was sent twice, except in the cases of "What is not guaranteed" in docs/reference/cluster.md. */
 function checkTwice({ traffic, invariants }: Fleet, { unreachable }: FaultInjector): void {
   // Nodes that could not reconnect to Redis can overlap with their replacement for less than the lease.
   const twice = traffic.twice.filter(
@@ -218,7 +218,7 @@ async function checkRun(fleet: Fleet, runId: string, executed: ReadonlySet<strin
       invariants.breaks(`${runId}: only ${counted} counted of ${nodeId}, ${total} reported`)
     const missing = (measured.get(nodeId) ?? 0) - counted
     // After a loss of data, results can be missing if nodes had already deleted their copy. They must be shown as a gap
-    // (guarantee 9 in docs/cluster.md).
+    // (guarantee 9 in docs/reference/cluster.md).
     const isShown = redis.lost && summary.events.some(({ kind, detail }) => kind === 'gap' && detail.node === nodeId)
     if (missing > 0 && !isShown) invariants.breaks(`${runId}: ${missing} not counted that ${nodeId} has measured`)
   }

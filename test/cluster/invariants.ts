@@ -3,7 +3,7 @@ import type { Lease, NodeInfo } from '../../src/shared/cluster/cluster.ts'
 import { decorated } from '../../src/main/core/decorated.ts'
 import { SavedChanges } from './saved-changes.ts'
 
-/** A disconnected worker stops within its lease plus this tolerance, ms (guarantee 5 in docs/cluster.md). */
+/** A disconnected worker stops within its lease plus this tolerance, ms (guarantee 5 in docs/reference/cluster.md). */
 const RUN_LEASE_MS = 10_000
 const TOLERANCE_MS = 250
 /** Time from receiving a stop to the last arrival, ms: all nodes stop at the same moment, shortly after. */
@@ -13,7 +13,7 @@ const STOPS_WITHIN_MS = 2000
 export type Accepted = Map<string, Map<number, { second: number; started: number }>>
 
 /**
- * Checks the guarantees of docs/cluster.md that must hold at every moment: observes all writes that the cluster state
+ * Checks the guarantees of docs/reference/cluster.md that must hold at every moment: observes all writes that the cluster state
  * accepts, in their order, and the load that engines send.
  */
 export class Invariants {

@@ -3,9 +3,9 @@ import type { Fleet, SimulatedNode } from './fleet.ts'
 import { withFleet } from './simulate.ts'
 import { SimulatedUser } from './simulated-user.ts'
 
-/** Guarantee 3 in docs/cluster.md. */
+/** Guarantee 3 in docs/reference/cluster.md. */
 const KILLED_MOVED_WITHIN_MS = 5000
-/** Guarantee 4 in docs/cluster.md. */
+/** Guarantee 4 in docs/reference/cluster.md. */
 const MOVED_WITHIN_MS = 15_000
 /** The load of a silent node may not be sent by others before its lease has expired, because it may still send. */
 const LEASE_MS = 10_000

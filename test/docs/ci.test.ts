@@ -3,9 +3,9 @@ import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 
 const root = fileURLToPath(new URL('../../', import.meta.url))
-const page = readFileSync(`${root}docs/ci.md`, 'utf8')
+const page = readFileSync(`${root}docs/reference/ci.md`, 'utf8')
 
-test.each(readdirSync(`${root}examples/ci`))('docs/ci.md shows examples/ci/%s', (name) => {
+test.each(readdirSync(`${root}examples/ci`))('docs/reference/ci.md shows examples/ci/%s', (name) => {
   expect(page).toContain(readFileSync(`${root}examples/ci/${name}`, 'utf8'))
 })
 

@@ -1,10 +1,17 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { basename } from 'node:path'
 import { expect, test } from 'vitest'
+import { anchorOf } from '../../src/main/cli/input/manual-topic.ts'
+import { ERROR_KINDS } from '../../src/shared/errors.ts'
+import { EXAMPLES, filesOfExample } from '../../src/shared/examples.ts'
+import { MANUAL_PAGES } from '../support/manual-pages.ts'
 
-const docs = new URL('../../docs/', import.meta.url)
-const pages = readdirSync(docs)
-  .filter((name) => name.endsWith('.md'))
-  .map((name) => ({ name, text: readFileSync(new URL(name, docs), 'utf8') }))
+const root = new URL('../../', import.meta.url)
+const read = (name: string) => ({ name, text: readFileSync(new URL(name, root), 'utf8') })
+const pages = MANUAL_PAGES.map(read)
+const guide = pages.filter(({ name }) => name.startsWith('docs/guide/'))
+const forUsers = pages.filter(({ name }) => !name.startsWith('docs/internals/'))
+const namesOf = (list: typeof pages): string[] => list.map(({ name }) => name)
 
 const withoutBlocks = (text: string): string => text.replace(/^```[^]*?^```/gm, '')
 const found = (text: string, pattern: RegExp): string[] => [...text.matchAll(pattern)].map(([, part]) => part!)
@@ -13,22 +20,53 @@ function exists(link: URL): boolean {
   if (!existsSync(link)) return false
   if (link.hash === '') return true
   return found(withoutBlocks(readFileSync(link, 'utf8')), /^#+ (.*)/gm)
-    .map((title) =>
-      title
-        .toLowerCase()
-        .replace(/[^\p{L}\d _-]/gu, '')
-        .replaceAll(' ', '-'),
-    )
+    .map(anchorOf)
     .includes(decodeURIComponent(link.hash.slice(1)))
 }
 
 test('every link leads to a file and a heading that exist', () => {
-  const broken = pages.flatMap(({ name, text }) =>
+  const others = readdirSync(root)
+    .filter((name) => name.endsWith('.md'))
+    .map(read)
+  const broken = [...pages, ...others].flatMap(({ name, text }) =>
     found(withoutBlocks(text), /\]\((?!https?:)([^)\s]+)\)/g)
-      .filter((link) => !exists(new URL(link, new URL(name, docs))))
+      .filter((link) => !exists(new URL(link, new URL(name, root))))
       .map((link) => `${name}: ${link}`),
   )
   expect(broken).toEqual([])
+})
+
+test('the index leads to every page, and no two pages have the same name', () => {
+  const lists = read('docs/index.md').text + read('docs/internals/decisions.md').text
+  const names = MANUAL_PAGES.map((path) => basename(path))
+  expect(names.filter((name) => !lists.includes(`/${name})`))).toEqual(['index.md'])
+  expect(new Set(names).size).toBe(names.length)
+})
+
+test('the guide has at most 12,000 words, and each page begins with an example or a picture', () => {
+  expect(guide.flatMap(({ text }) => text.split(/\s+/)).length).toBeLessThanOrEqual(12_000)
+  expect(namesOf(guide.filter(({ text }) => !/^# .*\n\n(```|!\[)/.test(text)))).toEqual([])
+})
+
+test.each(['load', 'login', 'form', 'script'])('the guide shows the example %s as init writes it', (name) => {
+  const [file] = filesOfExample(EXAMPLES.find((example) => example.name === name)!)
+  const shown = file!.text.replace(/^(?:(?:#|\/\/|schema:).*\n)+/, '')
+  expect(guide.filter(({ text }) => text.includes(shown))).toHaveLength(1)
+})
+
+test('Troubleshooting explains every kind of error', () => {
+  const { text } = read('docs/guide/troubleshooting.md')
+  expect(ERROR_KINDS.filter((kind) => !text.includes(`\`${kind}\``))).toEqual([])
+})
+
+test('only the page on versions mentions other releases', () => {
+  const { version } = JSON.parse(read('package.json').text)
+  const other = /(?<![\d.])0\.\d+\.0(?![\d/]|\.\d)|protocol 1\.|(older|earlier)\s(release|version|worker|master|node)/i
+  // The page on signals has the versions of exporters.
+  expect(namesOf(forUsers.filter(({ text }) => other.test(text.replaceAll(version, '')))).sort()).toEqual([
+    'docs/reference/signals.md',
+    'docs/reference/versions.md',
+  ])
 })
 
 /** Whether sh, cmd and PowerShell pass the same arguments. In cmd, `#` starts no comment and `'` no text. */
@@ -63,7 +101,9 @@ test.each([
 ])('%s does not count as portable', (command) => expect(isPortable(command)).toBe(false))
 
 test('commands work in sh, cmd and PowerShell, unless the page names a shell', () => {
-  const commands = pages.flatMap(({ name, text }) => commandsOf(text).map((command) => ({ name, command })))
+  const commands = forUsers
+    .filter(({ name }) => !name.endsWith('/commands.md'))
+    .flatMap(({ name, text }) => commandsOf(text).map((command) => ({ name, command })))
   expect(commands.length).toBeGreaterThan(100)
   expect(commands.filter(({ command }) => !isPortable(command))).toEqual([])
 })

@@ -5,7 +5,7 @@ import type { Answer, Entry } from './server.ts'
 import { maySkipRows } from '../../src/shared/task/workload/loop-rows.ts'
 
 /**
- * The rules of docs/steps.md and docs/flow.md as a program, without any code of the engine. It executes a task with the
+ * The rules of docs/reference/steps.md and docs/reference/flow.md as a program, without any code of the engine. It executes a task with the
  * answers in the server's ledger, and throws at the first request that is not the one that the manual prescribes.
  */
 

@@ -2,7 +2,7 @@ import type { DataFile, Workload } from './generator.ts'
 import { same } from './interpreter.ts'
 import type { Entry } from './server.ts'
 
-/** The rules of docs/data-files.md. */
+/** The rules of docs/reference/data-files.md. */
 
 /** Throws unless each iteration has used one row of the file, as its mode says. */
 export function checkRows({ mode, rows }: DataFile, ledger: readonly Entry[]): void {

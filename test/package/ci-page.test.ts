@@ -17,10 +17,10 @@ const env: NodeJS.ProcessEnv = {
   npm_config_prefer_offline: 'true',
 }
 
-test('the commands of docs/ci.md pass for an equal version and fail for a slower one', async () => {
+test('the commands of docs/reference/ci.md pass for an equal version and fail for a slower one', async () => {
   const packed = execFileSync('npm', ['pack', '--silent', '--pack-destination', work.path], { cwd: root, env })
   const tarball = join(work.path, packed.toString().trim().split('\n').at(-1)!)
-  const page = readFileSync(join(root, 'docs', 'ci.md'), 'utf8').split('\n## GitHub')[0]!
+  const page = readFileSync(join(root, 'docs', 'reference', 'ci.md'), 'utf8').split('\n## GitHub')[0]!
   const port = await freePort()
   const changes = [
     // Uses the tarball from above. Building the package from Git is covered by install.test.ts.

@@ -80,9 +80,10 @@ function expectOnlyPackage(project: string): void {
   expect(inFolder(project, 'npm', 'exec', '--', 'node', '--version').trim()).toBe(process.version)
 }
 
-/** The example in docs/library.md, with a short run and limits that do not depend on the speed of this machine. */
+/** The example in docs/reference/library.md, with a short run and limits that do not depend on the speed of this machine. */
 function documentedTest(url: string): string {
-  const [, example = ''] = /```ts\n([^]*?)```/.exec(readFileSync(join(root, 'docs', 'library.md'), 'utf8')) ?? []
+  const [, example = ''] =
+    /```ts\n([^]*?)```/.exec(readFileSync(join(root, 'docs', 'reference', 'library.md'), 'utf8')) ?? []
   const changes = [
     ['http://127.0.0.1:8080/', url],
     ["'10s'", "'2s'"],
@@ -222,12 +223,25 @@ test('a script that calls run() prints only its own output, stores nothing, and 
 test('the tarball contains the built files, types and licences of bundled packages, in less than 4 MB', () => {
   const installed = join(work.path, 'from-tarball', 'node_modules', 'stampede')
   expect(statSync(tarball).size).toBeLessThan(4_000_000)
-  expect(readdirSync(installed).sort()).toEqual(['LICENSE', 'README.md', 'README.zh-CN.md', 'out', 'package.json'])
+  expect(readdirSync(installed).sort()).toEqual([
+    'LICENSE',
+    'README.md',
+    'README.zh-CN.md',
+    'deploy',
+    'out',
+    'package.json',
+  ])
   expect(readdirSync(join(installed, 'out')).sort()).toEqual(['main', 'preload', 'renderer', 'types'])
   expect(existsSync(join(installed, 'out', 'types', 'main', 'kit.d.ts'))).toBe(true)
   const licences = (bundle: string): string => readFileSync(join(installed, 'out', bundle, 'licenses.md'), 'utf8')
   expect(licences('main')).toMatch(/## undici - .*\(MIT\)\n\nMIT License\n\nCopyright/)
   expect(licences('renderer')).toMatch(/## vue - .*\(MIT\)\n\nThe MIT License/)
+})
+
+test('the installed package has the manual and the examples', () => {
+  const project = join(work.path, 'from-tarball')
+  expect(inFolder(project, 'npx', 'stampede', 'docs', 'csrf')).toContain('input csrf_token')
+  expect(inFolder(project, 'npx', 'stampede', 'init', '--example', 'login')).toContain('login.yaml and accounts.csv')
 })
 
 test('an installation from git builds the package', { timeout: 900_000 }, async () => {

@@ -115,7 +115,7 @@ test('the program that an AppImage starts passes its self-test, and is a worker 
 
 test('the packaged desktop app opens with the first screen', async () => {
   const { stdout } = await check('check-window.ts', join(packed.folder, 'stampede-app'), ...ELECTRON_FLAGS)
-  expect(stdout).toContain('The first screen is shown.')
+  expect(stdout).toContain('The first screen is shown.\nThe manual is shown.')
 })
 
 test('the checks of the release fail for a program that does nothing', async () => {

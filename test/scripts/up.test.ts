@@ -71,7 +71,7 @@ describe('npm start', { timeout: 120_000 }, () => {
   }
 
   test.each([
-    ['echo "The SUID sandbox helper binary was found" >&2; kill -TRAP $$', /sandbox.*docs\/packaging.md/],
+    ['echo "The SUID sandbox helper binary was found" >&2; kill -TRAP $$', /sandbox.*docs\/guide\/troubleshooting.md/],
     ['echo "error while loading shared libraries: libnss3.so: cannot open" >&2; exit 127', /library libnss3.so is/],
     ['exit 9', /exit code 9/],
   ])('says why Electron cannot start, and opens the console: %s', (electron, reason) => {

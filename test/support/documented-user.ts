@@ -2,15 +2,15 @@ import { readFileSync } from 'node:fs'
 import { connectRedis } from '../../src/main/backend/redis/connection.ts'
 import type { RedisServer } from './redis.ts'
 
-/** Returns the rules of the ACL line in docs/cluster.md, as arguments of `ACL SETUSER`. */
+/** Returns the rules of the ACL line in docs/reference/redis.md, as arguments of `ACL SETUSER`. */
 export function documentedRules(): string[] {
-  const guide = readFileSync(new URL('../../docs/cluster.md', import.meta.url), 'utf8')
+  const guide = readFileSync(new URL('../../docs/reference/redis.md', import.meta.url), 'utf8')
   const [, rules = ''] = /^ACL SETUSER stampede (.+)$/m.exec(guide) ?? []
   return rules.split(' ')
 }
 
 /**
- * Creates the user of docs/cluster.md on this server, and returns its connection settings.
+ * Creates the user of docs/reference/redis.md on this server, and returns its connection settings.
  * @param namespaces pattern, for tests with several namespaces
  * @param options `without`: rules to leave out; `more`: rules that the guide adds for some servers
  */

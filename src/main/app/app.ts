@@ -310,7 +310,7 @@ function apiParts(
     admit: async (spec, allowed) => {
       requireFiles(spec, mode !== 'local')
       await guard?.(spec, allowed)
-      await demo.restart(spec.request.url)
+      await demo.restart(spec)
     },
     tryOnce: async (task, allowedNow = []) =>
       (await import('./try-for-screen.ts')).tryForScreen(task, options.entries.process, [

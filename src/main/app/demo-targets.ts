@@ -1,3 +1,4 @@
+import type { TaskSpec } from '../../shared/task/task.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import type { DemoTarget } from '../demo/start.ts'
 
@@ -32,8 +33,11 @@ export class DemoTargets {
     return { url }
   }
 
-  /** If an earlier demo target had this URL, starts one there again. */
-  async restart(url: string): Promise<void> {
+  /** If the task sends to the port of an earlier demo target, starts one there again. */
+  async restart({ request, script }: TaskSpec): Promise<void> {
+    const origin = /http:\/\/127\.0\.0\.1:\d+/.exec(script?.modules[script.file] ?? request.url)?.[0]
+    if (origin === undefined) return
+    const url = `${origin}/demo`
     try {
       if ((await this.#settings.setting(keyOf(url))) !== null) await this.#start(portOf(url))
     } catch {

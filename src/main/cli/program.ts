@@ -3,6 +3,8 @@ import { AppError } from '../../shared/errors.ts'
 import { VERSION } from '../version.ts'
 import type { DemoFlags } from './commands/demo.ts'
 import type { DemoServerFlags } from './commands/demo-server.ts'
+import type { DocsFlags } from './commands/docs.ts'
+import type { InitFlags } from './commands/init.ts'
 import { addHealthFlags } from './commands/health.ts'
 import type { SentinelFlags, WorkerFlags } from './commands/members.ts'
 import type { DrainFlags, NodesFlags } from './commands/nodes.ts'
@@ -34,6 +36,7 @@ const DATA_DIR = 'folder for tasks and runs'
 const HELP = `
 Examples:
   stampede demo
+  stampede init --example login
   stampede run https://staging.example.test/ -r 500 -d 30s --threshold "p99<200ms"
   stampede serve --open
   stampede worker --may-lead --redis redis://10.0.0.5:6379 --secret-file cluster.secret
@@ -88,6 +91,7 @@ const COMMANDS = new Map<string, AddCommands>([
   ['drain', addNodes],
   ['resume', addNodes],
   ['doctor', addDoctor],
+  ['docs', addDocs],
 ])
 
 /**
@@ -100,7 +104,8 @@ export function buildProgram(entries: Entries, done: (code: number) => void, wan
     .description('Load testing that keeps exactly to the set rate and shows whether you can trust the result.')
     .version(VERSION)
     .exitOverride()
-    .addHelpText('after', HELP)
+    .addHelpText('after', HELP.trimEnd())
+    .addHelpText('afterAll', '\nThe manual: stampede docs [TOPIC]')
   const only = COMMANDS.get(wanted)
   for (const add of only === undefined ? new Set(COMMANDS.values()) : [only]) add(program, entries, done)
   for (const command of program.commands) command.exitOverride()
@@ -193,9 +198,26 @@ function addCapacity(program: Command, entries: Entries, done: (code: number) =>
 function addInit(program: Command, _entries: Entries, done: (code: number) => void): void {
   program
     .command('init')
-    .argument('[file]', 'where to write', 'task.yaml')
-    .description('write a commented task file')
-    .action(async (file: string) => done(await (await import('./commands/task-files.ts')).init(file)))
+    .argument('[file]', 'where to write (default: task.yaml, or the name of the example)')
+    .description('write a commented task file, or an example')
+    .option('--example [name]', 'write this example, such as login, smoke, spike or soak; without a name, list them')
+    .action(async (file: string | undefined, flags: InitFlags) =>
+      done(await (await import('./commands/init.ts')).init(file, flags)),
+    )
+}
+
+function addDocs(program: Command, entries: Entries, done: (code: number) => void): void {
+  program
+    .command('docs')
+    .argument('[topic...]', 'a page, a section such as steps/log-out, or words to search for')
+    .description('open the manual; it needs no network')
+    .option('--print', 'print the text instead of opening a browser (default in a pipe, or without a desktop)')
+    .addOption(
+      new Option('--port <n>', 'serve the manual on this port of 127.0.0.1, 0 for any free port').conflicts('print'),
+    )
+    .action(async (words: string[], flags: DocsFlags) =>
+      done(await (await import('./commands/docs.ts')).docs(words.join(' '), flags, entries.renderer)),
+    )
 }
 
 function addDoctor(program: Command, entries: Entries, done: (code: number) => void): void {

@@ -93,7 +93,7 @@ export interface ClusterValues {
 export type ClusterKey = keyof ClusterValues
 
 /** The flag and the environment variable of each value. A configuration file uses the key itself. */
-const NAMES: Record<ClusterKey, { flag: string; env: string; envOfK6?: string }> = {
+export const SETTING_NAMES: Record<ClusterKey, { flag: string; env: string; envOfK6?: string }> = {
   redis: { flag: '--redis', env: 'STAMPEDE_REDIS_URL' },
   namespace: { flag: '--namespace', env: 'STAMPEDE_NAMESPACE' },
   secretFile: { flag: '--secret-file', env: 'STAMPEDE_SECRET_FILE' },
@@ -117,7 +117,7 @@ const NAMES: Record<ClusterKey, { flag: string; env: string; envOfK6?: string }>
   localIps: { flag: '--local-ips', env: 'STAMPEDE_LOCAL_IPS', envOfK6: 'K6_LOCAL_IPS' },
 }
 
-export const CLUSTER_KEYS = Object.keys(NAMES) as ClusterKey[]
+export const CLUSTER_KEYS = Object.keys(SETTING_NAMES) as ClusterKey[]
 
 export interface ValueSources {
   flags: ClusterValues
@@ -130,7 +130,7 @@ export function givenValue<K extends ClusterKey>(
   key: K,
   { flags, env, file }: ValueSources,
 ): GivenValue<NonNullable<ClusterValues[K]>> | null {
-  const { flag, env: own, envOfK6 = own } = NAMES[key]
+  const { flag, env: own, envOfK6 = own } = SETTING_NAMES[key]
   const variable = env[own] ? own : envOfK6
   const inEnv = env[variable]
   const fromEnv =

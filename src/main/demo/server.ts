@@ -1,6 +1,6 @@
 import { createServer, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { SHOP_PATH, shopReply } from './shop.ts'
+import { SHOP_PATH, shopReply, type ShopReply } from './shop.ts'
 import { POOLED_SHOP_PATH, PooledShop } from './pooled-shop.ts'
 
 /**
@@ -14,15 +14,13 @@ export function createDemoServer(): Server {
     const latencyMs = demoLatencyMs(performance.now() - bornAt, Math.random)
     if (request.url?.startsWith(SHOP_PATH) === true)
       shopReply(request).then(
-        ({ status, body }) => setTimeout(answer, latencyMs, response, status, Buffer.from(JSON.stringify(body))),
+        (reply) => setTimeout(answerForShop, latencyMs, response, reply),
         () => response.destroy(),
       )
     else if (request.url?.startsWith(POOLED_SHOP_PATH) === true)
       void pooled
         .reply(`${request.method} ${request.url.split('?')[0]}`)
-        .then(({ status, body, serverTiming }) =>
-          answer(response.setHeader('server-timing', serverTiming), status, Buffer.from(JSON.stringify(body))),
-        )
+        .then((reply) => answerForShop(response.setHeader('server-timing', reply.serverTiming), reply))
     else if (request.url === '/metrics')
       response.setHeader('content-type', 'text/plain; version=0.0.4').end(pooled.metrics())
     else if (demoFails(Math.random)) setTimeout(answer, latencyMs, response, 503, BUSY)
@@ -49,8 +47,15 @@ export async function serveDemoTarget(port: number): Promise<never> {
 const OK = Buffer.from('{"ok":true,"item":"demo","price":1.25}\n')
 const BUSY = Buffer.from('{"error":"pool exhausted"}\n')
 
-function answer(response: ServerResponse, status: number, body: Buffer): void {
-  response.writeHead(status, { 'content-type': 'application/json', 'content-length': body.length })
+function answerForShop(response: ServerResponse, { status, body, cookie }: ShopReply): void {
+  if (cookie !== undefined) response.setHeader('set-cookie', cookie)
+  if (typeof body !== 'string') answer(response, status, Buffer.from(JSON.stringify(body)))
+  else
+    answer(response, status, Buffer.from(`<!doctype html><title>Shop</title>\n${body}\n`), 'text/html; charset=utf-8')
+}
+
+function answer(response: ServerResponse, status: number, body: Buffer, type = 'application/json'): void {
+  response.writeHead(status, { 'content-type': type, 'content-length': body.length })
   response.end(body)
 }
 

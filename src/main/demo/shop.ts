@@ -3,7 +3,9 @@ import type { IncomingMessage } from 'node:http'
 
 export interface ShopReply {
   status: number
-  body: object
+  /** JSON, or the content of an HTML page. */
+  body: object | string
+  cookie?: string
 }
 
 export const SHOP_PATH = '/shop/'
@@ -16,25 +18,32 @@ const PRODUCTS = [
 /** Tokens are signed instead of stored, so that any number of logins needs no memory. */
 const KEY = randomBytes(16)
 
-/** The part of the demo target that has a login, for docs/getting-started.md. Rejects if the request breaks off. */
+/** The part of the demo target with a login and a form, for the guide and the examples. Rejects if the request breaks off. */
 export async function shopReply(request: IncomingMessage): Promise<ShopReply> {
   switch (`${request.method} ${request.url?.split('?')[0]}`) {
     case 'GET /shop/products':
       return { status: 200, body: { products: PRODUCTS } }
     case 'POST /shop/login':
-      return logIn(request)
+      return withForm(request, logIn)
     case 'GET /shop/orders':
       return ordersOf(request.headers.authorization ?? '')
+    case 'GET /shop/contact':
+      return contactForm()
+    case 'POST /shop/contact':
+      return withForm(request, (form) => contact(form, request.headers.cookie ?? ''))
     default:
-      return refusal(404, 'The shop has GET /shop/products, POST /shop/login and GET /shop/orders.')
+      return refusal(404, 'The shop has GET /shop/products, POST /shop/login, GET /shop/orders and /shop/contact.')
   }
 }
 
-async function logIn(request: IncomingMessage): Promise<ShopReply> {
+async function withForm(request: IncomingMessage, reply: (form: URLSearchParams) => ShopReply): Promise<ShopReply> {
   let text = ''
   for await (const chunk of request.setEncoding('utf8')) if (text.length <= MAX_FORM_CHARS) text += chunk as string
   if (text.length > MAX_FORM_CHARS) return refusal(413, 'The form is too large.')
-  const form = new URLSearchParams(text)
+  return reply(new URLSearchParams(text))
+}
+
+function logIn(form: URLSearchParams): ShopReply {
   const user = form.get('user') ?? ''
   if (user === '') return refusal(400, 'Send a form with the fields user and password.')
   if (form.get('password') !== `${user}-pass`) return refusal(401, 'The password is the user name followed by -pass.')
@@ -46,6 +55,21 @@ function ordersOf(authorization: string): ShopReply {
   const user = Buffer.from(name, 'base64url').toString()
   if (token !== tokenOf(user)) return refusal(401, 'Log in, and send the token in the Authorization header.')
   return { status: 200, body: { user, orders: [{ id: 1001, product: 1, quantity: 2 }] } }
+}
+
+function contactForm(): ShopReply {
+  const session = randomBytes(8).toString('hex')
+  const body = `<h1>Contact</h1>
+<form method="post"><input type="hidden" name="csrf_token" value="${tokenOf(session)}">
+<label>Message <input name="message"></label> <button>Send</button></form>`
+  return { status: 200, body, cookie: `demo_session=${session}; Path=/shop; HttpOnly` }
+}
+
+function contact(form: URLSearchParams, cookies: string): ShopReply {
+  const session = /\bdemo_session=(\w+)/.exec(cookies)?.[1]
+  if (session !== undefined && form.get('csrf_token') === tokenOf(session))
+    return { status: 200, body: '<h1>Thank you</h1>' }
+  return refusal(403, 'Open the form first, and send its csrf_token and its cookie.')
 }
 
 function tokenOf(user: string): string {

@@ -13,6 +13,7 @@ interface SystemActions {
   openFolder: () => void
   closeFolder: () => void
   showData: () => void
+  showManual: () => void
   /** Only on macOS. On other systems, the installer sets up the command line. */
   installCommand: () => void
 }
@@ -34,6 +35,7 @@ export function menusOf(text: Words, system: SystemActions, mac: boolean): Item[
       role: 'help',
       label: text.help,
       submenu: [
+        { id: 'manual', label: text.manual, accelerator: 'F1', click: system.showManual },
         action(text.shortcuts, undefined, 'shortcuts'),
         { id: 'show-data', label: text.dataFolder, click: system.showData },
         ...(mac ? [] : [SEPARATOR, role(text, 'about')]),

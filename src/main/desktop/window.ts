@@ -1,5 +1,6 @@
 import { app, BrowserWindow, nativeTheme, screen, shell } from 'electron'
 import { WINDOW_ICON } from './files.ts'
+import { showManual } from './manual.ts'
 import { isOurPage, PAGE_URL, PRELOAD } from './page.ts'
 import { readWindowState, SMALLEST, writeWindowState } from './window-state.ts'
 
@@ -61,10 +62,12 @@ function remember(window: BrowserWindow, statePath: string): void {
   writeWindowState(statePath, { position: { x, y }, width, height, maximized: window.isMaximized() })
 }
 
-/** Web links open in the user's browser; the window never leaves our page. */
+/** Web links open in the user's browser, the manual in its own window; this window never leaves our page. */
 function stayOnOurPage({ webContents }: BrowserWindow): void {
   webContents.setWindowOpenHandler(({ url }) => {
-    if (/^https?:/.test(url)) void shell.openExternal(url)
+    const screens = webContents.getURL().replace(/[^/?#]*(?:[?#].*)?$/, '')
+    if (url.startsWith(`${screens}manual/`)) showManual(url.slice(screens.length))
+    else if (/^https?:/.test(url)) void shell.openExternal(url)
     return { action: 'deny' }
   })
   webContents.on('will-navigate', (event, url) => {

@@ -4,7 +4,7 @@ import { NO_STEP_POINT } from '../results/views/step-seconds.ts'
 
 /**
  * Estimates how much the figures of a run would vary if it were repeated, from the variation between its own seconds
- * (docs/adr/0013).
+ * (docs/internals/adr/0013).
  *
  * Consecutive seconds resemble each other, so they are joined into blocks. Let q be the response time at percentile p.
  * The share of responses above q varies from block to block, which gives the uncertainty of p. Reading the distribution

@@ -1,5 +1,5 @@
 /**
- * Exact tests that need neither many responses nor results per second (docs/adr/0013).
+ * Exact tests that need neither many responses nor results per second (docs/internals/adr/0013).
  *
  * Suppose that p25 of one run is above p90 of the other. Then three quarters of its responses are slower than a time
  * that only a tenth of the other's exceed. Fisher's exact test gives the probability of that for two runs with the same

@@ -29,21 +29,28 @@ import type { SearchBy } from '../task/running/search-plan.ts'
  * schemas in `contract-schema.ts`, from which the OpenAPI document is generated.
  */
 export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, MonitorApi {
+  /** The version, the data folder, and what this installation can do. */
   'app.capabilities'(input: Empty): Promise<Capabilities>
 
+  /** All tasks, each with its latest runs. */
   'task.list'(input: Empty): Promise<TaskRow[]>
+  /** A task, with its secrets masked. */
   'task.get'(input: { id: string }): Promise<Task>
-  /** `spec` is validated by parseTaskSpec; the AppError contains all problems. */
+  /** Stores a task. If it is invalid, the error lists all its problems. */
   'task.create'(input: { spec: unknown }): Promise<Task>
+  /** Replaces a task. Secrets that are still masked keep their values. */
   'task.update'(input: { id: string; spec: unknown }): Promise<Task>
+  /** Stores a copy of a task. */
   'task.clone'(input: { id: string }): Promise<Task>
+  /** Deletes a task. Its runs stay. */
   'task.delete'(input: { id: string }): Promise<Empty>
+  /** Brings a deleted task back. */
   'task.restore'(input: { id: string }): Promise<Task>
   /** The servers, load and warnings that a start would have. Sends nothing. */
   'task.prepare'(input: { id: string; environment?: string } & LoadVariant): Promise<Preview>
-  /** The environment, profile and factor apply to this run. The stored task stays as it is. */
+  /** Starts a run. The environment, profile and factor apply to this run. The stored task stays as it is. */
   'task.start'(input: { id: string; environment?: string } & LoadVariant): Promise<{ runId: string }>
-  /** `queued`: the cluster cannot be reached at the moment; the stop is sent as soon as it can. */
+  /** Stops its run. `queued`: the cluster cannot be reached at the moment; the stop is sent as soon as it can. */
   'task.stop'(input: { id: string }): Promise<{ queued: boolean }>
   /**
    * Changes the rate of a running task, or only of the given `scenario`. Without `scenario`, all scenarios keep their
@@ -72,9 +79,9 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, Mon
     environment?: string
   }): Promise<TryResult>
 
-  /** Newest first. `live`: only the runs of this app or its cluster that are in progress or have just ended. */
+  /** Runs, newest first. `live`: only the runs of this app or its cluster that are in progress or have just ended. */
   'run.list'(input: RunFilter & { live?: boolean }): Promise<Run[]>
-  /** Works for running and finished runs. During a run, the view shows the last complete second. */
+  /** A running or finished run. During a run, the view shows the last complete second. */
   'run.get'(input: { id: string }): Promise<RunView>
   /** Returns the points after `afterMs`, at most `limit`. Read a long run in pages: a day has 86,400 points. */
   'run.points'(input: {
@@ -82,15 +89,17 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, Mon
     afterMs?: number
     limit?: number
   }): Promise<{ points: Point[]; events: RunEvent[] }>
+  /** The result of a run, as `--json` prints it. */
   'run.summary'(input: { id: string }): Promise<Summary>
-  /** Exports a stored run as a file, see `run-bundle.ts`. Throws `conflict` while it is running. */
+  /** Exports a stored run as a `.stampede` file. Throws `conflict` while it is running. */
   'run.export'(input: { id: string }): Promise<RunBundle>
   /**
    * Adds an exported run to the history of this machine. `known`: it already existed. Throws `conflict` in a cluster.
    */
   'run.import'(input: { text: string }): Promise<{ id: string; known: boolean }>
+  /** Deletes a stored run. */
   'run.delete'(input: { id: string }): Promise<Empty>
-  /** The report of a run as text, in one of the {@link EXPORT_FORMATS}. */
+  /** The report of a run as text, in one of the formats of `stampede report`. */
   'run.report'(input: { id: string; format?: ExportFormat; language?: 'en' | 'zh-CN' }): Promise<RunReport>
   /**
    * Compares two to four runs with the first of them. With `baseline`, two runs are compared as a report compares a run
@@ -126,16 +135,19 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, Mon
   /** The link stops working at once. */
   'share.revoke'(input: { ids: string[] }): Promise<Empty>
 
+  /** The nodes with their roles, load and health. */
   'node.list'(input: Empty): Promise<NodeRow[]>
-  /** The master executes node commands asynchronously. `node.list` shows when they have taken effect. */
+  /** Moves the load of a node to others. `node.list` shows when a node command has taken effect. */
   'node.drain'(input: { id: string }): Promise<Empty>
+  /** Lets a drained node receive load again. */
   'node.resume'(input: { id: string }): Promise<Empty>
   /** Priority for becoming master; higher values are preferred, 0 means never. */
   'node.setPriority'(input: { id: string; priority: number }): Promise<Empty>
-  /** `reason` is stored in the log of elections. */
+  /** Makes this node the master. `reason` is stored in the log of elections. */
   'node.makeMaster'(input: { id: string; reason?: string }): Promise<Empty>
   /** Declares an unresponsive node lost without waiting for the timeout, and removes it from the list. */
   'node.markLost'(input: { id: string }): Promise<Empty>
+  /** The master, and the state of the connection to the cluster. */
   'cluster.get'(input: Empty): Promise<ClusterView>
   /** Joins the cluster in the settings without a restart. If that fails, nothing changes. Not possible during a run. */
   'cluster.changeOver'(input: Empty): Promise<Empty>
@@ -185,14 +197,16 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, Mon
    * the visit. Throws `target-not-allowed` for a public host without permission.
    */
   'record.correlate'(input: RecordCorrelateInput): Promise<RecordingView>
-  /** Changes how a value (`id` of a ReviewItem) is written in the task. Nothing is sent. */
+  /** Sets how the task writes a value: `found` (dynamic), `fixed` (as recorded) or `data` (from the data file). */
   'record.choose'(input: { id: string; as: ValueChoice }): Promise<RecordingView>
   /** Stores the task with its data, which include the passwords, and discards the recording. */
   'record.save'(input: Empty): Promise<Task>
   /** Discards the recording and closes its window. */
   'record.close'(input: Empty): Promise<Empty>
 
+  /** The settings of this machine. */
   'settings.get'(input: Empty): Promise<Settings>
+  /** Changes the given settings, and returns all. */
   'settings.set'(input: SettingsChange): Promise<Settings>
   /** Tests a connection to Redis step by step without changing anything. Missing values are taken from the settings. */
   'settings.testRedis'(input: RedisTest): Promise<ConnectionStep[]>
@@ -218,6 +232,7 @@ export interface Events {
   'run:changed': RunView
   /** A second of a run is complete. */
   'run:point': { runId: string; point: Point; events: RunEvent[] }
+  /** The nodes or their figures have changed. */
   'node:changed': NodeRow[]
   /**
    * There is a new master, or the connection to the cluster state was lost or restored. While it is lost, this event is
@@ -407,7 +422,7 @@ export interface ImportInput {
    * of its URL or description.
    */
   server?: string
-  /** Requests to import, e.g. `GET /orders/*` or the name of a request. The default is in docs/imports.md. */
+  /** Requests to import, e.g. `GET /orders/*` or the name of a request. The default is in docs/reference/imports.md. */
   select?: string[]
   /** False: ignore the pauses in a recording. */
   thinkTime?: boolean

@@ -3,6 +3,7 @@ import type { WireError } from '../errors.ts'
 
 /** Commands for the environments of the open project, or of this machine if no project is open. */
 export interface EnvironmentApi {
+  /** The environments, without the values of their secrets. */
   'environment.list'(input: Record<string, never>): Promise<EnvironmentList>
   /** Adds or changes an environment. Throws `conflict` if its name is taken, and `bad-input` if the file is broken. */
   'environment.save'(input: EnvironmentChange): Promise<EnvironmentList>

@@ -5,12 +5,13 @@ type Empty = Record<string, never>
 
 /** Commands of the project folder. While one is open, the `task` commands read and write its files. */
 export interface ProjectApi<Row> {
-  /** Changes are announced by the event `task:changed`. */
+  /** The open folder and its broken files. Changes are announced by the event `task:changed`. */
   'project.get'(input: Empty): Promise<ProjectView>
   /** The tasks that are known so far. `task.list` waits until a large folder has been read completely. */
   'project.preview'(input: Empty): Promise<Row[]>
   /** Lets the user choose a folder in a dialog of the system. Throws `conflict` in the console, whose folder is fixed. */
   'project.open'(input: Empty): Promise<ProjectView>
+  /** Closes the folder. */
   'project.close'(input: Empty): Promise<ProjectView>
   /** Like `task.update`, but throws `conflict` unless the files of the task still have this `version`. */
   'project.save'(input: { id: string; version: string; spec: unknown }): Promise<Task>

@@ -5,6 +5,7 @@ import type { Finding } from '../results/diagnosis.ts'
 import { OUTCOME_MARKS, type Outcome } from '../results/ending.ts'
 import type { RunView } from '../results/run.ts'
 import type { JudgedThreshold } from '../results/verdict/evidence.ts'
+import { linkOfWarning, type ManualLink } from '../results/manual-links.ts'
 import { notesOf, outcomeOf } from '../results/verdict/outcome.ts'
 import { shownResult } from '../results/verdict/threshold-value.ts'
 import { heldText } from '../results/views/held-text.ts'
@@ -24,7 +25,7 @@ export interface Overview {
   /** One sentence: whether the run held and at what load, or else why it ended as it did. It follows the outcome. */
   verdict: string
   /** Warnings, then remarks. */
-  notes: { text: string; isWarning: boolean }[]
+  notes: { text: string; isWarning: boolean; link?: ManualLink }[]
   /** The thresholds of the run, then those of its scenarios. */
   goals: Goal[]
   /** For a ramp: from which load a goal was missed, and how certain that is. Otherwise empty. */
@@ -75,9 +76,10 @@ export function overviewOf(facts: RunFacts, baseline: Comparison | null, wording
   return {
     ...outcomeIn(state, words),
     verdict: verdictSentence(facts, change, wording),
-    notes: ('ended' in state ? notesOf(state.ended) : []).map(({ text, messages, isWarning }) => ({
+    notes: ('ended' in state ? notesOf(state.ended) : []).map(({ text, messages, isWarning, kind }) => ({
       text: messages?.['text'] === undefined ? text : sentence(messages['text'], text),
       isWarning,
+      ...(kind !== undefined && { link: linkOfWarning(kind) }),
     })),
     goals: facts.thresholds.map((threshold) => goalOf(threshold, 'live' in state, words)),
     limit: heldText(diagnosis, words),

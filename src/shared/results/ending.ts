@@ -32,7 +32,7 @@ export const OUTCOME_MARKS = {
 export type Outcome = keyof typeof OUTCOME_MARKS
 export const OUTCOMES = Object.keys(OUTCOME_MARKS) as Outcome[]
 
-/** All causes, each with its outcome if there are no warnings. `docs/results.md` explains them. */
+/** All causes, each with its outcome if there are no warnings. `scripts/manual/endings.ts` explains them. */
 export const CAUSES = {
   'thresholds-met': 'passed',
   'no-thresholds': 'no-thresholds',

@@ -56,9 +56,9 @@ async function run(spec: unknown) {
   }
 }
 
-/** The example of docs/steps.md. */
+/** The example of docs/reference/steps.md. */
 function documented(url: string): Record<string, unknown> {
-  const docs = readFileSync(new URL('../../../docs/steps.md', import.meta.url), 'utf8')
+  const docs = readFileSync(new URL('../../../docs/reference/steps.md', import.meta.url), 'utf8')
   const section = docs.slice(docs.indexOf('\n## Setup and teardown\n'))
   return parse(/^```yaml\n([\s\S]*?)^```/m.exec(section)![1]!.replaceAll('https://shop.example', url)) as Record<
     string,

@@ -10,7 +10,7 @@ import { runFlow } from '../../support/flow-run.ts'
 /** Runs examples of the docs against a local server. */
 
 const docs = ['variables', 'steps', 'flow']
-  .map((page) => readFileSync(new URL(`../../../docs/${page}.md`, import.meta.url), 'utf8'))
+  .map((page) => readFileSync(new URL(`../../../docs/reference/${page}.md`, import.meta.url), 'utf8'))
   .join('')
 
 interface Seen {

@@ -6,7 +6,7 @@ import { parse } from 'yaml'
 import { execute } from '../../../src/main/kit/run.ts'
 import { entries as scripts } from '../../support/entries.ts'
 
-/** Runs with thresholds against a local server, among them the example of docs/checks.md. */
+/** Runs with thresholds against a local server, among them the example of docs/reference/checks.md. */
 
 const entries = { ...scripts, renderer: new URL('../../../src/renderer/', import.meta.url) }
 
@@ -88,7 +88,7 @@ test('stops as soon as a threshold of a step fails', async () => {
 })
 
 test('accepts the thresholds in the docs', async () => {
-  const docs = readFileSync(new URL('../../../docs/checks.md', import.meta.url), 'utf8')
+  const docs = readFileSync(new URL('../../../docs/reference/checks.md', import.meta.url), 'utf8')
   const example = /```yaml\n([^]*?)```/.exec(docs.slice(docs.indexOf('\n## Thresholds\n')))![1]!
   const { thresholds } = await run(parse(example))
   expect(thresholds.map(({ expression }) => expression)).toEqual([

@@ -1,21 +1,19 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { parse, stringify } from 'yaml'
 import { specInput, taskForm, type TaskForm } from '../../../src/renderer/src/editor/task-form.ts'
 import { parseWrittenTask } from '../../../src/shared/environments/written-task.ts'
 import { openProject } from '../../support/project-folder.ts'
+import { MANUAL_PAGES } from '../../support/manual-pages.ts'
 
 const root = new URL('../../../', import.meta.url)
-const pages = ['README.md', 'README.zh-CN.md', ...readdirSync(new URL('docs', root)).map((name) => `docs/${name}`)]
 const TASK_FIELD = /^(?:load|request|steps|flow|scenarios|script|data|auth|transport|checks|thresholds|vars|draw):/m
-const examples = pages
-  .filter((page) => page.endsWith('.md'))
-  .flatMap((page) =>
-    [...readFileSync(new URL(page, root), 'utf8').matchAll(/^```yaml\n([^]*?)^```/gm)]
-      .flatMap(([, code]) => code!.split(/^---\n/m))
-      .filter((text) => TASK_FIELD.test(text))
-      .map((text, i) => ({ folder: `${page}-${i + 1}`, text: completed(text) })),
-  )
+const examples = MANUAL_PAGES.flatMap((page) =>
+  [...readFileSync(new URL(page, root), 'utf8').matchAll(/^```yaml\n([^]*?)^```/gm)]
+    .flatMap(([, code]) => code!.split(/^---\n/m))
+    .filter((text) => TASK_FIELD.test(text))
+    .map((text, i) => ({ folder: `${page}-${i + 1}`, text: completed(text) })),
+)
 
 /** Many examples show only some fields. The others are appended, so the example's own text stays as it is. */
 function completed(text: string): string {

@@ -56,7 +56,7 @@ const BODIES = {
     export default () => { http.get(BASE) }`,
 }
 
-const manual = readFileSync(new URL('../../../docs/scripts.md', import.meta.url), 'utf8')
+const manual = readFileSync(new URL('../../../docs/guide/k6-scripts.md', import.meta.url), 'utf8')
 
 /** Each script has a fixed number of iterations, so both tools must send the same requests. */
 export const SCRIPTS: Record<string, string> = {

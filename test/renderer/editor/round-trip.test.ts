@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { parseAllDocuments } from 'yaml'
 import { specInput, taskForm, type TaskForm } from '../../../src/renderer/src/editor/task-form.ts'
@@ -6,6 +6,7 @@ import { isRecord } from '../../../src/shared/records.ts'
 import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
 import { EVERY_FIELD } from './every-field.ts'
+import { MANUAL_PAGES } from '../../support/manual-pages.ts'
 
 const root = new URL('../../../', import.meta.url)
 const textOf = (path: string): string => readFileSync(new URL(path, root), 'utf8')
@@ -64,16 +65,13 @@ test('every field of the schema comes back from the form (add new fields to ever
 })
 
 const TASK_FIELDS = ['load', 'request', 'steps', 'scenarios', 'data', 'auth', 'transport', 'checks', 'thresholds']
-const pages = ['README.md', 'README.zh-CN.md', ...readdirSync(new URL('docs', root)).map((name) => `docs/${name}`)]
-const examples = pages
-  .filter((page) => page.endsWith('.md'))
-  .flatMap((page) =>
-    [...textOf(page).matchAll(/^```(?:yaml|json)\n([^]*?)^```/gm)]
-      .flatMap(([, code]) => parseAllDocuments(code!).map((document): unknown => document.toJS()))
-      .filter(isRecord)
-      .filter((task) => TASK_FIELDS.some((name) => name in task))
-      .map((task, i) => [page, i + 1, task] as const),
-  )
+const examples = MANUAL_PAGES.flatMap((page) =>
+  [...textOf(page).matchAll(/^```(?:yaml|json)\n([^]*?)^```/gm)]
+    .flatMap(([, code]) => parseAllDocuments(code!).map((document): unknown => document.toJS()))
+    .filter(isRecord)
+    .filter((task) => TASK_FIELDS.some((name) => name in task))
+    .map((task, i) => [page, i + 1, task] as const),
+)
 
 /** Adds what an example leaves out, and what reading its files and environment variables would add. */
 function completed(task: Record<string, unknown>): unknown {

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { parseAllDocuments } from 'yaml'
 import { taskFileSchema } from '../../../src/main/core/task/schema/task-file-schema.ts'
 import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
+import { MANUAL_PAGES } from '../../support/manual-pages.ts'
 
 const schema = taskFileSchema()
 const validate = new Ajv2020({
@@ -26,7 +27,7 @@ function schemaErrors(task: unknown): string[] {
 const text = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8')
 
 describe('JSON Schema of the task file', () => {
-  it('is the same as resources/task.schema.json (update it with npm run schema)', () => {
+  it('is the same as resources/task.schema.json (update it with npm run generate)', () => {
     expect(JSON.parse(text('resources/task.schema.json'))).toEqual(JSON.parse(JSON.stringify(schema)))
   })
 
@@ -44,19 +45,7 @@ describe('JSON Schema of the task file', () => {
 
   const fences = (path: string): string[] =>
     [...text(path).matchAll(/^```(?:yaml|json)\n([\s\S]*?)^```/gm)].map(([, code = '']) => code)
-  const examples = [
-    'docs/tasks.md',
-    'docs/variables.md',
-    'docs/data-files.md',
-    'docs/steps.md',
-    'docs/flow.md',
-    'docs/scenarios.md',
-    'docs/checks.md',
-    'docs/protocols.md',
-    'docs/connections.md',
-    'README.md',
-    'docs/cluster.md',
-  ].flatMap((path) =>
+  const examples = MANUAL_PAGES.flatMap((path) =>
     fences(path).flatMap((code) =>
       parseAllDocuments(code).map((document) => [path, document.toJS() as Record<string, unknown>] as const),
     ),

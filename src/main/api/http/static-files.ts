@@ -24,7 +24,7 @@ export async function sendFile(
   path: string,
   bodyWanted: boolean,
 ): Promise<void> {
-  const content = await read(folder, path === '/' ? '/index.html' : path)
+  const content = await read(folder, path.endsWith('/') ? `${path}index.html` : path)
   if (content === null) {
     response.writeHead(404, { 'content-type': 'text/plain; charset=utf-8' }).end('There is no such page.\n')
     return

@@ -17,10 +17,12 @@ export async function demoServer({ host, port }: DemoServerFlags): Promise<numbe
   const signalled = firstSignal()
   const shownHost = ['0.0.0.0', '::'].includes(host) ? '127.0.0.1' : isIPv6(host) ? `[${host}]` : host
   process.stdout.write(`Demo target: http://${shownHost}:${(server.address() as AddressInfo).port}
-  GET  /shop/products   needs no login
-  POST /shop/login      takes a form such as user=ada&password=ada-pass, and returns a token
-  GET  /shop/orders     needs the header Authorization: Bearer TOKEN
-Press Ctrl-C to stop.
+  GET  /shop/products        needs no login
+  POST /shop/login           takes a form such as user=ada&password=ada-pass, and returns a token
+  GET  /shop/orders          needs the header Authorization: Bearer TOKEN
+  GET  /shop/contact         a form with a CSRF token
+  POST /bottleneck/checkout  handles about 100 requests per second; /metrics shows why
+For tasks to try, run stampede init --example. Press Ctrl-C to stop.
 `)
   await signalled
   server.close().closeAllConnections()

@@ -7,6 +7,7 @@ import type { NodeFlags } from '../../config/node-flags.ts'
 import { clusterOf, sourcesOf } from '../../app/cluster-config.ts'
 import { parsePort } from '../input/port.ts'
 import type { RequestLogFlags } from '../../task-files/sources/run-flags.ts'
+import { openBrowser } from '../output/browser.ts'
 import { EXIT } from '../output/exit-codes.ts'
 import type { Entries } from '../../app/single-run/open-app.ts'
 import { startHealth, type HealthFlags } from './health.ts'
@@ -136,17 +137,4 @@ function accessOf({ tlsCert, tlsKey, publicUrl }: ServeFlags): Pick<HttpOptions,
           },
         }),
   }
-}
-
-async function openBrowser(url: string): Promise<void> {
-  const { spawn } = await import('node:child_process')
-  const [command, args] =
-    process.platform === 'darwin'
-      ? (['open', [url]] as const)
-      : process.platform === 'win32'
-        ? (['cmd', ['/c', 'start', '', url]] as const)
-        : (['xdg-open', [url]] as const)
-  spawn(command, args, { stdio: 'ignore', detached: true })
-    .on('error', () => undefined)
-    .unref()
 }

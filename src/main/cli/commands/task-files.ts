@@ -26,49 +26,6 @@ import { flagWarning } from '../input/unused-flags.ts'
 import { words } from '../output/words.ts'
 import { taskYaml } from '../../../shared/task-text/task-yaml.ts'
 
-/** `stampede init`: writes a commented task file. Never overwrites a file. */
-export async function init(file: string): Promise<number> {
-  await writeTaskFile(file, TEMPLATE, 'Choose another name, e.g. stampede init other.yaml')
-  process.stdout.write(`Wrote ${file}. Set the URL in it, then run:\n  stampede run ${quoteForAnyShell(file)}\n`)
-  return 0
-}
-
-const TEMPLATE = `# A Stampede task. Run it:  stampede run task.yaml
-schema: stampede.task/1
-name: my-first-task
-
-load:
-  rate: 100/s            # or 600/h: iterations, held exactly (open model)
-  duration: 30s
-  # ramp: 5s             # rise linearly to the rate at the start
-  # warmup: 5s           # runs first, not counted in the result
-  # arrivals: poisson    # spacing of arrivals; default: uniform
-  # stages:              # instead of rate and duration
-  #   - { duration: 10s, target: 500 }
-  #   - { duration: 1m, target: 500 }    # or users: 50, for virtual users
-  # users: 50            # instead of rate: 50 virtual users (closed model)
-
-request:
-  method: GET
-  url: http://127.0.0.1:8080/
-  headers:
-    accept: application/json
-  # body: '{"user": 1}'
-
-checks:
-  - status == 200
-  # - body contains "ok"
-  # - duration < 500ms
-
-thresholds:              # what makes the run pass; exit code 99 otherwise
-  - p99 < 200ms
-  - errors < 1%
-
-transport:
-  timeout: 10s
-  keepAlive: true
-`
-
 export interface ImportFlags extends FileFlags {
   output?: string
   lang?: string
@@ -150,8 +107,13 @@ function printNotes({ spec, taken, skipped }: Imported, { output, lang }: Import
  * @param otherName the hint of that error, which suggests another file name.
  */
 export async function writeTaskFile(file: string, text: string, otherName: string): Promise<void> {
+  await writeNewFile(file, `${await schemaLine()}${text}`, otherName)
+}
+
+/** The same for any other text. */
+export async function writeNewFile(file: string, text: string, otherName: string): Promise<void> {
   try {
-    await writeFile(file, `${await schemaLine()}${text}`, { flag: 'wx' })
+    await writeFile(file, text, { flag: 'wx' })
   } catch (cause) {
     const taken = (cause as NodeJS.ErrnoException).code === 'EEXIST'
     throw new AppError(

@@ -24,7 +24,7 @@ export const EXIT = {
   terminated: 143,
 } as const
 
-const EXIT_OF_CAUSE: Record<Cause, number> = {
+export const EXIT_OF_CAUSE: Record<Cause, number> = {
   'thresholds-met': EXIT.passed,
   'no-thresholds': EXIT.passed,
   'threshold-failed': EXIT.thresholdFailed,

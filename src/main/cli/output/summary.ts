@@ -22,6 +22,8 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import { headline, overviewIn, overviewRows } from './overview-rows.ts'
 import { scenarioRows } from './scenario-rows.ts'
 import { statusRows } from './status-rows.ts'
+import { OUTCOME_LINKS, topicOf } from '../../../shared/results/manual-links.ts'
+import { endingOf } from '../../../shared/results/verdict/outcome.ts'
 import { leftOut, namedIn, stepTable } from './step-rows.ts'
 import { targetRows } from './target-rows.ts'
 import { columnWidth, fit, fitName, nameWidth, pad, painter, visible } from './terminal.ts'
@@ -80,10 +82,17 @@ export function renderSummary(
       row(index === 0 ? 'generator' : '', text),
     ),
     ...(summary.run.lane === '' ? [] : [row('lane', summary.run.lane)]),
+    ...manualTopics(summary, overview).map((topic, i) => row(i === 0 ? 'manual' : '', `stampede docs ${topic}`)),
     ...targetRows(summary, language, paint),
     '',
   ]
   return `${lines.join('\n')}\n`
+}
+
+/** The sections of the manual that explain the ending and its warnings. */
+function manualTopics(summary: Summary, { notes }: Overview): string[] {
+  const links = [OUTCOME_LINKS[endingOf(summary).outcome], ...notes.map(({ link }) => link)]
+  return [...new Set(links.filter((link) => link !== undefined).map(topicOf))]
 }
 
 /** The numbers of requests, iterations and bytes. */

@@ -68,6 +68,7 @@ const WORDS = {
   betweenChunks: { en: 'between chunks', 'zh-CN': '块间隔' },
   serverTiming: { en: 'server', 'zh-CN': '服务端' },
   slowest: { en: 'slowest', 'zh-CN': '最慢请求' },
+  manual: { en: 'what to do', 'zh-CN': '如何处理' },
   lane: { en: 'engine', 'zh-CN': '引擎' },
   first: { en: 'first', 'zh-CN': '首次' },
   ownDelay: { en: 'own delay included in the response time p99: up to', 'zh-CN': '自身延迟使响应时间 p99 最多增加' },

@@ -18,6 +18,8 @@ export const listText = {
   'first.paste': { en: 'Paste a URL or cURL', 'zh-CN': '粘贴 URL 或 cURL' },
   'first.open': { en: 'Import a file', 'zh-CN': '导入文件' },
   'first.blank': { en: 'Start with an empty task', 'zh-CN': '从空白任务开始' },
+  'first.examples': { en: 'Examples', 'zh-CN': '示例' },
+  'first.guide': { en: 'Read the guide', 'zh-CN': '阅读指南' },
   'first.url': { en: 'Target URL', 'zh-CN': '目标 URL' },
 
   'tasks.filter': { en: 'Filter', 'zh-CN': '筛选' },

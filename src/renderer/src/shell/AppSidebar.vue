@@ -10,6 +10,7 @@ import { useTasks } from '../stores/tasks.ts'
 import AppIcon from '../components/AppIcon.vue'
 import ClusterChip from './ClusterChip.vue'
 import SidebarRun from './SidebarRun.vue'
+import { manualUrl } from '../../../shared/results/manual-links.ts'
 import { shortAchieved } from '../../../shared/results/views/rate-units.ts'
 
 defineEmits<{ shortcuts: [] }>()
@@ -82,6 +83,10 @@ const rateOf = (runId: string): string => shortAchieved(runs.views.get(runId)?.r
       <AppIcon name="settings" />
       {{ t('shell.settings') }}
     </RouterLink>
+    <a class="place" :href="manualUrl()" target="_blank" data-testid="manual">
+      <AppIcon name="info" />
+      {{ t('shell.manual') }}
+    </a>
     <button type="button" class="place" @click="$emit('shortcuts')">
       <span class="question" aria-hidden="true">?</span>
       {{ t('shell.shortcuts') }}

@@ -12,6 +12,7 @@ import { useCluster } from '../stores/cluster.ts'
 import { useRuns } from '../stores/runs.ts'
 import { useSettings } from '../stores/settings.ts'
 import { useTasks } from '../stores/tasks.ts'
+import { manualUrl } from '../../../shared/results/manual-links.ts'
 
 /** One entry of the command palette. */
 export interface PaletteEntry {
@@ -82,6 +83,7 @@ export function usePalette({ newTask, paste, stopAll, shortcuts }: ShellActions)
       t('palette.language'),
       () => void settings.change({ language: text.language.value === 'en' ? 'zh-CN' : 'en' }),
     ),
+    action('manual', t('shell.manual'), () => void window.open(manualUrl(), '_blank', 'noopener')),
     action('shortcuts', t('shell.shortcuts'), shortcuts, '?'),
     ...itemEntries(
       { tasks: tasks.rows, runs: runs.list, nodes: cluster.nodes },

@@ -2,6 +2,7 @@
 import { computed, nextTick, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useRouter } from 'vue-router'
 import { count } from '../../../shared/format.ts'
+import { manualUrl } from '../../../shared/results/manual-links.ts'
 import { demoSpec } from '../../../shared/task/demo-task.ts'
 import { useBridge } from '../stores/bridge.ts'
 import AppButton from '../components/AppButton.vue'
@@ -10,6 +11,7 @@ import OpenFilePicker from '../components/OpenFilePicker.vue'
 import { useAppearance } from '../composables/use-appearance.ts'
 import { keys, useShortcuts } from '../composables/use-keys.ts'
 import { isCommand, usePaste } from '../composables/use-paste.ts'
+import { useExamples } from '../composables/use-examples.ts'
 import { useStart } from '../composables/use-start.ts'
 import { useText } from '../locales/use-text.ts'
 import { useNotices } from '../stores/notices.ts'
@@ -29,6 +31,10 @@ const settings = useSettings()
 const { language, languages, theme, themes } = useAppearance()
 /** The language in use. `system` is not offered. */
 const shownLanguage = computed({ get: () => settings.language, set: (chosen) => (language.value = chosen) })
+const examples = useExamples()
+const guide = computed(() =>
+  manualUrl({ page: settings.language === 'zh-CN' ? 'guide/first-test.zh-CN' : 'guide/app', anchor: '' }),
+)
 const picker = useTemplateRef<{ open: () => void }>('picker')
 const button = useTemplateRef<{ $el: HTMLElement }>('button')
 const demoUrl = ref('')
@@ -138,6 +144,19 @@ useShortcuts({ 'mod+Enter': () => void run() })
         </button>
       </footer>
     </section>
+    <section class="examples" :aria-label="t('first.examples')">
+      <header>
+        <h2>{{ t('first.examples') }}</h2>
+        <a class="link" :href="guide" target="_blank">{{ t('first.guide') }}</a>
+      </header>
+      <ul>
+        <li v-for="example in examples" :key="example.name">
+          <button type="button" class="link" :data-testid="`example-${example.name}`" @click="example.run">
+            {{ example.label }}
+          </button>
+        </li>
+      </ul>
+    </section>
   </div>
 </template>
 
@@ -145,9 +164,11 @@ useShortcuts({ 'mod+Enter': () => void run() })
 .first {
   display: flex;
   flex: 1;
+  flex-direction: column;
+  gap: 16px;
   align-items: center;
   justify-content: center;
-  padding: 24px 0 12vh;
+  padding: 24px 0 6vh;
 }
 section {
   width: min(720px, 100%);
@@ -212,6 +233,23 @@ footer {
 kbd {
   font: 500 11px/16px var(--font);
   color: var(--text-3);
+}
+.examples {
+  padding: 16px 24px 12px;
+  box-shadow: none;
+}
+.examples header {
+  margin-bottom: 6px;
+}
+h2 {
+  font-size: 14px;
+}
+ul {
+  columns: 2;
+}
+li button {
+  min-height: 26px;
+  text-align: left;
 }
 .appearance {
   display: flex;

@@ -2,6 +2,8 @@
 import { computed, ref, useTemplateRef } from 'vue'
 import { useRouter } from 'vue-router'
 import type { Task } from '../../../shared/task/task.ts'
+import ActionMenu from '../components/ActionMenu.vue'
+import { useExamples } from '../composables/use-examples.ts'
 import AppButton from '../components/AppButton.vue'
 import EmptyState from '../components/EmptyState.vue'
 import OpenFilePicker from '../components/OpenFilePicker.vue'
@@ -36,6 +38,7 @@ const router = useRouter()
 const { t } = useText()
 const { fromClipboard } = usePaste()
 const filter = ref('')
+const examples = useExamples()
 const picker = useTemplateRef<{ open: () => void }>('picker')
 const search = useTemplateRef<{ focus: () => void }>('search')
 
@@ -104,6 +107,7 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
       </template>
       <template v-else>
         <SearchField ref="search" v-model="filter" :label="t('tasks.filter')" :keys="keys('F')" />
+        <ActionMenu opener="text" :label="t('first.examples')" :items="() => examples" />
         <AppButton v-if="tasks.project.canChoose" data-testid="open-folder" @click="project.open">{{
           t('folder.open')
         }}</AppButton>

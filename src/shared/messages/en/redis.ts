@@ -14,7 +14,8 @@ export const redis = {
   'redis.no-password': 'Redis at {label} needs a password.',
   'redis.no-password.cure': 'Set it in the environment or in a file, or write it into the address.',
   'redis.no-permission': 'Redis at {label} does not let this user access the commands or keys that the cluster needs.',
-  'redis.no-permission.cure': 'Give the ACL user the commands and keys that docs/cluster.md lists.',
+  'redis.no-permission.cure':
+    'Give the ACL user the commands and keys that the manual lists: stampede docs redis/access-to-redis',
   'redis.replica': 'Redis at {label} is a read-only replica.',
   'redis.replica.cure': 'Give the address of the primary, or redis+sentinel://host/name to find it.',
   'redis.expired': 'Redis at {label} has a TLS certificate that has expired.',

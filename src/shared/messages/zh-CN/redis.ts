@@ -12,7 +12,7 @@ export const redis: Record<keyof typeof english, string> = {
   'redis.no-password': '{label} 的 Redis 需要密码。',
   'redis.no-password.cure': '请通过环境变量、文件或设置提供密码。',
   'redis.no-permission': '{label} 的 Redis 不允许该用户执行集群所需的操作。',
-  'redis.no-permission.cure': '请为该 ACL 用户授予 docs/cluster.md 中列出的命令与键权限。',
+  'redis.no-permission.cure': '请为该 ACL 用户授予手册中列出的命令与键权限：stampede docs redis/access-to-redis',
   'redis.replica': '{label} 的 Redis 是只读副本。',
   'redis.replica.cure': '请填写主库地址，或用 redis+sentinel://host/name 自动查找。',
   'redis.expired': '{label} 的 Redis 的 TLS 证书已过期。',

@@ -1,4 +1,12 @@
-import { CAUSES, OUTCOME_MARKS, type Cause, type Ending, type Outcome, type Remark } from '../ending.ts'
+import {
+  CAUSES,
+  OUTCOME_MARKS,
+  type Cause,
+  type Ending,
+  type Outcome,
+  type Remark,
+  type WarningKind,
+} from '../ending.ts'
 import type { Run, RunView } from '../run.ts'
 import type { Summary } from '../summary.ts'
 import { causeInSentence, olderEnding } from './older-endings.ts'
@@ -32,7 +40,7 @@ export function causeOfView({ cause, sentence }: Pick<RunView, 'cause' | 'senten
 }
 
 /** The lines below the headline: first the warnings, then the remarks. */
-export function notesOf({ ending }: Pick<EndedRun, 'ending'>): (Remark & { isWarning: boolean })[] {
+export function notesOf({ ending }: Pick<EndedRun, 'ending'>): (Remark & { isWarning: boolean; kind?: WarningKind })[] {
   return [
     ...(ending?.warnings ?? []).map((note) => ({ ...note, isWarning: true })),
     ...(ending?.remarks ?? []).map((note) => ({ ...note, isWarning: false })),

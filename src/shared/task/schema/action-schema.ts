@@ -23,8 +23,15 @@ export const ACTION_FIELDS: Record<'pause' | 'set' | 'count', Record<string, obj
     by: whole('The increment. Default 1.'),
     to: whole('After this number, the counter begins again.'),
     digits: whole('Shorter numbers get leading zeros.'),
-    shared: { type: 'boolean', description: 'All users count together.' },
-    rowOf: { type: 'string', description: 'The number selects the row of this data.' },
+    shared: {
+      type: 'boolean',
+      description:
+        'All users of the scenario count together. If iterations reach it unequally often, several threads or machines leave gaps.',
+    },
+    rowOf: {
+      type: 'string',
+      description: 'The number selects the row of this sequential data, so each user can read a whole file.',
+    },
   },
 }
 

@@ -64,17 +64,24 @@ const FIELDS: Record<AuthSpec['type'], Record<string, FieldRule>> = {
   },
 }
 
-const text = { type: 'string' } as const
+const MEANINGS: Record<AuthSpec['type'], string> = {
+  basic: 'HTTP Basic authentication.',
+  bearer: 'A token in the header Authorization.',
+  'api-key': 'A key in a header or in the URL.',
+  oauth2: 'OAuth 2.0 with client credentials.',
+}
+
+const text = (description: string): object => ({ type: 'string', description })
 const variant = (type: AuthSpec['type'], properties: Record<string, object>, required: string[]): object => ({
   type: 'object',
-  properties: { type: { const: type }, ...properties },
+  properties: { type: { const: type, description: MEANINGS[type] }, ...properties },
   required: ['type', ...required],
   additionalProperties: false,
 })
 
 export const BASIC_AND_BEARER: object[] = [
-  variant('basic', { username: text, password: text }, ['username']),
-  variant('bearer', { token: text }, ['token']),
+  variant('basic', { username: text('Name of the user.'), password: text('Password of the user.') }, ['username']),
+  variant('bearer', { token: text('The token, without the word Bearer.') }, ['token']),
 ]
 
 export const authField = field(readAuth, {
@@ -82,16 +89,24 @@ export const authField = field(readAuth, {
   oneOf: [
     { const: 'none', description: 'In a scenario or step: do not use the authentication of the task.' },
     ...BASIC_AND_BEARER,
-    variant('api-key', { name: text, in: { enum: ['header', 'query'] }, value: text }, ['name', 'value']),
+    variant(
+      'api-key',
+      {
+        name: text('Name of the header or parameter.'),
+        in: { enum: ['header', 'query'], description: 'Where the key is sent. Default: header.' },
+        value: text('The key.'),
+      },
+      ['name', 'value'],
+    ),
     variant(
       'oauth2',
       {
-        tokenUrl: text,
-        clientId: text,
-        clientSecret: text,
-        scope: text,
-        audience: text,
-        credentialsIn: { enum: ['header', 'body'] },
+        tokenUrl: text('Address that issues tokens.'),
+        clientId: text('Id of the client.'),
+        clientSecret: text('Secret of the client.'),
+        scope: text('Scopes to ask for, separated by spaces.'),
+        audience: text('The API that the token is for.'),
+        credentialsIn: { enum: ['header', 'body'], description: 'Where id and secret are sent. Default: header.' },
       },
       ['tokenUrl', 'clientId', 'clientSecret'],
     ),

@@ -26,9 +26,12 @@ const PART_KEYS = ['name', 'value', 'base64', 'file', 'upload', 'filename', 'con
 const TOO_LARGE = msg('body.sendSmaller')
 
 export const uploadObject = z.strictObject({
-  path: z.string().min(1).max(4096),
-  bytes: z.int().min(1),
-  hash: z.string().regex(/^[0-9a-f]{64}$/),
+  path: z.string().min(1).max(4096).meta({ description: 'Path of a large file, the same on each machine.' }),
+  bytes: z.int().min(1).meta({ description: 'Its size.' }),
+  hash: z
+    .string()
+    .regex(/^[0-9a-f]{64}$/)
+    .meta({ description: 'Its hash, with which workers check their copy.' }),
 })
 const UPLOAD_META = {
   type: 'object',
@@ -38,16 +41,16 @@ const UPLOAD_META = {
 const partSchema = {
   type: 'object',
   properties: {
-    name: { type: 'string' },
-    value: { type: 'string' },
+    name: { type: 'string', description: 'Name of the form field.' },
+    value: { type: 'string', description: 'Text of the field.' },
     file: {
       type: 'string',
       description: 'In a task file: path of the file to send. It can contain columns of a data file.',
     },
-    base64: { type: 'string', contentEncoding: 'base64' },
+    base64: { type: 'string', contentEncoding: 'base64', description: 'Instead of file: its content.' },
     upload: UPLOAD_META,
-    filename: { type: 'string' },
-    contentType: { type: 'string' },
+    filename: { type: 'string', description: 'The file name that is sent. Default: that of the file.' },
+    contentType: { type: 'string', description: 'Content-Type of this part.' },
   },
   required: ['name'],
   additionalProperties: false,

@@ -22,7 +22,7 @@ export const checkList = expressions(
   readCheck,
   MAX_CHECKS,
   { type: 'string', pattern: CHECK },
-  'What a single answer must be like to count as good. Without one on the status, status < 400 holds.',
+  'Conditions for each response. Those of a step add to those of the task. Without one on the status, status < 400 applies.',
   [
     'status == 200',
     'status in 200-299,304',

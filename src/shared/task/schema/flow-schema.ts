@@ -49,7 +49,7 @@ const FIELD_SCHEMAS = {
     maximum: MAX_LOOP_LIMIT,
     description: `The iteration fails if the loop needs more repetitions. Default ${DEFAULT_LOOP_LIMIT}.`,
   },
-  condition: { type: 'string', description: 'For example: step.state == "done"' },
+  condition: { type: 'string', description: 'The condition of the loop, for example step.state == "done"' },
   nextRow: {
     type: ['array', 'string'],
     items: { type: 'string' },
@@ -251,7 +251,7 @@ function readChoice(choice: unknown, path: Path, refuse: Refuse): FlowChoice | u
 function partSchema(levels: number): Record<string, unknown> {
   const name = { type: 'string', description: 'Name of a step.' }
   if (levels === 0) return { type: ['string', 'object'] }
-  const parts = { type: 'array', items: partSchema(levels - 1) }
+  const parts = { type: 'array', items: partSchema(levels - 1), description: 'The steps and blocks to execute.' }
   const { weight, limit, condition, nextRow } = FIELD_SCHEMAS
   const disabled = { type: 'boolean', description: 'Keep the block in the task, but do not execute it.' }
   const block: typeof objectSchema = (description, required, properties) =>
@@ -288,22 +288,27 @@ function partSchema(levels: number): Record<string, unknown> {
         do: parts,
       }),
       block('Executes its parts if an extracted value fulfils the condition.', ['if', 'do'], {
-        if: { type: 'string', description: 'For example: step.role == "admin"' },
+        if: { type: 'string', description: 'The condition, for example step.role == "admin"' },
         do: parts,
-        else: parts,
+        else: { ...parts, description: 'Executed instead of do if the condition is not met.' },
       }),
       block('Executes its parts once, and measures them as one, without pauses.', ['transaction', 'do'], {
         transaction: { type: 'string', maxLength: 100, description: 'Its name in the results.' },
         do: parts,
       }),
       block('Sends the requests of several steps at once, and continues when all are done.', ['parallel'], {
-        parallel: { type: 'array', minItems: 1, items: name },
+        parallel: { type: 'array', minItems: 1, items: name, description: 'Steps that are sent at once.' },
       }),
       block('Waits.', ['pause'], ACTION_FIELDS.pause),
       block('Sets a value of the virtual user.', ['set', 'value'], ACTION_FIELDS.set),
       block('Sets a value to its next number.', ['count'], ACTION_FIELDS.count),
       block('Executes one of several lists, chosen by weight.', ['choose'], {
-        choose: { type: 'array', minItems: 1, items: objectSchema('One choice.', ['do'], { weight, do: parts }) },
+        choose: {
+          type: 'array',
+          minItems: 1,
+          items: objectSchema('One choice.', ['do'], { weight, do: parts }),
+          description: 'One of these is executed, chosen at random by weight.',
+        },
       }),
     ],
   }

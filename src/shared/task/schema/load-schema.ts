@@ -54,7 +54,7 @@ const stage = z.preprocess(withoutShortForm, stageObject)
 export const loadShape = {
   rate: field(
     (value, refuse) => readRate(value, refuse),
-    rateMeta('Iterations of all nodes together (open model): per second, or with /m or /h.', MIN_RATE),
+    rateMeta('Iterations of all nodes together (open model): per second, or with /m or /h; at least 1/h.', MIN_RATE),
   ).optional(),
   shownPer: z
     .enum(['m', 'h'])

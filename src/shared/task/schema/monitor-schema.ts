@@ -59,7 +59,7 @@ const seriesObject = z.strictObject({
 const monitorObject = z.strictObject({
   name: field(readName(MONITOR_NAME, msg('monitors.nameInvalid'), 'db'), {
     type: 'string',
-    description: 'Name in charts, thresholds and environments. Default: host and port.',
+    description: 'Name in charts, thresholds and environments: letters, digits and _ . : -. Default: host and port.',
   }).optional(),
   url: field(readUrl, MONITOR_URL_META),
   type: z
@@ -111,7 +111,8 @@ const tracingObject = z
       minimum: 0,
       maximum: 1,
       pattern: '%$',
-      description: 'Share of the requests that are marked as sampled. Default: 1.',
+      description:
+        'Share of the requests that are marked as sampled. Default: 1. With less, each step also keeps its five slowest sampled requests.',
       examples: [0.1, '10%'],
     }).optional(),
     link: field(readLink, {

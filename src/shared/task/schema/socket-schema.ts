@@ -34,7 +34,10 @@ export const socketIoObject = z.strictObject({
     examples: [['say', { text: 'hello' }]],
   }).optional(),
   ack: z.boolean().meta({ description: 'Wait for the acknowledgement of the emitted event.' }).optional(),
-  on: field(readLine('on', 1000), { type: 'string', description: 'Wait for an event with this name.' }).optional(),
+  on: field(readLine('on', 1000), {
+    type: 'string',
+    description: 'Wait for an event with this name, whose arguments match expect if that is set.',
+  }).optional(),
 })
 
 export const socketShape = {

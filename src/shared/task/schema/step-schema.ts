@@ -40,7 +40,10 @@ export const embeddedObject = z.strictObject({
     .optional(),
   cache: z
     .enum(['iteration', 'user'])
-    .meta({ description: 'How long files are cached, as in browsers. By default, each page loads all of its files.' })
+    .meta({
+      description:
+        'Who keeps loaded files until they expire, as a browser does. By default, each page loads all of its files.',
+    })
     .optional(),
   revalidate: z
     .literal(true)
@@ -67,7 +70,7 @@ export const stepObject = z.strictObject({
     type: 'string',
     description: 'Name of the step, unique in the task.',
   }).optional(),
-  request: requestObject,
+  request: requestObject.meta({ description: 'What the step sends, over HTTP or a WebSocket.' }),
   extract: field(readExtract, {
     type: 'object',
     additionalProperties: { type: 'string' },
@@ -79,7 +82,8 @@ export const stepObject = z.strictObject({
   thinkTime: field(readThinkTime, {
     type: ['string', 'number'],
     minimum: 0,
-    description: 'Pause before the next step.',
+    description:
+      'Pause before the next step; a range gives a random one. With a rate, a pause after the last step is skipped.',
     examples: ['500ms', '1s-3s'],
   }).optional(),
   weight: field(readWeight, {
@@ -87,7 +91,13 @@ export const stepObject = z.strictObject({
     exclusiveMinimum: 0,
     description: 'With stepOrder: weighted, how often this step is chosen compared with the others. Default: 1.',
   }).optional(),
-  onFailure: z.enum(['stop', 'continue', 'fail-at-end', 'stop-if-missing']).optional(),
+  onFailure: z
+    .enum(['stop', 'continue', 'fail-at-end', 'stop-if-missing'])
+    .meta({
+      description:
+        'What happens if the step fails. stop (the default): the iteration fails and ends. fail-at-end: it goes on, but counts as failed. stop-if-missing: the same, but it ends if the response or a value to extract is missing. continue: it goes on, and only the step counts as failed.',
+    })
+    .optional(),
   once: z
     .enum(['user', 'leave', 'setup', 'teardown'])
     .meta({

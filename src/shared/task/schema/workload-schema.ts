@@ -15,7 +15,7 @@ import { transportObject } from './transport-schema.ts'
 /** The fields of a task that each of its scenarios can have too. */
 export const workloadShape = {
   load: loadObject.optional(),
-  request: requestObject.optional(),
+  request: requestObject.meta({ description: 'The request that each iteration sends.' }).optional(),
   steps: stepList
     .meta({ description: 'Instead of request: several requests, which each iteration sends one after the other.' })
     .optional(),

@@ -7,7 +7,7 @@ export interface Fault {
   losesData?: boolean
   /**
    * Redis sees the connection of a living node close. The node can overlap with its replacement for up to 7 s ("What is
-   * not guaranteed" in docs/cluster.md).
+   * not guaranteed" in docs/reference/cluster.md).
    */
   mayOverlap?: boolean
   inject(world: World, random: () => number): Promise<void>

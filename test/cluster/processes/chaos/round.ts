@@ -10,7 +10,7 @@ const RUN_SECONDS = 60
 const FAULT_EVERY_MS = 5000
 /** After a loss of data, only harmless faults follow for this time. */
 const GENTLE_MS = 12_000
-/** A living node whose connection was closed can overlap with its replacement for up to 7 s (docs/cluster.md). */
+/** A living node whose connection was closed can overlap with its replacement for up to 7 s (docs/reference/cluster.md). */
 const OVERLAP_S = 7
 
 /** Executes one run with a random fault every five seconds, waits for recovery and returns the violations. */

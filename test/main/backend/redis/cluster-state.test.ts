@@ -8,7 +8,7 @@ import { documentedUser } from '../../../support/documented-user.ts'
 import { startRedis, type RedisServer } from '../../../support/redis.ts'
 
 let server: RedisServer
-/** Uses the permissions that docs/cluster.md recommends: all tests must pass with them. */
+/** Uses the permissions that docs/reference/redis.md recommends: all tests must pass with them. */
 let link: RedisLink
 /** A separate connection that the tests use to change the data in Redis. */
 let admin: RedisLink

@@ -31,7 +31,7 @@ const granted = documentedRules()
   .filter((rule) => rule.startsWith('+'))
   .map((rule) => rule.slice(1))
 
-describe('the ACL user in docs/cluster.md', () => {
+describe('the ACL user in docs/reference/redis.md', () => {
   let server: RedisServer
   let admin: RedisLink
   beforeAll(async () => {

@@ -12,7 +12,7 @@ import { startFaultProxy } from '../../../support/fault-proxy.ts'
 import { startRedis, type RedisServer } from '../../../support/redis.ts'
 
 let server: RedisServer
-/** Uses the permissions that docs/cluster.md recommends: all tests must pass with them. */
+/** Uses the permissions that docs/reference/redis.md recommends: all tests must pass with them. */
 let link: RedisLink
 let admin: RedisLink
 beforeAll(async () => {

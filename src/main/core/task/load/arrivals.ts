@@ -73,7 +73,7 @@ interface Segment {
 }
 
 /**
- * A Poisson process with an exact total: M uniform random points in (0, M), in order (docs/adr/0003).
+ * A Poisson process with an exact total: M uniform random points in (0, M), in order (docs/internals/adr/0003).
  *
  * The points are generated in blocks. A binomial draw decides how many of the remaining points fall into a block. Each
  * point then follows from the one before: x + (end − x)·(1 − (1 − U)^(1/left)). So skipping a block costs only one

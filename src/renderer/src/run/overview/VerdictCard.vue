@@ -4,6 +4,8 @@ import type { RunView } from '../../../../shared/results/run.ts'
 import type { Goal, Overview } from '../../../../shared/overview/overview.ts'
 import AppIcon, { type IconName } from '../../components/AppIcon.vue'
 import { useText } from '../../locales/use-text.ts'
+import ManualLink from '../../components/ManualLink.vue'
+import { linkOfWarning, OUTCOME_LINKS } from '../../../../shared/results/manual-links.ts'
 
 /** The verdict in one sentence, the goals, and the first warning. More goals and warnings open on request. */
 const props = defineProps<{ view: RunView; overview: Overview; label: string }>()
@@ -37,8 +39,9 @@ const notes = computed(() => {
   const { endedAt, preparation } = props.view.run
   if (endedAt !== null) return props.overview.notes
   const early = (preparation?.warnings ?? []).filter(({ changesResult }) => changesResult)
-  return early.map((warning) => ({ text: fieldText(warning, 'text'), isWarning: true }))
+  return early.map((warning) => ({ text: fieldText(warning, 'text'), isWarning: true, link: linkOfWarning('task') }))
 })
+const advice = computed(() => props.view.run.ending && OUTCOME_LINKS[props.view.run.ending.outcome])
 /** While all is well, the sentence follows the load of a ramp, which a screen reader should not announce every second. */
 const isQuiet = computed(() => props.view.run.status === 'running' && ['ok', 'plain'].includes(props.overview.tone))
 const hasNoGoals = computed(
@@ -49,7 +52,9 @@ const hasNoGoals = computed(
 <template>
   <section class="verdict" :class="overview.tone" :aria-label="label" data-testid="verdict">
     <AppIcon :name="ICONS[overview.tone]" :size="20" class="icon" />
-    <p class="sentence" :aria-live="isQuiet ? 'off' : 'polite'">{{ sentences([overview.verdict, waiting]) }}</p>
+    <p class="sentence" :aria-live="isQuiet ? 'off' : 'polite'">
+      {{ sentences([overview.verdict, waiting]) }}<ManualLink v-if="advice" :to="advice" />
+    </p>
     <div v-if="view.run.status !== 'failed' || goals.length > 0" class="goals">
       <ul v-if="goals.length > 0" :aria-label="t('result.goals')" data-testid="goals">
         <li v-for="goal in goals" :key="goal.key" :class="goal.state" :title="goal.since || undefined">
@@ -76,7 +81,7 @@ const hasNoGoals = computed(
       <ul :aria-label="t('run.warnings')" data-testid="warnings">
         <li v-for="note in showsNotes ? notes : notes.slice(0, 1)" :key="note.text">
           <i :class="{ warning: note.isWarning }" aria-hidden="true">{{ note.isWarning ? '▲' : '·' }}</i>
-          {{ note.text }}
+          <span>{{ note.text }}<ManualLink v-if="note.link" :to="note.link" /></span>
         </li>
       </ul>
       <button

@@ -1,0 +1,60 @@
+import { createHash } from 'node:crypto'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { defineConfig, type DefaultTheme } from 'vitepress'
+import { anchorOf } from '../../src/main/cli/input/manual-topic.ts'
+
+/** The settings of VitePress. `scripts/manual/build.ts` runs it. */
+export default defineConfig({
+  title: 'Stampede',
+  description: 'The manual of Stampede',
+  // The desktop app opens the pages as files.
+  base: './',
+  markdown: {
+    anchor: { slugify: anchorOf },
+    attrs: false,
+    config(markdown) {
+      markdown.set({ linkify: false })
+      // Double braces are variables of tasks here, not expressions of Vue.
+      for (const name of ['text', 'code_inline']) {
+        const render = markdown.renderer.rules[name]!
+        markdown.renderer.rules[name] = (...args) => render(...args).replaceAll('{{', '&#123;&#123;')
+      }
+    },
+  },
+  vite: { logLevel: 'warn', build: { chunkSizeWarningLimit: 2000, license: { fileName: 'licenses.txt' } } },
+  themeConfig: {
+    sidebar: sidebar(),
+    outline: [2, 3],
+    search: {
+      provider: 'local',
+      options: {
+        detailedView: true,
+        // Function options would reach the browser as text to evaluate, which the Content Security Policy forbids.
+        miniSearch: { searchOptions: { combineWith: 'AND', fuzzy: 0.1 } },
+      },
+    },
+  },
+  // The policy forbids inline scripts too.
+  transformHtml: (html, _file, { page, siteConfig }) =>
+    html.replace(/<script(?: id="[^"]*")?>([^]*?)<\/script>/g, (_, script: string) => {
+      const path = `assets/${createHash('sha256').update(script).digest('hex').slice(0, 8)}.js`
+      writeFileSync(join(siteConfig.outDir, path), script)
+      return `<script src="${'../'.repeat(page.split('/').length - 1)}${path}"></script>`
+    }),
+})
+
+/** The lists of pages in the index. */
+function sidebar(): DefaultTheme.SidebarItem[] {
+  return readFileSync(new URL('../index.md', import.meta.url), 'utf8')
+    .split(/^#+ /m)
+    .map((section) => ({
+      text: /.*/.exec(section)![0],
+      collapsed: !section.startsWith('Guide'),
+      items: [...section.matchAll(/^(?:-|\d+\.) \[(.+?)\]\((.+?)\.md\)/gm)].map(([, text, page]) => ({
+        text: text!,
+        link: `/${page}`,
+      })),
+    }))
+    .filter(({ items }) => items.length > 0)
+}

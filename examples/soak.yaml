@@ -1,0 +1,22 @@
+# Soak test: the usual load for an hour. The monitor shows whether memory or open files keep growing.
+# For a first look, add --duration 1m.
+schema: stampede.task/1
+name: soak
+load: { users: 20, ramp: 10s, duration: 1h }
+relogin: { status: 401 } # logins expire in long runs
+steps:
+  - name: login
+    once: user
+    request:
+      method: POST
+      url: http://127.0.0.1:7411/shop/login
+      form: { user: 'user{{seq}}', password: 'user{{seq}}-pass' }
+    extract: { token: $.token }
+  - name: orders
+    request:
+      url: http://127.0.0.1:7411/shop/orders
+      headers: { authorization: 'Bearer {{step.token}}' }
+    thinkTime: 1s-3s
+thresholds: ['p95 < 500ms', 'errors < 1%']
+monitors:
+  - { name: shop, url: http://127.0.0.1:7411/metrics }

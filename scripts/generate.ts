@@ -1,0 +1,12 @@
+// `npm run generate`: writes the files that follow from the code: the JSON Schema of task files, and pages of the reference.
+import { writeFileSync } from 'node:fs'
+import { taskFileSchema } from '../src/main/core/task/schema/task-file-schema.ts'
+import { generatedPages } from './manual/reference.ts'
+
+function write(path: string, text: string): void {
+  writeFileSync(new URL(`../${path}`, import.meta.url), text)
+  process.stdout.write(`Wrote ${path}.\n`)
+}
+
+write('resources/task.schema.json', `${JSON.stringify(taskFileSchema(), null, 2)}\n`)
+for (const { path, text } of generatedPages()) write(`docs/${path}`, text)

@@ -1,0 +1,93 @@
+import type { Command, Option } from 'commander'
+import type { Entries } from '../../src/main/app/single-run/open-app.ts'
+import { FLAG_GROUPS } from '../../src/main/cli/input/run-flag-groups.ts'
+import { buildProgram } from '../../src/main/cli/program.ts'
+import { SETTING_NAMES } from '../../src/main/config/sources.ts'
+import { code, described, table } from './markdown.ts'
+
+/** The commands with their flags and variables, from the parser of the command line. */
+export function commandsPage(): string[] {
+  const commands = buildProgram({} as Entries, () => undefined).commands.flatMap((command) =>
+    command.commands.length === 0 ? [command] : command.commands,
+  )
+  const run = commands.find((command) => command.name() === 'run')!
+  return [
+    '# Commands and flags',
+    '[The command line](command-line.md) explains how flags, variables and files combine.',
+    table(
+      ['command', 'does'],
+      commands.map((command) => {
+        const name = nameOf(command)
+        return [`[${code(name)}](#${name.replace(' ', '-')})`, described(name, command.description())]
+      }),
+    ),
+    ...commands.flatMap((command) => [
+      ...usageOf(command),
+      ...(command === run ? groupedFlags(run) : flagsBeside(run, command)),
+    ]),
+    '## Settings of a machine',
+    'They can stand in the [configuration file](command-line.md#environment-variables-and-configuration-file).',
+    table(
+      ['setting', 'variable', 'see'],
+      Object.entries(SETTING_NAMES).map(([key, { env, flag }]) => [
+        code(key),
+        code(env),
+        flag === '--redis' && key !== 'redis' ? '[Redis](redis.md#passwords-and-certificates)' : code(flag),
+      ]),
+    ),
+  ]
+}
+
+function nameOf(command: Command): string {
+  return command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name()
+}
+
+function usageOf(command: Command): string[] {
+  const name = nameOf(command)
+  const explained = command.registeredArguments.filter(({ description }) => description !== '')
+  return [
+    `## ${name}`,
+    `\`\`\`text\nstampede ${name} ${command.usage()}\n\`\`\``,
+    ...explained.map((argument) => `${code(argument.name())}: ${described(name, argument.description)}`),
+  ]
+}
+
+const shownFlags = (command: Command): Option[] => command.options.filter(({ hidden }) => !hidden)
+
+function groupedFlags(command: Command): string[] {
+  return [...Map.groupBy(shownFlags(command), ({ helpGroupHeading = 'Options:' }) => helpGroupHeading)].flatMap(
+    ([heading, options]) => [`### ${heading.slice(0, -1)}`, flagTable(options)],
+  )
+}
+
+/** Flags that mean the same as those of `run` are only named. */
+function flagsBeside(run: Command, command: Command): string[] {
+  const hasSame = (other: Command, option: Option): boolean =>
+    shownFlags(other).some(({ flags, description }) => flags === option.flags && description === option.description)
+  const { own = [], same = [] } = Object.groupBy(shownFlags(command), (option) =>
+    hasSame(run, option) ? 'same' : 'own',
+  )
+  const lacking = shownFlags(run).filter(({ long }) => !shownFlags(command).some((option) => option.long === long))
+  const names = (options: Option[]): string => options.map(({ long }) => code(long)).join(', ')
+  const shared =
+    same.length > lacking.length
+      ? `Also the flags of [\`run\`](#run), except ${names(lacking)}.`
+      : `As for [\`run\`](#run): ${names(same)}.`
+  return [...(own.length > 0 ? [flagTable(own)] : []), ...(same.length > 0 ? [shared] : [])]
+}
+
+function flagTable(options: readonly Option[]): string {
+  const rows = Object.values(FLAG_GROUPS).flat()
+  return table(
+    ['flag, variable', 'meaning'],
+    options.map((option) => {
+      const aliases = rows.find(({ flags, text }) => flags === option.flags && text === option.description)?.aliases
+      const meaning = [
+        described(option.flags, option.description),
+        typeof option.defaultValue === 'string' ? ` (default: ${option.defaultValue})` : '',
+        aliases === undefined ? '' : `. Also ${aliases.map((alias) => code(alias.replace(/ <.*/, ''))).join(', ')}`,
+      ]
+      return [[option.flags, option.envVar].filter(Boolean).map(code).join('<br>'), meaning.join('')]
+    }),
+  )
+}

@@ -1,0 +1,54 @@
+import { readFileSync } from 'node:fs'
+import { EXPORTERS } from '../../src/main/monitor/exporters/table.ts'
+import { EXAMPLES } from '../../src/shared/examples.ts'
+import { commandsPage } from './commands.ts'
+import { endingsPage } from './endings.ts'
+import { httpApiPage } from './http-api.ts'
+import { code, plain, table } from './markdown.ts'
+import { taskFieldsPage } from './task-fields.ts'
+import { warningsPage } from './warnings.ts'
+
+const PAGES: Record<string, () => string[]> = {
+  commands: commandsPage,
+  'task-fields': taskFieldsPage,
+  endings: endingsPage,
+  warnings: warningsPage,
+  'http-api': httpApiPage,
+  signals: signalsPage,
+  examples: examplesPage,
+}
+
+const GENERATED_MARK = '<!-- Written by npm run generate. Change the source instead of this page. -->'
+
+/** The pages of the manual that are generated from the code, with their paths below `docs/`. */
+export function generatedPages(): { path: string; text: string }[] {
+  return Object.entries(PAGES).map(([name, blocks]) => ({
+    path: `reference/${name}.md`,
+    text: `${[GENERATED_MARK, ...blocks()].join('\n\n')}\n`,
+  }))
+}
+
+function signalsPage(): string[] {
+  const rows = [...Map.groupBy(EXPORTERS, ({ name }) => name)].map(([name, exporters]) => [
+    plain(name),
+    [...new Set(exporters.flatMap(({ signals }) => Object.keys(signals)))].map(code).join(', '),
+    plain([...new Set(exporters.map(({ source }) => source))].join('; ')),
+  ])
+  return [
+    '# Signals',
+    'What [monitors](monitors.md#what-is-recognized) recognize without any settings.',
+    table(['source', 'signals', 'checked against'], rows),
+  ]
+}
+
+function examplesPage(): string[] {
+  return [
+    '# Examples',
+    'All run against `stampede demo-server`. The app offers them on its first screen and under *Tasks*.',
+    ...EXAMPLES.flatMap(({ name, files: [file] }) => [
+      `## ${name}`,
+      code(`stampede init --example ${name}`),
+      `\`\`\`${file.split('.')[1]}\n${readFileSync(new URL(`../../examples/${file}`, import.meta.url), 'utf8')}\`\`\``,
+    ]),
+  ]
+}

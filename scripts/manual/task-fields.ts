@@ -1,0 +1,71 @@
+import { taskFileSchema } from '../../src/main/core/task/schema/task-file-schema.ts'
+import { code, described, table } from './markdown.ts'
+
+export interface Schema {
+  description?: string
+  examples?: unknown[]
+  enum?: unknown[]
+  const?: unknown
+  required?: string[]
+  properties?: Record<string, Schema>
+  items?: Schema
+  additionalProperties?: Schema | boolean
+  anyOf?: Schema[]
+  oneOf?: Schema[]
+}
+
+type Field = [name: string, schema: Schema]
+
+/** Longer examples would make the tables too wide. */
+const LONGEST_EXAMPLE = 40
+
+/** The fields of a task file, from its JSON Schema. Throws if one has no description. */
+export function taskFieldsPage(task: Schema = taskFileSchema()): string[] {
+  const page = ['# Task fields', 'All fields of a [task file](tasks.md). A duration without a unit is in seconds.']
+  /** Objects that occur in several places, such as `request`, get one section: that of their shortest path. */
+  const paths = new Map<string, string>()
+  const waiting: Field[] = [['', task]]
+  const sectionFor = (path: string, schema: Schema): string => {
+    const key = fieldsOf(schema).map(keyOf).join()
+    if (!paths.has(key)) waiting.push([path, schema])
+    paths.set(key, paths.get(key) ?? path)
+    return paths.get(key)!.replaceAll('.', '').toLowerCase()
+  }
+  for (const [path, schema] of waiting) {
+    const inherited = new Set(
+      fieldsOf({ scenarios: task, 'scenarios.load': task.properties?.['load'] }[path] ?? {}).map(keyOf),
+    )
+    const rows = fieldsOf(schema).flatMap(([name, field]) => {
+      const inner = path === '' ? name : `${path}.${name}`
+      const label = fieldsOf(field).length === 0 ? code(name) : `[${code(name)}](#${sectionFor(inner, field)})`
+      return inherited.has(keyOf([name, field])) && name !== 'load' ? [] : [[label, meaningOf(inner, field)]]
+    })
+    const same = fieldsOf(schema).filter((field) => inherited.has(keyOf(field)))
+    page.push(`## ${path || 'Top level'}`, table(['field', 'meaning'], rows))
+    if (same.length > 0) page.push(`As in the task: ${same.map(([name]) => code(name)).join(', ')}.`)
+  }
+  return page
+}
+
+/** The fields of an object, of the items of a list or map, and of all their variants. */
+function fieldsOf({ properties = {}, items, additionalProperties, anyOf = [], oneOf = [] }: Schema): Field[] {
+  const parts = [items, additionalProperties, ...anyOf, ...oneOf].filter((part) => typeof part === 'object')
+  // A variant that repeats a field of the object only restricts it.
+  const all = [...Object.entries(properties), ...parts.flatMap(fieldsOf).filter(([name]) => !(name in properties))]
+  return [...new Map(all.map((field) => [keyOf(field), field])).values()]
+}
+
+function keyOf([name, { description, const: value }]: Field): string {
+  return JSON.stringify([name, description, value])
+}
+
+function meaningOf(path: string, { description, examples = [], enum: values = [], const: only }: Schema): string {
+  const text = described(path, description).replace(' A number without a unit is in seconds.', '')
+  if (only !== undefined) return `${code(only)}: ${text}`
+  if (values.some((value) => !text.includes(String(value))))
+    return `${text} One of ${values.filter(Boolean).map(code).join(', ')}.`
+  const short = examples.filter(
+    (example) => typeof example === 'string' && example.length <= LONGEST_EXAMPLE && !/[\r\n]/.test(example),
+  )
+  return short.length === 0 ? text : `${text} Example: ${code(short[0])}.`
+}

@@ -1,0 +1,133 @@
+import type { WarningKind } from '../../src/shared/results/ending.ts'
+
+const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
+  task: [
+    'A threshold, a monitor or a part of an imported file was left out, a secret came from a variable of the shell such as `PWD`, or [the load missed its environment](environments.md#where-the-load-goes).',
+    '`--explain` shows these warnings without sending anything.',
+  ],
+  errors: [
+    'More than 5 % of the iterations failed, and no threshold has judged these failures.',
+    '[Find out why](../guide/troubleshooting.md#requests-fail), and add `errors < 1%`.',
+  ],
+  paused: [
+    'A generator was [paused](results.md#pauses-of-the-generator).',
+    'Keep the machine awake, or let a [worker](../guide/several-machines.md) send the load.',
+  ],
+  cancelled: [
+    'More than 5 % of the iterations were cancelled at the planned end.',
+    'Let the run last several times as long as an iteration. In a script, raise `gracefulStop`.',
+  ],
+  'load-raised': [
+    'Iterations of a script failed before their `sleep()`, so their users sent more load than planned.',
+    'Mend the exception, or call `sleep()` in a `finally` block.',
+  ],
+  'users-not-started': [
+    'The iterations or unique rows were used up before the ramp had started all users.',
+    'Add rows, shorten the ramp, or use `iterationsPerUser`.',
+  ],
+  'users-restarted': [
+    'Users of a script lack their [variables of an earlier scenario](scripts.md#virtual-users).',
+    'Let each scenario log in by itself, or use one machine and `--threads 1`.',
+  ],
+  'users-added': [
+    'A rate needed more users than `preAllocatedVUs`, for which k6 would have dropped iterations.',
+    'Raise `preAllocatedVUs`.',
+  ],
+  'users-held-back': [
+    'Virtual users waited for the `--max-rate` of a machine.',
+    'Raise [that limit](limits.md#limits-of-each-node), or add a worker.',
+  ],
+  'pacing-missed': [
+    'Iterations took longer than their [pacing](flow.md#pacing).',
+    'The load was lower than planned. Use more users with a longer pacing, or shorter pauses.',
+  ],
+  'empty-iterations': [
+    'Some iterations sent no request, so the share of failures among the others is higher.',
+    '`stampede try` shows which path an iteration takes.',
+  ],
+  'only-redirects': [
+    'All responses were redirects, and no check names their status.',
+    'Use the final URL, or [follow redirects](connections.md#redirects). A redirect to the login page means that the login is missing.',
+  ],
+  'rate-not-reached': [
+    'The target or a limit held the load back.',
+    'If the warning names a [limit](limits.md#load), raise it. Otherwise [find the cause](../guide/capacity-and-cause.md#find-the-cause) in the target.',
+  ],
+  'threshold-not-measured': [
+    'A threshold of a script passed without any value.',
+    'Check the spelling of its metric and tags.',
+  ],
+  'threshold-incomplete': [
+    'A threshold failed, because a node did not report all its values.',
+    '[Upgrade that node](versions.md).',
+  ],
+  'names-grouped': [
+    'A script used more than 1,000 names for its requests, groups or checks.',
+    'Give requests of one kind the same tag `name`.',
+  ],
+  'large-bundle': [
+    'A file of a script has over 100 kB of code; its calls [cost more CPU](scripts.md#packages-from-npm) than in Node.',
+    'This matters only if the generator runs out of CPU. Then import less, or add a worker.',
+  ],
+  'nothing-sent': [
+    'A script sent no request, or the run ended before anything was measured.',
+    '`stampede try` shows what one iteration does.',
+  ],
+  'no-response': [
+    'A script with thresholds, or one scenario, got no response.',
+    '[Check the address](../guide/troubleshooting.md#requests-fail).',
+  ],
+  'empty-streams': [
+    'No streamed response contained anything.',
+    'Check the kind of [`stream`](protocols.md#streamed-responses), and set `expect`.',
+  ],
+  'extra-replies': [
+    'More WebSocket messages matched `expect` than were waited for (`requests.extraReplies`), so broadcasts may have counted as replies.',
+    '[Send a unique value and expect it](websocket-steps.md#replies-and-broadcasts).',
+  ],
+  'slow-part': [
+    'A transaction or scenario misses a time that the whole run meets, and has no time threshold of its own.',
+    'Give it a [threshold](checks.md#thresholds), or use `each transaction: p95 < 1s`.',
+  ],
+  'failed-steps': [
+    'Steps with `onFailure: continue` failed, and have no threshold.',
+    'Add one for the step: `login: errors < 1%`.',
+  ],
+  stopped: [
+    'A run with thresholds, or one scenario, was stopped early.',
+    'The verdict covers only the time until then. Repeat the whole run before you rely on it.',
+  ],
+  'teardown-missing': [
+    'The teardown is still running, or the process that started the run ended before it.',
+    'If it has ended, remove the test data yourself.',
+  ],
+  'teardown-step-failed': [
+    'A step with `once: teardown` failed.',
+    'Test data may be left. `stampede try` shows the response.',
+  ],
+  'earlier-failure': [
+    '`teardown()` failed in a run that had not passed anyway.',
+    'Mend both; `ending.causeOfLoad` names the first failure.',
+  ],
+  monitor: [
+    'A [monitor](monitors.md) was down, slow, too large or not allowed, or had no known series; once per monitor.',
+    '*Test* on the tab *Monitors* of the editor shows what an address returns.',
+  ],
+  'not-compared': [
+    '`--fail-on worse` had no baseline, one that cannot be compared, or too little data.',
+    'Store a [baseline](comparisons.md#fail-a-run-that-is-worse) with the same load, or run longer.',
+  ],
+}
+
+/** A section for each kind, to which the terminal and the screens link. */
+export function warningsPage(): string[] {
+  return [
+    '# Warnings',
+    'A warning makes the headline amber: *Passed with warnings* or *Finished with warnings*. It changes neither the exit ' +
+      'code nor `verdict`. To accept only runs without warnings, check that `ending.outcome` is `passed`. Advice from ' +
+      'before the run, such as an option without effect, is in `ending.remarks` and leaves the headline as it is.',
+    ...Object.entries(WARNINGS)
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .flatMap(([kind, sentences]) => [`## ${kind}`, sentences.join(' ')]),
+  ]
+}

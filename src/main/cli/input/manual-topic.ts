@@ -1,0 +1,75 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import MiniSearch from 'minisearch'
+import { topicOf, type ManualLink } from '../../../shared/results/manual-links.ts'
+
+/** A page of the manual, whose anchor is empty, or a part of one. */
+export interface Section extends ManualLink {
+  title: string
+  /** Markdown up to the next heading. */
+  ownText: string
+  /** The same with the subsections. */
+  text: string
+}
+
+/** The anchor that GitHub gives a heading. The built manual uses the same, so that one link works in both. */
+export function anchorOf(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replace(/[^\p{L}\d _-]/gu, '')
+    .replaceAll(' ', '-')
+}
+
+/** The sections of all Markdown files below a folder. */
+export function readSections(folder: string, below = ''): Section[] {
+  return readdirSync(join(folder, below), { withFileTypes: true }).flatMap((entry) => {
+    const path = below + entry.name
+    if (entry.isDirectory()) return readSections(folder, `${path}/`)
+    return path.endsWith('.md') ? sectionsOf(path.slice(0, -3), readFileSync(join(folder, path), 'utf8')) : []
+  })
+}
+
+function sectionsOf(page: string, text: string): Section[] {
+  // Code blocks are matched too, so that their comments do not count as headings.
+  const headings = [...text.matchAll(/^```[^]*?^```|^(#+) (.*)/gm)].flatMap(({ 1: marks, 2: title = '', index }) =>
+    marks === undefined ? [] : [{ level: marks.length, title, index }],
+  )
+  return headings.map(({ level, title, index }, i) => ({
+    page,
+    anchor: level === 1 ? '' : anchorOf(title),
+    title,
+    ownText: text.slice(index, headings[i + 1]?.index),
+    text: text.slice(index, headings.slice(i + 1).find((next) => next.level <= level)?.index),
+  }))
+}
+
+const FILLERS = new Set('a an and are can do does for how i in is my of on the to what with'.split(' '))
+
+/** The section that a topic names, such as `steps` or `steps/log-out`. Otherwise those with its words, the best first. */
+export function findSections(sections: readonly Section[], topic: string): Section[] {
+  const name = topic
+    .toLowerCase()
+    .replace('#', '/')
+    .replace(/\.(?:md|html)\b/, '')
+    .replace(/^(?:docs\/)?(?:guide|reference|internals)\//, '')
+    .replaceAll(' ', '-')
+  const named = sections.find((section) => topicOf(section).toLowerCase() === name)
+  if (named !== undefined) return [named]
+  const index = new MiniSearch({
+    fields: ['title', 'words'],
+    tokenize: (text) => text.match(/\p{Script=Han}|[a-z\d]+/giu) ?? [],
+    processTerm: (term) => (FILLERS.has(term.toLowerCase()) ? null : term.toLowerCase()),
+  })
+  index.addAll(sections.map(({ title, ownText }, id) => ({ id, title, words: ownText.replace(/\]\([^)]*\)/g, '') })))
+  const options = { prefix: true, boost: { title: 4 }, boostDocument: (id: number) => weightOf(sections[id]!.page) }
+  const exact = index.search(topic, { ...options, combineWith: 'AND' })
+  const found = exact.length > 0 ? exact : index.search(topic, { ...options, fuzzy: 0.2 })
+  const hasHeading = ({ page, anchor }: Section): number => Number(anchor === name && weightOf(page) >= 1)
+  return found.map(({ id }) => sections[id as number]!).sort((a, b) => hasHeading(b) - hasHeading(a))
+}
+
+/** Most questions are answered by the guide. */
+function weightOf(page: string): number {
+  if (page.endsWith('zh-CN')) return 0.3
+  return page.startsWith('guide/') ? 2 : page.startsWith('reference/') ? 1 : 0.1
+}

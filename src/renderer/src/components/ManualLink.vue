@@ -1,0 +1,22 @@
+<script setup lang="ts">
+import { manualUrl, type ManualLink } from '../../../shared/results/manual-links.ts'
+import { useText } from '../locales/use-text.ts'
+
+/** Follows a warning, and opens the section of the manual that explains it. */
+defineProps<{ to: ManualLink }>()
+const { t } = useText()
+</script>
+
+<template>
+  <a class="link" :href="manualUrl(to)" target="_blank" data-testid="manual-link">{{ t('shell.whatToDo') }}</a>
+</template>
+
+<style scoped>
+a {
+  margin-left: 8px;
+  font-size: 13px;
+  font-weight: 400;
+  text-decoration: underline;
+  white-space: nowrap;
+}
+</style>

@@ -1,0 +1,27 @@
+import type { Outcome, WarningKind } from './ending.ts'
+
+/** A section of the manual: the page below `docs/` without `.md`, and the anchor of its heading. */
+export interface ManualLink {
+  page: string
+  anchor: string
+}
+
+export function linkOfWarning(kind: WarningKind): ManualLink {
+  return { page: 'reference/warnings', anchor: kind }
+}
+
+/** For the endings that say nothing about the target yet. */
+export const OUTCOME_LINKS: Partial<Record<Outcome, ManualLink>> = {
+  'not-trustworthy': { page: 'guide/troubleshooting', anchor: 'not-trustworthy' },
+  'no-response': { page: 'guide/troubleshooting', anchor: 'requests-fail' },
+}
+
+/** Relative to the page of the screens. */
+export function manualUrl({ page, anchor }: ManualLink = { page: 'index', anchor: '' }): string {
+  return `manual/${page}.html${anchor && `#${anchor}`}`
+}
+
+/** The argument of `stampede docs`. Pages have different names, so their folder is left out. */
+export function topicOf({ page, anchor }: ManualLink): string {
+  return `${page.split('/').at(-1)}${anchor && `/${anchor}`}`
+}

@@ -1,0 +1,39 @@
+import { fileURLToPath } from 'node:url'
+import { expect, test } from 'vitest'
+import { findSections, readSections } from '../../src/main/cli/input/manual-topic.ts'
+import { hasDesktop } from '../../src/main/cli/output/browser.ts'
+import { OUTCOME_LINKS, topicOf } from '../../src/shared/results/manual-links.ts'
+
+const sections = readSections(fileURLToPath(new URL('../../docs', import.meta.url)))
+
+test.each([
+  ['steps', 'steps'],
+  ['Task fields', 'task-fields'],
+  ['docs/reference/steps.md#log-out', 'steps/log-out'],
+  ['redis/access-to-redis', 'redis/access-to-redis'],
+  ['csrf', 'logins-and-data/a-csrf-token'],
+  ['ulimit', 'troubleshooting/too-many-open-files'],
+  ['ports-exhausted', 'troubleshooting/ports-exhausted'],
+  ['rate-not-reached', 'warnings/rate-not-reached'],
+  ['How many users do I need?', 'load/how-many-users-do-i-need'],
+  ['soak test', 'load/smoke-stress-spike-and-soak-tests'],
+  ['self signed', 'troubleshooting/a-self-signed-certificate'],
+  ['exit codes', 'endings/exit-codes'],
+  ['kubernets', 'fleet/kubernetes'],
+  ['登录', 'first-test.zh-CN/2-登录'],
+])('"%s" leads to %s', (words, topic) => expect(topicOf(findSections(sections, words)[0]!)).toBe(topic))
+
+test('each section has a topic of its own, including those that endings link to', () => {
+  const topics = sections.filter(({ page }) => !page.startsWith('internals/')).map(topicOf)
+  expect(topics.filter((topic, i) => topics.indexOf(topic) !== i)).toEqual([])
+  expect(topics).toEqual(expect.arrayContaining(Object.values(OUTCOME_LINKS).map(topicOf)))
+})
+
+test.each([
+  ['linux', { DISPLAY: ':0' }, true],
+  ['linux', {}, false],
+  ['darwin', {}, true],
+  ['darwin', { SSH_CONNECTION: '10.0.0.1 5 10.0.0.2 22' }, false],
+] as const)('on %s with %j, a browser is opened: %s', (platform, env, expected) =>
+  expect(hasDesktop({ platform, env })).toBe(expected),
+)

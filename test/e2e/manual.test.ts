@@ -1,0 +1,63 @@
+import type { Page } from 'playwright-core'
+import { expect, onTestFinished, test } from 'vitest'
+import { serve } from '../support/answering-server.ts'
+import { runCli } from '../support/cli.ts'
+import { temporaryFolder } from '../support/folder.ts'
+import { desktopTest, HOSTS, open } from './host.ts'
+import { clickMenu } from './native.ts'
+
+async function openedBy(page: Page, action: () => Promise<unknown>): Promise<Page> {
+  const [opened] = await Promise.all([page.context().waitForEvent('page'), action()])
+  // The search works once Vue has taken over the page.
+  await opened.waitForFunction(() => '__vue_app__' in (document.querySelector('#app') ?? {}))
+  return opened
+}
+
+test.each(HOSTS)('%s: a warning leads into the manual, whose search needs no network', async (name) => {
+  const data = temporaryFolder()
+  onTestFinished(() => data.remove())
+  const { url } = await serve()
+  await runCli(
+    ['run', url, '--users', '1', '-n', '3', '--check', 'status == 201', '--name', 'wrong status', '--allow-saturated'],
+    { dataDir: data.path },
+  )
+  const host = await open(name, { dataDir: data.path, locale: 'en' })
+  onTestFinished(() => host.close())
+  const { page } = host
+  const requested: string[] = []
+  page.context().on('request', (request) => requested.push(request.url()))
+  await page.getByRole('navigation').getByText('wrong status').click()
+  const link = page.getByTestId('warnings').getByTestId('manual-link')
+  await link.waitFor()
+  expect(requested.filter((one) => one.includes('/manual/'))).toEqual([])
+
+  const manual = await openedBy(page, () => link.click())
+  expect(manual.url()).toMatch(/reference\/warnings\.html#errors$/)
+  await manual.getByRole('button', { name: 'Search' }).click()
+  await manual.getByRole('searchbox').fill('csrf token')
+  await manual.locator('.VPLocalSearchBox a[href$="#a-csrf-token"]').click()
+  await manual.getByRole('main').getByText('{{pick tea coffee}}').waitFor()
+  expect(await manual.evaluate(() => 'stampede' in window)).toBe(false)
+  expect(requested.filter((one) => !/^(file:|data:|http:\/\/127\.0\.0\.1:)/.test(one))).toEqual([])
+})
+
+desktopTest('the Help menu opens the manual', async () => {
+  const host = await open('desktop')
+  onTestFinished(() => host.close())
+  const manual = await openedBy(host.page, () => clickMenu(host.app, 'manual'))
+  expect(await manual.getByRole('heading', { level: 1 }).innerText()).toContain('The Stampede manual')
+})
+
+test.each(['login', 'script'])('the example %s of the first screen works, also after a restart', async (example) => {
+  const data = temporaryFolder()
+  onTestFinished(() => data.remove())
+  const first = await open('console', { dataDir: data.path, locale: 'en' })
+  await first.page.getByTestId(`example-${example}`).click()
+  await first.page.waitForURL(/tasks\/\w{26}/).finally(() => first.close())
+  const second = await open('console', { dataDir: data.path, locale: 'en' })
+  onTestFinished(() => second.close())
+  await second.page.getByTestId('task-row').click()
+  const reply = second.page.waitForResponse(/task\.tryOnce/)
+  await second.page.getByRole('button', { name: 'Try once' }).first().click()
+  expect(await (await reply).json()).toMatchObject({ ok: true })
+})
