@@ -86,6 +86,7 @@ export type WarningKind =
   | 'pacing-missed'
   | 'empty-iterations'
   | 'users-held-back'
+  | 'users-idle'
   | 'users-not-started'
   | 'users-restarted'
   | 'users-added'

@@ -49,6 +49,8 @@ export interface Sample extends WithServers, WithLog {
    * users have finished.
    */
   activeUsers?: number
+  /** Each is reported once. Missing if there are none, and in samples of older nodes. */
+  absences?: Absence[]
   /** Set only if the run has virtual users with a fixed number of iterations. */
   users?: UsersSample
   /** How long the machine has slept during the run while its monotonic clock stood still, ms. Missing if it has not. */
@@ -57,6 +59,18 @@ export interface Sample extends WithServers, WithLog {
   last: boolean
   /** Set in the last sample if the node was stopped by a user's command that did not come from the master. */
   stoppedDirectly?: true
+}
+
+/** Virtual users that were planned, but did not run. */
+export interface Absence {
+  /**
+   * `late-start`: until `atMs`, because their node began late. `used-up`: from `atMs` on, because their thread had no
+   * iterations or unique rows left.
+   */
+  cause: 'late-start' | 'used-up'
+  /** Their number at `atMs` of the run. */
+  users: number
+  atMs: number
 }
 
 /** The state of a node's virtual users at the end of a second. */

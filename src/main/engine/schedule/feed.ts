@@ -8,7 +8,7 @@ import {
   userCount,
 } from '../../core/cluster/user-progress.ts'
 import { lastMsOf } from '../../core/results/counting/missing-users.ts'
-import type { Sample, UserProgress } from '../../../shared/results/sample.ts'
+import type { Absence, Sample, UserProgress } from '../../../shared/results/sample.ts'
 import type { ClosedLoad, LoadProfile } from '../../../shared/task/load/load.ts'
 import type { Schedule } from './schedule.ts'
 import { UserTurns } from './user-turns.ts'
@@ -256,6 +256,16 @@ export class ClosedFeed implements Feed {
   /** How many users a ramp had not started yet when the last iteration of the load began. */
   get unstartedUsers(): number {
     return this.#hasNext || this.#mostUsers === 0 ? 0 : Math.max(0, this.#active.planned - this.#mostUsers)
+  }
+
+  /**
+   * The users that are still planned when the last iteration of this thread ends at `atMs`. Only the master knows whether
+   * other threads have iterations left. Users that each have their own number are meant to end one by one.
+   */
+  absenceFrom(atMs: number): Absence | null {
+    if (!this.#hasStarted || this.#hasNext || this.#perUser !== null || atMs >= this.#endMs) return null
+    const users = this.#usersAt(atMs)
+    return users > 0 ? { cause: 'used-up', users, atMs } : null
   }
 
   /** The state of the users for the sample of a second. @param nowMs when that second is closed. */

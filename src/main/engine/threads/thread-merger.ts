@@ -113,6 +113,7 @@ export class ThreadMerger {
       ...(failure === undefined ? {} : { failure }),
       ...(sleptMs === undefined ? {} : { sleptMs }),
       ...activeUsersOf(parts),
+      ...(parts.some(({ absences }) => absences) && { absences: parts.flatMap(({ absences }) => absences ?? []) }),
       ...leavingOf(parts),
       ...(parts.some(({ usersHeld }) => usersHeld) && { usersHeld: true }),
       ...mergeLogs(parts),

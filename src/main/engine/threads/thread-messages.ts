@@ -3,6 +3,7 @@ import type { WireError } from '../../../shared/errors.ts'
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import type {
   Tally,
+  Absence,
   ErrorSample,
   Pause,
   ScriptFailure,
@@ -110,6 +111,7 @@ export interface ThreadSecond extends WithServers, WithLog {
   errorSamples: ErrorSample[]
   failure?: ScriptFailure
   activeUsers?: number
+  absences?: Absence[]
   usersHeld?: true
   leavingFromMs?: number
   users?: UsersSample

@@ -395,6 +395,8 @@ export class ThreadRun {
     const vitals = this.#vitalsAt(now)
     const { inFlight, queued, connections } = lane
     const users = this.#feed instanceof ClosedFeed ? this.#feed.sample(this.#second, now - this.#startedAt) : {}
+    const idleFromMs = Math.min(now - this.#startedAt, this.#leavingFromMs)
+    const absence = last && this.#feed instanceof ClosedFeed ? this.#feed.absenceFrom(idleFromMs) : null
     const paused = this.#pauses.of(this.#second)
     emit({
       second: this.#second++,
@@ -404,6 +406,7 @@ export class ThreadRun {
       connections,
       vitals,
       ...users,
+      ...(absence && { absences: [absence] }),
       ...paused,
       ...(this.#leavingFromMs < Infinity && { leavingFromMs: this.#leavingFromMs }),
       last,

@@ -4,7 +4,7 @@ import type { Assignment, WorkReport } from '../../../shared/cluster/cluster.ts'
 import type { AssignmentPhase, InitialUsers } from '../../../shared/results/run.ts'
 import { AppError, detailedReasonOf, type Problem, reasonOf } from '../../../shared/errors.ts'
 import { cumulative, instantOf, type LoadGrowth, type LoadProfile } from '../../../shared/task/load/load.ts'
-import type { Sample } from '../../../shared/results/sample.ts'
+import type { Absence, Sample } from '../../../shared/results/sample.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { Applied } from '../../backend/cluster-state.ts'
 import type { Engine, EngineRun } from '../../engine/plan.ts'
@@ -18,6 +18,7 @@ import { UserHandover } from './user-handover.ts'
 import { RunSleep } from './run-sleep.ts'
 import type { RateDemand } from './rate-for-users.ts'
 import { defined } from '../../../shared/records.ts'
+import { lateStart } from './late-start.ts'
 
 export interface WorkRunDeps {
   engine: Engine
@@ -64,6 +65,8 @@ export class WorkRun {
   #problem: WorkReport['problem']
   #inForce = { profile: '', share: '' }
   #begun = false
+  /** False for a machine on its own, which moves the start instead, and for one that joins the run again. */
+  #canStartLate: boolean
   /** Start of the run, by this node's steady clock. */
   #beginsAt = 0
   /** Whether the steady clock has stood still since the start (sleep), so that it no longer gives the elapsed time. */
@@ -92,6 +95,7 @@ export class WorkRun {
     this.#assignment = assignment
     this.#stamp = stamp
     this.#deps = deps
+    this.#canStartLate = deps.isShared && ring === undefined
     void this.#prepare()
   }
 
@@ -315,7 +319,8 @@ export class WorkRun {
         Math.max(this.#assignment.shareFromMs, this.#aheadMs, inMs < -CATCH_UP_MS ? JOIN_LEAD_MS - inMs : 0),
       )
     else engine.begin(beginsAt)
-    void this.#collectSamples(engine)
+    void this.#collectSamples(engine, this.#canStartLate ? lateStart(this.#assignment, -inMs) : null)
+    this.#canStartLate = false
     this.#startTimer = setTimeout(
       () => {
         if (this.#phase !== 'armed') return
@@ -371,12 +376,13 @@ export class WorkRun {
     this.#inForce = { profile, share: JSON.stringify(share) }
   }
 
-  async #collectSamples(engine: EngineRun): Promise<void> {
+  async #collectSamples(engine: EngineRun, late: Absence | null): Promise<void> {
     try {
       for await (const measured of engine.samples()) {
         this.#beginsAt -= this.#sleep.newlySleptMs(measured)
         const sample = this.#sleep.withPause(measured)
         if (sample.usersHeld && this.#userLimit !== null) sample.maxRate = this.#userLimit.maxRate
+        if (late !== null && this.#lastSample === null) sample.absences = [late, ...(sample.absences ?? [])]
         this.ring.push(sample.last && this.#stoppedDirectly ? { ...sample, stoppedDirectly: true } : sample)
         this.#lastSample = sample
         if (this.#users.addSample(sample)) this.#deps.onChange()

@@ -58,6 +58,9 @@ export const flow: Record<keyof typeof english, string> = {
   'users.iterationsUsedUp':
     '{users}个用户中有{n}个从未启动，因为其他用户已用完迭代次数。要让每个用户各自计数，请设置 iterationsPerUser。',
   'users.rowsUsedUp': '{users}个用户中有{n}个从未启动，因为其他用户已用完不可重复的数据行。',
+  'users.startedLate': '负载比计划低约{part}：{n}个用户最多晚启动了{time}，因为其所在机器较晚才收到开始指令。',
+  'users.ranOutEarly':
+    '负载比计划低约{part}：{n}个用户最多空闲了{time}，因为他们先于其他用户用完了分到的迭代次数或不可重复的数据行。在单台机器上，可用 --threads 1 让所有用户共用。',
   'leave.inFlow': '步骤 {name} 在用户离开时执行，因此不能放在流程中。',
   'leave.failed': '离开的{users}个用户中有{n}个在步骤 {name} 失败，他们可能仍处于登录状态。',
   'users.restarted':

@@ -18,7 +18,7 @@ const MIN_BAD = 3
 /** The time that a load needs at least to show its effect. */
 const SETTLE_MS = 3000
 /** With these warnings, the target did not get the load that was planned. */
-const OTHER_LOAD: ReadonlySet<WarningKind> = new Set(['users-not-started', 'users-held-back'])
+const OTHER_LOAD: ReadonlySet<WarningKind> = new Set(['users-not-started', 'users-held-back', 'users-idle'])
 
 /**
  * Up to which load the thresholds of a run held. Null if it has none that can be judged by load, or if they were missed

@@ -80,6 +80,7 @@ import { mergeServers, type WithServers } from '../../../../shared/results/reach
 import { ShownRates, type RunRates } from './shown-rates.ts'
 import { recentFailures, type RecentFailures } from './recent-failures.ts'
 import { endAfterSample, longestRunMs, NOT_ENDED, type IterationsEnd } from './iterations-end.ts'
+import { absencesAfter, NO_ABSENCES, type Absences } from './absent-users.ts'
 
 const RECENT_SECONDS = 5
 /** During a run, this many iterations can be in progress by chance, without the target falling behind. */
@@ -115,6 +116,7 @@ interface Saved extends SavedComparison, SavedGauges, SavedLimits, WithLog, With
   /** Missing in a state saved by an older version. */
   delay?: SavedDelay
   iterationsEnd?: IterationsEnd
+  absences?: Absences
   scriptFailure?: ScriptFailure
 }
 
@@ -125,6 +127,7 @@ interface Saved extends SavedComparison, SavedGauges, SavedLimits, WithLog, With
  * that arrive later are added to the totals only. Each sample must be added once; the collector discards repeated ones.
  */
 export class RunAggregate implements MeasuredRun {
+  absences: Absences = NO_ABSENCES
   readonly #spec: TaskSpec
   gauges: RunGauges
   readonly #shown: ShownRates
@@ -193,6 +196,7 @@ export class RunAggregate implements MeasuredRun {
     this.#delay.add(sample)
     this.#limits.addSample(sample)
     this.#iterationsEnd = endAfterSample(this.#iterationsEnd, sample)
+    if (this.#load.model === 'closed') this.absences = absencesAfter(this.absences, sample)
     const node = this.#node(nodeId)
     this.#comparison.add(sample, second < this.#next, node.lostAtMs !== null)
     addSample(node, sample)
@@ -572,6 +576,7 @@ export class RunAggregate implements MeasuredRun {
       next: this.#next,
       late: this.#late,
       iterationsEnd: this.#iterationsEnd,
+      absences: this.absences,
       stopAtMs: this.#stopAtMs,
       endedAtMs: this.#endedAtMs,
       events: this.#events,
@@ -607,6 +612,7 @@ export class RunAggregate implements MeasuredRun {
     this.#next = saved.next
     this.#late = saved.late
     this.#iterationsEnd = saved.iterationsEnd ?? NOT_ENDED
+    this.absences = saved.absences ?? NO_ABSENCES
     this.#stopAtMs = saved.stopAtMs
     this.#endedAtMs = saved.endedAtMs
     this.#events = saved.events

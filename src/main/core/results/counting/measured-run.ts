@@ -21,6 +21,7 @@ import type { WithLog } from '../../../../shared/results/run-log.ts'
 import type { RunGauges } from './run-gauges.ts'
 import type { WithServers } from '../../../../shared/results/reached-servers.ts'
 import type { RunRates } from './shown-rates.ts'
+import type { Absences } from './absent-users.ts'
 
 /** The results of a run that its summary and its live view are created from. */
 export interface MeasuredRun {
@@ -35,6 +36,8 @@ export interface MeasuredRun {
   readonly overload: number
   /** The fraction of the planned virtual-user time that no node executed, 0–1. */
   readonly missingUsers: number
+  /** Missing in a run with scenarios, each of which has its own. */
+  readonly absences?: Absences
   /**
    * Whether the target completed nearly all iterations as fast as they came due. If arrivals are random or very few,
    * fewer iterations can be due than the target rate suggests.

@@ -4,7 +4,7 @@ import { summarize, type SummaryMeta } from '../verdict/summarize.ts'
 import type { ScenarioSummary, Summary } from '../../../../shared/results/summary.ts'
 import type { ScenarioResults } from './scenario-results.ts'
 import { groupNodes } from './whole-nodes.ts'
-import { decisiveThresholds, judgedScenario, judgeWhole, warningsOfWhole } from './whole-verdict.ts'
+import { decisiveThresholds, judgedScenario, judgeWhole, remarksOfWhole, warningsOfWhole } from './whole-verdict.ts'
 import { decideEnding, judgedBy, warning } from '../verdict/decide-ending.ts'
 import { joinLanes } from '../lane-names.ts'
 import { withoutLog } from '../../../../shared/results/run-log.ts'
@@ -42,6 +42,7 @@ export function summarizeScenarios(
     ...own,
     ...judgeWhole(own, whole.thresholds, judged),
     warnings: warningsOfWhole(own, whole.thresholds, judged, whole.status === 'failed' ? [] : separateStops(results)),
+    remarks: remarksOfWhole(own, judged),
   })
   const tracing = tracingOfScenarios(scenarios.map(({ name, summary }) => [name, summary]))
   return { ...whole, ...ending, ...tracing, scenarios: summaries.map((one) => withSlowPart(one, whole)) }

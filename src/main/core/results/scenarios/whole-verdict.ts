@@ -1,13 +1,14 @@
 import { elapsed } from '../../../../shared/format.ts'
 import { translate } from '../../../../shared/locales/translate.ts'
 import { msg } from '../../../../shared/messages/en/results.ts'
-import { Message, textOf, type MessageData } from '../../../../shared/messages/message.ts'
-import { CAUSES, type Cause, type Warning } from '../../../../shared/results/ending.ts'
+import { Message, textOf, texts, type MessageData } from '../../../../shared/messages/message.ts'
+import { CAUSES, type Cause, type Remark, type Warning } from '../../../../shared/results/ending.ts'
 import type { ScenarioSummary, ThresholdResult, Verdict } from '../../../../shared/results/summary.ts'
 import { judgedBy, warning, type Judged } from '../verdict/decide-ending.ts'
 import type { JudgedThreshold } from '../../../../shared/results/verdict/evidence.ts'
 import { isByThresholds, type Headline, type LiveVerdict, type Tone } from '../verdict/verdict.ts'
 import { judgesErrors } from '../verdict/warnings.ts'
+import { isAbsenceNote } from '../verdict/absence-notes.ts'
 
 interface Scenario {
   name: string
@@ -90,6 +91,16 @@ export function warningsOfWhole(
       })),
   )
   return [...own.warnings, ...ofScenarios]
+}
+
+/** The remarks of the whole run, then those on absent users, which only scenarios know. */
+export function remarksOfWhole(own: Judged, scenarios: readonly JudgedScenario[]): Remark[] {
+  const ofScenarios = scenarios.flatMap(({ name, remarks = [] }) =>
+    remarks
+      .filter(isAbsenceNote)
+      .map((one) => texts({ text: msg('verdict.scenario', { name, sentence: textOf(one, 'text') }) })),
+  )
+  return [...(own.remarks ?? []), ...ofScenarios]
 }
 
 const URGENCY: Record<Tone, number> = { pending: 0, plain: 0, ok: 0, warn: 1, bad: 2 }

@@ -28,6 +28,7 @@ import { mergeServers } from '../../../../shared/results/reached-servers.ts'
 import { withStartWarnings } from './start-warnings.ts'
 import { variantOf } from '../../../../shared/task/load/load-variant.ts'
 import { withSharedRows } from './shared-rows.ts'
+import { absenceNotes } from './absence-notes.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
@@ -228,25 +229,28 @@ export function resultsSoFar(
 }
 
 function judge(
-  { stoppedAtMs, gauges }: MeasuredRun,
+  aggregate: MeasuredRun,
   { run, status, failure, allowSaturated = false }: SummaryMeta,
   evidence: Evidence,
   results: WarningInput['results'],
 ): Judged {
+  const { stoppedAtMs, gauges } = aggregate
   const stopped = stoppedAtMs !== null
   const stoppedBy = stopped ? (run.stoppedBy ?? null) : null
   const headline = verdictOf(evidence, { status, failure, allowSaturated, stopped, stoppedBy })
   const { cause } = headline
   const isScenario = run.scenarioOf !== undefined
   const ofMonitors = status === 'failed' ? [] : (gauges.monitored?.problems() ?? [])
+  const absent = status === 'failed' ? { warnings: [], remarks: [] } : absenceNotes(aggregate)
   const delay = cause === 'no-thresholds' ? smallDelayOf(evidence) : null
   return {
     ...headline,
     warnings: [
       ...warningsOn({ spec: run.spec, cause, evidence, results, stoppedAtMs, isScenario }),
+      ...absent.warnings,
       ...ofMonitors.map((problem) => warning('monitor', problem)),
     ],
-    remarks: delay === null ? [] : [texts({ text: delay })],
+    remarks: [...(delay === null ? [] : [texts({ text: delay })]), ...absent.remarks],
   }
 }
 
