@@ -85,6 +85,14 @@ it('evaluates a user defined variable once for the whole run', async () => {
   expect([...new Set(sent)]).toEqual([expect.stringMatching(/^r[\da-f-]{36}$/)])
 })
 
+it.each(['__Random(1,999999999)', '__RandomString(12,0123456789)', '__time()'])(
+  'evaluates %s in a user defined variable once as well',
+  async (call) => {
+    const sent = await executed(defined({ x: `r\${${call}}` }) + group({ users: 2, loops: 2 }, x) + group({}, x))
+    expect([...new Set(sent)]).toEqual([expect.stringMatching(/^r\d+$/)])
+  },
+)
+
 it('knows the indexes of loops and thread groups', async () => {
   const groups = group({ loops: 2 }, loop(2, get('/${__jm__Users__idx}${__jm__LoopController__idx}${__iterationNum}')))
   expect(await executed(groups)).toEqual(['001', '011', '102', '112'])
