@@ -20,6 +20,7 @@ import type { ApiParts, Runner } from './parts.ts'
 import { SearchRun, type SearchCommands } from './search-run.ts'
 import { existing, prepareStored, requireMaster } from './task-commands.ts'
 import { scaleOf } from '../../shared/task/load/scaled-load.ts'
+import { mainRequest } from '../../shared/task/workload/main-request.ts'
 
 type CapacityCommand = Extract<keyof Api, `capacity.${string}`>
 
@@ -115,7 +116,7 @@ function describe(id: string, prepared: PreparedTask, plan: SearchPlan, input: C
     taskId: input.id,
     taskName: spec.name,
     ...(environment !== undefined && { environment }),
-    target: maskUrl(spec.request.url),
+    target: maskUrl(mainRequest(spec).url),
     preparation: preparationOf(prepared),
     by: plan.by,
     ...(!plan.isGuess && { planned: plan.level / scaleOf(spec) }),

@@ -23,6 +23,7 @@ import { filesNamedBy } from './find-files.ts'
 import { defaultTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import { plainSecretsIn } from './plain-secrets.ts'
 import type { Message } from '../../shared/messages/message.ts'
+import { mainRequest } from '../../shared/task/workload/main-request.ts'
 
 export interface FileTask {
   entry: Entry
@@ -92,7 +93,7 @@ export class TaskFolder {
   }
 
   create(spec: TaskSpec, id: string): Promise<FileTask> {
-    const { url } = spec.request
+    const { url } = mainRequest(spec)
     // A recording is named after its host.
     if (spec.name === defaultTaskSpec(url).name || spec.name === URL.parse(url)?.host) this.unnamed.add(id)
     return this.#write(id, spec, (writing) => writeNew(writing, spec))

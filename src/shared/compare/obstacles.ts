@@ -35,7 +35,7 @@ export function findObstacles(summaries: readonly Summary[]): { obstacles: Messa
   const differs = (pick: (summary: Summary) => unknown): Summary | undefined =>
     others.find((other) => pick(other) !== pick(base))
   // A run with scenarios only names the target of the first. So targets are compared per scenario instead.
-  const place = base.scenarios === undefined ? others.find((other) => !isSameRequest(base, other)) : undefined
+  const place = base.scenarios === undefined ? others.find((other) => !isSameTarget(base, other)) : undefined
   if (place !== undefined) obstacles.push(msg('compare.targets', { one: endpointOf(base), other: endpointOf(place) }))
   if (differs(({ run }) => run.model) !== undefined) obstacles.push(msg('compare.models'))
   const kind = differs(({ run }) => run.profile)
@@ -90,11 +90,19 @@ export function isSameLoad(one: number | null, other: number | null): boolean {
   return Math.abs(one - other) <= SAME_LOAD * Math.max(one, other)
 }
 
+/** Older versions stored the first step as the target, even if it belonged to the setup. */
+function isSameTarget({ run: one }: Summary, { run: other }: Summary): boolean {
+  const mayBeOlder = one.firstStep === undefined || other.firstStep === undefined
+  return isSameRequest(one, other) || (mayBeOlder && isSameRequest(one.firstStep ?? one, other.firstStep ?? other))
+}
+
+type Endpoint = Pick<Summary['run'], 'method' | 'target'>
+
 /**
  * Whether method and path are the same. The host may differ, and then one of the paths may have a prefix:
  * `/pr-12/orders` matches `/orders`.
  */
-function isSameRequest({ run: one }: Summary, { run: other }: Summary): boolean {
+function isSameRequest(one: Endpoint, other: Endpoint): boolean {
   const [a, b] = [addressOf(one.target), addressOf(other.target)]
   const isBelow = a.host !== b.host && (a.path.endsWith(b.path) || b.path.endsWith(a.path))
   return one.method === other.method && a.protocol === b.protocol && (a.path === b.path || isBelow)

@@ -201,6 +201,7 @@ const results = {
     name: text,
     target: text,
     method: text,
+    firstStep: z.looseObject({ target: text, method: text }).optional(),
     startedAt: z.iso.datetime(),
     endedAt: z.iso.datetime(),
     durationMs: count,

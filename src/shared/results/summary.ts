@@ -318,6 +318,8 @@ export interface Summary extends WithLog, WithTracing {
     name: string
     target: string
     method: string
+    /** Set if the first step is no part of the iterations. Older runs have it as their target, so comparisons need it. */
+    firstStep?: { target: string; method: string }
     startedAt: string
     endedAt: string
     durationMs: number

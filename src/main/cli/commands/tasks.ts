@@ -35,6 +35,7 @@ import { readWantedLoad } from '../input/wanted-load.ts'
 import { loadChangeOf } from '../../core/task/running/load-change.ts'
 import { shownUnit } from '../../../shared/task/workload/shown-unit.ts'
 import { withWrittenLoads } from '../../../shared/task/load/written-load.ts'
+import { mainRequest } from '../../../shared/task/workload/main-request.ts'
 
 export interface RateFlags extends StoreFlags {
   /** Name of the only scenario to change. */
@@ -48,7 +49,7 @@ export async function list(flags: StoreFlags): Promise<number> {
     process.stdout.write('There are no tasks yet. Create one: stampede init, then stampede task create task.yaml\n')
   for (const task of tasks)
     process.stdout.write(
-      `${shortId(task.id)}  ${task.status.padEnd(19)} ${loadOf(task).padEnd(24)} ${task.spec.name}  ${task.spec.request.method} ${task.spec.request.url}\n`,
+      `${shortId(task.id)}  ${task.status.padEnd(19)} ${loadOf(task).padEnd(24)} ${task.spec.name}  ${mainRequest(task.spec).method} ${mainRequest(task.spec).url}\n`,
     )
   return 0
 }

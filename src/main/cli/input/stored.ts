@@ -23,6 +23,7 @@ import {
   type LoadVariant,
 } from '../../../shared/task/load/load-variant.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
+import { hasTaskName } from '../../../shared/task/workload/main-request.ts'
 
 const warn = warningPrinter()
 
@@ -125,7 +126,7 @@ export async function findRun(store: RunFinder, wanted: string): Promise<Run> {
 async function newestOf(store: RunFinder, taskName: string): Promise<Run | null> {
   for (let before = Infinity; ;) {
     const page = await store.runs({ limit: PAGE, ...(before === Infinity ? {} : { before }) })
-    const [found, last] = [page.find((run) => run.taskName === taskName), page.at(-1)]
+    const [found, last] = [page.find((run) => hasTaskName(run, taskName)), page.at(-1)]
     if (found !== undefined) return found
     if (last === undefined || page.length < PAGE) return null
     before = last.startedAt
@@ -234,7 +235,7 @@ export async function readBaseline(
   }
   if (wanted !== 'last') return ofVariant(ofEnvironment(await readRun(wanted, store), environment), variant)
   const last = (await api['run.list']({ environment, variant, limit: MAX_RUNS })).find(
-    (run) => run.taskName === taskName && run.status === 'finished',
+    (run) => hasTaskName(run, taskName) && run.status === 'finished',
   )
   if (last !== undefined) return readRun(last.id, store)
   process.stderr.write(

@@ -26,6 +26,7 @@ import type { WantedLoad } from '../../core/task/running/load-change.ts'
 import { usersIn } from '../../../shared/charts/plan-line.ts'
 import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
 import { failedShare } from '../../../shared/results/failed-requests.ts'
+import { mainRequest } from '../../../shared/task/workload/main-request.ts'
 
 export interface LiveViewActions {
   setRate(rate: number): Promise<unknown>
@@ -228,7 +229,7 @@ function errorShares({ errorRate, failed, endedRequests }: RunView['recent'], wo
 /** The method and URL of the run, or its number of scenarios. */
 function subject({ run: { spec }, scenarios }: RunView, word: ReturnType<typeof words>): string {
   return scenarios === undefined
-    ? `${spec.request.method} ${spec.request.url}`
+    ? `${mainRequest(spec).method} ${mainRequest(spec).url}`
     : word('scenarioCount', { n: scenarios.length })
 }
 

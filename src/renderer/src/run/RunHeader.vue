@@ -22,6 +22,7 @@ import StopButton from './StopButton.vue'
 import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 import { furtherServers } from '../../../shared/results/reached-servers.ts'
 import { isOwnLoad, variantName, variantOf } from '../../../shared/task/load/load-variant.ts'
+import { mainRequest } from '../../../shared/task/workload/main-request.ts'
 
 /** The name, state and progress of the run, and its actions. */
 const props = defineProps<{ view: RunView }>()
@@ -40,9 +41,10 @@ const justEnded = useJustEnded(() => live.value)
 const { toggleBaseline } = useRunCommands(() => run.value)
 /** The names of the scenarios. */
 const scenarios = computed(() => run.value.spec.scenarios && Object.keys(run.value.spec.scenarios))
+const request = computed(() => mainRequest(run.value.spec))
 const target = computed(() => {
   const { spec, servers = [] } = run.value
-  const named = scenarios.value?.join(', ') ?? spec.request.url
+  const named = scenarios.value?.join(', ') ?? request.value.url
   const further = furtherServers({ run: { servers, target: named } }).join(', ')
   if (further === '') return named
   return spec.script === undefined || spec.scenarios !== undefined ? further : `${named} → ${further}`
@@ -94,7 +96,7 @@ useShortcuts({ 'mod+Enter': () => void (live.value ? undefined : rerun()) })
         }}</b>
         <b v-if="scenarios">{{ t('tasks.scenarios', { n: scenarios.length }) }}</b
         ><b v-else-if="run.spec.steps">{{ t('tasks.steps', { n: run.spec.steps.length }) }}</b
-        ><b v-else-if="protocolOf(run.spec.request.url) === 'http'">{{ run.spec.request.method }}</b>
+        ><b v-else-if="protocolOf(request.url) === 'http'">{{ request.method }}</b>
         {{ target }}
       </div>
     </div>

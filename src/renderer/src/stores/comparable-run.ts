@@ -1,6 +1,7 @@
 import type { Run } from '../../../shared/results/run.ts'
 import type { ScreenBridge } from './bridge.ts'
 import { matchesFilter, peersOf } from '../../../shared/results/views/run-filter.ts'
+import { hasTaskName } from '../../../shared/task/workload/main-request.ts'
 
 /** Returns the baseline for a run; undefined if there is none, or if it is this run. */
 export async function baselineFor(
@@ -27,7 +28,7 @@ export async function counterpartOf(bridge: Pick<ScreenBridge, 'invoke'>, run: R
 /** Prefers runs of the same environment, profile and factor. @param runs newest first. */
 function closest(run: Run, runs: readonly Run[]): Run | undefined {
   const others = runs.filter(
-    ({ id, endedAt, taskName }) => id !== run.id && endedAt !== null && taskName === run.taskName,
+    (other) => other.id !== run.id && other.endedAt !== null && hasTaskName(other, run.taskName),
   )
   const alike = others.filter((other) => matchesFilter(other, { ...peersOf(run), taskId: other.taskId }))
   const best = alike.length > 0 ? alike : others

@@ -28,6 +28,7 @@ import SuccessorBanner from '../components/SuccessorBanner.vue'
 import EnvironmentSelect from '../components/EnvironmentSelect.vue'
 import ProjectBar from '../project/ProjectBar.vue'
 import { useProjectActions } from '../project/use-project.ts'
+import { mainRequest } from '../../../shared/task/workload/main-request.ts'
 
 /** The task list: running tasks first, then all others grouped by folder. */
 const tasks = useTasks()
@@ -46,7 +47,7 @@ const shown = computed(() => {
   const text = filter.value.trim().toLowerCase()
   if (text === '') return tasks.resting
   return tasks.resting.filter(({ task }) =>
-    `${task.spec.name} ${task.file?.path ?? ''} ${folderOf(task.spec)} ${task.spec.request.method} ${task.spec.request.url}`
+    `${task.spec.name} ${task.file?.path ?? ''} ${folderOf(task.spec)} ${mainRequest(task.spec).method} ${mainRequest(task.spec).url}`
       .toLowerCase()
       .includes(text),
   )

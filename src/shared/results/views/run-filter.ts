@@ -3,6 +3,7 @@ import type { Verdict } from '../summary.ts'
 import type { Outcome } from '../ending.ts'
 import { outcomeOf } from '../verdict/outcome.ts'
 import { isSameVariant, variantOf, type LoadVariant } from '../../task/load/load-variant.ts'
+import { hasTaskName, mainRequest } from '../../task/workload/main-request.ts'
 
 export interface RunFilter {
   taskId?: string
@@ -38,7 +39,7 @@ export function matchesFilter(
   { taskId, taskName, before, from, verdict, outcome, text, tag, baseline, environment, variant }: RunFilter,
 ): boolean {
   if (taskId !== undefined && run.taskId !== taskId) return false
-  if (taskName !== undefined && run.taskName !== taskName) return false
+  if (taskName !== undefined && !hasTaskName(run, taskName)) return false
   if (before !== undefined && run.startedAt >= before) return false
   if (from !== undefined && run.startedAt < from) return false
   if (verdict !== undefined && run.verdict !== verdict) return false
@@ -71,7 +72,8 @@ export function needsFullScan({
   )
 }
 
-function wordsOf({ id, taskName, environment = '', note = '', tags, spec: { request } }: Run): string {
+function wordsOf({ id, taskName, environment = '', note = '', tags, spec }: Run): string {
+  const request = mainRequest(spec)
   return [
     id,
     taskName,

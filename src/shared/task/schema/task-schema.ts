@@ -57,6 +57,7 @@ import {
 } from './written-workloads.ts'
 import { withCommonHeaders } from '../workload/common-headers.ts'
 import { phaseOf } from '../load/script-load.ts'
+import { mainRequest, nameOfUrl } from '../workload/main-request.ts'
 
 /**
  * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all
@@ -234,7 +235,7 @@ function summaryOf([first, ...others]: readonly Problem[]): Text {
 export function defaultTaskSpec(url: string): TaskSpec {
   return {
     schema: TASK_SCHEMA,
-    name: nameOf(url),
+    name: nameOfUrl(url),
     load: { rate: 100, duration: '30s' },
     request: { method: protocolOf(url) === 'grpc' ? 'POST' : 'GET', url, headers: {} },
     checks: [],
@@ -258,7 +259,12 @@ function canonical(task: Parsed): TaskSpec {
     pacing: _pacing,
     relogin: _relogin,
     ...spec
-  } = canonicalWorkload({ ...shared, load: specs[0]!.load, request: specs[0]!.request })
+  } = canonicalWorkload({
+    ...shared,
+    name: task.name ?? nameOfUrl(mainRequest(specs[0]!).url),
+    load: specs[0]!.load,
+    request: specs[0]!.request,
+  })
   return {
     ...spec,
     scenarios: Object.fromEntries(names.map((name, i) => [name, canonicalScenario(specs[i]!, scenarios[name]!)])),
@@ -297,7 +303,7 @@ function canonicalWorkload(task: Parsed): TaskSpec {
   const defaults = defaultTaskSpec(request.url)
   return {
     schema: TASK_SCHEMA,
-    name: task.name ?? defaults.name,
+    name: task.name ?? nameOfUrl(mainRequest({ request, steps }).url),
     load: defined<LoadSpec>(task.load ?? {}),
     request,
     ...(task.script === undefined ? {} : { script: task.script }),
@@ -367,15 +373,6 @@ function protocolsOf(spec: TaskSpec, input: unknown): Problem[] {
       problem.path.startsWith('request.') ? [{ ...problem, path: `steps[${i}].${problem.path}` }] : [],
     ),
   )
-}
-
-/** Default name of a task, for example `api.example.com/orders`. */
-function nameOf(url: string): string {
-  const name = url
-    .replace(/^[a-z]+:\/\//i, '')
-    .replace(/[?#].*$/, '')
-    .replace(/\/$/, '')
-  return name.slice(0, 100).toWellFormed() || 'task'
 }
 
 /** Returns `{ [name]: values }`, or an empty object if there are no values. */

@@ -9,6 +9,7 @@ import { isSystemVariable, secretVariableName } from '../secrets/system-variable
 import type { TaskSpec } from '../task.ts'
 import { expressionWarnings } from '../workload/expression-variables.ts'
 import { knownNames } from '../workload/template-problems.ts'
+import { mainRequest } from '../workload/main-request.ts'
 
 /** The paths of the texts in which variables are replaced. Any other field gets a warning, also one that is added later. */
 const REPLACED = [
@@ -27,7 +28,7 @@ export function variableWarnings(spec: TaskSpec): Problem[] {
   // In a task with steps, `request` repeats the first one. The default name repeats the URL.
   const fields = {
     ...spec,
-    name: hasVariables(spec.request.url) ? '' : spec.name,
+    name: [spec.request, mainRequest(spec)].some(({ url }) => hasVariables(url)) ? '' : spec.name,
     ...(spec.steps && { request: undefined }),
   }
   return [...expressionWarnings(spec, knownNames(spec)), ...warningsIn(fields, '')]

@@ -29,6 +29,7 @@ import { withStartWarnings } from './start-warnings.ts'
 import { variantOf } from '../../../../shared/task/load/load-variant.ts'
 import { withSharedRows } from './shared-rows.ts'
 import { absenceNotes } from './absence-notes.ts'
+import { mainRequest } from '../../../../shared/task/workload/main-request.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
@@ -146,8 +147,7 @@ function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summar
     id: run.id,
     taskId: run.taskId,
     name: run.taskName,
-    target: withoutSecrets(run.spec.request.url),
-    method: run.spec.request.method,
+    ...targetOf(run.spec),
     startedAt: iso(run.startedAt),
     endedAt: iso(run.startedAt + aggregate.atMs),
     durationMs: Math.round(aggregate.atMs),
@@ -158,6 +158,17 @@ function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summar
     ...(run.environment === undefined ? {} : { environment: run.environment }),
     ...variant,
     ...mergeServers([run, aggregate.reached]),
+  }
+}
+
+function targetOf(spec: Run['spec']): Pick<Summary['run'], 'target' | 'method' | 'firstStep'> {
+  const [main, first] = [mainRequest(spec), spec.request]
+  return {
+    target: withoutSecrets(main.url),
+    method: main.method,
+    ...(main !== first && {
+      firstStep: { target: withoutSecrets(first.url).replace(/[?#].*/s, ''), method: first.method },
+    }),
   }
 }
 
