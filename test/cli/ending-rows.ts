@@ -282,6 +282,12 @@ export const BY_WARNING: Record<string, Row> = {
     },
     says: /out failed for 1 of 1 users who left/,
   },
+  'users-idle': {
+    ...warned,
+    task: { load: { users: 2, iterations: 2, ramp: '12s' } },
+    flags: ['--threads', '2'],
+    says: /1 of the users sat idle/,
+  },
   'users-held-back': {
     ...warned,
     task: { load: { users: 10, iterations: 5 } },

@@ -66,7 +66,7 @@ export const flow = {
   'users.startedLate':
     'The load was about {part} lower than planned: {n} of the users started up to {time} late, because their machine learned of the start late.',
   'users.ranOutEarly':
-    'The load was about {part} lower than planned: {n} of the users were idle for up to {time}, because they had used up their part of the iterations or unique rows before the others. On one machine, --threads 1 lets all users share them.',
+    'The load was about {part} lower than planned: {n} of the users sat idle for up to {time}, because they had used up their part of the iterations or unique rows before the others. On one machine, --threads 1 lets all users share them.',
   'leave.inFlow': 'The step {name} runs when a user leaves, so it cannot be part of the flow.',
   'leave.failed': 'The step {name} failed for {n} of {users} users who left. They may still be logged in.',
   'users.restarted':

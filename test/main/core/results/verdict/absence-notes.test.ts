@@ -31,7 +31,7 @@ describe('users that run out before the others', () => {
     ['unique rows', 1000, 40],
   ])('give a warning if their %s end early in a ramp', async (_, iterations, lastRow) => {
     // They run from 10 to 30 s and from 30 to 50 s. The last iteration starts at 49 s: 19 of 60 s are missed.
-    const text = expect.stringMatching(/about 3[12](\.\d+)?% lower than planned: 1 of the users were idle for up to 19/)
+    const text = expect.stringMatching(/about 3[12](\.\d+)?% lower than planned: 1 of the users sat idle for up to 19/)
     expect(await notesOf({ users: 2, iterations, ramp: '40s' }, 2, lastRow)).toMatchObject({
       warnings: [{ kind: 'users-idle', text }],
     })
