@@ -25,6 +25,10 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'The iterations or unique rows were used up before the ramp had started all users.',
     'Add rows, shorten the ramp, or use `iterationsPerUser`.',
   ],
+  'users-idle': [
+    'Users started late because their machine did, or used up their part of the iterations or unique rows before the others.',
+    'After a late start, add a `warmup`. Otherwise end the run by a `duration` with enough rows, or use one machine and `--threads 1`.',
+  ],
   'users-restarted': [
     'Users of a script lack their [variables of an earlier scenario](scripts.md#virtual-users).',
     'Let each scenario log in by itself, or use one machine and `--threads 1`.',
