@@ -2,15 +2,21 @@ import { computed, type ComputedRef } from 'vue'
 import { EXAMPLE_SERVER, EXAMPLES, filesOfExample, type Example } from '../../../shared/examples.ts'
 import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
+import { useEnvironments } from '../stores/environments.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useOpenFiles } from './use-open-files.ts'
 
 /** The examples as menu items. Each opens in the editor, with the address of this app's own demo target. */
 export function useExamples(): ComputedRef<{ name: string; label: string; run: () => void }[]> {
-  const [bridge, notices, { openTexts }, { language }] = [useBridge(), useNotices(), useOpenFiles(), useText()]
+  const [bridge, notices, { openTexts }, { language, t }] = [useBridge(), useNotices(), useOpenFiles(), useText()]
+  const environments = useEnvironments()
 
   async function open(example: Example): Promise<void> {
     const { origin } = new URL((await bridge.invoke('demo.target', {})).url)
+    // An environment would send the load of the example to its own server.
+    if (environments.selected !== '')
+      notices.show({ level: 'info', text: t('first.noEnvironment', { name: environments.selected }) })
+    environments.selected = ''
     await openTexts(
       filesOfExample(example).map(({ name, text }) => ({ name, text: text.replaceAll(EXAMPLE_SERVER, origin) })),
     )

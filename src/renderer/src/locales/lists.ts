@@ -19,6 +19,10 @@ export const listText = {
   'first.open': { en: 'Import a file', 'zh-CN': '导入文件' },
   'first.blank': { en: 'Start with an empty task', 'zh-CN': '从空白任务开始' },
   'first.examples': { en: 'Examples', 'zh-CN': '示例' },
+  'first.noEnvironment': {
+    en: 'The environment “{name}” is no longer selected, so that the example goes to the demo target.',
+    'zh-CN': '已取消选择环境“{name}”，以便示例发往演示目标。',
+  },
   'first.guide': { en: 'Read the guide', 'zh-CN': '阅读指南' },
   'first.url': { en: 'Target URL', 'zh-CN': '目标 URL' },
 

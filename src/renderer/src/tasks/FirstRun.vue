@@ -224,7 +224,8 @@ h1 {
 }
 footer {
   display: flex;
-  gap: 16px;
+  flex-wrap: wrap;
+  gap: 8px 16px;
   margin-top: 18px;
   padding-top: 14px;
   border-top: 1px solid var(--border);

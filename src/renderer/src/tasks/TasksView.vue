@@ -108,7 +108,7 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
       </template>
       <template v-else>
         <SearchField ref="search" v-model="filter" :label="t('tasks.filter')" :keys="keys('F')" />
-        <ActionMenu opener="text" :label="t('first.examples')" :items="() => examples" />
+        <div><ActionMenu opener="text" :label="t('first.examples')" :items="() => examples" /></div>
         <AppButton v-if="tasks.project.canChoose" data-testid="open-folder" @click="project.open">{{
           t('folder.open')
         }}</AppButton>

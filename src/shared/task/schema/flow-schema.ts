@@ -42,6 +42,12 @@ const readName = readLine(msg('flow.nameOfTransaction'), 100)
 type Path = (string | number)[]
 
 const FIELD_SCHEMAS = {
+  disabled: { type: 'boolean', description: 'Keep the block in the task, but do not execute it.' },
+  repeat: {
+    type: ['integer', 'string'],
+    pattern: String.raw`^\s*\d+(\s*-\s*\d+)?\s*$`,
+    description: 'How often: a number, or a range such as 2-5 for a random one.',
+  },
   weight: { type: ['number', 'string'], exclusiveMinimum: 0, description: 'Relative probability. Default 1.' },
   limit: {
     type: ['integer', 'string'],
@@ -252,22 +258,13 @@ function partSchema(levels: number): Record<string, unknown> {
   const name = { type: 'string', description: 'Name of a step.' }
   if (levels === 0) return { type: ['string', 'object'] }
   const parts = { type: 'array', items: partSchema(levels - 1), description: 'The steps and blocks to execute.' }
-  const { weight, limit, condition, nextRow } = FIELD_SCHEMAS
-  const disabled = { type: 'boolean', description: 'Keep the block in the task, but do not execute it.' }
+  const { weight, limit, condition, nextRow, repeat, disabled } = FIELD_SCHEMAS
   const block: typeof objectSchema = (description, required, properties) =>
     objectSchema(description, required, { ...properties, disabled })
   return {
     anyOf: [
       name,
-      block('Executes its parts several times.', ['repeat', 'do'], {
-        repeat: {
-          type: ['integer', 'string'],
-          pattern: String.raw`^\s*\d+(\s*-\s*\d+)?\s*$`,
-          description: 'How often: a number, or a range such as 2-5 for a random one.',
-        },
-        nextRow,
-        do: parts,
-      }),
+      block('Executes its parts several times.', ['repeat', 'do'], { repeat, nextRow, do: parts }),
       block('Repeats its parts until the condition is true.', ['until', 'do'], {
         until: condition,
         limit,
