@@ -13,6 +13,7 @@ import {
   unsendable,
   type HarEntry,
 } from '../imports/formats/har-entries.ts'
+import { isComputedImage } from './browser/computed-image.ts'
 import { basicHeader } from './credentials.ts'
 import { JsonValues } from './json-leaves.ts'
 import { Recent } from './response-cache.ts'
@@ -121,7 +122,7 @@ export function sentEntries(entries: readonly RecordedEntry[]): RecordedEntry[] 
     ({ entry, response }) =>
       unsendable(entry) === null &&
       entry.status > 0 &&
-      !isStatic(entry) &&
+      (!isStatic(entry) || isComputedImage(entry.resourceType, entry.url, entry.status, pairs(response['headers']))) &&
       !isFile(entry, response) &&
       !BROWSER_ONLY.test(entry.resourceType) &&
       !isSocket(entry),

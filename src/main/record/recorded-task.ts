@@ -41,6 +41,8 @@ export interface Recording {
   late: RecordedRequest[]
   /** Requests that may change data, but go to another site or got no response. */
   foreign: LeftOutRequest[]
+  /** The number of all other requests that are not sent: static files, polls, and reads from other sites. */
+  ignored: number
   /** What the page has sent over WebSockets. */
   socketMessages: string[]
 }
@@ -59,13 +61,15 @@ export function readRecording(document: unknown): Recording {
   ).map(({ request }) => request)
   const typed = typedValues(document, requests)
   const hide = enteredHider(document, typed)
+  const foreign = foreignRequests(entries, requests)
   return {
     requests: needed,
     hide,
     triggers: triggersOf(document, requests, hide),
     late: sent.filter((request) => !needed.includes(request)),
     typed,
-    foreign: foreignRequests(entries, requests),
+    foreign,
+    ignored: entries.length - sent.length - foreign.length,
     socketMessages: socketMessages(document, entries, requests, typed),
   }
 }

@@ -113,3 +113,28 @@ test('requests only the first items of a list, and none that no longer exist', a
   )
   expect(leftOutRequests).toEqual([{ request: 'GET /api/pond', reason: 'gone' }])
 })
+
+test('keeps the images that the application computes for each request, and counts the others', async () => {
+  const site = await startSite(() => ({ html: '<p>Wiki' }))
+  const visitor = new Visitor()
+  await visitor.send('GET', `${site}/`)
+  const image = (path: string, caching: string, type = 'image/gif') => ({
+    ...entry('GET', site + path, 200),
+    _resourceType: 'image',
+    response: {
+      status: 200,
+      headers: [
+        { name: 'Cache-Control', value: caching },
+        { name: 'Content-Type', value: type },
+      ],
+    },
+  })
+  visitor.entries.push(
+    image('/indexer.php?id=start', 'no-store, no-cache'),
+    image('/fetch.php?media=logo', 'max-age=86400'),
+    image('/logo.gif', 'no-store'),
+    image('/login', 'no-store', 'text/html'),
+  )
+  const { requests, ignored } = readRecording(visitor.har)
+  expect([requests.map(({ url }) => url.pathname), ignored]).toEqual([['/', '/indexer.php'], 3])
+})

@@ -9,6 +9,9 @@ import { msg } from '../../../shared/messages/en/record.ts'
 import { quoteForAnyShell } from '../../../shared/shell-command.ts'
 import { MAX_STEPS } from '../../../shared/task/workload/steps.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
+import { aboutTime } from '../../../shared/task/scenarios/load-amount.ts'
+import { visitLength } from '../../../shared/task/workload/visit-length.ts'
+import { MAX_PAUSE_MS } from '../../imports/formats/har-entries.ts'
 import type { Credentials } from '../../record/credentials.ts'
 import type { RecordedTask } from '../../record/recorded-task.ts'
 import { readSecretFile, reasonOf } from '../../task-files/sources/named-files.ts'
@@ -120,7 +123,9 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
   const task = taskYaml(withUsers(recorded.spec, users))
   if (flags.output === undefined) process.stdout.write(task)
   else await writeTaskFile(flags.output, task, 'Choose another name, e.g. -o other.yaml')
-  printReview(recorded, users, flags.output)
+  printReview(recorded)
+  if (read.ignored > 0) print(`Static files, polls and reads from other sites that are left out: ${read.ignored}.`)
+  printNextSteps(recorded, users, flags.output)
   return 0
 }
 
@@ -186,7 +191,7 @@ const WIDTH = 56
 const MAX_NAME = 20
 const MAX_VALUE = 24
 
-function printReview(recorded: RecordedTask, users: string | null, output?: string): void {
+function printReview(recorded: RecordedTask): void {
   const { spec, review, different, replacing = [], leftOutRequests, socketMessages = [], shortened = [] } = recorded
   const [, other] = recorded.users
   if (socketMessages.length > 0)
@@ -233,6 +238,13 @@ function printReview(recorded: RecordedTask, users: string | null, output?: stri
       .filter((one) => !canSave(one))
       .map((one) => `${one.reason === 'limit' ? 'some GET requests' : one.request}: ${reasonFor(one)}`),
   )
+}
+
+function printNextSteps({ spec }: RecordedTask, users: string | null, output?: string): void {
+  const { pausesMs } = visitLength(spec)!
+  if (pausesMs > 0)
+    print(`A visit pauses for about ${aboutTime(pausesMs)}, at most ${aboutTime(MAX_PAUSE_MS)} at a time.`)
+  print('The task starts one visit per second. For users who stay logged in, see: stampede docs record-and-import')
   if (users !== null) print(`Add more users to ${users}, which contains the passwords.`)
   if (output !== undefined) print(`Wrote ${output}. Run it: stampede run ${quoteForAnyShell(output)}`)
 }

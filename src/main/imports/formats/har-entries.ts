@@ -108,7 +108,7 @@ const STATIC_RESOURCES = new Set([
 ])
 const STATIC_TYPES =
   /^(?:(?:image|font|audio|video)\/|(?:text|application)\/(?:css|(?:x-)?(?:java|ecma)script|wasm|manifest\+json|font-|x-font|vnd\.ms-fontobject))/
-const STATIC_ENDINGS =
+export const STATIC_ENDINGS =
   /\.(?:m?js|css|map|png|jpe?g|gif|svg|ico|webp|avif|bmp|woff2?|ttf|otf|eot|mp[34]|webm|ogg|wav|m3u8|wasm|webmanifest)$/i
 /** Second-level domains under which anyone can register a name, as in `co.uk` and `com.cn`. The list is approximate. */
 const SHARED_SECOND_LEVEL = /^(?:com?|org|net|edu|gov|ac|or|ne|go|gob|gov)$/

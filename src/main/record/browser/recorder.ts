@@ -4,6 +4,7 @@ import { msg } from '../../../shared/messages/en/record.ts'
 import { record } from '../../imports/common/foreign.ts'
 import { ACTION_SCRIPT } from './action-script.ts'
 import { BasicLogins, type BasicLogin, type BasicLoginEvent, type HarEntry } from './basic-logins.ts'
+import { isComputedImage } from './computed-image.ts'
 import type { DevTools } from './devtools.ts'
 import { SubmittedForms } from './submitted-forms.ts'
 import { BINDING, TYPED_SCRIPT } from './typed-script.ts'
@@ -266,6 +267,9 @@ export class Recorder {
     if (entry === undefined) return
     entry.endedAt = Math.max(entry.endedAt, Date.now())
     if (WITH_BODY.test(entry.type)) this.#wait(this.#readBody(entry, requestId, session))
+    const [url, { status = 0, headers = {} }] = [URL.parse(entry.request.url), { ...entry.response }]
+    if (url !== null && isComputedImage(entry.type, url, status, Object.entries(headers)))
+      this.#staticFiles.delete(entry.request.url)
   }
 
   async #readBody(entry: Entry, requestId: string, session: string): Promise<void> {
