@@ -105,10 +105,12 @@ describe('stampede capacity', () => {
       expect(text).toMatch(/12 users .*2 times the planned load/)
       expect(text).not.toContain('hunter2')
     }
+    expect(readFileSync(html, 'utf8')).toContain('Each user repeats a visit with about 0.1 s of pauses')
   })
 
   test.for([
     ['--explain', 0, /starts at 6 users, and adds users.*\n.*at least 20s .*p95<5s, errors<1%/],
+    ['--explain --no-color', 0, /--no-color = true {2}\(flag\)[^]*--no-keepalive = false {2}\(default\)/],
     ['--explain --by rate --ceiling 900/h', 0, /starts at 600 iter\/h.*\nIt goes up to 900 iter\/h/],
     ['--by people', 2, /--by.*users or rate/],
     ['--ceiling 600/h', 2, /--ceiling.*not a number of users/],

@@ -12,7 +12,7 @@ import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { rateUnit } from '../../shared/task/workload/steps.ts'
 import { userRowProblems } from '../../shared/task/workload/user-row-problems.ts'
-import { notesOnPlan } from '../core/capacity/answer.ts'
+import { notesOnPlan, visitTexts } from '../core/capacity/answer.ts'
 import { CapacitySearch, type SearchParts } from '../core/capacity/capacity-search.ts'
 import { countedIn } from '../core/capacity/level-result.ts'
 import { preparationOf, type PreparedTask } from '../core/task/running/prepared-task.ts'
@@ -119,6 +119,7 @@ function describe(id: string, prepared: PreparedTask, plan: SearchPlan, input: C
     target: maskUrl(mainRequest(spec).url),
     preparation: preparationOf(prepared),
     by: plan.by,
+    ...(plan.by === 'users' && { visits: visitTexts(plan.spec) }),
     ...(!plan.isGuess && { planned: plan.level / scaleOf(spec) }),
     unit: rateUnit(spec),
     ...countedIn(spec),

@@ -99,6 +99,8 @@ export interface CapacityView {
   bounds: CapacityBounds
   /** Current progress, or the result. */
   sentence: MessageData
+  /** In a search by users: what a user of each scenario does. */
+  visits?: MessageData[]
   /** What to keep in mind when reading the result. */
   notes?: MessageData[]
   /** Set at the end, if at least two levels were tested. */

@@ -86,3 +86,14 @@ test.each([
 ])('a problem names the flag that was typed: %j', async (flags, path) => {
   await expect(read({ request }, flags)).rejects.toMatchObject({ problems: [{ path }] })
 })
+
+test.each([
+  [{ rate: 1, duration: '30s' }, {}, true],
+  [{ stages: ['30s:5'] }, {}, true],
+  [{ rate: 1, duration: '30s' }, { rate: '5' }, false],
+  [{ rate: 1, users: 5, duration: '30s' }, {}, false],
+  [{ stages: ['30s:5users'] }, {}, false],
+])('--users with the load %j and %j warns that the rate stays: %s', async (written, flags, isWarned) => {
+  const { warnings } = await read({ load: written, request }, { users: '40', ...flags })
+  expect(warnings.some(({ message }) => message.includes('rate still applies'))).toBe(isWarned)
+})

@@ -35,7 +35,8 @@ export async function explain(
   const search = command.name() === 'capacity' ? searchInput(spec, flags) : null
   for (const option of command.options.filter((candidate) => !candidate.hidden)) {
     const name = option.attributeName()
-    const value: unknown = command.getOptionValue(name)
+    // Commander stores --no-color as color = false.
+    const value: unknown = option.negate ? command.getOptionValue(name) === false : command.getOptionValue(name)
     const source = command.getOptionValueSource(name)
     if (value !== undefined && name !== 'explain' && !CLUSTER.has(name))
       process.stdout.write(

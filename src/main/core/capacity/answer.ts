@@ -5,10 +5,12 @@ import type { CapacityHold, CapacityView, OwnLimit } from '../../../shared/resul
 import { partName, shownResult } from '../../../shared/results/verdict/threshold-value.ts'
 import { isClosed, totalIterations } from '../../../shared/task/load/load.ts'
 import type { SearchPlan } from '../../../shared/task/running/search-plan.ts'
-import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
+import { scenarioTasks, workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { formatThreshold } from '../../../shared/task/thresholds/threshold.ts'
 import { rowsOfUsers } from '../../../shared/task/workload/user-rows.ts'
+import { aboutTime } from '../../../shared/task/scenarios/load-amount.ts'
+import { visitLength } from '../../../shared/task/workload/visit-length.ts'
 import { thresholdOf } from '../../../shared/task/thresholds/threshold-parser.ts'
 
 /** The result of a capacity search in words. */
@@ -93,6 +95,18 @@ export function notesOnPlan(task: TaskSpec, { by, spec }: SearchPlan): Message[]
     by === 'rate' && keepsLogins && msg('capacity.note.logins'),
     leftOut.length > 0 && msg('capacity.note.leftOut', { thresholds: leftOut.join(', ') }),
   ].filter((note) => note !== false)
+}
+
+/** What one user does, without which a number of users says little. The pauses of scripts are not known. */
+export function visitTexts(task: TaskSpec): Message[] {
+  const parts = task.scenarios === undefined ? [{ name: null, spec: task }] : scenarioTasks(task)
+  return parts.flatMap(({ name, spec }) => {
+    const visit = visitLength(spec)
+    if (visit === null) return []
+    const steps = count(spec.steps?.filter(({ once }) => once === undefined).length ?? 1)
+    const text = msg('capacity.visit', { steps, time: aboutTime(visit.ms) })
+    return name === null ? text : msg('text.placed', { place: name, problem: text })
+  })
 }
 
 /** What the highest level that passed does not show. @param spec the task at that level. */

@@ -48,6 +48,7 @@ export function capacityPage(
     ${languages(language, common)}
     <header><h1>${title}</h1><p class="meta">${facts.flat().map((fact) => html`<span>${fact}</span>`)}</p></header>
     <section class="verdict answer ${answerTone(view)}" aria-labelledby="verdict"><h2 id="verdict">${translate(language, view.sentence)}</h2>
+      ${(view.visits ?? []).map((visit) => html`<p>${translate(language, visit)}</p>`)}
       <p>${words('capacity.judgedBy', { thresholds: view.thresholds.join(', ') })}</p>
       ${notes.length > 0 && html`<ul class="warnings">${notes}</ul>`}</section>
     <div class="pair">${capacityCurve(view, words).map((panel, i) => card(`curve-${i}`, panel.name, plot(panel)))}</div>

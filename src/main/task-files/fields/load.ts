@@ -41,6 +41,12 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
   }
   if (!isRecord(changed)) return
   const { duration, iterations, requests = iterations } = isRecord(changed['load']) ? changed['load'] : {}
+  if (
+    flags.users !== undefined &&
+    (flags.rate ?? flags.stage ?? flags.hold) === undefined &&
+    isRateAlone(changed['load'])
+  )
+    notes.push(problem('--users', msg('start.rateStays'), msg('start.removeRate')))
   changeLoad(changed, flags, problems)
   if (
     flags.rate !== undefined &&
@@ -52,6 +58,11 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
   if (!isRate || (flags.rate ?? flags.stage) === undefined) return
   delete changed['pacing']
   if (userPool === undefined) renewUsers(changed, notes)
+}
+
+/** Whether the task has a rate without a pool of users. */
+function isRateAlone(load: unknown): boolean {
+  return isRecord(load) && ratesIn(load).length > 0 && (load['users'] ?? load['userPool']) === undefined
 }
 
 /** Returns a note that `--rate` has also replaced the task's duration or number of iterations. */

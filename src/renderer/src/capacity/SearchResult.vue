@@ -68,6 +68,7 @@ async function save(level: number): Promise<void> {
     <p class="sentence" :class="answerTone(search)" aria-live="polite" data-testid="capacity-answer">
       {{ sentenceText(search.sentence) }}
     </p>
+    <p v-for="(visit, i) in search.visits" :key="i">{{ sentenceText(visit) }}</p>
     <p v-if="search.progress" data-testid="capacity-progress">{{ timeLeft(search.progress, t) }}</p>
     <p v-for="note in answerNotes(search, language)" :key="note" data-testid="capacity-note">
       <span class="warn" aria-hidden="true">▲</span> {{ note }}

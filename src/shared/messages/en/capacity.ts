@@ -60,6 +60,7 @@ export const capacity = {
   'capacity.note.noTimeGoal':
     'The task has no goal for response times, so a slow target passes until requests fail. Add one, such as p95<1s.',
   'capacity.note.leftOut': 'Not judged, because it applies only to the planned load: {thresholds}.',
+  'capacity.visit': 'Each user repeats a visit with about {time} of pauses (steps: {steps}).',
   'capacity.note.logins': 'At a rate, each visit is a new user who logs in. Search by users to keep them logged in.',
   'capacity.note.unmeasured':
     '{expression} is left out: it had no values once the load had settled, as is usual for logins.',

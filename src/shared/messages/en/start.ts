@@ -62,6 +62,8 @@ export const start = {
   'start.emptySecret': '{name} is empty, so an empty secret is used.',
   'start.lengthReplaced': "This also replaces the task's length, so the run lasts {duration}.",
   'start.keepLength': 'To keep its length, add {flag} {length}.',
+  'start.rateStays': "The task's rate still applies, so these users only take turns with its iterations.",
+  'start.removeRate': 'For users who all work at once, replace the rate in the task: users: 10.',
   'start.newUsers': 'With a rate, each iteration is a new user, without cookies or cached files.',
   'start.newLogins':
     'With a rate, each iteration is a new user, without cookies or cached files. It also executes the steps with "once: user".',

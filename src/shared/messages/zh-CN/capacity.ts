@@ -53,6 +53,7 @@ export const capacity: Record<keyof typeof english, string> = {
   'capacity.note.together': '所有场景以各自的最高负载同时持续运行。',
   'capacity.note.noTimeGoal': '任务没有响应时间目标，因此只要请求不失败，再慢也会通过。请添加一个，例如 p95<1s。',
   'capacity.note.leftOut': '以下阈值只适用于计划负载，因此未作判定：{thresholds}。',
+  'capacity.visit': '每个用户重复同一次访问：{steps} 个步骤，共停顿约 {time}。',
   'capacity.note.logins': '按速率运行时，每次访问都是一个需要登录的新用户。按用户数搜索可让用户保持登录。',
   'capacity.note.unmeasured': '{expression} 被略去：负载稳定后它没有任何数据，登录通常如此。',
   'capacity.note.slowPart':

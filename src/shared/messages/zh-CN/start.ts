@@ -58,6 +58,8 @@ export const start: Record<keyof typeof english, string> = {
   'start.emptySecret': '{name} 为空，因此将使用空的密钥。',
   'start.lengthReplaced': '这也会替换任务的时长，因此本次运行持续 {duration}。',
   'start.keepLength': '要保留原有时长，请添加 {flag} {length}。',
+  'start.rateStays': '任务的速率仍然有效，这些用户只是轮流执行它的迭代。',
+  'start.removeRate': '要让所有用户同时工作，请把任务中的速率换成用户数：users: 10。',
   'start.newUsers': '按速率运行时，每次迭代都是新用户，没有 Cookie 和缓存文件。',
   'start.newLogins': '按速率运行时，每次迭代都是新用户，没有 Cookie 和缓存文件，并且会执行带有“once: user”的步骤。',
   'start.usePool': '要让用户保持登录，请用 --users 设置用户数。',
