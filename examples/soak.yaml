@@ -1,5 +1,5 @@
-# Soak test: the usual load for an hour. The monitor shows whether memory or open files keep growing.
-# For a first look, add --duration 1m.
+# Soak test: the usual load for an hour. With the monitor, the result says if memory keeps growing.
+# That takes at least five minutes of constant load: add --duration 6m for a shorter run.
 schema: stampede.task/1
 name: soak
 load: { users: 20, ramp: 10s, duration: 1h }

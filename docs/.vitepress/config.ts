@@ -31,7 +31,7 @@ export default defineConfig({
       options: {
         detailedView: true,
         // Function options would reach the browser as text to evaluate, which the Content Security Policy forbids.
-        miniSearch: { searchOptions: { combineWith: 'AND', fuzzy: 0.1 } },
+        miniSearch: { searchOptions: { fuzzy: 0.1, boost: { title: 2, text: 1, titles: 1 } } },
       },
     },
   },

@@ -25,7 +25,7 @@ export const EXAMPLES: readonly Example[] = [
   {
     name: 'stress',
     files: ['stress.yaml'],
-    title: { en: 'Stress test: the limit and its cause', 'zh-CN': '压力测试：极限及其原因' },
+    title: { en: 'Stress test: overload until it fails', 'zh-CN': '压力测试：加压直到失败' },
   },
   { name: 'spike', files: ['spike.yaml'], title: { en: 'Spike test: a sudden rush', 'zh-CN': '尖峰测试：突发流量' } },
   {

@@ -19,9 +19,16 @@ test.each([
   ['soak test', 'load/smoke-stress-spike-and-soak-tests'],
   ['self signed', 'troubleshooting/a-self-signed-certificate'],
   ['exit codes', 'endings/exit-codes'],
+  ['ECONNREFUSED', 'troubleshooting/requests-fail'],
+  ['environment', 'environments'],
+  ['--rate', 'commands/common-options'],
   ['kubernets', 'fleet/kubernetes'],
   ['登录', 'first-test.zh-CN/2-登录'],
 ])('"%s" leads to %s', (words, topic) => expect(topicOf(findSections(sections, words)[0]!)).toBe(topic))
+
+test('an unknown section of a page is refused', () => {
+  expect(() => findSections(sections, 'steps/nope')).toThrow('no section steps/nope')
+})
 
 test('each section has a topic of its own, including those that endings link to', () => {
   const topics = sections.filter(({ page }) => !page.startsWith('internals/')).map(topicOf)

@@ -1,3 +1,5 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { expect, onTestFinished, test } from 'vitest'
 import { serve } from '../support/answering-server.ts'
@@ -60,4 +62,25 @@ test.each(['login', 'script'])('the example %s of the first screen works, also a
   const reply = second.page.waitForResponse(/task\.tryOnce/)
   await second.page.getByRole('button', { name: 'Try once' }).first().click()
   expect(await (await reply).json()).toMatchObject({ ok: true })
+})
+
+test('in a project, an example keeps the address of demo-server, and does not follow the selected environment', async () => {
+  const { path: folder, remove } = temporaryFolder()
+  onTestFinished(remove)
+  writeFileSync(
+    join(folder, 'stampede.environments.yaml'),
+    'schema: stampede.environments/1\nenvironments: { staging: { target: "http://127.0.0.1:9" } }\n',
+  )
+  writeFileSync(join(folder, 'own.yaml'), 'load: { rate: 1, duration: 1s }\nrequest: { url: "http://127.0.0.1:9/" }\n')
+  const host = await open('console', { folder, locale: 'en' })
+  onTestFinished(() => host.close())
+  const { page } = host
+  await page.evaluate(() => localStorage.setItem('stampede.environment', 'staging'))
+  await page.reload()
+  await page.getByRole('button', { name: 'Examples' }).click()
+  await page.getByRole('menuitem', { name: /^Smoke/ }).click()
+  await page.getByText('“staging” is no longer selected').waitFor()
+  await page.waitForURL(/tasks\/(?!new)/)
+  expect(readFileSync(join(folder, 'smoke.yaml'), 'utf8')).toContain('http://127.0.0.1:7411/shop/products')
+  expect(await page.evaluate(() => localStorage.getItem('stampede.environment'))).toBeFalsy()
 })

@@ -209,7 +209,8 @@ function addInit(program: Command, _entries: Entries, done: (code: number) => vo
 function addDocs(program: Command, entries: Entries, done: (code: number) => void): void {
   program
     .command('docs')
-    .argument('[topic...]', 'a page, a section such as steps/log-out, or words to search for')
+    .argument('[topic...]', 'a page, a section such as steps/log-out, a flag, or words to search for')
+    .allowUnknownOption()
     .description('open the manual; it needs no network')
     .option('--print', 'print the text instead of opening a browser (default in a pipe, or without a desktop)')
     .addOption(

@@ -13,6 +13,7 @@ export function linkOfWarning(kind: WarningKind): ManualLink {
 /** For the endings that say nothing about the target yet. */
 export const OUTCOME_LINKS: Partial<Record<Outcome, ManualLink>> = {
   'not-trustworthy': { page: 'guide/troubleshooting', anchor: 'not-trustworthy' },
+  'could-not-run': { page: 'guide/troubleshooting', anchor: '' },
   'no-response': { page: 'guide/troubleshooting', anchor: 'requests-fail' },
 }
 

@@ -32,6 +32,7 @@ export async function docs(topic: string, { print = false, port }: DocsFlags, sc
     })
   const canOpen = process.stdout.isTTY && hasDesktop()
   if (print || (port === undefined && !canOpen)) {
+    if (others.length > 0) process.stdout.write(`Best match: ${topicOf(section)}\n\n`)
     process.stdout.write(textOf(section) + listOf(others))
     return EXIT.passed
   }

@@ -64,6 +64,7 @@ Then run:
 async function writeTemplate(file: string): Promise<void> {
   await writeTaskFile(file, TEMPLATE, 'Choose another name, e.g. stampede init other.yaml')
   process.stdout.write(`Wrote ${file}. Set the URL in it, then run:\n  stampede run ${quoteForAnyShell(file)}\n`)
+  process.stdout.write('For ready-made tests, such as login or spike: stampede init --example\n')
 }
 
 const TEMPLATE = `# A Stampede task. Run it:  stampede run task.yaml

@@ -4,15 +4,19 @@ import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
 import { useEnvironments } from '../stores/environments.ts'
 import { useNotices } from '../stores/notices.ts'
+import { useTasks } from '../stores/tasks.ts'
 import { useOpenFiles } from './use-open-files.ts'
 
-/** The examples as menu items. Each opens in the editor, with the address of this app's own demo target. */
+/** The examples as menu items. Each opens in the editor, with the address of a demo target. */
 export function useExamples(): ComputedRef<{ name: string; label: string; run: () => void }[]> {
   const [bridge, notices, { openTexts }, { language, t }] = [useBridge(), useNotices(), useOpenFiles(), useText()]
-  const environments = useEnvironments()
+  const [environments, tasks] = [useEnvironments(), useTasks()]
 
   async function open(example: Example): Promise<void> {
-    const { origin } = new URL((await bridge.invoke('demo.target', {})).url)
+    // The files of a project must also run without this app, whose target has a random port.
+    const isInProject = tasks.project.folder !== null
+    const { origin } = new URL(isInProject ? EXAMPLE_SERVER : (await bridge.invoke('demo.target', {})).url)
+    if (isInProject) notices.show({ level: 'info', text: t('first.startTarget') })
     // An environment would send the load of the example to its own server.
     if (environments.selected !== '')
       notices.show({ level: 'info', text: t('first.noEnvironment', { name: environments.selected }) })

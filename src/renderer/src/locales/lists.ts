@@ -23,6 +23,10 @@ export const listText = {
     en: 'The environment “{name}” is no longer selected, so that the example goes to the demo target.',
     'zh-CN': '已取消选择环境“{name}”，以便示例发往演示目标。',
   },
+  'first.startTarget': {
+    en: 'Start the target of this example in a terminal: stampede demo-server',
+    'zh-CN': '请在终端中启动此示例的目标：stampede demo-server',
+  },
   'first.guide': { en: 'Read the guide', 'zh-CN': '阅读指南' },
   'first.url': { en: 'Target URL', 'zh-CN': '目标 URL' },
 
