@@ -24,7 +24,9 @@ export function plannedUsers(
   const loads = parts.flatMap((part) => {
     const own = events.filter(({ detail }) => (detail['scenario'] ?? part.name) === part.name)
     const load = loadAfterEvents(part.spec, own, elapsedMs)
-    return load.model === 'closed' ? [withEnd(load, ended.find(({ name }) => name === part.name)?.elapsedMs)] : []
+    return load.model === 'closed'
+      ? [withEnd(withWorkingUsers(load), ended.find(({ name }) => name === part.name)?.elapsedMs)]
+      : []
   })
   if (loads.length === 0) return []
   const { users, plannedMs } = planOf(loads.length === 1 ? loads[0]! : wholeLoad(loads))
@@ -32,6 +34,12 @@ export function plannedUsers(
   if (plannedMs === null || !hasScenarios(spec)) return corners
   // Other scenarios may go on.
   return [...corners, [plannedMs, corners.at(-1)?.[1] ?? 0], [plannedMs, 0]]
+}
+
+/** Three iterations keep only three users busy, however many the load has. */
+function withWorkingUsers(load: ClosedLoad): ClosedLoad {
+  if (load.requests === null || load.users !== undefined || load.warmupMs > 0) return load
+  return { ...load, connections: Math.min(load.connections, load.requests) }
 }
 
 /** The end of a load with a number of iterations is only known afterwards. */
