@@ -108,7 +108,7 @@ export default function () {}`
   try {
     const { run } = summaryOf(await runCli(['run', '-', '--json'], { dataDir, input }))
     await page.goto(new URL(`#/runs/${run.id}`, page.url()).href)
-    await expect.poll(() => page.getByTestId('verdict').innerText(), TIMEOUT).toMatch(/:2: No account$/)
+    await expect.poll(() => page.getByTestId('verdict').innerText(), TIMEOUT).toMatch(/:2: No account What to do$/)
     expect(await page.getByRole('main').getByRole('heading', { level: 2 }).allInnerTexts()).toEqual([
       'No load was sent',
     ])

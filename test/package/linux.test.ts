@@ -95,6 +95,14 @@ test('the installed command prints its version, and refuses unknown flags', () =
   folder.remove()
 })
 
+test('the installed command has the manual and the examples', () => {
+  const folder = temporaryFolder()
+  onTestFinished(() => folder.remove())
+  expect(installed(['docs', 'csrf'], folder.path).stdout).toContain('input csrf_token')
+  installed(['init', join(folder.path, 'mine.yaml'), '--example', 'login'], folder.path)
+  expect(readdirSync(folder.path)).toEqual(expect.arrayContaining(['mine.yaml', 'accounts.csv']))
+})
+
 /** Runs a check of the release workflow. */
 async function check(script: string, ...args: string[]): Promise<{ stdout: string }> {
   const path = fileURLToPath(new URL(`../../scripts/release/${script}`, import.meta.url))
@@ -115,7 +123,8 @@ test('the program that an AppImage starts passes its self-test, and is a worker 
 
 test('the packaged desktop app opens with the first screen', async () => {
   const { stdout } = await check('check-window.ts', join(packed.folder, 'stampede-app'), ...ELECTRON_FLAGS)
-  expect(stdout).toContain('The first screen is shown.\nThe manual is shown.')
+  expect(stdout).toContain('The first screen is shown.')
+  expect(stdout).toContain('The manual is shown.')
 })
 
 test('the checks of the release fail for a program that does nothing', async () => {

@@ -39,7 +39,14 @@ beforeAll(() => {
     require('fs').cpSync('src', process.env.STAMPEDE_OUT, { recursive: true })`,
   )
   write('scripts/kit-types.mjs', 'export const writeKitTypes = () => true')
-  write('electron.vite.config.ts', '')
+  for (const empty of [
+    'electron.vite.config.ts',
+    'scripts/manual/build.ts',
+    'docs/index.md',
+    'examples/a.yaml',
+    'CHANGELOG.md',
+  ])
+    write(empty, '')
   write('src/main/cli.js', 'console.log(process.argv.slice(2).join(" "))')
   write('.npmrc', 'offline=true\nupdate-notifier=false\naudit=false')
   expect(run('npm', ['install', '--package-lock-only', '--ignore-scripts']).status).toBe(0)

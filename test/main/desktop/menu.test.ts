@@ -42,12 +42,13 @@ test.each([
   }
 })
 
-test('each shortcut is unique and handled by the page, except those for opening files and folders', () => {
+test('each shortcut is unique and handled by the page, except those for opening files, folders and the manual', () => {
   for (const mac of [true, false]) {
     const items = itemsOf(menusOf(words('en'), system, mac)).filter(({ accelerator }) => accelerator !== undefined)
     expect(items.filter(({ registerAccelerator }) => registerAccelerator !== false).map(({ id }) => id)).toEqual([
       'open-files',
       'open-folder',
+      'manual',
     ])
     expect(new Set(items.map(({ accelerator }) => accelerator)).size).toBe(items.length)
   }

@@ -13,7 +13,7 @@ export interface InitFlags {
 }
 
 /** `stampede init`: writes a commented task file or an example. Never overwrites a file. */
-export async function init(file: string | undefined, { example }: InitFlags): Promise<number> {
+export async function init(file: string | undefined, { example }: InitFlags = {}): Promise<number> {
   if (example === true) listExamples()
   else if (example === undefined) await writeTemplate(file ?? 'task.yaml')
   else await writeExample(exampleNamed(example), file)

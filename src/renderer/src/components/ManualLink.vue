@@ -13,7 +13,7 @@ const { t } = useText()
 
 <style scoped>
 a {
-  margin-left: 8px;
+  margin-left: 4px;
   font-size: 13px;
   font-weight: 400;
   text-decoration: underline;

@@ -53,7 +53,7 @@ const hasNoGoals = computed(
   <section class="verdict" :class="overview.tone" :aria-label="label" data-testid="verdict">
     <AppIcon :name="ICONS[overview.tone]" :size="20" class="icon" />
     <p class="sentence" :aria-live="isQuiet ? 'off' : 'polite'">
-      {{ sentences([overview.verdict, waiting]) }}<ManualLink v-if="advice" :to="advice" />
+      {{ sentences([overview.verdict, waiting]) }} <ManualLink v-if="advice" :to="advice" />
     </p>
     <div v-if="view.run.status !== 'failed' || goals.length > 0" class="goals">
       <ul v-if="goals.length > 0" :aria-label="t('result.goals')" data-testid="goals">
@@ -81,7 +81,7 @@ const hasNoGoals = computed(
       <ul :aria-label="t('run.warnings')" data-testid="warnings">
         <li v-for="note in showsNotes ? notes : notes.slice(0, 1)" :key="note.text">
           <i :class="{ warning: note.isWarning }" aria-hidden="true">{{ note.isWarning ? '▲' : '·' }}</i>
-          <span>{{ note.text }}<ManualLink v-if="note.link" :to="note.link" /></span>
+          <span>{{ note.text }} <ManualLink v-if="note.link" :to="note.link" /></span>
         </li>
       </ul>
       <button

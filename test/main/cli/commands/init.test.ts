@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { parse } from 'yaml'
-import { init } from '../../../../src/main/cli/commands/task-files.ts'
+import { init } from '../../../../src/main/cli/commands/init.ts'
 import { taskFileSchema } from '../../../../src/main/core/task/schema/task-file-schema.ts'
 import { parseTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
