@@ -80,6 +80,8 @@ function readmeCases({ url, received }: Target): Cases {
 
   const cases: Cases = {}
   for (const example of examples) cases[`README, cmd: ${example}`] = () => follow(example, cmd)
+  for (const line of ['stampede doctor --self-test', 'stampede docs steps/log-out', 'stampede init --example form'])
+    cases[`manual, cmd: ${line}`] = () => follow(line, cmd)
   const quoted = examples.find((example) => example.includes('"'))!
   cases[`README, powershell: ${quoted}`] = () => follow(quoted, pwsh)
   cases[`README, cmd: ${install}`] = async () => {
