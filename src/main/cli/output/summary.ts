@@ -23,7 +23,7 @@ import { headline, overviewIn, overviewRows } from './overview-rows.ts'
 import { scenarioRows } from './scenario-rows.ts'
 import { statusRows } from './status-rows.ts'
 import { OUTCOME_LINKS, topicOf } from '../../../shared/results/manual-links.ts'
-import { endingOf } from '../../../shared/results/verdict/outcome.ts'
+import { outcomeOf } from '../../../shared/results/verdict/outcome.ts'
 import { leftOut, namedIn, stepTable } from './step-rows.ts'
 import { targetRows } from './target-rows.ts'
 import { columnWidth, fit, fitName, nameWidth, pad, painter, visible } from './terminal.ts'
@@ -91,7 +91,7 @@ export function renderSummary(
 
 /** The sections of the manual that explain the ending and its warnings. */
 function manualTopics(summary: Summary, { notes }: Overview): string[] {
-  const links = [OUTCOME_LINKS[endingOf(summary).outcome], ...notes.map(({ link }) => link)]
+  const links = [OUTCOME_LINKS[outcomeOf(summary)], ...notes.map(({ link }) => link)]
   return [...new Set(links.filter((link) => link !== undefined).map(topicOf))]
 }
 

@@ -5,7 +5,7 @@ import type { CapacityHold, CapacityView, OwnLimit } from '../../../shared/resul
 import { partName, shownResult } from '../../../shared/results/verdict/threshold-value.ts'
 import { isClosed, totalIterations } from '../../../shared/task/load/load.ts'
 import type { SearchPlan } from '../../../shared/task/running/search-plan.ts'
-import { scenarioTasks, workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
+import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { formatThreshold } from '../../../shared/task/thresholds/threshold.ts'
 import { rowsOfUsers } from '../../../shared/task/workload/user-rows.ts'
@@ -99,13 +99,12 @@ export function notesOnPlan(task: TaskSpec, { by, spec }: SearchPlan): Message[]
 
 /** What one user does, without which a number of users says little. The pauses of scripts are not known. */
 export function visitTexts(task: TaskSpec): Message[] {
-  const parts = task.scenarios === undefined ? [{ name: null, spec: task }] : scenarioTasks(task)
-  return parts.flatMap(({ name, spec }) => {
+  return workloadsIn(task).flatMap(({ name, spec }) => {
     const visit = visitLength(spec)
     if (visit === null) return []
     const steps = count(spec.steps?.filter(({ once }) => once === undefined).length ?? 1)
     const text = msg('capacity.visit', { steps, time: aboutTime(visit.ms) })
-    return name === null ? text : msg('text.placed', { place: name, problem: text })
+    return name === '' ? text : msg('text.placed', { place: name, problem: text })
   })
 }
 

@@ -17,6 +17,7 @@ import { SampleQuota } from '../measure/tally.ts'
 import type { ThreadSecond } from './thread-messages.ts'
 import { mergeLogs } from '../../../shared/results/run-log.ts'
 import { mergeServers } from '../../../shared/results/reached-servers.ts'
+import { sum } from '../../../shared/sum.ts'
 
 export interface Machine {
   cores: number
@@ -200,10 +201,6 @@ function mergeErrors(errors: ErrorTally[]): ErrorTally[] {
     else group.count += error.count
   }
   return [...groups.values()].sort((a, b) => b.count - a.count)
-}
-
-function sum(numbers: number[]): number {
-  return numbers.reduce((total, number) => total + number, 0)
 }
 
 /**

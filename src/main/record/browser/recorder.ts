@@ -267,9 +267,12 @@ export class Recorder {
     if (entry === undefined) return
     entry.endedAt = Math.max(entry.endedAt, Date.now())
     if (WITH_BODY.test(entry.type)) this.#wait(this.#readBody(entry, requestId, session))
-    const [url, { status = 0, headers = {} }] = [URL.parse(entry.request.url), { ...entry.response }]
-    if (url !== null && isComputedImage(entry.type, url, status, Object.entries(headers)))
-      this.#staticFiles.delete(entry.request.url)
+    const { type, request, response } = entry
+    const url = URL.parse(request.url)
+    if (url === null || response === undefined) return
+    // It is recorded again when the next page loads it.
+    if (isComputedImage(type, url, response.status, Object.entries(response.headers ?? {})))
+      this.#staticFiles.delete(request.url)
   }
 
   async #readBody(entry: Entry, requestId: string, session: string): Promise<void> {

@@ -7,6 +7,7 @@ import {
   type LoadPlan,
   type LoadProfile,
 } from './load.ts'
+import { sum } from '../../sum.ts'
 
 /**
  * The load of all scenarios together. It is open if all of them are, and then its rate is the sum of their rates.
@@ -74,8 +75,4 @@ function sidesAt(borders: readonly [ms: number, value: number][], at: number): [
   const [[fromMs, from], [toMs, to]] = [borders[next - 1]!, borders[next]!]
   const value = from + ((to - from) * (at - fromMs)) / (toMs - fromMs)
   return [value, value]
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((all, value) => all + value, 0)
 }

@@ -3,7 +3,7 @@ import { count, PERIOD_SECONDS, rateNumber } from '../../format.ts'
 import { msg } from '../../messages/en/flow.ts'
 import type { Message } from '../../messages/message.ts'
 import { enabledSpec } from './enabled-spec.ts'
-import { scenarioTasks } from './scenarios.ts'
+import { workloadsIn } from './scenarios.ts'
 import type { TaskSpec } from '../task.ts'
 import { isSingleRequest } from '../workload/steps.ts'
 import { lastPauseMs, visitLength } from '../workload/visit-length.ts'
@@ -23,12 +23,11 @@ interface Amount {
 
 /** Says what a load amounts to: "20 users, a visit takes about 45 s, about 1,600 visits per hour". */
 export function loadAmount(task: TaskSpec): { lines: Message[]; notes: Message[] } {
-  const spec = enabledSpec(task)
-  const parts = spec.scenarios === undefined ? [{ name: null, spec }] : scenarioTasks(spec)
+  const parts = workloadsIn(enabledSpec(task))
   const amounts = parts.map((part) => ({ ...part, ...(isClosed(part.spec.load) ? ofUsers : ofRate)(part.spec) }))
   const lines: Message[] = amounts.map(({ name, spec: { load }, text }) => {
     const amount = load.stages === undefined ? text : msg('amount.peak', { amount: text })
-    return name === null ? amount : msg('text.placed', { place: name, problem: amount })
+    return name === '' ? amount : msg('text.placed', { place: name, problem: amount })
   })
   // Peaks at different times must not be added.
   const canAdd = amounts.every(

@@ -8,6 +8,7 @@ import { didYouMean, show } from '../../suggest.ts'
 import type { FlowAction } from '../flow-action.ts'
 import type { FlowPart, Loop, StepSpec, TaskSpec } from '../task.ts'
 import { ownerOf } from '../expressions/field-names.ts'
+import { isInIterations } from './main-request.ts'
 
 /** Checks the flow of a task against its steps, and determines which extracted values each step can use. */
 
@@ -83,7 +84,7 @@ export function conditionsIn(flow: readonly FlowPart[], steps: readonly StepSpec
 export function flowProblems({ flow, steps, stepOrder }: TaskSpec): Problem[] {
   if (flow === undefined) return []
   if (steps === undefined) return [problem('flow', msg('flow.withoutSteps'), msg('flow.addSteps'))]
-  const names = steps.flatMap(({ name, once }) => (once === undefined || once === 'user' ? [name] : []))
+  const names = steps.filter(isInIterations).map(({ name }) => name)
   const executed = new Set<string>()
   const unknown: Problem[] = []
   const early: Problem[] = []

@@ -12,7 +12,7 @@ export function mainRequest({ request, steps, scenarios = {} }: Requests): Reque
   return others.find((step) => isInIterations(step) && step.disabled !== true)?.request ?? request
 }
 
-function isInIterations({ once }: StepSpec): boolean {
+export function isInIterations({ once }: StepSpec): boolean {
   return once === undefined || once === 'user'
 }
 

@@ -1,5 +1,6 @@
 import type { Absence, Sample } from '../../../../shared/results/sample.ts'
 import { usersAt, type LoadPlan } from '../../../../shared/task/load/load.ts'
+import { sum } from '../../../../shared/sum.ts'
 
 /** The absences that the nodes of a run have reported. Plain data. */
 export interface Absences {
@@ -63,8 +64,4 @@ export function missedLoad(
 function userTime(fromMs: number, toMs: number, usersOf: (ms: number) => number): number {
   const sliceMs = (toMs - fromMs) / SLICES
   return sliceMs * sum(Array.from({ length: SLICES }, (_, i) => usersOf(fromMs + (i + 0.5) * sliceMs)))
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((all, one) => all + one, 0)
 }

@@ -1,5 +1,6 @@
 import { binHighMs, binLowMs } from '../../../../shared/results/heat.ts'
 import type { Point, StepPoint } from '../../../../shared/results/summary.ts'
+import { sum } from '../../../../shared/sum.ts'
 
 /** A stored second has no histogram, only coarse bins and a few exact percentiles. Together they give good estimates. */
 
@@ -56,8 +57,4 @@ export function slowerThan(limitMs: number, point: StepPoint): number {
     slower = (point[name] ?? 0) > limitMs ? Math.max(slower, behind + 1) : Math.min(slower, behind)
   }
   return slower
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((all, value) => all + value, 0)
 }
