@@ -22,7 +22,6 @@ defineExpose({ focus: () => input.value?.focus() })
   align-items: center;
   gap: 8px;
   width: 220px;
-  min-width: 110px;
   height: 32px;
   padding: 0 10px;
   border: 1px solid var(--border-2);

@@ -189,6 +189,14 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
 </template>
 
 <style scoped>
+/* With an environment, the buttons need a second row in the smallest window. */
+header.page-header {
+  flex-wrap: wrap;
+  justify-content: flex-end;
+  height: auto;
+  min-height: 66px;
+  padding: 10px 0;
+}
 .list {
   display: flex;
   flex-direction: column;
