@@ -152,6 +152,19 @@ test('the address of the demo does not replace one that was typed on the first s
   expect(await field.inputValue()).toBe('http://127.0.0.1:1/typed')
 })
 
+test('a demo target that starts late does not take the focus from a choice on the first screen', async () => {
+  const { page } = closing(await open('console', { locale: 'en' }))
+  const field = page.getByTestId('url-input')
+  await expect.poll(() => field.inputValue(), TIMEOUT).not.toBe('')
+  const late = await holdAnswer(page, 'demo.target')
+  await page.reload()
+  await late.executed
+  await page.getByTestId('open-file').focus()
+  await deliver(late)
+  await expect.poll(() => field.inputValue(), TIMEOUT).not.toBe('')
+  expect(await page.evaluate(() => document.activeElement?.getAttribute('data-testid'))).toBe('open-file')
+})
+
 test('a new task does not begin with the draft of one that is still being saved', async () => {
   const { page } = host
   await page.goto(`${origin}/#/tasks/new`)

@@ -71,7 +71,11 @@ async function paste(event: ClipboardEvent): Promise<void> {
   event.preventDefault()
   await openText(text).catch(notices.showError)
 }
-const focusRun = (): void => void nextTick(() => button.value?.$el.focus())
+/** A user who has already moved to a choice on this screen would otherwise start the demo with Enter. */
+function focusRun(): void {
+  if (document.activeElement?.closest('.first')) return
+  void nextTick(() => button.value?.$el.focus())
+}
 
 const reads = createReads()
 // The demo target takes a moment to start. An address that was typed meanwhile stays.
