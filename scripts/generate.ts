@@ -1,6 +1,6 @@
 // `npm run generate`: writes the files that follow from the code: the JSON Schema of task files, and pages of the reference.
 import { writeFileSync } from 'node:fs'
-import { taskFileSchema } from '../src/main/core/task/schema/task-file-schema.ts'
+import { taskFileSchema } from '../src/shared/task/schema/task-file-schema.ts'
 import { generatedPages } from './manual/reference.ts'
 
 function write(path: string, text: string): void {

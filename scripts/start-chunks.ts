@@ -18,7 +18,7 @@ const OWN_FILES = ''
 const FILES: Record<string, string[]> = {
   'ticker-parts': ['engine/ticker-thread.ts'],
   // The request log uses `decorated`. A thread that executes a script could not load it from `app-parts`.
-  'engine-parts': ['engine/engine-thread.ts', 'engine/transport/http1/http1-lane.ts', 'core/decorated.ts'],
+  'engine-parts': ['engine/engine-thread.ts', 'engine/transport/http1/http1-lane.ts', '../shared/decorated.ts'],
   'process-parts': [
     'engine/engine-process.ts',
     '../shared/messages/en/compile.ts',

@@ -10,7 +10,6 @@ import { startChunks } from '../scripts/start-chunks.ts'
 /** Import directions as in ARCHITECTURE.md. `type`: only types may be imported. */
 const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   shared: {},
-  core: { shared: 'all' },
   data: { shared: 'all' },
   content: { shared: 'all' },
   proto: { shared: 'all' },
@@ -110,24 +109,6 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   renderer: { shared: 'all' },
 }
 
-const TASK_LAYERS = [
-  '',
-  'request',
-  'expressions',
-  'thresholds',
-  'data',
-  'load',
-  'workload',
-  'scenarios',
-  'variants',
-  'running',
-  'monitors',
-  'secrets',
-  'commands',
-  'schema',
-]
-const RESULT_LAYERS = ['', 'counting', 'verdict', 'views', 'scenarios']
-
 /** Folders in order: each may import those before it. '' stands for the files beside the folders. */
 const LAYERS: Record<string, string[]> = {
   'main/engine/': ['json', 'schedule', 'transport', 'request', 'measure', 'iteration', 'script', 'threads', 'try', ''],
@@ -144,23 +125,38 @@ const LAYERS: Record<string, string[]> = {
     'messages',
     '',
     'locales',
+    'changes',
     'task',
     'environments',
     'imports',
     'task-text',
     'results',
+    'diagnosis',
+    'capacity',
     'cluster',
     'charts',
     'compare',
     'overview',
     'contract',
   ],
-  'shared/task/': TASK_LAYERS,
-  'main/core/': ['', 'changes', 'task', 'environments', 'results', 'diagnosis', 'capacity', 'cluster'],
-  'main/core/task/': TASK_LAYERS,
-  'main/core/results/': RESULT_LAYERS,
-  'main/core/diagnosis/': ['evidence', 'rules', 'goals', ''],
-  'shared/results/': RESULT_LAYERS,
+  'shared/task/': [
+    '',
+    'request',
+    'expressions',
+    'thresholds',
+    'data',
+    'load',
+    'workload',
+    'scenarios',
+    'variants',
+    'running',
+    'monitors',
+    'secrets',
+    'commands',
+    'schema',
+  ],
+  'shared/results/': ['', 'counting', 'views', 'verdict', 'scenarios'],
+  'shared/diagnosis/': ['evidence', 'rules', 'goals', ''],
   'main/node/': ['shares', 'common', 'leadership', 'worker', 'master', 'run', 'coordinator', 'jobs', ''],
   'renderer/src/': [
     'locales',
@@ -203,11 +199,7 @@ const LAYERS: Record<string, string[]> = {
 }
 
 /** Parts that may use only these packages. All others may use any. */
-const PACKAGES: Record<string, string[]> = {
-  shared: ['zod', 'fastest-levenshtein', 'yaml'],
-  core: ['zod'],
-  preload: ['electron'],
-}
+const PACKAGES: Record<string, string[]> = { shared: ['zod', 'fastest-levenshtein', 'yaml'], preload: ['electron'] }
 
 const source = fileURLToPath(new URL('../src/', import.meta.url))
 
@@ -271,7 +263,7 @@ describe('source code', () => {
     const comparesKey =
       /(?:[=!]==|case|(?:startsWith|includes|has)\()\s*['`](?:verdict|live|remark|warning)\.|(?:verdict|live)\)?\\\./
     const found = files.filter((path) => comparesKey.test(readFileSync(join(source, path), 'utf8')))
-    expect(found).toEqual(['shared/results/verdict/older-endings.ts'])
+    expect(found).toEqual(['shared/results/older-endings.ts'])
   })
 
   test('starts and tries only the tasks that one function has prepared', () => {
@@ -290,13 +282,6 @@ describe('source code', () => {
       [],
     )
     expect(having(/stderr\.write.*warning/).filter((path) => ['app', 'task-files'].includes(partOf(path)))).toEqual([])
-  })
-
-  test('has in shared only what the screens need too', () => {
-    const reached = new Set(files.filter((path) => ['renderer', 'preload'].includes(partOf(path))))
-    const next = Map.groupBy(imports, ({ from }) => from)
-    for (const path of reached) for (const { to } of next.get(path) ?? []) reached.add(to)
-    expect(files.filter((path) => partOf(path) === 'shared' && !reached.has(path))).toEqual([])
   })
 
   test('has no import cycles', () => {
@@ -325,7 +310,6 @@ function folderOf(path: string): string {
 
 function allowed(from: string, to: string, typeOnly: boolean): boolean {
   if (from === to) return true
-  if (to === 'core') return !['shared', 'preload', 'renderer'].includes(from)
   const right = MAY_IMPORT[from]?.[to]
   return right === 'all' || (right === 'type' && typeOnly)
 }

@@ -5,7 +5,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import type { Assignment, Manifest, NodeInfo } from '../../src/shared/cluster/cluster.ts'
-import { steadyNow } from '../../src/main/core/clock.ts'
+import { steadyNow } from '../../src/shared/clock.ts'
 import { ArrivalCounts } from '../../test/support/arrival-counts.ts'
 import { tallies } from '../../test/support/fake-engine.ts'
 import { joinFleet, RATE, type Joined } from './fleet-node.ts'

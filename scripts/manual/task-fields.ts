@@ -1,4 +1,4 @@
-import { taskFileSchema } from '../../src/main/core/task/schema/task-file-schema.ts'
+import { taskFileSchema } from '../../src/shared/task/schema/task-file-schema.ts'
 import { code, described, table } from './markdown.ts'
 
 export interface Schema {

@@ -197,11 +197,11 @@ export type { LoadInput, RequestInput, ScenarioInput, StageInput, TransportInput
 export type { Cause, Ending, Outcome, Warning } from '../shared/results/ending.ts'
 export type { Point, Summary, Verdict } from '../shared/results/summary.ts'
 export type { TaskSpec } from '../shared/task/task.ts'
-export type { RedisAccess } from './core/cluster/redis-access.ts'
+export type { RedisAccess } from '../shared/cluster/redis-access.ts'
 export type { TaskStore } from './backend/task-store.ts'
 export type { Carried, CarriedHooks } from './node/common/driver.ts'
 export type { Term } from './node/common/driver.ts'
-export type { Timings } from './core/cluster/timings.ts'
+export type { Timings } from '../shared/cluster/timings.ts'
 export type {
   Backend,
   BackendOptions,

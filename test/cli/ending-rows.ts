@@ -3,7 +3,7 @@ import { RunStages } from '../../src/main/app/run-stages.ts'
 import { ScriptStages } from '../../src/main/app/script-stages.ts'
 import { AppError } from '../../src/shared/errors.ts'
 import { ActiveRun } from '../../src/main/node/run/active-run.ts'
-import { RunAggregate } from '../../src/main/core/results/counting/aggregate.ts'
+import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
 import type { Cause } from '../../src/shared/results/ending.ts'
 
 /** A run, and how every output must show its ending. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { ClusterState } from '../../src/main/backend/cluster-state.ts'
-import { decorated } from '../../src/main/core/decorated.ts'
+import { decorated } from '../../src/shared/decorated.ts'
 import { withFleet } from './simulate.ts'
 import { SimulatedUser } from './simulated-user.ts'
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { NO_LIMITS } from '../../src/main/node/node.ts'
 import type { NodeInfo } from '../../src/shared/cluster/cluster.ts'
-import { decorated } from '../../src/main/core/decorated.ts'
+import { decorated } from '../../src/shared/decorated.ts'
 import { arrivalsMissing } from './final-checks.ts'
 import type { Defects, Fleet, SimulatedNode } from './fleet.ts'
 import { simulate } from './simulate.ts'

@@ -1,6 +1,6 @@
 import type { Applied, ClusterState } from '../../src/main/backend/cluster-state.ts'
 import type { Lease, NodeInfo } from '../../src/shared/cluster/cluster.ts'
-import { decorated } from '../../src/main/core/decorated.ts'
+import { decorated } from '../../src/shared/decorated.ts'
 import { SavedChanges } from './saved-changes.ts'
 
 /** A disconnected worker stops within its lease plus this tolerance, ms (guarantee 5 in docs/reference/cluster.md). */

@@ -3,7 +3,7 @@ import type { RunFilter } from '../../src/shared/results/views/run-filter.ts'
 import type { Run } from '../../src/shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../src/shared/results/summary.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../src/shared/task/task.ts'
-import { transition } from '../../src/main/core/task/running/transition.ts'
+import { transition } from '../../src/shared/task/running/transition.ts'
 import { endedRun } from '../../src/shared/results/views/run-view.ts'
 import {
   existingTask,

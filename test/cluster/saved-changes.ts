@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { AggregateCommit } from '../../src/main/backend/cluster-state.ts'
-import { textAfterChanges } from '../../src/main/core/changes/apply-change.ts'
-import { textOfState } from '../../src/main/core/changes/edition.ts'
+import { textAfterChanges } from '../../src/shared/changes/apply-change.ts'
+import { textOfState } from '../../src/shared/changes/edition.ts'
 
 interface Saved {
   revision: number

@@ -1,6 +1,6 @@
 import type { ClusterState, Commit } from '../../src/main/backend/cluster-state.ts'
 import type { Lease, Manifest } from '../../src/shared/cluster/cluster.ts'
-import { decorated } from '../../src/main/core/decorated.ts'
+import { decorated } from '../../src/shared/decorated.ts'
 import type { Fault } from './faults.ts'
 import type { Defects } from './fleet.ts'
 import type { PlayOptions } from './schedule.ts'

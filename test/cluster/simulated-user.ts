@@ -1,12 +1,12 @@
 import type { ClusterState } from '../../src/main/backend/cluster-state.ts'
 import type { TaskStore } from '../../src/main/backend/task-store.ts'
-import { partIds } from '../../src/main/core/task/scenarios/scenario-parts.ts'
+import { partIds } from '../../src/shared/task/scenarios/scenario-parts.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../src/shared/task/task.ts'
 import { specOf } from '../contract/fixtures.ts'
 import type { User } from './faults.ts'
 import type { Fleet } from './fleet.ts'
 import { hasUsers, loadOf, PER_USER, possibleRate, type LoadKind } from './simulated-loads.ts'
-import { loadChangeOf, type WantedLoad } from '../../src/main/core/task/running/load-change.ts'
+import { loadChangeOf, type WantedLoad } from '../../src/shared/task/schema/load-change.ts'
 import { isSame } from '../../src/shared/plain-input.ts'
 
 const INSIST_EVERY_MS = 1000

@@ -1,5 +1,5 @@
-import { JsonText } from '../../src/main/core/changes/change.ts'
-import { Edition } from '../../src/main/core/changes/edition.ts'
+import { JsonText } from '../../src/shared/changes/change.ts'
+import { Edition } from '../../src/shared/changes/edition.ts'
 import { distributionOf } from '../../src/shared/results/counting/figures.ts'
 import { Histogram } from '../../src/shared/results/histogram.ts'
 import type { RunView } from '../../src/shared/results/run.ts'

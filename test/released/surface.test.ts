@@ -7,7 +7,7 @@ import { CLUSTER_KEYS, givenValue } from '../../src/main/config/sources.ts'
 import * as library from '../../src/main/kit.ts'
 import { openApi } from '../../src/main/api/contract-schema.ts'
 import { EVENT_NAMES } from '../../src/main/api/event-names.ts'
-import { taskFileSchema } from '../../src/main/core/task/schema/task-file-schema.ts'
+import { taskFileSchema } from '../../src/shared/task/schema/task-file-schema.ts'
 import { RELEASES } from './samples.ts'
 
 /** Names that scripts and programs use. Names may be added, but never removed. */

@@ -1,5 +1,5 @@
 import { afterEach, describe, it, expect } from 'vitest'
-import { parseCookieDate } from '../../src/main/core/cookies.ts'
+import { parseCookieDate } from '../../src/shared/cookies.ts'
 
 const zone = process.env['TZ']
 afterEach(() => {

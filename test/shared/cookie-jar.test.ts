@@ -1,5 +1,5 @@
 import { describe, it, expect } from 'vitest'
-import { CookieJar } from '../../src/main/core/cookies.ts'
+import { CookieJar } from '../../src/shared/cookies.ts'
 
 const NOW = Date.UTC(2026, 0, 1)
 const site = (url: string) => {

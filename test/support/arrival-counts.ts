@@ -1,6 +1,6 @@
 import type { Interval, Share } from '../../src/shared/cluster/cluster.ts'
 import { arrivalsBetween, type LoadProfile } from '../../src/shared/task/load/load.ts'
-import { positionOf } from '../../src/main/core/cluster/split.ts'
+import { positionOf } from '../../src/shared/cluster/split.ts'
 
 /** Number of seconds in the cache. */
 const KEPT = 5

@@ -1,5 +1,5 @@
 import type { Engine, EnginePlan, EngineRun } from '../../src/main/engine/plan.ts'
-import { steadyNow } from '../../src/main/core/clock.ts'
+import { steadyNow } from '../../src/shared/clock.ts'
 import type { Share } from '../../src/shared/cluster/cluster.ts'
 import { Histogram } from '../../src/shared/results/histogram.ts'
 import { profileDuration, type LoadProfile } from '../../src/shared/task/load/load.ts'

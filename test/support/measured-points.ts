@@ -1,4 +1,4 @@
-import { RunAggregate } from '../../src/main/core/results/counting/aggregate.ts'
+import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
 import { Histogram } from '../../src/shared/results/histogram.ts'
 import type { Point } from '../../src/shared/results/summary.ts'
 import { taskLoad } from '../../src/shared/task/workload/task-load.ts'

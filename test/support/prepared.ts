@@ -1,6 +1,6 @@
 import { taskRunner } from '../../src/main/api/runner.ts'
 import { taskCommands } from '../../src/main/api/task-commands.ts'
-import type { WrittenTask } from '../../src/main/core/task/running/prepared-task.ts'
+import type { WrittenTask } from '../../src/shared/task/running/prepared-task.ts'
 import { prepareRun } from '../../src/main/task-files/prepare-run.ts'
 import type { ResolvedEnvironment } from '../../src/shared/environments/environment.ts'
 import { entries } from './entries.ts'

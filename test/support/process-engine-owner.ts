@@ -1,6 +1,6 @@
 import { createProcessEngine } from '../../src/main/engine/process-engine.ts'
 import type { EnginePlan } from '../../src/main/engine/plan.ts'
-import { steadyNow } from '../../src/main/core/clock.ts'
+import { steadyNow } from '../../src/shared/clock.ts'
 import { entries } from './entries.ts'
 
 /** A program with a run in a restricted process. It gets its plan as a message, and reports when the run has begun. */

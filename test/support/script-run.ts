@@ -3,7 +3,7 @@ import { createScriptLane } from '../../src/main/engine/script/create-script-lan
 import type { MayReach } from '../../src/main/engine/transport/common/lane.ts'
 import { ThreadRun } from '../../src/main/engine/threads/thread-run.ts'
 import type { IterationEnd, IterationNumbers, ScriptHost, ScriptRequest } from '../../src/main/script/host.ts'
-import { RunAggregate } from '../../src/main/core/results/counting/aggregate.ts'
+import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
 import type { Sample, UserProgress } from '../../src/shared/results/sample.ts'
 import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'

@@ -1,5 +1,5 @@
 import { onTestFinished, vi } from 'vitest'
-import { RunAggregate } from '../../src/main/core/results/counting/aggregate.ts'
+import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
 import { createRecordedLane } from '../../src/main/engine/iteration/iteration-recorder.ts'
 import { SYSTEM_TIMERS } from '../../src/main/engine/schedule/pacer.ts'
 import { ThreadRun, type ThreadRunParts } from '../../src/main/engine/threads/thread-run.ts'

@@ -1,4 +1,4 @@
-import { CookieJar } from '../../src/main/core/cookies.ts'
+import { CookieJar } from '../../src/shared/cookies.ts'
 
 interface Sent {
   form?: object

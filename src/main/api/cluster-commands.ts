@@ -8,7 +8,7 @@ import type { ElectionRecord } from '../backend/cluster-state.ts'
 import type { ClusterWatch } from './cluster-watch.ts'
 import type { ApiParts } from './parts.ts'
 import type { Stops } from './stops.ts'
-import { causeOfLoad } from '../../shared/results/verdict/outcome.ts'
+import { causeOfLoad } from '../../shared/results/outcome.ts'
 
 /** How many recent runs are searched for the highest rate of this machine. */
 const LOOK_BACK_RUNS = 50

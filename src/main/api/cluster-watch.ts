@@ -1,5 +1,5 @@
 import type { Lease, NodeInfo } from '../../shared/cluster/cluster.ts'
-import { Membership } from '../core/cluster/membership.ts'
+import { Membership } from '../../shared/cluster/membership.ts'
 import {
   FORGOTTEN_MS,
   OWN_PAUSE_MS,
@@ -7,7 +7,7 @@ import {
   SHOWN_AS_LOST_MS,
   TIMINGS,
   UNRENEWED_MS,
-} from '../core/cluster/timings.ts'
+} from '../../shared/cluster/timings.ts'
 import type { ClusterView, NodeRow } from '../../shared/contract/contract.ts'
 import { quoteForAnyShell } from '../../shared/shell-command.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'

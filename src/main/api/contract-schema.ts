@@ -11,7 +11,7 @@ import { EXPORT_FORMATS, IMPORT_FORMATS } from '../../shared/contract/contract.t
 import type { CommandName, Input } from '../../shared/contract/contract.ts'
 import { VALUE_CHOICES } from '../../shared/contract/recording.ts'
 import { OUTCOMES } from '../../shared/results/ending.ts'
-import { environmentName, environmentSchema } from '../core/environments/environment-schema.ts'
+import { environmentName, environmentSchema } from '../../shared/environments/environment-schema.ts'
 import { MAX_USERS } from '../../shared/task/schema/load-schema.ts'
 import { PROFILES } from '../../shared/task/load/load-variant.ts'
 import { MAX_SCALE, MIN_SCALE } from '../../shared/task/schema/variant-fields.ts'

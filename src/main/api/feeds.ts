@@ -1,15 +1,15 @@
 import type { Text } from '../../shared/messages/message.ts'
 import { msg } from '../../shared/messages/en/api.ts'
 import type { Api, Events, NodeRow, Notice } from '../../shared/contract/contract.ts'
-import { decorated } from '../core/decorated.ts'
+import { decorated } from '../../shared/decorated.ts'
 import type { Task } from '../../shared/task/task.ts'
-import { ConfirmedNodes } from '../core/cluster/membership.ts'
+import { ConfirmedNodes } from '../../shared/cluster/membership.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import type { EventHub } from './events.ts'
 import { liveView, maskedView } from './run-commands.ts'
-import { nullIfUnavailable } from '../core/null-if.ts'
+import { nullIfUnavailable } from '../../shared/null-if.ts'
 
 /** Pause before points are read again while the cluster cannot be reached, ms. Nodes report such an outage. */
 const RETRY_MS = 500

@@ -6,8 +6,8 @@ import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import type { LoadChange, Task } from '../../shared/task/task.ts'
 import { changedLoad } from '../../shared/task/workload/changed-load.ts'
 import { taskLoad } from '../../shared/task/workload/task-load.ts'
-import { unsupportedLoad } from '../core/task/running/unsupported.ts'
-import { partIds } from '../core/task/scenarios/scenario-parts.ts'
+import { unsupportedLoad } from '../../shared/task/running/unsupported.ts'
+import { partIds } from '../../shared/task/scenarios/scenario-parts.ts'
 import type { ApiParts } from './parts.ts'
 
 /**

@@ -26,7 +26,7 @@ import type { TaskStore } from '../backend/task-store.ts'
 import type { Reading } from '../monitor/readings.ts'
 import type { ThisNode } from './cluster-watch.ts'
 import type { EnvironmentStore } from './environment-commands.ts'
-import type { PreparedTask, WrittenTask } from '../core/task/running/prepared-task.ts'
+import type { PreparedTask, WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import type { Environment } from '../../shared/environments/environment.ts'
 import type { LoadVariant } from '../../shared/task/load/load-variant.ts'
 

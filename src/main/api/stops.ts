@@ -1,8 +1,8 @@
 import { msg } from '../../shared/messages/en/api.ts'
 import { AppError } from '../../shared/errors.ts'
-import { partIds } from '../core/task/scenarios/scenario-parts.ts'
+import { partIds } from '../../shared/task/scenarios/scenario-parts.ts'
 import type { Task } from '../../shared/task/task.ts'
-import { isLive } from '../core/task/running/transition.ts'
+import { isLive } from '../../shared/task/running/transition.ts'
 import type { ApiParts } from './parts.ts'
 
 export type StopParts = Pick<ApiParts, 'tasks' | 'clusterTasks' | 'cluster' | 'newId'> & {

@@ -2,7 +2,7 @@ import { msg } from '../../shared/messages/en/api.ts'
 import { msg as monitorMsg } from '../../shared/messages/en/monitor-fields.ts'
 import { monitoredHosts } from '../../shared/task/monitors/filled-monitors.ts'
 import { AppError, problem } from '../../shared/errors.ts'
-import { isAllowed, isPrivateTarget, type Resolve } from '../core/task/request/allowed-hosts.ts'
+import { isAllowed, isPrivateTarget, type Resolve } from '../../shared/task/request/allowed-hosts.ts'
 import { reachedHosts, type ReachedHost } from '../../shared/task/running/route.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 

@@ -1,6 +1,6 @@
 import type { NodeInfo } from '../../shared/cluster/cluster.ts'
-import { checkHeartbeats } from '../core/cluster/membership.ts'
-import { NEXT_HEARTBEAT_MS } from '../core/cluster/timings.ts'
+import { checkHeartbeats } from '../../shared/cluster/membership.ts'
+import { NEXT_HEARTBEAT_MS } from '../../shared/cluster/timings.ts'
 import type { Api } from '../../shared/contract/contract.ts'
 import type { Backend } from '../backend/open/backend.ts'
 

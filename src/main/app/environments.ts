@@ -1,6 +1,6 @@
 import type { Notice } from '../../shared/contract/contract.ts'
 import type { EnvironmentChange, EnvironmentList } from '../../shared/contract/environments.ts'
-import { documentOf, parseEnvironments } from '../core/environments/environment-schema.ts'
+import { documentOf, parseEnvironments } from '../../shared/environments/environment-schema.ts'
 import { ENVIRONMENTS_FILE, type Environment, type ResolvedEnvironment } from '../../shared/environments/environment.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/environments.ts'

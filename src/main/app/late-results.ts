@@ -3,13 +3,19 @@ import type { Summary, SummaryWithoutPoints } from '../../shared/results/summary
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { withStageResults, type Stages } from './stage-results.ts'
-import { decideEnding, judgedBy, warning, type AfterLoad, type Judged } from '../core/results/verdict/decide-ending.ts'
+import {
+  decideEnding,
+  judgedBy,
+  warning,
+  type AfterLoad,
+  type Judged,
+} from '../../shared/results/verdict/decide-ending.ts'
 import { logFrom, mergeLogs, type WithLog } from '../../shared/results/run-log.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import { msg } from '../../shared/messages/en/monitored.ts'
-import { mergeServers } from '../../shared/results/reached-servers.ts'
+import { mergeServers } from '../../shared/environments/reached-servers.ts'
 import type { Preparation } from '../../shared/task/preparation.ts'
-import { withStartWarnings } from '../core/results/verdict/start-warnings.ts'
+import { withStartWarnings } from '../../shared/results/verdict/start-warnings.ts'
 
 /** How many completed summaries are kept in memory; older ones are read from the store. */
 const MAX_RUNS = 20

@@ -1,4 +1,4 @@
-import { decorated } from '../core/decorated.ts'
+import { decorated } from '../../shared/decorated.ts'
 import { scenarioOptions } from '../../shared/task/script.ts'
 import { builtInValues } from '../engine/measure/log/k6-measurements.ts'
 import { RequestLog, type LogTarget } from '../engine/measure/log/request-log.ts'

@@ -2,7 +2,7 @@ import { msg } from '../../shared/messages/en/cluster.ts'
 import type { ClusterState, Occupant } from '../backend/cluster-state.ts'
 import type { NodeId } from '../backend/node-file.ts'
 import type { NodeNotice } from '../node/common/driver.ts'
-import { NEXT_HEARTBEAT_MS, TIMINGS } from '../core/cluster/timings.ts'
+import { NEXT_HEARTBEAT_MS, TIMINGS } from '../../shared/cluster/timings.ts'
 
 const LOOK_EVERY_MS = 250
 /** How long to keep trying while Redis does not respond, ms. */

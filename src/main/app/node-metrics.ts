@@ -1,7 +1,7 @@
 import type { MetricFamily } from '../api/http/metrics-text.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { NodeInfo, ReportBatch } from '../../shared/cluster/cluster.ts'
-import { decorated } from '../core/decorated.ts'
+import { decorated } from '../../shared/decorated.ts'
 import type { Tally } from '../../shared/results/sample.ts'
 
 type Count = 'planned' | 'started' | 'completed' | 'failed' | 'dropped' | 'bytesReceived'

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os'
 import { ulid } from 'ulid'
-import { ALONE } from '../core/cluster/timings.ts'
+import { ALONE } from '../../shared/cluster/timings.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { Backend } from '../backend/open/backend.ts'
 import type { NodeId } from '../backend/node-file.ts'

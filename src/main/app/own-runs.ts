@@ -1,5 +1,5 @@
-import { decorated } from '../core/decorated.ts'
-import { wholeOf } from '../core/task/scenarios/scenario-parts.ts'
+import { decorated } from '../../shared/decorated.ts'
+import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import type { RequiredWorkers } from '../../shared/task/task.ts'

@@ -1,4 +1,4 @@
-import { highestInitialUser } from '../core/task/scenarios/scenario-users.ts'
+import { highestInitialUser } from '../../shared/task/scenarios/scenario-users.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import { mentions, withoutRunData, type ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'

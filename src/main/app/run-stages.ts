@@ -1,12 +1,12 @@
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
-import { isLive } from '../core/task/running/transition.ts'
+import { isLive } from '../../shared/task/running/transition.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import type { ScriptStages } from './script-stages.ts'
 import type { StepStages } from './step-stages.ts'
 import type { LateResults } from './late-results.ts'
 import { AppError, reasonOf } from '../../shared/errors.ts'
-import type { TeardownResult } from '../core/results/verdict/decide-ending.ts'
+import type { TeardownResult } from '../../shared/results/verdict/decide-ending.ts'
 import { msg } from '../../shared/messages/en/script.ts'
 
 export interface RunStagesParts {

@@ -10,7 +10,7 @@ import { withPlannedUsers } from './planned-users.ts'
 import { NO_RESULTS, type Stages } from './stage-results.ts'
 import type { TryListener } from '../../shared/contract/try-event.ts'
 import type { NodeLog } from './request-log.ts'
-import { thresholdsOfScript } from '../core/task/thresholds/written-thresholds.ts'
+import { thresholdsOfScript } from '../../shared/task/thresholds/written-thresholds.ts'
 import { KeptProcess } from '../task-files/scripts/kept-process.ts'
 import type { ScriptProcessOptions } from '../task-files/scripts/script-process.ts'
 

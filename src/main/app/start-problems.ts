@@ -3,7 +3,7 @@ import { protocolOf } from '../../shared/task/protocol.ts'
 import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { selectorProblems } from '../engine/request/selector-problems.ts'
-import { seriesThresholdProblems } from '../core/task/thresholds/series-problems.ts'
+import { seriesThresholdProblems } from '../../shared/task/thresholds/series-problems.ts'
 
 /**
  * Mistakes in a task that its schema cannot find: thresholds without their monitor, invalid selectors, and gRPC calls

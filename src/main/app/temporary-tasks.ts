@@ -1,4 +1,4 @@
-import { decorated } from '../core/decorated.ts'
+import { decorated } from '../../shared/decorated.ts'
 import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import type { Text } from '../../shared/messages/message.ts'

@@ -7,7 +7,7 @@ import { LogBuffer } from '../engine/measure/log-buffer.ts'
 import { scrubberOfScript } from '../engine/request/scrubber.ts'
 import { lastResponse, NO_RESPONSE } from '../engine/try/try-report.ts'
 import { tryTask, type TriedStage } from './try-task.ts'
-import type { PreparedTask } from '../core/task/running/prepared-task.ts'
+import type { PreparedTask } from '../../shared/task/running/prepared-task.ts'
 
 /** Each request can bring 128 KiB of bodies. */
 const MAX_EVENTS = 300

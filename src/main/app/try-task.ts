@@ -20,7 +20,7 @@ import type { StageResults } from '../engine/script/call-script.ts'
 import { StepStages } from './step-stages.ts'
 import { scrubbedEvent } from '../engine/try/scrubbed-event.ts'
 import { msg as flowMsg } from '../../shared/messages/en/flow.ts'
-import type { PreparedTask } from '../core/task/running/prepared-task.ts'
+import type { PreparedTask } from '../../shared/task/running/prepared-task.ts'
 
 /** What the events do not say about a setup, an iteration or a teardown. */
 export interface TriedStage extends Pick<TryResult, 'lane' | 'ok' | 'visits' | 'stoppedAfter'> {

@@ -3,7 +3,7 @@ import type { Intent, Lease, Manifest, NodeInfo, ReportBatch } from '../../share
 import type { RunView } from '../../shared/results/run.ts'
 import type { Sample } from '../../shared/results/sample.ts'
 import type { Point, RunEvent, Summary } from '../../shared/results/summary.ts'
-import type { SavedState } from '../core/changes/edition.ts'
+import type { SavedState } from '../../shared/changes/edition.ts'
 
 /**
  * The state that nodes share, with atomic operations on it. The memory adapter implements each operation as a plain

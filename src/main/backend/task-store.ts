@@ -6,8 +6,8 @@ import { matchesFilter, needsFullScan, type RunFilter } from '../../shared/resul
 import type { Run } from '../../shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../shared/results/summary.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
-import type { SavedState } from '../core/changes/edition.ts'
-import { isLive } from '../core/task/running/transition.ts'
+import type { SavedState } from '../../shared/changes/edition.ts'
+import { isLive } from '../../shared/task/running/transition.ts'
 import type { SyncRecords } from './sync-records.ts'
 
 /**

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os'
-import type { RedisAccess, RedisLogin } from '../core/cluster/redis-access.ts'
+import type { RedisAccess, RedisLogin } from '../../shared/cluster/redis-access.ts'
 import { NAMESPACE, holdsPassword, maskRedisAddress } from '../../shared/cluster/redis-address.ts'
 import { parseDuration } from '../../shared/duration.ts'
 import { AppError } from '../../shared/errors.ts'
@@ -16,7 +16,7 @@ import {
   type Source,
   type ValueSources,
 } from './sources.ts'
-import { parseAddressRanges } from '../core/task/request/address-ranges.ts'
+import { parseAddressRanges } from '../../shared/task/request/address-ranges.ts'
 
 /** The cluster that this process joins, and its settings as a node. */
 export interface ClusterConfig {

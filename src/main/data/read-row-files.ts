@@ -8,7 +8,7 @@ import { baseNameOf, MAX_ROW_FILES, type RowPath } from '../../shared/task/workl
 import { MAX_BODY_BYTES } from '../../shared/task/schema/body-schema.ts'
 import { storedUploadBytes } from '../../shared/task/schema/data-schema.ts'
 import type { DataSpec, TaskSpec, UploadSpec } from '../../shared/task/task.ts'
-import { rowPathsIn } from '../core/task/request/uploads.ts'
+import { rowPathsIn } from '../../shared/task/workload/uploads.ts'
 import { openData } from './open-data.ts'
 import { RowTable } from './row-table.ts'
 import { describeUpload } from './upload-files.ts'

@@ -1,5 +1,5 @@
 import { AppError, reasonOf } from '../../shared/errors.ts'
-import { wholeOf } from '../core/task/scenarios/scenario-parts.ts'
+import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import { Container, memoryLimit } from '../system/container.ts'
 import { restrictedProcess } from '../system/restricted-process.ts'
 import { initLimitMs } from './init-limit.ts'

@@ -1,4 +1,4 @@
-import { steadyNow } from '../core/clock.ts'
+import { steadyNow } from '../../shared/clock.ts'
 import type { Share } from '../../shared/cluster/cluster.ts'
 import type { Problem, WireError } from '../../shared/errors.ts'
 import type { Sample, UserProgress } from '../../shared/results/sample.ts'

@@ -1,7 +1,7 @@
 import type { Share } from '../../shared/cluster/cluster.ts'
-import { common, union, without } from '../core/cluster/share.ts'
-import { measure, subdivide, split } from '../core/cluster/split.ts'
-import { reportsProgress, userCount } from '../core/cluster/user-progress.ts'
+import { common, union, without } from '../../shared/cluster/share.ts'
+import { measure, subdivide, split } from '../../shared/cluster/split.ts'
+import { reportsProgress, userCount } from '../../shared/cluster/user-progress.ts'
 import type { Sample } from '../../shared/results/sample.ts'
 import { hasUserRows } from '../../shared/task/workload/user-rows.ts'
 import type { ClosedLoad, OpenLoad, LoadPlan } from '../../shared/task/load/load.ts'
@@ -15,8 +15,8 @@ import type { LaneName } from './transport/common/lane-choice.ts'
 import { preAllocatedOf } from '../../shared/task/load/script-load.ts'
 import { reuseOf } from './threads/user-threads.ts'
 import { shareRequestLimit } from './schedule/request-limit.ts'
-import { addedUsers, plannedIn } from '../core/cluster/added-users.ts'
-import { lastMsOf } from '../core/results/counting/missing-users.ts'
+import { addedUsers, plannedIn } from '../../shared/cluster/added-users.ts'
+import { lastMsOf } from '../../shared/results/counting/missing-users.ts'
 
 /** Up to this many users stay on one thread if a scenario with a rate has them too, because it finds only those. */
 const USERS_WITH_RATE = 500

@@ -6,13 +6,13 @@ import type { Summary } from '../../shared/results/summary.ts'
 import type { App } from '../app/app.ts'
 import { withApp, type Entries } from '../app/single-run/open-app.ts'
 import { RunWatch, type SingleTask } from '../app/single-run/run-watch.ts'
-import { textOfError } from '../core/error-text.ts'
+import { textOfError } from '../../shared/error-text.ts'
 import { groupFields, ungroupedPath } from './url-task.ts'
 import type { RunOptions } from './run-types.ts'
 import type { NodeLog } from '../app/request-log.ts'
 import { NO_FLAGS, type RunFlags } from '../task-files/sources/run-flags.ts'
 import { prepareTarget } from '../app/single-run/prepare-target.ts'
-import { warningText, type PreparedTask } from '../core/task/running/prepared-task.ts'
+import { warningText, type PreparedTask } from '../../shared/task/running/prepared-task.ts'
 
 /**
  * Runs a task to its end, as the command line does, but without output. Rejects with an AppError whose message lists

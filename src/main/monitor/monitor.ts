@@ -8,7 +8,7 @@ import { MonitorClient } from './monitor-client.ts'
 import { failedReading, type Reading } from './readings.ts'
 import { reasonOf } from './reason.ts'
 import type { Source, SourceValues } from './source.ts'
-import { intervalOf } from '../core/task/monitors/monitor-interval.ts'
+import { intervalOf } from '../../shared/task/monitors/monitor-interval.ts'
 
 /** A response that is too large costs both sides much CPU time, so it is not requested again at once. */
 const TOO_LARGE_PAUSE_MS = 30_000

@@ -1,4 +1,4 @@
-import { Registry } from '../core/registry.ts'
+import { Registry } from '../../shared/registry.ts'
 import type { MasterDeps, MasterDriver, WorkDeps, WorkNodeDriver } from './common/driver.ts'
 import { StressMasterDriver } from './coordinator/master-driver.ts'
 import { strategies, type Strategy } from './shares/strategies.ts'

@@ -3,7 +3,7 @@ import { isSame } from '../../shared/plain-input.ts'
 import { decodeText } from '../../shared/task/data/encoding.ts'
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import { newTask, type TaskStore } from '../backend/task-store.ts'
-import { isLive } from '../core/task/running/transition.ts'
+import { isLive } from '../../shared/task/running/transition.ts'
 import { taskIdOfFile } from './file-ids.ts'
 
 /** Before the task of a file is executed, the store gets a copy, which holds its status. */

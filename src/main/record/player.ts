@@ -1,4 +1,4 @@
-import { CookieJar, type CookieSite } from '../core/cookies.ts'
+import { CookieJar, type CookieSite } from '../../shared/cookies.ts'
 import { parseDuration } from '../../shared/duration.ts'
 import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import type { RequestSpec, TransportSpec } from '../../shared/task/task.ts'

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { CookieJar } from '../core/cookies.ts'
+import { CookieJar } from '../../shared/cookies.ts'
 import type { Exchange } from '../engine/measure/checks.ts'
 import { decoded } from '../imports/common/bodies.ts'
 import { list, member, record, text } from '../imports/common/foreign.ts'

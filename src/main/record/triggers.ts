@@ -1,5 +1,5 @@
 import { findHeader } from '../../shared/task/request/header-name.ts'
-import { urlPattern } from '../core/task/request/url-pattern.ts'
+import { urlPattern } from '../../shared/task/request/url-pattern.ts'
 import { decoded } from '../imports/common/bodies.ts'
 import { list, member, number, record, text } from '../imports/common/foreign.ts'
 import type { Trigger } from '../imports/common/transactions.ts'

@@ -8,12 +8,12 @@ import { parseThreshold } from '../../shared/task/thresholds/threshold-parser.ts
 import { checkGroupsOf, exportedGroup, type CheckGroup } from './check-groups.ts'
 import { responsesWithStatus } from './k6-statuses.ts'
 import { withScriptValues, withWrittenNames, type K6Metric } from './k6-script-data.ts'
-import { withoutScenario, withScenario } from '../core/task/thresholds/scenario-thresholds.ts'
-import { initialGauges, usersIn } from '../core/results/counting/user-gauges.ts'
-import { parseTaggedMetric } from '../core/task/thresholds/tagged-metric.ts'
+import { withoutScenario, withScenario } from '../../shared/task/thresholds/scenario-thresholds.ts'
+import { initialGauges, usersIn } from '../../shared/results/counting/user-gauges.ts'
+import { parseTaggedMetric } from '../../shared/task/thresholds/tagged-metric.ts'
 import { seriesThresholdOf } from '../../shared/task/thresholds/series-threshold.ts'
 import { typeOfK6Metric } from '../../shared/task/thresholds/k6-metrics.ts'
-import { hasSeparateHttp, HTTP_METRICS } from '../core/task/thresholds/http-metrics.ts'
+import { hasSeparateHttp, HTTP_METRICS } from '../../shared/task/thresholds/http-metrics.ts'
 
 /** The results of a run or of one of its scenarios. */
 type Results = Omit<Summary, 'schema' | 'version' | 'points' | 'nodes'>

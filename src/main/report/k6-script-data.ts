@@ -1,15 +1,15 @@
 import { fromBase64 } from '../../shared/base64.ts'
 import { shownMs } from '../../shared/results/counting/figures.ts'
-import { shownStat } from '../core/results/counting/metric-results.ts'
-import { requestTimes } from '../core/results/counting/request-metrics.ts'
+import { shownStat } from '../../shared/results/counting/metric-results.ts'
+import { requestTimes } from '../../shared/results/counting/request-metrics.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import { ValueHistogram } from '../../shared/results/value-histogram.ts'
 import { typeOfK6Metric } from '../../shared/task/thresholds/k6-metrics.ts'
-import { withoutScenario, withScenario } from '../core/task/thresholds/scenario-thresholds.ts'
-import { parseTaggedMetric } from '../core/task/thresholds/tagged-metric.ts'
+import { withoutScenario, withScenario } from '../../shared/task/thresholds/scenario-thresholds.ts'
+import { parseTaggedMetric } from '../../shared/task/thresholds/tagged-metric.ts'
 import { parseStat, type Stat } from '../../shared/task/thresholds/threshold.ts'
-import { canonical, convertedCondition, writtenThresholds } from '../core/task/thresholds/written-thresholds.ts'
-import { hasSeparateHttp, HTTP_METRICS } from '../core/task/thresholds/http-metrics.ts'
+import { canonical, convertedCondition, writtenThresholds } from '../../shared/task/thresholds/written-thresholds.ts'
+import { hasSeparateHttp, HTTP_METRICS } from '../../shared/task/thresholds/http-metrics.ts'
 
 /** Adapts the metrics of a k6 summary to a script: its statistics, and the names of its thresholds. */
 

@@ -8,7 +8,7 @@ import { bytes, count, elapsed, latency, percent, rate } from '../../shared/form
 import type { Language, MessageData } from '../../shared/messages/message.ts'
 import { errorLabel } from '../../shared/results/views/labels.ts'
 import { requestRateOf, unitOfSummary } from '../../shared/results/counting/iterations.ts'
-import { outcomeOf } from '../../shared/results/verdict/outcome.ts'
+import { outcomeOf } from '../../shared/results/outcome.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import { statusesOf, statusList } from '../../shared/results/views/status-shares.ts'
 import { isOwnLoad, variantName } from '../../shared/task/load/load-variant.ts'

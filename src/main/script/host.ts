@@ -1,6 +1,6 @@
 import type { Text } from '../../shared/messages/message.ts'
 import type { ErrorKind } from '../../shared/errors.ts'
-import type { LogLevel, LogSource } from '../core/script-log.ts'
+import type { LogLevel, LogSource } from '../../shared/contract/script-log.ts'
 
 /**
  * The interfaces between a script and the engine. A thread compiles its script once (`compile/`), creates one

@@ -1,5 +1,10 @@
 import { once } from 'node:events'
-import { addressAt, addressCount, parseAddressRanges, type AddressRange } from '../core/task/request/address-ranges.ts'
+import {
+  addressAt,
+  addressCount,
+  parseAddressRanges,
+  type AddressRange,
+} from '../../shared/task/request/address-ranges.ts'
 import { AppError } from '../../shared/errors.ts'
 
 /**

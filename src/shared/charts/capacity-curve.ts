@@ -8,7 +8,7 @@ import {
   type LevelFigure,
   type SearchWords,
 } from '../results/views/capacity-levels.ts'
-import { decadesAround, decadeTicks, linearTicks } from './ticks.ts'
+import { decadesAround, decadeTicks, linearTicks } from '../ticks.ts'
 
 /** One figure of a search over the load, laid out for an SVG. The screen and the report draw the same. */
 export interface CurvePanel {

@@ -1,5 +1,5 @@
 import { latencyRange, type RangePoint } from './columns.ts'
-import { decadeTicks, decadesAround, linearTicks } from './ticks.ts'
+import { decadeTicks, decadesAround, linearTicks } from '../ticks.ts'
 
 /** The vertical axis of latency charts, ms. */
 export interface LatencyScale {

@@ -1,4 +1,4 @@
-import { handledIn, responsesIn, type CountedPoint, type MeanCounts } from '../results/views/second-counts.ts'
+import { handledIn, responsesIn, type CountedPoint, type MeanCounts } from '../results/counting/second-counts.ts'
 import { mergedTimes } from '../results/views/stretch.ts'
 import type { Band } from './bands.ts'
 import { pointsWithin } from './plot-box.ts'

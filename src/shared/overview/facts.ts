@@ -1,7 +1,7 @@
 import { answersOf } from '../results/counting/answers.ts'
 import type { RunView } from '../results/run.ts'
 import { allThresholds } from '../results/scenarios/all-thresholds.ts'
-import { causeOfView } from '../results/verdict/outcome.ts'
+import { causeOfView } from '../results/outcome.ts'
 import { unitOfView } from '../results/views/rate-units.ts'
 import { stepRowsOfView } from '../results/views/step-rows.ts'
 import { reachedLoad } from './reached-load.ts'

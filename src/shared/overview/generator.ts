@@ -4,7 +4,7 @@ import type { OverviewWords } from '../locales/overview.ts'
 import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
 import type { Cause } from '../results/ending.ts'
 import { isPauseEvent } from '../results/pauses.ts'
-import { causeOfLoad } from '../results/verdict/outcome.ts'
+import { causeOfLoad } from '../results/outcome.ts'
 import type { RunFacts } from './run-facts.ts'
 
 /** A wait before sending matters from this length and this share of the response time. */

@@ -4,7 +4,7 @@ import type { ErrorKind } from '../errors.ts'
 import type { DurationSums } from '../task/load/duration-trend.ts'
 import type { WithLog } from './run-log.ts'
 import type { TracingTally } from './tracing.ts'
-import type { WithServers } from './reached-servers.ts'
+import type { WithServers } from '../environments/reached-servers.ts'
 import type { CarriedOver } from './carried-over.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { execute } from '../../../src/main/kit/run.ts'
-import { RunAggregate } from '../../../src/main/core/results/counting/aggregate.ts'
+import { RunAggregate } from '../../../src/shared/results/counting/aggregate.ts'
 import { entries } from '../../support/entries.ts'
 import { startRedis } from '../../support/redis.ts'
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { unsupportedByWorker } from '../../../src/main/core/task/running/unsupported.ts'
+import { unsupportedByWorker } from '../../../src/shared/task/running/unsupported.ts'
 import { openData } from '../../../src/main/data/open-data.ts'
 import { compileRequest } from '../../../src/main/engine/request/compile-request.ts'
 import { cursorsOf } from '../../../src/main/engine/request/variables.ts'

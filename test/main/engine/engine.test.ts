@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createEngine } from '../../../src/main/engine/engine.ts'
 import type { EnginePlan, EngineRun } from '../../../src/main/engine/plan.ts'
-import { steadyNow } from '../../../src/main/core/clock.ts'
+import { steadyNow } from '../../../src/shared/clock.ts'
 import type { AppError } from '../../../src/shared/errors.ts'
 import { Histogram } from '../../../src/shared/results/histogram.ts'
 import { compileLoad, plannedTotal, withRate } from '../../../src/shared/task/load/load.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { textOf } from '../../../src/main/core/results/counting/series-names.ts'
+import { textOf } from '../../../src/shared/results/counting/series-names.ts'
 import { MAX_OTHER_SERIES } from '../../../src/main/monitor/limits.ts'
 import { LabelSets } from '../../../src/main/monitor/label-sets.ts'
 import { mayBeOther, OtherSeriesReader } from '../../../src/main/monitor/other-series.ts'

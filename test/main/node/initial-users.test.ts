@@ -1,5 +1,5 @@
 import { describe, expect } from 'vitest'
-import { measure } from '../../../src/main/core/cluster/split.ts'
+import { measure } from '../../../src/shared/cluster/split.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import { test } from './world-test.ts'
 import { isIn, until } from './world.ts'

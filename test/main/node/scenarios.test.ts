@@ -1,6 +1,6 @@
 import { describe, expect, vi } from 'vitest'
 import { NO_LIMITS } from '../../../src/main/node/node.ts'
-import { measure } from '../../../src/main/core/cluster/split.ts'
+import { measure } from '../../../src/shared/cluster/split.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
 import { test } from './world-test.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { parse } from 'yaml'
-import { unsupportedByMaster } from '../../../src/main/core/task/running/unsupported.ts'
+import { unsupportedByMaster } from '../../../src/shared/task/running/unsupported.ts'
 import { scrubberOf } from '../../../src/main/engine/request/scrubber.ts'
 import { withoutSecrets } from '../../../src/main/project/task-secrets.ts'
 import { prepareRun } from '../../../src/main/task-files/prepare-run.ts'

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { prepareTarget } from '../../../src/main/app/single-run/prepare-target.ts'
-import { preparationOf } from '../../../src/main/core/task/running/prepared-task.ts'
+import { preparationOf } from '../../../src/shared/task/running/prepared-task.ts'
 import { prepareRun } from '../../../src/main/task-files/prepare-run.ts'
 import { NO_FLAGS } from '../../../src/main/task-files/sources/run-flags.ts'
 import { prepared } from '../../support/prepared.ts'

@@ -5,7 +5,7 @@ import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
 import type { RunFlags } from '../../../src/main/task-files/sources/run-flags.ts'
 import { prepareTarget } from '../../../src/main/app/single-run/prepare-target.ts'
 import { reachedHosts } from '../../../src/shared/task/running/route.ts'
-import { withServers } from '../../../src/main/core/environments/apply-environment.ts'
+import { withServers } from '../../../src/shared/environments/apply-environment.ts'
 import { unreadScriptTask } from '../../../src/shared/task/schema/unread-script.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'stampede-target-'))

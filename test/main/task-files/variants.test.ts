@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { previewOf } from '../../../src/main/core/task/running/prepared-task.ts'
+import { previewOf } from '../../../src/shared/task/running/prepared-task.ts'
 import { prepareRun } from '../../../src/main/task-files/prepare-run.ts'
 import { NO_FLAGS } from '../../../src/main/task-files/sources/run-flags.ts'
 import { variantOf } from '../../../src/shared/task/load/load-variant.ts'

@@ -1,7 +1,7 @@
 // Runs the users of a task on the engine's lanes, with real connections and pauses. A whole run also starts a node and
 // threads, which costs ten times as much.
 import { openData } from '../../../src/main/data/open-data.ts'
-import { connectionScopeOf } from '../../../src/main/core/task/running/connection-scope.ts'
+import { connectionScopeOf } from '../../../src/shared/task/running/connection-scope.ts'
 import { createIterationLane, prepareSteps } from '../../../src/main/engine/iteration/create-iteration-lane.ts'
 import { cursorsOf } from '../../../src/main/engine/request/variables.ts'
 import { UserIterations } from '../../../src/main/engine/schedule/user-iterations.ts'

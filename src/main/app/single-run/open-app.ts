@@ -7,7 +7,7 @@ import type { App, AppOptions } from '../app.ts'
 import { configuresNode, GIVE_REDIS, mayHaveCluster } from '../../config/node-flags.ts'
 import { parseThreads, type RunFlags } from '../../task-files/sources/run-flags.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
-import { warningText, type PreparedTask } from '../../core/task/running/prepared-task.ts'
+import { warningText, type PreparedTask } from '../../../shared/task/running/prepared-task.ts'
 
 /**
  * URLs of the bundled entry points. Only the main entry file can resolve them, because the bundler may place other

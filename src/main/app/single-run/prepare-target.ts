@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { ENVIRONMENTS_FILE, type ResolvedEnvironment } from '../../../shared/environments/environment.ts'
-import type { PreparedTask } from '../../core/task/running/prepared-task.ts'
+import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
 import { prepareRun } from '../../task-files/prepare-run.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { readTarget, type Target } from '../../task-files/sources/task-source.ts'

@@ -3,7 +3,7 @@ import type { Events, Notice } from '../../../shared/contract/contract.ts'
 import { textOf, type Text } from '../../../shared/messages/message.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type { App } from '../app.ts'
-import type { PreparedTask } from '../../core/task/running/prepared-task.ts'
+import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
 
 type Update = { view: RunView } | { point: Events['run:point'] }
 

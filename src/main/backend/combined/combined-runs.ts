@@ -6,7 +6,7 @@ import { archivedSpec } from '../../../shared/task/secrets/mask-spec.ts'
 import { notesOf, type Records, type RunNotes, type RunSync } from '../sync-records.ts'
 import { DEFAULT_LIMIT, type LocalTaskStore, type TaskStore } from '../task-store.ts'
 import { forCopies } from './copied-runs.ts'
-import { nullIf, nullIfUnavailable } from '../../core/null-if.ts'
+import { nullIf, nullIfUnavailable } from '../../../shared/null-if.ts'
 
 /** How many runs are compared with the cluster at a time. */
 const BATCH = 50

@@ -1,11 +1,11 @@
-import { decorated } from '../../core/decorated.ts'
+import { decorated } from '../../../shared/decorated.ts'
 import { reasonOf } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { ClusterTaskStore, LocalTaskStore, TaskStore } from '../task-store.ts'
 import { CombinedRuns } from './combined-runs.ts'
 import { CombinedTasks } from './combined-tasks.ts'
-import { nullIfUnavailable } from '../../core/null-if.ts'
+import { nullIfUnavailable } from '../../../shared/null-if.ts'
 
 interface CombinedParts {
   local: LocalTaskStore

@@ -1,8 +1,8 @@
 import { SerialQueue } from '../../../shared/serial-queue.ts'
-import { isLive, transition } from '../../core/task/running/transition.ts'
+import { isLive, transition } from '../../../shared/task/running/transition.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../../shared/task/task.ts'
 import { existingTask, idleTask } from '../task-store.ts'
-import { nullIf, nullIfUnavailable } from '../../core/null-if.ts'
+import { nullIf, nullIfUnavailable } from '../../../shared/null-if.ts'
 import { keepTask, needsSync, publishTask, syncTask, type TaskSides } from './task-sync.ts'
 
 /**

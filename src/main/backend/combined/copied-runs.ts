@@ -1,4 +1,4 @@
-import { decorated } from '../../core/decorated.ts'
+import { decorated } from '../../../shared/decorated.ts'
 import { notesOf } from '../sync-records.ts'
 import type { LocalTaskStore } from '../task-store.ts'
 

@@ -1,14 +1,14 @@
 import { reasonOf } from '../../../shared/errors.ts'
-import { nextName } from '../../core/task/next-name.ts'
+import { nextName } from '../../../shared/task/next-name.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
-import { isLive } from '../../core/task/running/transition.ts'
+import { isLive } from '../../../shared/task/running/transition.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 import { lightSpec, wholeSpec } from '../../../shared/task/workload/large-texts.ts'
 import { hashOf } from '../large-texts.ts'
 import type { Records, TaskSync } from '../sync-records.ts'
 import { existingTask, type ClusterTaskStore, type LocalTaskStore } from '../task-store.ts'
-import { nullIf } from '../../core/null-if.ts'
+import { nullIf } from '../../../shared/null-if.ts'
 
 export interface TaskSides {
   local: LocalTaskStore

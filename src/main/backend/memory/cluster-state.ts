@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { steadyNow } from '../../core/clock.ts'
+import { steadyNow } from '../../../shared/clock.ts'
 import type { Intent, Lease, Manifest, NodeInfo, ReportBatch } from '../../../shared/cluster/cluster.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type {

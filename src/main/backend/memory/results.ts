@@ -1,6 +1,6 @@
 import type { ReportBatch } from '../../../shared/cluster/cluster.ts'
 import type { RunView } from '../../../shared/results/run.ts'
-import { textOfState } from '../../core/changes/edition.ts'
+import { textOfState } from '../../../shared/changes/edition.ts'
 import type { AggregateCommit, LiveRun, Poll, Snapshot } from '../cluster-state.ts'
 
 /** Points kept per run: two hours. The task store has all of them. */

@@ -1,4 +1,4 @@
-import { SENTINEL_TIMES } from '../../core/cluster/timings.ts'
+import { SENTINEL_TIMES } from '../../../shared/cluster/timings.ts'
 import { type Text, texts } from '../../../shared/messages/message.ts'
 import type { Lease, NodeInfo } from '../../../shared/cluster/cluster.ts'
 import {

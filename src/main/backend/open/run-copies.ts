@@ -8,7 +8,7 @@ import type { LiveRuns } from '../live-runs.ts'
 import type { LocalTaskStore, TaskStore } from '../task-store.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Summary, SummaryWithoutPoints } from '../../../shared/results/summary.ts'
-import { awaitsTeardown } from '../../../shared/results/verdict/outcome.ts'
+import { awaitsTeardown } from '../../../shared/results/outcome.ts'
 
 interface RunCopiesParts {
   live: LiveRuns

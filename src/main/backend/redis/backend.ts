@@ -1,6 +1,6 @@
 import { msg } from '../../../shared/messages/en/redis.ts'
 import { setTimeout } from 'node:timers/promises'
-import type { RedisAccess } from '../../core/cluster/redis-access.ts'
+import type { RedisAccess } from '../../../shared/cluster/redis-access.ts'
 import { isLoopback, labelOf, parseRedisAddress } from '../../../shared/cluster/redis-address.ts'
 import { formatDuration } from '../../../shared/duration.ts'
 import { AppError, explanationOf } from '../../../shared/errors.ts'

@@ -10,7 +10,7 @@ import {
   type SentinelAddress,
   type SentinelConnectionOptions,
 } from 'ioredis'
-import type { RedisLogin } from '../../core/cluster/redis-access.ts'
+import type { RedisLogin } from '../../../shared/cluster/redis-access.ts'
 import type { RedisAddress } from '../../../shared/cluster/redis-address.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { decodeText } from '../../../shared/task/data/encoding.ts'

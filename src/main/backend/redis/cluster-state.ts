@@ -1,4 +1,4 @@
-import { SENTINEL_TIMES } from '../../core/cluster/timings.ts'
+import { SENTINEL_TIMES } from '../../../shared/cluster/timings.ts'
 import { msg } from '../../../shared/messages/en/redis.ts'
 import { randomUUID } from 'node:crypto'
 import type { Intent, Lease, Manifest, NodeInfo, ReportBatch } from '../../../shared/cluster/cluster.ts'

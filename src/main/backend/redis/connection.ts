@@ -1,7 +1,7 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/redis.ts'
 import { setTimeout } from 'node:timers/promises'
-import type { RedisLogin } from '../../core/cluster/redis-access.ts'
+import type { RedisLogin } from '../../../shared/cluster/redis-access.ts'
 import { labelOf, parseRedisAddress, type RedisAddress } from '../../../shared/cluster/redis-address.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { clientFor, COMMANDS, SUBSCRIBER, TRANSFER, type RedisClient } from './clients.ts'

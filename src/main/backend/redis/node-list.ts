@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
-import { FORGOTTEN_MS } from '../../core/cluster/timings.ts'
+import { FORGOTTEN_MS } from '../../../shared/cluster/timings.ts'
 import type { Vault } from './envelopes.ts'
 import { nodeShape } from './shapes.ts'
 import { pairsOf, textOf, type RedisSpace } from './space.ts'

@@ -1,6 +1,6 @@
 import type { RunView } from '../../../shared/results/run.ts'
 import { viewWithoutResults } from '../../../shared/results/views/run-view.ts'
-import { Edition } from '../../core/changes/edition.ts'
+import { Edition } from '../../../shared/changes/edition.ts'
 import type { Vault } from './envelopes.ts'
 import { Journal, type Written } from './journal.ts'
 

@@ -1,4 +1,4 @@
-import { wholeOf } from '../../core/task/scenarios/scenario-parts.ts'
+import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { entriesOf, listOf, pairsOf, textOf, type StreamEntry } from './space.ts'
 
 /** The samples of a run that one poll returns. */

@@ -1,4 +1,4 @@
-import { SENTINEL_TIMES } from '../../core/cluster/timings.ts'
+import { SENTINEL_TIMES } from '../../../shared/cluster/timings.ts'
 import { texts, type Text } from '../../../shared/messages/message.ts'
 import type { Lease } from '../../../shared/cluster/cluster.ts'
 import {

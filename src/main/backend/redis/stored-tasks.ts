@@ -9,7 +9,7 @@ import { script } from './script.ts'
 import { deletedShape, taskShape } from './shapes.ts'
 import { pairsOf, textOf, type RedisSpace } from './space.ts'
 import { mapSpecs } from '../../../shared/task/running/saved-task.ts'
-import { settled } from '../../core/task/running/transition.ts'
+import { settled } from '../../../shared/task/running/transition.ts'
 
 /**
  * Maximum number of attempts for a change that conflicts with writes of other processes. This many conflicts in a row

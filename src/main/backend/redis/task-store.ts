@@ -4,7 +4,7 @@ import type { RunFilter } from '../../../shared/results/views/run-filter.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../../shared/results/summary.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../../shared/task/task.ts'
-import { transition } from '../../core/task/running/transition.ts'
+import { transition } from '../../../shared/task/running/transition.ts'
 import {
   existingTask,
   idleTask,

@@ -6,7 +6,7 @@ import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlit
 import { AppError, reasonOf } from '../../../shared/errors.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Task, TaskSpec, TaskStatus } from '../../../shared/task/task.ts'
-import { isLive } from '../../core/task/running/transition.ts'
+import { isLive } from '../../../shared/task/running/transition.ts'
 
 /** How long a statement waits for another process to finish writing, ms. This thread is blocked meanwhile. */
 const BUSY_MS = 1000

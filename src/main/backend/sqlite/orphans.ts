@@ -1,17 +1,17 @@
 import { texts } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
-import { parseRunState, type RunState } from '../../core/results/verdict/run-state.ts'
+import { parseRunState, type RunState } from '../../../shared/results/verdict/run-state.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import { summaryOfDeadRun } from '../../core/results/scenarios/scenarios-state.ts'
+import { summaryOfDeadRun } from '../../../shared/results/scenarios/scenarios-state.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import type { TaskStatus } from '../../../shared/task/task.ts'
 import { taskLoad } from '../../../shared/task/workload/task-load.ts'
-import { isLive } from '../../core/task/running/transition.ts'
+import { isLive } from '../../../shared/task/running/transition.ts'
 import type { Owner } from '../owner.ts'
 import type { TaskStore } from '../task-store.ts'
 import { runOf, type Row, type SqliteDatabase } from './database.ts'
 import { SqliteRunStates } from './run-states.ts'
-import { withDiagnosis } from '../../core/diagnosis/diagnose.ts'
+import { withDiagnosis } from '../../../shared/diagnosis/diagnose.ts'
 
 /**
  * Closes the runs that dead processes have left open, with the data recorded so far, and marks their tasks as aborted.

@@ -1,5 +1,5 @@
-import { textAfterChanges } from '../../core/changes/apply-change.ts'
-import { textOfState, type SavedState } from '../../core/changes/edition.ts'
+import { textAfterChanges } from '../../../shared/changes/apply-change.ts'
+import { textOfState, type SavedState } from '../../../shared/changes/edition.ts'
 import { STATE_CHANGES_TABLE, type SqliteDatabase } from './database.ts'
 
 /** What was stored of a run's last edition. */

@@ -6,7 +6,7 @@ import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../../sh
 import { lightSpec } from '../../../shared/task/workload/large-texts.ts'
 import { masked } from '../../../shared/task/secrets/mask-spec.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../../shared/task/task.ts'
-import { transition } from '../../core/task/running/transition.ts'
+import { transition } from '../../../shared/task/running/transition.ts'
 import { thisProcess, type Owner } from '../owner.ts'
 import { readAllPoints } from '../run-points.ts'
 import {
@@ -21,7 +21,7 @@ import {
   type PointPage,
 } from '../task-store.ts'
 import { runOf, SqliteDatabase, taskOf } from './database.ts'
-import type { SavedState } from '../../core/changes/edition.ts'
+import type { SavedState } from '../../../shared/changes/edition.ts'
 import { SqliteRunStates } from './run-states.ts'
 import { SqliteLargeTexts } from './large-texts.ts'
 import { closeOrphans } from './orphans.ts'

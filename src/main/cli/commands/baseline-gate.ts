@@ -9,10 +9,10 @@ import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { languageOf } from '../../config/language.ts'
 import { gateResultOf } from './gate-result.ts'
 import { msg } from '../../../shared/messages/en/results.ts'
-import type { BaselineResult } from '../../core/results/verdict/decide-ending.ts'
-import { outcomeOf } from '../../../shared/results/verdict/outcome.ts'
+import type { BaselineResult } from '../../../shared/results/verdict/decide-ending.ts'
+import { outcomeOf } from '../../../shared/results/outcome.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
-import { messageOf } from '../../core/results/scenarios/whole-verdict.ts'
+import { messageOf } from '../../../shared/results/scenarios/whole-verdict.ts'
 import { shareableBaseline } from '../../report/shareable-comparison.ts'
 
 /** `run --fail-on worse`: fails a run that is clearly worse than its baseline. */

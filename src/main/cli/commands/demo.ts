@@ -6,7 +6,7 @@ import type { Entries } from '../../app/single-run/open-app.ts'
 import { languageOf } from '../../config/language.ts'
 import { bottleneckTask } from '../../demo/bottleneck-task.ts'
 import { prepareTarget } from '../../app/single-run/prepare-target.ts'
-import type { PreparedTask } from '../../core/task/running/prepared-task.ts'
+import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
 
 export interface DemoFlags extends RunFlags {
   bottleneck?: boolean

@@ -1,7 +1,7 @@
 import { AppError } from '../../../shared/errors.ts'
 import type { WorkReport } from '../../../shared/cluster/cluster.ts'
 import { latency, rate } from '../../../shared/format.ts'
-import { wholeOf } from '../../core/task/scenarios/scenario-parts.ts'
+import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { metricsText } from '../../api/http/metrics-text.ts'
 import type { Member } from '../../app/member.ts'
 import { dataDirOf } from '../../config/sources.ts'

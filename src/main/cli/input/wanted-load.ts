@@ -2,7 +2,7 @@ import { AppError } from '../../../shared/errors.ts'
 import { MAX_USERS } from '../../../shared/task/schema/load-schema.ts'
 import { readCount, type Refuse } from '../../../shared/task/schema/task-fields.ts'
 import { readScale } from '../../../shared/task/schema/variant-fields.ts'
-import type { WantedLoad } from '../../core/task/running/load-change.ts'
+import type { WantedLoad } from '../../../shared/task/schema/load-change.ts'
 
 /** Reads a typed number of users or a factor. Throws AppError `bad-input`. */
 export function readWantedLoad(setting: 'users' | 'scale', typed: string): WantedLoad {

@@ -1,6 +1,6 @@
 import { AppError } from '../../../shared/errors.ts'
 import type { Cause } from '../../../shared/results/ending.ts'
-import { endingOf, type EndedRun } from '../../../shared/results/verdict/outcome.ts'
+import { endingOf, type EndedRun } from '../../../shared/results/outcome.ts'
 
 /** Users' shell scripts rely on these exit codes, so a code must not change once it is released. */
 export const EXIT = {

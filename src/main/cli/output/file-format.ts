@@ -1,5 +1,5 @@
 import type { ExportFormat } from '../../../shared/contract/contract.ts'
-import { extensionOf } from '../../core/task/request/file-type.ts'
+import { extensionOf } from '../../../shared/task/request/file-type.ts'
 
 const FORMAT_OF_EXTENSION = new Map<string, ExportFormat>([
   ['html', 'html'],

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { closeSync, openSync, writeFileSync } from 'node:fs'
-import type { LoggedTraffic, LogLine } from '../../core/script-log.ts'
+import type { LoggedTraffic, LogLine } from '../../../shared/contract/script-log.ts'
 import { unwritable } from './result-file.ts'
 import { eventLines, type TryStyle } from './try-text.ts'
 

@@ -15,7 +15,7 @@ import type { IterationOptions } from './iteration-lane.ts'
 import type { Iteration, IterationSink } from './iteration.ts'
 import { MAX_AT_ONCE } from './parallel-steps.ts'
 import { StepRequests } from './step-requests.ts'
-import type { ConnectionScope } from '../../core/task/running/connection-scope.ts'
+import type { ConnectionScope } from '../../../shared/task/running/connection-scope.ts'
 import { withRoundRows } from './round-rows.ts'
 
 /** The compiled steps of a task, and the builder of their requests. */

@@ -17,7 +17,7 @@ import { prepareSteps, createIterationLane } from './create-iteration-lane.ts'
 import type { IterationOptions, IterationLane } from './iteration-lane.ts'
 import type { IterationSink, Iteration, StepFailure } from './iteration.ts'
 import { isTimeout } from '../transport/common/failure.ts'
-import { connectionScopeOf } from '../../core/task/running/connection-scope.ts'
+import { connectionScopeOf } from '../../../shared/task/running/connection-scope.ts'
 import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 import { originOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
 

@@ -1,5 +1,5 @@
 import { msg } from '../../../shared/messages/en/lanes.ts'
-import { proxyTo } from '../../core/task/request/allowed-hosts.ts'
+import { proxyTo } from '../../../shared/task/request/allowed-hosts.ts'
 import { endpointOf } from '../../../shared/task/request/url-host.ts'
 import { serverNameOf } from '../request/destination.ts'
 import { keyOf, wireOf, type CompiledRequest } from '../transport/common/compiled-request.ts'

@@ -2,7 +2,7 @@ import { utf8Of } from '../request/variable-places.ts'
 import { wireOf } from '../transport/common/compiled-request.ts'
 import type { RequestSource, CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledStep } from './compile-steps.ts'
-import type { CookieJar } from '../../core/cookies.ts'
+import type { CookieJar } from '../../../shared/cookies.ts'
 import type { Iteration } from './iteration.ts'
 import { streamPlanFor } from '../transport/streams/stream-reader.ts'
 

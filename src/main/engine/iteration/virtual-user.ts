@@ -1,4 +1,4 @@
-import { CookieJar } from '../../core/cookies.ts'
+import { CookieJar } from '../../../shared/cookies.ts'
 import { FileCache } from './file-cache.ts'
 import { UserConnections } from '../transport/common/user-connections.ts'
 

@@ -2,7 +2,7 @@ import { textOf, texts } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'
 import type { ErrorTally, HealthProblem, HealthKind, Pause } from '../../../shared/results/sample.ts'
-import { pauseProblem } from '../../core/results/pause-problem.ts'
+import { pauseProblem } from '../../../shared/results/pause-problem.ts'
 
 /** What was measured in one second of a run. */
 export interface SecondFigures {
@@ -58,7 +58,7 @@ export const SHORTEST_WINDOW_MS = 500
  * Dropped iterations alone prove nothing, because a target that does not respond causes them as well. But in a second
  * with drops the limits are stricter: 80 % of a core, or 5 ms of delay, is enough.
  *
- * Whether a problem makes the result untrustworthy is decided in `main/core/results/verdict/doubt.ts`. If other programs used most
+ * Whether a problem makes the result untrustworthy is decided in `shared/results/verdict/doubt.ts`. If other programs used most
  * of the machine, the problem names them instead of blaming the generator.
  */
 export function problemsOf(figures: SecondFigures): HealthProblem[] {

@@ -20,7 +20,7 @@ import type { LogBuffer } from './log-buffer.ts'
 import type { WithLog } from '../../../shared/results/run-log.ts'
 import { ExchangeDetails } from '../transport/common/exchange-details.ts'
 import type { EndedRequest } from './tracing/slow-request.ts'
-import { MAX_SERVERS, type WithServers } from '../../../shared/results/reached-servers.ts'
+import { MAX_SERVERS, type WithServers } from '../../../shared/environments/reached-servers.ts'
 import { maskedExchange, type FailedRequest } from './error-sample.ts'
 
 /** Arrivals with a smaller delay count as on time, µs. */

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net'
-import { isAllowed, isPrivateTarget, proxyTo } from '../../core/task/request/allowed-hosts.ts'
+import { isAllowed, isPrivateTarget, proxyTo } from '../../../shared/task/request/allowed-hosts.ts'
 import { reachedHosts } from '../../../shared/task/running/route.ts'
 import type { TaskSpec, TransportSpec } from '../../../shared/task/task.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'

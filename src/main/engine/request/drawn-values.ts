@@ -1,4 +1,4 @@
-import { seedOf } from '../../core/seed.ts'
+import { seedOf } from '../../../shared/seed.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { DRAWN, parseTemplate, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { randomUuid, type VariableValue } from './random-values.ts'

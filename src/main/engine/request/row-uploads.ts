@@ -1,6 +1,6 @@
 import { baseNameOf, parseRowPath } from '../../../shared/task/workload/row-files.ts'
 import type { DataSpec, RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
-import { mimeTypeOf } from '../../core/task/request/file-type.ts'
+import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import { placeholderFor } from '../transport/common/upload.ts'
 import type { VariableValue } from './random-values.ts'
 

@@ -7,9 +7,9 @@ import { dateValue, randomValue, seededRandom } from './random-values.ts'
 import type { VariableValue } from './random-values.ts'
 import { binary, placeInBody, type Place } from './variable-places.ts'
 import { digestValue, type SignedValues } from './signing.ts'
-import { numberInTask } from '../../core/task/scenarios/user-numbers.ts'
+import { numberInTask } from '../../../shared/task/scenarios/user-numbers.ts'
 import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
-import { jsonColumnName } from '../../core/task/request/json-columns.ts'
+import { jsonColumnName } from '../../../shared/task/workload/json-columns.ts'
 import { uploadValue, type RowUpload } from './row-uploads.ts'
 
 /** Where the values of a task's variables come from. */

@@ -6,7 +6,7 @@ import {
   roundedInstant,
 } from '../../../shared/task/load/load.ts'
 import type { LoadProfile } from '../../../shared/task/load/load.ts'
-import { sameUntilMs, ascending } from '../../core/task/load/merged-profile.ts'
+import { sameUntilMs, ascending } from '../../../shared/task/load/merged-profile.ts'
 
 /** An arrival that is due at the very end is sent this much earlier, so that it is in the last second of the run, ms. */
 const BEFORE_END_MS = 1e-5

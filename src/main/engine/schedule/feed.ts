@@ -6,8 +6,8 @@ import {
   reportsProgress,
   unknownProgress,
   userCount,
-} from '../../core/cluster/user-progress.ts'
-import { lastMsOf } from '../../core/results/counting/missing-users.ts'
+} from '../../../shared/cluster/user-progress.ts'
+import { lastMsOf } from '../../../shared/results/counting/missing-users.ts'
 import type { Absence, Sample, UserProgress } from '../../../shared/results/sample.ts'
 import type { ClosedLoad, LoadProfile } from '../../../shared/task/load/load.ts'
 import type { Schedule } from './schedule.ts'

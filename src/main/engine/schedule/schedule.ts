@@ -1,10 +1,10 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import { owns } from '../../core/cluster/split.ts'
+import { owns } from '../../../shared/cluster/split.ts'
 import { cumulative } from '../../../shared/task/load/load.ts'
 import type { LoadProfile } from '../../../shared/task/load/load.ts'
-import { PoissonArrivals, UniformArrivals } from '../../core/task/load/arrivals.ts'
-import type { ArrivalStream } from '../../core/task/load/arrivals.ts'
-import { applyChanges, arrivalsOf } from '../../core/task/load/profile-arrivals.ts'
+import { PoissonArrivals, UniformArrivals } from '../../../shared/task/load/arrivals.ts'
+import type { ArrivalStream } from '../../../shared/task/load/arrivals.ts'
+import { applyChanges, arrivalsOf } from '../../../shared/task/load/profile-arrivals.ts'
 import { Course, commonArrivals } from './course.ts'
 
 export interface ScheduleOptions {

@@ -1,5 +1,5 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import { owns } from '../../core/cluster/split.ts'
+import { owns } from '../../../shared/cluster/split.ts'
 
 /**
  * Numbers the iterations that start at a rate, so that a dropped one uses up no number. Each gets the lowest unused number

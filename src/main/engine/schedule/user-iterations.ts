@@ -1,10 +1,10 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import { without } from '../../core/cluster/share.ts'
-import { owns } from '../../core/cluster/split.ts'
-import { ENDLESS, mergeProgress, progressOf, usersIn, type UserRange } from '../../core/cluster/user-progress.ts'
+import { without } from '../../../shared/cluster/share.ts'
+import { owns } from '../../../shared/cluster/split.ts'
+import { ENDLESS, mergeProgress, progressOf, usersIn, type UserRange } from '../../../shared/cluster/user-progress.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
-import { ownsUser, plannedCount } from '../../core/cluster/added-users.ts'
+import { ownsUser, plannedCount } from '../../../shared/cluster/added-users.ts'
 
 /**
  * Counts the iterations of each virtual user, for `iterationsPerUser` and a script's `__ITER`. A user goes on counting

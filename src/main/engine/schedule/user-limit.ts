@@ -1,4 +1,4 @@
-import { wholeOf } from '../../core/task/scenarios/scenario-parts.ts'
+import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { RequestLimit } from './request-limit.ts'
 
 /** Turns that have passed unused for at most this long are still given out, because threads wake up late, ms. */

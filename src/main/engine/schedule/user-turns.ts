@@ -1,5 +1,5 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import { initialProgress, mergeProgress, progressOf, usersIn } from '../../core/cluster/user-progress.ts'
+import { initialProgress, mergeProgress, progressOf, usersIn } from '../../../shared/cluster/user-progress.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
 import type { ClosedLoad } from '../../../shared/task/load/load.ts'
 

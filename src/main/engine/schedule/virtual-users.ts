@@ -1,8 +1,8 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import { owns, positionOf } from '../../core/cluster/split.ts'
-import { usersIn, type UserRange } from '../../core/cluster/user-progress.ts'
+import { owns, positionOf } from '../../../shared/cluster/split.ts'
+import { usersIn, type UserRange } from '../../../shared/cluster/user-progress.ts'
 import { usersAt, type ClosedLoad, type LoadPlan } from '../../../shared/task/load/load.ts'
-import { addedUsers, ownsUser, plannedCount, plannedIn } from '../../core/cluster/added-users.ts'
+import { addedUsers, ownsUser, plannedCount, plannedIn } from '../../../shared/cluster/added-users.ts'
 
 /** Divides the virtual users of a closed load among threads and nodes. */
 

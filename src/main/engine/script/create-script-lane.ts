@@ -14,7 +14,7 @@ import { ThresholdMetrics, withoutScenarioTags } from './threshold-metrics.ts'
 import { UserIterations } from '../schedule/user-iterations.ts'
 import { countsPerUser, preAllocatedOf, rpsOf } from '../../../shared/task/load/script-load.ts'
 import { RequestLimit } from '../schedule/request-limit.ts'
-import { OF_SCRIPT } from '../../core/task/scenarios/user-numbers.ts'
+import { OF_SCRIPT } from '../../../shared/task/scenarios/user-numbers.ts'
 
 export interface RecordedScriptParts extends Pick<
   ScriptLaneParts,

@@ -1,4 +1,4 @@
-import type { LogLine } from '../../core/script-log.ts'
+import type { LogLine } from '../../../shared/contract/script-log.ts'
 import type { ScriptHost } from '../../script/host.ts'
 import { hasLogPipe, writeToLogPipe } from '../../system/log-pipe.ts'
 import { cached } from '../measure/log/log-masking.ts'

@@ -15,7 +15,7 @@ import { loadLane } from '../transport/load-lane.ts'
 import type { RequestTarget } from './request-text.ts'
 import { tlsOf, type Origin } from './script-reply.ts'
 import { inBackground } from './in-background.ts'
-import { connectionScopeOf } from '../../core/task/running/connection-scope.ts'
+import { connectionScopeOf } from '../../../shared/task/running/connection-scope.ts'
 import type { UserConnections } from '../transport/common/user-connections.ts'
 
 /** A server to which the script sends requests. If users share connections, it has a target for each range of timeouts. */

@@ -8,12 +8,12 @@ import {
 import { ofEach } from '../../../shared/records.ts'
 import { MASK } from '../../../shared/task/masking.ts'
 import { scenarioName, scenarioOptions } from '../../../shared/task/script.ts'
-import { parseTaggedMetric, type TaggedMetric } from '../../core/task/thresholds/tagged-metric.ts'
+import { parseTaggedMetric, type TaggedMetric } from '../../../shared/task/thresholds/tagged-metric.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import type { ScriptMetric, ScriptTags } from '../../script/host.ts'
-import { writtenThresholds } from '../../core/task/thresholds/written-thresholds.ts'
-import { HTTP_METRICS } from '../../core/task/thresholds/http-metrics.ts'
+import { writtenThresholds } from '../../../shared/task/thresholds/written-thresholds.ts'
+import { HTTP_METRICS } from '../../../shared/task/thresholds/http-metrics.ts'
 import { usesOtherProtocols } from '../../../shared/task/workload/script-features.ts'
 
 /** These are always measured, also without a threshold. */

@@ -3,7 +3,7 @@ import type { Worker } from 'node:worker_threads'
 import { CommonParts } from './common-parts.ts'
 import type { OfRun, ThreadCommand, ThreadReport } from './thread-messages.ts'
 import type { EngineThread, RunThread, ThreadNeed, ThreadSource, ThreadSupply } from './thread-supply.ts'
-import { wholeOf } from '../../core/task/scenarios/scenario-parts.ts'
+import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { Container } from '../../system/container.ts'
 
 /** Up to this many threads, scenarios do not share one, however small their load is. */

@@ -1,4 +1,4 @@
-import { OWN_PAUSE_MS } from '../../core/cluster/timings.ts'
+import { OWN_PAUSE_MS } from '../../../shared/cluster/timings.ts'
 
 /** How often the threads are checked. */
 export const WATCH_MS = 1000

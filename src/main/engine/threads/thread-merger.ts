@@ -1,4 +1,4 @@
-import { mergeProgress } from '../../core/cluster/user-progress.ts'
+import { mergeProgress } from '../../../shared/cluster/user-progress.ts'
 import type { AppError } from '../../../shared/errors.ts'
 import { Histogram } from '../../../shared/results/histogram.ts'
 import type {
@@ -16,7 +16,7 @@ import { errorKey } from '../../../shared/results/counting/error-groups.ts'
 import { SampleQuota } from '../measure/tally.ts'
 import type { ThreadSecond } from './thread-messages.ts'
 import { mergeLogs } from '../../../shared/results/run-log.ts'
-import { mergeServers } from '../../../shared/results/reached-servers.ts'
+import { mergeServers } from '../../../shared/environments/reached-servers.ts'
 import { sum } from '../../../shared/sum.ts'
 
 export interface Machine {

@@ -20,7 +20,7 @@ import type { LeaseEnd } from './run-lease.ts'
 import type { TickerLink } from './ticker.ts'
 import type { LogSettings } from '../measure/log/request-log.ts'
 import type { WithLog } from '../../../shared/results/run-log.ts'
-import type { WithServers } from '../../../shared/results/reached-servers.ts'
+import type { WithServers } from '../../../shared/environments/reached-servers.ts'
 
 /** Messages between the engine and its threads. */
 

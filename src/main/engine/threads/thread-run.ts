@@ -1,5 +1,5 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import { measure } from '../../core/cluster/split.ts'
+import { measure } from '../../../shared/cluster/split.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
 import type { Histogram } from '../../../shared/results/histogram.ts'
 import { rateAt } from '../../../shared/task/load/load.ts'

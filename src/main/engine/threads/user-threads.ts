@@ -1,9 +1,9 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import type { UserReuse } from '../../../shared/task/load/user-numbering.ts'
-import { common } from '../../core/cluster/share.ts'
-import { subdivide } from '../../core/cluster/split.ts'
-import { OF_SCRIPT } from '../../core/task/scenarios/user-numbers.ts'
+import { common } from '../../../shared/cluster/share.ts'
+import { subdivide } from '../../../shared/cluster/split.ts'
+import { OF_SCRIPT } from '../../../shared/task/scenarios/user-numbers.ts'
 
 /** Each thread gets this many blocks of users, so that a scenario with only some of them also has several threads. */
 const BLOCKS_PER_THREAD = 8

@@ -1,4 +1,4 @@
-import type { LoggedTraffic } from '../../core/script-log.ts'
+import type { LoggedTraffic } from '../../../shared/contract/script-log.ts'
 import type { TryEvent } from '../../../shared/contract/try-event.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { ScriptHost } from '../../script/host.ts'

@@ -1,4 +1,4 @@
-import { mimeTypeOf } from '../../core/task/request/file-type.ts'
+import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { formOf, partsOf, type TextPart } from '../common/bodies.ts'
 import type { FilesBeside } from '../common/files-beside.ts'

@@ -1,4 +1,4 @@
-import { urlPattern } from '../../core/task/request/url-pattern.ts'
+import { urlPattern } from '../../../shared/task/request/url-pattern.ts'
 import { isSecretParameter } from '../../../shared/task/secret-names.ts'
 
 /** Names requests by their method and the parts of their address that tell them apart. */

@@ -1,5 +1,5 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
-import { fileTypeOf } from '../../core/task/request/file-type.ts'
+import { fileTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { PartSpec, RequestSpec } from '../../../shared/task/task.ts'
 import {
   encodeFormText,

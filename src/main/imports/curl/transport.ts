@@ -1,4 +1,4 @@
-import { proxyTo } from '../../core/task/request/allowed-hosts.ts'
+import { proxyTo } from '../../../shared/task/request/allowed-hosts.ts'
 import { formatConnectTo, formatResolve, parseConnectTo, parseResolve } from '../../../shared/task/running/route.ts'
 import type { TransportSpec } from '../../../shared/task/task.ts'
 import { endpointOf } from '../../../shared/task/request/url-host.ts'

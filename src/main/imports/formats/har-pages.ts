@@ -1,4 +1,4 @@
-import { urlPattern } from '../../core/task/request/url-pattern.ts'
+import { urlPattern } from '../../../shared/task/request/url-pattern.ts'
 import { list, member, record, text } from '../common/foreign.ts'
 import type { Trigger } from '../common/transactions.ts'
 import type { HarEntry } from './har-entries.ts'

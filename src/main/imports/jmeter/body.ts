@@ -1,5 +1,5 @@
 import { sentCharset } from '../../../shared/task/request/charset.ts'
-import { mimeTypeOf } from '../../core/task/request/file-type.ts'
+import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { bodyOfBytes, decoded, formOf, partsOf, type Form, type TextPart } from '../common/bodies.ts'
 import { literally } from '../common/foreign.ts'

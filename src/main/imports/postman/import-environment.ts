@@ -1,5 +1,5 @@
 import type { EnvironmentChange } from '../../../shared/contract/environments.ts'
-import { documentOf, parseEnvironments } from '../../core/environments/environment-schema.ts'
+import { documentOf, parseEnvironments } from '../../../shared/environments/environment-schema.ts'
 import type { Environment } from '../../../shared/environments/environment.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { isPostmanEnvironmentText } from '../../../shared/imports/postman-environment.ts'

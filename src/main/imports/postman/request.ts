@@ -1,6 +1,6 @@
 import { unescape } from 'node:querystring'
 import stripJsonComments from 'strip-json-comments'
-import { mimeTypeOf } from '../../core/task/request/file-type.ts'
+import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { accounted } from '../common/accounting.ts'
 import { bodyOfBytes, encodeFormText, formOf, multipartForm, partsOf } from '../common/bodies.ts'

@@ -1,4 +1,4 @@
-import { javaScriptText } from '../../core/javascript-text.ts'
+import { javaScriptText } from '../../../shared/javascript-text.ts'
 import { formatJsonPath } from '../../../shared/task/expressions/json-path.ts'
 import { containing, matching, ofKind, presence, truth } from './script-conditions.ts'
 import { inRadix, rounded } from './script-numbers.ts'

@@ -1,6 +1,6 @@
 import { STATUS_CODES } from 'node:http'
 import type { Function as FunctionNode } from 'acorn'
-import { javaScriptText } from '../../core/javascript-text.ts'
+import { javaScriptText } from '../../../shared/javascript-text.ts'
 import type { JsonForm } from '../../../shared/task/expressions/extraction.ts'
 import { formatJsonPath, type JsonPath } from '../../../shared/task/expressions/json-path.ts'
 import { escaped, onlyGroup } from '../common/extractions.ts'

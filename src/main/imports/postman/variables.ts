@@ -1,4 +1,4 @@
-import { javaScriptText } from '../../core/javascript-text.ts'
+import { javaScriptText } from '../../../shared/javascript-text.ts'
 import { MASK, maskNamed } from '../../../shared/task/masking.ts'
 import { isSecretVariable } from '../../../shared/task/secret-names.ts'
 import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'

@@ -1,6 +1,6 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import type { Lease, Manifest, NodeInfo, WorkReport } from '../../../shared/cluster/cluster.ts'
-import type { Timings } from '../../core/cluster/timings.ts'
+import type { Timings } from '../../../shared/cluster/timings.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 import type { Acquired, AggregateCommit, Applied, ClusterState, HeartbeatReply } from '../../backend/cluster-state.ts'

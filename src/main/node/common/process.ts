@@ -1,6 +1,6 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { ulid } from 'ulid'
-import { QUIET_MS } from '../../core/cluster/timings.ts'
+import { QUIET_MS } from '../../../shared/cluster/timings.ts'
 import type { HeartbeatReply, LastHeartbeat } from '../../backend/cluster-state.ts'
 
 /**

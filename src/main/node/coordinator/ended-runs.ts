@@ -1,4 +1,4 @@
-import { isLive } from '../../core/task/running/transition.ts'
+import { isLive } from '../../../shared/task/running/transition.ts'
 import type { MasterDeps } from '../common/driver.ts'
 import { endReportOf } from '../run/end-report.ts'
 import { RunArchive } from '../run/run-archive.ts'

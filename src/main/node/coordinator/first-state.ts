@@ -1,10 +1,10 @@
 import { distinctNames } from '../../../shared/cluster/node-names.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import type { TaskPart } from '../../core/task/scenarios/scenario-parts.ts'
+import type { TaskPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { fractionOf, openedRun, participantOf, runEvent, type ActiveRunState } from '../run/active-run-state.ts'
 import type { Round } from '../run/round.ts'
-import { withoutPhase } from '../../core/task/running/unsupported.ts'
+import { withoutPhase } from '../../../shared/task/running/unsupported.ts'
 
 /**
  * Creates the state of a new run. Divides its load among the usable nodes, and adds an event for each node that is too

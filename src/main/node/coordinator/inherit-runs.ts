@@ -1,4 +1,4 @@
-import { partId, wholeOf } from '../../core/task/scenarios/scenario-parts.ts'
+import { partId, wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { Snapshot } from '../../backend/cluster-state.ts'
 import type { MasterDeps } from '../common/driver.ts'
 import { RunManager } from '../run/run-manager.ts'

@@ -1,6 +1,6 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { Lease } from '../../../shared/cluster/cluster.ts'
-import type { RunState } from '../../core/results/verdict/run-state.ts'
+import type { RunState } from '../../../shared/results/verdict/run-state.ts'
 import type { ClusterState, Snapshot } from '../../backend/cluster-state.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
 import type { MasterMemory, NodeNotice, RememberedRun } from '../common/driver.ts'

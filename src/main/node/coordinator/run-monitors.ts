@@ -1,5 +1,5 @@
 import { msg } from '../../../shared/messages/en/monitored.ts'
-import type { MonitoredSeries } from '../../core/results/counting/monitored-series.ts'
+import type { MonitoredSeries } from '../../../shared/results/counting/monitored-series.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Watching } from '../../monitor/readings.ts'
 import type { MasterDeps } from '../common/driver.ts'

@@ -1,7 +1,7 @@
-import { decorated } from '../../core/decorated.ts'
+import { decorated } from '../../../shared/decorated.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import { partsOf, wholeOf } from '../../core/task/scenarios/scenario-parts.ts'
+import { partsOf, wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
 

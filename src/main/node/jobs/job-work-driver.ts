@@ -1,7 +1,7 @@
 import { texts } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { Manifest, Share, WorkReport } from '../../../shared/cluster/cluster.ts'
-import { owns } from '../../core/cluster/split.ts'
+import { owns } from '../../../shared/cluster/split.ts'
 import { AppError, reasonOf } from '../../../shared/errors.ts'
 import type { Job, JobState, PieceOutcome } from '../../backend/cluster-state.ts'
 import type { Carried, CarriedHooks, WorkDeps } from '../common/driver.ts'

@@ -1,6 +1,6 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import { checkHeartbeats } from '../../core/cluster/membership.ts'
-import { NEXT_HEARTBEAT_MS, type Timings } from '../../core/cluster/timings.ts'
+import { checkHeartbeats } from '../../../shared/cluster/membership.ts'
+import { NEXT_HEARTBEAT_MS, type Timings } from '../../../shared/cluster/timings.ts'
 import type { ClusterState } from '../../backend/cluster-state.ts'
 import type { Term, WorkNodeDriver } from '../common/driver.ts'
 import { succession } from './succession.ts'

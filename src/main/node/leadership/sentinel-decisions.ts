@@ -1,7 +1,7 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import { seenNodes, sightingsOf, type SeenNode } from '../../core/cluster/membership.ts'
-import { DOWN_MS, OWN_PAUSE_MS, SENTINEL_TIMES } from '../../core/cluster/timings.ts'
+import { seenNodes, sightingsOf, type SeenNode } from '../../../shared/cluster/membership.ts'
+import { DOWN_MS, OWN_PAUSE_MS, SENTINEL_TIMES } from '../../../shared/cluster/timings.ts'
 import type { Proposal, SentinelView } from '../../backend/cluster-state.ts'
 import { succession, type Succession } from './succession.ts'
 

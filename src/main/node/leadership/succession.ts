@@ -1,8 +1,8 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
-import type { Sighting } from '../../core/cluster/membership.ts'
-import { DOWN_MS, RECENT_MS } from '../../core/cluster/timings.ts'
+import type { Sighting } from '../../../shared/cluster/membership.ts'
+import { DOWN_MS, RECENT_MS } from '../../../shared/cluster/timings.ts'
 import type { Considered } from '../../backend/cluster-state.ts'
 import { PROTOCOL } from '../common/process.ts'
 

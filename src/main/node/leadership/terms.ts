@@ -1,5 +1,5 @@
 import type { Lease } from '../../../shared/cluster/cluster.ts'
-import { TIMINGS, type Timings } from '../../core/cluster/timings.ts'
+import { TIMINGS, type Timings } from '../../../shared/cluster/timings.ts'
 import type { Acquired, ClusterState } from '../../backend/cluster-state.ts'
 import type { Candidate, Term } from '../common/driver.ts'
 import { rounds } from '../common/rounds.ts'

@@ -1,6 +1,6 @@
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
-import { Membership, type Sighting } from '../../core/cluster/membership.ts'
-import { NEXT_HEARTBEAT_MS, type Timings } from '../../core/cluster/timings.ts'
+import { Membership, type Sighting } from '../../../shared/cluster/membership.ts'
+import { NEXT_HEARTBEAT_MS, type Timings } from '../../../shared/cluster/timings.ts'
 import type { Commit, LastHeartbeat, Member } from '../../backend/cluster-state.ts'
 import type { WorkNodeDriver } from '../common/driver.ts'
 import { bootKey, PROTOCOL } from '../common/process.ts'

@@ -1,15 +1,15 @@
 import type { NodeInfo, Share, WorkReport } from '../../../shared/cluster/cluster.ts'
 import { nameWithId } from '../../../shared/cluster/node-names.ts'
-import { common, without } from '../../core/cluster/share.ts'
-import { measure } from '../../core/cluster/split.ts'
+import { common, without } from '../../../shared/cluster/share.ts'
+import { measure } from '../../../shared/cluster/split.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
 import { roundedRate } from '../../../shared/format.ts'
 import type { AssignmentPhase, Run } from '../../../shared/results/run.ts'
 import { newRun } from '../../../shared/results/views/run-view.ts'
 import { texts, type Text, type Translatable } from '../../../shared/messages/message.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
-import { seedOf } from '../../core/seed.ts'
-import { positionAfterChange } from '../../core/task/load/profile-arrivals.ts'
+import { seedOf } from '../../../shared/seed.ts'
+import { positionAfterChange } from '../../../shared/task/load/profile-arrivals.ts'
 import {
   cumulative,
   instantOf,

@@ -1,7 +1,7 @@
 import { texts, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { Assignment, Share, WorkReport } from '../../../shared/cluster/cluster.ts'
-import { isSame, without } from '../../core/cluster/share.ts'
+import { isSame, without } from '../../../shared/cluster/share.ts'
 import {
   isCounted,
   mergeProgress,
@@ -9,17 +9,17 @@ import {
   progressAfterLoss,
   reportsProgress,
   usersIn,
-} from '../../core/cluster/user-progress.ts'
+} from '../../../shared/cluster/user-progress.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
 import { endedRun } from '../../../shared/results/views/run-view.ts'
 import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
-import { TIMINGS } from '../../core/cluster/timings.ts'
+import { TIMINGS } from '../../../shared/cluster/timings.ts'
 import type { OpenLoad } from '../../../shared/task/load/load.ts'
 import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
-import { withEarlierTotal, withOldPiecesMerged } from '../../core/task/load/merged-profile.ts'
-import { positionAfterChange } from '../../core/task/load/profile-arrivals.ts'
-import { seedOf } from '../../core/seed.ts'
-import { sendingEndMs } from '../../core/task/load/run-rates.ts'
+import { withEarlierTotal, withOldPiecesMerged } from '../../../shared/task/load/merged-profile.ts'
+import { positionAfterChange } from '../../../shared/task/load/profile-arrivals.ts'
+import { seedOf } from '../../../shared/seed.ts'
+import { sendingEndMs } from '../../../shared/task/load/run-rates.ts'
 import { longestIterationMs } from '../../../shared/task/workload/steps.ts'
 import { AFTER_LAST_MS, graceOf } from '../common/run-times.ts'
 import {

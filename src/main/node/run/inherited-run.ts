@@ -1,6 +1,6 @@
 import type { Assignment, Manifest } from '../../../shared/cluster/cluster.ts'
-import { isSame } from '../../core/cluster/share.ts'
-import { reportsProgress, mergeProgress, progressAfterLoss } from '../../core/cluster/user-progress.ts'
+import { isSame } from '../../../shared/cluster/share.ts'
+import { reportsProgress, mergeProgress, progressAfterLoss } from '../../../shared/cluster/user-progress.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
 import { profileDuration, rateAt, type LoadPlan } from '../../../shared/task/load/load.ts'
 import { bootKey, type Boot } from '../common/process.ts'

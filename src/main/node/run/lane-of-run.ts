@@ -1,4 +1,4 @@
-import { joinLanes } from '../../core/results/lane-names.ts'
+import { joinLanes } from '../../../shared/results/lane-names.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type { Participant } from './active-run-state.ts'
 

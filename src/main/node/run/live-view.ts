@@ -1,7 +1,7 @@
-import type { RunState } from '../../core/results/verdict/run-state.ts'
+import type { RunState } from '../../../shared/results/verdict/run-state.ts'
 import type { RunNode, RunView } from '../../../shared/results/run.ts'
 import { planOf } from '../../../shared/results/views/run-view.ts'
-import { judgeLive, resultsSoFar } from '../../core/results/verdict/summarize.ts'
+import { judgeLive, resultsSoFar } from '../../../shared/results/verdict/summarize.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
 import {
   activeParticipants,
@@ -15,7 +15,7 @@ import {
 import type { ActiveRun } from './active-run.ts'
 import type { RunResults } from './run-results.ts'
 import { laneOfRun } from './lane-of-run.ts'
-import { startingSentence, sumOfUsers } from '../../core/results/initial-users.ts'
+import { startingSentence, sumOfUsers } from '../../../shared/results/initial-users.ts'
 import { scaleOf } from '../../../shared/task/load/scaled-load.ts'
 import { significant } from '../../../shared/format.ts'
 

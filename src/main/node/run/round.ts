@@ -1,5 +1,5 @@
 import type { NodeInfo, Share } from '../../../shared/cluster/cluster.ts'
-import { isCounted, userCount } from '../../core/cluster/user-progress.ts'
+import { isCounted, userCount } from '../../../shared/cluster/user-progress.ts'
 import { instantOf, peakRate, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { Rebalance } from '../common/driver.ts'
@@ -11,7 +11,7 @@ import type { Stamp } from '../shares/assignments.ts'
 import { firstShares } from '../shares/sharing.ts'
 import type { Strategy } from '../shares/strategies.ts'
 import { elapsedOf, fractionOf, type ActiveRunState, type Participant } from './active-run-state.ts'
-import { unsupportedByWorker, unsupportedLoad } from '../../core/task/running/unsupported.ts'
+import { unsupportedByWorker, unsupportedLoad } from '../../../shared/task/running/unsupported.ts'
 import { PROTOCOL } from '../common/process.ts'
 
 interface RoundView {

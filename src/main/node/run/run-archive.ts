@@ -4,7 +4,7 @@ import { AppError, reasonOf } from '../../../shared/errors.ts'
 import type { Point, RunEvent, Summary } from '../../../shared/results/summary.ts'
 import type { TaskReport } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
-import type { SavedState } from '../../core/changes/edition.ts'
+import type { SavedState } from '../../../shared/changes/edition.ts'
 import type { NodeNotice } from '../common/driver.ts'
 
 /**

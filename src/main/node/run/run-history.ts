@@ -1,4 +1,4 @@
-import { MAX_SECONDS } from '../../core/diagnosis/evidence/timeline.ts'
+import { MAX_SECONDS } from '../../../shared/diagnosis/evidence/timeline.ts'
 import type { Point } from '../../../shared/results/summary.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
 

@@ -1,6 +1,6 @@
 import { textOf } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import { OWN_PAUSE_MS } from '../../core/cluster/timings.ts'
+import { OWN_PAUSE_MS } from '../../../shared/cluster/timings.ts'
 import { isBefore } from '../shares/assignments.ts'
 import {
   activeParticipants,

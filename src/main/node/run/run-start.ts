@@ -10,7 +10,7 @@ import {
   type ActiveRunState,
   type Participant,
 } from './active-run-state.ts'
-import type { MonitoredSeries } from '../../core/results/counting/monitored-series.ts'
+import type { MonitoredSeries } from '../../../shared/results/counting/monitored-series.ts'
 import type { ActiveRun } from './active-run.ts'
 import { lackOfWorkers } from './required-workers.ts'
 import type { Round } from './round.ts'

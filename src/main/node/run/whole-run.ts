@@ -1,16 +1,16 @@
-import type { RunAggregate } from '../../core/results/counting/aggregate.ts'
+import type { RunAggregate } from '../../../shared/results/counting/aggregate.ts'
 import { endedRun, viewOfEnded } from '../../../shared/results/views/run-view.ts'
 import type { Run, RunView } from '../../../shared/results/run.ts'
-import { ScenarioResults } from '../../core/results/scenarios/scenario-results.ts'
-import { summarizeScenarios } from '../../core/results/scenarios/scenario-summary.ts'
-import { viewOfScenarios } from '../../core/results/scenarios/scenario-view.ts'
+import { ScenarioResults } from '../../../shared/results/scenarios/scenario-results.ts'
+import { summarizeScenarios } from '../../../shared/results/scenarios/scenario-summary.ts'
+import { viewOfScenarios } from '../../../shared/results/scenarios/scenario-view.ts'
 import {
   restoreScenario,
   type ScenariosState,
   type ScenarioState,
-} from '../../core/results/scenarios/scenarios-state.ts'
-import type { Unwritten } from '../../core/results/verdict/run-state.ts'
-import { WholeEvents } from '../../core/results/scenarios/whole-events.ts'
+} from '../../../shared/results/scenarios/scenarios-state.ts'
+import type { Unwritten } from '../../../shared/results/verdict/run-state.ts'
+import { WholeEvents } from '../../../shared/results/scenarios/whole-events.ts'
 import type { Point, RunEvent, Summary } from '../../../shared/results/summary.ts'
 import type { Task, TaskReport } from '../../../shared/task/task.ts'
 import type { Snapshot } from '../../backend/cluster-state.ts'
@@ -22,12 +22,12 @@ import type { Round } from './round.ts'
 import type { RunArchive } from './run-archive.ts'
 import { RunCommits, type RunSnapshot } from './run-commits.ts'
 import { startTogether } from './run-start.ts'
-import { mayAbort } from '../../core/task/thresholds/abort-rules.ts'
-import { withDiagnosis } from '../../core/diagnosis/diagnose.ts'
-import type { MonitoredSeries } from '../../core/results/counting/monitored-series.ts'
+import { mayAbort } from '../../../shared/task/thresholds/abort-rules.ts'
+import { withDiagnosis } from '../../../shared/diagnosis/diagnose.ts'
+import type { MonitoredSeries } from '../../../shared/results/counting/monitored-series.ts'
 import { WholePeriod, withPeriod, type RunPeriod } from './run-period.ts'
 import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
-import type { SummaryMeta } from '../../core/results/verdict/summarize.ts'
+import type { SummaryMeta } from '../../../shared/results/verdict/summarize.ts'
 
 /** What the parent run needs from the run of one scenario. `RunManager` implements it. */
 export interface ScenarioRun {

@@ -1,5 +1,5 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import { isSame, union, without } from '../../core/cluster/share.ts'
+import { isSame, union, without } from '../../../shared/cluster/share.ts'
 
 /**
  * A share that was assigned to a node. Until the node acknowledges it, the node may still execute its previous share.

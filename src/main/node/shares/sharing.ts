@@ -1,6 +1,6 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import { common, cut, floorOnGrid, GRID, union, WHOLE, without } from '../../core/cluster/share.ts'
-import { measure, split } from '../../core/cluster/split.ts'
+import { common, cut, floorOnGrid, GRID, union, WHOLE, without } from '../../../shared/cluster/share.ts'
+import { measure, split } from '../../../shared/cluster/split.ts'
 import { isSettled, latestFromMs, latestShare, mayExecute, type ShareHolder } from './assignments.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { Registry } from '../../core/registry.ts'
+import { Registry } from '../../../shared/registry.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 
 /**

@@ -1,17 +1,17 @@
 import { textOf } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { Assignment, Share } from '../../../shared/cluster/cluster.ts'
-import { measure } from '../../core/cluster/split.ts'
+import { measure } from '../../../shared/cluster/split.ts'
 import { formatDuration } from '../../../shared/duration.ts'
 import { AppError, reasonOf } from '../../../shared/errors.ts'
 import { hashesIn } from '../../../shared/task/workload/large-texts.ts'
 import { profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { NodeLimits } from '../common/driver.ts'
-import { unknownField } from '../../core/task/running/known-fields.ts'
+import { unknownField } from '../../../shared/task/running/known-fields.ts'
 import { PROTOCOL } from '../common/process.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
-import { plannedCount } from '../../core/cluster/added-users.ts'
+import { plannedCount } from '../../../shared/cluster/added-users.ts'
 
 export interface Admission {
   /** Display name of the node. */

@@ -1,4 +1,4 @@
-import { OWN_PAUSE_MS, type Timings } from '../../core/cluster/timings.ts'
+import { OWN_PAUSE_MS, type Timings } from '../../../shared/cluster/timings.ts'
 
 /**
  * The clocks by which a node measures how long it has been out of contact, ms. It needs three, because each can fail:

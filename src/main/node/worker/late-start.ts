@@ -1,7 +1,7 @@
 import type { Assignment } from '../../../shared/cluster/cluster.ts'
 import type { Absence } from '../../../shared/results/sample.ts'
 import { usersAt } from '../../../shared/task/load/load.ts'
-import { userCount } from '../../core/cluster/user-progress.ts'
+import { userCount } from '../../../shared/cluster/user-progress.ts'
 
 /**
  * The virtual users that should already be running when a node begins at `atMs` of the run. Unlike arrivals, they cannot

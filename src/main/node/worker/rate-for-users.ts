@@ -1,7 +1,7 @@
 import type { Assignment } from '../../../shared/cluster/cluster.ts'
 import { peakRate } from '../../../shared/task/load/load.ts'
-import { measure } from '../../core/cluster/split.ts'
-import { wholeOf } from '../../core/task/scenarios/scenario-parts.ts'
+import { measure } from '../../../shared/cluster/split.ts'
+import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 
 /** The result is computed anew every second, and must hold until the next one has arrived. */
 const AHEAD_MS = 2000

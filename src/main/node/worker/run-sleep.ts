@@ -1,4 +1,4 @@
-import { pauseProblem } from '../../core/results/pause-problem.ts'
+import { pauseProblem } from '../../../shared/results/pause-problem.ts'
 import { PAUSE_AFTER_MS } from '../../../shared/results/pauses.ts'
 import type { Pause, Sample } from '../../../shared/results/sample.ts'
 

@@ -1,6 +1,6 @@
 import type { Assignment, Share } from '../../../shared/cluster/cluster.ts'
-import { union, without } from '../../core/cluster/share.ts'
-import { progressAfterLoss, reportsProgress, unknownProgress } from '../../core/cluster/user-progress.ts'
+import { union, without } from '../../../shared/cluster/share.ts'
+import { progressAfterLoss, reportsProgress, unknownProgress } from '../../../shared/cluster/user-progress.ts'
 import type { Sample, UserProgress } from '../../../shared/results/sample.ts'
 import type { Applied } from '../../backend/cluster-state.ts'
 

@@ -1,7 +1,7 @@
 import type { Band } from '../../../shared/charts/bands.ts'
 import { count, elapsed, latency } from '../../../shared/format.ts'
 import { rateUnitOf } from '../../../shared/results/counting/iterations.ts'
-import { handledIn, responsesIn } from '../../../shared/results/views/second-counts.ts'
+import { handledIn, responsesIn } from '../../../shared/results/counting/second-counts.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { bodyOf } from '../page/body.ts'
 import { summaryIn, type ReportData } from '../page/data.ts'

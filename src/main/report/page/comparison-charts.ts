@@ -1,6 +1,6 @@
 import { heightOn, latencyScale } from '../../../shared/charts/latency-scale.ts'
 import { spread, TIME_INSET } from '../../../shared/charts/plot-box.ts'
-import { logTicks } from '../../../shared/charts/ticks.ts'
+import { logTicks } from '../../../shared/ticks.ts'
 import { RUN_COLOURS, RUN_LETTERS } from '../../../shared/compare/run-colours.ts'
 import { timeTick } from '../../../shared/format.ts'
 import type { ComparisonData, LineStat, RunLine } from './comparison-data.ts'

@@ -8,14 +8,14 @@ import {
   type CountedPoint,
   type MeanCounts,
   type SecondCounts,
-} from '../../../shared/results/views/second-counts.ts'
+} from '../../../shared/results/counting/second-counts.ts'
 import type { ErrorGroup, Point, ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
 import { loadInResults, type ReachedLoad } from '../../../shared/overview/load.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { packStepSeries, type StepSeries } from './step-series.ts'
 import { seriesFigures, type SeriesFigures } from '../../../shared/results/views/series-figures.ts'
 import { packSeries, valuesAt, type PackedSeries } from './monitored-data.ts'
-import { meanRateLines, type MeanRates } from '../../../shared/charts/mean-rates.ts'
+import { meanRateLines, type MeanRates } from '../../../shared/results/counting/mean-rates.ts'
 
 /** The input for a report of one run. */
 export interface ReportInput {

@@ -1,6 +1,6 @@
 import { count, elapsed, latency } from '../../../shared/format.ts'
 import type { Goal } from '../../../shared/overview/overview.ts'
-import { furtherServers } from '../../../shared/results/reached-servers.ts'
+import { furtherServers } from '../../../shared/environments/reached-servers.ts'
 import { errorLabel } from '../../../shared/results/views/labels.ts'
 import { isOwnLoad, variantName } from '../../../shared/task/load/load-variant.ts'
 import { findingItems } from './findings.ts'

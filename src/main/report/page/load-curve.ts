@@ -1,5 +1,5 @@
 import { TIME_INSET } from '../../../shared/charts/plot-box.ts'
-import { linearTicks } from '../../../shared/charts/ticks.ts'
+import { linearTicks } from '../../../shared/ticks.ts'
 import { latency, percent, PERIOD_SECONDS, shortTick } from '../../../shared/format.ts'
 import type { LoadCurve } from '../../../shared/results/diagnosis.ts'
 import { kneeText, loadLabel, loadText, throughputText } from '../../../shared/results/views/knee-text.ts'

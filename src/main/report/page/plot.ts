@@ -1,7 +1,7 @@
 import { isAnyWithin, shownBands, STRIP_PX, type Band } from '../../../shared/charts/bands.ts'
 import { flagMarks, flagsWithin, widthOf, type Flag } from '../../../shared/charts/flag-marks.ts'
 import { plotBox, type Inset, type PlotBox } from '../../../shared/charts/plot-box.ts'
-import { timeTicks } from '../../../shared/charts/ticks.ts'
+import { timeTicks } from '../../../shared/ticks.ts'
 import { elapsed } from '../../../shared/format.ts'
 import { html, Markup, type Part } from './markup.ts'
 

@@ -1,6 +1,6 @@
 import { monitoredColumns } from '../../../shared/charts/columns.ts'
 import { seriesRange } from '../../../shared/charts/series-charts.ts'
-import { linearTicks } from '../../../shared/charts/ticks.ts'
+import { linearTicks } from '../../../shared/ticks.ts'
 import { seriesTick } from '../../../shared/results/views/series-text.ts'
 import type { SeriesUnit } from '../../../shared/task/signals.ts'
 import { html, type Markup } from './markup.ts'

@@ -1,5 +1,5 @@
 import { AppError, problem, type Problem } from '../../../shared/errors.ts'
-import { isExempt } from '../../core/task/request/allowed-hosts.ts'
+import { isExempt } from '../../../shared/task/request/allowed-hosts.ts'
 import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { isRecord } from '../../../shared/records.ts'

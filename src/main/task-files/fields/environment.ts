@@ -3,7 +3,7 @@ import { serverText } from '../../../shared/environments/servers.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { english } from '../../../shared/messages/message.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
-import type { RunEnvironment } from '../../core/environments/apply-environment.ts'
+import type { RunEnvironment } from '../../../shared/environments/apply-environment.ts'
 import { NO_FLAGS, type RunFlags } from '../sources/run-flags.ts'
 import { parsePairs } from '../sources/task-source.ts'
 

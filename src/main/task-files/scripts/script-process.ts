@@ -9,7 +9,7 @@ import { initLimitMs, tookTooLong } from '../../engine/init-limit.ts'
 import { limitWork } from '../../system/work-clock.ts'
 import { shareCompiled } from '../../engine/share-compiled.ts'
 import type { KeptProcess, ScriptProcess } from './kept-process.ts'
-import type { LogLevel } from '../../core/script-log.ts'
+import type { LogLevel } from '../../../shared/contract/script-log.ts'
 
 /** How often the time limit is checked, ms. */
 const CHECK_MS = 50

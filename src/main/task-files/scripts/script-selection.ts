@@ -1,7 +1,7 @@
 import { AppError, problem, type Problem } from '../../../shared/errors.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
-import { withoutScenario } from '../../core/task/thresholds/scenario-thresholds.ts'
+import { withoutScenario } from '../../../shared/task/thresholds/scenario-thresholds.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import type { Fields } from '../sources/task-source.ts'
 import { msg } from '../../../shared/messages/en/start.ts'

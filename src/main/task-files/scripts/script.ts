@@ -29,7 +29,7 @@ import { msg } from '../../../shared/messages/en/start.ts'
 import { scriptWarnings } from '../sources/left-out.ts'
 import { FROM_OPTIONS, mentions } from '../../../shared/task/script.ts'
 import type { ResolvedEnvironment } from '../../../shared/environments/environment.ts'
-import type { TaskFiles } from '../../core/task/running/prepared-task.ts'
+import type { TaskFiles } from '../../../shared/task/running/prepared-task.ts'
 
 export interface ScriptFileReading extends TaskFiles {
   /** Entry of the process that executes the init code. */

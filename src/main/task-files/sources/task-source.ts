@@ -17,7 +17,7 @@ import type { RunFlags } from './run-flags.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { decodeText } from '../../../shared/task/data/encoding.ts'
 import { readYaml } from '../../../shared/task-text/read-yaml.ts'
-import type { WrittenTask } from '../../core/task/running/prepared-task.ts'
+import type { WrittenTask } from '../../../shared/task/running/prepared-task.ts'
 import { ADDRESS } from '../../../shared/environments/servers.ts'
 
 /** Part of a task before it is validated. */

@@ -5,7 +5,7 @@ import { usersIn } from '../../../shared/charts/plan-line.ts'
 import type { PlotBox } from '../../../shared/charts/plot-box.ts'
 import { count, elapsed, latency, percent, rateWithPeriod } from '../../../shared/format.ts'
 import type { ChartPoint } from '../../../shared/results/summary.ts'
-import { handledIn, responsesIn } from '../../../shared/results/views/second-counts.ts'
+import { handledIn, responsesIn } from '../../../shared/results/counting/second-counts.ts'
 import { useText } from '../locales/use-text.ts'
 import { useRunCharts } from './run-charts.ts'
 

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { errorBars, type ErrorBar, ERROR_FAMILIES } from '../../../shared/charts/error-bars.ts'
 import { ERROR_INSET, plotBox, xWithin, type PlotBox } from '../../../shared/charts/plot-box.ts'
-import { linearTicks, timeTicks } from '../../../shared/charts/ticks.ts'
+import { linearTicks, timeTicks } from '../../../shared/ticks.ts'
 import { shortTick } from '../../../shared/format.ts'
 import { useText } from '../locales/use-text.ts'
 import AxisLayer from './AxisLayer.vue'

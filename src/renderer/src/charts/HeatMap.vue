@@ -11,7 +11,7 @@ import { heightOn, type LatencyScale } from '../../../shared/charts/latency-scal
 import { TIME_INSET, type PlotBox } from '../../../shared/charts/plot-box.ts'
 import type { Painter } from './palette.ts'
 import { PIXELS, useRunCharts } from './run-charts.ts'
-import { timeTicks } from '../../../shared/charts/ticks.ts'
+import { timeTicks } from '../../../shared/ticks.ts'
 
 /** A heat map of response times per second. The colour shows the number of responses, on a logarithmic scale. */
 const props = defineProps<{ scale: LatencyScale }>()

@@ -2,7 +2,7 @@
 import { computed, useId } from 'vue'
 import { shadedBands, type OverviewChart } from '../../../shared/charts/overview-chart.ts'
 import type { PlotBox } from '../../../shared/charts/plot-box.ts'
-import { timeTicks } from '../../../shared/charts/ticks.ts'
+import { timeTicks } from '../../../shared/ticks.ts'
 import { elapsed } from '../../../shared/format.ts'
 import { useText } from '../locales/use-text.ts'
 import ChartSurface from './ChartSurface.vue'

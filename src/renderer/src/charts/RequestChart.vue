@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { requestLine } from '../../../shared/charts/columns.ts'
 import { TIME_INSET } from '../../../shared/charts/plot-box.ts'
-import { linearTicks } from '../../../shared/charts/ticks.ts'
+import { linearTicks } from '../../../shared/ticks.ts'
 import { shortTick } from '../../../shared/format.ts'
 import { useText } from '../locales/use-text.ts'
 import ChartSurface from './ChartSurface.vue'

@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { planPoints } from '../../../shared/charts/plan-line.ts'
 import type { PlotBox } from '../../../shared/charts/plot-box.ts'
-import { linearTicks } from '../../../shared/charts/ticks.ts'
+import { linearTicks } from '../../../shared/ticks.ts'
 import { shortTick } from '../../../shared/format.ts'
 import { useText } from '../locales/use-text.ts'
 import { useRunCharts } from './run-charts.ts'

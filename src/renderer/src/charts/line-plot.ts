@@ -3,7 +3,7 @@ import { elapsed } from '../../../shared/format.ts'
 import type { Column } from '../../../shared/charts/columns.ts'
 import { withAlpha, type Palette } from './palette.ts'
 import type { Inset } from '../../../shared/charts/plot-box.ts'
-import { timeTicks } from '../../../shared/charts/ticks.ts'
+import { timeTicks } from '../../../shared/ticks.ts'
 
 /** One line of a chart. The colour is the name of a design token. */
 export interface Line {

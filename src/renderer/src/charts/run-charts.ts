@@ -23,7 +23,7 @@ import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
 import { createSelection, type ChartSelection } from './chart-selection.ts'
 import type { StepPlace } from '../../../shared/results/more-steps.ts'
 import { reuseEqual } from '../stores/reuse-equal.ts'
-import { meanRateLines, type MeanRates } from '../../../shared/charts/mean-rates.ts'
+import { meanRateLines, type MeanRates } from '../../../shared/results/counting/mean-rates.ts'
 import { widePoints, type WidePoints, type WidthOptions } from '../../../shared/charts/wide-points.ts'
 import type { RatePeriod } from '../../../shared/format.ts'
 

@@ -1,7 +1,7 @@
 import type { Column, RangePoint } from '../../../shared/charts/columns.ts'
 import { heightOn, latencyScale } from '../../../shared/charts/latency-scale.ts'
 import { seriesRange } from '../../../shared/charts/series-charts.ts'
-import { signedTicks } from '../../../shared/charts/ticks.ts'
+import { signedTicks } from '../../../shared/ticks.ts'
 import { timeTick } from '../../../shared/format.ts'
 import { seriesTick } from '../../../shared/results/views/series-text.ts'
 import type { SeriesUnit } from '../../../shared/task/signals.ts'

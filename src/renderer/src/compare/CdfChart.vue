@@ -2,7 +2,7 @@
 import { computed, useTemplateRef } from 'vue'
 import type { Cdf } from '../../../shared/charts/cdf.ts'
 import { TIME_INSET } from '../../../shared/charts/plot-box.ts'
-import { logTicks } from '../../../shared/charts/ticks.ts'
+import { logTicks } from '../../../shared/ticks.ts'
 import { timeTick } from '../../../shared/format.ts'
 import LinePlotView from '../charts/LinePlotView.vue'
 import type { LinePlot } from '../charts/line-plot.ts'

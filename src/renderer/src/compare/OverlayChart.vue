@@ -2,7 +2,7 @@
 import { computed, useTemplateRef } from 'vue'
 import { plotBox, spread, TIME_INSET } from '../../../shared/charts/plot-box.ts'
 import { elapsed } from '../../../shared/format.ts'
-import { timeTicks } from '../../../shared/charts/ticks.ts'
+import { timeTicks } from '../../../shared/ticks.ts'
 import AxisLayer from '../charts/AxisLayer.vue'
 import { useElementSize } from '../composables/use-drawing.ts'
 import { RUN_COLOURS, RUN_LETTERS } from '../../../shared/compare/run-colours.ts'

@@ -1,5 +1,5 @@
 import { plotBox, type PlotBox } from '../../../shared/charts/plot-box.ts'
-import { linearTicks } from '../../../shared/charts/ticks.ts'
+import { linearTicks } from '../../../shared/ticks.ts'
 import type { Trend, TrendChange, TrendMetric, TrendRun } from '../../../shared/compare/trend.ts'
 
 const INSET = { left: 62, right: 20, top: 14, bottom: 24 }

@@ -1,6 +1,6 @@
 import type { Change } from '../../../shared/compare/compare.ts'
 import { answersOf } from '../../../shared/results/counting/answers.ts'
-import { outcomeOf, type EndedRun } from '../../../shared/results/verdict/outcome.ts'
+import { outcomeOf, type EndedRun } from '../../../shared/results/outcome.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type { TaskStatus } from '../../../shared/task/task.ts'
 import type { TextKey } from '../locales/index.ts'

@@ -20,7 +20,7 @@ import RunProgress from './RunProgress.vue'
 import ShareDialog from './ShareDialog.vue'
 import StopButton from './StopButton.vue'
 import EnvironmentSelect from '../components/EnvironmentSelect.vue'
-import { furtherServers } from '../../../shared/results/reached-servers.ts'
+import { furtherServers } from '../../../shared/environments/reached-servers.ts'
 import { isOwnLoad, variantName, variantOf } from '../../../shared/task/load/load-variant.ts'
 import { mainRequest } from '../../../shared/task/workload/main-request.ts'
 

@@ -2,7 +2,7 @@ import { errorKey } from '../../../shared/results/counting/error-groups.ts'
 import type { HealthKind } from '../../../shared/results/sample.ts'
 import type { ChartPoint, StepPoint } from '../../../shared/results/summary.ts'
 import type { MonitoredPoint } from '../../../shared/results/views/monitored.ts'
-import { responsesIn } from '../../../shared/results/views/second-counts.ts'
+import { responsesIn } from '../../../shared/results/counting/second-counts.ts'
 
 /**
  * Stores the older seconds of a run in columns, because objects need six times as much memory. Values have three

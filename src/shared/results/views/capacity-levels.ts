@@ -7,7 +7,7 @@ import type { Language } from '../../messages/message.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { formatMetric, type Threshold } from '../../task/thresholds/threshold.ts'
 import type { CapacityHold, CapacityProgress, CapacityView, LevelThreshold } from '../capacity.ts'
-import { shownResult } from '../verdict/threshold-value.ts'
+import { shownResult } from '../counting/threshold-value.ts'
 
 /** What the screen, the report and the terminal show of a search. Curve and table take their figures from here. */
 

@@ -1,7 +1,7 @@
 import type { Run } from '../run.ts'
 import type { Verdict } from '../summary.ts'
 import type { Outcome } from '../ending.ts'
-import { outcomeOf } from '../verdict/outcome.ts'
+import { outcomeOf } from '../outcome.ts'
 import { isSameVariant, variantOf, type LoadVariant } from '../../task/load/load-variant.ts'
 import { hasTaskName, mainRequest } from '../../task/workload/main-request.ts'
 

@@ -5,7 +5,7 @@ import { MemoryClusterState } from '../../../../src/main/backend/memory/cluster-
 import { RunCopies as RunKeeper } from '../../../../src/main/backend/open/run-copies.ts'
 import { openSqliteTaskStore } from '../../../../src/main/backend/sqlite/task-store.ts'
 import type { LocalTaskStore, TaskStore } from '../../../../src/main/backend/task-store.ts'
-import { decorated } from '../../../../src/main/core/decorated.ts'
+import { decorated } from '../../../../src/shared/decorated.ts'
 import { AppError } from '../../../../src/shared/errors.ts'
 import type { Lease } from '../../../../src/shared/cluster/cluster.ts'
 import { openRunOf, pointOf, summaryOf, viewOf } from '../../../contract/fixtures.ts'

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { parse } from 'yaml'
 import { init } from '../../../../src/main/cli/commands/init.ts'
-import { taskFileSchema } from '../../../../src/main/core/task/schema/task-file-schema.ts'
+import { taskFileSchema } from '../../../../src/shared/task/schema/task-file-schema.ts'
 import { parseTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'stampede-init-'))

@@ -1,5 +1,5 @@
 import { describe, it, expect } from 'vitest'
-import { CookieJar } from '../../../../src/main/core/cookies.ts'
+import { CookieJar } from '../../../../src/shared/cookies.ts'
 import { compileExtractors } from '../../../../src/main/engine/iteration/extractor.ts'
 import { JsonReader } from '../../../../src/main/engine/json/json-reader.ts'
 import type { AppError } from '../../../../src/shared/errors.ts'

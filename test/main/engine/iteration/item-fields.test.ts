@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { unsupportedByWorker } from '../../../../src/main/core/task/running/unsupported.ts'
+import { unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { runGenerated, sharingEngine } from '../../../generated/execute.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { unsupportedByWorker } from '../../../../src/main/core/task/running/unsupported.ts'
+import { unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { trySteps } from '../../../../src/main/engine/try/try-steps.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { manualExample } from '../../../support/manual-example.ts'

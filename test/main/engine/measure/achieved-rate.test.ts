@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest'
 import { Checks } from '../../../../src/main/engine/measure/checks.ts'
 import { Recorder } from '../../../../src/main/engine/measure/recorder.ts'
 import { seededRandom } from '../../../../src/main/engine/request/random-values.ts'
-import { RunAggregate } from '../../../../src/main/core/results/counting/aggregate.ts'
+import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
-import { sendingEndMs } from '../../../../src/main/core/task/load/run-rates.ts'
+import { sendingEndMs } from '../../../../src/shared/task/load/run-rates.ts'
 import { sample, spec } from '../../../shared/samples.ts'
-import { hasClearlyFailed } from '../../../../src/main/core/capacity/failed-hold.ts'
+import { hasClearlyFailed } from '../../../../src/shared/capacity/failed-hold.ts'
 
 /** A model of a server: how long it takes for request `n`, ms. */
 type Server = (dueMs: number, n: number) => number

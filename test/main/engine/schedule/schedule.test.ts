@@ -11,9 +11,9 @@ import {
   withRate,
 } from '../../../../src/shared/task/load/load.ts'
 import type { LoadProfile } from '../../../../src/shared/task/load/load.ts'
-import { positionAfterChange } from '../../../../src/main/core/task/load/profile-arrivals.ts'
-import { withEarlierTotal, withOldPiecesMerged } from '../../../../src/main/core/task/load/merged-profile.ts'
-import { intervals, subdivide } from '../../../../src/main/core/cluster/split.ts'
+import { positionAfterChange } from '../../../../src/shared/task/load/profile-arrivals.ts'
+import { withEarlierTotal, withOldPiecesMerged } from '../../../../src/shared/task/load/merged-profile.ts'
+import { intervals, subdivide } from '../../../../src/shared/cluster/split.ts'
 import { constant, profiles, rate } from '../../../support/profiles.ts'
 
 const WHOLE: Share = [{ from: 0, to: 1 }]

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { UserIterations } from '../../../../src/main/engine/schedule/user-iterations.ts'
-import { progressAfterLoss } from '../../../../src/main/core/cluster/user-progress.ts'
+import { progressAfterLoss } from '../../../../src/shared/cluster/user-progress.ts'
 import { compileLoad, type ClosedLoad } from '../../../../src/shared/task/load/load.ts'
 import { runScript } from '../../../support/script-run.ts'
 

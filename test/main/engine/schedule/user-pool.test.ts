@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { ARRIVE_MS, FINISH_MS, UserPool } from '../../../../src/main/engine/schedule/user-pool.ts'
 import type { Share } from '../../../../src/shared/cluster/cluster.ts'
-import { WHOLE } from '../../../../src/main/core/cluster/share.ts'
+import { WHOLE } from '../../../../src/shared/cluster/share.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import type { LoadSpec } from '../../../../src/shared/task/task.ts'
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { UserTurns } from '../../../../src/main/engine/schedule/user-turns.ts'
-import { WHOLE } from '../../../../src/main/core/cluster/share.ts'
-import { intervals, subdivide } from '../../../../src/main/core/cluster/split.ts'
-import { unknownProgress } from '../../../../src/main/core/cluster/user-progress.ts'
+import { WHOLE } from '../../../../src/shared/cluster/share.ts'
+import { intervals, subdivide } from '../../../../src/shared/cluster/split.ts'
+import { unknownProgress } from '../../../../src/shared/cluster/user-progress.ts'
 
 const load = (connections, requests) => ({ model: 'closed', connections, requests, durationMs: null, warmupMs: 0 })
 const upTo = (count) => Array.from({ length: count }, (_, i) => i + 1)

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, it, expect } from 'vitest'
 import { ActiveUsers, UserIds } from '../../../../src/main/engine/schedule/virtual-users.ts'
-import { userCount } from '../../../../src/main/core/cluster/user-progress.ts'
-import { intervals, measure, subdivide } from '../../../../src/main/core/cluster/split.ts'
+import { userCount } from '../../../../src/shared/cluster/user-progress.ts'
+import { intervals, measure, subdivide } from '../../../../src/shared/cluster/split.ts'
 import { usersAt, type ClosedLoad } from '../../../../src/shared/task/load/load.ts'
 
 const load = (connections: number, requests: number | null): ClosedLoad => ({

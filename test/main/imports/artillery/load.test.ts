@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { unsupportedByWorker } from '../../../../src/main/core/task/running/unsupported.ts'
+import { unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { skippedOf } from '../imported.ts'
 import { importFlow, importScript } from './scripts.ts'
 

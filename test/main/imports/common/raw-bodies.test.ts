@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { unsupportedByWorker } from '../../../../src/main/core/task/running/unsupported.ts'
+import { unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { withRawBodies } from '../../../../src/main/imports/common/raw-bodies.ts'
 import { parseTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { serve } from '../../../support/answering-server.ts'

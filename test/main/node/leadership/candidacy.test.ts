@@ -8,8 +8,8 @@ import {
   type MasterObservation,
   type CandidateInfo,
 } from '../../../../src/main/node/leadership/candidacy.ts'
-import type { Sighting } from '../../../../src/main/core/cluster/membership.ts'
-import { TIMINGS } from '../../../../src/main/core/cluster/timings.ts'
+import type { Sighting } from '../../../../src/shared/cluster/membership.ts'
+import { TIMINGS } from '../../../../src/shared/cluster/timings.ts'
 import { nodeOf } from '../../../contract/fixtures.ts'
 
 const replyOf = (changes: Partial<HeartbeatReply>): HeartbeatReply => ({

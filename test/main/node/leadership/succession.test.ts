@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { PROTOCOL } from '../../../../src/main/node/common/process.ts'
 import { succession } from '../../../../src/main/node/leadership/succession.ts'
-import type { Sighting } from '../../../../src/main/core/cluster/membership.ts'
+import type { Sighting } from '../../../../src/shared/cluster/membership.ts'
 import type { NodeInfo } from '../../../../src/shared/cluster/cluster.ts'
 import { nodeOf } from '../../../contract/fixtures.ts'
 

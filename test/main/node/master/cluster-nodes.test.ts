@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { ClusterNodes } from '../../../../src/main/node/master/cluster-nodes.ts'
-import { TIMINGS } from '../../../../src/main/core/cluster/timings.ts'
+import { TIMINGS } from '../../../../src/shared/cluster/timings.ts'
 import type { NodeInfo } from '../../../../src/shared/cluster/cluster.ts'
 import { nodeOf } from '../../../contract/fixtures.ts'
 

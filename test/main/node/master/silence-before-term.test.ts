@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { SilenceBeforeTerm } from '../../../../src/main/node/master/cluster-nodes.ts'
-import { TIMINGS } from '../../../../src/main/core/cluster/timings.ts'
+import { TIMINGS } from '../../../../src/shared/cluster/timings.ts'
 import { UnbrokenContact } from '../../../../src/main/node/worker/contact.ts'
 import { nodeOf } from '../../../contract/fixtures.ts'
 

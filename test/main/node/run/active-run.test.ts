@@ -6,7 +6,7 @@ import { aheadUntil, type ActiveRunState, type Participant } from '../../../../s
 import { ActiveRun } from '../../../../src/main/node/run/active-run.ts'
 import { latestShare } from '../../../../src/main/node/shares/assignments.ts'
 import type { WorkReport } from '../../../../src/shared/cluster/cluster.ts'
-import { WHOLE } from '../../../../src/main/core/cluster/share.ts'
+import { WHOLE } from '../../../../src/shared/cluster/share.ts'
 import { specOf, summaryOf } from '../../../contract/fixtures.ts'
 import { runOf, runningTask } from './run-fixtures.ts'
 

@@ -8,7 +8,7 @@ import { ActiveRun } from '../../../../src/main/node/run/active-run.ts'
 import { inheritRun } from '../../../../src/main/node/run/inherited-run.ts'
 import { mayExecute } from '../../../../src/main/node/shares/assignments.ts'
 import type { Manifest, Share } from '../../../../src/shared/cluster/cluster.ts'
-import { WHOLE } from '../../../../src/main/core/cluster/share.ts'
+import { WHOLE } from '../../../../src/shared/cluster/share.ts'
 import { rateAt } from '../../../../src/shared/task/load/load.ts'
 import { runOf } from './run-fixtures.ts'
 

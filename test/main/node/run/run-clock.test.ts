@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { ActiveRun } from '../../../../src/main/node/run/active-run.ts'
 import { RunClock } from '../../../../src/main/node/run/run-clock.ts'
-import { WHOLE } from '../../../../src/main/core/cluster/share.ts'
+import { WHOLE } from '../../../../src/shared/cluster/share.ts'
 import { nodeOf } from '../../../contract/fixtures.ts'
 import { runOf } from './run-fixtures.ts'
 

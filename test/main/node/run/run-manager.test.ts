@@ -4,8 +4,8 @@ import { ActiveRun } from '../../../../src/main/node/run/active-run.ts'
 import type { ActiveRunState } from '../../../../src/main/node/run/active-run-state.ts'
 import type { Round } from '../../../../src/main/node/run/round.ts'
 import { RunManager } from '../../../../src/main/node/run/run-manager.ts'
-import { WHOLE } from '../../../../src/main/core/cluster/share.ts'
-import { TIMINGS } from '../../../../src/main/core/cluster/timings.ts'
+import { WHOLE } from '../../../../src/shared/cluster/share.ts'
+import { TIMINGS } from '../../../../src/shared/cluster/timings.ts'
 import { runOf, runningTask } from './run-fixtures.ts'
 
 /** A run that began ten seconds ago. */

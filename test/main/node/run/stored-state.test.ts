@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ActiveRun } from '../../../../src/main/node/run/active-run.ts'
 import { fromStored, toStored } from '../../../../src/main/node/run/stored-state.ts'
-import { WHOLE } from '../../../../src/main/core/cluster/share.ts'
+import { WHOLE } from '../../../../src/shared/cluster/share.ts'
 import { runOf } from './run-fixtures.ts'
 
 const fieldsOf = (object: object) => Object.keys(object).sort().join(' ')

@@ -19,8 +19,8 @@ import {
   type Stamp,
   type ShareAssignment,
 } from '../../../../src/main/node/shares/assignments.ts'
-import { common, floorOnGrid, isSame, union, WHOLE, without } from '../../../../src/main/core/cluster/share.ts'
-import { measure } from '../../../../src/main/core/cluster/split.ts'
+import { common, floorOnGrid, isSame, union, WHOLE, without } from '../../../../src/shared/cluster/share.ts'
+import { measure } from '../../../../src/shared/cluster/split.ts'
 
 const writtenIn: Stamp = { epoch: 1, revision: 1 }
 const sharer = (share: Share, changes: Partial<SharingNode> = {}): SharingNode => ({

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { UserHandover } from '../../../../src/main/node/worker/user-handover.ts'
-import { WHOLE } from '../../../../src/main/core/cluster/share.ts'
+import { WHOLE } from '../../../../src/shared/cluster/share.ts'
 
 const load = { model: 'closed', connections: 4, requests: 400, durationMs: null, warmupMs: 0 }
 const [LEFT, RIGHT] = [[{ from: 0, to: 0.5 }], [{ from: 0.5, to: 1 }]]

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { RunAggregate } from '../../../../src/main/core/results/counting/aggregate.ts'
+import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
 import { MAX_NAMES } from '../../../../src/shared/results/counting/found-names.ts'
 import { Histogram } from '../../../../src/shared/results/histogram.ts'
 import { TallyTotal } from '../../../../src/shared/results/counting/tally-total.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { RunAggregate } from '../../../../src/main/core/results/counting/aggregate.ts'
+import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { histogramOf, sample, spec, tally } from '../../samples.ts'
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { RunAggregate } from '../../../../src/main/core/results/counting/aggregate.ts'
+import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
 import { statusTimesOf } from '../../../../src/shared/results/counting/status-results.ts'
 import type { Sample } from '../../../../src/shared/results/sample.ts'
-import { ScenarioResults } from '../../../../src/main/core/results/scenarios/scenario-results.ts'
+import { ScenarioResults } from '../../../../src/shared/results/scenarios/scenario-results.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { sample, spec, times } from '../../samples.ts'
 

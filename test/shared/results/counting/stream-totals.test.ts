@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { RunAggregate } from '../../../../src/main/core/results/counting/aggregate.ts'
+import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
 import { Histogram } from '../../../../src/shared/results/histogram.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { sample, spec, times } from '../../samples.ts'

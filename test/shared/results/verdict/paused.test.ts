@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
-import { RunAggregate } from '../../../../src/main/core/results/counting/aggregate.ts'
-import { pauseProblem } from '../../../../src/main/core/results/pause-problem.ts'
+import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
+import { pauseProblem } from '../../../../src/shared/results/pause-problem.ts'
 import { isPauseEvent } from '../../../../src/shared/results/pauses.ts'
 import type { Summary } from '../../../../src/shared/results/summary.ts'
-import { summarize } from '../../../../src/main/core/results/verdict/summarize.ts'
+import { summarize } from '../../../../src/shared/results/verdict/summarize.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { sample, spec, times } from '../../samples.ts'
 

@@ -1,4 +1,4 @@
-import { parseTaggedMetric } from '../../../core/task/thresholds/tagged-metric.ts'
+import { parseTaggedMetric } from '../../../../shared/task/thresholds/tagged-metric.ts'
 import { cell } from './csv-cell.ts'
 import type { MetricTally } from '../../../../shared/results/sample.ts'
 

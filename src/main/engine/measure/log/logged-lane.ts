@@ -1,4 +1,4 @@
-import { decorated } from '../../../core/decorated.ts'
+import { decorated } from '../../../../shared/decorated.ts'
 import { protocolOf } from '../../../../shared/task/protocol.ts'
 import type { CreateLane } from '../../transport/load-lane.ts'
 import { loggedSink, type RequestDetails } from './logged-sink.ts'

@@ -1,4 +1,4 @@
-import { decorated } from '../../../core/decorated.ts'
+import { decorated } from '../../../../shared/decorated.ts'
 import type { LaneSink } from '../../transport/common/lane.ts'
 import { LoggedRequest, type LoggedFailure, type RequestLog } from './request-log.ts'
 

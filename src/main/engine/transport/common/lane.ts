@@ -1,7 +1,7 @@
 import type { TLSSocket } from 'node:tls'
 import type { Text } from '../../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../../shared/errors.ts'
-import type { Resolve } from '../../../core/task/request/allowed-hosts.ts'
+import type { Resolve } from '../../../../shared/task/request/allowed-hosts.ts'
 import type { LaneFailure } from './failure.ts'
 import type { GrpcOutcome } from './response-reader.ts'
 import type { UserConnections } from './user-connections.ts'

@@ -1,4 +1,4 @@
-import type { CookieSite } from '../../../core/cookies.ts'
+import type { CookieSite } from '../../../../shared/cookies.ts'
 import { withoutBrackets } from '../../../../shared/task/request/url-host.ts'
 import { requestPath } from '../../request-path.ts'
 import { INVALID_URL, OTHER_ERROR, RequestError, SendError } from './failures.ts'

@@ -1,4 +1,4 @@
-import { CookieJar, parseCookieDate } from '../../../core/cookies.ts'
+import { CookieJar, parseCookieDate } from '../../../../shared/cookies.ts'
 import type { ScriptReply } from '../../host.ts'
 import { siteOf } from './address.ts'
 import type { User } from '../user/virtual-user.ts'

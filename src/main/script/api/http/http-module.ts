@@ -1,4 +1,4 @@
-import { CookieJar } from '../../../core/cookies.ts'
+import { CookieJar } from '../../../../shared/cookies.ts'
 import { blocking } from '../../waiting/current-wait.ts'
 import { createModule } from '../user/create-module.ts'
 import type { User } from '../user/virtual-user.ts'

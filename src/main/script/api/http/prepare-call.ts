@@ -1,4 +1,4 @@
-import type { CookieJar } from '../../../core/cookies.ts'
+import type { CookieJar } from '../../../../shared/cookies.ts'
 import type { ScriptRequest } from '../../host.ts'
 import { decodeCredentials, NamedUrl, parseAddress } from './address.ts'
 import { cookieField, readRequestCookies, ScriptCookieJar, type RequestCookie } from './cookies.ts'

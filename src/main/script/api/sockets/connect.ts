@@ -1,4 +1,4 @@
-import type { CookieJar } from '../../../core/cookies.ts'
+import type { CookieJar } from '../../../../shared/cookies.ts'
 import type { ScriptMetric, ScriptTags, SocketEvents, SocketReply, SocketRequest } from '../../host.ts'
 import { cookieField, ScriptCookieJar, storeCookies } from '../http/cookies.ts'
 import { appendCookies, headersOf, nameTag, setHeader } from '../http/prepare-call.ts'

@@ -1,4 +1,4 @@
-import type { CookieJar } from '../../../core/cookies.ts'
+import type { CookieJar } from '../../../../shared/cookies.ts'
 import type { ModuleContext, ModuleExports } from '../../compile/run-modules.ts'
 import type { IterationEnd, IterationNumbers, ScriptHost, VirtualUser } from '../../host.ts'
 import { RunAborted, type UsedModules, type UserContext } from '../../user-context.ts'

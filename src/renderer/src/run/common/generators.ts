@@ -5,7 +5,7 @@ import { MAX_NODES_PER_POINT, type Point } from '../../../../shared/results/summ
 import { OVERLOAD } from '../../labels/overload.ts'
 import { isPauseEvent } from '../../../../shared/results/pauses.ts'
 import type { Cause } from '../../../../shared/results/ending.ts'
-import { causeOfView } from '../../../../shared/results/verdict/outcome.ts'
+import { causeOfView } from '../../../../shared/results/outcome.ts'
 
 export type GeneratorState = 'preparing' | 'ready' | 'ok' | 'hot' | 'drained' | 'parked' | 'silent' | 'lost'
 

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, useTemplateRef } from 'vue'
 import { plotBox } from '../../../../shared/charts/plot-box.ts'
-import { linearTicks } from '../../../../shared/charts/ticks.ts'
+import { linearTicks } from '../../../../shared/ticks.ts'
 import { PERIOD_SECONDS, shortTick } from '../../../../shared/format.ts'
 import type { LoadCurve } from '../../../../shared/results/diagnosis.ts'
 import AxisLayer from '../../charts/AxisLayer.vue'

@@ -1,7 +1,0 @@
-import { parseDuration } from '../../../../shared/duration.ts'
-import type { MonitorSpec } from '../../../../shared/task/monitor.ts'
-
-/** The time between two reads of a monitor, ms. */
-export function intervalOf({ type, interval }: MonitorSpec): number {
-  return parseDuration(interval ?? '') ?? (type === 'prometheus' ? 5000 : 1000)
-}

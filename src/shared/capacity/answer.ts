@@ -1,0 +1,127 @@
+import { count, PERIOD_SECONDS, rate, rateNumber, unitPer } from '../format.ts'
+import { msg } from '../messages/en/capacity.ts'
+import type { Message, Text } from '../messages/message.ts'
+import type { CapacityHold, CapacityView, OwnLimit } from '../results/capacity.ts'
+import { partName, shownResult } from '../results/counting/threshold-value.ts'
+import { isClosed, totalIterations } from '../task/load/load.ts'
+import type { SearchPlan } from '../task/running/search-plan.ts'
+import { workloadsIn } from '../task/scenarios/scenarios.ts'
+import type { TaskSpec } from '../task/task.ts'
+import { formatThreshold } from '../task/thresholds/threshold.ts'
+import { rowsOfUsers } from '../task/workload/user-rows.ts'
+import { aboutTime } from '../task/scenarios/load-amount.ts'
+import { visitLength } from '../task/workload/visit-length.ts'
+import { thresholdOf } from '../task/thresholds/threshold-parser.ts'
+
+/** The result of a capacity search in words. */
+
+/** `140 users`, or `600 iter/h`. */
+export function levelText({ by, unit, shownPer = 's' }: CapacityView, level: number): Text {
+  if (by !== 'users') return rate(level, unitPer(unit, shownPer))
+  return level === 1 ? msg('capacity.oneUser') : msg('capacity.users', { n: count(level) })
+}
+
+/** The result of a completed search. @param data the name of the accounts or unique rows that have run out. */
+export function answer(view: CapacityView, data: string): Message {
+  const { holds, failsAt, limitedBy } = view.bounds
+  const lowest = levelText(view, Math.min(...view.holds.map((hold) => hold.rate)))
+  if (holds === null && limitedBy === 'target')
+    return view.by === 'users'
+      ? msg('capacity.noUsers', { miss: missText(view, failsAt!) })
+      : msg('capacity.none', { rate: lowest })
+  if (holds === null) return msg('capacity.untested', { why: limitText(limitedBy as OwnLimit, data) })
+  const load = heldText(view, holds)
+  if (limitedBy !== 'target') return msg('capacity.atLeast', { load, why: limitText(limitedBy!, data) })
+  const miss = missText(view, failsAt!)
+  const isCutShort = view.notes?.some(({ key }) => key === 'capacity.note.notRecovered') === true
+  return isCutShort ? msg('capacity.atLeast', { load, why: miss }) : msg('capacity.answer', { load, miss })
+}
+
+export function limitText(limit: OwnLimit | 'ceiling', data: string): Message {
+  return msg(`capacity.limit.${limit}`, { data })
+}
+
+/** The result of a search that was stopped early. */
+export function stoppedText(view: CapacityView): Message {
+  const { holds } = view.bounds
+  return holds === null ? msg('capacity.stopped.none') : msg('capacity.stopped', { holds: levelText(view, holds) })
+}
+
+function heldText(view: CapacityView, level: number): Text {
+  const { by, planned, counted, unit, shownPer = 's' } = view
+  const seconds = PERIOD_SECONDS[shownPer]
+  const n = rateNumber(Number(((holdAt(view, level)?.throughput ?? 0) * seconds).toPrecision(2)))
+  const what =
+    counted === undefined ? msg(`capacity.count.${unit}`, { n }) : msg('capacity.count.named', { n, counted })
+  const plain = levelText(view, level)
+  const load = by === 'users' || counted !== undefined ? msg(`capacity.per.${shownPer}`, { load: plain, what }) : plain
+  if (planned === undefined) return load
+  if (level === planned) return msg('capacity.asPlanned', { load })
+  // Rounded down, so that a load just below the planned one does not seem to reach it.
+  if (level < planned * 1.1) return msg('capacity.part', { load, percent: Math.floor((100 * level) / planned) })
+  return msg('capacity.times', { load, factor: rateNumber(level / planned) })
+}
+
+function missText(view: CapacityView, level: number): Message {
+  const at = levelText(view, level)
+  const result = holdAt(view, level)?.thresholds?.find(({ ok }) => !ok)
+  const threshold = result && thresholdOf(result)
+  if (result === undefined || threshold == null) return msg('capacity.miss.errors', { at })
+  const { step, ...plain } = threshold
+  const name = result.worst === undefined ? (step ?? result.scenario) : partName(result.worst)
+  const figures = { at, goal: formatThreshold(plain).replace(/[<>]=?/, ' $& '), value: shownResult(result) }
+  return name === undefined ? msg('capacity.miss', figures) : msg('capacity.miss.named', { ...figures, name })
+}
+
+function holdAt({ holds }: CapacityView, level: number): CapacityHold | undefined {
+  return holds.findLast((hold) => hold.rate === level && hold.outcome !== null)
+}
+
+/** How the search differs from the task in ways that change its answer. */
+export function notesOnPlan(task: TaskSpec, { by, spec }: SearchPlan): Message[] {
+  const loads = Object.values(task.scenarios ?? {}).map(({ load }) => load)
+  const thresholds = [spec, ...Object.values(spec.scenarios ?? {})].flatMap((one) => one.thresholds ?? [])
+  const hasTimeGoal = thresholds.some((expression) => 'stat' in (thresholdOf({ expression }) ?? {}))
+  const leftOut = [task, ...Object.values(task.scenarios ?? {})]
+    .flatMap((one) => (one.thresholds ?? []).flatMap((expression) => thresholdOf({ expression }) ?? []))
+    .map(formatThreshold)
+    .filter((expression) => !thresholds.includes(expression))
+  const keepsLogins = workloadsIn(task).some(
+    ({ spec: { load, steps = [] } }) => isClosed(load) && steps.some(({ once }) => once === 'user'),
+  )
+  return [
+    loads.length > 1 && loads.some((load) => load.startAfter ?? totalIterations(load)) && msg('capacity.note.together'),
+    by === 'users' && !hasTimeGoal && msg('capacity.note.noTimeGoal'),
+    by === 'rate' && keepsLogins && msg('capacity.note.logins'),
+    leftOut.length > 0 && msg('capacity.note.leftOut', { thresholds: leftOut.join(', ') }),
+  ].filter((note) => note !== false)
+}
+
+/** What one user does, without which a number of users says little. The pauses of scripts are not known. */
+export function visitTexts(task: TaskSpec): Message[] {
+  return workloadsIn(task).flatMap(({ name, spec }) => {
+    const visit = visitLength(spec)
+    if (visit === null) return []
+    const steps = count(spec.steps?.filter(({ once }) => once === undefined).length ?? 1)
+    const text = msg('capacity.visit', { steps, time: aboutTime(visit.ms) })
+    return name === '' ? text : msg('text.placed', { place: name, problem: text })
+  })
+}
+
+/** What the highest level that passed does not show. @param spec the task at that level. */
+export function notesOnAnswer(view: CapacityView, level: number, spec: TaskSpec): Message[] {
+  const { thresholds = [] } = holdAt(view, level) ?? {}
+  const workloads = workloadsIn(spec).map((one) => one.spec)
+  const shared = Object.entries(spec.data ?? {}).filter(
+    ([name, { mode, rows = Infinity }]) => mode === 'user' && rows < rowsOfUsers(workloads, name),
+  )
+  return [
+    ...thresholds.flatMap(({ expression, value, unit, missedBy: [slowest] = [] }) => {
+      if (value === null) return msg('capacity.note.unmeasured', { expression })
+      if (slowest === undefined) return []
+      const time = shownResult({ expression, value: slowest.value, unit })
+      return msg('capacity.note.slowPart', { name: partName(slowest), expression, value: time })
+    }),
+    ...shared.map(([data, { rows = 0 }]) => msg('capacity.note.sharedAccounts', { data, rows: count(rows) })),
+  ]
+}

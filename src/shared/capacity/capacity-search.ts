@@ -1,0 +1,187 @@
+import { AppError, detailedReasonOf } from '../errors.ts'
+import { msg } from '../messages/en/capacity.ts'
+import type { Message } from '../messages/message.ts'
+import type { CapacityHold, CapacityProgress, CapacityView, OwnLimit } from '../results/capacity.ts'
+import type { Summary } from '../results/summary.ts'
+import { causeOfLoad, endedWithoutResponse } from '../results/outcome.ts'
+import { isClosed } from '../task/load/load.ts'
+import { ratePeriod } from '../task/workload/shown-unit.ts'
+import type { SearchPlan } from '../task/running/search-plan.ts'
+import { workloadsIn } from '../task/scenarios/scenarios.ts'
+import { limitingData } from '../task/workload/task-load.ts'
+import { timelineOf } from '../diagnosis/evidence/timeline.ts'
+import { diagnoseSearch, type TestedRate } from '../diagnosis/search.ts'
+import { answer, levelText, limitText, notesOnAnswer, stoppedText } from './answer.ts'
+import { unmeasuredSeries } from './failed-hold.ts'
+import { LevelLoads } from './level-loads.ts'
+import { estimatedLimit, figuresOf, hasHitErrorLimit, limitOf, sentenceOf } from './level-result.ts'
+import { LevelSearch, type LevelRange } from './level-search.ts'
+import { LevelTest, SearchEnded, type SearchLoad } from './level-test.ts'
+
+export interface SearchParts {
+  plan: SearchPlan
+  from: number | undefined
+  ceiling: number | undefined
+  /** The fields of the view that are known at the start. */
+  about: Omit<CapacityView, 'status' | 'holds' | 'rate' | 'bounds' | 'sentence'>
+  load: SearchLoad
+  onChange: (view: CapacityView) => void
+  /** Stores the result. Also called after each level, with what remains if the process dies. Must not reject. */
+  save: (view: CapacityView) => Promise<void>
+}
+
+const UNMEASURED = { outcome: null, sentence: null, achievedRate: null, p50: null, p99: null, errorRate: null }
+
+/** One capacity search, from its first level to its answer. */
+export class CapacitySearch {
+  readonly #parts: SearchParts
+  readonly #loads: LevelLoads
+  readonly #range: LevelRange
+  readonly #levels: LevelSearch
+  readonly #test: LevelTest
+  /** The latest result of each level. */
+  readonly #summaries = new Map<number, Summary>()
+  readonly #timelines: TestedRate[] = []
+  #view: CapacityView
+  /** The name of the accounts or unique rows that limit the search. */
+  #data: string
+
+  constructor(parts: SearchParts) {
+    const { plan, from, ceiling, about, load } = parts
+    const measured = (level: number): { level: number; summary: Summary } => ({
+      level,
+      summary: this.#summaries.get(level)!,
+    })
+    this.#parts = parts
+    this.#loads = new LevelLoads(plan)
+    this.#range = this.#loads.range(from, ceiling, about.shownPer)
+    this.#levels = new LevelSearch(this.#range, (held, failed) => estimatedLimit(measured(held), measured(failed)))
+    this.#test = new LevelTest(load, this.#loads, about.holdMs, (phase, ms) => this.#showProgress(phase, ms))
+    this.#data = this.#loads.missingAccounts(this.#range.highest + 1)?.name ?? ''
+    const { next: rate, bounds } = this.#levels
+    this.#view = { ...about, status: 'running', holds: [], rate, bounds, sentence: msg('capacity.starting') }
+  }
+
+  get view(): CapacityView {
+    return this.#view
+  }
+
+  /** Searches to the end, and returns the last view, which `onChange` does not get. An error becomes its status. */
+  async run(): Promise<CapacityView> {
+    this.#showProgress('starting', this.#test.levelMs)
+    const end = await this.#testLevels().then(
+      () => ({ status: 'finished' as const, sentence: answer(this.#view, this.#data) }),
+      (error: unknown) =>
+        error instanceof SearchEnded
+          ? { status: 'stopped' as const, sentence: stoppedText(this.#view) }
+          : { status: 'failed' as const, sentence: msg('capacity.failed', { reason: detailedReasonOf(error) }) },
+    )
+    const { holds } = this.#view.bounds
+    if (holds !== null) this.#note(...notesOnAnswer(this.#view, holds, this.#loads.specAt(holds, 1000)))
+    await this.#parts.save(this.#ended(end))
+    const failedTeardown = await this.#parts.load.end().catch(() => null)
+    if (failedTeardown !== null) {
+      this.#note(sentenceOf(failedTeardown))
+      await this.#parts.save(this.#ended(end))
+    }
+    return (this.#view = this.#ended(end))
+  }
+
+  #ended(end: Pick<CapacityView, 'status' | 'sentence'>): CapacityView {
+    const diagnosis = diagnoseSearch(this.#timelines)
+    const { progress: _, ...view } = this.#view
+    // A level that was not measured has no run.
+    const holds = view.holds.filter(({ outcome }) => outcome !== null)
+    return { ...view, ...end, holds, rate: null, ...(diagnosis !== null && { diagnosis }) }
+  }
+
+  async #testLevels(): Promise<void> {
+    const { load, plan } = this.#parts
+    try {
+      await load.start()
+      if (plan.by === 'users') await this.#test.learnVisits(this.#range.lowest)
+      for (let level = this.#levels.next; level !== null; level = this.#levels.next) {
+        const limit = await this.#testLevel(level)
+        await this.#parts.save(this.#ended({ status: 'stopped', sentence: stoppedText(this.#view) }))
+        if (limit === null || this.#levels.next === null || (await this.#recover(level))) continue
+        this.#note(msg('capacity.note.notRecovered', { load: levelText(this.#view, level) }))
+        this.#levels.next = null
+      }
+    } catch (error) {
+      if (!(error instanceof SearchEnded) || error.by !== 'rows') throw error
+      this.#data = error.data
+      this.#levels.record('rows')
+    }
+    this.#view = { ...this.#view, bounds: this.#levels.bounds }
+  }
+
+  async #testLevel(level: number): Promise<'target' | OwnLimit | null> {
+    const { load, plan } = this.#parts
+    const before = this.#view.holds
+    this.#view = { ...this.#view, holds: [...before, { rate: level, runId: load.runId, ...UNMEASURED }] }
+    this.#showProgress('settling', this.#test.levelMs)
+    const period = await this.#test.test(level)
+    const summary = await load.keep(period, this.#loads.specAt(level, period.summary.run.durationMs))
+    const series = this.#levels.bounds.holds === null ? unmeasuredSeries(summary) : undefined
+    const limit = series === undefined ? this.#withRows(limitOf(period, plan.spec), level, summary) : 'target'
+    const runId = summary.run.id
+    this.#summaries.set(level, summary)
+    this.#levels.record(limit)
+    // The findings are about the target, or else about the generator.
+    if (limit === null || limit === 'target' || limit === 'generator') {
+      const { unit, shownPer = 's' } = this.#view
+      const units = plan.by === 'users' ? { unit: 'users' as const } : { unit, ...(shownPer !== 's' && { shownPer }) }
+      this.#timelines.push({ runId, rate: level, ...timelineOf(summary, { ...units, loadOf: () => level }) })
+    }
+    const hold = { rate: level, runId, ...figuresOf(summary, this.#view), ...this.#outcomeOf(limit) }
+    // Only now is it known whether the visits of a script are slow.
+    const mayBeSlow = before.length === 0 && plan.by === 'users' && (this.#view.shownPer ?? 's') === 's'
+    const shownPer = mayBeSlow && { shownPer: ratePeriod(plan.spec, this.#loads.visitMs) }
+    this.#update({ holds: [...before, hold], bounds: this.#levels.bounds, ...shownPer })
+    // After a level that has passed, no response means that the target has collapsed under the load.
+    if (endedWithoutResponse(summary) && this.#levels.bounds.holds === null)
+      throw new AppError('cannot-start', sentenceOf(summary))
+    if (series !== undefined) throw new AppError('cannot-start', msg('capacity.noSeries', { expression: series }))
+    return limit
+  }
+
+  /** Each thread has its own part of the unique rows. If users stay missing, some threads have used up theirs. */
+  #withRows(limit: 'target' | OwnLimit | null, level: number, summary: Summary): 'target' | OwnLimit | null {
+    if (limit !== 'generator' || causeOfLoad(summary) !== 'load-differs' || !this.#summaries.has(level)) return limit
+    const [data] = workloadsIn(this.#parts.plan.spec).flatMap(
+      ({ spec }) => (isClosed(spec.load) && limitingData(spec)) || [],
+    )
+    this.#data = data?.name ?? this.#data
+    return data === undefined ? limit : 'rows'
+  }
+
+  #outcomeOf(limit: 'target' | OwnLimit | null): Pick<CapacityHold, 'outcome' | 'limit'> & { sentence?: Message } {
+    if (limit === null || limit === 'target') return { outcome: limit === null ? 'held' : 'failed' }
+    return { outcome: 'untrusted', limit, ...(limit !== 'generator' && { sentence: limitText(limit, this.#data) }) }
+  }
+
+  #recover(failed: number): Promise<boolean> {
+    const { holds } = this.#levels.bounds
+    const level = holds === null ? 0 : Math.max(this.#range.lowest, holds / 2)
+    return this.#test.recover(level, hasHitErrorLimit(this.#summaries.get(failed)!))
+  }
+
+  #showProgress(phase: CapacityProgress['phase'], ms: number): void {
+    const { count, isMinimum } = this.#levels.levelsLeft
+    const rate = this.#levels.next!
+    this.#update({
+      rate,
+      progress: { phase, levelLeftMs: Math.round(ms), leftMs: Math.round(ms + count * this.#test.levelMs), isMinimum },
+      sentence: msg(`capacity.${phase}`, { load: levelText(this.#view, rate) }),
+    })
+  }
+
+  #note(...notes: Message[]): void {
+    if (notes.length > 0) this.#view = { ...this.#view, notes: [...(this.#view.notes ?? []), ...notes] }
+  }
+
+  #update(change: Partial<CapacityView>): void {
+    this.#view = { ...this.#view, ...change }
+    this.#parts.onChange(this.#view)
+  }
+}

@@ -1,0 +1,77 @@
+import type { Distribution, Summary, ThresholdResult } from '../results/summary.ts'
+import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
+import { holds } from '../task/thresholds/threshold.ts'
+import { seriesThresholdOf } from '../task/thresholds/series-threshold.ts'
+
+const MIN_FAILING_MS = 3000
+/** For how long a low rate is put down to slow responses at most, ms. */
+const MAX_PATIENCE_MS = 10_000
+
+/**
+ * Whether the measurement of a level can end early. A threshold must have failed for some seconds, and not just because
+ * of a few bad responses that the rest of `plannedMs` could outweigh.
+ */
+export function hasClearlyFailed(
+  { run: { durationMs }, thresholds, responseTime }: Summary,
+  plannedMs: number,
+): boolean {
+  return thresholds.some(
+    (result) =>
+      result.withoutDelay === undefined &&
+      result.failingSinceMs !== null &&
+      durationMs - result.failingSinceMs >= MIN_FAILING_MS &&
+      !canRecover(result, responseTime, durationMs / plannedMs, durationMs),
+  )
+}
+
+/** A threshold on a monitored series that has no data. Another load would not change that. */
+export function unmeasuredSeries({ thresholds }: Pick<Summary, 'thresholds'>): string | undefined {
+  return thresholds.find(({ expression, value }) => value === null && seriesThresholdOf(expression) !== null)
+    ?.expression
+}
+
+/**
+ * Whether a failing threshold could be met if all remaining responses were successful and fast. False if the live
+ * results do not show that, as for a percentile of one step.
+ * @param progress the measured part of the run so far, 0–1.
+ */
+function canRecover(
+  { expression, value, unit }: ThresholdResult,
+  totals: Distribution,
+  progress: number,
+  measuredMs: number,
+): boolean {
+  const parsed = parseThreshold(expression)
+  if (!parsed.ok || value === null) return false
+  const { threshold } = parsed
+  const meets = (figure: number): boolean => holds(figure, threshold.operator, threshold.limit)
+  if (
+    threshold.metric === 'errors' ||
+    threshold.metric === 'stopped' ||
+    (unit === '%' && threshold.status !== undefined && threshold.operator.startsWith('<'))
+  )
+    return meets(value * progress)
+  if (threshold.metric === 'checks' || (unit === '%' && threshold.status !== undefined))
+    return meets(100 - (100 - value) * progress)
+  // While responses take about as long as the run so far, slower ones may still be on their way.
+  if (threshold.metric === 'rate') return measuredMs < Math.min(MAX_PATIENCE_MS, 2 * (totals.max ?? 0))
+  // Nothing can undo a maximum or minimum. What the other seconds will bring is unknown.
+  if (threshold.metric === 'monitor') return threshold.statistic !== 'max' && threshold.statistic !== 'min'
+  if (!('stat' in threshold)) return false
+  if (threshold.stat === 'mean') return meets(value * progress)
+  if (threshold.status !== undefined) return false
+  if (typeof threshold.stat !== 'number' || threshold.metric !== 'response' || threshold.step !== undefined)
+    return false
+  return minSlowPercent(totals, meets) * progress < 100 - threshold.stat
+}
+
+/** A lower bound for the percentage of responses that were too slow: 10 if p90 misses the limit, and so on. */
+function minSlowPercent({ p50, p90, p95, p99 }: Distribution, meets: (ms: number) => boolean): number {
+  const tails = [
+    { ms: p50, percent: 50 },
+    { ms: p90, percent: 10 },
+    { ms: p95, percent: 5 },
+    { ms: p99, percent: 1 },
+  ]
+  return tails.find(({ ms }) => ms !== null && !meets(ms))?.percent ?? 0
+}

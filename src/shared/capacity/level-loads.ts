@@ -1,0 +1,151 @@
+import { formatDuration } from '../duration.ts'
+import { ITERATION_DURATION } from '../results/counting/iterations.ts'
+import type { Summary } from '../results/summary.ts'
+import { k6DurationMs } from '../task/k6-duration.ts'
+import { isClosed } from '../task/load/load.ts'
+import { withLoads, type SearchPlan } from '../task/running/search-plan.ts'
+import { workloadsIn } from '../task/scenarios/scenarios.ts'
+import { MAX_USERS } from '../task/schema/load-schema.ts'
+import { MAX_RATE } from '../task/schema/task-fields.ts'
+import type { LoadChange, TaskSpec } from '../task/task.ts'
+import { meanMs as meanPauseMs, visitLength } from '../task/workload/visit-length.ts'
+import { PERIOD_SECONDS, type RatePeriod } from '../format.ts'
+import { dividedUsers } from '../task/scenarios/scenario-users.ts'
+import { missingAccounts } from '../task/scenarios/user-numbers.ts'
+import type { LevelRange } from './level-search.ts'
+import { peakOf, scaledLimit } from '../task/load/scaled-load.ts'
+import { scaledLimits } from '../task/variants/scale.ts'
+
+/** Users come and go over at least this time, so that they do not all connect at once, ms. */
+const SHORTEST_RAMP_MS = 1000
+/** Visits are searched down to this part of the first rate, even if that is less than one per second. */
+const LOWEST_PART = 1 / 8
+
+/** The load of each scenario at the levels of a search, and what the search has learned about the length of its visits. */
+export class LevelLoads {
+  readonly #plan: SearchPlan
+  readonly #workloads: { name: string; spec: TaskSpec }[]
+  /** By scenario: the mean time from the start of a visit to that of the next one, and the length of long visits, ms. */
+  readonly #visits: { meanMs: number; longMs: number; isKnown: boolean }[]
+
+  constructor(plan: SearchPlan) {
+    this.#plan = plan
+    this.#workloads = workloadsIn(plan.spec)
+    this.#visits = this.#workloads.map(({ spec }) => {
+      const { ms = 0, isGuess = true } = visitLength(spec) ?? {}
+      return { meanMs: ms, longMs: ms, isKnown: !isGuess }
+    })
+  }
+
+  /** The time in which every scenario gets through a whole visit, ms. */
+  get visitMs(): number {
+    return Math.max(...this.#visits.map(({ longMs }) => longMs))
+  }
+
+  /** The pauses that a new user makes before its first visit, ms. */
+  get loginMs(): number {
+    const pausesOf = ({ steps = [] }: TaskSpec): number =>
+      steps.reduce((sum, { once, thinkTime }) => sum + (once === 'user' ? meanPauseMs(thinkTime) : 0), 0)
+    return Math.max(...this.#workloads.map(({ spec }) => pausesOf(spec)))
+  }
+
+  /** The time that a gradual change takes, ms. */
+  get rampMs(): number {
+    return Math.max(...Object.values(this.changesTo(0, true)).map(({ overMs = 0 }) => overMs))
+  }
+
+  /** False until each script, and each flow that depends on responses, has completed a visit. */
+  get knowsVisits(): boolean {
+    return this.#visits.every(({ isKnown }) => isKnown)
+  }
+
+  range(from: number | undefined, ceiling: number | undefined, period: RatePeriod = 's'): LevelRange {
+    const { by, level, spec } = this.#plan
+    const first = from ?? level
+    if (by === 'rate') {
+      const highest = ceiling ?? MAX_RATE
+      const start = Math.min(first, highest)
+      const hasVisits = spec.script !== undefined || this.visitMs > 0
+      const lowest = Math.min(1, hasVisits ? start * LOWEST_PART : start)
+      return { first, lowest, highest, highestBy: 'ceiling', isWhole: false, seconds: PERIOD_SECONDS[period] }
+    }
+    const lowest = this.#workloads.filter((one) => isClosed(one.spec.load)).length
+    const wanted = Math.max(lowest, Math.floor(Math.min(ceiling ?? Infinity, MAX_USERS)))
+    let [highest, tooMany] = [lowest, wanted + 1]
+    while (tooMany - highest > 1) {
+      const users = (highest + tooMany) >> 1
+      if (this.missingAccounts(users) === null) highest = users
+      else tooMany = users
+    }
+    const highestBy = highest < wanted ? 'accounts' : 'ceiling'
+    return { first: Math.max(lowest, Math.round(first)), lowest, highest, highestBy, isWhole: true }
+  }
+
+  missingAccounts(level: number): ReturnType<typeof missingAccounts> {
+    return missingAccounts(
+      this.#workloads.map(({ spec }) => spec),
+      this.#usersAt(level).map(
+        (users, i) => users + scaledLimit(this.#workloads[i]!.spec.load.userPool ?? 0, this.#limitScale(level)),
+      ),
+    )
+  }
+
+  /**
+   * The changes that lead to a level, by scenario.
+   * @param isGradual spreads the users who come or go over whole visits. Otherwise they would stay in step, and the target
+   * would get bursts.
+   */
+  changesTo(level: number, isGradual: boolean): Record<string, LoadChange> {
+    const users = this.#usersAt(level)
+    return Object.fromEntries(
+      this.#workloads.map(({ name, spec: { load } }, i): [string, LoadChange] => {
+        if (!isClosed(load))
+          return [name, { rate: level * (peakOf(load) / this.#plan.level), limitScale: this.#limitScale(level) }]
+        const visitMs = Math.max(1, this.#visits[i]!.meanMs)
+        const overMs = Math.round(visitMs * Math.ceil(SHORTEST_RAMP_MS / visitMs))
+        return [name, { users: users[i]!, ...(isGradual && { overMs }) }]
+      }),
+    )
+  }
+
+  /** The task as an ordinary one with the load of a level. */
+  specAt(level: number, durationMs: number): TaskSpec {
+    const changes = Object.values(this.changesTo(level, false))
+    return withLoads(this.#plan.spec, (own, i) => {
+      const { users, rate } = changes[i]!
+      const amount =
+        users === undefined
+          ? { rate: rate!, ...scaledLimits(own.load, this.#limitScale(level)) }
+          : { connections: users }
+      return { ...own, load: { ...own.load, ...amount, duration: formatDuration(durationMs) } }
+    })
+  }
+
+  /** Notes how long the visits of a period took. */
+  learn(summary: Summary): void {
+    this.#workloads.forEach(({ spec }, i) => {
+      const { ledger, metrics, responseTime } = summary.scenarios?.[i] ?? summary
+      if (ledger.completed === 0) return
+      const found = metrics?.find(({ name }) => name === ITERATION_DURATION.name)
+      const { mean, p90 } = found?.type === 'trend' ? found : responseTime
+      const plannedMs =
+        visitLength(spec, responseTime.mean ?? 0)?.ms ??
+        k6DurationMs(spec.script?.options?.['minIterationDuration'] ?? 0)
+      const known = this.#visits[i]!
+      // The visits of a script end early if they fail.
+      const earlierMs = spec.script !== undefined && ledger.failed > 0 ? known.meanMs : 0
+      const meanMs = Math.max(plannedMs ?? 0, mean ?? 0, earlierMs)
+      this.#visits[i] = { meanMs, longMs: Math.max(meanMs, p90 ?? 0), isKnown: true }
+    })
+  }
+
+  /** Pools consist of users, so they grow when the search raises users. */
+  #limitScale(level: number): number {
+    return this.#plan.by === 'users' ? Math.max(1, level / this.#plan.level) : 1
+  }
+
+  #usersAt(level: number): number[] {
+    const weights = this.#workloads.map(({ spec: { load } }) => (isClosed(load) ? peakOf(load) : 0))
+    return dividedUsers(Math.round(level), weights)
+  }
+}

@@ -1,0 +1,39 @@
+import type { Share } from './cluster.ts'
+import { peakUsers, type ClosedLoad } from '../task/load/load.ts'
+import { positionOf } from './split.ts'
+import { userCount, usersIn, type UserRange } from './user-progress.ts'
+
+/**
+ * Virtual users that are added during a run. Each runs wherever a certain planned user does, and moves with it. So adding
+ * users moves nobody, and nodes agree on the owner of a user even if they learn of the change at different times.
+ */
+
+type Places = Pick<ClosedLoad, 'connections' | 'isSearch'>
+
+/** Users up to this number have a place of their own. */
+export function plannedCount({ connections, isSearch }: Places): number {
+  return isSearch ? 0 : connections
+}
+
+/** Whether the user with this number (1, 2, …) belongs to the share that has these ranges. */
+export function ownsUser(load: Places, ranges: readonly UserRange[], id: number): boolean {
+  const place = id <= plannedCount(load) ? id - 1 : Math.floor(positionOf(id) * load.connections)
+  return ranges.some(({ first, end }) => first <= place && place < end)
+}
+
+/** The numbers of the added users of a share, ascending. */
+export function addedUsers(
+  load: Places & Pick<ClosedLoad, 'users'>,
+  share: Share,
+  last: number = peakUsers(load),
+): number[] {
+  const ranges = usersIn(share, load.connections)
+  const ids: number[] = []
+  for (let id = plannedCount(load) + 1; id <= last; id++) if (ownsUser(load, ranges, id)) ids.push(id)
+  return ids
+}
+
+/** How many planned users a share has. */
+export function plannedIn(load: Places, share: Share): number {
+  return userCount({ connections: plannedCount(load) }, share)
+}

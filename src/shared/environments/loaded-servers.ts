@@ -1,0 +1,109 @@
+import { valuesOf } from './environment.ts'
+import { fillHosts } from './host-variables.ts'
+import { scriptUrls } from './script-servers.ts'
+import { ADDRESS, hostOf, originOf } from './servers.ts'
+import { mapUrls, requestUrls } from './task-urls.ts'
+import { usedVariables } from './variables.ts'
+import { changingResult, problem, type Problem } from '../errors.ts'
+import { msg } from '../messages/en/start.ts'
+import { endpointOf, hostPart } from '../task/request/url-host.ts'
+import { routeTo } from '../task/running/route.ts'
+import { workloadsIn } from '../task/scenarios/scenarios.ts'
+import { mentions } from '../task/script.ts'
+import type { TaskSpec } from '../task/task.ts'
+import type { PreparedTask } from '../task/running/prepared-task.ts'
+import { sourceOf, type RunEnvironment } from './apply-environment.ts'
+import { MAX_SERVERS } from './reached-servers.ts'
+
+/** A task at each step of its way into an environment. */
+export interface Placing {
+  /** With the values of the environment, and still with the variables in its hosts. */
+  written: TaskSpec
+  /** With its hosts filled in. */
+  filled: TaskSpec
+  /** As it is executed. */
+  spec: TaskSpec
+}
+
+/** Finds the servers that get requests, and warns if the environment does not decide on all of them. */
+export function loadedServers(
+  placing: Placing,
+  environment: RunEnvironment | null,
+): Pick<PreparedTask, 'servers' | 'environmentHosts' | 'warnings'> {
+  const { spec } = placing
+  const workloads = workloadsIn(spec).map((one) => one.spec)
+  const servers = [...new Set(workloads.flatMap(routedServers))].slice(0, MAX_SERVERS)
+  if (environment === null) return { servers, warnings: [] }
+  const hosts = hostsOf(environment, placing)
+  const source = sourceOf(environment)
+  if (!hasEffect(environment, placing, hosts))
+    return { servers, warnings: [changingResult(problem('', msg('start.noChange', { source })))] }
+  if (spec.script === undefined) return { servers, warnings: otherServers(spec, environment, hosts) }
+  // Only the run shows whether the script uses them, and its result then has the serious warning.
+  const others = [...new Set(urlsOf(spec).map(originOf))].filter((url) => !hosts.includes(hostOf(url)))
+  const named = problem('', msg('start.serversNamed', { servers: others.slice(0, MAX_SERVERS).join(', '), source }))
+  const warnings = environment.target === undefined || others.length === 0 ? [] : [named]
+  return { servers, ...(hosts.length > 0 && { environmentHosts: hosts }), warnings }
+}
+
+/** If `connectTo` or `resolve` sends the connections elsewhere, that address follows the server's name. */
+function routedServers(spec: TaskSpec): string[] {
+  return [...new Set(urlsOf(spec).map(originOf))].map((origin) => {
+    const url = URL.parse(origin)
+    if (url === null) return origin
+    const { host, port } = endpointOf(url)
+    const route = routeTo(spec.transport, host, port)
+    const to = `${route.addresses?.join(' ') ?? route.host}:${route.port}`
+    return to === `${host}:${port}` ? origin : `${origin} (${to})`
+  })
+}
+
+function urlsOf(spec: TaskSpec): string[] {
+  return spec.script === undefined ? requestUrls({ ...spec }) : scriptUrls(spec.script)
+}
+
+/** The hosts and ports that an environment names, or that it has put into the task. */
+function hostsOf(environment: RunEnvironment, { written, filled, spec }: Placing): string[] {
+  const values = valuesOf(environment)
+  const addresses = Object.entries(values).flatMap(([name, value]) =>
+    (environment.secrets?.includes(name) ? /^(?:http|ws)s?:\/\// : ADDRESS).test(value) ? value : [],
+  )
+  const isSet = (url: string): boolean =>
+    usedVariables({ url: hostPart(url) }).some((name) => Object.hasOwn(values, name))
+  const byVariables = requestUrls(fillHosts(mapUrls({ ...written }, (url) => (isSet(url) ? url : ''))))
+  const before = new Set(urlsOf(filled).map(hostOf))
+  const named = [...addresses, ...Object.values(environment.servers ?? {}), ...byVariables.filter(Boolean)].map(hostOf)
+  const moved = urlsOf(spec)
+    .map(hostOf)
+    .filter((host) => !before.has(host))
+  return [...new Set([...named, ...moved])]
+}
+
+/** An environment that names the server which the task has anyway describes the run correctly, so that counts. */
+function hasEffect(environment: RunEnvironment, { written, spec }: Placing, hosts: readonly string[]): boolean {
+  const { script } = written
+  const used = usedVariables(written)
+  // A script can also compute the names of its variables.
+  const isRead = (name: string): boolean =>
+    used.includes(name) || (script !== undefined && (mentions(script, name) || mentions(script, /__ENV\s*\[[^'"]/)))
+  return (
+    Object.keys(valuesOf(environment)).some(isRead) ||
+    urlsOf(spec).some((url) => hosts.includes(hostOf(url))) ||
+    (environment.monitors ?? []).length > 0
+  )
+}
+
+/** Logins often stay on their own server, and an environment may only have variables. Both are worth no more than a note. */
+function otherServers(spec: TaskSpec, environment: RunEnvironment, hosts: readonly string[]): Problem[] {
+  const isOther = (url: string): boolean => !hosts.includes(hostOf(url))
+  const urls: string[] = []
+  mapUrls({ ...spec }, (url) => {
+    if (isOther(url)) urls.push(url)
+    return url
+  })
+  if (urls.length === 0) return []
+  const servers = [...new Set(urls.map(originOf))].slice(0, MAX_SERVERS).join(', ')
+  const found = problem('', msg('start.serversStay', { servers, source: sourceOf(environment) }))
+  const isLoaded = requestUrls({ ...spec }, ({ once }) => once === undefined).some(isOther)
+  return [isLoaded && hosts.length > 0 ? changingResult(found) : found]
+}

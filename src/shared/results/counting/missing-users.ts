@@ -1,0 +1,92 @@
+import { usersAt, type ClosedLoad } from '../../task/load/load.ts'
+import type { Sample } from '../sample.ts'
+
+export interface SavedMissingUsers {
+  /** The planned and the reported number of users at the end of each second, summed over all closed seconds. */
+  planned: number
+  reported: number
+  /** The reported users of seconds that are not closed yet. */
+  open: [second: number, users: number][]
+  /** The first second that is not closed yet. */
+  next: number
+  /** The first second that cannot be compared; null: all so far can be. */
+  until: number | null
+}
+
+/**
+ * Measures how much virtual-user time a closed load missed because a node was lost, paused or cut off from the cluster.
+ * A closed load has no planned number of iterations. So at the end of each second, the number of running users is
+ * compared with the planned number instead.
+ *
+ * The comparison ends at the first sample without `activeUsers`. A node leaves that field out when it has finished, and
+ * nodes of an older release never send it.
+ */
+export class MissingUsers {
+  /** Replaced when the number of users is changed. */
+  load: ClosedLoad
+  readonly #open: Map<number, number>
+  #planned: number
+  #reported: number
+  #next: number
+  #until: number
+
+  constructor(
+    load: ClosedLoad,
+    saved: SavedMissingUsers = { planned: 0, reported: 0, open: [], next: 0, until: null },
+  ) {
+    this.load = load
+    this.#open = new Map(saved.open)
+    this.#planned = saved.planned
+    this.#reported = saved.reported
+    this.#next = saved.next
+    this.#until = saved.until ?? Infinity
+  }
+
+  /** The part of the planned time of all users that was not executed, 0–1. */
+  get fraction(): number {
+    return this.#planned === 0 ? 0 : Math.max(0, 1 - this.#reported / this.#planned)
+  }
+
+  add({ second, activeUsers }: Pick<Sample, 'second' | 'activeUsers'>): void {
+    if (!this.#isCompared(second)) return
+    if (activeUsers === undefined) this.#endAt(second)
+    else if (second < this.#next) this.#reported += activeUsers
+    else this.#open.set(second, (this.#open.get(second) ?? 0) + activeUsers)
+  }
+
+  /** Closes all seconds up to and including this one. */
+  close(second: number): void {
+    for (; this.#next <= second; this.#next++) {
+      if (this.#isCompared(this.#next)) this.#reported += this.#open.get(this.#next) ?? 0
+      this.#planned += this.#plannedIn(this.#next)
+      this.#open.delete(this.#next)
+    }
+  }
+
+  save(): SavedMissingUsers {
+    const until = this.#until === Infinity ? null : this.#until
+    return { planned: this.#planned, reported: this.#reported, open: [...this.#open], next: this.#next, until }
+  }
+
+  /** Ends the comparison at `second`. After a late sample, also subtracts the users planned from that second on. */
+  #endAt(second: number): void {
+    for (let closed = second; closed < this.#next; closed++) this.#planned -= this.#plannedIn(closed)
+    this.#until = second
+  }
+
+  #plannedIn(second: number): number {
+    if (!this.#isCompared(second)) return 0
+    // Workers of older releases ignore `wholeSteps`, so they stop each user half a step earlier.
+    const { wholeSteps: _, ...rounded } = this.load
+    return Math.min(usersAt(this.load, lastMsOf(second)), usersAt(rounded, lastMsOf(second)))
+  }
+
+  #isCompared(second: number): boolean {
+    return second < this.#until && lastMsOf(second) >= this.load.warmupMs
+  }
+}
+
+/** The last millisecond of a second, counted from the start of the run. Active users are counted at this time. */
+export function lastMsOf(second: number): number {
+  return second * 1000 + 999
+}

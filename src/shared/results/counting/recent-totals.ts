@@ -1,0 +1,59 @@
+import type { RunTotals } from '../run.ts'
+import { roundedRate } from '../../format.ts'
+import { Histogram, readCells, type Cells } from '../histogram.ts'
+import { timesOf, type MergedSecond } from './open-second.ts'
+import type { Point } from '../summary.ts'
+import { answeredInAll } from './answers.ts'
+import type { RecentFailures } from './recent-failures.ts'
+
+/** Results of a few closed seconds: counts are added, histograms merged. `open`: the run has a target rate. */
+export function recentTotals(seconds: readonly MergedSecond[], open: boolean, failures: RecentFailures): RunTotals {
+  const sum = (of: (point: Point) => number): number => seconds.reduce((total, { point }) => total + of(point), 0)
+  const perSecond = (n: number): number => roundedRate(n / Math.max(1, seconds.length))
+  const completed = sum((point) => point.completed)
+  const failed = sum((point) => point.failed)
+  return {
+    targetRate: open ? perSecond(sum((point) => point.target)) : null,
+    achievedRate: perSecond(answeredInAll(seconds.map(({ point }) => point))),
+    ...(seconds.every(({ point }) => point.requests === undefined)
+      ? {}
+      : { requestRate: perSecond(sum((point) => point.requests ?? 0)), endedRequests: failures.endedRequests }),
+    planned: sum((point) => point.planned),
+    started: sum((point) => point.started),
+    completed,
+    failed,
+    dropped: sum((point) => point.dropped),
+    ...errorRateOf({ completed, failed }, failures.iterations - completed),
+    ...timesOf(merged(seconds, 'response'), merged(seconds, 'service'), merged(seconds, 'lag')),
+    inFlight: seconds.at(-1)?.point.inFlight ?? 0,
+    bytesReceived: sum((point) => point.bytesReceived),
+  }
+}
+
+/** Failed iterations end first, so those in progress count too. */
+export function errorRateOf(
+  { completed, failed }: Pick<RunTotals, 'completed' | 'failed'>,
+  inProgress: number,
+): Pick<RunTotals, 'errorRate' | 'begun'> {
+  const begun = completed + Math.max(0, inProgress)
+  return { errorRate: completed === 0 ? null : failed / begun, ...(begun > completed && { begun }) }
+}
+
+/** Reused, because creating a histogram takes longer than filling it. */
+const recent = { response: new Histogram(), service: new Histogram(), lag: new Histogram() }
+
+function merged(seconds: readonly MergedSecond[], name: keyof typeof recent): Histogram {
+  const histogram = recent[name]
+  histogram.clear()
+  for (const second of seconds) histogram.mergeCells(cellsOf(second[name]))
+  return histogram
+}
+
+/** Caches decoded histograms, because each second is merged several times and decoding is slower than merging. */
+const decoded = new WeakMap<Uint8Array, Cells>()
+
+function cellsOf(bytes: Uint8Array): Cells {
+  const cells = decoded.get(bytes) ?? readCells(bytes)
+  decoded.set(bytes, cells)
+  return cells
+}

@@ -1,0 +1,52 @@
+import { fromBase64, toBase64 } from '../../base64.ts'
+import { placeOfPart, type MeasuredPart } from './measured-parts.ts'
+import type { TallyTotal } from './tally-total.ts'
+import { Histogram } from '../histogram.ts'
+import type { RequestMetrics } from '../summary.ts'
+
+/** @param named the requests that get metrics of their own. */
+export function requestMetricsOf(
+  { counts, times, steps }: Pick<TallyTotal, 'counts' | 'times' | 'steps'>,
+  parts: readonly MeasuredPart[],
+  named: Iterable<string>,
+): RequestMetrics {
+  const requests = steps.filter((_, place) => parts[place]?.transaction !== true)
+  const metrics: RequestMetrics = {
+    counts: {
+      http_reqs: counts.requests,
+      ended: requests.reduce((sum, step) => sum + step.requests, 0),
+      http_req_failed: requests.reduce((sum, step) => sum + step.failed, 0),
+    },
+    times: {
+      http_req_duration: toBase64(times.response.encode()),
+      http_req_waiting: toBase64(times.firstByte.encode()),
+      http_req_connecting: toBase64(times.connect.encode()),
+      http_req_tls_handshaking: toBase64(times.tls.encode()),
+      stampede_service_time: toBase64(times.service.encode()),
+      stampede_schedule_lag: toBase64(times.lag.encode()),
+    },
+  }
+  for (const name of named) {
+    const step = steps[placeOfPart(parts, name)]
+    if (step === undefined) continue
+    metrics.counts[`http_reqs{name:${name}}`] = step.requests
+    metrics.times[`http_req_duration{name:${name}}`] = toBase64(step.response.encode())
+  }
+  return metrics
+}
+
+export function addRequestMetrics(one: RequestMetrics, other: RequestMetrics): RequestMetrics {
+  const [counts, times] = [{ ...one.counts }, { ...one.times }]
+  for (const [name, count] of Object.entries(other.counts)) counts[name] = (counts[name] ?? 0) + count
+  for (const [name, values] of Object.entries(other.times)) {
+    const merged = requestTimes(one, name) ?? new Histogram()
+    merged.mergeEncoded(fromBase64(values))
+    times[name] = toBase64(merged.encode())
+  }
+  return { counts, times }
+}
+
+export function requestTimes(metrics: RequestMetrics | undefined, name: string): Histogram | null {
+  const values = metrics?.times[name]
+  return typeof values === 'string' ? Histogram.decode(fromBase64(values)) : null
+}

@@ -1,0 +1,36 @@
+import { mostUsers } from '../../task/scenarios/scenario-users.ts'
+import { workloadsIn } from '../../task/scenarios/scenarios.ts'
+import type { TaskSpec } from '../../task/task.ts'
+import type { ThresholdFigures } from '../../task/thresholds/threshold.ts'
+import type { Point } from '../summary.ts'
+
+/** The gauges of k6: the users in the latest second that had any, and the users that were created. */
+export type UserGauges = Record<'vus' | 'vus_max', number>
+
+/** The gauges before the first second; undefined without a script. */
+export function initialGauges(spec: TaskSpec): UserGauges | undefined {
+  if (spec.script === undefined) return undefined
+  const parts = workloadsIn(spec).map((scenario) => scenario.spec)
+  return { vus: 0, vus_max: mostUsers(parts) }
+}
+
+export function gaugesAfter(gauges: UserGauges, point: Point): UserGauges {
+  const vus = usersIn(point)
+  return vus === 0 ? gauges : { vus, vus_max: Math.max(gauges.vus_max, vus) }
+}
+
+export function usersIn({ inFlight, queued }: Point): number {
+  return inFlight + queued
+}
+
+/** Lets thresholds name the gauges like metrics of the script. */
+export function withGauges(gauges: UserGauges | undefined, figures: ThresholdFigures): ThresholdFigures {
+  if (gauges === undefined) return figures
+  return {
+    ...figures,
+    ofMetric: (name) =>
+      name === 'vus' || name === 'vus_max'
+        ? { unit: '', stat: () => null, figure: (figure) => (figure === 'value' ? gauges[name] : null) }
+        : figures.ofMetric(name),
+  }
+}

@@ -1,0 +1,89 @@
+import { msg } from '../../messages/en/results.ts'
+import { textOf, type Text } from '../../messages/message.ts'
+import { summarize, type SummaryMeta } from '../verdict/summarize.ts'
+import type { ScenarioSummary, Summary } from '../summary.ts'
+import type { ScenarioResults } from './scenario-results.ts'
+import { groupNodes } from './whole-nodes.ts'
+import { decisiveThresholds, judgedScenario, judgeWhole, remarksOfWhole, warningsOfWhole } from './whole-verdict.ts'
+import { decideEnding, judgedBy, warning } from '../verdict/decide-ending.ts'
+import { joinLanes } from '../lane-names.ts'
+import { withoutLog } from '../run-log.ts'
+import { tracingOfScenarios, withoutTracing } from '../counting/tracing-total.ts'
+import { slowPart } from '../verdict/name-warnings.ts'
+import { shownThreshold } from '../counting/threshold-value.ts'
+
+/** The result of a scenario run. */
+export interface EndedScenario {
+  name: string
+  summary: Summary
+}
+
+/**
+ * Creates the summary of a run with several scenarios after the end of all of them.
+ * @param meta `events`: of the whole run.
+ * @param scenarios the results of the scenario runs, in the order of the task.
+ */
+export function summarizeScenarios(
+  results: ScenarioResults,
+  meta: Pick<SummaryMeta, 'version' | 'run' | 'events' | 'points' | 'allowSaturated'>,
+  scenarios: readonly EndedScenario[],
+): Summary {
+  const summaries = scenarios.map(scenarioSummary)
+  const judged = summaries.map(judgedScenario)
+  const whole = summarize(results, {
+    ...meta,
+    ...statusOf(scenarios),
+    lane: joinLanes(scenarios.map(({ summary }) => summary.run.lane)),
+    nodes: nodesOf(results, scenarios),
+    scenarioThresholds: decisiveThresholds(judged),
+  })
+  const own = judgedBy(whole)
+  const ending = decideEnding({
+    ...own,
+    ...judgeWhole(own, whole.thresholds, judged),
+    warnings: warningsOfWhole(own, whole.thresholds, judged, whole.status === 'failed' ? [] : separateStops(results)),
+    remarks: remarksOfWhole(own, judged),
+  })
+  const tracing = tracingOfScenarios(scenarios.map(({ name, summary }) => [name, summary]))
+  return { ...whole, ...ending, ...tracing, scenarios: summaries.map((one) => withSlowPart(one, whole)) }
+}
+
+/** A scenario has not simply passed if it, or one of its transactions, misses a threshold of the whole run. */
+function withSlowPart(scenario: ScenarioSummary, { thresholds }: Summary): ScenarioSummary {
+  const failed = thresholds.find(({ ok, worst }) => !ok && worst?.scenario === scenario.name)
+  const text = failed ? msg('verdict.failed', shownThreshold(failed)) : slowPart(thresholds, scenario.name)
+  if (text === null) return scenario
+  const judged = judgedBy(scenario)
+  return { ...scenario, ...decideEnding({ ...judged, warnings: [...judged.warnings, warning('slow-part', text)] }) }
+}
+
+function nodesOf(results: ScenarioResults, scenarios: readonly EndedScenario[]): SummaryMeta['nodes'] {
+  return groupNodes(
+    results,
+    scenarios.map(({ summary }) => summary.nodes),
+  ).map(({ share, parts: [{ id, name }] }) => ({ id, name, share }))
+}
+
+/** The final status of the whole run: failed if any scenario could not be executed, aborted if any was aborted. */
+function statusOf(scenarios: readonly EndedScenario[]): { status: Summary['status']; failure?: Text } {
+  const failed = scenarios.find(({ summary }) => summary.status === 'failed')
+  if (failed !== undefined) {
+    const { params, messages } = failed.summary.sentence
+    const reason = textOf(
+      { reason: String(params['reason'] ?? '–'), ...(messages === undefined ? {} : { messages }) },
+      'reason',
+    )
+    return { status: 'failed', failure: msg('verdict.scenario', { name: failed.name, sentence: reason }) }
+  }
+  return { status: scenarios.some(({ summary }) => summary.status === 'aborted') ? 'aborted' : 'finished' }
+}
+
+/** When each scenario was stopped. Empty if the whole run was stopped. */
+function separateStops({ scenarios, stoppedAtMs, scriptFailure }: ScenarioResults): (number | null)[] {
+  return stoppedAtMs !== null || scriptFailure !== null ? [] : scenarios.map(({ aggregate }) => aggregate.stoppedAtMs)
+}
+
+function scenarioSummary({ name, summary }: EndedScenario): ScenarioSummary {
+  const { schema: _, version: __, points: ___, nodes: ____, scenarios: _____, ...rest } = withoutLog(summary)
+  return { name, ...withoutTracing(rest) }
+}

@@ -1,0 +1,49 @@
+import { msg } from '../../messages/en/results.ts'
+import type { Message } from '../../messages/message.ts'
+import { OTHER_NAMES } from '../counting/found-names.ts'
+import { OLDER_MAX_NAMES } from '../counting/unreported.ts'
+import type { Summary } from '../summary.ts'
+import { partName, shownThreshold } from '../counting/threshold-value.ts'
+import { latency } from '../../format.ts'
+import { EACH_TRANSACTION, formatStepName } from '../../task/thresholds/threshold.ts'
+import type { JudgedThreshold } from '../counting/evidence.ts'
+
+/** Reports that a script has used more names than get results of their own. */
+export function groupedNames({ steps, checks }: Pick<Summary, 'steps' | 'checks'>): Message | null {
+  // In a short list, such a name was chosen by the script.
+  const lists = [steps.map(({ name }) => name), checks.map(({ expression }) => expression)].filter(
+    ({ length }) => length > OLDER_MAX_NAMES,
+  )
+  const grouped = Object.values(OTHER_NAMES).filter((name) => lists.some((list) => list.includes(name)))
+  return grouped.length === 0
+    ? null
+    : msg('warning.names-grouped', { names: grouped.map((name) => `"${name}"`).join(', ') })
+}
+
+/** Explains why a threshold has no value although there were responses. */
+export function incompleteThreshold({ thresholds }: Pick<Summary, 'thresholds'>): Message | null {
+  const first = thresholds.find(({ incomplete }) => incomplete)
+  return first === undefined
+    ? null
+    : msg('warning.threshold-incomplete', { expression: shownThreshold(first).expression })
+}
+
+/** Names the slowest transaction or scenario that misses a time which the whole run meets. */
+export function slowPart(thresholds: readonly JudgedThreshold[], ofScenario?: string): Message | null {
+  for (const { expression, missedBy = [], scenario } of thresholds) {
+    const [slowest, ...others] = missedBy.filter((part) => ofScenario === undefined || part.scenario === ofScenario)
+    // A scenario reports its own thresholds.
+    if (slowest === undefined || scenario !== undefined) continue
+    const step = slowest.transaction === undefined ? formatStepName(partName(slowest)) : EACH_TRANSACTION
+    const figures = {
+      name: partName(slowest),
+      value: latency(slowest.value),
+      expression,
+      threshold: `${step}: ${expression}`,
+    }
+    return others.length === 0
+      ? msg('warning.slow-part', figures)
+      : msg('warning.slow-parts', { ...figures, n: others.length })
+  }
+  return null
+}

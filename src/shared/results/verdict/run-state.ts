@@ -1,0 +1,73 @@
+import type { Text } from '../../messages/message.ts'
+import { msg } from '../../messages/en/results.ts'
+import type { JsonText } from '../../changes/change.ts'
+import { RunAggregate } from '../counting/aggregate.ts'
+import type { Run } from '../run.ts'
+import { AppError } from '../../errors.ts'
+import type { LoadPlan } from '../../task/load/load.ts'
+import { summarize, type SummaryMeta } from './summarize.ts'
+import type { Point, RunEvent, Summary } from '../summary.ts'
+
+/**
+ * State of a run, saved each second. If the process that manages the run dies, another one can end the run with all
+ * results recorded so far.
+ */
+export interface RunState {
+  version: string
+  run: Run
+  load: LoadPlan
+  lane: string
+  nodes: SummaryMeta['nodes']
+  /** The latest events. */
+  events: RunEvent[]
+  /** Number of earlier events, which are stored separately. */
+  eventsBefore?: number
+  /** Written by {@link RunAggregate.serialize}. */
+  aggregate: string
+}
+
+/** A state on its way to a store, where its results become text. */
+export type Unwritten<State extends { aggregate: string }> = Omit<State, 'aggregate'> & { aggregate: JsonText | string }
+
+/** How a run ended. */
+export interface RunEnding {
+  status: Summary['status']
+  /** Why it failed, in one sentence. */
+  failure?: Text
+  allowSaturated?: boolean
+  /** True if every sample of every node has arrived. */
+  complete?: boolean
+}
+
+export function resultOf(
+  state: Omit<RunState, 'aggregate'>,
+  aggregate: RunAggregate,
+  points: readonly Point[],
+  ending: RunEnding,
+): Summary {
+  const { version, run, lane, nodes, events } = state
+  return summarize(aggregate, { version, run, lane, nodes, events, points, ...ending })
+}
+
+/** The summary of a run whose process died, from its last saved state. Without one, the summary is empty. */
+export function summaryOfOrphan(
+  run: Run,
+  saved: RunState | null,
+  points: readonly Point[],
+  fallback: LoadPlan,
+): Summary {
+  const state = saved ?? { version: '', run, load: fallback, lane: '', nodes: [], events: [] }
+  const aggregate =
+    saved === null ? new RunAggregate(run.spec, fallback) : RunAggregate.restore(run.spec, saved.load, saved.aggregate)
+  aggregate.end(aggregate.atMs)
+  return resultOf(state, aggregate, points, { status: 'aborted' })
+}
+
+/** Throws AppError `bad-input` for invalid text. */
+export function parseRunState(text: string): RunState {
+  try {
+    return JSON.parse(text) as RunState
+  } catch (cause) {
+    throw new AppError('bad-input', msg('run.stateDamaged'), { cause })
+  }
+}

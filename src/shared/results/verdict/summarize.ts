@@ -1,0 +1,405 @@
+import { MASK, maskUrl } from '../../task/masking.ts'
+import { msg } from '../../messages/en/results.ts'
+import { wasStopped } from '../run-length.ts'
+import { answersOf } from '../counting/answers.ts'
+import { toBase64 } from '../../base64.ts'
+import type { Run } from '../run.ts'
+import { distributionOf } from '../counting/figures.ts'
+import { roundedRate, significant } from '../../format.ts'
+import { english, texts, type Text } from '../../messages/message.ts'
+import { hasScenarios } from '../../task/scenarios/scenarios.ts'
+import { arrivalsBetween, levelsOf, peakRate, peakUsers } from '../../task/load/load.ts'
+import { isSingleRequest } from '../../task/workload/steps.ts'
+import type { TaskSpec } from '../../task/task.ts'
+import { statusTimesOf } from '../counting/status-results.ts'
+import { imbalanceOf } from '../counting/node-total.ts'
+import type { Ledger, Point, RunEvent, StepResult, Summary } from '../summary.ts'
+import { smallDelayOf, wereGeneratorsHealthy } from './doubt.ts'
+import type { Evidence, JudgedThreshold } from '../counting/evidence.ts'
+import type { MeasuredRun } from '../counting/measured-run.ts'
+import { warningsOn, type WarningInput } from './warnings.ts'
+import type { RunView } from '../run.ts'
+import { liveVerdict, verdictOf, type LiveVerdict } from './verdict.ts'
+import { decideEnding, warning, type Judged } from './decide-ending.ts'
+import { requestMetricsOf } from '../counting/request-metrics.ts'
+import { namedInThresholds } from '../counting/found-names.ts'
+import { withLiveErrors } from './live-errors.ts'
+import { mergeServers } from '../../environments/reached-servers.ts'
+import { withStartWarnings } from './start-warnings.ts'
+import { variantOf } from '../../task/load/load-variant.ts'
+import { withSharedRows } from './shared-rows.ts'
+import { absenceNotes } from './absence-notes.ts'
+import { mainRequest } from '../../task/workload/main-request.ts'
+
+/** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
+const TOLERANCE_MS = 1e-6
+
+/** Data about the run that the aggregate does not contain. */
+export interface SummaryMeta {
+  version: string
+  run: Pick<
+    Run,
+    | 'id'
+    | 'taskId'
+    | 'taskName'
+    | 'spec'
+    | 'startedAt'
+    | 'stoppedBy'
+    | 'scenarioOf'
+    | 'environment'
+    | 'servers'
+    | 'preparation'
+  >
+  lane: string
+  /** `failed`: the run could not be executed, see `failure`. `aborted`: it ended early. */
+  status: Summary['status']
+  failure?: Text
+  nodes: readonly { id: string; name: string; share: number }[]
+  events: readonly RunEvent[]
+  points: readonly Point[]
+  /** For a run with several scenarios: the scenario thresholds that also count for the verdict. */
+  scenarioThresholds?: readonly JudgedThreshold[]
+  /** Give a verdict even if the generator was saturated. */
+  allowSaturated?: boolean
+  /**
+   * True if every node has reported everything. Then the planned arrivals are also compared with the load profile.
+   * Default: false.
+   */
+  complete?: boolean
+}
+
+type LiveMeta = Pick<SummaryMeta, 'nodes' | 'events' | 'scenarioThresholds'>
+
+/**
+ * Creates the summary of a run after its end. Times are rounded here and in the aggregate, not later.
+ */
+export function summarize(aggregate: MeasuredRun, meta: SummaryMeta): Summary {
+  const ledger = aggregate.ledger()
+  const imbalance = imbalanceOf(ledger) ?? (meta.complete === true ? shortOfProfile(aggregate, meta, ledger) : null)
+  const evidence = evidenceOf(aggregate, meta, imbalance)
+  const results = resultsOf(aggregate, meta, evidence)
+  const { schema, version, run, status, ...figures } = results
+  const own = withSharedRows(judge(aggregate, meta, evidence, results), meta.run, meta.events)
+  const judged = withStartWarnings(own, meta.run.preparation, run)
+  return { schema, version, run, status, ...decideEnding(judged), ...figures }
+}
+
+function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence): WarningInput['results'] {
+  const { run } = meta
+  const { imbalance } = evidence
+  const ledger = aggregate.ledger()
+  const { targetRate, achievedRate, requestRate, shownPer } = aggregate.rates()
+  const { requests, bytesSent, bytesReceived, ...rare } = aggregate.sent()
+  return {
+    schema: 'stampede.summary/1',
+    version: meta.version,
+    run: describeRun(aggregate, meta),
+    status: meta.status,
+    imbalance: imbalance === null ? null : english(imbalance),
+    ledger,
+    requests: {
+      sent: requests,
+      succeeded: ledger.completed - ledger.failed,
+      failed: ledger.failed,
+      perSecond: requestRate,
+      ...rare,
+    },
+    unanswered: aggregate.unanswered,
+    rate: { target: targetRate, achieved: achievedRate, ...(shownPer && { shownPer }) },
+    responseTime: distributionOf(aggregate.time('response')),
+    histogram: toBase64(aggregate.time('response').encode()),
+    serviceTime: distributionOf(aggregate.time('service')),
+    scheduleLag: distributionOf(aggregate.time('lag')),
+    generatorDelay: aggregate.ownDelay(),
+    phases: phasesOf(aggregate),
+    bytes: { sent: bytesSent, received: bytesReceived },
+    statusCodes: aggregate.statusCodes(),
+    ...statusTimesOf(aggregate.measured().total),
+    errors: aggregate.errors(),
+    checks: aggregate.checks(),
+    thresholds: aggregate.thresholds(),
+    ...streamOf(aggregate),
+    ...(aggregate.isScript ? metricsWithValues(aggregate, run.spec) : metricsOf(aggregate)),
+    steps: isSingleRequest(run.spec)
+      ? [
+          {
+            name: run.taskName,
+            requests,
+            failed: ledger.failed,
+            responseTime: distributionOf(aggregate.time('response')),
+            serviceTime: distributionOf(aggregate.time('service')),
+          },
+        ]
+      : stepsOf(aggregate),
+    ...tracingOf(aggregate, run.spec),
+    nodes: nodesOf(aggregate, meta),
+    health: { ok: wereGeneratorsHealthy(evidence), problems: [...evidence.health] },
+    events: [...meta.events],
+    points: [...meta.points],
+    ...monitoringOf(aggregate),
+    ...aggregate.log,
+  }
+}
+
+function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summary['run'] {
+  const { duration: _, ...variant } = variantOf(run.spec)
+  return {
+    id: run.id,
+    taskId: run.taskId,
+    name: run.taskName,
+    ...targetOf(run.spec),
+    startedAt: iso(run.startedAt),
+    endedAt: iso(run.startedAt + aggregate.atMs),
+    durationMs: Math.round(aggregate.atMs),
+    lane,
+    model: aggregate.load.model,
+    ...(aggregate.load.model === 'closed' ? { users: peakUsers(aggregate.load) } : {}),
+    ...(!hasScenarios(run.spec) && { plan: levelsOf(aggregate.load, Math.round(aggregate.atMs)) }),
+    ...(run.environment === undefined ? {} : { environment: run.environment }),
+    ...variant,
+    ...mergeServers([run, aggregate.reached]),
+  }
+}
+
+function targetOf(spec: Run['spec']): Pick<Summary['run'], 'target' | 'method' | 'firstStep'> {
+  const [main, first] = [mainRequest(spec), spec.request]
+  return {
+    target: withoutSecrets(main.url),
+    method: main.method,
+    ...(main !== first && {
+      firstStep: { target: withoutSecrets(first.url).replace(/[?#].*/s, ''), method: first.method },
+    }),
+  }
+}
+
+function stepsOf(aggregate: MeasuredRun): StepResult[] {
+  const seconds = (aggregate.atMs - aggregate.load.warmupMs) / 1000
+  const { shownPer } = aggregate.rates()
+  return aggregate
+    .steps()
+    .map((step) => ({ ...step, perSecond: seconds > 0 ? roundedRate(step.requests / seconds, shownPer) : 0 }))
+}
+
+function phasesOf(aggregate: MeasuredRun): Summary['phases'] {
+  return {
+    dns: distributionOf(aggregate.time('dns')),
+    connect: distributionOf(aggregate.time('connect')),
+    tls: distributionOf(aggregate.time('tls')),
+    firstByte: distributionOf(aggregate.time('firstByte')),
+  }
+}
+
+/**
+ * The current explanation of the verdict while the run continues.
+ * @param queued iterations waiting for a connection in the last closed second.
+ */
+export function judgeLive(aggregate: MeasuredRun, meta: LiveMeta, queued: number): LiveVerdict {
+  const evidence = { ...evidenceOf(aggregate, meta, null), queued }
+  return withLiveErrors(liveVerdict(evidence), aggregate, evidence)
+}
+
+/** The figures that the view of an active run shows. */
+export function resultsSoFar(
+  aggregate: MeasuredRun,
+): Pick<
+  RunView,
+  | 'thresholds'
+  | 'totals'
+  | 'recent'
+  | 'errors'
+  | 'statusCodes'
+  | 'responseTimeByStatus'
+  | 'checks'
+  | 'steps'
+  | 'metrics'
+  | 'stream'
+  | 'scriptLog'
+  | 'relogins'
+  | 'redirects'
+  | 'tracing'
+  | 'monitoring'
+> {
+  const { relogins, redirects } = aggregate.sent()
+  return {
+    thresholds: aggregate.thresholds(),
+    totals: aggregate.totals(),
+    recent: aggregate.recent(),
+    ...aggregate.log,
+    errors: aggregate.errors(),
+    statusCodes: aggregate.statusCodes(),
+    ...statusTimesOf(aggregate.measured().total),
+    checks: aggregate.checks(),
+    steps: stepsOf(aggregate),
+    ...(relogins === undefined ? {} : { relogins }),
+    ...(redirects && { redirects }),
+    ...metricsOf(aggregate),
+    ...aggregate.measured().total.tracing.result(),
+    ...monitoringOf(aggregate),
+    ...streamOf(aggregate),
+  }
+}
+
+function judge(
+  aggregate: MeasuredRun,
+  { run, status, failure, allowSaturated = false }: SummaryMeta,
+  evidence: Evidence,
+  results: WarningInput['results'],
+): Judged {
+  const { stoppedAtMs, gauges } = aggregate
+  const stopped = stoppedAtMs !== null
+  const stoppedBy = stopped ? (run.stoppedBy ?? null) : null
+  const headline = verdictOf(evidence, { status, failure, allowSaturated, stopped, stoppedBy })
+  const { cause } = headline
+  const isScenario = run.scenarioOf !== undefined
+  const ofMonitors = status === 'failed' ? [] : (gauges.monitored?.problems() ?? [])
+  const absent = status === 'failed' ? { warnings: [], remarks: [] } : absenceNotes(aggregate)
+  const delay = cause === 'no-thresholds' ? smallDelayOf(evidence) : null
+  return {
+    ...headline,
+    warnings: [
+      ...warningsOn({ spec: run.spec, cause, evidence, results, stoppedAtMs, isScenario }),
+      ...absent.warnings,
+      ...ofMonitors.map((problem) => warning('monitor', problem)),
+    ],
+    remarks: [...(delay === null ? [] : [texts({ text: delay })]), ...absent.remarks],
+  }
+}
+
+function evidenceOf(
+  aggregate: MeasuredRun,
+  { nodes, events, scenarioThresholds = [] }: LiveMeta,
+  imbalance: Text | null,
+): Evidence {
+  const [totals, errors] = [aggregate.totals(), aggregate.errors()]
+  return {
+    totals,
+    queued: 0,
+    thresholds: [...aggregate.thresholds(), ...scenarioThresholds],
+    errors,
+    responses: answersOf(totals, errors, aggregate.statusCodes()),
+    health: aggregate.health().map((range) => ({ ...range, node: nameOf(nodes, range.node) })),
+    fromMs: aggregate.load.warmupMs,
+    toMs: aggregate.atMs,
+    lost: {
+      count: aggregate.ledger().lost,
+      nodes: [
+        ...new Set(events.filter(({ kind }) => kind === 'node-lost').map(({ detail }) => String(detail['node']))),
+      ],
+      capped: events.some(({ kind, detail }) => kind === 'deficit' && detail['perSecond'] !== 0),
+    },
+    overload: aggregate.overload,
+    missingUsers: aggregate.missingUsers,
+    keptUp: aggregate.keptUp,
+    peakRate: aggregate.load.model === 'open' ? peakRate(aggregate.load.profile, 0, aggregate.atMs) : undefined,
+    endedInWarmup: aggregate.hasOnlyWarmup ? { data: exhaustedData(events) } : null,
+    errorLimit: errorLimitOf(events),
+    isScript: aggregate.isScript,
+    scriptFailure: aggregate.scriptFailure,
+    heldBack: aggregate.heldBack(),
+    ownDelay: aggregate.ownDelay(),
+    limits: aggregate.holdingLimits(),
+    imbalance,
+  }
+}
+
+/** The name of the data whose unique rows ended the run; null if it ended for another reason. */
+function exhaustedData(events: readonly RunEvent[]): string | null {
+  const data = events.find(({ kind }) => kind === 'rows-limited')?.detail['data']
+  return data === undefined || wasStopped({ events }) ? null : String(data)
+}
+
+function errorLimitOf(events: readonly RunEvent[]): Evidence['errorLimit'] {
+  const detail = events.find(
+    ({ kind, detail: { scenario } }) => kind === 'error-limit' && scenario === undefined,
+  )?.detail
+  return detail === undefined ? null : { errorRate: Number(detail['errorRate']), limit: Number(detail['limit']) }
+}
+
+/**
+ * Checks that the nodes together planned exactly as many iterations as the load profile. An iteration that is due
+ * exactly at the end of the warm-up may be counted or not. Random arrivals are skipped: only their total including the
+ * warm-up is fixed, and the aggregate checks that.
+ */
+function shortOfProfile(aggregate: MeasuredRun, meta: SummaryMeta, ledger: Ledger): Text | null {
+  const { load } = aggregate
+  if (load.model === 'closed' || load.arrivals === 'poisson') return null
+  if (meta.status !== 'finished' || aggregate.stoppedAtMs !== null) return null
+  const held = (fromMs: number): number => {
+    const { first, end } = arrivalsBetween(load.profile, fromMs, Infinity)
+    return end - first
+  }
+  const planned = ledger.planned - aggregate.measured().total.carriedOver.started
+  // Excess arrivals were either executed twice, or only too early because a lower rate arrived late.
+  const withoutExcess = planned - aggregate.overload
+  if (withoutExcess > held(load.warmupMs - TOLERANCE_MS))
+    return msg('ledger.profile', { held: held(load.warmupMs), planned: withoutExcess })
+  if (planned < held(load.warmupMs + TOLERANCE_MS)) return msg('ledger.profile', { held: held(load.warmupMs), planned })
+  return null
+}
+
+function monitoringOf({ gauges: { monitored }, ended }: MeasuredRun): Pick<Summary, 'monitoring'> {
+  return monitored === null ? {} : { monitoring: monitored.monitoring(ended) }
+}
+
+function tracingOf(aggregate: MeasuredRun, spec: TaskSpec): Pick<Summary, 'tracing'> {
+  const { tracing } = aggregate.measured().total.tracing.result()
+  const link = spec.tracing?.link
+  if (tracing === undefined) return {}
+  return { tracing: link === undefined ? tracing : { link: withoutSecrets(link), ...tracing } }
+}
+
+/** Timing of streamed responses, if there were any. */
+function streamOf(aggregate: MeasuredRun): Pick<Summary, 'stream'> {
+  const stream = aggregate.stream()
+  return stream == null ? {} : { stream }
+}
+
+/** The metrics of a script, if it has any. */
+export function metricsOf(aggregate: MeasuredRun): Pick<Summary, 'metrics'> {
+  const metrics = aggregate.metrics()
+  return metrics.length === 0 ? {} : { metrics }
+}
+
+/** A script keeps its histograms, for the values of `setup()` and `teardown()` and for the percentiles of its summary. */
+function metricsWithValues(aggregate: MeasuredRun, spec: TaskSpec): Pick<Summary, 'metrics' | 'requestMetrics'> {
+  const { total, parts } = aggregate.measured()
+  const metrics = aggregate.metrics().map((metric) => {
+    const values = total.metrics.get(metric.name)?.values
+    return values == null ? metric : { ...metric, histogram: toBase64(values.encode()) }
+  })
+  return {
+    ...(metrics.length === 0 ? {} : { metrics }),
+    requestMetrics: requestMetricsOf(total, parts, namedInThresholds(spec)),
+  }
+}
+
+function nodesOf(aggregate: MeasuredRun, { nodes }: SummaryMeta): Summary['nodes'] {
+  return nodes.map(({ id, name, share }) => {
+    const node = aggregate.nodes().get(id)
+    const { started, completed } = node?.counts ?? { started: 0, completed: 0 }
+    return {
+      id,
+      name,
+      share,
+      started,
+      completed,
+      cpuPercent: node === undefined || node.seconds === 0 ? 0 : significant(node.cpuSum / node.seconds),
+      loopLagMsP99: significant(node?.loopLagMs ?? 0),
+      lostAtMs: node?.lostAtMs ?? null,
+    }
+  })
+}
+
+function nameOf(nodes: SummaryMeta['nodes'], id: string): string {
+  return nodes.find((node) => node.id === id)?.name ?? id
+}
+
+function iso(at: number): string {
+  return new Date(at).toISOString()
+}
+
+/** Masks the secrets in a URL. One without secrets is returned unchanged, which `maskUrl` does not guarantee. */
+function withoutSecrets(url: string): string {
+  const masked = maskUrl(url)
+  return masked.includes(MASK) ? masked : url
+}

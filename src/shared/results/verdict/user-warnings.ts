@@ -1,0 +1,66 @@
+import { count, rate } from '../../format.ts'
+import { msg } from '../../messages/en/flow.ts'
+import type { Message } from '../../messages/message.ts'
+import type { Summary } from '../summary.ts'
+import type { TaskSpec } from '../../task/task.ts'
+import { lastingUsers } from '../../task/workload/user-rows.ts'
+import { SIGNIFICANT_SHARE } from './verdict.ts'
+import { taskLoad } from '../../task/workload/task-load.ts'
+import type { Evidence } from '../counting/evidence.ts'
+import { rateUnit } from '../../task/workload/steps.ts'
+
+/** Warnings that virtual users have sent another load than the task describes. Each scenario has its own. */
+
+interface Ended {
+  spec: TaskSpec
+  evidence: Pick<Evidence, 'limits'>
+  results: Pick<Summary, 'requests' | 'ledger' | 'steps'>
+}
+
+export function raisedByFailures({ spec, results: { requests, ledger } }: Ended): Message | null {
+  const { pausesSkipped = 0 } = requests
+  if (spec.scenarios !== undefined || pausesSkipped <= SIGNIFICANT_SHARE * ledger.completed) return null
+  // No user has started again.
+  if (ledger.started <= lastingUsers(spec.load)) return null
+  return msg('users.loadRaised', { n: count(pausesSkipped), completed: count(ledger.completed) })
+}
+
+export function unstartedUsers({ spec, results: { requests } }: Ended): Message | null {
+  if (spec.scenarios !== undefined || requests.unstartedUsers === undefined) return null
+  const users = { n: count(requests.unstartedUsers), users: count(lastingUsers(spec.load)) }
+  const isByTotal = spec.load.requests !== undefined && taskLoad(spec).endsWith === null
+  return msg(isByTotal ? 'users.iterationsUsedUp' : 'users.rowsUsedUp', users)
+}
+
+export function restartedUsers({ spec, results: { requests } }: Ended): Message | null {
+  if (spec.scenarios !== undefined || requests.restartedUsers === undefined) return null
+  return msg('users.restarted', { n: count(requests.restartedUsers) })
+}
+
+/** k6 drops an iteration for each user that it adds. That matters if they are many, or if a threshold counts them. */
+export function unplannedUsers({ spec, results: { requests, ledger } }: Ended): Message | null {
+  const { unplannedUsers: users } = requests
+  if (spec.scenarios !== undefined || users === undefined) return null
+  const isJudged = [...spec.thresholds, ...(spec.script?.wholeThresholds ?? [])].some((one) => /^"?dropped/.test(one))
+  return isJudged || users > SIGNIFICANT_SHARE * ledger.started ? msg('users.unplanned', { n: count(users) }) : null
+}
+
+/** Steps with `once: leave` belong to no iteration, so the error rate does not show their failures. */
+export function failedLogouts({ spec, results: { steps } }: Ended): Message | null {
+  if (spec.scenarios !== undefined) return null
+  const names = spec.steps?.flatMap(({ name, once, onFailure }) =>
+    once === 'leave' && onFailure !== 'continue' ? [name] : [],
+  )
+  const step = steps.find(
+    ({ name, failed, requests }) => names?.includes(name) && failed > SIGNIFICANT_SHARE * requests,
+  )
+  return step === undefined
+    ? null
+    : msg('leave.failed', { name: step.name, n: count(step.failed), users: count(step.requests) })
+}
+
+export function heldUsers({ spec, evidence }: Ended): Message | null {
+  const { maxRate } = evidence.limits
+  if (spec.scenarios !== undefined || maxRate === null) return null
+  return msg('users.heldBack', { rate: rate(maxRate, rateUnit(spec)) })
+}

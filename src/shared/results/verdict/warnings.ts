@@ -1,0 +1,222 @@
+import { count, elapsed, percent } from '../../format.ts'
+import { msg as flowMsg } from '../../messages/en/flow.ts'
+import { msg } from '../../messages/en/results.ts'
+import { msg as socketMsg } from '../../messages/en/sockets.ts'
+import type { Message } from '../../messages/message.ts'
+import { hasLargeBundle, hasTeardown } from '../../task/workload/large-texts.ts'
+import type { TaskSpec } from '../../task/task.ts'
+import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
+import { formatThreshold, holds, type Threshold } from '../../task/thresholds/threshold.ts'
+import { CAUSES, type Cause, type Warning, type WarningKind } from '../ending.ts'
+import type { Summary } from '../summary.ts'
+import { isSuccess, warning } from './decide-ending.ts'
+import { fallsShort, type Evidence, type JudgedThreshold } from '../counting/evidence.ts'
+import { groupedNames, incompleteThreshold, slowPart } from './name-warnings.ts'
+import { shownErrors, shownThreshold } from '../counting/threshold-value.ts'
+import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE } from './verdict.ts'
+import { pauseWarning } from '../counting/paused.ts'
+import {
+  failedLogouts,
+  heldUsers,
+  raisedByFailures,
+  restartedUsers,
+  unplannedUsers,
+  unstartedUsers,
+} from './user-warnings.ts'
+
+/** A run or a scenario that has ended. */
+export interface WarningInput {
+  spec: TaskSpec
+  cause: Cause
+  evidence: Evidence
+  results: Omit<Summary, 'verdict' | 'reason' | 'sentence'>
+  /** When the run was ordered to stop, in ms since its start; null if it was not. */
+  stoppedAtMs: number | null
+  isScenario: boolean
+}
+
+/** Each rule returns its warning, or null. Warnings are shown in this order. */
+const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] = [
+  ['paused', ({ evidence }) => pauseWarning(evidence)],
+  ['nothing-sent', nothingSent],
+  ['no-response', unansweredScript],
+  ['errors', manyErrors],
+  ['empty-iterations', dilutedErrors],
+  ['slow-part', ({ results }) => slowPart(results.thresholds)],
+  ['cancelled', manyCancelled],
+  ['only-redirects', onlyRedirects],
+  ['rate-not-reached', rateNotReached],
+  ['pacing-missed', missedPacing],
+  ['users-held-back', heldUsers],
+  ['users-not-started', unstartedUsers],
+  ['users-restarted', restartedUsers],
+  ['users-added', unplannedUsers],
+  ['load-raised', raisedByFailures],
+  ['threshold-not-measured', ({ evidence }) => unmeasuredThresholds(evidence.thresholds)],
+  ['threshold-incomplete', ({ results }) => incompleteThreshold(results)],
+  ['names-grouped', ({ results }) => groupedNames(results)],
+  ['empty-streams', emptyStreams],
+  ['extra-replies', manyExtraReplies],
+  ['failed-steps', continuedSteps],
+  ['failed-steps', failedLogouts],
+  ['stopped', stoppedEarly],
+  ['teardown-missing', missingTeardown],
+  [
+    'large-bundle',
+    ({ spec, isScenario }) => (!isScenario && hasLargeBundle(spec) ? msg('warning.large-bundle') : null),
+  ],
+]
+
+/** Finds what the verdict does not show, but makes the result look better than it is. */
+export function warningsOn(input: WarningInput): Warning[] {
+  const rules = CAUSES[input.cause] === 'could-not-run' ? RULES.filter(([kind]) => kind === 'teardown-missing') : RULES
+  return rules.flatMap(([kind, rule]) => {
+    const text = rule(input)
+    return text === null ? [] : [warning(kind, text)]
+  })
+}
+
+function nothingSent({ cause, evidence, results }: WarningInput): Message | null {
+  const isScript = evidence.isScript === true
+  // For other tasks with thresholds, this is the headline.
+  if (cause !== 'no-thresholds' && !(isScript && isByThresholds(cause))) return null
+  if (evidence.totals.started === 0) return noResponse(evidence)
+  // Connections of WebSockets and failed attempts to connect are not counted as sent requests, but they are steps.
+  const hasSent =
+    results.requests.sent > 0 || results.steps.some((step) => step.transaction !== true && step.requests > 0)
+  return isScript && !hasSent ? msg('warning.script-sent-nothing') : null
+}
+
+/** As in k6, the thresholds of a script decide even without any response. */
+function unansweredScript({ cause, evidence }: WarningInput): Message | null {
+  const isHidden =
+    evidence.isScript === true && evidence.totals.started > 0 && (isByThresholds(cause) || cause === 'error-limit')
+  return isHidden ? noResponse(evidence) : null
+}
+
+function manyErrors({ cause, evidence: { thresholds, totals, responses } }: WarningInput): Message | null {
+  const { failed, completed } = totals
+  if (failed <= SIGNIFICANT_SHARE * completed || responses === 0 || cause === 'error-limit') return null
+  return thresholds.some(judgesErrors) ? null : msg('warning.errors', { errors: shownErrors(totals) })
+}
+
+function dilutedErrors({ isScenario, results: { requests, ledger } }: WarningInput): Message | null {
+  const empty = requests.emptyIterations
+  if (isScenario || empty === undefined || ledger.failed === 0) return null
+  const errors = percent(ledger.failed / (ledger.completed - empty))
+  return flowMsg('iterations.empty', { n: count(empty), completed: count(ledger.completed), errors })
+}
+
+/**
+ * Whether a threshold has judged the errors of the run. One on a step, on checks or on a metric of a script counts only
+ * if it has failed or accepted many: `http_req_failed`, for example, knows nothing of failed checks and exceptions.
+ * A limit on a number accepts no share, because it was set for some size of run.
+ */
+export function judgesErrors({ expression, value, ok }: JudgedThreshold): boolean {
+  const parsed = parseThreshold(expression)
+  if (!parsed.ok || value === null) return false
+  const { threshold } = parsed
+  const isMany = (share: number): boolean => share > (ok ? SIGNIFICANT_SHARE : 0)
+  const isUpperLimit = threshold.operator.startsWith('<')
+  if (threshold.metric === 'errors') return threshold.step === undefined ? value > 0 : isMany(value / 100)
+  if (threshold.metric === 'requests' && threshold.status !== undefined) {
+    if (!isUpperLimit) return threshold.unit === '%' && isMany(1 - value / 100)
+    return /^[45]/.test(threshold.status) && (threshold.unit === '%' ? isMany(value / 100) : !ok)
+  }
+  if (threshold.metric === 'checks') return isMany(1 - value / 100)
+  if (threshold.metric !== 'custom' || threshold.figure === 'value') return false
+  return threshold.figure === 'rate' ? isMany(isUpperLimit ? value : 1 - value) : isUpperLimit && !ok
+}
+
+/** A request that hangs until the end of the run is neither an error nor a slow response. */
+function manyCancelled({ results: { ledger }, stoppedAtMs, cause }: WarningInput): Message | null {
+  const { cancelled, started } = ledger
+  if (stoppedAtMs !== null || !isSuccess(cause) || cancelled <= SIGNIFICANT_SHARE * started) return null
+  return msg('warning.cancelled', { n: count(cancelled), started: count(started) })
+}
+
+function missedPacing({ spec, results: { requests, ledger } }: WarningInput): Message | null {
+  if (spec.scenarios !== undefined || requests.pacingMissed === undefined) return null
+  return flowMsg('pacing.missed', { n: count(requests.pacingMissed), completed: count(ledger.completed) })
+}
+
+const REDIRECT = /^30[12378]$/
+
+/** Usually the login has failed. Someone who tests redirects on purpose has a check that names their status. */
+function onlyRedirects({ results: { statusCodes, checks } }: WarningInput): Message | null {
+  const statuses = Object.keys(statusCodes)
+  if (statuses.length === 0 || !statuses.every((status) => REDIRECT.test(status))) return null
+  const isExpected = checks.some(({ expression }) => statuses.some((status) => expression.includes(status)))
+  return isExpected ? null : msg('warning.redirects', { statuses: statuses.join(', ') })
+}
+
+/** The texts blame the target or a limit, so they need a result that can be trusted. */
+function rateNotReached({ cause, evidence }: WarningInput): Message | null {
+  if (evidence.responses === 0 || (cause !== 'no-thresholds' && !isByThresholds(cause))) return null
+  if (fallsShort(evidence)) return shortOfRateText('warning', evidence)
+  const { connections } = evidence.limits
+  return cause === 'threshold-failed' && connections !== null
+    ? msg('warning.connections.busy', { connections: count(connections) })
+    : null
+}
+
+/** As in k6, the thresholds of a script pass without any values, for example if a tag in them is misspelled. */
+export function unmeasuredThresholds(thresholds: readonly JudgedThreshold[]): Message | null {
+  const [first, ...others] = thresholds.filter(({ value, ok }) => ok && value === null)
+  if (first === undefined) return null
+  const { expression } = shownThreshold(first)
+  return others.length === 0
+    ? msg('remark.unmeasured.one', { expression })
+    : msg('remark.unmeasured', { expression, n: others.length + 1 })
+}
+
+/** By default, streams count as successful as soon as they end, even if they delivered nothing. */
+function emptyStreams({ spec, results: { stream, ledger } }: WarningInput): Message | null {
+  if (spec.scenarios !== undefined || stream?.chunks !== 0 || ledger.completed === ledger.failed) return null
+  const mode = (spec.steps ?? [spec]).find(({ request }) => request.stream !== undefined)?.request.stream
+  return msg(`remark.empty.${mode ?? 'grpc'}`)
+}
+
+/** If more messages match than were waited for, it is unknown which of them were the replies. */
+function manyExtraReplies({ spec, results: { requests, ledger } }: WarningInput): Message | null {
+  const { extraReplies = 0 } = requests
+  if (spec.scenarios !== undefined || extraReplies <= SIGNIFICANT_SHARE * ledger.completed) return null
+  return socketMsg('warning.extra-replies', { n: count(extraReplies) })
+}
+
+/** The limit for a step's failures if the task has no error threshold. */
+const USUAL_LIMIT: Threshold = { metric: 'errors', operator: '<', limit: 1 }
+
+/**
+ * Reports frequent failures of steps with `onFailure: continue`. These do not fail their iteration, so only a threshold
+ * on the step would catch them.
+ */
+function continuedSteps({ spec, results: { steps, thresholds } }: WarningInput): Message | null {
+  if (spec.scenarios !== undefined) return null
+  const limits = thresholds.flatMap(({ expression }) => {
+    const parsed = parseThreshold(expression)
+    return parsed.ok && parsed.threshold.metric === 'errors' ? [parsed.threshold] : []
+  })
+  const limit = limits.find(({ step, operator }) => step === undefined && operator.startsWith('<')) ?? USUAL_LIMIT
+  const continuing = new Set(spec.steps?.flatMap(({ name, onFailure }) => (onFailure === 'continue' ? [name] : [])))
+  const unnoticed = steps
+    .filter(({ name, failed }) => failed > 0 && continuing.has(name) && !limits.some(({ step }) => step === name))
+    .filter(({ failed, requests }) => !holds((100 * failed) / requests, limit.operator, limit.limit))
+    .toSorted((a, b) => b.failed - a.failed)
+  const [worst] = unnoticed
+  if (worst === undefined) return null
+  return msg('remark.continued', {
+    n: count(unnoticed.reduce((sum, { failed }) => sum + failed, 0)),
+    threshold: formatThreshold({ ...limit, step: worst.name }),
+  })
+}
+
+/** The headlines of the other causes say by themselves that the run was stopped. */
+function stoppedEarly({ cause, stoppedAtMs }: WarningInput): Message | null {
+  return stoppedAtMs !== null && isByThresholds(cause) ? msg('warning.stopped', { at: elapsed(stoppedAtMs) }) : null
+}
+
+/** The master stores this warning, and the process that started the run removes it after the teardown. */
+function missingTeardown({ spec, isScenario }: WarningInput): Message | null {
+  return !isScenario && hasTeardown(spec) ? msg('warning.teardown-missing') : null
+}

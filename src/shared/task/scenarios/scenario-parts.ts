@@ -1,0 +1,84 @@
+import { withRowOffsets } from '../workload/user-rows.ts'
+import { userOffsets, userShares } from './scenario-users.ts'
+import { hasScenarios, scenarioTasks } from './scenarios.ts'
+import type { LoadChange, Task, TaskSpec } from '../task.ts'
+import { rpsOf } from '../load/script-load.ts'
+import type { UserNumbering } from '../load/user-numbering.ts'
+import { numberingsOf } from './user-numbers.ts'
+
+/**
+ * While a task with scenarios runs, the master manages an ordinary task and run for each scenario. Their ids are the id
+ * of the whole task or run, followed by a number: `<id>.1`, `<id>.2`, …
+ */
+const PART = /^(.+)\.(\d+)$/
+
+/** An ordinary task, or one scenario of a task as an ordinary task. */
+export interface TaskPart {
+  /** Name of the scenario; null for an ordinary task. */
+  scenario: string | null
+  task: Task
+  /** Only for a scenario. */
+  numberings?: (hasOlderNodes: boolean) => Record<string, UserNumbering>
+}
+
+export function partId(id: string, index: number): string {
+  return `${id}.${index + 1}`
+}
+
+/** The id of the whole task or run, and the index of the scenario; null for the id of an ordinary task or run. */
+export function wholeOf(id: string): { id: string; index: number } | null {
+  const [, whole, number] = PART.exec(id) ?? []
+  return whole === undefined ? null : { id: whole, index: Number(number) - 1 }
+}
+
+/** The tasks that the nodes execute: the task itself, or one for each of its scenarios. */
+export function partsOf(task: Task): TaskPart[] {
+  if (!hasScenarios(task.spec)) return [{ scenario: null, task }]
+  const scenarios = scenarioTasks(task.spec)
+  const specs = scenarios.map(({ spec }) => spec)
+  const offsets = task.spec.script === undefined ? [] : userOffsets(specs)
+  const shares = rpsOf(task.spec.script) === null ? null : userShares(specs)
+  return scenarios.map(({ name, spec }, index) => ({
+    scenario: name,
+    numberings: (hasOlderNodes) => numberingsOf(specs, index, hasOlderNodes),
+    task: {
+      ...task,
+      id: partId(task.id, index),
+      runId: task.runId === null ? null : partId(task.runId, index),
+      spec:
+        spec.script === undefined
+          ? withRowOffsets(spec, specs, index)
+          : {
+              ...spec,
+              script: { ...spec.script, userOffset: offsets[index]!, ...(shares && { rpsShare: shares[index]! }) },
+            },
+      ...wantedOf(task, name),
+    },
+  }))
+}
+
+/**
+ * The requested rate and the status of one scenario. A scenario whose rate was never changed stays `running` while
+ * others change.
+ */
+function wantedOf({ status, revision, wantedRates = {}, wantedLoads }: Task, name: string): Partial<Task> {
+  const load = wantedLoads?.[name]
+  const wanted = wantedRates[name] ?? load
+  const isChanging = status === 'pending-rate-change'
+  return {
+    wantedRate: wantedRates[name]?.rate ?? null,
+    ...(wantedLoads && { wantedLoads: load === undefined ? {} : { '': load } }),
+    status: isChanging && wanted === undefined ? 'running' : status,
+    revision: isChanging && wanted !== undefined ? wanted.revision : revision,
+  }
+}
+
+/** The latest change that was requested for an ordinary task or a part; null if there is none. */
+export function wantedChange({ wantedRate, wantedLoads }: Task): LoadChange | null {
+  return wantedRate === null ? (wantedLoads?.['']?.change ?? null) : { rate: wantedRate }
+}
+
+/** Ids of the tasks that the nodes execute for a task. */
+export function partIds(id: string, spec: TaskSpec): string[] {
+  return hasScenarios(spec) ? Object.keys(spec.scenarios).map((_, index) => partId(id, index)) : [id]
+}

@@ -1,0 +1,22 @@
+import { WHOLE_ROW } from '../expressions/template-text.ts'
+import type { TaskSpec } from '../task.ts'
+import { variablesUsed } from './template-problems.ts'
+
+/** Cells are text. For `{{json …}}`, a row gets further cells: values of a JSON file as JSON, and the whole row. */
+
+/** The name of the further cell. No column of a file has a space in its name. */
+export function jsonColumnName(column: string): string {
+  return column === WHOLE_ROW ? WHOLE_ROW : `json ${column}`
+}
+
+/** The columns of a data file that the task needs as JSON. */
+export function jsonColumnsOf(
+  { request, ...task }: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps'>,
+  name: string,
+): string[] {
+  const hasTypes = task.data?.[name]?.jsonl !== undefined
+  const columns = (request === undefined ? [] : variablesUsed({ ...task, request })).flatMap((one) =>
+    one.kind === 'data' && one.data === name && one.json && (hasTypes || one.column === WHOLE_ROW) ? [one.column] : [],
+  )
+  return [...new Set(columns)]
+}

@@ -1,0 +1,56 @@
+import { expect, it, vi } from 'vitest'
+import { isPrivateTarget } from '../../../../../src/shared/task/request/allowed-hosts.ts'
+import { checkPermission, hostForbidden } from '../../../../../src/main/engine/transport/common/permission.ts'
+import { Resolver } from '../../../../../src/main/engine/transport/common/resolver.ts'
+import { TIMEOUT } from '../../../../support/until.ts'
+
+const TARGET = { host: 'Shop.test', port: 80, proxy: null }
+
+/** Resolves the target with a permission check. Each lookup returns a different address. Opens no connection. */
+async function lookUp(mayReach, host = TARGET.host) {
+  let lookups = 0
+  const { promise, resolve } = Promise.withResolvers()
+  const resolver = new Resolver(host, resolve, {
+    lookup: (_, done) => done(null, [`127.0.0.${++lookups}`]),
+    guard: (find) => checkPermission({ ...TARGET, host }, { mayReach, forbidden: hostForbidden }, find),
+  })
+  expect(resolver.next()).toBeNull()
+  return { error: await promise, address: resolver.next()?.address, lookups }
+}
+
+it('connections use the addresses that the guard has seen', async () => {
+  const asked = []
+  const allowed = await lookUp(async (host, resolve) => asked.push([host, await resolve(host)]) > 0)
+  expect(allowed).toEqual({ error: null, address: '127.0.0.1', lookups: 1 })
+  expect(asked).toEqual([['shop.test', ['127.0.0.1']]])
+})
+
+it.each(['Shop.test', 'localhost', '127.0.0.7'])('there is no address for %s if the guard refuses it', async (host) => {
+  const refused = await lookUp(async () => false, host)
+  expect(refused).toMatchObject({ error: { failure: { kind: 'other' } }, address: undefined, lookups: 0 })
+  expect(refused.error.message).toContain(`request to ${host}, a public host that is not allowed`)
+})
+
+it('a failed repeat lookup of a private host is reported as a DNS error, not as a public host', async () => {
+  const failure = Object.assign(new Error('down'), { code: 'EAI_AGAIN' })
+  const errors = []
+  const resolver = new Resolver(TARGET.host, (error) => errors.push(error), {
+    freshMs: 0,
+    lookup: (_, done) => (errors.length === 0 ? done(null, ['127.0.0.1']) : done(failure, [])),
+    guard: (find) => checkPermission(TARGET, { mayReach: isPrivateTarget }, find),
+  })
+  for (const count of [1, 2]) {
+    resolver.next()
+    await vi.waitFor(() => expect(errors).toHaveLength(count), TIMEOUT)
+  }
+  expect(errors).toEqual([null, failure])
+})
+
+it('the guard checks where connections really go: other addresses of a host, or the host behind a proxy', async () => {
+  const asked = []
+  const guard = { mayReach: async (host) => asked.push(host) < 2 }
+  const routes = { resolve: ['*:80:127.0.0.1,127.0.0.2'] }
+  await expect(checkPermission({ ...TARGET, routes }, guard)).rejects.toThrow('redirect to 127.0.0.2,')
+  await expect(checkPermission({ ...TARGET, routes, proxy: 'http://p' }, guard)).rejects.toThrow('to Shop.test,')
+  expect(asked).toEqual(['127.0.0.1', '127.0.0.2', 'shop.test'])
+})

@@ -1,0 +1,181 @@
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
+import { createServer as createHttp2Server } from 'node:http2'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { ModelEvents } from '../../../../../src/main/engine/transport/streams/model-events.ts'
+import { TallyTotal } from '../../../../../src/shared/results/counting/tally-total.ts'
+import { figuresOf } from '../../../../../src/shared/results/counting/threshold-watch.ts'
+import { parseThreshold } from '../../../../../src/shared/task/thresholds/threshold-parser.ts'
+import { formatThreshold, holdsUnmeasured, judge } from '../../../../../src/shared/task/thresholds/threshold.ts'
+import { StreamTotal } from '../../../../../src/shared/results/counting/stream-total.ts'
+import { portOf } from '../../../../support/closing.ts'
+import { runFlow } from '../../../../support/flow-run.ts'
+import { manualExample } from '../../../../support/manual-example.ts'
+
+/** An event without text, one with text, and one that reports 21 tokens. */
+const ANSWERS = {
+  'OpenAI chat': [
+    { id: 'c7', choices: [{ delta: { role: 'assistant', content: '' } }], usage: null },
+    { choices: [{ delta: { content: 'Hi' } }] },
+    { choices: [], usage: { completion_tokens: 21 } },
+  ],
+  'OpenAI responses': [
+    { type: 'response.created', response: { error: null } },
+    { type: 'response.output_text.delta', delta: 'Hi' },
+    { type: 'response.completed', response: { usage: { output_tokens: 21 } } },
+  ],
+  Anthropic: [
+    { type: 'message_start', message: { usage: { output_tokens: 1 } } },
+    { type: 'content_block_delta', delta: { text: 'Hi' } },
+    { type: 'message_delta', usage: { output_tokens: 21 } },
+  ],
+  Gemini: [
+    { usageMetadata: { promptTokenCount: 3 } },
+    { candidates: [{ content: { parts: [{ text: 'Hi' }] } }] },
+    { usageMetadata: { candidatesTokenCount: 21 } },
+  ],
+  Ollama: [
+    { model: 'm', message: { content: '' }, done: false },
+    { model: 'm', message: { content: 'Hi' }, done: false },
+    { model: 'm', done: true, eval_count: 21 },
+  ],
+}
+const CHAT = [...ANSWERS['OpenAI chat'].map((event) => JSON.stringify(event)), '[DONE]'].map(
+  (data) => `data: ${data}\n\n`,
+)
+
+test.for(Object.entries(ANSWERS))('measures the first text and the tokens of %s', ([, events]) => {
+  const model = new ModelEvents(1000)
+  expect(events.map((event, i) => model.read(JSON.stringify(event), [1064, 3000, 3500][i]!))).toEqual([
+    null,
+    null,
+    null,
+  ])
+  expect([model.firstTextMs, model.tokens]).toEqual([2000, { tokens: 21, tokensPerSecond: 40 }])
+})
+
+test.for([
+  ['{"type":"error","error":{"message":"Overloaded"}}', 'Overloaded'],
+  ['{"type":"response.failed","response":{"error":{"message":"no"}}}', 'no'],
+  ['{"error":"bad key sk-1234567890abcdef"}', 'bad key …'],
+  ['{"job":7,"error":"disk full"}', null],
+  ['{"error":null}', null],
+] as const)('the error in %s is %s', ([data, reason]) => {
+  expect(new ModelEvents(0).read(data, 1)).toBe(reason)
+})
+
+test.for([
+  ['stream.firstChunk.p95<200ms', true],
+  ['stream.firstText.p95<1s', false],
+  ['stream.gap.max<2s', true],
+  ['stream.tokensPerSecond.p5>30', true],
+  ['stream.tokens>=10/s', true],
+  ['stream.chunks>2', false],
+] as const)('judges %s, and does not pass it without data', ([text, ok]) => {
+  const parsed = parseThreshold(text)
+  if (!parsed.ok) throw new Error(parsed.problem.message)
+  const total = new TallyTotal()
+  const rates = { ofTarget: null, achieved: 1, seconds: 2 }
+  expect(formatThreshold(parsed.threshold)).toBe(text)
+  expect(judge(parsed.threshold, figuresOf(total, rates)).ok).toBe(false)
+  expect(holdsUnmeasured(parsed.threshold, figuresOf(total, rates))).toBe(false)
+  total.counts.completed = 1
+  total.stream = new StreamTotal()
+  total.stream.recordPiece(true, 64)
+  total.stream.recordPiece(false, 1936)
+  total.stream.recordAnswer({ firstTextMs: 2000, tokens: 20, tokensPerSecond: 38 })
+  expect(judge(parsed.threshold, figuresOf(TallyTotal.restore(total.save()), rates))).toMatchObject({
+    ok,
+    value: expect.any(Number),
+  })
+})
+
+describe.for(['http1', 'http2'])('over %s', (protocol) => {
+  const base = { load: { connections: 1, requests: 4 }, transport: { protocol } }
+
+  async function serve(pieces: string[], ends = true): Promise<{ url: string; ports: Set<unknown>; seen: string[] }> {
+    const [ports, seen] = [new Set<unknown>(), [] as string[]]
+    const answer = async (request: IncomingMessage, response: ServerResponse): Promise<unknown> => {
+      ports.add(request.resume().socket.remotePort)
+      seen.push(`${request.url} ${request.headers.authorization}`)
+      if (!request.url!.endsWith('/chat')) return response.end(`{"token":"t${seen.length}"}`)
+      for (const piece of pieces) {
+        await nextTurn()
+        response.write(piece.replace('TOKEN', request.headers.authorization!))
+      }
+      return ends && response.end()
+    }
+    const server = protocol === 'http1' ? createServer(answer as never) : createHttp2Server(answer as never)
+    onTestFinished(() => void server.close())
+    return { url: `http://127.0.0.1:${await portOf(server)}`, ports, seen }
+  }
+
+  test.for(['data: {"error":{"message":"out of memory"}}', 'event: error\ndata: out of memory'])(
+    'an error event fails the request, and the connection is reused: %j',
+    async (event) => {
+      const { url, ports } = await serve([CHAT[0]!, `${event}\n\n${CHAT[3]}`])
+      const { samples } = await runFlow({
+        ...base,
+        request: { url: `${url}/chat`, stream: 'sse', expect: 'contains "[DONE]"' },
+      })
+      const errors = samples
+        .flatMap(({ tally }) => tally.errors)
+        .flatMap(({ message, count }) => Array(count).fill(message))
+      expect(errors).toEqual(Array(4).fill('error event in the stream: out of memory'))
+      expect(ports.size).toBe(1)
+    },
+  )
+
+  test('an answer that ends early fails, unless its start is all that is expected', async () => {
+    const { url } = await serve(['data: {"choices":[{"delta":{"content":"Hi"},"finish_reason":null}]}\n\n'])
+    const errorsWith = async (more: object): Promise<string[]> => {
+      const { samples } = await runFlow({ ...base, request: { url: `${url}/chat`, stream: 'sse', ...more } })
+      return samples.flatMap(({ tally }) => tally.errors).flatMap(({ kind, count }) => Array<string>(count).fill(kind))
+    }
+    expect(await errorsWith({})).toEqual(Array(4).fill('eof'))
+    expect(await errorsWith({ expect: 'events 1' })).toEqual([])
+  })
+
+  test('the example of the manual streams after a login', async () => {
+    const { url, ports, seen } = await serve(CHAT)
+    const { aggregate } = await runFlow({ ...manualExample('protocols.md', 'stream.firstText', url), ...base })
+    expect(aggregate.stream()).toMatchObject({ chunks: 16, tokens: 84, firstText: { unit: 'ms' } })
+    expect(aggregate.thresholds().map(({ value }) => typeof value)).toEqual(['number', 'number'])
+    expect(seen.slice(1, 3)).toEqual(['/v1/chat Bearer t1', '/answers/c7 undefined'])
+    expect([seen.length, ports.size]).toEqual([9, 1])
+  })
+
+  test('expect waits for the value of its own iteration in an endless stream', async () => {
+    const { url } = await serve(['data: other\n\n', 'data: [DONE]\n\n', 'data: for TOKEN\n\n'], false)
+    const request = {
+      url: `${url}/chat`,
+      headers: { authorization: '{{step.token}}' },
+      stream: 'sse',
+      expect: 'matches "^for {{step.token}}$"',
+    }
+    const { aggregate, samples } = await runFlow({
+      ...base,
+      steps: [
+        { name: 'login', request: { url }, extract: { token: '$.token' } },
+        { name: 'wait', request },
+      ],
+    })
+    expect(samples.flatMap(({ tally }) => tally.errors)).toEqual([])
+    expect(aggregate.stream()?.chunks).toBe(12)
+  })
+
+  test('finds tokens and values in JSON lines that are cut anywhere', async () => {
+    const { url } = await serve(
+      ANSWERS.Ollama.map((event) => JSON.stringify(event))
+        .join('\n')
+        .match(/[^]{1,40}/g)!,
+    )
+    const { aggregate, samples } = await runFlow({
+      ...base,
+      request: { url: `${url}/chat`, stream: 'chunks' },
+      checks: ['$.eval_count == 21'],
+    })
+    expect(samples.flatMap(({ tally }) => tally.errors)).toEqual([])
+    expect(aggregate.stream()?.tokens).toBe(84)
+  })
+})

@@ -1,0 +1,116 @@
+import { describe, expect, it } from 'vitest'
+import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
+import { judgeLive } from '../../../../src/shared/results/verdict/summarize.ts'
+import { unsupportedByMaster, unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
+import { k6DataOf } from '../../../../src/main/report/k6-data.ts'
+import type { StepTally } from '../../../../src/shared/results/sample.ts'
+import { thresholdValue } from '../../../../src/shared/results/views/labels.ts'
+import { compileLoad } from '../../../../src/shared/task/load/load.ts'
+import { thresholdProblems } from '../../../../src/shared/task/schema/threshold-problems.ts'
+import { histogramOf, sample, spec, times, type Counts } from '../../samples.ts'
+import { ScenarioRun, steady } from '../../scenario-run.ts'
+import { achievedRate } from '../../../../src/shared/task/load/run-rates.ts'
+
+const load = { rate: 2, duration: '10s' }
+const { request } = spec(load)
+const visit = {
+  steps: ['list', 'post'].map((name) => ({ name, request })),
+  flow: [
+    { transaction: 'List', do: ['list'] },
+    { transaction: 'Save', do: ['post'] },
+  ],
+}
+
+function step(ms: number, failed: number): StepTally {
+  const response = histogramOf(times(2, ms * 1000)).encode()
+  return { requests: 2, failed, response, service: response }
+}
+
+/** Two visits, whose orders take 2 s. */
+function second(failed = 0): Counts {
+  const steps = [step(10, 0), step(2000, failed)]
+  const errors = failed === 0 ? [] : [{ kind: 'check' as const, status: 500, message: '500', count: failed }]
+  return { response: [10_000, 2_000_000], errors, steps: [...steps, ...steps] }
+}
+
+function shop(ofRun: string[], thresholds = ['errors<60%'], failed = 0) {
+  const browsing = { load: { ...load, rate: 100 }, request, thresholds: ['errors<1%'], each: steady(100, 10) }
+  const writing = { load, ...visit, thresholds, each: () => second(failed) }
+  return new ScenarioRun({ browsing, writing }, ofRun).until(10).end()
+}
+
+describe('goals per hour', () => {
+  it('keep their unit, also in the measured value', () => {
+    const { thresholds } = shop([], ['Save: requests >= 600/h', 'iterations > 200 / min']).scenarios![1]!
+    expect(thresholds.map((one) => [one.expression, thresholdValue(one), one.ok])).toEqual([
+      ['Save: requests>=600/h', '7,200/h', true],
+      ['iterations>200/m', '120/m', false],
+    ])
+  })
+
+  it('can count only what has succeeded', () => {
+    const own = ['Save: succeeded>=5000/h', 'list: succeeded>=20', 'succeeded>=1/s']
+    const summary = shop(['writing: succeeded>=10', 'each transaction: succeeded>=60/m'], own, 1)
+    expect(summary.thresholds.map(thresholdValue)).toEqual(['10', '60/m (writing › Save)'])
+    expect(summary.scenarios![1]!.thresholds.map(thresholdValue)).toEqual(['3,600/h', '20', '1/s'])
+    expect(summary.reason).toContain('Save: The number of successes was 3,600/h')
+  })
+
+  it('are not missed because the last visits end after the load', () => {
+    const task = { ...spec({ connections: 8, duration: '10s' }, ['Save: succeeded>=7200/h']), ...visit }
+    const run = new RunAggregate(task, compileLoad(task.load))
+    for (let at = 3; at < 13; at++) run.add('node', sample(at, second()))
+    run.end(13_000)
+    expect(run.thresholds()).toMatchObject([{ value: 7200, ok: true }])
+  })
+
+  it('agree with the achieved rate if visits reach over both ends of the measurement', () => {
+    const paced = compileLoad({ connections: 6, duration: '144s', warmup: '36s' })
+    const basis = { load: paced, stopAtMs: null, atMs: 190_000, ended: true, trend: null, minMs: 14_000, late: 2 }
+    expect(3600 * achievedRate({ ...basis, answered: 27, carriedOver: 3 })).toBeCloseTo(600)
+  })
+
+  it.each(['requests>=600/h', 'succeeded>1', 'each transaction: p95<1s'])('%s needs a new master only', (text) => {
+    const task = { ...spec(load, [text]), ...visit }
+    expect([2, 3].map((minor) => unsupportedByMaster(task, minor))).toEqual([text, null])
+    expect(unsupportedByWorker(task, 2)).toBeNull()
+  })
+})
+
+describe('a slow transaction that the whole run hides', () => {
+  it('is a warning, also for its scenario', () => {
+    const { ending, scenarios } = shop(['p95<1s'])
+    expect(ending).toMatchObject({ outcome: 'passed-with-warnings', warnings: [{ kind: 'slow-part' }] })
+    expect(ending!.warnings[0]!.text).toContain('writing › Save (2.00 s)')
+    expect(scenarios!.map((one) => one.ending!.outcome)).toEqual(['passed', 'passed-with-warnings'])
+  })
+
+  it('fails a threshold on each transaction, which names it', () => {
+    const summary = shop(['each transaction: p95<1s'])
+    expect(summary.reason).toBe('"writing › Save": p95 was 2.00 s, the threshold is each transaction: p95<1s.')
+    expect(summary.scenarios![1]!.ending!.outcome).toBe('passed-with-warnings')
+    expect(JSON.stringify(k6DataOf(summary, null))).toContain('"each transaction: p95<1s":{"ok":false}')
+  })
+
+  it.each([
+    ['errors<1%', 'warn'],
+    ['Save: p95<3s', 'ok'],
+    ['each transaction: max<3s', 'ok'],
+  ])('beside %s makes the live verdict %s', (other, tone) => {
+    const run = new RunAggregate({ ...spec(load, ['p40<1s', other]), ...visit }, compileLoad(load))
+    run.add('a', sample(0, second()))
+    run.closeSecond(0)
+    expect(judgeLive(run, { nodes: [], events: [] }, 0).tone).toBe(tone)
+  })
+
+  it('cannot be limited in a task without transactions, or by status', () => {
+    const task = spec(load, ['each transaction: p95<1s', 'each transaction: p95{status:200}<1s'])
+    expect(thresholdProblems(task)).toHaveLength(2)
+    expect(thresholdProblems({ ...task, ...visit })).toMatchObject([{ path: 'thresholds[1]' }])
+  })
+})
+
+it('failed iterations and failed requests are both named', () => {
+  expect(shop([], ['errors<1%'], 1).reason).toContain('The error rate was 50% of iterations and 25% of requests')
+  expect(shop([], ['p95<9s'], 1).ending!.warnings[0]!.text).toContain('50% of iterations and 25% of requests')
+})

@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest'
+import { capacityThresholds, searchPlan } from '../../../../src/shared/task/running/search-plan.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
+
+const request = { url: 'http://a/' }
+const steps = [{ name: 'list', request, thinkTime: '3s' }]
+const duration = '1m'
+
+test("starts at the task's own load, in either terms", () => {
+  const paced = requireTaskSpec({ load: { users: 6, duration }, pacing: '36s', steps })
+  expect(searchPlan(paced)).toMatchObject({ by: 'rate', level: 600 / 3600, isGuess: false })
+  expect(searchPlan(paced, 'users')).toMatchObject({ level: 6, spec: { pacing: '36s', thresholds: ['errors<1%'] } })
+  const pooled = requireTaskSpec({ load: { rate: 1, userPool: 6, duration }, steps })
+  expect(searchPlan(pooled, 'users')).toMatchObject({ level: 6, spec: { pacing: '6s' } })
+})
+
+test('a rate keeps its limits and its spacing', () => {
+  const load = { rate: 40, connections: 7, arrivals: 'poisson', maxInFlight: 50 }
+  expect(searchPlan(requireTaskSpec({ load: { ...load, duration }, request })).spec.load).toEqual(load)
+})
+
+test('scenarios are searched by the total of their users, each from its peak', () => {
+  const scenarios = {
+    browse: { load: { stages: ['1m:14users', '1m:0users'] }, thresholds: ['p95<1s', 'succeeded>=600/h'] },
+    write: { load: { users: 6, duration } },
+    ping: { load: { rate: 5, duration } },
+  }
+  expect(searchPlan(requireTaskSpec({ steps, scenarios }))).toMatchObject({
+    by: 'users',
+    level: 20,
+    spec: { scenarios: { browse: { thresholds: ['p95<1s'] }, ping: { load: { rate: 5 } } } },
+  })
+})
+
+test("keeps thresholds on a script's metrics, but no lower limits of the throughput", () => {
+  const kept = ['logins_ok: rate>0.95', 'stock: value>0', 'retries: count<5', 'errors<1%', 'rate>=95%']
+  expect(capacityThresholds(['requests>=50/s', 'requests>1000', 'orders: count>100', ...kept])).toEqual(kept)
+})
