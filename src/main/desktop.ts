@@ -12,7 +12,7 @@ import { Dialogs } from './desktop/dialogs.ts'
 import { saveFile } from './desktop/saving.ts'
 import { keychain } from './desktop/keychain.ts'
 import { forwardEvents, handle, handleCommands, restrictPage, switchOffSpellChecker } from './desktop/page.ts'
-import { applyTheme, followSettings, languageOf } from './desktop/settings.ts'
+import { applyTheme, followSettings, menuLanguage } from './desktop/settings.ts'
 import { LiveRunList, RunTray, showRunsInSystem } from './desktop/live-runs.ts'
 import { showManual } from './desktop/manual.ts'
 import { setMenu } from './desktop/menu.ts'
@@ -41,7 +41,7 @@ const PRIORITY = 5
 
 /** Starts the node of the desktop app, and connects it with the window and the system. */
 async function start(): Promise<void> {
-  const text = (): Words => words(languageOf(settings))
+  const text = (): Words => words(menuLanguage(settings))
   const show = (): BrowserWindow => {
     const shown = showMainWindow()
     if (shown !== null) return shown

@@ -1,5 +1,5 @@
 import { msg } from './messages/en/common.ts'
-import { english, mapText, textOf, texts, type Text, type Translatable } from './messages/message.ts'
+import { english, mapText, messageOfField, texts, type Text, type Translatable } from './messages/message.ts'
 
 /**
  * There are two kinds of failure (see "Errors" in CONTRIBUTING.md).
@@ -116,8 +116,8 @@ export class AppError extends TranslatableError {
 
   /** Restores an error that another process sent. */
   static from(error: WireError): AppError {
-    const hint = textOf(error, 'hint')
-    return new AppError(error.code, textOf(error, 'message'), {
+    const hint = messageOfField(error, 'hint')
+    return new AppError(error.code, messageOfField(error, 'message'), {
       ...(hint === undefined ? {} : { hint }),
       ...(error.problems === undefined ? {} : { problems: error.problems }),
     })
@@ -125,11 +125,11 @@ export class AppError extends TranslatableError {
 
   /** Returns a copy with `change` applied to its message and to those of its problems. */
   mapMessages(change: (text: string) => string): AppError {
-    const hint = textOf(this.toJSON(), 'hint')
-    return new AppError(this.code, mapText(reasonOf(this), change), {
+    const hint = messageOfField(this.toJSON(), 'hint')
+    return new AppError(this.code, mapText(errorReason(this), change), {
       ...(hint === undefined ? {} : { hint }),
       problems: this.problems.map((each) =>
-        problem(each.path, mapText(textOf(each, 'message'), change), textOf(each, 'hint'), each.value),
+        problem(each.path, mapText(messageOfField(each, 'message'), change), messageOfField(each, 'hint'), each.value),
       ),
     })
   }
@@ -148,25 +148,25 @@ export class AppError extends TranslatableError {
 
 /** The error for an input with problems. It shows the first of them. */
 export function inputError(problems: readonly [Problem, ...Problem[]]): AppError {
-  const hint = textOf(problems[0], 'hint')
-  return new AppError('bad-input', textOf(problems[0], 'message'), {
+  const hint = messageOfField(problems[0], 'hint')
+  return new AppError('bad-input', messageOfField(problems[0], 'message'), {
     problems,
     ...(hint === undefined ? {} : { hint }),
   })
 }
 
 /** The message of any thrown value, for quoting in another message. */
-export function reasonOf(error: unknown): Text {
-  if (error instanceof TranslatableError) return textOf(error, 'message')
+export function errorReason(error: unknown): Text {
+  if (error instanceof TranslatableError) return messageOfField(error, 'message')
   return error instanceof Error ? error.message : String(error)
 }
 
 /**
- * Like {@link reasonOf}, followed by the first problem of the error. Use it where a list of problems cannot be shown.
+ * Like {@link errorReason}, followed by the first problem of the error. Use it where a list of problems cannot be shown.
  * Nothing is added to an error with a hint, because its message and hint already explain the problem.
  */
 export function detailedReasonOf(error: unknown): Text {
-  const reason = reasonOf(error)
+  const reason = errorReason(error)
   const first = error instanceof AppError && error.hint === undefined ? error.problems[0] : undefined
   if (first === undefined) return reason
   const details =
@@ -176,6 +176,6 @@ export function detailedReasonOf(error: unknown): Text {
 
 /** The message of an error, followed by its hint. */
 export function explanationOf(error: { message: string; hint?: string | undefined } & Translatable): Text {
-  const [first, second] = [textOf(error, 'message'), textOf(error, 'hint')]
+  const [first, second] = [messageOfField(error, 'message'), messageOfField(error, 'hint')]
   return second === undefined ? first : msg('text.sentences', { first, second })
 }

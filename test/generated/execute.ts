@@ -2,7 +2,7 @@ import { StepStages } from '../../src/main/app/step-stages.ts'
 import { tryTask } from '../../src/main/app/try-task.ts'
 import { steadyNow } from '../../src/shared/clock.ts'
 import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
-import { partsOf } from '../../src/shared/task/scenarios/scenario-parts.ts'
+import { executedParts } from '../../src/shared/task/scenarios/scenario-parts.ts'
 import { createThreadEngine } from '../../src/main/engine/engine.ts'
 import type { Engine, EnginePlan } from '../../src/main/engine/plan.ts'
 import { SharedThreads } from '../../src/main/engine/threads/shared-threads.ts'
@@ -39,7 +39,7 @@ export async function tryGenerated(task: Task): Promise<boolean> {
 export async function runGenerated(engine: Engine, task: Task, seed: number, threads: number): Promise<Measured[]> {
   const stages = new StepStages(noHosts, ignore)
   const ready = await stages.setUp((await prepared(task)).spec, 'run')
-  const parts = partsOf(await new MemoryTaskStore(() => 0).create(ready))
+  const parts = executedParts(await new MemoryTaskStore(() => 0).create(ready))
   const runs = parts.map(({ task: { spec } }, i) => measure(engine, { runId: `${seed}-${i}`, spec, seed, threads }))
   return Promise.all(runs).finally(() => stages.tearDown('run'))
 }

@@ -10,7 +10,7 @@ import { subdivide } from '../../src/shared/cluster/split.ts'
 import { TIMINGS } from '../../src/shared/cluster/timings.ts'
 import type { Tally } from '../../src/shared/results/sample.ts'
 import { newRun } from '../../src/shared/results/views/run-view.ts'
-import { partsOf } from '../../src/shared/task/scenarios/scenario-parts.ts'
+import { executedParts } from '../../src/shared/task/scenarios/scenario-parts.ts'
 import type { TaskSpec } from '../../src/shared/task/task.ts'
 import { sampleOf, specOf, tallyOf } from '../contract/fixtures.ts'
 import { histogramOf, times } from '../shared/samples.ts'
@@ -101,7 +101,7 @@ async function commitStart(
     version: '0.1.0',
     workDriver: { clusterNow: () => startAt },
   } as unknown as MasterDeps
-  const managers = partsOf(task).map(({ scenario, task: part }, i) => {
+  const managers = executedParts(task).map(({ scenario, task: part }, i) => {
     const state = openedRun(part, part.runId!, startAt)
     const run = { ...state.run, ...(scenario === null ? {} : { scenarioOf: { runId, name: scenario } }) }
     const participants = subdivide(WHOLE, backlog.workers[i]!).map((share, k) =>

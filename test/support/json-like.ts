@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import fc from 'fast-check'
 import { JsonReader } from '../../src/main/engine/json/json-reader.ts'
-import { ALL, valuesAt } from '../../src/shared/task/expressions/json-path.ts'
+import { ALL, valuesAtPath } from '../../src/shared/task/expressions/json-path.ts'
 import type { JsonPath } from '../../src/shared/task/expressions/json-path.ts'
 
 /** Each character stands for one byte. Unusual values are rare, so that most documents are valid JSON. */
@@ -160,7 +160,7 @@ export const jsonPaths: fc.Arbitrary<JsonPath[]> = fc.array(
 )
 
 /**
- * Compares the values that the reader finds with `valuesAt(JSON.parse(text), path)`. Returns a description of the first
+ * Compares the values that the reader finds with `valuesAtPath(JSON.parse(text), path)`. Returns a description of the first
  * difference, or null.
  */
 export function differenceOn(bodies: readonly Buffer[], paths: readonly JsonPath[]): string | null {
@@ -187,7 +187,7 @@ export function differenceOn(bodies: readonly Buffer[], paths: readonly JsonPath
 function expectedOf(body: Buffer, paths: readonly JsonPath[]): (unknown[] | null)[] {
   try {
     const root: unknown = JSON.parse(new TextDecoder().decode(body))
-    return paths.map((path) => valuesAt(root, path))
+    return paths.map((path) => valuesAtPath(root, path))
   } catch {
     return paths.map(() => null)
   }

@@ -2,7 +2,7 @@ import { ulid } from 'ulid'
 import type { RedisAccess } from '../../shared/cluster/redis-access.ts'
 import type { Api, Capabilities, Settings } from '../../shared/contract/contract.ts'
 import { decorated } from '../../shared/decorated.ts'
-import { AppError, reasonOf } from '../../shared/errors.ts'
+import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import type { Text } from '../../shared/messages/message.ts'
 import type { RunView } from '../../shared/results/run.ts'
@@ -400,7 +400,7 @@ function startFeeds({ hub, board, backend, tasks, background, settings, stages }
       .then(({ retention }) =>
         applyRetention(local, retention, Date.now(), mode === 'redis' ? backend.tasks : undefined),
       )
-      .catch((error: unknown) => board.notify('warn', reasonOf(error)))
+      .catch((error: unknown) => board.notify('warn', errorReason(error)))
     background.add(deletion)
   }
   /** This machine works alone and has no live run. */
@@ -454,6 +454,6 @@ async function closeOrphanedRuns({ local }: Backend, board: NoticeSender): Promi
     if (length > 0)
       board.notify('warn', length === 1 ? msg('run.orphaned') : msg('run.orphanedMany', { count: length }))
   } catch (error) {
-    board.notify('bad', reasonOf(error))
+    board.notify('bad', errorReason(error))
   }
 }

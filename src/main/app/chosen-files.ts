@@ -1,6 +1,6 @@
 import { dirname, posix } from 'node:path'
 import type { Imported, ImportInput } from '../../shared/contract/contract.ts'
-import { fieldsOf } from '../../shared/environments/task-urls.ts'
+import { objectFields } from '../../shared/environments/task-urls.ts'
 import { AppError, inputError, type Problem } from '../../shared/errors.ts'
 import { isScriptName } from '../../shared/imports/k6-script.ts'
 import { readYaml } from '../../shared/task-text/read-yaml.ts'
@@ -37,7 +37,7 @@ interface Reading {
 /** Imports a task file, or a file of another tool. */
 export async function importChosenFile(input: ImportInput, path: string, reading: Reading): Promise<Imported> {
   if (!looksLikeTask(path, input.text)) return importInThread(reading.importer, { ...input, path })
-  const written = fieldsOf(await readYaml(input.text.replace(/\r\n?/g, '\n'), path))
+  const written = objectFields(await readYaml(input.text.replace(/\r\n?/g, '\n'), path))
   const task: RawTask = { schema: TASK_SCHEMA, ...(await withFiles(written, path, reading)) }
   if (isRecord(task['data'])) task['data'] = await withDataBeside(task['data'], dirname(path), input)
   const imported = await importInThread(reading.importer, { ...input, text: JSON.stringify(task) })

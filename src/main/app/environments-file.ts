@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { parse, stringify, YAMLError } from 'yaml'
 import { documentOf, parseEnvironments } from '../../shared/environments/environment-schema.ts'
 import { ENVIRONMENTS_FILE as file, type Environment } from '../../shared/environments/environment.ts'
-import { AppError, reasonOf } from '../../shared/errors.ts'
+import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/environments.ts'
 import { editedText } from '../project/edit-text.ts'
 import { writeAtomically } from '../project/folder-files.ts'
@@ -49,7 +49,9 @@ async function readYaml(path: string): Promise<{ bytes: Buffer | null; text: str
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return { bytes: null, text: '', document: null }
     const reason =
-      error instanceof YAMLError ? msg('environment.notYaml', { line: error.linePos?.[0].line ?? 1 }) : reasonOf(error)
+      error instanceof YAMLError
+        ? msg('environment.notYaml', { line: error.linePos?.[0].line ?? 1 })
+        : errorReason(error)
     throw new AppError('bad-input', msg('environment.fileBroken', { file, reason }))
   }
 }

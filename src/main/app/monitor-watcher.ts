@@ -1,9 +1,9 @@
-import { reasonOf } from '../../shared/errors.ts'
+import { errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/monitored.ts'
 import type { Message } from '../../shared/messages/message.ts'
 import type { MonitorSpec } from '../../shared/task/monitor.ts'
 import { filledMonitors } from '../../shared/task/monitors/filled-monitors.ts'
-import { hostOf } from '../../shared/task/request/url-host.ts'
+import { urlHost } from '../../shared/task/request/url-host.ts'
 import type { Reading, Watching } from '../monitor/readings.ts'
 import type { WatchRun } from '../node/common/driver.ts'
 
@@ -17,7 +17,7 @@ export function monitorWatcher(entry: URL, mayReach: (host: string, runId: strin
     let isStopped = false
     const ifAllowed = async (monitor: MonitorSpec): Promise<MonitorSpec[]> => {
       const { name, url } = monitor
-      const host = hostOf(new URL(url))
+      const host = urlHost(new URL(url))
       if (await mayReach(host, runId)) return [monitor]
       onReading(unread(name, msg('monitored.notAllowed', { name, host })))
       return []
@@ -29,7 +29,7 @@ export function monitorWatcher(entry: URL, mayReach: (host: string, runId: strin
     }
     const started = start().catch((error: unknown) => {
       for (const { name } of monitors)
-        onReading(unread(name, msg('monitored.notStarted', { name, reason: reasonOf(error) })))
+        onReading(unread(name, msg('monitored.notStarted', { name, reason: errorReason(error) })))
       return null
     })
     return {

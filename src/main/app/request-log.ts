@@ -1,5 +1,5 @@
 import { constants, open } from 'node:fs/promises'
-import { AppError, reasonOf } from '../../shared/errors.ts'
+import { AppError, errorReason } from '../../shared/errors.ts'
 import { bytes, count } from '../../shared/format.ts'
 import { msg } from '../../shared/messages/en/store.ts'
 import type { Message } from '../../shared/messages/message.ts'
@@ -106,13 +106,13 @@ async function openFile(options: RequestLogOptions, warn: (text: Message) => voi
   if (!maxBytes) throw new AppError('bad-input', msg('requestLog.limitInvalid', { limit: limit! }))
   if (path === '' || path === '-') throw new AppError('bad-input', msg('requestLog.noFile'))
   const handle = await open(path, constants.O_WRONLY | constants.O_CREAT).catch((error: unknown) => {
-    throw new AppError('bad-input', msg('requestLog.unwritable', { path, reason: reasonOf(error) }), {
+    throw new AppError('bad-input', msg('requestLog.unwritable', { path, reason: errorReason(error) }), {
       hint: msg('requestLog.chooseFile'),
     })
   })
   const explain = (reason: Omission, error: Error | null): Message =>
     reason === 'failed'
-      ? msg('requestLog.unwritable', { path, reason: reasonOf(error) })
+      ? msg('requestLog.unwritable', { path, reason: errorReason(error) })
       : reason === 'limit'
         ? msg('requestLog.limit', { limit: bytes(maxBytes) })
         : msg('requestLog.slow')

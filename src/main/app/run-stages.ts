@@ -5,7 +5,7 @@ import type { TaskStore } from '../backend/task-store.ts'
 import type { ScriptStages } from './script-stages.ts'
 import type { StepStages } from './step-stages.ts'
 import type { LateResults } from './late-results.ts'
-import { AppError, reasonOf } from '../../shared/errors.ts'
+import { AppError, errorReason } from '../../shared/errors.ts'
 import type { TeardownResult } from '../../shared/results/verdict/decide-ending.ts'
 import { msg } from '../../shared/messages/en/script.ts'
 
@@ -118,7 +118,7 @@ export class RunStages {
 function failureOf(error: Error | null): TeardownResult['failure'] {
   if (error === null) return null
   const code = error instanceof AppError ? error.code : null
-  const reason = reasonOf(error)
+  const reason = errorReason(error)
   if (code === 'script-aborted') return { cause: code, reason }
   if (code === 'script-failed') return { cause: 'teardown-error', reason }
   // The other errors do not name the function.

@@ -1,5 +1,5 @@
 import { parseDuration } from '../../shared/duration.ts'
-import { AppError, reasonOf } from '../../shared/errors.ts'
+import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/script.ts'
 import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
 import { hasScript } from '../../shared/task/workload/steps.ts'
@@ -126,7 +126,7 @@ export class ScriptStages {
     } catch (thrown) {
       error = thrown as Error
       if (this.#parts.onLog === undefined) process.stderr.write(`${error.message}\n`)
-      else this.#parts.listener?.({ type: 'error', message: reasonOf(error) })
+      else this.#parts.listener?.({ type: 'error', message: errorReason(error) })
     }
     if (setup === NO_RESULTS && teardown === NO_RESULTS) return { stages: null, error }
     const { thresholdsOfScenario } = await import('../task-files/scripts/script-task.ts')

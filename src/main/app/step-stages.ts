@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto'
-import { AppError, reasonOf } from '../../shared/errors.ts'
+import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/task.ts'
-import { english, textOf, type Text } from '../../shared/messages/message.ts'
+import { english, messageOfField, type Text } from '../../shared/messages/message.ts'
 import type { TryResult, TryStep } from '../../shared/contract/contract.ts'
 import { parseExtraction } from '../../shared/task/expressions/extraction.ts'
 import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
@@ -117,9 +117,9 @@ export class StepStages {
         await this.#execute(part, 'teardown')
       } catch (error) {
         // If the run has never begun, there is no result to hold this, and the command line shows no notices yet.
-        if (this.#listener === undefined) warningPrinter()(reasonOf(error))
-        else this.#warn(reasonOf(error))
-        errors.push(reasonOf(error))
+        if (this.#listener === undefined) warningPrinter()(errorReason(error))
+        else this.#warn(errorReason(error))
+        errors.push(errorReason(error))
       }
     }
     return errors
@@ -163,9 +163,9 @@ function likelySession(names: readonly string[]): string {
 
 /** The error of a failed step, or its first failed check with the value that it found. */
 function reasonFor({ error, checks }: TryStep): Text {
-  if (error !== null) return textOf(error, 'message')
+  if (error !== null) return messageOfField(error, 'message')
   const check = checks.find(({ ok }) => !ok)
   if (check === undefined) return '–'
-  const actual = english(textOf(check, 'actual'))
+  const actual = english(messageOfField(check, 'actual'))
   return actual === '' ? check.expression : `${check.expression} (${actual})`
 }

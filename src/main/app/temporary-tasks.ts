@@ -1,5 +1,5 @@
 import { decorated } from '../../shared/decorated.ts'
-import { AppError, reasonOf } from '../../shared/errors.ts'
+import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import type { Text } from '../../shared/messages/message.ts'
 import type { TaskStore } from '../backend/task-store.ts'
@@ -30,7 +30,7 @@ export class TemporaryTasks {
     for (const id of this.#ids)
       await this.#discard(id).catch(async (error: unknown) => {
         if (error instanceof AppError && error.code === 'conflict') await stop(id).catch(() => undefined)
-        warnings.push(msg('cluster.taskStays', { id, reason: reasonOf(error) }))
+        warnings.push(msg('cluster.taskStays', { id, reason: errorReason(error) }))
       })
     return warnings
   }

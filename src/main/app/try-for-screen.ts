@@ -1,6 +1,6 @@
 import type { TryResult, TryStep } from '../../shared/contract/contract.ts'
 import type { TryEvent } from '../../shared/contract/try-event.ts'
-import { AppError, explanationOf, reasonOf } from '../../shared/errors.ts'
+import { AppError, explanationOf, errorReason } from '../../shared/errors.ts'
 import type { Text } from '../../shared/messages/message.ts'
 import { hasScript, hasSteps } from '../../shared/task/workload/steps.ts'
 import { LogBuffer } from '../engine/measure/log-buffer.ts'
@@ -77,7 +77,8 @@ async function tryScript(task: PreparedTask, entry: URL, allowedHosts: readonly 
     onLog: (level, text) => log.add(level, text),
   }).catch((error: unknown) => {
     if (!(error instanceof AppError)) throw error
-    for (const message of [reasonOf(error), ...error.problems.map(explanationOf)]) listener({ type: 'error', message })
+    for (const message of [errorReason(error), ...error.problems.map(explanationOf)])
+      listener({ type: 'error', message })
     return false
   })
   return {

@@ -1,5 +1,5 @@
 import type { TryListener, TryResult } from '../../shared/contract/try-event.ts'
-import { textOf, type Text } from '../../shared/messages/message.ts'
+import { messageOfField, type Text } from '../../shared/messages/message.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
@@ -111,7 +111,7 @@ async function tryRequests(spec: TaskSpec, { allowedHosts, listener, onResult }:
   if (result.stoppedAfter !== undefined)
     listener({ type: 'note', message: flowMsg('flow.tryStopped', { count: result.stoppedAfter }) })
   if (result.error !== null && result.error.message !== steps.at(-1)?.error?.message)
-    listener({ type: 'error', message: textOf(result.error, 'message') })
+    listener({ type: 'error', message: messageOfField(result.error, 'message') })
   onResult?.({ ...result, stage: 'iteration' })
   return result.ok
 }

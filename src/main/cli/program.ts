@@ -26,7 +26,7 @@ import { singleQuoteWarning } from '../task-files/sources/windows.ts'
 import { textOfError } from '../../shared/error-text.ts'
 import { EXIT, exitCodeOfError } from './output/exit-codes.ts'
 import { printFailure, setLogFormat } from './output/json-log.ts'
-import { languageOf } from '../config/language.ts'
+import { terminalLanguage } from '../config/language.ts'
 import { LOG_TEXT, VARIANT_FLAGS } from './input/run-flag-groups.ts'
 import { hideUnusedFlags, unusedFlagWarnings } from './input/unused-flags.ts'
 import { warningPrinter } from '../config/print-warning.ts'
@@ -113,7 +113,7 @@ export function buildProgram(entries: Entries, done: (code: number) => void, wan
   program.hook('preAction', async (_, command) => {
     const { lang, log } = command.opts<{ lang?: string; log?: string }>()
     if (log !== undefined) setLogFormat(log, command.name())
-    if (languageOf(lang) === 'zh-CN') await import('../../shared/locales/load-chinese.ts')
+    if (terminalLanguage(lang) === 'zh-CN') await import('../../shared/locales/load-chinese.ts')
     unusedFlagWarnings(command).forEach(warningPrinter(command.opts()))
   })
   return program
@@ -438,7 +438,7 @@ function addTasks(program: Command, entries: Entries, done: (code: number) => vo
   start.option('-d, --duration <time>', 'length of the profile')
   add(task, 'stop <task>', 'stop a task', (tasks, [id = ''], flags) => tasks.stop(id, flags))
   add(task, 'rate <task> <n>', 'change the rate of a task', (tasks, [id = '', rate = ''], flags) =>
-    tasks.rate(id, rate, flags),
+    tasks.rateCommand(id, rate, flags),
   ).option('--scenario <name>', ONE_SCENARIO)
   add(task, 'delete <task>', 'delete a task, but keep its runs', (tasks, [id = ''], flags) => tasks.remove(id, flags))
   add(program, 'stop [run]', 'stop a running test', (tasks, [id], flags) => tasks.stopRun(id, flags)).option(

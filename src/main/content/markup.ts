@@ -23,7 +23,7 @@ export interface Selected {
 /** Returns null if the body cannot be parsed. */
 export type MarkupQuery = (markup: Markup, within?: object) => Selected | null
 
-export function textOf({ body }: Markup): string {
+export function markupText({ body }: Markup): string {
   return body.toString().trimStart()
 }
 
@@ -34,6 +34,8 @@ export function htmlOf(markup: Markup): Document {
   if (markup.html !== undefined) return markup.html
   const bytes = isUtf8(markup.body) ? markup.body.toString('latin1').trimStart() : ''
   // Other characters at the start may be blanks, such as a byte order mark.
-  const page = bytes.startsWith('<') ? parseUtf8(bytes, WITHOUT_SCRIPTS) : parsePage(textOf(markup), WITHOUT_SCRIPTS)
+  const page = bytes.startsWith('<')
+    ? parseUtf8(bytes, WITHOUT_SCRIPTS)
+    : parsePage(markupText(markup), WITHOUT_SCRIPTS)
   return (markup.html = page.document)
 }

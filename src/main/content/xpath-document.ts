@@ -1,7 +1,7 @@
 import { DOMImplementation, DOMParser, onErrorStopParsing } from '@xmldom/xmldom'
 import type { Document, Element, Node } from '@xmldom/xmldom'
 import { isComment, isTag, isText, type AnyNode } from 'domhandler'
-import { htmlOf, textOf, type Markup } from './markup.ts'
+import { htmlOf, markupText, type Markup } from './markup.ts'
 
 /** A body as the DOM that XPath needs. */
 export interface XPathDocument {
@@ -20,7 +20,7 @@ export function documentOf(markup: Markup): XPathDocument | null {
 }
 
 function parsed(markup: Markup): XPathDocument | null {
-  const text = textOf(markup)
+  const text = markupText(markup)
   const mayBeHtml = markup.hasHtmlType || /^<(?:!doctype\s+)?html\b/i.test(text)
   // Many services send XML with their server's default type, which is HTML.
   const xml = mayBeHtml && !text.startsWith('<?xml') ? null : parseXml(text)

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
 import { app, dialog, type BrowserWindow, type OpenDialogOptions } from 'electron'
-import { AppError, explanationOf, reasonOf } from '../../shared/errors.ts'
+import { AppError, explanationOf, errorReason } from '../../shared/errors.ts'
 import { OPENABLE } from '../../shared/imports/openable-files.ts'
 import { translate } from '../../shared/locales/translate.ts'
 import { msg } from '../../shared/messages/en/common.ts'
@@ -51,7 +51,7 @@ export class Dialogs {
   }
 
   showError(error: unknown): Promise<void> {
-    const text = error instanceof AppError ? explanationOf(error) : reasonOf(error)
+    const text = error instanceof AppError ? explanationOf(error) : errorReason(error)
     return this.tell('error', translate(this.#words().language, msg('notice.text', { text })))
   }
 

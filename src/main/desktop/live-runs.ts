@@ -8,7 +8,7 @@ import type { Api, Settings } from '../../shared/contract/contract.ts'
 import { rateShort } from '../../shared/format.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import type { On } from '../api/events.ts'
-import { languageOf } from './settings.ts'
+import { menuLanguage } from './settings.ts'
 import { OUT } from './files.ts'
 import { mainWindow, showMainWindow } from './window.ts'
 import type { Words } from './words.ts'
@@ -62,7 +62,7 @@ export function showRunsInSystem(runs: LiveRunList, settings: () => Settings): v
     }
     const window = mainWindow()
     if (window !== null) showProgress(window, live)
-    if (changed.run.endedAt !== null && settings().notifications) notify(changed, languageOf(settings()))
+    if (changed.run.endedAt !== null && settings().notifications) notify(changed, menuLanguage(settings()))
   })
 }
 

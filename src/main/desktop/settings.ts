@@ -3,7 +3,7 @@ import { app, nativeTheme } from 'electron'
 import type { Api, Settings } from '../../shared/contract/contract.ts'
 
 /** The language of menus and dialogs: from the settings, otherwise that of the system. */
-export function languageOf({ language }: Settings): Language {
+export function menuLanguage({ language }: Settings): Language {
   const wanted = language === 'system' ? app.getLocale() : language
   return /^zh/i.test(wanted) ? 'zh-CN' : 'en'
 }

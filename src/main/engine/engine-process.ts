@@ -1,4 +1,4 @@
-import { AppError, reasonOf } from '../../shared/errors.ts'
+import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/engine.ts'
 import type { ScriptHost } from '../script/host.ts'
 import { connectToParent } from '../system/parent-link.ts'
@@ -198,7 +198,7 @@ function execute(command: Exclude<ProcessCommand, { type: 'plan' }> & OfRun): vo
 
 /** Without `run`, all runs of the process fail. */
 function fail(error: unknown, run?: number): void {
-  const known = error instanceof AppError ? error : new AppError('cannot-start', reasonOf(error))
+  const known = error instanceof AppError ? error : new AppError('cannot-start', errorReason(error))
   node.send({ type: 'failed', run, error: known.mapMessages((text) => scrub(text).slice(0, MAX_ERROR_CHARS)).toJSON() })
 }
 

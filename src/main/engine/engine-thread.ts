@@ -1,7 +1,7 @@
 import { parentPort } from 'node:worker_threads'
 import { texts, type Text } from '../../shared/messages/message.ts'
 import { parseDuration } from '../../shared/duration.ts'
-import { AppError, reasonOf } from '../../shared/errors.ts'
+import { AppError, errorReason } from '../../shared/errors.ts'
 import { hasUserRows } from '../../shared/task/workload/user-rows.ts'
 import { checksOf } from '../../shared/task/expressions/check.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
@@ -343,7 +343,7 @@ async function host(plan: ThreadPlan, run: OfRun['run']): Promise<void> {
     hosted.run = await prepare(plan, hosted)
     send({ type: 'ready' })
   } catch (error) {
-    const refusal = error instanceof AppError ? error : new AppError('cannot-start', reasonOf(error))
+    const refusal = error instanceof AppError ? error : new AppError('cannot-start', errorReason(error))
     send({ type: 'refused', error: refusal.toJSON() })
     if (!hosted.isShared) port.close()
   }

@@ -1,10 +1,10 @@
-import { textOf, texts, type Text } from '../../shared/messages/message.ts'
+import { messageOfField, texts, type Text } from '../../shared/messages/message.ts'
 import { msg } from '../../shared/messages/en/engine.ts'
 import type { Worker } from 'node:worker_threads'
 import { steadyNow } from '../../shared/clock.ts'
 import type { Share } from '../../shared/cluster/cluster.ts'
 import { reuseOf, sharesOfThreads } from './threads/user-threads.ts'
-import { AppError, problem, reasonOf } from '../../shared/errors.ts'
+import { AppError, problem, errorReason } from '../../shared/errors.ts'
 import type { Problem } from '../../shared/errors.ts'
 import { namedInThresholds } from '../../shared/results/counting/found-names.ts'
 import type { Sample, UserProgress } from '../../shared/results/sample.ts'
@@ -207,7 +207,7 @@ class ThreadedRun implements EngineRun {
     this.#noteUsers(0, 0)
     tokens?.watch(
       (token) => this.#send({ type: 'token', token }),
-      (error) => this.#fail(new AppError('cannot-start', msg('engine.tokenExpired', { reason: reasonOf(error) }))),
+      (error) => this.#fail(new AppError('cannot-start', msg('engine.tokenExpired', { reason: errorReason(error) }))),
     )
   }
 
@@ -295,7 +295,7 @@ class ThreadedRun implements EngineRun {
     worker.on('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'ERR_WORKER_OUT_OF_MEMORY' && this.#script !== undefined)
         this.#failThread(index, msg('thread.outOfMemory', { most: heapMb }), { hint: msg('script.saveMemory') })
-      else this.#failThread(index, aboutThread(index, msg('thread.failed', { reason: reasonOf(error) })))
+      else this.#failThread(index, aboutThread(index, msg('thread.failed', { reason: errorReason(error) })))
     })
     worker.on('exit', () => this.#failThread(index, aboutThread(index, msg('thread.ended'))))
     const plan: ThreadPlan = {
@@ -323,7 +323,7 @@ class ThreadedRun implements EngineRun {
       case 'requests':
         return this.#plan.requestLog?.write(report.lines)
       case 'log':
-        return this.onLog(textOf(report, 'text'))
+        return this.onLog(messageOfField(report, 'text'))
       case 'second':
         this.#ended[index] = report.second.last
         this.#watch?.silence.reported(index, steadyNow(), report.second.last)

@@ -1,4 +1,4 @@
-import { AppError, reasonOf } from '../../shared/errors.ts'
+import { AppError, errorReason } from '../../shared/errors.ts'
 import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import { Container, memoryLimit } from '../system/container.ts'
 import { restrictedProcess } from '../system/restricted-process.ts'
@@ -58,7 +58,7 @@ export function createProcessEngine(
         else if (report.type === 'users')
           onUsers?.({ created: report.users?.created >>> 0, wanted: report.users?.wanted >>> 0 })
       })
-      const cancel = (): void => run.fail(new AppError('cannot-start', reasonOf(signal?.reason)))
+      const cancel = (): void => run.fail(new AppError('cannot-start', errorReason(signal?.reason)))
       signal?.addEventListener('abort', cancel)
       await run.readiness.promise.finally(() => signal?.removeEventListener('abort', cancel))
       return run

@@ -6,7 +6,7 @@ import { exporterSource } from './exporter-source.ts'
 import { TIMEOUT_MS, TooLarge } from './limits.ts'
 import { MonitorClient } from './monitor-client.ts'
 import { failedReading, type Reading } from './readings.ts'
-import { reasonOf } from './reason.ts'
+import { failedReadReason } from './reason.ts'
 import type { Source, SourceValues } from './source.ts'
 import { intervalOf } from '../../shared/task/monitors/monitor-interval.ts'
 
@@ -51,7 +51,7 @@ export class Monitor {
       return { monitor, at, values, recognized, others, failed: false, ...(problem && { problem, text: problem.text }) }
     } catch (error) {
       this.#wasTooLarge = error instanceof TooLarge
-      return failedReading(monitor, reasonOf(error, timeout.signal))
+      return failedReading(monitor, failedReadReason(error, timeout.signal))
     } finally {
       clearTimeout(timer)
     }

@@ -1,9 +1,9 @@
 import type { OtherReading, OtherSeries } from '../../shared/results/monitoring.ts'
-import { failureRank, textOf } from '../../shared/results/counting/series-names.ts'
+import { failureRank, labelledSeriesName } from '../../shared/results/counting/series-names.ts'
 import type { Labels } from './exporters/raw-series.ts'
 import { MAX_OTHER_SERIES } from './limits.ts'
 import { plainSubject } from './plain-subject.ts'
-import { advance, keyOf, type Tracked } from './rate-tracker.ts'
+import { advance, labelsKey, type Tracked } from './rate-tracker.ts'
 import type { MetricSample, Scrape } from './samples.ts'
 
 /**
@@ -109,7 +109,7 @@ export class OtherSeriesReader {
   }
 
   #find(metric: Metric, name: string, { labels }: MetricSample, types: Scrape['types']): Sample | undefined {
-    const key = keyOf(labels)
+    const key = labelsKey(labels)
     if (!metric.samples.has(key) && this.#samples++ < 2 * MAX_OTHER_SERIES)
       metric.samples.set(key, { labels, ...figuresOf(name, labels, types) })
     const state = metric.samples.get(key)
@@ -148,7 +148,7 @@ export class OtherSeriesReader {
 function figuresOf(name: string, labels: Labels, types: Scrape['types']): Pick<Sample, 'figures' | 'awaitsFall'> {
   const kind = kindOf(name, types)
   const subject = subjectOf(labels)
-  const text = textOf({ name, subject })
+  const text = labelledSeriesName({ name, subject })
   const lower = name.toLowerCase()
   if (kind !== 'gauge' && isTimeCounter(name)) return { figures: timeFigures(name, subject), awaitsFall: false }
   const figures: Figure[] = []

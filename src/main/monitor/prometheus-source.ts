@@ -6,7 +6,7 @@ import type { MonitorSpec } from '../../shared/task/monitor.ts'
 import { TooLarge } from './limits.ts'
 import type { MonitorClient } from './monitor-client.ts'
 import { apiOf, inParallel, type QueriedSeries, QueryRefused } from './prometheus-api.ts'
-import { reasonOf } from './reason.ts'
+import { failedReadReason } from './reason.ts'
 import type { MetricSample } from './samples.ts'
 import { SeriesReader } from './series-reader.ts'
 import type { Source } from './source.ts'
@@ -38,11 +38,12 @@ export function prometheusSource(spec: MonitorSpec, client: MonitorClient): Sour
       } catch (error) {
         if (error instanceof TooLarge) queries.delete(promql)
         const series = spec.series?.find((own) => own.query === promql)?.name ?? ''
-        problem ??= msg('scrape.seriesFailed', { monitor: spec.name, series, reason: reasonOf(error, signal) })
+        problem ??= msg('scrape.seriesFailed', { monitor: spec.name, series, reason: failedReadReason(error, signal) })
       }
     })
     if (refusal && samples.size === 0) throw refusal
-    if (refusal) problem ??= msg('scrape.onlyQueries', { monitor: spec.name, reason: reasonOf(refusal, signal) })
+    if (refusal)
+      problem ??= msg('scrape.onlyQueries', { monitor: spec.name, reason: failedReadReason(refusal, signal) })
     if (found) for (const [name, named] of await others.read(signal)) if (!samples.has(name)) samples.set(name, named)
     if (found?.previous) reader.read(found.previous)
     const reading = reader.read({

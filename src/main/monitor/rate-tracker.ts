@@ -65,13 +65,13 @@ export class RateTracker {
 }
 
 function byLabels<T extends { labels: Labels }>(series: readonly T[]): Map<string, T> {
-  return new Map(series.map((one) => [keyOf(one.labels), one]))
+  return new Map(series.map((one) => [labelsKey(one.labels), one]))
 }
 
 /** The parser reuses its objects of labels from one scrape to the next. */
 const KEYS = new WeakMap<Labels, string>()
 
-export function keyOf(labels: Labels): string {
+export function labelsKey(labels: Labels): string {
   let key = KEYS.get(labels)
   if (key === undefined) KEYS.set(labels, (key = JSON.stringify(labels, Object.keys(labels).sort())))
   return key

@@ -7,8 +7,8 @@ import type { WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import { FILE_ID_PREFIX, fileIds, readKnownProjects } from './file-ids.ts'
 import { candidatesIn } from './find-files.ts'
 import { readInside } from './folder-files.ts'
-import { sourceOf } from './read-file.ts'
-import { withoutSecrets } from './task-secrets.ts'
+import { projectFileSource } from './read-file.ts'
+import { splitSecrets } from './task-secrets.ts'
 import { writtenFile } from './written-file.ts'
 
 /**
@@ -23,9 +23,9 @@ export async function writtenTaskOf({ id, spec }: Task, dataDir: string): Promis
   for (const root of folders.toSorted()) {
     const path = (await candidatesIn(root)).find((one) => idOf(join(root, one)) === id)
     if (path === undefined) continue
-    const source = await sourceOf(root, path, decodeText(readInside(root, path) ?? Buffer.of()))
+    const source = await projectFileSource(root, path, decodeText(readInside(root, path) ?? Buffer.of()))
     const stored = { ...spec.env, ...spec.script?.env }
-    const { transport } = withoutSecrets({ ...spec }, source.written).secrets
+    const { transport } = splitSecrets({ ...spec }, source.written).secrets
     const written = await writtenFile({ root, variables: process.env }, source, { env: stored, transport })
     return { ...written, file: join(root, path) }
   }

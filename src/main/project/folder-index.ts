@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
-import { AppError, reasonOf } from '../../shared/errors.ts'
+import { AppError, errorReason } from '../../shared/errors.ts'
 import { isScriptName } from '../../shared/imports/k6-script.ts'
 import { msg } from '../../shared/messages/en/project.ts'
 import { decodeText } from '../../shared/task/data/encoding.ts'
@@ -13,7 +13,7 @@ import { readInside, stampOf, statOf } from './folder-files.ts'
 import { isMissing } from './folder-record.ts'
 import { Moves, type ListedFile } from './moves.ts'
 import type { ProjectMemory } from './project-memory.ts'
-import { listedSpec, sourceOf, type Reading, type Source } from './read-file.ts'
+import { listedSpec, projectFileSource, type Reading, type Source } from './read-file.ts'
 
 /** A file that is meant as a task. */
 export interface Entry {
@@ -153,10 +153,10 @@ export class FolderIndex {
     let source: Source | null = null
     let listed: Entry['listed']
     try {
-      source = await sourceOf(root, path, text)
+      source = await projectFileSource(root, path, text)
       listed = lightSpec(maskSpec(await listedSpec(this.#reading, source, this.#memory.secretsOf(id))), () => '')
     } catch (error) {
-      listed = error instanceof AppError ? error : new AppError('bad-input', reasonOf(error))
+      listed = error instanceof AppError ? error : new AppError('bad-input', errorReason(error))
     }
     const changedAt = Math.round(statOf(join(root, path))?.mtimeMs ?? 0)
     return { id, path, version: this.#versionOf(text, source), changedAt, source, listed }

@@ -9,8 +9,8 @@ import type { Changes } from './changes.ts'
 import { readInside } from './folder-files.ts'
 import { encodedLike } from './file-encoding.ts'
 import { pathFrom, withRequestFiles, type OpenedFile } from './read-file.ts'
-import { listOf, mapRequests, only, requestsOf, without, withoutRepeats } from './task-parts.ts'
-import { fieldsOf } from '../../shared/environments/task-urls.ts'
+import { objectsInList, mapRequests, only, requestsOf, without, withoutRepeats } from './task-parts.ts'
+import { objectFields } from '../../shared/environments/task-urls.ts'
 import { isRowPath } from '../../shared/task/workload/row-files.ts'
 
 /** A parsed task contains the contents of files. In a task file, their paths stand in their places. */
@@ -42,7 +42,8 @@ export class LinkedFiles {
   static async of(changes: Changes, path: string, file: OpenedFile | null): Promise<LinkedFiles> {
     const linked = new LinkedFiles(changes, path, file)
     if (file === null) return linked
-    const holders = (task: Fields): Fields[] => requestsOf(task).flatMap((one) => [one, ...listOf(one['multipart'])])
+    const holders = (task: Fields): Fields[] =>
+      requestsOf(task).flatMap((one) => [one, ...objectsInList(one['multipart'])])
     const read = holders(await withRequestFiles(changes.root, file))
     for (const [i, written] of holders(file.written).entries())
       for (const kind of KINDS.filter((one) => one.written[0]! in written && !isRowPath(written[one.written[0]!])))
@@ -85,7 +86,7 @@ export class LinkedFiles {
     const task = mapRequests(spec, (request) => ({
       ...this.#named(request, 'bodyFile'),
       ...('multipart' in request && {
-        multipart: listOf(request['multipart']).map((part) => this.#named(part, 'file')),
+        multipart: objectsInList(request['multipart']).map((part) => this.#named(part, 'file')),
       }),
     }))
     return spec.data === undefined ? task : { ...task, data: ofEach(spec.data, (one, name) => this.#data(one, name)) }
@@ -98,7 +99,7 @@ export class LinkedFiles {
       ({ read, written }) => !(other in written) && isSame(only(fields, ...Object.keys(read)), read),
     )
     if (link !== undefined) return { ...without(fields, ...Object.keys(link.read)), ...link.written }
-    const { path } = fieldsOf(fields['upload'])
+    const { path } = objectFields(fields['upload'])
     if (typeof path !== 'string' || !isAbsolute(path)) return fields
     const inFolder = pathFrom(this.#changes.root, this.#path, path)
     return { ...without(fields, 'upload'), [field]: posix.relative(posix.dirname(this.#path), inFolder) }
@@ -109,7 +110,10 @@ export class LinkedFiles {
     const rowsOf = (one?: DataSpec): unknown => one?.content ?? one?.hash
     const same = [name, ...Object.keys(known)].find((one) => one in known && rowsOf(known[one]) === rowsOf(data))
     if (same !== undefined)
-      return { ...without(fieldsOf(fieldsOf(this.#file?.written['data'])[same]), ...USAGE), ...only(data, ...USAGE) }
+      return {
+        ...without(objectFields(objectFields(this.#file?.written['data'])[same]), ...USAGE),
+        ...only(data, ...USAGE),
+      }
     if (data.content === undefined)
       return without(data, 'rows', 'bytes', 'hash', data.rows && !('header' in data) ? 'columns' : '')
     const written = this.#saved.get(data.content) ?? this.#saveRows(data, name, data.content)
@@ -121,7 +125,7 @@ export class LinkedFiles {
     const changes = this.#changes
     const format = data.jsonl === undefined ? 'csv' : 'jsonl'
     const former = this.#file?.path === this.#path ? this.#file.spec.data?.[name] : undefined
-    const written = without(fieldsOf(fieldsOf(this.#file?.written['data'])[name]), ...USAGE)
+    const written = without(objectFields(objectFields(this.#file?.written['data'])[name]), ...USAGE)
     if (former !== undefined && canReplace(former, data)) {
       if ('content' in written) return { [format]: written[format], content, ...only(written, 'delimiter') }
       const path = pathFrom(changes.root, this.#path, String(written[format]))

@@ -1,4 +1,4 @@
-import { fieldsOf, mapParts, mapStrings } from '../../shared/environments/task-urls.ts'
+import { objectFields, mapParts, mapStrings } from '../../shared/environments/task-urls.ts'
 import { isSecretField } from '../../shared/task/secret-names.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { only } from './task-parts.ts'
@@ -36,8 +36,8 @@ export function plainSecretsIn(spec: TaskSpec): string[] {
   }
   mapStrings(spec.script?.modules, search)
   mapParts(spec, (part) => {
-    for (const [name, value] of Object.entries(fieldsOf(part['vars']))) check(name, String(value))
-    mapStrings(only(fieldsOf(part['request']), ...REQUEST_TEXTS), search)
+    for (const [name, value] of Object.entries(objectFields(part['vars']))) check(name, String(value))
+    mapStrings(only(objectFields(part['request']), ...REQUEST_TEXTS), search)
     return part
   })
   return [...names]

@@ -15,7 +15,7 @@ import type { ProjectMemory } from './project-memory.ts'
 import type { FileTask, TaskFolder } from './task-folder.ts'
 import { without } from './task-parts.ts'
 import { uploadInside } from './uploads.ts'
-import { fieldsOf, mapParts } from '../../shared/environments/task-urls.ts'
+import { objectFields, mapParts } from '../../shared/environments/task-urls.ts'
 import { nextName } from '../../shared/task/next-name.ts'
 import { previewOf, type PreparedTask, type WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import type { Runner } from '../api/parts.ts'
@@ -164,7 +164,7 @@ export class ProjectCommands {
       const uploads = { root, folder: file === null ? root : dirname(join(root, file.path)) }
       return file !== null && sendsTheSame(spec, file.spec)
         ? this.#written(folder, id!)
-        : { fields: withoutUnset(spec, file?.written ?? fieldsOf(input.spec)), uploads }
+        : { fields: withoutUnset(spec, file?.written ?? objectFields(input.spec)), uploads }
     })
     return this.#runner.tryOnce(await this.#runner.prepare(task, input.environment), input)
   }
@@ -246,7 +246,7 @@ async function clone(folder: TaskFolder, { id }: { id: string }): Promise<FileTa
 
 /** Removes the secrets that have no value. Then the task runs only in an environment that has them. */
 function withoutUnset({ env = {}, ...spec }: TaskSpec, written: Record<string, unknown>): TaskSpec {
-  const set = Object.entries(env).filter(([name, value]) => value !== '' || name in fieldsOf(written['env']))
+  const set = Object.entries(env).filter(([name, value]) => value !== '' || name in objectFields(written['env']))
   return set.length === 0 ? spec : { ...spec, env: Object.fromEntries(set) }
 }
 

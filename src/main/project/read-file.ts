@@ -14,9 +14,9 @@ import { type Fields } from '../task-files/sources/task-source.ts'
 import { environmentValue } from '../task-files/sources/windows.ts'
 import { filesNamedBy } from './find-files.ts'
 import { readInside, statOf } from './folder-files.ts'
-import { listOf, mapRequests, only, requestsOf, usedEnvNames } from './task-parts.ts'
+import { objectsInList, mapRequests, only, requestsOf, usedEnvNames } from './task-parts.ts'
 import { withStoredKeys, type TaskSecrets } from './task-secrets.ts'
-import { fieldsOf } from '../../shared/environments/task-urls.ts'
+import { objectFields } from '../../shared/environments/task-urls.ts'
 import { readYaml } from '../../shared/task-text/read-yaml.ts'
 import { UNKNOWN_LOAD } from '../../shared/task/schema/unread-script.ts'
 import { isRowPath } from '../../shared/task/workload/row-files.ts'
@@ -49,7 +49,7 @@ export interface OpenedFile extends Source {
 }
 
 /** Throws AppError `bad-input` for wrong syntax, and for paths that lead out of the folder. */
-export async function sourceOf(root: string, path: string, text: string): Promise<Source> {
+export async function projectFileSource(root: string, path: string, text: string): Promise<Source> {
   const written = isScriptName(path)
     ? { script: posix.basename(path) }
     : await readYaml(text.replace(/\r\n?/g, '\n'), path)
@@ -63,19 +63,19 @@ export async function sourceOf(root: string, path: string, text: string): Promis
 
 /** Returns the files that a task names. Throws AppError `bad-input` if one is outside of the folder. */
 export function requireInside(root: string, path: string, task: Fields): string[] {
-  const data = Object.values(fieldsOf(task['data'])).map(fieldsOf)
+  const data = Object.values(objectFields(task['data'])).map(objectFields)
   // The files of rows are checked when they are read.
   const fixed = (name: unknown): unknown => (isRowPath(name) ? null : name)
   const names = [
-    ...data.flatMap((one) => Object.values(fieldsOf(one['files'])).map((file) => fieldsOf(file)['path'])),
+    ...data.flatMap((one) => Object.values(objectFields(one['files'])).map((file) => objectFields(file)['path'])),
     task['script'],
     ...data.flatMap((one) => (one['content'] === undefined ? [one['csv'], one['jsonl']] : [])),
     ...requestsOf(task).flatMap((request) => [
       fixed(request['bodyFile']),
       request['descriptor'] === undefined ? request['proto'] : null,
-      ...[request, ...listOf(request['multipart'])].flatMap((one) => [
+      ...[request, ...objectsInList(request['multipart'])].flatMap((one) => [
         fixed(one['file']),
-        fieldsOf(one['upload'])['path'],
+        objectFields(one['upload'])['path'],
       ]),
     ]),
   ].filter((name) => typeof name === 'string')
@@ -174,7 +174,7 @@ function parsed({ parse, variables }: Reading, { path, script }: Source, task: F
   const named = usedEnvNames(task).map((name): [string, string] => [name, environmentValue(name, variables) ?? ''])
   // The other values of a script are its `__ENV`.
   const stored = script === null ? secrets.env : only(secrets.env, ...usedEnvNames(task))
-  const env = { ...Object.fromEntries(named), ...stored, ...fieldsOf(task['env']) }
+  const env = { ...Object.fromEntries(named), ...stored, ...objectFields(task['env']) }
   const result = parse({ ...withStoredKeys(task, secrets), env })
   if (!result.ok) throw invalid(path, result.problems)
   return result.value

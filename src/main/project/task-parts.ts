@@ -1,7 +1,7 @@
 import { isRecord } from '../../shared/records.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
 import { undefinedVariables } from '../../shared/environments/variables.ts'
-import { fieldsOf, mapParts } from '../../shared/environments/task-urls.ts'
+import { objectFields, mapParts } from '../../shared/environments/task-urls.ts'
 
 export function mapRequests(task: object, change: (request: Fields, place: string) => Fields): Fields {
   return mapParts(task, (part, place) =>
@@ -31,8 +31,8 @@ export function usedEnvNames(task: Fields): string[] {
   return undefinedVariables(without(task, 'env')).flatMap(([kind, name]) => (kind === 'env' ? name : []))
 }
 
-export function listOf(value: unknown): Fields[] {
-  return Array.isArray(value) ? value.map(fieldsOf) : []
+export function objectsInList(value: unknown): Fields[] {
+  return Array.isArray(value) ? value.map(objectFields) : []
 }
 
 export function without(fields: object, ...names: string[]): Fields {

@@ -6,8 +6,8 @@ import { withNames } from '../../shared/task/monitors/monitor-names.ts'
 import { hostPart } from '../../shared/task/request/url-host.ts'
 import { MASK } from '../../shared/task/masking.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
-import { listOf, without, usedEnvNames } from './task-parts.ts'
-import { fieldsOf, mapParts } from '../../shared/environments/task-urls.ts'
+import { objectsInList, without, usedEnvNames } from './task-parts.ts'
+import { objectFields, mapParts } from '../../shared/environments/task-urls.ts'
 
 /** What belongs to a task, but not into its file. */
 export interface TaskSecrets {
@@ -27,10 +27,10 @@ type ChangeAt = (value: unknown, place: string, name: string) => unknown
  * stay there until they are changed.
  * @param written the fields of the file so far.
  */
-export function withoutSecrets(task: Fields, written: Fields = {}): { task: Fields; secrets: TaskSecrets } {
+export function splitSecrets(task: Fields, written: Fields = {}): { task: Fields; secrets: TaskSecrets } {
   const literals = literalsIn(written)
-  const given = Object.entries(fieldsOf(task['env']))
-  const kept = given.filter(([name, value]) => String(fieldsOf(written['env'])[name]) === String(value))
+  const given = Object.entries(objectFields(task['env']))
+  const kept = given.filter(([name, value]) => String(objectFields(written['env'])[name]) === String(value))
   const env = Object.fromEntries(given.filter((one) => !kept.includes(one)).map(([key, one]) => [key, String(one)]))
   const taken = new Set([...usedEnvNames(task), ...kept.map(([name]) => name)])
   const names = new Map<string, string>()
@@ -57,7 +57,7 @@ export function withoutSecrets(task: Fields, written: Fields = {}): { task: Fiel
     const keys = keysOf(result).filter(([, value]) => !literals.has(value))
     if (keys.length === 0) return result
     transport[place.join('/')] = Object.fromEntries(keys)
-    const rest = without(fieldsOf(result['transport']), ...keys.map(([name]) => name))
+    const rest = without(objectFields(result['transport']), ...keys.map(([name]) => name))
     const visible = defined<Fields>(ofEach(Object.fromEntries(keys), publicPart))
     return { ...result, transport: { ...rest, ...visible } }
   })
@@ -71,7 +71,7 @@ export function withoutSecrets(task: Fields, written: Fields = {}): { task: Fiel
 export function withStoredKeys(task: Fields, { transport }: TaskSecrets): Fields {
   return mapParts(task, (part, place) => {
     if (!Object.hasOwn(transport, place.join('/'))) return part
-    const own = fieldsOf(part['transport'])
+    const own = objectFields(part['transport'])
     const fitting = Object.entries(transport[place.join('/')]!).filter(
       ([name, value]) => publicPart(String(value), name) === own[name],
     )
@@ -113,7 +113,7 @@ function mapMaskable(task: Fields, change: ChangeAt): Fields {
 function mapMonitorLogins(task: Fields, change: ChangeAt): Fields {
   const { monitors } = task
   if (!Array.isArray(monitors)) return task
-  const places = withNames(listOf(monitors).map((one) => ({ ...one, url: hostPart(String(one['url'])) })))
+  const places = withNames(objectsInList(monitors).map((one) => ({ ...one, url: hostPart(String(one['url'])) })))
   const mapped = places.map(({ name, url }, i): unknown => {
     const monitor: unknown = monitors[i]
     const replace: Replace = (value, field) => change(value, `monitors/${name}/${url}/${field}`, field)
@@ -138,7 +138,7 @@ function takesVariables(group: SecretGroup): (name: string) => boolean {
 
 /** The secret connection settings for which no reference can stand. */
 function keysOf({ transport }: Fields): [name: string, value: string][] {
-  return secretFieldsIn('transport', fieldsOf(transport))
+  return secretFieldsIn('transport', objectFields(transport))
     .filter(({ kind, value }) => !kind.takesVariables && holdsSecret(kind, value))
     .map(({ name, value }) => [name, value])
 }
@@ -191,7 +191,7 @@ function mapRequest(request: Fields, replace: Replace): Fields {
   return ofEach(request, (value, key) => {
     if (key === 'headers' && isRecord(value)) return mapNamed(value, isSecretHeader, replace)
     if (key === 'multipart')
-      return listOf(value).map((one) =>
+      return objectsInList(value).map((one) =>
         'value' in one ? { ...one, value: field(one['value'], String(one['name'])) } : one,
       )
     if (!REQUEST_TEXTS.includes(key)) return value

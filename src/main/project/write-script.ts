@@ -16,11 +16,11 @@ import type { Fields } from '../task-files/sources/task-source.ts'
 import { looksLikeTask } from './find-files.ts'
 import { inside, readInside } from './folder-files.ts'
 import { encodedLike } from './file-encoding.ts'
-import { listedSpec, sourceOf, type OpenedFile } from './read-file.ts'
+import { listedSpec, projectFileSource, type OpenedFile } from './read-file.ts'
 import { only, usedEnvNames, without, withoutRepeats } from './task-parts.ts'
-import { withoutSecrets } from './task-secrets.ts'
+import { splitSecrets } from './task-secrets.ts'
 import { formatOf, write, type Writing, type Written } from './write-task.ts'
-import { fieldsOf } from '../../shared/environments/task-urls.ts'
+import { objectFields } from '../../shared/environments/task-urls.ts'
 import { UNKNOWN_LOAD } from '../../shared/task/schema/unread-script.ts'
 
 /** A script is saved as its own files. Settings that differ from its options go into a task file beside it. */
@@ -94,12 +94,12 @@ async function writeSettings(
   const { written = {} } = file ?? {}
   const [own, after] = [settingsOfOptions(writing, spec.script), settingsOf(spec)]
   const before = file === null ? own : settingsOf(file.spec)
-  const transport = fieldsOf(after['transport'])
+  const transport = objectFields(after['transport'])
   const changed = only(after, ...changedKeys(after, before, own, written))
   const ofTransport = changedKeys(transport, before['transport'], own['transport'], written['transport'])
   if (ofTransport.length === 0) delete changed['transport']
-  else changed['transport'] = only(transport, ...ofTransport, ...Object.keys(fieldsOf(written['transport'])))
-  const { task: settings, secrets } = withoutSecrets(changed, written)
+  else changed['transport'] = only(transport, ...ofTransport, ...Object.keys(objectFields(written['transport'])))
+  const { task: settings, secrets } = splitSecrets(changed, written)
   const used = Object.entries(spec.env ?? {}).filter(
     ([name, value]) => value !== '' && usedEnvNames(after).includes(name),
   )
@@ -113,14 +113,14 @@ async function writeSettings(
   const text = hasTaskFile
     ? editedText(file.text, formatOf(path), former, { ...former, ...settings })
     : stringify({ schema: TASK_SCHEMA, script: posix.basename(main), ...settings })
-  await listedSpec(writing, await sourceOf(writing.root, path, text), secrets)
+  await listedSpec(writing, await projectFileSource(writing.root, path, text), secrets)
   return write(writing, path, text, secrets)
 }
 
 /** The fields that the user has changed, unlike those that only follow the script's `own` options. */
 function changedKeys(after: Fields, before: unknown, own: unknown, written: unknown): string[] {
-  const differs = (key: string, other: unknown): boolean => !isSame(after[key], fieldsOf(other)[key])
-  return Object.keys(after).filter((key) => differs(key, before) && (key in fieldsOf(written) || differs(key, own)))
+  const differs = (key: string, other: unknown): boolean => !isSame(after[key], objectFields(other)[key])
+  return Object.keys(after).filter((key) => differs(key, before) && (key in objectFields(written) || differs(key, own)))
 }
 
 function settingsOf(spec: TaskSpec): Fields {

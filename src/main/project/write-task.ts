@@ -10,10 +10,10 @@ import type { Changes } from './changes.ts'
 import { readInside } from './folder-files.ts'
 import { encodedLike } from './file-encoding.ts'
 import { LinkedFiles } from './linked-files.ts'
-import { invalid, openFile, pathFrom, sourceOf, type OpenedFile, type Reading } from './read-file.ts'
+import { invalid, openFile, pathFrom, projectFileSource, type OpenedFile, type Reading } from './read-file.ts'
 import { mapRequests, without } from './task-parts.ts'
-import { withMasks, withoutMasks, withoutSecrets, type TaskSecrets } from './task-secrets.ts'
-import { fieldsOf } from '../../shared/environments/task-urls.ts'
+import { withMasks, withoutMasks, splitSecrets, type TaskSecrets } from './task-secrets.ts'
+import { objectFields } from '../../shared/environments/task-urls.ts'
 
 /** Turns tasks into the texts of their files. Each text is read again before it is written, to be sure that it is valid. */
 
@@ -31,7 +31,7 @@ export function formatOf(path: string): 'yaml' | 'json' {
 }
 
 export async function writeNewTask(writing: Writing, path: string, spec: TaskSpec): Promise<Written> {
-  const { task, secrets } = withoutSecrets((await LinkedFiles.of(writing.changes, path, null)).withPaths(spec))
+  const { task, secrets } = splitSecrets((await LinkedFiles.of(writing.changes, path, null)).withPaths(spec))
   const text = taskYaml(task as unknown as TaskSpec)
   await readAgain(writing, path, text, secrets)
   return write(writing, path, text, secrets)
@@ -46,9 +46,9 @@ export async function writeEditedTask(
 ): Promise<Written> {
   const linked = await LinkedFiles.of(writing.changes, path, file)
   if (path === file.path) linked.saveBodies(file.spec, spec)
-  const before = withoutSecrets(linked.withPaths(file.spec), file.written).task
-  const { task: after, secrets } = withoutSecrets(linked.withPaths(spec), file.written)
-  const orderOf = (task: Fields): string[] => Object.keys(fieldsOf(task['scenarios']))
+  const before = splitSecrets(linked.withPaths(file.spec), file.written).task
+  const { task: after, secrets } = splitSecrets(linked.withPaths(spec), file.written)
+  const orderOf = (task: Fields): string[] => Object.keys(objectFields(task['scenarios']))
   if (isSame([before, orderOf(before)], [after, orderOf(after)])) return write(writing, path, file.text, secrets)
   const text = editedTask(file.text, formatOf(path), before as unknown as TaskSpec, after as unknown as TaskSpec)
   await readAgain(writing, path, text, secrets)
@@ -70,8 +70,8 @@ export async function writeText(
 ): Promise<Written> {
   const { path } = file
   if (typed === shownText(file)) return { path, secrets: stored }
-  const { written } = await sourceOf(writing.root, path, typed)
-  const { task, secrets: added } = withoutSecrets(withoutMasks(written, file.written), file.written)
+  const { written } = await projectFileSource(writing.root, path, typed)
+  const { task, secrets: added } = splitSecrets(withoutMasks(written, file.written), file.written)
   const secrets = { env: { ...stored.env, ...added.env }, transport: { ...stored.transport, ...added.transport } }
   const text = editedText(typed, formatOf(path), written, task)
   const problems = maskProblems((await readAgain(writing, path, text, secrets)).spec)
@@ -81,14 +81,14 @@ export async function writeText(
 
 /** Reads the task as it will be when its data and body files are replaced too. */
 async function readAgain(writing: Writing, path: string, text: string, secrets: TaskSecrets): Promise<OpenedFile> {
-  const source = await sourceOf(writing.root, path, text)
+  const source = await projectFileSource(writing.root, path, text)
   const pending = (name: unknown): string | undefined =>
     typeof name === 'string' ? writing.changes.pending(pathFrom(writing.root, path, name)) : undefined
   const written = mapRequests(source.written, (request) => {
     const body = pending(request['bodyFile'])
     return body === undefined ? request : { ...without(request, 'bodyFile'), body }
   })
-  for (const data of Object.values(fieldsOf(written['data'])).map(fieldsOf))
+  for (const data of Object.values(objectFields(written['data'])).map(objectFields))
     assignDefined(data, { content: pending(data['csv'] ?? data['jsonl']) })
   return openFile(writing, { ...source, written }, secrets)
 }

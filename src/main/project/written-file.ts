@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path'
-import { fieldsOf } from '../../shared/environments/task-urls.ts'
+import { objectFields } from '../../shared/environments/task-urls.ts'
 import type { Problem } from '../../shared/errors.ts'
 import { isScriptName } from '../../shared/imports/k6-script.ts'
 import type { WrittenTask } from '../../shared/task/running/prepared-task.ts'
@@ -20,7 +20,7 @@ export async function writtenFile(
   const warnings: Problem[] = []
   if (!isScriptName(path)) savedText(readInside(root, path) ?? Buffer.of(), path, warnings)
   const task = withStoredKeys(await withRequestFiles(root, source), secrets)
-  const env = { ...only(secrets.env, ...usedEnvNames(task)), ...fieldsOf(task['env']) }
+  const env = { ...only(secrets.env, ...usedEnvNames(task)), ...objectFields(task['env']) }
   const set = Object.fromEntries(Object.entries(variables).filter(([, value]) => value !== ''))
   const files = { folder: dirname(join(root, path)), confined: { root, variables: set }, scriptEnv: secrets.env }
   return { fields: { ...task, env }, warnings, files }

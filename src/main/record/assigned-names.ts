@@ -1,4 +1,4 @@
-import { keyOf } from './json-leaves.ts'
+import { leafFieldName } from './json-leaves.ts'
 import type { Step } from './recorded-step.ts'
 import type { Place } from './request-places.ts'
 import { source, type Source } from './source.ts'
@@ -34,7 +34,7 @@ function sourcesIn({ value, where }: Place, from: Step, isFirst: boolean): Sourc
   return [
     ...json
       .with(value)
-      .filter((leaf) => NAME_FIELD.test(keyOf(leaf)) && !json.isOneOfMany(leaf.path))
+      .filter((leaf) => NAME_FIELD.test(leafFieldName(leaf)) && !json.isOneOfMany(leaf.path))
       .map(({ path }) => source(2, { source: 'json', path: { steps: path }, which: 1 })),
     source(2, { source: 'header', name: 'location', pattern: LAST_SEGMENT, which: 1 }),
   ]

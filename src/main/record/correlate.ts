@@ -8,7 +8,14 @@ import { EnteredValues, timeOf } from './entered-values.ts'
 import { namesNewPage } from './new-pages.ts'
 import type { Play } from './player.ts'
 import { answerOf, type Answer, type RecordedRequest } from './recorded-request.ts'
-import { isAsRecorded, refusalOf, requestOf, showsPageInstead, type PlaceValue, type Step } from './recorded-step.ts'
+import {
+  isAsRecorded,
+  refusalOf,
+  recordedRequest,
+  showsPageInstead,
+  type PlaceValue,
+  type Step,
+} from './recorded-step.ts'
 import { partAt, RequestPlaces, type Place } from './request-places.ts'
 import { ResponseValues } from './response-values.ts'
 import type { TypedValues } from './typed-values.ts'
@@ -175,7 +182,9 @@ class Playing {
   }
 
   async #send(step: Step): Promise<void> {
-    const answer = await this.#play(requestOf(step, ({ place, live }) => (live === place.value ? undefined : [live])))
+    const answer = await this.#play(
+      recordedRequest(step, ({ place, live }) => (live === place.value ? undefined : [live])),
+    )
     const { isShortened, response } = step.request
     step.live = answer !== null && isShortened === true ? beginningOf(answer, response.body.length) : answer
   }

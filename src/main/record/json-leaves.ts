@@ -97,7 +97,7 @@ export class JsonValues {
 }
 
 /** The name of the field that contains a leaf, also within a list; empty if there is none. */
-export function keyOf({ path }: Pick<Leaf, 'path'>): string {
+export function leafFieldName({ path }: Pick<Leaf, 'path'>): string {
   return String(path.findLast((key) => typeof key === 'string') ?? '')
 }
 

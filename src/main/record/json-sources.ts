@@ -1,5 +1,5 @@
 import type { JsonPath } from '../../shared/task/expressions/json-path.ts'
-import { keyOf, type JsonKey, type JsonValues, type Leaf } from './json-leaves.ts'
+import { leafFieldName, type JsonKey, type JsonValues, type Leaf } from './json-leaves.ts'
 import type { Place } from './request-places.ts'
 import { source, type Searched, type Source } from './source.ts'
 import { isWord, singular } from './text.ts'
@@ -47,7 +47,7 @@ export function jsonSources(
     if (title === undefined || isOfUser(leaf.path.slice(0, at).join('/'))) return [{ ...plain, isByPlace }]
     const byTitle = source(rank - 0.005, { source: 'json', path: selected(leaf.path, at, title), which: 1 })
     return [
-      { ...byTitle, isInList: true, isOfOther: !OWN_ID.test(keyOf(leaf)) },
+      { ...byTitle, isInList: true, isOfOther: !OWN_ID.test(leafFieldName(leaf)) },
       { ...plain, isByPlace },
     ]
   })
@@ -87,7 +87,7 @@ function titleIn({ path, value }: Leaf, json: JsonValues, at: number): [key: str
  * object. `postId`, `/posts/5` and `POST:5` all match the `id` of a post.
  */
 function isNamedLike({ path }: Leaf, json: JsonValues, place: Place, url: string): boolean {
-  const key = keyOf({ path })
+  const key = leafFieldName({ path })
   if (place.where !== 'path' && place.within === undefined && key === place.name && key !== '') return true
   if (!(OWN_ID.test(key) || OTHERS_ID.test(key)) || NO_ID.test(key)) return false
   const things = thingsIn(place.where === 'path' ? place.before : place.name)

@@ -1,4 +1,4 @@
-import { keyOf } from './json-leaves.ts'
+import { leafFieldName } from './json-leaves.ts'
 import { NO_ID, thingsIn } from './json-sources.ts'
 import type { Step } from './recorded-step.ts'
 import type { Place } from './request-places.ts'
@@ -26,7 +26,7 @@ export function newIdSources(place: Place, step: Step, from: Step): Source[] {
   const isSaved = savesText(from) && isAlike(things, subjectsOf(from))
   return same.flatMap(({ path, value }) => {
     if (json.isOneOfMany(path)) return []
-    const key = keyOf({ path })
+    const key = leafFieldName({ path })
     // A number in a field with a plural name, such as `messages`, is a count and not an id.
     const isCount = NO_ID.test(key) || (typeof path.at(-1) === 'string' && /[^s]s$/i.test(key))
     const isNamed = !isCount && thingsIn(key).some((thing) => things.includes(thing))

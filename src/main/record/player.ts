@@ -2,7 +2,7 @@ import { CookieJar, type CookieSite } from '../../shared/cookies.ts'
 import { parseDuration } from '../../shared/duration.ts'
 import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import type { RequestSpec, TransportSpec } from '../../shared/task/task.ts'
-import { hostOf } from '../../shared/task/request/url-host.ts'
+import { urlHost } from '../../shared/task/request/url-host.ts'
 import { ContentDecoder } from '../engine/measure/content-decoder.ts'
 import { compileRequest } from '../engine/request/compile-request.ts'
 import { decideLane } from '../engine/transport/choose-lane.ts'
@@ -27,7 +27,7 @@ export function createPlayer(transport: Partial<TransportSpec> = {}): Play {
     const url = new URL(request.url)
     const site: CookieSite = {
       secure: url.protocol === 'https:',
-      host: hostOf(url),
+      host: urlHost(url),
       path: `${url.pathname}${url.search}`,
     }
     const { cookie: ofPage = '', ...headers } = Object.fromEntries(

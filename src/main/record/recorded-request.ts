@@ -108,7 +108,7 @@ export interface RecordedEntry {
   messages: readonly unknown[]
 }
 
-export function entriesOf(document: unknown): RecordedEntry[] {
+export function recordedEntries(document: unknown): RecordedEntry[] {
   return list(member(record(document)['log'], 'entries')).flatMap((value) => {
     const entry = readHarEntry(value)
     const { response, _webSocketMessages } = record(value)

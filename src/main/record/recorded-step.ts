@@ -40,7 +40,7 @@ export interface PlaceValue {
 }
 
 /** The request with its values. @param piecesOf returns the text for a value; undefined: as recorded. */
-export function requestOf(
+export function recordedRequest(
   { places, values, namesPage }: Step,
   piecesOf: (value: PlaceValue) => readonly Piece[] | undefined,
 ): RequestSpec {

@@ -20,8 +20,8 @@ import { writesFirst, foreignRequests, lostRequest } from './left-out.ts'
 import { pausesOf } from './pauses.ts'
 import type { Play } from './player.ts'
 import { proposedChecks, type Proposal } from './proposed-checks.ts'
-import { entriesOf, recordedRequests, type RecordedRequest } from './recorded-request.ts'
-import { isAsRecorded, isOtherWay, refusalOf, requestOf, type Step } from './recorded-step.ts'
+import { recordedEntries, recordedRequests, type RecordedRequest } from './recorded-request.ts'
+import { isAsRecorded, isOtherWay, refusalOf, recordedRequest, type Step } from './recorded-step.ts'
 import { OF_USERS, reviewOf, type Reviewed } from './review.ts'
 import { written } from './text.ts'
 import { socketMessages } from './socket-messages.ts'
@@ -49,7 +49,7 @@ export interface Recording {
 
 /** Throws AppError `bad-input` for a recording (HAR) without requests or without responses. */
 export function readRecording(document: unknown): Recording {
-  const entries = entriesOf(document)
+  const entries = recordedEntries(document)
   const requests = recordedRequests(entries)
   if (requests.length === 0) throw new AppError('bad-input', msg('record.noRequests'), { hint: msg('record.useSite') })
   if (requests.every(({ response }) => response.body === ''))
@@ -300,7 +300,7 @@ function stepsOf(
     const status = live !== null && isAsRecorded(step) ? live.status : request.response.status
     return {
       name: outline[i]!.name,
-      request: requestOf(step, reviewed.piecesOf),
+      request: recordedRequest(step, reviewed.piecesOf),
       ...(extract.length === 0 ? {} : { extract: Object.fromEntries(extract) }),
       checks: [
         isOtherWay(steps, i) ? 'status < 400' : `status == ${status}`,

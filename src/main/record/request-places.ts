@@ -1,10 +1,10 @@
 import { isUtf8 } from 'node:buffer'
 import type { PartSpec, RequestSpec } from '../../shared/task/task.ts'
 import { maskVariables } from '../../shared/task/masking.ts'
-import { decoded, encodeFormText, fieldsOf, formOf, urlEncodedForm } from '../imports/common/bodies.ts'
+import { decoded, encodeFormText, parseFormFields, formOf, urlEncodedForm } from '../imports/common/bodies.ts'
 import { list, percentEncoded, record } from '../imports/common/foreign.ts'
 import type { Encoding } from '../imports/common/template-parts.ts'
-import { jsonOf, keyOf, leavesIn, rewritten, type JsonKey, type Leaf } from './json-leaves.ts'
+import { jsonOf, leafFieldName, leavesIn, rewritten, type JsonKey, type Leaf } from './json-leaves.ts'
 import type { RecordedBody, RecordedRequest } from './recorded-request.ts'
 import { written, type Piece } from './text.ts'
 
@@ -163,7 +163,7 @@ interface Body {
 function bodyOf({ body }: RecordedRequest): Body {
   if (body === null) return { places: [], type: '', write: () => ({}) }
   const { type, text, isBinary } = body
-  const fields = /^application\/x-www-form-urlencoded\b/i.test(type) ? fieldsOf(text) : null
+  const fields = /^application\/x-www-form-urlencoded\b/i.test(type) ? parseFormFields(text) : null
   if (fields !== null) return formBody(fields)
   const boundary = /^multipart\/form-data\b.*boundary="?([^";]+)/i.exec(type)?.[1]
   const parts = boundary === undefined ? null : partsBody(body, boundary)
@@ -244,7 +244,7 @@ function jsonBody(json: unknown, type: string): Body {
   const leaves = leavesIn(json)
   const places = new Map(
     leaves.map(({ path, value }) => {
-      const name = keyOf({ path })
+      const name = leafFieldName({ path })
       const place: Place = {
         where: 'json',
         name,

@@ -1,8 +1,8 @@
 import { findHeader } from '../../shared/task/request/header-name.ts'
 import { list, member, number, record, text } from '../imports/common/foreign.ts'
-import { fieldsOf } from '../imports/common/bodies.ts'
+import { parseFormFields } from '../imports/common/bodies.ts'
 import { basicLogin } from './credentials.ts'
-import { keyOf, leavesOf } from './json-leaves.ts'
+import { leafFieldName, leavesOf } from './json-leaves.ts'
 import type { RecordedRequest } from './recorded-request.ts'
 
 /** Something that the user has entered in a page. */
@@ -118,7 +118,10 @@ function basicIn(requests: readonly RecordedRequest[]): Pick<TypedValues, 'user'
 /** The fields of a form, or the values of JSON at any depth. */
 function bodyFields({ body }: RecordedRequest): (readonly [name: string, value: string])[] {
   if (body === null) return []
-  return fieldsOf(body.text) ?? leavesOf(body.text).map((leaf) => [keyOf(leaf), String(leaf.value ?? '')] as const)
+  return (
+    parseFormFields(body.text) ??
+    leavesOf(body.text).map((leaf) => [leafFieldName(leaf), String(leaf.value ?? '')] as const)
+  )
 }
 
 function isAccepted({ response }: RecordedRequest): boolean {

@@ -1,6 +1,6 @@
 import type { RecordCorrelateInput } from '../../shared/contract/contract.ts'
 import type { RecordingView, ValueChoice } from '../../shared/contract/recording.ts'
-import { AppError, reasonOf } from '../../shared/errors.ts'
+import { AppError, errorReason } from '../../shared/errors.ts'
 import { withDataFiles } from '../../shared/imports/data-files.ts'
 import { msg } from '../../shared/messages/en/record.ts'
 import { MAX_STEPS } from '../../shared/task/workload/steps.ts'
@@ -11,7 +11,7 @@ import type { Credentials } from './credentials.ts'
 import { MAX_SENT } from './fewer-steps.ts'
 import { createPlayer } from './player.ts'
 import { recordSite, type RecordedBrowser } from './record-site.ts'
-import { entriesOf, sentEntries } from './recorded-request.ts'
+import { recordedEntries, sentEntries } from './recorded-request.ts'
 import { correlateRecording, readRecording, taskOf, USERS, type Correlated, type Recording } from './recorded-task.ts'
 
 /** How often the view shows new requests, ms. */
@@ -93,7 +93,7 @@ export class Visit {
   }
 
   #showRequests(recorder: Recorder): void {
-    const entries = sentEntries(entriesOf(recorder.document()))
+    const entries = sentEntries(recordedEntries(recorder.document()))
     if (entries.length === this.#view.requests.length) return
     this.#update({
       requests: entries
@@ -223,6 +223,6 @@ export class Visit {
 }
 
 function problemOf(error: unknown): NonNullable<RecordingView['problem']> {
-  const { message, hint, messages } = error instanceof AppError ? error : new AppError('internal', reasonOf(error))
+  const { message, hint, messages } = error instanceof AppError ? error : new AppError('internal', errorReason(error))
   return { message, ...(hint === undefined ? {} : { hint }), ...(messages === undefined ? {} : { messages }) }
 }

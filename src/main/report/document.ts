@@ -7,7 +7,7 @@ import type { TaskSpec } from '../../shared/task/task.ts'
 import { isForCurl, toCurl } from '../../shared/task/commands/to-curl.ts'
 import script from './client/main.ts?script'
 import { htmlDocument } from './html-document.ts'
-import { bodyOf } from './page/body.ts'
+import { reportBody } from './page/body.ts'
 import { packReport, type PlannedLoad, type ReportInput, type TaskTexts } from './page/data.ts'
 import { viewReport } from './page/view.ts'
 import { notesOf } from '../../shared/results/outcome.ts'
@@ -36,7 +36,7 @@ export function renderReport(input: ReportInput): string {
     language: data.language,
     title: view.words('report.title', { name: data.summary.run.name }),
     version: data.summary.version,
-    body: bodyOf(view),
+    body: reportBody(view),
     data,
     script,
   })

@@ -9,7 +9,7 @@ import { checkGroupsOf, exportedGroup, type CheckGroup } from './check-groups.ts
 import { responsesWithStatus } from './k6-statuses.ts'
 import { withScriptValues, withWrittenNames, type K6Metric } from './k6-script-data.ts'
 import { withoutScenario, withScenario } from '../../shared/task/thresholds/scenario-thresholds.ts'
-import { initialGauges, usersIn } from '../../shared/results/counting/user-gauges.ts'
+import { initialGauges, busyUsersIn } from '../../shared/results/counting/user-gauges.ts'
 import { parseTaggedMetric } from '../../shared/task/thresholds/tagged-metric.ts'
 import { seriesThresholdOf } from '../../shared/task/thresholds/series-threshold.ts'
 import { typeOfK6Metric } from '../../shared/task/thresholds/k6-metrics.ts'
@@ -74,7 +74,7 @@ function monitoredGauges({ thresholds }: Summary): K6Data['metrics'] {
  * shorter than a second has none.
  */
 function usersOf({ points }: Summary, spec: TaskSpec | null): K6Data['metrics'] {
-  const users = points.map(usersIn)
+  const users = points.map(busyUsersIn)
   // The last point ends after the run.
   if (users.at(-1) === 0) users.pop()
   if (users.length === 0) return {}

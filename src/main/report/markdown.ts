@@ -1,7 +1,7 @@
 import '../../shared/locales/load-chinese.ts'
 import { translate, translateField } from '../../shared/locales/translate.ts'
 import { changeText, comparisonText, metricValue } from '../../shared/compare/change-text.ts'
-import { partsOf, shownVerdict } from '../../shared/compare/cannot-tell.ts'
+import { comparedParts, shownVerdict } from '../../shared/compare/cannot-tell.ts'
 import { metricRows, partRows } from '../../shared/compare/part-rows.ts'
 import type { Comparison } from '../../shared/compare/compare.ts'
 import { bytes, count, elapsed, latency, percent, rate } from '../../shared/format.ts'
@@ -146,7 +146,7 @@ function scenarioRows({ scenarios }: Summary, words: ReportWords): string {
 }
 
 function comparedFigures(baseline: Comparison, words: ReportWords, language: Language): string {
-  const parts = partRows(partsOf({ ...baseline, steps: [] }).slice(1), words)
+  const parts = partRows(comparedParts({ ...baseline, steps: [] }).slice(1), words)
   const rows = [...metricRows(baseline.metrics, words), ...parts.rows].map((metric) => {
     const [before, now] = metric.figures
     return [

@@ -102,7 +102,7 @@ function entryParser(): (chunk: Buffer) => unknown[] {
   }
 }
 
-export function piecesOf(entry: object, thread: number): Buffer[] {
+export function logEntryPieces(entry: object, thread: number): Buffer[] {
   const bytes = Buffer.from(JSON.stringify(entry)).toString('latin1')
   const pieces: Buffer[] = []
   for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
@@ -119,7 +119,7 @@ export function hasLogPipe(): boolean {
 
 /** In a restricted process: sends an entry. Blocks the thread while the pipe is full. */
 export function writeToLogPipe(entry: object): void {
-  for (const piece of piecesOf(entry, threadId)) {
+  for (const piece of logEntryPieces(entry, threadId)) {
     for (let at = 0; at < piece.length;) {
       try {
         at += writeSync(1, piece, at)

@@ -6,7 +6,7 @@ import { msg } from '../../shared/messages/en/environments.ts'
 import { isRecord } from '../../shared/records.ts'
 import { maskProblems } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
-import { sourceOf, type RunEnvironment } from '../../shared/environments/apply-environment.ts'
+import { environmentLabel, type RunEnvironment } from '../../shared/environments/apply-environment.ts'
 import type { WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import { applyFlags, asFlag, misplacedK6Flags } from './fields/apply-flags.ts'
 import { applyLoadFlags } from './fields/load.ts'
@@ -105,7 +105,7 @@ function refusal(raw: RawTask, { flags, environment }: Reading, problems: Proble
   const lacksValues = (): boolean => undefinedVariables(raw).length > 0
   const message =
     flags === undefined && environment != null
-      ? msg('environment.taskInvalid', { source: sourceOf(environment) })
+      ? msg('environment.taskInvalid', { source: environmentLabel(environment) })
       : msg(flags === undefined && lacksValues() ? 'environment.needed' : 'environment.taskHasProblems')
   return new AppError('bad-input', message, { problems })
 }

@@ -2,7 +2,7 @@ import { AppError, problem } from '../../shared/errors.ts'
 import { ofEach } from '../../shared/records.ts'
 import { ONCE, parseTemplate } from '../../shared/task/expressions/template-text.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
-import { valueOf } from '../engine/request/variables.ts'
+import { variableValue } from '../engine/request/variables.ts'
 
 /** Replaces `{{once uuid}}` and the like in `vars`, so that all users, scenarios and nodes of a run get the same value. */
 export function withRunValues(spec: TaskSpec): TaskSpec {
@@ -26,5 +26,7 @@ function drawn(variable: string, name: string): string {
       problems: [problem(`vars.${name}`, parsed.message, parsed.hint)],
     })
   const sources = { vars: {}, env: {}, seed: Math.floor(Math.random() * 2 ** 32), data: new Map() }
-  return parsed.parts.map((part) => (typeof part === 'string' ? part : valueOf(part, sources, 0).text(1))).join('')
+  return parsed.parts
+    .map((part) => (typeof part === 'string' ? part : variableValue(part, sources, 0).text(1)))
+    .join('')
 }

@@ -14,7 +14,7 @@ import { diagnoseSearch, type TestedRate } from '../diagnosis/search.ts'
 import { answer, levelText, limitText, notesOnAnswer, stoppedText } from './answer.ts'
 import { unmeasuredSeries } from './failed-hold.ts'
 import { LevelLoads } from './level-loads.ts'
-import { estimatedLimit, figuresOf, hasHitErrorLimit, limitOf, sentenceOf } from './level-result.ts'
+import { estimatedLimit, figuresOf, hasHitErrorLimit, reachedLimit, sentenceOf } from './level-result.ts'
 import { LevelSearch, type LevelRange } from './level-search.ts'
 import { LevelTest, SearchEnded, type SearchLoad } from './level-test.ts'
 
@@ -123,7 +123,7 @@ export class CapacitySearch {
     const period = await this.#test.test(level)
     const summary = await load.keep(period, this.#loads.specAt(level, period.summary.run.durationMs))
     const series = this.#levels.bounds.holds === null ? unmeasuredSeries(summary) : undefined
-    const limit = series === undefined ? this.#withRows(limitOf(period, plan.spec), level, summary) : 'target'
+    const limit = series === undefined ? this.#withRows(reachedLimit(period, plan.spec), level, summary) : 'target'
     const runId = summary.run.id
     this.#summaries.set(level, summary)
     this.#levels.record(limit)

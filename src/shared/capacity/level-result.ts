@@ -1,6 +1,6 @@
 import { roundedRate } from '../format.ts'
 import { msg } from '../messages/en/results.ts'
-import { Message, textOf } from '../messages/message.ts'
+import { Message, messageOfField } from '../messages/message.ts'
 import type { CapacityHold, CapacityView, OwnLimit } from '../results/capacity.ts'
 import { CAUSES } from '../results/ending.ts'
 import type { RunPeriodView } from '../results/run.ts'
@@ -25,7 +25,7 @@ const NEAR_RPS = 0.95
 const COLLAPSED = 0.85
 
 /** The limit that a level has run into; null if it has passed. */
-export function limitOf({ summary, limits }: RunPeriodView, spec: TaskSpec): 'target' | OwnLimit | null {
+export function reachedLimit({ summary, limits }: RunPeriodView, spec: TaskSpec): 'target' | OwnLimit | null {
   if (hasHitErrorLimit(summary)) return 'target'
   const cause = causeOfLoad(summary)
   const unmet = allThresholds(summary).filter(({ ok }) => !ok)
@@ -108,7 +108,7 @@ export function figuresOf(
 export function sentenceOf(summary: Summary): Message {
   const sentence = new Message(summary.sentence, summary.reason)
   const why = endingOf(summary).warnings.find(({ kind }) => kind === 'no-response' || kind === 'rate-not-reached')
-  return why === undefined ? sentence : msg('verdict.remark', { sentence, remark: textOf(why, 'text') })
+  return why === undefined ? sentence : msg('verdict.remark', { sentence, remark: messageOfField(why, 'text') })
 }
 
 export interface Measured {

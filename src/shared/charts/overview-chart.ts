@@ -10,7 +10,7 @@ import { untilEnd, type Column } from './columns.ts'
 import type { LatencyScale } from './latency-scale.ts'
 import { latencySteps, lineSteps, type LineStep } from './line-steps.ts'
 import { meanRateLines, rateAxis } from '../results/counting/mean-rates.ts'
-import { targetAt, usersIn } from './plan-line.ts'
+import { targetAt, plannedUsersAt } from './plan-line.ts'
 import { pointsWithin } from './plot-box.ts'
 import { endedIn, stallParts } from './stalls.ts'
 import { decadesAround, decadeTicks, linearTicks } from '../ticks.ts'
@@ -157,7 +157,7 @@ function usersLane({ users, range, endMs, words }: Scene): Built {
   const sub = endMs === null && line.values.some((value) => value !== peak) ? words('chart.asPlanned') : ''
   return [
     { key: 'users', title, sub, weight: 2, scale, tickLabel: count, lines, goal: null },
-    (_, ms) => [{ name: title, value: count(usersIn(users, ms)), colour: 'accent' }],
+    (_, ms) => [{ name: title, value: count(plannedUsersAt(users, ms)), colour: 'accent' }],
   ]
 }
 

@@ -12,7 +12,7 @@ export function planPoints(
 }
 
 /** The planned number of virtual users at an instant. After the end of the plan, the final number applies. */
-export function usersIn(plan: readonly (readonly [number, number])[], ms: number): number {
+export function plannedUsersAt(plan: readonly (readonly [number, number])[], ms: number): number {
   return Math.round(targetAt(plan, ms) ?? plan.at(-1)?.[1] ?? 0)
 }
 

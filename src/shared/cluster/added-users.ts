@@ -1,7 +1,7 @@
 import type { Share } from './cluster.ts'
 import { peakUsers, type ClosedLoad } from '../task/load/load.ts'
 import { positionOf } from './split.ts'
-import { userCount, usersIn, type UserRange } from './user-progress.ts'
+import { userCount, usersOfShare, type UserRange } from './user-progress.ts'
 
 /**
  * Virtual users that are added during a run. Each runs wherever a certain planned user does, and moves with it. So adding
@@ -27,7 +27,7 @@ export function addedUsers(
   share: Share,
   last: number = peakUsers(load),
 ): number[] {
-  const ranges = usersIn(share, load.connections)
+  const ranges = usersOfShare(share, load.connections)
   const ids: number[] = []
   for (let id = plannedCount(load) + 1; id <= last; id++) if (ownsUser(load, ranges, id)) ids.push(id)
   return ids

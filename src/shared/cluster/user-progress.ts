@@ -35,7 +35,7 @@ export function isCounted(load: LoadPlan): load is CountedLoad {
 }
 
 /** The users that belong to a share, in ascending order. User u of N is at (u + ½)/N of the unit range. */
-export function usersIn(share: Share, users: number): UserRange[] {
+export function usersOfShare(share: Share, users: number): UserRange[] {
   const before = (position: number): number => Math.min(users, Math.max(0, Math.ceil(position * users - 0.5)))
   return share
     .map(({ from, to }) => ({ first: before(from), end: before(to) }))
@@ -45,7 +45,7 @@ export function usersIn(share: Share, users: number): UserRange[] {
 
 /** How many of the virtual users of a closed load belong to a share. */
 export function userCount({ connections }: Pick<ClosedLoad, 'connections'>, share: Share): number {
-  return usersIn(share, connections).reduce((sum, { first, end }) => sum + end - first, 0)
+  return usersOfShare(share, connections).reduce((sum, { first, end }) => sum + end - first, 0)
 }
 
 /** The progress of all users at the start. The iterations are divided equally; the first users take the remainder. */
@@ -63,7 +63,7 @@ export function initialProgress({ connections, requests }: ClosedLoad): UserProg
  */
 export function unknownProgress(load: ClosedLoad, share: Share, atMs: number): UserProgress[] {
   const round = Math.ceil(Math.max(0, atMs) * MAX_ROUNDS_PER_MS)
-  return usersIn(share, load.connections).map((range) => ({ ...range, round, left: load.requests ?? Infinity }))
+  return usersOfShare(share, load.connections).map((range) => ({ ...range, round, left: load.requests ?? Infinity }))
 }
 
 /** What a node has last said about its users. */

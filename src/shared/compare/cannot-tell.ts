@@ -11,7 +11,7 @@ export type ComparedPart = PartName & { metrics: readonly ComparedMetric[] }
 export const MANY_ERRORS = 0.05
 
 /** The whole run, its scenarios and its steps. */
-export function partsOf({ metrics, scenarios = [], steps = [] }: ComparedParts): ComparedPart[] {
+export function comparedParts({ metrics, scenarios = [], steps = [] }: ComparedParts): ComparedPart[] {
   return [{ metrics }, ...scenarios.map(({ name, metrics }) => ({ scenario: name, metrics })), ...steps]
 }
 
@@ -48,7 +48,7 @@ export function isUndecided(part: ComparedPart): boolean {
 
 /** See `cannotTell` in {@link Comparison}. */
 export function cannotTellOf(compared: ComparedParts): Pick<Comparison, 'cannotTell'> {
-  const parts = partsOf(compared)
+  const parts = comparedParts(compared)
   if (!parts.some(hasJudgedTime)) return { cannotTell: 'all' }
   return parts.some(isUndecided) ? { cannotTell: 'some' } : {}
 }

@@ -8,7 +8,7 @@ import {
   cannotTellOf,
   hasJudgedTime,
   isInDoubt,
-  partsOf,
+  comparedParts,
   type ComparedPart,
   type ComparedParts,
 } from './cannot-tell.ts'
@@ -102,7 +102,7 @@ export function comparisonText(
 ): string {
   const { verdict } = comparison
   if (verdict === 'not-comparable') return words('comparison.not-comparable')
-  const parts = partsOf(comparison)
+  const parts = comparedParts(comparison)
   const changed = listOf(
     parts.flatMap((part) => figuresText(part, (figure) => figure.verdict === verdict, words)),
     words,

@@ -5,7 +5,7 @@ import { msg } from '../messages/en/results.ts'
 import type { Message } from '../messages/message.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { cannotTellOf, isUndecided } from './cannot-tell.ts'
-import { comparisonsFor, judge, notJudged } from './judge.ts'
+import { comparisonsFor, judgeChange, notJudged } from './judge.ts'
 import type {
   Change,
   ComparedFigure,
@@ -195,7 +195,7 @@ function compareMetric(
   const [base] = measured
   const figures = measured.map((run, index): ComparedFigure => {
     if (index === 0 || base === undefined || run === undefined) return notJudged(run?.value(metric) ?? null)
-    const figure = judge(metric, base, run, comparisons)
+    const figure = judgeChange(metric, base, run, comparisons)
     return comparable ? figure : { ...notJudged(figure.value, figure.change), noise: figure.noise }
   })
   return { metric, unit: metric === 'rate' ? rateUnit : unitOf(metric), figures }

@@ -42,7 +42,12 @@ export function notJudged(value: number | null, change: number | null = null): C
 }
 
 /** @param comparisons how many comparisons are made together. With more, a change must be larger to be significant. */
-export function judge(metric: Metric, base: Measurements, run: Measurements, comparisons: number): ComparedFigure {
+export function judgeChange(
+  metric: Metric,
+  base: Measurements,
+  run: Measurements,
+  comparisons: number,
+): ComparedFigure {
   const [from, value] = [base.value(metric), run.value(metric)]
   const change = from === null || value === null ? null : changeBetween(metric, from, value)
   if (from === null || value === null || change === null) return notJudged(value)
@@ -64,7 +69,7 @@ export function judge(metric: Metric, base: Measurements, run: Measurements, com
 
 /** Failed requests are often quick and end their iteration, which lowers the times and raises the rate. */
 function hasManyMoreErrors(base: Measurements, run: Measurements, comparisons: number): boolean {
-  const { verdict, change } = judge('errors', base, run, comparisons)
+  const { verdict, change } = judgeChange('errors', base, run, comparisons)
   return verdict === 'worse' && (change ?? 0) > MANY_ERRORS
 }
 

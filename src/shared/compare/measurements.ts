@@ -27,7 +27,7 @@ export interface Measurements {
 }
 
 /** Returns the figure of a run for a metric. */
-export function valueOf(metric: Metric, { ledger, rate: { achieved }, responseTime }: Summary): number | null {
+export function metricFigure(metric: Metric, { ledger, rate: { achieved }, responseTime }: Summary): number | null {
   if (metric === 'rate') return ledger.completed === 0 ? null : achieved
   if (metric === 'errors') return ledger.completed === 0 ? null : ledger.failed / ledger.completed
   return responseTime[metric satisfies keyof Distribution]
@@ -48,7 +48,7 @@ export function measurementsOf(summary: Summary, part: PartName = {}): Measureme
   return {
     part,
     model: run.model,
-    value: (metric) => valueOf(metric, summary),
+    value: (metric) => metricFigure(metric, summary),
     delay: (metric) => delayOf(metric, summary),
     seconds,
     responses,

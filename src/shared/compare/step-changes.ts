@@ -1,6 +1,6 @@
 import type { SummaryWithoutPoints } from '../results/summary.ts'
 import { stepRowsOf } from '../results/views/step-rows.ts'
-import { isInDoubt, partsOf, type ComparedPart } from './cannot-tell.ts'
+import { isInDoubt, comparedParts, type ComparedPart } from './cannot-tell.ts'
 import { changeText, metricName } from './change-text.ts'
 import type { Change, ComparedFigure, ComparedMetric, Comparison } from './comparison.ts'
 import { partKey } from './part-name.ts'
@@ -41,7 +41,7 @@ export function comparedLines(comparison: Comparison, run: number, words: TableW
   const gone = [...before.values()]
     .filter(({ key }) => !now.has(key))
     .map((line): StepLine => ({ ...line, place: null, cells: cellsOf({}), statuses: [] }))
-  const parts = new Map(partsOf(comparison).map((part) => [partKey(part), part]))
+  const parts = new Map(comparedParts(comparison).map((part) => [partKey(part), part]))
   return [...now.values(), ...gone]
     .map((line) => {
       const { scenario } = line.part

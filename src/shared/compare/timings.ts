@@ -9,7 +9,7 @@ import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
 import { visitLength } from '../task/workload/visit-length.ts'
 import type { ComparedFigure, ComparedMetric } from './comparison.ts'
 import { driftOf } from './drift.ts'
-import { judge, notJudged } from './judge.ts'
+import { judgeChange, notJudged } from './judge.ts'
 import { measurementsOf, ranksOf, type Measurements } from './measurements.ts'
 import { TIMING_STATS, type Timing } from './metrics.ts'
 import { secondsOf } from './noise.ts'
@@ -90,7 +90,7 @@ export function compareTiming(
       if (index === 0 || base === undefined || run === undefined) return notJudged(run?.value(stat) ?? null)
       // Changes are ratios, which say nothing about values around 0.
       if (base.value('min')! < 0 || run.value('min')! < 0) return notJudged(run.value(stat))
-      const figure = judge(stat, base, run, comparisons)
+      const figure = judgeChange(stat, base, run, comparisons)
       if (worse === null || !comparable) return { ...notJudged(figure.value, figure.change), unrated: true }
       if (worse === 'higher' || (figure.verdict !== 'better' && figure.verdict !== 'worse')) return figure
       return { ...figure, verdict: figure.verdict === 'better' ? 'worse' : 'better' }

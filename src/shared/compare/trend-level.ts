@@ -1,5 +1,5 @@
 import type { ComparedFigure } from './comparison.ts'
-import { judge } from './judge.ts'
+import { judgeChange } from './judge.ts'
 import type { Measurements } from './measurements.ts'
 import type { Metric } from './metrics.ts'
 
@@ -70,9 +70,9 @@ export class Level<M extends Metric> {
 
   /** A first run that is too short or too unsteady would hide all later changes, so a later run can take its place. */
   #judge({ measured, comparisons }: Observed): ComparedFigure {
-    const figure = judge(this.metric, this.#first.measured, measured, comparisons)
+    const figure = judgeChange(this.metric, this.#first.measured, measured, comparisons)
     if (figure.verdict !== 'not-judged' || figure.moreErrors === true || this.#unjudged === null) return figure
-    const again = judge(this.metric, this.#unjudged.measured, measured, comparisons)
+    const again = judgeChange(this.metric, this.#unjudged.measured, measured, comparisons)
     if (again.verdict === 'not-judged') return figure
     this.#first = this.#unjudged
     this.#next = null

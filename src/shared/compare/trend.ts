@@ -6,7 +6,7 @@ import { isUndecided } from './cannot-tell.ts'
 import { whyNotCompared } from './baseline.ts'
 import type { ComparableRun, ComparedMetric } from './compare.ts'
 import { comparisonsFor, notJudged } from './judge.ts'
-import { measurementsOf, stepMeasurementsOf, valueOf } from './measurements.ts'
+import { measurementsOf, stepMeasurementsOf, metricFigure } from './measurements.ts'
 import { STEP_METRICS, unitOf } from './metrics.ts'
 import { isWholeRun, partKey, type PartName } from './part-name.ts'
 import { Level, type LevelChange, type Observed } from './trend-level.ts'
@@ -83,7 +83,7 @@ export class TrendBuilder {
       release,
       ...(isJudged ? this.#place(summary) : { series: null }),
       values: Object.fromEntries(
-        TREND_METRICS.map((metric) => [metric, valueOf(metric, summary)]),
+        TREND_METRICS.map((metric) => [metric, metricFigure(metric, summary)]),
       ) as TrendRun['values'],
       unit: rateUnitOf(summary),
       ...(summary.rate.shownPer && { shownPer: summary.rate.shownPer }),

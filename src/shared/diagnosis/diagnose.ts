@@ -5,7 +5,7 @@ import type { Diagnosis, Finding, LoadCurve } from '../results/diagnosis.ts'
 import type { Point, Summary } from '../results/summary.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { finding, findingsOf, MAX_FINDINGS } from './findings.ts'
-import { loadText } from './symptom-text.ts'
+import { loadMessage } from './symptom-text.ts'
 import { constantOverload, hasBacklog, isSlow } from './evidence/constant-overload.ts'
 import { findEpisodes } from './evidence/episodes.ts'
 import type { Slowdown } from './evidence/slowdown.ts'
@@ -80,7 +80,7 @@ export function diagnoseKnee(timeline: Timeline, knee: Slowdown | null, ramp?: S
   const curveFor = (step?: string): LoadCurve => curveOf({ ...timeline, seconds }, ramp !== undefined, step)
   const ofGenerator = (reason: Message, { load }: Second, during: readonly Second[]): Diagnosis => ({
     curve: curveFor(),
-    findings: [finding('generator', msg('finding.generator', { load: loadText(load, timeline), reason }), during)],
+    findings: [finding('generator', msg('finding.generator', { load: loadMessage(load, timeline), reason }), during)],
   })
   if (knee === null) {
     const dropping = droppingSeconds(seconds)

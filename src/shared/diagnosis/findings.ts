@@ -21,7 +21,7 @@ import { lateRefusals, refusals } from './rules/refusals.ts'
 import { serverTiming } from './rules/server-timing.ts'
 import { unknown } from './rules/unknown.ts'
 import { workers } from './rules/workers.ts'
-import { failureCounter, place, placeOf } from './rules/place.ts'
+import { failureCounter, place, waitingPlaceCause } from './rules/place.ts'
 import { symptomText } from './symptom-text.ts'
 import type { Second } from './evidence/timeline.ts'
 import { busiestCore } from './rules/busiest-core.ts'
@@ -82,7 +82,9 @@ function withPlace(overload: Overload, cause: Cause & { name: string }): Cause[]
   if (cause.name === 'refusals') return [cause, ...failureCounter(overload)]
   const queue = overload.holders.find(({ meaning }) => meaning === 'queue')
   if (queue === undefined || PLACES.has(cause.name)) return [cause]
-  return cause.evidence.some(({ index }) => index === queue.index) ? [cause] : [placeOf(overload, queue), cause]
+  return cause.evidence.some(({ index }) => index === queue.index)
+    ? [cause]
+    : [waitingPlaceCause(overload, queue), cause]
 }
 
 export function finding(rule: string, sentence: Message, seconds: readonly Second[], series: number[] = []): Finding {

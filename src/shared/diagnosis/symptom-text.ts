@@ -6,7 +6,7 @@ import { recoveryOf, type Recovery } from './evidence/recovery.ts'
 import { lastPart, type Slowdown } from './evidence/slowdown.ts'
 import { highest, mean, median, split, sum } from './evidence/statistics.ts'
 import { responsesIn } from './evidence/symptoms.ts'
-import { errorShareOf, partsOf, type Second, type Timeline } from './evidence/timeline.ts'
+import { errorShareOf, stepResponsesOfSecond, type Second, type Timeline } from './evidence/timeline.ts'
 import { isComplete } from './evidence/waiting.ts'
 import { joined } from './rules/rule.ts'
 
@@ -16,7 +16,7 @@ type Units = Pick<Timeline, 'unit' | 'shownPer'>
 
 const MIN_STEP_SHARE = 0.12
 
-export function loadText(load: number, { unit, shownPer }: Units): Message | string {
+export function loadMessage(load: number, { unit, shownPer }: Units): Message | string {
   return unit === 'users'
     ? msg('finding.users', { count: count(load) })
     : rate(shownPer === undefined ? significant(load) : load, unitPer(unit, shownPer))
@@ -30,7 +30,7 @@ export function symptomText(slowdown: Slowdown, timeline: Timeline): Message {
 }
 
 function kneeText({ symptom, at, before, after, isFirst }: Slowdown, units: Units, recovery: Recovery | null): Message {
-  const from = loadText(at.load, units)
+  const from = loadMessage(at.load, units)
   const { step } = symptom
   const load =
     step === undefined ? from : msg(isFirst === true ? 'finding.firstIn' : 'finding.alsoIn', { load: from, step })
@@ -69,12 +69,12 @@ function withoutEnd(seconds: readonly Second[]): Second[] {
 }
 
 function successesIn(seconds: readonly Second[], step: string | undefined): number {
-  const parts = seconds.flatMap(partsOf).filter(([name]) => step === undefined || name === step)
+  const parts = seconds.flatMap(stepResponsesOfSecond).filter(([name]) => step === undefined || name === step)
   return sum(parts.map(([, { completed, failed }]) => completed - failed)) / seconds.length
 }
 
 function throughputText(perSecond: number, { shownPer }: Units): Message | string {
-  return loadText(perSecond, { unit: 'req/s', ...(shownPer && { shownPer }) })
+  return loadMessage(perSecond, { unit: 'req/s', ...(shownPer && { shownPer }) })
 }
 
 function recoveryText(recovery: Recovery | null): Message[] {
@@ -113,7 +113,7 @@ function episodesText(slowdown: Slowdown, timeline: Timeline): Message {
       ...(after.length >= 10 && after.every(({ p50 }) => p50 !== null) ? handledText(slowdown, timeline) : []),
     )
   const recovery = recoveryOf({ ...slowdown, after: around(after, timeline.seconds) }, timeline.seconds)
-  return joined(slow, msg('finding.peak', { load: loadText(peak, timeline) }), ...recoveryText(recovery))
+  return joined(slow, msg('finding.peak', { load: loadMessage(peak, timeline) }), ...recoveryText(recovery))
 }
 
 /** With the seconds just before it, whose load may have caused it. */

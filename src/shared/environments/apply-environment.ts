@@ -7,7 +7,7 @@ import {
   mainPlaces,
   movedTask,
   movedUrl,
-  placeOf,
+  serverPlace,
   type Moves,
   type Place,
 } from './servers.ts'
@@ -43,7 +43,7 @@ export function withServers(spec: TaskSpec, environment: RunEnvironment, written
   if (spec.script !== undefined) return valid(movedScript(spec, spec.script, environment), environment)
   if ((environment.target ?? environment.servers) === undefined) return spec
   const isOverridden = environment.hasTargetFlag === true && !namesTarget(written)
-  const placed = isOverridden ? [] : urlsSetBy(written, valuesOf(environment)).map(placeOf)
+  const placed = isOverridden ? [] : urlsSetBy(written, valuesOf(environment)).map(serverPlace)
   const isOpen = (place: Place): boolean => !placed.some((one) => isSamePlace(one, place))
   const all = movesOf(environment, namesTarget(written) ? [] : mainPlaces({ ...spec }).filter(isOpen))
   const moves: Moves = (place) => (isOpen(place) ? all(place) : undefined)
@@ -52,7 +52,7 @@ export function withServers(spec: TaskSpec, environment: RunEnvironment, written
 }
 
 /** How messages call an environment. */
-export function sourceOf({ name }: Pick<RunEnvironment, 'name'>): Text {
+export function environmentLabel({ name }: Pick<RunEnvironment, 'name'>): Text {
   return name === '' ? '--target' : msg('environment.named', { name })
 }
 
@@ -60,7 +60,9 @@ function valid(task: Fields, environment: RunEnvironment | null): TaskSpec {
   const parsed = parseTaskSpec(task)
   if (parsed.ok) return parsed.value
   const message =
-    environment === null ? msg('environment.needed') : msg('environment.taskInvalid', { source: sourceOf(environment) })
+    environment === null
+      ? msg('environment.needed')
+      : msg('environment.taskInvalid', { source: environmentLabel(environment) })
   throw new AppError('bad-input', message, { problems: parsed.problems })
 }
 
@@ -72,15 +74,16 @@ function movesOf({ name, target, servers = {} }: RunEnvironment, candidates: rea
   const to = new URL(target)
   if (others.length === 0) return (place) => ofList(place) ?? { from: main, to }
   const hosts = [main, ...others].map(({ host }) => host).join(', ')
-  throw new AppError('bad-input', msg('environment.mainUnclear', { source: sourceOf({ name }), hosts }), {
+  throw new AppError('bad-input', msg('environment.mainUnclear', { source: environmentLabel({ name }), hosts }), {
     hint: msg('environment.listServers'),
   })
 }
 
 /** The path of a gRPC call is its method, and TCP has none. */
 function refusePath(url: string, moves: Moves, { hasTargetFlag }: RunEnvironment): void {
-  const move = moves(placeOf(url))
-  if (move === undefined || !isSamePlace(move.from, placeOf(url)) || !['grpc', 'tcp'].includes(protocolOf(url))) return
+  const move = moves(serverPlace(url))
+  if (move === undefined || !isSamePlace(move.from, serverPlace(url)) || !['grpc', 'tcp'].includes(protocolOf(url)))
+    return
   const path = move.to.pathname
   if (path.length > 1)
     throw inputError([problem(hasTargetFlag ? '--target' : 'target', msg('environment.noPath', { url, path }))])
@@ -118,7 +121,7 @@ function movedScript(spec: TaskSpec, script: ScriptSpec, environment: RunEnviron
   const ofOverridden = scriptPlaces({ ...script, modules: {} }, overridden)
   const places = ofOverridden.length > 0 || !needsMove ? ofOverridden : scriptPlaces(script, own)
   if (needsMove && places.length === 0 && addresses.length === 0)
-    throw new AppError('bad-input', msg('environment.noServer', { source: sourceOf(environment) }), {
+    throw new AppError('bad-input', msg('environment.noServer', { source: environmentLabel(environment) }), {
       hint: msg('environment.useTarget'),
     })
   const moves = movesOf(environment, places)

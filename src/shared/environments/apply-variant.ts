@@ -3,7 +3,7 @@ import { parseWrittenTask } from './written-task.ts'
 import { AppError, changingResult, problem, type Problem } from '../errors.ts'
 import { msg } from '../messages/en/start.ts'
 import { isOwnLoad, tagsWith, variantName, variantOf, type LoadVariant } from '../task/load/load-variant.ts'
-import { lengthOf } from '../task/load/load.ts'
+import { durationInMs } from '../task/load/load.ts'
 import { hasScenarios, workloadsIn } from '../task/scenarios/scenarios.ts'
 import { scenarioName } from '../task/script.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task/task.ts'
@@ -44,7 +44,7 @@ function loadsOf(task: TaskSpec, { profile: name, scale = 1, duration }: LoadVar
   const specs = workloadsIn(task).map(({ spec }) => spec)
   if (name === undefined) return specs.map(({ load }) => scaledLoad(load, scale))
   const workloads = specs.map((spec) => ({ load: spec.load, visitMs: visitMsOf(spec) }))
-  const durationMs = duration === undefined ? null : lengthOf(duration)
+  const durationMs = duration === undefined ? null : durationInMs(duration)
   const neededMs = shortestMs(name, Math.max(...workloads.map(({ visitMs }) => visitMs)))
   if (durationMs !== null && durationMs < neededMs)
     notes.push(problem('', msg('variant.tooShort', { duration: formatDuration(Math.ceil(neededMs / 1000) * 1000) })))

@@ -8,8 +8,8 @@ import { mentions, type ScriptSpec } from '../task/script.ts'
 import { valuesOf, type ResolvedEnvironment } from './environment.ts'
 import { fillHosts } from './host-variables.ts'
 import { scriptPlaces } from './script-servers.ts'
-import { ADDRESS, isSamePlace, listedMoves, mainPlaces, movedUrl, placeOf, type Place } from './servers.ts'
-import { fieldsOf, mapUrls, requestUrls, type Fields } from './task-urls.ts'
+import { ADDRESS, isSamePlace, listedMoves, mainPlaces, movedUrl, serverPlace, type Place } from './servers.ts'
+import { objectFields, mapUrls, requestUrls, type Fields } from './task-urls.ts'
 import { usedVariables } from './variables.ts'
 
 /**
@@ -44,8 +44,8 @@ function placing(task: Fields, environment: ResolvedEnvironment): (monitor: Moni
   const [from, ...others] = main.filter((one) => listed(one) === undefined)
   const toTarget = target !== undefined && from && others.length === 0 ? { from, to: new URL(target) } : undefined
   const wanted = [...own.flatMap((one) => listed(one)?.to.href ?? []), ...(target === undefined ? [] : [target])]
-  const added = [...wanted.map(placeOf), ...byVariables].filter((one) => !own.some((old) => isSamePlace(old, one)))
-  const ofTask: MonitorValues = { vars: ofEach(fieldsOf(task['vars']), String) }
+  const added = [...wanted.map(serverPlace), ...byVariables].filter((one) => !own.some((old) => isSamePlace(old, one)))
+  const ofTask: MonitorValues = { vars: ofEach(objectFields(task['vars']), String) }
   return (monitor) => {
     const { labels, series } = monitor
     const used = usedVariables({ url: monitor.url, labels, series })
@@ -58,7 +58,9 @@ function placing(task: Fields, environment: ResolvedEnvironment): (monitor: Moni
     if (url !== written) return { ...monitor, url }
     // On a host that has both systems, only the port tells them apart.
     const isOnNewServer = added.some((one) =>
-      own.some(({ host }) => host === one.host) ? isSamePlace(one, placeOf(url)) : one.host === placeOf(url).host,
+      own.some(({ host }) => host === one.host)
+        ? isSamePlace(one, serverPlace(url))
+        : one.host === serverPlace(url).host,
     )
     return added.length === 0 || isOnNewServer ? monitor : null
   }
@@ -77,21 +79,23 @@ function ofRequests(task: Fields, values: Record<string, string>): Servers {
   const filled = (given: Fields): Fields => mapUrls(fillHosts(task, { env: given, vars: given }), withScheme)
   const own = filled({})
   return {
-    own: requestUrls(own).map(placeOf),
+    own: requestUrls(own).map(serverPlace),
     main: mainPlaces(own),
-    byVariables: requestUrls(filled(values)).map(placeOf),
+    byVariables: requestUrls(filled(values)).map(serverPlace),
   }
 }
 
 function ofScript(written: Fields, values: Record<string, string>): Servers {
   const script = {
-    modules: ofEach(fieldsOf(written['modules']), String),
+    modules: ofEach(objectFields(written['modules']), String),
     file: String(written['file']),
   } satisfies ScriptSpec
-  const env = Object.entries(ofEach(fieldsOf(written['env']), String)).filter(([name]) => !Object.hasOwn(values, name))
+  const env = Object.entries(ofEach(objectFields(written['env']), String)).filter(
+    ([name]) => !Object.hasOwn(values, name),
+  )
   const own = scriptPlaces(script, Object.fromEntries(env))
   const addresses = Object.entries(values).filter(([name, value]) => ADDRESS.test(value) && mentions(script, name))
-  return { own, main: own, byVariables: addresses.map(([, value]) => placeOf(withScheme(value))) }
+  return { own, main: own, byVariables: addresses.map(([, value]) => serverPlace(withScheme(value))) }
 }
 
 function withScheme(url: string): string {

@@ -1,7 +1,7 @@
 import { isRecord } from '../records.ts'
 import { hostPart } from '../task/request/url-host.ts'
 import { withoutFirstScenario } from '../task/schema/scenario-schema.ts'
-import { fieldsOf, mapUrls, requestUrls, type Fields } from './task-urls.ts'
+import { objectFields, mapUrls, requestUrls, type Fields } from './task-urls.ts'
 
 /** Variables that name a server, as in `{{vars.base}}/orders`. They are replaced before the run. */
 
@@ -34,13 +34,13 @@ export function fillHosts(task: Fields, given: { env?: Fields; vars?: Fields } =
   if (!hasHostVariables(task)) return task
   const { scenarios, ...shared } = withoutFirstScenario(task) as Fields
   const fill = (part: Fields): Fields => {
-    const vars = { ...fieldsOf(task['vars']), ...fieldsOf(part['vars']), ...given.vars }
-    const env = { ...fieldsOf(task['env']), ...given.env }
+    const vars = { ...objectFields(task['vars']), ...objectFields(part['vars']), ...given.vars }
+    const env = { ...objectFields(task['env']), ...given.env }
     return mapUrls(part, (url) => filledUrl(url, { env, vars }))
   }
   if (!isRecord(scenarios)) return fill(task)
   // Scenarios can share their requests, and still send them to different servers.
-  const isDivided = Object.values(scenarios).some((one) => fieldsOf(one)['vars'] !== undefined)
+  const isDivided = Object.values(scenarios).some((one) => objectFields(one)['vars'] !== undefined)
   const filled = Object.entries(scenarios).map(([name, one]) => [
     name,
     isRecord(one) ? fill(isDivided ? withSharedRequests(shared, one) : one) : one,

@@ -1,7 +1,7 @@
 import { valuesOf } from './environment.ts'
 import { fillHosts } from './host-variables.ts'
 import { scriptUrls } from './script-servers.ts'
-import { ADDRESS, hostOf, originOf } from './servers.ts'
+import { ADDRESS, hostAndPort, urlOrigin } from './servers.ts'
 import { mapUrls, requestUrls } from './task-urls.ts'
 import { usedVariables } from './variables.ts'
 import { changingResult, problem, type Problem } from '../errors.ts'
@@ -12,7 +12,7 @@ import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import { mentions } from '../task/script.ts'
 import type { TaskSpec } from '../task/task.ts'
 import type { PreparedTask } from '../task/running/prepared-task.ts'
-import { sourceOf, type RunEnvironment } from './apply-environment.ts'
+import { environmentLabel, type RunEnvironment } from './apply-environment.ts'
 import { MAX_SERVERS } from './reached-servers.ts'
 
 /** A task at each step of its way into an environment. */
@@ -35,12 +35,12 @@ export function loadedServers(
   const servers = [...new Set(workloads.flatMap(routedServers))].slice(0, MAX_SERVERS)
   if (environment === null) return { servers, warnings: [] }
   const hosts = hostsOf(environment, placing)
-  const source = sourceOf(environment)
+  const source = environmentLabel(environment)
   if (!hasEffect(environment, placing, hosts))
     return { servers, warnings: [changingResult(problem('', msg('start.noChange', { source })))] }
   if (spec.script === undefined) return { servers, warnings: otherServers(spec, environment, hosts) }
   // Only the run shows whether the script uses them, and its result then has the serious warning.
-  const others = [...new Set(urlsOf(spec).map(originOf))].filter((url) => !hosts.includes(hostOf(url)))
+  const others = [...new Set(urlsOf(spec).map(urlOrigin))].filter((url) => !hosts.includes(hostAndPort(url)))
   const named = problem('', msg('start.serversNamed', { servers: others.slice(0, MAX_SERVERS).join(', '), source }))
   const warnings = environment.target === undefined || others.length === 0 ? [] : [named]
   return { servers, ...(hosts.length > 0 && { environmentHosts: hosts }), warnings }
@@ -48,7 +48,7 @@ export function loadedServers(
 
 /** If `connectTo` or `resolve` sends the connections elsewhere, that address follows the server's name. */
 function routedServers(spec: TaskSpec): string[] {
-  return [...new Set(urlsOf(spec).map(originOf))].map((origin) => {
+  return [...new Set(urlsOf(spec).map(urlOrigin))].map((origin) => {
     const url = URL.parse(origin)
     if (url === null) return origin
     const { host, port } = endpointOf(url)
@@ -71,10 +71,12 @@ function hostsOf(environment: RunEnvironment, { written, filled, spec }: Placing
   const isSet = (url: string): boolean =>
     usedVariables({ url: hostPart(url) }).some((name) => Object.hasOwn(values, name))
   const byVariables = requestUrls(fillHosts(mapUrls({ ...written }, (url) => (isSet(url) ? url : ''))))
-  const before = new Set(urlsOf(filled).map(hostOf))
-  const named = [...addresses, ...Object.values(environment.servers ?? {}), ...byVariables.filter(Boolean)].map(hostOf)
+  const before = new Set(urlsOf(filled).map(hostAndPort))
+  const named = [...addresses, ...Object.values(environment.servers ?? {}), ...byVariables.filter(Boolean)].map(
+    hostAndPort,
+  )
   const moved = urlsOf(spec)
-    .map(hostOf)
+    .map(hostAndPort)
     .filter((host) => !before.has(host))
   return [...new Set([...named, ...moved])]
 }
@@ -88,22 +90,22 @@ function hasEffect(environment: RunEnvironment, { written, spec }: Placing, host
     used.includes(name) || (script !== undefined && (mentions(script, name) || mentions(script, /__ENV\s*\[[^'"]/)))
   return (
     Object.keys(valuesOf(environment)).some(isRead) ||
-    urlsOf(spec).some((url) => hosts.includes(hostOf(url))) ||
+    urlsOf(spec).some((url) => hosts.includes(hostAndPort(url))) ||
     (environment.monitors ?? []).length > 0
   )
 }
 
 /** Logins often stay on their own server, and an environment may only have variables. Both are worth no more than a note. */
 function otherServers(spec: TaskSpec, environment: RunEnvironment, hosts: readonly string[]): Problem[] {
-  const isOther = (url: string): boolean => !hosts.includes(hostOf(url))
+  const isOther = (url: string): boolean => !hosts.includes(hostAndPort(url))
   const urls: string[] = []
   mapUrls({ ...spec }, (url) => {
     if (isOther(url)) urls.push(url)
     return url
   })
   if (urls.length === 0) return []
-  const servers = [...new Set(urls.map(originOf))].slice(0, MAX_SERVERS).join(', ')
-  const found = problem('', msg('start.serversStay', { servers, source: sourceOf(environment) }))
+  const servers = [...new Set(urls.map(urlOrigin))].slice(0, MAX_SERVERS).join(', ')
+  const found = problem('', msg('start.serversStay', { servers, source: environmentLabel(environment) }))
   const isLoaded = requestUrls({ ...spec }, ({ once }) => once === undefined).some(isOther)
   return [isLoaded && hosts.length > 0 ? changingResult(found) : found]
 }

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { problem, type Problem } from '../errors.ts'
 import { msg } from '../messages/en/monitor-fields.ts'
-import { textOf } from '../messages/message.ts'
+import { messageOfField } from '../messages/message.ts'
 import { isRecord } from '../records.ts'
 import { MASK } from '../task/masking.ts'
 import type { MonitorSpec } from '../task/monitor.ts'
@@ -20,7 +20,7 @@ export const monitorsField = z
       context.addIssue({
         code: 'custom',
         path,
-        params: { message: textOf(found, 'message'), hint: textOf(found, 'hint') },
+        params: { message: messageOfField(found, 'message'), hint: messageOfField(found, 'hint') },
       })
     }
   })

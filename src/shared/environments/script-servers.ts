@@ -1,6 +1,6 @@
 import { mentions, type ScriptSpec } from '../task/script.ts'
 import { withoutSourceSecrets } from '../task/secret-sources.ts'
-import { busiestOn, movedUrl, placeOf, type Moves, type Place } from './servers.ts'
+import { busiestOn, movedUrl, serverPlace, type Moves, type Place } from './servers.ts'
 
 /** The requests of a script are only known while it runs, so its servers are looked for in its source text. */
 
@@ -21,7 +21,7 @@ export function scriptPlaces(script: ScriptSpec, env: Record<string, string>): P
   const places = urlsIn(
     ownModules(script).map(([, text]) => text),
     env,
-  ).map(placeOf)
+  ).map(serverPlace)
   return [...new Set(places.map(({ host }) => host))].map((host) => busiestOn(host, places))
 }
 

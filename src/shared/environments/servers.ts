@@ -22,7 +22,7 @@ export type Moves = (place: Place) => { from: Place; to: URL } | undefined
 /** The moves that the `servers` of an environment list. */
 export function listedMoves(servers: Record<string, string>): Moves {
   const listed = Object.entries(servers).map(([from, to]) => ({
-    from: placeOf(from.includes('://') ? from : `${from.endsWith(':80') ? 'http' : 'https'}://${from}`),
+    from: serverPlace(from.includes('://') ? from : `${from.endsWith(':80') ? 'http' : 'https'}://${from}`),
     to: new URL(to),
   }))
   return (place) => listed.find(({ from }) => isSamePlace(from, place))
@@ -38,8 +38,8 @@ export function serverText(server: URL): string {
  * and the teardown do not count, because they often go to another server.
  */
 export function mainPlaces(task: Fields): Place[] {
-  const repeated = requestUrls(task, ({ once }) => once === undefined).map(placeOf)
-  const all = requestUrls(task, (step) => !isStage(step)).map(placeOf)
+  const repeated = requestUrls(task, ({ once }) => once === undefined).map(serverPlace)
+  const all = requestUrls(task, (step) => !isStage(step)).map(serverPlace)
   const hosts = mostFrequent(repeated.length > 0 ? repeated : all, 'host')
   return mostFrequent(
     all.filter(({ host }) => hosts.includes(host)),
@@ -81,7 +81,7 @@ function movedHeader(name: string, value: string, moves: Moves): string {
   if (/^referer$/i.test(name)) return movedUrl(value, moves)
   if (!/^(?:host|origin)$/i.test(name)) return value
   const isHost = /^host$/i.test(name)
-  const place = placeOf(isHost ? `http://${value}` : value)
+  const place = serverPlace(isHost ? `http://${value}` : value)
   const move = moves(place)
   if (move === undefined) return value
   if (isHost) return isSamePlace(place, move.from) ? move.to.host : value
@@ -93,7 +93,7 @@ function movedHeader(name: string, value: string, moves: Moves): string {
  */
 export function movedUrl(url: string, moves: Moves): string {
   const [, scheme = '', , rest = ''] = URL_PARTS.exec(url) ?? []
-  const { host, port } = placeOf(url)
+  const { host, port } = serverPlace(url)
   const move = moves({ host, port })
   if (move?.from.host !== host) return url
   const { from, to } = move
@@ -106,21 +106,21 @@ export function movedUrl(url: string, moves: Moves): string {
   return `${SCHEMES[protocol][isSecure ? 1 : 0]}://${to.hostname}${newPort && `:${newPort}`}${base}${rest}`
 }
 
-export function placeOf(url: string): Place {
+export function serverPlace(url: string): Place {
   const [, scheme = '', authority = ''] = URL_PARTS.exec(url) ?? []
   const [, host = '', port = ''] = /^(.*?)(?::(\d+))?$/.exec(authority) ?? []
   return { host: host.toLowerCase(), port: port === USUAL_PORTS[scheme.toLowerCase()] ? '' : port }
 }
 
 /** The host of an address with or without a scheme, and its port unless that is the usual one. Never with a login. */
-export function hostOf(address: string): string {
-  const { host, port } = placeOf(address.includes('://') ? address : `https://${address}`)
+export function hostAndPort(address: string): string {
+  const { host, port } = serverPlace(address.includes('://') ? address : `https://${address}`)
   return `${host.replace(/^.*@/, '')}${port && `:${port}`}`
 }
 
 /** Scheme, host and port. */
-export function originOf(url: string): string {
-  return `${url.slice(0, url.indexOf('://')).toLowerCase()}://${hostOf(url)}`
+export function urlOrigin(url: string): string {
+  return `${url.slice(0, url.indexOf('://')).toLowerCase()}://${hostAndPort(url)}`
 }
 
 export function isSamePlace(one: Place, other: Place): boolean {

@@ -15,7 +15,7 @@ export function mapParts(task: object, change: (part: Fields, place: string[]) =
     isRecord(one) ? mapParts(one, change, [...at, String(name)]) : one
   return {
     ...part,
-    ...(Array.isArray(steps) && { steps: steps.map((step, i) => mapped(step, fieldsOf(step)['name'] ?? i + 1)) }),
+    ...(Array.isArray(steps) && { steps: steps.map((step, i) => mapped(step, objectFields(step)['name'] ?? i + 1)) }),
     ...(isRecord(scenarios) && { scenarios: ofEach(scenarios, mapped) }),
   }
 }
@@ -54,6 +54,6 @@ export function mapStrings<T>(value: T, change: (text: string, name: string) => 
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, mapStrings(part, change, key)])) as T
 }
 
-export function fieldsOf(value: unknown): Fields {
+export function objectFields(value: unknown): Fields {
   return isRecord(value) ? value : {}
 }

@@ -4,7 +4,7 @@ import { isRecord } from '../records.ts'
 import { EXPRESSIONS } from '../task/masking.ts'
 import { ENVIRONMENT_SOURCE, secretName } from '../task/secret-sources.ts'
 import { valuesOf, type ResolvedEnvironment } from './environment.ts'
-import { fieldsOf, mapParts, mapStrings, type Fields } from './task-urls.ts'
+import { objectFields, mapParts, mapStrings, type Fields } from './task-urls.ts'
 import { mentions, type ScriptSpec } from '../task/script.ts'
 
 /** Gives a task the variables of an environment. */
@@ -30,7 +30,7 @@ function mapVariables(task: Fields, change: (kind: VariableKind, name: string) =
 export function undefinedVariables(task: Fields): [VariableKind, string][] {
   const found: [VariableKind, string][] = []
   mapVariables(task, (kind, name) => {
-    if (!Object.hasOwn(fieldsOf(task[kind]), name)) found.push([kind, name])
+    if (!Object.hasOwn(objectFields(task[kind]), name)) found.push([kind, name])
     return kind
   })
   return found
@@ -59,7 +59,7 @@ export function withVariables(task: Fields, environment: ResolvedEnvironment): F
 export function withValues(task: Fields, values: Partial<Record<VariableKind, Fields>>): Fields {
   const changed = Object.entries(values)
     .filter(([kind, added]) => Object.keys(added).length > 0 && isRecord(task[kind] ?? {}))
-    .map(([kind, added]) => [kind, { ...fieldsOf(task[kind]), ...added }] as const)
+    .map(([kind, added]) => [kind, { ...objectFields(task[kind]), ...added }] as const)
   return { ...task, ...Object.fromEntries(changed) }
 }
 

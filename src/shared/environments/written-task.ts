@@ -5,7 +5,7 @@ import { parseTaskSpec } from '../task/schema/task-schema.ts'
 import type { ParseResult, ScenarioSpec, TaskSpec } from '../task/task.ts'
 import { valuesOf, type Environment } from './environment.ts'
 import { fillHosts, hasHostVariable, withSharedRequests } from './host-variables.ts'
-import { fieldsOf, mapStrings, type Fields } from './task-urls.ts'
+import { objectFields, mapStrings, type Fields } from './task-urls.ts'
 import { undefinedVariables, withValues, type VariableKind } from './variables.ts'
 
 /** Stands for a secret while a task is checked. It is valid as a host too. */
@@ -26,10 +26,10 @@ export function parseWrittenTask(input: unknown, environments: readonly Environm
   for (const [kind, name] of undefinedVariables(written)) if (examples.has(name)) added[kind][name] = examples.get(name)
   // Monitors keep the variables in their hosts, so they are checked with the values of the task.
   for (const [kind, name] of undefinedVariables({ monitors: written['monitors'] }))
-    if (fieldsOf(written[kind])[name] === '' && examples.has(name)) added[kind][name] = examples.get(name)
+    if (objectFields(written[kind])[name] === '' && examples.has(name)) added[kind][name] = examples.get(name)
   const forHosts = (kind: VariableKind): Fields =>
     Object.fromEntries(
-      Object.entries(fieldsOf(written[kind]))
+      Object.entries(objectFields(written[kind]))
         .filter(([name, value]) => value === MASK || (value === '' && examples.has(name)))
         .map(([name]) => [name, examples.get(name) ?? UNKNOWN]),
     )
@@ -39,7 +39,7 @@ export function parseWrittenTask(input: unknown, environments: readonly Environm
   const own = (kind: VariableKind): Record<string, string> | undefined => {
     const entries = Object.entries(spec[kind] ?? {}).flatMap(([name, value]): [string, string][] => {
       if (!Object.hasOwn(added[kind], name)) return [[name, value]]
-      return Object.hasOwn(fieldsOf(written[kind]), name) ? [[name, '']] : []
+      return Object.hasOwn(objectFields(written[kind]), name) ? [[name, '']] : []
     })
     return entries.length === 0 ? undefined : Object.fromEntries(entries)
   }
@@ -57,7 +57,7 @@ type Part = Pick<ScenarioSpec, 'request' | 'steps' | 'auth'> & Pick<TaskSpec, 's
 
 /** Puts the URLs with variables in their host back into a task, a scenario or a step. */
 function withWrittenUrls<T extends Part>(part: T, written: Fields): T {
-  const [{ url }, { tokenUrl }] = [fieldsOf(written['request']), fieldsOf(written['auth'])]
+  const [{ url }, { tokenUrl }] = [objectFields(written['request']), objectFields(written['auth'])]
   const result: Part = { ...part }
   if (hasHostVariable(url)) result.request = { ...part.request!, url }
   if (hasHostVariable(tokenUrl))
@@ -67,7 +67,7 @@ function withWrittenUrls<T extends Part>(part: T, written: Fields): T {
     result.request = result.steps[0]!.request
   }
   if (part.scenarios !== undefined) {
-    const writtenScenarios = Object.values(fieldsOf(written['scenarios'])).map(fieldsOf)
+    const writtenScenarios = Object.values(objectFields(written['scenarios'])).map(objectFields)
     const scenarios = Object.entries(part.scenarios).map(
       ([name, one], i) => [name, withWrittenUrls(one, withSharedRequests(written, writtenScenarios[i]!))] as const,
     )

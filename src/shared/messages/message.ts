@@ -110,12 +110,12 @@ type TextFields<F> = { [K in keyof F as undefined extends F[K] ? never : K]: str
 }
 
 /** Reads a text field of an object that was stored or sent, with its message. The inverse of {@link texts}. */
-export function textOf<K extends string>(object: Translatable & { readonly [N in K]: string }, field: K): Text
-export function textOf<K extends string>(
+export function messageOfField<K extends string>(object: Translatable & { readonly [N in K]: string }, field: K): Text
+export function messageOfField<K extends string>(
   object: Translatable & { readonly [N in K]?: string | null | undefined },
   field: K,
 ): Text | undefined
-export function textOf(object: Translatable, field: string): Text | undefined {
+export function messageOfField(object: Translatable, field: string): Text | undefined {
   const text = (object as Record<string, unknown>)[field]
   const message = object.messages?.[field]
   if (typeof text !== 'string') return undefined

@@ -1,4 +1,4 @@
-import { isUndecided, partsOf, shownVerdict, type ComparedPart } from '../compare/cannot-tell.ts'
+import { isUndecided, comparedParts, shownVerdict, type ComparedPart } from '../compare/cannot-tell.ts'
 import { metricName, metricValue } from '../compare/change-text.ts'
 import type { ComparedMetric, Comparison } from '../compare/comparison.ts'
 import { timingOf } from '../compare/metrics.ts'
@@ -44,7 +44,7 @@ export function changeOf(baseline: Comparison, steps: readonly StepRow[], wordin
     const [reason] = baseline.warnings
     return { tone: 'plain', changes: [], note: reason ? wording.sentence(reason) : words('comparison.not-comparable') }
   }
-  const parts = partsOf(baseline)
+  const parts = comparedParts(baseline)
   const all = (['worse', 'better'] as const).flatMap((direction) => {
     const changed = parts.flatMap((part) => changedIn(part, direction))
     return changed.filter((one) => !changed.some((other) => explains(other, one, steps))).sort(largestFirst)
@@ -63,7 +63,7 @@ function unchangedText(baseline: Comparison, nameOf: (part: ComparedPart) => str
   if (baseline.cannotTell === undefined) return words('result.same')
   if (baseline.cannotTell === 'all') return words('comparison.too-few')
   const names = new Set(
-    partsOf(baseline)
+    comparedParts(baseline)
       .filter(isUndecided)
       .map((part) => nameOf(part) || words('compare.wholeRun')),
   )

@@ -10,8 +10,8 @@ import type { RunTotals } from '../results/run.ts'
 import type { JudgedThreshold } from '../results/counting/evidence.ts'
 import { endingOf, type EndedRun } from '../results/outcome.ts'
 import { partName, shownResult } from '../results/counting/threshold-value.ts'
-import { loadText } from '../results/views/knee-text.ts'
-import { judgedLabel, limitOf, thresholdValue } from '../results/views/labels.ts'
+import { curveLoadText } from '../results/views/knee-text.ts'
+import { judgedLabel, thresholdLimitText, thresholdValue } from '../results/views/labels.ts'
 import type { BaselineChange } from './change.ts'
 import type { RunFacts } from './run-facts.ts'
 import { reachedText, usersText } from './load.ts'
@@ -81,7 +81,7 @@ function heldPart({ diagnosis, load }: RunFacts, words: OverviewWords): string |
   const peak = Math.max(held.missed.load, (isUsers ? load.users : load.rate)?.amount ?? 0)
   return words('result.part', {
     part: isUsers ? count(held.load) : rateNumber(held.load, curve.shownPer),
-    whole: isUsers ? usersText(peak, words) : loadText(peak, curve, words),
+    whole: isUsers ? usersText(peak, words) : curveLoadText(peak, curve, words),
   })
 }
 
@@ -93,7 +93,7 @@ function missText(goal: JudgedThreshold, words: OverviewWords): string {
   const { threshold } = parsed
   const step = threshold.step === EACH_TRANSACTION ? goal.worst && partName(goal.worst) : threshold.step
   const name = step ?? goal.scenario
-  const limit = words(`result.${BOUNDS[threshold.operator]}`, { limit: limitOf(threshold) })
+  const limit = words(`result.${BOUNDS[threshold.operator]}`, { limit: thresholdLimitText(threshold) })
   const value = shownResult(goal)
   if (threshold.metric === 'response' && goal.unit === 'ms') {
     const stat = typeof threshold.stat === 'number' ? `p${threshold.stat}` : words(`metric.${threshold.stat}`)

@@ -3,7 +3,7 @@ import { markupOf } from '../../../src/main/content/selectors.ts'
 import { compileExtractors } from '../../../src/main/engine/iteration/extractor.ts'
 import { JsonReader } from '../../../src/main/engine/json/json-reader.ts'
 import type { Exchange } from '../../../src/main/engine/measure/checks.ts'
-import { judge } from '../../../src/main/engine/try/try-report.ts'
+import { judgeChecks } from '../../../src/main/engine/try/try-report.ts'
 import { formatCheck, parseCheck } from '../../../src/shared/task/expressions/check.ts'
 import { formatExtraction, parseExtraction } from '../../../src/shared/task/expressions/extraction.ts'
 
@@ -24,7 +24,7 @@ function passes(expression: string, exchange: Exchange): boolean {
   const parsed = parseCheck(expression)
   if (!parsed.ok) throw new Error(parsed.problem.message)
   expect(parseCheck(formatCheck(parsed.check))).toEqual(parsed)
-  return judge([parsed.check], exchange)[0]!.ok
+  return judgeChecks([parsed.check], exchange)[0]!.ok
 }
 
 const PAGE = response(

@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { TooLarge } from '../../../src/main/monitor/limits.ts'
-import { reasonOf } from '../../../src/main/monitor/reason.ts'
+import { failedReadReason } from '../../../src/main/monitor/reason.ts'
 import { serve } from '../../support/answering-server.ts'
 import { certificates } from '../../support/certificates.ts'
 import { listen, monitorOf, valuesOf } from './monitored.ts'
@@ -69,7 +69,7 @@ describe('a faulty exporter', () => {
   })
 
   test('that is too large is called so, even if the time was up meanwhile', () => {
-    expect(reasonOf(new TooLarge('too large'), AbortSignal.abort())).toBe('too large')
+    expect(failedReadReason(new TooLarge('too large'), AbortSignal.abort())).toBe('too large')
   })
 
   test('that closes an idle connection as it is used again causes no gap', async () => {

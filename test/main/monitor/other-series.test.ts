@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { textOf } from '../../../src/shared/results/counting/series-names.ts'
+import { labelledSeriesName } from '../../../src/shared/results/counting/series-names.ts'
 import { MAX_OTHER_SERIES } from '../../../src/main/monitor/limits.ts'
 import { LabelSets } from '../../../src/main/monitor/label-sets.ts'
 import { mayBeOther, OtherSeriesReader } from '../../../src/main/monitor/other-series.ts'
@@ -15,7 +15,7 @@ function figuresOf(...pages: string[]): Record<string, number> {
     return reader.take()
   })
   const named = readings.flatMap(({ added }) => added)
-  return Object.fromEntries(named.map((series, i) => [textOf(series), readings.at(-1)!.values[i]!]))
+  return Object.fromEntries(named.map((series, i) => [labelledSeriesName(series), readings.at(-1)!.values[i]!]))
 }
 
 const gauge = (line: string): string => `# TYPE ${line.split(/[{ ]/)[0]} gauge\n${line}\n`

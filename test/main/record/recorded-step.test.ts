@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
-import { answerOf, entriesOf, recordedRequests } from '../../../src/main/record/recorded-request.ts'
+import { answerOf, recordedEntries, recordedRequests } from '../../../src/main/record/recorded-request.ts'
 import { redirectOf } from '../../../src/main/record/recorded-step.ts'
 import { RequestPlaces } from '../../../src/main/record/request-places.ts'
 
 const stepWith = (location: string) => {
   const [request] = recordedRequests(
-    entriesOf({
+    recordedEntries({
       log: {
         entries: [
           {

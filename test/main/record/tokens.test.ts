@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { correlate } from '../../../src/main/record/correlate.ts'
-import { answerOf, entriesOf, recordedRequests } from '../../../src/main/record/recorded-request.ts'
+import { answerOf, recordedEntries, recordedRequests } from '../../../src/main/record/recorded-request.ts'
 
 const SEED = 20_261
 const LETTERS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz'
@@ -27,7 +27,7 @@ test(`finds all random tokens, and no fixed words (seed ${SEED})`, async () => {
   })
   const body = { ...recorded, word: 'first-words' }
   const requests = recordedRequests(
-    entriesOf({
+    recordedEntries({
       log: {
         entries: [
           entry('GET', '/', {}, pageOf(recorded)),

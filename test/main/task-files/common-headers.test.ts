@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { unsupportedByMaster } from '../../../src/shared/task/running/unsupported.ts'
 import { scrubberOf } from '../../../src/main/engine/request/scrubber.ts'
-import { withoutSecrets } from '../../../src/main/project/task-secrets.ts'
+import { splitSecrets } from '../../../src/main/project/task-secrets.ts'
 import { prepareRun } from '../../../src/main/task-files/prepare-run.ts'
 import { NO_FLAGS } from '../../../src/main/task-files/sources/run-flags.ts'
 import { taskYaml } from '../../../src/shared/task-text/task-yaml.ts'
@@ -70,7 +70,7 @@ it('keeps secrets out of reports, results and project files', async () => {
   const shown = [
     shareableSpec(spec),
     archivedSpec(spec),
-    withoutSecrets({ ...spec }).task,
+    splitSecrets({ ...spec }).task,
     scrubberOf(await executed(spec))('hidden-value'),
   ]
   expect(JSON.stringify(shown)).not.toContain('hidden')

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { shallowRef } from 'vue'
 import { createRunCharts } from '../../../src/renderer/src/charts/run-charts.ts'
 import { packSeconds } from '../../../src/renderer/src/stores/packed-seconds.ts'
-import { usersIn } from '../../../src/shared/charts/plan-line.ts'
+import { plannedUsersAt } from '../../../src/shared/charts/plan-line.ts'
 import { plannedUsers } from '../../../src/shared/results/views/planned-users.ts'
 import { viewOfEnded } from '../../../src/shared/results/views/run-view.ts'
 import { spec } from '../../shared/samples.ts'
@@ -26,7 +26,7 @@ test('the line of the users adds up the scenarios that have users, each until it
   }
   const task = { ...spec(scenarios.browse.load), scenarios }
   const users = (scenario?: string): number[] =>
-    [5000, 20_000, 50_000].map((ms) => usersIn(plannedUsers(task, scenario), ms))
+    [5000, 20_000, 50_000].map((ms) => plannedUsersAt(plannedUsers(task, scenario), ms))
   expect([users(), users('admin'), plannedUsers(task, 'browse')]).toEqual([[7, 5, 0], [2, 0, 0], []])
 })
 
@@ -37,5 +37,5 @@ test('the users of a scenario leave the line after their last iteration', () => 
     { name: 'write', elapsedMs: 9000 },
   ]
   const line = plannedUsers({ ...spec(load), scenarios: { read: { load }, write: { load } } }, undefined, ended)
-  expect([100, 5000].map((ms) => usersIn(line, ms))).toEqual([8, 4])
+  expect([100, 5000].map((ms) => plannedUsersAt(line, ms))).toEqual([8, 4])
 })

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { withoutSecrets, withSecrets } from '../../../src/renderer/src/editor/draft-storage.ts'
+import { formWithoutSecrets, withSecrets } from '../../../src/renderer/src/editor/draft-storage.ts'
 import { upgradedDraft } from '../../../src/renderer/src/editor/earlier-drafts.ts'
 import { emptyForm, specInput, taskForm } from '../../../src/renderer/src/editor/task-form.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
@@ -15,7 +15,7 @@ test.each([
   ['a scenario of a script', { script, scenarios: { a: { load, script: { env: { KEY: 'hidden-1' } } }, b: { load } } }],
 ])('a draft leaves out the secret of %s, and gets it back from the task', (_, task) => {
   const form = taskForm(requireTaskSpec(task))
-  const draft = withoutSecrets(form)
+  const draft = formWithoutSecrets(form)
   expect(JSON.stringify(draft)).not.toContain('hidden-1')
   expect(withSecrets(draft, form)).toEqual(form)
 })

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { authForm, withAuthSecrets, withoutAuthSecrets } from '../../../src/renderer/src/editor/connection/auth-form.ts'
-import { withSecrets, withoutSecrets } from '../../../src/renderer/src/editor/draft-storage.ts'
+import { withSecrets, formWithoutSecrets } from '../../../src/renderer/src/editor/draft-storage.ts'
 import { emptyForm, importInto, specInput, taskForm } from '../../../src/renderer/src/editor/task-form.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { SPEC } from '../synthetic-run.ts'
@@ -207,7 +207,7 @@ test('leaves secrets out of a draft in the browser, and restores them from the s
       env: { TOKEN: 's3cret' },
     }),
   )
-  const kept = withoutSecrets({ ...stored, transport: { ...stored.transport, key: 'PEM' } })
+  const kept = formWithoutSecrets({ ...stored, transport: { ...stored.transport, key: 'PEM' } })
   expect(JSON.stringify(kept)).not.toMatch(/s3cret|PEM/)
   expect(withSecrets(kept, stored).env).toEqual([{ name: 'TOKEN', value: 's3cret' }])
 })
@@ -291,6 +291,6 @@ test.each([
   { script: { file: 'a.js', modules: { 'a.js': '' }, env: { TOKEN: 's3cret' } } },
 ])('leaves the secret of %j out of a draft, and restores it', (task) => {
   const form = taskForm(requireTaskSpec({ load: { rate: 1, duration: '1s' }, ...task }))
-  expect(JSON.stringify(withoutSecrets(form))).not.toContain('s3cret')
-  expect(withSecrets(withoutSecrets(form), form)).toEqual(form)
+  expect(JSON.stringify(formWithoutSecrets(form))).not.toContain('s3cret')
+  expect(withSecrets(formWithoutSecrets(form), form)).toEqual(form)
 })

@@ -1,15 +1,15 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { hostOf } from '../../../src/renderer/src/settings/host-of.ts'
+import { typedHost } from '../../../src/renderer/src/settings/host-of.ts'
 import { newSecret } from '../../../src/renderer/src/settings/new-secret.ts'
 
 test('finds the host in a typed URL or name', () => {
   expect(
     ['https://Api.Example.com/x?y', 'api.example.com:8080', ' api.example.com ', '[2001:db8::1]:80', '203.0.113.7'].map(
-      hostOf,
+      typedHost,
     ),
   ).toEqual(['api.example.com', 'api.example.com', 'api.example.com', '2001:db8::1', '203.0.113.7'])
-  expect(['', ' ', 'two words', 'http://'].map(hostOf)).toEqual([null, null, null, null])
+  expect(['', ' ', 'two words', 'http://'].map(typedHost)).toEqual([null, null, null, null])
 })
 
 test('creates a secret of 256 random bits that is safe in shells and files', () => {

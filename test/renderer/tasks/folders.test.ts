@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { entriesOf, folderNames, folderOf, tagsIn } from '../../../src/renderer/src/tasks/folders.ts'
+import { folderEntries, folderNames, folderOf, tagsIn } from '../../../src/renderer/src/tasks/folders.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const row = (id, folder) => ({
@@ -15,7 +15,7 @@ const row = (id, folder) => ({
 })
 const rows = [row('a', 'Shop'), row('b', ''), row('c', 'Login'), row('d', 'Shop')]
 const shown = (closed = []) =>
-  entriesOf(rows, new Set(closed)).map((entry) => entry.row?.task.id ?? `${entry.folder}: ${entry.count}`)
+  folderEntries(rows, new Set(closed)).map((entry) => entry.row?.task.id ?? `${entry.folder}: ${entry.count}`)
 
 test('tasks are listed below their folders, in the same order as before, and those without a folder last', () => {
   expect(shown()).toEqual(['Login: 1', 'c', 'Shop: 2', 'a', 'd', ': 1', 'b'])
@@ -24,7 +24,7 @@ test('tasks are listed below their folders, in the same order as before, and tho
 })
 
 test('without folders, the list has no headings', () => {
-  expect(entriesOf([rows[1]], new Set())).toMatchObject([{ row: { task: { id: 'b' } } }])
+  expect(folderEntries([rows[1]], new Set())).toMatchObject([{ row: { task: { id: 'b' } } }])
 })
 
 test('a task keeps its other tags when it moves', () => {

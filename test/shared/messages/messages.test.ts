@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { AppError, inputError, problem, reasonOf } from '../../../src/shared/errors.ts'
+import { AppError, inputError, problem, errorReason } from '../../../src/shared/errors.ts'
 import { english } from '../../../src/shared/messages/en/all.ts'
-import { messagesOf, textOf, texts } from '../../../src/shared/messages/message.ts'
+import { messagesOf, messageOfField, texts } from '../../../src/shared/messages/message.ts'
 import { textsFor, translate, translateField } from '../../../src/shared/locales/translate.ts'
 import { chinese } from '../../../src/shared/messages/zh-CN/all.ts'
 import '../../../src/shared/locales/load-chinese.ts'
@@ -80,7 +80,7 @@ describe('a message', () => {
       messages: { reason: { key: 'duration.invalid', params: { value: 5 } } },
     })
     expect(translateField('zh-CN', stored, 'reason')).toBe('5 不是时长。')
-    expect(textOf(stored, 'reason')).toMatchObject({ text: '5 is not a valid duration.', params: { value: 5 } })
+    expect(messageOfField(stored, 'reason')).toMatchObject({ text: '5 is not a valid duration.', params: { value: 5 } })
   })
 
   test('that an older version stored as text stays English', () => {
@@ -103,8 +103,8 @@ test('an error keeps its messages when it is sent to another process', () => {
   expect(received).toMatchObject({ code: 'bad-input', message: 'The load never ends.', hint: 'Remove it.' })
   expect(translateField('zh-CN', received, 'message')).toBe(chinese['load.endless'])
   expect(translateField('zh-CN', received.problems![0]!, 'hint')).toBe(chinese['hint.remove'])
-  expect(reasonOf(received)).toMatchObject({ key: 'load.endless' })
-  expect(reasonOf(new Error('disk full'))).toBe('disk full')
+  expect(errorReason(received)).toMatchObject({ key: 'load.endless' })
+  expect(errorReason(new Error('disk full'))).toBe('disk full')
 })
 
 /** Common words that reveal English text. Quoted text and examples are ignored: they are the same in every language. */

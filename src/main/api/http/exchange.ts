@@ -112,10 +112,10 @@ export class HttpExchange {
   /** Serves a shared result. Anyone with the link can see that result, but nothing else. */
   async #shared(path: string): Promise<void> {
     if (!this.#methodIs('GET', 'HEAD')) return
-    const { PAGE_POLICY, languageOf, notSharedPage } = await import('./pages.ts')
+    const { PAGE_POLICY, acceptedLanguage, notSharedPage } = await import('./pages.ts')
     const { 'accept-language': language = '' } = this.#request.headers
     try {
-      const document = await sharedResult(this.#server.api, path, languageOf(language))
+      const document = await sharedResult(this.#server.api, path, acceptedLanguage(language))
       if (document === null) this.#page(404, notSharedPage(language), { 'content-security-policy': PAGE_POLICY })
       else this.#page(200, document, SHARED_HEADERS)
     } catch (error) {

@@ -36,17 +36,17 @@ export function notSharedPage(acceptLanguage: string): string {
 }
 
 /** Chooses English or Chinese from an `Accept-Language` header. */
-export function languageOf(acceptLanguage: string): Language {
+export function acceptedLanguage(acceptLanguage: string): Language {
   return /^\s*zh\b/i.test(acceptLanguage) ? 'zh-CN' : 'en'
 }
 
 function textsFor(acceptLanguage: string): (message: MessageData) => string {
-  return (message) => translate(languageOf(acceptLanguage), message).replace(/`([^`]+)`/g, '<code>$1</code>')
+  return (message) => translate(acceptedLanguage(acceptLanguage), message).replace(/`([^`]+)`/g, '<code>$1</code>')
 }
 
 function page(acceptLanguage: string, content: string): string {
   return `<!doctype html>
-<html lang="${languageOf(acceptLanguage)}">
+<html lang="${acceptedLanguage(acceptLanguage)}">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
 <title>Stampede</title>

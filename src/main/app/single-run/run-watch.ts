@@ -1,6 +1,6 @@
 import { AppError } from '../../../shared/errors.ts'
 import type { Events, Notice } from '../../../shared/contract/contract.ts'
-import { textOf, type Text } from '../../../shared/messages/message.ts'
+import { messageOfField, type Text } from '../../../shared/messages/message.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type { App } from '../app.ts'
 import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
@@ -153,6 +153,6 @@ export class RunWatch {
   /** Why the task has failed or was aborted; undefined if it has not. */
   async #endReason(): Promise<Text | undefined> {
     const task = await this.#app.api['task.get']({ id: this.#task.id }).catch(() => null)
-    return task === null ? undefined : textOf(task, 'reason')
+    return task === null ? undefined : messageOfField(task, 'reason')
   }
 }

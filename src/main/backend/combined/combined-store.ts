@@ -1,5 +1,5 @@
 import { decorated } from '../../../shared/decorated.ts'
-import { reasonOf } from '../../../shared/errors.ts'
+import { errorReason } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { ClusterTaskStore, LocalTaskStore, TaskStore } from '../task-store.ts'
@@ -64,7 +64,7 @@ export function combineStores({ local, cluster, clusterKey, onNotice }: Combined
         await tasks.list()
         await tasks.keepEndings()
       } catch (error) {
-        onNotice(msg('store.notSynced', { reason: reasonOf(error) }))
+        onNotice(msg('store.notSynced', { reason: errorReason(error) }))
       }
     },
   }

@@ -1,4 +1,4 @@
-import { reasonOf } from '../../../shared/errors.ts'
+import { errorReason } from '../../../shared/errors.ts'
 import { nextName } from '../../../shared/task/next-name.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
@@ -83,7 +83,7 @@ export async function keepTask(sides: TaskSides, shared: Task, origin: TaskSync[
       runId,
     })
   } catch (error) {
-    sides.onNotice(msg('store.taskNotCopied', { name: spec.name, reason: reasonOf(error) }))
+    sides.onNotice(msg('store.taskNotCopied', { name: spec.name, reason: errorReason(error) }))
   }
 }
 

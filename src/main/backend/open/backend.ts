@@ -2,7 +2,7 @@ import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { RedisAccess } from '../../../shared/cluster/redis-access.ts'
 import { ALONE } from '../../../shared/cluster/timings.ts'
-import { AppError, reasonOf } from '../../../shared/errors.ts'
+import { AppError, errorReason } from '../../../shared/errors.ts'
 import type { ClusterState, Notify, Patience } from '../cluster-state.ts'
 import type { CombinedStore } from '../combined/combined-store.ts'
 import { forCopies, recordingDeletions } from '../combined/copied-runs.ts'
@@ -150,7 +150,7 @@ function openStore(path: string, clock: { now?: () => number }): { local: LocalT
     if (!(error instanceof AppError) || error.code !== 'store-unavailable') throw error
     return {
       local: openSqliteTaskStore(':memory:', clock),
-      notices: [msg('store.sessionNotStored', { problem: reasonOf(error) })],
+      notices: [msg('store.sessionNotStored', { problem: errorReason(error) })],
     }
   }
 }

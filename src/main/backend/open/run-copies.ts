@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
-import { reasonOf } from '../../../shared/errors.ts'
+import { errorReason } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { archivedSpec } from '../../../shared/task/secrets/mask-spec.ts'
@@ -134,7 +134,7 @@ export class RunCopies {
   }
 
   #reportFailure(error: unknown): void {
-    if (!this.#hasReportedFailure) this.#parts.onNotice(msg('store.runsNotCopied', { reason: reasonOf(error) }))
+    if (!this.#hasReportedFailure) this.#parts.onNotice(msg('store.runsNotCopied', { reason: errorReason(error) }))
     this.#hasReportedFailure = true
   }
 }

@@ -2,7 +2,7 @@ import { Cluster } from 'ioredis'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import type { Member, Topic } from '../cluster-state.ts'
 import { Notifications } from '../notifications.ts'
-import { numberOf, pairsOf, textOf, type RedisSpace } from './space.ts'
+import { numberOf, pairsOf, replyText, type RedisSpace } from './space.ts'
 
 /**
  * Notifications that follow each other within this time are merged into one, ms. Otherwise a thousand nodes would make
@@ -172,7 +172,7 @@ export class Presence {
     if (nodes.length === 0 || this.#space.subscriber instanceof Cluster) return new Map()
     const noted = new Map(
       pairsOf(await this.#space.ask((redis) => redis.call('HGETALL', `${this.#space.prefix}listen`))).map(
-        ([id, boot]) => [id, textOf(boot)],
+        ([id, boot]) => [id, replyText(boot)],
       ),
     )
     const channels = nodes.filter(({ id, boot }) => noted.get(id) === boot).map((node) => this.#channelOf(node))

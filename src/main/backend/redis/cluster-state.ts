@@ -2,7 +2,7 @@ import { SENTINEL_TIMES } from '../../../shared/cluster/timings.ts'
 import { msg } from '../../../shared/messages/en/redis.ts'
 import { randomUUID } from 'node:crypto'
 import type { Intent, Lease, Manifest, NodeInfo, ReportBatch } from '../../../shared/cluster/cluster.ts'
-import { AppError, reasonOf } from '../../../shared/errors.ts'
+import { AppError, errorReason } from '../../../shared/errors.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type {
   Acquired,
@@ -51,12 +51,12 @@ import {
   beatBefore,
   guardedOf,
   lastHeartbeatOf,
-  listOf,
+  replyList,
   numberOf,
   otherBefore,
   pairsOf,
   RedisSpace,
-  textOf,
+  replyText,
 } from './space.ts'
 
 export interface RedisClusterOptions {
@@ -126,7 +126,7 @@ export class RedisClusterState implements ClusterState {
     this.#results = new RedisResults(this.#space, this.#vault)
     this.#views = new RunViews(this.#space, this.#vault)
     this.#notifications = new NotificationChannel(this.#space, (error) =>
-      onNotice(msg('redis.slowNotifications', { reason: reasonOf(explainRedis(error, link.label)) })),
+      onNotice(msg('redis.slowNotifications', { reason: errorReason(explainRedis(error, link.label)) })),
     )
     this.#list = new NodeList(this.#vault)
     this.#presence = new Presence(this.#space)
@@ -142,7 +142,7 @@ export class RedisClusterState implements ClusterState {
   }
 
   async open(): Promise<void> {
-    const [incarnation, schema] = listOf(await this.#space.run(open, [this.#newDataSetName()])).map(textOf)
+    const [incarnation, schema] = replyList(await this.#space.run(open, [this.#newDataSetName()])).map(replyText)
     const where = msg('redis.namespaceAt', { namespace: this.#space.namespace, label: this.#space.label })
     if (Number(schema) > SCHEMA)
       throw new AppError('cannot-start', msg('redis.newerVersion', { namespace: where }), {
@@ -169,37 +169,39 @@ export class RedisClusterState implements ClusterState {
       info.beat,
     ])
     const [now, incarnation, master, epoch, renews, manifest, stops, accepted, election, sentinels, lastEpoch, before] =
-      listOf(reply)
+      replyList(reply)
     this.#presence.afterHeartbeat(info, {
       hasAnnounced: listens,
-      wasRemoved: textOf(before) === '',
-      incarnation: textOf(incarnation),
+      wasRemoved: replyText(before) === '',
+      incarnation: replyText(incarnation),
     })
     return {
       now: Number(now),
-      incarnation: textOf(incarnation),
+      incarnation: replyText(incarnation),
       master:
-        textOf(master) === '' ? null : { nodeId: textOf(master), epoch: numberOf(epoch), renews: numberOf(renews) },
+        replyText(master) === ''
+          ? null
+          : { nodeId: replyText(master), epoch: numberOf(epoch), renews: numberOf(renews) },
       epoch: numberOf(lastEpoch),
-      manifest: manifest === SAME ? null : this.#manifest(info.id, textOf(manifest), info.boot),
+      manifest: manifest === SAME ? null : this.#manifest(info.id, replyText(manifest), info.boot),
       confirmed: manifest === SAME,
-      stops: pairsOf(stops).flatMap(([taskId, record]) => this.#stopOf(taskId, textOf(record)) ?? []),
+      stops: pairsOf(stops).flatMap(([taskId, record]) => this.#stopOf(taskId, replyText(record)) ?? []),
       accepted: Object.fromEntries(pairsOf(accepted).map(([runId, last]) => [runId, numberOf(last)])),
       election: electionOf(election),
       sentinels: numberOf(sentinels),
-      heardBefore: textOf(master) === '' ? beatBefore(info, before) : null,
+      heardBefore: replyText(master) === '' ? beatBefore(info, before) : null,
       other: otherBefore(info, before),
     }
   }
 
   async claim(nodeId: string, boot: string, former: Pick<Occupant, 'boot' | 'beat'> | null): Promise<Occupant | null> {
-    const [known, now, listening] = listOf(
+    const [known, now, listening] = replyList(
       await this.#space.run(claim, [nodeId, boot, former?.beat ?? '', former?.boot ?? '']),
     )
     const last = lastHeartbeatOf(nodeId, known)
     if (last === null) return null
     const connected =
-      textOf(listening) === last.boot ? await this.#presence.isConnected({ id: nodeId, boot: last.boot }) : null
+      replyText(listening) === last.boot ? await this.#presence.isConnected({ id: nodeId, boot: last.boot }) : null
     return { boot: last.boot, beat: last.beat, silentMs: Number(now) - last.at, connected }
   }
 
@@ -216,7 +218,10 @@ export class RedisClusterState implements ClusterState {
   }
 
   async node(id: string): Promise<NodeInfo | null> {
-    return this.#list.open(id, textOf(await this.#space.ask((redis) => redis.hget(`${this.#space.prefix}nodes`, id))))
+    return this.#list.open(
+      id,
+      replyText(await this.#space.ask((redis) => redis.hget(`${this.#space.prefix}nodes`, id))),
+    )
   }
 
   async members(): Promise<Member[]> {
@@ -224,7 +229,7 @@ export class RedisClusterState implements ClusterState {
   }
 
   async acquire(nodeId: string, claimed: number, token: string, stale?: StaleLease): Promise<Acquired | NotAcquired> {
-    const [outcome, ...rest] = listOf(
+    const [outcome, ...rest] = replyList(
       await this.#space.run(acquire, [
         nodeId,
         claimed,
@@ -237,14 +242,14 @@ export class RedisClusterState implements ClusterState {
       ]),
     )
     if (outcome !== 'acquired') {
-      if (rest.at(-1) === '-1') this.#warnOfEndlessLock(textOf(rest[0]))
+      if (rest.at(-1) === '-1') this.#warnOfEndlessLock(replyText(rest[0]))
       return { acquired: false, holder: leaseOf(rest) }
     }
     const [epoch, revision, manifests, aggregates, former, heartbeats] = rest
     const snapshot = {
       epoch: numberOf(former),
       revision: numberOf(revision),
-      manifests: pairsOf(manifests).flatMap(([id, stamped]) => this.#manifest(id, afterLine(textOf(stamped))) ?? []),
+      manifests: pairsOf(manifests).flatMap(([id, stamped]) => this.#manifest(id, afterLine(replyText(stamped))) ?? []),
       aggregates: this.#results.aggregates(aggregates),
       heard: pairsOf(heartbeats).flatMap(([id, last]) => lastHeartbeatOf(id, last) ?? []),
     }
@@ -304,7 +309,7 @@ export class RedisClusterState implements ClusterState {
       ...new Set(manifests.flatMap(({ assignments }) => assignments.map(({ taskId }) => taskId))),
     ])
     return guardedOf(reply, ([outcome, nodeId]) =>
-      outcome === 'alive' ? { alive: textOf(nodeId) } : outcome === 'done' ? 'done' : 'conflict',
+      outcome === 'alive' ? { alive: replyText(nodeId) } : outcome === 'done' ? 'done' : 'conflict',
     )
   }
 
@@ -395,8 +400,8 @@ export class RedisClusterState implements ClusterState {
   }
 
   #intentsOf(reply: unknown): Intent[] {
-    return listOf(reply).flatMap(
-      (intent) => this.#vault.open<Intent>('intent', 'req', textOf(intent), intentShape) ?? [],
+    return replyList(reply).flatMap(
+      (intent) => this.#vault.open<Intent>('intent', 'req', replyText(intent), intentShape) ?? [],
     )
   }
 
@@ -429,6 +434,6 @@ function afterLine(text: string): string {
 }
 
 function leaseOf(fields: unknown[]): Lease | null {
-  const [nodeId = '', epoch = '', token = '', renews = ''] = fields.map(textOf)
+  const [nodeId = '', epoch = '', token = '', renews = ''] = fields.map(replyText)
   return nodeId === '' || token === '' ? null : { nodeId, epoch: numberOf(epoch), token, renews: numberOf(renews) }
 }

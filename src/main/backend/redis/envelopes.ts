@@ -3,7 +3,7 @@ import { msg } from '../../../shared/messages/en/redis.ts'
 import { createHmac, createSecretKey, hkdfSync, timingSafeEqual, type KeyObject } from 'node:crypto'
 import type { z } from 'zod'
 import { bytesFromJson, bytesToJson } from '../../../shared/base64.ts'
-import { AppError, TranslatableError, reasonOf } from '../../../shared/errors.ts'
+import { AppError, TranslatableError, errorReason } from '../../../shared/errors.ts'
 import type { Notify } from '../cluster-state.ts'
 
 /**
@@ -185,7 +185,7 @@ function parsePlain(json: string): Opened {
     const value: unknown = json.includes('$bytes') ? bytesFromJson(json) : JSON.parse(json)
     return isDeeperThan(value, MAX_DEPTH) ? refused(msg('envelope.tooDeep')) : { ok: true, value }
   } catch (error) {
-    return refused(error instanceof ForbiddenKey ? reasonOf(error) : msg('envelope.notJson'))
+    return refused(error instanceof ForbiddenKey ? errorReason(error) : msg('envelope.notJson'))
   }
 }
 

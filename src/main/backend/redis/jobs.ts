@@ -3,7 +3,7 @@ import type { Guarded, Job, JobStanding, JobState, PieceOutcome } from '../clust
 import type { Vault } from './envelopes.ts'
 import { script } from './script.ts'
 import { jobResultShape, jobShape, pieceShape } from './shapes.ts'
-import { guardedOf, listOf, numberOf, pairsOf, textOf, type RedisSpace } from './space.ts'
+import { guardedOf, replyList, numberOf, pairsOf, replyText, type RedisSpace } from './space.ts'
 
 /**
  * The jobs of a cluster in Redis. Outcomes and results with a wrong signature are not returned. The piece of such an
@@ -30,14 +30,14 @@ export class RedisJobs implements JobState {
   }
 
   async all(): Promise<JobStanding[]> {
-    const flat = listOf(await this.#space.run(jobAll))
+    const flat = replyList(await this.#space.run(jobAll))
     return Array.from({ length: Math.floor(flat.length / 4) }, (_, index) =>
       flat.slice(4 * index, 4 * index + 4),
     ).flatMap(([id, sealed, done, over]) => {
       const head = this.#vault.open<Pick<Job, 'id' | 'kind' | 'pieces'>>(
         'job',
-        `jobs/${textOf(id)}`,
-        textOf(sealed),
+        `jobs/${replyText(id)}`,
+        replyText(sealed),
         jobShape,
         (value) => value.id === id,
       )
@@ -47,7 +47,7 @@ export class RedisJobs implements JobState {
 
   async job(jobId: string): Promise<Job | null> {
     const sealed = await this.#space.ask((redis) => redis.hget(`${this.#space.prefix}job-wholes`, jobId))
-    return this.#vault.open<Job>('job', `job-wholes/${jobId}`, textOf(sealed), jobShape, ({ id }) => id === jobId)
+    return this.#vault.open<Job>('job', `job-wholes/${jobId}`, replyText(sealed), jobShape, ({ id }) => id === jobId)
   }
 
   async deliver(jobId: string, piece: number, outcome: PieceOutcome): Promise<boolean> {
@@ -69,7 +69,7 @@ export class RedisJobs implements JobState {
     return new Map(
       found.flatMap(([field, sealed]) => {
         const piece = Number(field)
-        const outcome = this.#vault.open<PieceOutcome>('piece', piecePlace(jobId, piece), textOf(sealed), pieceShape)
+        const outcome = this.#vault.open<PieceOutcome>('piece', piecePlace(jobId, piece), replyText(sealed), pieceShape)
         return outcome === null ? [] : [[piece, outcome] as const]
       }),
     )
@@ -84,7 +84,7 @@ export class RedisJobs implements JobState {
 
   async result(jobId: string): Promise<{ value: unknown } | null> {
     const sealed = await this.#space.ask((redis) => redis.hget(`${this.#space.prefix}job-results`, jobId))
-    return this.#vault.open<{ value: unknown }>('job', `job-results/${jobId}`, textOf(sealed), jobResultShape)
+    return this.#vault.open<{ value: unknown }>('job', `job-results/${jobId}`, replyText(sealed), jobResultShape)
   }
 
   async forget(jobId: string): Promise<void> {

@@ -4,7 +4,7 @@ import { afterChanges } from '../../../shared/changes/apply-change.ts'
 import { textOfState, type Edition } from '../../../shared/changes/edition.ts'
 import type { Vault } from './envelopes.ts'
 import { stateShape } from './shapes.ts'
-import { listOf, textOf } from './space.ts'
+import { replyList, replyText } from './space.ts'
 
 /**
  * A journal holds a value that changes each second, the state or the view of a run, in fields of the run's hash. Each
@@ -94,9 +94,9 @@ export class Journal {
    * @param known what the reader had when it asked.
    */
   read(reply: unknown, known?: Replica): Replica | null {
-    const [head, checkpoint, entries] = listOf(reply)
-    const [id = '', first, , end] = textOf(head).split(' ')
-    const changes = listOf(entries).map(textOf)
+    const [head, checkpoint, entries] = replyList(reply)
+    const [id = '', first, , end] = replyText(head).split(' ')
+    const changes = replyList(entries).map(replyText)
     const [from, last] = [Number(end) - changes.length, Number(end)]
     const start = id === known?.id && from === known.last ? known : this.#checkpoint(id, Number(first), checkpoint)
     if (start?.last !== from) return null
@@ -105,7 +105,7 @@ export class Journal {
   }
 
   #checkpoint(id: string, first: number, sealed: unknown): Replica | null {
-    const text = this.#open(id, 'p', first, textOf(sealed))
+    const text = this.#open(id, 'p', first, replyText(sealed))
     return text === null ? null : { id, last: first, value: JSON.parse(text) }
   }
 

@@ -5,7 +5,7 @@ import { hashOf, RecentTexts } from '../large-texts.ts'
 import type { Vault } from './envelopes.ts'
 import { allNodesSpeak } from './node-list.ts'
 import { script } from './script.ts'
-import { textOf, type RedisSpace } from './space.ts'
+import { replyText, type RedisSpace } from './space.ts'
 
 /** The first minor version of the protocol in which nodes can read large texts that are stored separately. */
 const FINDS_TEXTS = 1
@@ -85,7 +85,7 @@ export class RedisLargeTexts {
   }
 
   async #download(hash: string): Promise<string | null> {
-    const sealed = textOf(
+    const sealed = replyText(
       await this.#space.transfer((redis) => redis.hget(`${this.#space.prefix}store:text:${hash}`, 'text')),
     )
     const text = this.#vault.open<string>('text', placeOf(hash), sealed, z.string())

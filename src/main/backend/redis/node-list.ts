@@ -3,7 +3,7 @@ import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { FORGOTTEN_MS } from '../../../shared/cluster/timings.ts'
 import type { Vault } from './envelopes.ts'
 import { nodeShape } from './shapes.ts'
-import { pairsOf, textOf, type RedisSpace } from './space.ts'
+import { pairsOf, replyText, type RedisSpace } from './space.ts'
 
 interface Seen {
   raw: string
@@ -26,7 +26,7 @@ export class NodeList {
     const before = this.#seen
     this.#seen = new Map(
       pairsOf(reply).map(([id, value]) => {
-        const raw = textOf(value)
+        const raw = replyText(value)
         const known = before.get(id)
         return [id, known?.raw === raw ? known : { raw, info: this.open(id, raw), at: now }]
       }),
@@ -60,7 +60,7 @@ export function nodePlace(id: string): string {
 export async function allNodesSpeak(minor: number, space: RedisSpace, vault: Vault): Promise<boolean> {
   const nodes = pairsOf(await space.ask((redis) => redis.call('HGETALL', `${space.prefix}nodes`)))
   return nodes.every(([id, sealed]) =>
-    speaks(vault.open<NodeInfo>('node', nodePlace(id), textOf(sealed), nodeShape), minor),
+    speaks(vault.open<NodeInfo>('node', nodePlace(id), replyText(sealed), nodeShape), minor),
   )
 }
 

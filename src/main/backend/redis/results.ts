@@ -7,7 +7,7 @@ import type { AggregateCommit, Guarded, Poll, Snapshot } from '../cluster-state.
 import type { Vault } from './envelopes.ts'
 import { Journal } from './journal.ts'
 import { journalUpdate, type HashUpdate, type RunJournals } from './run-journals.ts'
-import { acceptedAt, piecesOf } from './sample-pieces.ts'
+import { acceptedAt, samplePieces } from './sample-pieces.ts'
 import { script } from './script.ts'
 import { sampleShape, stateShape } from './shapes.ts'
 import {
@@ -15,9 +15,9 @@ import {
   guardedOf,
   idAfter,
   isStreamId,
-  listOf,
+  replyList,
   numberOf,
-  textOf,
+  replyText,
   type RedisSpace,
   type StreamEntry,
 } from './space.ts'
@@ -68,10 +68,10 @@ export class RedisResults {
     return { accepted: numberOf(accepted) }
   }
 
-  /** Reads the samples of a poll after `cursor`. See {@link piecesOf} for `reply` and `cut`. */
+  /** Reads the samples of a poll after `cursor`. See {@link samplePieces} for `reply` and `cut`. */
   read(reply: unknown, cut: unknown, cursor: string): Pick<Poll, 'results' | 'behind' | 'cursor'> {
     const before = positionsOf(cursor)
-    const streams = piecesOf(reply, cut)
+    const streams = samplePieces(reply, cut)
     const positions = streams.map(({ runId, entries }) => [runId, entries.at(-1)?.id ?? before.get(runId)] as const)
     const found = streams.flatMap(({ runId, entries }) => this.#open(runId, entries))
     found.sort((one, other) => (comesBefore(one.id, other.id) ? -1 : 1))
@@ -137,18 +137,18 @@ export class RedisResults {
    * is lost, and the user is notified.
    */
   aggregates(reply: unknown): Snapshot['aggregates'] {
-    const flat = listOf(reply)
+    const flat = replyList(reply)
     return Array.from({ length: Math.floor(flat.length / 4) }, (_, index) =>
       flat.slice(4 * index, 4 * index + 4),
     ).flatMap(([id, revision, cursor, saved]) => {
-      const runId = textOf(id)
+      const runId = replyText(id)
       const state = this.#state(runId, saved)
-      return state === null ? [] : [{ runId, revision: numberOf(revision), cursor: textOf(cursor), state }]
+      return state === null ? [] : [{ runId, revision: numberOf(revision), cursor: replyText(cursor), state }]
     })
   }
 
   #state(runId: string, reply: unknown): string | null {
-    if (!Array.isArray(reply)) return this.#vault.open<string>('state', `state/${runId}`, textOf(reply), stateShape)
+    if (!Array.isArray(reply)) return this.#vault.open<string>('state', `state/${runId}`, replyText(reply), stateShape)
     const replica = new Journal(this.#vault, 'state', runId).read(reply)
     return replica && JSON.stringify(replica.value)
   }

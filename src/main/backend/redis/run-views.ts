@@ -5,7 +5,7 @@ import type { Vault } from './envelopes.ts'
 import { Journal, type Replica } from './journal.ts'
 import { script } from './script.ts'
 import { eventShape, pointShape, summaryShape, viewShape } from './shapes.ts'
-import { entriesOf, FIRST_PAGE, idAfter, listOf, pairsOf, textOf, type RedisSpace } from './space.ts'
+import { streamEntries, FIRST_PAGE, idAfter, replyList, pairsOf, replyText, type RedisSpace } from './space.ts'
 
 /** The beginning of an envelope, up to the end of its signature, identifies a view that is stored as a whole. */
 const SIGNED_LENGTH = 54
@@ -44,19 +44,19 @@ export class RunViews {
     const from = `${Math.max(0, Math.floor(afterMs) + 1)}-0`
     const [known, knownEvents] = [this.#views.get(runId), this.#events.get(runId)]
     const position = [known?.id ?? '', known?.last ?? 0, knownEvents?.viewId ?? '', knownEvents?.from ?? '-']
-    const [viewReply, summary, first, newEvents] = listOf(
+    const [viewReply, summary, first, newEvents] = replyList(
       await this.#space.run(live, [runId, from, Math.min(FIRST_PAGE, limit), ...position]),
     )
     const replica = this.#read(runId, viewReply, known)
     if (replica === null) return null
     const events = this.#addEvents(runId, replica.id, newEvents, knownEvents)
-    const points = await this.#space.wholeStream(`pts:${runId}`, entriesOf(first), limit)
+    const points = await this.#space.wholeStream(`pts:${runId}`, streamEntries(first), limit)
     return {
       view: replica.value as RunView,
       summary: this.#vault.open<Summary>(
         'summary',
         `summary/${runId}`,
-        textOf(summary),
+        replyText(summary),
         summaryShape,
         ({ run }) => run.id === runId,
       ),
@@ -71,7 +71,7 @@ export class RunViews {
   #read(runId: string, reply: unknown, known: Replica | undefined): Replica | null {
     const replica = Array.isArray(reply)
       ? new Journal(this.#vault, 'view', runId).read(reply, known)
-      : this.#whole(runId, textOf(reply), known)
+      : this.#whole(runId, replyText(reply), known)
     if (replica === null || !viewShape.safeParse(replica.value).success) {
       this.#forget(runId)
       return null
@@ -91,7 +91,7 @@ export class RunViews {
 
   #addEvents(runId: string, viewId: string, reply: unknown, known: KnownEvents | undefined): RunEvent[] {
     const before = known?.viewId === viewId ? known : { events: [] as RunEvent[], from: '-' }
-    const entries = entriesOf(reply)
+    const entries = streamEntries(reply)
     const events = before.events.concat(
       entries.flatMap(
         ({ fields }) =>

@@ -1,5 +1,5 @@
 import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
-import { entriesOf, listOf, pairsOf, textOf, type StreamEntry } from './space.ts'
+import { streamEntries, replyList, pairsOf, replyText, type StreamEntry } from './space.ts'
 
 /** The samples of a run that one poll returns. */
 interface Piece {
@@ -14,12 +14,12 @@ interface Piece {
  * @param reply alternates between a run id and that run's stream entries.
  * @param cut the ids of the runs that have more entries.
  */
-export function piecesOf(reply: unknown, cut: unknown): Piece[] {
-  const cutIds = new Set(listOf(cut).map(textOf))
+export function samplePieces(reply: unknown, cut: unknown): Piece[] {
+  const cutIds = new Set(replyList(cut).map(replyText))
   const streams = pairsOf(reply).map(([runId, entries]) => ({
     runId,
     parentId: wholeOf(runId)?.id ?? runId,
-    all: entriesOf(entries),
+    all: streamEntries(entries),
   }))
   const cutStreams = streams.filter(({ runId }) => cutIds.has(runId))
   return streams.map(({ runId, parentId, all }) => {

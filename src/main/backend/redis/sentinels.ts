@@ -16,7 +16,7 @@ import type { Vault } from './envelopes.ts'
 import { NodeList } from './node-list.ts'
 import { script } from './script.ts'
 import { electionShape } from './shapes.ts'
-import { entriesOf, guardedOf, listOf, numberOf, textOf, type RedisSpace } from './space.ts'
+import { streamEntries, guardedOf, replyList, numberOf, replyText, type RedisSpace } from './space.ts'
 
 /**
  * The sentinels' operations as Lua scripts. Votes and opinions are not signed. With write access to Redis an attacker
@@ -37,22 +37,21 @@ export class RedisSentinels implements SentinelState {
   }
 
   async watch(sentinelId: string): Promise<SentinelView> {
-    const [now, epoch, master, masterEpoch, renews, nodes, registered, alive, down, term, candidate, election] = listOf(
-      await this.#space.run(sentinelWatch, [sentinelId, SENTINEL_TIMES.registered, SENTINEL_TIMES.alive]),
-    )
+    const [now, epoch, master, masterEpoch, renews, nodes, registered, alive, down, term, candidate, election] =
+      replyList(await this.#space.run(sentinelWatch, [sentinelId, SENTINEL_TIMES.registered, SENTINEL_TIMES.alive]))
     return {
       now: Number(now),
       epoch: numberOf(epoch),
       master:
-        textOf(master) === ''
+        replyText(master) === ''
           ? null
-          : { nodeId: textOf(master), epoch: numberOf(masterEpoch), renews: numberOf(renews) },
+          : { nodeId: replyText(master), epoch: numberOf(masterEpoch), renews: numberOf(renews) },
       nodes: this.#list.read(nodes, this.#monotonic()),
       registered: numberOf(registered),
       alive: numberOf(alive),
       down: numberOf(down),
       term: numberOf(term),
-      candidate: candidateOf(listOf(candidate)),
+      candidate: candidateOf(replyList(candidate)),
       election: electionOf(election),
     }
   }
@@ -105,7 +104,7 @@ export class RedisSentinels implements SentinelState {
   }
 
   async elections(): Promise<ElectionRecord[]> {
-    const entries = entriesOf(
+    const entries = streamEntries(
       await this.#space.ask((redis) =>
         redis.xrevrange(`${this.#space.prefix}elections`, '+', '-', 'COUNT', KEPT_ELECTIONS),
       ),
@@ -133,15 +132,15 @@ export class RedisSentinels implements SentinelState {
  * `reply` holds the elected nodes (one per line), the time, the epoch and the term. It is empty without an election.
  */
 export function electionOf(reply: unknown): Election | null {
-  const [deputies, at, epoch, term] = listOf(reply)
-  if (textOf(deputies) === '') return null
-  return { deputies: textOf(deputies).split('\n'), at: numberOf(at), epoch: numberOf(epoch), term: numberOf(term) }
+  const [deputies, at, epoch, term] = replyList(reply)
+  if (replyText(deputies) === '') return null
+  return { deputies: replyText(deputies).split('\n'), at: numberOf(at), epoch: numberOf(epoch), term: numberOf(term) }
 }
 
 function candidateOf([sentinelId, term, epoch]: unknown[]): SentinelView['candidate'] {
-  return textOf(sentinelId) === ''
+  return replyText(sentinelId) === ''
     ? null
-    : { sentinelId: textOf(sentinelId), term: numberOf(term), epoch: numberOf(epoch) }
+    : { sentinelId: replyText(sentinelId), term: numberOf(term), epoch: numberOf(epoch) }
 }
 
 /**

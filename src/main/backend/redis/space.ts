@@ -96,7 +96,7 @@ export class RedisSpace {
 
   /** @param from the lowest id; `-`: the start. */
   async streamPage(key: string, from: string, length: number): Promise<StreamEntry[]> {
-    return entriesOf(await this.ask((redis) => redis.xrange(this.prefix + key, from, '+', 'COUNT', length)))
+    return streamEntries(await this.ask((redis) => redis.xrange(this.prefix + key, from, '+', 'COUNT', length)))
   }
 
   /**
@@ -117,25 +117,25 @@ function messageOf(error: unknown): string {
  * The text of a reply. Redis may contain anything, so here and below an unexpected reply becomes an empty value, never
  * an exception.
  */
-export function textOf(reply: unknown): string {
+export function replyText(reply: unknown): string {
   return typeof reply === 'string' ? reply : typeof reply === 'number' ? String(reply) : ''
 }
 
-export function listOf(reply: unknown): unknown[] {
+export function replyList(reply: unknown): unknown[] {
   return Array.isArray(reply) ? reply : []
 }
 
 /** A whole number without loss of precision; 0 for anything else. */
 export function numberOf(reply: unknown): number {
-  const value = Number(textOf(reply) || 0)
+  const value = Number(replyText(reply) || 0)
   return Number.isSafeInteger(value) ? value : 0
 }
 
 /** Reads a flat list of names and values. */
 export function pairsOf(reply: unknown): [string, unknown][] {
-  const flat = listOf(reply)
+  const flat = replyList(reply)
   return Array.from({ length: Math.floor(flat.length / 2) }, (_, index) => [
-    textOf(flat[2 * index]),
+    replyText(flat[2 * index]),
     flat[2 * index + 1],
   ])
 }
@@ -146,10 +146,10 @@ export interface StreamEntry {
 }
 
 /** Reads a reply of XRANGE. */
-export function entriesOf(reply: unknown): StreamEntry[] {
-  return listOf(reply).map((entry) => {
-    const [id, fields] = listOf(entry)
-    return { id: textOf(id), fields: new Map(pairsOf(fields).map(([name, value]) => [name, textOf(value)])) }
+export function streamEntries(reply: unknown): StreamEntry[] {
+  return replyList(reply).map((entry) => {
+    const [id, fields] = replyList(entry)
+    return { id: replyText(id), fields: new Map(pairsOf(fields).map(([name, value]) => [name, replyText(value)])) }
   })
 }
 
@@ -177,15 +177,15 @@ export function isStreamId(text: string): boolean {
 
 /** Reads the reply of a script that needs a lease: `{'ok', …}` or `{'fenced', epoch | '', node | ''}`. */
 export function guardedOf<T>(reply: unknown, read: (rest: unknown[]) => T): Guarded<T> {
-  const [outcome, ...rest] = listOf(reply)
+  const [outcome, ...rest] = replyList(reply)
   if (outcome === 'ok') return { ok: true, value: read(rest) }
   const [epoch, nodeId] = rest
-  return { ok: false, fenced: numberOf(epoch) === 0 ? null : { epoch: numberOf(epoch), nodeId: textOf(nodeId) } }
+  return { ok: false, fenced: numberOf(epoch) === 0 ? null : { epoch: numberOf(epoch), nodeId: replyText(nodeId) } }
 }
 
 /** `reply`: heartbeat number, time and boot, as stored with each heartbeat. Null if it has another form. */
 export function lastHeartbeatOf(nodeId: string, reply: unknown): LastHeartbeat | null {
-  const [, beat = '', at = '', boot = ''] = /^(\d{1,15}) (\d{1,15}(?:\.\d{1,6})?) (.+)$/.exec(textOf(reply)) ?? []
+  const [, beat = '', at = '', boot = ''] = /^(\d{1,15}) (\d{1,15}(?:\.\d{1,6})?) (.+)$/.exec(replyText(reply)) ?? []
   return boot === '' ? null : { nodeId, boot, beat: Number(beat), at: Number(at) }
 }
 

@@ -9,7 +9,7 @@ import { allNodesSpeak } from './node-list.ts'
 import { fromColumn, toColumn, type Column } from './point-columns.ts'
 import { script } from './script.ts'
 import { pointShape } from './shapes.ts'
-import { entriesOf, FIRST_PAGE, numberOf, pageLengthAfter, type RedisSpace, type StreamEntry } from './space.ts'
+import { streamEntries, FIRST_PAGE, numberOf, pageLengthAfter, type RedisSpace, type StreamEntry } from './space.ts'
 
 /** Block n has the points after n × BLOCK_MS, up to and including (n + 1) × BLOCK_MS. Stored data depends on it. */
 const BLOCK_MS = 300_000
@@ -77,7 +77,7 @@ export class StoredPoints {
 
   async #writeBlock(id: string, block: number): Promise<void> {
     const endMs = (block + 1) * BLOCK_MS
-    const entries = entriesOf(
+    const entries = streamEntries(
       await this.#space.ask((redis) => redis.xrange(`${this.#space.prefix}store:points:${id}`, '-', endMs)),
     )
     const data = await promisify(brotliCompress)(JSON.stringify(toColumn(this.#open(id, entries))), COMPRESSION)

@@ -14,7 +14,7 @@ import type { RedisLargeTexts } from './large-texts.ts'
 import { serverFacts } from './connection.ts'
 import { script } from './script.ts'
 import { eventShape, runShape, summaryShape } from './shapes.ts'
-import { listOf, pairsOf, textOf, type RedisSpace } from './space.ts'
+import { replyList, pairsOf, replyText, type RedisSpace } from './space.ts'
 import { StoredPoints } from './stored-points.ts'
 
 const MAX_ATTEMPTS = 5
@@ -49,7 +49,7 @@ export class StoredRuns {
         await this.#space.run(listRuns, [taskId ?? '', before === undefined ? '+inf' : `(${before}`, limit]),
       )
       return found
-        .flatMap(([id, fields]) => this.#open(id, listOf(fields)) ?? [])
+        .flatMap(([id, fields]) => this.#open(id, replyList(fields)) ?? [])
         .map((run) => ({ ...run, spec: lightSpec(run.spec, () => '') }))
     }, filter)
   }
@@ -57,7 +57,7 @@ export class StoredRuns {
   /** Tries again with the current data if another process has written at the same time. */
   async annotate(id: string, notes: Partial<Run>): Promise<Run> {
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      const sealed = textOf(await this.#space.ask((redis) => redis.hget(this.#keyOf(id), 'run')))
+      const sealed = replyText(await this.#space.ask((redis) => redis.hget(this.#keyOf(id), 'run')))
       const run = this.#open(id, [sealed, null])
       if (run === null || sealed === null) throw unknownRun(id)
       const noted: Run = { ...run, ...notes }
@@ -166,7 +166,7 @@ export class StoredRuns {
   }
 
   async summaryWithoutPoints(id: string): Promise<SummaryWithoutPoints | null> {
-    const sealed = textOf(await this.#space.ask((redis) => redis.hget(this.#keyOf(id), 'summary')))
+    const sealed = replyText(await this.#space.ask((redis) => redis.hget(this.#keyOf(id), 'summary')))
     return this.#vault.open<SummaryWithoutPoints>(
       'summary',
       `store/summary/${id}`,
@@ -206,7 +206,7 @@ export class StoredRuns {
    * The signed run is written when the run is opened or closed. A separate field says whether it has started to send.
    */
   #open(id: string, [sealed, begun]: readonly unknown[]): Run | null {
-    const run = this.#vault.open<Run>('run', `store/run/${id}`, textOf(sealed), runShape, (value) => value.id === id)
+    const run = this.#vault.open<Run>('run', `store/run/${id}`, replyText(sealed), runShape, (value) => value.id === id)
     return run !== null && run.endedAt === null && begun === '1' ? { ...run, status: 'running' } : run
   }
 

@@ -7,7 +7,7 @@ import type { Vault } from './envelopes.ts'
 import type { RedisLargeTexts } from './large-texts.ts'
 import { script } from './script.ts'
 import { deletedShape, taskShape } from './shapes.ts'
-import { pairsOf, textOf, type RedisSpace } from './space.ts'
+import { pairsOf, replyText, type RedisSpace } from './space.ts'
 import { mapSpecs } from '../../../shared/task/running/saved-task.ts'
 import { settled } from '../../../shared/task/running/transition.ts'
 
@@ -47,34 +47,34 @@ export class StoredTasks {
   /** Without large texts. */
   async all(): Promise<Task[]> {
     const all = pairsOf(await this.#space.ask((redis) => redis.call('HGETALL', this.#keyOf('tasks')))).flatMap(
-      ([id, sealed]) => this.#open(id, textOf(sealed)) ?? [],
+      ([id, sealed]) => this.#open(id, replyText(sealed)) ?? [],
     )
     return all.map((task) => ({ ...task, spec: lightSpec(task.spec, () => '') }))
   }
 
   async one(id: string): Promise<Task | null> {
-    const task = this.#open(id, textOf(await this.#space.ask((redis) => redis.hget(this.#keyOf('tasks'), id))))
+    const task = this.#open(id, replyText(await this.#space.ask((redis) => redis.hget(this.#keyOf('tasks'), id))))
     return task && mapSpecs(task, (spec) => this.#texts.whole(spec))
   }
 
   async isDeleted(id: string): Promise<boolean> {
-    const sealed = textOf(await this.#space.ask((redis) => redis.hget(this.#keyOf('deleted'), id)))
+    const sealed = replyText(await this.#space.ask((redis) => redis.hget(this.#keyOf('deleted'), id)))
     return this.#openDeleted(id, sealed) !== null
   }
 
   async pending(): Promise<Task[]> {
     return pairsOf(await this.#space.run(pendingTasks))
-      .flatMap(([id, sealed]) => this.#open(id, textOf(sealed)) ?? [])
+      .flatMap(([id, sealed]) => this.#open(id, replyText(sealed)) ?? [])
       .filter(({ status }) => PENDING.has(status))
   }
 
   /** `decide` may be called several times. If it throws, nothing is changed. */
   async change(id: string, decide: (now: TaskSlot) => TaskSlot): Promise<TaskSlot> {
     for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
-      const read = textOf(await this.#space.ask((redis) => redis.hget(this.#keyOf('tasks'), id)))
+      const read = replyText(await this.#space.ask((redis) => redis.hget(this.#keyOf('tasks'), id)))
       const known = this.#openDeleted(
         id,
-        textOf(await this.#space.ask((redis) => redis.hget(this.#keyOf('deleted'), id))),
+        replyText(await this.#space.ask((redis) => redis.hget(this.#keyOf('deleted'), id))),
       )
       const before = { task: this.#open(id, read), deleted: known }
       const wanted = await this.#written(id, decide(before))
@@ -93,7 +93,7 @@ export class StoredTasks {
   async purge(before: number): Promise<void> {
     const all = pairsOf(await this.#space.ask((redis) => redis.call('HGETALL', this.#keyOf('deleted'))))
     const due = all
-      .map(([id, sealed]) => ({ id, deleted: this.#openDeleted(id, textOf(sealed)) }))
+      .map(([id, sealed]) => ({ id, deleted: this.#openDeleted(id, replyText(sealed)) }))
       .filter(({ deleted }) => (deleted?.deletedAt ?? 0) < before)
     if (due.length > 0) await this.#space.ask((redis) => redis.hdel(this.#keyOf('deleted'), ...due.map(({ id }) => id)))
     for (const { id, deleted } of due) await this.#texts.release(textsOf({ task: null, deleted }), id)

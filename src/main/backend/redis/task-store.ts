@@ -17,7 +17,7 @@ import {
 import type { RedisLink } from './connection.ts'
 import { Envelopes, Vault } from './envelopes.ts'
 import { RedisLargeTexts } from './large-texts.ts'
-import { RedisSpace, textOf } from './space.ts'
+import { RedisSpace, replyText } from './space.ts'
 import { StoredRuns } from './stored-runs.ts'
 import { StoredTasks, type TaskSlot } from './stored-tasks.ts'
 
@@ -187,7 +187,7 @@ class RedisTaskStore implements ClusterTaskStore {
   }
 
   async setting(key: string): Promise<string | null> {
-    const sealed = textOf(await this.#space.ask((redis) => redis.hget(`${this.#space.prefix}store:settings`, key)))
+    const sealed = replyText(await this.#space.ask((redis) => redis.hget(`${this.#space.prefix}store:settings`, key)))
     return this.#vault.open<string>('setting', `store/setting/${key}`, sealed, z.string())
   }
 

@@ -3,7 +3,7 @@ import { msg } from '../../../shared/messages/en/store.ts'
 import { chmodSync, closeSync, existsSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite'
-import { AppError, reasonOf } from '../../../shared/errors.ts'
+import { AppError, errorReason } from '../../../shared/errors.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Task, TaskSpec, TaskStatus } from '../../../shared/task/task.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
@@ -203,7 +203,7 @@ function isDamage(error: unknown): boolean {
 function asAppError(error: unknown, path: string): AppError {
   if (error instanceof AppError) return error
   const code = resultCode(error)
-  const why = (code === null ? undefined : SENTENCES[code]) ?? reasonOf(error)
+  const why = (code === null ? undefined : SENTENCES[code]) ?? errorReason(error)
   return new AppError('store-unavailable', msg('store.unavailable', { path, reason: why }), {
     hint: isLockError(error) ? msg('store.closeOtherProgram') : msg('store.freeSpace'),
     cause: error,

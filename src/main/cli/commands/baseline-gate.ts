@@ -6,7 +6,7 @@ import { translate } from '../../../shared/locales/translate.ts'
 import { wordsIn } from '../../../shared/locales/words.ts'
 import { wasStopped } from '../../../shared/results/run-length.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
-import { languageOf } from '../../config/language.ts'
+import { terminalLanguage } from '../../config/language.ts'
 import { gateResultOf } from './gate-result.ts'
 import { msg } from '../../../shared/messages/en/results.ts'
 import type { BaselineResult } from '../../../shared/results/verdict/decide-ending.ts'
@@ -39,7 +39,7 @@ export function openGate(
   requireFailOn(failOn)
   if (wanted === undefined)
     throw new AppError('bad-input', '--fail-on needs a run to compare with.', { hint: 'Add --baseline FILE.' })
-  const language = languageOf(lang)
+  const language = terminalLanguage(lang)
   const words = wordsIn(language, comparisonWords)
   const print = (text: string): void => void process.stderr.write(`${text}\n`)
   let runs = 0

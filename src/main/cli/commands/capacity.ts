@@ -4,7 +4,7 @@ import type { CapacityView } from '../../../shared/results/capacity.ts'
 import type { App } from '../../app/app.ts'
 import { withApp, type Entries } from '../../app/single-run/open-app.ts'
 import { prepareTarget } from '../../app/single-run/prepare-target.ts'
-import { languageOf } from '../../config/language.ts'
+import { terminalLanguage } from '../../config/language.ts'
 import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { searchInput, taskFlags, type SearchInput } from '../input/search-flags.ts'
@@ -43,7 +43,8 @@ export async function capacity(target: string | undefined, flags: RunFlags, entr
 /** Runs a search to its end. The first Ctrl-C stops it cleanly. */
 async function search(app: App, input: CapacityInput, task: PreparedTask, flags: RunFlags): Promise<CapacityView> {
   const { promise, resolve } = Promise.withResolvers<CapacityView>()
-  const progress = flags.quiet === true ? null : new SearchProgress(process.stderr, languageOf(flags.lang), flags.color)
+  const progress =
+    flags.quiet === true ? null : new SearchProgress(process.stderr, terminalLanguage(flags.lang), flags.color)
   const off = app.on('capacity:changed', (view) => {
     progress?.show(view)
     if (view.status !== 'running') resolve(view)

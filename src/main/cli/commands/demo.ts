@@ -3,7 +3,7 @@ import { rememberDemoTarget } from '../../app/demo-targets.ts'
 import { startDemoTarget } from '../../demo/start.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import type { Entries } from '../../app/single-run/open-app.ts'
-import { languageOf } from '../../config/language.ts'
+import { terminalLanguage } from '../../config/language.ts'
 import { bottleneckTask } from '../../demo/bottleneck-task.ts'
 import { prepareTarget } from '../../app/single-run/prepare-target.ts'
 import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
@@ -40,7 +40,7 @@ async function remember(url: string, { dataDir }: RunFlags): Promise<void> {
 
 function chartsHint(name: string, { lang, dataDir }: RunFlags): string {
   const store = dataDir === undefined ? '' : ` --data-dir "${dataDir}"`
-  return ` ${SEE_CHARTS[languageOf(lang)]}
+  return ` ${SEE_CHARTS[terminalLanguage(lang)]}
    stampede serve --open${store}
    stampede report "${name}" -o report.html${store}
 `

@@ -15,7 +15,7 @@ import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts
 import { withWrittenLoads } from '../../../shared/task/load/written-load.ts'
 import { loadAmount } from '../../../shared/task/scenarios/load-amount.ts'
 import { translate } from '../../../shared/locales/translate.ts'
-import { languageOf } from '../../config/language.ts'
+import { terminalLanguage } from '../../config/language.ts'
 import { ofEach } from '../../../shared/records.ts'
 
 const SOURCES: Record<string, string> = { cli: 'flag', env: 'environment', default: 'default' }
@@ -48,10 +48,10 @@ export async function explain(
   if (command.name() !== 'try') {
     const { lines, notes } = loadAmount(spec)
     process.stdout.write(
-      `\n${[...lines, ...notes].map((line) => translate(languageOf(flags.lang), line)).join('\n')}\n`,
+      `\n${[...lines, ...notes].map((line) => translate(terminalLanguage(flags.lang), line)).join('\n')}\n`,
     )
   }
-  if (search !== null) process.stdout.write(`\n${searchPlanText(spec, search, languageOf(flags.lang))}`)
+  if (search !== null) process.stdout.write(`\n${searchPlanText(spec, search, terminalLanguage(flags.lang))}`)
   const { stringify } = await import('yaml')
   process.stdout.write(
     `\nThe complete task (values without a flag come from ${target?.includes('://') === false ? 'the task file or ' : ''}the defaults):\n\n${stringify(withWrittenLoads(readable(withoutFileContents(maskSpec(spec)))), { aliasDuplicateObjects: false })}`,

@@ -14,7 +14,7 @@ import { visitLength } from '../../../shared/task/workload/visit-length.ts'
 import { MAX_PAUSE_MS } from '../../imports/formats/har-entries.ts'
 import type { Credentials } from '../../record/credentials.ts'
 import type { RecordedTask } from '../../record/recorded-task.ts'
-import { readSecretFile, reasonOf } from '../../task-files/sources/named-files.ts'
+import { readSecretFile, unreadableFileReason } from '../../task-files/sources/named-files.ts'
 import { fit, pad } from '../output/terminal.ts'
 import { firstSignal } from './signals.ts'
 import { writeTaskFile } from './task-files.ts'
@@ -138,7 +138,7 @@ async function writeUsers(content: string | null, folder: string): Promise<strin
       () => true,
       (error: NodeJS.ErrnoException) => {
         if (error.code === 'EEXIST') return false
-        throw new AppError('bad-input', `Cannot write ${name}: ${reasonOf(error)}.`, { cause: error })
+        throw new AppError('bad-input', `Cannot write ${name}: ${unreadableFileReason(error)}.`, { cause: error })
       },
     )
     if (isWritten) return name
@@ -164,7 +164,10 @@ async function otherUser({ user, passwordEnv, passwordFile }: ReplayFlags): Prom
 
 async function readPassword(path: string): Promise<string> {
   return readSecretFile(path).catch((cause: unknown) => {
-    throw new AppError('bad-input', `Cannot read ${path}: ${reasonOf(cause)}.`, { hint: 'Check the path.', cause })
+    throw new AppError('bad-input', `Cannot read ${path}: ${unreadableFileReason(cause)}.`, {
+      hint: 'Check the path.',
+      cause,
+    })
   })
 }
 

@@ -21,7 +21,7 @@ import { formatOfFile } from '../output/file-format.ts'
 import { ResultFile, unwritable } from '../output/result-file.ts'
 import { renderSummary } from '../output/summary.ts'
 import { localTime } from '../output/terminal.ts'
-import { languageOf } from '../../config/language.ts'
+import { terminalLanguage } from '../../config/language.ts'
 import { requireFailOn } from './baseline-gate.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { withoutLog } from '../../../shared/results/run-log.ts'
@@ -78,7 +78,7 @@ async function showRun(id: string, flags: StoreFlags & { lang?: string }): Promi
     process.stdout.write(
       flags.json === true
         ? `${JSON.stringify(summary)}\n`
-        : renderSummary(summary, languageOf(flags.lang), true, null, run.spec),
+        : renderSummary(summary, terminalLanguage(flags.lang), true, null, run.spec),
     )
     return 0
   })
@@ -103,7 +103,7 @@ export async function report(wanted: string, flags: ReportFlags): Promise<number
   const [source, baseline = null] = await readRuns(names, flags)
   if (source === undefined) return 0
   for (const { format, path } of outputs) {
-    const text = await exportRun(format, { ...source, baseline }, { language: languageOf(flags.lang) })
+    const text = await exportRun(format, { ...source, baseline }, { language: terminalLanguage(flags.lang) })
     if (path === '-') process.stdout.write(text)
     else await writeReport(path, text)
   }
@@ -154,7 +154,7 @@ export async function compare(wanted: readonly string[], flags: CompareFlags): P
   const format = flags.out === undefined ? null : formatOfComparison(flags.out)
   const runs = await readRuns(wanted, flags)
   const comparison = compareRuns(runs)
-  const language = languageOf(flags.lang)
+  const language = terminalLanguage(flags.lang)
   if (flags.out !== undefined)
     await writeReport(
       flags.out,

@@ -1,4 +1,4 @@
-import { AppError, reasonOf } from '../../../shared/errors.ts'
+import { AppError, errorReason } from '../../../shared/errors.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { english, type Language } from '../../../shared/messages/message.ts'
@@ -11,7 +11,7 @@ import { isScript as namesScript } from '../../task-files/sources/task-source.ts
 import { EXIT, exitCodeOf, exitCodeOfSignal } from '../output/exit-codes.ts'
 import { openOutputs, withAllOutputs, type Outputs } from '../output/outputs.ts'
 import { painter } from '../output/terminal.ts'
-import { languageOf } from '../../config/language.ts'
+import { terminalLanguage } from '../../config/language.ts'
 import { withApp, type Entries } from '../../app/single-run/open-app.ts'
 import { RunWatch, type SingleTask } from '../../app/single-run/run-watch.ts'
 import { stopOnSignal } from './signals.ts'
@@ -75,7 +75,7 @@ function withLogs(flags: RunFlags, command: Parameters<typeof withRequestLog>[1]
 
 /** Runs the task, and repeats it if `--fail-on worse` needs more runs to decide. Resolves with the exit code. */
 async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outputs): Promise<number> {
-  const language = languageOf(flags.lang)
+  const language = terminalLanguage(flags.lang)
   const spec = maskSpec(task.prepared.spec)
   if (app.address !== null && (flags.requestLog ?? flags.measurementLogs?.[0]) !== undefined && flags.quiet !== true)
     process.stderr.write(`${translate(language, storeMsg('requestLog.ownOnly'))}\n`)
@@ -141,7 +141,7 @@ interface EndedRun {
  * request. Resolves with an exit code if the run was stopped before it began.
  */
 async function runOnce(app: App, task: SingleTask, flags: RunFlags, outputs: Outputs): Promise<EndedRun | number> {
-  const language = languageOf(flags.lang)
+  const language = terminalLanguage(flags.lang)
   const watch = new RunWatch(app, task)
   const stop = (): Promise<void> => watch.stop()
   const signals = stopOnSignal(stop)
@@ -179,7 +179,7 @@ async function runOnce(app: App, task: SingleTask, flags: RunFlags, outputs: Out
   } catch (error) {
     // Stopped before a master had opened the run.
     if (signals.received() === null || !(error instanceof AppError) || error.code !== 'cannot-start') throw error
-    process.stderr.write(`${english(reasonOf(error))}\n`)
+    process.stderr.write(`${english(errorReason(error))}\n`)
     return exitCodeOfSignal(signals.received())
   } finally {
     watch.close()
@@ -204,7 +204,7 @@ async function summaryOfScript(app: App, script: ScriptSpec, runId: string, summ
           localPartsOf(script)?.project,
         )
   } catch (error) {
-    process.stderr.write(`${english(reasonOf(error))}\n`)
+    process.stderr.write(`${english(errorReason(error))}\n`)
     return null
   }
 }

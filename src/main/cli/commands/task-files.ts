@@ -18,7 +18,7 @@ import {
   withDataPaths,
   type ImportFlags as FileFlags,
 } from '../../task-files/sources/imported.ts'
-import { languageOf } from '../../config/language.ts'
+import { terminalLanguage } from '../../config/language.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
 import { msg } from '../../../shared/messages/en/flags.ts'
 import type { Message } from '../../../shared/messages/message.ts'
@@ -92,7 +92,7 @@ function knownFormat(format: string): ImportInput['format'] {
 }
 
 function printNotes({ spec, taken, skipped }: Imported, { output, lang }: ImportFlags): void {
-  const language = languageOf(lang)
+  const language = terminalLanguage(lang)
   const word = words(language)
   const print = (line: string): void => void process.stderr.write(`${line}\n`)
   const sentences = taken.map((sentence) => translate(language, sentence)).join(', ')

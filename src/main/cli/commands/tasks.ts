@@ -128,7 +128,7 @@ export async function stop(id: string, flags: StoreFlags): Promise<number> {
   return withAccess(flags, async (access) => stopTask(access, await findTask(access.store, id)))
 }
 
-export async function rate(id: string, value: string, flags: RateFlags): Promise<number> {
+export async function rateCommand(id: string, value: string, flags: RateFlags): Promise<number> {
   return withAccess(flags, async (access) => changeRate(access, await findTask(access.store, id), value, flags))
 }
 

@@ -14,7 +14,7 @@ import { readTrend } from '../../api/run-trend.ts'
 import { findTask, shortId, withStore, type StoreFlags } from '../input/stored.ts'
 import { EXIT } from '../output/exit-codes.ts'
 import { fit, localTime, pad, painter, visible } from '../output/terminal.ts'
-import { languageOf } from '../../config/language.ts'
+import { terminalLanguage } from '../../config/language.ts'
 import { variantName } from '../../../shared/task/load/load-variant.ts'
 import { readVariant } from '../../../shared/task/schema/variant-fields.ts'
 import { translate } from '../../../shared/locales/translate.ts'
@@ -53,7 +53,7 @@ export async function trend(task: string, flags: TrendFlags): Promise<number> {
 
 function view(found: Trend, task: string, { lang, color = true }: TrendFlags): string {
   if (found.runs.length === 0) return `The task "${task}" has no finished runs yet.\n`
-  const words = wordsIn(languageOf(lang), trendText)
+  const words = wordsIn(terminalLanguage(lang), trendText)
   const paint = painter(process.stdout, color)
   const newest = found.runs.findLast(({ series }) => series !== null)?.series ?? null
   const cell = (run: TrendRun, metric: TrendMetric): string => {
@@ -73,7 +73,7 @@ function view(found: Trend, task: string, { lang, color = true }: TrendFlags): s
   return `${[
     '',
     ...(found.environment === undefined ? [] : [` ${visible(`${task} [${found.environment}]`)}`]),
-    ...(found.variant === undefined ? [] : [` ${translate(languageOf(lang), variantName(found.variant))}`]),
+    ...(found.variant === undefined ? [] : [` ${translate(terminalLanguage(lang), variantName(found.variant))}`]),
     ` ${pad('', 33)}${pad('', 14)}${TREND_METRICS.map((metric) => metricName(metric, words).padStart(WIDTHS[metric])).join('')}`,
     ...found.runs.map(
       (run) =>

@@ -2,7 +2,7 @@ import { tryTask } from '../../app/try-task.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { EXIT } from '../output/exit-codes.ts'
 import { painter } from '../output/terminal.ts'
-import { languageOf } from '../../config/language.ts'
+import { terminalLanguage } from '../../config/language.ts'
 import { eventLines, resultLine } from '../output/try-text.ts'
 import { permissionsFor, type Entries } from '../../app/single-run/open-app.ts'
 import { withScriptLog } from '../output/with-script-log.ts'
@@ -22,7 +22,7 @@ export async function tryCommand(target: string | undefined, flags: TryFlags, en
 
 async function tryOnce(target: string | undefined, flags: TryFlags, entries: Entries): Promise<number> {
   const task = announced(await prepareTarget(target, flags, entries), flags)
-  const language = languageOf(flags.lang)
+  const language = terminalLanguage(flags.lang)
   const showsTokens = flags.showTokens === true
   const style = { language, showsTokens, isFull: flags.full === true, paint: painter(process.stdout, flags.color) }
   const hasPassed = await tryTask(task, {

@@ -1,4 +1,4 @@
-import { partsOf, shownVerdict } from '../../../shared/compare/cannot-tell.ts'
+import { comparedParts, shownVerdict } from '../../../shared/compare/cannot-tell.ts'
 import {
   changeFigure,
   comparisonText,
@@ -34,7 +34,7 @@ export function compareView(comparison: Comparison, language: Language, color: b
   const verdict = (change: Change, text: string): string =>
     change === 'worse' ? paint('red', text) : change === 'better' ? paint('green', text) : text
   const steps = partRows(comparison.steps ?? [], words)
-  const allMetrics = partsOf(comparison).flatMap(({ metrics }) => metrics)
+  const allMetrics = comparedParts(comparison).flatMap(({ metrics }) => metrics)
   const width = labelWidth([...steps.rows, ...metricRows(allMetrics, words)])
   const changes = allMetrics.flatMap(({ unit, figures }) =>
     figures.map(({ change }) => changeFigure(unit, change, words)),

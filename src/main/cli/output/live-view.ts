@@ -1,7 +1,7 @@
 import { translate } from '../../../shared/locales/translate.ts'
 import type { Language, MessageData } from '../../../shared/messages/message.ts'
 import type { Notice } from '../../../shared/contract/contract.ts'
-import { explanationOf, reasonOf } from '../../../shared/errors.ts'
+import { explanationOf, errorReason } from '../../../shared/errors.ts'
 import { count, elapsed, latency, percent, rate, type RatePeriod } from '../../../shared/format.ts'
 import { shareOfTarget } from '../../../shared/results/counting/iterations.ts'
 import type { RunView } from '../../../shared/results/run.ts'
@@ -23,7 +23,7 @@ import { periodIn } from '../../../shared/task/load/rate-text.ts'
 import { loadSettingsOf } from '../../../shared/results/views/load-settings.ts'
 import { readWantedLoad } from '../input/wanted-load.ts'
 import type { WantedLoad } from '../../../shared/task/schema/load-change.ts'
-import { usersIn } from '../../../shared/charts/plan-line.ts'
+import { plannedUsersAt } from '../../../shared/charts/plan-line.ts'
 import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
 import { failedShare } from '../../../shared/results/failed-requests.ts'
 import { mainRequest } from '../../../shared/task/workload/main-request.ts'
@@ -104,7 +104,7 @@ export class LiveView {
   }
 
   #attempt(action: Promise<unknown>): void {
-    action.catch((error: unknown) => this.#print(reasonOf(error)))
+    action.catch((error: unknown) => this.#print(errorReason(error)))
   }
 
   /** Prints above the view, where the text stays after the run. */
@@ -216,7 +216,7 @@ export class LiveView {
 }
 
 function usersText(view: RunView, word: ReturnType<typeof words>): string {
-  const users = usersIn(plannedUsers(view.run.spec, undefined, [], view), view.elapsedMs)
+  const users = plannedUsersAt(plannedUsers(view.run.spec, undefined, [], view), view.elapsedMs)
   return users === 0 ? '' : `  ${word('usersNow', { n: count(users) })}`
 }
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { unescape } from 'node:querystring'
 import type { ConnectionOptions } from 'node:tls'
 import { parseDuration } from '../../../shared/duration.ts'
-import { AppError, reasonOf } from '../../../shared/errors.ts'
+import { AppError, errorReason } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 
 /** Where and how metrics are sent. What is missing comes from the `OTEL_*` variables, or has a default. */
@@ -28,7 +28,7 @@ export function collectorOfK6(env: NodeJS.ProcessEnv): Collector {
     try {
       return path === undefined ? undefined : readFileSync(path)
     } catch (error) {
-      throw new AppError('bad-input', msg('output.unreadable', { name: `K6_OTEL_${name}`, reason: reasonOf(error) }))
+      throw new AppError('bad-input', msg('output.unreadable', { name: `K6_OTEL_${name}`, reason: errorReason(error) }))
     }
   }
   const chosenBy = text('EXPORTER_PROTOCOL') === undefined ? 'EXPORTER_TYPE' : 'EXPORTER_PROTOCOL'

@@ -2,7 +2,7 @@ import { translate } from '../../../shared/locales/translate.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 import { serversText } from '../../../shared/task/running/servers-text.ts'
 import { hasScript } from '../../../shared/task/workload/steps.ts'
-import { languageOf } from '../../config/language.ts'
+import { terminalLanguage } from '../../config/language.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
 import { warningText, type PreparedTask } from '../../../shared/task/running/prepared-task.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
@@ -19,8 +19,8 @@ export function announced(prepared: PreparedTask, flags: Pick<RunFlags, 'lang' |
     serversText(servers, hasScript(spec)),
   ]
   if (flags.quiet !== true || (environment ?? flags.target) !== undefined)
-    process.stderr.write(`${sentences.map((one) => translate(languageOf(flags.lang), one)).join(' ')}\n`)
-  if (flags.quiet !== true) process.stderr.write(planLines(spec, languageOf(flags.lang)))
+    process.stderr.write(`${sentences.map((one) => translate(terminalLanguage(flags.lang), one)).join(' ')}\n`)
+  if (flags.quiet !== true) process.stderr.write(planLines(spec, terminalLanguage(flags.lang)))
   warnings.map(warningText).forEach(warningPrinter(flags))
   return prepared
 }

@@ -4,7 +4,7 @@ import type { Message } from '../../../shared/messages/message.ts'
 import type { NodeLog } from '../../app/request-log.ts'
 import type { RequestLogFlags } from '../../task-files/sources/run-flags.ts'
 import { EXIT } from './exit-codes.ts'
-import { languageOf } from '../../config/language.ts'
+import { terminalLanguage } from '../../config/language.ts'
 
 /**
  * Executes a command with the request log that its flags ask for, and then says what the log holds. Resolves with the
@@ -28,7 +28,7 @@ export async function withRequestLog(
   }
   if (first === undefined) return command(undefined)
   const print = (text: Message, prefix = 'warning: '): void =>
-    void process.stderr.write(`${prefix}${translate(languageOf(flags.lang), text)}\n`)
+    void process.stderr.write(`${prefix}${translate(terminalLanguage(flags.lang), text)}\n`)
   const { openRequestLog } = await import('../../app/request-log.ts')
   const log = await openRequestLog(first, (text) => stays && print(text), further)
   const code = await command(log).catch(async (error: unknown) => {

@@ -1,6 +1,6 @@
 import { msg } from '../../../shared/messages/en/flags.ts'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
-import { languageOf } from '../../config/language.ts'
+import { terminalLanguage } from '../../config/language.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
 import { exportSearch } from '../../report/exports.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
@@ -42,7 +42,7 @@ export class SearchOutputs {
 
   /** Resolves with whether all files were written. */
   async write(view: CapacityView): Promise<boolean> {
-    const language = languageOf(this.#flags.lang)
+    const language = terminalLanguage(this.#flags.lang)
     const text = async (format: Format): Promise<string> =>
       format === 'json' ? `${JSON.stringify(view)}\n` : exportSearch(view, VERSION, { language })
     process.stdout.write(

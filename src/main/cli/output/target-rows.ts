@@ -7,7 +7,7 @@ import { wordsIn } from '../../../shared/locales/words.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import type { Diagnosis, LoadCurve } from '../../../shared/results/diagnosis.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
-import { kneeText, loadText, throughputText } from '../../../shared/results/views/knee-text.ts'
+import { kneeText, curveLoadText, throughputText } from '../../../shared/results/views/knee-text.ts'
 import { seriesFigures } from '../../../shared/results/views/series-figures.ts'
 import { meanAndMax, seriesRows } from '../../report/page/series-rows.ts'
 import { seriesValue } from '../../../shared/results/views/series-text.ts'
@@ -86,7 +86,7 @@ function curveLines(curve: LoadCurve, language: Language): string[] {
   const [first, last] = [levels[0], levels.at(-1)]
   if (first === undefined || last === undefined) return []
   return [
-    `${kneeText(curve, words)} (${loadText(first.load, curve, words)} → ${loadText(last.load, curve, words)})`,
+    `${kneeText(curve, words)} (${curveLoadText(first.load, curve, words)} → ${curveLoadText(last.load, curve, words)})`,
     ...aligned([
       [
         words('curve.throughput'),

@@ -3,7 +3,7 @@ import { K6_SETTINGS } from '../../task-files/sources/k6-flags.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { EXIT } from './exit-codes.ts'
 import { ScriptLog } from './script-log.ts'
-import { languageOf } from '../../config/language.ts'
+import { terminalLanguage } from '../../config/language.ts'
 
 /**
  * Executes a command, and writes the logs of the scripts that it runs. Resolves with the exit code.
@@ -19,7 +19,7 @@ export async function withScriptLog(flags: RunFlags, command: () => Promise<numb
     logOutput: valueOf('logOutput'),
     verbose: valueOf('verbose') === 'true',
   }
-  const log = new ScriptLog(options, languageOf(flags.lang))
+  const log = new ScriptLog(options, terminalLanguage(flags.lang))
   try {
     const code = await withLogPipes((entry) => log.write(entry), command)
     return log.hasFailed && code === EXIT.passed ? EXIT.outputFailed : code

@@ -1,4 +1,4 @@
-import { textOf, texts, type Text } from '../../../shared/messages/message.ts'
+import { messageOfField, texts, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { stepTasks } from '../../../shared/task/workload/steps.ts'
 import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
@@ -37,9 +37,9 @@ export async function decideStepLanes(spec: TaskSpec & { steps: StepSpec[] }): P
     (text, other) =>
       msg('text.list', {
         first: text,
-        second: msg('lane.otherTargets', { lane: other.lane, reason: textOf(other, 'reason') }),
+        second: msg('lane.otherTargets', { lane: other.lane, reason: messageOfField(other, 'reason') }),
       }),
-    textOf(first, 'reason'),
+    messageOfField(first, 'reason'),
   )
   return { choice: { lane: first.lane, ...texts({ reason }) }, steps: decided.map(({ lane }) => lane) }
 }

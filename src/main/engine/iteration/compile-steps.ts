@@ -31,7 +31,7 @@ import { valueNameOf, typeNameOf } from '../../../shared/task/expressions/value-
 import type { LeaveSteps } from './leaving-users.ts'
 import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
 import { fieldWriter, type WriteFields } from './value-fields.ts'
-import { isField, ownerOf } from '../../../shared/task/expressions/field-names.ts'
+import { isField, fieldOwner } from '../../../shared/task/expressions/field-names.ts'
 import { fieldsUsed } from '../../../shared/task/workload/used-fields.ts'
 import { assignedValues } from '../../../shared/task/workload/flow.ts'
 import { keepsUsers } from '../../../shared/task/workload/user-rows.ts'
@@ -132,7 +132,7 @@ export function compileSteps(
 ): CompiledSteps {
   const { setupValues = {} } = spec
   const extracted = [...Object.keys(setupValues), ...extractedNames(spec)]
-  const fields = fieldsUsed(spec).filter((name) => extracted.includes(ownerOf(name)))
+  const fields = fieldsUsed(spec).filter((name) => extracted.includes(fieldOwner(name)))
   const names = [...new Set([...extracted, ...fields, ...typeNamesUsed(spec)])]
   const initial = names.map((name) => setupValues[name] ?? null)
   for (const name of Object.keys(setupValues)) fieldWriter(names, name)?.(initial)
@@ -158,8 +158,8 @@ export function compileSteps(
     kept: {
       cookies: keepsCookies,
       files: steps.some(({ embedded }) => embedded?.cache === 'user'),
-      values: names.map((name) => lasting.includes(ownerOf(valueNameOf(name)))),
-      assigned: names.map((name) => assigned.includes(ownerOf(valueNameOf(name)))),
+      values: names.map((name) => lasting.includes(fieldOwner(valueNameOf(name)))),
+      assigned: names.map((name) => assigned.includes(fieldOwner(valueNameOf(name)))),
     },
     initial,
     follow: spec.transport.follow,

@@ -2,7 +2,7 @@ import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
 import { Checks } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import type { UserPlan } from '../schedule/user-pool.ts'
-import { keyOf, originOf } from '../transport/common/compiled-request.ts'
+import { originKey, originText } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
 import type { LaneOptions, LaneSink } from '../transport/common/lane.ts'
@@ -77,7 +77,7 @@ export async function createIterationLane(
 ): Promise<IterationLane> {
   const compiled = { ...prepared, maxBodyBytes: Math.max(prepared.maxBodyBytes, minBodyBytes) }
   const pooled = compiled.steps.filter(({ request }) => request.message === null)
-  const targets = dividesConnections ? new Set(pooled.map(({ request }) => keyOf(request))).size : 1
+  const targets = dividesConnections ? new Set(pooled.map(({ request }) => originKey(request))).size : 1
   const maxAtOnce = (step: number): number => (lanes[step] === 'http2' ? Infinity : MAX_AT_ONCE)
   const files = filesAtOnce(compiled)
   // A user opens only what it needs. A limit for all would make users share connections while others are leaving.
@@ -176,7 +176,7 @@ export function withRedirects(create: CreateLane, createGuarded: CreateLane): Cr
       compiled,
       iterations,
       options,
-      sink: asExchanges(sink, originOf(request)),
+      sink: asExchanges(sink, originText(request)),
       pausesUsers: false,
       createLane: (to, laneSink, _step, isRedirect) =>
         isRedirect
@@ -225,7 +225,7 @@ function asExchanges(sink: LaneSink, server: string): IterationSink {
     sent: ({ dueAt, sentAt: before, n, redirect }, sentAt, bytes) =>
       before === 0
         ? sink.sent(dueAt, sentAt, bytes, n)
-        : sink.redirected?.(bytes, redirect === null ? server : originOf(redirect)),
+        : sink.redirected?.(bytes, redirect === null ? server : originText(redirect)),
     resent: ({ dueAt, n }, bytes) => sink.resent?.(dueAt, bytes, n),
     judge: () => null,
     responded: ({ dueAt, sentAt, stepHeadAt, n, details }, { status, bytesReceived, head, body }, now) => {
@@ -233,7 +233,7 @@ function asExchanges(sink: LaneSink, server: string): IterationSink {
       sink.done(dueAt, sentAt, stepHeadAt, now, status, bytesReceived, head, body, n)
     },
     stepEnded: ({ dueAt, sentAt, failure, received, n, details, redirect }, now) => {
-      if (redirect !== null) sink.redirectsEnded?.(dueAt, server, originOf(redirect) + redirect.path, n)
+      if (redirect !== null) sink.redirectsEnded?.(dueAt, server, originText(redirect) + redirect.path, n)
       if (failure === null) return
       describe(n, details)
       sink.failed(dueAt, sentAt, now, failure.kind, failure.message, received, n)

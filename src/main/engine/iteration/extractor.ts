@@ -13,7 +13,7 @@ import { JsonReader } from '../json/json-reader.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { compileFinder } from '../transport/common/pattern.ts'
 import { seededRandom } from '../request/random-values.ts'
-import { valueOf, type ValueSources } from '../request/variables.ts'
+import { variableValue, type ValueSources } from '../request/variables.ts'
 import { utf8Of } from '../request/variable-places.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import type { CookieJar } from '../../../shared/cookies.ts'
@@ -271,7 +271,7 @@ function nearest(
 ): Extractor['find'] {
   const parsed = parseTemplate(text)
   const parts = (parsed.ok ? parsed.parts : [text]).map((part, i) =>
-    typeof part === 'string' ? part : valueOf(part, sources, i),
+    typeof part === 'string' ? part : variableValue(part, sources, i),
   )
   return ({ body }, _, n, row = n) => {
     const html = body?.toString('utf8') ?? ''

@@ -5,7 +5,7 @@ import type { FlowPart } from '../../../shared/task/task.ts'
 import { sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import { parseThinkTime } from '../../../shared/task/workload/steps.ts'
 import { numberInTurn } from '../request/random-values.ts'
-import { valueOf } from '../request/variables.ts'
+import { variableValue } from '../request/variables.ts'
 import type { IterationValues } from './conditions.ts'
 import type { Assignment, Instruction } from './flow-instructions.ts'
 import { fieldWriter } from './value-fields.ts'
@@ -39,7 +39,7 @@ function compileValue(text: string, seed: number, { values, placeOf }: ActionCon
   const sources = { ...values, seed, seedNumber: () => seedNumber, now }
   const parsed = parseTemplate(text)
   const parts = (parsed.ok ? parsed.parts : [text]).map((part, i) =>
-    typeof part === 'string' ? { text: () => part } : valueOf(part, sources, i),
+    typeof part === 'string' ? { text: () => part } : variableValue(part, sources, i),
   )
   const needs = variablesOf(text).flatMap((variable) => (variable.kind === 'step' ? [placeOf(variable.name)] : []))
   return (iteration, before) => {

@@ -7,7 +7,7 @@ import type { Timers } from '../schedule/pacer.ts'
 import { UserPool, type UserPlan } from '../schedule/user-pool.ts'
 import type { LaneOptions, Lane, LaneSink, MayReach } from '../transport/common/lane.ts'
 import { closeSurplus } from '../transport/common/surplus-lanes.ts'
-import { keyOf } from '../transport/common/compiled-request.ts'
+import { originKey } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledSteps, CompiledStep } from './compile-steps.ts'
 import { endsIteration, Iteration } from './iteration.ts'
@@ -211,9 +211,9 @@ export class IterationLane implements Lane {
       sentBy: (iteration) => iteration.sentRequest(this.#stepOf(iteration).request),
       embeddedIn: (step) => compiled.steps[step]!.embedded,
       laneTo: (request) => {
-        const lane = this.#lanes.get(keyOf(request))
+        const lane = this.#lanes.get(originKey(request))
         if (lane !== undefined && this.#stepLanes.includes(lane)) return lane
-        const target = `files ${keyOf(request)}`
+        const target = `files ${originKey(request)}`
         const known = this.#lanes.get(target) ?? createLane(request, this.#laneSink)
         this.#lanes.set(target, known)
         return known

@@ -19,7 +19,7 @@ import type { IterationSink, Iteration, StepFailure } from './iteration.ts'
 import { isTimeout } from '../transport/common/failure.ts'
 import { connectionScopeOf } from '../../../shared/task/running/connection-scope.ts'
 import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
-import { originOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
+import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
 
 export interface RecordedLaneParts {
   load: LoadPlan
@@ -237,13 +237,13 @@ class IterationRecorder implements IterationSink {
   /** The servers of the steps themselves are known before the run. */
   #reached({ step }: Iteration, to: CompiledRequest): void {
     const { host, port } = this.#steps[step]!.request
-    if (to.host !== host || to.port !== port) this.#recorder.reached(originOf(to))
+    if (to.host !== host || to.port !== port) this.#recorder.reached(originText(to))
   }
 
   #redirected(iteration: Iteration, to: CompiledRequest): void {
     const { name, request } = this.#steps[iteration.step]!
     const { redirected } = this.#recorder.tallyFor(iteration.stepDueAt)
-    redirected.count(name, originOf(request), originOf(to) + to.path, () => this.#secretsOf(iteration))
+    redirected.count(name, originText(request), originText(to) + to.path, () => this.#secretsOf(iteration))
   }
 
   #secretsOf({ n, step, values, sentSecrets }: Iteration): string[] {

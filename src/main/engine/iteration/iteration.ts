@@ -1,7 +1,7 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'
 import type { Exchange, CheckFailure } from '../measure/checks.ts'
-import { partsOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
+import { splitRequest, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CookieJar } from '../../../shared/cookies.ts'
 import type { FileCache } from './file-cache.ts'
 import type { FileRequest, PageLoad } from './page-load.ts'
@@ -205,7 +205,7 @@ export class Iteration {
   sentRequest(ofStep: CompiledRequest): CompiledRequest {
     if (this.request !== null) return this.request
     if (ofStep.source === undefined) return ofStep
-    return { ...ofStep, ...partsOf(this.text), wire: Buffer.from(this.text, 'latin1') }
+    return { ...ofStep, ...splitRequest(this.text), wire: Buffer.from(this.text, 'latin1') }
   }
 
   beginStep(dueAt: number): void {

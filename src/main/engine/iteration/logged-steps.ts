@@ -3,7 +3,7 @@ import type { RequestLog } from '../measure/log/request-log.ts'
 import { secretsOfValues } from '../request/scrubber.ts'
 import type { IterationOptions } from './iteration-lane.ts'
 import type { Iteration } from './iteration.ts'
-import { originOf } from '../transport/common/compiled-request.ts'
+import { originText } from '../transport/common/compiled-request.ts'
 
 /**
  * Logs the requests of steps, with their redirects and the files of their pages.
@@ -14,7 +14,7 @@ export function loggedSteps(
   rowSecrets: (n: number, iteration: Iteration) => string[],
 ): NonNullable<IterationOptions['watch']> {
   return (sink, { iterations, compiled: { steps } }) => {
-    const origins = steps.map(({ request }) => originOf(request, request.message === null ? 'http' : 'ws'))
+    const origins = steps.map(({ request }) => originText(request, request.message === null ? 'http' : 'ws'))
     /** By slot: when the last response ended. A redirect is due then. */
     const respondedAt: number[] = []
     const secretsOf = (iteration: Iteration): string[] =>
@@ -32,7 +32,7 @@ export function loggedSteps(
         request.iteration = iteration.n
         const isMessage = step.request.message !== null && request.sentAt > 0 && request.opening === null
         request.method = isMessage ? null : (other ?? step.request).method
-        if (other !== undefined) request.url = originOf(other) + other.path
+        if (other !== undefined) request.url = originText(other) + other.path
         else if (request.sentAt > 0) request.url = origins[iteration.step]! + iteration.path
         else request.url = step.url || origins[iteration.step]! + step.request.path
         if (other !== undefined || step.request.source !== undefined) request.secrets = secretsOf(iteration)

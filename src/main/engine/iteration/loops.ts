@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/flow.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { Loop } from '../../../shared/task/task.ts'
-import { limitOf, listOf } from '../../../shared/task/workload/flow.ts'
+import { loopLimit, loopListName } from '../../../shared/task/workload/flow.ts'
 import { jsonItems } from '../json/json-items.ts'
 import type { Iteration } from './iteration.ts'
 import { typeNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
@@ -21,7 +21,7 @@ export function compileLoop(
   names: readonly string[],
 ): LoopTest {
   if ('forEach' in loop) return compileForEach(loop, placeOf, names)
-  const limit = limitOf(loop)
+  const limit = loopLimit(loop)
   const isUntil = 'until' in loop
   const condition = isUntil ? loop.until : loop.while
   const holds = compileCondition(condition)
@@ -37,8 +37,8 @@ function compileForEach(
   placeOf: (name: string) => number,
   names: readonly string[],
 ): LoopTest {
-  const [from, to] = [placeOf(listOf(loop)), placeOf(loop.as)]
-  const limit = limitOf(loop)
+  const [from, to] = [placeOf(loopListName(loop)), placeOf(loop.as)]
+  const limit = loopLimit(loop)
   const list = loop.forEach
   const typeAt = placeOf(typeNameOf(loop.as))
   const writeFields = fieldWriter(names, loop.as)

@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { Message } from '../../../shared/messages/message.ts'
 import type { Exchange } from '../measure/checks.ts'
-import { keyOf, wireOf } from '../transport/common/compiled-request.ts'
+import { originKey, wireOf } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { Lane } from '../transport/common/lane.ts'
 import { headerValues, statusText } from '../transport/common/response-head.ts'
@@ -167,7 +167,7 @@ function filesIn({ status, head, body }: Exchange, request: CompiledRequest): Pa
   if (status < 200 || status >= 300 || head === null || body === null) return []
   const type = headerValues(head.toString('latin1'), 'content-type')[0] ?? ''
   const read = /\b(?:html|xhtml\+xml|xml)\b/i.test(type) ? filesOfPage : /\bcss\b/i.test(type) ? filesOfStyle : null
-  return read?.(body.toString('utf8'), `${keyOf(request)}${request.path}`) ?? []
+  return read?.(body.toString('utf8'), `${originKey(request)}${request.path}`) ?? []
 }
 
 /** If the request failed because this machine may not send load to its host, returns that host. */
@@ -178,5 +178,5 @@ function refusedHost(failure: StepFailure | null): string | null {
 
 /** The URL for error messages, without the query, which often differs from one request to the next. */
 function nameOf(request: CompiledRequest): string {
-  return `${keyOf(request).replace(/:(?:80|443)$/, '')}${request.path.replace(/\?.*$/s, '')}`
+  return `${originKey(request).replace(/:(?:80|443)$/, '')}${request.path.replace(/\?.*$/s, '')}`
 }

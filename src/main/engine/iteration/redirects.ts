@@ -2,7 +2,7 @@ import { msg } from '../../../shared/messages/en/lanes.ts'
 import { proxyTo } from '../../../shared/task/request/allowed-hosts.ts'
 import { endpointOf } from '../../../shared/task/request/url-host.ts'
 import { serverNameOf } from '../request/destination.ts'
-import { keyOf, wireOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
+import { originKey, wireOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import { LaneFailure } from '../transport/common/failure.ts'
 
 /** Longer chains of redirects count as endless. */
@@ -34,12 +34,12 @@ export function followRedirect(from: CompiledRequest, status: number, location: 
  * Throws LaneFailure `protocol` when the Location is invalid. @param location its bytes, one character each.
  */
 export function redirectedRequest(from: CompiledRequest, status: number, location: string): CompiledRequest {
-  const url = URL.parse(encoded(location), `${keyOf(from)}${from.path}`)
+  const url = URL.parse(encoded(location), `${originKey(from)}${from.path}`)
   if (url === null || (url.protocol !== 'http:' && url.protocol !== 'https:')) {
     throw new LaneFailure('protocol', msg('failure.redirectTarget'))
   }
   const to = targetOf(from, url)
-  const foreign = keyOf(to) !== keyOf(from)
+  const foreign = originKey(to) !== originKey(from)
   const turnsIntoGet =
     status === 303 ? from.method !== 'HEAD' && from.method !== 'GET' : status < 303 && from.method === 'POST'
   const method = turnsIntoGet ? 'GET' : from.method
@@ -66,7 +66,7 @@ function targetOf(from: CompiledRequest, url: URL): CompiledRequest {
   const http2 = from.http2 && (secure || !from.secure)
   const proxy = from.proxies === undefined ? from.proxy : proxyTo(from.proxies, host, port)
   const to = { ...from, secure, host, port, http2, proxy, path: url.pathname + url.search }
-  if (keyOf(to) === keyOf(from)) return to
+  if (originKey(to) === originKey(from)) return to
   const { rejectUnauthorized, ca, keyExchange } = from.tls ?? from.trust ?? { rejectUnauthorized: true, ca: undefined }
   const trust = { rejectUnauthorized, ca, ...(keyExchange && { keyExchange }) }
   return {

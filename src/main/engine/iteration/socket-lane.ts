@@ -1,6 +1,6 @@
 import { msg } from '../../../shared/messages/en/sockets.ts'
 import type { StepSpec } from '../../../shared/task/task.ts'
-import { keyOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
+import { originKey, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import { timeoutsOf, type Failure, type LaneFailure, type Timeouts } from '../transport/common/failure.ts'
 import type { Lane, LaneOptions, LaneSink } from '../transport/common/lane.ts'
 import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
@@ -76,7 +76,7 @@ class SocketLane implements Lane, SocketOwner<StepExchange> {
     this.#options = options
     this.#sink = sink
     this.#plans = socketPlans(parts.specs, steps)
-    const own = [...this.#plans.values()].filter(({ step }) => keyOf(steps[step]!.request) === keyOf(target))
+    const own = [...this.#plans.values()].filter(({ step }) => originKey(steps[step]!.request) === originKey(target))
     this.#kinds = new Set(own.map(({ kind }) => kind))
     this.#opener = new SocketOpener({ ...target, alpn: ['http/1.1'] }, options, (...phases) => (this.#phases = phases))
     this.#timeouts = timeoutsOf(options.timeoutMs)

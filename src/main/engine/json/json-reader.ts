@@ -1,5 +1,5 @@
 import { hasLongNumber, parseExactly, losesDigits, parseAsWritten } from '../../../shared/long-numbers.ts'
-import { valuesAt } from '../../../shared/task/expressions/json-path.ts'
+import { valuesAtPath } from '../../../shared/task/expressions/json-path.ts'
 import type { JsonPath } from '../../../shared/task/expressions/json-path.ts'
 import type { JsonLocation, JsonQuery } from '../../content/json-query.ts'
 import { compileJsonQuery } from '../../content/selectors.ts'
@@ -16,7 +16,7 @@ const REFUSED = 3
 const LARGE_PART = 0.5
 
 /**
- * Reads the values of JSON paths from bodies. The result equals `valuesAt(JSON.parse(text), path)`, at less than half
+ * Reads the values of JSON paths from bodies. The result equals `valuesAtPath(JSON.parse(text), path)`, at less than half
  * the cost, because only the selected values are created. All checks and extractions share one pass over a body.
  */
 export class JsonReader {
@@ -119,7 +119,7 @@ export class JsonReader {
   /** @param root the parsed body, in the form in which the values are wanted. */
   #select(root: unknown, body: Buffer, place: number): unknown[] | null {
     const query = this.#queries[place]
-    if (query === undefined) return valuesAt(root, this.#paths[place]!)
+    if (query === undefined) return valuesAtPath(root, this.#paths[place]!)
     this.#exactRoot ??= withBigInts(body) ?? this.#root
     return query(this.#exactRoot)?.map((location) => valueAt(root, location)) ?? null
   }

@@ -1,7 +1,13 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import { examinesBody, formatCheck } from '../../../shared/task/expressions/check.ts'
 import type { Check, TextComparison, StatusRange, ValueComparison } from '../../../shared/task/expressions/check.ts'
-import { includes, isJsonTest, isOfKind, lengthOf, type JsonTest } from '../../../shared/task/expressions/json-test.ts'
+import {
+  includes,
+  isJsonTest,
+  isOfKind,
+  jsonLength,
+  type JsonTest,
+} from '../../../shared/task/expressions/json-test.ts'
 import { compileSelector } from '../../content/selectors.ts'
 import { JsonReader, textOfValue } from '../json/json-reader.ts'
 import { compilePattern } from '../transport/common/pattern.ts'
@@ -278,7 +284,7 @@ function testFits(test: JsonTest): (value: unknown) => boolean {
   if ('kind' in test) return (value) => isOfKind(value, test.kind)
   if ('part' in test) return (value) => includes(value, test.part)
   return (value) => {
-    const length = lengthOf(value)
+    const length = jsonLength(value)
     return length !== null && compares(length, test.comparison, test.length)
   }
 }

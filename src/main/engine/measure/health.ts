@@ -1,4 +1,4 @@
-import { textOf, texts } from '../../../shared/messages/message.ts'
+import { messageOfField, texts } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'
 import type { ErrorTally, HealthProblem, HealthKind, Pause } from '../../../shared/results/sample.ts'
@@ -77,7 +77,7 @@ function byOthers(problems: HealthProblem[], threads: ThreadVitals[], othersPerc
   return problems.map((problem) => ({
     kind: problem.kind,
     ...texts({
-      detail: msg('health.others', { problem: textOf(problem, 'detail'), percent: Math.round(othersPercent) }),
+      detail: msg('health.others', { problem: messageOfField(problem, 'detail'), percent: Math.round(othersPercent) }),
     }),
     others: true,
   }))

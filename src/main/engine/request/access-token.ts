@@ -1,7 +1,7 @@
 import { mapText, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { parseDuration } from '../../../shared/duration.ts'
-import { AppError, reasonOf } from '../../../shared/errors.ts'
+import { AppError, errorReason } from '../../../shared/errors.ts'
 import type { TaskSpec, OAuth2Spec } from '../../../shared/task/task.ts'
 import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import type { Timers } from '../schedule/pacer.ts'
@@ -44,7 +44,7 @@ export async function fetchToken(spec: TaskSpec, auth: OAuth2Spec, watch?: Token
   const response = requestOnce(request, timeoutMs)
   watch?.(request, response)
   const { status, body } = await response.catch((error: unknown) => {
-    throw error instanceof AppError ? error : refuse(reasonOf(error))
+    throw error instanceof AppError ? error : refuse(errorReason(error))
   })
   const fields = objectOf(body)
   if (status < 200 || status > 299) throw refuse(`${status}${errorIn(fields)}`)

@@ -3,13 +3,13 @@ import { AppError, problem, inputError, type Problem } from '../../../shared/err
 import { parseExpectation } from '../../../shared/task/expressions/expect.ts'
 import { protocolOf, isSecureUrl } from '../../../shared/task/protocol.ts'
 import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
-import { hostOf } from '../../../shared/task/request/url-host.ts'
+import { urlHost } from '../../../shared/task/request/url-host.ts'
 import { wireOf, basicOf, type CompiledRequest, type CompiledMessage } from '../transport/common/compiled-request.ts'
 import { connectionOf } from './destination.ts'
 import { withDrawn } from './drawn-values.ts'
 import { compileGrpc } from './grpc-call.ts'
 import { BODY_EXPECTED, FORBIDDEN_IN_VALUE, TOKEN } from './http-syntax.ts'
-import { bodyOf, type RequestBody } from './request-body.ts'
+import { requestBodyOf, type RequestBody } from './request-body.ts'
 import { markVariables, RequestTemplate } from './request-template.ts'
 import type { ValueSources } from './variables.ts'
 import { withExpectedValues, withStreamValues } from './expected-text.ts'
@@ -64,7 +64,7 @@ function compileFixed(spec: TaskSpec, sources: ValueSources): CompiledRequest {
 /** Compiles an HTTP request, or the upgrade request of a WebSocket. */
 function compileHttp(spec: TaskSpec, seed: number): CompiledRequest {
   const url = targetOf(spec)
-  const content = bodyOf(spec.request, seed)
+  const content = requestBodyOf(spec.request, seed)
   const body = content?.bytes ?? null
   const headers = headersOf(spec, url, content)
   const problems = [...problemsOf(spec, headers, body), ...proxyProblems(spec.transport.proxy)]
@@ -72,7 +72,7 @@ function compileHttp(spec: TaskSpec, seed: number): CompiledRequest {
   const { method } = spec.request
   const path = url.pathname + url.search
   const secure = isSecureUrl(url.href)
-  const host = hostOf(url)
+  const host = urlHost(url)
   const port = url.port === '' ? (secure ? 443 : 80) : Number(url.port)
   return {
     secure,
@@ -184,7 +184,7 @@ function proxyProblems(proxy: string | undefined): Problem[] {
 function compileTcp(spec: TaskSpec): CompiledRequest {
   const url = new URL(spec.request.url)
   const secure = isSecureUrl(url.href)
-  const host = hostOf(url)
+  const host = urlHost(url)
   const port = Number(url.port)
   const message = messageOf(spec)
   return {

@@ -2,7 +2,7 @@ import { seedOf } from '../../../shared/seed.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { DRAWN, parseTemplate, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { randomUuid, type VariableValue } from './random-values.ts'
-import { valueOf, type Rows, type ValueSources } from './variables.ts'
+import { variableValue, type Rows, type ValueSources } from './variables.ts'
 import { expressionVariables } from '../../../shared/task/workload/expression-variables.ts'
 
 /**
@@ -30,7 +30,7 @@ class DrawnRow implements Rows {
       const parsed = parseTemplate(text)
       return (parsed.ok ? parsed.parts : [text]).map((part, i) => {
         if (typeof part === 'string') return part
-        return valueOf(part, { ...own, seed, uuid: (place) => randomUuid(seed + place) }, i)
+        return variableValue(part, { ...own, seed, uuid: (place) => randomUuid(seed + place) }, i)
       })
     })
   }

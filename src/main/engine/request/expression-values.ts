@@ -2,7 +2,7 @@ import { parseExpressionText, textsOf } from '../../../shared/task/expressions/e
 import type { MapTexts, Syntax } from '../../../shared/task/expressions/expression-text.ts'
 import { hasVariables, type KnownNames } from '../../../shared/task/expressions/template-text.ts'
 import { joinerOf } from './expression-places.ts'
-import { constantOf, valueOf, type ValueSources } from './variables.ts'
+import { constantOf, variableValue, type ValueSources } from './variables.ts'
 
 /** Fills in the variables of checks, conditions, extractions and expectations. */
 
@@ -30,7 +30,7 @@ export function compileText(text: string, syntax: Syntax, sources: ValueSources)
     else literals.push('')
   const variables = parts.filter((part) => typeof part !== 'string')
   if (variables.length === 0) return { isConstant: true, example: literals[0]!, text: () => literals[0]! }
-  const values = variables.map((variable, i) => valueOf(variable, sources, i))
+  const values = variables.map((variable, i) => variableValue(variable, sources, i))
   const join = joinerOf(literals, syntax)
   return {
     isConstant: variables.every((variable) => constantOf(variable, sources) !== null),

@@ -1,13 +1,13 @@
 import { parseExactly } from '../../../shared/long-numbers.ts'
-import { textOf, type Text } from '../../../shared/messages/message.ts'
+import { messageOfField, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { parseDuration } from '../../../shared/duration.ts'
-import { inputError, problem, reasonOf } from '../../../shared/errors.ts'
+import { inputError, problem, errorReason } from '../../../shared/errors.ts'
 import type { AppError } from '../../../shared/errors.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
 import { isSecureUrl } from '../../../shared/task/protocol.ts'
 import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
-import { hostOf } from '../../../shared/task/request/url-host.ts'
+import { urlHost } from '../../../shared/task/request/url-host.ts'
 import { decodeMessage } from '../../proto/decode-message.ts'
 import { MessageEncoder } from '../../proto/encode-message.ts'
 import { MessageError } from '../../proto/encode-scalar.ts'
@@ -84,7 +84,7 @@ class GrpcSource implements RequestSource {
     } catch (error) {
       throw new LaneFailure(
         'other',
-        msg('grpc.messageInvalid', { reason: error instanceof MessageError ? placed(error) : reasonOf(error) }),
+        msg('grpc.messageInvalid', { reason: error instanceof MessageError ? placed(error) : errorReason(error) }),
       )
     }
   }
@@ -111,14 +111,14 @@ function parsed(make: () => Buffer): Buffer {
   } catch (error) {
     if (!(error instanceof MessageError) && !(error instanceof SyntaxError)) throw error
     throw error instanceof MessageError
-      ? badInput('request.message', placed(error), textOf(error, 'hint') ?? '')
+      ? badInput('request.message', placed(error), messageOfField(error, 'hint') ?? '')
       : badInput('request.message', msg('message.notJson', { reason: error.message }), msg('grpc.checkVariables'))
   }
 }
 
 /** The text of the error, prefixed with the path of the wrong value in the gRPC message. */
 function placed(error: MessageError): Text {
-  const problem = textOf(error, 'message')
+  const problem = messageOfField(error, 'message')
   return error.path === '' ? problem : msg('text.placed', { place: error.path, problem })
 }
 
@@ -144,8 +144,9 @@ function methodOf({ url, descriptor }: Pick<RequestSpec, 'url' | 'descriptor'>):
     return { schema, method }
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error
-    if (error.sought === '') throw badInput('request.descriptor', textOf(error, 'message'), msg('grpc.giveWholeProto'))
-    throw badInput('request.url', textOf(error, 'message'), didYouMean(error.sought, [...error.known]))
+    if (error.sought === '')
+      throw badInput('request.descriptor', messageOfField(error, 'message'), msg('grpc.giveWholeProto'))
+    throw badInput('request.url', messageOfField(error, 'message'), didYouMean(error.sought, [...error.known]))
   }
 }
 
@@ -157,7 +158,7 @@ function badInput(path: string, message: Text, hint: Text): AppError {
 export function frameOf(spec: TaskSpec, metadata: TaskSpec['request']['headers']): Omit<CompiledRequest, 'body'> {
   const url = new URL(spec.request.url)
   const secure = isSecureUrl(url.href)
-  const host = hostOf(url)
+  const host = urlHost(url)
   const port = url.port === '' ? 443 : Number(url.port)
   return {
     secure,

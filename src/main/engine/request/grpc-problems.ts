@@ -1,5 +1,5 @@
 import { AppError, problem, type Problem } from '../../../shared/errors.ts'
-import { mapText, textOf } from '../../../shared/messages/message.ts'
+import { mapText, messageOfField } from '../../../shared/messages/message.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { openData } from '../../data/open-data.ts'
@@ -23,9 +23,9 @@ export async function grpcProblems(spec: TaskSpec): Promise<Problem[]> {
     return []
   } catch (error) {
     if (!(error instanceof AppError)) throw error
-    const message = mapText(textOf(error, 'message'), scrubberOf(spec))
+    const message = mapText(messageOfField(error, 'message'), scrubberOf(spec))
     return error.problems.flatMap(({ path }) =>
-      OF_CALL.has(path) ? [problem(path, message, textOf(error, 'hint'))] : [],
+      OF_CALL.has(path) ? [problem(path, message, messageOfField(error, 'hint'))] : [],
     )
   }
 }

@@ -1,11 +1,11 @@
-import { textOf, type Text } from '../../../shared/messages/message.ts'
+import { messageOfField, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { AppError, problem } from '../../../shared/errors.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { variablesUsed } from '../../../shared/task/workload/template-problems.ts'
-import { hostOf } from '../../../shared/task/request/url-host.ts'
+import { urlHost } from '../../../shared/task/request/url-host.ts'
 import { openData } from '../../data/open-data.ts'
 import {
   collectFiles,
@@ -99,7 +99,7 @@ async function fetchFiles({ spec, headers }: Target, method: string, body: Buffe
   if (!outcome.ok)
     throw new AppError(
       'cannot-start',
-      msg('grpc.reflectionFailed', { host: placeOf(spec), reason: textOf(outcome.error, 'message') }),
+      msg('grpc.reflectionFailed', { host: placeOf(spec), reason: messageOfField(outcome.error, 'message') }),
       { hint: msg('grpc.isRunning', { hint: HINT }) },
     )
   const { grpc, body: response } = outcome.response
@@ -137,5 +137,5 @@ function unusable(spec: TaskSpec, why: Text): AppError {
 
 function placeOf({ request }: TaskSpec): string {
   const url = new URL(request.url)
-  return `${hostOf(url)}:${url.port === '' ? 443 : url.port}`
+  return `${urlHost(url)}:${url.port === '' ? 443 : url.port}`
 }

@@ -11,7 +11,7 @@ export interface RequestBody {
 }
 
 /** Returns null when there is no body. @param seed of the run: multipart boundaries are the same on every node. */
-export function bodyOf(
+export function requestBodyOf(
   { headers, body, bodyBase64, upload, form, multipart }: RequestSpec,
   seed: number,
 ): RequestBody | null {

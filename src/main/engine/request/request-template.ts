@@ -21,7 +21,7 @@ import {
 } from './variable-places.ts'
 import type { Place } from './variable-places.ts'
 import type { VariableValue } from './random-values.ts'
-import { constantOf, valueOf, jsonCellOf } from './variables.ts'
+import { constantOf, variableValue, jsonCellOf } from './variables.ts'
 import type { AddedValue, ValueSources } from './variables.ts'
 import { SignedValues } from './signing.ts'
 import { typeNameOf } from '../../../shared/task/expressions/value-types.ts'
@@ -293,7 +293,7 @@ function fill(
           ? placeOfJson(before, variable.kind === 'step' ? sources.step?.(typeNameOf(variable.name)) : undefined)
           : placeAfter(before)
     const constant = constantOf(variable, sources)
-    if (constant === null) into.addValue(valueOf(variable, sources, number), place)
+    if (constant === null) into.addValue(variableValue(variable, sources, number), place)
     else into.addLiteral(place(constant))
   })
   return into

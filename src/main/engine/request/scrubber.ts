@@ -1,5 +1,5 @@
 import { unescape } from 'node:querystring'
-import { mapText, textOf, texts } from '../../../shared/messages/message.ts'
+import { mapText, messageOfField, texts } from '../../../shared/messages/message.ts'
 import type { SentRequest, TryResult, TryStep } from '../../../shared/contract/contract.ts'
 import { authTexts } from '../../../shared/task/request/auth-texts.ts'
 import { MASK } from '../../../shared/task/secrets/mask-spec.ts'
@@ -173,7 +173,7 @@ function proxyCredentials(proxy: string | undefined): string[] {
 }
 
 /** Removes the secrets of a task from the result of `tryOnce`, because the person who sees it may not know them. */
-export function withoutSecrets(result: TryResult, scrub: Scrub): TryResult {
+export function scrubTryResult(result: TryResult, scrub: Scrub): TryResult {
   const { steps } = result
   const cleaned = withoutSecretsIn(result, scrub)
   if (steps === undefined) return cleaned
@@ -200,9 +200,10 @@ function withoutSecretsIn<T extends Pick<TryResult, 'head' | 'body' | 'longBody'
     ...(longBody && { longBody: { ...longBody, body: scrub(longBody.body, true) } }),
     checks: checks.map((check) => ({
       ...check,
-      ...texts({ actual: mapText(textOf(check, 'actual'), (text) => scrub(text, true)) }),
+      ...texts({ actual: mapText(messageOfField(check, 'actual'), (text) => scrub(text, true)) }),
     })),
-    error: error === null ? null : { ...error, ...texts({ message: mapText(textOf(error, 'message'), scrub) }) },
+    error:
+      error === null ? null : { ...error, ...texts({ message: mapText(messageOfField(error, 'message'), scrub) }) },
     ...(sent === undefined ? {} : { sent: sentWithoutSecrets(sent, scrub) }),
   }
 }

@@ -79,7 +79,7 @@ export function constantText(
 }
 
 /** @param place index of the variable in the task; each variable has its own random sequence. */
-export function valueOf(variable: Variable | AddedValue, sources: ValueSources, place: number): VariableValue {
+export function variableValue(variable: Variable | AddedValue, sources: ValueSources, place: number): VariableValue {
   const value = newValueOf(variable, sources, place)
   return sources.signed?.kept(variable, value) ?? value
 }
@@ -116,11 +116,11 @@ function newValueOf(variable: Variable | AddedValue, sources: ValueSources, plac
     case 'basic':
     case 'base64':
     case 'base64url':
-      return new EncodedText(variable, (part, index) => valueOf(part, sources, place + index))
+      return new EncodedText(variable, (part, index) => variableValue(part, sources, place + index))
     case 'hash':
     case 'hmac':
       // Negative, so that random values inside differ from those of the variables that follow.
-      return digestValue(variable, (part, index) => valueOf(part, sources, -(Math.abs(place) + 1) * 256 - index))
+      return digestValue(variable, (part, index) => variableValue(part, sources, -(Math.abs(place) + 1) * 256 - index))
     case 'body':
     case 'path':
       return { text: sources.signed?.sent[variable.kind] ?? (() => '') }

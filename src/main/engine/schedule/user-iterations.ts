@@ -1,7 +1,13 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { without } from '../../../shared/cluster/share.ts'
 import { owns } from '../../../shared/cluster/split.ts'
-import { ENDLESS, mergeProgress, progressOf, usersIn, type UserRange } from '../../../shared/cluster/user-progress.ts'
+import {
+  ENDLESS,
+  mergeProgress,
+  progressOf,
+  usersOfShare,
+  type UserRange,
+} from '../../../shared/cluster/user-progress.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import { ownsUser, plannedCount } from '../../../shared/cluster/added-users.ts'
@@ -96,7 +102,7 @@ export class UserIterations {
 
   /** Closed model. @param progress how far users have got on other threads and nodes. */
   setShare(share: Share, progress: readonly UserProgress[] = []): void {
-    this.#own = usersIn(share, this.#users)
+    this.#own = usersOfShare(share, this.#users)
     for (const known of progressOf(progress, this.#own)) for (const id of idsIn(known)) this.#learn(id, known)
     if (this.isPerUser) {
       const ids = this.#own.flatMap(idsIn)
@@ -116,7 +122,7 @@ export class UserIterations {
   #hasUnknownCount(id: number): boolean {
     const load = this.#load
     if (load.model === 'open') return owns(this.#moved, id)
-    return id > this.#users && ownsUser(load, usersIn(this.#moved, load.connections), id)
+    return id > this.#users && ownsUser(load, usersOfShare(this.#moved, load.connections), id)
   }
 
   #learn(id: number, { round, left, begun = 0 }: UserProgress): void {

@@ -1,5 +1,5 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import { initialProgress, mergeProgress, progressOf, usersIn } from '../../../shared/cluster/user-progress.ts'
+import { initialProgress, mergeProgress, progressOf, usersOfShare } from '../../../shared/cluster/user-progress.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
 import type { ClosedLoad } from '../../../shared/task/load/load.ts'
 
@@ -62,7 +62,7 @@ export class UserTurns {
   /** @param progress how far users have got on other threads and nodes. */
   setShare(share: Share, progress: readonly UserProgress[] = []): void {
     this.#known = mergeProgress([...this.#known, ...this.#current(), ...progress])
-    const own = progressOf(this.#known, usersIn(share, this.#users))
+    const own = progressOf(this.#known, usersOfShare(share, this.#users))
     this.#queue = own.filter(({ left }) => left > 0).sort((a, b) => a.round - b.round)
     this.#beginTurn()
   }

@@ -1,6 +1,6 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { owns, positionOf } from '../../../shared/cluster/split.ts'
-import { usersIn, type UserRange } from '../../../shared/cluster/user-progress.ts'
+import { usersOfShare, type UserRange } from '../../../shared/cluster/user-progress.ts'
 import { usersAt, type ClosedLoad, type LoadPlan } from '../../../shared/task/load/load.ts'
 import { addedUsers, ownsUser, plannedCount, plannedIn } from '../../../shared/cluster/added-users.ts'
 
@@ -53,7 +53,7 @@ const USER_RANGE = 2 ** 20
 /** The numbers (1, 2, …) of a share's users. A share owns ranges of the list of all users, sorted by `positionOf`. */
 function usersOf(share: Share, users: number): Float64Array {
   const places = Float64Array.from({ length: users }, (_, i) => positionOf(i + 1) * 2 ** 32 * USER_RANGE + i + 1).sort()
-  const own = usersIn(share, users).flatMap(({ first, end }) => [...places.slice(first, end)])
+  const own = usersOfShare(share, users).flatMap(({ first, end }) => [...places.slice(first, end)])
   return Float64Array.from(own, (place) => place % USER_RANGE).sort()
 }
 
@@ -74,7 +74,7 @@ export class UserIds {
     this.#load = load
     this.#users = load.model === 'closed' ? load.connections : userPool
     this.#share = share
-    this.#ranges = usersIn(share, this.#users)
+    this.#ranges = usersOfShare(share, this.#users)
   }
 
   /** Call it only if the share has users. */
@@ -93,7 +93,7 @@ export class UserIds {
 
   setShare(share: Share): void {
     this.#share = share
-    this.#ranges = usersIn(share, this.#users)
+    this.#ranges = usersOfShare(share, this.#users)
     this.#last = 0
     // Forget the ids that this thread no longer owns, so that it can use them again if a later share returns them.
     for (const id of this.#used) if (!this.owns(id)) this.#used.delete(id)

@@ -21,7 +21,7 @@ import { withoutScenarioTags } from './threshold-metrics.ts'
 import { RequestLog, type LogSettings, type WriteLines } from '../measure/log/request-log.ts'
 import { loggedScript } from './logged-script.ts'
 import { VariableReads } from '../../script/load/used-variables.ts'
-import { AppError, problem, reasonOf, type Problem } from '../../../shared/errors.ts'
+import { AppError, problem, errorReason, type Problem } from '../../../shared/errors.ts'
 import { compiledOf } from '../../script/load/compiled-scripts.ts'
 import { requestMetricsOf } from '../../../shared/results/counting/request-metrics.ts'
 import { namedInThresholds } from '../../../shared/results/counting/found-names.ts'
@@ -93,7 +93,7 @@ export async function inspectScript(
     )
     throw caught.length === 0
       ? error
-      : new AppError(error.code, reasonOf(error), { problems: [...error.problems, ...caught] })
+      : new AppError(error.code, errorReason(error), { problems: [...error.problems, ...caught] })
   }
 }
 

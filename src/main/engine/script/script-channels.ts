@@ -1,7 +1,7 @@
 import { isIP } from 'node:net'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { english } from '../../../shared/messages/message.ts'
-import { reasonOf } from '../../../shared/errors.ts'
+import { errorReason } from '../../../shared/errors.ts'
 import { grpcStatusText } from '../../../shared/task/protocol.ts'
 import type { ChannelTarget, GrpcCall, GrpcChannel, GrpcEnd, GrpcEvents, GrpcRequest } from '../../script/host.ts'
 import { compileRequest } from '../request/compile-request.ts'
@@ -54,7 +54,7 @@ export class ScriptChannels {
       timeoutMs: target.timeoutMs,
       dial: () =>
         opener.open().catch((error: unknown) => {
-          throw new Error(english(reasonOf(error)), { cause: error })
+          throw new Error(english(errorReason(error)), { cause: error })
         }),
       transferred: (sent, received) => user.host!.services.sink.transferred(user.host!, sent, received),
     })

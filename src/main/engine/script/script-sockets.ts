@@ -1,5 +1,5 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
-import { AppError, reasonOf } from '../../../shared/errors.ts'
+import { AppError, errorReason } from '../../../shared/errors.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { ScriptRequest, SocketEvents, SocketReply, SocketRequest } from '../../script/host.ts'
 import { compileRequest } from '../request/compile-request.ts'
@@ -133,7 +133,7 @@ function exchangeOf(user: ScriptUser, request: SocketRequest, now: number, dueAt
 function failureOf(error: unknown): Failure {
   if (error instanceof LaneFailure) return error.failure
   if (error instanceof HandshakeFailure || error instanceof AppError) {
-    return { kind: error instanceof AppError ? 'other' : 'protocol', message: reasonOf(error) }
+    return { kind: error instanceof AppError ? 'other' : 'protocol', message: errorReason(error) }
   }
   return describeSocketError(error as NodeJS.ErrnoException, true)
 }

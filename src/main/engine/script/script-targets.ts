@@ -1,5 +1,5 @@
 import { isIP } from 'node:net'
-import { reasonOf } from '../../../shared/errors.ts'
+import { errorReason } from '../../../shared/errors.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { withoutBrackets } from '../../../shared/task/request/url-host.ts'
 import { requestPath } from '../../script/request-path.ts'
@@ -149,7 +149,7 @@ export class ScriptTargets {
       for (const unused of closeSurplus(this.#lanes, [target.lane])) this.#forget(unused)
       if (this.#isClosed) target.lane.close()
     } catch (error) {
-      target.failure = error instanceof LaneFailure ? error.failure : { kind: 'other', message: reasonOf(error) }
+      target.failure = error instanceof LaneFailure ? error.failure : { kind: 'other', message: errorReason(error) }
     }
     opened(target)
   }

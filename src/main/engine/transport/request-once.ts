@@ -1,5 +1,5 @@
 import { Client } from 'undici'
-import { keyOf } from './common/compiled-request.ts'
+import { originKey } from './common/compiled-request.ts'
 import type { CompiledRequest } from './common/compiled-request.ts'
 import { describeSocketError, LaneFailure, timeoutsOf } from './common/failure.ts'
 import type { Failure } from './common/failure.ts'
@@ -20,7 +20,7 @@ export async function requestOnce(
   const opener = new SocketOpener({ ...request, alpn: ['http/1.1'], isForwarded: forwarding !== null }, { timeoutMs })
   const signal = AbortSignal.timeout(timeoutMs)
   const socket = await opener.open().finally(() => opener.close())
-  const client = new Client(keyOf(request), {
+  const client = new Client(originKey(request), {
     maxResponseSize: MAX_RESPONSE_BYTES,
     // Undici expects the callback only after its own call has returned.
     connect: (_, done) =>

@@ -3,7 +3,7 @@ import type { SentRequest } from '../../../shared/contract/contract.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { utf8Converter } from '../../content/decode-text.ts'
-import { partsOf } from '../transport/common/compiled-request.ts'
+import { splitRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest, Origin, RequestParts, RequestSource } from '../transport/common/compiled-request.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
 import { forwardingOf } from '../transport/common/proxy.ts'
@@ -19,7 +19,7 @@ export function watchRequests(source: RequestSource, built: (n: number, parts: R
   const requestFor = source.requestFor.bind(source)
   source.textFor = (n) => {
     const text = textFor(n)
-    built(n, partsOf(text))
+    built(n, splitRequest(text))
     return text
   }
   source.requestFor = (n) => {
@@ -52,13 +52,13 @@ export function describeSent(request: CompiledRequest, lane: LaneName): SentRequ
   const { method, path, body } = request
   return {
     method,
-    url: urlOf(request, path),
+    url: sentUrl(request, path),
     headers: headersOf(request, lane),
     ...sentBody(body, findHeader(request.headers, 'content-type')),
   }
 }
 
-export function urlOf({ secure, host, port, message }: Origin & Partial<CompiledRequest>, path: string): string {
+export function sentUrl({ secure, host, port, message }: Origin & Partial<CompiledRequest>, path: string): string {
   const authority = `${host.includes(':') ? `[${host}]` : host}${port === (secure ? 443 : 80) ? '' : `:${port}`}`
   return maskUrl(`${message == null ? 'http' : 'ws'}${secure ? 's' : ''}://${authority}${path}`)
 }

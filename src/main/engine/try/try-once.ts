@@ -13,7 +13,7 @@ import { compileRequest } from '../request/compile-request.ts'
 import { mayLoadFor, mayReachFor } from '../request/destination.ts'
 import { withDrawn, requestValues } from '../request/drawn-values.ts'
 import { withDescriptor } from '../request/reflection.ts'
-import { withoutSecrets, scrubberFor, scrubberOf, secretsOfRows, type Scrub } from '../request/scrubber.ts'
+import { scrubTryResult, scrubberFor, scrubberOf, secretsOfRows, type Scrub } from '../request/scrubber.ts'
 import { cursorsOf, type ValueSources } from '../request/variables.ts'
 import { withRedirects } from '../iteration/create-iteration-lane.ts'
 import { decideLane } from '../transport/choose-lane.ts'
@@ -23,7 +23,7 @@ import type { LaneName } from '../transport/common/lane-choice.ts'
 import { loadHttpLanes, loadLane, type CreateLane } from '../transport/load-lane.ts'
 import type { SingleOutcome } from '../transport/exchange-once.ts'
 import { describeSent, withReports } from './sent-request.ts'
-import { added, judge, bodyOf, PAGE_BYTES } from './try-report.ts'
+import { added, judgeChecks, shownResponseBody, PAGE_BYTES } from './try-report.ts'
 import type { IterationOptions } from '../iteration/iteration-lane.ts'
 import type { LogTarget } from '../measure/log/request-log.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
@@ -60,7 +60,7 @@ interface Report {
 export async function tryOnce(spec: TaskSpec, allowedHosts: readonly string[] = []): Promise<TryResult> {
   const token = await tokenFor(spec)
   const data = cursorsOf(await openData(spec), 0)
-  return withoutSecrets(
+  return scrubTryResult(
     await attempt(iterationSpec(spec), { token, data }, allowedHosts),
     scrubberOf(spec, undefined, [token, ...secretsOfAllRounds(spec, data)]),
   )
@@ -147,13 +147,13 @@ async function attempt(
     new ContentDecoder(options.maxBodyBytes),
     checks.readsBody,
   )
-  const judged = exchange === null ? [] : judge(checksOf(spec), exchange, checks.filled(FIRST))
+  const judged = exchange === null ? [] : judgeChecks(checksOf(spec), exchange, checks.filled(FIRST))
   return {
     lane: choice,
     ok: error === null && judged.every((check) => check.ok),
     status: exchange === null || exchange.status === 0 ? null : exchange.status,
     head: exchange?.head?.toString('latin1') ?? '',
-    ...bodyOf(exchange),
+    ...shownResponseBody(exchange),
     timings: { ...phases, firstByteMs, totalMs },
     checks: judged,
     error,

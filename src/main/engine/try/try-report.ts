@@ -60,7 +60,7 @@ export function added(sum: number | null, ms: number): number | null {
 
 type ShownBody = Pick<TryResult, 'body' | 'bodyBytes' | 'truncated' | 'longBody'>
 
-export function bodyOf(exchange: Exchange | null): ShownBody {
+export function shownResponseBody(exchange: Exchange | null): ShownBody {
   if (exchange?.head == null || exchange.body === null) return { body: '', bodyBytes: 0, truncated: false }
   const { body } = exchange
   const shown = shownBody(exchange.head.toString('latin1'), body, exchange.unread != null)
@@ -89,7 +89,7 @@ export function contentTypeIn(head: string): string {
 }
 
 /** Returns the result of each check, with the value it found. @param filled see {@link Checks.filled}. */
-export function judge(
+export function judgeChecks(
   checks: Check[],
   exchange: Exchange,
   filled: readonly (Check | null)[] = checks,

@@ -15,8 +15,16 @@ import type { Exchange } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import type { ValueSources } from '../request/variables.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
-import { describeSent, urlOf, watchRequests } from './sent-request.ts'
-import { PAGE_BYTES, SHOWN_BODY_BYTES, added, judge, bodyOf, isPage, lastResponse } from './try-report.ts'
+import { describeSent, sentUrl, watchRequests } from './sent-request.ts'
+import {
+  PAGE_BYTES,
+  SHOWN_BODY_BYTES,
+  added,
+  judgeChecks,
+  shownResponseBody,
+  isPage,
+  lastResponse,
+} from './try-report.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { blocksIn, stepsIn } from '../../../shared/task/workload/flow.ts'
 import { tracedFlow, traceOf, type FlowTrace } from './flow-trace.ts'
@@ -208,7 +216,7 @@ function withConnection(phases: Phases, dnsMs: number, connectMs: number, tlsMs:
 
 function targetOf(compiled: CompiledSteps, { step, request, path }: Iteration): { method: string; url: string } {
   const target = request ?? compiled.steps[step]!.request
-  return { method: target.method, url: urlOf(target, path === '' ? target.path : path) }
+  return { method: target.method, url: sentUrl(target, path === '' ? target.path : path) }
 }
 
 function extractedBy(compiled: CompiledSteps, { step, values }: Iteration): Record<string, string> {
@@ -225,7 +233,7 @@ function stepResultOf(
   spec: TaskSpec & { steps: StepSpec[] },
   { step, place, filled, exchange, failure, method, url, extracted, cookieNames, timings }: Seen,
 ): TryStep {
-  const checks = exchange === null ? [] : judge(checksOf(stepTasks(spec)[step]!), exchange, filled)
+  const checks = exchange === null ? [] : judgeChecks(checksOf(stepTasks(spec)[step]!), exchange, filled)
   const failed = checks.some(({ ok }) => !ok)
   return {
     name: spec.steps[step]!.name,
@@ -234,7 +242,7 @@ function stepResultOf(
     ok: failure === null,
     status: exchange?.status ?? null,
     head: exchange?.head?.toString('latin1') ?? '',
-    ...bodyOf(exchange),
+    ...shownResponseBody(exchange),
     timings,
     checks,
     // Types are only of use to the setup, which asks for them.

@@ -18,9 +18,9 @@ import { ScriptData } from './data.ts'
 import { allowedStatuses, expectedOf, expectPluginOf, hasStrictMatch, matchedOf, type TextOf } from './expectations.ts'
 import { namesIn, wholeNamesIn } from './expressions.ts'
 import { FlowReader, type Call } from './flow.ts'
-import { loadOf } from './load.ts'
-import { urlOf } from './request.ts'
-import { readScript, type Script } from './script.ts'
+import { phasesLoad } from './load.ts'
+import { callUrl } from './request.ts'
+import { readArtilleryScript, type Script } from './script.ts'
 import { thresholdsOf } from './thresholds.ts'
 import { followsRedirects, transportOf } from './transport.ts'
 import { ScriptValues } from './values.ts'
@@ -48,7 +48,7 @@ const COMPRESSED = { 'Accept-Encoding': 'gzip, deflate, br' }
 /** Throws AppError `bad-input`. */
 export function parseArtillery(document: unknown, options: ImportOptions): Found {
   const notes = new ImportNotes()
-  const script = readScript(document, options.environment, notes)
+  const script = readArtilleryScript(document, options.environment, notes)
   if (script.scenarios.length === 0) throw refusal(msg('artillery.invalid'), msg('artillery.scenarios'))
   const values = new ScriptValues({ ...script, given: givenValues(options.environments), notes })
   const files = new FilesBeside(options, notes)
@@ -65,7 +65,7 @@ export function parseArtillery(document: unknown, options: ImportOptions): Found
   const { vars, env, draw } = values
   const task = repaired(
     {
-      load: loadOf(script.config, values, notes),
+      load: phasesLoad(script.config, values, notes),
       ...(kept.some((call) => socketActionOf(call) === null) ? { headers: COMPRESSED } : {}),
       steps,
       flow,
@@ -150,7 +150,7 @@ interface Context {
 function selected(calls: readonly Call[], { script, values, options, notes }: Context) {
   const known = calls.map((call) => {
     const { config } = script
-    const url = urlOf({ call, config, values, notes: new ImportNotes(), server: options.server, isKnown: () => true })
+    const url = callUrl({ call, config, values, notes: new ImportNotes(), server: options.server, isKnown: () => true })
     const { origin = '', pathname = '/' } = URL.parse(url.replace(/\{\{[^{}]*\}\}/g, '0')) ?? {}
     return { call, name: call.name, method: call.method, url: url.replace(/\?.*$/s, ''), path: pathname, origin }
   })

@@ -12,7 +12,7 @@ const COMPARISON =
  * or true or false if the variable has a fixed value. Returns null for other expressions.
  * @param isCaptured whether a response changes this variable.
  */
-export function readCondition(
+export function readIfTrue(
   written: string,
   values: ScriptValues,
   isCaptured: (name: string) => boolean,

@@ -6,7 +6,7 @@ export type Piece = string | { expression: string; written: string }
 
 const EXPRESSION = /\{\{\{?\s*([^{}]{1,2000}?)\s*\}\}\}?/g
 
-export function piecesOf(text: string): Piece[] {
+export function templatePieces(text: string): Piece[] {
   const pieces: Piece[] = []
   let from = 0
   for (const match of text.matchAll(EXPRESSION)) {
@@ -20,7 +20,7 @@ export function piecesOf(text: string): Piece[] {
 
 /** Returns the expression if the whole text is a single `{{ … }}`, otherwise null. */
 export function wholeExpression(text: string): string | null {
-  const [first, ...others] = piecesOf(text.trim())
+  const [first, ...others] = templatePieces(text.trim())
   return typeof first === 'object' && others.length === 0 ? first.expression : null
 }
 
@@ -28,7 +28,7 @@ export function wholeExpression(text: string): string | null {
 export function namesIn(value: unknown): Set<string> {
   const names = new Set<string>()
   eachText(value, (text) => {
-    for (const piece of piecesOf(text)) if (typeof piece === 'object') names.add(piece.expression)
+    for (const piece of templatePieces(text)) if (typeof piece === 'object') names.add(piece.expression)
   })
   return names
 }
@@ -62,7 +62,7 @@ export function replaced(value: unknown, replace: (expression: string) => unknow
     const whole = wholeExpression(value)
     const found = whole === null ? undefined : replace(whole)
     if (found !== undefined) return found
-    return piecesOf(value)
+    return templatePieces(value)
       .map((piece) => {
         if (typeof piece === 'string') return piece
         const inside = replace(piece.expression)

@@ -6,8 +6,8 @@ import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { StepNames } from '../common/names.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { asElement, asList, capturedPath, capturesIn, EACH, SEVERAL } from './captures.ts'
-import { readCondition } from './conditions.ts'
-import { namesIn, piecesOf, replaced, splitName, valueAt } from './expressions.ts'
+import { readIfTrue } from './conditions.ts'
+import { namesIn, templatePieces, replaced, splitName, valueAt } from './expressions.ts'
 import { pauseOf, type Pause } from './pauses.ts'
 import type { Scenario, Script } from './script.ts'
 import { listsIn, type ScriptValues } from './values.ts'
@@ -159,7 +159,7 @@ export class FlowReader {
       this.calls.some((call) =>
         capturesIn(call.request).some((one) => one['as'] === name || one['as'] === splitName(name).base),
       )
-    const condition = readCondition(written, this.#context.values, isCaptured)
+    const condition = readIfTrue(written, this.#context.values, isCaptured)
     if (condition === null) this.#context.notes.skip(`${place}: ifTrue ${written}`, 'condition')
     return condition ?? true
   }
@@ -318,7 +318,7 @@ function withLoopValues(body: readonly unknown[], given: Readonly<Record<string,
 
 /** `/orders/{{ id }}?page=1` → `/orders/{id}?page=1` */
 function titleOf(url: string): string {
-  const path = piecesOf(url)
+  const path = templatePieces(url)
     .map((piece) => (typeof piece === 'string' ? piece : `{${piece.expression.replace(/^\$|\(.*\)$/gs, '')}}`))
     .join('')
     .replace(/^(?:https?:\/\/[^/?#]*|\{[^{}]*\}(?=\/))/i, '')

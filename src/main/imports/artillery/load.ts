@@ -19,7 +19,7 @@ interface Phase {
   count?: number
 }
 
-export function loadOf(config: Foreign, values: ScriptValues, notes: ImportNotes): LoadSpec {
+export function phasesLoad(config: Foreign, values: ScriptValues, notes: ImportNotes): LoadSpec {
   const written = list(config['phases']).map(record)
   const phases = written.flatMap((phase, i) => phaseOf(phase, text(phase['name']) ?? `phase ${i + 1}`, values, notes))
   const [only, ...others] = phases

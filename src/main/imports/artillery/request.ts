@@ -1,6 +1,6 @@
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
-import { formOf, partsOf, type TextPart } from '../common/bodies.ts'
+import { formOf, multipartSpecs, type TextPart } from '../common/bodies.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
 import { literally, member, moveUrl, percentEncoded, record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
@@ -25,17 +25,17 @@ export interface RequestSource {
   isKnown: IsKnown
 }
 
-export function requestOf(source: RequestSource): RequestSpec {
+export function callRequest(source: RequestSource): RequestSpec {
   const { call, notes } = source
   for (const hook of ['beforeRequest', 'afterResponse'])
     for (const name of [call.request[hook] ?? []].flat()) notes.skip(`${call.place}: ${hook} ${text(name)}`, 'script')
-  const headers = headersOf(source)
+  const headers = callHeaders(source)
   const body = bodyOf(source, headers)
   if (call.request['gzip'] === false) headers.addDefault('Accept-Encoding', 'identity')
-  return { method: call.method, url: `${urlOf(source)}`, headers: headers.toRecord(), ...body }
+  return { method: call.method, url: `${callUrl(source)}`, headers: headers.toRecord(), ...body }
 }
 
-export function urlOf(source: Omit<RequestSource, 'files'>): string {
+export function callUrl(source: Omit<RequestSource, 'files'>): string {
   const { call, values, isKnown, server } = source
   const whole = (text(call.request['url'] ?? call.request['uri']) ?? '').trim().replace(/#[^{}]*$/s, '')
   const isHttp = call.method !== 'WS'
@@ -103,7 +103,7 @@ function queryOf({ call, values, isKnown }: Omit<RequestSource, 'files'>, hasQue
 }
 
 /** The headers of the request replace those of the script. */
-export function headersOf({ call, config, values, notes, isKnown }: RequestSource): ImportHeaders {
+export function callHeaders({ call, config, values, notes, isKnown }: RequestSource): ImportHeaders {
   const headers = new ImportHeaders(notes)
   const defaults = [member(config['http'], 'defaults'), config['defaults']].map(record)
   const common = defaults.map((one) => record(one['headers'])).find((one) => Object.keys(one).length > 0) ?? {}
@@ -175,7 +175,7 @@ function multipartOf({ call, values, isKnown, files, notes }: RequestSource, hea
     }),
   )
   headers.drop('Content-Type')
-  const multipart = partsOf(parts)
+  const multipart = multipartSpecs(parts)
   if (multipart === null) notes.skip(`${call.place}: formData`, 'unsupported')
   return multipart === null ? {} : { multipart }
 }

@@ -54,7 +54,7 @@ export function isArtillery({ config, scenarios }: Foreign): boolean {
 }
 
 /** Throws AppError `bad-input` for an unknown environment. @param chosen the name of the environment to use. */
-export function readScript(document: unknown, chosen: string | undefined, notes: ImportNotes): Script {
+export function readArtilleryScript(document: unknown, chosen: string | undefined, notes: ImportNotes): Script {
   const { config: own, ...others } = record(document)
   const { beside = [], rest = [] } = Object.groupBy(Object.entries(others), ([name]) =>
     OFTEN_BESIDE.includes(name) && member(own, name) === undefined ? 'beside' : 'rest',

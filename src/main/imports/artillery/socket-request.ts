@@ -1,26 +1,26 @@
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { text, writtenOf } from '../common/foreign.ts'
-import { headersOf, requestOf, urlOf, type RequestSource } from './request.ts'
+import { callHeaders, callRequest, callUrl, type RequestSource } from './request.ts'
 import { socketActionOf, type SocketAction } from './socket-flow.ts'
 
 /** The request of a step of any engine. */
 export function stepRequestOf(source: RequestSource): RequestSpec {
   const action = socketActionOf(source.call)
-  return action === null ? requestOf(source) : socketRequestOf(source, action)
+  return action === null ? callRequest(source) : socketRequestOf(source, action)
 }
 
 /** The request of a step of the engines `ws` and `socketio`. */
 function socketRequestOf(source: RequestSource, action: SocketAction): RequestSpec {
   const { call, values, isKnown } = source
   const { kind, waits, io } = action
-  const address = urlOf(source).replace(/^http/i, 'ws')
+  const address = callUrl(source).replace(/^http/i, 'ws')
   const [, origin = '', path = '', query = ''] = /^(\w+:\/\/[^/?]*)([^?]*)(.*)$/s.exec(address) ?? []
   const ownPath = io === undefined ? path : values.template(text(io.path) ?? '/', isKnown)
   const request = {
     method: 'GET',
     url: `${origin}${ownPath}${kind === 'connect' ? query : ''}`,
     // The default headers of the script are only for HTTP.
-    headers: kind === 'connect' ? headersOf({ ...source, config: {} }).toRecord() : {},
+    headers: kind === 'connect' ? callHeaders({ ...source, config: {} }).toRecord() : {},
   }
   if (kind === 'close') return { ...request, close: true }
   if (io !== undefined) return { ...request, ...eventOf(source, action, path.replace(/\/$/, '')) }

@@ -6,7 +6,7 @@ import type { ImportNotes } from '../common/notes.ts'
 import { jsonTextOf, pickOf, templateOf, type Part } from '../common/template-parts.ts'
 import { asElement, asJson, EACH } from './captures.ts'
 import type { ScriptData } from './data.ts'
-import { keysIn, piecesOf, splitName, valueAt, wholeExpression } from './expressions.ts'
+import { keysIn, templatePieces, splitName, valueAt, wholeExpression } from './expressions.ts'
 import { markedText } from '../common/check-variables.ts'
 
 /**
@@ -69,7 +69,7 @@ export class ScriptValues {
 
   /** Whether a text uses a value that only a later request extracts. */
   isLater(written: string, isKnown: IsKnown): boolean {
-    return piecesOf(written).some((piece) => {
+    return templatePieces(written).some((piece) => {
       const name = typeof piece === 'string' ? '' : this.nameOf(piece.expression)
       return this.#extracted.has(name) && !isKnown(name)
     })
@@ -84,7 +84,7 @@ export class ScriptValues {
   /** The text with all variables replaced; null if a value is only known during the run, or never. */
   fixed(written: string, level = 0): string | null {
     if (level > MAX_LEVELS) return null
-    const texts = piecesOf(written).map((piece) =>
+    const texts = templatePieces(written).map((piece) =>
       typeof piece === 'string' ? piece : this.#fixedExpression(piece.expression, level + 1),
     )
     return texts.includes(null) ? null : texts.join('')
@@ -110,7 +110,7 @@ export class ScriptValues {
 
   /** Translates a text for a URL. */
   parts(written: string, isKnown: IsKnown): Part[] {
-    return piecesOf(written).map((piece) =>
+    return templatePieces(written).map((piece) =>
       typeof piece === 'string' ? piece : this.#valueOf(piece.expression, piece.written, isKnown),
     )
   }
@@ -123,7 +123,7 @@ export class ScriptValues {
   /** Translates a text that a response is compared with, see `markedText`. Null if one of its values is unknown. */
   compared(written: string, isKnown: IsKnown): string | null {
     return markedText(
-      piecesOf(written).map((piece) => {
+      templatePieces(written).map((piece) => {
         if (typeof piece === 'string') return piece
         const { expression } = piece
         const ours = this.nameOf(expression)

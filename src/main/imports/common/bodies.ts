@@ -45,12 +45,12 @@ export function bodyOfBytes(
   bytes: Buffer,
   written: (text: string) => string = (text) => text,
 ): Pick<RequestSpec, 'body' | 'bodyBase64'> {
-  const text = textOf(bytes)
+  const text = utf8Text(bytes)
   return text === null ? { bodyBase64: bytes.toString('base64') } : { body: written(text) }
 }
 
 /** Null if the bytes are not valid UTF-8. */
-export function textOf(bytes: Buffer): string | null {
+export function utf8Text(bytes: Buffer): string | null {
   const text = bytes.toString('utf8')
   return Buffer.from(text, 'utf8').equals(bytes) ? text : null
 }
@@ -76,7 +76,7 @@ export function formOf(fields: readonly Field[]): Form | null {
  * Parses `a=1&b=x+y`. Null if it does not consist of names and values in UTF-8. Text with unencoded white space, such as
  * SQL, is not a form, whatever its content type says.
  */
-export function fieldsOf(text: string): Field[] | null {
+export function parseFormFields(text: string): Field[] | null {
   if (/\s/.test(text)) return null
   const pieces = text.split('&').map((piece): Field | null => {
     const at = piece.indexOf('=')
@@ -87,7 +87,7 @@ export function fieldsOf(text: string): Field[] | null {
 }
 
 /** Null if a task cannot represent one of the parts. */
-export function partsOf(parts: readonly (TextPart & { file?: Buffer })[]): PartSpec[] | null {
+export function multipartSpecs(parts: readonly (TextPart & { file?: Buffer })[]): PartSpec[] | null {
   const sound =
     parts.length > 0 &&
     parts.every(

@@ -3,11 +3,11 @@ import { fileTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { PartSpec, RequestSpec } from '../../../shared/task/task.ts'
 import {
   encodeFormText,
-  fieldsOf,
+  parseFormFields,
   formOf,
   multipartForm,
-  partsOf,
-  textOf,
+  multipartSpecs,
+  utf8Text,
   type Form,
   type NamedFiles,
   type TextPart,
@@ -32,7 +32,7 @@ export interface CurlBody {
 }
 
 /** Also sets the content type that curl would set. Throws AppError `bad-input`. */
-export function bodyOf(flags: readonly CurlFlag[], headers: ImportHeaders, files: NamedFiles): CurlBody {
+export function curlBody(flags: readonly CurlFlag[], headers: ImportHeaders, files: NamedFiles): CurlBody {
   const forms = flags.filter(({ name }) => name === 'form' || name === 'form-string')
   const data = flags.filter(({ name }) => DATA_FLAGS.includes(name))
   const upload = flags.findLast(({ name }) => name === 'upload-file')
@@ -68,7 +68,7 @@ export function urlEncoded(flag: CurlFlag, files: NamedFiles): string {
 }
 
 function encodeBytes(bytes: Buffer | null): string {
-  const text = bytes === null ? '' : textOf(bytes)
+  const text = bytes === null ? '' : utf8Text(bytes)
   return text === null
     ? [...bytes!].map((byte) => `%${byte.toString(16).padStart(2, '0').toUpperCase()}`).join('')
     : encodeFormText(text)
@@ -85,13 +85,13 @@ function dataOf(flag: CurlFlag, files: NamedFiles): string | Buffer {
 }
 
 function plain(bytes: Buffer): string | Buffer {
-  return textOf(bytes) ?? bytes
+  return utf8Text(bytes) ?? bytes
 }
 
 function multipart(forms: readonly CurlFlag[], headers: ImportHeaders, files: NamedFiles): CurlBody {
   const written = forms.map((flag) => partOf(flag, files))
   if (OTHER_MULTIPART_TYPE.test(headers.get('content-type'))) return attachments(written, headers)
-  const taskParts = partsOf(written)
+  const taskParts = multipartSpecs(written)
   if (taskParts === null && written.some(({ file }) => file !== undefined))
     throw refusal(msg('curl.partName'), msg('curl.partFileExample'))
   // The task adds the content type of its multipart form itself.
@@ -138,7 +138,7 @@ export function sentAs(
 
 /** Null for text with braces: they are variables of the task, and a form would encode them. */
 function formIn(text: string): Form | null {
-  const fields = text.includes('{{') ? null : fieldsOf(text)
+  const fields = text.includes('{{') ? null : parseFormFields(text)
   return fields === null ? null : formOf(fields)
 }
 

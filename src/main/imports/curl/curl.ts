@@ -7,7 +7,7 @@ import { NamedFiles } from '../common/bodies.ts'
 import { moveRequest, percentEncoded } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, refusal, shorten, type Found, type ImportOptions } from '../common/notes.ts'
-import { bodyOf, defaultContentType, sentAs, urlEncoded, type CurlBody } from './body.ts'
+import { curlBody, defaultContentType, sentAs, urlEncoded, type CurlBody } from './body.ts'
 import { commandsOf, EXAMPLE, type Command } from './commands.ts'
 import { readCurlLine, skipReason, type CurlFlag, type CurlLine } from './flags.ts'
 import { chooseRoute, readTransportFlag, withProxyUser } from './transport.ts'
@@ -100,7 +100,7 @@ function requestOf(
     headers,
     notes,
   )
-  const body = bodyOf(flags, headers, files)
+  const body = curlBody(flags, headers, files)
   const inQuery = body.kind === 'data' && flags.some(({ name }) => name === 'get')
   if (body.kind === 'data' && !inQuery) headers.addDefault('Content-Type', defaultContentType(flags))
   const query = [

@@ -3,7 +3,7 @@ import { formatDuration } from '../../../shared/duration.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { assemble, nameFrom, withinLimit, type FoundRequest } from '../common/assemble.ts'
-import { decoded, fieldsOf, formOf, multipartForm, partsOf, urlEncodedForm } from '../common/bodies.ts'
+import { decoded, parseFormFields, formOf, multipartForm, multipartSpecs, urlEncodedForm } from '../common/bodies.ts'
 import { isJson, list, literally, member, moveRequest, record, text, type Foreign } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions, type PlainReason } from '../common/notes.ts'
@@ -202,7 +202,7 @@ function omittedFiles(body: string): string[] {
 
 /** Null if the body is not a form, or if the conversion would lose something. */
 function encodedForm(written: string, headers: ImportHeaders): Sent | null {
-  const form = formOf((fieldsOf(written) ?? []).map(([name, value]) => [name, literally(value)]))
+  const form = formOf((parseFormFields(written) ?? []).map(([name, value]) => [name, literally(value)]))
   if (form !== null && headers.get('content-type') === 'application/x-www-form-urlencoded') headers.drop('Content-Type')
   return form === null ? null : { form }
 }
@@ -231,7 +231,7 @@ function recordedForm(type: string, post: Foreign, headers: ImportHeaders, notes
     ...(text(fileName) === undefined ? {} : { filename: text(fileName)! }),
     ...(text(contentType) === undefined ? {} : { contentType: text(contentType)! }),
   }))
-  const taskParts = partsOf(parts)
+  const taskParts = multipartSpecs(parts)
   if (taskParts !== null) {
     headers.drop('Content-Type')
     return { multipart: taskParts.map((part) => ({ ...part, value: literally(part.value ?? '') })) }

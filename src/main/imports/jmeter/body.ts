@@ -1,7 +1,7 @@
 import { sentCharset } from '../../../shared/task/request/charset.ts'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
-import { bodyOfBytes, decoded, formOf, partsOf, type Form, type TextPart } from '../common/bodies.ts'
+import { bodyOfBytes, decoded, formOf, multipartSpecs, type Form, type TextPart } from '../common/bodies.ts'
 import { literally } from '../common/foreign.ts'
 import type { ImportHeaders } from '../common/headers.ts'
 import { templateOf } from '../common/template-parts.ts'
@@ -45,7 +45,7 @@ function isAlone(files: readonly SentFile[]): boolean {
   return files.length === 1 && files[0]!.path !== '' && files[0]!.name === ''
 }
 
-export function bodyOf(source: RequestSource, headers: ImportHeaders): Sent {
+export function samplerBody(source: RequestSource, headers: ImportHeaders): Sent {
   const { settings, fileOf } = source
   const files = filesOf(source)
   const given = argumentsOf(source)
@@ -123,7 +123,7 @@ function multipartBody(
       })),
   ]
   headers.drop('Content-Type')
-  const multipart = partsOf(parts)
+  const multipart = multipartSpecs(parts)
   return multipart === null ? {} : { multipart }
 }
 

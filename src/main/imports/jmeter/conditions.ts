@@ -1,4 +1,4 @@
-import { piecesOf } from './expressions.ts'
+import { expressionPieces } from './expressions.ts'
 import type { PlanValues } from './values.ts'
 import { hasVariables } from '../../../shared/task/expressions/template-text.ts'
 
@@ -19,7 +19,7 @@ const EQUALS = new RegExp(String.raw`^\s*(!?)\s*(["']?)${VARIABLE}\2\.equals\(\s
  * Returns null if a task cannot express the condition.
  * @param variableOf translates a variable that a request or a data set changes. The plan has only its initial value.
  */
-export function readCondition(
+export function readControllerCondition(
   written: string,
   values: PlanValues,
   variableOf: (name: string) => string | null,
@@ -41,7 +41,7 @@ export function readCondition(
 
 /** Translates the right side of a comparison. Null if one of its variables is unknown. */
 function otherValue(text: string, values: PlanValues, variableOf: (name: string) => string | null): string | null {
-  const texts = piecesOf(text).map((piece) => {
+  const texts = expressionPieces(text).map((piece) => {
     if (typeof piece === 'string') return piece
     if ('call' in piece) return values.fixed(piece.written)
     const variable = variableOf(piece.variable)
@@ -70,7 +70,7 @@ function countCondition({ name, operator, value }: Comparison): PlanCondition | 
 
 /** Unwraps a condition such as `${__jexl3("${a}" == "b")}`. A condition without such a call is JavaScript. */
 function unwrapped(text: string): { text: string; language: string } {
-  const [first, ...others] = piecesOf(text)
+  const [first, ...others] = expressionPieces(text)
   return typeof first === 'object' && 'call' in first && others.length === 0 && LANGUAGES.has(first.call)
     ? { text: first.given[0] ?? '', language: first.call }
     : { text, language: 'javaScript' }

@@ -1,6 +1,6 @@
 import { MAX_LOOP_LIMIT } from '../../../shared/task/workload/flow.ts'
 import type { PlainReason } from '../common/notes.ts'
-import { readCondition } from './conditions.ts'
+import { readControllerCondition } from './conditions.ts'
 import { listOfLoop } from './for-each.ts'
 import type { PlanValues } from './values.ts'
 import type { Controller } from './thread-tree.ts'
@@ -50,7 +50,7 @@ export function controlOf(node: Controller, values: PlanValues): Control {
       const text = isLoop ? setting('condition').replace(/^\$\{[^{}()]+\}$/, '"$&" != "false"') : setting('condition')
       // Without a condition, the loop ends after an error.
       if (isLoop && /^(?:LAST)?$/i.test(text)) return { does: 'endless', note: 'after-error' }
-      const holds = readCondition(text, values, () => null)
+      const holds = readControllerCondition(text, values, () => null)
       if (typeof holds === 'boolean') return { does: !holds ? 'nothing' : isLoop ? 'endless' : 'all' }
       return { does: isLoop ? 'while' : 'if', text }
     }

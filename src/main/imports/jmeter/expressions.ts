@@ -6,7 +6,7 @@ export type Piece = string | { variable: string } | { call: string; given: strin
 /** Longer variables and calls stay text, so that no text takes quadratic time. */
 const MAX_CHARACTERS = 10_000
 
-export function piecesOf(text: string): Piece[] {
+export function expressionPieces(text: string): Piece[] {
   const pieces: Piece[] = []
   let literal = ''
   let at = 0

@@ -1,7 +1,7 @@
 import type { FlowPart } from '../../../shared/task/task.ts'
 import { MAX_LOOP_LIMIT, stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import type { PlainReason } from '../common/notes.ts'
-import { readCondition } from './conditions.ts'
+import { readControllerCondition } from './conditions.ts'
 import { pauseIn, thinkTimeOf, waitForAll } from './timers.ts'
 import { chosen, inRandomOrder, inShareOfTurns, switched } from './choices.ts'
 import { controlOf, type Control } from './controls.ts'
@@ -176,7 +176,7 @@ export class FlowWriter {
   #condition(text: string): string | null {
     const { values, usage, kept } = this.#context
     const bindings = this.variables.bindings()
-    const condition = readCondition(text, values, (name) => bindings.get(name) ?? null)
+    const condition = readControllerCondition(text, values, (name) => bindings.get(name) ?? null)
     if (condition === null || typeof condition === 'boolean' || !bindings.has(condition.name)) return null
     const { isReadEarly, setters } = usage.of(condition.name)
     const variable = bindings.get(condition.name)!

@@ -13,7 +13,7 @@ import { extractedBy, type UsedNames } from './extractors.ts'
 import { FlowReader, type WrittenFlow } from './flow.ts'
 import type { PlanParts } from './thread-tree.ts'
 import type { Sampler } from './sampler.ts'
-import { loadOf, noteRepeated, type GroupLoad } from './load.ts'
+import { threadGroupLoad, noteRepeated, type GroupLoad } from './load.ts'
 import type { PlanElement } from './plan.ts'
 import { noteSpacing, pacingOf, timedRate } from './rates.ts'
 import { onFailureOf, stopsOf } from './failures.ts'
@@ -146,10 +146,10 @@ export class GroupReader {
     if (timed !== null && reader.hasOpenLoop) notes.skip(group.name, 'rate-with-loop')
     noteSpacing(reader.samplers, notes)
     const pacing = pacingOf(group, reader.samplers, values)
-    const untimed = pacing === undefined ? null : loadOf(group, reader, values, null, notes)
+    const untimed = pacing === undefined ? null : threadGroupLoad(group, reader, values, null, notes)
     return pacing !== undefined && untimed?.isOnce === false && isClosed(untimed.load)
       ? { ...untimed, pacing }
-      : loadOf(group, reader, values, timed, notes)
+      : threadGroupLoad(group, reader, values, timed, notes)
   }
 
   #build(

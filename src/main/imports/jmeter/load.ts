@@ -39,7 +39,7 @@ export interface GroupLoad extends GroupSize {
 }
 
 /** @param inside the requests of the thread group, and loops around all of them. */
-export function loadOf(
+export function threadGroupLoad(
   group: PlanElement,
   inside: { isEndless: boolean; loops: number; samplers: readonly Sampler[] },
   values: PlanValues,

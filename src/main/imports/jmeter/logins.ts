@@ -1,6 +1,6 @@
 import type { AuthSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { piecesOf } from './expressions.ts'
+import { expressionPieces } from './expressions.ts'
 import type { PlanElement } from './plan.ts'
 import type { PlanValues, Place } from './values.ts'
 
@@ -53,7 +53,7 @@ export function loginOf(
 
 /** User and password in `Basic ${__base64Encode(${user}:${password})}`. Null if the header has a fixed value. */
 export function loginInHeader(value: string, values: PlanValues): [username: string, password: string] | null {
-  const [scheme, encoded, ...others] = piecesOf(value.trim())
+  const [scheme, encoded, ...others] = expressionPieces(value.trim())
   if (scheme !== 'Basic ' || typeof encoded !== 'object' || !('call' in encoded) || others.length > 0) return null
   const [given = ''] = encoded.given
   const [, scripted] =

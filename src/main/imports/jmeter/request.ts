@@ -5,7 +5,7 @@ import { ImportHeaders } from '../common/headers.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { inUrl, type Part } from '../common/template-parts.ts'
 import { argumentsOf, charsetOf, encodedParts, isRawBody } from './arguments.ts'
-import { bodyOf, isFileBody } from './body.ts'
+import { samplerBody, isFileBody } from './body.ts'
 import { isTcp } from './element-kinds.ts'
 import { loginInHeader } from './logins.ts'
 import type { PlanElement, Properties } from './plan.ts'
@@ -26,14 +26,14 @@ const OF_BODY = ['postBodyRaw', 'contentEncoding', 'DO_MULTIPART_POST', 'BROWSER
   (name) => `HTTPSampler.${name}`,
 )
 
-export function requestOf(source: RequestSource): RequestSpec {
+export function samplerRequest(source: RequestSource): RequestSpec {
   const method = methodOf(source)
-  const url = urlOf(source)
-  const headers = headersOf(source, url)
+  const url = samplerUrl(source)
+  const headers = samplerHeaders(source, url)
   const hasBody = !WITHOUT_BODY.has(method) && (method !== 'GET' || isRawBody(source) || isFileBody(source))
   // They are read where JMeter sends them.
   for (const one of source.settings) one.ignore(...OF_BODY)
-  const body = hasBody ? bodyOf(source, headers) : {}
+  const body = hasBody ? samplerBody(source, headers) : {}
   return { method, url, headers: headers.toRecord(), ...body }
 }
 
@@ -49,7 +49,7 @@ export function settingsOf({ element, scope }: Pick<RequestSource, 'element' | '
   return [element, ...defaults].map(({ properties }) => properties)
 }
 
-export function urlOf(source: RequestSource): string {
+export function samplerUrl(source: RequestSource): string {
   const { settings, values, place, notes, server } = source
   // A full URL, in the path or in a column of data, replaces these.
   for (const one of settings) one.ignore(...OF_ADDRESS)
@@ -122,7 +122,10 @@ function queryOf(source: RequestSource, hasQuery: boolean): string {
 }
 
 /** The headers of all managers in scope; for each name the nearest manager decides. */
-export function headersOf({ scope, values, place, notes, isExtracted }: RequestSource, url: string): ImportHeaders {
+export function samplerHeaders(
+  { scope, values, place, notes, isExtracted }: RequestSource,
+  url: string,
+): ImportHeaders {
   const headers = new ImportHeaders(notes)
   const seen = new Set<string>()
   for (const { properties } of scope.filter(({ type }) => type === 'HeaderManager')) {

@@ -1,4 +1,4 @@
-import { piecesOf } from './expressions.ts'
+import { expressionPieces } from './expressions.ts'
 import type { PlanElement } from './plan.ts'
 import { plainScript } from './scripts.ts'
 import type { PlanData } from './data.ts'
@@ -109,7 +109,7 @@ export class SetterReader {
     calls: Map<string, string>,
     isEncoded = false,
   ): Setter[] {
-    return piecesOf(text).flatMap((piece): Setter[] => {
+    return expressionPieces(text).flatMap((piece): Setter[] => {
       if (typeof piece === 'string' || 'variable' in piece) return []
       const { call, given, written } = piece
       if (call === 'iterationNum') calls.set(written, ITERATION)

@@ -14,7 +14,7 @@ import { loginOf } from './logins.ts'
 import { extractionsOf } from './missing-values.ts'
 import type { PlanElement } from './plan.ts'
 import type { RequestSource } from './request-source.ts'
-import { baseOf, methodOf, requestOf, settingsOf, urlOf } from './request.ts'
+import { baseOf, methodOf, samplerRequest, settingsOf, samplerUrl } from './request.ts'
 import { tcpChecks, tcpRequestOf, tcpUrlOf } from './tcp.ts'
 import type { PlanValues, Place } from './values.ts'
 import { isSocketRequest } from './socket-elements.ts'
@@ -190,7 +190,7 @@ export class GroupSteps {
     if (!scope.some(({ type }) => type === 'AuthManager' || type === 'HeaderManager')) return null
     const source = this.#sourceOf(draft, () => true)
     // Logins are matched against the server in the plan. Notes are dropped: a missing server is already reported.
-    const url = urlOf({ ...source, server: undefined, notes: new ImportNotes() })
+    const url = samplerUrl({ ...source, server: undefined, notes: new ImportNotes() })
     return loginOf({ element, scope, place: source.place, url }, values, notes)
   }
 }
@@ -201,7 +201,9 @@ function converterOf(element: PlanElement): {
   request: (source: RequestSource) => RequestSpec
 } {
   if (isTcp(element)) return { url: tcpUrlOf, request: tcpRequestOf }
-  return isSocketRequest(element) ? { url: socketUrlOf, request: socketRequestOf } : { url: urlOf, request: requestOf }
+  return isSocketRequest(element)
+    ? { url: socketUrlOf, request: socketRequestOf }
+    : { url: samplerUrl, request: samplerRequest }
 }
 
 function onceOf(once: StepSpec['once']): Pick<StepSpec, 'once'> {

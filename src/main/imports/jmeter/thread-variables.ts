@@ -4,7 +4,7 @@ import type { ThreadContext } from './thread-context.ts'
 import { counterOf, isSameCounter, numberFormat, Sequences, type Enclose } from './sequences.ts'
 import type { Calls, Setter } from './setters.ts'
 import type { ThreadNode } from './thread-tree.ts'
-import { isField, ownerOf } from '../../../shared/task/expressions/field-names.ts'
+import { isField, fieldOwner } from '../../../shared/task/expressions/field-names.ts'
 
 /**
  * Translates the variables of a thread. One that has a single source, and is always set before it is read, becomes a
@@ -70,7 +70,7 @@ export class ThreadVariables {
             name,
             placeOf(() => null),
           )
-      return [{ if: `step.${ownerOf(ours)} not exists`, do: [{ set: ownerOf(ours), value }] }]
+      return [{ if: `step.${fieldOwner(ours)} not exists`, do: [{ set: fieldOwner(ours), value }] }]
     })
   }
 

@@ -3,7 +3,7 @@ import { secretVariableName } from '../../../shared/task/secrets/system-variable
 import type { ImportNotes } from '../common/notes.ts'
 import { encoded, templateOf, type Part, hashed } from '../common/template-parts.ts'
 import { VariableNames } from '../common/names.ts'
-import { piecesOf, type Piece } from './expressions.ts'
+import { expressionPieces, type Piece } from './expressions.ts'
 import { functionValue, type FunctionContext, digestOf, randomShift } from './functions.ts'
 import { textOfExpression } from './script-values.ts'
 import { markedText } from '../common/check-variables.ts'
@@ -136,7 +136,7 @@ export class PlanValues {
   /** The variables of a thread that a text reads, also through `__V` and `__eval`. */
   namesIn(text: string, level = 0): string[] {
     const inScripts = [...text.matchAll(/vars\.get\(\s*["']([^"']+)/g)].map(([, name]) => name!)
-    const found = (level > MAX_LEVELS ? [] : piecesOf(text)).flatMap((piece): string[] => {
+    const found = (level > MAX_LEVELS ? [] : expressionPieces(text)).flatMap((piece): string[] => {
       if (typeof piece === 'string') return []
       if ('variable' in piece) return [piece.variable]
       const [first = ''] = piece.given
@@ -154,7 +154,7 @@ export class PlanValues {
 
   /** The limits of a text that is nothing but `${__Random(…)}`. */
   range(text: string): { min: number; max: number } | null {
-    const [piece, ...others] = piecesOf(text.trim())
+    const [piece, ...others] = expressionPieces(text.trim())
     if (typeof piece !== 'object' || !('call' in piece) || piece.call !== 'Random' || others.length > 0) return null
     const [min = NaN, max = NaN] = piece.given.map((one) => parseInt(this.fixed(one) ?? ''))
     return min <= max ? { min, max } : null
@@ -163,7 +163,7 @@ export class PlanValues {
   /** The text with all variables replaced; null if a value is only known during the run, or never. */
   fixed(text: string, level = 0): string | null {
     if (level > MAX_LEVELS) return null
-    const pieces = piecesOf(text).map((piece) =>
+    const pieces = expressionPieces(text).map((piece) =>
       typeof piece === 'string' ? piece : this.#fixedPiece(piece, level + 1),
     )
     return pieces.includes(null) ? null : pieces.join('')
@@ -200,7 +200,7 @@ export class PlanValues {
 
   /** Returns a property that the text uses and that is unset or empty; null if there is none. */
   missingProperty(text: string, level = 0): string | null {
-    for (const piece of level > MAX_LEVELS ? [] : piecesOf(text)) {
+    for (const piece of level > MAX_LEVELS ? [] : expressionPieces(text)) {
       if (typeof piece === 'string') continue
       const isProperty = 'call' in piece && (piece.call === 'P' || piece.call === 'property')
       const written = 'variable' in piece ? this.#defined.get(piece.variable) : this.#propertyOf(piece)
@@ -221,7 +221,7 @@ export class PlanValues {
 
   /** Resolves a text that must be fixed before the run. Each value that is not known yet counts as 1. */
   settled(text: string): string {
-    return piecesOf(text)
+    return expressionPieces(text)
       .map((piece) => {
         if (typeof piece === 'string') return piece
         return this.#fixedPiece(piece, 1) ?? this.#one('variable' in piece ? `\${${piece.variable}}` : piece.written)
@@ -238,7 +238,7 @@ export class PlanValues {
 
   /** Translates a text for the place where it is used. */
   parts(text: string, place: Place, level = 0): Part[] {
-    return piecesOf(text).flatMap((piece) =>
+    return expressionPieces(text).flatMap((piece) =>
       typeof piece === 'string' ? [piece] : this.#parts(piece, place, level + 1),
     )
   }
@@ -254,7 +254,7 @@ export class PlanValues {
    */
   asserted(text: string, place: Place, isUnknown: (name: string) => boolean): string | null {
     return markedText(
-      piecesOf(text).flatMap((piece): Part[] | Part | null => {
+      expressionPieces(text).flatMap((piece): Part[] | Part | null => {
         if (typeof piece === 'string') return piece
         if ('call' in piece) return this.#fixedPiece(piece, 1)
         if (isUnknown(piece.variable)) return null

@@ -1,6 +1,6 @@
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { inUrl } from '../common/template-parts.ts'
-import { headersOf, noteNoHost } from './request.ts'
+import { samplerHeaders, noteNoHost } from './request.ts'
 import type { RequestSource } from './request-source.ts'
 import { connectionOf, isOpening, needsSteps } from './socket-elements.ts'
 
@@ -46,7 +46,7 @@ function addressOf(source: RequestSource): Pick<RequestSpec, 'url' | 'headers'> 
   const url = socketUrlOf(source)
   if (!needsSteps(element)) return { url, headers: {} }
   if (connectionOf(element) !== element) return { url: url.replace(/\?.*$/s, ''), headers: {} }
-  return { url, headers: headersOf(source, url).toRecord() }
+  return { url, headers: samplerHeaders(source, url).toRecord() }
 }
 
 export function socketRequestOf(source: RequestSource): RequestSpec {

@@ -1,5 +1,5 @@
 import type { RequestSpec } from '../../../shared/task/task.ts'
-import { decoded, formOf, multipartForm, partsOf, urlEncodedForm, type TextPart } from '../common/bodies.ts'
+import { decoded, formOf, multipartForm, multipartSpecs, urlEncodedForm, type TextPart } from '../common/bodies.ts'
 import { literally, member, record, text, type Foreign } from '../common/foreign.ts'
 import { inQuery, scalar, type RequestParts } from './parameters.ts'
 
@@ -27,7 +27,7 @@ interface Body extends Pick<RequestSpec, 'body' | 'form' | 'multipart'> {
  * If several media types are accepted, the first in the order of preference is used. If no body can be created, that is
  * reported; a required one is then a placeholder.
  */
-export function bodyOf(operation: Foreign, parts: RequestParts): Body | undefined {
+export function operationBody(operation: Foreign, parts: RequestParts): Body | undefined {
   const { document, notes, name, samples } = parts
   const { content, required } = document.follow(operation['requestBody'])
   const types = Object.keys(record(content))
@@ -106,7 +106,7 @@ function asMultipart(values: Foreign, media: Foreign, { samples, notes, name: op
     if (isNeeded)
       parts.push({ name, value: PLACEHOLDER, filename: 'file.txt', contentType: typeOf(name) ?? 'text/plain' })
   }
-  const multipart = partsOf(parts)?.map((part) => ({ ...part, value: literally(part.value ?? '') }))
+  const multipart = multipartSpecs(parts)?.map((part) => ({ ...part, value: literally(part.value ?? '') }))
   if (multipart !== undefined) return { contentType: null, multipart }
   const { contentType, body } = multipartForm(parts)
   return { contentType, body: literally(body) }

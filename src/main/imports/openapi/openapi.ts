@@ -5,7 +5,7 @@ import { literally, member, record, text, type Foreign } from '../common/foreign
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, type Found, type ImportOptions } from '../common/notes.ts'
 import { Selection } from '../common/selection.ts'
-import { bodyOf } from './body.ts'
+import { operationBody } from './body.ts'
 import { openDocument, type OpenApiDocument } from './document.ts'
 import { parametersOf, type RequestParts } from './parameters.ts'
 import { Samples } from './samples.ts'
@@ -112,7 +112,7 @@ function requestOf(one: Operation, base: string, secured: Secured, parts: Reques
   for (const [name, value] of given) headers.offerIfSound(name, value)
   const accept = acceptedType(one.operation, parts.document)
   if (accept !== undefined) headers.addDefault('Accept', accept)
-  const body = bodyOf(one.operation, parts)
+  const body = operationBody(one.operation, parts)
   const { contentType = null, ...content } = body ?? {}
   if (contentType !== null) headers.replace('Content-Type', contentType)
   else if (body !== undefined) headers.drop('Content-Type')

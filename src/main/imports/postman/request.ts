@@ -3,7 +3,7 @@ import stripJsonComments from 'strip-json-comments'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { accounted } from '../common/accounting.ts'
-import { bodyOfBytes, encodeFormText, formOf, multipartForm, partsOf } from '../common/bodies.ts'
+import { bodyOfBytes, encodeFormText, formOf, multipartForm, multipartSpecs } from '../common/bodies.ts'
 import { encodeUrlText, isJson, list, literally, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportHeaders } from '../common/headers.ts'
 import type { ImportNotes, ReadFile } from '../common/notes.ts'
@@ -265,7 +265,7 @@ function multipartBody(body: Foreign, given: BodyParts): Sent {
       })
   })
   if (parts.length === 0) return {}
-  const taskParts = partsOf(parts)
+  const taskParts = multipartSpecs(parts)
   if (taskParts !== null) {
     headers.drop('Content-Type')
     return { multipart: taskParts }

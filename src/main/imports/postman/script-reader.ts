@@ -27,7 +27,7 @@ export interface ReadScript {
 }
 
 /** @param actions callbacks through which the script reads and sets variables and headers. */
-export function readScript(text: string, actions: Omit<Sandbox, 'expect'>): ReadScript {
+export function readPostmanScript(text: string, actions: Omit<Sandbox, 'expect'>): ReadScript {
   const reader = new ScriptReader(text, actions)
   return reader.read()
 }

@@ -3,7 +3,7 @@ import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { basicHeader, withoutHeaderOf, withParameter } from '../common/auth.ts'
 import { list, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { readScript } from './script-reader.ts'
+import { readPostmanScript } from './script-reader.ts'
 import type { PostmanVariables } from './variables.ts'
 
 /** The scripts of a collection, in the order in which Postman executes them around each request. */
@@ -68,7 +68,7 @@ export class CollectionScripts {
     const checks = events
       .filter((event) => event.listen === listen)
       .flatMap((event) => {
-        const read = readScript(event.text, {
+        const read = readPostmanScript(event.text, {
           get: (scope, name) => variables.get(scope, name),
           set: (scope, name, parts, fixed) => variables.set(scope, name, parts, fixed),
           unset: (scope, name) => variables.unset(scope, name),

@@ -5,7 +5,7 @@ import { accounted } from '../common/accounting.ts'
 import { OPPOSITE, type Comparison } from '../common/comparisons.ts'
 import { list, record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { flagOf, listOf, millisecondsOf } from './values.ts'
+import { flagOf, settingList, millisecondsOf } from './values.ts'
 
 /** Converts pass/fail criteria to thresholds. A criterion says when a test fails, so its condition is inverted. */
 
@@ -20,7 +20,7 @@ export interface Criteria {
 
 /** The criteria of all `passfail` modules that run locally. */
 export function reportedCriteria(reporting: unknown): unknown[] {
-  return listOf(reporting)
+  return settingList(reporting)
     .map(record)
     .filter((one) => one['module'] === 'passfail' && (one['run-at'] ?? 'local') === 'local')
     .flatMap((one) => criteriaIn(one['criteria'] ?? one['criterias']))

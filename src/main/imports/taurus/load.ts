@@ -20,7 +20,11 @@ export interface ExecutionLoad {
 }
 
 /** @param provisioning where Taurus executes the test. A setting can have a different value for each place. */
-export function loadOf(execution: Foreign, provisioning: string, resolve: (written: string) => string): ExecutionLoad {
+export function executionLoad(
+  execution: Foreign,
+  provisioning: string,
+  resolve: (written: string) => string,
+): ExecutionLoad {
   const setting = (name: string): string | undefined => {
     const value = execution[name]
     accounted(value)

@@ -5,7 +5,7 @@ import type { ImportNotes, ImportOptions } from '../common/notes.ts'
 import { readXml, type XmlNode } from '../jmeter/xml.ts'
 import { argumentsOf, element, nodeText, type Settings } from './elements.ts'
 import { groupElement, isGiven, type ExecutionLoad } from './load.ts'
-import { entriesOf, listOf } from './values.ts'
+import { settingEntries, settingList } from './values.ts'
 
 /**
  * Reads the thread groups of the JMeter plan that an execution refers to, and applies the execution's load. Each group
@@ -35,7 +35,7 @@ export function planGroups(
       .filter(({ node }) => !/ThreadGroup$/.test(node.tag))
       .map(({ node, inside }) => `${nodeText(node)}${inside === undefined ? '' : nodeText(inside)}`),
     // They replace the variables of the plan.
-    element('Arguments', 'variables', argumentsOf(entriesOf(settings['variables']))),
+    element('Arguments', 'variables', argumentsOf(settingEntries(settings['variables']))),
   ]
   const main = groups.filter(({ node }) => !/(?:Setup|Post)ThreadGroup$/.test(node.tag))
   const shares = sharesOf(
@@ -79,7 +79,7 @@ function rampOf(group: XmlNode, { ramp, hold, iterations }: ExecutionLoad): Part
 
 /** Applies `enable` and `disable`, which name elements at any depth. `*` and `?` are wildcards. */
 function switched(nodes: XmlNode[], settings: Foreign): XmlNode[] {
-  const [on, off] = ['enable', 'disable'].map((key) => listOf(member(settings, key)).map(writtenOf))
+  const [on, off] = ['enable', 'disable'].map((key) => settingList(member(settings, key)).map(writtenOf))
   const change = (node: XmlNode): XmlNode => {
     const name = node.attributes['testname']
     if (name === undefined) return { ...node, children: node.children.map(change) }

@@ -3,8 +3,8 @@ import { accounted } from '../common/accounting.ts'
 import { OPPOSITE, type Comparison } from '../common/comparisons.ts'
 import { record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import { argumentsOf, element, type Settings } from './elements.ts'
-import { assertionsOf, extractorsOf, headersOf, scriptsOf } from './responses.ts'
-import { entriesOf, flagOf, fullForm, listOf, millisecondsOf } from './values.ts'
+import { assertionsOf, extractorsOf, headerElements, scriptsOf } from './responses.ts'
+import { settingEntries, flagOf, fullForm, settingList, millisecondsOf } from './values.ts'
 
 /** The requests of a scenario and the blocks around them, as elements of a JMeter plan. */
 
@@ -17,7 +17,7 @@ export interface Scenario {
 }
 
 export function requestElements(requests: unknown, scenario: Scenario): string[] {
-  return listOf(requests).flatMap((one) => blockOf(fullForm(one, 'url'), scenario))
+  return settingList(requests).flatMap((one) => blockOf(fullForm(one, 'url'), scenario))
 }
 
 function blockOf(block: Foreign, scenario: Scenario): string[] {
@@ -28,7 +28,7 @@ function blockOf(block: Foreign, scenario: Scenario): string[] {
       element('IfController', `if ${written}`, { 'IfController.condition': written }, children)
     return [
       controller(condition, inside('then')),
-      ...(listOf(block['else']).length === 0 ? [] : [controller(inverted(condition), inside('else'))]),
+      ...(settingList(block['else']).length === 0 ? [] : [controller(inverted(condition), inside('else'))]),
     ]
   }
   const loop = text(block['loop'])
@@ -55,7 +55,7 @@ function blockOf(block: Foreign, scenario: Scenario): string[] {
     return [
       element(
         'SetVariables',
-        `set-variables ${entriesOf(block['set-variables'])
+        `set-variables ${settingEntries(block['set-variables'])
           .map(([one]) => one)
           .join(', ')}`,
       ),
@@ -101,7 +101,7 @@ function samplerOf(request: Foreign, scenario: Scenario): string {
       ...bodyOf(request, settings, method),
     },
     [
-      ...headersOf(request),
+      ...headerElements(request),
       ...pauseOf(option('think-time')),
       ...assertionsOf(request),
       ...extractorsOf(request),
@@ -139,8 +139,8 @@ export function timeoutOf(value: unknown): Settings {
 
 function bodyOf(request: Foreign, settings: Foreign, method: string): Settings {
   const { body } = request
-  const uploads = listOf(request['upload-files']).map(record)
-  const type = [...entriesOf(settings['headers']), ...entriesOf(request['headers'])].findLast(
+  const uploads = settingList(request['upload-files']).map(record)
+  const type = [...settingEntries(settings['headers']), ...settingEntries(request['headers'])].findLast(
     ([name]) => name.toLowerCase() === 'content-type',
   )?.[1]
   const file = text(request['body-file'])
@@ -157,7 +157,7 @@ function bodyOf(request: Foreign, settings: Foreign, method: string): Settings {
   const isFlat =
     isFields && Object.values(body).every((one) => typeof one !== 'object' || one === null || isLongNumber(one))
   return isFlat
-    ? { ...attached, 'HTTPsampler.Arguments': argumentsOf(entriesOf(body)) }
+    ? { ...attached, 'HTTPsampler.Arguments': argumentsOf(settingEntries(body)) }
     : { ...attached, 'HTTPSampler.postBodyRaw': true, 'HTTPsampler.Arguments': argumentsOf([['', writtenOf(body)]]) }
 }
 

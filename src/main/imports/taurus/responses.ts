@@ -1,6 +1,6 @@
 import { record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import { element, type Settings } from './elements.ts'
-import { entriesOf, flagOf, fullForm, listOf } from './values.ts'
+import { settingEntries, flagOf, fullForm, settingList } from './values.ts'
 
 /** Extractors and assertions of a request, as elements of a JMeter plan. Taurus itself converts them in the same way. */
 
@@ -79,9 +79,9 @@ function templateOf(value: unknown): string {
 const [CONTAINS, NOT, SUBSTRING] = [2, 4, 16]
 
 export function assertionsOf(request: Foreign): string[] {
-  const contains = listOf(request['assert']).map((one) => {
+  const contains = settingList(request['assert']).map((one) => {
     const rule = fullForm(one, 'contains')
-    const patterns = listOf(rule['contains']).map(writtenOf)
+    const patterns = settingList(rule['contains']).map(writtenOf)
     return element('ResponseAssertion', `assert ${patterns.join(', ')}`, {
       'Assertion.test_field': `Assertion.${FIELDS[text(rule['subject'])?.toLowerCase() ?? ''] ?? 'response_data'}`,
       'Assertion.test_type':
@@ -90,7 +90,7 @@ export function assertionsOf(request: Foreign): string[] {
       'Asserion.test_strings': patterns,
     })
   })
-  const paths = listOf(request['assert-jsonpath']).map((one) => {
+  const paths = settingList(request['assert-jsonpath']).map((one) => {
     const rule = fullForm(one, 'jsonpath')
     return element('JSONPathAssertion', `assert-jsonpath ${writtenOf(rule['jsonpath'])}`, {
       JSON_PATH: writtenOf(rule['jsonpath']),
@@ -101,7 +101,7 @@ export function assertionsOf(request: Foreign): string[] {
       ISREGEX: flagOf(rule['regexp']) !== false,
     })
   })
-  const xpaths = listOf(request['assert-xpath']).map((one) => {
+  const xpaths = settingList(request['assert-xpath']).map((one) => {
     const rule = fullForm(one, 'xpath')
     return element('XPathAssertion', `assert-xpath ${writtenOf(rule['xpath'])}`, {
       'XPath.xpath': writtenOf(rule['xpath']),
@@ -114,7 +114,7 @@ export function assertionsOf(request: Foreign): string[] {
 
 /** Scripts that are executed around a request. */
 export function scriptsOf({ jsr223 }: Foreign): string[] {
-  return listOf(jsr223).map((one) => {
+  return settingList(jsr223).map((one) => {
     const rule = fullForm(one, 'script-text')
     const type = rule['execute'] === 'before' ? 'JSR223PreProcessor' : 'JSR223PostProcessor'
     return element(type, text(rule['script-file']) ?? 'jsr223', {
@@ -126,8 +126,8 @@ export function scriptsOf({ jsr223 }: Foreign): string[] {
 }
 
 /** Headers, which each request and scenario can have. */
-export function headersOf({ headers }: Foreign): string[] {
-  const entries = entriesOf(headers)
+export function headerElements({ headers }: Foreign): string[] {
+  const entries = settingEntries(headers)
   return entries.length === 0
     ? []
     : [

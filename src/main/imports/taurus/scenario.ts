@@ -3,8 +3,8 @@ import type { FilesBeside } from '../common/files-beside.ts'
 import { member, record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import { argumentsOf, element, type Settings } from './elements.ts'
 import { addressOf, requestElements, timeoutOf } from './requests.ts'
-import { headersOf, scriptsOf } from './responses.ts'
-import { entriesOf, flagOf, fullForm, listOf } from './values.ts'
+import { headerElements, scriptsOf } from './responses.ts'
+import { settingEntries, flagOf, fullForm, settingList } from './values.ts'
 
 /** The elements of a JMeter plan for a scenario: its settings, data and requests. */
 export class ScenarioReader {
@@ -18,11 +18,14 @@ export class ScenarioReader {
   constructor(config: Foreign, execution: Foreign, files: FilesBeside) {
     this.#config = config
     this.#files = files
-    this.#environment = new Map([...entriesOf(member(config['settings'], 'env')), ...entriesOf(execution['env'])])
+    this.#environment = new Map([
+      ...settingEntries(member(config['settings'], 'env')),
+      ...settingEntries(execution['env']),
+    ])
   }
 
   elements(settings: Foreign): string[] {
-    const variables = new Map([...this.#environment, ...entriesOf(settings['variables'])])
+    const variables = new Map([...this.#environment, ...settingEntries(settings['variables'])])
     const requests = requestElements(settings['requests'], {
       settings,
       variables,
@@ -39,11 +42,11 @@ export class ScenarioReader {
     return [
       ...(all.length === 0 ? [] : [element('Arguments', 'variables', argumentsOf(all))]),
       element('ConfigTestElement', 'default-address', defaults),
-      ...headersOf(settings),
+      ...headerElements(settings),
       ...(flagOf(settings['store-cache']) === false ? [] : [cacheOf(settings)]),
       ...(flagOf(settings['store-cookie']) === false ? [] : [cookiesOf(settings)]),
       ...authorizationOf(settings['authorization']),
-      ...listOf(settings['data-sources']).map((one) => dataSource(fullForm(one, 'path'), this.#files)),
+      ...settingList(settings['data-sources']).map((one) => dataSource(fullForm(one, 'path'), this.#files)),
       ...requests,
       ...scriptsOf(settings),
     ]
@@ -83,7 +86,7 @@ function cacheOf(settings: Foreign): string {
 }
 
 function cookiesOf(settings: Foreign): string {
-  const cookies = listOf(settings['cookies'])
+  const cookies = settingList(settings['cookies'])
     .map(record)
     .map(({ name, value, domain, path, secure }) => ({
       'TestElement.name': writtenOf(name),
@@ -101,7 +104,7 @@ function withScheme(address: string): string {
 
 function authorizationOf(value: unknown): string[] {
   const { list } = record(value)
-  const entries = listOf(list ?? value).map(record)
+  const entries = settingList(list ?? value).map(record)
   return entries.length === 0
     ? []
     : [
@@ -125,7 +128,7 @@ function dataSource(source: Foreign, files: FilesBeside): string {
   return element(flagOf(source['random-order']) === true ? 'RandomCSVDataSetConfig' : 'CSVDataSet', path, {
     filename: path,
     fileEncoding: writtenOf(source['encoding']),
-    variableNames: listOf(source['variable-names']).map(writtenOf).join(','),
+    variableNames: settingList(source['variable-names']).map(writtenOf).join(','),
     delimiter: source['delimiter'] === 'tab' ? '\t' : writtenOf(source['delimiter'] ?? found),
     quotedData: flagOf(source['quoted']) === true,
     recycle: isEndless,

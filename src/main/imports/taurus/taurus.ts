@@ -10,11 +10,11 @@ import { nothingLeft } from '../common/assemble.ts'
 import { parseJMeter } from '../jmeter/jmeter.ts'
 import { criteriaIn, reportedCriteria, thresholdsOf, type Criteria } from './criteria.ts'
 import { planText } from './elements.ts'
-import { groupElement, loadOf } from './load.ts'
+import { groupElement, executionLoad } from './load.ts'
 import { planGroups } from './plan-file.ts'
 import { propertiesOf, resolved, withProperties } from './properties.ts'
 import { ScenarioReader } from './scenario.ts'
-import { flagOf, fullForm, listOf } from './values.ts'
+import { flagOf, fullForm, settingList } from './values.ts'
 
 /**
  * Converts a Taurus configuration. Like Taurus itself, this import first builds a JMeter plan. The plan then becomes a
@@ -41,7 +41,7 @@ interface ReadExecution {
 /** Throws AppError `bad-input`. */
 export function parseTaurus(document: unknown, options: ImportOptions): Found {
   const config = record(tracked(document))
-  const executions = listOf(
+  const executions = settingList(
     config['execution'] ?? Object.keys(record(config['scenarios'])).map((scenario) => ({ scenario })),
   )
   if (executions.length === 0) throw refusal(msg('taurus.invalid'), msg('taurus.addExecution'))
@@ -78,12 +78,14 @@ function accountForOthers(config: Foreign): void {
       } else collect(value)
   }
   peek(() => {
-    collect(listOf(config['execution']).map((one) => fullForm(one, 'scenario')))
+    collect(settingList(config['execution']).map((one) => fullForm(one, 'scenario')))
     for (const name of used) collect(member(scenarios, String(name)))
   })
   for (const name of Object.keys(scenarios)) if (!used.has(name)) accounted(scenarios[name])
   for (const name of Object.keys(modules)) if (name !== 'jmeter' && name !== 'local') accounted(modules[name])
-  accounted(listOf(config['services']).filter((one) => peek(() => fullForm(one, 'module')['module']) === 'monitoring'))
+  accounted(
+    settingList(config['services']).filter((one) => peek(() => fullForm(one, 'module')['module']) === 'monitoring'),
+  )
 }
 
 /** @param names the names of all thread groups so far. This execution's names are appended. */
@@ -98,7 +100,7 @@ function readExecution(
   const name = text(scenario) ?? ''
   const known = member(config['scenarios'], name)
   const settings = known === undefined ? (name === '' ? record(scenario) : { script: name }) : fullForm(known, 'script')
-  const load = loadOf(execution, text(config['provisioning']) ?? 'local', (written) =>
+  const load = executionLoad(execution, text(config['provisioning']) ?? 'local', (written) =>
     resolved(written, config, options),
   )
   const script = text(settings['script'])

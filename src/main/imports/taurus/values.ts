@@ -18,7 +18,7 @@ export function flagOf(value: unknown): boolean | undefined {
 }
 
 /** A list, a single value, or nothing. */
-export function listOf(value: unknown): readonly unknown[] {
+export function settingList(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? list(value) : value === undefined || value === null ? [] : [value]
 }
 
@@ -28,13 +28,13 @@ export function fullForm(value: unknown, key: string): Foreign {
 }
 
 /** The fields of an object as texts. */
-export function entriesOf(value: unknown): [name: string, value: string][] {
+export function settingEntries(value: unknown): [name: string, value: string][] {
   return Object.entries(record(value)).map(([name, one]) => [name, writtenOf(one)])
 }
 
 export function isTaurus({ execution, scenarios }: Foreign): boolean {
   return (
-    listOf(execution).some((one) =>
+    settingList(execution).some((one) =>
       ['scenario', 'concurrency', 'hold-for', 'ramp-up', 'throughput', 'iterations'].some((key) =>
         Object.hasOwn(record(one), key),
       ),

@@ -1,9 +1,20 @@
 import type { Exporter } from './exporter.ts'
-import { constant, first, type Formula, gauge, ifPresent, limit, rate, ratio, secondsToMs, sum } from './formulas.ts'
+import {
+  constant,
+  first,
+  type Formula,
+  gauge,
+  ifPresent,
+  limit,
+  rate,
+  ratio,
+  secondsToMs,
+  sumOfFormulas,
+} from './formulas.ts'
 
-const transactions = sum(rate('pg_stat_database_xact_commit'), rate('pg_stat_database_xact_rollback'))
+const transactions = sumOfFormulas(rate('pg_stat_database_xact_commit'), rate('pg_stat_database_xact_rollback'))
 
-const redisMainThread = sum(
+const redisMainThread = sumOfFormulas(
   rate('redis_cpu_user_main_thread_seconds_total'),
   rate('redis_cpu_sys_main_thread_seconds_total'),
 )
@@ -62,7 +73,7 @@ export const DATABASES: Exporter[] = [
     kind: 'exporter',
     up: 'mysql_up',
     signals: {
-      'db.lock_waits': sum(
+      'db.lock_waits': sumOfFormulas(
         gauge('mysql_global_status_innodb_row_lock_current_waits'),
         mysqlTableLocks,
         mysqlSessions('user_lock|waiting_for_stored.*|waiting_for_trigger.*|waiting_for_event_metadata_lock'),
@@ -89,7 +100,7 @@ export const DATABASES: Exporter[] = [
     signals: {
       'process.cpu': first(
         redisMainThread,
-        sum(rate('redis_cpu_user_seconds_total'), rate('redis_cpu_sys_seconds_total')),
+        sumOfFormulas(rate('redis_cpu_user_seconds_total'), rate('redis_cpu_sys_seconds_total')),
       ),
       // One thread executes all commands.
       'process.cpu_limit': ifPresent('redis_cpu_user_main_thread_seconds_total', constant(1)),

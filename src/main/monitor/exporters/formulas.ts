@@ -92,7 +92,7 @@ export const ifKnown = (condition: Formula, formula: Formula): Formula => combin
 export const ifPresent = (selector: Selector, formula: Formula): Formula => ifKnown(count(selector), formula)
 
 /** The sum of the parts that exist. */
-export function sum(...parts: Formula[]): Formula {
+export function sumOfFormulas(...parts: Formula[]): Formula {
   return {
     names: namesOf(parts),
     of: (metrics) =>

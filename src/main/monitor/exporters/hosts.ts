@@ -1,5 +1,5 @@
 import { byLabel, type Exporter } from './exporter.ts'
-import { count, first, gauge, highest, limit, rate, ratio, sum, usedShare } from './formulas.ts'
+import { count, first, gauge, highest, limit, rate, ratio, sumOfFormulas, usedShare } from './formulas.ts'
 import { JOINED_LIMITS } from './pod-limits.ts'
 import type { Labels } from './raw-series.ts'
 
@@ -32,14 +32,14 @@ export const HOSTS: Exporter[] = [
       // A sum would count the traffic of bridges and bonds twice.
       'host.network': highest(
         'device',
-        sum(
+        sumOfFormulas(
           rate('node_network_receive_bytes_total{device!~"lo|lo0"}'),
           rate('node_network_transmit_bytes_total{device!~"lo|lo0"}'),
         ),
       ),
       'host.cores': count('node_cpu_seconds_total{mode="idle"}'),
       'host.steal': ratio(rate('node_cpu_seconds_total{mode="steal"}'), rate('node_cpu_seconds_total')),
-      'host.swapping': sum(rate('node_vmstat_pswpin'), rate('node_vmstat_pswpout')),
+      'host.swapping': sumOfFormulas(rate('node_vmstat_pswpin'), rate('node_vmstat_pswpout')),
       'host.listen_drops': rate('node_netstat_TcpExt_ListenDrops'),
     },
   },

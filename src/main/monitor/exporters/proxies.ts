@@ -11,7 +11,7 @@ import {
   product,
   rate,
   ratio,
-  sum,
+  sumOfFormulas,
 } from './formulas.ts'
 import type { Labels } from './raw-series.ts'
 
@@ -47,7 +47,7 @@ export const PROXIES: Exporter[] = [
     // Its times are means of the last 1,024 requests, which hide a change for too long.
     signals: {
       // Requests that stick to a server wait in the queue of that server.
-      'proxy.waiting': sum(gauge('haproxy_backend_current_queue'), gauge('haproxy_server_current_queue')),
+      'proxy.waiting': sumOfFormulas(gauge('haproxy_backend_current_queue'), gauge('haproxy_server_current_queue')),
       'proxy.used': ifKnown(haproxySlots, gauge('haproxy_server_current_sessions')),
       'proxy.size': haproxySlots,
       'server.active': gauge('haproxy_backend_current_sessions'),
@@ -99,7 +99,7 @@ export const PROXIES: Exporter[] = [
       'server.time': mean('envoy_cluster_upstream_rq_time'),
       'server.rate': rate('envoy_cluster_upstream_rq_total'),
       // After `upstream_cx_overflow`, a request only waits.
-      'server.refused': sum(
+      'server.refused': sumOfFormulas(
         rate('envoy_cluster_upstream_rq_pending_overflow'),
         rate('envoy_cluster_upstream_rq_active_overflow'),
       ),

@@ -3,7 +3,7 @@ import { msg } from '../../../shared/messages/en/cluster.ts'
 import { AppError, detailedReasonOf } from '../../../shared/errors.ts'
 import { newRun } from '../../../shared/results/views/run-view.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import { partIds, partsOf, wholeOf, type TaskPart } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { partIds, executedParts, wholeOf, type TaskPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
 import type { Task, TaskReport } from '../../../shared/task/task.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
@@ -158,7 +158,7 @@ export class Distributor {
 
   /** The active runs of a task, each with its command. A task with scenarios has one run per scenario. */
   #commandsOf(task: Task): { manager: RunManager; command: Task; numberings: TaskPart['numberings'] }[] {
-    return partsOf(task).flatMap(({ task: command, numberings }) => {
+    return executedParts(task).flatMap(({ task: command, numberings }) => {
       const manager = this.#runs.active.get(command.runId ?? '')
       return manager === undefined ? [] : [{ manager, command, numberings }]
     })
@@ -176,7 +176,7 @@ export class Distributor {
     for (const other of active.values()) if (isRunOf(other.run.state.run, task)) other.task = task
     this.#seenRunIds.add(task.runId)
     try {
-      const managers = partsOf(task).map((part) => this.#open(part, task.runId!, round))
+      const managers = executedParts(task).map((part) => this.#open(part, task.runId!, round))
       const whole = hasScenarios(task.spec) ? this.#openWhole(task, task.runId, managers) : null
       // Save the runs before any node gets them in its manifest, so that the next master can find them.
       for (const run of [...managers, ...(whole === null ? [] : [whole])])

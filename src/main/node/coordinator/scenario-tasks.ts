@@ -1,7 +1,7 @@
 import { decorated } from '../../../shared/decorated.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import { partsOf, wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { executedParts, wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
 
@@ -13,7 +13,7 @@ import type { TaskStore } from '../../backend/task-store.ts'
 export function withScenarioTasks(store: TaskStore): TaskStore {
   const scenarioTask = async (whole: { id: string; index: number }): Promise<Task | null> => {
     const task = await store.task(whole.id)
-    return task === null ? null : (partsOf(task)[whole.index]?.task ?? null)
+    return task === null ? null : (executedParts(task)[whole.index]?.task ?? null)
   }
   const isScenario = (id: string): boolean => wholeOf(id) !== null
   return decorated(store, {

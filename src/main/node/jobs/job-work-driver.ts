@@ -2,7 +2,7 @@ import { texts } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { Manifest, Share, WorkReport } from '../../../shared/cluster/cluster.ts'
 import { owns } from '../../../shared/cluster/split.ts'
-import { AppError, reasonOf } from '../../../shared/errors.ts'
+import { AppError, errorReason } from '../../../shared/errors.ts'
 import type { Job, JobState, PieceOutcome } from '../../backend/cluster-state.ts'
 import type { Carried, CarriedHooks, WorkDeps } from '../common/driver.ts'
 import { MemberDriver } from '../worker/member-driver.ts'
@@ -210,7 +210,7 @@ class AssignedPieces {
     try {
       return { ok: true, value: (await this.#work.doPiece(job, piece, this.#ended.signal)) ?? null }
     } catch (error) {
-      return { ok: false, ...texts({ why: reasonOf(error) }) }
+      return { ok: false, ...texts({ why: errorReason(error) }) }
     }
   }
 

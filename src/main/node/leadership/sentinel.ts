@@ -1,4 +1,4 @@
-import { reasonOf } from '../../../shared/errors.ts'
+import { errorReason } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import type { Acquired, ClusterState, SentinelView } from '../../backend/cluster-state.ts'
@@ -90,7 +90,7 @@ export class SentinelDriver implements BaseNodeDriver {
 
   async run(signal: AbortSignal): Promise<void> {
     const onError = (error: unknown): void =>
-      this.#notify('warn', msg('cluster.unreachable', { reason: reasonOf(error) }))
+      this.#notify('warn', msg('cluster.unreachable', { reason: errorReason(error) }))
     await Promise.all([
       rounds(() => this.sendNodeInfo(), { everyMs: HEARTBEAT_MS, signal, onError }),
       // Heartbeats do not trigger a poll, because a thousand nodes would cause one poll per millisecond.

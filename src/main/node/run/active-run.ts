@@ -8,7 +8,7 @@ import {
   progressOf,
   progressAfterLoss,
   reportsProgress,
-  usersIn,
+  usersOfShare,
 } from '../../../shared/cluster/user-progress.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
 import { endedRun } from '../../../shared/results/views/run-view.ts'
@@ -565,7 +565,9 @@ export class ActiveRun {
     if (!reportsProgress(load) || changed.length === 0) return
     const all = mergeProgress(participants.flatMap(({ progress = [] }) => progress))
     for (const participant of changed)
-      this.#set(participant, { assignedProgress: progressOf(all, usersIn(latestShare(participant), load.connections)) })
+      this.#set(participant, {
+        assignedProgress: progressOf(all, usersOfShare(latestShare(participant), load.connections)),
+      })
   }
 
   #free(node: string, share: Share, atMs: number): void {

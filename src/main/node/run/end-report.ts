@@ -1,5 +1,5 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import { textOf, texts, type MessageData, type Text } from '../../../shared/messages/message.ts'
+import { messageOfField, texts, type MessageData, type Text } from '../../../shared/messages/message.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import type { TaskReport } from '../../../shared/task/task.ts'
 
@@ -23,6 +23,6 @@ export function endReportOf({ status, sentence, nodes }: Summary): TaskReport {
 function reasonIn({ params, messages }: MessageData): Text {
   const { reason } = params
   return typeof reason === 'string'
-    ? textOf({ reason, ...(messages === undefined ? {} : { messages }) }, 'reason')
+    ? messageOfField({ reason, ...(messages === undefined ? {} : { messages }) }, 'reason')
     : msg('run.failed')
 }

@@ -1,6 +1,6 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import { AppError, reasonOf } from '../../../shared/errors.ts'
+import { AppError, errorReason } from '../../../shared/errors.ts'
 import type { Point, RunEvent, Summary } from '../../../shared/results/summary.ts'
 import type { TaskReport } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
@@ -99,7 +99,7 @@ export class RunArchive {
     this.#notify({
       id: `storage:${this.#run.id}`,
       level: 'bad',
-      text: msg('run.storeFailed', { name: this.#run.taskName, reason: reasonOf(error) }),
+      text: msg('run.storeFailed', { name: this.#run.taskName, reason: errorReason(error) }),
     })
   }
 

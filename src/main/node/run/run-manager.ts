@@ -1,4 +1,4 @@
-import { textOf } from '../../../shared/messages/message.ts'
+import { messageOfField } from '../../../shared/messages/message.ts'
 import type { RunAggregate } from '../../../shared/results/counting/aggregate.ts'
 import { viewOfEnded } from '../../../shared/results/views/run-view.ts'
 import type { RunView } from '../../../shared/results/run.ts'
@@ -304,7 +304,7 @@ export class RunManager implements ScenarioRun {
       [],
       {
         status: outcome.type,
-        ...(outcome.type === 'failed' ? { failure: textOf(outcome, 'reason') } : {}),
+        ...(outcome.type === 'failed' ? { failure: messageOfField(outcome, 'reason') } : {}),
         allowSaturated: this.#allowsSaturated,
         complete: !wasStopped && participants.every((participant) => participant.hasFinalSample),
       },

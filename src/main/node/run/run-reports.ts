@@ -1,4 +1,4 @@
-import { textOf } from '../../../shared/messages/message.ts'
+import { messageOfField } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { OWN_PAUSE_MS } from '../../../shared/cluster/timings.ts'
 import { isBefore } from '../shares/assignments.ts'
@@ -54,7 +54,7 @@ export class RunReports {
     }
     const problem = report?.problem
     if (hasBegun(state) && problem !== undefined && canContinueWithout(state, participant, round))
-      return run.giveUp(participant, round.now, textOf(problem, 'message'))
+      return run.giveUp(participant, round.now, messageOfField(problem, 'message'))
     if (isDone(state, participant) && participant.status !== 'joining') return
     run.noteGone(participant, presence === 'gone')
     if (presence !== 'alive') this.#unacknowledgedSince.delete(participant)

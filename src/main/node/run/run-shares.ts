@@ -1,4 +1,4 @@
-import { textOf } from '../../../shared/messages/message.ts'
+import { messageOfField } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { cut, onGrid, WHOLE } from '../../../shared/cluster/share.ts'
@@ -76,7 +76,7 @@ export class RunShares {
           round.now,
           participant.report?.problem === undefined
             ? msg('node.notReady')
-            : textOf(participant.report.problem, 'message'),
+            : messageOfField(participant.report.problem, 'message'),
         )
     const missing = missingFraction(state, round)
     if (missing > 0 && state.phase === 'run')

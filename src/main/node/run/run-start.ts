@@ -1,4 +1,4 @@
-import { textOf } from '../../../shared/messages/message.ts'
+import { messageOfField } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import {
   activeParticipants,
@@ -107,7 +107,7 @@ function removeUnable(run: ActiveRun, round: Round): void {
   const participants = activeParticipants(run.state)
   const unable = participants.flatMap((participant) => {
     const problem = participant.report?.problem
-    if (problem !== undefined) return [{ participant, reason: textOf(problem, 'message') }]
+    if (problem !== undefined) return [{ participant, reason: messageOfField(problem, 'message') }]
     return round.isDrained(participant) ? [{ participant, reason: msg('node.drained') }] : []
   })
   if (unable.length < participants.length)

@@ -1,9 +1,9 @@
-import { textOf } from '../../../shared/messages/message.ts'
+import { messageOfField } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { Assignment, Share } from '../../../shared/cluster/cluster.ts'
 import { measure } from '../../../shared/cluster/split.ts'
 import { formatDuration } from '../../../shared/duration.ts'
-import { AppError, reasonOf } from '../../../shared/errors.ts'
+import { AppError, errorReason } from '../../../shared/errors.ts'
 import { hashesIn } from '../../../shared/task/workload/large-texts.ts'
 import { profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -38,10 +38,10 @@ export async function admitRun(
     await admit(spec, runId)
   } catch (error) {
     if (!(error instanceof AppError)) throw error
-    const hint = textOf(error, 'hint')
+    const hint = messageOfField(error, 'hint')
     throw new AppError(
       error.code,
-      msg('node.refuses', { name, reason: reasonOf(error) }),
+      msg('node.refuses', { name, reason: errorReason(error) }),
       hint === undefined ? {} : { hint },
     )
   }

@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { availableParallelism, totalmem } from 'node:os'
 import type { Manifest, NodeInfo, NodeOrders, WorkReport } from '../../../shared/cluster/cluster.ts'
-import { type Problem, explanationOf, reasonOf } from '../../../shared/errors.ts'
+import { type Problem, explanationOf, errorReason } from '../../../shared/errors.ts'
 import type { Acquired, HeartbeatReply } from '../../backend/cluster-state.ts'
 import type { Carried, CarriedHooks, Vitals, WorkDeps, WorkNodeDriver } from '../common/driver.ts'
 import { DuplicateIdDetector, PROTOCOL } from '../common/process.ts'
@@ -408,7 +408,11 @@ export class MemberDriver implements WorkNodeDriver {
   }
 
   #reportUnreachable(error: unknown): void {
-    this.#deps.onNotice({ id: 'cluster', level: 'warn', text: msg('cluster.unreachable', { reason: reasonOf(error) }) })
+    this.#deps.onNotice({
+      id: 'cluster',
+      level: 'warn',
+      text: msg('cluster.unreachable', { reason: errorReason(error) }),
+    })
   }
 }
 

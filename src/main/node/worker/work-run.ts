@@ -1,8 +1,8 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import { textOf, texts } from '../../../shared/messages/message.ts'
+import { messageOfField, texts } from '../../../shared/messages/message.ts'
 import type { Assignment, WorkReport } from '../../../shared/cluster/cluster.ts'
 import type { AssignmentPhase, InitialUsers } from '../../../shared/results/run.ts'
-import { AppError, detailedReasonOf, type Problem, reasonOf } from '../../../shared/errors.ts'
+import { AppError, detailedReasonOf, type Problem, errorReason } from '../../../shared/errors.ts'
 import { cumulative, instantOf, type LoadGrowth, type LoadProfile } from '../../../shared/task/load/load.ts'
 import type { Absence, Sample } from '../../../shared/results/sample.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -398,8 +398,11 @@ export class WorkRun {
   #fail(error: unknown): void {
     if (this.#stopped && !this.#begun) return this.#end()
     const known =
-      error instanceof AppError ? error : new AppError('internal', msg('engine.failed', { reason: reasonOf(error) }))
-    this.#problem = { code: known.code, ...texts({ message: detailedReasonOf(known), hint: textOf(known, 'hint') }) }
+      error instanceof AppError ? error : new AppError('internal', msg('engine.failed', { reason: errorReason(error) }))
+    this.#problem = {
+      code: known.code,
+      ...texts({ message: detailedReasonOf(known), hint: messageOfField(known, 'hint') }),
+    }
     void this.#engineRun?.kill()
     this.#end()
   }

@@ -3,7 +3,7 @@ import { count, elapsed, latency } from '../../../shared/format.ts'
 import { rateUnitOf } from '../../../shared/results/counting/iterations.ts'
 import { handledIn, responsesIn } from '../../../shared/results/counting/second-counts.ts'
 import type { Language } from '../../../shared/messages/message.ts'
-import { bodyOf } from '../page/body.ts'
+import { reportBody } from '../page/body.ts'
 import { summaryIn, type ReportData } from '../page/data.ts'
 import { html, table } from '../page/markup.ts'
 import { overviewCard } from '../page/overview-chart.ts'
@@ -34,7 +34,7 @@ const crosshair = new Crosshair(
 
 function drawAll(): void {
   const main = document.querySelector('main')
-  if (main !== null) keepingFolds(document.body, () => (main.outerHTML = bodyOf(view).text))
+  if (main !== null) keepingFolds(document.body, () => (main.outerHTML = reportBody(view).text))
   activateStepTable(stepTableOf(view))
   document.documentElement.lang = view.language
   document.title = view.words('report.title', { name: data.summary.run.name })

@@ -16,7 +16,7 @@ import type { ReportView } from './view.ts'
  * pure, so it can both create the file, which is readable without scripts, and render it again in the browser to switch
  * the language.
  */
-export function bodyOf(view: ReportView): Markup {
+export function reportBody(view: ReportView): Markup {
   const { words, language } = view
   return html`<main class="run" lang="${language}">
     ${languages(language, words)}

@@ -14,7 +14,7 @@ import { loadInResults, type ReachedLoad } from '../../../shared/overview/load.t
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { packStepSeries, type StepSeries } from './step-series.ts'
 import { seriesFigures, type SeriesFigures } from '../../../shared/results/views/series-figures.ts'
-import { packSeries, valuesAt, type PackedSeries } from './monitored-data.ts'
+import { packSeries, seriesValuesAt, type PackedSeries } from './monitored-data.ts'
 import { meanRateLines, type MeanRates } from '../../../shared/results/counting/mean-rates.ts'
 
 /** The input for a report of one run. */
@@ -145,7 +145,7 @@ export function secondsIn({ seconds, summary }: ReportData): Point[] {
 export function summaryIn(data: ReportData): Summary {
   const { summary, monitored } = data
   const points = secondsIn(data).map((point) =>
-    monitored === undefined ? point : { ...point, monitored: valuesAt(monitored, point.atMs) },
+    monitored === undefined ? point : { ...point, monitored: seriesValuesAt(monitored, point.atMs) },
   )
   return { ...summary, points }
 }

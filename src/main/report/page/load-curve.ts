@@ -2,7 +2,7 @@ import { TIME_INSET } from '../../../shared/charts/plot-box.ts'
 import { linearTicks } from '../../../shared/ticks.ts'
 import { latency, percent, PERIOD_SECONDS, shortTick } from '../../../shared/format.ts'
 import type { LoadCurve } from '../../../shared/results/diagnosis.ts'
-import { kneeText, loadLabel, loadText, throughputText } from '../../../shared/results/views/knee-text.ts'
+import { kneeText, loadLabel, curveLoadText, throughputText } from '../../../shared/results/views/knee-text.ts'
 import { seriesTick } from '../../../shared/results/views/series-text.ts'
 import { html, table, type Markup } from './markup.ts'
 import { dotPath, linePath, plotOf, px, WIDTH } from './plot.ts'
@@ -22,7 +22,7 @@ export function loadCurveCard({ data, words }: ReportView): Markup | null {
   ])
   const heads = [loadLabel(curve, words), words('curve.throughput'), 'p50', 'p95', words('report.errors')]
   const rows = curve.levels.map(({ load, throughput, p50, p95, errors }) => [
-    { shown: loadText(load, curve, words), by: load },
+    { shown: curveLoadText(load, curve, words), by: load },
     { shown: throughputText(throughput, curve), by: throughput },
     ...[p50, p95].map((by) => ({ shown: latency(by), by })),
     { shown: percent(errors), by: errors },
@@ -65,5 +65,5 @@ function curveChart(curve: LoadCurve, words: ReportWords): Markup {
     ${text(14, 14, 'start', words('curve.throughput'))}${text(WIDTH - 14, 14, 'end', words('times.response'))}
     ${text(xOf(maxLoad / 2), HEIGHT - 5, 'middle', loadLabel(curve, words))}
     ${line('p50', 'p50', maxMs)}${line('p95', 'p95', maxMs)}${line('throughput', 'throughput', maxRate)}
-    ${knee !== null && html`<path class="knee" d="${upright(knee.load)}"/><text class="name strong" x="${px(xOf(knee.load))}" y="${box.top - 4}" text-anchor="middle">${words('curve.knee', { load: loadText(knee.load, curve, words) })}</text>`}</svg>`
+    ${knee !== null && html`<path class="knee" d="${upright(knee.load)}"/><text class="name strong" x="${px(xOf(knee.load))}" y="${box.top - 4}" text-anchor="middle">${words('curve.knee', { load: curveLoadText(knee.load, curve, words) })}</text>`}</svg>`
 }

@@ -42,7 +42,7 @@ function extremeOf(own: number[], other: number[], isFirst: boolean): number {
 }
 
 /** The values of all series for the point that ends at `atMs`. */
-export function valuesAt({ spanMs, columns }: PackedSeries, atMs: number): (number | null)[] {
+export function seriesValuesAt({ spanMs, columns }: PackedSeries, atMs: number): (number | null)[] {
   return columns.map((column) => column[periodOf(atMs, spanMs)] ?? null)
 }
 

@@ -1,4 +1,4 @@
-import { AppError, problem, reasonOf, TranslatableError } from '../../../shared/errors.ts'
+import { AppError, problem, errorReason, TranslatableError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
 import { scenarioName } from '../../../shared/task/script.ts'
 import type { CompiledScript } from '../compile/compiled-script.ts'
@@ -179,7 +179,7 @@ function initFailure(error: unknown, file: string, { shared, host }: User): AppE
   const { place, message, stack } = describeError(error, shared)
   // The error itself names the first frame.
   if (stack.lastIndexOf('\n') > 0 && !(error instanceof RunAborted)) host.log('error', message + stack, 'stacktrace')
-  const reason = error instanceof TranslatableError ? reasonOf(error) : message
+  const reason = error instanceof TranslatableError ? errorReason(error) : message
   const problems = [problem(place, reason)]
   return error instanceof RunAborted
     ? new AppError('script-aborted', msg('script.abortsAtStart', { file }), { problems })

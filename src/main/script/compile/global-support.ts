@@ -7,7 +7,7 @@ const OF_NODE = new Set(Object.getOwnPropertyNames(globalThis))
  * variable, assigning to the returned object throws a ReferenceError.
  * @param own the `globalThis` of the virtual user.
  */
-export function ownerOf(own: object, name: string): object {
+export function globalOwner(own: object, name: string): object {
   if (name in own || OF_NODE.has(name)) return own
   // Some libraries store variables in the thread's global object, which they get from `Function('return this')()`.
   if (name in globalThis) return globalThis

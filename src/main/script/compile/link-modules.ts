@@ -1,7 +1,7 @@
 import type { AnyNode, Literal } from 'acorn'
 import { problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/compile.ts'
-import { isTypeScript, placeOf, type SourceModule } from './source-module.ts'
+import { isTypeScript, fileAndLine, type SourceModule } from './source-module.ts'
 import { declaredNames, exportName, parentOf } from './syntax-tree.ts'
 
 /** Finds the variable behind each imported and exported name, before any module is executed. */
@@ -124,7 +124,7 @@ export function problemOfImport(module: SourceModule, node: AnyNode, wanted: Imp
   if (length === 1) return undefined
   const values = { file: (wanted.from as SourceModule).name, name: wanted.name! }
   const text = msg(length === 0 ? 'compile.missingExport' : 'compile.ambiguousExport', values)
-  return problem(placeOf(module, node), text, msg('compile.checkImport'))
+  return problem(fileAndLine(module, node), text, msg('compile.checkImport'))
 }
 
 export function missingExports(modules: readonly SourceModule[]): { used: Problem[]; unused: Problem[] } {

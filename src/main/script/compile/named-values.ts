@@ -27,7 +27,7 @@ const exportsOfModules = new WeakMap<SourceModule, Map<string | undefined, strin
 const changedVariables = new WeakMap<Variable, boolean>()
 
 /** Follows variables, arguments, imports and properties to the code that gives an expression its value. */
-export function originOf(node: AnyNode, { module, args }: Context, depth = 0): Origin {
+export function valueOrigin(node: AnyNode, { module, args }: Context, depth = 0): Origin {
   const itself = { node, module, args }
   if (depth > MAX_DEPTH) return itself
   if (node.type === 'Identifier') {
@@ -37,14 +37,14 @@ export function originOf(node: AnyNode, { module, args }: Context, depth = 0): O
     if (variable === undefined || isChanged(variable)) return itself
     const given = args.get(variable)
     const definition = given?.node ?? definitionOf(node, module)
-    return definition == null ? itself : originOf(definition, given ?? itself, depth + 1)
+    return definition == null ? itself : valueOrigin(definition, given ?? itself, depth + 1)
   }
   if (node.type !== 'MemberExpression') return itself
-  const [owner, name] = [originOf(node.object, itself, depth + 1), memberName(node)]
+  const [owner, name] = [valueOrigin(node.object, itself, depth + 1), memberName(node)]
   if ('from' in owner) return originOfExport({ from: owner.from, name: name ?? '' }, depth + 1)
   const properties = owner.node.type === 'ObjectExpression' && name !== undefined ? owner.node.properties : []
   const found = properties.findLast((one) => one.type === 'Property' && propertyName(one) === name)
-  return found?.type === 'Property' ? originOf(found.value, owner, depth + 1) : itself
+  return found?.type === 'Property' ? valueOrigin(found.value, owner, depth + 1) : itself
 }
 
 export function originOfExport(imported: Imported, depth = 0): Origin {
@@ -57,7 +57,7 @@ export function originOfExport(imported: Imported, depth = 0): Origin {
     value === '$default'
       ? module.program.body.find((one) => one.type === 'ExportDefaultDeclaration')?.declaration
       : module.scopes.scopes.find(({ type }) => type === 'module')?.set.get(value)?.identifiers[0]
-  return node === undefined ? imported : originOf(node as AnyNode, { module, args: new Map() }, depth + 1)
+  return node === undefined ? imported : valueOrigin(node as AnyNode, { module, args: new Map() }, depth + 1)
 }
 
 function isChanged(variable: Variable): boolean {
@@ -111,7 +111,7 @@ export class MeanValues {
   of(expression: AnyNode | null | undefined, context: Context, depth = 0): number | null {
     if (expression == null) return NaN
     this.#onStep()
-    const origin = originOf(expression, context)
+    const origin = valueOrigin(expression, context)
     if ('from' in origin || depth > MAX_DEPTH) return null
     const { node } = origin
     const of = (part: AnyNode | undefined): number | null => this.of(part, origin, depth + 1)
@@ -137,7 +137,7 @@ export class MeanValues {
           ? of(node.alternate)
           : calculate('min', of(node.consequent), of(node.alternate))
       case 'CallExpression': {
-        const called = originOf(node.callee, origin)
+        const called = valueOrigin(node.callee, origin)
         if (!isOwnFunction(called)) return valueOfCall(calledName(called), node.arguments, of)
         return this.of(resultOf(called.node), inside(called, node.arguments, origin), depth + 1)
       }

@@ -2,7 +2,7 @@ import type { AnyNode, CallExpression, MemberExpression } from 'acorn'
 import type MagicString from 'magic-string'
 import { memberName, parentOf } from './syntax-tree.ts'
 import { findToken, wrap } from './text-edits.ts'
-import { ownerOf } from './wait-places.ts'
+import { waitingFunctionOf } from './wait-places.ts'
 
 /**
  * `a?.b().c` ends early if `a` is undefined. A check around `a?.b()` cuts the chain, so `.c` needs a `?.` of its own. It
@@ -36,7 +36,7 @@ export class CutChains {
     const link = parentOf(left)
     const optional = isLink(link) && leftOf(link) === left ? optionalBefore(link) : undefined
     if (optional === undefined) return
-    const owner = ownerOf(link)!
+    const owner = waitingFunctionOf(link)!
     this.#cuts.set(link, optional)
     this.#optional.add(optional)
     this.#declarations.set(owner, `${this.declarationsOf(owner)}var ${variableOf(optional)};`)

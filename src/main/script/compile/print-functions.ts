@@ -5,7 +5,7 @@ import { BODY_PREFIX } from './compiled-script.ts'
 import type { SourceModule } from './source-module.ts'
 import { isFunction, memberName, parentOf, propertyName, yieldsToWait, type FunctionNode } from './syntax-tree.ts'
 import { findToken, withLabels, wrap } from './text-edits.ts'
-import { isConstructor, isMethod, ownerOf } from './wait-places.ts'
+import { isConstructor, isMethod, waitingFunctionOf } from './wait-places.ts'
 
 /**
  * Lets a function wait without changing what it is to its callers. Its body moves into an async arrow function, which
@@ -108,7 +108,7 @@ const CONTROL_FLOW = new Set([
 
 /** Tells the frame of a function where control leaves the function, and where it comes back. */
 export function printControlFlow(code: MagicString, node: AnyNode, functions: ReadonlySet<AnyNode>): void {
-  const owner = CONTROL_FLOW.has(node.type) ? ownerOf(node) : undefined
+  const owner = CONTROL_FLOW.has(node.type) ? waitingFunctionOf(node) : undefined
   if (owner === undefined || !functions.has(owner) || yieldsToWait(owner)) return
   if (node.type === 'ReturnStatement' && isFunction(owner)) printReturn(code, node, owner)
   else if (node.type === 'ForOfStatement' && node.await) printAsyncLoop(code, node)

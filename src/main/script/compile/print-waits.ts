@@ -4,7 +4,7 @@ import { printControlFlow, printFunction } from './print-functions.ts'
 import type { SourceModule } from './source-module.ts'
 import { isFunction, memberName, parentOf, yieldsToWait } from './syntax-tree.ts'
 import { withLabels, wrap } from './text-edits.ts'
-import { ownerOf } from './wait-places.ts'
+import { waitingFunctionOf } from './wait-places.ts'
 import type { Waits } from './waits.ts'
 
 /** Inserts what a node needs in order to wait, without changing line numbers. Outer nodes must be printed first. */
@@ -21,7 +21,7 @@ export function printWaits(code: MagicString, node: AnyNode, module: SourceModul
 
 /** Returns the code before and after an expression that may wait. `$_frame` is the `Frame` of its function. */
 function checkAround(node: AnyNode): [before: string, after: string] {
-  return yieldsToWait(ownerOf(node)!)
+  return yieldsToWait(waitingFunctionOf(node)!)
     ? ['($_value=', ',$support.isWaiting()?yield $_value:$_value)']
     : ['($_frame.waits(', ')?$_frame.resume(await $_frame.value):$_frame.value)']
 }
@@ -43,7 +43,7 @@ function printIterated(code: MagicString, node: AnyNode): void {
   const parent = parentOf(node)
   if (parent.type === 'ForOfStatement') return printLoop(code, parent)
   if (parent.type === 'YieldExpression') {
-    const owner = ownerOf(node)!
+    const owner = waitingFunctionOf(node)!
     if (isFunction(owner) && !owner.async) wrap(code, node, ' $support.WaitingGenerator.delegate(', ')')
     return
   }

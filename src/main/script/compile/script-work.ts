@@ -3,7 +3,7 @@ import { PAGE_MS, type CodeWork, type ScriptWork } from './compiled-script.ts'
 import { exportsOf } from './link-modules.ts'
 import type { SourceModule } from './source-module.ts'
 import { forEachChild, isFunction, memberName, parentOf, propertyName, type FunctionNode } from './syntax-tree.ts'
-import { calledName, inside, isOwnFunction, MeanValues, originOf, originOfExport } from './named-values.ts'
+import { calledName, inside, isOwnFunction, MeanValues, valueOrigin, originOfExport } from './named-values.ts'
 import type { Code, Context, Origin } from './named-values.ts'
 
 /**
@@ -156,7 +156,7 @@ class WorkReader {
   }
 
   #lengthOf(list: AnyNode | undefined, context: Context): number {
-    const origin = list && originOf(list, context)
+    const origin = list && valueOrigin(list, context)
     const node = origin !== undefined && 'node' in origin ? origin.node : undefined
     const items =
       node?.type === 'ArrayExpression' ? node.elements : node?.type === 'ObjectExpression' ? node.properties : []
@@ -165,13 +165,13 @@ class WorkReader {
   }
 
   #ofCall({ callee, arguments: args }: Call, context: Context): CodeWork {
-    const origin = originOf(callee, context)
+    const origin = valueOrigin(callee, context)
     const name = calledName(origin)
     // Its function is executed once per run.
     if (name === 'SharedArray') return NONE
     const parts = sum([callee, ...args].map((part) => this.of(part, context)))
     if (isOwnFunction(origin)) return sum([parts, this.#ofFunction(origin, args, context)])
-    const callbacks = sum(args.map((arg) => this.#ofFunctionsIn(originOf(arg, context))))
+    const callbacks = sum(args.map((arg) => this.#ofFunctionsIn(valueOrigin(arg, context))))
     const list = callee.type === 'MemberExpression' && CALLS_PER_ITEM.test(name) ? callee.object : undefined
     const rounds = list === undefined ? 1 : this.#lengthOf(name === 'from' ? args[0] : list, context)
     const called = list !== undefined || CALLS_ONCE.test(name) ? times(callbacks, rounds) : perhaps(callbacks)
@@ -185,7 +185,7 @@ class WorkReader {
       return this.#ofBuiltIn(name, typeof origin.from === 'string' ? origin.from : '', args, context)
     // As in `visits[i]()`.
     if (name === '' && origin.node.type === 'MemberExpression')
-      return this.#ofFunctionsIn(originOf(origin.node.object, origin))
+      return this.#ofFunctionsIn(valueOrigin(origin.node.object, origin))
     const builtIn = this.#ofBuiltIn(name, '', args, context)
     // A method that calls one of the same name wraps another object.
     const methods = (this.#methods.get(name) ?? []).filter(({ node }) => !this.#open.includes(node))
@@ -212,7 +212,7 @@ class WorkReader {
     const { node } = origin
     if (isFunction(node)) return this.#nested(node, () => this.of(node.body, origin))
     if (node.type !== 'ArrayExpression' && node.type !== 'ObjectExpression') return NONE
-    const values = childrenOf(node).map((item) => originOf(item.type === 'Property' ? item.value : item, origin))
+    const values = childrenOf(node).map((item) => valueOrigin(item.type === 'Property' ? item.value : item, origin))
     const works = this.#nested(node, () => values.map((value) => this.#ofFunctionsIn(value)))
     return either(works.filter(({ computeMs }) => computeMs > 0))
   }

@@ -1,7 +1,7 @@
 import type { AnyNode, ImportDeclaration, Program } from 'acorn'
 import { analyze, type Reference, type ScopeManager, type Variable } from 'eslint-scope'
 import { dirname, isAbsolute, relative } from 'node:path'
-import { AppError, inputError, problem, reasonOf } from '../../../shared/errors.ts'
+import { AppError, inputError, problem, errorReason } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/compile.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { ScriptSource } from './compiled-script.ts'
@@ -56,7 +56,7 @@ export function loadModules(
         if (imported !== undefined) module.imports.set(specifier, imported)
       } catch (error) {
         if (isOptional) continue
-        throw hasPlace(error) ? error : refusal(module, node, reasonOf(error), msg('compile.checkImport'))
+        throw hasPlace(error) ? error : refusal(module, node, errorReason(error), msg('compile.checkImport'))
       }
     }
     if (file === entry && [...modules.values()].some(computesRequire)) source.required?.forEach(tryToLoad)
@@ -97,11 +97,11 @@ export function isTypeScript(file: string): boolean {
 
 /** The error for a place in a module. */
 function refusal(module: SourceModule, node: AnyNode, message: Text, hint: Text): Error {
-  return inputError([problem(placeOf(module, node), message, hint)])
+  return inputError([problem(fileAndLine(module, node), message, hint)])
 }
 
 /** Returns the file and line of a node, e.g. `lib/cart.js:12`. */
-export function placeOf({ name, text }: SourceModule, { start }: { start: number }): string {
+export function fileAndLine({ name, text }: SourceModule, { start }: { start: number }): string {
   return `${name}:${text.slice(0, start).split('\n').length}`
 }
 

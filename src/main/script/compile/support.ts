@@ -4,9 +4,9 @@ export { withoutBody, withOwnFields } from '../lazy-fields.ts'
 export { awaiting } from '../waiting/callbacks.ts'
 export { assigned, constructed, expectNoWait, inherited, isWaiting } from '../waiting/current-wait.ts'
 export { Frame } from '../waiting/frame.ts'
-export { listOf, Loop, WaitingGenerator } from '../waiting/iterators.ts'
+export { spreadValues, Loop, WaitingGenerator } from '../waiting/iterators.ts'
 export { importMeta } from './file-url.ts'
-export { ownerOf, repeatable } from './global-support.ts'
+export { globalOwner, repeatable } from './global-support.ts'
 
 /** Returns `exec.vu` with its iterations counted from the first one on this thread. Other objects stay as they are. */
 export function countedHere(

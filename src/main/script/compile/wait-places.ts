@@ -4,7 +4,7 @@ import { isFunction, parentOf, visitAll } from './syntax-tree.ts'
 /** What the syntax of JavaScript allows at the place of an expression. */
 
 /** Returns the function or module that can wait for an expression. There is none in parameters and class fields. */
-export function ownerOf(node: AnyNode): AnyNode | undefined {
+export function waitingFunctionOf(node: AnyNode): AnyNode | undefined {
   for (let inner = node, outer = parentOf(node); ; inner = outer, outer = parentOf(outer)) {
     if (outer.type === 'Program') return outer
     if (outer.type === 'StaticBlock' || (outer.type === 'PropertyDefinition' && outer.value === inner)) return undefined

@@ -4,7 +4,7 @@ import { CutChains, optionalBefore } from './optional-chains.ts'
 import { builtInMethods, callsBuiltIn, isData, knownFunction } from './plain-calls.ts'
 import type { SourceModule } from './source-module.ts'
 import { constantText, functionAround, isFunction, memberName, parentOf, propertyName } from './syntax-tree.ts'
-import { canBeRead, isIterated, isTailCall, ownerOf } from './wait-places.ts'
+import { canBeRead, isIterated, isTailCall, waitingFunctionOf } from './wait-places.ts'
 
 /** Where the compiled script checks whether it has to wait. That is everywhere, unless it clearly cannot. */
 export interface Waits {
@@ -61,7 +61,7 @@ class WaitFinder {
     }
     const { functions, checks, chains } = this.#waits
     for (const node of checks) {
-      if (functions.has(ownerOf(node)!)) chains.cutAfter(node)
+      if (functions.has(waitingFunctionOf(node)!)) chains.cutAfter(node)
       else checks.delete(node)
     }
     return this.#waits
@@ -89,7 +89,7 @@ class WaitFinder {
 
   #addCallback(node: AnyNode, callee: MemberExpression): void {
     if (optionalBefore(callee) !== undefined) {
-      const owner = ownerOf(node)
+      const owner = waitingFunctionOf(node)
       if (owner === undefined) return
       this.#waits.functions.add(owner)
       this.#waits.chains.cutAfter(callee.object)
@@ -117,7 +117,7 @@ class WaitFinder {
   #add(node: AnyNode, kind = this.#waits.checks): void {
     const around = functionAround(node)
     if (around !== undefined) this.#mayWait.add(around)
-    const owner = ownerOf(node)
+    const owner = waitingFunctionOf(node)
     if (owner === undefined) return
     kind.add(node)
     // A function that only returns the result of a call leaves the waiting to its caller.

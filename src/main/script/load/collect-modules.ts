@@ -1,4 +1,4 @@
-import { AppError, problem, reasonOf, type Problem } from '../../../shared/errors.ts'
+import { AppError, problem, errorReason, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
 import type { CompiledScript } from '../compile/compiled-script.ts'
 import type { CompileCache, ReadModule } from './compile-cache.ts'
@@ -74,7 +74,7 @@ async function compile(
 function refused(error: unknown): AppError {
   return error instanceof AppError && error.problems.length > 0
     ? new AppError('bad-input', msg('script.hasErrors'), { problems: error.problems })
-    : new AppError('bad-input', reasonOf(error), { cause: error })
+    : new AppError('bad-input', errorReason(error), { cause: error })
 }
 
 function textOf(bytes: Buffer): string {

@@ -1,5 +1,12 @@
 import { posix } from 'node:path'
-import { AppError, changingResult, problem, reasonOf, TranslatableError, type Problem } from '../../../shared/errors.ts'
+import {
+  AppError,
+  changingResult,
+  problem,
+  errorReason,
+  TranslatableError,
+  type Problem,
+} from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { resolvePath } from '../api/global-names.ts'
@@ -31,7 +38,7 @@ export async function readGivenScript(given: ScriptSpec): Promise<GivenScript> {
   } catch (error) {
     if (!(error instanceof AppError) || !error.problems.some(isMissing)) throw error
     const others = missingFiles(texts, contents).filter(({ path }) => error.problems.every((one) => one.path !== path))
-    throw new AppError(error.code, reasonOf(error), { problems: [...error.problems, ...others] })
+    throw new AppError(error.code, errorReason(error), { problems: [...error.problems, ...others] })
   }
 }
 

@@ -94,7 +94,7 @@ export class Loop {
 }
 
 /** Reads the values for `[...source]`, or the first `limit` ones for `[a, b] = source`. */
-export function listOf(source: unknown, limit = Infinity): unknown {
+export function spreadValues(source: unknown, limit = Infinity): unknown {
   return mayWait(source) ? runSteps(collect(source, limit)) : source
 }
 

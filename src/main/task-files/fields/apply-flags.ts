@@ -1,4 +1,4 @@
-import { fieldsOf } from '../../../shared/environments/task-urls.ts'
+import { objectFields } from '../../../shared/environments/task-urls.ts'
 import type { Problem } from '../../../shared/errors.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
 import { isRecord } from '../../../shared/records.ts'
@@ -21,7 +21,7 @@ export async function applyFlags(
   warnings: Problem[],
 ): Promise<void> {
   if (flags.var !== undefined)
-    raw['vars'] = { ...fieldsOf(raw['vars']), ...parsePairs(flags.var, '--var', 'variable', problems) }
+    raw['vars'] = { ...objectFields(raw['vars']), ...parsePairs(flags.var, '--var', 'variable', problems) }
   await applyRequestFlags(raw, flags, given, problems)
   const writtenAuth = raw.auth
   raw.auth = await authOf(raw.auth, flags, problems)

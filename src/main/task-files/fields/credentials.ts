@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { problem, type Problem } from '../../../shared/errors.ts'
 import { isVariableName } from '../../../shared/task/schema/names-schema.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
-import { readBytes, readSecretFile, reasonOf } from '../sources/named-files.ts'
+import { readBytes, readSecretFile, unreadableFileReason } from '../sources/named-files.ts'
 import type { Fields } from '../sources/task-source.ts'
 import { defined } from '../../../shared/records.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
@@ -199,7 +199,11 @@ async function secretInFile(path: string, flag: string, problems: Problem[]): Pr
     // Escapes braces, which would otherwise start a variable.
     return secret.replaceAll('{{', "{{'{{'}}")
   } catch (cause) {
-    problems.push({ path: flag, message: `cannot read ${path}: ${reasonOf(cause)}.`, hint: 'Check the path.' })
+    problems.push({
+      path: flag,
+      message: `cannot read ${path}: ${unreadableFileReason(cause)}.`,
+      hint: 'Check the path.',
+    })
     return undefined
   }
 }

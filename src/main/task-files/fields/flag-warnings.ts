@@ -12,7 +12,7 @@ import { parsePairs } from '../sources/task-source.ts'
 import { unusedData } from '../sources/unused-values.ts'
 import { unusedProxy } from './connection.ts'
 import { requestUrls } from '../../../shared/environments/task-urls.ts'
-import { hostOf } from '../../../shared/environments/servers.ts'
+import { hostAndPort } from '../../../shared/environments/servers.ts'
 
 /** What a task was made from. */
 interface Origin {
@@ -70,10 +70,10 @@ function ofVariables({ fields, written, environment }: Origin, flags: RunFlags):
       (name) => !used.has(`${kind}.${name}`) && !Object.hasOwn(ofEnvironment, name),
     )
   // An import has written the address of a server into its requests.
-  const hosts = requestUrls({ ...written }).map(hostOf)
+  const hosts = requestUrls({ ...written }).map(hostAndPort)
   const vars = unused(
     'vars',
-    flags.var?.filter((pair) => !hosts.includes(hostOf(pair.slice(pair.indexOf('=') + 1)))),
+    flags.var?.filter((pair) => !hosts.includes(hostAndPort(pair.slice(pair.indexOf('=') + 1)))),
   )
   // An import writes most values straight into its requests. Those are not in `env`.
   const envs = unused('env', flags.env).filter((name) =>

@@ -1,6 +1,6 @@
 import { monitorsIn } from '../../../shared/environments/environment-monitors.ts'
 import type { ResolvedEnvironment } from '../../../shared/environments/environment.ts'
-import { fieldsOf } from '../../../shared/environments/task-urls.ts'
+import { objectFields } from '../../../shared/environments/task-urls.ts'
 import { changingResult, problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/monitor-fields.ts'
 import type { MonitorSpec } from '../../../shared/task/monitor.ts'
@@ -34,7 +34,7 @@ export function applyMonitors(
   if (environment === null && flagged.length === 0) return
   const added = flagged.length > 0 && { monitors: mergedMonitors(environment?.monitors ?? [], flagged) }
   const placed = monitorsIn(
-    { ...raw, env: { ...variables, ...fieldsOf(raw['env']) } },
+    { ...raw, env: { ...variables, ...objectFields(raw['env']) } },
     { name: '', ...environment, ...added },
   )
   if (placed === null) return

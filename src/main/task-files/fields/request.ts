@@ -12,10 +12,10 @@ import { writtenHeaderName, mergedHeaders } from '../../../shared/task/request/h
 import { resolveWritten } from '../../data/written-path.ts'
 import { readFormPart } from '../../imports/curl/form-part.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
-import { reasonOf } from '../sources/named-files.ts'
+import { unreadableFileReason } from '../sources/named-files.ts'
 import { assignDefined, type Fields, type RawTask } from '../sources/task-source.ts'
 import type { UploadSpec } from '../../../shared/task/task.ts'
-import { fieldsOf, mapParts } from '../../../shared/environments/task-urls.ts'
+import { objectFields, mapParts } from '../../../shared/environments/task-urls.ts'
 import { filledUrl } from '../../../shared/environments/host-variables.ts'
 import { isRowPath } from '../../../shared/task/workload/row-files.ts'
 
@@ -28,7 +28,7 @@ export async function applyRequestFlags(
 ): Promise<void> {
   const request = isRecord(raw.request) ? { ...raw.request } : {}
   const headers = flags.header === undefined ? null : parseHeaders(flags.header, problems)
-  if (headers !== null) request['headers'] = mergedHeaders<unknown>(fieldsOf(request['headers']), headers)
+  if (headers !== null) request['headers'] = mergedHeaders<unknown>(objectFields(request['headers']), headers)
   assignDefined(request, {
     method: flags.method,
     body: flags.data,
@@ -80,13 +80,16 @@ const REQUEST_FLAGS = [
 /** Adds headers to all requests of a task, except those over TCP, which has no headers. */
 function withHeadersInAll(task: RawTask, flagged: Record<string, string | string[]>, given: Fields): Fields {
   const values = {
-    env: { ...process.env, ...fieldsOf(task['env']), ...given },
-    vars: { ...fieldsOf(task['vars']), ...given },
+    env: { ...process.env, ...objectFields(task['env']), ...given },
+    vars: { ...objectFields(task['vars']), ...given },
   }
   return mapParts(task, (part) => {
     const { request } = part
     if (!isRecord(request) || protocolOf(filledUrl(String(request['url']), values)) === 'tcp') return part
-    return { ...part, request: { ...request, headers: mergedHeaders<unknown>(fieldsOf(request['headers']), flagged) } }
+    return {
+      ...part,
+      request: { ...request, headers: mergedHeaders<unknown>(objectFields(request['headers']), flagged) },
+    }
   })
 }
 
@@ -274,7 +277,7 @@ async function readContent(path: string, at: string, problems: Problem[]): Promi
   } catch (cause) {
     problems.push({
       path: at,
-      message: `cannot read ${path}: ${reasonOf(cause)}.`,
+      message: `cannot read ${path}: ${unreadableFileReason(cause)}.`,
       hint: path.includes('{{')
         ? 'The only variables that a path can contain are columns of a data file.'
         : 'Check the path.',

@@ -1,4 +1,4 @@
-import { fieldsOf } from '../../../shared/environments/task-urls.ts'
+import { objectFields } from '../../../shared/environments/task-urls.ts'
 import { undefinedVariables } from '../../../shared/environments/variables.ts'
 import { problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
@@ -16,7 +16,7 @@ export function readVariables(
   { variables, given, flags }: { variables: NodeJS.ProcessEnv; given: Record<string, string>; flags: RunFlags },
   warnings: Problem[],
 ): void {
-  const written = fieldsOf(raw['env'])
+  const written = objectFields(raw['env'])
   const found: Record<string, string> = {}
   for (const [kind, name] of undefinedVariables({ ...raw, env: {} })) {
     const value = kind === 'env' ? environmentValue(name, variables) : undefined

@@ -7,7 +7,7 @@ import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import type { ReadPart } from '../../imports/common/notes.ts'
 import { fetchWithSystemTrust } from '../../system/tls.ts'
-import { MAX_OF_RECORDING, reasonOf } from './named-files.ts'
+import { MAX_OF_RECORDING, unreadableFileReason } from './named-files.ts'
 
 /** Reads the input of an import (a file, standard input or a URL), and files that an OpenAPI document refers to. */
 
@@ -29,7 +29,7 @@ async function blobOf(path: string): Promise<Blob> {
   try {
     return (await stat(path)).isFile() ? await openAsBlob(path) : new Blob([await readFile(path)])
   } catch (cause) {
-    throw new AppError('bad-input', `Cannot read ${path}: ${reasonOf(cause)}.`, {
+    throw new AppError('bad-input', `Cannot read ${path}: ${unreadableFileReason(cause)}.`, {
       hint: 'Check the path. To read standard input, write - instead.',
       cause,
     })
@@ -75,7 +75,7 @@ async function download(url: string): Promise<string> {
  * from somebody else must not be able to read just any file. A downloaded document may read only from its own server. A
  * local one may read JSON and YAML files below its folder or the current folder, unless they are hidden.
  */
-export function partsOf(source: string, current = '.'): ReadPart {
+export function referencedFileReader(source: string, current = '.'): ReadPart {
   if (isUrl(source))
     return async (path) => {
       const url = new URL(path, source)
@@ -84,7 +84,7 @@ export function partsOf(source: string, current = '.'): ReadPart {
     }
   return async (path) => {
     const file = await realpath(resolve(dirname(source), path.replaceAll('%20', ' '))).catch((cause: unknown) => {
-      throw new Error(reasonOf(cause), { cause })
+      throw new Error(unreadableFileReason(cause), { cause })
     })
     const folders = await Promise.all([dirname(source), current].map((folder) => realpath(folder)))
     if (!folders.some((folder) => isVisibleIn(folder, file)))

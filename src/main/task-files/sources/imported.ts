@@ -11,10 +11,10 @@ import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { resolveWritten } from '../../data/written-path.ts'
 import type { ReadFile } from '../../imports/common/notes.ts'
 import { flaggedData, type DataFlags, type FlaggedData } from './data-flags.ts'
-import { isUrl, partsOf, readSource } from './import-source.ts'
-import { readNamed, reasonOf } from './named-files.ts'
+import { isUrl, referencedFileReader, readSource } from './import-source.ts'
+import { readNamed, unreadableFileReason } from './named-files.ts'
 import { environmentValue } from './windows.ts'
-import { fieldsOf } from '../../../shared/environments/task-urls.ts'
+import { objectFields } from '../../../shared/environments/task-urls.ts'
 import { givenValues } from '../../imports/common/given-values.ts'
 import { mayUse } from './unused-values.ts'
 import { importWarnings } from './left-out.ts'
@@ -82,7 +82,7 @@ export async function importedFrom(
     config: configText,
     readData: data && (() => headerOf(data)),
     saveRows: isUrl(source) || source === '-' ? undefined : (csv) => saveBeside(source, csv),
-    readPart: partsOf(source),
+    readPart: referencedFileReader(source),
     location,
   })
   const imported = found.format === 'postman' && data !== undefined ? withDataFile(found, data[1]) : found
@@ -115,7 +115,7 @@ export async function importWithFiles(input: ImportInput, source: string): Promi
   const folder = dirname(source)
   const { importText } = await import('../../imports/import-text.ts')
   const imported = await importText(input, (path, max) => readNamed(resolveWritten(folder, path), max), {
-    readPart: partsOf(source, folder),
+    readPart: referencedFileReader(source, folder),
   })
   const { spec, format } = imported
   if (format === undefined || spec.data === undefined) return imported
@@ -126,7 +126,7 @@ export async function importWithFiles(input: ImportInput, source: string): Promi
 /** Reads the data files that exist, unless the user has chosen another file of that name. Throws AppError `bad-input`. */
 export async function withDataBeside(data: object, folder: string, { dataFiles = [] }: ImportInput): Promise<object> {
   const beside = Object.entries(data).filter(([, entry]) => {
-    const { csv, jsonl: path = csv } = fieldsOf(entry)
+    const { csv, jsonl: path = csv } = objectFields(entry)
     return typeof path === 'string' && !fileNamed(path, dataFiles) && existsSync(resolveWritten(folder, path))
   })
   const problems: Problem[] = []
@@ -271,10 +271,11 @@ function saveBeside(source: string, csv: string): string {
     writeFileSync(path, csv, { mode: 0o600 })
     return path
   } catch (cause) {
-    throw new AppError('bad-input', `The requests of the list cannot be saved as ${path}: ${reasonOf(cause)}.`, {
-      hint: 'Copy the list to a folder in which you can write.',
-      cause,
-    })
+    throw new AppError(
+      'bad-input',
+      `The requests of the list cannot be saved as ${path}: ${unreadableFileReason(cause)}.`,
+      { hint: 'Copy the list to a folder in which you can write.', cause },
+    )
   }
 }
 

@@ -13,7 +13,7 @@ export async function readBytes(path: string, flag: string): Promise<Buffer> {
   try {
     return await readFile(path)
   } catch (cause) {
-    throw new AppError('bad-input', `${flag}: cannot read ${path}: ${reasonOf(cause)}.`, {
+    throw new AppError('bad-input', `${flag}: cannot read ${path}: ${unreadableFileReason(cause)}.`, {
       hint: 'Check the path.',
       cause,
     })
@@ -35,7 +35,7 @@ export function readNamed(path: string, max?: number): Uint8Array {
     if (max !== undefined) return readStart(path, max)
     if (statSync(path).size <= MAX_BODY_BYTES) return readFileSync(path)
   } catch (cause) {
-    throw new Error(reasonOf(cause), { cause })
+    throw new Error(unreadableFileReason(cause), { cause })
   }
   throw new Error('it is larger than 4 MiB')
 }
@@ -51,7 +51,7 @@ function readStart(path: string, max: number): Uint8Array {
 }
 
 /** Returns why a file could not be read, as the end of a sentence. */
-export function reasonOf(cause: unknown): string {
+export function unreadableFileReason(cause: unknown): string {
   const code = (cause as NodeJS.ErrnoException).code
   return code === 'ENOENT'
     ? 'there is no such file'

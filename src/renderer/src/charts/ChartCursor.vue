@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import type { OverviewChart } from '../../../shared/charts/overview-chart.ts'
-import { usersIn } from '../../../shared/charts/plan-line.ts'
+import { plannedUsersAt } from '../../../shared/charts/plan-line.ts'
 import type { PlotBox } from '../../../shared/charts/plot-box.ts'
 import { count, elapsed, latency, percent, rateWithPeriod } from '../../../shared/format.ts'
 import type { ChartPoint } from '../../../shared/results/summary.ts'
@@ -67,7 +67,7 @@ function figuresOf(second: ChartPoint): [string, string, string?][] {
     [t('chart.errors'), `${count(second.failed)} · ${errorRate}`, 'bad'],
   ]
   if (charts.showsRequests.value) figures.splice(1, 0, [t('chart.responses'), count(responsesIn(second))])
-  if (users.length > 0) figures.push([t('chart.users'), count(usersIn(users, second.atMs - 1))])
+  if (users.length > 0) figures.push([t('chart.users'), count(plannedUsersAt(users, second.atMs - 1))])
   if (isPart) return figures
   return [...figures, [t('chart.inFlight'), count(second.inFlight)], [t('chart.lagP99'), latency(second.lagP99)]]
 }

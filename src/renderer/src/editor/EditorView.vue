@@ -20,7 +20,7 @@ import ImportStrip from './import/ImportStrip.vue'
 import { useImport } from './import/use-import.ts'
 import LoadSettings from './LoadSettings.vue'
 import RequestPage from './RequestPage.vue'
-import { valuesAt } from './steps/step-order.ts'
+import { namesKnownAt } from './steps/step-order.ts'
 import type { ScenarioForm } from './scenarios/scenario-form.ts'
 import TreeAndForm from './TreeAndForm.vue'
 import UndoButtons from './UndoButtons.vue'
@@ -316,7 +316,7 @@ async function drop(event: DragEvent): Promise<void> {
       ></TaskPages>
       <VariableMenu
         :names="variableNames(draft.form, draft.scenario)"
-        :extracted="valuesAt(draft.workload, tree.current.value?.node ?? null)"
+        :extracted="namesKnownAt(draft.workload, tree.current.value?.node ?? null)"
       />
     </template>
   </div>

@@ -2,7 +2,7 @@
 import { TabsContent, TabsRoot } from 'reka-ui'
 import { computed, defineAsyncComponent } from 'vue'
 import { scenariosText } from '../labels/scenario-load.ts'
-import { loadText } from '../labels/task-text.ts'
+import { taskLoadText } from '../labels/task-text.ts'
 import { useText } from '../locales/use-text.ts'
 import ThresholdSettings from './ThresholdSettings.vue'
 import AuthPage from './AuthPage.vue'
@@ -58,7 +58,7 @@ function noteOf(name: PageName): string {
       return workload.stepwise ? String(workload.steps.length) : ''
     case 'load':
       if (form.scenarios.length > 0) return spec === null ? '' : scenariosText(spec, t)
-      return load === null ? '' : loadText({ load, ...(workload.stepwise ? { steps: [] } : {}) }, t)
+      return load === null ? '' : taskLoadText({ load, ...(workload.stepwise ? { steps: [] } : {}) }, t)
     case 'auth':
       return auth.type === 'none' ? '' : t(`auth.short.${auth.type}`)
     case 'transport':

@@ -23,7 +23,7 @@ const inMemory = new Map<string, TaskForm>()
 export function storeDraft(id: string | null, form: TaskForm): void {
   inMemory.set(keyOf(id), { ...form })
   try {
-    localStorage.setItem(keyOf(id), JSON.stringify(withoutSecrets(snapshotOf(form))))
+    localStorage.setItem(keyOf(id), JSON.stringify(formWithoutSecrets(snapshotOf(form))))
   } catch {
     // If the storage is full or blocked, the draft is lost on reload. Nothing else breaks.
   }
@@ -77,7 +77,7 @@ export function removeDraft(id: string | null): void {
   }
 }
 
-export function withoutSecrets(form: TaskForm): TaskForm {
+export function formWithoutSecrets(form: TaskForm): TaskForm {
   return {
     ...form,
     script: form.script && maskScript(form.script),

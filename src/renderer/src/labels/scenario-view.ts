@@ -1,4 +1,4 @@
-import { usersIn } from '../../../shared/charts/plan-line.ts'
+import { plannedUsersAt } from '../../../shared/charts/plan-line.ts'
 import type { Run, RunView, ScenarioView } from '../../../shared/results/run.ts'
 import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
@@ -28,7 +28,7 @@ export function usersOf(view: RunView): number {
       .filter(({ plan, status }) => plan.length === 0 && !hasEnded(status))
       .reduce((sum, scenario) => sum + usersOf(viewOfScenario(view, scenario)), 0)
   if (users === undefined) return run.spec.load.connections ?? 0
-  return run.endedAt === null ? usersIn(users, elapsedMs) : Math.max(...users.map(([, count]) => count))
+  return run.endedAt === null ? plannedUsersAt(users, elapsedMs) : Math.max(...users.map(([, count]) => count))
 }
 
 /** The start of a delayed scenario, ms since the start of the run. Null if it has already begun. */

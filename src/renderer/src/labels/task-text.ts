@@ -51,7 +51,7 @@ export function tagTexts({ tags }: Pick<Run, 'tags'>): string[] {
 }
 
 /** Returns a short description of a load: `500 req/s · 30s`. */
-export function loadText(spec: Pick<TaskSpec, 'load' | 'steps' | 'script' | 'scenarios'>, t: Text['t']): string {
+export function taskLoadText(spec: Pick<TaskSpec, 'load' | 'steps' | 'script' | 'scenarios'>, t: Text['t']): string {
   const { load, script } = spec
   // The list of a project executes no script, so it does not know its options.
   if (script !== undefined && script.options === undefined && load.requests === 1) return t('load.ofScript')

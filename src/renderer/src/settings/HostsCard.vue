@@ -6,7 +6,7 @@ import IconButton from '../components/IconButton.vue'
 import { useText } from '../locales/use-text.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
-import { hostOf } from './host-of.ts'
+import { typedHost } from './host-of.ts'
 
 /** Public hosts that may be load tested from this machine. */
 const [store, notices] = [useSettings(), useNotices()]
@@ -16,7 +16,7 @@ const save = (host: string, isAllowed: boolean): Promise<void> =>
   store.setHostAllowed(host, isAllowed).catch(notices.showError)
 
 async function add(): Promise<void> {
-  const host = hostOf(text.value)
+  const host = typedHost(text.value)
   if (host === null) return
   text.value = ''
   await save(host, true)
@@ -43,7 +43,7 @@ async function add(): Promise<void> {
           data-testid="allow-host"
           @keydown.enter.prevent="add"
         />
-        <AppButton small :disabled="hostOf(text) === null" @click="add">{{ t('settings.addHost') }}</AppButton>
+        <AppButton small :disabled="typedHost(text) === null" @click="add">{{ t('settings.addHost') }}</AppButton>
       </li>
     </ul>
   </CardBox>

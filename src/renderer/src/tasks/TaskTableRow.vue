@@ -14,7 +14,7 @@ import ActionMenu, { type MenuItem } from '../components/ActionMenu.vue'
 import StateMark from '../components/StateMark.vue'
 import TrendLine from './TrendLine.vue'
 import { scenariosText } from '../labels/scenario-load.ts'
-import { loadText } from '../labels/task-text.ts'
+import { taskLoadText } from '../labels/task-text.ts'
 import { ago, moment } from '../labels/time-text.ts'
 import { taskState } from '../labels/run-state.ts'
 import { useNow } from '../composables/use-now.ts'
@@ -84,7 +84,7 @@ const load = computed(() => {
   const { spec, file } = task.value
   // The list executes no script, so it does not know its options.
   if (file !== undefined && spec.script !== undefined && spec.load.requests === 1) return t('folder.ofScript')
-  return (hasScenarios(spec) ? scenariosText : loadText)(spec, t)
+  return (hasScenarios(spec) ? scenariosText : taskLoadText)(spec, t)
 })
 </script>
 

@@ -20,7 +20,7 @@ import { useTasks } from '../stores/tasks.ts'
 import FirstRun from './FirstRun.vue'
 import FolderDialog from './FolderDialog.vue'
 import FolderRow from './FolderRow.vue'
-import { entriesOf, folderOf } from './folders.ts'
+import { folderEntries, folderOf } from './folders.ts'
 import RunningRow from './RunningRow.vue'
 import TaskTableRow from './TaskTableRow.vue'
 import { useFolders } from './use-folders.ts'
@@ -54,7 +54,7 @@ const shown = computed(() => {
 })
 const folders = useFolders()
 /** While the list is filtered, all folders are open. */
-const entries = computed(() => entriesOf(shown.value, filter.value === '' ? folders.closed.value : new Set()))
+const entries = computed(() => folderEntries(shown.value, filter.value === '' ? folders.closed.value : new Set()))
 const { seen, more } = useRowsAsSeen(() => entries.value)
 const { selected, isSelected, select, clear } = useSelection(
   () => entries.value.flatMap(({ row }) => row ?? []),

@@ -35,7 +35,7 @@ export function folderNames(rows: readonly TaskRow[]): string[] {
  * there are no folders, there are no headings.
  * @param closed names of the folders whose tasks are hidden.
  */
-export function entriesOf(rows: readonly TaskRow[], closed: ReadonlySet<string>): Entry[] {
+export function folderEntries(rows: readonly TaskRow[], closed: ReadonlySet<string>): Entry[] {
   const names = folderNames(rows)
   if (names.length === 0) return rows.map((row) => ({ row, folder: '' }))
   const inFolders = Map.groupBy(rows, ({ task }) => folderOf(task.spec))

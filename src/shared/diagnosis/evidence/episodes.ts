@@ -2,7 +2,7 @@ import { MIN_BASELINE } from './load-curve.ts'
 import type { Slowdown } from './slowdown.ts'
 import { highest, median, quantile, shareOf, sum } from './statistics.ts'
 import { errors, responsesIn, slowMedian, slowTail } from './symptoms.ts'
-import { errorShareOf, partsOf, type Second, type Timeline } from './timeline.ts'
+import { errorShareOf, stepResponsesOfSecond, type Second, type Timeline } from './timeline.ts'
 import { inProgress, isComplete, meanOf, slowestStep, usualTimes, waitingIn, type UsualTimes } from './waiting.ts'
 
 /** The usual value is this quantile of all seconds, so that the slow ones may be the majority. */
@@ -72,7 +72,7 @@ interface Delay {
 }
 
 function delayIn(episode: readonly Second[], usual: UsualTimes, tails: UsualTimes): Delay {
-  const slow = episode.flatMap(partsOf).flatMap(([step, responses]) => {
+  const slow = episode.flatMap(stepResponsesOfSecond).flatMap(([step, responses]) => {
     const [p95, tail] = [responses.p95 ?? NaN, tails.get(step) ?? NaN]
     if (!(p95 > 2 * tail)) return []
     const count = (responses.completed * (meanOf(responses) - usual.get(step)!)) / (p95 - usual.get(step)!)
@@ -91,9 +91,10 @@ function delayIn(episode: readonly Second[], usual: UsualTimes, tails: UsualTime
 
 /** Some services always answer a few requests slowly, and now and then several at once. */
 function isCommon({ ms, count }: Delay, healthy: readonly Second[], episode: readonly Second[]): boolean {
-  const responses = sum(episode.flatMap(partsOf).map(([, { completed }]) => completed))
-  const isSlow = (second: Second): boolean => partsOf(second).some(([, { serviceP99 }]) => serviceP99! >= 0.7 * ms)
-  const steps = Math.max(1, ...episode.map((second) => partsOf(second).length))
+  const responses = sum(episode.flatMap(stepResponsesOfSecond).map(([, { completed }]) => completed))
+  const isSlow = (second: Second): boolean =>
+    stepResponsesOfSecond(second).some(([, { serviceP99 }]) => serviceP99! >= 0.7 * ms)
+  const steps = Math.max(1, ...episode.map((second) => stepResponsesOfSecond(second).length))
   return count < (MIN_DELAYED_SHARE * responses) / steps || (count < responses / 2 && shareOf(healthy, isSlow) > 0.1)
 }
 

@@ -4,7 +4,7 @@ import { Places, type Holder } from './place.ts'
 import type { Slowdown } from './slowdown.ts'
 import { highest, known, mean, median, quantile, sum } from './statistics.ts'
 import { responsesIn } from './symptoms.ts'
-import { partsOf, responsesByStep, type Second, type Timeline } from './timeline.ts'
+import { stepResponsesOfSecond, responsesByStep, type Second, type Timeline } from './timeline.ts'
 import { usualTimes } from './waiting.ts'
 
 /** The medians of a figure in the healthy and in the slow seconds. NaN: not known. */
@@ -67,7 +67,7 @@ export class Overload {
       .map((info, index) => ({
         ...info,
         index,
-        source: sourceOf(info),
+        source: seriesSource(info),
         ...this.change(({ monitored }) => monitored?.[index]),
       }))
       .filter(({ after }) => !Number.isNaN(after))
@@ -83,7 +83,8 @@ export class Overload {
   responsesPerSecond(seconds: readonly Second[]): number {
     const steps = new Set(this.slowSteps)
     return (
-      sum(seconds.flatMap(partsOf).map(([step, { completed }]) => (steps.has(step) ? completed : 0))) / seconds.length
+      sum(seconds.flatMap(stepResponsesOfSecond).map(([step, { completed }]) => (steps.has(step) ? completed : 0))) /
+      seconds.length
     )
   }
 
@@ -183,6 +184,6 @@ export function reached({ before, early, after, isFromStart = false }: Change, l
   return limit > 0 && Math.min(early, after) >= share * limit && (isFromStart || before < share * limit)
 }
 
-export function sourceOf({ monitor, subject, name, signal }: SeriesInfo): string {
+export function seriesSource({ monitor, subject, name, signal }: SeriesInfo): string {
   return [monitor, subject, name === signal ? '' : name].filter((part) => part !== '').join(' / ')
 }

@@ -7,14 +7,14 @@ import {
   meaningOf,
   MEANINGS,
   MOST_USUAL,
-  textOf,
+  labelledSeriesName,
   type Meaning,
 } from '../../results/counting/series-names.ts'
 import { hasBacklog } from './constant-overload.ts'
 import { lastPart, type Slowdown } from './slowdown.ts'
 import { correlation, highest, known, mean, median, shareOf, smoothed, sum } from './statistics.ts'
 import { responsesIn } from './symptoms.ts'
-import { partsOf, type Second, type Timeline } from './timeline.ts'
+import { stepResponsesOfSecond, type Second, type Timeline } from './timeline.ts'
 import { inProgress, meanOf, usualTimes, waitingIn, type UsualTimes } from './waiting.ts'
 
 /** A series that accounts for the requests that waited or failed. */
@@ -104,8 +104,11 @@ export class Places {
 
   /** The counters with as many events as there were failures, those that give a reason first. */
   failureCounters(): Holder[] {
-    const failed = this.#timeline.seconds.map((second) => sum(partsOf(second).map(([, one]) => one.failed)))
-    const rankOf = (info: SeriesInfo): number | null => (info.unit === '/s' ? failureRank(textOf(info)) : null)
+    const failed = this.#timeline.seconds.map((second) =>
+      sum(stepResponsesOfSecond(second).map(([, one]) => one.failed)),
+    )
+    const rankOf = (info: SeriesInfo): number | null =>
+      info.unit === '/s' ? failureRank(labelledSeriesName(info)) : null
     const counters = this.#candidates((info) => (rankOf(info) === null ? null : 'progress'))
     return this.#bestFitting(counters, [failed], 1).sort(
       (a, b) => rankOf(a.info)! - rankOf(b.info)! || a.before - b.before,
@@ -121,7 +124,9 @@ export class Places {
     const usual = usualTimes(before)
     const working = mean(after.map((second) => inProgress(second, usual)))
     if (!(mean(after.map((second) => inProgress(second))) > 2 * working)) return []
-    const perSecond = mean(after.map((second) => sum(partsOf(second).map(([, { completed }]) => completed))))
+    const perSecond = mean(
+      after.map((second) => sum(stepResponsesOfSecond(second).map(([, { completed }]) => completed))),
+    )
     const counters = this.#timeline.series.flatMap((info, index) => {
       if (info.usual === undefined || info.unit !== '' || !isOwnRequestTime(info.name)) return []
       const busy = mean(after.map(({ monitored }) => monitored?.[index]))
@@ -239,5 +244,5 @@ export class Places {
 /** Null for a series that is no number of requests. */
 function meaningOfSeries(info: SeriesInfo): Meaning | null {
   if (info.signal !== undefined) return SIGNAL_MEANINGS.get(info.signal) ?? null
-  return info.unit === '' ? meaningOf(textOf(info)) : null
+  return info.unit === '' ? meaningOf(labelledSeriesName(info)) : null
 }

@@ -162,7 +162,7 @@ export function errorShareOf(seconds: readonly Responses[]): number {
 }
 
 /** The responses of each step of a second, or under `''` those of a task without steps. */
-export function partsOf(second: Second): [step: string, responses: Responses][] {
+export function stepResponsesOfSecond(second: Second): [step: string, responses: Responses][] {
   if (second.steps !== undefined) return Object.entries(second.steps)
   // Iterations that end in a second without responses have only paused in it.
   return second.p50 === null && second.failed === 0 ? [] : [['', second]]
@@ -170,7 +170,7 @@ export function partsOf(second: Second): [step: string, responses: Responses][] 
 
 /** The responses of each step, with one entry for each of these seconds that has some. */
 export function responsesByStep(seconds: readonly Second[]): Map<string, Responses[]> {
-  const byStep = Map.groupBy(seconds.flatMap(partsOf), ([step]) => step)
+  const byStep = Map.groupBy(seconds.flatMap(stepResponsesOfSecond), ([step]) => step)
   return new Map([...byStep].map(([step, parts]) => [step, parts.map(([, responses]) => responses)]))
 }
 

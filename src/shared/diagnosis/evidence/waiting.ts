@@ -1,5 +1,5 @@
 import { median, sum } from './statistics.ts'
-import { hasSteps, partsOf, responsesByStep, type Responses, type Second } from './timeline.ts'
+import { hasSteps, stepResponsesOfSecond, responsesByStep, type Responses, type Second } from './timeline.ts'
 
 /**
  * How many of our requests were waiting in each second, beyond those that would be in progress anyway. Targets count them
@@ -42,11 +42,15 @@ export function meanOf(responses: Responses): number {
 
 /** The mean number of requests in progress. With `usual`, the number that there would be at those times. */
 export function inProgress(second: Second, usual?: UsualTimes): number {
-  return sum(partsOf(second).map(([step, one]) => (one.completed * (usual?.get(step) ?? meanOf(one))) / 1000))
+  return sum(
+    stepResponsesOfSecond(second).map(([step, one]) => (one.completed * (usual?.get(step) ?? meanOf(one))) / 1000),
+  )
 }
 
 export function waitingIn(seconds: readonly Second[], usual: UsualTimes): Waiting {
-  const waits = seconds.map((second) => partsOf(second).flatMap(([step, one]) => waitsOf(one, usual.get(step))))
+  const waits = seconds.map((second) =>
+    stepResponsesOfSecond(second).flatMap(([step, one]) => waitsOf(one, usual.get(step))),
+  )
   const ended = waits.map((ofSecond) => sum(ofSecond.map(({ count, ms }) => (count * ms) / 1000)))
   if (!hasSteps(seconds))
     return { ended, atOnce: seconds.map((second) => Math.max(0, second.inFlight - inProgress(second, usual))) }

@@ -1,7 +1,7 @@
 import { bytes, count, elapsed } from '../../format.ts'
 import { msg } from '../../messages/en/findings.ts'
 import type { Message } from '../../messages/message.ts'
-import { sourceOf } from '../evidence/overload.ts'
+import { seriesSource } from '../evidence/overload.ts'
 import { known, mean, median, quantile, split, sum } from '../evidence/statistics.ts'
 import type { Second, Timeline } from '../evidence/timeline.ts'
 
@@ -48,7 +48,12 @@ export function growthIn({ seconds: all, series }: Timeline): Growth[] {
         // The lowest values are what is left after garbage collection.
         const floors = values.map((period) => quantile(period, 0))
         if (!keepsGrowing(floors, least) || (info.signal === 'runtime.heap' && !values.every(wasCollected))) return []
-        const figures = { source: sourceOf(info), before: format(floors[0]!), after: format(floors.at(-1)!), duration }
+        const figures = {
+          source: seriesSource(info),
+          before: format(floors[0]!),
+          after: format(floors.at(-1)!),
+          duration,
+        }
         return { rule, sentence: msg(key, figures), seconds, index }
       })
       .slice(0, 1),

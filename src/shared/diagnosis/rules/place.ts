@@ -2,12 +2,12 @@ import { count, rate } from '../../format.ts'
 import { msg } from '../../messages/en/findings.ts'
 import type { Message } from '../../messages/message.ts'
 import { recognizedSignal } from '../../results/views/series-text.ts'
-import { sourceOf, type Overload, type Watched } from '../evidence/overload.ts'
+import { seriesSource, type Overload, type Watched } from '../evidence/overload.ts'
 import type { Holder } from '../evidence/place.ts'
 import { areHeldLonger, fullSlots, IN_USE, SLOT_KINDS, type SlotKind } from '../evidence/slots.ts'
 import { lastPart } from '../evidence/slowdown.ts'
 import { mean } from '../evidence/statistics.ts'
-import { textOf } from '../../results/counting/series-names.ts'
+import { labelledSeriesName } from '../../results/counting/series-names.ts'
 import { joined, type Cause, type Rule } from './rule.ts'
 
 /** A series shows where the requests waited, or who turned them away, but no rule says why. */
@@ -27,9 +27,9 @@ export const place: Rule = {
 }
 
 /** Says where requests waited, and nothing about why. */
-export function placeOf(overload: Overload, { index, info, meaning, count: waiting }: Holder): Cause {
+export function waitingPlaceCause(overload: Overload, { index, info, meaning, count: waiting }: Holder): Cause {
   const series = overload.at(index)
-  const figures = { source: sourceOf(info), count: count(Math.max(1, Math.round(waiting))) }
+  const figures = { source: seriesSource(info), count: count(Math.max(1, Math.round(waiting))) }
   const kind = slotKindOf(info)
   if (kind !== undefined) {
     const slots = [overload.beside(series, IN_USE[kind]), overload.beside(series, `${kind}.size`)]
@@ -42,7 +42,7 @@ export function placeOf(overload: Overload, { index, info, meaning, count: waiti
     case 'db.active':
       return { sentence: msg('finding.place.database', figures), evidence: [series] }
     case null: {
-      const named = { monitor: info.monitor, series: textOf(info), count: figures.count }
+      const named = { monitor: info.monitor, series: labelledSeriesName(info), count: figures.count }
       return {
         sentence: msg(meaning === 'queue' ? 'finding.place.queue' : 'finding.place.behind', named),
         evidence: [series],
@@ -59,7 +59,7 @@ function slotKindOf({ signal }: Holder['info']): SlotKind | undefined {
 
 /** Adds what narrows the place down, or leads on to the cause. */
 function withSurroundings(overload: Overload, holder: Holder): Cause {
-  const { sentence, evidence } = placeOf(overload, holder)
+  const { sentence, evidence } = waitingPlaceCause(overload, holder)
   const { monitor } = holder.info
   const kind = slotKindOf(holder.info)
   const more: Message[] = []
@@ -101,7 +101,7 @@ export function failureCounter(overload: Overload): Cause[] {
     .map(({ index, info, count: perSecond }) => ({
       sentence: msg('finding.place.failures', {
         monitor: info.monitor,
-        series: textOf(info),
+        series: labelledSeriesName(info),
         rate: rate(perSecond, '/s'),
       }),
       evidence: [overload.at(index)],

@@ -1,7 +1,7 @@
 import type { OtherReading, SeriesInfo } from '../monitoring.ts'
 import type { Point } from '../summary.ts'
 import { meanTimeIn, timedIn, unansweredIn } from './second-times.ts'
-import { failureRank, isOwnRequestTime, meaningOf, MEANINGS, MOST_USUAL, textOf } from './series-names.ts'
+import { failureRank, isOwnRequestTime, meaningOf, MEANINGS, MOST_USUAL, labelledSeriesName } from './series-names.ts'
 
 /**
  * A target has thousands of series, and a run stores a few. So each second, those are chosen that have just risen by about
@@ -131,7 +131,7 @@ export class FoundSeries {
 }
 
 function candidateOf(info: SeriesInfo, usual: number): Candidate {
-  const text = textOf(info)
+  const text = labelledSeriesName(info)
   const rank = info.unit === '/s' ? (failureRank(text) ?? MEANINGS.length) : MEANINGS.indexOf(meaningOf(text))
   return {
     info,

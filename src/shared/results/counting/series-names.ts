@@ -59,7 +59,7 @@ export function isOwnRequestTime(name: string): boolean {
 }
 
 /** The name of a series with its labels, as in PromQL: `rate(http_seconds_sum{code="200"})`. */
-export function textOf({ name, subject }: { name: string; subject: string }): string {
+export function labelledSeriesName({ name, subject }: { name: string; subject: string }): string {
   const end = name.includes(')') ? name.indexOf(')') : name.length
   return subject === '' ? name : `${name.slice(0, end)}{${subject}}${name.slice(end)}`
 }

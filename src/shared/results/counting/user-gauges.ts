@@ -15,11 +15,11 @@ export function initialGauges(spec: TaskSpec): UserGauges | undefined {
 }
 
 export function gaugesAfter(gauges: UserGauges, point: Point): UserGauges {
-  const vus = usersIn(point)
+  const vus = busyUsersIn(point)
   return vus === 0 ? gauges : { vus, vus_max: Math.max(gauges.vus_max, vus) }
 }
 
-export function usersIn({ inFlight, queued }: Point): number {
+export function busyUsersIn({ inFlight, queued }: Point): number {
   return inFlight + queued
 }
 

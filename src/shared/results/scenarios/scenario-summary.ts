@@ -1,5 +1,5 @@
 import { msg } from '../../messages/en/results.ts'
-import { textOf, type Text } from '../../messages/message.ts'
+import { messageOfField, type Text } from '../../messages/message.ts'
 import { summarize, type SummaryMeta } from '../verdict/summarize.ts'
 import type { ScenarioSummary, Summary } from '../summary.ts'
 import type { ScenarioResults } from './scenario-results.ts'
@@ -69,7 +69,7 @@ function statusOf(scenarios: readonly EndedScenario[]): { status: Summary['statu
   const failed = scenarios.find(({ summary }) => summary.status === 'failed')
   if (failed !== undefined) {
     const { params, messages } = failed.summary.sentence
-    const reason = textOf(
+    const reason = messageOfField(
       { reason: String(params['reason'] ?? '–'), ...(messages === undefined ? {} : { messages }) },
       'reason',
     )

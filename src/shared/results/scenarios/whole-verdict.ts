@@ -1,7 +1,7 @@
 import { elapsed } from '../../format.ts'
 import { translate } from '../../locales/translate.ts'
 import { msg } from '../../messages/en/results.ts'
-import { Message, textOf, texts, type MessageData } from '../../messages/message.ts'
+import { Message, messageOfField, texts, type MessageData } from '../../messages/message.ts'
 import { CAUSES, type Cause, type Remark, type Warning } from '../ending.ts'
 import type { ScenarioSummary, ThresholdResult, Verdict } from '../summary.ts'
 import { judgedBy, warning, type Judged } from '../verdict/decide-ending.ts'
@@ -86,7 +86,7 @@ export function warningsOfWhole(
     ]
       .filter(({ kind }) => !covered.has(kind))
       .map((one) => ({
-        ...warning(one.kind, msg('verdict.scenario', { name, sentence: textOf(one, 'text') })),
+        ...warning(one.kind, msg('verdict.scenario', { name, sentence: messageOfField(one, 'text') })),
         scenario: name,
       })),
   )
@@ -98,7 +98,7 @@ export function remarksOfWhole(own: Judged, scenarios: readonly JudgedScenario[]
   const ofScenarios = scenarios.flatMap(({ name, remarks = [] }) =>
     remarks
       .filter(isAbsenceNote)
-      .map((one) => texts({ text: msg('verdict.scenario', { name, sentence: textOf(one, 'text') }) })),
+      .map((one) => texts({ text: msg('verdict.scenario', { name, sentence: messageOfField(one, 'text') }) })),
   )
   return [...(own.remarks ?? []), ...ofScenarios]
 }

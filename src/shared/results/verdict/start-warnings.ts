@@ -1,9 +1,9 @@
-import { hostOf } from '../../environments/servers.ts'
+import { hostAndPort } from '../../environments/servers.ts'
 import { msg } from '../../messages/en/start.ts'
 import { texts } from '../../messages/message.ts'
 import type { Summary } from '../summary.ts'
 import type { Preparation, StartWarning } from '../../task/preparation.ts'
-import { sourceOf } from '../../environments/apply-environment.ts'
+import { environmentLabel } from '../../environments/apply-environment.ts'
 import type { Judged } from './decide-ending.ts'
 
 /** Adds the warnings from before a run to its judgement, unless it has them. Advice becomes a remark. */
@@ -25,7 +25,10 @@ function otherServers(
   { environmentHosts }: Preparation,
   { servers = [], environment = '' }: Summary['run'],
 ): StartWarning[] {
-  const others = servers.filter((server) => environmentHosts?.includes(hostOf(server)) === false)
-  const text = msg('start.serversReached', { servers: others.join(', '), source: sourceOf({ name: environment }) })
+  const others = servers.filter((server) => environmentHosts?.includes(hostAndPort(server)) === false)
+  const text = msg('start.serversReached', {
+    servers: others.join(', '),
+    source: environmentLabel({ name: environment }),
+  })
   return others.length === 0 ? [] : [{ ...texts({ text }), changesResult: true }]
 }

@@ -7,7 +7,7 @@ import { fallsShort, type Evidence, type JudgedThreshold } from '../counting/evi
 import type { Summary } from '../summary.ts'
 import { shownErrors, shownThreshold } from '../counting/threshold-value.ts'
 import { msg } from '../../messages/en/results.ts'
-import { textOf, type Message, type Text } from '../../messages/message.ts'
+import { messageOfField, type Message, type Text } from '../../messages/message.ts'
 import type { Cause } from '../ending.ts'
 import type { Judged } from './decide-ending.ts'
 import { causeOfFailure } from '../older-endings.ts'
@@ -146,7 +146,7 @@ export function liveVerdict(evidence: Evidence): LiveVerdict {
     return {
       cause: 'no-response',
       sentence: msg('live.unanswered', {
-        message: evidence.errors[0] === undefined ? '–' : textOf(evidence.errors[0], 'message'),
+        message: evidence.errors[0] === undefined ? '–' : messageOfField(evidence.errors[0], 'message'),
       }),
       tone: 'bad',
     }
@@ -192,7 +192,7 @@ function liveDoubt(evidence: Evidence, doubt: Message): Message {
   const worst = longestProblem(evidence)
   return worst === null || pauseText(evidence) !== null
     ? doubt
-    : msg('live.generator', { node: worst.node, detail: textOf(worst, 'detail') })
+    : msg('live.generator', { node: worst.node, detail: messageOfField(worst, 'detail') })
 }
 
 /** Reports a load that differs from the requested one: excess arrivals, or more than 5 % missing. */
@@ -240,7 +240,7 @@ export function noResponse({ totals, responses, errors, endedInWarmup, isScript 
   const key = isScript === true ? 'verdict.no-response.script' : 'verdict.no-response'
   if (error === undefined) return msg(`${key}.silent`, { n: count(n) })
   const isUnreachable = ['refused', 'dns', 'connect-timeout'].includes(error.kind)
-  return msg(isUnreachable ? key : `${key}.reason`, { n: count(n), message: textOf(error, 'message') })
+  return msg(isUnreachable ? key : `${key}.reason`, { n: count(n), message: messageOfField(error, 'message') })
 }
 
 /**

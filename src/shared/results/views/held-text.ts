@@ -2,7 +2,7 @@ import type { RunTextKey } from '../../locales/run.ts'
 import type { targetText } from '../../locales/target.ts'
 import type { Words } from '../../locales/words.ts'
 import type { Diagnosis } from '../diagnosis.ts'
-import { loadText } from './knee-text.ts'
+import { curveLoadText } from './knee-text.ts'
 import { judgedLabel } from './labels.ts'
 
 /** For example `The goals held up to 35 users. From 36 users, p95 < 1 s was missed.` Empty if that is not known. */
@@ -10,7 +10,7 @@ export function heldText(diagnosis: Diagnosis | undefined, words: Words<RunTextK
   const { curve, held } = diagnosis ?? {}
   if (curve === undefined || held === undefined) return ''
   const { load, missed, notJudged, rough } = held
-  const amount = (value: number): string => loadText(value, curve, words)
+  const amount = (value: number): string => curveLoadText(value, curve, words)
   return [
     load !== null && words(missed === null ? 'held.atLeast' : 'held.upTo', { load: amount(load) }),
     missed !== null &&

@@ -5,7 +5,7 @@ import type { LoadCurve } from '../diagnosis.ts'
 type UserKey = 'curve.user' | 'curve.users'
 
 /** For example `140 req/s` or `25 users`. */
-export function loadText(
+export function curveLoadText(
   load: number,
   { unit, shownPer }: Pick<LoadCurve, 'unit' | 'shownPer'>,
   words: Words<UserKey>,
@@ -29,6 +29,6 @@ export function kneeText(
 ): string {
   const { knee, step } = curve
   if (knee === null) return words('curve.noKnee')
-  const load = loadText(knee.load, curve, words)
+  const load = curveLoadText(knee.load, curve, words)
   return step === undefined ? words('curve.knee', { load }) : words('curve.kneeOfStep', { step, load })
 }

@@ -27,7 +27,7 @@ export function thresholdLabel(expression: string, t: Words<RunTextKey>): string
     name === EACH_TRANSACTION ? t('threshold.eachTransaction') : formatStepName(name)
   const step = threshold.step === undefined ? '' : `${nameOf(threshold.step)}: `
   // A limit without a unit belongs to a metric that is not a time, see `withUnit` in `threshold-watch.ts`.
-  const limit = PLAIN_LIMIT.test(expression) ? String(threshold.limit) : limitOf(threshold)
+  const limit = PLAIN_LIMIT.test(expression) ? String(threshold.limit) : thresholdLimitText(threshold)
   const status = threshold.status === undefined ? '' : ` (HTTP ${threshold.status})`
   return `${step}${metricName(threshold, t)}${status} ${operatorSign(threshold.operator)} ${limit}`
 }
@@ -49,7 +49,7 @@ export function thresholdValue(result: ThresholdResult): string {
   return result.worst === undefined ? shownResult(result) : `${shownResult(result)} (${partName(result.worst)})`
 }
 
-export function limitOf(threshold: Threshold): string {
+export function thresholdLimitText(threshold: Threshold): string {
   if ('stat' in threshold) return wholeTime(threshold.limit)
   return 'unit' in threshold
     ? `${threshold.limit.toLocaleString('en', { maximumFractionDigits: 6 })}${threshold.unit.replace(/^\w/, ' $&')}`

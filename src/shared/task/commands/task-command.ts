@@ -1,6 +1,6 @@
 import { otherField } from '../../records.ts'
 import { shellCommand, type Shell } from '../../shell-command.ts'
-import { fieldsOf, partText } from '../request/form-text.ts'
+import { formPairs, partText } from '../request/form-text.ts'
 import { rateStages, userStages, isClosed } from '../load/load.ts'
 import type { RequestSpec, TaskSpec } from '../task.ts'
 import { CONNECTION_FLAGS, flagsOfTransport } from './connection-flags.ts'
@@ -32,7 +32,7 @@ const SUPPORTED = {
 export function taskCommand(spec: TaskSpec, shell: Shell = 'posix'): string | null {
   const { request, load, transport, checks, thresholds, vars, name } = spec
   const parts = request.multipart?.map(partText) ?? []
-  const fields = fieldsOf(request.form ?? {})
+  const fields = formPairs(request.form ?? {})
   const hasNoFlags =
     spec.tracing?.sampled !== undefined ||
     (transport.proxy !== undefined && (transport.noProxy ?? []).length > 0) ||

@@ -5,7 +5,7 @@ export function isField(name: string): boolean {
 }
 
 /** The name of the extracted value that a field belongs to. Any other name is returned as it is. */
-export function ownerOf(name: string): string {
+export function fieldOwner(name: string): string {
   return name.split('.', 1)[0]!
 }
 

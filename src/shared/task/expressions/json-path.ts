@@ -135,7 +135,7 @@ function formatStep(step: Step): string {
 }
 
 /** All values at the path, in document order. */
-export function valuesAt(root: unknown, { steps }: JsonPath): unknown[] {
+export function valuesAtPath(root: unknown, { steps }: JsonPath): unknown[] {
   let values = [root]
   for (const step of steps)
     values =
@@ -159,7 +159,7 @@ function withContents(values: readonly unknown[]): unknown[] {
 }
 
 function fulfils(value: unknown, { path, operator, value: other }: Condition): boolean {
-  const found = valuesAt(value, path).map((one) => (isLongNumber(one) ? Number(JSON.stringify(one)) : one))
+  const found = valuesAtPath(value, path).map((one) => (isLongNumber(one) ? Number(JSON.stringify(one)) : one))
   if (operator === null) return found.length > 0
   if (operator === '==' || operator === '!=') return found.includes(other) === (operator === '==')
   const isOrdered = (one: unknown): boolean => {

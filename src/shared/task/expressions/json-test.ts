@@ -32,7 +32,7 @@ export function isOfKind(value: unknown, kind: JsonKind): boolean {
 }
 
 /** The number of characters, elements or members; null for other values. */
-export function lengthOf(value: unknown): number | null {
+export function jsonLength(value: unknown): number | null {
   if (typeof value === 'string' || Array.isArray(value)) return value.length
   return typeOf(value) === 'object' ? Object.keys(value as object).length : null
 }

@@ -4,7 +4,7 @@ import { nearest, show } from '../../suggest.ts'
 import { exampleOf, GENERATED_EXAMPLES, parseGenerated, unquoted, wordsOf, type Generated } from './generated-values.ts'
 import { EXPRESSIONS } from '../masking.ts'
 import { parseDigest, type Digest, type SentPart } from './digest.ts'
-import { ownerOf } from './field-names.ts'
+import { fieldOwner } from './field-names.ts'
 
 /**
  * Variables in text, replaced in each request:
@@ -217,7 +217,7 @@ function parseName(word: string, known: KnownNames | undefined): ParsedVariable 
 
 /** @param whole the name of an extracted value, or of one of its fields. */
 function parseExtracted(whole: string, known: KnownNames | undefined): ParsedVariable {
-  const name = whole.split('.').includes('') ? whole : ownerOf(whole)
+  const name = whole.split('.').includes('') ? whole : fieldOwner(whole)
   if (known === undefined || known.hasAnyStep === true || known.step?.includes(name) === true)
     return { ok: true, part: { kind: 'step', name: whole } }
   if (known.maybe?.includes(name) === true)

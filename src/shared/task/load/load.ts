@@ -292,8 +292,8 @@ const DEFAULT_MAX_CONNECTIONS = 4000
  * in pauses. Throws AppError `bad-input` for a load that would never end.
  */
 export function compileLoad(spec: LoadSpec, timeoutMs: number = DEFAULT_TIMEOUT_MS, thinkMs = 0): LoadPlan {
-  const waitMs = lengthOf(spec.startAfter)
-  const warmupMs = excludedRampMs(spec) + lengthOf(spec.warmup)
+  const waitMs = durationInMs(spec.startAfter)
+  const warmupMs = excludedRampMs(spec) + durationInMs(spec.warmup)
   if (isClosed(spec)) return closedAfter(closed(spec, warmupMs), waitMs)
   const whole = after(warmedUp(spec.stages === undefined ? steady(spec) : staged(rateStages(spec)), spec), waitMs)
   // An arrival that is due exactly at the end of the warm-up counts towards `requests`.
@@ -312,13 +312,13 @@ function closed(spec: LoadSpec, warmupMs: number): ClosedLoad {
   if (spec.stages !== undefined) return closedInStages(spec, warmupMs)
   if (spec.duration === undefined && totalIterations(spec) === undefined) throw endless()
   const connections = spec.connections ?? DEFAULT_CONNECTIONS
-  const rampMs = lengthOf(spec.ramp)
+  const rampMs = durationInMs(spec.ramp)
   const rise = staged([{ duration: spec.ramp ?? '0s', target: connections }])
   return {
     model: 'closed',
     connections,
     ...(rampMs === 0 ? {} : { users: warmedUp(rise, spec) }),
-    durationMs: spec.duration === undefined ? null : lengthOf(spec.duration) + lengthOf(spec.warmup),
+    durationMs: spec.duration === undefined ? null : durationInMs(spec.duration) + durationInMs(spec.warmup),
     requests: totalIterations(spec) ?? null,
     warmupMs,
   }
@@ -337,15 +337,18 @@ function closedInStages(spec: LoadSpec, warmupMs: number): ClosedLoad {
 }
 
 function staged(stages: readonly StageSpec[]): LoadProfile {
-  return { startRate: 0, pieces: stages.map(({ duration, target }) => ({ durationMs: lengthOf(duration), target })) }
+  return {
+    startRate: 0,
+    pieces: stages.map(({ duration, target }) => ({ durationMs: durationInMs(duration), target })),
+  }
 }
 
 /** A constant rate, with a linear ramp-up if requested, that ends with the duration or the number of requests. */
 function steady(spec: LoadSpec): LoadProfile {
   const { rate = 0, requests } = spec
   if (spec.duration === undefined && (requests === undefined || rate <= 0)) throw endless()
-  const rampMs = lengthOf(spec.ramp)
-  const wantedMs = spec.duration === undefined ? null : lengthOf(spec.duration)
+  const rampMs = durationInMs(spec.ramp)
+  const wantedMs = spec.duration === undefined ? null : durationInMs(spec.duration)
   const hold = { durationMs: wantedMs ?? ((requests ?? 0) / rate) * 1000, target: rate }
   const open: LoadProfile =
     rampMs > 0
@@ -356,12 +359,12 @@ function steady(spec: LoadSpec): LoadProfile {
 
 /** Length of the ramp or first stage if it is excluded from the result, otherwise 0. */
 export function excludedRampMs({ excludeRamp, ramp, stages }: LoadSpec): number {
-  return excludeRamp === true ? lengthOf(ramp ?? stages?.[0]?.duration) : 0
+  return excludeRamp === true ? durationInMs(ramp ?? stages?.[0]?.duration) : 0
 }
 
 /** Adds the warm-up: after an excluded ramp, or else in front of the profile, at its first rate above 0. */
 function warmedUp(profile: LoadProfile, spec: LoadSpec): LoadProfile {
-  const warmupMs = lengthOf(spec.warmup)
+  const warmupMs = durationInMs(spec.warmup)
   const [ramp, ...rest] = profile.pieces
   if (warmupMs > 0 && ramp !== undefined && excludedRampMs(spec) > 0)
     return { ...profile, pieces: [ramp, { durationMs: warmupMs, target: ramp.target }, ...rest] }
@@ -455,7 +458,7 @@ function timeFor(m: number, fromRate: number, toRate: number, ms: number): numbe
 }
 
 /** Length in ms; 0 if left out. The duration has been validated with the task. */
-export function lengthOf(duration: string | undefined): number {
+export function durationInMs(duration: string | undefined): number {
   return duration === undefined ? 0 : (parseDuration(duration) ?? 0)
 }
 

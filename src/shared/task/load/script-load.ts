@@ -1,5 +1,5 @@
 import { k6Duration, k6DurationMs } from '../k6-duration.ts'
-import { isClosed, lengthOf, userStages, type LoadPlan } from './load.ts'
+import { isClosed, durationInMs, userStages, type LoadPlan } from './load.ts'
 import { scenarioName, scenarioOptions, type ScriptSpec } from '../script.ts'
 import type { TaskSpec } from '../task.ts'
 
@@ -21,7 +21,7 @@ export function rpsOf(script: Pick<ScriptSpec, 'options'> | undefined): number |
  */
 export function countsPerUser({ script, load }: Pick<TaskSpec, 'script' | 'load'>): boolean {
   if (load.iterationsPerUser !== undefined) return true
-  if (script === undefined || !isClosed(load) || lengthOf(load.warmup) > 0) return false
+  if (script === undefined || !isClosed(load) || durationInMs(load.warmup) > 0) return false
   const { executor, iterations = 1 } = scenarioOptions(script)
   return executor === 'per-vu-iterations' && load.requests === Number(load.connections) * Number(iterations)
 }

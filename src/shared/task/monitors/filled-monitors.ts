@@ -2,7 +2,7 @@ import { joinPath } from '../../plain-input.ts'
 import { EXPRESSIONS } from '../masking.ts'
 import type { MonitorSpec } from '../monitor.ts'
 import { readTargetUrl } from '../request/target-url.ts'
-import { hostOf, hostPart } from '../request/url-host.ts'
+import { urlHost, hostPart } from '../request/url-host.ts'
 import type { ReachedHost } from '../running/route.ts'
 import { ofEach } from '../../records.ts'
 import type { TaskSpec } from '../task.ts'
@@ -21,7 +21,7 @@ export function filledMonitors(spec: MonitorValues & Pick<TaskSpec, 'monitors'>)
 /** The hosts that the monitors of a task read. Only the master connects to them. */
 export function monitoredHosts(spec: TaskSpec): ReachedHost[] {
   return filledMonitors(spec).flatMap(({ url }, i) =>
-    URL.canParse(url) ? { host: hostOf(new URL(url)), path: `monitors[${i}].url` } : [],
+    URL.canParse(url) ? { host: urlHost(new URL(url)), path: `monitors[${i}].url` } : [],
   )
 }
 

@@ -5,13 +5,13 @@ export function formText(
   form: NonNullable<RequestSpec['form']>,
   encode: (text: string) => string = encodeURIComponent,
 ): string {
-  return fieldsOf(form)
+  return formPairs(form)
     .map(([name, value]) => `${encode(name.toWellFormed())}=${encode(value)}`)
     .join('&')
 }
 
 /** One pair for each value, in order; a field with several values is repeated. */
-export function fieldsOf(form: NonNullable<RequestSpec['form']>): [name: string, value: string][] {
+export function formPairs(form: NonNullable<RequestSpec['form']>): [name: string, value: string][] {
   return Object.entries(form).flatMap(([name, values]) =>
     [values].flat().map((value): [string, string] => [name, value]),
   )

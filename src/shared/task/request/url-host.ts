@@ -4,13 +4,13 @@ export function withoutBrackets(host: string): string {
 }
 
 /** Host name or address of a URL, without brackets. */
-export function hostOf(url: URL): string {
+export function urlHost(url: URL): string {
   return withoutBrackets(url.hostname)
 }
 
 /** Host and port of an http or https URL. */
 export function endpointOf(url: URL): { host: string; port: number } {
-  return { host: hostOf(url), port: url.port === '' ? (url.protocol === 'https:' ? 443 : 80) : Number(url.port) }
+  return { host: urlHost(url), port: url.port === '' ? (url.protocol === 'https:' ? 443 : 80) : Number(url.port) }
 }
 
 /** The beginning of a URL, up to its path. It can have variables. */

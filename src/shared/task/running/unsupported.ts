@@ -19,7 +19,7 @@ import { rpsOf, startTimeOf } from '../load/script-load.ts'
 import { scenarioOptions } from '../script.ts'
 import { withoutMonitors } from '../scenarios/without-monitors.ts'
 import { withoutShownPer } from '../load/written-load.ts'
-import { lengthOf, isClosed, plannedTotal, type LoadPlan } from '../load/load.ts'
+import { durationInMs, isClosed, plannedTotal, type LoadPlan } from '../load/load.ts'
 import { EACH_TRANSACTION } from '../thresholds/threshold.ts'
 import { isField } from '../expressions/field-names.ts'
 import { fieldsUsed } from '../workload/used-fields.ts'
@@ -168,7 +168,7 @@ function canSkipPauses({ load, steps = [], flow, stepOrder, pacing }: TaskSpec):
 /** Older nodes leave out all requests of an iteration that began in the warm-up, however long its pauses are. */
 function outlastsWarmup(spec: TaskSpec): boolean {
   const { load, steps = [], flow, script } = spec
-  if (lengthOf(load.warmup) === 0) return false
+  if (durationInMs(load.warmup) === 0) return false
   if (script !== undefined) return scriptFeaturesOf(spec).sleeps === true
   return (flow === undefined ? steps.slice(0, -1) : steps).some(({ thinkTime }) => thinkTime !== undefined)
 }

@@ -7,7 +7,7 @@ import { workloadsIn } from './scenarios.ts'
 import type { TaskSpec } from '../task.ts'
 import { isSingleRequest } from '../workload/steps.ts'
 import { lastPauseMs, visitLength } from '../workload/visit-length.ts'
-import { isClosed, rateStages, userStages, lengthOf } from '../load/load.ts'
+import { isClosed, rateStages, userStages, durationInMs } from '../load/load.ts'
 
 /** With fewer visits per user, the start and the end of a run distort its rate. */
 const FEW_VISITS = 3
@@ -53,7 +53,7 @@ function ofUsers(spec: TaskSpec): Amount {
     notes: [
       !visit.isPaced && spec.pacing !== undefined && msg('amount.pacingTooShort'),
       !visit.isPaced && msg('amount.responses'),
-      duration !== undefined && lengthOf(duration) < FEW_VISITS * visit.ms && msg('amount.shortRun'),
+      duration !== undefined && durationInMs(duration) < FEW_VISITS * visit.ms && msg('amount.shortRun'),
       visit.isPaced &&
         !spec.pacing!.includes('-') &&
         peak > 1 &&

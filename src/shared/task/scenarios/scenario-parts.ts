@@ -32,7 +32,7 @@ export function wholeOf(id: string): { id: string; index: number } | null {
 }
 
 /** The tasks that the nodes execute: the task itself, or one for each of its scenarios. */
-export function partsOf(task: Task): TaskPart[] {
+export function executedParts(task: Task): TaskPart[] {
   if (!hasScenarios(task.spec)) return [{ scenario: null, task }]
   const scenarios = scenarioTasks(task.spec)
   const specs = scenarios.map(({ spec }) => spec)

@@ -3,7 +3,7 @@ import { withOwnAuth } from '../request/auth-texts.ts'
 import { dataForScenario } from '../workload/large-texts.ts'
 import type { ScenarioSpec, TaskSpec } from '../task.ts'
 import { withoutMonitors } from './without-monitors.ts'
-import { ownerOf } from '../expressions/field-names.ts'
+import { fieldOwner } from '../expressions/field-names.ts'
 import { mergedHeaders } from '../request/header-name.ts'
 
 /** Longest name of a task. */
@@ -42,7 +42,7 @@ export function workloadsIn(spec: TaskSpec): { name: string; spec: TaskSpec }[] 
 
 /** Whether a scenario extracts a value that the authentication needs. */
 export function extractsAuth({ steps = [] }: ScenarioSpec, auth: TaskSpec['auth']): boolean {
-  const needed = valuesOfAuth(auth).map(ownerOf)
+  const needed = valuesOfAuth(auth).map(fieldOwner)
   return steps.some(({ extract = {} }) => needed.some((name) => Object.hasOwn(extract, name)))
 }
 

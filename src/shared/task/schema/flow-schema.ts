@@ -9,7 +9,7 @@ import { readWeight } from './step-schema.ts'
 import { field, readCount, readLine, refuseAs, type Refuse } from './task-fields.ts'
 import type { FlowBlock, FlowChoice, FlowPart } from '../task.ts'
 import { isRecord } from '../../records.ts'
-import { ownerOf } from '../expressions/field-names.ts'
+import { fieldOwner } from '../expressions/field-names.ts'
 import { ACTION_FIELDS, readAction } from './action-schema.ts'
 
 /** Reads the flow of a task: step names and blocks. `flow-problems.ts` checks it against the steps. */
@@ -181,9 +181,9 @@ function readForEach(
   const list = /^step\.(.+)$/.exec(written)?.[1] ?? ''
   const name = typeof as === 'string' ? as : ''
   const example = flowMsg('loop.example')
-  if (!isVariableName(ownerOf(list)) || !/^[^\s.]+(?:\.[^\s.]+)*$/.test(list))
+  if (!isVariableName(fieldOwner(list)) || !/^[^\s.]+(?:\.[^\s.]+)*$/.test(list))
     refuse(flowMsg('loop.listInvalid', { value: show(forEach) }), example, [...path, 'forEach'])
-  if (!isVariableName(name) || name === ownerOf(list)) refuse(flowMsg('loop.nameInvalid'), example, [...path, 'as'])
+  if (!isVariableName(name) || name === fieldOwner(list)) refuse(flowMsg('loop.nameInvalid'), example, [...path, 'as'])
   return { forEach: written, as: name }
 }
 

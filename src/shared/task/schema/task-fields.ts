@@ -1,5 +1,5 @@
 import { msg } from '../../messages/en/task.ts'
-import { english, textOf, type Text } from '../../messages/message.ts'
+import { english, messageOfField, type Text } from '../../messages/message.ts'
 import type { Problem } from '../../errors.ts'
 import { z } from 'zod'
 import { formatDuration, parseDuration } from '../../duration.ts'
@@ -20,7 +20,7 @@ export type Refuse = (message: Text, hint: Text, path?: (string | number)[]) => 
 
 /** Refuses a field with the problem that the parser of its text found. */
 export function refuseAs(refuse: Refuse, problem: Problem, path?: (string | number)[]): undefined {
-  return refuse(textOf(problem, 'message'), textOf(problem, 'hint') ?? '', path)
+  return refuse(messageOfField(problem, 'message'), messageOfField(problem, 'hint') ?? '', path)
 }
 
 export const MAX_RATE = 10_000_000

@@ -1,5 +1,5 @@
 import { msg } from '../../messages/en/task.ts'
-import { textOf, type Text } from '../../messages/message.ts'
+import { messageOfField, type Text } from '../../messages/message.ts'
 import { z } from 'zod'
 import { authConflicts } from './auth-schema.ts'
 import { bodyConflicts } from './body-schema.ts'
@@ -216,7 +216,7 @@ export function requireTaskSpec(input: unknown): TaskSpec {
 
 export function requireParsed(parsed: ParseResult<TaskSpec>): TaskSpec {
   if (parsed.ok) return parsed.value
-  const hint = parsed.problems[0] === undefined ? undefined : textOf(parsed.problems[0], 'hint')
+  const hint = parsed.problems[0] === undefined ? undefined : messageOfField(parsed.problems[0], 'hint')
   throw new AppError('bad-input', summaryOf(parsed.problems), {
     problems: parsed.problems,
     ...(hint === undefined ? {} : { hint }),
@@ -226,7 +226,7 @@ export function requireParsed(parsed: ParseResult<TaskSpec>): TaskSpec {
 /** The first problem with its place, and how many more there are. */
 function summaryOf([first, ...others]: readonly Problem[]): Text {
   if (first === undefined) return ''
-  const message = textOf(first, 'message')
+  const message = messageOfField(first, 'message')
   const problem = first.path === '' ? message : msg('text.placed', { place: first.path, problem: message })
   return others.length === 0 ? problem : msg('problems.more', { problem, count: others.length })
 }

@@ -1,4 +1,4 @@
-import { readCondition } from './written-thresholds.ts'
+import { readWrittenCondition } from './written-thresholds.ts'
 
 /**
  * Divides the thresholds of a k6 script among its scenarios. In k6 the measurements of a scenario have its name as a tag,
@@ -34,7 +34,7 @@ export function divideThresholds(
 }
 
 function mayBePerSecond(metric: string, condition: unknown): boolean {
-  return /^\s*rate/.test(readCondition(condition).expression) && !/^(checks|http_req_failed)\b/.test(metric)
+  return /^\s*rate/.test(readWrittenCondition(condition).expression) && !/^(checks|http_req_failed)\b/.test(metric)
 }
 
 export function withScenario(metric: string, scenario: string): string {

@@ -17,7 +17,7 @@ export interface WrittenCondition {
 }
 
 /** Reads a condition, which is a text or an object. */
-export function readCondition(condition: unknown): WrittenCondition {
+export function readWrittenCondition(condition: unknown): WrittenCondition {
   const { threshold = condition, abortOnFail, delayAbortEval } = Object(condition) as Record<string, unknown>
   return {
     expression: typeof threshold === 'string' ? threshold : '',
@@ -29,7 +29,7 @@ export function readCondition(condition: unknown): WrittenCondition {
 export function writtenThresholds(thresholds: unknown): [metric: string, conditions: WrittenCondition[]][] {
   return Object.entries(Object(thresholds) as Record<string, unknown>).map(([metric, conditions]) => [
     metric,
-    [conditions ?? []].flat().map(readCondition),
+    [conditions ?? []].flat().map(readWrittenCondition),
   ])
 }
 

@@ -3,7 +3,7 @@ import { count, rate } from '../../format.ts'
 import { msg } from '../../messages/en/start.ts'
 import type { Message, Text } from '../../messages/message.ts'
 import { variantName, variantOf } from '../load/load-variant.ts'
-import { isClosed, lengthOf, totalIterations } from '../load/load.ts'
+import { isClosed, durationInMs, totalIterations } from '../load/load.ts'
 import { workloadsIn } from '../scenarios/scenarios.ts'
 import type { TaskSpec } from '../task.ts'
 import { shownUnit } from '../workload/shown-unit.ts'
@@ -26,8 +26,8 @@ export function planText(task: TaskSpec): Message[] {
 function loadText(spec: TaskSpec): Message {
   const { stages, startAfter, warmup, userPool } = spec.load
   return [
-    ...(lengthOf(startAfter) === 0 ? [] : [msg('plan.wait', { duration: startAfter! })]),
-    ...(lengthOf(warmup) === 0 ? [] : [msg('plan.warmup', { duration: warmup! })]),
+    ...(durationInMs(startAfter) === 0 ? [] : [msg('plan.wait', { duration: startAfter! })]),
+    ...(durationInMs(warmup) === 0 ? [] : [msg('plan.warmup', { duration: warmup! })]),
     ...(stages === undefined ? steadyText(spec) : stageTexts(spec)),
     ...(userPool === undefined ? [] : [msg('plan.pool', { n: count(userPool) })]),
   ].reduce((first, second) => msg('plan.next', { first, second }))
@@ -41,7 +41,7 @@ function steadyText(spec: TaskSpec): Message[] {
     requests === undefined
       ? msg('plan.steady', { load, duration: duration! })
       : msg(requests === 1 ? 'plan.once' : 'plan.counted', { load, n: count(requests) }),
-    ...(lengthOf(ramp) === 0 ? [] : [msg('plan.withRamp', { duration: ramp! })]),
+    ...(durationInMs(ramp) === 0 ? [] : [msg('plan.withRamp', { duration: ramp! })]),
   ]
 }
 
@@ -55,7 +55,7 @@ function stageTexts(spec: TaskSpec): Message[] {
   return stages.map(({ duration }, i) => {
     if (levels[i] === levels[i - 1]) return msg('plan.hold', { duration })
     const load = amountText(levels[i]!, spec)
-    return lengthOf(duration) === 0 ? msg('plan.jump', { load }) : msg('plan.ramp', { load, duration })
+    return durationInMs(duration) === 0 ? msg('plan.jump', { load }) : msg('plan.ramp', { load, duration })
   })
 }
 

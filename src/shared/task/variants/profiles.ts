@@ -2,7 +2,7 @@ import { formatDuration } from '../../duration.ts'
 import { exact } from '../../quantity.ts'
 import { defined } from '../../records.ts'
 import type { ProfileName } from '../load/load-variant.ts'
-import { compileLoad, isClosed, lengthOf, profileDuration, totalIterations } from '../load/load.ts'
+import { compileLoad, isClosed, durationInMs, profileDuration, totalIterations } from '../load/load.ts'
 import { peakOf, scaledUsers } from '../load/scaled-load.ts'
 import type { LoadSpec } from '../task.ts'
 import { scaledLimits, scaledLoad, scaledRate } from './scale.ts'
@@ -76,7 +76,7 @@ function usualLengthMs(name: Exclude<ProfileName, 'smoke'>, workloads: readonly 
   const lengths = workloads.flatMap(({ load, visitMs }) => {
     const betweenArrivalsMs = isClosed(load) ? 0 : 1000 / (peakOf(load) * scale)
     if (name !== 'soak') return [betweenArrivalsMs, totalOf(SHAPES[name]) * wholeMinutes(visitMs)]
-    const ownMs = (endOf(load) ?? 0) - lengthOf(load.startAfter)
+    const ownMs = (endOf(load) ?? 0) - durationInMs(load.startAfter)
     return [betweenArrivalsMs, SOAK.minMs, SOAK.minVisits * visitMs, ownMs]
   })
   return wholeMinutes(Math.max(...lengths))
@@ -130,7 +130,7 @@ function soakLoad(load: LoadSpec, lengthMs: number): LoadSpec {
   const { stages = [] } = load
   const peak = peakOf(load)
   const rising = stages.slice(0, 1 + stages.findIndex((one) => ('users' in one ? one.users : one.target) === peak))
-  const ownMs = rising.reduce((sum, { duration }) => sum + lengthOf(duration), lengthOf(load.ramp))
+  const ownMs = rising.reduce((sum, { duration }) => sum + durationInMs(duration), durationInMs(load.ramp))
   const rampMs = Math.min(ownMs, Math.round(SOAK.maxRampShare * lengthMs))
   return {
     ...(isClosed(load) ? { connections: peak } : { rate: peak }),
@@ -142,10 +142,10 @@ function soakLoad(load: LoadSpec, lengthMs: number): LoadSpec {
 
 /** Scenarios start in their order, but without long waits. */
 function smokeLoads(workloads: readonly Workload[], durationMs: number | null): LoadSpec[] {
-  const starts = [...new Set(workloads.map(({ load }) => lengthOf(load.startAfter)))].sort((a, b) => a - b)
+  const starts = [...new Set(workloads.map(({ load }) => durationInMs(load.startAfter)))].sort((a, b) => a - b)
   const turnMs = durationMs ?? Math.max(SMOKE.ms, ...workloads.map(({ visitMs }) => Math.ceil(visitMs)))
   return workloads.map((workload) => {
-    const ownMs = lengthOf(workload.load.startAfter)
+    const ownMs = durationInMs(workload.load.startAfter)
     const load = smokeLoad(workload, isSideJob(workload, workloads) ? null : durationMs)
     return startingAt(load, Math.min(ownMs, starts.indexOf(ownMs) * turnMs))
   })
@@ -167,7 +167,7 @@ function smokeLoad({ load, visitMs }: Workload, durationMs: number | null): Load
 /** A scenario that began after the end of another still does. Otherwise their loads would add up. */
 function inOrder(before: readonly LoadSpec[], after: readonly LoadSpec[]): LoadSpec[] {
   const placed = [...after]
-  const starts = before.map(({ startAfter }) => lengthOf(startAfter))
+  const starts = before.map(({ startAfter }) => durationInMs(startAfter))
   for (const [i, startMs] of [...starts.entries()].sort(([, a], [, b]) => a - b)) {
     const moved = before.flatMap((other, k) => {
       const gapMs = startMs - (endOf(other) ?? Infinity)

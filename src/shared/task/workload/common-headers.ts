@@ -1,5 +1,5 @@
 import { ofEach } from '../../records.ts'
-import { ownerOf } from '../expressions/field-names.ts'
+import { fieldOwner } from '../expressions/field-names.ts'
 import { variablesOf } from '../expressions/template-text.ts'
 import { protocolOf } from '../protocol.ts'
 import type { RequestSpec, ScenarioSpec, StepSpec, TaskSpec } from '../task.ts'
@@ -45,7 +45,8 @@ function inRequests<Part extends ScenarioSpec>(part: Part, headers: Headers, ext
         .flat()
         .flatMap(variablesOf)
         .some(
-          (one) => one.kind === 'step' && extracted.includes(ownerOf(one.name)) && !known.includes(ownerOf(one.name)),
+          (one) =>
+            one.kind === 'step' && extracted.includes(fieldOwner(one.name)) && !known.includes(fieldOwner(one.name)),
         ),
     )
   if (part.steps === undefined)

@@ -14,7 +14,7 @@ import {
 } from '../expressions/template-text.ts'
 import type { TaskSpec } from '../task.ts'
 import { conditionsIn } from './flow-problems.ts'
-import { isField, ownerOf } from '../expressions/field-names.ts'
+import { isField, fieldOwner } from '../expressions/field-names.ts'
 import { assignedValues, loopValues } from './flow.ts'
 
 /** Finds and validates the variables in the checks, extractions, conditions and expectations of a task. */
@@ -81,7 +81,7 @@ export function expressionVariables(workload: Workload): Variable[] {
 /** The names of the extracted values that a text needs from earlier steps. */
 export function stepValuesIn({ text, further = [] }: { text: string; further?: readonly string[] }): string[] {
   return variablesIn(parseExpressionText(text).parts).flatMap((variable) =>
-    variable.kind === 'step' && !further.includes(ownerOf(variable.name)) ? [variable.name] : [],
+    variable.kind === 'step' && !further.includes(fieldOwner(variable.name)) ? [variable.name] : [],
   )
 }
 
@@ -110,7 +110,7 @@ export function expressionProblems(
 ): Problem[] {
   const extracted = extractedNames(spec)
   return placedTexts(spec).flatMap((placed) => {
-    const needed = stepValuesIn(placed).filter((name) => extracted.includes(ownerOf(name)))
+    const needed = stepValuesIn(placed).filter((name) => extracted.includes(fieldOwner(name)))
     const scopes = placed.steps.length === 0 ? [{}] : placed.steps.map((i) => before[i])
     const wrong = [
       ...(placed.needsValue === true ? [parseTemplate(placed.text, { ...known, step: extracted })] : []),

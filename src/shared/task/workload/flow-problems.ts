@@ -2,12 +2,12 @@ import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { msg } from '../../messages/en/task.ts'
 import { problem, type Problem } from '../../errors.ts'
 import { holdsWithoutValue, parseCondition, type Condition } from '../expressions/condition.ts'
-import { assignedValues, isAction, isLoop, listOf, repetitionsOf, stepsIn, sumOfFlow } from './flow.ts'
+import { assignedValues, isAction, isLoop, loopListName, repetitionsOf, stepsIn, sumOfFlow } from './flow.ts'
 import { lastingValues } from './steps.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import type { FlowAction } from '../flow-action.ts'
 import type { FlowPart, Loop, StepSpec, TaskSpec } from '../task.ts'
-import { ownerOf } from '../expressions/field-names.ts'
+import { fieldOwner } from '../expressions/field-names.ts'
 import { isInIterations } from './main-request.ts'
 
 /** Checks the flow of a task against its steps, and determines which extracted values each step can use. */
@@ -97,11 +97,11 @@ export function flowProblems({ flow, steps, stepOrder }: TaskSpec): Problem[] {
         unknown.push(problem(path, msg('flow.stepUnknown', { name: show(name) }), didYouMean(name, names)))
     },
     list: (name, path, { sometimes }) => {
-      if (!sometimes.has(ownerOf(name)))
+      if (!sometimes.has(fieldOwner(name)))
         early.push(problem(path, flowMsg('loop.listEarly', { name }), flowMsg('loop.example')))
     },
     condition: ({ name, isVariable }, path, { sometimes }) => {
-      if (!isVariable && !sometimes.has(ownerOf(name)))
+      if (!isVariable && !sometimes.has(fieldOwner(name)))
         early.push(problem(path, msg('flow.conditionEarly', { name }), msg('variable.addExtract', { name })))
     },
   })
@@ -235,7 +235,7 @@ function walkLoop(
   const within = (names: string[]): ExtractedValues =>
     walk(loop.do, `${path}.do`, withNames(before, names), steps, visitor)
   if ('forEach' in loop) {
-    visitor.list?.(listOf(loop), `${path}.forEach`, before)
+    visitor.list?.(loopListName(loop), `${path}.forEach`, before)
     return merged([before, within([loop.as])])
   }
   const parsed = parseCondition('until' in loop ? loop.until : loop.while)
@@ -252,7 +252,7 @@ function walkLoop(
 }
 
 function valuesTested({ name, isVariable }: Condition): string[] {
-  return isVariable ? [] : [ownerOf(name)]
+  return isVariable ? [] : [fieldOwner(name)]
 }
 
 function withNames({ always, sometimes }: ExtractedValues, names: readonly string[]): ExtractedValues {

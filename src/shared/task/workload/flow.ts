@@ -73,12 +73,12 @@ export function isLoop(block: FlowBlock): block is Loop {
 export const DEFAULT_LOOP_LIMIT = 100
 export const MAX_LOOP_LIMIT = 10_000
 
-export function limitOf({ limit = DEFAULT_LOOP_LIMIT }: Loop): number {
+export function loopLimit({ limit = DEFAULT_LOOP_LIMIT }: Loop): number {
   return limit
 }
 
 /** The name of the extracted list that a loop goes through. */
-export function listOf({ forEach }: { forEach: string }): string {
+export function loopListName({ forEach }: { forEach: string }): string {
   return forEach.slice('step.'.length)
 }
 
@@ -119,7 +119,7 @@ export function sumOfFlow(
     if (isAction(part)) return sum + (costOfAction?.(part) ?? 0)
     if ('repeat' in part) return sum + repetitionsOf(part.repeat)[extreme] * sumOf(part.do)
     if (isLoop(part))
-      return sum + (loops ?? (extreme === 'max' ? limitOf(part) : Number('until' in part))) * sumOf(part.do)
+      return sum + (loops ?? (extreme === 'max' ? loopLimit(part) : Number('until' in part))) * sumOf(part.do)
     if ('if' in part) return sum + choose(sumOf(part.do), sumOf(part.else ?? []))
     if ('choose' in part) return sum + choose(...part.choose.map((choice) => sumOf(choice.do)))
     if ('parallel' in part) return sum + sumOf(part.parallel)

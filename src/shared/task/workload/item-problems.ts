@@ -3,7 +3,7 @@ import { msg } from '../../messages/en/expressions.ts'
 import { joinPath } from '../../plain-input.ts'
 import { didYouMean } from '../../suggest.ts'
 import { formatExtraction, parseExtraction, type Extraction } from '../expressions/extraction.ts'
-import { fieldsDefined, isField, ownerOf } from '../expressions/field-names.ts'
+import { fieldsDefined, isField, fieldOwner } from '../expressions/field-names.ts'
 import { formatJsonPath } from '../expressions/json-path.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
 import { fieldsUsed } from './used-fields.ts'
@@ -29,7 +29,7 @@ function extractionsOf({ extract = {} }: StepSpec): [name: string, extraction: E
 export function fieldProblems(step: StepSpec, path: string): Problem[] {
   const all = new Map(extractionsOf(step))
   return [...all].flatMap(([name, extraction]) => {
-    const [at, owner] = [joinPath(path, name), ownerOf(name)]
+    const [at, owner] = [joinPath(path, name), fieldOwner(name)]
     const misplaced = (option: string): Problem =>
       problem(at, msg('extract.fieldOption', { option, owner }), msg('hint.remove'))
     if (!isField(name)) {

@@ -1,5 +1,5 @@
 import type { FlowBlock, FlowPart, TaskSpec } from '../task.ts'
-import { isAction, blocksIn, isLoop, limitOf, listsIn, repetitionsOf } from './flow.ts'
+import { isAction, blocksIn, isLoop, loopLimit, listsIn, repetitionsOf } from './flow.ts'
 
 /**
  * Loops with `nextRow` take a row of a data file in each round. Each iteration owns as many rows as its loops can take, so
@@ -40,5 +40,5 @@ function rowsTaken(parts: readonly FlowPart[], name: string, extreme: 'min' | 'm
 
 function roundsOf(block: FlowBlock): { min: number; max: number } {
   if ('repeat' in block) return repetitionsOf(block.repeat)
-  return isLoop(block) ? { min: Number('until' in block), max: limitOf(block) } : { min: 1, max: 1 }
+  return isLoop(block) ? { min: Number('until' in block), max: loopLimit(block) } : { min: 1, max: 1 }
 }

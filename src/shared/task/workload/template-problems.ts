@@ -15,7 +15,7 @@ import { protocolOf } from '../protocol.ts'
 import { expressionProblems, expressionVariables } from './expression-variables.ts'
 import { typeNameOf } from '../expressions/value-types.ts'
 import { socketIoTexts } from '../socket-io.ts'
-import { ownerOf } from '../expressions/field-names.ts'
+import { fieldOwner } from '../expressions/field-names.ts'
 import { rowPathsOf } from './row-files.ts'
 import { assignedValues, blocksIn, countersIn } from './flow.ts'
 import { loopData } from './loop-rows.ts'
@@ -197,7 +197,7 @@ function drawProblems({ draw, ...spec }: TaskSpec): Problem[] {
  */
 export function stepsWithAuth(spec: TaskSpec): ('always' | 'sometimes' | 'never')[] {
   const needed = valuesOfAuth(spec.auth)
-    .map(ownerOf)
+    .map(fieldOwner)
     .filter((name) => !Object.hasOwn(spec.setupValues ?? {}, name))
   return extractedBefore(spec).map(({ step = [], maybe = [] }, i) => {
     if (spec.steps?.[i]?.auth !== undefined) return 'never'

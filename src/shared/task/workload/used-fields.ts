@@ -1,7 +1,7 @@
 import { isField } from '../expressions/field-names.ts'
 import type { TaskSpec } from '../task.ts'
 import { conditionsIn } from './flow-problems.ts'
-import { listOf, loopsIn } from './flow.ts'
+import { loopListName, loopsIn } from './flow.ts'
 import { variablesUsed } from './template-problems.ts'
 
 /** The fields of extracted values that a task reads, such as `item.id`. */
@@ -11,7 +11,7 @@ export function fieldsUsed(spec: Pick<TaskSpec, 'request' | 'steps' | 'flow'>): 
   const names = [
     ...variablesUsed(spec).flatMap((variable) => (variable.kind === 'step' ? [variable.name] : [])),
     ...conditionsIn(flow, steps).flatMap(({ condition }) => (condition.isVariable ? [] : [condition.name])),
-    ...loopsIn(flow).flatMap((loop) => ('forEach' in loop ? [listOf(loop)] : [])),
+    ...loopsIn(flow).flatMap((loop) => ('forEach' in loop ? [loopListName(loop)] : [])),
   ]
   return [...new Set(names.filter(isField))]
 }

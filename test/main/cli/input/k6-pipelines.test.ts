@@ -10,7 +10,7 @@ import { readSecretSources } from '../../../../src/main/task-files/scripts/secre
 import { exportOverGrpc } from '../../../../src/main/cli/output/otlp-grpc.ts'
 import { collectorOfK6 } from '../../../../src/main/cli/output/otlp-settings.ts'
 import { ScriptLog } from '../../../../src/main/cli/output/script-log.ts'
-import { LogPipes, piecesOf } from '../../../../src/main/system/log-pipe.ts'
+import { LogPipes, logEntryPieces } from '../../../../src/main/system/log-pipe.ts'
 import { secretName } from '../../../../src/shared/task/secret-sources.ts'
 import { temporaryFolder } from '../../../support/folder.ts'
 
@@ -96,7 +96,7 @@ test('long lines of two threads stay whole, and the pipe is not read while the o
   const pipe = new PassThrough()
   pipes.read(pipe)
   const entries = [{ text: '长\n'.repeat(3000) }, { text: '短\r'.repeat(3000) }]
-  const [first, second] = entries.map(piecesOf)
+  const [first, second] = entries.map(logEntryPieces)
   for (const piece of first!.flatMap((one, i) => [one, second![i]!])) {
     pipe.write(piece)
     await setImmediate()

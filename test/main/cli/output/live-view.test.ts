@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream'
 import { setImmediate } from 'node:timers/promises'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { LiveView } from '../../../../src/main/cli/output/live-view.ts'
-import { languageOf } from '../../../../src/main/config/language.ts'
+import { terminalLanguage } from '../../../../src/main/config/language.ts'
 import { runView } from '../../../renderer/synthetic-run.ts'
 import { screenAfter } from '../../../support/screen.ts'
 
@@ -115,7 +115,7 @@ test('the keys also work in a repeated run', async () => {
 })
 
 test('empty locale variables are skipped when the language is detected', () => {
-  expect(languageOf(undefined, { LC_ALL: '', LANG: 'zh_CN.UTF-8' })).toBe('zh-CN')
+  expect(terminalLanguage(undefined, { LC_ALL: '', LANG: 'zh_CN.UTF-8' })).toBe('zh-CN')
 })
 
 test('only Ctrl-C is offered if the input is no terminal', async () => {

@@ -2,7 +2,7 @@ import { createHash, createHmac } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { compileRequest } from '../../../../src/main/engine/request/compile-request.ts'
 import { constantText } from '../../../../src/main/engine/request/variables.ts'
-import { partsOf, type RequestParts } from '../../../../src/main/engine/transport/common/compiled-request.ts'
+import { splitRequest, type RequestParts } from '../../../../src/main/engine/transport/common/compiled-request.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 function task(request: object): object {
@@ -17,7 +17,7 @@ function task(request: object): object {
 /** The request of the same iteration, as HTTP/1.1 and HTTP/2 build it. */
 function sent(request: object): RequestParts[] {
   const source = compileRequest(requireTaskSpec(task(request))).source!
-  return [partsOf(source.textFor(1)), source.requestFor(1)]
+  return [splitRequest(source.textFor(1)), source.requestFor(1)]
 }
 
 describe('signed requests', () => {

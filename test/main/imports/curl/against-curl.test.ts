@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { bodyOf } from '../../../../src/main/engine/request/request-body.ts'
+import { requestBodyOf } from '../../../../src/main/engine/request/request-body.ts'
 import { compileRequest } from '../../../../src/main/engine/request/compile-request.ts'
 import { parseCurl } from '../../../../src/main/imports/curl/curl.ts'
 import { isForCurl, toCurl } from '../../../../src/shared/task/commands/to-curl.ts'
@@ -152,7 +152,7 @@ async function receivedFrom(command: string): Promise<ReceivedRequest> {
 
 function requestOfImport({ request, auth }: TaskSpec): ReceivedRequest {
   const url = new URL(request.url)
-  const content = bodyOf(request, 1)
+  const content = requestBodyOf(request, 1)
   const headers = Object.entries(request.headers).flatMap(([name, value]) =>
     [value].flat().map((one): [string, string] => [name, one]),
   )

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { parseJsonPath, valuesAt } from '../../../../src/shared/task/expressions/json-path.ts'
+import { parseJsonPath, valuesAtPath } from '../../../../src/shared/task/expressions/json-path.ts'
 import { formatJson, jsonFault, withoutComma } from '../../../../src/renderer/src/editor/fields/json-text.ts'
 import { jsonPieces } from '../../../../src/renderer/src/editor/try/json-pieces.ts'
 
@@ -65,7 +65,7 @@ test('gives each value a path that leads to it', () => {
       for (const { path, text: shown } of jsonPieces(text)) {
         if (path === undefined) continue
         const parsed = parseJsonPath(path)
-        expect(parsed.ok && JSON.stringify(valuesAt(JSON.parse(text), parsed.path)[0])).toBe(
+        expect(parsed.ok && JSON.stringify(valuesAtPath(JSON.parse(text), parsed.path)[0])).toBe(
           JSON.stringify(JSON.parse(shown)),
         )
       }

@@ -3,7 +3,7 @@ import { reactive } from 'vue'
 import { thresholdRow } from '../../../../src/renderer/src/editor/checks/threshold-form.ts'
 import { followMonitorNames } from '../../../../src/renderer/src/editor/monitor-thresholds.ts'
 import { exampleLimit } from '../../../../src/renderer/src/editor/checks/series-row.ts'
-import { withoutSecrets, withSecrets } from '../../../../src/renderer/src/editor/draft-storage.ts'
+import { formWithoutSecrets, withSecrets } from '../../../../src/renderer/src/editor/draft-storage.ts'
 import { monitorForm, setMonitorUrl } from '../../../../src/renderer/src/editor/monitors/monitor-form.ts'
 import { emptyForm } from '../../../../src/renderer/src/editor/task-form.ts'
 import { MASK, MASKED_KEY } from '../../../../src/shared/task/masking.ts'
@@ -17,8 +17,8 @@ test('a draft does not contain the secrets of monitors', () => {
     key: MASKED_KEY.replace(MASK, 's3cret'),
   })
   const form = { ...emptyForm(), monitors: [monitor] }
-  expect(JSON.stringify(withoutSecrets(form))).not.toContain('s3cret')
-  expect(withSecrets(withoutSecrets(form), form).monitors).toEqual([monitor])
+  expect(JSON.stringify(formWithoutSecrets(form))).not.toContain('s3cret')
+  expect(withSecrets(formWithoutSecrets(form), form).monitors).toEqual([monitor])
 })
 
 test('thresholds follow the name of their monitor, also while it is empty or that of another one', () => {

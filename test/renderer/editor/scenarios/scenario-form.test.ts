@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { withSecrets, withoutSecrets } from '../../../../src/renderer/src/editor/draft-storage.ts'
+import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft-storage.ts'
 import {
   addScenario,
   insertScenario,
@@ -104,7 +104,7 @@ test('finds the field of each problem of a scenario', () => {
 
 test('stores no secrets of scenarios in drafts', () => {
   const form = taskForm(SHOP)
-  const draft = withoutSecrets(form)
+  const draft = formWithoutSecrets(form)
   expect(JSON.stringify(draft)).not.toMatch(/s3cret|shared/)
   expect(withSecrets(draft, form)).toEqual(form)
 })

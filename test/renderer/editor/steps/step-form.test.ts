@@ -6,7 +6,7 @@ import {
   toSingleRequest,
   type StepsForm,
 } from '../../../../src/renderer/src/editor/steps/step-form.ts'
-import { addStep, valuesAt } from '../../../../src/renderer/src/editor/steps/step-order.ts'
+import { addStep, namesKnownAt } from '../../../../src/renderer/src/editor/steps/step-order.ts'
 import { taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
 import { defaultTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
@@ -43,8 +43,8 @@ test('offers a step the values that earlier steps extract, but none if the step 
   const form = flow('login', 'list')
   const nodes = form.flow.iterations.children
   form.steps[0]!.extract.push(token)
-  expect(nodes.map((node) => valuesAt(form, node))).toEqual([[], ['token']])
-  expect(valuesAt({ ...form, stepOrder: 'weighted' }, nodes[1]!)).toEqual([])
+  expect(nodes.map((node) => namesKnownAt(form, node))).toEqual([[], ['token']])
+  expect(namesKnownAt({ ...form, stepOrder: 'weighted' }, nodes[1]!)).toEqual([])
 })
 
 test('names an extracted value after its path', () => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { withSecrets, withoutSecrets } from '../../../../src/renderer/src/editor/draft-storage.ts'
+import { withSecrets, formWithoutSecrets } from '../../../../src/renderer/src/editor/draft-storage.ts'
 import { specInput, taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
 import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
@@ -31,7 +31,7 @@ it.each([
 ])('the editor keeps loops, pacing, logins and authentication of a %s, and shows no secret', (_, task) => {
   const spec = requireTaskSpec(task)
   expect(spec).toMatchObject(task)
-  const draft = withoutSecrets(taskForm(spec))
+  const draft = formWithoutSecrets(taskForm(spec))
   expect(JSON.stringify([draft, maskSpec(spec), shareableSpec(spec)])).not.toContain('sesame')
   expect(maskProblems(maskSpec(spec))).toMatchObject([{ path: expect.stringContaining('steps[0].auth.token') }])
   const saved = specInput(withSecrets(draft, taskForm(maskSpec(spec))))

@@ -74,7 +74,7 @@ describe.each(CASES)('$group $name of a $place', ({ kind, place, written }) => {
   })
 
   test('is kept apart from the file of a project', () => {
-    const { task, secrets } = file.withoutSecrets(written)
+    const { task, secrets } = file.splitSecrets(written)
     expect(leaks(task)).toBe(false)
     expect(leaks(requireTaskSpec({ ...file.withStoredKeys(task, secrets), env: secrets.env }))).toBe(true)
   })
@@ -86,8 +86,8 @@ describe.each(CASES)('$group $name of a $place', ({ kind, place, written }) => {
 
   test('is left out of a draft', () => {
     const form = taskForm(spec)
-    expect(leaks(draft.withoutSecrets(form))).toBe(false)
-    expect(draft.withSecrets(draft.withoutSecrets(form), form)).toEqual(form)
+    expect(leaks(draft.formWithoutSecrets(form))).toBe(false)
+    expect(draft.withSecrets(draft.formWithoutSecrets(form), form)).toEqual(form)
   })
 
   // The engine gets each scenario as a task, and reads no monitor.
@@ -97,6 +97,6 @@ describe.each(CASES)('$group $name of a $place', ({ kind, place, written }) => {
 
 test.each(Object.keys(SECRET_FIELDS.transport))('%s is left out of a draft as it is typed', (name) => {
   const form = { ...emptyForm(), transport: { ...emptyForm().transport, ...EXAMPLES[`transport.${name}`] } }
-  expect(leaks(draft.withoutSecrets(form))).toBe(false)
-  expect(draft.withSecrets(draft.withoutSecrets(form), form)).toEqual(form)
+  expect(leaks(draft.formWithoutSecrets(form))).toBe(false)
+  expect(draft.withSecrets(draft.formWithoutSecrets(form), form)).toEqual(form)
 })

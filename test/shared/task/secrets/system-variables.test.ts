@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { importEnvironment } from '../../../../src/main/imports/postman/import-environment.ts'
-import { withoutSecrets } from '../../../../src/main/project/task-secrets.ts'
+import { splitSecrets } from '../../../../src/main/project/task-secrets.ts'
 import { parseTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { secretVariableName } from '../../../../src/shared/task/secrets/system-variables.ts'
 import { imported } from '../../../main/imports/imported.ts'
@@ -15,7 +15,7 @@ test.each(['PWD', 'oldpwd', 'User', 'USERNAME', 'HOME', 'Path', 'SessionName', '
 
 test('typed secrets get names that no shell sets', () => {
   const request = { url, headers: { SessionName: 'a' }, form: { pwd: 'b', oldPwd: 'c', password: 'd' } }
-  expect(withoutSecrets({ request }).secrets.env).toEqual({
+  expect(splitSecrets({ request }).secrets.env).toEqual({
     TASK_SESSIONNAME: 'a',
     TASK_PWD: 'b',
     TASK_OLDPWD: 'c',

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { partsOf } from '../../../../src/shared/task/scenarios/scenario-parts.ts'
+import { executedParts } from '../../../../src/shared/task/scenarios/scenario-parts.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import type { Task } from '../../../../src/shared/task/task.ts'
 import { taskLoad } from '../../../../src/shared/task/workload/task-load.ts'
@@ -88,7 +88,7 @@ describe('fewer rows than users', () => {
       },
     })
     expect(() => requireTaskSpec(task(2))).toThrow(SHORT)
-    const parts = partsOf({ id: 'task', runId: null, spec: requireTaskSpec(task(1)) } as Task)
+    const parts = executedParts({ id: 'task', runId: null, spec: requireTaskSpec(task(1)) } as Task)
     expect(parts.map((part) => part.task.spec.data!['users']!.rowOffset)).toEqual([0, undefined, 2])
   })
 })

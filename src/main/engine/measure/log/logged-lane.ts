@@ -3,7 +3,7 @@ import { protocolOf } from '../../../../shared/task/protocol.ts'
 import type { CreateLane } from '../../transport/load-lane.ts'
 import { loggedSink, type RequestDetails } from './logged-sink.ts'
 import type { RequestLog } from './request-log.ts'
-import { originOf } from '../../transport/common/compiled-request.ts'
+import { originText } from '../../transport/common/compiled-request.ts'
 
 const SCHEMES = { http: 'http', websocket: 'ws', grpc: 'grpc' }
 
@@ -21,7 +21,7 @@ export function loggedLane(
   return (target, options, sink) => {
     const { source, method } = target
     const protocol = protocolOf(url)
-    const origin = protocol === 'tcp' ? '' : originOf(target, SCHEMES[protocol])
+    const origin = protocol === 'tcp' ? '' : originText(target, SCHEMES[protocol])
     /** The URL of the request that was built last. A lane reports a request before it builds the next one. */
     let built = protocol === 'tcp' ? url : origin + target.path
     const describe: RequestDetails['describe'] = (request, n) => {

@@ -1,7 +1,7 @@
 import { significant } from '../../../../shared/format.ts'
 import { MAX_TIMING_NAMES, type SlowRequest } from '../../../../shared/results/tracing.ts'
 import { utf8Of } from '../../request/variable-places.ts'
-import { originOf } from '../../transport/common/compiled-request.ts'
+import { originText } from '../../transport/common/compiled-request.ts'
 import type { ExchangeDetails } from '../../transport/common/exchange-details.ts'
 import type { LogMasking } from '../log/log-masking.ts'
 import { parseServerTiming } from './server-timing.ts'
@@ -64,7 +64,7 @@ export function requestLineOf({ target, message }: Candidate['details']): EndedR
   if (target === null || message === null) return null
   const [method = '', path = ''] = typeof message === 'string' ? message.split(' ', 2) : [message.method, message.path]
   // A request that a proxy forwards has the whole URL.
-  const origin = path.startsWith('/') ? originOf(target, target.grpc === undefined ? 'http' : 'grpc') : ''
+  const origin = path.startsWith('/') ? originText(target, target.grpc === undefined ? 'http' : 'grpc') : ''
   return { method, url: origin + path }
 }
 

@@ -104,7 +104,7 @@ export function headerLines(headers: CompiledRequest['headers']): string {
 export type RequestParts = Pick<CompiledRequest, 'method' | 'path' | 'headers' | 'body'>
 
 /** The reverse of {@link wireOf}. @param text one character per byte. */
-export function partsOf(text: string): RequestParts {
+export function splitRequest(text: string): RequestParts {
   const end = text.indexOf('\r\n\r\n')
   const [first = '', ...lines] = text.slice(0, end).split('\r\n')
   const [method = '', path = ''] = first.split(' ')
@@ -144,12 +144,12 @@ export function basicOf(url: URL): string {
 export type Origin = Pick<CompiledRequest, 'secure' | 'host' | 'port' | 'tls' | 'trust' | 'proxy' | 'http2' | 'routes'>
 
 /** Scheme, host and port of a target. */
-export function keyOf(origin: Origin): string {
+export function originKey(origin: Origin): string {
   return `${origin.secure ? 'https' : 'http'}://${authorityOf(origin)}`
 }
 
 /** Scheme, host and port, without a default port. @param scheme the one without TLS. */
-export function originOf(target: Origin, scheme = 'http'): string {
+export function originText(target: Origin, scheme = 'http'): string {
   return target.secure
     ? `${scheme}s://${authorityOf(target).replace(/:443$/, '')}`
     : `${scheme}://${authorityOf(target).replace(/:80$/, '')}`

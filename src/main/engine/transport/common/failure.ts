@@ -1,4 +1,4 @@
-import { type Text, textOf } from '../../../../shared/messages/message.ts'
+import { type Text, messageOfField } from '../../../../shared/messages/message.ts'
 import { msg } from '../../../../shared/messages/en/lanes.ts'
 import { type ErrorKind, TranslatableError } from '../../../../shared/errors.ts'
 
@@ -115,7 +115,7 @@ export class LaneFailure extends TranslatableError {
 
   /** The failure as it is counted, with a message that can be translated. */
   get failure(): Failure {
-    return { kind: this.kind, message: textOf(this, 'message') }
+    return { kind: this.kind, message: messageOfField(this, 'message') }
   }
 }
 

@@ -1,6 +1,6 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
 import type { Socket } from 'node:net'
-import { authorityOf, basicOf, headerLines, keyOf, wireOf } from './compiled-request.ts'
+import { authorityOf, basicOf, headerLines, originKey, wireOf } from './compiled-request.ts'
 import type { CompiledRequest } from './compiled-request.ts'
 import type { Failure } from './failure.ts'
 
@@ -17,7 +17,7 @@ export interface Forwarding {
 /** Returns null if there is no proxy, or if the request needs a tunnel because it uses TLS or HTTP/2. */
 export function forwardingOf(request: CompiledRequest): Forwarding | null {
   if (request.proxy === null || request.secure || request.http2) return null
-  return { origin: new URL(keyOf(request)).origin, headers: credentialsOf(new URL(request.proxy)) }
+  return { origin: new URL(originKey(request)).origin, headers: credentialsOf(new URL(request.proxy)) }
 }
 
 /** Returns a function that converts a whole HTTP/1.1 message, as binary text, to the form that the proxy expects. */

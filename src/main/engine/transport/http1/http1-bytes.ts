@@ -81,7 +81,7 @@ export function sameText(bytes: Uint8Array, start: number, end: number, text: st
 }
 
 /** For the few values that are needed as text. */
-export function textOf(bytes: Uint8Array, start: number, end: number): string {
+export function latin1Text(bytes: Uint8Array, start: number, end: number): string {
   const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   return buffer.toString('latin1', start, end)
 }
@@ -92,7 +92,7 @@ export function isEmpty(bytes: Uint8Array, start: number, end: number): boolean 
 }
 
 /** Value of a Content-Length field; -1 when it is not a number or exceeds 2^50. */
-export function lengthOf(bytes: Uint8Array, start: number, end: number): number {
+export function contentLengthValue(bytes: Uint8Array, start: number, end: number): number {
   const from = skipBlanks(bytes, start, end)
   const to = trimBlanks(bytes, from, end)
   if (from === to) return -1

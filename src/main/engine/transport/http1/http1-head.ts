@@ -7,9 +7,9 @@ import {
   CLOSE,
   KEEP_ALIVE,
   isEmpty,
-  lengthOf,
+  contentLengthValue,
   listEndsWith,
-  textOf,
+  latin1Text,
 } from './http1-bytes.ts'
 import { joinValues, SERVER_TIMING } from '../common/exchange-details.ts'
 
@@ -94,7 +94,7 @@ export class Http1Head {
   readTiming(bytes: Uint8Array, start: number, colon: number, end: number): void {
     if (!sameText(bytes, start, colon, SERVER_TIMING)) return
     this.last = TIMING
-    this.serverTiming = joinValues(this.serverTiming, textOf(bytes, colon + 1, end))
+    this.serverTiming = joinValues(this.serverTiming, latin1Text(bytes, colon + 1, end))
   }
 
   /** Adds a continuation line to the value of the last field. Returns an error message, or null. */
@@ -102,7 +102,7 @@ export class Http1Head {
     if (start === end) return null
     if (this.last === CONNECTION) this.readConnection(bytes, start, end)
     else if (this.last === CODING) this.readCoding(bytes, start, end)
-    else if (this.last === TIMING) this.serverTiming += ` ${textOf(bytes, start, end)}`
+    else if (this.last === TIMING) this.serverTiming += ` ${latin1Text(bytes, start, end)}`
     else if (this.last === LENGTH) return this.continueLength(bytes, start, end)
     return null
   }
@@ -133,7 +133,7 @@ export class Http1Head {
 
   private readLength(bytes: Uint8Array, start: number, end: number): Text | null {
     this.last = LENGTH
-    const length = isEmpty(bytes, start, end) ? AWAITED : lengthOf(bytes, start, end)
+    const length = isEmpty(bytes, start, end) ? AWAITED : contentLengthValue(bytes, start, end)
     if (length === -1) return msg('httpFailure.contentLength')
     if (this.contentLength !== -1 && this.contentLength !== length) return msg('httpFailure.twoLengths')
     this.contentLength = length

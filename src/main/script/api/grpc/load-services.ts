@@ -1,6 +1,6 @@
 import { posix } from 'node:path'
 import { TranslatableError } from '../../../../shared/errors.ts'
-import { textOf } from '../../../../shared/messages/message.ts'
+import { messageOfField } from '../../../../shared/messages/message.ts'
 import type { DescribeProto, ProtoSource } from '../../../proto/read-proto.ts'
 import { cached } from '../user/cached.ts'
 import type { SharedState } from '../user/shared-state.ts'
@@ -41,7 +41,7 @@ export function loadProtos(
   return cached(loadedBy(user).descriptors, JSON.stringify([folders, files]), () => {
     const sources = files.map((file) => find(user, folders, file))
     const read = describe(sources, (name) => findImport(user, folders, name), '')
-    if (!read.ok) throw new TranslatableError(textOf(read.problem, 'message'))
+    if (!read.ok) throw new TranslatableError(messageOfField(read.problem, 'message'))
     return Buffer.from(read.descriptor, 'base64')
   })
 }

@@ -69,7 +69,7 @@ export function prepareCall(
     isExpected: user.isExpected,
   }
   const hasParams = params !== null && params !== undefined
-  if (hasParams || encoded.contentType !== null) request.headers = headersOf(http.headers, encoded, params?.headers)
+  if (hasParams || encoded.contentType !== null) request.headers = mergedHeaders(http.headers, encoded, params?.headers)
   if (hasParams) readParams(call, params)
   if (credentials !== null) authorize(call, credentials, params?.auth)
   if (call.cookies !== null || call.jar !== null || user.jar !== null) {
@@ -79,7 +79,7 @@ export function prepareCall(
 }
 
 /** The headers of a request: the common ones, and those that the script gives. Throws RequestError. */
-export function headersOf(common: Headers, body: EncodedBody, own: unknown): Headers {
+export function mergedHeaders(common: Headers, body: EncodedBody, own: unknown): Headers {
   const headers: Headers = [...common]
   if (body.contentType !== null) headers.push(['Content-Type', body.contentType])
   if (typeof own !== 'object' || own === null) return headers

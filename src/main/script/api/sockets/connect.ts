@@ -1,7 +1,7 @@
 import type { CookieJar } from '../../../../shared/cookies.ts'
 import type { ScriptMetric, ScriptTags, SocketEvents, SocketReply, SocketRequest } from '../../host.ts'
 import { cookieField, ScriptCookieJar, storeCookies } from '../http/cookies.ts'
-import { appendCookies, headersOf, nameTag, setHeader } from '../http/prepare-call.ts'
+import { appendCookies, mergedHeaders, nameTag, setHeader } from '../http/prepare-call.ts'
 import { joinedTags } from '../user/tags.ts'
 import type { User } from '../user/virtual-user.ts'
 
@@ -41,7 +41,7 @@ export function prepareSocket(user: User, url: string, params: unknown, protocol
     tags: joinedTags({ ...user.tags, url }, tags),
     request: {
       url,
-      headers: [...headersOf(user.http.headers, { data: null, contentType: null }, headers)],
+      headers: [...mergedHeaders(user.http.headers, { data: null, contentType: null }, headers)],
       compresses: algorithm !== '',
       name: nameTag(tags) ?? nameTag(user.tags),
       timeoutMs: TIMEOUT_MS,

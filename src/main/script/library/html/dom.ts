@@ -16,7 +16,7 @@ const PSEUDO_CLASSES = {
       .toLowerCase()
       .includes((text ?? '').replace(/^(["'])(.*)\1$/s, '$2').toLowerCase()),
   'text-matches': (element: Element, pattern: string | null | undefined) =>
-    new RegExp(pattern ?? '').test(textOf(element)),
+    new RegExp(pattern ?? '').test(nodeText(element)),
 }
 
 /** In k6, `:contains()` ignores the case of letters, and `:matches()` takes a regular expression for the text. */
@@ -107,8 +107,8 @@ export function rootOf(node: AnyNode): AnyNode {
   return root
 }
 
-export function textOf(node: AnyNode): string {
-  return node instanceof Text ? node.data : childrenOf(node).map(textOf).join('')
+export function nodeText(node: AnyNode): string {
+  return node instanceof Text ? node.data : childrenOf(node).map(nodeText).join('')
 }
 
 export function attributeOf(node: AnyNode | undefined, name: string): string | undefined {

@@ -1,5 +1,5 @@
 import type { AnyNode } from 'domhandler'
-import { ancestorsOf, attributeOf, childElementsOf, find, matcher, nameOf, rootOf, textOf, unique } from './dom.ts'
+import { ancestorsOf, attributeOf, childElementsOf, find, matcher, nameOf, rootOf, nodeText, unique } from './dom.ts'
 import { HtmlElement, type Page } from './element.ts'
 import { valueOrHtml } from './form-values.ts'
 
@@ -106,7 +106,7 @@ const labels: Method = (node, page) => {
   return unique([...around, ...others]).map((label) => page.element(label))
 }
 
-const content: Method = (node) => textOf(node)
+const content: Method = (node) => nodeText(node)
 const referrerPolicy = oneOf(
   'referrerpolicy',
   '',
@@ -292,7 +292,7 @@ const METHODS: Record<string, Methods> = {
       ),
     form,
     index: (node, page) => Math.max(0, positionIn('select,datalist', 'option')(node, page) as number),
-    label: (node) => attributeOf(node, 'label') ?? textOf(node),
+    label: (node) => attributeOf(node, 'label') ?? nodeText(node),
     text: content,
     value: valueOrHtml,
   },

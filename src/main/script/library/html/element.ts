@@ -11,7 +11,7 @@ import {
   matcher,
   nameOf,
   rootOf,
-  textOf,
+  nodeText,
 } from './dom.ts'
 import { innerHtml } from './render.ts'
 
@@ -62,11 +62,11 @@ export class HtmlElement {
   }
 
   nodeValue(): string | undefined {
-    return [3, 8].includes(this.#node.nodeType) ? textOf(this.#node) : undefined
+    return [3, 8].includes(this.#node.nodeType) ? nodeText(this.#node) : undefined
   }
 
   textContent(): string {
-    return textOf(this.#node)
+    return nodeText(this.#node)
   }
 
   innerHTML(): string {

@@ -8,7 +8,7 @@ const isFormField = matcher('input,select,textarea,keygen')
 const WITHOUT_VALUE = new Set(['submit', 'button', 'reset', 'image', 'file'])
 
 /** Returns the value of a form field, or an array of values for a `<select multiple>`. */
-export function valueOf(node: AnyNode | undefined): string | string[] | undefined {
+export function formFieldValue(node: AnyNode | undefined): string | string[] | undefined {
   if (node === undefined) return undefined
   switch (nameOf(node)) {
     case 'input': {
@@ -54,7 +54,7 @@ export function formValues(nodes: readonly AnyNode[]): FormValue[] {
         isChecked
       )
     })
-    .map((field) => ({ name: attributeOf(field, 'name')!, value: valueOf(field) }))
+    .map((field) => ({ name: attributeOf(field, 'name')!, value: formFieldValue(field) }))
 }
 
 /** Encodes values as a query string, sorted by name. If a name occurs several times, the last value wins. */

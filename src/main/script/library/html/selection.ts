@@ -10,13 +10,13 @@ import {
   isInside,
   matcher,
   rootOf,
-  textOf,
+  nodeText,
   unique,
 } from './dom.ts'
 import { dataOf, dataValues } from './data-attributes.ts'
 import { HtmlElement, type Page } from './element.ts'
 import { elementOf } from './element-types.ts'
-import { encodeValues, formValues, valueOf, type FormValue } from './form-values.ts'
+import { encodeValues, formValues, formFieldValue, type FormValue } from './form-values.ts'
 import { innerHtml } from './render.ts'
 
 /** What a method accepts to choose nodes: a CSS selector, a selection or an element. */
@@ -151,7 +151,7 @@ export class Selection {
   }
 
   text(): string {
-    return this.#nodes.map(textOf).join('')
+    return this.#nodes.map(nodeText).join('')
   }
 
   /** The content of the first node. */
@@ -168,7 +168,7 @@ export class Selection {
   }
 
   val(): string | string[] | undefined {
-    return valueOf(this.#nodes[0])
+    return formFieldValue(this.#nodes[0])
   }
 
   serializeArray(): FormValue[] {

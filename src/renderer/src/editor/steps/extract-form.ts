@@ -7,7 +7,7 @@ import {
 } from '../../../../shared/task/expressions/extraction.ts'
 import { formatJsonPath } from '../../../../shared/task/expressions/json-path.ts'
 import { selectorDetail, selectorText } from '../checks/selector-form.ts'
-import { isField, ownerOf } from '../../../../shared/task/expressions/field-names.ts'
+import { isField, fieldOwner } from '../../../../shared/task/expressions/field-names.ts'
 
 export const EXTRACT_SOURCES = [
   'json',
@@ -85,14 +85,14 @@ export function fieldSource({ name, source, pattern }: ExtractRow): ExtractSourc
 
 /** The name by which steps use a row's value. The field of a list needs an item, here the first. */
 export function usedName({ name }: ExtractRow, rows: readonly ExtractRow[]): string {
-  const owner = rows.find((row) => row.name === ownerOf(name))
+  const owner = rows.find((row) => row.name === fieldOwner(name))
   return owner?.options?.which === 'all' ? name.replace('.', '.0.') : name
 }
 
 /** Adds a field after the other fields of a row. */
 export function addField(rows: ExtractRow[], owner: ExtractRow): void {
   const source = fieldSource(owner)!
-  let number = rows.filter(({ name }) => ownerOf(name) === owner.name).length
+  let number = rows.filter(({ name }) => fieldOwner(name) === owner.name).length
   while (rows.some(({ name }) => name === `${owner.name}.field${String(number)}`)) number++
   const field = {
     name: `${owner.name}.field${String(number)}`,
@@ -100,7 +100,7 @@ export function addField(rows: ExtractRow[], owner: ExtractRow): void {
     where: source === 'group' ? String(number) : '',
     pattern: '',
   }
-  rows.splice(rows.findLastIndex(({ name }) => ownerOf(name) === owner.name) + 1, 0, field)
+  rows.splice(rows.findLastIndex(({ name }) => fieldOwner(name) === owner.name) + 1, 0, field)
 }
 
 export function extractFields(expression: string): Fields {

@@ -111,7 +111,7 @@ export function setOnce(form: StepsForm, step: StepForm, once: Section): void {
 }
 
 /** The names of the values that can be known at a node: those of earlier steps, and of the loops around it. */
-export function valuesAt({ flow, steps, stepwise, stepOrder }: StepsForm, at: FlowNode | null): string[] {
+export function namesKnownAt({ flow, steps, stepwise, stepOrder }: StepsForm, at: FlowNode | null): string[] {
   if (!stepwise || at === null) return []
   const nodes = allNodes(flow)
   const loops = nodes.filter((node) => /^(repeat|until|while|forEach)$/.test(node.kind) && nodesIn([node]).includes(at))

@@ -9,7 +9,7 @@ import { CHECK_OPERATORS } from '../checks/check-form.ts'
 import TextField from '../fields/TextField.vue'
 import { isActionKind } from '../steps/flow-form.ts'
 import ActionFields from './ActionFields.vue'
-import { valuesAt } from '../steps/step-order.ts'
+import { namesKnownAt } from '../steps/step-order.ts'
 import { renameTransaction } from './node-edits.ts'
 import { shareText } from './row-text.ts'
 import type { TreeRow } from './tree-rows.ts'
@@ -23,7 +23,7 @@ const node = computed(() => props.row.node)
 const path = computed(() => `${props.row.path}.${props.row.kind}`)
 const subjects = computed(() =>
   [
-    ...valuesAt(props.row.form, node.value)
+    ...namesKnownAt(props.row.form, node.value)
       .filter((name) => !isField(name))
       .map((name) => `step.${name}`),
     ...(node.value.condition ? props.variables : []),

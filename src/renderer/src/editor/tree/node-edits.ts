@@ -15,7 +15,7 @@ import {
   type NodeKind,
 } from '../steps/flow-form.ts'
 import type { StepForm, StepsForm } from '../steps/step-form.ts'
-import { canHaveSteps, followTree, makeStepwise, namesIn, stepBeside, valuesAt } from '../steps/step-order.ts'
+import { canHaveSteps, followTree, makeStepwise, namesIn, stepBeside, namesKnownAt } from '../steps/step-order.ts'
 
 /** Edits of the blocks and steps in the tree. Those that add or move nodes return them. */
 
@@ -75,7 +75,7 @@ export function wrap(range: NodeRange, kind: BlockKind): FlowNode[] {
   const added = flowNode(kind, { children: kind === 'choose' ? choicesOf(children) : children })
   insert(range, [added])
   const block = allNodes(form.flow).find(({ id }) => id === added.id)!
-  const latest = valuesAt(form, block).at(-1)
+  const latest = namesKnownAt(form, block).at(-1)
   const subject = latest === undefined ? '' : `step.${latest}`
   if (kind === 'transaction') block.value = freeName('transaction 1', namesIn(form))
   if (isActionKind(kind)) block.value = { pause: '1s', set: 'value', count: 'number' }[kind]

@@ -26,7 +26,7 @@ import {
   type Position,
 } from './node-edits.ts'
 import { positionAt, positionFor, positionTowards, rangeOf, type Direction, type Side } from './positions.ts'
-import { keyOf, switchOf, withParents, type TreeRow } from './tree-rows.ts'
+import { treeRowKey, switchOf, withParents, type TreeRow } from './tree-rows.ts'
 import type { TreeState } from './tree-state.ts'
 
 /** An edit that is ready to be carried out, or null if it is not possible for the selected rows. */
@@ -218,11 +218,11 @@ export class TreeEdits {
     // The keys of rows contain the index of their scenario, which may have changed.
     this.#tree.collapsed.clear()
     this.#tree.draft.selectScenario(place)
-    this.#tree.select(keyOf(place, null))
+    this.#tree.select(treeRowKey(place, null))
   }
 
   #select(nodes: readonly FlowNode[], form?: StepsForm): void {
     const { place } = this.#tree.rows.value.find((row) => row.form === form) ?? this.#tree.draft
-    if (nodes.length > 0) this.#tree.select(keyOf(place, nodes[0]!), keyOf(place, nodes.at(-1)!))
+    if (nodes.length > 0) this.#tree.select(treeRowKey(place, nodes[0]!), treeRowKey(place, nodes.at(-1)!))
   }
 }

@@ -28,7 +28,7 @@ export interface TreeRow {
   path: string
 }
 
-export function keyOf(place: number, node: FlowNode | null): string {
+export function treeRowKey(place: number, node: FlowNode | null): string {
   return `${String(place)}-${String(node?.id ?? 0)}`
 }
 
@@ -43,7 +43,7 @@ export function treeRows(task: TreeForm): TreeRow[] {
       index: number,
       path: string,
     ): TreeRow => {
-      const key = keyOf(place, kind === 'scenario' ? null : node)
+      const key = treeRowKey(place, kind === 'scenario' ? null : node)
       const level = (parent?.level ?? 0) + 1
       const indent = parent === null ? 0 : parent.indent + Number(kind !== 'else' && !(parent.kind in form.flow))
       const row: TreeRow = { key, kind, place, scenario, form, node, parent, children: [], index, level, indent, path }

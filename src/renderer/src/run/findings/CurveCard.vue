@@ -2,7 +2,7 @@
 import { computed, ref, shallowRef } from 'vue'
 import { latency, percent, rateNumber } from '../../../../shared/format.ts'
 import type { LoadCurve } from '../../../../shared/results/diagnosis.ts'
-import { kneeText, loadLabel, loadText, throughputText } from '../../../../shared/results/views/knee-text.ts'
+import { kneeText, loadLabel, curveLoadText, throughputText } from '../../../../shared/results/views/knee-text.ts'
 import { latencyAxis, seriesAxis } from '../../charts/value-axis.ts'
 import CardBox from '../../components/CardBox.vue'
 import IconButton from '../../components/IconButton.vue'
@@ -78,7 +78,7 @@ const times = computed(() =>
         </span>
       </p>
       <CurvePlot v-model="pointed" :curve="curve" :figures="['p50', 'p95']" :axis="times" />
-      <p class="load">{{ pointed ? loadText(pointed.load, curve, t) : loadLabel(curve, t) }}</p>
+      <p class="load">{{ pointed ? curveLoadText(pointed.load, curve, t) : loadLabel(curve, t) }}</p>
     </div>
   </CardBox>
 </template>

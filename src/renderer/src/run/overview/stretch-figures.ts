@@ -1,4 +1,4 @@
-import { usersIn } from '../../../../shared/charts/plan-line.ts'
+import { plannedUsersAt } from '../../../../shared/charts/plan-line.ts'
 import { latencyAbout } from '../../../../shared/format.ts'
 import type { OverviewWords } from '../../../../shared/locales/overview.ts'
 import type { RunView } from '../../../../shared/results/run.ts'
@@ -21,7 +21,7 @@ export function stretchFigures(
   const { endedRequests, ...totals } = facts.totals
   const shown = { ...totals, ...stretch, planned: (targetRate * (toMs - fromMs)) / 1000 }
   const instants = [fromMs, toMs - 1, ...users.map(([ms]) => ms).filter((ms) => ms > fromMs && ms < toMs)]
-  const amounts = users.length === 0 ? [] : instants.map((ms) => usersIn(users, ms))
+  const amounts = users.length === 0 ? [] : instants.map((ms) => plannedUsersAt(users, ms))
   const load = {
     users: amounts.length === 0 ? null : { amount: Math.max(...amounts), varies: new Set(amounts).size > 1 },
     rate: facts.load.rate,
