@@ -70,12 +70,14 @@ describe.each(RELEASES)('release $release', ({ release, summaries, sample, sampl
     const [releasedFirst] = readFileSync(sample('stages.ndjson'), 'utf8')
       .split('\n')
       .map((line) => (line === '' ? {} : (JSON.parse(line) as Point)))
+    const ofUsers = async (): Promise<Summary> =>
+      summaryOf(await runCommand(['run', url, '-c', '2', '-n', '40', '--json', '-Q'], { dataDir }))
     // Each release has made this sample with another kind of run.
     const alike = {
       '00ce4e2': async () => now,
       c9ef0b4: () => resultOfScript(dataDir, url),
-      f02daeb: async () =>
-        summaryOf(await runCommand(['run', url, '-c', '2', '-n', '40', '--json', '-Q'], { dataDir })),
+      f02daeb: ofUsers,
+      '51327f2': ofUsers,
     }
     const fields = fieldsOf(await alike[release]())
     expect(fieldsOf(sampleJson('closed.summary.json')).filter((field) => !fields.includes(field))).toEqual([])

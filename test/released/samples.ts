@@ -1,12 +1,12 @@
 import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 
-const COMMITS = ['00ce4e2', 'c9ef0b4', 'f02daeb'] as const
+const COMMITS = ['00ce4e2', 'c9ef0b4', 'f02daeb', '51327f2'] as const
 
 type Release = (typeof COMMITS)[number]
 
 /** Files of a released version: stores, results, task files, and a list of all public names. */
-interface Samples {
+export interface Samples {
   release: Release
   /** Names of the printed results. */
   summaries: string[]
