@@ -58,7 +58,7 @@ async function main(argv: string[]): Promise<number> {
     return 0
   }
   if (process.platform !== 'linux') throw new Error('The benchmarks read /proc and pin to cores: they need Linux.')
-  haveNeeded(options.peers, say)
+  haveNeeded(options.peers)
   if (options.groups.includes('k6')) installK6(say)
   endAllAtExit()
   const results = await measureAll(options)

@@ -1,28 +1,48 @@
-// The hash of the sources, which out/.stamp contains since the last build.
+// The hashes of the sources, which out/.stamp contains since the last build. The product and its manual have one each,
+// so that a change of one does not build the other again.
 import { createHash } from 'node:crypto'
-import { existsSync, readFileSync, readdirSync } from 'node:fs'
+import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { root } from './process.mjs'
 
-export function hashOfSources() {
+export function hashOfProduct() {
   return hashOf([
-    ...['src', 'docs', 'examples'].flatMap(filesIn),
-    'CHANGELOG.md',
+    ...['src', 'examples'].flatMap(filesIn),
     'electron.vite.config.ts',
     'scripts/cached-chunks.ts',
     'scripts/inline-script.mjs',
     'scripts/kit-types.mjs',
-    'scripts/manual/build.ts',
     'scripts/start-chunks.ts',
     'package.json',
     'package-lock.json',
   ])
 }
 
-/** Whether out/ was built from the current sources. */
-export function hasCurrentBuild(sources = hashOfSources()) {
+export function hashOfManual() {
+  return hashOf([
+    ...filesIn('docs'),
+    'CHANGELOG.md',
+    'scripts/manual/build.ts',
+    // It names the anchors of the pages.
+    'src/main/cli/input/manual-topic.ts',
+    'package-lock.json',
+  ])
+}
+
+/** The hashes of the last build; empty texts if there is none. */
+export function readStamp() {
   const stamp = join(root, 'out', '.stamp')
-  return existsSync(stamp) && readFileSync(stamp, 'utf8') === sources
+  const [product = '', manual = ''] = existsSync(stamp) ? readFileSync(stamp, 'utf8').split('\n') : []
+  return { product, manual }
+}
+
+export function writeStamp(out, { product, manual }) {
+  writeFileSync(join(out, '.stamp'), `${product}\n${manual}\n`)
+}
+
+/** Whether the product in out/ was built from the current sources. */
+export function hasCurrentBuild() {
+  return readStamp().product === hashOfProduct()
 }
 
 /** Hashes contents and names but not times, so that a new clone of the same sources has the same hash. */

@@ -1,13 +1,13 @@
-// The checks behind `npm test` and `npm run check`: format, lint, both type checks and the tests. The last line is
-// `N passed, N failed`.
+// The two tiers of tests. `npm test` is the first: format, lint, both type checks and the tests that need only Node.
+// `npm run test:system` is the second: the tests that need other programs. The last line is `N passed, N failed`.
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { constants, getPriority, setPriority } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { modernNode } from './node.mjs'
 import { child, quietChild, root, say } from './process.mjs'
-import { DESKTOP_TOOLS, haveTestTools, TOOLS } from './ready.mjs'
 import { installedElectron, installElectron } from './test-electron.mjs'
 import { lastLines, resultsOf, slowestFiles } from './test-results.mjs'
+import { DESKTOP_TOOLS, haveTestTools, TOOLS } from './test-tools.mjs'
 
 const modules = join(root, 'node_modules')
 const oxlint = [join(modules, 'oxlint', 'bin', 'oxlint')]
@@ -40,21 +40,49 @@ const PROGRESS = join(root, 'scripts', 'progress-reporter.mjs')
 
 const MISSING_TOOLS = { name: 'Installation of the programs that the tests need' }
 
+/** `npm test`. With arguments of vitest, such as a folder or `--watch`, it runs only the tests that they select. */
+export async function testFirstTier(args) {
+  if (args.includes('--watch')) return child(modernNode(), [VITEST, '--mode=first-tier', ...args], { cwd: root })
+  if (args.length === 0) return concludeAll(await firstTier())
+  const results = await vitest(['--mode=first-tier', ...args], 'some', { reporter: 'default' })
+  const hint = `No test of the first tier matches. For the second, use: npm run test:system -- ${args.join(' ')}`
+  return conclude({ ...results, notes: results.files.length === 0 ? [hint] : [] })
+}
+
+/** `npm run test:system`. With arguments of vitest, such as `--project e2e`, it runs only the tests that they select. */
+export async function testSecondTier(args) {
+  if (!havePrograms()) return conclude({ passed: 0, failures: [MISSING_TOOLS] })
+  if (args.length === 0) return concludeAll(await secondTier(), [electronNote()])
+  const results = /--project[= ]electron\b/.test(args.join(' '))
+    ? await onElectronsNode(args, 'default')
+    : [await vitest(['--mode=second-tier', ...args], 'some', { reporter: 'default' })]
+  return concludeAll(results, [electronNote()])
+}
+
+/** `npm run check`. Runs every check, even after one has failed, so that the log shows all problems. */
+export async function testBothTiers() {
+  if (!havePrograms()) return concludeAll([...(await firstTier()), { failures: [MISSING_TOOLS] }])
+  return concludeAll(await secondTier(firstTier), [electronNote()])
+}
+
+/** Lint and type checks run beside the tests, because a third of the time these wait. */
+async function firstTier() {
+  const [tests, failures] = await Promise.all([vitest(['--mode=first-tier'], 'first-tier'), staticGates()])
+  return [{ failures }, tests]
+}
+
 /**
- * Runs every check, even after one has failed, so that the log shows all problems. Resolves with the exit code.
- * @param complete whether to test clusters of real processes and the packages too.
+ * The cluster tests mostly wait and the package tests use one core, so both run in parallel with the rest. The cluster
+ * tests check time limits, so everything that starts after them gets a lower priority.
+ * @param before other tests that run beside these two, and before the rest
  */
-export async function runChecks({ complete }) {
-  if (!havePrograms()) return conclude({ passed: 0, failures: [...(await staticGates()), MISSING_TOOLS] })
-  // Exits after the other listeners have passed the signal on to vitest.
-  process.once('SIGTERM', () => setImmediate(() => process.exit(143)))
-  const { failedGates, results } = await (complete ? allChecks() : fasterChecks())
-  return conclude({
-    passed: results.reduce((total, { passed }) => total + passed, 0),
-    failures: [...failedGates, ...results.flatMap(({ failures }) => failures)],
-    retried: results.flatMap(({ retried }) => retried),
-    notes: [...slowestFiles(results.flatMap(({ files }) => files)), electronNote()],
-  })
+async function secondTier(before = async () => []) {
+  const part = (name, projects) => vitest(['--mode=second-tier', ...projects.map((one) => `--project=${one}`)], name)
+  const clusters = part('cluster', ['cluster'])
+  lowerPriority()
+  const packages = part('package', ['package'])
+  const inOrder = [...(await before()), await part('others', ['!cluster', '!package']), ...(await onElectronsNode())]
+  return [...inOrder, await clusters, await packages]
 }
 
 /** Installs what is missing. Returns whether the tests can run; without an Electron, most of them can. */
@@ -71,30 +99,6 @@ function electronNote() {
     : `The desktop tests use ${electron.name}.`
 }
 
-/**
- * The cluster tests mostly wait and the package tests use one core, so both run in parallel with the rest. The cluster
- * tests check time limits, so everything that starts after them gets a lower priority.
- */
-async function allChecks() {
-  const clusters = vitest(['--project=cluster'], 'cluster')
-  lowerPriority()
-  const packages = vitest(['--project=package'], 'package')
-  const failedGates = await staticGates()
-  return { failedGates, results: [await otherTests(), ...(await onElectronsNode()), await clusters, await packages] }
-}
-
-/** Lint and type checks get a lower priority, so that they use the CPU while tests wait. */
-async function fasterChecks() {
-  say('To test clusters of real processes and the packages too, use: npm run check')
-  const others = otherTests()
-  lowerPriority()
-  return { failedGates: await staticGates(), results: [await others] }
-}
-
-function otherTests() {
-  return vitest(['--project=!cluster', '--project=!package'], 'others')
-}
-
 /** Every installed command and worker runs on this Node, which has another TLS library and another heap. */
 async function onElectronsNode(args = [], reporter = undefined) {
   const node = installedElectron()?.binary
@@ -106,24 +110,6 @@ async function onElectronsNode(args = [], reporter = undefined) {
 /** Programs that are started afterwards inherit the lower priority. */
 function lowerPriority() {
   setPriority(Math.min(constants.priority.PRIORITY_LOW, getPriority() + constants.priority.PRIORITY_BELOW_NORMAL))
-}
-
-/** Runs only the tests selected by the arguments of vitest, without the other checks. */
-export async function testSome(args) {
-  if (!havePrograms()) return conclude({ passed: 0, failures: [MISSING_TOOLS] })
-  const [results = { passed: 0, failures: [] }] = /--project[= ]electron\b/.test(args.join(' '))
-    ? await onElectronsNode(args, 'default')
-    : [await vitest(args, 'some', { reporter: 'default' })]
-  return conclude({ ...results, notes: [electronNote()] })
-}
-
-/** Runs the tests that need no build and no other program. The arguments are those of vitest, such as `--watch`. */
-export async function testQuick(args) {
-  const quick = ['--mode=quick', ...args]
-  if (args.includes('--watch')) return child(modernNode(), [VITEST, ...quick], { cwd: root })
-  const results = await vitest(quick, 'quick', args.length === 0 ? {} : { reporter: 'default' })
-  const hint = `No quick test matches. For those that need a build or another program, use: npm test -- ${args.join(' ')}`
-  return conclude({ ...results, notes: results.files.length === 0 ? [hint] : [] })
 }
 
 /** Runs two checks at a time, because the smallest machines have two cores. Resolves with those that failed. */
@@ -174,4 +160,15 @@ async function vitest(args, name, { reporter = PROGRESS, node = modernNode(), en
 export function conclude(results) {
   process.stdout.write(lastLines(results).join('\n') + '\n')
   return results.failures.length === 0 ? 0 : 1
+}
+
+/** The same for several results, with the slowest files. */
+function concludeAll(results, notes = []) {
+  const all = (field) => results.flatMap((result) => result[field] ?? [])
+  return conclude({
+    passed: all('passed').reduce((total, passed) => total + passed, 0),
+    failures: all('failures'),
+    retried: all('retried'),
+    notes: [...slowestFiles(all('files')), ...notes],
+  })
 }

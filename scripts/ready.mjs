@@ -1,11 +1,14 @@
-// Sets up what is needed to run: packages, the built product, and the programs for the tests.
-import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
-import { isAbsolute, join } from 'node:path'
-import { hasCurrentBuild, hashOfSources } from './build-stamp.mjs'
+// Sets up what is needed to run: the packages, the built product and its manual.
+import { cpSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { hashOfManual, hashOfProduct, readStamp, writeStamp } from './build-stamp.mjs'
 import { writeKitTypes } from './kit-types.mjs'
 import { modernNode } from './node.mjs'
-import { npmCi, onStderr, root, say, which } from './process.mjs'
+import { npmCi, quietChild, root, say } from './process.mjs'
+
+const out = join(root, 'out')
+/** The manual lies among the files of the screens, so that the console and the desktop app both find it. */
+const MANUAL = join('renderer', 'manual')
 
 /** Installs the locked packages unless exactly these are installed. Returns whether they are installed. */
 export function installPackages() {
@@ -32,34 +35,44 @@ function readJson(path) {
   return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined
 }
 
-/** Builds out/ unless the sources are unchanged since the last build. Returns whether out/ is valid. */
+/** Builds the parts of out/ whose sources have changed since the last build. Returns whether out/ is valid. */
 export async function build() {
-  const sources = hashOfSources()
-  if (hasCurrentBuild(sources)) return true
-  say('Building …')
-  // Builds into another folder and swaps it at the end, so that running programs never see an incomplete build.
+  const [last, current] = [readStamp(), { product: hashOfProduct(), manual: hashOfManual() }]
+  const changed = ['product', 'manual'].filter((part) => last[part] !== current[part])
+  if (changed.length === 0) return true
+  say(`Building the ${changed.join(' and the ')} …`)
+  // Builds into other folders and swaps them at the end, so that running programs never see an incomplete build.
   const fresh = join(root, 'node_modules', '.cache', `out-${process.pid}`)
-  const env = { ...process.env, STAMPEDE_OUT: fresh }
-  const done = spawnSync(
-    modernNode(),
-    [join('node_modules', 'electron-vite', 'bin', 'electron-vite.js'), 'build', '--logLevel', 'warn'],
-    { ...onStderr, env },
-  )
-  const isBuilt = done.status === 0 && buildManual(fresh) && (await writeKitTypes(fresh))
-  if (isBuilt) {
-    writeFileSync(join(fresh, '.stamp'), sources)
-    changeOver(fresh, join(root, 'out'))
-  } else say('The build failed; see above.')
-  rmSync(fresh, { recursive: true, force: true })
+  const manual = `${fresh}-manual`
+  const parts = await Promise.all([
+    !changed.includes('product') || buildProduct(fresh),
+    !changed.includes('manual') || buildManual(manual),
+  ])
+  const isBuilt = parts.every(Boolean)
+  if (!isBuilt) say('The build failed; see above.')
+  else if (changed.includes('product')) {
+    cpSync(changed.includes('manual') ? manual : join(out, MANUAL), join(fresh, MANUAL), { recursive: true })
+    writeStamp(fresh, current)
+    changeOver(fresh, out)
+  } else {
+    changeOver(manual, join(out, MANUAL))
+    writeStamp(out, current)
+  }
+  for (const folder of [fresh, manual]) rmSync(folder, { recursive: true, force: true })
   return isBuilt
 }
 
-/** The manual lies among the files of the screens, so that the console and the desktop app both find it. */
-function buildManual(out) {
-  const args = [join('scripts', 'manual', 'build.ts'), join(out, 'renderer', 'manual')]
-  const { status, stdout, stderr } = spawnSync(modernNode(), args, { cwd: root, encoding: 'utf8' })
-  if (status !== 0) process.stderr.write(stdout + stderr)
-  return status === 0
+async function buildProduct(folder) {
+  const args = [join('node_modules', 'electron-vite', 'bin', 'electron-vite.js'), 'build', '--logLevel', 'warn']
+  const { code, output } = await quietChild(modernNode(), args, { env: { ...process.env, STAMPEDE_OUT: folder } })
+  process.stderr.write(output)
+  return code === 0 && writeKitTypes(folder)
+}
+
+async function buildManual(folder) {
+  const { code, output } = await quietChild(modernNode(), [join('scripts', 'manual', 'build.ts'), folder])
+  if (code !== 0) process.stderr.write(output)
+  return code === 0
 }
 
 /**
@@ -70,10 +83,10 @@ export function prepare() {
   return !existsSync(join(root, 'node_modules', 'electron-vite')) || build()
 }
 
-function changeOver(fresh, out) {
+function changeOver(fresh, place) {
   const old = `${fresh}-old`
-  attempt(() => renameSync(out, old)) // the folder may not exist yet
-  attempt(() => renameSync(fresh, out)) // another process may have been faster with the same sources
+  attempt(() => renameSync(place, old)) // the folder may not exist yet
+  attempt(() => renameSync(fresh, place)) // another process may have been faster with the same sources
   rmSync(old, { recursive: true, force: true })
 }
 
@@ -83,52 +96,4 @@ function attempt(step) {
   } catch (error) {
     if (!['ENOENT', 'ENOTEMPTY', 'EEXIST'].includes(error.code)) throw error
   }
-}
-
-/** Programs that the tests start, and the Debian packages that contain them. */
-export const TOOLS = {
-  'redis-server': 'redis-server',
-  'chromium-headless-shell': 'chromium-headless-shell',
-  nginx: 'nginx-light',
-  nghttpd: 'nghttp2-server',
-  wrk: 'wrk',
-  openssl: 'openssl',
-  jq: 'jq',
-  prometheus: 'prometheus',
-  'prometheus-node-exporter': 'prometheus-node-exporter',
-  'prometheus-redis-exporter': 'prometheus-redis-exporter',
-}
-
-/** The same for the desktop app on Linux: a display, its window manager, two tools for it, and the library GTK. */
-export const DESKTOP_TOOLS = {
-  Xvfb: 'xvfb',
-  openbox: 'openbox',
-  xdotool: 'xdotool',
-  xprop: 'x11-utils',
-  'gtk-launch': 'libgtk-3-bin',
-}
-
-/**
- * Installs missing programs if this is Debian and the user is root; otherwise prints what to install. Returns whether
- * all are there.
- */
-export function haveTestTools(tools = TOOLS) {
-  const hasChromium = Boolean(process.env.CHROMIUM_PATH) || which('chromium') !== null
-  const missing = Object.keys(tools).filter(
-    (tool) =>
-      !(isAbsolute(tool) ? existsSync(tool) : which(tool)) && !(tool === 'chromium-headless-shell' && hasChromium),
-  )
-  if (missing.length === 0) return true
-  const packages = missing.map((tool) => tools[tool])
-  if (process.getuid?.() !== 0 || which('apt-get') === null) {
-    say(
-      `The tests need ${missing.join(', ')}. Debian, Ubuntu: sudo apt-get install ${packages.join(' ')}. macOS: brew install ${missing.join(' ')}.`,
-    )
-    return false
-  }
-  say(`Installing ${packages.join(', ')} …`)
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' }
-  spawnSync('apt-get', ['update', '-qq'], { ...onStderr, env })
-  const install = ['-o', 'DPkg::Lock::Timeout=300', 'install', '-y', '-qq', '--no-install-recommends', ...packages]
-  return spawnSync('apt-get', install, { ...onStderr, env }).status === 0
 }

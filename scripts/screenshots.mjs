@@ -1,5 +1,5 @@
 // `npm run screenshots`: takes the pictures for the docs from the built product during real runs. Needs the programs
-// of `npm test`, ImageMagick and a Chinese font (Debian: fonts-noto-cjk). On a busy machine, the pictures show its warnings.
+// of `npm run test:system`, ImageMagick and a Chinese font (Debian: fonts-noto-cjk). On a busy machine, the pictures show its warnings.
 // `node scripts/screenshots.mjs findings` takes only the picture of a finding, and `… window` that of the README.
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'

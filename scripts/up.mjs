@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { findDesktop, runDesktop } from './desktop.mjs'
-import { conclude, runChecks, testQuick, testSome } from './gates.mjs'
+import { conclude, testBothTiers, testFirstTier, testSecondTier } from './gates.mjs'
 import { nodeCommand } from './node-snapshot.mjs'
 import { isModern, modernNode } from './node.mjs'
 import { child, root, say } from './process.mjs'
@@ -19,14 +19,14 @@ const modes = {
   dev: () => desktop('dev'),
   build: () => 0,
   prepare: () => 0,
-  test: () => (args.length > 0 ? testSome(args) : runChecks({ complete: false })),
-  'test:quick': () => testQuick(args),
+  test: () => testFirstTier(args),
+  'test:system': () => testSecondTier(args),
   'test:chaos': chaos,
   'test:peers': () => child(modernNode(), [join(root, 'test', 'peers', 'run.ts'), ...args]),
   'test:capacity': () => child(modernNode(), [join(root, 'test', 'capacity', 'run.ts'), ...args]),
   'test:deb': () => child(modernNode(), [join(root, 'test', 'deb', 'run.ts')]),
   'test:windows': () => child(modernNode(), [join(root, 'test', 'windows', 'run.ts'), ...args]),
-  check: () => runChecks({ complete: true }),
+  check: testBothTiers,
   /** Builds packages for this system, or as the flags of electron-builder say. */
   dist: () => child(modernNode(), [join(root, 'node_modules', 'electron-builder', 'cli.js'), ...args], { cwd: root }),
   screenshots: () => child(modernNode(), [join(root, 'scripts', 'screenshots.mjs')]),
@@ -83,7 +83,9 @@ if (run === null) {
 const isInstalled = mode === 'prepare' || installPackages()
 // npm starts this script with the Node in node_modules, which `npm ci` removes. Start again with the Node of the system.
 if (isInstalled && !existsSync(process.execPath)) process.exit(await child('node', process.argv.slice(1)))
-const isReady = isInstalled && (mode === 'test:quick' || (await (mode === 'prepare' ? prepare() : build())))
-const isTest = mode === 'test' || mode === 'check'
+const isReady = isInstalled && (await (mode === 'prepare' ? prepare() : build()))
+const isTest = ['test', 'test:system', 'check'].includes(mode)
+// Exits after the other listeners have passed the signal on to vitest.
+if (isTest) process.once('SIGTERM', () => setImmediate(() => process.exit(143)))
 const code = isReady ? await run() : isTest ? conclude({ passed: 0, failures: [{ name: 'Installation or build' }] }) : 1
 if (code !== undefined) process.exitCode = code

@@ -1,35 +1,43 @@
-# The suite on the three systems. On Linux it also runs the desktop suite on the pinned Electron.
+# Both tiers of tests on Linux, with one job per part, and a part of the first tier on Windows and macOS.
 name: ci
 on: { push: { branches: [main] }, pull_request: {}, workflow_call: {} }
 permissions: { contents: read }
 jobs:
-  suite:
+  # Also with the oldest version that package.json allows, and the newest.
+  first-tier:
+    strategy: { fail-fast: false, matrix: { node: ['22.19.0', '24', latest] } }
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 15
     steps:
-      # With all commits, because a test starts version 0.1.0 beside this version.
       - uses: actions/checkout@v5
-        with: { fetch-depth: 0 }
       - uses: actions/setup-node@v5
-        with: { node-version: 24, cache: npm }
-      - run: npm ci && npx install-electron
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq nghttp2-server prometheus prometheus-node-exporter prometheus-redis-exporter xvfb openbox xdotool x11-utils libgtk-3-bin
-      # Chromium's sandbox needs user namespaces.
-      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: npm run check
-  # The oldest version that package.json allows, and the newest.
-  other-nodes:
-    strategy: { fail-fast: false, matrix: { node: ['22.19.0', latest] } }
+        with: { node-version: '${{ matrix.node }}', cache: npm }
+      - run: npm test
+  # The parts are the projects of vitest.config.ts. The desktop tests use the pinned Electron.
+  second-tier:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [tools, cli, e2e, cluster, package, electron]
+        node: ['24']
+        include:
+          - { part: tools, node: '22.19.0' }
+          - { part: tools, node: latest }
+          - { part: cli, node: '22.19.0' }
+          - { part: cli, node: latest }
     runs-on: ubuntu-24.04
-    timeout-minutes: 40
+    timeout-minutes: 30
     steps:
+      # With all commits, because tests start older releases beside this one.
       - uses: actions/checkout@v5
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v5
         with: { node-version: '${{ matrix.node }}', cache: npm }
-      - run: npm ci
+      - run: npm ci && npx install-electron
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq nghttp2-server prometheus prometheus-node-exporter prometheus-redis-exporter xvfb openbox xdotool x11-utils libgtk-3-bin
-      - run: npm test -- test/cli test/released test/main/system test/main/backend
+      # Chromium's sandbox needs user namespaces.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: npm run test:system -- --project ${{ matrix.part }}
   # The action of this repository, as others use it.
   action:
     runs-on: ubuntu-24.04
@@ -50,6 +58,6 @@ jobs:
       - run: npm ci
       - run: npm run typecheck
       - run: npm run build
-      # What needs no Debian package: the pure core, the engine, the stores.
+      # The part of the first tier that needs no Unix tool.
       - run: npx vitest run --project unit test/shared test/main/engine test/main/imports test/main/node
       - run: node out/main/cli.js demo --duration 5s --allow-saturated

@@ -114,7 +114,7 @@ function rowsOf(workers: number, windows: Second[], goals: boolean, costs: Scrip
   const percent = (of: (window: Second) => number): number[] =>
     windows.map((window) => (100 * of(window)) / window.master.wallSeconds)
   const shown = windows.flatMap(({ master }) => master.shownAfterMs)
-  const { totals } = windows.at(-1)?.master as MasterFigures
+  const { totals } = windows.at(-1)!.master
   const note = `${windows.reduce((all, { master }) => all + master.points, 0)} seconds shown in ${windows.length} s; ${totals.planned - totals.started - totals.dropped} arrivals missing in the counts${workers > MAX_WHOLE ? '; simplified workers that only send heartbeats and samples' : ''}`
   return [
     plainRow(

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
+import { installWithoutServices } from '../../scripts/test-tools.mjs'
 import { inRepository } from '../bench-context.ts'
 
 /** Required programs, and the Debian packages that contain them. */
@@ -53,30 +54,22 @@ export function installK6(say: (line: string) => void): void {
 }
 
 /** Installs missing programs if this is Debian and the user is root. Otherwise throws an error that names them. */
-export function haveNeeded(withPeers: boolean, say: (line: string) => void): void {
-  if (withPeers) installMissing(DEBIAN_PEERS, say)
-  const missing = installMissing(NEEDED, say)
+export function haveNeeded(withPeers: boolean): void {
+  if (withPeers) installMissing(DEBIAN_PEERS)
+  const missing = installMissing(NEEDED)
   if (missing.length > 0)
     throw new Error(`The benchmarks need ${missing.join(', ')}. Debian: sudo apt-get install ${missing.join(' ')}`)
 }
 
 /** Returns the packages that are still missing. */
-function installMissing(programs: Record<string, string>, say: (line: string) => void): string[] {
+function installMissing(programs: Record<string, string>): string[] {
   const missing = (): string[] =>
     Object.keys(programs)
       .filter((name) => findProgram(name, '') === null)
       .map((name) => programs[name] ?? name)
   const wanted = missing()
   if (wanted.length === 0 || process.getuid?.() !== 0 || findProgram('apt-get', '') === null) return wanted
-  say(`Installing ${wanted.join(', ')} …`)
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' }
-  const options = { stdio: ['ignore', 2, 2] as ['ignore', number, number], env }
-  spawnSync('apt-get', ['update', '-qq'], options)
-  spawnSync(
-    'apt-get',
-    ['-o', 'DPkg::Lock::Timeout=300', 'install', '-y', '-qq', '--no-install-recommends', ...wanted],
-    options,
-  )
+  installWithoutServices(wanted)
   return missing()
 }
 

@@ -1,7 +1,7 @@
 // The first step of action.yml: names the folders and cache keys of the others.
 import { appendFileSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { hashOfSources } from '../build-stamp.mjs'
+import { hashOfManual, hashOfProduct } from '../build-stamp.mjs'
 import { testsDefaultBranch } from './default-branch.mjs'
 
 const { RUNNER_TEMP, GITHUB_EVENT_PATH, GITHUB_OUTPUT, GITHUB_REF, NAME } = process.env
@@ -11,7 +11,7 @@ mkdirSync(folder, { recursive: true })
 const outputs = {
   folder,
   program: join(RUNNER_TEMP, 'stampede-program'),
-  version: hashOfSources(),
+  version: hashOfProduct() + hashOfManual(),
   baseline: `stampede-baseline-${name}`,
   'default-branch': testsDefaultBranch(GITHUB_REF, JSON.parse(readFileSync(GITHUB_EVENT_PATH, 'utf8'))),
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { afterAll, expect, test, vi } from 'vitest'
 import { runCli, startCli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
-import { isRunning } from '../support/is-running.ts'
+import { isRunning } from '../support/processes.ts'
 
 const folder = temporaryFolder()
 afterAll(() => folder.remove())

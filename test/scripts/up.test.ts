@@ -39,9 +39,14 @@ beforeAll(() => {
     require('fs').cpSync('src', process.env.STAMPEDE_OUT, { recursive: true })`,
   )
   write('scripts/kit-types.mjs', 'export const writeKitTypes = () => true')
+  write(
+    'scripts/manual/build.ts',
+    `import { cpSync } from 'node:fs'
+    cpSync('docs', process.argv[2], { recursive: true })`,
+  )
   for (const empty of [
     'electron.vite.config.ts',
-    'scripts/manual/build.ts',
+    'src/main/cli/input/manual-topic.ts',
     'docs/index.md',
     'examples/a.yaml',
     'CHANGELOG.md',
@@ -68,6 +73,20 @@ describe('npm pack', { timeout: 120_000 }, () => {
     })
     expect(readdirSync(clone.path).filter((name) => name.endsWith('.tgz'))).toEqual([])
   })
+})
+
+test('a build leaves out the product or the manual if only the other has changed', () => {
+  const build = () => run(process.execPath, ['scripts/up.mjs', 'build']).stderr.match(/Building.*/g)
+  const built = (name: string) => readFileSync(join(clone.path, 'out', name), 'utf8')
+  build()
+  write('out/main/mark', 'of the first build')
+  write('docs/index.md', '# New')
+  expect(build()).toEqual(['Building the manual …'])
+  expect([built('renderer/manual/index.md'), built('main/mark')]).toEqual(['# New', 'of the first build'])
+  write('src/main/added.js', '// added')
+  expect(build()).toEqual(['Building the product …'])
+  expect([built('renderer/manual/index.md'), built('main/added.js')]).toEqual(['# New', '// added'])
+  expect(build()).toBeNull()
 })
 
 describe('npm start', { timeout: 120_000 }, () => {

@@ -1,7 +1,6 @@
-import { execFileSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { generateKeyPairSync, randomBytes, sign, type KeyObject } from 'node:crypto'
+import { BitString, Integer, OctetString, Utf8String } from 'asn1js'
+import * as pki from 'pkijs'
 
 /** Key and certificate in PEM format. */
 export interface Certificate {
@@ -30,121 +29,95 @@ export interface Certificates {
   client: Certificate
 }
 
-const LOCAL = 'DNS:localhost,IP:127.0.0.1,IP:::1'
+interface Issued extends Certificate {
+  name: string
+}
 
-/** Only `openssl ca` can set the dates in OpenSSL 3.0. */
-const CONFIG = `
-[ca]
-default_ca = own
-[own]
-new_certs_dir = .
-database = index.txt
-rand_serial = yes
-default_md = sha256
-policy = anything
-copy_extensions = copy
-unique_subject = no
-[anything]
-commonName = supplied
-[req]
-distinguished_name = name
-[name]
-`
+interface Contents {
+  /** Host names and addresses. Without them, the certificate is that of an authority. */
+  hosts?: pki.GeneralName[]
+  /** Default: it signs itself. */
+  issuer?: Issued
+  keys?: { publicKey: KeyObject; privateKey: KeyObject }
+  valid?: [from: number, until: number]
+}
+
+/** Not the time of the call, because a test may have replaced the clock by then. */
+const LOADED_AT = Date.now()
+const DAY_MS = 86_400_000
+const ECDSA_WITH_SHA256 = '1.2.840.10045.4.3.2'
+const COMMON_NAME = '2.5.4.3'
+
+const host = (value: string) => new pki.GeneralName({ type: 2, value })
+const address = (hex: string) =>
+  new pki.GeneralName({ type: 7, value: new OctetString({ valueHex: Buffer.from(hex, 'hex') }) })
+const LOCAL = [host('localhost'), address('7f000001'), address('1'.padStart(32, '0'))]
 
 let made: Certificates | undefined
 
-/** Creates the certificates with openssl, once per process. Takes about 250 ms. */
+/** Creates the certificates once per process. */
 export function certificates(): Certificates {
   made ??= make()
   return made
 }
 
+/** A certificate for localhost with a key of another type, from an authority that nobody trusts. */
+export function certificateWith(keys: NonNullable<Contents['keys']>): Certificate {
+  return pemOf(issue('other-key', { hosts: LOCAL, issuer: issue('unknown'), keys }))
+}
+
 function make(): Certificates {
-  const folder = mkdtempSync(join(tmpdir(), 'stampede-certificates-'))
-  try {
-    writeFileSync(join(folder, 'ca.cnf'), CONFIG)
-    writeFileSync(join(folder, 'index.txt'), '')
-    const ca = selfSigned(folder, 'ca', 'basicConstraints=critical,CA:TRUE')
-    return {
-      ca: ca.cert,
-      good: signed(folder, 'good', LOCAL),
-      named: signed(folder, 'named', 'DNS:localhost'),
-      expired: signed(folder, 'expired', LOCAL, ['-startdate', '20190101000000Z', '-enddate', '20200101000000Z']),
-      wrongHost: signed(folder, 'other', 'DNS:other.example'),
-      selfSigned: selfSigned(folder, 'lonely', `subjectAltName=${LOCAL}`),
-      intermediate: issued(folder, 'middle', 'basicConstraints=critical,CA:TRUE', 'ca').cert,
-      belowIntermediate: issued(folder, 'below', `subjectAltName=${LOCAL}`, 'middle'),
-      client: signed(folder, 'client', 'DNS:client.example'),
-    }
-  } finally {
-    rmSync(folder, { recursive: true, force: true })
-  }
-}
-
-function selfSigned(folder: string, name: string, extension: string): Certificate {
-  openssl(folder, [
-    'req',
-    '-x509',
-    ...newKey(name),
-    '-days',
-    '30',
-    '-subj',
-    `/CN=${name}`,
-    '-addext',
-    extension,
-    '-out',
-    `${name}.pem`,
-  ])
-  return read(folder, name)
-}
-
-function signed(folder: string, name: string, subjectAltName: string, dates?: string[]): Certificate {
-  return issued(folder, name, `subjectAltName=${subjectAltName}`, 'ca', dates)
-}
-
-function issued(folder: string, name: string, extension: string, issuer: string, dates = ['-days', '30']): Certificate {
-  openssl(folder, [
-    'req',
-    ...newKey(name),
-    '-config',
-    'ca.cnf',
-    '-subj',
-    `/CN=${name}`,
-    '-addext',
-    extension,
-    '-out',
-    `${name}.csr`,
-  ])
-  openssl(folder, [
-    'ca',
-    '-batch',
-    '-notext',
-    '-config',
-    'ca.cnf',
-    '-cert',
-    `${issuer}.pem`,
-    '-keyfile',
-    `${issuer}.key`,
-    ...dates,
-    '-in',
-    `${name}.csr`,
-    '-out',
-    `${name}.pem`,
-  ])
-  return read(folder, name)
-}
-
-function newKey(name: string): string[] {
-  return ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-keyout', `${name}.key`]
-}
-
-function read(folder: string, name: string): Certificate {
+  const issuer = issue('ca')
+  const middle = issue('middle', { issuer })
+  const signed = (name: string, contents: Contents) => pemOf(issue(name, { issuer, ...contents }))
   return {
-    key: readFileSync(join(folder, `${name}.key`), 'utf8'),
-    cert: readFileSync(join(folder, `${name}.pem`), 'utf8'),
+    ca: issuer.cert,
+    good: signed('good', { hosts: LOCAL }),
+    named: signed('named', { hosts: [host('localhost')] }),
+    expired: signed('expired', { hosts: LOCAL, valid: [Date.UTC(2019, 0), Date.UTC(2020, 0)] }),
+    wrongHost: signed('other', { hosts: [host('other.example')] }),
+    selfSigned: pemOf(issue('lonely', { hosts: LOCAL })),
+    intermediate: middle.cert,
+    belowIntermediate: signed('below', { hosts: LOCAL, issuer: middle }),
+    client: signed('client', { hosts: [host('client.example')] }),
   }
 }
 
-function openssl(folder: string, args: string[]): void {
-  execFileSync('openssl', args, { cwd: folder, stdio: 'pipe' })
+function issue(name: string, { hosts, issuer, keys, valid }: Contents = {}): Issued {
+  const { publicKey, privateKey } = keys ?? generateKeyPairSync('ec', { namedCurve: 'prime256v1' })
+  const [from, until] = valid ?? [LOADED_AT - DAY_MS, LOADED_AT + 30 * DAY_MS]
+  const signature = new pki.AlgorithmIdentifier({ algorithmId: ECDSA_WITH_SHA256 })
+  const [extnID, extension] =
+    hosts === undefined
+      ? [pki.id_BasicConstraints, new pki.BasicConstraints({ cA: true })]
+      : [pki.id_SubjectAltName, new pki.AltName({ altNames: hosts })]
+  const certificate = new pki.Certificate({
+    version: 2,
+    serialNumber: new Integer({ valueHex: Buffer.concat([Buffer.of(1), randomBytes(15)]) }),
+    signature,
+    signatureAlgorithm: signature,
+    issuer: distinguishedName(issuer?.name ?? name),
+    subject: distinguishedName(name),
+    notBefore: new pki.Time({ value: new Date(from) }),
+    notAfter: new pki.Time({ value: new Date(until) }),
+    subjectPublicKeyInfo: pki.PublicKeyInfo.fromBER(publicKey.export({ type: 'spki', format: 'der' })),
+    extensions: [new pki.Extension({ extnID, critical: hosts === undefined, extnValue: extension.toSchema().toBER() })],
+  })
+  // The library signs only asynchronously.
+  const signedPart = new Uint8Array(certificate.encodeTBS().toBER())
+  certificate.signatureValue = new BitString({ valueHex: sign('sha256', signedPart, issuer?.key ?? privateKey) })
+  const lines = Buffer.from(certificate.toSchema(true).toBER())
+    .toString('base64')
+    .replace(/.{1,64}/g, '$&\n')
+  const cert = `-----BEGIN CERTIFICATE-----\n${lines}-----END CERTIFICATE-----\n`
+  return { name, cert, key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString() }
+}
+
+function distinguishedName(name: string): pki.RelativeDistinguishedNames {
+  const commonName = new pki.AttributeTypeAndValue({ type: COMMON_NAME, value: new Utf8String({ value: name }) })
+  return new pki.RelativeDistinguishedNames({ typesAndValues: [commonName] })
+}
+
+function pemOf({ key, cert }: Issued): Certificate {
+  return { key, cert }
 }

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { endWithTests } from './end-with-tests.ts'
 import { freePort, untilListens } from './ports.ts'
+import { otherProgram } from './programs.ts'
 
 export interface Nghttpd {
   url: string
@@ -18,10 +19,11 @@ export async function startNghttpd(): Promise<Nghttpd> {
   const port = await freePort()
   const folder = mkdtempSync(join(tmpdir(), 'stampede-nghttpd-'))
   writeFileSync(join(folder, 'index.html'), 'hello\n')
-  const child = spawn('nghttpd', ['--verbose', '--no-tls', '--address=127.0.0.1', `--htdocs=${folder}`, String(port)], {
-    stdio: ['ignore', 'pipe', 'ignore'],
-    env: { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin` },
-  })
+  const child = spawn(
+    otherProgram('nghttpd'),
+    ['--verbose', '--no-tls', '--address=127.0.0.1', `--htdocs=${folder}`, String(port)],
+    { stdio: ['ignore', 'pipe', 'ignore'], env: { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin` } },
+  )
   endWithTests(child)
   let seen = 0
   let rest = ''

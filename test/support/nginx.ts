@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { certificates } from './certificates.ts'
 import { endWithTests } from './end-with-tests.ts'
 import { freePort, untilListens } from './ports.ts'
+import { otherProgram } from './programs.ts'
 
 export interface Nginx {
   url: string
@@ -36,7 +37,7 @@ export async function startNginx({
   writeFileSync(join(folder, 'nginx.conf'), configuration(port, tlsPort, log, keepaliveRequests))
   writeFileSync(join(folder, 'cert.pem'), certificates().good.cert)
   writeFileSync(join(folder, 'key.pem'), certificates().good.key)
-  const child = spawn('nginx', ['-p', folder, '-c', join(folder, 'nginx.conf'), '-g', 'daemon off;'], {
+  const child = spawn(otherProgram('nginx'), ['-p', folder, '-c', join(folder, 'nginx.conf'), '-g', 'daemon off;'], {
     stdio: 'ignore',
     env: { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin` },
   })

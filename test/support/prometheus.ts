@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { endWithTests } from './end-with-tests.ts'
 import { freePort, untilListens } from './ports.ts'
+import { otherProgram } from './programs.ts'
 
 export interface MetricsProgram {
   url: string
@@ -19,7 +20,9 @@ export interface Prometheus extends MetricsProgram {
 
 async function start(program: string, flags: string[], path: string, givenPort?: number): Promise<MetricsProgram> {
   const port = givenPort ?? (await freePort())
-  const child = endWithTests(spawn(program, [`--web.listen-address=127.0.0.1:${port}`, ...flags], { stdio: 'ignore' }))
+  const child = endWithTests(
+    spawn(otherProgram(program), [`--web.listen-address=127.0.0.1:${port}`, ...flags], { stdio: 'ignore' }),
+  )
   await untilListens(child, port)
   const ended = once(child, 'exit')
   return {

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { Redis } from 'ioredis'
 import { endWithTests } from './end-with-tests.ts'
 import { freePort } from './ports.ts'
+import { otherProgram } from './programs.ts'
 
 export { freePort }
 
@@ -75,7 +76,7 @@ async function launch(first: string[], options: Record<string, string>, readyWor
   }
   const begin = async (now: Record<string, string>): Promise<ChildProcess> => {
     const started = spawn(
-      'redis-server',
+      otherProgram('redis-server'),
       [...first, ...Object.entries(now).flatMap(([name, value]) => [`--${name}`, value])],
       { stdio: ['ignore', 'pipe', 'inherit'] },
     )

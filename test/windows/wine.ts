@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { root, say, which } from '../../scripts/process.mjs'
-import { haveTestTools } from '../../scripts/ready.mjs'
+import { haveTestTools } from '../../scripts/test-tools.mjs'
 import { buildLauncher, COMPILER } from '../../scripts/windows-launcher.mjs'
 
 /** A Windows made of Wine and Node for Windows, in which the built product is laid out as by its installer. */

@@ -3,7 +3,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setImmediate } from 'node:timers/promises'
-import { describe, expect, onTestFinished, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { parse } from 'yaml'
 import { createApp, type App } from '../../../src/main/app/app.ts'
 import { RunStages } from '../../../src/main/app/run-stages.ts'
@@ -165,9 +165,11 @@ test('a task that is stopped while it waits for a master gets its teardown then,
   const { seen, url } = await shop()
   const tasks = new MemoryTaskStore(() => 0)
   const listeners = new Set<() => void>()
+  const add = vi.fn(async () => {})
   const stages = new RunStages({
-    scripts: new ScriptStages({ entry: entries.process, allowedHosts: async () => [], addResults: async () => {} }),
+    scripts: new ScriptStages({ entry: entries.process, allowedHosts: async () => [] }),
     steps: new StepStages(async () => [], expect.unreachable),
+    results: { add },
     tasks,
     live: { view: () => null },
     watchTask: (_id, listener) => (listeners.add(listener), () => listeners.delete(listener)),
@@ -180,4 +182,5 @@ test('a task that is stopped while it waits for a master gets its teardown then,
   for (const listener of listeners) listener()
   await expect.poll(() => seen.at(-1)?.request, { timeout: 60_000 }).toBe('DELETE /accounts/a7')
   expect(listeners.size).toBe(0)
+  await expect.poll(() => add).toHaveBeenCalledOnce()
 })

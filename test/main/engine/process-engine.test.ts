@@ -1,4 +1,4 @@
-import { execFileSync, fork } from 'node:child_process'
+import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { createProcessEngine } from '../../../src/main/engine/process-engine.ts'
@@ -8,7 +8,7 @@ import { compileLoad } from '../../../src/shared/task/load/load.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { startCountingTarget } from '../../support/counting-target.ts'
 import { entries, PATIENT } from '../../support/entries.ts'
-import { isRunning } from '../../support/is-running.ts'
+import { childProcesses, isRunning } from '../../support/processes.ts'
 import { until, TIMEOUT } from '../../support/until.ts'
 import { createEngine } from '../../../src/main/engine/engine.ts'
 import { ThreadSupply } from '../../../src/main/engine/threads/thread-supply.ts'
@@ -43,15 +43,7 @@ async function samplesOf(run) {
 
 const sum = (samples, count) => samples.reduce((total, { tally }) => total + tally[count], 0)
 
-/** Process ids of the restricted processes that this process has started. */
-function processesOf(parent) {
-  try {
-    const found = execFileSync('pgrep', ['-P', String(parent), '-f', 'engine-process'], { encoding: 'utf8' })
-    return found.trim().split('\n').map(Number)
-  } catch {
-    return []
-  }
-}
+const processesOf = (parent) => childProcesses(parent, 'engine-process')
 
 describe('a run in a restricted process', () => {
   test.each([

@@ -106,7 +106,7 @@ test('an aborted signal stops the run, which rejects with its reason', async () 
 test('an error of the callback stops the run, also if it is thrown later', async () => {
   const error = new Error('too slow')
   const fail = async (): Promise<void> => {
-    await null
+    await Promise.resolve()
     throw error
   }
   await expect(run({ url, rate: 20, duration: '1h' }, { onSecond: fail })).rejects.toBe(error)

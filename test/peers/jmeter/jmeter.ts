@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
-import { haveTestTools } from '../../../scripts/ready.mjs'
+import { haveTestTools } from '../../../scripts/test-tools.mjs'
 
 /** The real JMeter, as Debian packages it. */
 

@@ -32,7 +32,7 @@ export function randomValue(
     case 'string':
       return randomText(variable.length, [...(variable.characters ?? LETTERS_AND_DIGITS)], seed)
     case 'digits':
-      return randomText(variable.length, [...DIGITS], seed)
+      return randomText(variable.length, DIGITS.split(''), seed)
   }
 }
 

@@ -29,7 +29,6 @@ export interface CallConnection {
 /** One gRPC call of a script: a stream of HTTP/2. */
 export class EngineCall implements GrpcCall {
   readonly #connection: CallConnection
-  readonly #request: GrpcRequest
   readonly #head: Record<string, string | string[]>
   readonly #events: GrpcEvents
   readonly #startedAt = performance.now()
@@ -52,7 +51,6 @@ export class EngineCall implements GrpcCall {
     events: GrpcEvents,
   ) {
     this.#connection = connection
-    this.#request = request
     this.#head = head
     this.#events = events
     this.#reader = new MessageReader(request.maxReceiveBytes)

@@ -9,7 +9,7 @@ const MAX_CHARACTERS = 5000
 const MAX_STEPS = 50_000
 /** The first of these that a character class allows is used. */
 const PREFERRED = 'aA1!'
-const OTHERS = [...'bcdefghijklmnopqrstuvwxyzBCDEFGHIJKLMNOPQRSTUVWXYZ234567890-_.+@#$%&*/:;,=?~^|\\"\'`()[]{}<> ']
+const OTHERS = 'bcdefghijklmnopqrstuvwxyzBCDEFGHIJKLMNOPQRSTUVWXYZ234567890-_.+@#$%&*/:;,=?~^|\\"\'`()[]{}<> '.split('')
 
 /** Undefined if the pattern is invalid, or if it only matches very long texts. */
 export function textMatching(pattern: string, minLength: number): string | undefined {

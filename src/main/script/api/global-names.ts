@@ -113,7 +113,7 @@ function globalObject(names: Record<string, GlobalValue>, user: User, file: stri
   startingGlobals ??= builtInGlobals([...HIDDEN, 'global', 'globalThis', 'BroadcastChannel'])
   const global = Object.create(Object.prototype, startingGlobals) as object
   Object.defineProperties(global, {
-    __ITER: { get: () => user.iteration, set: () => undefined, configurable: true },
+    __ITER: { get: () => user.iteration, set() {}, configurable: true },
     global: { value: global, writable: true, configurable: true },
     globalThis: { value: global, writable: true, configurable: true },
   })

@@ -72,7 +72,7 @@ export class WholeEvents {
 }
 
 function keyOf({ atMs, kind, detail }: RunEvent): string {
-  return JSON.stringify([atMs, kind, Object.entries(detail).sort()])
+  return JSON.stringify([atMs, kind, Object.entries(detail).sort(([one], [other]) => (one < other ? -1 : 1))])
 }
 
 function nodeKey(event: RunEvent): string {

@@ -28,7 +28,7 @@ export class ScriptedHost implements ScriptHost {
   async send(request: ScriptRequest): Promise<ScriptReply> {
     this.requests.push(request)
     this.events.push(`${request.method} ${request.url}`)
-    await null
+    await Promise.resolve()
     const { body = 'hello', ...reply } = this.#answer(request)
     return {
       status: 200,
@@ -46,7 +46,7 @@ export class ScriptedHost implements ScriptHost {
 
   async pause(ms: number): Promise<void> {
     this.events.push(`pause ${ms}`)
-    await null
+    await Promise.resolve()
     this.events.push('end of pause')
   }
 

@@ -7,7 +7,7 @@ const LOAD = { rate: 100, duration: '10s', arrivals: 'poisson' }
 
 function excessOf(load, reported) {
   const comparison = new LoadComparison(spec(LOAD), { load, stoppedAtMs: null }, () => undefined)
-  comparison.add(sample(0, { started: reported }), false)
+  comparison.add(sample(0, { started: reported }), false, false)
   comparison.end(reported)
   return comparison.excess
 }

@@ -101,7 +101,7 @@ describe('curl command of a task', () => {
     expect(quote('http://a.example:80/x-y_z.%20,@+=')).toBe('http://a.example:80/x-y_z.%20,@+=')
   })
 
-  it('is imported as the same task', () => {
+  it('is imported as the same task', async () => {
     const request = fc.record(
       {
         url: fc.webUrl({ withQueryParameters: true }),
@@ -125,7 +125,7 @@ describe('curl command of a task', () => {
       protocol: fc.constantFrom('auto', 'http1', 'http2'),
     })
     const HTTP = { insecure: false, follow: false, timeout: '10s', protocol: 'auto' }
-    fc.assert(
+    await fc.assert(
       fc.property(request, transport, (one, two) => {
         const spec = requireTaskSpec({ load, request: one, transport: two })
         const back = parseCurl(toCurl(spec)).spec

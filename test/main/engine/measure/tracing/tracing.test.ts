@@ -40,7 +40,7 @@ test('HTTP/1.1 joins repeated, folded and trailing fields wherever the response 
     'HTTP/1.1 103 x\r\nServer-Timing: early\r\n\r\nHTTP/1.1 200 OK\r\nSERVER-TIMING: a,\r\n b\r\nServer-Timing: c\r\n' +
       'Transfer-Encoding: chunked\r\n\r\n0\r\nServer-Timing: d\r\n\r\n',
   )
-  const parser = new Http1Parser(new Proxy({}, { get: () => () => false }) as ParserHandler, false, null)
+  const parser = new Http1Parser(new Proxy({}, { get: () => () => false }) as ParserHandler, false)
   for (let at = 0; at < bytes.length; at++) {
     parser.push(bytes, 0, at)
     parser.push(bytes, at, bytes.length)
