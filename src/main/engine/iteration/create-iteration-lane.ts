@@ -1,4 +1,4 @@
-import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
+import type { FlowPart, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { Checks } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import type { UserPlan } from '../schedule/user-pool.ts'
@@ -16,7 +16,9 @@ import type { Iteration, IterationSink } from './iteration.ts'
 import { MAX_AT_ONCE } from './parallel-steps.ts'
 import { StepRequests } from './step-requests.ts'
 import type { ConnectionScope } from '../../../shared/task/running/connection-scope.ts'
-import { withRoundRows } from './round-rows.ts'
+import { countersIn } from '../../../shared/task/workload/flow.ts'
+import { loopData } from '../../../shared/task/workload/loop-rows.ts'
+import type { Rows } from '../request/variables.ts'
 
 /** The compiled steps of a task, and the builder of their requests. */
 export interface PreparedSteps {
@@ -244,4 +246,23 @@ function asExchanges(sink: LaneSink, server: string): IterationSink {
     connected: (dnsMs, connectMs, tlsMs) => sink.connected(dnsMs, connectMs, tlsMs),
     idle: (now) => sink.idle(now),
   }
+}
+
+/**
+ * Lets the data of loops with `nextRow` give the row of the current round.
+ * @param roundOf see `Iteration`.
+ */
+function withRoundRows(
+  data: ReadonlyMap<string, Rows>,
+  flow: readonly FlowPart[] | undefined,
+  roundOf: (data: string) => number,
+): ReadonlyMap<string, Rows> {
+  const all = new Map(data)
+  for (const name of [...loopData(flow), ...countersIn(flow).flatMap(({ rowOf }) => rowOf ?? [])]) {
+    const rows = data.get(name)
+    if (rows === undefined) continue
+    const row: Rows['row'] = (n) => rows.row(n, roundOf(name))
+    all.set(name, { columns: rows.columns, last: rows.last, changes: true, row, nextRound: rows.nextRound })
+  }
+  return all
 }

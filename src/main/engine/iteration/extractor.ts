@@ -1,9 +1,9 @@
 import { decodeHTMLAttribute } from 'entities'
 import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
-import { inputError } from '../../../shared/errors.ts'
+import { inputError, problem } from '../../../shared/errors.ts'
 import { javaScriptText } from '../../../shared/javascript-text.ts'
-import { MAX_MATCHES, parseExtraction, formatExtraction } from '../../../shared/task/expressions/extraction.ts'
+import { formatExtraction, MAX_MATCHES, parseExtraction } from '../../../shared/task/expressions/extraction.ts'
 import type { Extraction, Near, Which } from '../../../shared/task/expressions/extraction.ts'
 import { formatJsonPath } from '../../../shared/task/expressions/json-path.ts'
 import type { Selector } from '../../../shared/task/expressions/selector.ts'
@@ -11,18 +11,18 @@ import { parseTemplate } from '../../../shared/task/expressions/template-text.ts
 import { compileSelector } from '../../content/selectors.ts'
 import { JsonReader } from '../json/json-reader.ts'
 import type { Exchange } from '../measure/checks.ts'
-import { compileFinder } from '../transport/common/pattern.ts'
+import { compileFinder, compileGroupFinder } from '../transport/common/pattern.ts'
 import { seededRandom } from '../request/random-values.ts'
 import { variableValue, type ValueSources } from '../request/variables.ts'
 import { utf8Of } from '../request/variable-places.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import type { CookieJar } from '../../../shared/cookies.ts'
+import { msg as expressionMsg } from '../../../shared/messages/en/expressions.ts'
 import { htmlValues } from './html-values.ts'
 import { placeOfText } from './text-place.ts'
 import { mapExtraction } from '../../../shared/task/expressions/map-texts.ts'
 import { typeNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 import { compileWithValues } from '../request/expression-values.ts'
-import { compileItems, type Item } from './item-matches.ts'
 import { fieldsDefined, isField } from '../../../shared/task/expressions/field-names.ts'
 
 const IN_BODY: ReadonlySet<Extraction['source']> = new Set(['json', 'markup', 'body', 'input', 'meta'])
@@ -341,4 +341,41 @@ function decodedText(text: string | null): string | null {
 
 function decodedList(list: string | null): string | null {
   return list === null ? null : JSON.stringify((JSON.parse(list) as string[]).map(decodedText))
+}
+
+/** One match of an extraction that has fields: a node of the document, or the groups of a regular expression. */
+export interface Item {
+  within?: object
+  groups?: ReadonlyMap<string, string | null>
+}
+
+/** Throws AppError `bad-input`, also if one of the fields names a group that does not exist. */
+function compileItems(
+  extraction: Extraction,
+  fields: readonly Extraction[],
+  path: string,
+): (exchange: Exchange, max: number) => Item[] {
+  if (extraction.source === 'markup') {
+    const select = compileSelector(extraction.selector, path)
+    return (exchange, max) => (select(exchange)?.nodes ?? []).slice(0, max).map((within) => ({ within }))
+  }
+  const finder = compileGroupFinder(('pattern' in extraction && extraction.pattern) || '', path)
+  for (const field of fields)
+    if (field.source === 'group' && !finder.names.includes(field.name))
+      throw inputError([
+        problem(
+          path,
+          expressionMsg('extract.groupUnknown', { value: field.name }),
+          expressionMsg('extract.groupExample'),
+        ),
+      ])
+  return ({ head, body }, max) => {
+    const texts =
+      extraction.source === 'header'
+        ? headerValues(head?.toString('latin1') ?? '', extraction.name).map(utf8Of)
+        : body === null
+          ? []
+          : [body.toString('utf8')]
+    return texts.flatMap((text) => finder.find(text, max)).map((groups) => ({ groups }))
+  }
 }

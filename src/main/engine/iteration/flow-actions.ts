@@ -9,7 +9,6 @@ import { variableValue } from '../request/variables.ts'
 import type { IterationValues } from './conditions.ts'
 import type { Assignment, Instruction } from './flow-instructions.ts'
 import { fieldWriter } from './value-fields.ts'
-import { UnusedNumbers } from './unused-numbers.ts'
 
 /** Compiles the parts of a flow that pause, set a value or count. */
 
@@ -73,5 +72,39 @@ function compileCounter(
   return ({ values }) => {
     const next = Number(values[place] || NaN) + by
     return written(Number.isSafeInteger(next) && ((to ?? next) - next) * by >= 0 ? next : from)
+  }
+}
+
+/** Beyond this many, and one for each iteration in progress, further blocks are not needed. */
+const MAX_SPARE_BLOCKS = 10_000
+
+/**
+ * The numbers of a shared counter that iterations reach unequally often. Each iteration adds the block of numbers that it
+ * owns, and takes the oldest unused ones of its thread. So no other thread has the same, and one thread leaves no gaps.
+ */
+class UnusedNumbers {
+  readonly #size: number
+  /** The numbers of the iterations whose blocks are not used up. */
+  readonly #blocks: number[] = []
+  /** Of the first block. */
+  #used = 0
+  #slots = 0
+
+  /** @param size the most numbers that an iteration can take. */
+  constructor(size: number) {
+    this.#size = size
+  }
+
+  add({ n, slot }: { n: number; slot: number }): void {
+    this.#slots = Math.max(this.#slots, slot + 1)
+    if (this.#blocks.length < MAX_SPARE_BLOCKS + this.#slots) this.#blocks.push(n)
+  }
+
+  /** Numbers count from 0. */
+  take(): number {
+    const number = (this.#blocks[0]! - 1) * this.#size + this.#used
+    this.#used = (this.#used + 1) % this.#size
+    if (this.#used === 0) this.#blocks.shift()
+    return number
   }
 }

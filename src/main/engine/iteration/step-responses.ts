@@ -4,6 +4,7 @@ import { withBodyLimit } from '../measure/unread-body.ts'
 import type { ContentDecoder } from '../measure/content-decoder.ts'
 import { LaneFailure, timeoutsOf } from '../transport/common/failure.ts'
 import { headerValues } from '../transport/common/response-head.ts'
+import type { StreamSink } from '../transport/streams/stream-reader.ts'
 import type { CompiledStep, CompiledSteps } from './compile-steps.ts'
 import type { Iteration, IterationSink } from './iteration.ts'
 import type { PageLoader } from './page-loader.ts'
@@ -171,4 +172,16 @@ function withoutDomainOf(alias: string, host: string, field: string): string {
     const covers = (name: string): boolean => `.${name}`.endsWith(`.${domain.toLowerCase()}`)
     return covers(alias) && !covers(host) ? '' : attribute
   })
+}
+
+/** Records what lanes measure of streams, for the step that reads them. */
+export function streamSinkOf(sink: IterationSink, iterations: readonly Iteration[]): StreamSink {
+  return {
+    pieceReceived(_, first, ms, slot) {
+      for (const total of sink.streamTotals?.(iterations[slot!]!) ?? []) total.recordPiece(first, ms)
+    },
+    answerMeasured(_, answer, slot) {
+      for (const total of sink.streamTotals?.(iterations[slot]!) ?? []) total.recordAnswer(answer)
+    },
+  }
 }

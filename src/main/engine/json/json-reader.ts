@@ -3,9 +3,8 @@ import { valuesAtPath } from '../../../shared/task/expressions/json-path.ts'
 import type { JsonPath } from '../../../shared/task/expressions/json-path.ts'
 import type { JsonLocation, JsonQuery } from '../../content/json-query.ts'
 import { compileJsonQuery } from '../../content/selectors.ts'
-import { NOT_JSON, QUOTE, OPEN_OBJECT, OPEN_ARRAY, TRUE, FALSE, NULL, BACKSLASH } from './json-skip.ts'
+import { BACKSLASH, FALSE, NOT_JSON, NULL, OPEN_ARRAY, OPEN_OBJECT, QUOTE, TRUE } from './json-skip.ts'
 import { JsonWalker, isWalkable, startOfJson, UNDECIDED } from './json-walker.ts'
-import { eventsIn } from './json-events.ts'
 
 const UNREAD = 0
 const WALKED = 1
@@ -223,4 +222,24 @@ export function textOfValue(value: unknown): string | null {
   } catch {
     return null
   }
+}
+
+const EVENT_STREAM = /^\ufeff?[\r\n]*(?:data|event|id|retry)?:/
+const OBJECT_LINES = /^\{.*\}\r?\n\{/
+
+/** The texts of the events in a `text/event-stream`, or the lines of JSON lines. Empty for any other body. */
+function eventsIn(body: Buffer): Buffer[] {
+  const isStream = EVENT_STREAM.test(body.toString('utf8', 0, 32))
+  if (!isStream && body[0] !== OPEN_OBJECT) return []
+  const text = body.toString('utf8')
+  if (!isStream) return OBJECT_LINES.test(text) ? text.split('\n').map((line) => Buffer.from(line)) : []
+  const events = text.trimStart().replace(/\r\n?/g, '\n').split('\n\n')
+  return events.map((event) =>
+    Buffer.from(
+      event
+        .split('\n')
+        .flatMap((line) => (line.startsWith('data:') ? [line.slice(5)] : []))
+        .join('\n'),
+    ),
+  )
 }

@@ -21,7 +21,7 @@ import type { WithLog } from '../../../shared/results/run-log.ts'
 import { ExchangeDetails } from '../transport/common/exchange-details.ts'
 import type { EndedRequest } from './tracing/slow-request.ts'
 import { MAX_SERVERS, type WithServers } from '../../../shared/environments/reached-servers.ts'
-import { maskedExchange, type FailedRequest } from './error-sample.ts'
+import { maskedExchange, type FailedRequest } from './mask-log.ts'
 
 /** Arrivals with a smaller delay count as on time, µs. */
 const NOTICEABLE_US = 1000

@@ -7,14 +7,16 @@ import { Histogram } from '../../../shared/results/histogram.ts'
 import { MetricTotals } from '../../../shared/results/counting/metric-totals.ts'
 import { ResponseTimes } from '../../../shared/results/counting/response-times.ts'
 import { errorKey } from '../../../shared/results/counting/error-groups.ts'
-import type { Tally, StepTally, ErrorTally } from '../../../shared/results/sample.ts'
-import { ScriptTally } from './script-tally.ts'
+import type { ErrorTally, StepTally, Tally } from '../../../shared/results/sample.ts'
 import { noDurations, type DurationSums } from '../../../shared/task/load/duration-trend.ts'
 import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 import { LiveTracing } from './tracing/live-tracing.ts'
 import type { Scrub } from '../request/scrubber.ts'
 import { carriedOverField, noneCarriedOver, type CarriedOver } from '../../../shared/results/carried-over.ts'
-import { RedirectCounts } from './redirect-counts.ts'
+import { clearSteps, encodedSteps, stepAt, type StepTotal } from '../../../shared/results/counting/step-total.ts'
+import { mergeRedirects, type Redirect } from '../../../shared/results/redirects.ts'
+import { LogMasking } from './log/log-masking.ts'
+import { urlPattern } from './url-pattern.ts'
 
 const STATUSES = 1000
 
@@ -274,5 +276,88 @@ export class SampleQuota {
     if (!this.allows(key, atMs)) return false
     this.#used.set(key, (this.#used.get(key) ?? 0) + 1)
     return true
+  }
+}
+
+/** Counts of a script in the current second, indexed like the names of steps and checks in this thread. */
+class ScriptTally {
+  readonly #names: FoundNames
+  readonly #steps: StepTotal[] = []
+  readonly #checks: { passed: number; failed: number }[] = []
+
+  constructor(names: FoundNames) {
+    this.#names = names
+  }
+
+  /** The totals of a step, which in a script is a group or all requests with the same name. */
+  step(place: number): StepTotal {
+    return this.#steps[place] ?? stepAt(this.#steps, place)
+  }
+
+  check(place: number, passed: boolean): void {
+    while (this.#checks.length <= place) this.#checks.push({ passed: 0, failed: 0 })
+    const check = this.#checks[place]!
+    if (passed) check.passed++
+    else check.failed++
+  }
+
+  /** Returns what was counted, with its names, and clears it. */
+  drain(): Pick<Tally, 'names' | 'steps' | 'checks'> {
+    const steps = this.#names.steps.flatMap((found, place) => {
+      const total = this.#steps[place]
+      return total === undefined || total.requests === 0 ? [] : [{ found, total }]
+    })
+    const checks = this.#names.checks.flatMap((name, place) => {
+      const { passed, failed } = this.#checks[place] ?? { passed: 0, failed: 0 }
+      return passed + failed === 0 ? [] : [{ name, passed, failed }]
+    })
+    const tally = {
+      names: { steps: steps.map(({ found }) => found), checks: checks.map(({ name }) => name) },
+      ...encodedSteps(steps.map(({ total }) => total)),
+      checks: checks.map(({ passed, failed }) => ({ passed, failed })),
+    }
+    clearSteps(this.#steps)
+    this.#checks.length = 0
+    return tally
+  }
+}
+
+/** Further places of a step in the same second are counted together. */
+const MAX_PLACES = 100
+const MAX_PLACE_CHARACTERS = 200
+
+/** Counts where the redirected requests of one second have ended. */
+class RedirectCounts {
+  /** By step, and then by the pattern of the URL. */
+  readonly #steps = new Map<string, Map<string, Redirect>>()
+  readonly #scrub: Scrub
+
+  constructor(scrub: Scrub = (text) => text) {
+    this.#scrub = scrub
+  }
+
+  /**
+   * @param from the server of the first request, such as `https://shop.example`.
+   * @param url that of the last request.
+   * @param secrets returns those of the iteration.
+   */
+  count(step: string, from: string, url: string, secrets: () => string[]): void {
+    let places = this.#steps.get(step)
+    if (places === undefined) this.#steps.set(step, (places = new Map<string, Redirect>()))
+    const address = url.startsWith(`${from}/`) ? url.slice(from.length) : url
+    const pattern = urlPattern(address)
+    const place = places.size < MAX_PLACES || places.has(pattern) ? pattern : ''
+    const known = places.get(place)
+    if (known !== undefined) return void known.count++
+    // Masked first, because the pattern could keep only a part of a secret.
+    const to = place && urlPattern(new LogMasking(this.#scrub).url(address, secrets()))
+    places.set(place, { step, to: to.slice(0, MAX_PLACE_CHARACTERS), count: 1 })
+  }
+
+  drain(): { redirects?: Redirect[] } {
+    if (this.#steps.size === 0) return {}
+    const counted = [...this.#steps.values()].flatMap((places) => [...places.values()])
+    this.#steps.clear()
+    return { redirects: mergeRedirects([], counted) }
   }
 }

@@ -1,10 +1,19 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { AppError, problem, inputError, type Problem } from '../../../shared/errors.ts'
-import { parseExpectation } from '../../../shared/task/expressions/expect.ts'
+import { mapExpectationTexts, parseExpectation } from '../../../shared/task/expressions/expect.ts'
 import { protocolOf, isSecureUrl } from '../../../shared/task/protocol.ts'
-import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
+import type { RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { urlHost } from '../../../shared/task/request/url-host.ts'
-import { wireOf, basicOf, type CompiledRequest, type CompiledMessage } from '../transport/common/compiled-request.ts'
+import { expectationOf } from '../../../shared/task/workload/socket-steps.ts'
+import {
+  basicOf,
+  wireOf,
+  type CompiledMessage,
+  type CompiledRequest,
+  type StreamPlan,
+} from '../transport/common/compiled-request.ts'
+import { compilePattern } from '../transport/common/pattern.ts'
+import { soughtOf, type Expected } from '../transport/common/sought.ts'
 import { connectionOf } from './destination.ts'
 import { withDrawn } from './drawn-values.ts'
 import { compileGrpc } from './grpc-call.ts'
@@ -12,9 +21,9 @@ import { BODY_EXPECTED, FORBIDDEN_IN_VALUE, TOKEN } from './http-syntax.ts'
 import { requestBodyOf, type RequestBody } from './request-body.ts'
 import { markVariables, RequestTemplate } from './request-template.ts'
 import type { ValueSources } from './variables.ts'
-import { withExpectedValues, withStreamValues } from './expected-text.ts'
-import { compileSocketIo } from './socket-io-request.ts'
 import { sentLength } from '../transport/common/upload.ts'
+import type { SocketRequest } from '../transport/websocket/socket-io-session.ts'
+import { compileWithValues } from './expression-values.ts'
 
 type Header = [name: string, value: string]
 
@@ -214,4 +223,44 @@ function payloadOf({ send, sendBase64, sendHex }: RequestSpec): Buffer | null {
   if (sendHex !== undefined) return Buffer.from(sendHex, 'hex')
   if (sendBase64 !== undefined) return Buffer.from(sendBase64, 'base64')
   return send === undefined ? null : Buffer.from(send, 'utf8')
+}
+
+/** Compiles a request over Socket.IO as one over a plain WebSocket, whose message is the JSON text of the event. */
+function compileSocketIo(request: RequestSpec, compile: (plain: RequestSpec) => CompiledRequest): SocketRequest {
+  const { socketio: { namespace = '/', auth = '', emit } = {}, ...rest } = request
+  const plain = { ...rest, url: engineUrl(request.url), expect: expectationOf(request) }
+  const textOf = (send: string): ((n: number) => string) => {
+    const { source } = compile({ ...plain, send })
+    return (n) => source?.payloadFor(n).toString() ?? send
+  }
+  return {
+    ...compile(emit === undefined ? plain : { ...plain, send: emit }),
+    socketIo: { namespaceFor: textOf(namespace), authFor: textOf(auth) },
+  }
+}
+
+/** Adds what the client of Socket.IO adds: the default path, a final slash, the version and the transport. */
+function engineUrl(url: string): string {
+  const [, origin = '', path = '', query = ''] = /^(\w+:\/\/[^/?]*)([^?]*?)\/?(?:\?(.*))?$/s.exec(url) ?? []
+  const own = query.split('&').filter((parameter) => !/^(?:$|EIO=|transport=)/.test(parameter))
+  return `${origin}${path || '/socket.io'}/?${[...own, 'EIO=4', 'transport=websocket'].join('&')}`
+}
+
+/** Compiles the variables in `expect`. Throws AppError `bad-input` for an unusable regular expression. */
+function withExpectedValues(message: CompiledMessage, sources: ValueSources): CompiledMessage & Expected {
+  const soughtFor = compileWithValues(message.expect, mapExpectationTexts, sources, soughtOf)
+  if (soughtFor !== null) return { ...message, soughtFor }
+  soughtOf(message.expect)
+  return message
+}
+
+/** Like {@link withExpectedValues}, for a streamed response. */
+function withStreamValues({ mode, expect }: StreamPlan, sources: ValueSources): StreamPlan {
+  const planOf = (filled: StreamPlan['expect']): StreamPlan => ({
+    mode,
+    expect: filled,
+    ...(filled.answer === 'matches' ? { pattern: compilePattern(filled.text, 'request.expect') } : {}),
+  })
+  const withValues = compileWithValues(expect, mapExpectationTexts, sources, planOf)
+  return withValues === null ? planOf(expect) : { mode, expect, withValues }
 }

@@ -16,7 +16,6 @@ import { mayReachFor } from '../request/destination.ts'
 import { scrubberOf, scrubberOfScript, type Scrub } from '../request/scrubber.ts'
 import { createScriptLane } from './create-script-lane.ts'
 import { never } from './script-user.ts'
-import { plainSetupData } from './setup-data.ts'
 import { withoutScenarioTags } from './threshold-metrics.ts'
 import { RequestLog, type LogSettings, type WriteLines } from '../measure/log/request-log.ts'
 import { loggedScript } from './logged-script.ts'
@@ -33,6 +32,7 @@ import { tracerOf } from '../transport/common/traceparent.ts'
 import type { WithServers } from '../../../shared/environments/reached-servers.ts'
 import { earlyScenarioVariables } from '../../script/load/scenario-variables.ts'
 import { usesOtherProtocols } from '../../../shared/task/workload/script-features.ts'
+import type { ResponseCookie } from '../../script/api/http/cookies.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
 
@@ -227,4 +227,28 @@ function resultsIn(tally: Tally, spec: TaskSpec): StageResults {
     metrics: usesOtherProtocols(spec.script) ? metrics : [...metrics, ...failures],
     ...(failures.length === 0 ? {} : { requests: requestMetricsOf(total, foundParts(total), named) }),
   }
+}
+
+/**
+ * Converts what `setup()` returned to plain JSON values. k6 does this in Go, which keeps more than `JSON.stringify()`:
+ * undefined fields, sets, maps and bytes. Throws if the value has a cycle.
+ */
+function plainSetupData(returned: unknown): unknown {
+  const text = returned === undefined ? undefined : JSON.stringify(returned, (_, value: unknown) => asInGo(value))
+  return text === undefined ? undefined : JSON.parse(text)
+}
+
+function asInGo(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null) return value ?? null
+  if (value instanceof Set || value instanceof Map) return [...value]
+  if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
+  return ['http_only', 'max_age', 'expires', 'value'].every((field) => field in value)
+    ? withGoNames(value as ResponseCookie)
+    : value
+}
+
+/** k6 renames the fields of a response's cookies on the way, so scripts read `data.cookies.sid[0].Value`. */
+function withGoNames(cookie: ResponseCookie): object {
+  const { name: Name, value: Value, domain: Domain, path: Path, secure: Secure, expires: Expires } = cookie
+  return { ...cookie, Name, Value, Domain, Path, Secure, Expires, HTTPOnly: cookie.http_only, MaxAge: cookie.max_age }
 }

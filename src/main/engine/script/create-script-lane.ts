@@ -1,4 +1,6 @@
+import { BlockList, isIP, isIPv6 } from 'node:net'
 import type { Share } from '../../../shared/cluster/cluster.ts'
+import { msg } from '../../../shared/messages/en/lanes.ts'
 import { FoundNames, namedInThresholds } from '../../../shared/results/counting/found-names.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -7,7 +9,6 @@ import { Checks } from '../measure/checks.ts'
 import { Recorder } from '../measure/recorder.ts'
 import { scrubberOf, scrubberOfScript } from '../request/scrubber.ts'
 import type { LaneUsers } from '../schedule/user-pool.ts'
-import { withBlockedHosts } from './blocked-hosts.ts'
 import { ScriptLane } from './script-lane.ts'
 import type { ScriptLaneParts } from './script-lane.ts'
 import { ThresholdMetrics, withoutScenarioTags } from './threshold-metrics.ts'
@@ -15,6 +16,8 @@ import { UserIterations } from '../schedule/user-iterations.ts'
 import { countsPerUser, preAllocatedOf, rpsOf } from '../../../shared/task/load/script-load.ts'
 import { RequestLimit } from '../schedule/request-limit.ts'
 import { OF_SCRIPT } from '../../../shared/task/scenarios/user-numbers.ts'
+import { LaneFailure } from '../transport/common/failure.ts'
+import type { MayReach } from '../transport/common/lane.ts'
 
 export interface RecordedScriptParts extends Pick<
   ScriptLaneParts,
@@ -77,4 +80,35 @@ function limitOf({ script }: TaskSpec, shared: SharedArrayBuffer | undefined): R
   if (shared !== undefined) return new RequestLimit(shared)
   const rps = rpsOf(script)
   return rps === null ? null : new RequestLimit().setRate(rps)
+}
+
+/**
+ * Adds the k6 options `blockHostnames` and `blacklistIPs` to the permissions of a machine. The result rejects with a
+ * LaneFailure for a host that the script blocks.
+ */
+function withBlockedHosts(mayReach: MayReach, options: Readonly<Record<string, unknown>>): MayReach {
+  const names = textsIn(options['blockHostnames']).map((name) => name.toLowerCase())
+  const networks = textsIn(options['blacklistIPs'])
+  if (names.length + networks.length === 0) return mayReach
+  const blocked = new BlockList()
+  for (const network of networks) {
+    const [address = '', bits] = network.split('/')
+    blocked.addSubnet(address, Number(bits), familyOf(address))
+  }
+  return async (host, resolve) => {
+    if (names.some((name) => (name.startsWith('*') ? host.endsWith(name.slice(1)) : host === name)))
+      throw new LaneFailure('other', msg('failure.hostBlocked', { host, option: 'blockHostnames' }))
+    const addresses = networks.length === 0 ? [] : isIP(host) === 0 ? await resolve(host).catch(() => []) : [host]
+    if (addresses.some((address) => blocked.check(address, familyOf(address))))
+      throw new LaneFailure('other', msg('failure.hostBlocked', { host, option: 'blacklistIPs' }))
+    return mayReach(host, resolve)
+  }
+}
+
+function textsIn(list: unknown): string[] {
+  return Array.isArray(list) ? list.map(String) : []
+}
+
+function familyOf(address: string): 'ipv4' | 'ipv6' {
+  return isIPv6(address) ? 'ipv6' : 'ipv4'
 }

@@ -14,13 +14,12 @@ import type { ScriptServices } from './script-user.ts'
 import { ThresholdMetrics } from './threshold-metrics.ts'
 import { inBackground } from './in-background.ts'
 import { gracefulRampDownMs } from '../../../shared/task/load/script-load.ts'
-import { RampDown } from './ramp-down.ts'
-import { SkippedSleeps } from './skipped-sleeps.ts'
 import { UserPool, type UserPlan } from '../schedule/user-pool.ts'
 import { KeptUser } from './kept-user.ts'
 import { rankOf, wasElsewhere, type ScenarioGroup } from './scenario-group.ts'
 import { ScriptNetwork } from './script-network.ts'
 import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
+import type { ScriptSpec } from '../../../shared/task/script.ts'
 
 export interface ScriptLaneParts extends Pick<
   ScriptRequestsParts<ScriptUser>,
@@ -307,5 +306,75 @@ export class ScriptLane implements Lane {
   #continue(slot: number): void {
     this.#freePauses.push(slot)
     this.#paused[slot]!()
+  }
+}
+
+/**
+ * The virtual users that a falling stage has stopped during an iteration. As in k6, each may go on for
+ * `gracefulRampDown`, and the other users do not wait for it.
+ */
+export class RampDown<User extends { readonly id: number }> {
+  readonly #graceMs: number
+  /** When the iteration of each stopped user is cancelled, the earliest first. */
+  readonly #deadlines = new Map<User, number>()
+  #wanted = 0
+
+  constructor(graceMs: number) {
+    this.#graceMs = graceMs
+  }
+
+  get size(): number {
+    return this.#deadlines.size
+  }
+
+  /**
+   * Stops the users with the highest ids, or takes back those that were stopped last, until `wanted` remain.
+   * @param busy all users that are in an iteration.
+   * @param isOwn false for a user that moves to another node. It ends its iteration without a limit.
+   */
+  keep(wanted: number, busy: ReadonlySet<User>, isOwn: (user: User) => boolean, now: number): void {
+    if (busy.size <= wanted && this.size === 0) return
+    const surplus = busy.size - this.size - wanted
+    if (surplus > 0) {
+      const staying = [...busy].filter((user) => isOwn(user) && !this.#deadlines.has(user)).sort((a, b) => a.id - b.id)
+      for (const user of staying.slice(wanted).reverse()) this.#deadlines.set(user, now + this.#graceMs)
+    } else if (wanted > this.#wanted) {
+      const returning = [...this.#deadlines.keys()].slice(this.#wanted - wanted)
+      for (const user of returning) this.#deadlines.delete(user)
+    }
+    this.#wanted = wanted
+  }
+
+  ended(user: User): void {
+    this.#deadlines.delete(user)
+  }
+
+  /** The users whose time is up. */
+  *overdue(now: number): Generator<User> {
+    for (const [user, deadline] of this.#deadlines) {
+      if (deadline > now) return
+      yield user
+    }
+  }
+}
+
+/**
+ * Notices iterations that a failure has ended before a `sleep()`. As in k6, their users start again at once, which raises
+ * the load. Calls are compared instead of times, because many pauses are random.
+ */
+export class SkippedSleeps {
+  readonly #inSource: number
+  /** The fewest calls in an iteration that has succeeded; null before the first one. */
+  #fewest: number | null = null
+
+  constructor({ modules }: Pick<ScriptSpec, 'modules'>) {
+    this.#inSource = Object.values(modules).reduce((sum, text) => sum + (text.match(/\bsleep\)?\(/g)?.length ?? 0), 0)
+  }
+
+  /** To be called for each iteration that has ended. Returns whether it has skipped a pause. */
+  ended({ sleeps, failed }: { sleeps: number; failed: boolean }, hasThrown: boolean): boolean {
+    if (failed || hasThrown) return sleeps < (this.#fewest ?? (hasThrown ? this.#inSource : 0))
+    this.#fewest = Math.min(this.#fewest ?? sleeps, sleeps)
+    return false
   }
 }

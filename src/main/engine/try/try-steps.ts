@@ -5,7 +5,7 @@ import type { TryResult, TryStep } from '../../../shared/contract/contract.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { checksOf, type Check } from '../../../shared/task/expressions/check.ts'
 import { executionOrder, MAX_STEPS, stepTasks } from '../../../shared/task/workload/steps.ts'
-import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
+import type { FlowPart, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { decideStepLanes } from '../iteration/choose-step-lanes.ts'
 import { inSequence, type CompiledSteps } from '../iteration/compile-steps.ts'
 import { prepareSteps, createIterationLane, type PreparedSteps } from '../iteration/create-iteration-lane.ts'
@@ -26,8 +26,9 @@ import {
   lastResponse,
 } from './try-report.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
+import { withLists } from '../../../shared/task/workload/enabled-steps.ts'
 import { blocksIn, stepsIn } from '../../../shared/task/workload/flow.ts'
-import { tracedFlow, traceOf, type FlowTrace } from './flow-trace.ts'
+import type { FlowProgram } from '../iteration/flow-program.ts'
 import { tracerOf, withSentTrace } from '../transport/common/traceparent.ts'
 
 const TICK_MS = 20
@@ -266,4 +267,43 @@ function withNeededBody(exchange: Exchange, examinedBytes: number): Exchange {
 
 function copyOf(bytes: Buffer | null): Buffer | null {
   return bytes === null ? null : Buffer.from(bytes)
+}
+
+/** The path that a tried iteration takes through its flow. */
+interface FlowTrace {
+  /** How often each part and each list was entered. */
+  visits: Record<string, number>
+  /** The part that was entered last. */
+  place?: string
+}
+
+/**
+ * Puts each part and each list of a flow into a transaction that is named after its place. That shows the path of a
+ * tried iteration, and runs pay nothing for it.
+ * @param isWaiting the parts are in a loop that waits for a condition. Only there do pauses take time.
+ */
+function tracedFlow(parts: readonly FlowPart[], path = 'flow', isWaiting = false): FlowPart[] {
+  const traced = parts.map((part, i): FlowPart => {
+    const at = `${path}[${i}]`
+    if (typeof part === 'string' || 'parallel' in part) return { transaction: at, do: [part] }
+    if ('transaction' in part) return { transaction: at, do: tracedFlow(part.do, `${at}.do`, isWaiting) }
+    if ('pause' in part && !isWaiting) return { transaction: at, do: [{ pause: '0s' }] }
+    const waits = isWaiting || 'until' in part || 'while' in part
+    return { transaction: at, do: [withLists(part, (list, key) => tracedFlow(list, at + key, waits))] }
+  })
+  return [{ transaction: path, do: traced }]
+}
+
+/** @param program compiled from {@link tracedFlow}. */
+function traceOf(program: FlowProgram, isOver: () => boolean): FlowTrace {
+  const trace: FlowTrace = { visits: {} }
+  program.watcher = {
+    begin: (_, transaction) => {
+      if (isOver()) return
+      trace.place = program.transactions[transaction]!
+      trace.visits[trace.place] = (trace.visits[trace.place] ?? 0) + 1
+    },
+    end: () => {},
+  }
+  return trace
 }

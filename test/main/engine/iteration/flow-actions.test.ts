@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
-import { withRunValues } from '../../../../src/main/task-files/run-values.ts'
+import { withRunValues } from '../../../../src/main/task-files/prepare-run.ts'
 import { flowForm, flowInput } from '../../../../src/renderer/src/editor/steps/flow-form.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { longestThinkMs } from '../../../../src/shared/task/workload/steps.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
-import { SkippedSleeps } from '../../../../src/main/engine/script/skipped-sleeps.ts'
+import { SkippedSleeps } from '../../../../src/main/engine/script/script-lane.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { runUsers, step } from '../../../support/simulated-users.ts'
 

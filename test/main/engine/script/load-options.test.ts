@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import { expect, test } from 'vitest'
 import { RequestLimit, shareRequestLimit } from '../../../../src/main/engine/schedule/request-limit.ts'
-import { RampDown } from '../../../../src/main/engine/script/ramp-down.ts'
+import { RampDown } from '../../../../src/main/engine/script/script-lane.ts'
 import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { withMaxDuration } from '../../../../src/shared/task/load/script-load.ts'
 import { closing, portOf } from '../../../support/closing.ts'

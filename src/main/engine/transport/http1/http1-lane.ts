@@ -14,8 +14,7 @@ import { SerialSocket } from '../common/serial-socket.ts'
 import { Http1Parser } from './http1-parser.ts'
 import type { ParserHandler } from './http1-parser.ts'
 import { streamReaders, type StreamReader } from '../streams/stream-reader.ts'
-import { uploadIn } from '../common/upload.ts'
-import { UploadWriter } from './upload-writer.ts'
+import { uploadIn, type Upload } from '../common/upload.ts'
 import type { ExchangeDetails } from '../common/exchange-details.ts'
 import type { Tracer } from '../common/traceparent.ts'
 
@@ -251,4 +250,36 @@ function delayWriteErrors(socket: Socket): void {
   const write = socket._write.bind(socket)
   socket._write = (chunk, encoding, done) =>
     write(chunk, encoding, (error) => (error ? setImmediate(() => setImmediate(done, error)) : done()))
+}
+
+/** Writes a request with large files as fast as the server reads it. */
+class UploadWriter {
+  readonly #socket: Socket
+  readonly #blocks: Iterator<Buffer, undefined>
+  #unsent: number
+
+  constructor(socket: Socket, upload: Upload) {
+    this.#socket = socket
+    this.#blocks = upload.blocks()
+    this.#unsent = upload.length
+    this.#write()
+  }
+
+  /** Writes no more. Returns whether the whole request was written. */
+  stop(): boolean {
+    this.#blocks.return?.()
+    return this.#unsent === 0
+  }
+
+  #write(): void {
+    try {
+      const { value: block } = this.#blocks.next()
+      if (block === undefined || !this.#socket.writable) return
+      this.#unsent -= block.length
+      // One block per turn, so that the responses of other users are read in time.
+      this.#socket.write(block, (error) => void (error ?? setImmediate(() => this.#write())))
+    } catch (error) {
+      this.#socket.destroy(error as Error)
+    }
+  }
 }

@@ -9,7 +9,7 @@ import type { ResponseCollector } from '../common/response-collector.ts'
 import { MAX_INTERIM } from '../common/response-head.ts'
 import type { ResponseReader } from '../common/response-reader.ts'
 import { HpackDecoder } from './hpack.ts'
-import { resetFailure, shutdownFailure } from './http2-failures.ts'
+import { resetFailure, shutdownFailure, type Http2Stream } from './http2-stream.ts'
 import {
   MAX_31_BITS,
   CANCEL,
@@ -39,7 +39,6 @@ import { Http2Parser } from './http2-parser.ts'
 import type { FrameHandler } from './http2-parser.ts'
 import { Http2Sender } from './http2-sender.ts'
 import { Http2Socket } from './http2-socket.ts'
-import type { Http2Stream } from './http2-stream.ts'
 import { joinValues } from '../common/exchange-details.ts'
 
 export type ActiveStream = Http2Stream<Http2Connection>

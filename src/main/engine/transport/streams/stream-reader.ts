@@ -5,7 +5,6 @@ import type { LaneSink } from '../common/lane.ts'
 import { DelimiterFinder, INCOMPLETE } from '../common/pattern.ts'
 import type { ResponseReader } from '../common/response-reader.ts'
 import { EventParser, MAX_DATA_BYTES } from './event-parser.ts'
-import { JsonLines } from './json-lines.ts'
 import { ModelEvents } from './model-events.ts'
 
 export type StreamSink = Pick<LaneSink, 'pieceReceived' | 'answerMeasured'>
@@ -166,5 +165,40 @@ class StreamedResponse {
     const { expect } = this.#plan
     const isWanted = 'text' in expect && /error/i.test(expect.text) && this.#isExpected(text, false)
     if (!isWanted) this.failure ??= { kind: 'check', message: msg('streamFailure.error', { reason }) }
+  }
+}
+
+const LF = 10
+const OPEN_OBJECT = 123
+
+/** Finds the lines of a response that has one JSON object per line. Any other response is ignored. */
+class JsonLines {
+  readonly #onLine: (line: string) => void
+  #isJson: boolean | null = null
+  #parts: Buffer[] = []
+  #length = 0
+
+  constructor(onLine: (line: string) => void) {
+    this.#onLine = onLine
+  }
+
+  push(bytes: Uint8Array, start: number, end: number): void {
+    if (start < end) this.#isJson ??= bytes[start] === OPEN_OBJECT
+    if (this.#isJson !== true) return
+    for (let rest = bytes.subarray(start, end); rest.length > 0;) {
+      const at = rest.indexOf(LF)
+      const part = at < 0 ? rest : rest.subarray(0, at)
+      this.#length += part.length
+      if (this.#length <= MAX_DATA_BYTES) this.#parts.push(Buffer.from(part))
+      if (at < 0) return
+      this.endLine()
+      rest = rest.subarray(at + 1)
+    }
+  }
+
+  endLine(): void {
+    if (this.#length > 0) this.#onLine(Buffer.concat(this.#parts).toString('utf8'))
+    this.#parts = []
+    this.#length = 0
   }
 }

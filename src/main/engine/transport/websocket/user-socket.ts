@@ -2,7 +2,6 @@ import type { Socket } from 'node:net'
 import { msg } from '../../../../shared/messages/en/sockets.ts'
 import type { Failure } from '../common/failure.ts'
 import { NOTHING } from '../common/message-socket.ts'
-import { Inbox } from './inbox.ts'
 import { SocketIoSession, type Incoming, type SocketRequest } from './socket-io-session.ts'
 import { WebSocketClient, type Refusal } from './websocket-client.ts'
 import { NORMAL, TEXT, encodeFrame } from './websocket-frames.ts'
@@ -182,5 +181,55 @@ export class UserSocket<T extends Exchange> {
       this.#head = Buffer.from(head.toString('latin1').replace(/^set-cookie:.*\r\n/gim, ''), 'latin1')
     this.#isFirstReply = false
     this.#owner.replied(exchange, head, body)
+  }
+}
+
+const MAX_INBOX_MESSAGES = 1000
+const MAX_INBOX_BYTES = 1_048_576
+
+interface InboxEntry {
+  message: Incoming
+  at: number
+  /** It also matched the last request, which already had its reply. */
+  isExtra: boolean
+}
+
+/** The latest messages that no step has taken. A notification can arrive before the step that waits for it begins. */
+class Inbox {
+  readonly #entries: InboxEntry[] = []
+  readonly #extraReply: () => void
+  #bytes = 0
+
+  /** @param extraReply called for each extra reply that is discarded. */
+  constructor(extraReply: () => void) {
+    this.#extraReply = extraReply
+  }
+
+  add(entry: InboxEntry): void {
+    const entries = this.#entries
+    entries.push(entry)
+    this.#bytes += entry.message.body.length
+    while (entries.length > MAX_INBOX_MESSAGES || (this.#bytes > MAX_INBOX_BYTES && entries.length > 1))
+      this.#discardOldest()
+  }
+
+  /** Removes and returns the oldest accepted message that did not arrive before `since`. */
+  take(accepts: (message: Incoming) => boolean, since: number): Incoming | null {
+    const index = this.#entries.findIndex(({ message, at }) => at >= since && accepts(message))
+    return index < 0 ? null : this.#remove(index).message
+  }
+
+  clear(): void {
+    while (this.#entries.length > 0) this.#discardOldest()
+  }
+
+  #discardOldest(): void {
+    if (this.#remove(0).isExtra) this.#extraReply()
+  }
+
+  #remove(index: number): InboxEntry {
+    const entry = this.#entries.splice(index, 1)[0]!
+    this.#bytes -= entry.message.body.length
+    return entry
   }
 }
