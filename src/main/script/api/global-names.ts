@@ -1,4 +1,5 @@
 import { posix } from 'node:path'
+import { runInNewContext } from 'node:vm'
 import { fileOfUrl } from '../compile/file-url.ts'
 import { createWebCrypto } from '../library/web-crypto.ts'
 import { asJob } from '../waiting/callbacks.ts'
@@ -6,7 +7,6 @@ import { createConsole } from './modules/console.ts'
 import { cached } from './user/cached.ts'
 import type { User } from './user/virtual-user.ts'
 import { envFactory, type EnvSource } from './environment.ts'
-import { builtInGlobals } from './built-in-globals.ts'
 
 /** What the global names need from the program. */
 export interface GlobalSource extends EnvSource {
@@ -119,4 +119,29 @@ function globalObject(names: Record<string, GlobalValue>, user: User, file: stri
   })
   // Libraries such as lodash take `Math` from here.
   return Object.assign(global, Object.fromEntries(own), { Math: user.ownBuiltIns?.get(Math) ?? Math })
+}
+
+/** Returns the properties of the global object that hold values, apart from the `hidden` ones. */
+export function builtInGlobals(hidden: readonly string[]): PropertyDescriptorMap {
+  const ofLanguage = new Set(runInNewContext('Object.getOwnPropertyNames(globalThis)') as string[])
+  const getterOf = Reflect.get(globalThis, '__lookupGetter__') as (name: string) => unknown
+  return Object.fromEntries(
+    Object.getOwnPropertyNames(globalThis)
+      .filter((name) => !hidden.includes(name) && getterOf.call(globalThis, name) === undefined)
+      .map((name) => [
+        name,
+        ofLanguage.has(name) ? Object.getOwnPropertyDescriptor(globalThis, name)! : onDemand(name),
+      ]),
+  )
+}
+
+/** Node loads a module when one of its own globals is read, even as a descriptor. All of them take 80 ms and 10 MB. */
+function onDemand(name: string): PropertyDescriptor {
+  return {
+    configurable: true,
+    get: (): unknown => Reflect.get(globalThis, name),
+    set(this: object, value: unknown) {
+      Object.defineProperty(this, name, { value, writable: true, configurable: true })
+    },
+  }
 }

@@ -9,7 +9,6 @@ import { globalNames, resolvePath, type FileWatcher, type GlobalSource } from '.
 import { frozenArray } from './modules/data.ts'
 import { isBuiltInModule, loadModules } from './modules/registry.ts'
 import { withUsualNames } from '../../../shared/task/k6-option-names.ts'
-import { testOptions } from './test-options.ts'
 import { cached } from './user/cached.ts'
 import { httpSettings } from './user/http-settings.ts'
 import { describeError } from './user/script-error.ts'
@@ -265,4 +264,29 @@ function initHost(log: ScriptHost['log'] = () => {}): ScriptHost {
     leave: refuse,
     log,
   }
+}
+
+type Options = Readonly<Record<string, unknown>>
+
+/**
+ * The options as a script sees them in `exec.test.options`. The shorthand options `vus`, `duration`, `iterations` and
+ * `stages` become a scenario called `default`.
+ */
+function testOptions(options: Options): Options {
+  const { vus, duration, iterations, stages, ...others } = options
+  return { scenarios: { default: defaultScenario({ vus, duration, iterations, stages }) }, ...others }
+}
+
+function defaultScenario({ vus = 1, duration, iterations, stages }: Options): Options {
+  if (iterations !== undefined) {
+    return {
+      executor: 'shared-iterations',
+      vus,
+      iterations,
+      ...(duration === undefined ? {} : { maxDuration: duration }),
+    }
+  }
+  if (stages !== undefined) return { executor: 'ramping-vus', startVUs: vus, stages }
+  if (duration !== undefined) return { executor: 'constant-vus', vus, duration }
+  return { executor: 'per-vu-iterations', vus: 1, iterations: 1 }
 }

@@ -1,13 +1,12 @@
-import type { AnyNode, ExportDefaultDeclaration, Identifier } from 'acorn'
+import type { AnyNode, CallExpression, ExportDefaultDeclaration, Identifier, NewExpression } from 'acorn'
 import MagicString from 'magic-string'
 import type { CompiledModule } from './compiled-script.ts'
 import { exportsOf, importedBy, openExportsOf, problemOfImport, type Imported } from './link-modules.ts'
-import { copiedValues, printCopy } from './print-copies.ts'
 import { ASYNC_BODY, hoistRedeclared, syncBody } from './print-functions.ts'
 import { printFirstIteration, printGlobals, replaceName } from './print-globals.ts'
 import { printWaits } from './print-waits.ts'
 import { isTypeScript, type SourceModule } from './source-module.ts'
-import { lineBreaksIn, visitAll } from './syntax-tree.ts'
+import { lineBreaksIn, memberName, parentOf, visitAll } from './syntax-tree.ts'
 import { wrap } from './text-edits.ts'
 import type { Waits } from './waits.ts'
 
@@ -160,4 +159,43 @@ function printDefault(code: MagicString, { start, declaration }: ExportDefaultDe
 function startsWithUseStrict({ program }: SourceModule): boolean {
   const [first] = program.body
   return first?.type === 'ExpressionStatement' && first.directive === 'use strict'
+}
+
+/** Functions that see only the own properties of their arguments, or let another object stand for them. */
+const LISTING =
+  /^(?:Object\.(?:assign|create|entries|getOwnProperty\w+|hasOwn|keys|values)|Reflect\.(?:ownKeys|getOwn\w+)|Proxy(?:\.revocable)?|(?:hasOwnProperty|propertyIsEnumerable)\.call)$/
+/** Expressions whose value cannot be a response. */
+const NO_RESPONSE = new Set(['Literal', 'ObjectExpression', 'ArrayExpression', 'SpreadElement'])
+
+/** Finds the expressions whose fields a module lists or copies, such as `x` in `{ ...x }` and `Object.keys(x)`. */
+function copiedValues(nodes: readonly AnyNode[]): AnyNode[] {
+  const found: AnyNode[] = []
+  for (const node of nodes) {
+    if (node.type === 'SpreadElement' && parentOf(node).type === 'ObjectExpression') found.push(node.argument)
+    else if (node.type === 'ForInStatement') found.push(node.right)
+    else if (node.type === 'VariableDeclarator' && node.init && hasRest(node.id)) found.push(node.init)
+    else if (node.type === 'AssignmentExpression' && hasRest(node.left)) found.push(node.right)
+    else if (node.type === 'CallExpression' || node.type === 'NewExpression') found.push(...listedBy(node))
+  }
+  return found.filter(({ type }) => !NO_RESPONSE.has(type))
+}
+
+/** Makes the fields of a response ordinary properties, if the expression is one. See `lazy-fields.ts`. */
+function printCopy(code: MagicString, node: AnyNode): void {
+  wrap(code, node, ' $support.withOwnFields(', ')')
+}
+
+function hasRest(pattern: AnyNode): boolean {
+  return pattern.type === 'ObjectPattern' && pattern.properties.at(-1)?.type === 'RestElement'
+}
+
+function listedBy({ callee, arguments: given }: CallExpression | NewExpression): AnyNode[] {
+  const name = callee.type === 'MemberExpression' ? `${lastName(callee.object)}.${lastName(callee)}` : lastName(callee)
+  if (!LISTING.test(name)) return []
+  return name === 'Object.assign' ? given : given.slice(0, 1)
+}
+
+function lastName(node: AnyNode): string {
+  if (node.type === 'Identifier') return node.name
+  return node.type === 'MemberExpression' ? (memberName(node) ?? '') : ''
 }

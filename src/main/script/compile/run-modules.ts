@@ -1,6 +1,5 @@
 import { compileFunction } from 'node:vm'
 import { runSteps, type Steps } from '../waiting/frame.ts'
-import { exportAll, namespaceOf, type ModuleObject } from './common-js.ts'
 import type { CompiledModule, CompiledScript } from './compiled-script.ts'
 import * as supportModule from './support.ts'
 
@@ -160,5 +159,42 @@ class UserModules {
     yield* this.load(index, false)
     const isCommonJs = this.#code.script.modules[index]!.openExports === undefined
     return isCommonJs ? this.#files[index]!.own.exports : this.exports[index]
+  }
+}
+
+/** The `module` of a file. */
+interface ModuleObject {
+  exports: unknown
+}
+
+const exportsOf = ({ exports }: ModuleObject): Record<PropertyKey, unknown> =>
+  Object(exports) as Record<PropertyKey, unknown>
+
+function exportedValue(module: ModuleObject, name: PropertyKey): unknown {
+  const exports = exportsOf(module)
+  return name === 'default' && !(name in exports) ? module.exports : exports[name]
+}
+
+const NAMESPACE: ProxyHandler<ModuleObject> = {
+  get: exportedValue,
+  set: (module, name, value) => Reflect.set(exportsOf(module), name, value),
+  has: (module, name) => name === 'default' || name in exportsOf(module),
+  ownKeys: (module) => [...new Set(['default', ...Object.keys(exportsOf(module))])],
+  getOwnPropertyDescriptor: (module, name) =>
+    name === 'default' || Object.hasOwn(exportsOf(module), name)
+      ? { value: exportedValue(module, name), enumerable: true, writable: true, configurable: true }
+      : undefined,
+}
+
+/** What an `import` gets from a CommonJS module. As in k6, it follows later changes of `module.exports`. */
+function namespaceOf(module: ModuleObject): Readonly<Record<string, unknown>> {
+  return new Proxy(module, NAMESPACE) as never
+}
+
+/** `export * from …`, for a module whose names the compiler does not know. */
+function exportAll(target: object, source: Readonly<Record<string, unknown>>): void {
+  for (const name in source) {
+    if (name === 'default' || name in target) continue
+    Object.defineProperty(target, name, { enumerable: true, get: () => source[name] })
   }
 }

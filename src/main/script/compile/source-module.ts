@@ -1,13 +1,13 @@
-import type { AnyNode, ImportDeclaration, Program } from 'acorn'
+import { parse, type AnyNode, type ImportDeclaration, type Program } from 'acorn'
 import { analyze, type Reference, type ScopeManager, type Variable } from 'eslint-scope'
 import { dirname, isAbsolute, relative } from 'node:path'
+import MagicString from 'magic-string'
 import { AppError, inputError, problem, errorReason } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/compile.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { ScriptSource } from './compiled-script.ts'
-import { inlineEval } from './inline-eval.ts'
 import { stripTypes } from './strip-types.ts'
-import { constantText, parentOf, parseText } from './syntax-tree.ts'
+import { constantText, lineBreaksIn, parentOf, parseText } from './syntax-tree.ts'
 
 /** A module of a script, read and parsed, with its names resolved. */
 export interface SourceModule {
@@ -209,4 +209,41 @@ function importsOnlyTypes({ specifiers }: ImportDeclaration, module: SourceModul
     specifiers.length > 0 &&
     specifiers.every(({ local }) => module.variables.get(local)?.references.length === 0)
   )
+}
+
+/**
+ * Development builds put each module into `eval("… //# sourceURL=…")`, where the compiler would not see it. Returns the
+ * text with that code in place of these calls, on the same lines, or null if there are none.
+ */
+function inlineEval(text: string, nodes: readonly AnyNode[]): string | null {
+  if (!text.includes('sourceURL=')) return null
+  const code = new MagicString(text)
+  for (const node of nodes) {
+    if (node.type !== 'CallExpression' || node.callee.type !== 'Identifier' || node.callee.name !== 'eval') continue
+    const source = constantText(node.arguments[0])
+    if (source?.includes('sourceURL=') !== true) continue
+    code.update(
+      node.start,
+      node.end,
+      `void(()=>{${onOneLine(source)}})()${lineBreaksIn(text.slice(node.start, node.end))}`,
+    )
+  }
+  return code.hasChanged() ? code.toString() : null
+}
+
+function onOneLine(source: string): string {
+  const code = new MagicString(source)
+  parse(source, {
+    ecmaVersion: 'latest',
+    onComment: (_isBlock, _text, start, end) => code.update(start, end, ' '),
+    onInsertedSemicolon: (position) => code.appendLeft(position, ';'),
+    onToken({ type, start, end }) {
+      const token = source.slice(start, end)
+      if ((type.label !== 'template' && type.label !== 'string') || !token.includes('\n')) return
+      // A backslash before a line break continues the line.
+      const escape = (found: string): string => (!found.endsWith('\n') ? found : found.startsWith('\\') ? '' : '\\n')
+      code.update(start, end, token.replace(/\\?\r?\n|\\./g, escape))
+    },
+  })
+  return code.toString().replace(/[\r\n]/g, ' ')
 }

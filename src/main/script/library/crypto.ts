@@ -5,12 +5,11 @@ import type { ModuleFactory } from '../user-context.ts'
 import { arrayBufferOf, bytesOf } from './bytes.ts'
 import { base64 } from './encoding.ts'
 import { withDefault } from './exports.ts'
-import { hmacMd4, md4 } from './md4.ts'
 
 /** `k6/crypto`. Has no state, so all users share one object. */
 export const createCrypto: ModuleFactory = () => CRYPTO
 
-/** Maps the algorithm names of k6 to those of Node. Node has no MD4; see `md4.ts`. */
+/** Maps the algorithm names of k6 to those of Node. Node has no MD4; see {@link md4}. */
 const ALGORITHMS: Record<string, string> = {
   md4: 'md4',
   md5: 'md5',
@@ -78,6 +77,59 @@ function hashFunction(algorithm: string) {
   return (data: unknown, encoding: string) => encode(digest(ALGORITHMS[algorithm]!, null, [bytesOf(data)]), encoding)
 }
 
+const MD4_BLOCK = 64
+
+/** For each round: the order of the words, the rotation amounts, and the constant to add. */
+const MD4_ROUNDS = [
+  { words: [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15], rotations: [3, 7, 11, 19], constant: 0 },
+  { words: [0, 4, 8, 12, 1, 5, 9, 13, 2, 6, 10, 14, 3, 7, 11, 15], rotations: [3, 5, 9, 13], constant: 0x5a827999 },
+  { words: [0, 8, 4, 12, 2, 10, 6, 14, 1, 9, 5, 13, 3, 11, 7, 15], rotations: [3, 9, 11, 15], constant: 0x6ed9eba1 },
+]
+
+const MD4_COMBINE = [
+  (x: number, y: number, z: number) => (x & y) | (~x & z),
+  (x: number, y: number, z: number) => (x & y) | (x & z) | (y & z),
+  (x: number, y: number, z: number) => x ^ y ^ z,
+]
+
+/** MD4 (RFC 1320), which Node no longer has. Scripts need it for NTLM and for old checksums. */
+function md4(data: Uint8Array): Uint8Array {
+  const message = md4Padded(data)
+  const state = new Uint32Array([0x67452301, 0xefcdab89, 0x98badcfe, 0x10325476])
+  for (let at = 0; at < message.length; at += MD4_BLOCK) {
+    const block = new DataView(message.buffer, at, MD4_BLOCK)
+    let [a, b, c, d] = state as unknown as [number, number, number, number]
+    for (const [round, { words, rotations, constant }] of MD4_ROUNDS.entries()) {
+      for (const [step, word] of words.entries()) {
+        const sum = (a + MD4_COMBINE[round]!(b, c, d) + block.getUint32(word * 4, true) + constant) | 0
+        const by = rotations[step % 4]!
+        ;[a, b, c, d] = [d, (sum << by) | (sum >>> (32 - by)), b, c]
+      }
+    }
+    for (const [i, value] of [a, b, c, d].entries()) state[i]! += value
+  }
+  const digest = new DataView(new ArrayBuffer(16))
+  for (const [i, value] of state.entries()) digest.setUint32(i * 4, value, true)
+  return new Uint8Array(digest.buffer)
+}
+
+/** HMAC (RFC 2104) with MD4. */
+function hmacMd4(key: Uint8Array, data: Uint8Array): Uint8Array {
+  const block = new Uint8Array(MD4_BLOCK)
+  block.set(key.length > MD4_BLOCK ? md4(key) : key)
+  const inner = md4(Buffer.concat([block.map((byte) => byte ^ 0x36), data]))
+  return md4(Buffer.concat([block.map((byte) => byte ^ 0x5c), inner]))
+}
+
+/** Adds a 1 bit, zeros, and the length in bits. */
+function md4Padded(data: Uint8Array): Uint8Array<ArrayBuffer> {
+  const message = new Uint8Array(Math.ceil((data.length + 9) / MD4_BLOCK) * MD4_BLOCK)
+  message.set(data)
+  message[data.length] = 0x80
+  new DataView(message.buffer).setBigUint64(message.length - 8, BigInt(data.length) * 8n, true)
+  return message
+}
+
 const CRYPTO = withDefault({
   md4: hashFunction('md4'),
   md5: hashFunction('md5'),
@@ -101,3 +153,51 @@ const CRYPTO = withDefault({
     return arrayBufferOf(randomBytes(Math.trunc(size)))
   },
 })
+
+/** `totp`: one-time passwords of two-factor logins (RFC 6238). */
+export const createTotp: ModuleFactory = () => TOTP_MODULE
+
+const BASE32 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'
+
+class TOTP {
+  readonly #key: Uint8Array
+  readonly #digits: number
+
+  /** @param key in base32, as services show it. */
+  constructor(key: string, digits = 6) {
+    this.#key = fromBase32(key)
+    this.#digits = digits
+  }
+
+  /** @param bias seconds to subtract from the time. */
+  gen(timeStep = 30, bias = 0): Promise<string> {
+    const counter = Buffer.alloc(8)
+    counter.writeBigUInt64BE(BigInt(Math.floor((Date.now() / 1000 - bias) / timeStep)))
+    const hash = createHmac('sha1', this.#key).update(counter).digest()
+    const code = hash.readUInt32BE(hash.at(-1)! & 15) & 0x7fffffff
+    return Promise.resolve(String(code % 10 ** this.#digits).padStart(this.#digits, '0'))
+  }
+
+  async verify(code: string, timeStep = 30): Promise<boolean> {
+    return code === (await this.gen(timeStep))
+  }
+}
+
+function fromBase32(text: string): Uint8Array {
+  const plain = text.toUpperCase().replace(/[\s=-]/g, '')
+  const bytes: number[] = []
+  let [value, bits] = [0, 0]
+  for (const character of plain) {
+    const five = BASE32.indexOf(character)
+    if (five < 0) throw new Error(`The key of a one-time password must be base32; "${character}" is not allowed.`)
+    value = ((value << 5) | five) & 0xfff
+    bits += 5
+    if (bits >= 8) {
+      bits -= 8
+      bytes.push((value >> bits) & 255)
+    }
+  }
+  return Uint8Array.from(bytes)
+}
+
+const TOTP_MODULE = { TOTP }

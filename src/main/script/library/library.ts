@@ -26,10 +26,10 @@ const JSLIB: Record<string, Loader> = {
   httpx: async () => (await import('./httpx.ts')).createHttpx,
   k6chaijs: async (version) => (await import('./chai.ts')).createChai(version),
   'k6-summary': async () => (await import('./summary.ts')).createSummary,
-  'form-urlencoded': async () => (await import('./form-urlencoded.ts')).createFormUrlencoded,
-  totp: async () => (await import('./totp.ts')).createTotp,
-  url: async () => (await import('./url.ts')).createUrl,
-  formdata: async () => (await import('./form-data.ts')).createFormData,
+  'form-urlencoded': async () => (await import('./urls-and-forms.ts')).createFormUrlencoded,
+  totp: async () => (await import('./crypto.ts')).createTotp,
+  url: async () => (await import('./urls-and-forms.ts')).createUrl,
+  formdata: async () => (await import('./urls-and-forms.ts')).createFormData,
   papaparse: async () => (await import('./papaparse.ts')).createPapaparse,
 }
 

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
-import { builtInGlobals } from '../../../../src/main/script/api/built-in-globals.ts'
+import { builtInGlobals } from '../../../../src/main/script/api/global-names.ts'
 
 test('a user can read the globals of Node, and replace them for itself', () => {
   const descriptors = builtInGlobals(['fetch'])
@@ -10,7 +10,7 @@ test('a user can read the globals of Node, and replace them for itself', () => {
 })
 
 test('listing the globals does not load the HTTP client of Node', () => {
-  const module = new URL('../../../../src/main/script/api/built-in-globals.ts', import.meta.url)
+  const module = new URL('../../../../src/main/script/api/global-names.ts', import.meta.url)
   const code = `(await import('${module.href}')).builtInGlobals([]); console.log(process.moduleLoadList.join())`
   const loaded = execFileSync(process.execPath, ['--input-type=module', '-e', code], { encoding: 'utf8' })
   expect([loaded.includes('NativeModule vm'), loaded.includes('undici')]).toEqual([true, false])

@@ -1,6 +1,7 @@
 import { grpcStatusText } from '../../../../shared/task/protocol.ts'
 import { PREFIX_BYTES, writePrefix } from '../../../proto/grpc-prefix.ts'
 import type { DescribeProto } from '../../../proto/read-proto.ts'
+import { collectFiles, readReflection, REFLECTION_METHODS, reflectionRequest } from '../../../proto/reflection.ts'
 import { readFields } from '../../../proto/schema.ts'
 import { BYTES, WireWriter } from '../../../proto/wire.ts'
 import type { GrpcChannel, GrpcEnd, GrpcRequest } from '../../host.ts'
@@ -10,7 +11,6 @@ import { callOnce, type UnaryEnd } from './call-once.ts'
 import { loadProtos, loadProtoset, servicesIn } from './load-services.ts'
 import { recordCall } from './metrics.ts'
 import { readCallParams, readConnectParams, type CallParams, type ConnectParams } from './params.ts'
-import { reflect } from './reflect.ts'
 import type { CallableMethod, MethodInfo, Services } from './services.ts'
 
 const TIMEOUT_MS = 120_000
@@ -213,4 +213,44 @@ function valuesByName(fields: GrpcEnd['headers']): Record<string, string[]> {
   const values: Record<string, string[]> = {}
   for (const [name, value] of fields) (values[name] ??= []).push(value)
   return values
+}
+
+const UNIMPLEMENTED = 12
+
+type Ask = (request: Buffer) => Promise<{ files: Buffer[]; services: string[] }>
+
+/** Asks a server for all its services. Returns a FileDescriptorSet. */
+async function reflect(channel: GrpcChannel, request: Omit<GrpcRequest, 'method'>): Promise<Buffer> {
+  for (const method of REFLECTION_METHODS) {
+    const ask: Ask = async (message) => {
+      const { code, message: reason, response } = await callOnce(channel, { ...request, method }, message)
+      if (code === UNIMPLEMENTED) throw new NotSupported()
+      if (code !== 0 || response === null) throw reflectionRefusal(`${grpcStatusText(code)}: ${reason}`)
+      const read = readReflection(response)
+      if (read.error !== null) throw reflectionRefusal(read.error)
+      return read
+    }
+    try {
+      return await describeServices(ask)
+    } catch (error) {
+      if (!(error instanceof NotSupported)) throw error
+    }
+  }
+  throw new Error('The server does not support reflection. Load its .proto files with client.load() instead.')
+}
+
+/** The server does not know this version of the service. */
+class NotSupported extends Error {}
+
+async function describeServices(ask: Ask): Promise<Buffer> {
+  const { services } = await ask(reflectionRequest('services', ''))
+  const files: Buffer[] = []
+  for (const service of services) files.push(...(await ask(reflectionRequest('symbol', service))).files)
+  const descriptor = await collectFiles(files, async (name) => (await ask(reflectionRequest('file', name))).files)
+  if (descriptor === null) throw reflectionRefusal('it is too large')
+  return descriptor
+}
+
+function reflectionRefusal(reason: string): Error {
+  return new Error(`The server cannot describe its services: ${reason}.`)
 }

@@ -1,11 +1,12 @@
+import { createHash, randomBytes } from 'node:crypto'
+import { findHeader } from '../../../../shared/task/request/header-name.ts'
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
+import { requestPath } from '../../request-path.ts'
 import { decodeCredentials, NamedUrl } from './address.ts'
 import { isSetCookie, storeCookies } from './cookies.ts'
-import { digestAuthorization } from './digest.ts'
 import { errorTextOf, RequestError, UnsentReply } from './failures.ts'
 import type { User } from '../user/virtual-user.ts'
 import { addCookies, nameTag, prepareCall, setHeader, type Call } from './prepare-call.ts'
-import { redirectedRequest } from './redirects.ts'
 import { Response } from './response.ts'
 import { joinedTags } from '../user/tags.ts'
 
@@ -114,4 +115,91 @@ function unsentRequest(
 /** Works on text, because the URL may be invalid. */
 function withoutCredentials(text: string): string {
   return text.replace(/\/\/[^/\s]*@/, '//')
+}
+
+/** Headers that are sent only to the original host and its subdomains. */
+const OF_HOST = new Set(['authorization', 'www-authenticate', 'proxy-authorization', 'proxy-authenticate'])
+
+/**
+ * Builds the request that follows a redirect, by the rules of k6. Returns null if the response is final. Cookies are
+ * added later. Headers such as Content-Type are kept even if the body is dropped.
+ * @param first the script's original request. Its credentials are sent only to its own host and subdomains.
+ */
+function redirectedRequest(from: ScriptRequest, reply: ScriptReply, first: ScriptRequest): ScriptRequest | null {
+  const { status } = reply
+  const isRedirect = (status >= 301 && status <= 303) || status === 307 || status === 308
+  const location = isRedirect ? findHeader(reply.headers, 'location') : undefined
+  if (location === undefined || location === '') return null
+  const source = new URL(from.url)
+  const target = URL.parse(location, source)
+  if (target === null || (target.protocol !== 'http:' && target.protocol !== 'https:')) return null
+
+  const keepsBody = status >= 307
+  const home = new URL(first.url).hostname
+  const isForeign = target.hostname !== home && !target.hostname.endsWith(`.${home}`)
+  const hasOwnHost = /^(?:https?:)?\/\//i.test(location)
+  const headers = from.headers.filter(([name]) => {
+    const field = name.toLowerCase()
+    if (field === 'cookie' || field === 'referer') return false
+    return !(hasOwnHost && field === 'host') && !(isForeign && OF_HOST.has(field))
+  })
+  // No Referer is sent on a redirect from HTTPS to HTTP.
+  if (source.protocol === 'http:' || target.protocol === 'https:') {
+    const own = first.headers.find(([name]) => name.toLowerCase() === 'referer')
+    headers.push(own ?? ['Referer', from.url.replace(/#.*$/, '')])
+  }
+  const keepsMethod = keepsBody || from.method === 'GET' || from.method === 'HEAD'
+  return {
+    ...from,
+    method: keepsMethod ? from.method : 'GET',
+    url: target.href,
+    headers,
+    body: keepsBody ? from.body : null,
+    redirectedFrom: first,
+    spentMs: (from.spentMs ?? 0) + reply.timings.blocked + reply.timings.duration,
+  }
+}
+
+const DIGEST_ALGORITHMS: Readonly<Record<string, string>> = { MD5: 'md5', 'SHA-256': 'sha256' }
+
+/**
+ * Returns the Authorization header that answers the challenge in a 401 response (RFC 7616). Returns null if the server
+ * does not ask for digest authentication.
+ */
+function digestAuthorization(request: ScriptRequest, reply: ScriptReply, credentials: string): string | null {
+  const challenge = reply.headers.find(([name, value]) => isChallenge(name, value))?.[1]
+  if (challenge === undefined) return null
+  const { realm = '', nonce = '', qop, opaque, algorithm = 'MD5' } = challengeParameters(challenge)
+  const [, base = '', session] = /^(.*?)(-sess)?$/i.exec(algorithm) ?? []
+  const hashName = DIGEST_ALGORITHMS[base.toUpperCase()]
+  if (hashName === undefined) return null
+  const hash = (...parts: string[]): string => createHash(hashName).update(parts.join(':')).digest('hex')
+
+  const at = credentials.indexOf(':')
+  const [user, password] = at < 0 ? [credentials, ''] : [credentials.slice(0, at), credentials.slice(at + 1)]
+  const uri = requestPath(request.url, new URL(request.url))
+  const cnonce = randomBytes(8).toString('hex')
+  const secret = session === undefined ? hash(user, realm, password) : hash(hash(user, realm, password), nonce, cnonce)
+  const target = hash(request.method, uri)
+  const hasQop = qop?.split(',').some((one) => one.trim() === 'auth') === true
+  const response = hasQop ? hash(secret, nonce, '00000001', cnonce, 'auth', target) : hash(secret, nonce, target)
+
+  const fields = { username: user, realm, nonce, uri, response, ...(opaque === undefined ? {} : { opaque }) }
+  const quoted = Object.entries(fields).map(([name, value]) => `${name}="${value.replace(/["\\]/g, '\\$&')}"`)
+  const plain = [`algorithm=${algorithm}`, ...(hasQop ? ['qop=auth', 'nc=00000001', `cnonce="${cnonce}"`] : [])]
+  return `Digest ${[...quoted, ...plain].join(', ')}`
+}
+
+function isChallenge(name: string, value: string): boolean {
+  return name.toLowerCase() === 'www-authenticate' && /^digest /i.test(value)
+}
+
+function challengeParameters(challenge: string): Partial<Record<string, string>> {
+  const pairs = challenge.slice('digest '.length).matchAll(/([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,]+))/g)
+  return Object.fromEntries(
+    [...pairs].map(([, name = '', quoted, plain = '']) => [
+      name.toLowerCase(),
+      quoted === undefined ? plain : quoted.replace(/\\(.)/g, '$1'),
+    ]),
+  )
 }

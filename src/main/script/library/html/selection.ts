@@ -1,4 +1,4 @@
-import type { AnyNode } from 'domhandler'
+import { Element, type AnyNode } from 'domhandler'
 import {
   ancestorsOf,
   attributeOf,
@@ -9,11 +9,10 @@ import {
   find,
   isInside,
   matcher,
-  rootOf,
   nodeText,
+  rootOf,
   unique,
 } from './dom.ts'
-import { dataOf, dataValues } from './data-attributes.ts'
 import { HtmlElement, type Page } from './element.ts'
 import { elementOf } from './element-types.ts'
 import { encodeValues, formValues, formFieldValue, type FormValue } from './form-values.ts'
@@ -302,3 +301,34 @@ function inTurn(
 }
 
 const ignore = () => undefined
+
+/** Returns the value of `data-user-id` for `userId` or `user-id`. */
+function dataOf(node: AnyNode | undefined, name: string): unknown {
+  const written = name.replace(/(?<!^)[A-Z]/g, '-$&').toLowerCase()
+  const value = attributeOf(node, `data-${written}`)
+  return value === undefined ? undefined : typedAttribute(value)
+}
+
+/** Returns the values of all attributes that begin with `data-`, e.g. `{ userId: 7 }`. */
+function dataValues(node: AnyNode | undefined): Record<string, unknown> | undefined {
+  if (!(node instanceof Element) || Object.keys(node.attribs).length === 0) return undefined
+  const values = Object.entries(node.attribs).flatMap(([name, value]) => {
+    const key = /^data-(.+)/.exec(name)?.[1]?.replace(/-+(\w)/g, (_, letter: string) => letter.toUpperCase())
+    return key === undefined ? [] : [[key, typedAttribute(value)] as const]
+  })
+  return Object.fromEntries(values)
+}
+
+/** Converts an attribute to its type. A number is converted only if it prints the same: `1.50` stays a string. */
+function typedAttribute(text: string): unknown {
+  if (/^[{[]/.test(text)) {
+    try {
+      return JSON.parse(text) as unknown
+    } catch {
+      return text
+    }
+  }
+  if (text === '' || text === 'null' || text === 'undefined') return undefined
+  if (text === 'true' || text === 'false') return text === 'true'
+  return String(Number(text)) === text && text !== 'NaN' ? Number(text) : text
+}
