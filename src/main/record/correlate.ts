@@ -3,15 +3,13 @@ import { msg } from '../../shared/messages/en/record.ts'
 import { escaped } from '../imports/common/extractions.ts'
 import type { Credentials } from './credentials.ts'
 import { idsIn, type DrawnValues } from './drawn-values.ts'
-import { canBeEncoded, encodedTextsIn } from './encoded-text.ts'
 import { EnteredValues, timeOf } from './entered-values.ts'
-import { namesNewPage } from './new-pages.ts'
 import type { Play } from './player.ts'
 import { answerOf, type Answer, type RecordedRequest } from './recorded-request.ts'
 import {
   isAsRecorded,
-  refusalOf,
   recordedRequest,
+  refusalOf,
   showsPageInstead,
   type PlaceValue,
   type Step,
@@ -258,4 +256,74 @@ function overlap(one: Place, other: Place): boolean {
 function noAnswer({ method, url }: RecordedRequest): AppError {
   const request = `${method} ${url.origin}${url.pathname}`
   return new AppError('cannot-start', msg('record.noAnswer', { request }), { hint: msg('record.checkAddress') })
+}
+
+/** Text in Base64. Cookies can contain the padding as `%3D`. */
+const ENCODED = /[\w+/-]{8,}(?:=|%3D){0,2}/gi
+const CONTROL_CHARACTER = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/
+
+/**
+ * The readable texts that a value contains in Base64. Some pages join several values, such as a name and a token, and
+ * encode them. The decoded text is a place within the longer value, and has parts of its own.
+ */
+function encodedTextsIn(place: Place): Place[] {
+  if (place.encoding !== undefined) return []
+  return [...place.value.matchAll(ENCODED)].flatMap(({ 0: raw, index }) => {
+    const word = raw.replace(/%3D/gi, '=')
+    const encoding = (['base64', 'base64url'] as const).find(
+      (one) => Buffer.from(Buffer.from(word, one).toString('utf8'), 'utf8').toString(one) === word,
+    )
+    if (encoding === undefined) return []
+    const value = Buffer.from(word, encoding).toString('utf8')
+    return CONTROL_CHARACTER.test(value) ? [] : [{ ...partAt(place, index, raw), name: place.name, value, encoding }]
+  })
+}
+
+/** Whether `{{base64 …}}` can contain a value. It accepts texts and named values, such as `step.token`, but no random ones. */
+function canBeEncoded({ origin, pieces = [] }: PlaceValue): boolean {
+  return origin !== 'fixed' && pieces.every((piece) => typeof piece === 'string' || /^\w+\./.test(piece.variable))
+}
+
+/** Words in a URL that open the editor of a page, as in `?do=edit` or `/page/create`. */
+const OPENS_EDITOR = /^_?(?:edit|create|new|add)$/i
+/** Words up to this length can be missing in an address. */
+const SHORT_WORD = 3
+
+/**
+ * Whether a text names a page that was created after `since`, as an empty edit form for it shows. In a wiki, users
+ * search for a page that does not exist yet, and follow the link that creates it. The new page's URL contains the
+ * search text in another form.
+ */
+function namesNewPage(requests: readonly RecordedRequest[], text: string, since: number): boolean {
+  return requests.some((request) => {
+    if (request.at < since || request.method !== 'GET' || !isEmptyForm(request.response.body)) return false
+    const values = new RequestPlaces(request).places.flatMap(({ where, value }) =>
+      where === 'path' || where === 'query' ? [value] : [],
+    )
+    return values.some((value) => OPENS_EDITOR.test(value)) && values.some((value) => isAddressOf(value, text))
+  })
+}
+
+function isEmptyForm(page: string): boolean {
+  const texts = [...page.matchAll(/<textarea[^<>]*>([^<]*)/gi)]
+  return texts.length > 0 && texts.every(([, text = '']) => text.trim() === '')
+}
+
+/** Whether a URL part stands for a title: `heather_on_the_slope` or `heather_slope` for `Heather on the slope`. */
+function isAddressOf(value: string, text: string): boolean {
+  const [inValue, inText] = [wordsOf(value), wordsOf(text)]
+  const longWords = inText.filter(isLongWord).join(' ')
+  return (
+    longWords !== '' &&
+    inValue.filter(isLongWord).join(' ') === longWords &&
+    inValue.every((word) => inText.includes(word))
+  )
+}
+
+function wordsOf(text: string): string[] {
+  return text.toLowerCase().match(/[\p{L}\d]+/gu) ?? []
+}
+
+function isLongWord(word: string): boolean {
+  return word.length > SHORT_WORD
 }

@@ -3,7 +3,6 @@ import { parseCheck } from '../../shared/task/expressions/check.ts'
 import { Checks } from '../engine/measure/checks.ts'
 import type { HideEntered } from './entered-texts.ts'
 import { flagChecks, noErrorChecks } from './json-results.ts'
-import { logoutChecks, NO_ERROR_BOX, NO_LOGIN_FORM, successBoxChecks } from './page-checks.ts'
 import { headerOf, type Answer } from './recorded-request.ts'
 import { isAsRecorded, redirectOf, redirectQueryOf, type Step } from './recorded-step.ts'
 import { acceptedChecks } from './refusals.ts'
@@ -100,4 +99,31 @@ function holds(expression: string, { exchange }: Answer): boolean {
   const checks = new Checks([parsed.check])
   const counts = new Float64Array(1)
   return (exchange.body?.length ?? 0) <= checks.maxBodyBytes && checks.judge(exchange, counts, counts) === null
+}
+
+const SUCCESS_CLASS =
+  /class=(["'])(?:[\w -]* )?(?:(?:alert|flash|notice|messages?|msg|toast|notification)[-_]+)?success(?: [\w -]*)?\1/g
+const LOGOUT_ADDRESS =
+  /(?:href|action)=["'][^"'<>]{0,300}?((?:\b[a-z_]{1,20}=\/?|\/)?(?:log|sign)[-_]?(?:out|off))(?![a-z])/gi
+const LOGOUT_TEXT = />\s*((?:log|sign) ?(?:out|off)|退出登录|退出|注销|登出)\s*</gi
+
+export const NO_ERROR_BOX = `body not matches ${JSON.stringify('class="(error|errorlist|[a-z -]*(alert|flash|notice)[ -](danger|error))[ "]')}`
+const NO_LOGIN_FORM = 'body not matches "type=.?password"'
+
+/** Checks for a box that confirms a form. @param before the page with the form, which must not have the box. */
+function successBoxChecks({ body }: Answer, before: Answer | undefined): string[] {
+  const boxes = Array.from(body.matchAll(SUCCESS_CLASS), ([box]) => box)
+  return containsChecks(boxes, before)
+}
+
+/** Checks for a link that logs out. @param login the login page, which must not have the link. */
+function logoutChecks({ body }: Answer, login: Answer | undefined): string[] {
+  const links = [LOGOUT_ADDRESS, LOGOUT_TEXT].flatMap((link) => Array.from(body.matchAll(link), ([, text]) => text!))
+  return containsChecks(links, login)
+}
+
+function containsChecks(texts: readonly string[], other: Answer | undefined): string[] {
+  return [...new Set(texts)]
+    .filter((text) => other?.body.includes(text) !== true)
+    .map((text) => `body contains ${JSON.stringify(text)}`)
 }

@@ -1,4 +1,10 @@
-import type { LeftOutRequest, RecordingResult, ReviewStep, ValueChoice } from '../../shared/contract/recording.ts'
+import {
+  canSave,
+  type LeftOutRequest,
+  type RecordingResult,
+  type ReviewStep,
+  type ValueChoice,
+} from '../../shared/contract/recording.ts'
 import { writeCsv } from '../../shared/csv.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/record.ts'
@@ -10,25 +16,29 @@ import type { FlowPart, StepSpec, TaskSpec } from '../../shared/task/task.ts'
 import { literally } from '../imports/common/foreign.ts'
 import { StepNames } from '../imports/common/names.ts'
 import { transactionFlow, type Trigger } from '../imports/common/transactions.ts'
-import { pauseOf } from '../imports/formats/har-entries.ts'
+import { isStatic, pauseOf, siteOf, unsendable } from '../imports/formats/har-entries.ts'
 import { basicLogin, type Credentials } from './credentials.ts'
 import { correlate } from './correlate.ts'
 import type { DrawnValues } from './drawn-values.ts'
 import { enteredHider, type HideEntered } from './entered-texts.ts'
-import { isGone, mostNeeded, MAX_SENT, withoutRows } from './fewer-steps.ts'
-import { writesFirst, foreignRequests, lostRequest } from './left-out.ts'
-import { pausesOf } from './pauses.ts'
+import { isGone, MAX_SENT, mostNeeded, withoutRows } from './fewer-steps.ts'
+import { pausesOf, sendsWholeDocument } from './shared-documents.ts'
 import type { Play } from './player.ts'
 import { proposedChecks, type Proposal } from './proposed-checks.ts'
-import { recordedEntries, recordedRequests, type RecordedRequest } from './recorded-request.ts'
-import { isAsRecorded, isOtherWay, refusalOf, recordedRequest, type Step } from './recorded-step.ts'
-import { OF_USERS, reviewOf, type Reviewed } from './review.ts'
+import {
+  isSocket,
+  recordedEntries,
+  recordedRequests,
+  type RecordedEntry,
+  type RecordedRequest,
+} from './recorded-request.ts'
+import { isAsRecorded, isOtherWay, placeName, recordedRequest, refusalOf, type Step } from './recorded-step.ts'
+import { OF_USERS, reviewOf, shortened, type Reviewed } from './review.ts'
 import { written } from './text.ts'
 import { socketMessages } from './socket-messages.ts'
 import { labelOf, stepLabels } from './step-labels.ts'
 import { triggersOf } from './triggers.ts'
 import { typedValues, type TypedValues } from './typed-values.ts'
-import { sendsWholeDocument } from './whole-documents.ts'
 
 /** What the user has sent and entered. */
 export interface Recording {
@@ -309,4 +319,40 @@ function stepsOf(
       ...(pause === null ? {} : { thinkTime: pause }),
     }
   })
+}
+
+/** Says why a request of the recording does not become a step. */
+function lostRequest(step: Step): LeftOutRequest {
+  const { request, values } = step
+  if (isGone(step)) return { request: labelOf(request), reason: 'gone' }
+  const lost = values.find(({ origin }) => origin === 'lost')?.place
+  if (lost === undefined) return { request: labelOf(request), reason: 'waits' }
+  return {
+    request: labelOf(request),
+    reason: 'lost',
+    value: { name: placeName(lost), recorded: shortened(lost.value) },
+  }
+}
+
+/** Requests that may change data, but are left out because they go to another site or got no response. */
+function foreignRequests(entries: readonly RecordedEntry[], requests: readonly RecordedRequest[]): LeftOutRequest[] {
+  const sites = new Set(requests.map(({ url }) => siteOf(url)))
+  return entries.flatMap(({ entry }): LeftOutRequest[] => {
+    if (!canSave({ request: entry.name }) || isStatic(entry) || isSocket(entry)) return []
+    const reason = unsendable(entry)
+    if (reason !== null && reason !== 'unanswered') return []
+    const isOwn = sites.has(siteOf(entry.url))
+    if (isOwn && entry.status > 0) return []
+    return [
+      {
+        request: isOwn ? labelOf(entry) : `${entry.method} ${entry.url.origin}${entry.path}`,
+        reason: isOwn ? 'unanswered' : 'otherSite',
+      },
+    ]
+  })
+}
+
+/** Puts the requests that may change data first. */
+function writesFirst(requests: readonly LeftOutRequest[]): LeftOutRequest[] {
+  return [...requests.filter(canSave), ...requests.filter((one) => !canSave(one))]
 }

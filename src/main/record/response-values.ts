@@ -1,12 +1,10 @@
 import { escaped } from '../imports/common/extractions.ts'
 import { literally } from '../imports/common/foreign.ts'
-import { assignedName } from './assigned-names.ts'
-import { sourceOfEcho } from './echoed-values.ts'
+import { assignedName, ownSources } from './own-objects.ts'
 import type { EnteredValues } from './entered-values.ts'
 import type { Answer } from './recorded-request.ts'
 import { isAsRecorded, placeName, type PlaceValue, type Step } from './recorded-step.ts'
 import { newIdSources } from './new-ids.ts'
-import { ownSources } from './own-objects.ts'
 import { partAt, type Place } from './request-places.ts'
 import { isOfUser } from './json-sources.ts'
 import { extracted, yieldsValue, isDistinct, isLong, sourcesOf } from './sources.ts'
@@ -417,4 +415,17 @@ function isNewId({ where }: Place, { expression, entered }: Source, { request, v
 
 function contains({ body, headers }: Answer, text: string): boolean {
   return occursIn(body, text) || headers.some(([, value]) => occursIn(value, text))
+}
+
+/**
+ * If a page only repeats a name from its own query, returns where its request got that name. Otherwise each step would
+ * depend on the one before it, and none could be removed or made conditional.
+ * @param live the value that the page had in the replay.
+ */
+function sourceOfEcho({ name, value }: Place, page: Step, live: string): PlaceValue['from'] {
+  // Numbers, and values that the replay has not changed, can be equal by chance.
+  if (live === value || !/\p{L}/u.test(value)) return undefined
+  return page.values.find(
+    ({ place, live: sent }) => place.where === 'query' && place.name === name && place.value === value && sent === live,
+  )?.from
 }

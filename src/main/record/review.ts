@@ -1,9 +1,9 @@
 import type { ReviewItem, ValueChoice } from '../../shared/contract/recording.ts'
 import { MASK } from '../../shared/task/secrets/mask-spec.ts'
 import type { Credentials } from './credentials.ts'
-import { placeName, type PlaceValue, type Step } from './recorded-step.ts'
+import type { Answer } from './recorded-request.ts'
+import { isAsRecorded, placeName, type PlaceValue, type Step } from './recorded-step.ts'
 import type { Place } from './request-places.ts'
-import { showsSameThing } from './same-things.ts'
 import { isDistinct } from './sources.ts'
 import type { Piece } from './text.ts'
 import { isIdPlace } from './text-sources.ts'
@@ -115,4 +115,45 @@ function freeName(base: string, taken: readonly string[]): string {
     const name = n === 1 ? base : `${base}${n}`
     if (!taken.includes(name)) return name
   }
+}
+
+/** Results by response. Cached, because a response is compared once for each id in its request. */
+const sameThings = new WeakMap<Answer, boolean>()
+
+/**
+ * Whether an id refers to the same object when another user sends it: the step's replayed response contains all words
+ * of the recorded one. The status is not enough, because a page for a missing object often has status 200 too. A
+ * redirect is judged by its target page.
+ * @param ownName the recorded user's name, which may be missing in the replay.
+ */
+function showsSameThing(steps: readonly Step[], i: number, ownName: string): boolean {
+  const { live, request } = steps[i]!
+  const isRedirect = request.response.status >= 300 && request.response.status < 400
+  if (live === null || !isAsRecorded(steps[i]!)) return false
+  if (isRedirect) return i + 1 === steps.length || showsSameThing(steps, i + 1, ownName)
+  const isSame = sameThings.get(live) ?? hasWordsOf(request.response, live, ownName)
+  sameThings.set(live, isSame)
+  return isSame
+}
+
+function hasWordsOf(recorded: Answer, live: Answer, ownName: string): boolean {
+  const text = visibleText(live)
+  const own = wordsIn(ownName.toLowerCase())
+  return [...wordsIn(visibleText(recorded))].every((word) => own.has(word) || text.includes(word))
+}
+
+/** Skips letters next to digits, because they are parts of ids and tokens. */
+function wordsIn(text: string): Set<string> {
+  return new Set(text.match(/(?<![\p{L}\d])\p{L}{3,}(?![\p{L}\d])/gu))
+}
+
+/** The visible text of a response, in lower case. */
+function visibleText({ body, json }: Answer): string {
+  const text = !json.isJson ? body : json.leaves.map(({ value }) => value).join(' ')
+  return text
+    .split(/<(?=script|style)/i)
+    .map((part, i) => (i === 0 ? part : part.replace(/^[^]*?<\/(?:script|style)/i, '<')))
+    .join('')
+    .replace(/<[^<>]*>/g, ' ')
+    .toLowerCase()
 }

@@ -4,7 +4,6 @@ import { escaped } from '../imports/common/extractions.ts'
 import { literally } from '../imports/common/foreign.ts'
 import { encodedPattern, placeOfText } from '../engine/iteration/text-place.ts'
 import { htmlValues } from '../engine/iteration/html-values.ts'
-import { forAnyOrigin, withWholeOrigin } from './any-origin.ts'
 import type { Answer } from './recorded-request.ts'
 import type { Place } from './request-places.ts'
 import { isOfUser, thingsIn } from './json-sources.ts'
@@ -295,4 +294,27 @@ function describedBy(rank: number, body: string, { at, length: size, isEncoded }
     )
   }
   return sources
+}
+
+/** JSON can have a backslash before each slash. */
+const ORIGIN = /https?:(?:\\?\/){2}[\w.:-]+(?=\\?\/)/g
+const ANY_ORIGIN = 'https?:[\\\\/]+[\\w.:-]+'
+const MAX_ORIGIN = 300
+
+/** The end of a text from `start` on. If `start` is within an origin, the whole origin is included. */
+function withWholeOrigin(text: string, start: number): string {
+  const offset = Math.max(0, start - MAX_ORIGIN)
+  const around = [...text.slice(offset).matchAll(ORIGIN)].find(
+    ({ 0: origin, index }) => offset + index < start && start < offset + index + origin.length,
+  )
+  return text.slice(around === undefined ? start : offset + around.index)
+}
+
+/**
+ * A pattern for a text, in which each origin matches any other. Links often contain the address of their server, and
+ * expressions must also find values in other environments.
+ * @param patternOf converts the other parts.
+ */
+function forAnyOrigin(text: string, patternOf: (part: string) => string): string {
+  return text.split(ORIGIN).map(patternOf).join(ANY_ORIGIN)
 }

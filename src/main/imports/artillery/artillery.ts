@@ -19,13 +19,12 @@ import { allowedStatuses, expectedOf, expectPluginOf, hasStrictMatch, matchedOf,
 import { namesIn, wholeNamesIn } from './expressions.ts'
 import { FlowReader, type Call } from './flow.ts'
 import { phasesLoad } from './load.ts'
-import { callUrl } from './request.ts'
+import { callUrl, stepRequestOf } from './request.ts'
 import { readArtilleryScript, type Script } from './script.ts'
 import { thresholdsOf } from './thresholds.ts'
 import { followsRedirects, transportOf } from './transport.ts'
 import { ScriptValues } from './values.ts'
 import { socketActionOf } from './socket-flow.ts'
-import { stepRequestOf } from './socket-request.ts'
 
 /**
  * Converts a test script of Artillery. Each arrival of a virtual user is an iteration, which executes one of the

@@ -1,14 +1,14 @@
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
-import { formatThinkTime } from '../../../shared/task/workload/steps.ts'
+import { formatThinkTime, MAX_THINK_MS } from '../../../shared/task/workload/steps.ts'
 import { MAX_LOOP_LIMIT, stepsIn } from '../../../shared/task/workload/flow.ts'
 import { accounted, lazyObject } from '../common/accounting.ts'
+import { withVariables } from '../common/check-variables.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { StepNames } from '../common/names.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { asElement, asList, capturedPath, capturesIn, EACH, SEVERAL } from './captures.ts'
-import { readIfTrue } from './conditions.ts'
+import { secondsOf } from './durations.ts'
 import { namesIn, templatePieces, replaced, splitName, valueAt } from './expressions.ts'
-import { pauseOf, type Pause } from './pauses.ts'
 import type { Scenario, Script } from './script.ts'
 import { listsIn, type ScriptValues } from './values.ts'
 import { hasPool } from './transport.ts'
@@ -333,4 +333,83 @@ function byChance(name: string, probability: number): FlowPart[] {
     { weight: 100 - probability, do: [] },
   ]
   return [{ choose }]
+}
+
+export interface Pause {
+  minMs: number
+  maxMs: number
+}
+
+/** A pause (`think`), with its random part (`jitter`). Null if its length is only known during the run. */
+function pauseOf(step: Foreign, config: Foreign, values: ScriptValues): Pause | null {
+  const written = text(step['think']) ?? ''
+  const [, from, to, unit = ''] =
+    /^\{\{\s*\$randomNumber\(\s*(\d+)\s*,\s*(\d+)\s*\)\s*\}\}\s*([a-z]*)$/.exec(written.trim()) ?? []
+  const [min, max] = [from, to].map((one) => secondsOf(`${one}${unit}`))
+  if (typeof min === 'number' && typeof max === 'number') return limitedPause(min * 1000, max * 1000)
+  const seconds = secondsOf(values.fixed(written))
+  if (seconds === null) return null
+  const [ofHttp, ofAll] = [member(config['http'], 'defaults'), config['defaults']].map((one) =>
+    record(member(one, 'think')),
+  )
+  const jitter = text(step['jitter'] ?? ofHttp!['jitter'] ?? ofAll!['jitter']) ?? '0'
+  const amount = parseFloat(jitter) || 0
+  const spread = jitter.includes('%') ? (seconds * 1000 * amount) / 100 : amount
+  return limitedPause(seconds * 1000 - spread, seconds * 1000 + spread)
+}
+
+function limitedPause(minMs: number, maxMs: number): Pause {
+  const [min, max] = [minMs, maxMs].map((ms) => Math.round(Math.min(MAX_THINK_MS, Math.max(0, ms)))) as [number, number]
+  return { minMs: Math.min(min, max), maxMs: Math.max(min, max) }
+}
+
+/** Any text but an empty one, `0` and `false`. Regular expressions of tasks have no look-ahead. */
+const TRUTHY = '^(?:[^0f]|0.|f.{0,3}$|f[^a]|fa[^l]|fal[^s]|fals[^e]|false.)'
+const VARIABLE = /^(not\s+|!\s*)?([A-Za-z_][\w.]*)$/
+const COMPARISON =
+  /^([A-Za-z_][\w.]*)\s*(==|!=|<=|>=|<|>)\s*(?:"([^"]*)"|'([^']*)'|(-?\d+(?:\.\d+)?|true|false)|([A-Za-z_][\w.]*))$/
+
+/**
+ * Translates a request's `ifTrue`, which may be a variable or its comparison with a value. Returns a flow condition,
+ * or true or false if the variable has a fixed value. Returns null for other expressions.
+ * @param isCaptured whether a response changes this variable.
+ */
+function readIfTrue(
+  written: string,
+  values: ScriptValues,
+  isCaptured: (name: string) => boolean,
+): string | boolean | null {
+  const text = written
+    .trim()
+    .replace(/^\((.*)\)$/s, '$1')
+    .trim()
+  const fixedValue = (name: string): string | null => (isCaptured(name) ? null : values.fixed(`{{ ${name} }}`))
+  const [, not, name] = VARIABLE.exec(text) ?? []
+  if (name !== undefined) {
+    const known = fixedValue(name)
+    if (known !== null) return ['', '0', 'false'].includes(known) === (not !== undefined)
+    const subject = values.compared(`{{ ${name} }}`, () => isCaptured(name))
+    if (subject === null) return null
+    return `${withVariables(subject).slice(2, -2)} ${not === undefined ? '' : 'not '}matches "${TRUTHY}"`
+  }
+  const [, compared, operator = '', double, single, bare, other] = COMPARISON.exec(text) ?? []
+  if (compared === undefined) return null
+  const templateOf = (one: string): string | null => {
+    const marked = values.compared(`{{ ${one} }}`, () => isCaptured(one))
+    return marked && withVariables(marked)
+  }
+  const value = other === undefined ? (bare ?? double ?? single ?? '') : fixedValue(other)
+  const known = fixedValue(compared)
+  if (known !== null) return value === null ? null : comparisonHolds(known, operator, value)
+  const bound = value ?? templateOf(other!)
+  if (bound === null) return null
+  const isBare = bare !== undefined || (other !== undefined && /^-?\d+(?:\.\d+)?$/.test(bound))
+  const subject = templateOf(compared)?.slice(2, -2) ?? `step.${values.nameOf(compared)}`
+  return `${subject} ${operator} ${isBare ? bound : JSON.stringify(bound)}`
+}
+
+function comparisonHolds(value: string, operator: string, other: string): boolean {
+  if (operator === '==' || operator === '!=') return (value === other) === (operator === '==')
+  const difference = Number(value) - Number(other)
+  return difference === 0 ? operator.endsWith('=') : operator.startsWith('<') ? difference < 0 : difference > 0
 }

@@ -4,7 +4,6 @@ import { copiedCommand, SET_OPTIONS } from '../../../shared/imports/copied-comma
 import type { Shell } from '../../../shared/shell-command.ts'
 import { refusal, shorten } from '../common/notes.ts'
 import { posixWords } from './posix-words.ts'
-import { DEFAULT_OPTIONS, optionsAfter, stopsOnError } from './shell-errors.ts'
 import { cmdWords, powershellWords } from './windows-words.ts'
 import { UnclosedQuote, type WordList } from './word-list.ts'
 
@@ -154,4 +153,35 @@ export function shellOf(text: string): Shell {
 export function place(text: string, index: number): Text {
   const before = text.slice(0, index)
   return msg('curl.place', { line: before.split('\n').length, column: index - before.lastIndexOf('\n') })
+}
+
+/** What a shell does after a command that ends with an error. */
+interface ShellOptions {
+  /** `set -e` */
+  errexit: boolean
+  pipefail: boolean
+}
+
+const DEFAULT_OPTIONS: ShellOptions = { errexit: false, pipefail: false }
+
+const OPTION_LINES = new RegExp(String.raw`^[ \t]*(?:${SET_OPTIONS}|#![^\n]*)`, 'gm')
+
+/** The options of the shell after lines with `set` or `#!/bin/sh -e`. */
+function optionsAfter(lines: string, before: ShellOptions): ShellOptions {
+  const options = { ...before }
+  for (const [line] of lines.matchAll(OPTION_LINES))
+    for (const [, sign, letters = '', name] of line.matchAll(/\s([-+])(\w+)(?:[ \t]+(\w+))?/g)) {
+      if (letters.includes('e') || name === 'errexit') options.errexit = sign === '-'
+      if (name === 'pipefail') options.pipefail = sign === '-'
+    }
+  return options
+}
+
+/** Whether an error of a command keeps the next one from being executed. @param tail the text after its words. */
+function stopsOnError(tail: string, { errexit, pipefail }: ShellOptions): boolean {
+  const rest = tail.replace(/'[^']*'|"[^"]*"|\\\r?\n|>&|&>/g, '')
+  const [, pipeline = '', operator] = /^([^]*?)(&&|\|\||[;&\n]|$)/.exec(rest) ?? []
+  if (pipeline.includes('|') && !pipefail) return false
+  if (operator === '||') return /^[^\n]*\bexit\b/.test(rest)
+  return operator === '&&' || (operator !== '&' && errexit)
 }

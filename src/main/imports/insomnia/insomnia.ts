@@ -4,10 +4,8 @@ import { record, text, type Foreign } from '../common/foreign.ts'
 import { refusal, type Found, type ImportNotes, type ImportOptions } from '../common/notes.ts'
 import { parsePostman } from '../postman/postman.ts'
 import { chosenEnvironment, variablesIn, type Variables } from './environments.ts'
-import { inOrder, type CollectionItem } from './order.ts'
 import { postmanRequest } from './request.ts'
 import { ResponseValues } from './responses.ts'
-import { postmanScript, postmanTest } from './scripts.ts'
 import { tagReader } from './tags.ts'
 import { Templates } from './templates.ts'
 import { readInsomnia, type InsomniaFile, type InsomniaItem } from './tree.ts'
@@ -128,4 +126,62 @@ function postmanItem({ item, folders, request, before, after }: CollectionItem):
 function eventOf(listen: string, scripts: readonly string[]): object[] {
   const exec = scripts.filter((one) => one.trim() !== '')
   return exec.length === 0 ? [] : [{ listen, script: { exec } }]
+}
+
+/** A request as an item of a Postman collection. */
+interface CollectionItem {
+  item: InsomniaItem
+  folders: readonly InsomniaItem[]
+  request: object
+  /** Scripts before the request, and after its response. */
+  before: readonly string[]
+  after: readonly string[]
+}
+
+const SETS_VARIABLE = /\bset\(\s*(["'`])(.+?)\1/g
+
+/**
+ * Moves a request, such as a login, before the requests that use its response. The order in Insomnia is arbitrary,
+ * because the user sends requests by hand.
+ */
+function inOrder(items: readonly CollectionItem[]): CollectionItem[] {
+  const sources = new Map<string, CollectionItem>()
+  for (const item of items)
+    for (const [, , name] of item.after.join('\n').matchAll(SETS_VARIABLE))
+      if (!sources.has(name!)) sources.set(name!, item)
+  const ordered = new Set<CollectionItem>()
+  const open = new Set<CollectionItem>()
+  const add = (item: CollectionItem): void => {
+    if (open.has(item)) return
+    open.add(item)
+    for (const [, name] of JSON.stringify(item.request).matchAll(/\{\{([^{}]+)\}\}/g)) {
+      const source = sources.get(name!)
+      if (source !== undefined) add(source)
+    }
+    ordered.add(item)
+  }
+  for (const item of items) add(item)
+  return [...ordered]
+}
+
+/**
+ * Converts an Insomnia script to a Postman script. The functions are the same; only the global object has another name.
+ */
+function postmanScript(written = ''): string {
+  return written.replace(/\binsomnia\.baseEnvironment\b/g, 'pm.globals').replace(/\binsomnia\.(?=[a-z])/g, 'pm.')
+}
+
+const SENT = /(?:const|let|var)\s+(\w+)\s*=\s*await\s+insomnia\.send\(\s*\)\s*;?/
+
+/** Converts an Insomnia unit test, which sends a request and checks the response, to a Postman test. */
+function postmanTest({ name, code }: InsomniaFile['tests'][number]): string {
+  const [, response] = SENT.exec(code) ?? []
+  if (response === undefined) return postmanScript(code)
+  const checks = code
+    .replace(SENT, '')
+    .replace(new RegExp(`JSON\\.parse\\(\\s*${response}\\.data\\s*\\)`, 'g'), 'pm.response.json()')
+    .replace(new RegExp(`\\b${response}\\.status\\b`, 'g'), 'pm.response.code')
+    .replace(new RegExp(`\\b${response}\\.data\\b`, 'g'), 'pm.response.text()')
+    .replace(/(?<![.\w])expect\(/g, 'pm.expect(')
+  return `pm.test(${JSON.stringify(name)}, function () {\n${postmanScript(checks).trim()}\n});`
 }

@@ -1,17 +1,19 @@
-import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
+import type { FlowBlock, FlowPart, StepSpec } from '../../../shared/task/task.ts'
 import { withLists } from '../../../shared/task/workload/enabled-steps.ts'
-import { blocksIn, stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
+import { blocksIn, isLoop, stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
+import { nextRowsOf } from '../../../shared/task/workload/loop-rows.ts'
+import { formatThinkTime, MAX_THINK_MS, parseThinkTime } from '../../../shared/task/workload/steps.ts'
 import { onlySteps } from '../common/flow-parts.ts'
+import { controlOf } from './controls.ts'
 import type { Sampler } from './sampler.ts'
 import type { PlanElement } from './plan.ts'
-import { isOfType, iterationOf, type ThreadIteration } from './thread-iteration.ts'
-import { isPause, tidyFlow } from './tidy-flow.ts'
-import { allIn, contentOf, TreeReader, type ThreadNode, type TreeParts } from './thread-tree.ts'
+import { allIn, contentOf, controllerOf, TreeReader, type ThreadNode, type TreeParts } from './thread-tree.ts'
 import { Usage } from './thread-usage.ts'
 import type { ThreadContext } from './thread-context.ts'
 import { FlowWriter } from './flow-writer.ts'
 import type { ThreadValues } from './values.ts'
 import { isTcp } from './element-kinds.ts'
+import { sumOfPauses } from './pauses.ts'
 
 /**
  * Translates the controllers, timers and variables of a thread group. `thread-tree.ts` puts them into the order in which
@@ -174,4 +176,95 @@ function loginIn(flow: readonly FlowPart[], { onceOnly, variables }: FlowWriter,
 
 function isSequence(parts: readonly FlowPart[]): boolean {
   return blocksIn(parts).every((block) => 'transaction' in block || 'pause' in block)
+}
+
+/** What becomes one iteration of the task. */
+interface ThreadIteration {
+  nodes: ThreadNode[]
+  /** How many of them one iteration of the thread group has. */
+  loops: number
+  isEndless: boolean
+}
+
+/**
+ * The rounds of an endless loop, or of a loop around all requests, become the iterations. What precedes the loop is then
+ * executed once per user.
+ */
+function iterationOf(group: PlanElement, all: readonly ThreadNode[], parts: TreeParts): ThreadIteration {
+  const { values, notes } = parts
+  const usage = new Usage(all, parts)
+  const isIdle = (node: ThreadNode): boolean =>
+    node.kind === 'set' && node.setter.names.every((name) => usage.of(name).reads.length === 0)
+  const opened = (nodes: readonly ThreadNode[]): ThreadNode[] =>
+    nodes.flatMap((node) =>
+      isOfType(node, /^(?:Generic|Recording|TestFragment|Include)Controller$/) ? opened(contentOf(node)) : [node],
+    )
+  const nodes = opened(all)
+  const loops = group.properties.inner('ThreadGroup.main_controller')?.text('LoopController.loops') ?? ''
+  const isOneLoop = values.fixed(loops)?.trim() === '1'
+  for (const [at, node] of nodes.entries()) {
+    if (node.kind !== 'controller') continue
+    const control = controlOf(node, values)
+    const before = nodes.slice(0, at)
+    const once = before.flatMap((one) => (isOfType(one, /^OnceOnly/) ? contentOf(one) : [one]))
+    const rounds = [controllerOf('OnceOnlyController', once), ...opened(contentOf(node))]
+    if (
+      control.does === 'endless' ||
+      (control.does === 'while' && control.text.includes('<EOF>') && node.start.some(stopsThread))
+    ) {
+      if ('note' in control) notes.skip(node.element.place, control.note)
+      return { nodes: rounds, loops: 1, isEndless: true }
+    }
+    if (control.does !== 'repeat' || control.min !== control.max || control.max === 1) continue
+    const isOnly = at === nodes.length - 1 && before.every(({ kind }) => kind === 'set')
+    const hasState = allIn(nodes).some((one) => (one.kind === 'set' && !isIdle(one)) || isOfType(one, /^OnceOnly/))
+    if (isOnly && (isOneLoop || !hasState)) return { nodes: rounds, loops: control.max, isEndless: false }
+  }
+  return { nodes, loops: 1, isEndless: false }
+}
+
+function isOfType(node: ThreadNode, types: RegExp): node is Extract<ThreadNode, { kind: 'controller' }> {
+  return node.kind === 'controller' && types.test(node.element.type) && node.branches.length > 0
+}
+
+function stopsThread(node: ThreadNode): boolean {
+  if (node.kind !== 'set' || node.setter.source !== 'file') return false
+  const { properties } = node.setter.element
+  return !properties.flag('recycle', true) && properties.flag('stopThread')
+}
+
+/**
+ * Shortens a flow without changing what it does. A pause after a step becomes its think time. @param thinkTimes
+ * receives them, by step.
+ */
+function tidyFlow(flow: readonly FlowPart[], thinkTimes: Map<string, string>): FlowPart[] {
+  const steps = stepsIn(flow)
+  const addTo = (last: FlowPart | undefined, pause: string): boolean => {
+    if (typeof last === 'object' && 'transaction' in last) return addTo(last.do.at(-1), pause)
+    if (typeof last !== 'string' || steps.indexOf(last) !== steps.lastIndexOf(last)) return false
+    const sum = sumOfPauses([parseThinkTime(thinkTimes.get(last) ?? '0s')!, parseThinkTime(pause)!])
+    if (sum.maxMs <= MAX_THINK_MS) thinkTimes.set(last, formatThinkTime(sum))
+    return sum.maxMs <= MAX_THINK_MS
+  }
+  const tidy = (parts: readonly FlowPart[]): FlowPart[] => {
+    const kept: FlowPart[] = []
+    for (const part of parts.flatMap((one) => (typeof one === 'string' ? [one] : lifted(withLists(one, tidy)))))
+      if (!isPause(part) || !addTo(kept.at(-1), part.pause)) kept.push(part)
+    return kept
+  }
+  return tidy(flow)
+}
+
+function isPause(part: FlowPart | undefined): part is { pause: string } {
+  return typeof part === 'object' && 'pause' in part
+}
+
+/** Moves a pause out of the start of a transaction, and `nextRow` up to its loop. */
+function lifted(block: FlowBlock): FlowPart[] {
+  const [first, ...others] = 'do' in block ? block.do : []
+  if ('transaction' in block && isPause(first) && others.length > 0) return [first, ...lifted({ ...block, do: others })]
+  const isWhole = typeof first === 'object' && 'repeat' in first && first.repeat === 1 && others.length === 0
+  if (!isWhole || !('repeat' in block || isLoop(block))) return [block]
+  const nextRow = [...nextRowsOf(block), ...nextRowsOf(first)]
+  return new Set(nextRow).size < nextRow.length ? [block] : [{ ...block, nextRow, do: first.do }]
 }

@@ -1,23 +1,21 @@
 import { stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import { totalIterations, isClosed } from '../../../shared/task/load/load.ts'
 import { longestFlowPausesMs, parseThinkTime } from '../../../shared/task/workload/steps.ts'
-import type { StepSpec } from '../../../shared/task/task.ts'
+import type { FlowPart, StepSpec, TransportSpec } from '../../../shared/task/task.ts'
 import { FoundAuth } from '../common/auth.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
 import { StepNames } from '../common/names.ts'
 import type { ImportNotes, ImportOptions } from '../common/notes.ts'
 import { repaired, type Draft } from '../common/repair.ts'
-import { noteCaches } from './caches.ts'
 import { PER_ITERATION, PER_USER, type PlanData } from './data.ts'
 import { extractedBy, type UsedNames } from './extractors.ts'
 import { FlowReader, type WrittenFlow } from './flow.ts'
 import type { PlanParts } from './thread-tree.ts'
 import type { Sampler } from './sampler.ts'
-import { threadGroupLoad, noteRepeated, type GroupLoad } from './load.ts'
+import { noteRepeated, threadGroupLoad, type GroupLoad } from './load.ts'
 import type { PlanElement } from './plan.ts'
 import { noteSpacing, pacingOf, timedRate } from './rates.ts'
 import { onFailureOf, stopsOf } from './failures.ts'
-import { connectionsOf, cookiesOf } from './sessions.ts'
 import { GroupSteps } from './steps.ts'
 import { followsRedirects, timeChecks, transportOf } from './transport.ts'
 import type { UnreadParts } from './unread.ts'
@@ -26,6 +24,7 @@ import { SharedSequences } from './shared-sequences.ts'
 import { keepsUsers } from '../../../shared/task/workload/user-rows.ts'
 import { keptIfMissing } from './missing-values.ts'
 import { withRawBodies } from '../common/raw-bodies.ts'
+import { isHttp } from './element-kinds.ts'
 
 /** Converts a thread group to a task of its own. */
 
@@ -239,4 +238,79 @@ function estimatedSeconds({ load = {}, steps, flow, pacing = '0s' }: Draft, user
   )
   const seconds = parseFloat(load.ramp ?? '0') + ((totalIterations(load) ?? users) / users) * ofIteration
   return Math.min(LONGEST_ESTIMATE, Math.ceil(seconds))
+}
+
+/** *Same user on each iteration*. The Open Model Thread Group starts a thread for each arrival. */
+function isSameUser({ type, properties }: PlanElement): boolean {
+  // Taurus writes the name without its prefix, which JMeter does not read.
+  properties.ignore('same_user_on_next_iteration')
+  return properties.flag('ThreadGroup.same_user_on_next_iteration', true) && type !== 'OpenModelThreadGroup'
+}
+
+/** Without a cookie manager, JMeter sends no cookies. @param hasUsers the same users execute several iterations. */
+function cookiesOf(
+  group: PlanElement,
+  samplers: readonly Sampler[],
+  { hasUsers, isOnce, isOneLoop }: Record<'hasUsers' | 'isOnce' | 'isOneLoop', boolean>,
+  notes: ImportNotes,
+): Pick<Draft, 'cookies'> {
+  const managerOf = ({ scope }: Sampler): PlanElement | undefined => scope.find(({ type }) => type === 'CookieManager')
+  const isLasting = ({ properties }: PlanElement): boolean => {
+    const isCleared = properties.flag('CookieManager.clearEachIteration')
+    return properties.flag('CookieManager.controlledByThreadGroup') ? isSameUser(group) : !isCleared
+  }
+  const all = samplers.flatMap((one) => managerOf(one) ?? [])
+  const lasting = all.filter(isLasting)
+  const own = samplers.filter(({ element, once }) => isHttp(element) && once !== 'setup' && once !== 'teardown')
+  const manager = own.map(managerOf).find((one) => one !== undefined) ?? all[0]
+  if (manager === undefined) return { cookies: false }
+  if (own.some((one) => managerOf(one) !== manager)) notes.skip(manager.place, 'one-jar')
+  const isKept = (lasting.includes(manager) || isOneLoop) && !isOnce && group.type !== 'OpenModelThreadGroup'
+  if (isKept && !hasUsers) notes.skip(manager.place, 'fresh-cookies')
+  return hasUsers && isKept ? { cookies: 'user' } : {}
+}
+
+function connectionsOf(
+  group: PlanElement,
+  samplers: readonly Sampler[],
+  { load, isOnce, isOneLoop }: Pick<GroupLoad, 'load' | 'isOnce' | 'isOneLoop'>,
+): Pick<TransportSpec, 'connectionScope'> {
+  const reconnects = !isSameUser(group) && !isOnce && !isOneLoop
+  if (!samplers.some(({ element }) => isHttp(element))) return {}
+  if (reconnects) return { connectionScope: 'iteration' }
+  // The users of a single request would take over the connections of those that are idle or have finished.
+  const areApart = load.userPool !== undefined || (load.iterationsPerUser !== undefined && load.ramp !== undefined)
+  return samplers.length === 1 && areApart ? { connectionScope: 'user' } : {}
+}
+
+/** Static files. Servers rarely answer "304 Not Modified" for anything else. */
+const STATIC_FILE = /\.(?:js|mjs|css|png|jpe?g|gif|svg|ico|woff2?)(?:\?|$)/i
+
+/**
+ * Reports cache managers that would affect the plan's own requests, because only the caching of embedded files is
+ * imported. A cache has no effect if each virtual user requests a page only once before the cache is cleared.
+ * @param isOnce whether each user executes only one iteration.
+ */
+function noteCaches(
+  samplers: readonly Sampler[],
+  steps: readonly StepSpec[],
+  flow: readonly FlowPart[],
+  isOnce: boolean,
+  notes: ImportNotes,
+): void {
+  const pages = new Map(
+    steps.filter(({ request }) => request.method === 'GET').map(({ name, request }) => [name, request.url]),
+  )
+  for (const { name, scope } of samplers) {
+    const cache = scope.find(({ type }) => type === 'CacheManager')
+    const page = pages.get(name)
+    // Taurus always adds a cache, which is meant for embedded files, so it is not reported.
+    if (cache === undefined || cache.properties.flag('isDefault') || page === undefined) continue
+    // Without `useExpires`, JMeter sends each request, and only asks whether the file has changed.
+    const savesRequests = cache.properties.flag('useExpires')
+    if (!savesRequests && !STATIC_FILE.test(page)) continue
+    const isKept = !isOnce && !cache.properties.flag('clearEachIteration')
+    if (isKept || sumOfFlow(flow, 'max', (step) => (pages.get(step) === page ? 1 : 0)) > 1)
+      notes.skip(cache.place, 'cache')
+  }
 }

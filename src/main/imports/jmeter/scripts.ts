@@ -1,4 +1,3 @@
-import { onlyLogs } from './logging-scripts.ts'
 import type { PlanElement } from './plan.ts'
 import { RANDOM } from './random-numbers.ts'
 import { endOfQuote, textOfExpression, unquoted, type Locals } from './script-values.ts'
@@ -21,6 +20,7 @@ export interface PlainScript {
 const SCRIPT = /^(?:JSR223|BeanShell|BSF)/
 const MAX_CHARACTERS = 5000
 const QUOTED = String.raw`(?:"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*')`
+const QUOTED_TEXT = new RegExp(QUOTED, 'g')
 const BODY = String.raw`(?:prev|SampleResult|ctx\.getPreviousResult\(\))\.(?:getResponseDataAsString\(\)|responseDataAsString)`
 const STATUS = String.raw`(?:prev|SampleResult|ctx\.getPreviousResult\(\))\.(?:getResponseCode\(\)|responseCode)`
 /** Statements that affect neither requests nor results. */
@@ -125,8 +125,7 @@ class ScriptReader {
     const path = parsed !== undefined && this.#isBody(parsed.trim()) ? '$' : this.#pathOf(value)
     if (path !== null) return this.#parts.set(variable, path).size > 0
     const [, items] = LIST.exec(value) ?? []
-    if (items !== undefined)
-      return this.#lists.set(variable, (items.match(new RegExp(QUOTED, 'g')) ?? []).map(unquoted)).size > 0
+    if (items !== undefined) return this.#lists.set(variable, (items.match(QUOTED_TEXT) ?? []).map(unquoted)).size > 0
     const text = textOfExpression(value, this.#locals)
     return text !== null && this.#texts.set(variable, text).size > 0
   }
@@ -202,4 +201,23 @@ function statementsOf(code: string): string[] | null {
     }
   }
   return level === 0 ? [...statements, statement.trim()] : null
+}
+
+const DECLARES = /\b(?:def|var|let|const|String|[Bb]oolean|int|Integer|[Ll]ong)\s+(\w+)(?=\s*=)/g
+const READS_OR_LOGS =
+  /(?<![.\w])(?:log\.(?:trace|debug|info|warn|error)|(?:System\.out\.|OUT\.)?print(?:ln)?|vars\.get|prev\.getResponse(?:Code|Message|DataAsString)|String\.valueOf|Integer\.parseInt)\s*\(|\.(?:equals|equalsIgnoreCase|contains|toString|length|trim|isEmpty)\s*\(/g
+const KEYWORD = /^(?:if|else|true|false|null|\d+)$/
+
+/**
+ * Whether a script only reads variables, compares them and writes to the log. Any word that is not known to be harmless
+ * counts as an effect.
+ * @param code without comments.
+ */
+function onlyLogs(code: string): boolean {
+  // JMeter and Groovy execute what is in `${…}`, also within a text.
+  if (/\$\{(?!\w+\})/.test(code)) return false
+  const bare = code.replace(QUOTED_TEXT, '0')
+  const locals = new Set([...bare.matchAll(DECLARES)].map(([, name]) => name))
+  const words = bare.replace(DECLARES, '').replace(READS_OR_LOGS, '(')
+  return (words.match(/[\w.$]+/g) ?? []).every((word) => KEYWORD.test(word) || locals.has(word))
 }

@@ -1,3 +1,4 @@
+import { isPostmanEnvironment } from '../../../shared/imports/postman-environment.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
@@ -10,11 +11,9 @@ import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
 import { Selection, type Selectable } from '../common/selection.ts'
 import { postmanAuth } from './auth.ts'
-import { readEnvironments } from './environments.ts'
 import { declareData } from './iteration-data.ts'
 import { enabled, postmanBody, postmanUrl } from './request.ts'
 import { CollectionScripts, eventsOf, type ScriptEvent } from './scripts.ts'
-import { withUsedValues } from './used-values.ts'
 import { PostmanVariables } from './variables.ts'
 import { withRawBodies } from '../common/raw-bodies.ts'
 
@@ -298,4 +297,76 @@ function requestOf(
   if (behavior['noType'] === true && !hasType) headers.drop('Content-Type')
   if (behavior['noEncoding'] !== true) headers.addDefault('Accept-Encoding', COMPRESSED)
   return { method, url, headers: headers.toRecord(), ...body }
+}
+
+interface Environments {
+  environments: Foreign[]
+  /** Variables of the collection take precedence over these. */
+  globals: Foreign[]
+}
+
+/**
+ * Reads files with environments and globals of Postman, which hold variables for a collection. Throws AppError
+ * `bad-input` for any other file.
+ */
+function readEnvironments(files: readonly string[] = []): Environments {
+  const read = files.map(environmentOf)
+  const isGlobal = (one: Foreign): boolean => one['_postman_variable_scope'] === 'globals'
+  return { environments: read.filter((one) => !isGlobal(one)), globals: read.filter(isGlobal) }
+}
+
+function environmentOf(content: string): Foreign {
+  let document: Foreign = {}
+  try {
+    document = record(JSON.parse(content))
+  } catch {
+    // The file is refused below.
+  }
+  if (!isPostmanEnvironment(document))
+    throw refusal(msg('postman.environmentInvalid'), msg('postman.exportEnvironment'), 'environments')
+  return document
+}
+
+/** A variable by itself, or after a space as an argument of `raw` or `base64`. */
+const USED_VALUE = /(?:\{\{|( ))(step|draw)\.([\w-]+)(?= |\}\})/g
+
+/**
+ * Leaves out extracted values that no later request or check uses, so that a step does not fail without them. A drawn value that
+ * is used only once is inlined there.
+ */
+function withUsedValues(
+  found: readonly FoundRequest[],
+  drawn: Readonly<Record<string, string>>,
+): { requests: FoundRequest[]; draw: Record<string, string> } {
+  const needed = new Set<string>()
+  const uses = new Map<string, number>()
+  const count = (written: string, isNamed = false): void => {
+    for (const [, space, kind, name] of written.matchAll(USED_VALUE))
+      if (kind === 'step') needed.add(name!)
+      // Uses as an argument or in another drawn value need a name. They count twice, so that the value is not inlined.
+      else uses.set(name!, (uses.get(name!) ?? 0) + (isNamed || space !== undefined ? 2 : 1))
+  }
+  const kept = [...found]
+    .reverse()
+    .map(({ extract = {}, ...one }) => {
+      const used = Object.entries(extract).filter(([name]) => needed.has(name))
+      for (const [name, expression] of used) if (!expression.endsWith(' or keep')) needed.delete(name)
+      count(JSON.stringify(used), true)
+      count(JSON.stringify(one.request))
+      count(JSON.stringify(one.checks ?? []), true)
+      return used.length === 0 ? one : { ...one, extract: Object.fromEntries(used) }
+    })
+    .reverse()
+  for (const [name, template] of Object.entries(drawn).reverse()) if (uses.has(name)) count(template, true)
+  const inPlace = new Map(Object.entries(drawn).filter(([name]) => uses.get(name) === 1))
+  const draw = Object.entries(drawn).filter(([name]) => (uses.get(name) ?? 0) > 1)
+  return { requests: kept.map((one) => withDrawn(one, inPlace)), draw: Object.fromEntries(draw) }
+}
+
+function withDrawn(found: FoundRequest, templates: ReadonlyMap<string, string>): FoundRequest {
+  const written = JSON.stringify(found.request).replace(/\{\{draw\.([\w-]+)\}\}/g, (whole, name: string) => {
+    const template = templates.get(name)
+    return template === undefined ? whole : JSON.stringify(template).slice(1, -1)
+  })
+  return { ...found, request: JSON.parse(written) as FoundRequest['request'] }
 }

@@ -3,16 +3,16 @@ import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { accounted, noteUnread, peek, tracked } from '../common/accounting.ts'
 import { FilesBeside } from '../common/files-beside.ts'
-import { member, record, text, type Foreign } from '../common/foreign.ts'
+import { member, record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import { uniqueName } from '../common/names.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
 import { nothingLeft } from '../common/assemble.ts'
+import { givenValues } from '../common/given-values.ts'
 import { parseJMeter } from '../jmeter/jmeter.ts'
 import { criteriaIn, reportedCriteria, thresholdsOf, type Criteria } from './criteria.ts'
-import { planText } from './elements.ts'
+import { escaped, planText } from './elements.ts'
 import { groupElement, executionLoad } from './load.ts'
 import { planGroups } from './plan-file.ts'
-import { propertiesOf, resolved, withProperties } from './properties.ts'
 import { ScenarioReader } from './scenario.ts'
 import { flagOf, fullForm, settingList } from './values.ts'
 
@@ -179,4 +179,31 @@ function withThresholds(spec: TaskSpec, criteria: Criteria, notes: ImportNotes):
 /** A plan that stops at an error has a threshold of its own. */
 function joined({ thresholds = [] }: { thresholds?: string[] }, criteria: Criteria): Criteria {
   return { ...criteria, thresholds: [...thresholds, ...criteria.thresholds] }
+}
+
+/**
+ * Inserts the properties that the configuration gives to JMeter: `${__P(host)}`, `${__property(host)}`.
+ * @param plan text of a JMeter plan.
+ */
+function withProperties(plan: string, properties: unknown, encode = escaped): string {
+  // Only those that are used are read. The others configure JMeter itself, and are reported.
+  return plan.replace(/\$\{__(?:P|property)\(\s*([^,(){}\s]+)\s*(?:,[^(){}]*)?\)\}/g, (whole, name: string) => {
+    const value = member(properties, name)
+    return value === undefined ? whole : encode(writtenOf(value))
+  })
+}
+
+function propertiesOf(config: Foreign): unknown {
+  return member(member(config['modules'], 'jmeter'), 'properties')
+}
+
+/** Inserts variables and properties into a setting of the load. */
+function resolved(written: string, config: Foreign, { environments }: ImportOptions): string {
+  const given = givenValues(environments)
+  const env = member(config['settings'], 'env')
+  return withProperties(written, propertiesOf(config), String)
+    .replace(/\$\{(\w+)\}/g, (whole, name: string) => writtenOf(member(given, name) ?? member(env, name) ?? whole))
+    .replace(/\$\{__P\(([^,()]+),([^()]*)\)\}/g, (_, name: string, usual: string) =>
+      writtenOf(member(given, name) ?? usual),
+    )
 }

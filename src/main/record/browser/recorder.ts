@@ -2,13 +2,11 @@ import { isUtf8 } from 'node:buffer'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/record.ts'
 import { record } from '../../imports/common/foreign.ts'
-import { ACTION_SCRIPT } from './action-script.ts'
+import { ACTION_SCRIPT, BINDING, TYPED_SCRIPT } from './page-scripts.ts'
 import { BasicLogins, type BasicLogin, type BasicLoginEvent, type HarEntry } from './basic-logins.ts'
 import { isComputedImage } from './computed-image.ts'
 import type { DevTools } from './devtools.ts'
-import { SubmittedForms } from './submitted-forms.ts'
-import { BINDING, TYPED_SCRIPT } from './typed-script.ts'
-import { WebSockets, type SentFrame } from './web-sockets.ts'
+import { SubmittedForms, WebSockets, type SentFrame } from './sent-content.ts'
 
 /**
  * Records what the pages of a browser send and receive, as a HAR document. What the user types is in its field `_typed`,

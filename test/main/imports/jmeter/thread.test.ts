@@ -4,7 +4,7 @@ import { prepareSteps } from '../../../../src/main/engine/iteration/create-itera
 import { Iteration } from '../../../../src/main/engine/iteration/iteration.ts'
 import { VirtualUser } from '../../../../src/main/engine/iteration/virtual-user.ts'
 import { cursorsOf, lastRowOf } from '../../../../src/main/engine/request/variables.ts'
-import { withRunValues } from '../../../../src/main/task-files/run-values.ts'
+import { withRunValues } from '../../../../src/main/task-files/prepare-run.ts'
 import { ofEach } from '../../../../src/shared/records.ts'
 import { totalIterations } from '../../../../src/shared/task/load/load.ts'
 import { workloadsIn } from '../../../../src/shared/task/scenarios/scenarios.ts'

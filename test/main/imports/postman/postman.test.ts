@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { compileRequest } from '../../../../src/main/engine/request/compile-request.ts'
-import { DYNAMIC } from '../../../../src/main/imports/postman/random-values.ts'
+import { DYNAMIC } from '../../../../src/main/imports/postman/variables.ts'
 import { importText } from '../../../../src/main/imports/import-text.ts'
 import { corpus, imported, requestsOf, skippedOf, takenOf } from '../imported.ts'
 

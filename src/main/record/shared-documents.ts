@@ -1,0 +1,60 @@
+import { leavesOf, type Leaf } from './json-leaves.ts'
+import { isOfUser } from './json-sources.ts'
+import type { Step } from './recorded-step.ts'
+
+/** Documents that several users read and save, so that a recorded visit cannot simply be repeated. */
+
+/** Fields with the version of a document that several users can change. */
+const VERSION = /^(?:_?rev(?:ision)?|_?version|lock_?version|e_?tag|if-match)$/i
+
+/**
+ * Returns the pause after each request, in ms. Pauses between reading a versioned document and saving it are moved to
+ * before the read. Otherwise other users would change the document meanwhile, and most saves would be refused.
+ */
+export function pausesOf(steps: readonly Step[]): number[] {
+  const pauses = steps.map(({ request: { at, durationMs } }, i) => {
+    const next = steps[i + 1]?.request
+    return next === undefined ? 0 : Math.max(0, next.at - at - durationMs)
+  })
+  for (const [save, step] of steps.entries()) {
+    const read = versionReadIn(step, steps)
+    if (read < 1) continue
+    pauses[read - 1]! += pauses.slice(read, save).reduce((sum, pause) => sum + pause, 0)
+    pauses.fill(0, read, save)
+  }
+  return pauses
+}
+
+/** The index of the step that read the version which this step sends; -1 if it sends none. */
+function versionReadIn({ request, values }: Step, steps: readonly Step[]): number {
+  const version = values.find(({ place, from }) => from !== undefined && VERSION.test(place.name))
+  return request.method === 'GET' || version === undefined ? -1 : steps.indexOf(version.from!.step)
+}
+
+/** A body with fewer values counts as a form, not as a whole document. */
+const MIN_LEAVES = 20
+const MIN_SHARE = 0.6
+
+/**
+ * Some pages read a whole document, such as all settings of a site, and send it back with a change. A task sends it as
+ * it was in the recording, so that each user undoes the changes of the others.
+ */
+export function sendsWholeDocument(steps: readonly Step[], i: number): boolean {
+  const { request, values } = steps[i]!
+  const { method, url, body } = request
+  if (!/^(?:PUT|POST|PATCH)$/.test(method) || body === null) return false
+  // A user's own document is not shared, so overwriting it does no harm.
+  if (isOfUser(url.pathname) || /\/(?:me|my|self)\b/.test(url.pathname)) return false
+  if (values.some(({ place, origin }) => place.where === 'path' && origin !== 'fixed')) return false
+  const read = steps
+    .slice(0, i)
+    .findLast(({ request: earlier }) => earlier.method === 'GET' && earlier.url.pathname === url.pathname)
+  const known = new Set(read?.request.response.json.leaves.map(leafText))
+  const sent = known.size < MIN_LEAVES ? [] : leavesOf(body.text).map(leafText)
+  return sent.length >= MIN_LEAVES && sent.filter((leaf) => known.has(leaf)).length >= sent.length * MIN_SHARE
+}
+
+/** The path and the value, without list positions, because new elements can shift them. */
+function leafText({ path, value }: Leaf): string {
+  return `${path.filter((key) => typeof key === 'string').join('.')}=${value}`
+}
