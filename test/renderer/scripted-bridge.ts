@@ -9,7 +9,7 @@ import { dispatch, type Bridge } from '../../src/shared/contract/rpc.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import type { Point } from '../../src/shared/results/summary.ts'
 import type { Task, TaskSpec } from '../../src/shared/task/task.ts'
-import { WITHOUT_PROJECT } from '../../src/main/api/project-commands.ts'
+import { WITHOUT_PROJECT } from '../../src/main/api/api.ts'
 
 /** The data of the scripted bridge. Tests and gallery scenes fill and change it. */
 export interface Script {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { linePaths, placeLanes, TITLE_PX } from '../../../src/renderer/src/charts/lane-layout.ts'
+import { linePaths, placeLanes, TITLE_PX } from '../../../src/renderer/src/charts/overview-chart.ts'
 import type { OverviewLane } from '../../../src/shared/charts/overview-chart.ts'
 
 const lane = (weight: number) => ({ weight, scale: { log: false, min: 0, max: 10, ticks: [] } }) as OverviewLane

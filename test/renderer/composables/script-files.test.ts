@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { scriptOf } from '../../../src/renderer/src/composables/script-files.ts'
+import { scriptOf } from '../../../src/renderer/src/composables/use-open-files.ts'
 import { isScriptName } from '../../../src/shared/imports/k6-script.ts'
 
 test('of several files, the script is the one that no other imports', () => {

@@ -1,7 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { nextTick, reactive } from 'vue'
-import { createEditHistory } from '../../../src/renderer/src/editor/edit-history.ts'
-import { snapshotOf } from '../../../src/renderer/src/editor/form-snapshot.ts'
+import { createEditHistory, snapshotOf } from '../../../src/renderer/src/editor/form-history.ts'
 
 test('typing in one field is one edit until the user pauses, and a new edit ends redo', async () => {
   vi.useFakeTimers({ toFake: ['Date'] })

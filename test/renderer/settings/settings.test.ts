@@ -1,7 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { typedHost } from '../../../src/renderer/src/settings/host-of.ts'
-import { newSecret } from '../../../src/renderer/src/settings/new-secret.ts'
+import { newSecret, typedHost } from '../../../src/renderer/src/settings/setting-values.ts'
 
 test('finds the host in a typed URL or name', () => {
   expect(

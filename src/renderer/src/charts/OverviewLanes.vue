@@ -6,7 +6,7 @@ import { timeTicks } from '../../../shared/ticks.ts'
 import { elapsed } from '../../../shared/format.ts'
 import { useText } from '../locales/use-text.ts'
 import ChartSurface from './ChartSurface.vue'
-import { LANES_INSET, linePaths, placeLanes, type PlacedLane } from './lane-layout.ts'
+import { LANES_INSET, linePaths, placeLanes, type PlacedLane } from './overview-chart.ts'
 
 /** Draws load, response time and errors as lanes above each other, on one time axis. */
 const props = defineProps<{ chart: OverviewChart }>()

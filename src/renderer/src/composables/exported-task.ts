@@ -3,7 +3,6 @@ import { fileNameOf } from '../../../shared/file-name.ts'
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { zipOf } from './zip-writer.ts'
 import { withWrittenLoads } from '../../../shared/task/load/written-load.ts'
 
 export type TaskFormat = 'script' | 'yaml' | 'json'
@@ -63,4 +62,43 @@ function isRelative(path: string): boolean {
 
 function levelsUp(path: string): number {
   return /^(?:\.\.\/)*/.exec(path)![0].length / 3
+}
+
+const CRC_TABLE = Array.from({ length: 256 }, (_, value) => {
+  for (let bit = 0; bit < 8; bit++) value = value & 1 ? 0xedb88320 ^ (value >>> 1) : value >>> 1
+  return value
+})
+const ZIP_VERSION = 20
+const UTF8_NAMES = 0x800
+/** 1 January 1980, the earliest date of the format. */
+const ZIP_DATE = 0x21
+
+/** Packs files into a zip archive, without compression. */
+function zipOf(files: ReadonlyMap<string, Uint8Array>): Blob {
+  const entries: BlobPart[] = []
+  const directory: number[] = []
+  let offset = 0
+  for (const [path, content] of files) {
+    const name = [...new TextEncoder().encode(path)]
+    const sizes = [u32(crc32(content), content.length, content.length), u16(name.length, 0)]
+    const common = [u16(ZIP_VERSION, UTF8_NAMES, 0, 0, ZIP_DATE), ...sizes].flat()
+    const header = [u32(0x04034b50), common, name].flat()
+    directory.push(...[u32(0x02014b50), u16(ZIP_VERSION), common, u16(0, 0, 0), u32(0, offset), name].flat())
+    entries.push(new Uint8Array(header), new Uint8Array(content))
+    offset += header.length + content.length
+  }
+  const end = [u32(0x06054b50), u16(0, 0, files.size, files.size), u32(directory.length, offset), u16(0)].flat()
+  return new Blob([...entries, new Uint8Array(directory), new Uint8Array(end)])
+}
+
+function u16(...values: number[]): number[] {
+  return values.flatMap((value) => [value & 0xff, (value >>> 8) & 0xff])
+}
+
+function u32(...values: number[]): number[] {
+  return values.flatMap((value) => u16(value, value >>> 16))
+}
+
+function crc32(bytes: Uint8Array): number {
+  return ~bytes.reduce((crc, byte) => CRC_TABLE[(crc ^ byte) & 0xff]! ^ (crc >>> 8), -1)
 }

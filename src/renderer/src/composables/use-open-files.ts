@@ -1,5 +1,6 @@
 import { useRouter } from 'vue-router'
 import { toBase64 } from '../../../shared/base64.ts'
+import type { ScriptInput } from '../../../shared/contract/contract.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { isRowsName } from '../../../shared/imports/data-files.ts'
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
@@ -10,7 +11,6 @@ import { useBridge } from '../stores/bridge.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useOpening, type Progress } from '../stores/opening.ts'
 import { useTasks } from '../stores/tasks.ts'
-import { scriptInputOf, type ScriptFile } from './script-files.ts'
 import { isCommand, usePaste } from './use-paste.ts'
 
 /** A file that is named like a script may instead contain requests copied from a browser. */
@@ -134,4 +134,37 @@ async function readForScript(file: File): Promise<ScriptFile> {
 
 function namesOf(files: readonly { name: string }[]): string {
   return files.map(({ name }) => name).join(', ')
+}
+
+/** A file as text, or in base64. */
+export interface ScriptFile {
+  name: string
+  text?: string
+  base64?: string
+  /** Only the desktop app knows it. */
+  path?: string | undefined
+}
+
+/** Combines several files into one script. The entry file is the one that no other file imports. */
+export function scriptOf(files: readonly ScriptFile[], isScript: (file: ScriptFile) => boolean): ScriptInput['script'] {
+  const scripts = files.filter(isScript)
+  const isImported = ({ name }: ScriptFile): boolean =>
+    scripts.some((other) => other.name !== name && new RegExp(`[/'"]${asPattern(name)}['"]`).test(other.text ?? ''))
+  const entry = scripts.find((file) => !isImported(file)) ?? scripts[0]
+  return {
+    file: entry?.name ?? '',
+    modules: Object.fromEntries(files.flatMap(({ name, text }) => (text === undefined ? [] : [[name, text]]))),
+    files: Object.fromEntries(files.flatMap(({ name, base64 }) => (base64 === undefined ? [] : [[name, base64]]))),
+  }
+}
+
+/** Like {@link scriptOf}, with the path of the entry file if that is known. */
+function scriptInputOf(files: readonly ScriptFile[], isScript: (file: ScriptFile) => boolean): ScriptInput {
+  const script = scriptOf(files, isScript)
+  const path = files.find(({ name }) => name === script.file)?.path
+  return path === undefined ? { script } : { script, path }
+}
+
+function asPattern(name: string): string {
+  return name.replace(/[^\w]/g, '\\$&')
 }

@@ -10,11 +10,10 @@ import type { Draft } from './draft.ts'
 import { named } from './fields/pairs.ts'
 import SectionTitle from './fields/SectionTitle.vue'
 import TextField from './fields/TextField.vue'
-import { followMonitorNames } from './monitor-thresholds.ts'
+import { followMonitorNames, specInput } from './task-form.ts'
 import { monitorInput } from './monitors/monitor-form.ts'
 import MonitorList from './monitors/MonitorList.vue'
 import type { TestContext } from './monitors/use-monitor-test.ts'
-import { specInput } from './task-form.ts'
 
 /** The monitors of the task, with what the selected environment makes of them, and its tracing. */
 const props = defineProps<{ draft: Draft }>()

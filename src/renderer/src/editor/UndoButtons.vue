@@ -4,7 +4,7 @@ import IconButton from '../components/IconButton.vue'
 import { comboOf, isTyping } from '../composables/use-keys.ts'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
-import { createEditHistory } from './edit-history.ts'
+import { createEditHistory } from './form-history.ts'
 import type { TreeState } from './tree/tree-state.ts'
 
 /** Undo and redo of the edits of a task. Inside a text field, the keys belong to that field. */

@@ -7,7 +7,7 @@ import { useTasks } from '../stores/tasks.ts'
 import { loadDraft, removeDraft, setDraftAside, storeDraft } from './draft-storage.ts'
 import { emptyForm, taskForm, type TaskForm } from './task-form.ts'
 import { createEditedFile, type EditedFile } from './edited-file.ts'
-import { snapshotOf } from './form-snapshot.ts'
+import { snapshotOf } from './form-history.ts'
 import { createReads } from '../stores/reads.ts'
 
 const SAVE_AFTER_MS = 600

@@ -8,7 +8,7 @@ import { withAuthSecrets, withoutAuthSecrets } from './connection/auth-form.ts'
 import { withMonitorSecrets, withoutMonitorSecrets } from './monitors/monitor-form.ts'
 import { emptyForm, type TaskForm } from './task-form.ts'
 import { upgradedDraft } from './earlier-drafts.ts'
-import { snapshotOf } from './form-snapshot.ts'
+import { snapshotOf } from './form-history.ts'
 
 /** Data files with more characters are left out of a draft. */
 const MAX_CONTENT = 200_000

@@ -13,7 +13,7 @@ import { createSelection } from './tabs.ts'
 import { emptyForm, importInto, specInput, type TaskForm } from './task-form.ts'
 import { parseWrittenTask } from '../../../shared/environments/written-task.ts'
 import { useEnvironments } from '../stores/environments.ts'
-import { snapshotOf } from './form-snapshot.ts'
+import { snapshotOf } from './form-history.ts'
 import { enabledSpec } from '../../../shared/task/scenarios/enabled-spec.ts'
 
 export type Draft = ReturnType<typeof createDraft>

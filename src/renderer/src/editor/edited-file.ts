@@ -1,7 +1,8 @@
 import { computed, ref, shallowRef } from 'vue'
 import type { Task } from '../../../shared/task/task.ts'
 import { asAppError, useBridge } from '../stores/bridge.ts'
-import { setVersionOfDraft, versionOf, versionOfDraft } from './draft-version.ts'
+import { draftKey } from '../stores/draft-key.ts'
+import { remember, remembered } from '../stores/remembered.ts'
 
 export type EditedFile = ReturnType<typeof createEditedFile>
 
@@ -54,4 +55,25 @@ export function createEditedFile() {
     bridge.invoke('project.resolve', { id, spec, keep })
   const markDraft = (id: string): void => setVersionOfDraft(id, version)
   return { base, follow, markDraft, save, resolve, shown: { file, path, hasConflict, isFileLost } }
+}
+
+const versionKey = (id: string): string => `${draftKey(id)}.version`
+
+/** For a stored task this is a hash (FNV-1a), because its runs change `updatedAt` too. */
+function versionOf({ file, spec }: Task): string {
+  if (file !== undefined) return file.version
+  const text = JSON.stringify(spec)
+  let hash = 0x811c9dc5
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193)
+  return String(hash)
+}
+
+/** Null if it is not known, as for drafts of earlier releases. */
+function versionOfDraft(id: string): string | null {
+  return remembered(versionKey(id))
+}
+
+/** A draft notes the version of the task on which it is based, so that it never overwrites a newer one unasked. */
+function setVersionOfDraft(id: string, version: string): void {
+  remember(versionKey(id), version)
 }

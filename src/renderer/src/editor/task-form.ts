@@ -1,10 +1,13 @@
+import { watch } from 'vue'
 import { MASK } from '../../../shared/task/masking.ts'
 import type { Imported } from '../../../shared/contract/contract.ts'
+import { withNames } from '../../../shared/task/monitors/monitor-names.ts'
 import type { Protocol } from '../../../shared/task/protocol.ts'
 import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { TASK_SCHEMA, type ScenarioSpec, type TaskSpec, type TransportSpec } from '../../../shared/task/task.ts'
 import { checkRow, checkText } from './checks/check-form.ts'
+import type { SeriesParts } from './checks/series-row.ts'
 import { thresholdRow, thresholdText } from './checks/threshold-form.ts'
 import { withoutMasks, authForm, authInput, ownAuthForm, ownAuthInput } from './connection/auth-form.ts'
 import { dataInput, dataRows, type DataRow } from './data/data-form.ts'
@@ -317,4 +320,30 @@ function transportInput(transport: TransportSpec, protocol: Protocol): Record<st
   if (protocol === 'http') return given
   const { protocol: _, follow: __, ...common } = given
   return common
+}
+
+/** Renames monitors in their thresholds. A monitor without a name is named after its URL, so that renames it too. */
+export function followMonitorNames(form: Pick<TaskForm, 'monitors' | 'thresholds'>): void {
+  // A name that is being typed can be that of another monitor for a moment, so each threshold remembers its monitor.
+  const owners = new WeakMap<SeriesParts, { monitor: MonitorForm | undefined; name: string }>()
+
+  function rename(names: Map<MonitorForm, string>, former: Map<MonitorForm, string>): void {
+    const hasOthers = names.size !== former.size || [...names.keys()].some((monitor) => !former.has(monitor))
+    for (const parts of form.thresholds.flatMap(({ monitored }) => monitored ?? [])) {
+      const known = owners.get(parts)
+      const monitor =
+        known?.name === parts.monitor ? known.monitor : [...former].find(([, name]) => name === parts.monitor)?.[0]
+      parts.monitor = (monitor && names.get(monitor)) ?? parts.monitor
+      if (hasOthers) owners.delete(parts)
+      else owners.set(parts, { monitor, name: parts.monitor })
+    }
+  }
+
+  // At once, so that Undo sees one edit.
+  watch(() => monitorNames(form.monitors), rename, { flush: 'sync' })
+}
+
+function monitorNames(monitors: readonly MonitorForm[]): Map<MonitorForm, string> {
+  const all = monitors.map((monitor) => ({ monitor, url: monitor.url, name: monitor.name.trim() || undefined }))
+  return new Map(withNames(all).map(({ monitor, name }) => [monitor, name]))
 }

@@ -2,11 +2,10 @@ import { computed, onBeforeUnmount, reactive, ref, toRef, watch } from 'vue'
 import { toBase64 } from '../../../shared/base64.ts'
 import type { Problem } from '../../../shared/errors.ts'
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
-import type { ScriptSpec } from '../../../shared/task/script.ts'
+import { FROM_OPTIONS, type ScriptSpec } from '../../../shared/task/script.ts'
 import { asAppError, useBridge } from '../stores/bridge.ts'
 import type { Draft } from './draft.ts'
-import { taskForm } from './task-form.ts'
-import { settingsOf, updateSettings, type ScriptSettings } from './script-settings.ts'
+import { taskForm, type TaskForm } from './task-form.ts'
 import { createReads } from '../stores/reads.ts'
 import { useEnvironments } from '../stores/environments.ts'
 
@@ -130,4 +129,22 @@ export function problemsOf(error: unknown): Problem[] {
   if (known.problems.length > 0) return [...known.problems]
   const { message, hint, messages } = known
   return [{ path: '', message, ...(hint && { hint }), ...(messages && { messages }) }]
+}
+
+export type ScriptSettings = Pick<TaskForm, (typeof FROM_OPTIONS)[number]>
+
+/** Copies the settings, so that later changes of the form do not affect them. */
+export function settingsOf(form: ScriptSettings): ScriptSettings {
+  return JSON.parse(JSON.stringify(Object.fromEntries(FROM_OPTIONS.map((key) => [key, form[key]])))) as ScriptSettings
+}
+
+/**
+ * Updates the form after the script's options have changed. Settings that the user has changed in the form are kept.
+ * @param before the settings from the previous options.
+ */
+export function updateSettings(form: ScriptSettings, before: ScriptSettings, now: ScriptSettings): void {
+  const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
+  const changed = FROM_OPTIONS.filter((key) => isSame(form[key], before[key]) && !isSame(now[key], before[key]))
+  const copy = settingsOf(now)
+  Object.assign(form, Object.fromEntries(changed.map((key) => [key, copy[key]])))
 }

@@ -6,7 +6,7 @@ import { useText } from '../locales/use-text.ts'
 import { useRuns } from '../stores/runs.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { OUTCOMES, type Outcome } from '../../../shared/results/ending.ts'
-import { useEnvironmentFilter } from './use-environment-filter.ts'
+import { useEnvironments } from '../stores/environments.ts'
 
 const DAY_MS = 86_400_000
 const SPANS = { any: null, day: 1, week: 7, month: 30 } as const
@@ -113,4 +113,24 @@ function useFilterOptions(selectedTask: () => string, selectedTag: () => string,
       tags: [{ value: 'all', label: t('history.anyTag') }, ...tags.map((tag) => ({ value: tag, label: tag }))],
     }
   })
+}
+
+/** The history's filter by environment. It also offers those that only runs know, such as runs of a pipeline. */
+function useEnvironmentFilter() {
+  const [environments, runs] = [useEnvironments(), useRuns()]
+  const { t } = useText()
+  /** `all`, or `=` followed by a name, which is empty for runs without an environment. */
+  const environment = ref('all')
+  const names = shallowReactive(new Set<string>())
+  watchEffect(() => {
+    for (const { name } of environments.all) names.add(name)
+    for (const run of runs.list) if (run.environment !== undefined) names.add(run.environment)
+  })
+  const environmentOptions = computed(() => [
+    { value: 'all', label: t('environments.any') },
+    { value: '=', label: t('environments.none') },
+    ...[...names].map((name) => ({ value: `=${name}`, label: name })),
+  ])
+  const byEnvironment = computed(() => (environment.value === 'all' ? {} : { environment: environment.value.slice(1) }))
+  return { environment, environmentOptions, byEnvironment }
 }

@@ -6,7 +6,7 @@ import IconButton from '../components/IconButton.vue'
 import { useText } from '../locales/use-text.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
-import { typedHost } from './host-of.ts'
+import { typedHost } from './setting-values.ts'
 
 /** Public hosts that may be load tested from this machine. */
 const [store, notices] = [useSettings(), useNotices()]

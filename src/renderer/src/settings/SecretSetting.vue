@@ -4,7 +4,7 @@ import AppButton from '../components/AppButton.vue'
 import CopyField from '../components/CopyField.vue'
 import { useText } from '../locales/use-text.ts'
 import { useSettings } from '../stores/settings.ts'
-import { newSecret } from './new-secret.ts'
+import { newSecret } from './setting-values.ts'
 import SettingRow from './SettingRow.vue'
 import TextSetting from './TextSetting.vue'
 

@@ -1,6 +1,6 @@
 import { EditorState, type ChangeSpec } from '@codemirror/state'
 import { expect, test } from 'vitest'
-import { withChanges } from '../../../../src/renderer/src/editor/code/line-ends.ts'
+import { withChanges } from '../../../../src/renderer/src/editor/code/code-view.ts'
 
 test.each<[string, ChangeSpec, string]>([
   ['a\r\nb\r\n', { from: 3, insert: '\nc' }, 'a\r\nb\r\nc\r\n'],

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseJsonPath, valuesAtPath } from '../../../../src/shared/task/expressions/json-path.ts'
 import { formatJson, jsonFault, withoutComma } from '../../../../src/renderer/src/editor/fields/json-text.ts'
-import { jsonPieces } from '../../../../src/renderer/src/editor/try/json-pieces.ts'
+import { jsonPieces } from '../../../../src/renderer/src/editor/try/body-view.ts'
 
 test('finds a comma before a closing bracket, and removes it on request', () => {
   const text = '{\n  "a": 1,\n  "b": [2],\n}'

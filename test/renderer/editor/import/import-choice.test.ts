@@ -5,7 +5,7 @@ import {
   ELSEWHERE,
   NO_ENVIRONMENT,
   inputOf,
-} from '../../../../src/renderer/src/editor/import/import-choice.ts'
+} from '../../../../src/renderer/src/editor/import/use-import.ts'
 import type { ImportInput } from '../../../../src/shared/contract/contract.ts'
 
 const shop = JSON.stringify({

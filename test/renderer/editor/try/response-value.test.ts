@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
 import { checkText } from '../../../../src/renderer/src/editor/checks/check-form.ts'
-import { cookiesIn, headersIn } from '../../../../src/renderer/src/editor/try/response-head.ts'
 import {
+  cookiesIn,
   cookieValue,
+  headersIn,
   headerValue,
   jsonValue,
   markedText,

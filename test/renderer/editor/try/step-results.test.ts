@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { failedStep, resultsOf } from '../../../../src/renderer/src/editor/try/step-results.ts'
+import { failedStep, resultsOf } from '../../../../src/renderer/src/editor/try/use-attempt.ts'
 
 const steps = ['login', 'browse', 'pay'].map((name) => ({ name }))
 const response = (name, status) => ({ name, status, ok: status < 400 })

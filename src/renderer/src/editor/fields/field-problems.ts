@@ -1,6 +1,5 @@
 import { inject, provide, reactive, ref, type InjectionKey, type Ref } from 'vue'
 import type { Problem } from '../../../../shared/errors.ts'
-import { afterClick } from './after-click.ts'
 
 /** The problems of the task, for the fields that show them. A path is the place of a field, such as `load.rate`. */
 export interface FieldProblems {
@@ -65,4 +64,23 @@ export function createFieldProblems(
       showAll.value = false
     },
   }
+}
+
+/** Null while no mouse button is down. */
+let delayedChanges: (() => void)[] | null = null
+
+function applyDelayedChanges(): void {
+  for (const change of delayedChanges ?? []) change()
+  delayedChanges = null
+}
+
+if (typeof Window !== 'undefined') {
+  addEventListener('mousedown', () => (delayedChanges ??= []), true)
+  for (const type of ['mouseup', 'dragend', 'contextmenu', 'keydown']) addEventListener(type, applyDelayedChanges, true)
+}
+
+/** Delays a change of the layout while a mouse button is down. If its target moved away, the click would be lost. */
+function afterClick(change: () => void): void {
+  if (delayedChanges === null) change()
+  else delayedChanges.push(change)
 }

@@ -8,7 +8,7 @@ import DialogBox from '../../components/DialogBox.vue'
 import SearchField from '../../components/SearchField.vue'
 import { useText } from '../../locales/use-text.ts'
 import type { Pasted } from '../../stores/tasks.ts'
-import { AS_WRITTEN, ELSEWHERE, MAX_TAKEN, NO_ENVIRONMENT, inputOf } from './import-choice.ts'
+import { AS_WRITTEN, ELSEWHERE, MAX_TAKEN, NO_ENVIRONMENT, inputOf } from './use-import.ts'
 import { createReads } from '../../stores/reads.ts'
 
 /**

@@ -2,7 +2,7 @@
 import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { formatJson } from '../fields/json-text.ts'
 import { jsonValue, type ResponseValue } from './response-value.ts'
-import { jsonPieces } from './json-pieces.ts'
+import { jsonPieces } from './body-view.ts'
 
 /** A JSON text whose values can be selected with the mouse or the arrow keys. The whole text is a single tab stop. */
 const props = defineProps<{ text: string }>()

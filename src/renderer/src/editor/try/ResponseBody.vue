@@ -8,7 +8,7 @@ import { jsonFault, looksLikeJson } from '../fields/json-text.ts'
 import { formatMarkup, looksLikeMarkup } from '../fields/markup-text.ts'
 import JsonValues from './JsonValues.vue'
 import { markedText, type ResponseValue } from './response-value.ts'
-import { PAGE_VIEWS, SOURCE_VIEWS, useBodyView } from './use-body-view.ts'
+import { PAGE_VIEWS, SOURCE_VIEWS, useBodyView } from './body-view.ts'
 import { useFind } from './use-find.ts'
 
 /**

@@ -1,6 +1,7 @@
 import { MASK } from '../../../../shared/task/masking.ts'
 import { formatExtraction } from '../../../../shared/task/expressions/extraction.ts'
 import { jsonCheck, type CheckRow } from '../checks/check-form.ts'
+import type { Pair } from '../fields/pairs.ts'
 import type { ExtractRow } from '../steps/extract-form.ts'
 
 /** A part of a response that the user has selected, with the checks and the extraction that can be made from it. */
@@ -106,4 +107,29 @@ function escaped(text: string): string {
     .replaceAll('\n', String.raw`\n`)
     .replaceAll('\r', String.raw`\r`)
     .replaceAll('\t', String.raw`\t`)
+}
+
+/** A cookie that a response sets. `attributes`: the rest of the header, such as `Path=/; HttpOnly`. */
+export interface SetCookie extends Pair {
+  attributes: string
+}
+
+/** Returns the headers of an unparsed response head, in their order. The status line is left out. */
+export function headersIn(head: string): Pair[] {
+  return head
+    .split(/\r?\n/)
+    .slice(1)
+    .flatMap((line) => {
+      const [, name, value = ''] = /^([^:\s]+):\s*(.*)$/.exec(line) ?? []
+      return name === undefined ? [] : [{ name, value }]
+    })
+}
+
+export function cookiesIn(headers: readonly Pair[]): SetCookie[] {
+  return headers
+    .filter(({ name }) => name.toLowerCase() === 'set-cookie')
+    .map(({ value }) => {
+      const [, name = '', text = '', attributes = ''] = /^([^=;]*)=?([^;]*);?\s*(.*)$/.exec(value) ?? []
+      return { name: name.trim(), value: text, attributes }
+    })
 }

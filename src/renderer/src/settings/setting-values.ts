@@ -11,3 +11,14 @@ export function typedHost(text: string): string | null {
   const host = withoutBrackets(new URL(url).hostname)
   return host === '' ? null : host
 }
+
+/** Number of random bytes. It equals the length of the key that is derived from the secret. */
+const SECRET_BYTES = 32
+
+/** Generates a cluster secret in base64url, which is safe in shells, files and environment variables. */
+export function newSecret(
+  random: (bytes: Uint8Array<ArrayBuffer>) => Uint8Array = (bytes) => crypto.getRandomValues(bytes),
+): string {
+  const text = btoa(String.fromCharCode(...random(new Uint8Array(SECRET_BYTES))))
+  return text.replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '')
+}

@@ -1,7 +1,25 @@
-import { computed, shallowReactive, watch } from 'vue'
+import { computed, isReactive, shallowReactive, watch, type ComputedRef } from 'vue'
+import { isRecord } from '../../../shared/records.ts'
 import { reuseEqual } from '../stores/reuse-equal.ts'
 import { deepCopy } from './fields/deep-copy.ts'
-import { snapshotOf } from './form-snapshot.ts'
+
+const snapshots = new WeakMap<object, ComputedRef<unknown>>()
+
+/**
+ * A plain copy of a reactive form, which must not be changed. It is a new object after each change of the form. Only the
+ * changed items of lists are copied again, so with hundreds of steps this is much cheaper than a deep watcher.
+ */
+export function snapshotOf<T>(form: T): T {
+  if (!isRecord(form) || !isReactive(form)) return copyOf(form) as T
+  const snapshot = snapshots.get(form) ?? computed(() => copyOf(form))
+  snapshots.set(form, snapshot)
+  return snapshot.value as T
+}
+
+function copyOf(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(snapshotOf)
+  return isRecord(value) ? Object.fromEntries(Object.keys(value).map((key) => [key, copyOf(value[key])])) : value
+}
 
 const MAX_EDITS = 200
 /** Typing in one field is one edit, unless the user pauses for longer. */

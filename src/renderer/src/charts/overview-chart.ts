@@ -1,6 +1,47 @@
+import { computed, type ComputedRef } from 'vue'
 import { heightOn } from '../../../shared/charts/latency-scale.ts'
-import type { OverviewLane, OverviewLine } from '../../../shared/charts/overview-chart.ts'
+import {
+  overviewChart,
+  type OverviewChart,
+  type OverviewInput,
+  type OverviewLane,
+  type OverviewLine,
+} from '../../../shared/charts/overview-chart.ts'
 import type { Inset, PlotBox } from '../../../shared/charts/plot-box.ts'
+import { useText } from '../locales/use-text.ts'
+import { reuseEqual } from '../stores/reuse-equal.ts'
+import type { RunCharts } from './run-charts.ts'
+import { goalsOfSelection, unitOfSelection } from './selected-part.ts'
+
+/** The lanes of load, response time and errors, for the run or its selected part. */
+export function useOverviewChart(charts: RunCharts): ComputedRef<OverviewChart> {
+  const { t } = useText()
+  // The view is replaced every second, but a long run is drawn less often. These change only with their values.
+  const endMs = computed(() => (charts.live.value ? null : charts.view.value.elapsedMs))
+  const unit = computed(() => unitOfSelection(charts).shown)
+  const plan = computed<[number, number][]>((before) => reuseEqual(before, charts.planned.value.plan))
+  const thresholds = computed<OverviewInput['thresholds']>((before) => reuseEqual(before, goalsOfSelection(charts)))
+  const hasRates = computed(
+    () =>
+      charts.scenario.value === null &&
+      charts.view.value.scenarios?.some(({ totals }) => totals.targetRate !== null) === true,
+  )
+  return computed(() =>
+    overviewChart(
+      {
+        points: charts.points.value,
+        range: { fromMs: charts.fromMs.value, toMs: charts.toMs.value },
+        endMs: endMs.value,
+        users: charts.users.value,
+        plan: plan.value,
+        hasRates: hasRates.value,
+        unit: unit.value,
+        thresholds: thresholds.value,
+      },
+      t,
+    ),
+  )
+}
 
 /** Leaves room for the marks of events above the first title. */
 export const LANES_INSET: Inset = { left: 64, right: 22, top: 16, bottom: 22 }
