@@ -1,15 +1,21 @@
 import { z } from 'zod'
 import { AppError, explanationOf, problem, type Problem } from '../errors.ts'
 import { msg } from '../messages/en/environments.ts'
+import { msg as monitorMsg } from '../messages/en/monitor-fields.ts'
+import { messageOfField } from '../messages/message.ts'
 import { FORBIDDEN_KEYS, joinPath, plainInput } from '../plain-input.ts'
 import { defined, isRecord } from '../records.ts'
+import { MASK } from '../task/masking.ts'
+import type { MonitorSpec } from '../task/monitor.ts'
+import { mapMonitorTexts } from '../task/monitors/filled-monitors.ts'
 import { readTargetUrl } from '../task/request/target-url.ts'
+import { monitorProblems } from '../task/schema/monitor-problems.ts'
 import { isVariableName, namedValues } from '../task/schema/names-schema.ts'
-import { monitorKeys } from '../task/schema/monitor-schema.ts'
+import { monitorKeys, monitorList } from '../task/schema/monitor-schema.ts'
 import { field, type Refuse } from '../task/schema/task-fields.ts'
 import { toProblems } from '../task/schema/task-problems.ts'
+import { maskMonitor, maskMonitorRequest } from '../task/secrets/mask-monitors.ts'
 import { ENVIRONMENTS_SCHEMA, type Environment } from './environment.ts'
-import { monitorsField } from './monitors-field.ts'
 import { serverText } from './servers.ts'
 
 const MAX_SECRETS = 1000
@@ -25,6 +31,40 @@ const secretName = z
   .refine((name) => isVariableName(name) && !FORBIDDEN_KEYS.has(name), {
     params: { message: msg('environment.secretInvalid'), hint: msg('environment.secretExample') },
   })
+
+/** The `monitors` of an environment. They cannot contain secrets, only name them. */
+const monitorsField = z
+  .preprocess((list) => (Array.isArray(list) ? list.map(withBoolean) : list), monitorList)
+  .superRefine((monitors, context) => {
+    if (context.issues.length > 0) return
+    for (const found of [...monitorProblems(monitors, null), ...monitors.flatMap(writtenSecrets)]) {
+      const [, ...path] = found.path.match(/[^.[\]"]+/g)!.map((part) => (/^\d+$/.test(part) ? Number(part) : part))
+      context.addIssue({
+        code: 'custom',
+        path,
+        params: { message: messageOfField(found, 'message'), hint: messageOfField(found, 'hint') },
+      })
+    }
+  })
+
+/** All values in the file of the environments are read as text. */
+function withBoolean(monitor: unknown): unknown {
+  return isRecord(monitor) && (monitor['insecure'] === 'true' || monitor['insecure'] === 'false')
+    ? { ...monitor, insecure: monitor['insecure'] === 'true' }
+    : monitor
+}
+
+function writtenSecrets(monitor: MonitorSpec, index: number): Problem[] {
+  const found: Problem[] = []
+  const hint = monitorMsg('monitors.useSecret', { example: '{{env.TOKEN}}' })
+  const masked = maskMonitorRequest(maskMonitor(monitor), (value) => value.includes('{{'))
+  mapMonitorTexts(masked, (text, path) => {
+    if (text.includes(MASK))
+      found.push(problem(`monitors[${index}].${path}`, monitorMsg('monitors.secretWritten'), hint))
+    return text
+  })
+  return found
+}
 
 const shape = {
   name: environmentName,

@@ -2,8 +2,7 @@ import { msg } from '../messages/en/results.ts'
 import { z } from 'zod'
 import { AppError, ERROR_KINDS } from '../errors.ts'
 import type { Summary } from './summary.ts'
-import { serverTimingSchema, tracingResultSchema } from './tracing-schema.ts'
-import { diagnosisSchema } from './diagnosis-schema.ts'
+import { diagnosisSchema, serverTimingSchema, tracingResultSchema } from './evidence-schema.ts'
 import { PROFILES } from '../task/load/load-variant.ts'
 
 /**

@@ -49,7 +49,7 @@ import type { TaskSpec } from '../../task/task.ts'
 import { foundParts, measuredParts, NO_STEP, type MeasuredPart } from './measured-parts.ts'
 import { TallyTotal, TIMES, type SavedTotal, type TimeName } from './tally-total.ts'
 import type { ThresholdFigures } from '../../task/thresholds/threshold.ts'
-import { figuresOfStep } from './step-figures.ts'
+import { figuresOfStep } from './status-results.ts'
 import { stoppingThreshold } from './threshold-stop.ts'
 import { endedRequestsIn, figuresOf, ThresholdWatch } from './threshold-watch.ts'
 import {
@@ -61,12 +61,18 @@ import {
 } from './without-delay.ts'
 import { durationTrend } from '../../task/load/duration-trend.ts'
 import { answeredIn } from './answers.ts'
-import { RunGauges, type SavedGauges } from './run-gauges.ts'
+import {
+  endAfterSample,
+  longestRunMs,
+  NOT_ENDED,
+  RunGauges,
+  type IterationsEnd,
+  type SavedGauges,
+} from './run-gauges.ts'
 import { logFrom, mergeLogs, type WithLog } from '../run-log.ts'
 import { mergeServers, type WithServers } from '../../environments/reached-servers.ts'
 import { ShownRates, type RunRates } from './shown-rates.ts'
 import { recentFailures, type RecentFailures } from './recent-failures.ts'
-import { endAfterSample, longestRunMs, NOT_ENDED, type IterationsEnd } from './iterations-end.ts'
 import { absencesAfter, NO_ABSENCES, type Absences } from './absent-users.ts'
 
 const RECENT_SECONDS = 5

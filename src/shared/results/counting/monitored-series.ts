@@ -1,3 +1,4 @@
+import { fromBase64, toBase64 } from '../../base64.ts'
 import { count } from '../../format.ts'
 import { msg } from '../../messages/en/monitored.ts'
 import { Message } from '../../messages/message.ts'
@@ -9,9 +10,9 @@ import { formatThreshold, holds, type SeriesThreshold } from '../../task/thresho
 import { MAX_SERIES, type Monitoring, type MonitorReading, type MonitorState, type SeriesInfo } from '../monitoring.ts'
 import type { Point } from '../summary.ts'
 import { FoundSeries } from './found-series.ts'
-import { SeriesStatistics, type SavedStatistics } from './series-statistics.ts'
 import { SeriesTable } from './series-table.ts'
 import { intervalOf } from '../../task/monitors/monitor-interval.ts'
+import { ValueHistogram } from '../value-histogram.ts'
 
 interface Watched extends MonitorState {
   intervalMs: number
@@ -196,4 +197,36 @@ function problemOf({ name, problem, text, reads, seconds, missed, omitted }: Wat
 function rounded(value: number | null): number | null {
   if (value === null || !Number.isFinite(value)) return null
   return Number.isInteger(value) ? value : Number(value.toPrecision(DIGITS))
+}
+
+export type SavedStatistics = [index: number, last: number, histogram: string][]
+
+/** The values so far of the series that thresholds limit, by index. */
+class SeriesStatistics {
+  readonly #series = new Map<number, { last: number; values: ValueHistogram }>()
+
+  constructor(saved: SavedStatistics = []) {
+    for (const [index, last, histogram] of saved) {
+      const values = new ValueHistogram()
+      values.mergeEncoded(fromBase64(histogram))
+      this.#series.set(index, { last, values })
+    }
+  }
+
+  record(index: number, value: number): void {
+    const values = this.#series.get(index)?.values ?? new ValueHistogram()
+    values.record(value)
+    this.#series.set(index, { last: value, values })
+  }
+
+  of(index: number, statistic: SeriesThreshold['statistic']): number | null {
+    const series = this.#series.get(index)
+    if (series === undefined) return null
+    if (statistic === 'last') return series.last
+    return typeof statistic === 'number' ? series.values.percentile(statistic) : series.values[statistic]
+  }
+
+  save(): SavedStatistics {
+    return [...this.#series].map(([index, { last, values }]) => [index, last, toBase64(values.encode())])
+  }
 }

@@ -1,9 +1,10 @@
 import { matchesStatus } from '../../task/thresholds/status-filter.ts'
 import type { StatusFigures } from '../../task/thresholds/threshold.ts'
 import { Histogram } from '../histogram.ts'
-import type { Distribution } from '../summary.ts'
+import type { Distribution, StepResult } from '../summary.ts'
 import { distributionOf, statMs } from './figures.ts'
 import type { ResponseTimes } from './response-times.ts'
+import type { StepTotal } from './step-total.ts'
 import type { TallyTotal } from './tally-total.ts'
 
 /** The response times of each status in a run. Empty if there are none, or if not all nodes have reported them. */
@@ -72,4 +73,32 @@ function statusCounts(times: ResponseTimes): Record<string, number> {
 
 function ofEachStatus<T>(times: ResponseTimes, valueOf: (times: Histogram) => T): Record<string, T> {
   return Object.fromEntries(times.byStatus().flatMap(([status, own]) => (status === 0 ? [] : [[status, valueOf(own)]])))
+}
+
+interface StepFigures {
+  times: Pick<StepResult, 'responseTime' | 'serviceTime'>
+  statuses: ReturnType<typeof statusesOfStep>
+}
+
+type Times = Pick<StepTotal, 'response' | 'service'>
+
+const knownFigures = new WeakMap<Times, { count: number; figures: StepFigures }>()
+
+/**
+ * The times and statuses of a step whose total only grows. They are computed again only after it has, because most of a
+ * script's hundreds of names have no response in a given second. They are frozen, so an `Edition` need not compare them.
+ */
+export function figuresOfStep(step: Times): StepFigures {
+  const count = step.response.count + step.service.count
+  const before = knownFigures.get(step)
+  if (before?.count === count) return before.figures
+  const statuses = statusesOfStep(step.response)
+  Object.freeze(statuses.statusCodes)
+  const [responseTime, serviceTime] = [distributionOf(step.response), distributionOf(step.service)]
+  const figures = {
+    times: { responseTime: Object.freeze(responseTime), serviceTime: Object.freeze(serviceTime) },
+    statuses,
+  }
+  knownFigures.set(step, { count, figures })
+  return figures
 }

@@ -1,13 +1,19 @@
 import { count, rate } from '../../format.ts'
 import { msg } from '../../messages/en/flow.ts'
-import type { Message } from '../../messages/message.ts'
-import type { Summary } from '../summary.ts'
+import { msg as changeMsg } from '../../messages/en/load-change.ts'
+import { texts, type Message } from '../../messages/message.ts'
+import { workloadsIn } from '../../task/scenarios/scenarios.ts'
+import { missingAccounts, usersWithRows } from '../../task/scenarios/user-numbers.ts'
+import type { RunEvent, Summary } from '../summary.ts'
 import type { TaskSpec } from '../../task/task.ts'
-import { lastingUsers } from '../../task/workload/user-rows.ts'
+import { loadAfterEvents } from '../../task/workload/changed-load.ts'
+import { lastingUsers, rowsOfUsers } from '../../task/workload/user-rows.ts'
 import { SIGNIFICANT_SHARE } from './verdict.ts'
 import { taskLoad } from '../../task/workload/task-load.ts'
 import type { Evidence } from '../counting/evidence.ts'
 import { rateUnit } from '../../task/workload/steps.ts'
+import type { Run } from '../run.ts'
+import type { Judged } from './decide-ending.ts'
 
 /** Warnings that virtual users have sent another load than the task describes. Each scenario has its own. */
 
@@ -63,4 +69,28 @@ export function heldUsers({ spec, evidence }: Ended): Message | null {
   const { maxRate } = evidence.limits
   if (spec.scenarios !== undefined || maxRate === null) return null
   return msg('users.heldBack', { rate: rate(maxRate, rateUnit(spec)) })
+}
+
+/** Adds a remark if users that were added during the run had to share accounts, which `reuse` allows. */
+export function withSharedRows(
+  judged: Judged,
+  { spec, scenarioOf }: Pick<Run, 'spec' | 'scenarioOf'>,
+  events: readonly RunEvent[],
+): Judged {
+  if (scenarioOf !== undefined || !Object.values(spec.data ?? {}).some(({ reuse }) => reuse)) return judged
+  const workloads = workloadsIn(spec)
+  const users = workloads.map(({ name, spec: own }) => {
+    const ownEvents = events.filter(({ detail }) => (detail['scenario'] ?? name) === name)
+    return usersWithRows(own, loadAfterEvents(own, ownEvents, events.at(-1)?.atMs ?? 0))
+  })
+  const specs = workloads.map((one) => one.spec)
+  const missing = missingAccounts(specs, users, false)
+  // If the planned users shared rows too, there was a warning before the start.
+  if (missing === null || missing.rows < rowsOfUsers(specs, missing.name)) return judged
+  const text = changeMsg('change.sharedRows', {
+    name: missing.name,
+    rows: count(missing.rows),
+    needed: count(missing.needed),
+  })
+  return { ...judged, remarks: [...(judged.remarks ?? []), texts({ text })] }
 }

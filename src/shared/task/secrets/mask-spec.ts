@@ -1,8 +1,8 @@
 import { msg } from '../../messages/en/task.ts'
 import { problem, type Problem } from '../../errors.ts'
-import { joinPath } from '../../plain-input.ts'
+import { isSame, joinPath } from '../../plain-input.ts'
 import { dataPath } from '../data/data-text.ts'
-import type { AuthSpec, DataSpec, TaskSpec, RequestSpec, ScenarioSpec, StepSpec, TransportSpec } from '../task.ts'
+import type { AuthSpec, DataSpec, RequestSpec, ScenarioSpec, StepSpec, TaskSpec, TransportSpec } from '../task.ts'
 import { isReference, maskedFields, maskFields, maskProxy, secretFieldsIn, unmaskedFields } from './secret-fields.ts'
 import { maskMonitor, maskMonitorRequest, unmaskedMonitor } from './mask-monitors.ts'
 import { maskScript, masksOfScript, unmaskedScript } from './mask-script.ts'
@@ -10,7 +10,6 @@ import { ofEach } from '../../records.ts'
 import { maskAllValues, masksIn, objectOf, unmaskedValues, type Plain } from './masked-values.ts'
 import { MASK, maskBody, maskHeader, maskNamed, maskUrl, type IsVisible } from '../masking.ts'
 import { hasMasks, maskColumns, unmaskColumns, withNamedSecrets } from './secret-columns.ts'
-import { authOfStep, secretsOfScenario, secretsOfTask, type Secrets } from './stored-scenario.ts'
 import { mapSocketIoTexts } from '../socket-io.ts'
 import { savedTask } from '../running/saved-task.ts'
 
@@ -304,4 +303,56 @@ function archivedRequest(given: RequestSpec): RequestSpec {
  */
 function hasVariable(value: string): boolean {
   return value.includes('{{')
+}
+
+type Secrets = { [Name in 'auth' | 'transport' | 'script' | 'steps']?: ScenarioSpec[Name] | undefined }
+
+/**
+ * Finds the stored secrets of a scenario: by its name, or else by its first request. Returns none if several scenarios
+ * match, so that a scenario never gets the secrets of another.
+ * @param given all scenarios of the edited task.
+ */
+function secretsOfScenario(name: string, given: Plain, stored: TaskSpec): Secrets {
+  const scenarios = Object.entries(stored.scenarios ?? {})
+  const named = scenarios.find(([other]) => other === name)
+  if (named !== undefined) return secretsOf(named[1], stored)
+  const alike = scenarios.filter(([, scenario]) => sendsSame(objectOf(given[name]) ?? {}, scenario))
+  const renamed = alike.filter(([other]) => !Object.hasOwn(given, other))
+  return sharedSecrets(renamed.length > 0 ? renamed : alike, stored)
+}
+
+/**
+ * The stored secrets for the top level of an edited task. If the edit turned one scenario into the whole task, returns
+ * the secrets of that scenario.
+ */
+function secretsOfTask(given: Plain, stored: TaskSpec): Secrets {
+  if (given['scenarios'] !== undefined || stored.script !== undefined) return stored
+  const alike = Object.entries(stored.scenarios ?? {}).filter(([, scenario]) => sendsSame(given, scenario))
+  return alike.length === 0 ? stored : sharedSecrets(alike, stored)
+}
+
+/** The stored authentication of a step: by its name, or else by its request, unless that is ambiguous. */
+function authOfStep(given: Plain, stored: readonly StepSpec[]): StepSpec['auth'] {
+  const named = stored.find(({ name }) => name === given['name'])
+  if (named !== undefined) return named.auth
+  const [first, ...others] = stored.filter(({ request }) => request.url === objectOf(given['request'])?.['url'])
+  return others.every(({ auth }) => isSame(auth, first?.auth)) ? first?.auth : undefined
+}
+
+function sendsSame(given: Plain, { request, script }: ScenarioSpec): boolean {
+  return isSame(given['request'], request) && objectOf(given['script'])?.['exec'] === script?.exec
+}
+
+function sharedSecrets(scenarios: readonly [string, ScenarioSpec][], task: TaskSpec): Secrets {
+  const [first = {}, ...others] = scenarios.map(([, scenario]) => secretsOf(scenario, task))
+  return others.every((other) => isSame(other, first)) ? first : {}
+}
+
+function secretsOf({ auth, transport, script, steps }: ScenarioSpec, task: TaskSpec): Secrets {
+  return {
+    auth: auth ?? task.auth,
+    transport: transport ?? task.transport,
+    script,
+    steps: steps?.filter((step) => typeof step.auth === 'object') ?? [],
+  }
 }
