@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { EXPORTERS } from '../../src/main/monitor/exporters/table.ts'
+import { EXPORTERS } from '../../src/main/monitor/exporters/recognize.ts'
 import { EXAMPLES } from '../../src/shared/examples.ts'
 import { commandsPage } from './commands.ts'
 import { endingsPage } from './endings.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { ClusterState } from '../../src/main/backend/cluster-state.ts'
 import { Envelopes, Vault } from '../../src/main/backend/redis/envelopes.ts'
-import { journalUpdate, type RunJournals } from '../../src/main/backend/redis/run-journals.ts'
+import { journalUpdate, type RunJournals } from '../../src/main/backend/redis/journal.ts'
 import { textOfState } from '../../src/shared/changes/edition.ts'
 import { decorated } from '../../src/shared/decorated.ts'
 import { Histogram } from '../../src/shared/results/histogram.ts'

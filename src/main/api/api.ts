@@ -1,10 +1,13 @@
 import type { Api, CommandName } from '../../shared/contract/contract.ts'
+import type { ProjectApi } from '../../shared/contract/project.ts'
+import { AppError } from '../../shared/errors.ts'
+import { msg } from '../../shared/messages/en/project.ts'
 import { parseInput } from './contract-schema.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { capacityCommands } from './capacity-commands.ts'
 import { clusterCommands, nodeCommands } from './cluster-commands.ts'
 import { ClusterWatch } from './cluster-watch.ts'
-import { importCommands } from './import-commands.ts'
+import { importCommands, taskCommands } from './task-commands.ts'
 import type { ApiParts, Runner } from './parts.ts'
 import { recordCommands } from './record-commands.ts'
 import { resultCommands } from './result-commands.ts'
@@ -12,10 +15,8 @@ import { runCommands } from './run-commands.ts'
 import { shareCommands } from './share-commands.ts'
 import { readSettings, settingsCommands } from './settings.ts'
 import { Stops, type StopParts } from './stops.ts'
-import { taskCommands } from './task-commands.ts'
 import { environmentCommands } from './environment-commands.ts'
 import { monitorCommands } from './monitor-commands.ts'
-import { WITHOUT_PROJECT } from './project-commands.ts'
 import { taskRunner, type RunnerParts } from './runner.ts'
 
 /** Builds the commands of the product. They validate their input, so IPC, HTTP and the command line need not. */
@@ -88,4 +89,21 @@ export function createClientApi(parts: Parts): ClientApi {
     'node.drain': withValidInput('node.drain', nodes['node.drain']),
     'node.resume': withValidInput('node.resume', nodes['node.resume']),
   }
+}
+
+const fixed = (): Promise<never> => Promise.reject(new AppError('conflict', msg('project.fixed')))
+const notOpen = (): Promise<never> => Promise.reject(new AppError('not-found', msg('project.notOpen')))
+
+/** The answers of a host without a project folder. */
+export const WITHOUT_PROJECT: ProjectApi<never> = {
+  'project.get': async () => ({ folder: null, canChoose: false, broken: [] }),
+  'project.preview': async () => [],
+  'project.open': fixed,
+  'project.close': fixed,
+  'project.save': notOpen,
+  'project.describeUpload': notOpen,
+  'project.saveText': notOpen,
+  'project.resolve': notOpen,
+  'project.move': notOpen,
+  'project.link': notOpen,
 }

@@ -1,13 +1,15 @@
+import type { NodeInfo } from '../../shared/cluster/cluster.ts'
 import { msg } from '../../shared/messages/en/api.ts'
 import type { Api, Input, TaskRow } from '../../shared/contract/contract.ts'
+import { scriptVariables } from '../../shared/environments/variables.ts'
 import { AppError, type Problem } from '../../shared/errors.ts'
 import { endedWithoutResponse, outcomeOf } from '../../shared/results/outcome.ts'
-import { maskProblems, masked, unmasked } from '../../shared/task/secrets/mask-spec.ts'
+import { masked, maskProblems, maskStored, unmasked } from '../../shared/task/secrets/mask-spec.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
 import { rateChangeOf } from '../../shared/task/scenarios/scenario-rates.ts'
-import { hasScenarios } from '../../shared/task/scenarios/scenarios.ts'
+import { hasScenarios, workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import { nextName } from '../../shared/task/next-name.ts'
-import type { Task, TaskSpec } from '../../shared/task/task.ts'
+import type { LoadChange, Task, TaskSpec } from '../../shared/task/task.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import type { ApiParts, TaskRunner } from './parts.ts'
 import type { Stops } from './stops.ts'
@@ -19,9 +21,13 @@ import { requireChangeable } from '../../shared/task/running/transition.ts'
 import { msg as clusterMsg } from '../../shared/messages/en/cluster.ts'
 import { previewOf, type PreparedTask } from '../../shared/task/running/prepared-task.ts'
 import { isOwnLoad, variantOf } from '../../shared/task/load/load-variant.ts'
-import { SEARCH_TAG } from '../../shared/task/workload/task-load.ts'
+import { SEARCH_TAG, taskLoad } from '../../shared/task/workload/task-load.ts'
 import { msg as changeMsg } from '../../shared/messages/en/load-change.ts'
-import { requireSupport } from './load-change-support.ts'
+import { unsupportedLoad } from '../../shared/task/running/unsupported.ts'
+import { partIds } from '../../shared/task/scenarios/scenario-parts.ts'
+import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
+import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
+import { changedLoad } from '../../shared/task/workload/changed-load.ts'
 
 /** Number of recent runs in a row of the task list. */
 const RECENT_RUNS = 8
@@ -195,4 +201,68 @@ export async function requireMaster(
   throw new AppError('cannot-start', clusterMsg('run.masterTooOld', { name: master.name, feature }), {
     hint: clusterMsg('run.replaceMaster'),
   })
+}
+
+/**
+ * Throws AppError `cannot-start` if the master is too old for these changes, or if they would end the load: older workers
+ * give up their shares, and no other node could take them.
+ */
+async function requireSupport(
+  cluster: ApiParts['cluster'],
+  task: Task,
+  changes: Record<string, LoadChange>,
+): Promise<void> {
+  const [lease, nodes] = await Promise.all([cluster.master(), cluster.nodes()])
+  const master = nodes.find(({ id }) => id === lease?.nodeId)
+  if (master !== undefined && master.protocol.minor < 3)
+    throw new AppError('cannot-start', changeMsg('change.oldMaster', { name: master.name }), {
+      hint: clusterMsg('run.replaceMaster'),
+    })
+  const runIds = partIds(task.runId ?? '', task.spec)
+  for (const [index, { name, spec }] of workloadsIn(task.spec).entries()) {
+    if (!Object.hasOwn(changes, name)) continue
+    const load = changedLoad(spec, taskLoad(spec).load, 0, changes[name]!)
+    const workers = nodes.filter((node) => maySend(node, runIds[index]!))
+    if (workers.length > 0 && workers.every(({ protocol }) => unsupportedLoad(load, protocol.minor) !== null))
+      throw new AppError('cannot-start', changeMsg('change.oldNodes'), { hint: changeMsg('change.addNode') })
+  }
+}
+
+function maySend({ role, drained, work }: NodeInfo, runId: string): boolean {
+  return role !== 'sentinel' && !drained && !work.some((one) => one.runId === runId && one.problem !== undefined)
+}
+
+type ImportCommand = Extract<keyof Api, `import.${string}`>
+
+/** Commands that convert the files of other tools into tasks. */
+export function importCommands({
+  tasks,
+  importText,
+  importScript,
+  knownEnvironments,
+  environmentStore,
+}: Pick<ApiParts, 'tasks' | 'knownEnvironments' | 'environmentStore' | 'importText' | 'importScript'>): Pick<
+  Api,
+  ImportCommand
+> {
+  return {
+    'import.parse': async (input) => {
+      // A task file can use variables that only an environment has.
+      const known = { ownEnvironments: await knownEnvironments() }
+      return importText({ ...input, ...known })
+    },
+    'import.script': async ({ script, id, path, environment }) => {
+      const stored = id === undefined ? null : (await existing(tasks, id)).spec
+      const { script: whole } = unmasked({ script }, stored) as { script: ScriptSpec }
+      const imported = await importScript(whole, path).catch(async (error: unknown) => {
+        if (environment === undefined || !mentions(whole, '__ENV')) throw error
+        await importScript({
+          ...whole,
+          env: { ...whole.env, ...scriptVariables(await environmentStore.resolve(environment)) },
+        })
+        return { spec: unreadScriptTask(whole), whole: true, taken: [], skipped: [] }
+      })
+      return stored === null ? imported : { ...imported, spec: maskStored(imported.spec, stored) }
+    },
+  }
 }

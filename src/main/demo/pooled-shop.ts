@@ -1,5 +1,3 @@
-import { metric, processMetrics, Timer } from './metrics.ts'
-import { Pool } from './pool.ts'
 import type { ShopReply } from './shop.ts'
 
 export const POOLED_SHOP_PATH = '/bottleneck/'
@@ -78,4 +76,79 @@ async function cached(body: object): Promise<TimedReply> {
 
 function waitAbout(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms * (0.8 + 0.4 * Math.random())))
+}
+
+/** A connection pool: at most `size` holders at a time. The others wait in order, for at most `timeoutMs`. */
+class Pool {
+  readonly size: number
+  readonly #timeoutMs: number
+  readonly #queue = new Set<(acquired: boolean) => void>()
+  #used = 0
+
+  constructor(size: number, timeoutMs: number) {
+    this.size = size
+    this.#timeoutMs = timeoutMs
+  }
+
+  get used(): number {
+    return this.#used
+  }
+
+  get waiting(): number {
+    return this.#queue.size
+  }
+
+  /** Resolves with false if no connection became free in time. */
+  async acquire(): Promise<boolean> {
+    if (this.#used < this.size) {
+      this.#used++
+      return true
+    }
+    return new Promise((resolve) => {
+      const settle = (acquired: boolean): void => {
+        clearTimeout(timer)
+        this.#queue.delete(settle)
+        resolve(acquired)
+      }
+      const timer = setTimeout(settle, this.#timeoutMs, false)
+      this.#queue.add(settle)
+    })
+  }
+
+  release(): void {
+    const [next] = this.#queue
+    if (next === undefined) this.#used--
+    else next(true)
+  }
+}
+
+/** Adds up durations, like a Prometheus summary without quantiles. */
+class Timer {
+  count = 0
+  seconds = 0
+
+  /** Records the time since `start`, and returns it in ms. */
+  since(start: number): number {
+    const ms = performance.now() - start
+    this.count++
+    this.seconds += ms / 1000
+    return ms
+  }
+}
+
+/** One metric in the text format of Prometheus. */
+function metric(name: string, value: number | Timer, labels = ''): string {
+  return typeof value === 'number'
+    ? `# TYPE ${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}\n${name}${labels} ${value}\n`
+    : `# TYPE ${name} summary\n${name}_count${labels} ${value.count}\n${name}_sum${labels} ${value.seconds}\n`
+}
+
+function processMetrics(): string {
+  const { user, system } = process.cpuUsage()
+  const { rss, heapUsed } = process.memoryUsage()
+  return [
+    metric('process_cpu_seconds_total', (user + system) / 1e6),
+    metric('process_resident_memory_bytes', rss),
+    metric('nodejs_heap_size_used_bytes', heapUsed),
+  ].join('')
 }

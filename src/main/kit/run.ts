@@ -7,12 +7,16 @@ import type { App } from '../app/app.ts'
 import { withApp, type Entries } from '../app/single-run/open-app.ts'
 import { RunWatch, type SingleTask } from '../app/single-run/run-watch.ts'
 import { textOfError } from '../../shared/error-text.ts'
-import { groupFields, ungroupedPath } from './url-task.ts'
+import { nearest } from '../../shared/suggest.ts'
 import type { RunOptions } from './run-types.ts'
 import type { NodeLog } from '../app/request-log.ts'
 import { NO_FLAGS, type RunFlags } from '../task-files/sources/run-flags.ts'
 import { prepareTarget } from '../app/single-run/prepare-target.ts'
 import { warningText, type PreparedTask } from '../../shared/task/running/prepared-task.ts'
+import { loadShape } from '../../shared/task/schema/load-schema.ts'
+import { requestObject } from '../../shared/task/schema/request-schema.ts'
+import { taskSchema } from '../../shared/task/schema/task-schema.ts'
+import { transportObject } from '../../shared/task/schema/transport-schema.ts'
 
 /**
  * Runs a task to its end, as the command line does, but without output. Rejects with an AppError whose message lists
@@ -138,4 +142,37 @@ async function follow(
 
 function warn(text: string): void {
   process.emitWarning(text, 'StampedeWarning')
+}
+
+const GROUPS: [group: string, fields: string[]][] = [
+  ['load', Object.keys(loadShape)],
+  ['request', Object.keys(requestObject.shape)],
+  ['transport', Object.keys(transportObject.shape)],
+]
+const KNOWN_FIELDS = [...Object.keys(taskSchema.shape), ...GROUPS.flatMap(([, fields]) => fields)]
+
+/**
+ * A task with one request can be written without the groups of a task file. This puts each field in its group: `{ url,
+ * rate }` becomes `{ request: { url }, load: { rate } }`. An unknown field goes into the group of the most similar
+ * known field, so that the error message can suggest that field.
+ */
+function groupFields(written: object): Record<string, unknown> {
+  const task: Record<string, unknown> = {}
+  // Groups that the user has written come first, so that single fields are added to them.
+  const isGroup = (name: string): boolean => GROUPS.some(([group]) => group === name)
+  const entries = Object.entries(written as Record<string, unknown>).sort(
+    ([a], [b]) => Number(isGroup(b)) - Number(isGroup(a)),
+  )
+  for (const [name, value] of entries) {
+    const meant = nearest(name, KNOWN_FIELDS)
+    const group = GROUPS.find(([, fields]) => meant !== null && fields.includes(meant))?.[0]
+    if (group === undefined) task[name] = value
+    else task[group] = { ...(task[group] as object | undefined), [name]: value }
+  }
+  return task
+}
+
+/** The path of a value as the user wrote it: `load.rate` becomes `rate`. */
+function ungroupedPath(path: string, written: object): string {
+  return path.replace(/^(load|request|transport)\./, (prefix, group: string) => (group in written ? prefix : ''))
 }

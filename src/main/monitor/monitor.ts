@@ -2,13 +2,16 @@ import { TranslatableError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/scrape.ts'
 import type { Message } from '../../shared/messages/message.ts'
 import type { MonitorSpec } from '../../shared/task/monitor.ts'
-import { exporterSource } from './exporter-source.ts'
 import { TIMEOUT_MS, TooLarge } from './limits.ts'
-import { MonitorClient } from './monitor-client.ts'
-import { failedReading, type Reading } from './readings.ts'
+import { MonitorClient, readBody, statusError } from './monitor-client.ts'
+import { failedReading, type Reading, type Watching } from './readings.ts'
 import { failedReadReason } from './reason.ts'
 import type { Source, SourceValues } from './source.ts'
 import { intervalOf } from '../../shared/task/monitors/monitor-interval.ts'
+import { LabelSets } from './label-sets.ts'
+import { mayBeOther } from './other-series.ts'
+import { SeriesReader } from './series-reader.ts'
+import { TextParser } from './text-parser.ts'
 
 /** A response that is too large costs both sides much CPU time, so it is not requested again at once. */
 const TOO_LARGE_PAUSE_MS = 30_000
@@ -75,5 +78,63 @@ export class Monitor {
     if (problem !== undefined) return problem
     if (down.length > 0) return msg('scrape.down', { monitor, service: down.join(', ') })
     return staysEmpty ? msg(type === 'prometheus' ? 'scrape.noneCurrent' : 'scrape.noneKnown', { monitor }) : undefined
+  }
+}
+
+const MIN_SPACING_MS = 250
+
+/** Reads at once and then at every interval, without drift. Reads never overlap, and missed ones are left out. */
+export function keepReading(
+  monitor: Pick<Monitor, 'read' | 'intervalMs'>,
+  report: (reading: Reading) => void,
+): Pick<Watching, 'align'> {
+  let origin = performance.now()
+  let began = origin
+  let timer: NodeJS.Timeout | undefined
+  const planNext = (): void => {
+    const { intervalMs } = monitor
+    const now = performance.now()
+    // A rate between two reads that are close together would be imprecise.
+    const earliest = Math.max(now, began + MIN_SPACING_MS)
+    clearTimeout(timer)
+    timer = setTimeout(() => void read(), origin + Math.ceil((earliest - origin) / intervalMs) * intervalMs - now)
+  }
+  const read = async (): Promise<void> => {
+    timer = undefined
+    began = performance.now()
+    report(await monitor.read())
+    planNext()
+  }
+  void read()
+  return {
+    align(at) {
+      origin = performance.now() + at - Date.now()
+      if (timer !== undefined) planNext()
+    },
+  }
+}
+
+/** Prefers the older format, which is shorter because it has no exemplars. */
+const ACCEPT = 'text/plain;version=0.0.4,application/openmetrics-text;version=1.0.0;q=0.5,*/*;q=0.1'
+
+/** Reads an address that returns Prometheus or OpenMetrics text. */
+function exporterSource(spec: MonitorSpec, client: MonitorClient): Source {
+  const url = new URL(spec.url)
+  const reader = new SeriesReader(spec)
+  const labelSets = new LabelSets(spec.labels)
+  return async (signal) => {
+    const began = performance.now()
+    const response = await client.send({ url, accept: ACCEPT, signal })
+    if (response.statusCode !== 200) throw statusError(response)
+    const at = Date.now()
+    const tookMs = performance.now() - began
+    // Rates need a clock that is never set back.
+    const steadyAt = performance.timeOrigin + began + tookMs
+    const isOpenMetrics = /^application\/openmetrics-text/i.test(response.headers['content-type'] ?? '')
+    const parser = new TextParser(reader.names, labelSets, isOpenMetrics, mayBeOther)
+    await readBody(response, (chunk) => parser.write(chunk))
+    // A body without a length seems complete when the timeout closes its connection.
+    signal.throwIfAborted()
+    return { at, ...reader.read({ at: steadyAt, tookMs, ...parser.end() }), others: reader.others.take() }
   }
 }

@@ -3,15 +3,14 @@ import { msg } from '../../shared/messages/en/scrape.ts'
 import type { Message } from '../../shared/messages/message.ts'
 import { MAX_SERIES } from '../../shared/results/monitoring.ts'
 import type { MonitorSpec } from '../../shared/task/monitor.ts'
-import { TooLarge } from './limits.ts'
+import { MAX_OTHER_SERIES, TooLarge } from './limits.ts'
 import type { MonitorClient } from './monitor-client.ts'
-import { apiOf, inParallel, type QueriedSeries, QueryRefused } from './prometheus-api.ts'
+import { apiOf, inParallel, QueryRefused, type PrometheusApi, type QueriedSeries } from './prometheus-api.ts'
 import { failedReadReason } from './reason.ts'
-import type { MetricSample } from './samples.ts'
+import type { MetricSample, Scrape } from './samples.ts'
 import { SeriesReader } from './series-reader.ts'
 import type { Source } from './source.ts'
-import { StoredOthers } from './stored-others.ts'
-import { StoredSamples } from './stored-samples.ts'
+import { selectorOf, StoredSamples } from './stored-samples.ts'
 import { parseValue } from './text-parser.ts'
 
 /** Reads a Prometheus server. If it refuses a query, only the series of that query are missing. */
@@ -64,4 +63,46 @@ function samplesOf(result: readonly QueriedSeries[]): MetricSample[] {
     if (value === null) throw new TranslatableError(msg('scrape.notNumbers'))
     return { labels: metric, value }
   })
+}
+
+/** Asking a Prometheus server for all its series would cost it too much, so they are chosen by their names. */
+const OTHER_NAMES = [
+  '.*(queue|wait|pending|backlog|blocked|flight|progress|active|running|busy|current|concurren|outstanding).*',
+  '.*(reject|refus|overflow|abort|limited|throttl|timeout).*',
+  '.*(seconds|duration|latency|time).*_sum',
+]
+const NOT_OTHER_NAMES = ',__name__!~".*(_bucket|_created|_info|bytes.*)"'
+
+/** Reads the series of a Prometheus server that may show where requests wait. It gives up at the first problem. */
+class StoredOthers {
+  readonly #api: PrometheusApi
+  readonly #selector: string
+  readonly #stored: StoredSamples
+  #state: 'uncounted' | 'reading' | 'given up' = 'uncounted'
+
+  constructor(api: PrometheusApi, labels: Readonly<Record<string, string>> = {}) {
+    this.#api = api
+    this.#selector = selectorOf(OTHER_NAMES, labels, NOT_OTHER_NAMES)
+    this.#stored = new StoredSamples(api, OTHER_NAMES, labels, NOT_OTHER_NAMES)
+  }
+
+  get hasGivenUp(): boolean {
+    return this.#state === 'given up'
+  }
+
+  /** Never rejects: the other series of the monitor do not depend on these. */
+  async read(signal: AbortSignal): Promise<Scrape['samples']> {
+    try {
+      if (this.#state === 'uncounted') {
+        const [counted] = await this.#api.query(`count(${this.#selector})`, signal)
+        const count = Number(counted?.value?.[1] ?? 0)
+        // A service may create its series only under load.
+        if (count > 0) this.#state = count <= MAX_OTHER_SERIES ? 'reading' : 'given up'
+      }
+      if (this.#state === 'reading') return (await this.#stored.read(signal)).latest.samples
+    } catch {
+      this.#state = 'given up'
+    }
+    return new Map()
+  }
 }

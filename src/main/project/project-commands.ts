@@ -6,7 +6,7 @@ import { AppError } from '../../shared/errors.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
 import { maskSpec } from '../../shared/task/secrets/mask-spec.ts'
-import type { Task, TaskSpec } from '../../shared/task/task.ts'
+import type { Task, TaskSpec, UploadSpec } from '../../shared/task/task.ts'
 import { withStoredSecrets } from '../api/monitor-commands.ts'
 import { existing } from '../api/task-commands.ts'
 import { idleTask, type TaskStore } from '../backend/task-store.ts'
@@ -14,14 +14,17 @@ import type { Entry } from './folder-index.ts'
 import type { ProjectMemory } from './project-memory.ts'
 import type { FileTask, TaskFolder } from './task-folder.ts'
 import { without } from './task-parts.ts'
-import { uploadInside } from './uploads.ts'
 import { objectFields, mapParts } from '../../shared/environments/task-urls.ts'
+import { msg } from '../../shared/messages/en/project.ts'
 import { nextName } from '../../shared/task/next-name.ts'
 import { previewOf, type PreparedTask, type WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import type { Runner } from '../api/parts.ts'
 import { storeCopy } from './stored-copy.ts'
 import { requireEnabled } from '../../shared/task/scenarios/enabled-spec.ts'
+import { MAX_BODY_BYTES } from '../../shared/task/schema/body-schema.ts'
 import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
+import { describeUpload } from '../data/upload-files.ts'
+import { inside, statOf } from './folder-files.ts'
 
 export interface Folders {
   readonly root: string | null
@@ -260,4 +263,15 @@ function taskOf({ id, path, version, changedAt }: Entry, spec: TaskSpec, stored?
     createdAt: changedAt,
   } as const
   return { id, ...(stored ?? unused), spec, updatedAt: changedAt, file: { path, version } }
+}
+
+/** Describes a large file of the folder, so that a task can send it. Throws AppError `bad-input` for any other path. */
+async function uploadInside(root: string | null, path: string): Promise<UploadSpec> {
+  if (root === null) throw new AppError('not-found', msg('project.notOpen'))
+  const absolute = inside(root, path.replaceAll('\\', '/'))
+  const stats = statOf(absolute)
+  if (stats?.isFile() !== true)
+    throw new AppError('bad-input', msg('project.notFile', { path }), { hint: msg('project.copyInside') })
+  if (stats.size <= MAX_BODY_BYTES) throw new AppError('bad-input', msg('project.smallFile', { path }))
+  return describeUpload(absolute)
 }

@@ -1,10 +1,10 @@
 import type { ResolvedEnvironment } from '../../shared/environments/environment.ts'
 import { mapParts, requestUrls, type Fields } from '../../shared/environments/task-urls.ts'
 import { requireSecrets, scriptVariables, undefinedVariables } from '../../shared/environments/variables.ts'
-import { changingResult, explanationOf, problem, type Problem } from '../../shared/errors.ts'
+import { AppError, changingResult, explanationOf, problem, type Problem } from '../../shared/errors.ts'
 import { english, mapText } from '../../shared/messages/message.ts'
 import { isSame } from '../../shared/plain-input.ts'
-import { defined, isRecord } from '../../shared/records.ts'
+import { defined, isRecord, ofEach } from '../../shared/records.ts'
 import { requireEnabled, withoutDisabled } from '../../shared/task/scenarios/enabled-spec.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
@@ -23,10 +23,11 @@ import { readVariant, type WrittenVariant } from '../../shared/task/schema/varia
 import { applyVariant } from '../../shared/environments/apply-variant.ts'
 import { withoutUnmeasuredLogins } from '../../shared/task/running/unmeasured-logins.ts'
 import { msg } from '../../shared/messages/en/start.ts'
+import { ONCE, parseTemplate } from '../../shared/task/expressions/template-text.ts'
 import { withCommonHeaders } from '../../shared/task/workload/common-headers.ts'
-import { withRunValues } from './run-values.ts'
 import { hasExecutor, highestInitialUser, usersInK6 } from '../../shared/task/scenarios/scenario-users.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
+import { variableValue } from '../engine/request/variables.ts'
 
 export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'> {
   environment?: ResolvedEnvironment | null
@@ -133,4 +134,31 @@ function withoutSecrets(warnings: readonly Problem[], spec: TaskSpec): Problem[]
     const clean = problem(scrub(one.path), mapText(text, scrub))
     return one.changesResult ? changingResult(clean) : clean
   })
+}
+
+/** Replaces `{{once uuid}}` and the like in `vars`, so that all users, scenarios and nodes of a run get the same value. */
+export function withRunValues(spec: TaskSpec): TaskSpec {
+  const parts = [spec, ...Object.values(spec.scenarios ?? {})]
+  if (parts.every(({ vars = {} }) => Object.values(vars).every((text) => text.search(ONCE) < 0))) return spec
+  return { ...drawnIn(spec), ...(spec.scenarios && { scenarios: ofEach(spec.scenarios, drawnIn) }) }
+}
+
+function drawnIn<Part extends Pick<TaskSpec, 'vars'>>(part: Part): Part {
+  if (part.vars === undefined) return part
+  return {
+    ...part,
+    vars: ofEach(part.vars, (text, name) => text.replace(ONCE, (_, inner: string) => drawnValue(inner, name))),
+  }
+}
+
+function drawnValue(variable: string, name: string): string {
+  const parsed = parseTemplate(`{{${variable}}}`, { vars: [], env: [], data: {} })
+  if (!parsed.ok)
+    throw new AppError('bad-input', parsed.message, {
+      problems: [problem(`vars.${name}`, parsed.message, parsed.hint)],
+    })
+  const sources = { vars: {}, env: {}, seed: Math.floor(Math.random() * 2 ** 32), data: new Map() }
+  return parsed.parts
+    .map((part) => (typeof part === 'string' ? part : variableValue(part, sources, 0).text(1)))
+    .join('')
 }

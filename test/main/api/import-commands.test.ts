@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { importCommands } from '../../../src/main/api/import-commands.ts'
+import { importCommands } from '../../../src/main/api/task-commands.ts'
 import type { ScriptSpec } from '../../../src/shared/task/script.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { MemoryTaskStore } from '../../cluster/memory-task-store.ts'

@@ -1,6 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { OwnRuns } from '../../../src/main/app/own-runs.ts'
-import { TemporaryTasks } from '../../../src/main/app/temporary-tasks.ts'
+import { OwnRuns, TemporaryTasks } from '../../../src/main/app/own-runs.ts'
 import { openSqliteTaskStore } from '../../../src/main/backend/sqlite/task-store.ts'
 import { english } from '../../../src/shared/messages/message.ts'
 import { specOf } from '../../contract/fixtures.ts'

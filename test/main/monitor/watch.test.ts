@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { keepReading } from '../../../src/main/monitor/keep-reading.ts'
+import { keepReading } from '../../../src/main/monitor/monitor.ts'
 import { failedReading, type Reading } from '../../../src/main/monitor/readings.ts'
 import { probeMonitor, watchMonitors } from '../../../src/main/monitor/watch.ts'
 import { serve } from '../../support/answering-server.ts'

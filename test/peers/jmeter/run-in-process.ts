@@ -5,7 +5,7 @@ import { connectionScopeOf } from '../../../src/shared/task/running/connection-s
 import { createIterationLane, prepareSteps } from '../../../src/main/engine/iteration/create-iteration-lane.ts'
 import { cursorsOf } from '../../../src/main/engine/request/variables.ts'
 import { UserIterations } from '../../../src/main/engine/schedule/user-iterations.ts'
-import { withRunValues } from '../../../src/main/task-files/run-values.ts'
+import { withRunValues } from '../../../src/main/task-files/prepare-run.ts'
 import { ofEach } from '../../../src/shared/records.ts'
 import { totalIterations } from '../../../src/shared/task/load/load.ts'
 import { workloadsIn } from '../../../src/shared/task/scenarios/scenarios.ts'

@@ -8,7 +8,6 @@ import { AppError, type AppErrorCode } from '../../../shared/errors.ts'
 import { dispatch } from '../../../shared/contract/rpc.ts'
 import { withoutBrackets } from '../../../shared/task/request/url-host.ts'
 import type { EventStream } from './event-stream.ts'
-import { readBounded, readJson } from './json-body.ts'
 import { METRICS_TYPE } from './metrics-text.ts'
 import { readRunMetrics } from './metrics.ts'
 import { isForPublicUrl, isFromThisMachine, withoutWindows } from './same-machine.ts'
@@ -46,7 +45,7 @@ const STATUS: Record<AppErrorCode, number> = {
 }
 
 /** Higher body limits for commands that receive whole files: up to 32 Mi characters, or a run with all its points. */
-const MAX_BYTES = new Map([
+const MAX_BYTES_OF_COMMAND = new Map([
   ['import.parse', 2 ** 26],
   ['run.import', 2 ** 28],
   ['record.read', 2 ** 27],
@@ -138,7 +137,7 @@ export class HttpExchange {
       return this.#text(JSON.stringify(openApi()), 'application/json')
     }
     if (!this.#methodIs('POST')) return
-    const body = await readJson(this.#request, MAX_BYTES.get(name))
+    const body = await readJson(this.#request, MAX_BYTES_OF_COMMAND.get(name))
     if (!body.ok) return this.#refuse(body.status, 'bad-input', body.message, body.hint)
     try {
       const { api } = this.#server
@@ -193,4 +192,47 @@ export class HttpExchange {
   #text(text: string, type: string): void {
     this.#response.writeHead(200, { 'content-type': type, 'cache-control': 'no-store' }).end(text)
   }
+}
+
+/** Enough for a task with the largest body (4 MiB as base64) and the most data (4 Mi characters of three bytes). */
+const MAX_JSON_BYTES = 24 * 2 ** 20
+
+type JsonBody = { ok: true; value: unknown } | { ok: false; status: number; message: Text; hint: Text }
+
+/**
+ * Reads the JSON body of a command. The JSON content type is required, because another site can send it only after a
+ * CORS preflight, which this server does not grant.
+ * @param maxBytes limit of the body; by default what a task may need.
+ */
+async function readJson(request: IncomingMessage, maxBytes: number = MAX_JSON_BYTES): Promise<JsonBody> {
+  const type = (request.headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase()
+  if (type !== 'application/json')
+    return { ok: false, status: 415, message: msg('api.notObject'), hint: msg('api.contentType') }
+  const text = await readBounded(request, maxBytes)
+  if (text === null)
+    return {
+      ok: false,
+      status: 413,
+      message: msg('api.bodyTooLarge', { most: maxBytes / 2 ** 20 }),
+      hint: msg('api.makeSmaller'),
+    }
+  try {
+    return { ok: true, value: text.trim() === '' ? {} : JSON.parse(text) }
+  } catch (error) {
+    return { ok: false, status: 400, message: msg('api.notJson'), hint: `${(error as Error).message}.` }
+  }
+}
+
+/** Returns null as soon as the body is known to be too large, without reading the rest. */
+async function readBounded(request: IncomingMessage, maxBytes: number): Promise<string | null> {
+  if (Number(request.headers['content-length'] ?? 0) > maxBytes) return null
+  const chunks: Buffer[] = []
+  let length = 0
+  // Leaving the loop must not destroy the connection, because the error response is still to be sent on it.
+  for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+    length += chunk.length
+    if (length > maxBytes) return null
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks).toString()
 }

@@ -15,8 +15,7 @@ import type { RedisAddress } from '../../../shared/cluster/redis-address.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { decodeText } from '../../../shared/task/data/encoding.ts'
 import { trustSystemAuthorities } from '../../system/tls.ts'
-import { tolerateMissingInfo } from './ready-check.ts'
-import { timeOutOnSilence } from './silence-timeout.ts'
+import { timeOutOnSilence, tolerateMissingInfo } from './ioredis-patches.ts'
 
 tolerateMissingInfo()
 timeOutOnSilence()

@@ -7,6 +7,7 @@ import { AppError, errorReason } from '../../../shared/errors.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Task, TaskSpec, TaskStatus } from '../../../shared/task/task.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
+import type { Records, SyncRecords } from '../sync-records.ts'
 
 /** How long a statement waits for another process to finish writing, ms. This thread is blocked meanwhile. */
 const BUSY_MS = 1000
@@ -280,9 +281,9 @@ export const STATE_CHANGES_TABLE =
  * Column for the rates of single scenarios. It is added when the first one is stored, and does not raise
  * `user_version`, so that earlier releases can still open the file.
  */
-export const WANTED_RATES_COLUMN = 'ALTER TABLE tasks ADD COLUMN wanted_rates TEXT'
+const WANTED_RATES_COLUMN = 'ALTER TABLE tasks ADD COLUMN wanted_rates TEXT'
 /** Added in the same way. Holds the preparation of the run in progress, and what it executes if that is not the saved spec. */
-export const EXECUTED_COLUMN = 'ALTER TABLE tasks ADD COLUMN executed TEXT'
+const EXECUTED_COLUMN = 'ALTER TABLE tasks ADD COLUMN executed TEXT'
 
 /** A row. The tables are STRICT, so columns have the declared types. */
 export type Row = Record<string, unknown>
@@ -314,4 +315,60 @@ function savedTaskOf(row: Row): Task {
 
 export function runOf(row: Row): Run {
   return JSON.parse(row['run'] as string) as Run
+}
+
+/** Stores the fields that most tasks lack. Their columns are added on first use. @param task without large texts. */
+export function writeAddedColumns(database: SqliteDatabase, task: Task): void {
+  const { id, runId, spec, savedSpec, environment, preparation, wantedRates, wantedLoads } = task
+  const write = (column: string, definition: string, value: object | undefined): void => {
+    const exists = database.get("SELECT 1 FROM pragma_table_info('tasks') WHERE name = ?", column) !== undefined
+    if (!exists && value === undefined) return
+    if (!exists) database.run(definition)
+    database.run(`UPDATE tasks SET ${column} = ? WHERE id = ?`, value === undefined ? null : JSON.stringify(value), id)
+  }
+  if (wantedRates !== undefined) write('wanted_rates', WANTED_RATES_COLUMN, wantedRates)
+  write(
+    'executed',
+    EXECUTED_COLUMN,
+    (savedSpec ?? preparation ?? wantedLoads) && {
+      runId,
+      spec: savedSpec && spec,
+      environment,
+      preparation,
+      wantedLoads,
+    },
+  )
+}
+
+/** The records are rows of the settings table, so that earlier releases can still open the file. */
+export function syncRecordsIn(database: SqliteDatabase): SyncRecords {
+  return {
+    tasks: (cluster) => recordsUnder(database, `sync/tasks/${encodeURIComponent(cluster)}/`),
+    runs: recordsUnder(database, 'sync/runs/'),
+  }
+}
+
+function recordsUnder<T>(database: SqliteDatabase, prefix: string): Records<T> {
+  return {
+    get(id) {
+      const row = database.get('SELECT value FROM settings WHERE key = ?', prefix + id)
+      return row === undefined ? null : (JSON.parse(row['value'] as string) as T)
+    },
+    all: () =>
+      new Map(
+        database.map(
+          'SELECT key, value FROM settings WHERE key > ? AND key < ?',
+          ({ key, value }) => [(key as string).slice(prefix.length), JSON.parse(value as string) as T] as const,
+          prefix,
+          `${prefix}\u{10ffff}`,
+        ),
+      ),
+    set: (id, record) =>
+      void database.run(
+        'INSERT OR REPLACE INTO settings (key, value) VALUES (?, ?)',
+        prefix + id,
+        JSON.stringify(record),
+      ),
+    delete: (id) => void database.run('DELETE FROM settings WHERE key = ?', prefix + id),
+  }
 }

@@ -20,15 +20,13 @@ import {
   type LocalTaskStore,
   type PointPage,
 } from '../task-store.ts'
-import { runOf, SqliteDatabase, taskOf } from './database.ts'
+import { runOf, SqliteDatabase, syncRecordsIn, taskOf, writeAddedColumns } from './database.ts'
 import type { SavedState } from '../../../shared/changes/edition.ts'
 import { SqliteRunStates } from './run-states.ts'
 import { SqliteLargeTexts } from './large-texts.ts'
 import { closeOrphans } from './orphans.ts'
 import { OwnerLocks } from './owner-locks.ts'
-import { syncRecordsIn } from './sync-records.ts'
 import { SqliteTaskList } from './task-list.ts'
-import { writeAddedColumns } from './added-columns.ts'
 import { mapSpecs } from '../../../shared/task/running/saved-task.ts'
 
 interface SqliteTaskStoreOptions {

@@ -7,7 +7,6 @@ import { wordsIn } from '../../../shared/locales/words.ts'
 import { wasStopped } from '../../../shared/results/run-length.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { terminalLanguage } from '../../config/language.ts'
-import { gateResultOf } from './gate-result.ts'
 import { msg } from '../../../shared/messages/en/results.ts'
 import type { BaselineResult } from '../../../shared/results/verdict/decide-ending.ts'
 import { outcomeOf } from '../../../shared/results/outcome.ts'
@@ -106,4 +105,13 @@ export function requireFailOn(verdict: string | undefined): void {
     throw new AppError('bad-input', `--fail-on: "${verdict}" is not a valid verdict.`, {
       hint: 'Write --fail-on worse.',
     })
+}
+
+/** `cannot-tell`: nothing is worse, but no response time could be judged. */
+export type GateResult = 'worse' | 'not-worse' | 'cannot-tell' | 'not-comparable'
+
+/** What a comparison with a baseline means for `--fail-on worse`. */
+export function gateResultOf({ verdict, cannotTell }: Comparison): GateResult {
+  if (verdict === 'worse' || verdict === 'not-comparable') return verdict
+  return cannotTell === 'all' ? 'cannot-tell' : 'not-worse'
 }

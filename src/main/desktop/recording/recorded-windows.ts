@@ -18,7 +18,7 @@ import type { Words } from '../words.ts'
 import { sandboxed, TOOLBAR_HEIGHT } from './pages.ts'
 import { askForLogins, askForPrompts } from './site-dialogs.ts'
 import { SiteWindow } from './site-window.ts'
-import { askedBounds, boundsOf } from './window-bounds.ts'
+import { askedBounds, boundsOf } from './browser-conventions.ts'
 
 /** In a sandbox, `nodeIntegrationInSubFrames` only runs the preload script in frames too. */
 const SITE = { ...sandboxed('site'), nodeIntegrationInSubFrames: true }

@@ -5,7 +5,7 @@ import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { Dialogs } from '../dialogs.ts'
 import { WINDOW_ICON } from '../files.ts'
 import type { Words } from '../words.ts'
-import { commandOfKey, type KeyCommand } from './browser-keys.ts'
+import { commandOfKey, type KeyCommand } from './browser-conventions.ts'
 import { loadPage, sandboxed, TOOLBAR_HEIGHT, toolbarPage } from './pages.ts'
 
 const CHANNEL: ToolbarChannel = 'stampede:toolbar'

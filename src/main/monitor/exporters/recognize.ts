@@ -1,8 +1,15 @@
 import { SIGNALS, type Signal } from '../../../shared/task/signals.ts'
+import { DATABASES } from './databases.ts'
 import type { Exporter } from './exporter.ts'
+import { HOSTS } from './hosts.ts'
+import { OPENTELEMETRY_RUNTIMES } from './opentelemetry-runtimes.ts'
+import { OPENTELEMETRY } from './opentelemetry.ts'
 import { POD_LIMITS } from './pod-limits.ts'
+import { POOLS } from './pools.ts'
+import { PROXIES } from './proxies.ts'
 import { groupBy, type Metrics } from './raw-series.ts'
-import { EXPORTER_MARKS, EXPORTERS } from './table.ts'
+import { RUNTIMES } from './runtimes.ts'
+import { SERVERS } from './servers.ts'
 
 export interface Recognized {
   name: string
@@ -12,6 +19,34 @@ export interface Recognized {
   isDown: boolean
   values: { subject: string; signal: Signal; value: number }[]
 }
+
+/** The most useful first. If two rows give the same signal for a subject, the first one counts. */
+export const EXPORTERS: readonly Exporter[] = [
+  ...POOLS,
+  ...HOSTS,
+  ...RUNTIMES,
+  ...DATABASES,
+  ...SERVERS,
+  ...PROXIES,
+  ...OPENTELEMETRY,
+  ...OPENTELEMETRY_RUNTIMES,
+]
+
+/** Samples that show that the process is only an exporter, even if no row finds a series in it. */
+const EXPORTER_MARKS: readonly string[] = [
+  'node_exporter_build_info',
+  'windows_exporter_build_info',
+  'cadvisor_version_info',
+  'namedprocess_scrape_errors',
+  'blackbox_exporter_build_info',
+  'elasticsearch_exporter_build_info',
+  'haproxy_exporter_build_info',
+  'kafka_exporter_build_info',
+  'statsd_exporter_build_info',
+  'memcached_up',
+  'mongodb_up',
+  'rabbitmq_up',
+]
 
 const ROWS = EXPORTERS.map((exporter) => ({
   exporter,

@@ -1,25 +1,34 @@
+import { distinctNames } from '../../../shared/cluster/node-names.ts'
 import { texts } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { AppError, detailedReasonOf } from '../../../shared/errors.ts'
 import { newRun } from '../../../shared/results/views/run-view.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import { partIds, executedParts, wholeOf, type TaskPart } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { executedParts, partIds, wholeOf, type TaskPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
 import type { Task, TaskReport } from '../../../shared/task/task.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
+import { withoutPhase } from '../../../shared/task/running/unsupported.ts'
 import type { MasterDeps } from '../common/driver.ts'
 import { bootKey } from '../common/process.ts'
 import type { ClusterNodes } from '../master/cluster-nodes.ts'
 import { ManifestCommits } from '../master/manifest-commits.ts'
 import type { NodeSettings } from '../master/node-commands.ts'
-import { executingParticipants, hasApplied } from '../run/active-run-state.ts'
+import {
+  executingParticipants,
+  fractionOf,
+  hasApplied,
+  openedRun,
+  participantOf,
+  runEvent,
+  type ActiveRunState,
+} from '../run/active-run-state.ts'
 import type { ActiveRun } from '../run/active-run.ts'
 import { Round } from '../run/round.ts'
 import type { RunClock } from '../run/run-clock.ts'
 import { RunManager } from '../run/run-manager.ts'
 import { WholeRun } from '../run/whole-run.ts'
 import type { EndedRuns } from './ended-runs.ts'
-import { firstStateOf } from './first-state.ts'
 import { ManifestWriter } from './manifest-writer.ts'
 
 /**
@@ -310,4 +319,33 @@ function ratesOf({ wantedRate, wantedRates }: Task): { rate?: number; rates?: Re
 
 function runOf({ runId }: Task): { runId?: string } {
   return runId === null ? {} : { runId }
+}
+
+/**
+ * Creates the state of a new run. Divides its load among the usable nodes, and adds an event for each node that is too
+ * old for the task. Throws AppError `bad-input` if the load has no end, or if no node may execute any of it.
+ */
+export function firstStateOf({ scenario, task, numberings }: TaskPart, wholeId: string, round: Round): ActiveRunState {
+  const opened = openedRun(task, task.runId ?? wholeId, round.now)
+  const scenarioOf = scenario === null ? {} : { scenarioOf: { runId: wholeId, name: scenario } }
+  const required = task.requiredWorkers?.runId === wholeId ? { requiredWorkers: task.requiredWorkers } : {}
+  const hasOlderNodes = round.usable().some(({ protocol }) => protocol.minor < 3)
+  const planned = hasOlderNodes ? withoutPhase(opened.load) : opened.load
+  const load = numberings ? { ...planned, numberings: numberings(hasOlderNodes) } : planned
+  const state = { ...opened, ...required, load, run: { ...opened.run, ...scenarioOf } }
+  const missingFeatures = round.tooOldFor(task.spec, load)
+  const nodes = round.usable().filter((node) => !missingFeatures.has(node))
+  const tooOld = [...missingFeatures]
+  if (tooOld.length > 0 && nodes.length === 0)
+    throw new AppError('bad-input', msg('run.nodesTooOld', { feature: tooOld[0]![1] }))
+  const shares = round.firstShares(nodes, state)
+  const names = distinctNames(nodes)
+  const participants = nodes
+    .map(({ id, boot }, index) => participantOf({ id, boot, name: names.get(id)! }, shares[index] ?? [], round.now))
+    .filter((participant) => fractionOf(participant) > 0)
+  if (participants.length === 0) throw new AppError('bad-input', msg('run.noCapacity'))
+  const events = tooOld.map(([{ name }, feature]) =>
+    runEvent(0, 'node-lost', { node: name, share: 0 }, msg('node.tooOld', { feature })),
+  )
+  return { ...state, participants, dividedAmong: participants.length, events: [...state.events, ...events] }
 }

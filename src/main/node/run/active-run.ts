@@ -63,7 +63,7 @@ import {
   type PendingCommand,
   runEvent,
 } from './active-run-state.ts'
-import { outcomeOfRun, type Outcome } from './run-outcome.ts'
+import { outcomeOfRun, type Outcome } from './end-report.ts'
 import { PAUSE_AFTER_MS } from '../../../shared/results/pauses.ts'
 import { changedLoad, changeEvent } from '../../../shared/task/workload/changed-load.ts'
 import type { LoadChange } from '../../../shared/task/task.ts'

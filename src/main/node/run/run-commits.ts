@@ -4,9 +4,10 @@ import type { Point, RunEvent } from '../../../shared/results/summary.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { AggregateCommit } from '../../backend/cluster-state.ts'
 import { Edition, textOfState } from '../../../shared/changes/edition.ts'
+import { MAX_SECONDS } from '../../../shared/diagnosis/evidence/timeline.ts'
+import type { TaskStore } from '../../backend/task-store.ts'
 import type { MasterDeps, RememberedRun } from '../common/driver.ts'
 import { RunArchive } from './run-archive.ts'
-import { historyOf } from './run-history.ts'
 
 /** Points kept in memory, in case the cluster state loses its data. */
 const REMEMBERED_POINTS = 600
@@ -132,4 +133,37 @@ export class RunCommits {
     const state = textOfState(this.#last.state)
     return { task, run, aggregate: { ...this.#last, state, points: this.#remembered, events: this.events } }
   }
+}
+
+const POINTS_PER_PAGE = 20
+const PAGES_AT_ONCE = 3
+
+/**
+ * The points for the diagnosis of a run. A master remembers only the latest of its own term, so the others come from the
+ * store: of a long run, evenly spread pages. Empty if the store fails, because a part of a run would mislead.
+ */
+export async function historyOf(
+  tasks: Pick<TaskStore, 'points'>,
+  runId: string,
+  latest: Point[],
+  endMs: number,
+): Promise<Point[]> {
+  if (latest[0]?.atMs === 1000) return latest
+  const strideMs = 1000 * POINTS_PER_PAGE * Math.max(1, Math.ceil(endMs / 1000 / MAX_SECONDS))
+  const read = async (afterMs: number): Promise<Point[]> => {
+    const points =
+      (latest[0]?.atMs ?? Infinity) <= afterMs ? latest : await tasks.points(runId, { afterMs, limit: POINTS_PER_PAGE })
+    return points.filter(({ atMs }) => atMs > afterMs && atMs <= afterMs + 1000 * POINTS_PER_PAGE)
+  }
+  const pages: Point[][] = []
+  try {
+    // A few at a time, so that the renewal of the lease does not wait behind megabytes of points.
+    for (let afterMs = 0; afterMs < endMs; afterMs += PAGES_AT_ONCE * strideMs) {
+      const starts = Array.from({ length: PAGES_AT_ONCE }, (_, i) => afterMs + i * strideMs).filter((ms) => ms < endMs)
+      pages.push(...(await Promise.all(starts.map(read))))
+    }
+  } catch {
+    return []
+  }
+  return pages.flat()
 }

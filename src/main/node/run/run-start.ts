@@ -1,4 +1,5 @@
-import { messageOfField } from '../../../shared/messages/message.ts'
+import { explanationOf } from '../../../shared/errors.ts'
+import { messageOfField, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import {
   activeParticipants,
@@ -12,7 +13,6 @@ import {
 } from './active-run-state.ts'
 import type { MonitoredSeries } from '../../../shared/results/counting/monitored-series.ts'
 import type { ActiveRun } from './active-run.ts'
-import { lackOfWorkers } from './required-workers.ts'
 import type { Round } from './round.ts'
 import { LONGEST_LEAD_MS } from '../common/run-times.ts'
 
@@ -143,4 +143,20 @@ function hasUsersOfShare({ report, shareAssignments }: Participant): boolean {
   if (!report?.initialUsers?.wanted) return true
   const writtenIn = shareAssignments.at(-1)?.writtenIn ?? null
   return writtenIn !== null && (report.epoch > writtenIn.epoch || report.revision >= writtenIn.revision)
+}
+
+/** Why a run that is ready must not begin: fewer workers accept it than `--workers` demands. Otherwise null. */
+function lackOfWorkers(state: ActiveRunState, round: Round): Text | null {
+  if (state.requiredWorkers === undefined) return null
+  const { count, startedBy } = state.requiredWorkers
+  const asked = state.participants.filter(({ nodeId }) => nodeId !== startedBy)
+  const missing = asked.filter((worker) => worker.status === 'out' || !isReady(worker))
+  // A worker is not asked if other scenarios or runs use up its rate limit.
+  const notAsked = round.newFor(state).filter(({ id }) => id !== startedBy)
+  const accepted = asked.length - missing.length + notAsked.length
+  if (accepted >= count) return null
+  const problem = missing.find(({ report }) => report?.problem !== undefined)?.report?.problem
+  const names = missing.map(({ name }) => name).join(', ')
+  const absence = names === '' ? msg('run.workersUnusable') : msg('node.namedNotReady', { names })
+  return msg('run.tooFewWorkers', { accepted, count, reason: problem === undefined ? absence : explanationOf(problem) })
 }

@@ -3,13 +3,13 @@ import { messageOfField, texts } from '../../../shared/messages/message.ts'
 import type { Assignment, WorkReport } from '../../../shared/cluster/cluster.ts'
 import type { AssignmentPhase, InitialUsers } from '../../../shared/results/run.ts'
 import { AppError, detailedReasonOf, type Problem, errorReason } from '../../../shared/errors.ts'
-import { cumulative, instantOf, type LoadGrowth, type LoadProfile } from '../../../shared/task/load/load.ts'
+import { cumulative, instantOf, usersAt, type LoadGrowth, type LoadProfile } from '../../../shared/task/load/load.ts'
 import type { Absence, Sample } from '../../../shared/results/sample.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { Applied } from '../../backend/cluster-state.ts'
 import type { Engine, EngineRun } from '../../engine/plan.ts'
 import { measure } from '../../../shared/cluster/split.ts'
-import { reportsProgress } from '../../../shared/cluster/user-progress.ts'
+import { reportsProgress, userCount } from '../../../shared/cluster/user-progress.ts'
 import { seedOf } from '../../../shared/seed.ts'
 import { positionAfterChange } from '../../../shared/task/load/profile-arrivals.ts'
 import { AFTER_LAST_MS, graceOf, LONGEST_LEAD_MS } from '../common/run-times.ts'
@@ -18,7 +18,6 @@ import { UserHandover } from './user-handover.ts'
 import { RunSleep } from './run-sleep.ts'
 import type { RateDemand } from './rate-for-users.ts'
 import { defined } from '../../../shared/records.ts'
-import { lateStart } from './late-start.ts'
 
 export interface WorkRunDeps {
   engine: Engine
@@ -426,4 +425,14 @@ export class WorkRun {
 
 function profileOf({ load }: Assignment): string {
   return JSON.stringify(load.model === 'open' ? load.profile : load.users) ?? ''
+}
+
+/**
+ * The virtual users that should already be running when a node begins at `atMs` of the run. Unlike arrivals, they cannot
+ * catch up. Null if there are none, or if the node has got its share only during the run.
+ */
+function lateStart({ load, share, shareFromMs }: Assignment, atMs: number): Absence | null {
+  if (load.model === 'open' || shareFromMs > 0 || atMs <= 0) return null
+  const users = Math.round((usersAt(load, atMs) * userCount(load, share)) / load.connections)
+  return users > 0 ? { cause: 'late-start', users, atMs } : null
 }

@@ -9,7 +9,6 @@ import { applyConnectionFlags } from './connection.ts'
 import { authOf, emptySecrets } from './credentials.ts'
 import { applyRequestFlags } from './request.ts'
 import { preferFlags } from './scenarios.ts'
-import { applyTracingFlags } from './tracing.ts'
 import { CONNECTION_FLAG_OF_PATH } from '../../../shared/task/commands/connection-flags.ts'
 
 /** Applies the flags that say what to send and how to judge it. @param given the values of the environment. */
@@ -108,4 +107,10 @@ export function asFlag(problem: Problem, flags: RunFlags): Problem {
   const path = problem.path.replace(`${joinPath('scenarios', flags.scenario ?? '')}.load.`, 'load.')
   const row = FLAG_OF_PATH.find(([prefix, flag]) => path.startsWith(prefix) && flags[flag] !== undefined)
   return row === undefined ? problem : { ...problem, path: row[2] }
+}
+
+/** Either flag switches tracing on. The other settings of the task stay. */
+function applyTracingFlags(raw: RawTask, { traceparent, traceLink: link }: RunFlags): void {
+  if (traceparent !== true && link === undefined) return
+  raw['tracing'] = { ...(isRecord(raw['tracing']) && raw['tracing']), ...(link !== undefined && { link }) }
 }

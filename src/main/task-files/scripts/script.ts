@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { problem, type Problem } from '../../../shared/errors.ts'
+import { AppError, problem, type Problem } from '../../../shared/errors.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { readScript } from './read-script.ts'
 import { checkOptions, taskOfScript } from './script-task.ts'
@@ -12,24 +12,27 @@ import {
   assignDefined,
   envOf,
   parsePairs,
+  savedText,
   SCRIPT_ARCHIVE,
   SCRIPT_TEXT,
   type Fields,
   type RawTask,
 } from '../sources/task-source.ts'
 import { keepLocalParts } from './local-scripts.ts'
-import { readSecretSources } from './secret-sources.ts'
 import { readBytes } from '../sources/named-files.ts'
 import { knownScenario, withChosenScenarios, withOneIteration } from './script-selection.ts'
-import { unusedSettings } from './k6-unused.ts'
 import { SUMMARY_METRICS } from '../../../shared/task/thresholds/k6-metrics.ts'
 import { mapParts } from '../../../shared/environments/task-urls.ts'
 import { requireSecrets, scriptVariables } from '../../../shared/environments/variables.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 import { scriptWarnings } from '../sources/left-out.ts'
-import { FROM_OPTIONS, mentions } from '../../../shared/task/script.ts'
+import { FROM_OPTIONS, mentions, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { ResolvedEnvironment } from '../../../shared/environments/environment.ts'
+import { msg as importMsg } from '../../../shared/messages/en/imports.ts'
+import { msg as storeMsg } from '../../../shared/messages/en/store.ts'
 import type { TaskFiles } from '../../../shared/task/running/prepared-task.ts'
+import { DEFAULT_SOURCE, secretName } from '../../../shared/task/secret-sources.ts'
+import { K6_SETTINGS } from '../sources/k6-flags.ts'
 
 export interface ScriptFileReading extends TaskFiles {
   /** Entry of the process that executes the init code. */
@@ -202,4 +205,70 @@ function withFlaggedOptions(written: Fields, { load, flags, firstUsers }: Flagge
     stages: first && stages,
   })
   return options
+}
+
+/** Variables that are read elsewhere, or that ask for what Stampede does anyway. */
+const READ_ELSEWHERE = /^K6_(VUS|DURATION|ITERATIONS|STAGES|LOCAL_IPS|SUMMARY_EXPORT|NO_USAGE_REPORT|CSV_FILENAME)$/
+const OF_OUTPUTS = /^K6_(OUT|WEB_DASHBOARD(_EXPORT)?)$/
+const OF_OTLP =
+  /^K6_OTEL_(EXPORTER_(PROTOCOL|TYPE)|(GRPC|HTTP)_EXPORTER_(ENDPOINT|INSECURE)|HTTP_EXPORTER_URL_PATH|EXPORT_INTERVAL|HEADERS|SERVICE_(NAME|VERSION)|TLS_(CERTIFICATE|CLIENT_(CERTIFICATE|KEY)|INSECURE_SKIP_VERIFY)|METRIC_PREFIX)$/
+
+/** Names each `K6_*` variable that neither Stampede nor the script reads, and `--rps`, which means something else here. */
+export function unusedSettings({ env: read = {} }: ScriptSpec, flags: RunFlags, env: NodeJS.ProcessEnv): Problem[] {
+  const isUsed = (name: string): boolean =>
+    OF_OUTPUTS.test(name)
+      ? flags.readsK6Outputs === true
+      : READ_ELSEWHERE.test(name) ||
+        OF_OTLP.test(name) ||
+        Object.hasOwn(read, name) ||
+        K6_SETTINGS.some(({ variable }) => variable === name)
+  const unused = Object.keys(env).filter((name) => name.startsWith('K6_') && env[name] !== '' && !isUsed(name))
+  return [
+    ...unused.map((path) => problem(path, importMsg('k6.noEffect'))),
+    ...(flags.hasRpsFlag === true ? [problem('--rps', importMsg('k6.rpsFlag'))] : []),
+  ]
+}
+
+type Pair = [key: string, value: string]
+
+/**
+ * Reads the sources of `--secret-source`, such as `file=secrets.txt` or `mock=name=test,default,token=abc`, into
+ * variables of a script. Throws AppError `bad-input`, which never repeats a value.
+ */
+export async function readSecretSources(sources: readonly string[]): Promise<Record<string, string>> {
+  const env: Record<string, string> = {}
+  const taken = new Set<string>()
+  for (const source of sources) {
+    const [type, settings] = pairOf(source)
+    const parts = settings.split(',').filter(Boolean)
+    const names = new Set(parts.filter((part) => part.startsWith('name=')).map((part) => pairOf(part)[1]))
+    if (sources.length === 1 || parts.includes('default') || names.size === 0) names.add(DEFAULT_SOURCE)
+    const secrets = await secretsOfSource(
+      type,
+      parts.filter((part) => !/^(name=|default$)/.test(part)),
+    )
+    for (const name of names) {
+      if (taken.has(name)) throw new AppError('bad-input', storeMsg('secretSource.twice', { name }))
+      taken.add(name)
+      for (const [key, value] of secrets) env[secretName(name, key)] = value
+    }
+  }
+  return env
+}
+
+async function secretsOfSource(type: string, settings: readonly string[]): Promise<Pair[]> {
+  if (type === 'mock' && settings.every((part) => part.includes('='))) return settings.map(pairOf)
+  if (type !== 'file' || settings.length !== 1) throw new AppError('bad-input', storeMsg('secretSource.invalid'))
+  const path = settings[0]!.replace(/^filename=/, '')
+  const lines = savedText(await readBytes(path, '--secret-source'), path, []).split(/\r?\n/)
+  return lines.flatMap((text, i) => {
+    if (text.includes('=')) return [pairOf(text)]
+    if (text.trim() === '') return []
+    throw new AppError('bad-input', storeMsg('secretSource.line', { line: i + 1, path }))
+  })
+}
+
+function pairOf(text: string): Pair {
+  const [key = '', ...rest] = text.split('=')
+  return [key, rest.join('=')]
 }

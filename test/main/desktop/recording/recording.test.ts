@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest'
-import { commandOfKey } from '../../../../src/main/desktop/recording/browser-keys.ts'
-import { askedBounds, boundsOf } from '../../../../src/main/desktop/recording/window-bounds.ts'
+import { askedBounds, boundsOf, commandOfKey } from '../../../../src/main/desktop/recording/browser-conventions.ts'
 
 test.each([
   [{ key: 'ArrowLeft', alt: true }, 'back', undefined],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { firstStateOf } from '../../../../src/main/node/coordinator/first-state.ts'
+import { firstStateOf } from '../../../../src/main/node/coordinator/distributor.ts'
 import { joiningParticipantOf } from '../../../../src/main/node/run/active-run-state.ts'
 import type { Round } from '../../../../src/main/node/run/round.ts'
 import { runningTask } from '../run/run-fixtures.ts'

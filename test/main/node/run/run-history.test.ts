@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { TaskStore } from '../../../../src/main/backend/task-store.ts'
-import { historyOf } from '../../../../src/main/node/run/run-history.ts'
+import { historyOf } from '../../../../src/main/node/run/run-commits.ts'
 import type { Point } from '../../../../src/shared/results/summary.ts'
 
 const seconds = (length: number): Point[] => Array.from({ length }, (_, i) => ({ atMs: 1000 * (i + 1) }) as Point)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { unusedSettings } from '../../../../src/main/task-files/scripts/k6-unused.ts'
+import { unusedSettings } from '../../../../src/main/task-files/scripts/script.ts'
 
 const env = { K6_OUT: 'csv', K6_WEB_DASHBOARD_EXPORT: 'r.html', K6_OTEL_HEADERS: 'a=b', K6_OTEL_FLUSH_INTERVAL: '1s' }
 const named = (flags) => unusedSettings({ file: 'a.js', modules: {} }, flags, env).map(({ path }) => path)

@@ -1,4 +1,8 @@
-import type { Rectangle } from 'electron'
+import type { Input, Rectangle } from 'electron'
+
+/**
+ * What the windows of a recording do as a browser would: where they open, and what their keys do. Needs no Electron.
+ */
 
 const USUAL = { width: 1280, height: 860 }
 /** Leaves room for the toolbar's buttons and a part of the address. */
@@ -34,4 +38,35 @@ export function askedBounds(features: string, toolbar: number): Partial<Rectangl
 
 function between(lowest: number, value: number, highest: number): number {
   return Math.max(lowest, Math.min(value, highest))
+}
+
+export type KeyCommand = 'back' | 'forward' | 'reload' | 'address' | 'close'
+
+const EVERYWHERE: Record<string, KeyCommand> = {
+  f5: 'reload',
+  'mod+f5': 'reload',
+  'mod+r': 'reload',
+  'mod+l': 'address',
+  'mod+w': 'close',
+  browserback: 'back',
+  browserforward: 'forward',
+  browserrefresh: 'reload',
+}
+/** There, Alt with an arrow moves the cursor by a word. */
+const ON_MAC: Record<string, KeyCommand> = { ...EVERYWHERE, 'mod+[': 'back', 'mod+]': 'forward' }
+const ELSEWHERE: Record<string, KeyCommand> = {
+  ...EVERYWHERE,
+  'alt+arrowleft': 'back',
+  'alt+arrowright': 'forward',
+  'alt+d': 'address',
+}
+
+/** What a key does in the browsers of this system. Undefined for keys that belong to the page. */
+export function commandOfKey(
+  { type, key, control, meta, alt, shift }: Pick<Input, 'type' | 'key' | 'control' | 'meta' | 'alt' | 'shift'>,
+  isMac: boolean,
+): KeyCommand | undefined {
+  const pressed = `${(isMac ? meta : control) ? 'mod+' : ''}${alt ? 'alt+' : ''}${key.toLowerCase()}`
+  const command = (isMac ? ON_MAC : ELSEWHERE)[pressed]
+  return type === 'keyDown' && (!shift || command === 'reload') ? command : undefined
 }
