@@ -21,7 +21,6 @@ const FILES: Record<string, string[]> = {
   'engine-parts': ['engine/engine-thread.ts', 'engine/transport/http1/http1-lane.ts', '../shared/decorated.ts'],
   'process-parts': [
     'engine/engine-process.ts',
-    '../shared/messages/en/compile.ts',
     '../shared/messages/en/script.ts',
     '../shared/task/thresholds/threshold-parser.ts',
   ],

@@ -1,7 +1,7 @@
 import type { Api } from '../../shared/contract/contract.ts'
 import type { RecordingView } from '../../shared/contract/recording.ts'
 import { AppError } from '../../shared/errors.ts'
-import { msg } from '../../shared/messages/en/record.ts'
+import { msg } from '../../shared/messages/en/imports.ts'
 import { masked } from '../../shared/task/secrets/mask-spec.ts'
 import { readTargetUrl } from '../../shared/task/request/target-url.ts'
 import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'

@@ -1,5 +1,5 @@
 import { msg } from '../../shared/messages/en/api.ts'
-import { msg as monitorMsg } from '../../shared/messages/en/monitor-fields.ts'
+import { msg as monitorMsg } from '../../shared/messages/en/monitors.ts'
 import { monitoredHosts } from '../../shared/task/monitors/filled-monitors.ts'
 import { AppError, problem } from '../../shared/errors.ts'
 import { isAllowed, isPrivateTarget, type Resolve } from '../../shared/task/request/allowed-hosts.ts'

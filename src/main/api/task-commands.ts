@@ -22,7 +22,6 @@ import { msg as clusterMsg } from '../../shared/messages/en/cluster.ts'
 import { previewOf, type PreparedTask } from '../../shared/task/running/prepared-task.ts'
 import { isOwnLoad, variantOf } from '../../shared/task/load/load-variant.ts'
 import { SEARCH_TAG, taskLoad } from '../../shared/task/workload/task-load.ts'
-import { msg as changeMsg } from '../../shared/messages/en/load-change.ts'
 import { unsupportedLoad } from '../../shared/task/running/unsupported.ts'
 import { partIds } from '../../shared/task/scenarios/scenario-parts.ts'
 import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
@@ -119,7 +118,7 @@ async function executedTask(tasks: ApiParts['tasks'], id: string): Promise<Task>
 
 async function changeableTask(tasks: ApiParts['tasks'], id: string): Promise<Task> {
   const task = await executedTask(tasks, id)
-  if (SEARCH_TAG in task.spec.tags) throw new AppError('conflict', changeMsg('change.inSearch'))
+  if (SEARCH_TAG in task.spec.tags) throw new AppError('conflict', msg('change.inSearch'))
   return task
 }
 
@@ -215,7 +214,7 @@ async function requireSupport(
   const [lease, nodes] = await Promise.all([cluster.master(), cluster.nodes()])
   const master = nodes.find(({ id }) => id === lease?.nodeId)
   if (master !== undefined && master.protocol.minor < 3)
-    throw new AppError('cannot-start', changeMsg('change.oldMaster', { name: master.name }), {
+    throw new AppError('cannot-start', msg('change.oldMaster', { name: master.name }), {
       hint: clusterMsg('run.replaceMaster'),
     })
   const runIds = partIds(task.runId ?? '', task.spec)
@@ -224,7 +223,7 @@ async function requireSupport(
     const load = changedLoad(spec, taskLoad(spec).load, 0, changes[name]!)
     const workers = nodes.filter((node) => maySend(node, runIds[index]!))
     if (workers.length > 0 && workers.every(({ protocol }) => unsupportedLoad(load, protocol.minor) !== null))
-      throw new AppError('cannot-start', changeMsg('change.oldNodes'), { hint: changeMsg('change.addNode') })
+      throw new AppError('cannot-start', msg('change.oldNodes'), { hint: msg('change.addNode') })
   }
 }
 

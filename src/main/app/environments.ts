@@ -3,8 +3,7 @@ import type { EnvironmentChange, EnvironmentList } from '../../shared/contract/e
 import { documentOf, parseEnvironments } from '../../shared/environments/environment-schema.ts'
 import { ENVIRONMENTS_FILE, type Environment, type ResolvedEnvironment } from '../../shared/environments/environment.ts'
 import { AppError } from '../../shared/errors.ts'
-import { msg } from '../../shared/messages/en/environments.ts'
-import { msg as projectMsg } from '../../shared/messages/en/project.ts'
+import { msg } from '../../shared/messages/en/project.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { SerialQueue } from '../../shared/serial-queue.ts'
 import type { EnvironmentStore } from '../api/environment-commands.ts'
@@ -106,7 +105,7 @@ export class Environments implements EnvironmentStore {
     const added = Object.entries(variables).filter(([name, value]) => value !== former?.variables?.[name])
     const names = added.flatMap(([name, value]) => (isPlainSecret(name, value) ? name : [])).join(', ')
     if (names === '') return
-    const sentence = projectMsg('project.plainVariables', { path: ENVIRONMENTS_FILE, names })
+    const sentence = msg('project.plainVariables', { path: ENVIRONMENTS_FILE, names })
     this.#parts.notify?.({ id: sentence.text, level: 'warn', sentence, isOnce: true })
   }
 

@@ -12,7 +12,7 @@ import {
 } from '../../shared/results/verdict/decide-ending.ts'
 import { logFrom, mergeLogs, type WithLog } from '../../shared/results/run-log.ts'
 import type { RunView } from '../../shared/results/run.ts'
-import { msg } from '../../shared/messages/en/monitored.ts'
+import { msg } from '../../shared/messages/en/results.ts'
 import { mergeServers } from '../../shared/environments/reached-servers.ts'
 import type { Preparation } from '../../shared/task/preparation.ts'
 import { withStartWarnings } from '../../shared/results/verdict/start-warnings.ts'

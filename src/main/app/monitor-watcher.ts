@@ -1,5 +1,5 @@
 import { errorReason } from '../../shared/errors.ts'
-import { msg } from '../../shared/messages/en/monitored.ts'
+import { msg } from '../../shared/messages/en/results.ts'
 import type { Message } from '../../shared/messages/message.ts'
 import type { MonitorSpec } from '../../shared/task/monitor.ts'
 import { filledMonitors } from '../../shared/task/monitors/filled-monitors.ts'

@@ -1,5 +1,5 @@
 import { AppError } from '../../shared/errors.ts'
-import { msg } from '../../shared/messages/en/record.ts'
+import { msg } from '../../shared/messages/en/imports.ts'
 import type { Recordings } from '../api/parts.ts'
 import type { RecordedBrowser } from '../record/record-site.ts'
 

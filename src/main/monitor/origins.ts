@@ -1,4 +1,4 @@
-import { msg } from '../../shared/messages/en/scrape.ts'
+import { msg } from '../../shared/messages/en/monitors.ts'
 import type { Message } from '../../shared/messages/message.ts'
 import type { MonitorSpec } from '../../shared/task/monitor.ts'
 import { type Instances, MAX_INSTANCES, SERVICE_MARKS } from './exporters/instances.ts'

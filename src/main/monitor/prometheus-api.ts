@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { z } from 'zod'
 import { TranslatableError } from '../../shared/errors.ts'
-import { msg } from '../../shared/messages/en/scrape.ts'
+import { msg } from '../../shared/messages/en/monitors.ts'
 import type { Message } from '../../shared/messages/message.ts'
 import type { MonitorSpec } from '../../shared/task/monitor.ts'
 import { echoesOf } from '../../shared/task/secrets/secret-fields.ts'

@@ -1,5 +1,5 @@
 import { TranslatableError } from '../../shared/errors.ts'
-import { msg } from '../../shared/messages/en/scrape.ts'
+import { msg } from '../../shared/messages/en/monitors.ts'
 import type { Message } from '../../shared/messages/message.ts'
 import { MAX_SERIES } from '../../shared/results/monitoring.ts'
 import type { MonitorSpec } from '../../shared/task/monitor.ts'

@@ -1,4 +1,4 @@
-import { msg } from '../../shared/messages/en/scrape.ts'
+import { msg } from '../../shared/messages/en/monitors.ts'
 import type { Text } from '../../shared/messages/message.ts'
 import type { MonitorSpec } from '../../shared/task/monitor.ts'
 import type { MonitorReading } from '../../shared/results/monitoring.ts'

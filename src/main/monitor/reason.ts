@@ -1,5 +1,5 @@
 import { TranslatableError } from '../../shared/errors.ts'
-import { msg } from '../../shared/messages/en/scrape.ts'
+import { msg } from '../../shared/messages/en/monitors.ts'
 import { type Text, messageOfField } from '../../shared/messages/message.ts'
 import { describeSocketError } from '../engine/transport/common/failure.ts'
 import { TooLarge } from './limits.ts'

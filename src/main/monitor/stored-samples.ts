@@ -1,4 +1,4 @@
-import { msg } from '../../shared/messages/en/scrape.ts'
+import { msg } from '../../shared/messages/en/monitors.ts'
 import { MAX_SAMPLES, TooLarge } from './limits.ts'
 import { inParallel, QueryRefused, type PrometheusApi, type QueriedSeries } from './prometheus-api.ts'
 import type { MetricSample, Scrape } from './samples.ts'

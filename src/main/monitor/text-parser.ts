@@ -1,5 +1,5 @@
 import { TranslatableError } from '../../shared/errors.ts'
-import { msg } from '../../shared/messages/en/scrape.ts'
+import { msg } from '../../shared/messages/en/monitors.ts'
 import type { LabelSets } from './label-sets.ts'
 import { MAX_LINE_KILOBYTES, MAX_OTHER_SERIES, MAX_SAMPLES, TooLarge } from './limits.ts'
 import type { MetricSample, Scrape } from './samples.ts'

@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads'
-import { msg } from '../../shared/messages/en/scrape.ts'
+import { msg } from '../../shared/messages/en/monitors.ts'
 import type { MonitorSpec } from '../../shared/task/monitor.ts'
 import { failedReading, type Reading, type Watching } from './readings.ts'
 

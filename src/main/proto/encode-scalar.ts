@@ -1,6 +1,6 @@
 import type { Text } from '../../shared/messages/message.ts'
 import { TranslatableError } from '../../shared/errors.ts'
-import { msg } from '../../shared/messages/en/proto.ts'
+import { msg } from '../../shared/messages/en/engine.ts'
 import { show } from '../../shared/suggest.ts'
 import { KIND } from './schema.ts'
 import type { EnumType } from './schema.ts'

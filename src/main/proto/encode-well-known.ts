@@ -1,4 +1,4 @@
-import { msg } from '../../shared/messages/en/proto.ts'
+import { msg } from '../../shared/messages/en/engine.ts'
 import { show } from '../../shared/suggest.ts'
 import { scalarWriter, MessageError } from './encode-scalar.ts'
 import type { WriteValue } from './encode-scalar.ts'

@@ -1,4 +1,4 @@
-import { msg } from '../../shared/messages/en/proto.ts'
+import { msg } from '../../shared/messages/en/engine.ts'
 import type { Text } from '../../shared/messages/message.ts'
 import { problem } from '../../shared/errors.ts'
 import { readFileSync } from 'node:fs'

@@ -1,5 +1,5 @@
 import type { Text } from '../../shared/messages/message.ts'
-import { msg } from '../../shared/messages/en/proto.ts'
+import { msg } from '../../shared/messages/en/engine.ts'
 import { TranslatableError } from '../../shared/errors.ts'
 import { WireError, WireReader } from './wire.ts'
 

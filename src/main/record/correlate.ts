@@ -1,5 +1,5 @@
 import { AppError } from '../../shared/errors.ts'
-import { msg } from '../../shared/messages/en/record.ts'
+import { msg } from '../../shared/messages/en/imports.ts'
 import { escaped } from '../imports/common/extractions.ts'
 import type { Credentials } from './credentials.ts'
 import { idsIn, type DrawnValues } from './drawn-values.ts'

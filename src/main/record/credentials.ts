@@ -1,6 +1,6 @@
 import { detectDelimiter, filledWidth, lineAt, parseCsv } from '../../shared/csv.ts'
 import { AppError } from '../../shared/errors.ts'
-import { msg } from '../../shared/messages/en/record.ts'
+import { msg } from '../../shared/messages/en/imports.ts'
 
 export interface Credentials {
   name: string

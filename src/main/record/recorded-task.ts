@@ -7,7 +7,7 @@ import {
 } from '../../shared/contract/recording.ts'
 import { writeCsv } from '../../shared/csv.ts'
 import { AppError } from '../../shared/errors.ts'
-import { msg } from '../../shared/messages/en/record.ts'
+import { msg } from '../../shared/messages/en/imports.ts'
 import { MASK, maskNamed } from '../../shared/task/masking.ts'
 import { stepsIn, transactionsIn } from '../../shared/task/workload/flow.ts'
 import { MAX_STEPS } from '../../shared/task/workload/steps.ts'

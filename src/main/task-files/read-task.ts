@@ -2,7 +2,7 @@ import { valuesOf, type Environment } from '../../shared/environments/environmen
 import { undefinedVariables, withVariables } from '../../shared/environments/variables.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
 import { AppError, changingResult, type Problem } from '../../shared/errors.ts'
-import { msg } from '../../shared/messages/en/environments.ts'
+import { msg } from '../../shared/messages/en/project.ts'
 import { isRecord } from '../../shared/records.ts'
 import { maskProblems } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'

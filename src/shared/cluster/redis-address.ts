@@ -1,4 +1,4 @@
-import { msg } from '../messages/en/redis.ts'
+import { msg } from '../messages/en/store.ts'
 import type { Text } from '../messages/message.ts'
 import { AppError } from '../errors.ts'
 

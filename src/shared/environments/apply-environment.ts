@@ -14,7 +14,7 @@ import {
 import { mapParts, mapStrings, requestUrls, type Fields } from './task-urls.ts'
 import { scriptVariables } from './variables.ts'
 import { AppError, inputError, problem } from '../errors.ts'
-import { msg } from '../messages/en/environments.ts'
+import { msg } from '../messages/en/project.ts'
 import type { Text } from '../messages/message.ts'
 import { isRecord } from '../records.ts'
 import { protocolOf } from '../task/protocol.ts'

@@ -1,5 +1,5 @@
 import { AppError } from '../errors.ts'
-import { msg } from '../messages/en/environments.ts'
+import { msg } from '../messages/en/project.ts'
 import { isRecord } from '../records.ts'
 import { EXPRESSIONS } from '../task/masking.ts'
 import { ENVIRONMENT_SOURCE, secretName } from '../task/secret-sources.ts'

@@ -1,7 +1,7 @@
 import type { Document, YAMLError } from 'yaml'
 import { AppError, problem, type Problem } from '../errors.ts'
 import { keepDigitsOfTask } from '../imports/yaml-numbers.ts'
-import { msg } from '../messages/en/yaml.ts'
+import { msg } from '../messages/en/project.ts'
 import type { Text } from '../messages/message.ts'
 
 /** Limit of YAML aliases, more than any task needs. It stops files whose aliases expand exponentially. */

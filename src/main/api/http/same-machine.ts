@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import type { Api } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
-import { msg } from '../../../shared/messages/en/record.ts'
+import { msg } from '../../../shared/messages/en/imports.ts'
 
 /** Whether a request was sent on this machine, and not through a proxy. */
 export function isFromThisMachine({ socket, headers }: Pick<IncomingMessage, 'socket' | 'headers'>): boolean {

@@ -1,4 +1,4 @@
-import { msg } from '../../../shared/messages/en/redis.ts'
+import { msg } from '../../../shared/messages/en/store.ts'
 import { setTimeout } from 'node:timers/promises'
 import type { RedisAccess } from '../../../shared/cluster/redis-access.ts'
 import { isLoopback, labelOf, parseRedisAddress } from '../../../shared/cluster/redis-address.ts'

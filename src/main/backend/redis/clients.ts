@@ -1,4 +1,4 @@
-import { msg } from '../../../shared/messages/en/redis.ts'
+import { msg } from '../../../shared/messages/en/store.ts'
 import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { checkServerIdentity, type ConnectionOptions, type PeerCertificate } from 'node:tls'

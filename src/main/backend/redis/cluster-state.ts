@@ -1,5 +1,5 @@
 import { SENTINEL_TIMES } from '../../../shared/cluster/timings.ts'
-import { msg } from '../../../shared/messages/en/redis.ts'
+import { msg } from '../../../shared/messages/en/store.ts'
 import { randomUUID } from 'node:crypto'
 import type { Intent, Lease, Manifest, NodeInfo, ReportBatch } from '../../../shared/cluster/cluster.ts'
 import { AppError, errorReason } from '../../../shared/errors.ts'

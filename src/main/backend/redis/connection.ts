@@ -1,5 +1,5 @@
 import type { Text } from '../../../shared/messages/message.ts'
-import { msg } from '../../../shared/messages/en/redis.ts'
+import { msg } from '../../../shared/messages/en/store.ts'
 import { setTimeout } from 'node:timers/promises'
 import type { RedisLogin } from '../../../shared/cluster/redis-access.ts'
 import { labelOf, parseRedisAddress, type RedisAddress } from '../../../shared/cluster/redis-address.ts'

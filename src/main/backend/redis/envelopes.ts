@@ -1,5 +1,5 @@
 import type { Text } from '../../../shared/messages/message.ts'
-import { msg } from '../../../shared/messages/en/redis.ts'
+import { msg } from '../../../shared/messages/en/store.ts'
 import { createHmac, createSecretKey, hkdfSync, timingSafeEqual, type KeyObject } from 'node:crypto'
 import type { z } from 'zod'
 import { bytesFromJson, bytesToJson } from '../../../shared/base64.ts'

@@ -1,4 +1,4 @@
-import { msg, type redis } from '../../../shared/messages/en/redis.ts'
+import { msg, type redis } from '../../../shared/messages/en/store.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import { AppError, type AppErrorCode } from '../../../shared/errors.ts'
 

@@ -1,5 +1,5 @@
 import type { Message } from '../../../shared/messages/message.ts'
-import { msg } from '../../../shared/messages/en/redis.ts'
+import { msg } from '../../../shared/messages/en/store.ts'
 import { lookup } from 'node:dns/promises'
 import { connect, isIP } from 'node:net'
 import { connect as connectTls } from 'node:tls'

@@ -1,4 +1,4 @@
-import { msg } from '../../../shared/messages/en/redis.ts'
+import { msg } from '../../../shared/messages/en/store.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { NAMESPACE } from '../../../shared/cluster/redis-address.ts'
 import { AppError } from '../../../shared/errors.ts'

@@ -1,4 +1,4 @@
-import { msg } from '../../../shared/messages/en/redis.ts'
+import { msg } from '../../../shared/messages/en/store.ts'
 import { createHash } from 'node:crypto'
 import { AppError } from '../../../shared/errors.ts'
 import { hashesIn, lightSpec } from '../../../shared/task/workload/large-texts.ts'

@@ -14,7 +14,7 @@ import { exportComparison, exportFormat, exportRun } from '../../report/exports.
 import { findRun, readRuns, shortId, withStore, type StoreFlags } from '../input/stored.ts'
 import { flagWarning } from '../input/unused-flags.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
-import { msg } from '../../../shared/messages/en/flags.ts'
+import { msg } from '../../../shared/messages/en/start.ts'
 import { compareView } from '../output/comparison.ts'
 import { EXIT } from '../output/exit-codes.ts'
 import { formatOfFile } from '../output/file-format.ts'

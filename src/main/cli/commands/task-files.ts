@@ -20,7 +20,7 @@ import {
 } from '../../task-files/sources/imported.ts'
 import { terminalLanguage } from '../../config/language.ts'
 import { warningPrinter } from '../../config/print-warning.ts'
-import { msg } from '../../../shared/messages/en/flags.ts'
+import { msg } from '../../../shared/messages/en/start.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import { flagWarning } from '../input/unused-flags.ts'
 import { words } from '../output/words.ts'

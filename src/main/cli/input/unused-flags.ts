@@ -1,5 +1,5 @@
 import type { Command, OptionValues } from 'commander'
-import { msg } from '../../../shared/messages/en/flags.ts'
+import { msg } from '../../../shared/messages/en/start.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import { mayHaveCluster } from '../../config/node-flags.ts'
 import { K6_SETTINGS } from '../../task-files/sources/k6-flags.ts'

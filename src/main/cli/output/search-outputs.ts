@@ -1,4 +1,4 @@
-import { msg } from '../../../shared/messages/en/flags.ts'
+import { msg } from '../../../shared/messages/en/start.ts'
 import type { CapacityView } from '../../../shared/results/capacity.ts'
 import { terminalLanguage } from '../../config/language.ts'
 import { warningPrinter } from '../../config/print-warning.ts'

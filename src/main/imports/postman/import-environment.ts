@@ -3,7 +3,7 @@ import { documentOf, parseEnvironments } from '../../../shared/environments/envi
 import type { Environment } from '../../../shared/environments/environment.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { isPostmanEnvironmentText } from '../../../shared/imports/postman-environment.ts'
-import { msg } from '../../../shared/messages/en/environments.ts'
+import { msg } from '../../../shared/messages/en/project.ts'
 import { defined } from '../../../shared/records.ts'
 import { isSecretVariable } from '../../../shared/task/secret-names.ts'
 import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'

@@ -1,4 +1,4 @@
-import { msg } from '../../../shared/messages/en/monitored.ts'
+import { msg } from '../../../shared/messages/en/results.ts'
 import type { MonitoredSeries } from '../../../shared/results/counting/monitored-series.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Watching } from '../../monitor/readings.ts'

@@ -10,7 +10,7 @@ import { summarizeScenarios } from '../../../shared/results/scenarios/scenario-s
 import { summarize, type SummaryMeta } from '../../../shared/results/verdict/summarize.ts'
 import type { HoldingLimits } from '../../../shared/results/counting/reached-limits.ts'
 import { SEARCH_TAG } from '../../../shared/task/workload/task-load.ts'
-import { msg } from '../../../shared/messages/en/load-change.ts'
+import { msg } from '../../../shared/messages/en/api.ts'
 
 /** Longer than any period, ms. */
 const ENDLESS_MS = 1e9

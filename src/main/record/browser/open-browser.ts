@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { AppError } from '../../../shared/errors.ts'
-import { msg } from '../../../shared/messages/en/record.ts'
+import { msg } from '../../../shared/messages/en/imports.ts'
 import { connectDevTools, type DevTools } from './devtools.ts'
 
 export interface OpenBrowser extends DevTools {

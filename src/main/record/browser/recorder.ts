@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { AppError } from '../../../shared/errors.ts'
-import { msg } from '../../../shared/messages/en/record.ts'
+import { msg } from '../../../shared/messages/en/imports.ts'
 import { record } from '../../imports/common/foreign.ts'
 import { ACTION_SCRIPT, BINDING, TYPED_SCRIPT } from './page-scripts.ts'
 import { BasicLogins, type BasicLogin, type BasicLoginEvent, type HarEntry } from './basic-logins.ts'

@@ -1,6 +1,6 @@
 import type { AnyNode, Literal } from 'acorn'
 import { problem, type Problem } from '../../../shared/errors.ts'
-import { msg } from '../../../shared/messages/en/compile.ts'
+import { msg } from '../../../shared/messages/en/script.ts'
 import { isTypeScript, fileAndLine, type SourceModule } from './source-module.ts'
 import { declaredNames, exportName, parentOf } from './syntax-tree.ts'
 

@@ -3,7 +3,7 @@ import { analyze, type Reference, type ScopeManager, type Variable } from 'eslin
 import { dirname, isAbsolute, relative } from 'node:path'
 import MagicString from 'magic-string'
 import { AppError, inputError, problem, errorReason } from '../../../shared/errors.ts'
-import { msg } from '../../../shared/messages/en/compile.ts'
+import { msg } from '../../../shared/messages/en/script.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { ScriptSource } from './compiled-script.ts'
 import { stripTypes } from './strip-types.ts'

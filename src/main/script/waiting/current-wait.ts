@@ -1,4 +1,4 @@
-import { msg } from '../../../shared/messages/en/compile.ts'
+import { msg } from '../../../shared/messages/en/script.ts'
 import { TranslatableError } from '../../../shared/errors.ts'
 import type { EventLoop } from './event-loop.ts'
 

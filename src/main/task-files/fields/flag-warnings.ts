@@ -1,7 +1,6 @@
 import { valuesOf, type ResolvedEnvironment } from '../../../shared/environments/environment.ts'
 import { problem, type Problem } from '../../../shared/errors.ts'
-import { msg } from '../../../shared/messages/en/flags.ts'
-import { msg as startMsg } from '../../../shared/messages/en/start.ts'
+import { msg } from '../../../shared/messages/en/start.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import { isClosed } from '../../../shared/task/load/load.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
@@ -33,9 +32,9 @@ export function flagWarnings(spec: TaskSpec, flags: RunFlags, origin: Origin): P
     ...ofVariables(origin, flags),
     flags.scenario !== undefined &&
       (script ?? scenarios) === undefined &&
-      problem('--scenario', startMsg('start.noScenarios')),
+      problem('--scenario', msg('start.noScenarios')),
     /^@\S+$/.test(data) &&
-      problem('--data', startMsg('start.dataIsText', { data }), startMsg('start.useDataFile', { file: data.slice(1) })),
+      problem('--data', msg('start.dataIsText', { data }), msg('start.useDataFile', { file: data.slice(1) })),
     Object.keys(files).length === 0 && ifGiven(flags, ['csvMode'], msg('flags.noData')),
     ...unusedData(origin.written, flags).map((names) => problem('--csv', msg('flags.variable', { names }))),
     ofAuth(origin.written, flags),
@@ -85,7 +84,7 @@ function ofVariables({ fields, written, environment }: Origin, flags: RunFlags):
     vars.length > 0 &&
       (script === undefined
         ? problem('--var', why('vars', vars))
-        : problem('--var', startMsg('start.varInScript'), startMsg('start.useEnv'))),
+        : problem('--var', msg('start.varInScript'), msg('start.useEnv'))),
     envs.length > 0 && problem('--env', why(script === undefined ? 'env' : '__ENV', envs)),
   ]
 }
@@ -129,11 +128,7 @@ function ofConnections(spec: TaskSpec, flags: RunFlags): Found {
       ifGiven(flags, ['insecure', 'sni', 'cacert', 'cert', 'key', 'tlsResumption', 'keyExchange'], msg('flags.noTls')),
     flags.proxy === 'env' &&
       (isScript || protocolOf(spec.request.url) !== 'http') &&
-      problem(
-        '--proxy',
-        isScript ? msg('flags.scriptProxy') : startMsg('start.proxyOnlyHttp'),
-        startMsg('start.nameProxy'),
-      ),
+      problem('--proxy', isScript ? msg('flags.scriptProxy') : msg('start.proxyOnlyHttp'), msg('start.nameProxy')),
     ...(flags.proxy === 'env' ? [] : unusedProxy(spec, process.env)),
   ]
 }

@@ -2,7 +2,7 @@ import { monitorsIn } from '../../../shared/environments/environment-monitors.ts
 import type { ResolvedEnvironment } from '../../../shared/environments/environment.ts'
 import { objectFields } from '../../../shared/environments/task-urls.ts'
 import { changingResult, problem, type Problem } from '../../../shared/errors.ts'
-import { msg } from '../../../shared/messages/en/monitor-fields.ts'
+import { msg } from '../../../shared/messages/en/monitors.ts'
 import type { MonitorSpec } from '../../../shared/task/monitor.ts'
 import { mergedMonitors } from '../../../shared/task/monitors/monitor-names.ts'
 import { monitorList } from '../../../shared/task/schema/monitor-schema.ts'

@@ -1,5 +1,4 @@
 import { AppError } from '../../../shared/errors.ts'
-import { msg as compileMsg } from '../../../shared/messages/en/compile.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
 import { withMaskedTags } from '../../../shared/task/secrets/mask-script.ts'
@@ -77,9 +76,7 @@ export function taskOfOptions(script: ScriptSpec): ReturnType<typeof taskOfScrip
 
 function refuseBrowser(name: string, scenario: Fields | undefined): void {
   if (!(Object(scenario?.['options']) as Fields)['browser']) return
-  throw new AppError('bad-input', compileMsg('compile.noBrowser'), {
-    hint: compileMsg('compile.chooseScenario', { name }),
-  })
+  throw new AppError('bad-input', msg('compile.noBrowser'), { hint: msg('compile.chooseScenario', { name }) })
 }
 
 function withScenarios({ script, options, functions }: ReadScript, scenarios: Fields, notes: ImportNotes): Fields {

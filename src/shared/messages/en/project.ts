@@ -1,7 +1,7 @@
 import { messagesOf } from '../message.ts'
 import { common } from './common.ts'
 
-/** Messages about the project folder. */
+/** Messages about the project folder, its environments and the syntax of its files. */
 export const project = {
   'project.outside': '{path} is outside of the project folder.',
   'project.copyInside': 'Copy the file into the folder, and name it by a relative path.',
@@ -26,6 +26,65 @@ export const project = {
   'project.notOffered': 'There is no offer to link {path}.',
   'project.notWritten': '{path} cannot be written: {reason}.',
   'project.reserved': '{path} belongs to another program, so it is not changed.',
+
+  // Messages about environments.
+  'environment.nameInvalid': 'The name of an environment has 1 to 100 characters, without spaces at its ends.',
+  'environment.nameExample': 'For example: staging',
+  'environment.nameTaken': 'There is already an environment "{name}".',
+  'environment.changed': 'The environment "{name}" was changed elsewhere, so nothing was saved.',
+  'environment.secretInvalid': 'Secrets are a list of names, which consist of letters, digits, _ and -.',
+  'environment.secretHasValue': 'A name is used both for a variable and for a secret.',
+  'environment.secretExample': 'List only the name of a secret, e.g. API_TOKEN.',
+  'environment.secretMissing': 'The secret {secret} of the environment "{name}" has no value on this machine.',
+  'environment.setSecret': 'Enter it under Environments, or set the environment variable STAMPEDE_VAR_{secret}.',
+  'environment.serverInvalid': 'The address of a server cannot have a query, a fragment or variables.',
+  'environment.serversInvalid': 'This must map each address in the task to its replacement.',
+  'environment.serverHasPath': 'The address to replace cannot have a path.',
+  'environment.serverExample': 'An address looks like https://staging.shop.example',
+  'environment.mainUnclear': 'It is not clear which server {source} should replace: {hosts}.',
+  'environment.listServers':
+    'Write the server as {{env.TARGET}} in a task or __ENV.TARGET in a script, or list the others in an environment.',
+  'environment.noServer': 'The script contains no address that {source} could replace.',
+  'environment.useTarget': 'Use __ENV.TARGET for the server in the script.',
+  'environment.taskInvalid': 'The task cannot run with {source}.',
+  'environment.named': 'the environment "{name}"',
+  'environment.noPath': '{url} cannot be moved below the path {path}.',
+  'environment.taskHasProblems': 'Nothing was sent. The task has problems:',
+  'environment.needed': 'The task uses variables that have no value. Choose an environment that has them.',
+  'environment.unknown': 'There is no environment "{name}".',
+  'environment.useOneOf': 'Use one of these: {names}',
+  'environment.create': 'Create it under Environments in the app, or in {file}.',
+  'environment.fileBroken': '{file} cannot be read. {reason}',
+  'environment.notYaml': 'Line {line} is not valid YAML.',
+  'environment.badCharacters': 'It has characters that cannot be read. Save it as UTF-8.',
+  'environment.notFile': 'It must be a regular file of at most 4 MB, not a link.',
+  'environment.notPostman': 'This file is not an exported Postman environment.',
+
+  // Messages about the syntax of task files.
+  'yaml.tab': 'This line is indented with a tab.',
+  'yaml.useSpaces': 'Indent with spaces.',
+  'yaml.indent': 'The indentation of this line does not match the lines around it.',
+  'yaml.indentAlike': 'Indent all fields of a group by the same number of spaces.',
+  'yaml.secondDocument': 'A second YAML document begins here.',
+  'yaml.oneTask': 'Write only one task per file.',
+  'yaml.notClosed': 'A quote or bracket was opened, but not closed.',
+  'yaml.close': 'Add the missing quote or bracket.',
+  'yaml.colon': 'The value contains a colon and a space, which YAML reads as a new field.',
+  'yaml.escape': 'Within double quotes, a backslash begins an escape sequence.',
+  'yaml.singleQuotes': 'Use single quotes (in JSON, double the backslash). In a path, you can write / instead.',
+  'yaml.start': 'A value cannot begin with this character.',
+  'yaml.moreText': 'There is more text after the end of the value.',
+  'yaml.removeOne': 'Remove one of them. To set several values, write a list: [a, b].',
+  'yaml.correct': 'Correct this line.',
+  'yaml.fewerReferences':
+    'Use << only with groups of fields that are marked with &name, and use fewer references (*name).',
+  'yaml.quoteAll': 'Put the whole value in quotes.',
+  'yaml.twice': 'The field {name} appears twice.',
+  'yaml.reference': 'YAML reads a value that begins with * as a reference, and &{name} is not defined.',
+  'yaml.quote': 'Put it in quotes: {example}',
+  'yaml.braces': 'Without quotes, YAML does not read {braces} as text.',
+  'yaml.invalid': '{source} is not valid YAML or JSON:',
+  'yaml.unreadable': '{source} cannot be read: {reason}.',
 } as const
 
 export const msg = messagesOf({ ...common, ...project })

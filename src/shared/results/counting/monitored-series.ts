@@ -1,6 +1,6 @@
 import { fromBase64, toBase64 } from '../../base64.ts'
 import { count } from '../../format.ts'
-import { msg } from '../../messages/en/monitored.ts'
+import { msg } from '../../messages/en/results.ts'
 import { Message } from '../../messages/message.ts'
 import { exact } from '../../quantity.ts'
 import type { MonitorSpec } from '../../task/monitor.ts'

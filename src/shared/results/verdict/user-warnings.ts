@@ -1,6 +1,6 @@
 import { count, rate } from '../../format.ts'
 import { msg } from '../../messages/en/flow.ts'
-import { msg as changeMsg } from '../../messages/en/load-change.ts'
+import { msg as apiMsg } from '../../messages/en/api.ts'
 import { texts, type Message } from '../../messages/message.ts'
 import { workloadsIn } from '../../task/scenarios/scenarios.ts'
 import { missingAccounts, usersWithRows } from '../../task/scenarios/user-numbers.ts'
@@ -87,7 +87,7 @@ export function withSharedRows(
   const missing = missingAccounts(specs, users, false)
   // If the planned users shared rows too, there was a warning before the start.
   if (missing === null || missing.rows < rowsOfUsers(specs, missing.name)) return judged
-  const text = changeMsg('change.sharedRows', {
+  const text = apiMsg('change.sharedRows', {
     name: missing.name,
     rows: count(missing.rows),
     needed: count(missing.needed),

@@ -1,4 +1,4 @@
-import { msg } from '../../messages/en/values.ts'
+import { msg } from '../../messages/en/expressions.ts'
 import type { Text } from '../../messages/message.ts'
 
 /**

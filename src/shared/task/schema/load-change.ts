@@ -1,6 +1,6 @@
 import { AppError } from '../../errors.ts'
 import { count } from '../../format.ts'
-import { msg } from '../../messages/en/load-change.ts'
+import { msg } from '../../messages/en/api.ts'
 import { amountAt, changedLoad } from '../workload/changed-load.ts'
 import { isClosed, totalIterations, peakRate, peakUsers, type LoadPlan } from '../load/load.ts'
 import { scaleOf } from '../load/scaled-load.ts'

@@ -1,5 +1,5 @@
 import { problem, type Problem } from '../../errors.ts'
-import { msg } from '../../messages/en/monitor-fields.ts'
+import { msg } from '../../messages/en/monitors.ts'
 import { msg as requestMsg } from '../../messages/en/request.ts'
 import { EXPRESSIONS, MASK, replaceVariables } from '../masking.ts'
 import { parseMetricSelector } from '../metric-selector.ts'

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { msg } from '../../messages/en/monitor-fields.ts'
+import { msg } from '../../messages/en/monitors.ts'
 import type { Text } from '../../messages/message.ts'
 import { exact } from '../../quantity.ts'
 import { defined, isRecord, ofEach } from '../../records.ts'

@@ -14,7 +14,7 @@ import { maskVariables } from '../masking.ts'
 import type { RequestSpec, TaskSpec } from '../task.ts'
 import { broadcastWarnings } from './socket-schema.ts'
 import { variableWarnings } from './variable-warnings.ts'
-import { msg as valuesMsg } from '../../messages/en/values.ts'
+import { msg as expressionMsg } from '../../messages/en/expressions.ts'
 import { loopRowWarnings } from '../workload/loop-row-problems.ts'
 import { itemWarnings } from '../workload/item-problems.ts'
 
@@ -129,7 +129,7 @@ function formWarning({ headers, body = '' }: RequestSpec): Problem | false {
   return (
     findHeader(Object.entries(headers), 'content-type') === undefined &&
     /^[\p{L}\p{N}_.%$[\]-]+=[^=\r\n][^\r\n]*\r?\n?$/u.test(body.slice(0, 4096)) &&
-    problem('request.headers', valuesMsg('warning.formWithoutType'), valuesMsg('warning.useForm'))
+    problem('request.headers', expressionMsg('warning.formWithoutType'), expressionMsg('warning.useForm'))
   )
 }
 

@@ -1,5 +1,5 @@
 import { problem, type Problem } from '../../errors.ts'
-import { msg } from '../../messages/en/monitored.ts'
+import { msg } from '../../messages/en/results.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import type { MonitorSpec } from '../monitor.ts'
 import { SIGNALS } from '../signals.ts'

@@ -1,4 +1,4 @@
-import { msg } from '../../messages/en/monitored.ts'
+import { msg } from '../../messages/en/results.ts'
 import { parseBytes, parseDecimal, parseTime } from '../../quantity.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import { SIGNALS, type SeriesUnit, type Signal } from '../signals.ts'

@@ -1,5 +1,5 @@
 import { problem, type Problem } from '../../errors.ts'
-import { msg } from '../../messages/en/values.ts'
+import { msg } from '../../messages/en/expressions.ts'
 import { parseCheck } from '../expressions/check.ts'
 import { mapExpectationTexts, parseExpectation } from '../expressions/expect.ts'
 import { parseExpressionText, textsOf } from '../expressions/expression-text.ts'

@@ -10,7 +10,7 @@ import { DRAWN, parseTemplate, variablesOf, variablesIn } from '../expressions/t
 import type { Problem } from '../../errors.ts'
 import type { DataSpec, RequestSpec, StepSpec, TaskSpec } from '../task.ts'
 import type { KnownNames, Variable } from '../expressions/template-text.ts'
-import { msg as valuesMsg } from '../../messages/en/values.ts'
+import { msg as expressionMsg } from '../../messages/en/expressions.ts'
 import { protocolOf } from '../protocol.ts'
 import { expressionProblems, expressionVariables } from './expression-variables.ts'
 import { typeNameOf } from '../expressions/value-types.ts'
@@ -270,9 +270,9 @@ function problemsOf(texts: { path: string; text: string }[], known: KnownNames, 
     const isHttp = request !== undefined && protocolOf(request.url) === 'http'
     const isHeader = isHttp && /^(?:request\.headers|auth)\b/.test(path)
     if (signs('body') && !isHeader && !(isHttp && path === 'request.url'))
-      return [problem(path, valuesMsg('digest.bodyPlace'), valuesMsg('digest.nameValues'))]
+      return [problem(path, expressionMsg('digest.bodyPlace'), expressionMsg('digest.nameValues'))]
     if (signs('path') && !isHeader)
-      return [problem(path, valuesMsg('digest.pathPlace'), valuesMsg('digest.nameValues'))]
+      return [problem(path, expressionMsg('digest.pathPlace'), expressionMsg('digest.nameValues'))]
     const has = (how: 'raw' | 'json'): boolean => parsed.parts.some((part) => typeof part === 'object' && how in part)
     if (has('raw') && path !== 'request.url' && path !== 'request.body')
       return [problem(path, msg('variable.rawPlace'), msg('variable.rawRemove'))]

@@ -1,5 +1,5 @@
 import { TranslatableError } from '../../../../shared/errors.ts'
-import { msg } from '../../../../shared/messages/en/compile.ts'
+import { msg } from '../../../../shared/messages/en/script.ts'
 import { isLibraryModule, loadLibraryModule } from '../../library/library.ts'
 import type { ModuleFactory } from '../../user-context.ts'
 import { createHttp } from '../http/http-module.ts'
