@@ -5,6 +5,7 @@ import { bytes, count } from '../../shared/format.ts'
 import { msg } from '../../shared/messages/en/store.ts'
 import type { Message } from '../../shared/messages/message.ts'
 import { parseBytes } from '../../shared/quantity.ts'
+import { plannedUserCount } from '../../shared/task/load/load.ts'
 import { extensionOf } from '../../shared/task/request/file-type.ts'
 import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import { scenarioOptions } from '../../shared/task/script.ts'
@@ -193,7 +194,7 @@ class LoggedUsers {
     log: RequestLog,
   ): ReturnType<EngineRun['samples']> {
     const options = spec.script === undefined ? {} : scenarioOptions(spec.script)
-    const planned = load.model === 'closed' ? load.connections : Number(options['preAllocatedVUs'] ?? 0)
+    const planned = load.model === 'closed' ? plannedUserCount(load) : Number(options['preAllocatedVUs'] ?? 0)
     const own = { active: 0, most: Math.round(planned * share.reduce((sum, { from, to }) => sum + to - from, 0)) }
     const tags = Object.fromEntries(Object.entries(spec.tags).filter(([name]) => !(name in Object(options['tags']))))
     log.thresholds = spec.script?.options?.['thresholds']

@@ -1,5 +1,5 @@
 import type { Share } from './cluster.ts'
-import { peakUsers, type ClosedLoad } from '../task/load/load.ts'
+import { peakUsers, plannedUserCount, type ClosedLoad } from '../task/load/load.ts'
 import { positionOf } from './split.ts'
 import { userCount, usersOfShare, type UserRange } from './user-progress.ts'
 
@@ -11,13 +11,13 @@ import { userCount, usersOfShare, type UserRange } from './user-progress.ts'
 type Places = Pick<ClosedLoad, 'connections' | 'isSearch'>
 
 /** Users up to this number have a place of their own. */
-export function plannedCount({ connections, isSearch }: Places): number {
-  return isSearch ? 0 : connections
+export function plannedCount(load: Places): number {
+  return load.isSearch ? 0 : plannedUserCount(load)
 }
 
 /** Whether the user with this number (1, 2, …) belongs to the share that has these ranges. */
 export function ownsUser(load: Places, ranges: readonly UserRange[], id: number): boolean {
-  const place = id <= plannedCount(load) ? id - 1 : Math.floor(positionOf(id) * load.connections)
+  const place = id <= plannedCount(load) ? id - 1 : Math.floor(positionOf(id) * plannedUserCount(load))
   return ranges.some(({ first, end }) => first <= place && place < end)
 }
 
@@ -27,7 +27,7 @@ export function addedUsers(
   share: Share,
   last: number = peakUsers(load),
 ): number[] {
-  const ranges = usersOfShare(share, load.connections)
+  const ranges = usersOfShare(share, plannedUserCount(load))
   const ids: number[] = []
   for (let id = plannedCount(load) + 1; id <= last; id++) if (ownsUser(load, ranges, id)) ids.push(id)
   return ids

@@ -1,5 +1,5 @@
 import type { UserProgress } from '../results/sample.ts'
-import type { ClosedLoad, LoadPlan } from '../task/load/load.ts'
+import { plannedIterations, plannedUserCount, type ClosedLoad, type LoadPlan } from '../task/load/load.ts'
 import type { Share } from './cluster.ts'
 
 /**
@@ -27,11 +27,11 @@ const REPORT_AGE_MS = 1000
 
 /** Whether nodes report the progress of their users, and hand it over with them. */
 export function reportsProgress(load: LoadPlan): load is ClosedLoad {
-  return load.model === 'closed' && (load.requests !== null || load.keepsNumbers === true)
+  return load.model === 'closed' && (plannedIterations(load) !== null || load.keepsNumbers === true)
 }
 
 export function isCounted(load: LoadPlan): load is CountedLoad {
-  return load.model === 'closed' && load.requests !== null
+  return plannedIterations(load) !== null
 }
 
 /** The users that belong to a share, in ascending order. User u of N is at (u + ½)/N of the unit range. */
@@ -44,16 +44,17 @@ export function usersOfShare(share: Share, users: number): UserRange[] {
 }
 
 /** How many of the virtual users of a closed load belong to a share. */
-export function userCount({ connections }: Pick<ClosedLoad, 'connections'>, share: Share): number {
-  return usersOfShare(share, connections).reduce((sum, { first, end }) => sum + end - first, 0)
+export function userCount(load: Pick<ClosedLoad, 'connections'>, share: Share): number {
+  return usersOfShare(share, plannedUserCount(load)).reduce((sum, { first, end }) => sum + end - first, 0)
 }
 
 /** The progress of all users at the start. The iterations are divided equally; the first users take the remainder. */
-export function initialProgress({ connections, requests }: ClosedLoad): UserProgress[] {
-  const [each, more] = requests === null ? [Infinity, 0] : [Math.floor(requests / connections), requests % connections]
+export function initialProgress(load: ClosedLoad): UserProgress[] {
+  const [users, iterations] = [plannedUserCount(load), plannedIterations(load)]
+  const [each, more] = iterations === null ? [Infinity, 0] : [Math.floor(iterations / users), iterations % users]
   return [
     { first: 0, end: more, round: 0, left: each + 1 },
-    { first: more, end: connections, round: 0, left: each },
+    { first: more, end: users, round: 0, left: each },
   ].filter(({ first, end }) => end > first)
 }
 
@@ -63,7 +64,11 @@ export function initialProgress({ connections, requests }: ClosedLoad): UserProg
  */
 export function unknownProgress(load: ClosedLoad, share: Share, atMs: number): UserProgress[] {
   const round = Math.ceil(Math.max(0, atMs) * MAX_ROUNDS_PER_MS)
-  return usersOfShare(share, load.connections).map((range) => ({ ...range, round, left: load.requests ?? Infinity }))
+  return usersOfShare(share, plannedUserCount(load)).map((range) => ({
+    ...range,
+    round,
+    left: plannedIterations(load) ?? Infinity,
+  }))
 }
 
 /** What a node has last said about its users. */
@@ -79,7 +84,7 @@ export interface LastReport {
 export function progressAfterLoss(load: ClosedLoad, share: Share, atMs: number, last: LastReport): UserProgress[] {
   const unknown = unknownProgress(load, share, atMs)
   if (load.keepsNumbers !== true) return unknown
-  if (load.requests === null) return unknown.map((users) => ({ ...users, left: ENDLESS, begun: users.round }))
+  if (plannedIterations(load) === null) return unknown.map((users) => ({ ...users, left: ENDLESS, begun: users.round }))
   const startMs = load.users?.waitMs ?? 0
   if (atMs <= startMs) return []
   const knownMs = Math.max(startMs + 1, (last.lastHeartbeatMs ?? 0) - REPORT_AGE_MS)

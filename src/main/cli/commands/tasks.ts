@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises'
 import { AppError } from '../../../shared/errors.ts'
 import { rate as formatRate } from '../../../shared/format.ts'
-import { totalIterations, isClosed } from '../../../shared/task/load/load.ts'
+import { isClosed, totalIterations, writtenUsers } from '../../../shared/task/load/load.ts'
 import { parseRate } from '../../../shared/task/schema/load-schema.ts'
 import { masked } from '../../../shared/task/secrets/mask-spec.ts'
 import { rateChangeOf } from '../../../shared/task/scenarios/scenario-rates.ts'
@@ -59,7 +59,7 @@ function loadOf({ spec }: Task): string {
   if (scenarios !== undefined) return `${Object.keys(scenarios).length} scenarios`
   if (load.stages !== undefined) return `${load.stages.length} stages`
   const amount =
-    load.rate === undefined ? `${load.connections ?? 0} virtual users` : formatRate(load.rate, shownUnit(spec))
+    load.rate === undefined ? `${writtenUsers(load) ?? 0} virtual users` : formatRate(load.rate, shownUnit(spec))
   return `${amount} ${load.duration ?? `× ${totalIterations(load) ?? ''}`}`
 }
 

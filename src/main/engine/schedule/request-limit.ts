@@ -3,7 +3,7 @@ import { measure } from '../../../shared/cluster/split.ts'
 import { userCount } from '../../../shared/cluster/user-progress.ts'
 import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { rpsOf } from '../../../shared/task/load/script-load.ts'
-import type { LoadPlan } from '../../../shared/task/load/load.ts'
+import { plannedUserCount, type LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 
 /** Places in the shared memory: when the next request may be sent, and the time between two requests. Both in ns. */
@@ -51,7 +51,7 @@ export function shareRequestLimit(
   const id = wholeOf(runId)?.id ?? runId
   const { limit, rates } = limits.get(id) ?? { limit: new RequestLimit(), rates: new Map<string, number>() }
   limits.set(id, { limit, rates })
-  const part = load.model === 'closed' ? userCount(load, share) / load.connections : measure(share)
+  const part = load.model === 'closed' ? userCount(load, share) / plannedUserCount(load) : measure(share)
   rates.set(runId, rps * part * (spec.script?.rpsShare ?? 1))
   const rate = [...rates.values()].reduce((sum, one) => sum + one)
   // A node that has lost its whole share must still be able to end its iterations.

@@ -9,7 +9,7 @@ import {
   type UserRange,
 } from '../../../shared/cluster/user-progress.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
-import type { LoadPlan } from '../../../shared/task/load/load.ts'
+import { plannedIterations, plannedUserCount, type LoadPlan } from '../../../shared/task/load/load.ts'
 import { ownsUser, plannedCount } from '../../../shared/cluster/added-users.ts'
 
 /**
@@ -122,7 +122,7 @@ export class UserIterations {
   #hasUnknownCount(id: number): boolean {
     const load = this.#load
     if (load.model === 'open') return owns(this.#moved, id)
-    return id > this.#users && ownsUser(load, usersOfShare(this.#moved, load.connections), id)
+    return id > this.#users && ownsUser(load, usersOfShare(this.#moved, plannedUserCount(load)), id)
   }
 
   #learn(id: number, { round, left, begun = 0 }: UserProgress): void {
@@ -141,7 +141,7 @@ export class UserIterations {
 
   /** If unique rows have shortened the load, the first users take the remainder. */
   #plannedFor(id: number): number {
-    const total = (this.#load.model === 'closed' && this.#load.requests) || 0
+    const total = plannedIterations(this.#load) ?? 0
     return Math.floor(total / this.#users) + Number(id <= total % this.#users)
   }
 

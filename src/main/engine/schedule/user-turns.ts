@@ -1,7 +1,7 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { initialProgress, mergeProgress, progressOf, usersOfShare } from '../../../shared/cluster/user-progress.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
-import type { ClosedLoad } from '../../../shared/task/load/load.ts'
+import { plannedUserCount, type ClosedLoad } from '../../../shared/task/load/load.ts'
 
 /**
  * Numbers the iterations of the virtual users of one thread, and counts how many are left. The users take turns, so a
@@ -23,7 +23,7 @@ export class UserTurns {
 
   /** @param lastRow the number of unique data rows. Iteration n uses row n, so higher numbers are not given out. */
   constructor(load: ClosedLoad, share: Share, lastRow: number = Infinity) {
-    this.#users = load.connections
+    this.#users = plannedUserCount(load)
     this.#lastRow = lastRow
     this.#known = initialProgress(load)
     this.setShare(share)

@@ -1,7 +1,7 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { owns, positionOf } from '../../../shared/cluster/split.ts'
 import { usersOfShare, type UserRange } from '../../../shared/cluster/user-progress.ts'
-import { usersAt, type ClosedLoad, type LoadPlan } from '../../../shared/task/load/load.ts'
+import { plannedUserCount, usersAt, type ClosedLoad, type LoadPlan } from '../../../shared/task/load/load.ts'
 import { addedUsers, ownsUser, plannedCount, plannedIn } from '../../../shared/cluster/added-users.ts'
 
 /** Divides the virtual users of a closed load among threads and nodes. */
@@ -72,7 +72,7 @@ export class UserIds {
   /** @param userPool the number of users of a load with a rate, if it is fixed. */
   constructor(load: LoadPlan, share: Share, userPool = 0) {
     this.#load = load
-    this.#users = load.model === 'closed' ? load.connections : userPool
+    this.#users = load.model === 'closed' ? plannedUserCount(load) : userPool
     this.#share = share
     this.#ranges = usersOfShare(share, this.#users)
   }

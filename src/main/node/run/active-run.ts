@@ -14,7 +14,7 @@ import type { UserProgress } from '../../../shared/results/sample.ts'
 import { endedRun } from '../../../shared/results/views/run-view.ts'
 import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
 import { TIMINGS } from '../../../shared/cluster/timings.ts'
-import type { OpenLoad } from '../../../shared/task/load/load.ts'
+import { plannedUserCount, type OpenLoad } from '../../../shared/task/load/load.ts'
 import type { UserNumbering } from '../../../shared/task/load/user-numbering.ts'
 import { withEarlierTotal, withOldPiecesMerged } from '../../../shared/task/load/merged-profile.ts'
 import { positionAfterChange } from '../../../shared/task/load/profile-arrivals.ts'
@@ -566,7 +566,7 @@ export class ActiveRun {
     const all = mergeProgress(participants.flatMap(({ progress = [] }) => progress))
     for (const participant of changed)
       this.#set(participant, {
-        assignedProgress: progressOf(all, usersOfShare(latestShare(participant), load.connections)),
+        assignedProgress: progressOf(all, usersOfShare(latestShare(participant), plannedUserCount(load))),
       })
   }
 

@@ -10,7 +10,7 @@ import { bootKey } from '../common/process.ts'
 import { elapsedOf, fractionOf, isDone, wasStoppedDirectly, type Participant } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 import { Collector, type CollectorState, type Result, type SampleSource } from './collector.ts'
-import { totalIterations } from '../../../shared/task/load/load.ts'
+import { plannedIterations, totalIterations } from '../../../shared/task/load/load.ts'
 import { RunPeriod } from './run-period.ts'
 
 /** At most this many seconds are closed between two saves, also after a gap of hours. */
@@ -203,7 +203,8 @@ export class RunResults {
   /** Whether the virtual users have started the fixed number of iterations that ends the run. */
   #hasAllRequests(): boolean {
     const { load } = this.#run.state
-    return isCounted(load) && this.aggregate.ledger().started - this.aggregate.carriedOver >= load.requests
+    const iterations = plannedIterations(load)
+    return iterations !== null && this.aggregate.ledger().started - this.aggregate.carriedOver >= iterations
   }
 
   /** New events from thresholds, load generators and counts, with names of nodes instead of ids. */

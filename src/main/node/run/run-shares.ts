@@ -3,6 +3,7 @@ import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { cut, onGrid, WHOLE } from '../../../shared/cluster/share.ts'
 import { isCounted } from '../../../shared/cluster/user-progress.ts'
+import { plannedUserCount } from '../../../shared/task/load/load.ts'
 import { sendingEndMs } from '../../../shared/task/load/run-rates.ts'
 import { bootKey } from '../common/process.ts'
 import { LONGEST_MOVE_MS } from '../common/run-times.ts'
@@ -177,7 +178,7 @@ export class RunShares {
  * one node per user. A node without a user would finish at once, and could not take over users later.
  */
 function usefulNodes({ load }: ActiveRunState, fraction: number): number {
-  return isCounted(load) ? fraction * load.connections : Infinity
+  return isCounted(load) ? fraction * plannedUserCount(load) : Infinity
 }
 
 function hasTakenTooLong({ invitedAt, report }: Participant, { now }: Round): boolean {

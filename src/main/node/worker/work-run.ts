@@ -3,7 +3,14 @@ import { messageOfField, texts } from '../../../shared/messages/message.ts'
 import type { Assignment, WorkReport } from '../../../shared/cluster/cluster.ts'
 import type { AssignmentPhase, InitialUsers } from '../../../shared/results/run.ts'
 import { AppError, detailedReasonOf, type Problem, errorReason } from '../../../shared/errors.ts'
-import { cumulative, instantOf, usersAt, type LoadGrowth, type LoadProfile } from '../../../shared/task/load/load.ts'
+import {
+  cumulative,
+  instantOf,
+  plannedUserCount,
+  usersAt,
+  type LoadGrowth,
+  type LoadProfile,
+} from '../../../shared/task/load/load.ts'
 import type { Absence, Sample } from '../../../shared/results/sample.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { Applied } from '../../backend/cluster-state.ts'
@@ -433,6 +440,6 @@ function profileOf({ load }: Assignment): string {
  */
 function lateStart({ load, share, shareFromMs }: Assignment, atMs: number): Absence | null {
   if (load.model === 'open' || shareFromMs > 0 || atMs <= 0) return null
-  const users = Math.round((usersAt(load, atMs) * userCount(load, share)) / load.connections)
+  const users = Math.round((usersAt(load, atMs) * userCount(load, share)) / plannedUserCount(load))
   return users > 0 ? { cause: 'late-start', users, atMs } : null
 }

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../shared/duration.ts'
 import { rate as rateText } from '../../../shared/format.ts'
-import { peakRate, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
+import { peakRate, plannedUserCount, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
 import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import { taskLoad } from '../../../shared/task/workload/task-load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -32,7 +32,7 @@ export function joinedLoad(spec: TaskSpec): JoinedLoad {
 
 function maxUsers(load: LoadPlan): number {
   if (load.model === 'open') return 0
-  return load.users === undefined ? load.connections : peakRate(load.users)
+  return load.users === undefined ? plannedUserCount(load) : peakRate(load.users)
 }
 
 /** Returns a short description: `up to 220 req/s, 25 virtual users · 5m`. */

@@ -2,6 +2,7 @@ import { plannedUsersAt } from '../../../shared/charts/plan-line.ts'
 import type { Run, RunView, ScenarioView } from '../../../shared/results/run.ts'
 import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
 import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
+import { writtenUsers } from '../../../shared/task/load/load.ts'
 
 /** Returns a scenario in the form of a run, so that the cards for a run can show its results. */
 export function viewOfScenario({ run, nodes, events }: RunView, scenario: ScenarioView): RunView {
@@ -27,7 +28,7 @@ export function usersOf(view: RunView): number {
     return scenarios
       .filter(({ plan, status }) => plan.length === 0 && !hasEnded(status))
       .reduce((sum, scenario) => sum + usersOf(viewOfScenario(view, scenario)), 0)
-  if (users === undefined) return run.spec.load.connections ?? 0
+  if (users === undefined) return writtenUsers(run.spec.load) ?? 0
   return run.endedAt === null ? plannedUsersAt(users, elapsedMs) : Math.max(...users.map(([, count]) => count))
 }
 

@@ -2,12 +2,15 @@ import { formatDuration, parseDuration } from '../../../shared/duration.ts'
 import { count, rate } from '../../../shared/format.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import {
-  totalIterations,
   compileLoad,
   isClosed,
+  plannedIterations,
   profileDuration,
   rateStages,
+  totalIterations,
   userStages,
+  writtenIterations,
+  writtenUsers,
 } from '../../../shared/task/load/load.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { LoadSpec, RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -54,7 +57,7 @@ export function tagTexts({ tags }: Pick<Run, 'tags'>): string[] {
 export function taskLoadText(spec: Pick<TaskSpec, 'load' | 'steps' | 'script' | 'scenarios'>, t: Text['t']): string {
   const { load, script } = spec
   // The list of a project executes no script, so it does not know its options.
-  if (script !== undefined && script.options === undefined && load.requests === 1) return t('load.ofScript')
+  if (script !== undefined && script.options === undefined && writtenIterations(load) === 1) return t('load.ofScript')
   const unit = shownUnit(spec)
   const amount = t(unit.startsWith('req') ? 'load.requests' : 'load.iterations', {
     n: totalIterations(load) ?? 0,
@@ -73,7 +76,7 @@ export function taskLoadText(spec: Pick<TaskSpec, 'load' | 'steps' | 'script' | 
       ? t('load.count', { rate: target, amount })
       : t('load.constant', { rate: target, duration: load.duration })
   }
-  const n = load.connections ?? 1
+  const n = writtenUsers(load) ?? 1
   return load.duration === undefined
     ? t('load.closedCount', { n, amount })
     : t('load.closed', { n, duration: load.duration })
@@ -83,7 +86,7 @@ export function taskLoadText(spec: Pick<TaskSpec, 'load' | 'steps' | 'script' | 
 export function durationLabel(load: LoadSpec): string {
   const plan = compileLoad(load)
   const ms = plan.model === 'open' ? profileDuration(plan.profile) : plan.durationMs
-  return ms === null ? `${count(plan.model === 'closed' ? plan.requests : null)}×` : durationText(ms)
+  return ms === null ? `${count(plannedIterations(plan))}×` : durationText(ms)
 }
 
 /** Writes a duration with units: `1 min 30 s`. */

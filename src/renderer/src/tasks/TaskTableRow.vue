@@ -25,6 +25,7 @@ import { formatsOf } from '../composables/exported-task.ts'
 import { useProjectActions } from '../project/use-project.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { isSameVariant } from '../../../shared/task/load/load-variant.ts'
+import { writtenIterations } from '../../../shared/task/load/load.ts'
 
 const props = defineProps<{ row: TaskRow; selected: boolean }>()
 const emit = defineEmits<{ select: [on: boolean]; move: [] }>()
@@ -83,7 +84,7 @@ const menu = computed<MenuItem[]>(() => [
 const load = computed(() => {
   const { spec, file } = task.value
   // The list executes no script, so it does not know its options.
-  if (file !== undefined && spec.script !== undefined && spec.load.requests === 1) return t('folder.ofScript')
+  if (file !== undefined && spec.script !== undefined && writtenIterations(spec.load) === 1) return t('folder.ofScript')
   return (hasScenarios(spec) ? scenariosText : taskLoadText)(spec, t)
 })
 </script>

@@ -2,6 +2,7 @@ import {
   arrivalsBetween,
   cumulative,
   jumpsBetween,
+  plannedIterations,
   plannedTotal,
   type LoadPlan,
   type OpenLoad,
@@ -132,12 +133,10 @@ export class LoadComparison {
    */
   countUnexecuted(afterWarmup: number): void {
     const { load } = taskLoad(this.#task)
-    if (load.model === 'open' || load.requests === null) return
+    const planned = plannedIterations(load)
+    if (planned === null) return
     // The warm-up uses unique rows as well.
-    const missing = Math.min(
-      load.requests - afterWarmup,
-      (limitingData(this.#task)?.iterations ?? Infinity) - this.#reported,
-    )
+    const missing = Math.min(planned - afterWarmup, (limitingData(this.#task)?.iterations ?? Infinity) - this.#reported)
     this.#shortfall = Shortfall.of(Math.max(0, missing))
   }
 

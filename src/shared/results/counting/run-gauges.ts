@@ -1,4 +1,4 @@
-import type { LoadPlan } from '../../task/load/load.ts'
+import { plannedIterations, type LoadPlan } from '../../task/load/load.ts'
 import { sendingEndMs } from '../../task/load/run-rates.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import type { ThresholdFigures } from '../../task/thresholds/threshold.ts'
@@ -68,6 +68,6 @@ export function endAfterSample(known: IterationsEnd, { second, leavingFromMs }: 
 
 /** The limit for the length of the run, ms. Nodes that leave early do not shorten a planned duration. */
 export function longestRunMs({ atMs, isReached }: IterationsEnd, load: LoadPlan, stopAtMs: number | null): number {
-  const isCounted = load.model === 'closed' && load.requests !== null
+  const isCounted = plannedIterations(load) !== null
   return isReached ? Math.max(atMs, isCounted ? 0 : sendingEndMs(load, stopAtMs)) : Infinity
 }

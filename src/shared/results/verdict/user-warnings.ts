@@ -2,6 +2,7 @@ import { count, rate } from '../../format.ts'
 import { msg } from '../../messages/en/flow.ts'
 import { msg as apiMsg } from '../../messages/en/api.ts'
 import { texts, type Message } from '../../messages/message.ts'
+import { writtenIterations } from '../../task/load/load.ts'
 import { workloadsIn } from '../../task/scenarios/scenarios.ts'
 import { missingAccounts, usersWithRows } from '../../task/scenarios/user-numbers.ts'
 import type { RunEvent, Summary } from '../summary.ts'
@@ -34,7 +35,7 @@ export function raisedByFailures({ spec, results: { requests, ledger } }: Ended)
 export function unstartedUsers({ spec, results: { requests } }: Ended): Message | null {
   if (spec.scenarios !== undefined || requests.unstartedUsers === undefined) return null
   const users = { n: count(requests.unstartedUsers), users: count(lastingUsers(spec.load)) }
-  const isByTotal = spec.load.requests !== undefined && taskLoad(spec).endsWith === null
+  const isByTotal = writtenIterations(spec.load) !== undefined && taskLoad(spec).endsWith === null
   return msg(isByTotal ? 'users.iterationsUsedUp' : 'users.rowsUsedUp', users)
 }
 

@@ -116,6 +116,34 @@ export function userStages({ stages = [] }: Pick<LoadSpec, 'stages'>): UserStage
 const DEFAULT_CONNECTIONS = 10
 const DEFAULT_TIMEOUT_MS = 10_000
 
+// Stored and sent loads call their virtual users `connections`, and their iterations `requests`. The next functions read
+// these fields under the names of what they mean.
+
+/** The constant number of virtual users that a task sets. With a rate, the same field limits the connections instead. */
+export function writtenUsers(load: LoadSpec): number | undefined {
+  return isClosed(load) ? load.connections : undefined
+}
+
+/** The highest number of virtual users that a task sets, as a constant or in its stages. 0 with a rate. */
+export function mostUsers(load: LoadSpec): number {
+  return Math.max(writtenUsers(load) ?? 0, ...userStages(load).map(({ users }) => users))
+}
+
+/** The number of iterations that a task sets for all users together. See also {@link totalIterations}. */
+export function writtenIterations({ requests }: LoadSpec): number | undefined {
+  return requests
+}
+
+/** The highest number of virtual users that was planned at the start. See also {@link peakUsers}. */
+export function plannedUserCount({ connections }: Pick<ClosedLoad, 'connections'>): number {
+  return connections
+}
+
+/** After how many iterations the virtual users end. Null if they end by time, and with a rate. */
+export function plannedIterations(load: LoadPlan): number | null {
+  return load.model === 'closed' ? load.requests : null
+}
+
 /** The iterations of all users together, if their number is fixed. */
 export function totalIterations({
   requests,

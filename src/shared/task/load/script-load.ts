@@ -1,5 +1,14 @@
 import { k6Duration, k6DurationMs } from '../k6-duration.ts'
-import { isClosed, durationInMs, userStages, type LoadPlan } from './load.ts'
+import {
+  durationInMs,
+  isClosed,
+  plannedIterations,
+  plannedUserCount,
+  userStages,
+  writtenIterations,
+  writtenUsers,
+  type LoadPlan,
+} from './load.ts'
 import { scenarioName, scenarioOptions, type ScriptSpec } from '../script.ts'
 import type { TaskSpec } from '../task.ts'
 
@@ -23,7 +32,7 @@ export function countsPerUser({ script, load }: Pick<TaskSpec, 'script' | 'load'
   if (load.iterationsPerUser !== undefined) return true
   if (script === undefined || !isClosed(load) || durationInMs(load.warmup) > 0) return false
   const { executor, iterations = 1 } = scenarioOptions(script)
-  return executor === 'per-vu-iterations' && load.requests === Number(load.connections) * Number(iterations)
+  return executor === 'per-vu-iterations' && writtenIterations(load) === Number(writtenUsers(load)) * Number(iterations)
 }
 
 /** How many users a script states for its rate. */
@@ -43,7 +52,7 @@ const PHASES = new Map([
 
 /** See `LoadProfile.phase`. */
 export function phaseOf({ script, load }: Pick<TaskSpec, 'script' | 'load'>): number | undefined {
-  if (script === undefined || load.requests !== undefined || load.arrivals === 'poisson') return undefined
+  if (script === undefined || writtenIterations(load) !== undefined || load.arrivals === 'poisson') return undefined
   return PHASES.get(String(scenarioOptions(script)['executor']))
 }
 
@@ -72,6 +81,6 @@ export function gracefulRampDownMs({ script, load }: Pick<TaskSpec, 'script' | '
 export function withMaxDuration({ script }: Pick<TaskSpec, 'script'>, load: LoadPlan): LoadPlan {
   if (script === undefined || load.model !== 'closed' || load.durationMs !== null) return load
   const { executor, iterations = script.options?.['iterations'] ?? 1 } = scenarioOptions(script)
-  const written = Number(iterations) * (executor === 'per-vu-iterations' ? load.connections : 1)
-  return load.requests === written ? { ...load, durationMs: load.warmupMs + MAX_DURATION_MS } : load
+  const written = Number(iterations) * (executor === 'per-vu-iterations' ? plannedUserCount(load) : 1)
+  return plannedIterations(load) === written ? { ...load, durationMs: load.warmupMs + MAX_DURATION_MS } : load
 }

@@ -1,5 +1,5 @@
 import { parseDuration } from '../../duration.ts'
-import { compileLoad, profileDuration, userStages } from '../load/load.ts'
+import { compileLoad, mostUsers, plannedUserCount, profileDuration, userStages } from '../load/load.ts'
 import type { UserReuse } from '../load/user-numbering.ts'
 import type { TaskSpec } from '../task.ts'
 import { gracefulRampDownMs, preAllocatedOf, withMaxDuration } from '../load/script-load.ts'
@@ -198,7 +198,7 @@ function usersOf(scenario: Scenario): Users {
   const toMs =
     (load.model === 'open' ? profileDuration(load.profile) : (load.durationMs ?? Infinity)) + graceMs(scenario)
   return load.model === 'closed'
-    ? { count: load.connections, initial: load.connections, fromMs, toMs, hasRate: false }
+    ? { count: plannedUserCount(load), initial: plannedUserCount(load), fromMs, toMs, hasRate: false }
     : { count: load.maxInFlight, initial: preAllocatedOf(scenario, load) || 1, fromMs, toMs, hasRate: true }
 }
 

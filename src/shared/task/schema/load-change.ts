@@ -2,7 +2,7 @@ import { AppError } from '../../errors.ts'
 import { count } from '../../format.ts'
 import { msg } from '../../messages/en/api.ts'
 import { amountAt, changedLoad } from '../workload/changed-load.ts'
-import { isClosed, totalIterations, peakRate, peakUsers, type LoadPlan } from '../load/load.ts'
+import { isClosed, peakRate, peakUsers, plannedUserCount, totalIterations, type LoadPlan } from '../load/load.ts'
 import { scaleOf } from '../load/scaled-load.ts'
 import { MAX_USERS, parseRate } from './load-schema.ts'
 import { workloadsIn } from '../scenarios/scenarios.ts'
@@ -69,9 +69,9 @@ function usersByScenario(
     amountAt(Object.hasOwn(wantedLoads, name) ? changedLoad(spec, load, atMs, wantedLoads[name]!.change) : load, atMs),
   )
   const begun = workloads.map(({ load }) =>
-    load.model === 'closed' && atMs >= (load.users?.waitMs ?? 0) ? load.connections : 0,
+    load.model === 'closed' && atMs >= (load.users?.waitMs ?? 0) ? plannedUserCount(load) : 0,
   )
-  const peaks = workloads.map(({ load }) => (load.model === 'closed' ? load.connections : 0))
+  const peaks = workloads.map(({ load }) => (load.model === 'closed' ? plannedUserCount(load) : 0))
   // Small numbers only approximate a proportion, and the error must not grow with the next change.
   const sum = present.reduce((all, users) => all + users, 0)
   const exact = [begun, planned].find((mix) => dividedUsers(sum, mix).every((users, i) => users === present[i]))

@@ -1,13 +1,15 @@
 import {
   compileLoad,
-  dueBefore,
-  withAtMost,
   defaultMaxInFlight,
+  dueBefore,
   endAfter,
+  plannedIterations,
   plannedTotal,
   profileDuration,
   userStages,
+  withAtMost,
   withRate,
+  writtenIterations,
 } from '../load/load.ts'
 import { phaseOf, startTimeOf } from '../load/script-load.ts'
 import { parseDuration } from '../../duration.ts'
@@ -69,7 +71,7 @@ export function taskLoad(
   if (spec.tags?.[SEARCH_TAG] !== undefined) return { load: idleLoad(load, limiting), endsWith: null }
   if (limiting === null) return { load, endsWith: null }
   if (load.model === 'closed')
-    return (load.requests ?? Infinity) <= limiting.iterations
+    return (plannedIterations(load) ?? Infinity) <= limiting.iterations
       ? { load, endsWith: null }
       : { load: { ...load, requests: limiting.iterations }, endsWith: limiting }
   return plannedTotal(load.profile) <= limiting.iterations
@@ -98,17 +100,17 @@ function reliesOnNumbers(spec: Pick<TaskSpec, 'script' | 'data' | 'load'>): bool
  * iterations or runs out of unique rows first.
  */
 export function changedProfile(spec: TaskSpec, profile: LoadProfile, atMs: number, rate: number): LoadProfile {
-  const { requests = Infinity } = spec.load
+  const iterations = writtenIterations(spec.load) ?? Infinity
   const rows = limitingData(spec)?.iterations ?? Infinity
-  const planned = Math.min(requests, rows) === Infinity ? null : taskLoad(spec).load
+  const planned = Math.min(iterations, rows) === Infinity ? null : taskLoad(spec).load
   if (planned?.model !== 'open') return withRate(profile, atMs, rate)
   return withinTotals(spec, withRate(profile, atMs, rate, profileDuration(planned.profile)), planned.warmupMs)
 }
 
 /** Ends a profile when it reaches the task's number of iterations or its last unique row. */
 export function withinTotals(spec: TaskSpec, profile: LoadProfile, warmupMs: number): LoadProfile {
-  const requests = dueBefore(profile, warmupMs) + (spec.load.requests ?? Infinity)
-  return withAtMost(profile, Math.min(limitingData(spec)?.iterations ?? Infinity, requests))
+  const iterations = dueBefore(profile, warmupMs) + (writtenIterations(spec.load) ?? Infinity)
+  return withAtMost(profile, Math.min(limitingData(spec)?.iterations ?? Infinity, iterations))
 }
 
 /** The load after a change of its rate. The default `maxInFlight` grows with the rate, and never falls. */

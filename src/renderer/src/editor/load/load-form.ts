@@ -1,4 +1,4 @@
-import { isClosed, rateStages, userStages } from '../../../../shared/task/load/load.ts'
+import { isClosed, rateStages, userStages, writtenUsers } from '../../../../shared/task/load/load.ts'
 import type { LoadSpec, StageSpec } from '../../../../shared/task/task.ts'
 import { parseDuration } from '../../../../shared/duration.ts'
 import { filled } from '../fields/filled.ts'
@@ -179,7 +179,7 @@ function customFrom(load: LoadSpec, peak: string): LoadForm['stages'] {
 /** The highest number of virtual users, or a default if the load has a rate instead. */
 function maxUsers(load: LoadSpec): number {
   if (load.stages !== undefined && isClosed(load)) return Math.max(...userStages(load).map(({ users }) => users))
-  return (isClosed(load) ? load.connections : undefined) ?? 10
+  return writtenUsers(load) ?? 10
 }
 
 function lengthOf(stages: readonly Pick<StageSpec, 'duration'>[]): string {
