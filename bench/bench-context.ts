@@ -1,6 +1,5 @@
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Build } from './builds.ts'
 import type { Options } from './options.ts'
 import type { Nginx } from './targets/nginx.ts'
 
@@ -15,6 +14,17 @@ export interface Bench {
   /** Temporary folder for the data of our runs and the files of contestants. */
   folder: string
   say: (line: string) => void
+}
+
+/** A built checkout of Stampede, and the Node that runs it. */
+export interface Build {
+  checkout: string
+  /** Follows the name of a contestant in a row: empty for this checkout, otherwise like ` at 1a2b3c4`. */
+  suffix: string
+  /** Starts its command line, as users do. */
+  command: string[]
+  /** Each build has its own data, because a newer one may store what an older one cannot read. */
+  dataFolder: string
 }
 
 /** Number of connections in every closed loop. */

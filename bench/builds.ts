@@ -3,20 +3,9 @@ import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { nodeCommand } from '../scripts/node-snapshot.mjs'
 import { installElectron } from '../scripts/test-electron.mjs'
-import { inRepository } from './bench-context.ts'
+import { inRepository, type Build } from './bench-context.ts'
 import { commitOf } from './machine.ts'
 import type { Options } from './options.ts'
-
-/** A built checkout of Stampede, and the Node that runs it. */
-export interface Build {
-  checkout: string
-  /** Follows the name of a contestant in a row: empty for this checkout, otherwise like ` at 1a2b3c4`. */
-  suffix: string
-  /** Starts its command line, as users do. */
-  command: string[]
-  /** Each build has its own data, because a newer one may store what an older one cannot read. */
-  dataFolder: string
-}
 
 export function cliOf(checkout: string): string {
   return join(checkout, 'out', 'main', 'cli.js')

@@ -1,6 +1,6 @@
 import type { Summary } from '../src/shared/results/summary.ts'
-import { inRepository, type Bench } from './bench-context.ts'
-import { cliOf, type Build } from './builds.ts'
+import { inRepository, type Bench, type Build } from './bench-context.ts'
+import { cliOf } from './builds.ts'
 import { measure, type Measured, type Probe } from './measure.ts'
 import { roundCount } from './options.ts'
 import { interleave, type Rounds, type RoundsPlan } from './rounds.ts'

@@ -1,5 +1,4 @@
-import type { Bench } from '../bench-context.ts'
-import type { Build } from '../builds.ts'
+import type { Bench, Build } from '../bench-context.ts'
 import { noProbe } from '../measure.ts'
 import { roundCount } from '../options.ts'
 import { runProgram, type OurRun } from '../our-cli.ts'

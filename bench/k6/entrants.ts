@@ -1,5 +1,4 @@
-import { inRepository, type Bench } from '../bench-context.ts'
-import type { Build } from '../builds.ts'
+import { inRepository, type Bench, type Build } from '../bench-context.ts'
 import { parseWrk, wrk } from '../peers/contestants.ts'
 import { checkedRun, inBareNode, inK6, inStampede, written, type Command } from './runs.ts'
 import { scriptText, type Workload } from './workloads.ts'

@@ -1,8 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { nodeCommand } from '../../scripts/node-snapshot.mjs'
-import { CONNECTIONS, inRepository, type Bench } from '../bench-context.ts'
-import type { Build } from '../builds.ts'
+import { CONNECTIONS, inRepository, type Bench, type Build } from '../bench-context.ts'
 import { ourCommand } from '../our-cli.ts'
 import { findProgram } from './programs.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Build } from '../../bench/builds.ts'
+import type { Build } from '../../bench/bench-context.ts'
 import type { Entrant } from '../../bench/k6/entrants.ts'
 import { TABLES, workloadRows } from '../../bench/k6/workload-rows.ts'
 
