@@ -3,7 +3,6 @@ import { targetText } from '../../../shared/locales/target.ts'
 import { trendText } from '../../../shared/locales/trend.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { chartText } from '../../../shared/locales/charts.ts'
-import { capacityText } from './capacity.ts'
 import { runText } from '../../../shared/locales/run.ts'
 import { overviewText } from '../../../shared/locales/overview.ts'
 import { editorText } from './editor.ts'
@@ -13,14 +12,12 @@ import { monitorFormText } from './monitor-form.ts'
 import { nodeText } from './nodes.ts'
 import { recordText } from './record.ts'
 import { requestText } from './request.ts'
-import { runScreenText } from './run-screen.ts'
-import { scenarioText } from './scenarios.ts'
+import { runScreenText } from './runs.ts'
 import { shellText } from './shell.ts'
 import { stepText } from './steps.ts'
 import { taskFieldText } from './task-fields.ts'
 import { codeText } from './code.ts'
 import { treeText } from './tree.ts'
-import { projectText } from './project.ts'
 import { tracingText } from '../../../shared/locales/tracing.ts'
 
 /** All texts of the screens, in both languages side by side. A missing translation is a type error. */
@@ -36,7 +33,6 @@ export const dictionary = {
   ...stepText,
   ...treeText,
   ...taskFieldText,
-  ...scenarioText,
   ...runText,
   ...overviewText,
   ...runScreenText,
@@ -44,9 +40,7 @@ export const dictionary = {
   ...targetText,
   ...trendText,
   ...tracingText,
-  ...capacityText,
   ...recordText,
-  ...projectText,
 } satisfies Texts
 
 export type Texts = Record<string, Record<Language, string>>

@@ -1,15 +1,15 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue'
+import { computed, ref, useTemplateRef } from 'vue'
 import type { ClusterSettings, ClusterSettingsChange } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
+import FilePicker from '../components/FilePicker.vue'
 import SegmentedControl from '../components/SegmentedControl.vue'
 import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
-import CertificateSetting from './CertificateSetting.vue'
 import ConnectionTest from './ConnectionTest.vue'
 import SecretSetting from './SecretSetting.vue'
 import SettingRow from './SettingRow.vue'
@@ -68,6 +68,15 @@ async function savePassword(password: string): Promise<void> {
   if (password !== '') await change({ password })
 }
 const forgetPassword = (): void => void change({ password: null }).catch(notices.showError)
+
+/** Chooses the PEM file of the certificate authority (CA) for the TLS connection to Redis. */
+const caPicker = useTemplateRef<{ open: () => void }>('caPicker')
+const hasCa = computed(() => settings.value.ca !== '')
+const saveCa = (ca: string): Promise<void> => change({ ca }).catch(notices.showError)
+
+async function readCa([file]: File[]): Promise<void> {
+  if (file !== undefined) await saveCa(await file.text())
+}
 </script>
 
 <template>
@@ -110,7 +119,12 @@ const forgetPassword = (): void => void change({ password: null }).catch(notices
         <AppButton v-if="settings.hasPassword" small @click="forgetPassword">{{ t('cluster.forget') }}</AppButton>
       </TextSetting>
       <SecretSetting />
-      <CertificateSetting />
+      <SettingRow :label="t('cluster.ca')" :note="t('cluster.caNote')">
+        <span :class="{ dim: !hasCa }">{{ t(hasCa ? 'cluster.caSet' : 'cluster.caNone') }}</span>
+        <AppButton small @click="caPicker?.open()">{{ t('cluster.choose') }}</AppButton>
+        <AppButton v-if="hasCa" small @click="saveCa('')">{{ t('cluster.forget') }}</AppButton>
+        <FilePicker ref="caPicker" accept=".pem,.crt,.cer" :aria-label="t('cluster.ca')" @choose="readCa" />
+      </SettingRow>
       <TextSetting
         :label="t('cluster.nodeName')"
         :value="settings.nodeName"

@@ -1,9 +1,12 @@
 <script setup lang="ts">
-import { onBeforeUnmount, onMounted, ref, watchEffect } from 'vue'
+import { computed, onBeforeUnmount, onMounted, ref, watchEffect } from 'vue'
 import { useRouter } from 'vue-router'
+import BannerLine from '../components/BannerLine.vue'
 import { useShortcuts } from '../composables/use-keys.ts'
 import { useOpenFiles } from '../composables/use-open-files.ts'
 import { usePaste } from '../composables/use-paste.ts'
+import { timeOfDay } from '../labels/time-text.ts'
+import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
 import { useCluster } from '../stores/cluster.ts'
 import { useConnection } from '../stores/connection.ts'
@@ -13,7 +16,6 @@ import { useSettings } from '../stores/settings.ts'
 import { useTasks } from '../stores/tasks.ts'
 import AppSidebar from './AppSidebar.vue'
 import CommandPalette from './CommandPalette.vue'
-import ConnectionBanner from './ConnectionBanner.vue'
 import DropTarget from './DropTarget.vue'
 import NoticeStack from './NoticeStack.vue'
 import OpeningDialog from './OpeningDialog.vue'
@@ -34,6 +36,9 @@ const { fromClipboard } = usePaste()
 const { openFiles } = useOpenFiles()
 const isSheetOpen = ref(false)
 const isPaletteOpen = ref(false)
+const { t, language } = useText()
+/** How old the shown values are while the connection to the server is lost. */
+const asOf = computed(() => t('connection.asOf', { time: timeOfDay(connection.lostAt, language.value) }))
 const entries = usePalette({ newTask, paste: () => void fromClipboard(), stopAll, shortcuts: openSheet })
 
 const stops: (() => void)[] = []
@@ -108,7 +113,27 @@ useShortcuts({
   <div class="app">
     <AppSidebar @shortcuts="openSheet" />
     <main :class="{ stale: connection.state !== 'open' }">
-      <ConnectionBanner class="connection" />
+      <BannerLine
+        v-if="connection.state === 'signed-out'"
+        class="connection"
+        icon="warn"
+        tone="warn"
+        :lead="t('connection.signedOut')"
+        :rest="asOf"
+        data-testid="connection-banner"
+      >
+        <a href="./">{{ t('connection.signIn') }}</a>
+      </BannerLine>
+      <BannerLine
+        v-else-if="connection.state === 'lost'"
+        class="connection"
+        icon="warn"
+        tone="warn"
+        :lead="t('connection.lost')"
+        :rest="asOf"
+        :note="t('connection.retrying')"
+        data-testid="connection-banner"
+      />
       <RouterView />
     </main>
     <NoticeStack />

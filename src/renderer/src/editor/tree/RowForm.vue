@@ -14,7 +14,6 @@ import { TreeEdits } from './tree-edits.ts'
 import { switchOf, type TreeRow } from './tree-rows.ts'
 import type { TreeState } from './tree-state.ts'
 import { lackText } from './row-text.ts'
-import NextRows from './NextRows.vue'
 
 /** The form of a scenario, a section or a block. The slot holds the settings of virtual users. */
 const props = defineProps<{
@@ -45,6 +44,17 @@ const isEnabled = computed({
 const addBranch = computed(() =>
   kind.value === 'if' ? edits.addBranch('else') : kind.value === 'choose' ? edits.addBranch('choice') : null,
 )
+const nextRow = computed(() => props.row.node.nextRow ?? [])
+/** The data files of which a loop can take a new row in each round. A removed one stays until it is switched off. */
+const loopData = computed(() =>
+  ['repeat', 'until', 'while', 'forEach'].includes(kind.value)
+    ? new Set([...props.data.map((file) => file.name), ...nextRow.value])
+    : [],
+)
+
+function chooseNextRow(file: string, isOn: boolean): void {
+  props.row.node.nextRow = isOn ? [...nextRow.value, file] : nextRow.value.filter((other) => other !== file)
+}
 </script>
 
 <template>
@@ -55,7 +65,13 @@ const addBranch = computed(() =>
         <input v-model="name" type="text" spellcheck="false" autocomplete="off" data-path="scenario.name" />
       </FieldFrame>
       <BlockFields :row="row" :variables="variables" />
-      <NextRows v-if="['repeat', 'until', 'while', 'forEach'].includes(kind)" :node="row.node" :data="data" />
+      <div v-for="file in loopData" :key="file">
+        <SwitchField
+          :model-value="nextRow.includes(file)"
+          :label="t('tree.nextRow', { name: file })"
+          @update:model-value="chooseNextRow(file, $event)"
+        />
+      </div>
       <p v-for="(problem, i) in tree.problems.value.get(row.key)" :key="i" class="bad" role="alert">
         {{ lackText(problem, t) ?? messageText(problem) }}
       </p>

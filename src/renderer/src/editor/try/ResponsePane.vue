@@ -7,10 +7,11 @@ import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import { useNow } from '../../composables/use-now.ts'
 import { ago } from '../../labels/time-text.ts'
 import { useText } from '../../locales/use-text.ts'
+import SectionTitle from '../fields/SectionTitle.vue'
 import TabbedPane from '../fields/TabbedPane.vue'
+import VariableName from '../fields/VariableName.vue'
 import type { StepsForm } from '../steps/step-form.ts'
 import ResponseBody from './ResponseBody.vue'
-import ResponseChecks from './ResponseChecks.vue'
 import { cookiesIn, cookieValue, headersIn, headerValue, type ResponseValue } from './response-value.ts'
 import ResponsePairs from './ResponsePairs.vue'
 import SentRequest from './SentRequest.vue'
@@ -151,7 +152,21 @@ const shownValue = computed(() =>
           <p v-else class="dim">{{ t('try.noCookies') }}</p>
         </template>
         <template #response-checks>
-          <ResponseChecks :checks="response.checks" :extracted="response.extracted ?? {}" />
+          <ul v-if="response.checks.length > 0" class="mono results">
+            <li v-for="check in response.checks" :key="check.expression">
+              <b :class="check.ok ? 'ok' : 'bad'">{{ check.ok ? '✓' : '✕' }}</b> {{ check.expression }}
+              <span class="dim">{{ fieldText(check, 'actual') }}</span>
+            </li>
+          </ul>
+          <p v-else class="dim">{{ t('try.noChecks') }}</p>
+          <section v-if="Object.keys(response.extracted ?? {}).length > 0" class="extracted">
+            <SectionTitle :title="t('try.handedOn')" />
+            <ul class="mono results">
+              <li v-for="(value, name) in response.extracted" :key="name">
+                <VariableName :name="`step.${name}`" /> = {{ value }}
+              </li>
+            </ul>
+          </section>
         </template>
         <template #response-sent><SentRequest v-if="response.sent" :sent="response.sent" /></template>
       </TabbedPane>
@@ -217,5 +232,12 @@ h2 {
 }
 .url {
   color: var(--text-3);
+}
+.results li {
+  line-height: 22px;
+  overflow-wrap: anywhere;
+}
+.extracted {
+  margin-top: 14px;
 }
 </style>
