@@ -15,6 +15,7 @@ import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import type { FlowPart, StepSpec, TaskSpec } from '../../shared/task/task.ts'
 import { literally } from '../imports/common/foreign.ts'
 import { StepNames } from '../imports/common/names.ts'
+import { requestLabels, type LabeledRequest } from '../imports/common/request-labels.ts'
 import { transactionFlow, type Trigger } from '../imports/common/transactions.ts'
 import { isStatic, pauseOf, siteOf, unsendable } from '../imports/formats/har-entries.ts'
 import { basicLogin, type Credentials } from './credentials.ts'
@@ -36,7 +37,6 @@ import { isAsRecorded, isOtherWay, placeName, recordedRequest, refusalOf, type S
 import { OF_USERS, reviewOf, shortened, type Reviewed } from './review.ts'
 import { written } from './text.ts'
 import { socketMessages } from './socket-messages.ts'
-import { labelOf, stepLabels } from './step-labels.ts'
 import { triggersOf } from './triggers.ts'
 import { typedValues, type TypedValues } from './typed-values.ts'
 
@@ -355,4 +355,33 @@ function foreignRequests(entries: readonly RecordedEntry[], requests: readonly R
 /** Puts the requests that may change data first. */
 function writesFirst(requests: readonly LeftOutRequest[]): LeftOutRequest[] {
   return [...requests.filter(canSave), ...requests.filter((one) => !canSave(one))]
+}
+
+/** The method and the address of a request, such as `GET /orders/{id}`. */
+function labelOf({ method, url }: Pick<LabeledRequest, 'method' | 'url'>): string {
+  return literally(requestLabels([{ method, url }])[0]!)
+}
+
+/** The labels of steps, without what was entered or differs each time. */
+function stepLabels(steps: readonly Step[], hide: HideEntered): string[] {
+  return requestLabels(
+    steps.map((step) => ({
+      method: step.request.method,
+      url: { pathname: pathOf(step), search: step.request.url.search },
+      fields: step.places.places
+        .filter(({ where, path }) => where === 'form' || where === 'part' || (where === 'json' && path?.length === 1))
+        .map(({ name, value }) => [name, value] as const),
+      isHidden: (value) =>
+        hide(value) !== value || step.values.some(({ place, live }) => place.value === value && live !== value),
+    })),
+  ).map(literally)
+}
+
+function pathOf({ request: { url }, values }: Step): string {
+  const inPath = values.filter(({ place }) => place.where === 'path' && place.within === undefined)
+  return url.pathname.replace(/[^/]+/g, (segment) => {
+    const { origin, isAssigned } = inPath.find(({ place }) => place.raw === segment) ?? {}
+    if (origin === 'user' || origin === 'password') return `{${origin}}`
+    return origin === 'typed' ? '{text}' : isAssigned === true ? '{name}' : segment
+  })
 }

@@ -4,7 +4,7 @@ export const DROP_BODY: unique symbol = Symbol('drop body')
 
 /**
  * An object whose fields are getters of its class, because most of them are never read. In k6 they are ordinary
- * properties, so compiled code converts them before it lists or copies them (`compile/print-copies.ts`).
+ * properties, so compiled code converts them before it lists or copies them (`compile/print-module.ts`).
  */
 export abstract class LazyFields {
   abstract [MAKE_FIELDS_OWN](): void

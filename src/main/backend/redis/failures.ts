@@ -1,9 +1,9 @@
-import { msg, type redis } from '../../../shared/messages/en/store.ts'
+import { msg, type store } from '../../../shared/messages/en/store.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import { AppError, type AppErrorCode } from '../../../shared/errors.ts'
 
 /** All known failures of Redis: the message keys that have a `.cure` text, which explains how to fix it. */
-export type RedisFailure = keyof typeof redis extends infer K
+export type RedisFailure = keyof typeof store extends infer K
   ? K extends `redis.${infer Name}.cure`
     ? Name extends `step.${string}`
       ? never

@@ -13,7 +13,7 @@ export interface PlainScript {
   extracts: { name: string; path: string }[]
   /** Its assertions, in the syntax of step checks. */
   checks: string[]
-  /** Variables that it passes to other thread groups as a property, see `sharing.ts`. */
+  /** Variables that it passes to other thread groups as a property, see `sharePassed`. */
   shares: { property: string; variable: string }[]
 }
 

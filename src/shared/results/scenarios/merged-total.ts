@@ -3,9 +3,11 @@ import type { Measured } from '../counting/aggregate.ts'
 import { GeneratorDelay } from '../counting/generator-delay.ts'
 import { ITERATION_DURATION } from '../counting/iterations.ts'
 import type { MeasuredPart } from '../counting/measured-parts.ts'
+import type { NodeTotal } from '../counting/node-total.ts'
 import { stepAt } from '../counting/step-total.ts'
-import { TallyTotal } from '../counting/tally-total.ts'
+import { addCounts, TallyTotal } from '../counting/tally-total.ts'
 import type { TimedCheck } from '../counting/without-delay.ts'
+import { causeKey, type HealthRange } from '../health-ranges.ts'
 
 /** The combined measurements of all scenarios, in the same form as those of a single run. */
 export interface MergedTotal {
@@ -103,4 +105,41 @@ function weighted(measured: readonly Measured[], rateOf: (run: Measured) => numb
     const { fromMs, toMs } = sendingTimeOf(run)
     return toMs > fromMs ? sum + rateOf(run) * (toMs - fromMs) : sum
   }, 0)
+}
+
+/**
+ * Adds up each node's results over all scenarios.
+ * @param parts one entry per node and scenario.
+ */
+export function mergeNodes(
+  parts: readonly (readonly [id: string, node: Readonly<NodeTotal>])[],
+): Map<string, NodeTotal> {
+  const nodes = new Map<string, NodeTotal>()
+  for (const [id, node] of parts) {
+    const known = nodes.get(id)
+    if (known === undefined) nodes.set(id, structuredClone(node))
+    else addNode(known, node)
+  }
+  return nodes
+}
+
+function addNode(to: NodeTotal, { counts, seconds, cpuSum, loopLagMs, gap, ended, lostAtMs }: NodeTotal): void {
+  addCounts(to.counts, counts)
+  to.seconds += seconds
+  to.cpuSum += cpuSum
+  to.loopLagMs = Math.max(to.loopLagMs, loopLagMs)
+  to.gap ||= gap
+  to.ended &&= ended
+  to.lostAtMs = to.lostAtMs === null || lostAtMs === null ? (to.lostAtMs ?? lostAtMs) : Math.min(to.lostAtMs, lostAtMs)
+}
+
+/** Merges the generator problems of all scenarios, ordered by their start. Overlapping duplicates become one range. */
+export function mergeHealth(ranges: readonly HealthRange[]): HealthRange[] {
+  const merged: HealthRange[] = []
+  for (const range of ranges.toSorted((a, b) => a.atMs - b.atMs)) {
+    const last = merged.findLast((earlier) => causeKey(earlier) === causeKey(range))
+    if (last === undefined || last.untilMs < range.atMs) merged.push({ ...range })
+    else last.untilMs = Math.max(last.untilMs, range.untilMs)
+  }
+  return merged
 }

@@ -8,16 +8,13 @@ import type { Summary } from '../summary.ts'
 import { shownErrors, shownThreshold } from '../counting/threshold-value.ts'
 import { msg } from '../../messages/en/results.ts'
 import { messageOfField, type Message, type Text } from '../../messages/message.ts'
-import type { MeasuredRun } from '../counting/measured-run.ts'
 import type { Cause } from '../ending.ts'
 import type { Judged } from './decide-ending.ts'
 import { causeOfFailure } from '../older-endings.ts'
 import { missedInPause, pauseText } from '../counting/paused.ts'
-import { failedShare } from '../failed-requests.ts'
 import { slowPart } from './name-warnings.ts'
 import { thresholdValue } from '../views/labels.ts'
 import { unitOfTotals } from '../views/rate-units.ts'
-import { judgesErrors } from './warnings.ts'
 
 export type Tone = 'ok' | 'bad' | 'warn' | 'pending' | 'plain'
 
@@ -312,23 +309,4 @@ function failed(cause: Cause, sentence: Message): Headline {
 
 function untrusted(cause: Cause, sentence: Message): Headline {
   return { cause, verdict: 'not-trustworthy', sentence }
-}
-
-/**
- * Turns the verdict of an active run into a warning while many requests fail. Its thresholds may ignore errors, or
- * average them over a long run.
- */
-export function withLiveErrors(verdict: LiveVerdict, run: MeasuredRun, evidence: Evidence): LiveVerdict {
-  const sentence = verdict.tone === 'ok' || verdict.tone === 'plain' ? manyErrors(run, evidence) : null
-  return sentence === null ? verdict : { ...verdict, sentence, tone: 'warn' }
-}
-
-function manyErrors(run: MeasuredRun, { totals, thresholds }: Evidence): Message | null {
-  const recent = run.recent()
-  if ((recent.errorRate ?? 0) > SIGNIFICANT_SHARE) return msg('live.errors.recent', { errors: shownErrors(recent) })
-  if (thresholds.some(judgesErrors)) return null
-  // A request can fail long before its iteration ends, or without failing it.
-  const ofRequests = totals.endedRequests && failedShare(totals.endedRequests)
-  const share = Math.max(totals.errorRate ?? 0, ofRequests ?? 0)
-  return share > SIGNIFICANT_SHARE ? msg('live.errors', { errors: shownErrors(totals) }) : null
 }

@@ -11,10 +11,12 @@ import { CAUSES, type Cause, type Warning, type WarningKind } from '../ending.ts
 import type { Summary } from '../summary.ts'
 import { isSuccess, warning } from './decide-ending.ts'
 import { fallsShort, type Evidence, type JudgedThreshold } from '../counting/evidence.ts'
+import type { MeasuredRun } from '../counting/measured-run.ts'
 import { groupedNames, incompleteThreshold, slowPart } from './name-warnings.ts'
 import { shownErrors, shownThreshold } from '../counting/threshold-value.ts'
-import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE } from './verdict.ts'
+import { isByThresholds, noResponse, shortOfRateText, SIGNIFICANT_SHARE, type LiveVerdict } from './verdict.ts'
 import { pauseWarning } from '../counting/paused.ts'
+import { failedShare } from '../failed-requests.ts'
 import {
   failedLogouts,
   heldUsers,
@@ -219,4 +221,23 @@ function stoppedEarly({ cause, stoppedAtMs }: WarningInput): Message | null {
 /** The master stores this warning, and the process that started the run removes it after the teardown. */
 function missingTeardown({ spec, isScenario }: WarningInput): Message | null {
   return !isScenario && hasTeardown(spec) ? msg('warning.teardown-missing') : null
+}
+
+/**
+ * Turns the verdict of an active run into a warning while many requests fail. Its thresholds may ignore errors, or
+ * average them over a long run.
+ */
+export function withLiveErrors(verdict: LiveVerdict, run: MeasuredRun, evidence: Evidence): LiveVerdict {
+  const sentence = verdict.tone === 'ok' || verdict.tone === 'plain' ? manyLiveErrors(run, evidence) : null
+  return sentence === null ? verdict : { ...verdict, sentence, tone: 'warn' }
+}
+
+function manyLiveErrors(run: MeasuredRun, { totals, thresholds }: Evidence): Message | null {
+  const recent = run.recent()
+  if ((recent.errorRate ?? 0) > SIGNIFICANT_SHARE) return msg('live.errors.recent', { errors: shownErrors(recent) })
+  if (thresholds.some(judgesErrors)) return null
+  // A request can fail long before its iteration ends, or without failing it.
+  const ofRequests = totals.endedRequests && failedShare(totals.endedRequests)
+  const share = Math.max(totals.errorRate ?? 0, ofRequests ?? 0)
+  return share > SIGNIFICANT_SHARE ? msg('live.errors', { errors: shownErrors(totals) }) : null
 }

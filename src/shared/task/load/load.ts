@@ -125,7 +125,7 @@ export function writtenUsers(load: LoadSpec): number | undefined {
 }
 
 /** The highest number of virtual users that a task sets, as a constant or in its stages. 0 with a rate. */
-export function mostUsers(load: LoadSpec): number {
+export function mostWrittenUsers(load: LoadSpec): number {
   return Math.max(writtenUsers(load) ?? 0, ...userStages(load).map(({ users }) => users))
 }
 

@@ -7,7 +7,7 @@ import { workloadsIn } from './scenarios.ts'
 import type { TaskSpec } from '../task.ts'
 import { isSingleRequest } from '../workload/steps.ts'
 import { lastPauseMs, visitLength } from '../workload/visit-length.ts'
-import { durationInMs, isClosed, mostUsers, rateStages } from '../load/load.ts'
+import { durationInMs, isClosed, mostWrittenUsers, rateStages } from '../load/load.ts'
 
 /** With fewer visits per user, the start and the end of a run distort its rate. */
 const FEW_VISITS = 3
@@ -40,7 +40,7 @@ export function loadAmount(task: TaskSpec): { lines: Message[]; notes: Message[]
 }
 
 function ofUsers(spec: TaskSpec): Amount {
-  const peak = mostUsers(spec.load)
+  const peak = mostWrittenUsers(spec.load)
   const [users, visit] = [usersText(peak), visitLength(spec)]
   if (visit === null || visit.ms === 0)
     return { text: msg(visit === null ? 'amount.script' : 'amount.noPauses', { users }), perSecond: null, notes: [] }

@@ -1,5 +1,5 @@
 import { parseDuration } from '../../duration.ts'
-import { compileLoad, mostUsers, plannedUserCount, profileDuration, userStages } from '../load/load.ts'
+import { compileLoad, plannedUserCount, profileDuration, userStages } from '../load/load.ts'
 import type { UserReuse } from '../load/user-numbering.ts'
 import type { TaskSpec } from '../task.ts'
 import { gracefulRampDownMs, preAllocatedOf, withMaxDuration } from '../load/script-load.ts'

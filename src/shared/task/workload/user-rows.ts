@@ -1,5 +1,5 @@
 import { DRAWN, variablesOf, type Variable } from '../expressions/template-text.ts'
-import { isClosed, mostUsers } from '../load/load.ts'
+import { isClosed, mostWrittenUsers } from '../load/load.ts'
 import type { DataSpec, LoadSpec, StepSpec, TaskSpec } from '../task.ts'
 import { dataUsed } from './large-texts.ts'
 import { variablesUsed } from './template-problems.ts'
@@ -14,7 +14,7 @@ export function keepsUsers(load: LoadSpec): boolean {
 
 /** The highest number of virtual users. 0 for a rate without a pool, where each iteration is a new user. */
 export function lastingUsers(load: LoadSpec): number {
-  return isClosed(load) ? mostUsers(load) : (load.userPool ?? 0)
+  return isClosed(load) ? mostWrittenUsers(load) : (load.userPool ?? 0)
 }
 
 /** Whether the virtual users of a task keep rows. */

@@ -7,7 +7,6 @@ import { BYTES, WireWriter } from '../../../proto/wire.ts'
 import type { GrpcChannel, GrpcEnd, GrpcRequest } from '../../host.ts'
 import { blocking } from '../../waiting/current-wait.ts'
 import type { User } from '../user/virtual-user.ts'
-import { callOnce, type UnaryEnd } from './call-once.ts'
 import { loadProtos, loadProtoset, servicesIn } from './load-services.ts'
 import { recordCall } from './metrics.ts'
 import { readCallParams, readConnectParams, type CallParams, type ConnectParams } from './params.ts'
@@ -253,4 +252,31 @@ async function describeServices(ask: Ask): Promise<Buffer> {
 
 function reflectionRefusal(reason: string): Error {
   return new Error(`The server cannot describe its services: ${reason}.`)
+}
+
+const INTERNAL = 13
+
+/** How a unary call ended, and its response. */
+interface UnaryEnd extends GrpcEnd {
+  /** Null if the server sent no message. */
+  response: Buffer | null
+}
+
+/** Sends one message and waits for one response. @param message must include the gRPC message prefix. */
+function callOnce(channel: GrpcChannel, request: GrpcRequest, message: Buffer): Promise<UnaryEnd> {
+  return new Promise((resolve) => {
+    let response: Buffer | null = null
+    const call = channel.call(request, {
+      message(bytes) {
+        if (response === null) response = bytes
+        else call.fail(INTERNAL, 'the response has more than one message')
+      },
+      ended(end) {
+        const isEmpty = end.code === 0 && response === null
+        resolve({ ...end, ...(isEmpty ? { code: INTERNAL, message: 'the response has no message' } : {}), response })
+      },
+    })
+    call.send(message)
+    call.end()
+  })
 }
