@@ -1,6 +1,6 @@
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join, relative, sep } from 'node:path'
+import { basename, dirname, join, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import ts from 'typescript'
 import { describe, expect, test } from 'vitest'
@@ -205,15 +205,14 @@ const source = fileURLToPath(new URL('../src/', import.meta.url))
 
 interface Import {
   from: string
-  /** Path below src, or the name of a package. */
+  /** Path from src, or the name of a package. */
   to: string
+  /** Whether `to` is in src. */
   local: boolean
   typeOnly: boolean
 }
 
-const files = readdirSync(source, { recursive: true, encoding: 'utf8' })
-  .filter((path) => /\.(ts|vue)$/.test(path) && !path.endsWith('.d.ts'))
-  .map((path) => path.split(sep).join('/'))
+const files = filesIn('')
 const imports = files.flatMap(importsOf)
 
 describe('source code', () => {
@@ -285,7 +284,14 @@ describe('source code', () => {
   })
 
   test('has no import cycles', () => {
-    expect(cyclesIn(imports.filter(({ local }) => local))).toEqual([])
+    const ofTools = ['../bench/', '../scripts/'].flatMap(filesIn).flatMap(importsOf)
+    expect(cyclesIn([...imports, ...ofTools])).toEqual([])
+  })
+
+  test('exports no function name from more than two files', () => {
+    const exported = files.flatMap((path) => exportedFunctions(path).map((name) => ({ name, path })))
+    const common = [...Map.groupBy(exported, ({ name }) => name)].filter(([, places]) => places.length > 2)
+    expect(common.map(([name, places]) => `${name}: ${places.map(({ path }) => path).join(', ')}`)).toEqual([])
   })
 
   test('contains the modules that the build bundles for a fast start', () => {
@@ -301,6 +307,43 @@ describe('source code', () => {
     }
   })
 })
+
+describe('a unit test', () => {
+  const tests = ['../test/shared/', '../test/main/', '../test/renderer/']
+    .flatMap(filesIn)
+    .filter((path) => path.endsWith('.test.ts'))
+  const sourceFolderOf = (path: string): string =>
+    dirname(path.replace('../test/', '').replace(/^renderer\//, 'renderer/src/'))
+  const stemOf = (path: string): string => basename(path).replace(/\..*/, '')
+
+  test('lies in a folder that src has too', () => {
+    expect(tests.filter((path) => !existsSync(join(source, sourceFolderOf(path))))).toEqual([])
+  })
+
+  test('lies in the folder of the source file that it is named after', () => {
+    const misplaced = tests.filter((path) => {
+      const named = importsOf(path).filter(
+        ({ to, local, typeOnly }) => local && !typeOnly && stemOf(to) === stemOf(path),
+      )
+      return named.length > 0 && !named.some(({ to }) => dirname(to) === sourceFolderOf(path))
+    })
+    expect(misplaced).toEqual([])
+  })
+})
+
+/** The code in a folder. Its path and the returned ones start at src. */
+function filesIn(folder: string): string[] {
+  return readdirSync(join(source, folder), { recursive: true, encoding: 'utf8' })
+    .filter((path) => /\.(ts|mjs|vue)$/.test(path) && !path.endsWith('.d.ts'))
+    .map((path) => folder + path.split(sep).join('/'))
+}
+
+/** Includes arrow functions. A function with overloads counts once. */
+function exportedFunctions(path: string): string[] {
+  const pattern = /^export (?:(?:async )?function\*? (\w+)|const (\w+)(?::[^=\n]+)? = (?:async )?(?:<[^>]*>)?\()/gm
+  const found = readFileSync(join(source, path), 'utf8').matchAll(pattern)
+  return [...new Set(Array.from(found, ([, declared, assigned]) => (declared ?? assigned)!))]
+}
 
 /** Treats a file directly in `src/main` as a folder. */
 function folderOf(path: string): string {
