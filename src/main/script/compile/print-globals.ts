@@ -88,7 +88,7 @@ function lookUp(reference: Reference): string {
   const parent = parentOf(nodeOf(reference))
   const operator = parent.type === 'UnaryExpression' ? parent.operator : null
   if (createsVariable(reference) || operator === 'delete') return `$global.${name}`
-  if (reference.isWrite()) return `$support.ownerOf($global, "${name}").${name}`
+  if (reference.isWrite()) return `$support.globalOwner($global, "${name}").${name}`
   // A script may save `globalThis.require` and restore it later. The saved value is undefined here, so fall back.
   if (name === 'require') return '($global.require ?? require)'
   const otherwise = operator === 'typeof' ? `typeof ${name} === "undefined" ? void 0 : ${name}` : name

@@ -50,7 +50,7 @@ function printIterated(code: MagicString, node: AnyNode): void {
   const targets = parent.type === 'VariableDeclarator' && parent.id.type === 'ArrayPattern' ? parent.id.elements : null
   const limit = targets === null || targets.at(-1)?.type === 'RestElement' ? '' : `,${targets.length}`
   const [before, after] = checkAround(node)
-  wrap(code, node, `${before}$support.listOf(`, `${limit})${after}`)
+  wrap(code, node, `${before}$support.spreadValues(`, `${limit})${after}`)
 }
 
 /** See `Loop`. */
