@@ -12,7 +12,7 @@ import { statusText } from '../transport/common/response-head.ts'
 import type { GrpcOutcome } from '../transport/common/response-reader.ts'
 import type { Checks, Exchange, CheckFailure } from './checks.ts'
 import { ContentDecoder } from './content-decoder.ts'
-import { LiveTally, SampleQuota } from './tally.ts'
+import { LiveTally, maskedExchange, SampleQuota, type FailedRequest } from './tally.ts'
 import { recordDuration } from '../../../shared/task/load/duration-trend.ts'
 import { isTimeout } from '../transport/common/failure.ts'
 import type { ModelAnswer } from '../../../shared/results/counting/stream-total.ts'
@@ -21,7 +21,6 @@ import type { WithLog } from '../../../shared/results/run-log.ts'
 import { ExchangeDetails } from '../transport/common/exchange-details.ts'
 import type { EndedRequest } from './tracing/slow-request.ts'
 import { MAX_SERVERS, type WithServers } from '../../../shared/environments/reached-servers.ts'
-import { maskedExchange, type FailedRequest } from './mask-log.ts'
 
 /** Arrivals with a smaller delay count as on time, µs. */
 const NOTICEABLE_US = 1000

@@ -7,15 +7,19 @@ import { Histogram } from '../../../shared/results/histogram.ts'
 import { MetricTotals } from '../../../shared/results/counting/metric-totals.ts'
 import { ResponseTimes } from '../../../shared/results/counting/response-times.ts'
 import { errorKey } from '../../../shared/results/counting/error-groups.ts'
-import type { ErrorTally, StepTally, Tally } from '../../../shared/results/sample.ts'
+import type { ErrorSample, ErrorTally, StepTally, Tally } from '../../../shared/results/sample.ts'
 import { noDurations, type DurationSums } from '../../../shared/task/load/duration-trend.ts'
 import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 import { LiveTracing } from './tracing/live-tracing.ts'
-import type { Scrub } from '../request/scrubber.ts'
+import { scrubberFor, type Scrub } from '../request/scrubber.ts'
 import { carriedOverField, noneCarriedOver, type CarriedOver } from '../../../shared/results/carried-over.ts'
 import { clearSteps, encodedSteps, stepAt, type StepTotal } from '../../../shared/results/counting/step-total.ts'
 import { mergeRedirects, type Redirect } from '../../../shared/results/redirects.ts'
+import { maskHead, maskResponseBody } from '../../../shared/task/masking.ts'
+import type { ExchangeDetails } from '../transport/common/exchange-details.ts'
+import { SAMPLE_BODY_BYTES, type Exchange } from './checks.ts'
 import { LogMasking } from './log/log-masking.ts'
+import { requestLineOf } from './tracing/slow-request.ts'
 import { urlPattern } from './url-pattern.ts'
 
 const STATUSES = 1000
@@ -359,5 +363,32 @@ class RedirectCounts {
     const counted = [...this.#steps.values()].flatMap((places) => [...places.values()])
     this.#steps.clear()
     return { redirects: mergeRedirects([], counted) }
+  }
+}
+
+const MAX_SAMPLE_CHARACTERS = 2048
+
+export interface FailedRequest {
+  /** As the task or the script has them. Used if `details` does not tell what was sent. */
+  written: { method: string; url: string }
+  details?: ExchangeDetails
+  /** Returns those of the iteration: from its rows, and extracted ones. */
+  secrets?: () => string[]
+}
+
+/** What an error sample shows of a request and its response. @param scrubTask removes the secrets of the task. */
+export function maskedExchange(
+  { written, details, secrets = () => [] }: FailedRequest,
+  { head, body }: Exchange,
+  scrubTask: Scrub,
+): Pick<ErrorSample, 'method' | 'url' | 'head' | 'body'> {
+  const { method, url } = (details && requestLineOf(details)) ?? written
+  const scrubOwn = scrubberFor(secrets)
+  const scrub = (text: string): string => scrubTask(scrubOwn(text, true), true)
+  return {
+    method,
+    url: new LogMasking(scrubTask).url(url, secrets()).slice(0, MAX_SAMPLE_CHARACTERS),
+    head: head === null ? '' : maskHead(scrub(head.toString('latin1')), MAX_SAMPLE_CHARACTERS),
+    body: body === null ? '' : maskResponseBody(scrub(body.toString('utf8', 0, SAMPLE_BODY_BYTES))),
   }
 }

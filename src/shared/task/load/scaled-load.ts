@@ -1,6 +1,5 @@
 import type { LoadSpec, TaskSpec } from '../task.ts'
 import { exact } from '../../quantity.ts'
-import { writtenUsers } from './load.ts'
 
 /** The tag in which an executed task records its factor. Nodes of every release store tags with the run. */
 export const SCALE_TAG = 'load_scale'
@@ -24,5 +23,5 @@ export function scaleOf({ tags }: Pick<TaskSpec, 'tags'>): number {
 /** The highest number of virtual users, or the highest rate. */
 export function peakOf(load: LoadSpec): number {
   const levels = load.stages?.map((stage) => ('users' in stage ? stage.users : stage.target))
-  return levels === undefined ? (load.rate ?? writtenUsers(load)!) : Math.max(...levels)
+  return levels === undefined ? (load.rate ?? load.connections!) : Math.max(...levels)
 }
