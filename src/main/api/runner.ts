@@ -5,13 +5,12 @@ import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
 import { hasStages } from '../../shared/task/workload/steps.ts'
 import { preparationOf } from '../../shared/task/running/prepared-task.ts'
 import { transition } from '../../shared/task/running/transition.ts'
-import { unsupportedByMaster } from '../../shared/task/running/unsupported.ts'
+import { unsupportedStart } from '../../shared/task/running/unsupported.ts'
 import { unknownScenario } from '../../shared/task/scenarios/scenario-rates.ts'
 import type { ApiParts, TaskRunner } from './parts.ts'
 import type { Stops } from './stops.ts'
 import { existing, invalidTask, requireMaster } from './task-commands.ts'
 import { withoutShownPer } from '../../shared/task/load/written-load.ts'
-import { variantOf } from '../../shared/task/load/load-variant.ts'
 
 type Start = Extract<TaskEvent, { type: 'start' }>
 export type RunnerParts = Pick<
@@ -80,17 +79,9 @@ async function startWithSetup(
 }
 
 /** The task as the master can execute it. Throws AppError `cannot-start` if it needs a newer release than the master's. */
-async function forMaster(
-  cluster: ApiParts['cluster'],
-  { spec, environment }: Pick<Task, 'spec' | 'environment'>,
-): Promise<TaskSpec> {
-  // An older master would not record the environment, and so mix the run with others.
-  // It would also keep the changed task in place of the saved one.
-  const [change] = environment === undefined ? Object.keys(variantOf(spec)) : ['environment']
-  const minor = await requireMaster(cluster, (version) =>
-    change !== undefined && version < 2 ? change : unsupportedByMaster(spec, version),
-  )
-  return minor < 3 ? withoutShownPer(spec) : spec
+async function forMaster(cluster: ApiParts['cluster'], start: Pick<Task, 'spec' | 'environment'>): Promise<TaskSpec> {
+  const minor = await requireMaster(cluster, (version) => unsupportedStart(start, version))
+  return minor < 3 ? withoutShownPer(start.spec) : start.spec
 }
 
 /**

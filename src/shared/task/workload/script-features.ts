@@ -9,6 +9,15 @@ const COMPUTED_REQUIRE = /\brequire\b(?!\s*\(\s*['"][^'"]*['"]\s*\))/
 const PARALLEL = /\bPromise\.(?:all|allSettled|any|race)\b/
 const BLOCKING = /\bhttp\.(?:get|post|put|patch|del|request|batch)\(/
 
+/** The cases of the row `text of a script` in `newer-features.ts`. The name of the first is stored with a large script. */
+export const SCRIPT_FEATURES: [name: string, isUsed: (script: ScriptSpec) => boolean][] = [
+  ['tls_version', (script) => mentions(script, /\.tls_(?:version|cipher_suite)\b/)],
+  ['Promise.all() + http.get()', (script) => mentions(script, PARALLEL) && mentions(script, BLOCKING)],
+  ['require(…)', computesRequire],
+  ['export *', exportsAllInCycle],
+  ['open(…)', opensForOthers],
+]
+
 export interface ScriptFeatures {
   /** The name of something that these workers never get right. */
   newer?: string
@@ -19,7 +28,7 @@ export interface ScriptFeatures {
 }
 
 export function featuresIn(script: ScriptSpec): ScriptFeatures {
-  const newer = newerFeatureIn(script)
+  const newer = SCRIPT_FEATURES.find(([, isUsed]) => isUsed(script))?.[0]
   return {
     ...(newer !== undefined && { newer }),
     ...(mentions(script, /\bvu\.(?:metrics\.)?tags\b/) && { setsTags: true }),
@@ -36,15 +45,18 @@ export function usesOtherProtocols(script: ScriptSpec | undefined): boolean {
   )
 }
 
-function newerFeatureIn(script: ScriptSpec): string | undefined {
-  if (mentions(script, /\.tls_(?:version|cipher_suite)\b/)) return 'tls_version'
-  if (mentions(script, PARALLEL) && mentions(script, BLOCKING)) return 'Promise.all() + http.get()'
+/** Whether a computed path may lead to a module that no literal path reaches. */
+function computesRequire(script: ScriptSpec): boolean {
+  if (!mentions(script, COMPUTED_REQUIRE)) return false
+  const imported = reachedFrom(urlOf(script.file), namedPaths(script, IMPORTED)).add(urlOf(script.file))
+  return Object.keys(script.modules).some((path) => !imported.has(urlOf(path)))
+}
+
+function exportsAllInCycle(script: ScriptSpec): boolean {
   const imports = namedPaths(script, IMPORTED)
-  const imported = reachedFrom(urlOf(script.file), imports).add(urlOf(script.file))
-  if ([...imports.keys()].some((url) => !imported.has(url)) && mentions(script, COMPUTED_REQUIRE)) return 'require(…)'
-  for (const [path, text] of Object.entries(script.modules))
-    if (/\bexport\s*\*/.test(text) && reachedFrom(urlOf(path), imports).has(urlOf(path))) return 'export *'
-  return opensForOthers(script) ? 'open(…)' : undefined
+  return Object.entries(script.modules).some(
+    ([path, text]) => /\bexport\s*\*/.test(text) && reachedFrom(urlOf(path), imports).has(urlOf(path)),
+  )
 }
 
 /** Whether a module may open a file relative to a module in another folder. */

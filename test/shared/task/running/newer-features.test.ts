@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
-import { newerFeatureOf, newerThresholdOf } from '../../../../src/shared/task/running/newer-features.ts'
+import { unsupportedByMaster, unsupportedByWorker } from '../../../../src/shared/task/running/unsupported.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 const url = 'http://shop.test/'
 const load = { rate: 10, duration: '1s' }
-const featureOf = (task) =>
-  newerFeatureOf(requireTaskSpec({ load, ...('steps' in task ? {} : { request: { url } }), ...task }))
+const specOf = (task) => requireTaskSpec({ load, ...('steps' in task ? {} : { request: { url } }), ...task })
+const featureOf = (task) => unsupportedByWorker(specOf(task), 0)
 const step = (fields) => ({
   steps: [
     { name: 'a', request: { url }, ...fields },
@@ -68,7 +68,7 @@ test.each(['input csrf', '$.a random', '$.a as json', '$.a or "b"', '$..a', 'coo
 test('a master of the first release knows only thresholds for the whole run, on times, errors, rate and checks', () => {
   const known = ['p99<1s', 'service.mean<1s', 'lag.max<1s', 'errors<1%', 'rate>=95%', 'checks>99%']
   const newer = ['a: p95<1s', 'iteration_duration: p95<1s', 'firstByte.p99<1s', 'requests>5', 'dropped<1']
-  expect([...known, ...newer].filter((text) => newerThresholdOf({ thresholds: [text] } as never) !== null)).toEqual(
-    newer,
-  )
+  expect(
+    [...known, ...newer].filter((text) => unsupportedByMaster({ ...specOf({}), thresholds: [text] }, 0) !== null),
+  ).toEqual(newer)
 })
