@@ -243,6 +243,10 @@ export const SAMPLES: Sample[] = [
         { name: 'b', request: GET, thinkTime: '1s' },
       ],
     }),
+    'dot in a condition': as(
+      'u.a.b == 1',
+      block({ while: 'u.a.b == 1', do: ['b'] }, { data: { u: { ...ROWS, content: 'a.b\n1\n' } } }),
+    ),
     // The script of a stored task can be missing, so what was found in it is stored too.
     'text of a script': as(
       'export *',

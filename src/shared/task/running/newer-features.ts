@@ -53,7 +53,8 @@ const requests = (spec: TaskSpec): RequestSpec[] => [spec, ...steps(spec)].map((
 const checks = (spec: TaskSpec): string[] => [spec, ...steps(spec)].flatMap((one) => one.checks ?? [])
 const thresholds = (spec: TaskSpec): string[] => workloads(spec).flatMap((one) => one.thresholds)
 const extractions = ({ extract = {} }: StepSpec): string[] => Object.values(extract)
-const conditions = ({ flow }: TaskSpec): string[] => blocksIn(flow).flatMap((one) => ('if' in one ? [one.if] : []))
+const conditions = ({ flow }: TaskSpec): string[] =>
+  blocksIn(flow).flatMap((one) => ('if' in one ? one.if : 'until' in one ? one.until : 'while' in one ? one.while : []))
 const encodings = ({ data = {} }: TaskSpec): string[] => Object.values(data).flatMap((one) => one.encoding ?? [])
 const templates = (spec: TaskSpec): string[] =>
   [...requests(spec).flatMap(templatesOf), ...authTexts(spec.auth)].map(({ text }) => text)
@@ -142,6 +143,7 @@ export const TASK_FEATURES: Table<TaskSpec> = [
     each(steps, [['onFailure: stop-if-missing', 3, 'worker', ({ onFailure }) => onFailure === 'stop-if-missing']]),
     ['stopped', 3, 'worker', (spec) => thresholds(spec).some(threshold(({ metric }) => metric === 'stopped'))],
     ['thinkTime + onFailure: stop', 3, 'worker', canSkipPauses],
+    each(conditions, [['dot in a condition', 3, 'worker', (text) => /^[^\s.]+\.[^\s.]+\./.test(text) && text]]),
   ]),
   each(scripts, [
     ['text of a script', 3, 'worker', ({ newer }) => newer],
