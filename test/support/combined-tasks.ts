@@ -7,7 +7,7 @@ import type { TaskSpec } from '../../src/shared/task/task.ts'
  * they depend neither on the schema and its defaults nor on another generator.
  */
 
-type Fields = Record<string, any>
+type Fields = Record<string, unknown>
 
 /** What differs from a plain task that is started without an environment. */
 export interface Piece {
@@ -38,15 +38,16 @@ const PLAIN_PLAN = { model: 'open', profile: { startRate: 5, pieces: [{ duration
 /** A scenario cannot have these. */
 const OF_WHOLE_TASK = ['script', 'data', 'env', 'monitors', 'tracing', 'setupValues', 'scenarios']
 
-export function startOfPiece({ task = {}, plan, environment }: Piece): Start {
-  const [first] = Object.values<Fields>(task['scenarios'] ?? {})
+export function startOfPiece({ task: fields = {}, plan, environment }: Piece): Start {
+  const task = fields as Partial<TaskSpec>
+  const [first] = Object.values(task.scenarios ?? {})
   const sender = first ?? task
   const request =
-    task['script'] === undefined
-      ? (sender['steps']?.[0].request ?? sender['request'] ?? PLAIN_TASK.request)
-      : { method: 'SCRIPT', url: task['script'].file, headers: {} }
+    task.script === undefined
+      ? (sender.steps?.[0]?.request ?? sender.request ?? PLAIN_TASK.request)
+      : { method: 'SCRIPT', url: task.script.file, headers: {} }
   return {
-    spec: { ...merged(PLAIN_TASK, task), load: sender['load'] ?? PLAIN_TASK.load, request } as TaskSpec,
+    spec: { ...merged(PLAIN_TASK, fields), load: sender.load ?? PLAIN_TASK.load, request } as TaskSpec,
     plan: merged(PLAIN_PLAN, plan ?? {}) as LoadPlan,
     environment,
   }
@@ -86,7 +87,7 @@ function merged(one: Fields, other: Fields): Fields {
     if (old === undefined || name === 'auth') return value
     if (Array.isArray(old)) return old.concat(value)
     if (name.endsWith('.js')) return `${old as string}\n${value as string}`
-    return typeof old === 'object' && typeof value === 'object' ? merged(old!, value!) : value
+    return typeof old === 'object' && typeof value === 'object' ? merged(old as Fields, value as Fields) : value
   }
   return {
     ...one,

@@ -18,9 +18,9 @@ import { startOfPiece, type Piece } from '../../../support/combined-tasks.ts'
 import { SAMPLES, type Sample } from '../../../support/feature-samples.ts'
 
 /** Fields that are removed before an older node gets the task. */
-const REMOVED: Record<string, Piece> = {
-  'task.monitors': { task: { monitors: [{ name: 'db', url: 'http://db.test/' }] } },
-  'load.shownPer': { task: { load: { rate: 1, duration: '1m', shownPer: 'm' } } },
+const REMOVED: Record<string, Piece & { minor: number }> = {
+  'task.monitors': { minor: 2, task: { monitors: [{ name: 'db', url: 'http://db.test/' }] } },
+  'load.shownPer': { minor: 3, task: { load: { rate: 1, duration: '1m', shownPer: 'm' } } },
 }
 /** Only a run or the store writes these, so the schema refuses them. */
 const INTERNAL = [
@@ -51,7 +51,7 @@ function rowsIn(table: Table<never>): string[] {
 test('each row has a sample, and each sample has a row', () => {
   const fields = Object.entries(KNOWN_FIELDS).flatMap(([owner, { versions }]) =>
     Object.entries(versions)
-      .filter(([name, minor]) => minor > 0 && !(`${owner}.${name}` in REMOVED))
+      .filter(([, minor]) => minor > 0)
       .map(([name, minor]) => `${owner}.${name}: 1.${minor}, worker`),
   )
   const rows = [
@@ -59,7 +59,8 @@ test('each row has a sample, and each sample has a row', () => {
     ...rowsIn([...TASK_FEATURES, ...START_FEATURES, ...LOAD_FEATURES]),
     ...SCRIPT_FEATURES.map(([name]) => `${name}: 1.3, worker`),
   ]
-  expect(SAMPLES.map(({ name, minor, node }) => `${name}: 1.${minor}, ${node}`).sort()).toEqual(rows.sort())
+  const samples = [...SAMPLES, ...Object.entries(REMOVED).map(([name, { minor }]) => ({ name, minor, node: 'worker' }))]
+  expect(samples.map(({ name, minor, node }) => `${name}: 1.${minor}, ${node}`).sort()).toEqual(rows.sort())
 })
 
 test.each(SAMPLES)('a $node needs protocol 1.$minor for $name', (sample) => {
