@@ -8,6 +8,7 @@ import {
   type Judgement,
   type Threshold,
 } from '../../shared/task/thresholds/threshold.ts'
+import { METRIC_TABLE } from '../../shared/task/thresholds/metric-table.ts'
 import { thresholdOf } from '../../shared/task/thresholds/threshold-parser.ts'
 import { roundedFigure, statMs } from '../../shared/results/counting/figures.ts'
 import { metricFigures, metricResult } from '../../shared/results/counting/metric-results.ts'
@@ -138,7 +139,7 @@ function judgeRequests(threshold: Threshold, requests: RequestMetrics, seconds: 
     return judged(count !== null && threshold.unit === '/s' ? count / seconds : count, threshold.unit)
   }
   if (threshold.metric !== 'response' && threshold.metric !== 'firstByte') return null
-  const times = requestTimes(requests, `http_req_${threshold.metric === 'response' ? 'duration' : 'waiting'}${tags}`)
+  const times = requestTimes(requests, `${METRIC_TABLE[threshold.metric].k6Name}${tags}`)
   return judged(times && statMs(times, threshold.stat), 'ms')
 }
 

@@ -4,6 +4,7 @@ import { ITERATION_DURATION } from '../../shared/results/counting/iterations.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { scenarioName, SCRIPT_METHOD } from '../../shared/task/script.ts'
 import { EACH_TRANSACTION, formatMetric, type Threshold } from '../../shared/task/thresholds/threshold.ts'
+import { metricOfThreshold } from '../../shared/task/thresholds/metric-table.ts'
 import { parseThreshold } from '../../shared/task/thresholds/threshold-parser.ts'
 import { checkGroupsOf, exportedGroup, type CheckGroup } from './check-groups.ts'
 import { responsesWithStatus } from './k6-statuses.ts'
@@ -154,10 +155,10 @@ function metricsOf(summary: Results, named: ReadonlySet<string | undefined> = ne
   }
   for (const { expression, ok, value } of summary.thresholds) {
     const parsed = parseThreshold(expression)
-    if (!parsed.ok || parsed.threshold.status !== undefined) continue
+    if (!parsed.ok || parsed.threshold.status !== undefined || parsed.threshold.metric === 'monitor') continue
     const { step } = parsed.threshold
-    const base = metricOf(parsed.threshold)
-    if (step === EACH_TRANSACTION || ['succeeded', 'stopped'].includes(parsed.threshold.metric)) {
+    const base = k6NameOf(parsed.threshold)
+    if (step === EACH_TRANSACTION || base === null) {
       // k6 has no such metrics, so each becomes a gauge.
       const name = `stampede_threshold{${expression}}`
       const gauge = ownMetric({ name, type: 'gauge', value: value ?? 0, min: value ?? 0, max: value ?? 0 })
@@ -208,7 +209,7 @@ function withStatusThresholds(metrics: K6Data['metrics'], summary: Results): K6D
     const { metric, step, status } = parsed.threshold
     const scenario = summary.scenarios?.find((one) => one.name === step)
     const ofStep = scenario === undefined ? step : undefined
-    const tagged = `${metricOf(parsed.threshold)}{${ofStep === undefined ? '' : `name:${ofStep},`}status:${status}}`
+    const tagged = `${k6NameOf(parsed.threshold)}{${ofStep === undefined ? '' : `name:${ofStep},`}status:${status}}`
     const name = scenario === undefined ? tagged : withScenario(tagged, scenario.name)
     const known = all[name] ?? (statusMetric(metric, status, scenario ?? summary, ofStep) as K6Data['metrics'][string])
     all[name] = { ...known, thresholds: { ...known.thresholds, [expression]: { ok } } }
@@ -315,36 +316,7 @@ function trend(times: Partial<Omit<Distribution, 'unit'>> & { unit: string }, co
   }
 }
 
-function metricOf({ metric }: Threshold): string {
-  switch (metric) {
-    case 'requests':
-      return 'http_reqs'
-    case 'iterations':
-      return 'iterations'
-    case 'succeeded':
-    case 'stopped':
-      return `stampede_${metric}`
-    case 'dropped':
-      return 'dropped_iterations'
-    case 'firstByte':
-      return 'http_req_waiting'
-    case 'response':
-      return 'http_req_duration'
-    case 'service':
-      return 'stampede_service_time'
-    case 'stream':
-      return 'stampede_stream'
-    case 'monitor':
-      return 'stampede_monitor'
-    case 'lag':
-      return 'stampede_schedule_lag'
-    case 'errors':
-      return 'http_req_failed'
-    case 'rate':
-      return 'http_reqs'
-    case 'checks':
-      return 'checks'
-    case 'custom':
-      return ''
-  }
+/** Null if k6 has no metric for the threshold. Empty for a script's own metric, which the threshold names as its step. */
+function k6NameOf(threshold: Threshold): string | null {
+  return threshold.metric === 'custom' ? '' : (metricOfThreshold(threshold)?.k6Name ?? null)
 }

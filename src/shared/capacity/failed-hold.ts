@@ -1,5 +1,6 @@
 import type { Distribution, Summary, ThresholdResult } from '../results/summary.ts'
 import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
+import { metricOfThreshold } from '../task/thresholds/metric-table.ts'
 import { holds } from '../task/thresholds/threshold.ts'
 import { seriesThresholdOf } from '../task/thresholds/series-threshold.ts'
 
@@ -45,16 +46,13 @@ function canRecover(
   if (!parsed.ok || value === null) return false
   const { threshold } = parsed
   const meets = (figure: number): boolean => holds(figure, threshold.operator, threshold.limit)
-  if (
-    threshold.metric === 'errors' ||
-    threshold.metric === 'stopped' ||
-    (unit === '%' && threshold.status !== undefined && threshold.operator.startsWith('<'))
-  )
-    return meets(value * progress)
-  if (threshold.metric === 'checks' || (unit === '%' && threshold.status !== undefined))
-    return meets(100 - (100 - value) * progress)
   // While responses take about as long as the run so far, slower ones may still be on their way.
   if (threshold.metric === 'rate') return measuredMs < Math.min(MAX_PATIENCE_MS, 2 * (totals.max ?? 0))
+  const metric = metricOfThreshold(threshold)
+  if (metric?.kind === 'share' || (unit === '%' && threshold.status !== undefined)) {
+    const isLowerBetter = metric?.kind === 'share' ? metric.better === 'lower' : threshold.operator.startsWith('<')
+    return meets(isLowerBetter ? value * progress : 100 - (100 - value) * progress)
+  }
   // Nothing can undo a maximum or minimum. What the other seconds will bring is unknown.
   if (threshold.metric === 'monitor') return threshold.statistic !== 'max' && threshold.statistic !== 'min'
   if (!('stat' in threshold)) return false

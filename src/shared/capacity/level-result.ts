@@ -9,6 +9,7 @@ import type { Summary } from '../results/summary.ts'
 import { causeOfLoad, endedWithoutResponse, endingOf } from '../results/outcome.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../task/task.ts'
+import { metricNamed } from '../task/thresholds/metric-table.ts'
 import { thresholdOf } from '../task/thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION, failsOnlyAtEnd } from '../task/thresholds/threshold.ts'
 import { isSuccess } from '../results/verdict/decide-ending.ts'
@@ -28,9 +29,11 @@ const COLLAPSED = 0.85
 export function reachedLimit({ summary, limits }: RunPeriodView, spec: TaskSpec): 'target' | OwnLimit | null {
   if (hasHitErrorLimit(summary)) return 'target'
   const cause = causeOfLoad(summary)
-  const unmet = allThresholds(summary).filter(({ ok }) => !ok)
+  const unmet = allThresholds(summary)
+    .filter(({ ok }) => !ok)
+    .map((result) => metricNamed(thresholdOf(result)?.metric ?? '')?.about)
   // A slow target fills any pool. But then it misses other thresholds too.
-  const lacksOnlyLoad = unmet.every((result) => ['rate', 'dropped'].includes(thresholdOf(result)?.metric ?? ''))
+  const lacksOnlyLoad = unmet.every((about) => about === 'shortfall')
   if (cause === 'load-differs' && summary.events.some(({ kind }) => kind === 'deficit')) return 'max-rate'
   if (CAUSES[cause] === 'not-trustworthy') return 'generator'
   if (lacksOnlyLoad && limits.includes('ofNode')) return 'generator'
@@ -38,7 +41,7 @@ export function reachedLimit({ summary, limits }: RunPeriodView, spec: TaskSpec)
   if (lacksOnlyLoad && (limits.includes('maxRate') || isAtRps)) return 'max-rate'
   if (lacksOnlyLoad && limits.includes('iterations')) return 'pool'
   if (isSuccess(cause)) return null
-  if (unmet.every((result) => thresholdOf(result)?.metric === 'errors') && failsByItself(summary)) return 'script'
+  if (unmet.every((about) => about === 'failures') && failsByItself(summary)) return 'script'
   const hasOwnCap = workloadsIn(spec).some(({ spec: { load } }) => load.rate !== undefined && 'connections' in load)
   return limits.includes('connections') && hasOwnCap ? 'connections' : 'target'
 }

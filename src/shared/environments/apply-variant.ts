@@ -7,6 +7,7 @@ import { durationInMs } from '../task/load/load.ts'
 import { hasScenarios, workloadsIn } from '../task/scenarios/scenarios.ts'
 import { scenarioName } from '../task/script.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task/task.ts'
+import { metricNamed } from '../task/thresholds/metric-table.ts'
 import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
 import { failsOnlyAtEnd, holds } from '../task/thresholds/threshold.ts'
 import { visitLength } from '../task/workload/visit-length.ts'
@@ -98,7 +99,7 @@ function needsOwnLoad(expression: string, { profile, scale = 1 }: LoadVariant): 
   const { metric, unit, operator, limit, status } = threshold
   const isLower = scale < 1 || profile === 'smoke'
   if (operator.startsWith('<')) {
-    const limitsLoad = ['requests', 'iterations', 'succeeded'].includes(metric) && status === undefined
+    const limitsLoad = metricNamed(metric)?.about === 'load' && status === undefined
     return limitsLoad && (scale > 1 || (profile !== undefined && profile !== 'smoke'))
   }
   // A share cannot be above 1, so this is the rate of a counter.

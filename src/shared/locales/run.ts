@@ -1,3 +1,5 @@
+import { thresholdMetricText } from './threshold-metrics.ts'
+
 /** Texts of the run screen and of states. */
 export const runText = {
   'state.draft': { en: 'Draft', 'zh-CN': '草稿' },
@@ -58,21 +60,11 @@ export const runText = {
   'run.verdict': { en: 'Verdict', 'zh-CN': '结论' },
   'run.failingSince': { en: 'failing since {time}', 'zh-CN': '自 {time} 起未达标' },
   'run.setThreshold': { en: 'Set a threshold', 'zh-CN': '设置通过标准' },
-  'threshold.errors': { en: 'errors', 'zh-CN': '错误率' },
-  'threshold.rate': { en: 'rate', 'zh-CN': '速率' },
-  'threshold.stopped': { en: 'stopped by a failure', 'zh-CN': '因失败而中止的比例' },
-  'threshold.checks': { en: 'checks', 'zh-CN': '检查通过率' },
-  'threshold.requests': { en: 'requests', 'zh-CN': '请求数' },
-  'threshold.succeeded': { en: 'succeeded', 'zh-CN': '成功次数' },
+  ...thresholdMetricText('threshold.', 'result'),
   'threshold.eachTransaction': { en: 'each transaction', 'zh-CN': '每个事务' },
-  'threshold.iterations': { en: 'iterations', 'zh-CN': '迭代数' },
-  'threshold.dropped': { en: 'dropped', 'zh-CN': '丢弃数' },
-  'threshold.firstByte': { en: 'first byte {stat}', 'zh-CN': '首字节 {stat}' },
   'stream.firstText': { en: 'To first text', 'zh-CN': '首字时间' },
   'stream.tokens': { en: '{count} tokens', 'zh-CN': '{count} 个 token' },
   'stream.tokenSpeed': { en: 'Tokens/s per answer: {figures}', 'zh-CN': '单个回答 token/s：{figures}' },
-  'threshold.service': { en: 'service {stat}', 'zh-CN': '服务时间 {stat}' },
-  'threshold.lag': { en: 'lag {stat}', 'zh-CN': '发送延迟 {stat}' },
   'threshold.holds': { en: 'met', 'zh-CN': '达标' },
   'threshold.partly': { en: 'met only overall', 'zh-CN': '仅总体达标' },
   'threshold.fails': { en: 'not met', 'zh-CN': '未达标' },

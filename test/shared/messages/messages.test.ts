@@ -31,7 +31,7 @@ describe('the texts', () => {
   test('have keys that are used in only one file, because translations look a key up in all of them', () => {
     const folder = new URL('../../../src/shared/messages/en/', import.meta.url)
     const keys = readdirSync(folder).flatMap(
-      (name) => readFileSync(new URL(name, folder), 'utf8').match(/(?<=^ {2}')[^' ]+(?=':)/gm) ?? [],
+      (name) => readFileSync(new URL(name, folder), 'utf8').match(/(?<=^ {2}')[^' ]+(?=':(?! \{))/gm) ?? [],
     )
     expect(keys.sort()).toEqual(Object.keys(english).sort())
   })

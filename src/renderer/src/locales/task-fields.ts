@@ -1,3 +1,5 @@
+import { thresholdMetricText } from '../../../shared/locales/threshold-metrics.ts'
+
 /** Texts of the forms for virtual users, step options, selectors, data rows and thresholds. */
 export const taskFieldText = {
   'users.pacing': { en: 'Pacing: one iteration every', 'zh-CN': '迭代节奏：每次迭代间隔' },
@@ -152,23 +154,8 @@ export const taskFieldText = {
   'threshold.stat.max': { en: 'Maximum', 'zh-CN': '最大值' },
   'threshold.status': { en: 'Only with status', 'zh-CN': '仅限状态码' },
   'threshold.anyStatus': { en: 'any, or 200, 5xx', 'zh-CN': '不限，或 200、5xx' },
-  'threshold.of.response': { en: 'Response time', 'zh-CN': '响应时间' },
-  'threshold.of.service': { en: 'Service time', 'zh-CN': '服务时间' },
-  'threshold.of.firstByte': { en: 'Time to first byte', 'zh-CN': '首字节时间' },
-  'threshold.of.lag': { en: 'Schedule lag', 'zh-CN': '发送延迟' },
-  'threshold.of.errors': { en: 'Errors', 'zh-CN': '错误率' },
-  'threshold.of.requests': { en: 'Count or rate', 'zh-CN': '次数或速率' },
-  'threshold.of.succeeded': { en: 'Successes', 'zh-CN': '成功次数或速率' },
-  'threshold.of.rate': { en: 'Rate', 'zh-CN': '速率' },
-  'threshold.of.checks': { en: 'Checks passed', 'zh-CN': '检查通过率' },
-  'threshold.of.iterations': { en: 'Iterations', 'zh-CN': '迭代数' },
-  'threshold.of.dropped': { en: 'Dropped iterations', 'zh-CN': '丢弃的迭代' },
+  ...thresholdMetricText('threshold.field.', 'field'),
+  ...thresholdMetricText('threshold.of.', 'choice'),
   'threshold.of.count': { en: 'Sum of a counter', 'zh-CN': '计数器总和' },
   'threshold.of.value': { en: 'Value of a gauge', 'zh-CN': 'Gauge 的值' },
-  'threshold.of.stream.firstChunk': { en: 'Stream: first chunk', 'zh-CN': '流：首个数据块' },
-  'threshold.of.stream.firstText': { en: 'Stream: first text', 'zh-CN': '流：首段文本' },
-  'threshold.of.stream.gap': { en: 'Stream: gap', 'zh-CN': '流：间隔' },
-  'threshold.of.stream.tokensPerSecond': { en: 'Stream: tokens per second', 'zh-CN': '流：每秒 token 数' },
-  'threshold.of.stream.chunks': { en: 'Stream: chunks', 'zh-CN': '流：数据块数' },
-  'threshold.of.stream.tokens': { en: 'Stream: tokens', 'zh-CN': '流：token 数' },
 }

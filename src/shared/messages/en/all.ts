@@ -18,6 +18,7 @@ import { sockets } from './sockets.ts'
 import { start } from './start.ts'
 import { store } from './store.ts'
 import { task } from './task.ts'
+import { thresholdMetrics } from './threshold-metrics.ts'
 
 /** All messages in English. Code that creates messages imports the function `msg` of its area in `en/` instead. */
 export const english = {
@@ -41,6 +42,7 @@ export const english = {
   ...start,
   ...store,
   ...task,
+  ...thresholdMetrics,
 } as const
 
 export type MessageKey = keyof typeof english

@@ -19,6 +19,7 @@ import { sockets } from './sockets.ts'
 import { start } from './start.ts'
 import { store } from './store.ts'
 import { task } from './task.ts'
+import { thresholdMetrics } from './threshold-metrics.ts'
 
 /** All messages in Chinese. Only code that shows Chinese imports it. */
 export const chinese: Record<MessageKey, string> = {
@@ -42,4 +43,5 @@ export const chinese: Record<MessageKey, string> = {
   ...start,
   ...store,
   ...task,
+  ...thresholdMetrics,
 }

@@ -9,6 +9,7 @@ import {
   type Threshold,
   type ThresholdFigures,
 } from '../../task/thresholds/threshold.ts'
+import { hasScope, metricOfThreshold } from '../../task/thresholds/metric-table.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 
 /** The names to which thresholds give a time limit. `undefined` stands for the whole run or scenario. */
@@ -49,8 +50,9 @@ export class SlowParts {
   }
 }
 
-function isTimeLimit({ metric, operator }: Threshold): boolean {
-  return (metric === 'response' || metric === 'service') && operator.startsWith('<')
+function isTimeLimit(threshold: Threshold): boolean {
+  const metric = metricOfThreshold(threshold)
+  return metric?.kind === 'time' && hasScope(metric, 'transaction') && threshold.operator.startsWith('<')
 }
 
 function limitedBy(expressions: readonly string[] = []): Limited {

@@ -1,4 +1,5 @@
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
+import { metricNamed } from '../../task/thresholds/metric-table.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import type { ThresholdResult } from '../summary.ts'
 import { abortRulesOf } from '../../task/thresholds/abort-rules.ts'
@@ -41,11 +42,13 @@ function mayStop(expression: string, value: number, run: JudgedRun): boolean {
   if (!parsed.ok) return true
   const { metric, operator, limit } = parsed.threshold
   if (metric === 'rate') return run.atMs - run.load.warmupMs >= RATE_SETTLES_MS
-  return metric !== 'errors' || operator.startsWith('>') || !mayBeChance(value / 100, limit / 100, run)
+  const row = metricNamed(metric)
+  const isShareOfFailures = row?.kind === 'share' && row.about === 'failures'
+  return !isShareOfFailures || operator.startsWith('>') || !mayBeChance(value / 100, limit / 100, run)
 }
 
 /**
- * While most iterations are still in progress, a share of errors must exceed its limit by two standard errors. One
+ * While most iterations are still in progress, a share of failures must exceed its limit by two standard errors. One
  * failure among the first 15 visits does not show that 5 % of them fail.
  */
 function mayBeChance(share: number, limit: number, run: JudgedRun): boolean {

@@ -1,5 +1,6 @@
 import { latency, percent, plainNumber, roundedRate } from '../../format.ts'
 import { msg } from '../../messages/en/results.ts'
+import { msg as metricMsg } from '../../messages/en/threshold-metrics.ts'
 import type { Text } from '../../messages/message.ts'
 import { formatMetric, formatStepName, type Part, type Threshold } from '../../task/thresholds/threshold.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
@@ -54,7 +55,7 @@ function figureName(threshold: Threshold, ofScenario: string): Text {
   )
     return `${ofScenario}${formatMetric(threshold)}`
   const ofStep = threshold.step === undefined ? '' : `${formatStepName(threshold.step)}: `
-  return msg(`figure.${threshold.metric}`, { of: `${ofScenario}${ofStep}` })
+  return metricMsg(`figure.${threshold.metric}`, { of: `${ofScenario}${ofStep}` })
 }
 
 /** The measured value with its unit: `112 ms`, `0.42%`, `1,200`, `49.8/s`, `480 MB`. */

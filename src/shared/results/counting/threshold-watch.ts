@@ -152,37 +152,41 @@ export function figuresOf(
   },
   parts: readonly MeasuredPart[] = [],
 ): ThresholdFigures {
-  const passed = checks.reduce((sum, check) => sum + check.passed, 0)
-  const judged = checks.reduce((sum, check) => sum + check.passed + check.failed, 0)
   const { achieved, seconds = 0, hasSteps = false, isScript = false, inProgress = 0 } = rates
   const [completed, failed] = [counts.completed + carriedOver.completed, counts.failed + carriedOver.failed]
   const endedRequests = endedRequestsIn(steps, parts)
-  const stopped = counts.failed - (rare.failedAtEnd ?? 0)
   const empty = rare.emptyIterations ?? 0
+  const allCounts = {
+    ...counts,
+    ...rare,
+    iterations: completed,
+    /** Iterations that a failure has ended. Their share is unknown until one iteration is completed. */
+    stopped: counts.failed - (rare.failedAtEnd ?? 0),
+    begun: counts.completed === empty ? 0 : counts.completed - empty + Math.max(0, inProgress),
+    passedChecks: checks.reduce((sum, check) => sum + check.passed, 0),
+    judgedChecks: checks.reduce((sum, check) => sum + check.passed + check.failed, 0),
+  }
   const figures: ThresholdFigures = {
     responseMs: (stat) => statMs(times.response, stat),
     serviceMs: (stat) => statMs(times.service, stat),
     firstByteMs: (stat) => statMs(times.firstByte, stat),
     lagMs: (stat) => statMs(times.lag, stat),
     errorRate: errorRateOf({ completed: completed - empty, failed }, inProgress).errorRate,
-    stoppedRate: errorRateOf({ completed: counts.completed - empty, failed: stopped }, inProgress).errorRate,
     requestErrorRate: hasSteps ? failedShare(endedRequests) : null,
     rateOfTarget: rates.ofTarget,
-    checksRate: judged === 0 ? null : passed / judged,
-    iterations: completed,
+    count: (name) => allCounts[name] ?? 0,
     succeeded: completed - failed,
-    dropped: counts.dropped,
     requests: counts.requests,
     ...streamFigures(stream),
-    perSecond(count, of) {
+    perSecond(count, per) {
       if (completed === 0) return null
       const answered = Math.max(1, completed - unanswered - carriedOver.unanswered)
       // The time in which the last visits finish must not make a load of 600/h miss a goal of 600/h.
-      if (of === 'succeeded') return ((rates.begun ?? achieved) * count) / answered
+      if (per === 'succeeded') return ((rates.begun ?? achieved) * count) / answered
       // As in k6, the rates of a script include failures and refer to the whole run.
-      const isOfWholeRun = isScript || of === 'dropped' || of === 'stream' || (of !== 'iterations' && hasSteps)
+      const isOfWholeRun = isScript || per === 'run' || (per !== 'iterations' && hasSteps)
       if (isOfWholeRun) return seconds > 0 ? count / seconds : null
-      return (achieved * count) / (of === 'responses' ? answered : completed)
+      return (achieved * count) / (per === 'responses' ? answered : completed)
     },
     isIncomplete: (threshold) => isIncomplete(threshold, unreported, figures),
     ofStatus(filter) {

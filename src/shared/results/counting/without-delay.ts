@@ -2,6 +2,7 @@ import { significant } from '../../format.ts'
 import { checksOf } from '../../task/expressions/check.ts'
 import { hasSteps, stepTasks } from '../../task/workload/steps.ts'
 import type { TaskSpec } from '../../task/task.ts'
+import type { CountName } from '../../task/thresholds/metric-table.ts'
 import type { MetricFigures, Stat, StepFigures, ThresholdFigures } from '../../task/thresholds/threshold.ts'
 import { statMs } from './figures.ts'
 import type { GeneratorDelay } from './generator-delay.ts'
@@ -66,36 +67,39 @@ export function withoutDelay(
       sum + Math.min(checks[place]?.failed ?? 0, mayHaveBeenWithin(times.response, delay.delays, ms)),
     0,
   )
-  const judged = checks.reduce((sum, { passed, failed }) => sum + passed + failed, 0)
   const heldBack = delay.unsent + delay.saturated
   /** Adds the requests of the iterations that were held back. */
   const withHeldBack = (requests: number): number =>
     requests + heldBack * (counts.completed === 0 ? 1 : requests / counts.completed)
+  const iterations = shown.count('iterations')
+  const corrected: Partial<Record<CountName, number>> = {
+    iterations: iterations + heldBack,
+    dropped: Math.max(0, counts.dropped - heldBack),
+    stopped: Math.max(0, shown.count('stopped') - delay.failures),
+    passedChecks: Math.min(shown.count('judgedChecks'), shown.count('passedChecks') + slow),
+  }
   return {
     responseMs: (stat) => lowestMs(times.response, stat, delay.delays, fastestMs),
     serviceMs: (stat) => lowestMs(times.service, stat, delay.delays, fastestMs),
     firstByteMs: (stat) => lowestMs(times.firstByte, stat, delay.delays, 0),
     ...streamWithoutDelay(total.stream, delay.delays),
     lagMs: (stat) => shown.lagMs(stat),
-    errorRate: withFewerFailures(shown.errorRate, shown.iterations - shown.succeeded, delay.failures + slow),
-    stoppedRate: withFewerFailures(shown.stoppedRate, counts.failed - (total.rare.failedAtEnd ?? 0), delay.failures),
+    errorRate: withFewerFailures(shown.errorRate, iterations - shown.succeeded, delay.failures + slow),
     rateOfTarget:
       shown.rateOfTarget === null || heldBack === 0
         ? shown.rateOfTarget
         : shown.rateOfTarget + heldBack / counts.planned,
-    checksRate: shown.checksRate === null ? null : Math.min(1, shown.checksRate + slow / judged),
-    iterations: shown.iterations + heldBack,
-    succeeded: withHeldBack(Math.min(shown.iterations, shown.succeeded + delay.failures + slow)),
-    dropped: Math.max(0, counts.dropped - heldBack),
+    count: (name) => corrected[name] ?? shown.count(name),
+    succeeded: withHeldBack(Math.min(iterations, shown.succeeded + delay.failures + slow)),
     requests: withHeldBack(counts.requests),
-    perSecond: (count, of) => shown.perSecond(count, of),
+    perSecond: (count, per) => shown.perSecond(count, per),
     ...statusesWithoutDelay(shown, times.response, delay.delays, fastestMs, withHeldBack),
     ofMetric(name) {
       const metric = shown.ofMetric(name)
-      const iterations = total.metrics.get(ITERATION_DURATION.name)?.values
+      const durations = total.metrics.get(ITERATION_DURATION.name)?.values
       // Other metrics of a script stay unchanged, because it is unknown what they measure.
-      if (metric === null || name !== ITERATION_DURATION.name || iterations == null) return metric
-      return iterationsWithoutDelay(metric, iterations, delay.delays, maxRequests)
+      if (metric === null || name !== ITERATION_DURATION.name || durations == null) return metric
+      return iterationsWithoutDelay(metric, durations, delay.delays, maxRequests)
     },
     ...figuresOfParts(parts, (part, place) => {
       const within = part.transaction === true ? timed : timed.filter(({ step }) => step === place)

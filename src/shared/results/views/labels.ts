@@ -4,7 +4,13 @@ import type { ThresholdResult, RunEvent, ErrorGroup } from '../summary.ts'
 import { partName, shownResult } from '../counting/threshold-value.ts'
 import type { RunTextKey } from '../../locales/run.ts'
 import type { Words } from '../../locales/words.ts'
-import { EACH_TRANSACTION, formatMetric, formatStepName, type Threshold } from '../../task/thresholds/threshold.ts'
+import {
+  EACH_TRANSACTION,
+  formatMetric,
+  formatStat,
+  formatStepName,
+  type Threshold,
+} from '../../task/thresholds/threshold.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { pauseLength } from '../pauses.ts'
 
@@ -40,8 +46,7 @@ function metricName(threshold: Threshold, t: Words<RunTextKey>): string {
     return formatMetric(ofRun)
   }
   if (!('stat' in threshold)) return t(`threshold.${threshold.metric}`)
-  const stat = typeof threshold.stat === 'number' ? `p${String(threshold.stat)}` : threshold.stat
-  return threshold.metric === 'response' ? stat : t(`threshold.${threshold.metric}`, { stat })
+  return t(`threshold.${threshold.metric}`, { stat: formatStat(threshold.stat) })
 }
 
 /** The measured value with its unit, and the transaction that has it if the threshold applies to each. */

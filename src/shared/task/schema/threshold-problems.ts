@@ -7,6 +7,7 @@ import { isClosed } from '../load/load.ts'
 import { fileParts } from '../workload/steps.ts'
 import { didYouMean, nearest, show } from '../../suggest.ts'
 import type { TaskSpec } from '../task.ts'
+import { hasScope, metricOfThreshold } from '../thresholds/metric-table.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION, type Threshold } from '../thresholds/threshold.ts'
 
@@ -46,7 +47,7 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
 }
 
 function eachProblems(path: string, threshold: Threshold, spec: TaskSpec): Problem[] {
-  if (threshold.status !== undefined || threshold.metric === 'custom' || threshold.metric === 'stream')
+  if (threshold.status !== undefined || !hasScope(metricOfThreshold(threshold), 'transaction'))
     return [
       problem(
         path,

@@ -1,5 +1,6 @@
 import { msg } from '../../messages/en/expressions.ts'
-import { isK6Metric } from './k6-metrics.ts'
+import { isK6Metric, typeOfK6Metric } from './k6-metrics.ts'
+import { metricNamed, METRICS, type Metric, type MetricOfKind, type StreamMetric } from './metric-table.ts'
 import { exact } from '../../quantity.ts'
 import { show } from '../../suggest.ts'
 import {
@@ -18,18 +19,19 @@ import {
  * tag in `http_req_duration{name:login}` becomes a step, and that in `group_duration{group:::checkout}` a transaction.
  */
 
-const OURS = {
-  http_req_duration: 'response',
-  http_req_waiting: 'firstByte',
-  http_req_failed: 'errors',
-  http_reqs: 'requests',
-  checks: 'checks',
-  iterations: 'iterations',
-  dropped_iterations: 'dropped',
-  group_duration: 'response',
-  grpc_req_duration: 'response',
-} as const
-type Metric = keyof typeof OURS
+type OurMetric = Exclude<Metric, StreamMetric>
+
+const KIND_OF_TYPE = { trend: 'time', rate: 'share', counter: 'count' } as const
+
+/** Our metric for each of k6. One of another kind is only shown under that name, as `rate` is under `http_reqs`. */
+const OURS = new Map([
+  ...METRICS.flatMap((metric) => {
+    const name = metric.k6Name ?? ''
+    return isK6Metric(name) && KIND_OF_TYPE[typeOfK6Metric(name)] === metric.kind ? [[name, metric]] : []
+  }),
+  ['group_duration', metricNamed('response')],
+  ['grpc_req_duration', metricNamed('response')],
+] as [string, OurMetric][])
 
 const METRIC = /^([a-z_]{1,40})\s*(?:\{([^{}]{1,200})\})?\s*:([^]*)$/
 const CONDITION = /^\s*([a-z]{1,10}(?:\([\d.]{1,8}\))?)\s*(<=|>=|<|>|={2,3})\s*([^<>=]{1,40})$/
@@ -43,23 +45,20 @@ export function parseK6Threshold(text: string): ParsedThreshold | null {
   const [, figure = '', operator, limit = ''] = CONDITION.exec(after) ?? []
   if (operator === undefined)
     return refuseThreshold(msg('threshold.invalid', { threshold: show(text) }), msg('threshold.example'))
-  if (!isSupported(name))
+  const metric = OURS.get(name)
+  if (metric === undefined)
     return refuseThreshold(
       msg('threshold.k6Unsupported', { metric: show(name) }),
-      msg('hint.known', { known: Object.keys(OURS).join(', ') }),
+      msg('hint.known', { known: [...OURS.keys()].join(', ') }),
     )
-  const parsed = parseCondition(name, figure, operator, limit.trim())
+  const parsed = parseCondition(name, metric, figure, operator, limit.trim())
   return parsed.ok && (tags !== undefined || name === 'group_duration')
     ? ofTags(name, tags ?? '', parsed.threshold)
     : parsed
 }
 
-function isSupported(name: string): name is Metric {
-  return Object.hasOwn(OURS, name)
-}
-
 /** Limits the threshold to the status that one tag may name, and to the step or transaction of the other. */
-function ofTags(name: Metric, tags: string, threshold: Threshold): ParsedThreshold {
+function ofTags(name: string, tags: string, threshold: Threshold): ParsedThreshold {
   const all = tags.split(',')
   const at = name.startsWith('http_') ? all.findIndex((tag) => STATUS_TAG.test(tag)) : -1
   if (at < 0) return ofTag(name, tags, threshold)
@@ -68,7 +67,7 @@ function ofTags(name: Metric, tags: string, threshold: Threshold): ParsedThresho
 }
 
 /** Limits the threshold to the step or transaction that the tag names. k6 writes groups as `::checkout`. */
-function ofTag(name: Metric, tags: string, threshold: Threshold): ParsedThreshold {
+function ofTag(name: string, tags: string, threshold: Threshold): ParsedThreshold {
   const key = name === 'group_duration' ? 'group' : 'name'
   const [, tag, value = ''] = /^\s*(\w+)\s*:\s*([^"',]{1,100}?)\s*$/.exec(tags) ?? []
   const step = key === 'group' ? (value.split('::').at(-1) ?? '') : value
@@ -82,25 +81,33 @@ function ofTag(name: Metric, tags: string, threshold: Threshold): ParsedThreshol
   return limitToStep(step, threshold, name)
 }
 
-function parseCondition(name: Metric, figure: string, operator: string, limit: string): ParsedThreshold {
-  const metric = OURS[name]
+function parseCondition(
+  name: string,
+  ours: OurMetric,
+  figure: string,
+  operator: string,
+  limit: string,
+): ParsedThreshold {
   if (!PLAIN_NUMBER.test(limit))
     return refuseThreshold(msg('threshold.k6NumberInvalid', { value: show(limit) }), msg('threshold.example'))
   const number = Number(limit)
-  if (metric === 'errors' || metric === 'checks') return parseRate(name, metric, figure, operator, number)
+  if (ours.kind === 'share') return parseRate(name, ours.name, figure, operator, number)
   const bound = boundOf(operator, number, Infinity)
   if (bound === null) return refuseEqual(name, operator, limit)
-  if (metric === 'response' || metric === 'firstByte') {
+  if (ours.kind === 'time') {
     const stat = parseStat(figure)
     return stat === null
       ? refuseThreshold(
           msg('threshold.k6StatUnknown', { stat: show(figure), metric: name }),
           msg('threshold.k6StatExample'),
         )
-      : { ok: true, threshold: { metric, stat, operator: bound, limit: number } }
+      : { ok: true, threshold: { metric: ours.name, stat, operator: bound, limit: number } }
   }
   return figure === 'count' || figure === 'rate'
-    ? { ok: true, threshold: { metric, unit: figure === 'rate' ? '/s' : '', operator: bound, limit: number } }
+    ? {
+        ok: true,
+        threshold: { metric: ours.name, unit: figure === 'rate' ? '/s' : '', operator: bound, limit: number },
+      }
     : refuseThreshold(
         msg('threshold.k6StatUnknown', { stat: show(figure), metric: name }),
         msg('threshold.k6CountExample', { metric: name, operator }),
@@ -108,8 +115,8 @@ function parseCondition(name: Metric, figure: string, operator: string, limit: s
 }
 
 function parseRate(
-  name: Metric,
-  metric: 'errors' | 'checks',
+  name: string,
+  metric: MetricOfKind<'share'>,
   figure: string,
   operator: string,
   number: number,

@@ -12,7 +12,7 @@ import {
   type ParsedThreshold,
   type Threshold,
 } from './threshold.ts'
-import { STREAM_COUNTS, STREAM_METRICS, STREAM_TIMES } from './stream-threshold.ts'
+import { metricNamed, METRICS, type Metric, type MetricOfKind } from './metric-table.ts'
 import { parseSeriesThreshold } from './series-threshold.ts'
 
 /**
@@ -21,11 +21,9 @@ import { parseSeriesThreshold } from './series-threshold.ts'
  */
 
 const EXAMPLE = msg('threshold.example')
-const TIMES = { '': 'response', response: 'response', service: 'service', firstbyte: 'firstByte', lag: 'lag' } as const
-const SHARES = ['errors', 'stopped', 'rate', 'checks'] as const
-const COUNTS = ['requests', 'iterations', 'succeeded', 'dropped'] as const
 /** The figures of metrics that a script has created, as k6 names them. */
 const METRIC_FIGURES = ['count', 'rate', 'value'] as const
+const USUAL_STATS = ['p50', 'p95', 'p99', 'p99.9', 'min', 'mean', 'max']
 const MAX_COUNT = 1e15
 /** Statistics in k6's notation. A limit without a unit is then in ms. */
 const K6_STAT = /^(p\(.*\)|avg|med|min|max)$/i
@@ -73,10 +71,10 @@ function withName(text: string): { name: string | undefined; condition: string }
 
 function parseCondition(metric: string, operator: Bound, limit: string): ParsedThreshold {
   if (/^stream\b/i.test(metric)) return parseOfStream(metric, operator, limit)
-  const share = SHARES.find((known) => known === metric.toLowerCase())
-  if (share !== undefined) return parseShare(share, operator, limit)
-  const counted = COUNTS.find((known) => known === metric.toLowerCase())
-  return counted === undefined ? parseLatency(metric, operator, limit) : parseCount(counted, operator, limit)
+  const known = metricNamed(metric)
+  if (known?.kind === 'share') return parseShare(known.name, operator, limit)
+  if (known?.kind === 'count' && !('ofStream' in known)) return parseCount(known.name, operator, limit)
+  return parseLatency(metric, operator, limit)
 }
 
 /** The requests with a status can also be limited as a percentage of all requests. */
@@ -86,34 +84,38 @@ function parseOfStatus(status: string, metric: string, operator: Bound, limit: s
   return parsed.ok ? limitToStatus(status, parsed.threshold) : parsed
 }
 
+/** Without the name of a time in front, a statistic is that of the response time. */
 function parseLatency(name: string, operator: Bound, limit: string): ParsedThreshold {
-  const [, group = '', figure = ''] = /^(?:(response|service|firstbyte|lag)\.)?(.+)$/i.exec(name) ?? []
+  const named = metricNamed(/^(\w+)\./.exec(name)?.[1] ?? '')
+  const time = named?.kind === 'time' && !('ofStream' in named) ? named.name : undefined
+  const figure = time === undefined ? name : name.slice(time.length + 1)
   const stat = parseStat(figure)
-  if (stat === null)
-    return refuseThreshold(
-      msg('threshold.metricUnknown', { metric: show(name) }),
-      didYouMean(name, [
-        'p50',
-        'p95',
-        'p99',
-        'p99.9',
-        'min',
-        'mean',
-        'max',
-        'service.p99',
-        'firstByte.p99',
-        'lag.p99',
-        ...SHARES,
-        ...COUNTS,
-        'stream.firstChunk.p95',
-      ]),
-    )
-  const ms = group === '' && K6_STAT.test(figure) && PLAIN_NUMBER.test(limit) ? Number(limit) : parseTime(limit)
+  if (stat === null) return refuseUnknown(name, knownMetrics())
+  const ms = time === undefined && K6_STAT.test(figure) && PLAIN_NUMBER.test(limit) ? Number(limit) : parseTime(limit)
   if (ms === null) return refuseTime(name, operator, limit)
-  return accept({ metric: TIMES[group.toLowerCase() as keyof typeof TIMES], stat, operator, limit: ms })
+  return accept({ metric: time ?? 'response', stat, operator, limit: ms })
 }
 
-function parseShare(metric: (typeof SHARES)[number] | 'requests', operator: Bound, limit: string): ParsedThreshold {
+/** One way to write each metric, for hints. The first metric of streams stands for all of them. */
+function knownMetrics(): string[] {
+  const names = (kind: Metric['kind']): string[] =>
+    METRICS.filter((one) => one.kind === kind && !('ofStream' in one)).map(({ name }) => name)
+  return [
+    ...USUAL_STATS,
+    ...names('time').flatMap((name) => (name === 'response' ? [] : `${name}.p99`)),
+    ...names('share'),
+    ...names('count'),
+    ...knownOfStreams().slice(0, 1),
+  ]
+}
+
+function knownOfStreams(): string[] {
+  const stats = { time: '.p95', speed: '.p50', count: '' }
+  return METRICS.flatMap((one) => ('ofStream' in one ? `${one.name}${stats[one.kind]}` : []))
+}
+
+function parseShare(metric: MetricOfKind<'share'> | 'requests', operator: Bound, limit: string): ParsedThreshold {
+  const row = metricNamed(metric)
   const number = /^(\d{1,6}(?:\.\d{1,6})?)\s*%$/.exec(limit)?.[1]
   if (metric === 'rate' && PER_TIME.test(limit))
     return refuseThreshold(
@@ -126,7 +128,7 @@ function parseShare(metric: (typeof SHARES)[number] | 'requests', operator: Boun
       msg('threshold.percentExample', {
         metric,
         operator,
-        example: metric === 'errors' || metric === 'stopped' ? 1 : 99,
+        example: row?.kind === 'share' && row.better === 'lower' ? 1 : 99,
       }),
     )
   if (Number(number) > 100 && metric !== 'rate')
@@ -136,7 +138,7 @@ function parseShare(metric: (typeof SHARES)[number] | 'requests', operator: Boun
 }
 
 /** Parses `1000` (how many in all), `50/s` and `600/h`. */
-function parseCount(metric: (typeof COUNTS)[number], operator: Bound, limit: string): ParsedThreshold {
+function parseCount(metric: MetricOfKind<'count'>, operator: Bound, limit: string): ParsedThreshold {
   const number = parseDecimal(limit.replace(PER_TIME, ''))
   if (number === null || number > MAX_COUNT) return refuseCount(metric, operator, limit)
   return accept({ metric, unit: unitOf(limit), operator, limit: number })
@@ -144,30 +146,33 @@ function parseCount(metric: (typeof COUNTS)[number], operator: Bound, limit: str
 
 /** Parses `stream.gap.p99<1s`, `stream.tokensPerSecond.p50>30` and `stream.tokens>500/s`. */
 function parseOfStream(name: string, operator: Bound, limit: string): ParsedThreshold {
-  const [, written, rest] = /^stream\.(\w+)(?:\.(.+))?$/.exec(name.toLowerCase()) ?? []
+  const [, written = '', rest] = /^(stream\.\w+)(?:\.(.+))?$/i.exec(name) ?? []
+  const metric = metricNamed(written)
   const stat = parseStat(rest ?? '')
-  const time = STREAM_TIMES.find((known) => known.toLowerCase() === written)
-  if (time !== undefined && stat !== null) {
+  if (metric === undefined || !('ofStream' in metric) || (metric.kind === 'count' ? rest !== undefined : stat === null))
+    return refuseUnknown(name, knownOfStreams())
+  if (metric.kind === 'time') {
     const ms = parseTime(limit)
     return ms === null
       ? refuseTime(name, operator, limit)
-      : accept({ metric: 'stream', figure: time, stat, operator, limit: ms })
+      : accept({ metric: 'stream', figure: metric.ofStream, stat: stat!, operator, limit: ms })
   }
-  const counted = STREAM_COUNTS.find((known) => known === written && rest === undefined)
-  if (counted === undefined && (written !== 'tokenspersecond' || stat === null))
-    return refuseThreshold(msg('threshold.metricUnknown', { metric: show(name) }), didYouMean(name, STREAM_METRICS))
   const number = parseDecimal(limit.replace(PER_TIME, ''))
-  const isWrongUnit = counted === undefined && !['', '/s'].includes(unitOf(limit))
+  const isWrongUnit = metric.kind === 'speed' && !['', '/s'].includes(unitOf(limit))
   if (isWrongUnit || number === null || number > MAX_COUNT) return refuseCount(name, operator, limit)
   const bound = { metric: 'stream', operator, limit: number } as const
-  return counted === undefined
-    ? accept({ ...bound, figure: 'tokensPerSecond', speed: stat!, unit: '' })
-    : accept({ ...bound, figure: counted, unit: unitOf(limit) })
+  return metric.kind === 'speed'
+    ? accept({ ...bound, figure: metric.ofStream, speed: stat!, unit: '' })
+    : accept({ ...bound, figure: metric.ofStream, unit: unitOf(limit) })
 }
 
 function unitOf(limit: string): CountUnit {
   const period = PER_TIME.exec(limit)?.[1]
   return period === undefined ? '' : (`/${period.charAt(0).toLowerCase()}` as CountUnit)
+}
+
+function refuseUnknown(metric: string, known: readonly string[]): ParsedThreshold {
+  return refuseThreshold(msg('threshold.metricUnknown', { metric: show(metric) }), didYouMean(metric, known))
 }
 
 function refuseTime(metric: string, operator: Bound, limit: string): ParsedThreshold {

@@ -3,13 +3,18 @@ import { msg } from '../../messages/en/expressions.ts'
 import type { Text } from '../../messages/message.ts'
 import { exact, formatTime } from '../../quantity.ts'
 import { isK6Metric, ITERATION_DURATION } from './k6-metrics.ts'
+import {
+  hasScope,
+  metricOfThreshold,
+  type CountName,
+  type Metric,
+  type MetricOfKind,
+  type RateBasis,
+} from './metric-table.ts'
 import { formatStatusFilter, parseStatusFilter } from './status-filter.ts'
 import { show } from '../../suggest.ts'
 import type { StreamCount, StreamDistribution, StreamTime } from './stream-threshold.ts'
 import { SIGNALS } from '../signals.ts'
-
-/** What a threshold can limit as a number or as a rate. */
-type Counted = 'requests' | 'responses' | 'iterations' | 'succeeded' | 'dropped' | 'stream'
 
 /** The units of rates, with their lengths in seconds. */
 const PERIODS = { '/s': 1, '/m': 60, '/h': 3600 } as const
@@ -40,9 +45,9 @@ export type Threshold = {
   /** Only responses with this status (`200`) or class of statuses (`2xx`) count. */
   status?: string
 } & (
-  | { metric: 'response' | 'service' | 'firstByte' | 'lag'; stat: Stat; operator: Bound; limit: number }
-  | { metric: 'errors' | 'stopped' | 'rate' | 'checks'; operator: Bound; limit: number }
-  | { metric: 'requests' | 'iterations' | 'succeeded' | 'dropped'; unit: CountUnit; operator: Bound; limit: number }
+  | { metric: MetricOfKind<'time'>; stat: Stat; operator: Bound; limit: number }
+  | { metric: MetricOfKind<'share'>; operator: Bound; limit: number }
+  | { metric: MetricOfKind<'count'>; unit: CountUnit; operator: Bound; limit: number }
   | { metric: 'requests'; unit: '%'; operator: Bound; limit: number }
   | { metric: 'stream'; figure: StreamTime; stat: Stat; operator: Bound; limit: number }
   | { metric: 'stream'; figure: 'tokensPerSecond'; speed: Stat; unit: ''; operator: Bound; limit: number }
@@ -86,16 +91,10 @@ export interface ThresholdFigures extends StepFigures {
   lagMs(stat: Stat): number | null
   /** Achieved rate divided by the rate at which iterations were due; 1 if the target was met. Null in the closed model. */
   rateOfTarget: number | null
-  /** Passed checks as a share of all checks, 0–1. */
-  checksRate: number | null
-  /** Like `errorRate`, for the iterations that a failure has ended. */
-  stoppedRate: number | null
-  /** Completed iterations. */
-  iterations: number
-  /** Iterations that were due but not started. */
-  dropped: number
+  /** A count of the whole run. */
+  count(name: CountName): number
   /** Converts a number of iterations or requests to their mean rate. Null before the first iteration is completed. */
-  perSecond(count: number, of: Counted): number | null
+  perSecond(count: number, per: RateBasis): number | null
   /** The values of the step or transaction with this name; null if there is none. */
   ofStep(name: string, onlyTransaction?: boolean): StepFigures | null
   /** All transactions and scenarios. */
@@ -149,7 +148,7 @@ export interface StepFigures {
   /** Missing for a transaction, which has no status. */
   ofStatus?(filter: string): StatusFigures
   /** Set for a scenario and its transactions, whose rates use its duration. The rates of a step use the duration of its run. */
-  perSecond?(count: number, of: Counted): number | null
+  perSecond?(count: number, per: RateBasis): number | null
 }
 
 export interface Judgement {
@@ -228,17 +227,6 @@ function quoted(name: string): string {
   return name.includes('"') ? `'${name}'` : `"${name}"`
 }
 
-/** The metrics that also exist for a step or transaction. */
-const OF_STEP: ReadonlySet<Threshold['metric']> = new Set([
-  'response',
-  'service',
-  'errors',
-  'requests',
-  'succeeded',
-  'custom',
-  'stream',
-])
-
 /**
  * Limits a threshold to a step or transaction, if its metric exists there.
  * @param metric as the user has written it.
@@ -248,11 +236,12 @@ export function limitToStep(
   threshold: Threshold,
   metric: string = formatMetric(threshold),
 ): ParsedThreshold {
-  return (
+  const row = metricOfThreshold(threshold)
+  const exists =
     step === ITERATION_DURATION
-      ? threshold.metric === 'response' && threshold.status === undefined
-      : OF_STEP.has(threshold.metric)
-  )
+      ? hasScope(row, 'iteration') && threshold.status === undefined
+      : hasScope(row, 'step') || threshold.metric === 'custom'
+  return exists
     ? { ok: true, threshold: { step, ...threshold } }
     : refuseThreshold(
         msg('threshold.wholeRunOnly', { metric }),
@@ -272,7 +261,7 @@ export function limitToStatus(
   const status = parseStatusFilter(filter)
   const example = msg('threshold.statusExample', { time: 'p95{status:200}<300ms', share: 'requests{status:5xx}<1%' })
   if (status === null) return refuseThreshold(msg('threshold.statusInvalid', { value: show(filter) }), example)
-  return threshold.metric === 'response' || threshold.metric === 'requests'
+  return hasScope(metricOfThreshold(threshold), 'status')
     ? { ok: true, threshold: { ...threshold, status } }
     : refuseThreshold(msg('threshold.notByStatus', { metric }), example)
 }
@@ -377,47 +366,39 @@ function unitOf(threshold: Threshold): Judgement['unit'] {
 
 /** @param measured the values of the run, or of the part of it that the threshold applies to. */
 function valueOf(threshold: Threshold, measured: StepFigures, figures: ThresholdFigures): number | null {
-  const inUnit = (count: number | null, unit: CountUnit, of: Counted): number | null => {
+  if (threshold.metric === 'monitor') return figures.ofSeries?.(threshold) ?? null
+  const metric = metricOfThreshold(threshold)
+  if (metric === undefined) return null
+  const unit = unitOf(threshold)
+  const inUnit = (count: number | null, per: RateBasis): number | null => {
     if (count === null || unit === '') return count
-    const rate = measured.perSecond === undefined ? figures.perSecond(count, of) : measured.perSecond(count, of)
-    return rate === null ? null : exact(rate * PERIODS[unit])
+    const rate = measured.perSecond === undefined ? figures.perSecond(count, per) : measured.perSecond(count, per)
+    return rate === null ? null : exact(rate * PERIODS[unit as keyof typeof PERIODS])
   }
-  const ofStatus = threshold.status === undefined ? null : measured.ofStatus?.(threshold.status)
-  if (ofStatus === undefined) return null
-  switch (threshold.metric) {
-    case 'response':
-      return (ofStatus ?? measured).responseMs(threshold.stat)
-    case 'service':
-      return measured.serviceMs(threshold.stat)
-    case 'firstByte':
-      return figures.firstByteMs(threshold.stat)
-    case 'lag':
-      return figures.lagMs(threshold.stat)
-    case 'errors':
-      return percent(measured.errorRate)
-    case 'stopped':
-      return percent(figures.stoppedRate)
-    case 'rate':
-      return percent(figures.rateOfTarget)
-    case 'checks':
-      return percent(figures.checksRate)
-    case 'requests':
-      if (threshold.unit === '%') return percent(ofStatus?.share ?? null)
-      return inUnit((ofStatus ?? measured).requests, threshold.unit, ofStatus === null ? 'requests' : 'responses')
-    case 'succeeded':
-      return inUnit(measured.succeeded, threshold.unit, 'succeeded')
-    case 'stream':
-      if ('stat' in threshold || 'speed' in threshold)
-        return measured.stream?.stat(threshold.figure, statOf(threshold)!) ?? null
-      return inUnit(measured.stream?.[threshold.figure] ?? null, threshold.unit, 'stream')
-    case 'monitor':
-      return figures.ofSeries?.(threshold) ?? null
-    case 'custom':
-      return null
-    case 'iterations':
-    case 'dropped':
-      return inUnit(figures[threshold.metric], threshold.unit, threshold.metric)
+  if (threshold.status !== undefined) {
+    const ofStatus = measured.ofStatus?.(threshold.status)
+    if (ofStatus === undefined) return null
+    if ('stat' in threshold) return ofStatus.responseMs(threshold.stat)
+    return unit === '%' ? percent(ofStatus.share) : inUnit(ofStatus.requests, 'responses')
   }
+  const value = readMetric(metric, statOf(threshold), measured, figures)
+  if (metric.kind === 'count') return inUnit(value, metric.per)
+  return metric.kind === 'share' ? percent(value) : value
+}
+
+/** The value as it was measured: a share is 0–1, and a count is a total. */
+function readMetric(metric: Metric, stat: Stat | null, measured: StepFigures, run: ThresholdFigures): number | null {
+  if ('outOf' in metric) {
+    const all = run.count(metric.outOf)
+    return all === 0 ? null : run.count(metric.count) / all
+  }
+  if ('count' in metric) return run.count(metric.count)
+  if ('ofStream' in metric) {
+    const { stream } = measured
+    return (metric.kind === 'count' ? stream?.[metric.ofStream] : stream?.stat(metric.ofStream, stat!)) ?? null
+  }
+  if ('ofRun' in metric) return metric.kind === 'time' ? run[metric.ofRun](stat!) : run[metric.ofRun]
+  return metric.kind === 'time' ? measured[metric.ofPart](stat!) : measured[metric.ofPart]
 }
 
 export function holds(value: number, operator: Bound, limit: number): boolean {

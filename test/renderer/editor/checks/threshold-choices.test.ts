@@ -2,11 +2,18 @@ import { expect, test } from 'vitest'
 import {
   EVERYTHING,
   FIGURES,
-  metricParts,
+  metricLabel,
   setMetric,
 } from '../../../../src/renderer/src/editor/checks/threshold-choices.ts'
-import { newThreshold, thresholdRow, thresholdText } from '../../../../src/renderer/src/editor/checks/threshold-form.ts'
+import {
+  metricParts,
+  newThreshold,
+  thresholdRow,
+  thresholdText,
+} from '../../../../src/renderer/src/editor/checks/threshold-form.ts'
 import { specInput, taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
+import { dictionary } from '../../../../src/renderer/src/locales/index.ts'
+import { wordsIn } from '../../../../src/shared/locales/words.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { scopesOf } from '../../../../src/renderer/src/editor/steps/threshold-scopes.ts'
 
@@ -39,4 +46,15 @@ test('a threshold keeps its limit until its figure changes, and loses what its n
   expect(thresholdText(row)).toBe('checks>99%')
   setMetric(row, { kind: 'step', name: 'pay' })
   expect(thresholdText(row)).toBe('pay: p95<200ms')
+})
+
+test.each(['p', 'lag.p50 < 10', 'errors.max', 'service'])('the incomplete metric %s is shown as written', (metric) => {
+  expect(metricLabel(metric, wordsIn('en', dictionary))).toBe(metric)
+})
+
+test('the rate of a metric of a script is not labelled as the achieved rate', () => {
+  const labels = ['rate', 'logins_ok: rate', 'each transaction: errors', 'pay: max'].map((metric) =>
+    metricLabel(metric, wordsIn('en', dictionary)),
+  )
+  expect(labels).toEqual(['Achieved rate', 'logins_ok: rate', 'Each transaction: Errors', 'pay: Max response time'])
 })

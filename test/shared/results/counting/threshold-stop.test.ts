@@ -16,3 +16,19 @@ test('the achieved rate stops a run only after ten seconds', () => {
     ) === expression
   expect([stops('rate>=95%', 3000), stops('rate>=95%', 10_000), stops('errors<1%', 1000)]).toEqual([false, true, true])
 })
+
+test.each(['errors<5%', 'stopped<5%'])('%s is not missed by one failure among the first visits', (expression) => {
+  const stops = (value: number) =>
+    stoppingThreshold(
+      {},
+      {
+        atMs: 1000,
+        inProgress: 14,
+        ledger: () => ({ completed: 1 }),
+        load: { warmupMs: 0 },
+        thresholds: () => [{ expression, ok: false, value }],
+      },
+      true,
+    )
+  expect([stops(6.7), stops(40)]).toEqual([null, expression])
+})

@@ -12,9 +12,7 @@ const figures: ThresholdFigures = {
   errorRate: 0.07,
   succeeded: 372,
   rateOfTarget: 0.95,
-  checksRate: 1,
-  iterations: 400,
-  dropped: 2,
+  count: (name) => ({ passedChecks: 400, judgedChecks: 400, iterations: 400, dropped: 2 })[name] ?? 0,
   requests: 1200,
   perSecond: (count) => count / 10,
   ofStep: (name) =>

@@ -1,13 +1,12 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import type { TextKey } from '../../locales/index.ts'
 import { useText } from '../../locales/use-text.ts'
 import SwitchField from '../../components/SwitchField.vue'
 import FieldGrid from '../fields/FieldGrid.vue'
 import SelectField from '../fields/SelectField.vue'
 import TextField from '../fields/TextField.vue'
-import { EACH, FIGURES, metricParts, setMetric, takesStatus, type Scope } from './threshold-choices.ts'
-import type { ThresholdRow } from './threshold-form.ts'
+import { EACH, FIGURES, setMetric, takesStatus, type Scope } from './threshold-choices.ts'
+import { metricParts, type ThresholdRow } from './threshold-form.ts'
 
 /** What one threshold measures. `scopes` is null for a script, whose names are only known while it runs. */
 const props = defineProps<{ row: ThresholdRow; scopes: Scope[] | null; path: string }>()
@@ -20,9 +19,7 @@ const ALL = ' '
 const choices = computed(() =>
   props.scopes?.map((one) => ({ value: one.name || ALL, label: t(`threshold.${one.kind}`, { name: one.name }) })),
 )
-const figures = computed(() =>
-  FIGURES[scope.value.kind].map((value) => ({ value, label: t(`threshold.of.${value}` as TextKey) })),
-)
+const figures = computed(() => FIGURES[scope.value.kind].map((value) => ({ value, label: t(`threshold.of.${value}`) })))
 const stats = computed(() =>
   (['p', 'mean', 'min', 'max'] as const).map((value) => ({ value, label: t(`threshold.stat.${value}`) })),
 )

@@ -7,8 +7,8 @@ import SwitchField from '../../components/SwitchField.vue'
 import type { TextKey } from '../../locales/index.ts'
 import { useText } from '../../locales/use-text.ts'
 import { useFieldProblems } from '../fields/field-problems.ts'
-import { newThreshold, splitMetric, thresholdRow, thresholdUnit, type ThresholdRow } from './threshold-form.ts'
-import { EACH, type Scope } from './threshold-choices.ts'
+import { newThreshold, thresholdRow, thresholdUnit, type ThresholdRow } from './threshold-form.ts'
+import { metricLabel, type Scope } from './threshold-choices.ts'
 import { signalChoices } from '../monitors/signal-choices.ts'
 import type { MonitorChoice, SeriesParts } from './series-row.ts'
 import SeriesThresholdFields from './SeriesThresholdFields.vue'
@@ -42,7 +42,7 @@ const rows = computed(() =>
     return {
       path,
       label: t(`bound.${row.operator}`, {
-        metric: row.monitored ? seriesLabel(row.monitored) : metricLabel(row.metric) + status,
+        metric: row.monitored ? seriesLabel(row.monitored) : metricLabel(row.metric, t) + status,
       }),
       unit: `${thresholdUnit(row)}${row.metric === 'rate' ? ` ${t('metric.ofTarget')}` : ''}`,
       problem: problem === undefined ? '' : messageText(problem),
@@ -61,27 +61,12 @@ async function add(row: ThresholdRow): Promise<void> {
   card.value?.$el.querySelector<HTMLElement>('.fields :is(button, input)')?.focus()
 }
 
-/** Returns a label such as `p99 response time` or `login: errors`. An unknown metric is shown as written. */
-function metricLabel(written: string): string {
-  const { step, name: metric } = splitMetric(written)
-  return `${step === `${EACH.name}: ` ? `${t('threshold.each')}: ` : step}${labelOf(metric)}`
-}
-
 function seriesLabel({ monitor, series, stat, subject }: SeriesParts): string {
   const name = signalChoices(language.value).find(({ value }) => value === series)?.label ?? series
   const statistic = stat.startsWith('p')
     ? stat
     : t(stat === 'last' ? 'monitorForm.last' : (`threshold.stat.${stat}` as TextKey))
   return `${[monitor, subject, name].filter(Boolean).join(' · ')} (${statistic.toLowerCase()})`
-}
-
-function labelOf(metric: string): string {
-  if (metric === 'max' || metric === 'mean' || metric === 'min') return t(`metric.latency.${metric}`)
-  if (['errors', 'stopped', 'rate', 'checks', 'requests', 'iterations', 'succeeded', 'dropped'].includes(metric))
-    return t(`metric.${metric}` as TextKey)
-  const [, group, stat = metric] = /^(?:(service|firstByte|lag)\.)?(p[\d.]+|min|mean|max)$/.exec(metric) ?? []
-  if (group !== undefined) return t(`metric.of.${group}` as TextKey, { stat })
-  return /^p[\d.]+$/.test(stat) ? t('metric.of.response', { stat }) : metric
 }
 </script>
 

@@ -1,6 +1,23 @@
-import { STREAM_COUNTS, STREAM_TIMES } from '../../../../shared/task/thresholds/stream-threshold.ts'
+import type { Words } from '../../../../shared/locales/words.ts'
+import {
+  hasScope,
+  metricNamed,
+  METRICS,
+  needsStatistic,
+  type MetricName,
+  type MetricScope,
+} from '../../../../shared/task/thresholds/metric-table.ts'
 import { EACH_TRANSACTION, formatStepName } from '../../../../shared/task/thresholds/threshold.ts'
-import { newThreshold, splitMetric, type ThresholdRow } from './threshold-form.ts'
+import type { TextKey } from '../../locales/index.ts'
+import {
+  metricOfParts,
+  metricParts,
+  newThreshold,
+  SCRIPT_FIGURES,
+  splitMetric,
+  type MetricParts,
+  type ThresholdRow,
+} from './threshold-form.ts'
 
 /** What a threshold applies to. `named`: a request, group or metric of a script. */
 export interface Scope {
@@ -8,49 +25,50 @@ export interface Scope {
   name: string
 }
 
-/** The parts of a metric: `login: service.p95` has the name `login`, the figure `service` and the statistic `p95`. */
-export interface MetricParts {
-  name: string
-  figure: string
-  /** Empty for figures that are a single number. */
-  stat: string
-}
+type Figure = MetricName | keyof typeof SCRIPT_FIGURES
 
 export const EVERYTHING: Scope = { kind: 'all', name: '' }
 export const EACH: Scope = { kind: 'each', name: EACH_TRANSACTION }
 
-const OF_STREAMS = [...STREAM_TIMES, 'tokensPerSecond'].map((name) => `stream.${name}`)
-const DISTRIBUTIONS = ['response', 'service', 'firstByte', 'lag', ...OF_STREAMS]
-const STREAM = [...OF_STREAMS, ...STREAM_COUNTS.map((name) => `stream.${name}`)]
-const COMMON = ['response', 'errors', 'requests', 'succeeded', 'service']
+/** Those that transactions have too are the most usual, and come first. */
+const MENU = METRICS.toSorted((a, b) => Number(hasScope(b, 'transaction')) - Number(hasScope(a, 'transaction')))
 
-export const FIGURES: Record<Scope['kind'], readonly string[]> = {
-  all: [...COMMON, 'rate', 'checks', 'stopped', 'iterations', 'dropped', 'firstByte', 'lag', ...STREAM],
-  iteration: ['response'],
-  step: [...COMMON, ...STREAM],
-  transaction: COMMON,
-  each: COMMON,
-  scenario: [...COMMON, ...STREAM],
-  named: [...COMMON, 'count', 'rate', 'value', ...STREAM],
+export const FIGURES: Record<Scope['kind'], readonly Figure[]> = {
+  all: MENU.map(({ name }) => name),
+  iteration: figuresIn('iteration'),
+  step: figuresIn('step'),
+  transaction: figuresIn('transaction'),
+  each: figuresIn('transaction'),
+  scenario: figuresIn('step'),
+  named: [...figuresIn('step'), ...(Object.keys(SCRIPT_FIGURES) as Figure[])],
 }
 
-export function metricParts(metric: string): MetricParts {
-  const { step, name: measured } = splitMetric(metric)
-  const name = step.replace(/:\s*$/, '').replace(/^(["'])([^]*)\1$/, '$2')
-  const [, figure = 'response', stat] = /^(?:(.+?)\.)??(p[^a-z]*|min|mean|max)$/.exec(measured) ?? []
-  return stat === undefined ? { name, figure: measured, stat: '' } : { name, figure, stat }
+function figuresIn(scope: MetricScope): MetricName[] {
+  return MENU.filter((metric) => hasScope(metric, scope)).map(({ name }) => name)
+}
+
+/** Returns a label such as `p99 response time` or `login: Errors`. A metric without a label is shown as written. */
+export function metricLabel(written: string, t: Words<TextKey>): string {
+  const { step, name } = splitMetric(written)
+  const parts = metricParts(written)
+  const metric = metricOfParts(parts)
+  const of = step === `${EACH.name}: ` ? `${t('threshold.each')}: ` : step
+  if (name === 'max' || name === 'mean' || name === 'min') return `${of}${t(`metric.latency.${name}`)}`
+  const isComplete = needsStatistic(metric) ? /^(p[\d.]+|min|mean|max)$/.test(parts.stat) : name === metric?.name
+  if (metric === undefined || 'ofStream' in metric || !isComplete) return `${of}${name}`
+  return `${of}${t(`threshold.field.${metric.name}`, { stat: parts.stat })}`
 }
 
 export function takesStatus({ kind }: Scope, figure: string): boolean {
-  return !['transaction', 'each', 'iteration'].includes(kind) && (figure === 'response' || figure === 'requests')
+  return !['transaction', 'each', 'iteration'].includes(kind) && hasScope(metricNamed(figure), 'status')
 }
 
 /** Changes what a threshold measures. Its limit stays, unless the figure changes. */
 export function setMetric(row: ThresholdRow, scope: Scope, change: Partial<Omit<MetricParts, 'name'>> = {}): void {
   const former = metricParts(row.metric)
   const wanted = { ...former, ...change }
-  const figure = FIGURES[scope.kind].includes(wanted.figure) ? wanted.figure : 'response'
-  const measured = DISTRIBUTIONS.includes(figure)
+  const figure = FIGURES[scope.kind].find((one) => one === wanted.figure) ?? 'response'
+  const measured = needsStatistic(metricNamed(figure))
     ? `${figure}.${wanted.stat || 'p95'}`.replace(/^response\./, '')
     : figure
   const metric = scope.name === '' ? measured : `${formatStepName(scope.name)}: ${measured}`

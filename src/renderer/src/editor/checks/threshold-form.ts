@@ -1,4 +1,5 @@
 import { formatTime } from '../../../../shared/quantity.ts'
+import { METRIC_TABLE, metricNamed, type Metric } from '../../../../shared/task/thresholds/metric-table.ts'
 import { formatStatusFilter } from '../../../../shared/task/thresholds/status-filter.ts'
 import { formatMetric, formatStepName, type Threshold } from '../../../../shared/task/thresholds/threshold.ts'
 import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
@@ -15,23 +16,47 @@ export interface ThresholdRow {
   monitored?: SeriesParts
 }
 
-const SHARES = new Set(['errors', 'stopped', 'rate', 'checks'])
-const COUNTS = new Set(['requests', 'iterations', 'succeeded', 'dropped', 'count', 'value'])
-const FIRST: Record<string, Pick<ThresholdRow, 'operator' | 'value'>> = {
-  errors: { operator: '<', value: '1' },
-  stopped: { operator: '<', value: '1' },
-  rate: { operator: '>=', value: '95' },
-  checks: { operator: '>', value: '99' },
-  requests: { operator: '>=', value: '50/s' },
-  succeeded: { operator: '>=', value: '600/h' },
-  dropped: { operator: '<', value: '1' },
-  iterations: { operator: '>=', value: '50/s' },
+/** The parts of a metric: `login: service.p95` has the name `login`, the figure `service` and the statistic `p95`. */
+export interface MetricParts {
+  name: string
+  figure: string
+  /** Empty for figures that are a single number. */
+  stat: string
 }
+
+/** The figures of a script's own metrics. Their limits are plain numbers, also that of `rate`. */
+export const SCRIPT_FIGURES = {
+  count: { unit: '', initial: ['>', '10'] },
+  rate: { unit: '', initial: ['>', '0.95'] },
+  value: { unit: '', initial: ['>', '10'] },
+} as const
 
 /** Splits `login: errors` into the step with its colon, and the name of the metric. */
 export function splitMetric(metric: string): { step: string; name: string } {
   const [, step = '', name = metric] = /^([^]*:\s*)([^:]+)$/.exec(metric) ?? []
   return { step, name }
+}
+
+export function metricParts(metric: string): MetricParts {
+  const { step, name: measured } = splitMetric(metric)
+  const name = step.replace(/:\s*$/, '').replace(/^(["'])([^]*)\1$/, '$2')
+  const [, figure = 'response', stat] = /^(?:(.+?)\.)??(p[^a-z]*|min|mean|max)$/.exec(measured) ?? []
+  return stat === undefined ? { name, figure: measured, stat: '' } : { name, figure, stat }
+}
+
+/** Undefined for a figure of a script's own metric, and for an unknown one. */
+export function metricOfParts({ name, figure }: MetricParts): Metric | undefined {
+  return name !== '' && Object.hasOwn(SCRIPT_FIGURES, figure) ? undefined : metricNamed(figure)
+}
+
+/** An unknown metric is treated as a time. */
+function limitOf(metric: string): { unit: string; initial: readonly [ThresholdRow['operator'], string] } {
+  const parts = metricParts(metric)
+  const isOfScript = Object.hasOwn(SCRIPT_FIGURES, parts.figure)
+  return (
+    metricOfParts(parts) ??
+    (isOfScript ? SCRIPT_FIGURES[parts.figure as keyof typeof SCRIPT_FIGURES] : METRIC_TABLE.response)
+  )
 }
 
 export function renameInThresholds(rows: readonly ThresholdRow[], from: string, to: string): void {
@@ -42,21 +67,16 @@ export function renameInThresholds(rows: readonly ThresholdRow[], from: string, 
 }
 
 export function newThreshold(metric: string): ThresholdRow {
-  const { step, name } = splitMetric(metric)
-  if (name === 'rate' && step !== '') return { metric, operator: '>', value: '0.95' }
-  if (/^(count|value|stream\.(chunks|tokens))/.test(name)) return { metric, operator: '>', value: '10' }
-  return { metric, ...(FIRST[name] ?? { operator: '<', value: '200' }) }
+  const [operator, value] = limitOf(metric).initial
+  return { metric, operator, value }
 }
 
 /** Returns the unit to show: `%` for shares, `ms` for times typed without a unit, none for counts. */
 export function thresholdUnit({ metric, value, monitored }: ThresholdRow): string {
   if (monitored !== undefined) return impliedUnit(monitored, value)
-  const { step, name } = splitMetric(metric)
-  // The `rate` of a script's own metric is a plain number, not a percentage.
-  if (COUNTS.has(name) || (name === 'rate' && step !== '')) return ''
-  if (/^stream\.(chunks|tokens)/.test(name)) return ''
-  if (SHARES.has(name)) return value.trim().endsWith('%') ? '' : '%'
-  return /^[\d.]*$/.test(value.trim()) ? 'ms' : ''
+  const { unit } = limitOf(metric)
+  if (unit === '%') return value.trim().endsWith('%') ? '' : unit
+  return /^[\d.]*$/.test(value.trim()) ? unit : ''
 }
 
 export function thresholdText(row: ThresholdRow): string {

@@ -1,0 +1,41 @@
+import { messagesOf } from '../message.ts'
+
+/** How a verdict begins a sentence about a share or a count of `metric-table.ts`. `{of}` is a step or scenario. */
+export const thresholdMetrics = {
+  'figure.errors': '{of}The error rate',
+  'figure.rate': '{of}The achieved rate',
+  'figure.checks': '{of}The share of passed checks',
+  'figure.requests': '{of}The number of requests',
+  'figure.iterations': '{of}The number of iterations',
+  'figure.succeeded': '{of}The number of successes',
+  'figure.stopped': '{of}The share of iterations stopped by a failure',
+  'figure.dropped': '{of}The number of dropped iterations',
+} as const
+
+export const msg = messagesOf(thresholdMetrics)
+
+/**
+ * The labels of each metric: in a `result`, on its `field` in the editor, and as a `choice` of the editor's menu. They
+ * are never stored, but stand here so that a metric has all its texts in one place. Elsewhere than in the menu, the
+ * metrics of streams are shown as they are written.
+ */
+export const metricLabels = {
+  response: { result: '{stat}', field: '{stat} response time', choice: 'Response time' },
+  service: { result: 'service {stat}', field: '{stat} service time', choice: 'Service time' },
+  firstByte: { result: 'first byte {stat}', field: '{stat} time to first byte', choice: 'Time to first byte' },
+  lag: { result: 'lag {stat}', field: '{stat} schedule lag', choice: 'Schedule lag' },
+  errors: { result: 'errors', field: 'Errors', choice: 'Errors' },
+  requests: { result: 'requests', field: 'Requests', choice: 'Count or rate' },
+  stopped: { result: 'stopped by a failure', field: 'Stopped by a failure', choice: 'Stopped by a failure' },
+  rate: { result: 'rate', field: 'Achieved rate', choice: 'Rate' },
+  checks: { result: 'checks', field: 'Checks passed', choice: 'Checks passed' },
+  iterations: { result: 'iterations', field: 'Iterations', choice: 'Iterations' },
+  succeeded: { result: 'succeeded', field: 'Successes', choice: 'Successes' },
+  dropped: { result: 'dropped', field: 'Dropped iterations', choice: 'Dropped iterations' },
+  'stream.firstChunk': { choice: 'Stream: first chunk' },
+  'stream.gap': { choice: 'Stream: gap' },
+  'stream.firstText': { choice: 'Stream: first text' },
+  'stream.tokensPerSecond': { choice: 'Stream: tokens per second' },
+  'stream.chunks': { choice: 'Stream: chunks' },
+  'stream.tokens': { choice: 'Stream: tokens' },
+}

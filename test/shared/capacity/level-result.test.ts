@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest'
+import { reachedLimit } from '../../../src/shared/capacity/level-result.ts'
+import { spec, times } from '../samples.ts'
+import { ScenarioRun } from '../scenario-run.ts'
+
+test.each(['errors<1%', 'stopped<1%'])('a level that misses %s only by exceptions is limited by its script', (goal) => {
+  const task = spec({ rate: 100, duration: '5s' }, [goal])
+  const errors = [{ kind: 'script' as const, status: 0, message: 'No account is left.', count: 20 }]
+  const each = () => ({ response: times(100, 5000), errors })
+  const summary = new ScenarioRun({ shop: { load: task.load, request: task.request, each } }, [goal]).until(5).end()
+  expect(reachedLimit({ summary, limits: [] }, task)).toBe('script')
+})
