@@ -6,8 +6,7 @@ import { scenarioName, SCRIPT_METHOD } from '../../shared/task/script.ts'
 import { EACH_TRANSACTION, formatMetric, type Threshold } from '../../shared/task/thresholds/threshold.ts'
 import { metricOfThreshold } from '../../shared/task/thresholds/metric-table.ts'
 import { parseThreshold } from '../../shared/task/thresholds/threshold-parser.ts'
-import { checkGroupsOf, exportedGroup, type CheckGroup } from './check-groups.ts'
-import { responsesWithStatus } from './k6-statuses.ts'
+import { matchesStatus } from '../../shared/task/thresholds/status-filter.ts'
 import { withScriptValues, withWrittenNames, type K6Metric } from './k6-script-data.ts'
 import { withoutScenario, withScenario } from '../../shared/task/thresholds/scenario-thresholds.ts'
 import { initialGauges, busyUsersIn } from '../../shared/results/counting/user-gauges.ts'
@@ -224,6 +223,23 @@ function statusMetric(metric: Threshold['metric'], filter: string, summary: Resu
   return ownMetric({ name: '', type: 'counter', count, perSecond: (count * 1000) / measuredMs(summary) })
 }
 
+/** The responses with a status or class of statuses, for a submetric such as `http_req_duration{status:2xx}`. */
+function responsesWithStatus(
+  {
+    statusCodes = {},
+    responseTimeByStatus,
+    responseTime,
+  }: Pick<StepResult, 'statusCodes' | 'responseTimeByStatus' | 'responseTime'>,
+  filter: string,
+): { count: number; times: Distribution | undefined } {
+  const all = Object.keys(statusCodes)
+  const matching = all.filter((status) => matchesStatus(filter, Number(status)))
+  const count = matching.reduce((sum, status) => sum + statusCodes[status]!, 0)
+  if (responseTimeByStatus === undefined)
+    return { count, times: count > 0 && all.length === 1 ? responseTime : undefined }
+  return { count, times: [filter, ...matching].map((key) => responseTimeByStatus[key]).find(Boolean) }
+}
+
 /** The data of `k6DataOf` as the text of a JSON file. */
 export function k6SummaryOf(summary: Summary, spec: TaskSpec | null = null): string {
   return `${JSON.stringify(k6DataOf(summary, spec), null, 2)}\n`
@@ -319,4 +335,58 @@ function trend(times: Partial<Omit<Distribution, 'unit'>> & { unit: string }, co
 /** Null if k6 has no metric for the threshold. Empty for a script's own metric, which the threshold names as its step. */
 function k6NameOf(threshold: Threshold): string | null {
   return threshold.metric === 'custom' ? '' : (metricOfThreshold(threshold)?.k6Name ?? null)
+}
+
+/** A group of checks as k6 passes it to `handleSummary`. */
+interface CheckGroup {
+  /** Empty for the checks outside of groups. */
+  name: string
+  path: string
+  id: string
+  groups: CheckGroup[]
+  checks: { name: string; path: string; id: string; passes: number; fails: number }[]
+}
+
+/** The checks in these functions of a script form separate groups. */
+const STAGES = ['setup', 'teardown']
+
+/** Builds the tree of groups from the prefixes of the check names, such as `checkout: pay: status is 200`. */
+export function checkGroupsOf({ run, steps, checks }: Pick<Summary, 'run' | 'steps' | 'checks'>): CheckGroup {
+  const groups = steps.filter(({ transaction }) => transaction === true).map(({ name }) => name)
+  groups.push(...new Set(checks.flatMap((check) => check.groups ?? [])))
+  const names = run.method === SCRIPT_METHOD ? [...groups, ...STAGES].sort((a, b) => b.length - a.length) : []
+  const root = emptyGroup('', '')
+  for (const { expression, passed: passes, failed: fails } of checks) {
+    let group = root
+    let name = expression
+    for (;;) {
+      const next = names.find((one) => name.startsWith(`${one}: `))
+      if (next === undefined) break
+      group = innerGroup(group, next)
+      name = name.slice(next.length + 2)
+    }
+    group.checks.push({ name, path: `${group.path}::${name}`, id: expression, passes, fails })
+  }
+  return root
+}
+
+function innerGroup(outer: CheckGroup, name: string): CheckGroup {
+  const known = outer.groups.find((group) => group.name === name)
+  if (known !== undefined) return known
+  const group = emptyGroup(name, `${outer.path}::${name}`)
+  outer.groups.push(group)
+  return group
+}
+
+function emptyGroup(name: string, path: string): CheckGroup {
+  return { name, path, id: path, groups: [], checks: [] }
+}
+
+/** Converts a group to the format of `k6 run --summary-export`, which has objects keyed by name instead of lists. */
+export function exportedGroup(group: CheckGroup): object {
+  return {
+    ...group,
+    groups: Object.fromEntries(group.groups.map((one) => [one.name, exportedGroup(one)])),
+    checks: Object.fromEntries(group.checks.map((check) => [check.name, check])),
+  }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { checkGroupsOf, exportedGroup } from '../../../src/main/report/check-groups.ts'
+import { checkGroupsOf, exportedGroup } from '../../../src/main/report/k6-data.ts'
 
 const group = (name) => ({ name, transaction: true })
 const check = (expression) => ({ expression, passed: 2, failed: 1 })

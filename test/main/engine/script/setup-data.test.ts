@@ -1,7 +1,7 @@
 import { createServer } from 'node:http'
 import { expect, test } from 'vitest'
 import { callScript } from '../../../../src/main/engine/script/call-script.ts'
-import { checkGroupsOf } from '../../../../src/main/report/check-groups.ts'
+import { checkGroupsOf } from '../../../../src/main/report/k6-data.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { closing, portOf } from '../../../support/closing.ts'
 
