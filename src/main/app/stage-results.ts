@@ -1,13 +1,8 @@
 import { fromBase64, toBase64 } from '../../shared/base64.ts'
 import { exact } from '../../shared/quantity.ts'
 import { FAILED_REQUESTS } from '../../shared/task/thresholds/k6-metrics.ts'
-import {
-  formatThreshold,
-  holds,
-  judgeMetric,
-  type Judgement,
-  type Threshold,
-} from '../../shared/task/thresholds/threshold.ts'
+import { formatThreshold, holds, judgeMetric, type Threshold } from '../../shared/task/thresholds/threshold.ts'
+import type { Judgement } from '../../shared/task/thresholds/judgement.ts'
 import { METRIC_TABLE } from '../../shared/task/thresholds/metric-table.ts'
 import { thresholdOf } from '../../shared/task/thresholds/threshold-parser.ts'
 import { roundedFigure, statMs } from '../../shared/results/counting/figures.ts'

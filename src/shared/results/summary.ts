@@ -8,7 +8,7 @@ import type { WithLog } from './run-log.ts'
 import type { Monitoring } from './monitoring.ts'
 import type { Diagnosis } from './diagnosis.ts'
 import type { ServerTimingPoint, WithTracing } from './tracing.ts'
-import type { CountUnit, Part } from '../task/thresholds/threshold.ts'
+import type { CountUnit, Part } from '../task/thresholds/judgement.ts'
 import type { ProfileName } from '../task/load/load-variant.ts'
 
 /**

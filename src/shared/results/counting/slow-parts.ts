@@ -2,13 +2,8 @@ import { roundedFigure } from './figures.ts'
 import type { ThresholdResult } from '../summary.ts'
 import { partName } from './threshold-value.ts'
 import type { TaskSpec } from '../../task/task.ts'
-import {
-  EACH_TRANSACTION,
-  judgeParts,
-  type Part,
-  type Threshold,
-  type ThresholdFigures,
-} from '../../task/thresholds/threshold.ts'
+import { EACH_TRANSACTION, judgeParts, type Threshold, type ThresholdFigures } from '../../task/thresholds/threshold.ts'
+import type { Part } from '../../task/thresholds/judgement.ts'
 import { hasScope, metricOfThreshold } from '../../task/thresholds/metric-table.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 

@@ -1,4 +1,5 @@
 import { msg } from '../../messages/en/expressions.ts'
+import type { CountUnit } from './judgement.ts'
 import { parseK6Threshold } from './k6-threshold.ts'
 import { parseDecimal, parseTime } from '../../quantity.ts'
 import { didYouMean, show } from '../../suggest.ts'
@@ -8,7 +9,6 @@ import {
   parseStat,
   refuseThreshold,
   type Bound,
-  type CountUnit,
   type ParsedThreshold,
   type Threshold,
 } from './threshold.ts'

@@ -2,6 +2,7 @@ import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/expressions.ts'
 import type { Text } from '../../messages/message.ts'
 import { exact, formatTime } from '../../quantity.ts'
+import type { CountUnit, Judgement, Part } from './judgement.ts'
 import { isK6Metric, ITERATION_DURATION } from './k6-metrics.ts'
 import {
   hasScope,
@@ -18,8 +19,6 @@ import { SIGNALS } from '../signals.ts'
 
 /** The units of rates, with their lengths in seconds. */
 const PERIODS = { '/s': 1, '/m': 60, '/h': 3600 } as const
-/** Empty for a total. */
-export type CountUnit = '' | keyof typeof PERIODS
 
 /** Written in place of a name, it applies a threshold to all transactions, and to all groups of a script. */
 export const EACH_TRANSACTION = 'each transaction'
@@ -107,12 +106,6 @@ export interface ThresholdFigures extends StepFigures {
   isIncomplete?(threshold: Threshold): boolean
 }
 
-/** A transaction, a scenario, or a transaction in a scenario. */
-export interface Part {
-  scenario?: string
-  transaction?: string
-}
-
 export interface PartFigures {
   part: Part
   figures: StepFigures
@@ -149,18 +142,6 @@ export interface StepFigures {
   ofStatus?(filter: string): StatusFigures
   /** Set for a scenario and its transactions, whose rates use its duration. The rates of a step use the duration of its run. */
   perSecond?(count: number, per: RateBasis): number | null
-}
-
-export interface Judgement {
-  /** Measured value in `unit`, or null. */
-  value: number | null
-  unit: 'ms' | '%' | CountUnit
-  /** Whether the threshold is met. Also false without a value, so a live view must wait for the first one. */
-  ok: boolean
-  /** There is no value, because only a part of the measurements is known. */
-  incomplete?: true
-  /** For a threshold on each transaction: the one with the worst value. */
-  worst?: Part
 }
 
 /** Writes a threshold in its canonical form, e.g. `service.p99<200ms`. */

@@ -1,0 +1,25 @@
+/**
+ * What judging a threshold gives. The types of the library include these. They cannot include `metric-table.ts`, whose
+ * type is inferred, so this file must not import it.
+ */
+
+/** Empty for a total. */
+export type CountUnit = '' | '/s' | '/m' | '/h'
+
+/** A transaction, a scenario, or a transaction in a scenario. */
+export interface Part {
+  scenario?: string
+  transaction?: string
+}
+
+export interface Judgement {
+  /** Measured value in `unit`, or null. */
+  value: number | null
+  unit: 'ms' | '%' | CountUnit
+  /** Whether the threshold is met. Also false without a value, so a live view must wait for the first one. */
+  ok: boolean
+  /** There is no value, because only a part of the measurements is known. */
+  incomplete?: true
+  /** For a threshold on each transaction: the one with the worst value. */
+  worst?: Part
+}
