@@ -3,7 +3,7 @@ import type { Language } from '../messages/message.ts'
 import { metricLabels as chinese } from '../messages/zh-CN/threshold-metrics.ts'
 
 type Labels = typeof english
-type Use = keyof Labels['response']
+type Use = keyof Labels['errors']
 type NamesWith<U extends Use> = { [Name in keyof Labels]: U extends keyof Labels[Name] ? Name : never }[keyof Labels]
 
 /** One label of each metric that thresholds can use, as entries of a dictionary. Their keys are `prefix` and the metric. */

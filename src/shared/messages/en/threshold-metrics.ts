@@ -16,11 +16,11 @@ export const msg = messagesOf(thresholdMetrics)
 
 /**
  * The labels of each metric: in a `result`, on its `field` in the editor, and as a `choice` of the editor's menu. They
- * are never stored, but stand here so that a metric has all its texts in one place. Elsewhere than in the menu, the
- * metrics of streams are shown as they are written.
+ * are never stored, but stand here so that a metric has all its texts in one place. Where a label is left out, the
+ * metric is shown as it is written.
  */
 export const metricLabels = {
-  response: { result: '{stat}', field: '{stat} response time', choice: 'Response time' },
+  response: { field: '{stat} response time', choice: 'Response time' },
   service: { result: 'service {stat}', field: '{stat} service time', choice: 'Service time' },
   firstByte: { result: 'first byte {stat}', field: '{stat} time to first byte', choice: 'Time to first byte' },
   lag: { result: 'lag {stat}', field: '{stat} schedule lag', choice: 'Schedule lag' },

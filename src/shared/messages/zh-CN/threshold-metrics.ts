@@ -12,7 +12,7 @@ export const thresholdMetrics: Record<keyof typeof english, string> = {
 }
 
 export const metricLabels: typeof englishLabels = {
-  response: { result: '{stat}', field: '{stat} 响应时间', choice: '响应时间' },
+  response: { field: '{stat} 响应时间', choice: '响应时间' },
   service: { result: '服务时间 {stat}', field: '{stat} 服务时间', choice: '服务时间' },
   firstByte: { result: '首字节 {stat}', field: '{stat} 首字节时间', choice: '首字节时间' },
   lag: { result: '发送延迟 {stat}', field: '{stat} 发送延迟', choice: '发送延迟' },

@@ -13,6 +13,7 @@ import {
   type ThresholdFigures,
 } from '../../task/thresholds/threshold.ts'
 import { FAILED_REQUESTS } from '../../task/thresholds/k6-metrics.ts'
+import type { CountName } from '../../task/thresholds/metric-table.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { ITERATION_DURATION } from './iterations.ts'
 import { metricFigures } from './metric-results.ts'
@@ -140,7 +141,7 @@ function watched(text: string, failingSinceMs: number | null): Watched {
  * @param parts the step or transaction for each element of `steps`.
  */
 export function figuresOf(
-  { counts, rare, carriedOver, checks, times, steps, metrics, statuses, unreported, unanswered, stream }: TallyTotal,
+  total: TallyTotal,
   rates: {
     ofTarget: number | null
     achieved: number
@@ -152,20 +153,11 @@ export function figuresOf(
   },
   parts: readonly MeasuredPart[] = [],
 ): ThresholdFigures {
+  const { counts, rare, carriedOver, times, steps, metrics, statuses, unreported, unanswered, stream } = total
   const { achieved, seconds = 0, hasSteps = false, isScript = false, inProgress = 0 } = rates
   const [completed, failed] = [counts.completed + carriedOver.completed, counts.failed + carriedOver.failed]
   const endedRequests = endedRequestsIn(steps, parts)
   const empty = rare.emptyIterations ?? 0
-  const allCounts = {
-    ...counts,
-    ...rare,
-    iterations: completed,
-    /** Iterations that a failure has ended. Their share is unknown until one iteration is completed. */
-    stopped: counts.failed - (rare.failedAtEnd ?? 0),
-    begun: counts.completed === empty ? 0 : counts.completed - empty + Math.max(0, inProgress),
-    passedChecks: checks.reduce((sum, check) => sum + check.passed, 0),
-    judgedChecks: checks.reduce((sum, check) => sum + check.passed + check.failed, 0),
-  }
   const figures: ThresholdFigures = {
     responseMs: (stat) => statMs(times.response, stat),
     serviceMs: (stat) => statMs(times.service, stat),
@@ -174,7 +166,7 @@ export function figuresOf(
     errorRate: errorRateOf({ completed: completed - empty, failed }, inProgress).errorRate,
     requestErrorRate: hasSteps ? failedShare(endedRequests) : null,
     rateOfTarget: rates.ofTarget,
-    count: (name) => allCounts[name] ?? 0,
+    count: countReader(total, inProgress),
     succeeded: completed - failed,
     requests: counts.requests,
     ...streamFigures(stream),
@@ -204,6 +196,25 @@ export function figuresOf(
     },
   }
   return figures
+}
+
+/** Reads the counts of a tally by name, and those that follow from them. */
+function countReader(
+  { counts, rare, carriedOver, checks }: TallyTotal,
+  inProgress: number,
+): (name: CountName) => number {
+  const withRequests = counts.completed - (rare.emptyIterations ?? 0)
+  const all = {
+    ...counts,
+    ...rare,
+    iterations: counts.completed + carriedOver.completed,
+    stopped: counts.failed - (rare.failedAtEnd ?? 0),
+    // As for the error rate, a share of these is unknown until one iteration is completed.
+    begun: withRequests === 0 ? 0 : withRequests + Math.max(0, inProgress),
+    passedChecks: checks.reduce((sum, check) => sum + check.passed, 0),
+    judgedChecks: checks.reduce((sum, check) => sum + check.passed + check.failed, 0),
+  }
+  return (name) => all[name] ?? 0
 }
 
 export function endedRequestsIn(steps: readonly StepTotal[], parts: readonly MeasuredPart[]): RequestCounts {

@@ -46,7 +46,8 @@ function metricName(threshold: Threshold, t: Words<RunTextKey>): string {
     return formatMetric(ofRun)
   }
   if (!('stat' in threshold)) return t(`threshold.${threshold.metric}`)
-  return t(`threshold.${threshold.metric}`, { stat: formatStat(threshold.stat) })
+  const stat = formatStat(threshold.stat)
+  return threshold.metric === 'response' ? stat : t(`threshold.${threshold.metric}`, { stat })
 }
 
 /** The measured value with its unit, and the transaction that has it if the threshold applies to each. */

@@ -30,7 +30,7 @@ type Source =
   /** A field of `ThresholdFigures`. */
   | { ofRun: string; scopes: readonly [] }
   /**
-   * Any count of a tally, also a rare one, or one that `figuresOf` derives. It is the same without the delay of the
+   * Any count of a tally, also a rare one, or one that `countReader` derives. It is the same without the delay of the
    * generators, unless `withoutDelay` corrects it. A share divides it by the count `outOf`.
    */
   | { count: string; kind: 'count'; scopes: readonly [] }
