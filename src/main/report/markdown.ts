@@ -23,7 +23,7 @@ import { factsOfSummary } from '../../shared/overview/run-facts.ts'
 import { loadOfSummary } from '../../shared/overview/reached-load.ts'
 import { overviewOf, type Overview } from '../../shared/overview/overview.ts'
 import { testedText } from './page/tested.ts'
-import { endedRequestsOf, failedShare } from '../../shared/results/failed-requests.ts'
+import { endedRequestsOf, failedShare, failureRate } from '../../shared/results/failed-requests.ts'
 import { firstRedirects, redirectText } from '../../shared/results/redirects.ts'
 
 const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜', pending: '⬜' } as const
@@ -135,7 +135,7 @@ function scenarioRows({ scenarios }: Summary, words: ReportWords): string {
         EMOJI[OUTCOME_MARKS[outcomeOf(scenario)].tone],
         plain(name),
         rate(rates.achieved, unitOfSummary(scenario)),
-        percent(ledger.completed === 0 ? null : ledger.failed / ledger.completed),
+        percent(failureRate(ledger)),
         latency(time.p50),
         latency(time.p95),
         latency(time.p99),
@@ -196,7 +196,7 @@ function figures(summary: Summary, words: ReportWords): string {
       ['max', latency(time.max)],
       [
         words(unit.startsWith('req') ? 'report.errors' : 'tile.failedIterations'),
-        `${percent(ledger.completed === 0 ? null : ledger.failed / ledger.completed)} (${words('report.errorsOf', { failed: count(ledger.failed), completed: count(ledger.completed) })})`,
+        `${percent(failureRate(ledger))} (${words('report.errorsOf', { failed: count(ledger.failed), completed: count(ledger.completed) })})`,
       ],
       ...(unit.startsWith('req') ? [] : [failedRequestsRow(summary, words)]),
       ...(summary.requests.resent === undefined ? [] : [[words('report.resent'), count(summary.requests.resent)]]),

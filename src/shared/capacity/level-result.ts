@@ -15,6 +15,7 @@ import { EACH_TRANSACTION, failsOnlyAtEnd } from '../task/thresholds/threshold.t
 import { isSuccess } from '../results/verdict/decide-ending.ts'
 import { rpsOf } from '../task/load/script-load.ts'
 import { ratePeriod } from '../task/workload/shown-unit.ts'
+import { failureRate } from '../results/failed-requests.ts'
 
 /** What the measurement of a level says. */
 
@@ -102,7 +103,7 @@ export function figuresOf(
     p50: responseTime.p50,
     p95: responseTime.p95,
     p99: responseTime.p99,
-    errorRate: ledger.completed === 0 ? null : ledger.failed / ledger.completed,
+    errorRate: failureRate(ledger),
     thresholds: allThresholds(summary),
   }
 }

@@ -15,6 +15,7 @@ import { pointsWithin } from './plot-box.ts'
 import { endedIn, stallParts } from './stalls.ts'
 import { decadesAround, decadeTicks, linearTicks } from '../ticks.ts'
 import { meansOf, widePoints, type WidePoint } from './wide-points.ts'
+import { failureRate } from '../results/failed-requests.ts'
 
 /**
  * The one chart of the first screen: load, response time and errors, as lanes above each other on one time axis. Each
@@ -284,7 +285,7 @@ function errorLane({ wide, widthMs, endMs, words }: Scene): Built {
     const failures = point.errors.reduce((sum, error) => sum + error.count, 0) / (lengthMs / 1000)
     if (failures > 0) return failures / Math.max(failures, endedIn(point, lengthMs))
     // The points of a step or a scenario have no list of errors.
-    return point.lagP99 === null && point.failed > 0 ? Math.min(1, point.failed / point.completed) : 0
+    return point.lagP99 === null && point.failed > 0 ? Math.min(1, failureRate(point) ?? 1) : 0
   }
   const line = lineOf(lineSteps(isRest ? wide.slice(0, -1) : wide, widthMs), shareIn)
   const most = highest([line])

@@ -8,6 +8,7 @@ import { secondsOf, type Seconds } from './noise.ts'
 import type { PartName } from './part-name.ts'
 import { independent, type Ranks } from './rank-test.ts'
 import { measuredMs } from '../results/run-length.ts'
+import { failureRate } from '../results/failed-requests.ts'
 
 /** What is needed to judge the figures of a run, a scenario or a step. */
 export interface Measurements {
@@ -29,7 +30,7 @@ export interface Measurements {
 /** Returns the figure of a run for a metric. */
 export function metricFigure(metric: Metric, { ledger, rate: { achieved }, responseTime }: Summary): number | null {
   if (metric === 'rate') return ledger.completed === 0 ? null : achieved
-  if (metric === 'errors') return ledger.completed === 0 ? null : ledger.failed / ledger.completed
+  if (metric === 'errors') return failureRate(ledger)
   return responseTime[metric satisfies keyof Distribution]
 }
 

@@ -1,6 +1,7 @@
 import { addHeat, BINS, binLowMs } from '../results/heat.ts'
 import type { Point } from '../results/summary.ts'
 import { NO_STEP_POINT } from '../results/views/step-seconds.ts'
+import { failureRate } from '../results/failed-requests.ts'
 
 /**
  * Estimates how much the figures of a run would vary if it were repeated, from the variation between its own seconds
@@ -104,14 +105,12 @@ export function errorNoise(one: Seconds, other: Seconds): number | null {
     other,
     ({ whole }) =>
       (block) =>
-        whole.completed === 0
-          ? 0
-          : (block.failed - (whole.failed / whole.completed) * block.completed) / whole.completed,
+        whole.completed === 0 ? 0 : (block.failed - (failureRate(whole) ?? 0) * block.completed) / whole.completed,
   )
   // Failures are possible even if none occurred, so the noise is at least the sampling error of the counts.
   const share = (one.whole.failed + other.whole.failed + 1) / (one.whole.completed + other.whole.completed + 2)
   if (interval === null) return null
-  const lower = Math.min(...[one, other].map(({ whole }) => whole.failed / Math.max(whole.completed, 1)))
+  const lower = Math.min(...[one, other].map(({ whole }) => failureRate(whole) ?? 0))
   return Math.max(
     Math.min(interval, lower + MAX_ERROR_NOISE),
     countingInterval(share, one.whole.completed, other.whole.completed),

@@ -1,4 +1,4 @@
-import type { StepResult, Summary } from './summary.ts'
+import type { Ledger, StepResult, Summary } from './summary.ts'
 
 /** Requests that have ended, and the failed ones among them. */
 export type RequestCounts = Pick<StepResult, 'requests' | 'failed'>
@@ -17,4 +17,14 @@ export function endedRequestsOf(summary: Pick<Summary, 'steps' | 'scenarios'>): 
 /** 0–1; null if no request has ended. */
 export function failedShare({ requests, failed }: RequestCounts): number | null {
   return requests === 0 ? null : Math.min(1, failed / requests)
+}
+
+/** The share of failed iterations, 0–1; null if none has completed. */
+export function failureRate({ failed, completed }: Pick<Ledger, 'failed' | 'completed'>): number | null {
+  return completed === 0 ? null : failed / completed
+}
+
+/** Like {@link failureRate}, for the headline of a run, which stores 0 if no iteration has completed. */
+export function headlineFailureRate(headline: { errorRate: number; achievedRate: number }): number | null {
+  return headline.errorRate === 0 && headline.achievedRate === 0 ? null : headline.errorRate
 }

@@ -26,6 +26,7 @@ import { requireFailOn } from './baseline-gate.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { withoutLog } from '../../../shared/results/run-log.ts'
 import { isOwnLoad, tagsWith, variantName, variantOf } from '../../../shared/task/load/load-variant.ts'
+import { headlineFailureRate } from '../../../shared/results/failed-requests.ts'
 
 /** `stampede history`: lists the stored runs, newest first, or prints the summary of one run. */
 export async function history(
@@ -54,7 +55,7 @@ function runLine(run: Run): string {
   const figures =
     run.headline === null
       ? run.status
-      : `${rate(run.headline.achievedRate, unitPer(rateUnit(run.spec), run.headline.shownPer)).padStart(14)}  p99 ${latency(run.headline.p99).padStart(8)}  err ${percent(run.headline.errorRate).padStart(6)}`
+      : `${rate(run.headline.achievedRate, unitPer(rateUnit(run.spec), run.headline.shownPer)).padStart(14)}  p99 ${latency(run.headline.p99).padStart(8)}  err ${percent(headlineFailureRate(run.headline)).padStart(6)}`
   return `${mark} ${shortId(run.id)}  ${localTime(run.startedAt)}  ${figures}  ${run.taskName}${run.environment === undefined ? '' : ` [${run.environment}]`}${notesOf(run)}`
 }
 

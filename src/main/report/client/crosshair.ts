@@ -9,6 +9,7 @@ import { html } from '../page/markup.ts'
 import { chartOfRun } from '../page/overview-chart.ts'
 import type { ReportView } from '../page/view.ts'
 import { valuesOfChart } from '../page/monitored.ts'
+import { failureRate } from '../../../shared/results/failed-requests.ts'
 
 /** A drag shorter than MIN_DRAG_PX counts as a click. MIN_ZOOM_MS is the shortest period to zoom into. */
 const MIN_DRAG_PX = 6
@@ -153,10 +154,7 @@ export class Crosshair {
       ['p99.9', range('p999', latency)],
       ['max', range('max', latency)],
       [words('chart.serviceP99'), range('serviceP99', latency)],
-      [
-        words('chart.errors'),
-        `${range('failed', count)} · ${percent(point.completed === 0 ? null : point.failed / point.completed)}`,
-      ],
+      [words('chart.errors'), `${range('failed', count)} · ${percent(failureRate(point))}`],
       [words('chart.inFlight'), range('inFlight', count)],
       [words('chart.lagP99'), range('lagP99', latency)],
     ] as const

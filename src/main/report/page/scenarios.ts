@@ -10,6 +10,7 @@ import { outcomeOf } from '../../../shared/results/outcome.ts'
 import { usersText } from '../../../shared/overview/load.ts'
 import type { ReportView, ReportWords } from './view.ts'
 import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
+import { failureRate } from '../../../shared/results/failed-requests.ts'
 
 /** The main results of all scenarios. */
 export function scenarioTable({ data: { summary }, words }: ReportView): Markup | null {
@@ -29,7 +30,7 @@ export function scenarioTable({ data: { summary }, words }: ReportView): Markup 
   const rows = summary.scenarios.map((scenario, i) => {
     const { name, run, rate: rates, ledger, responseTime: time } = scenario
     const unit = unitOfSummary(scenario)
-    const failed = ledger.completed === 0 ? null : ledger.failed / ledger.completed
+    const failed = failureRate(ledger)
     return [
       html`${verdictMark(scenario, words)}<a href="#fold-${idOf(i)}">${name}</a>`,
       run.users === undefined

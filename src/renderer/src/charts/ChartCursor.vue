@@ -8,6 +8,7 @@ import type { ChartPoint } from '../../../shared/results/summary.ts'
 import { handledIn, responsesIn } from '../../../shared/results/counting/second-counts.ts'
 import { useText } from '../locales/use-text.ts'
 import { useRunCharts } from './run-charts.ts'
+import { failureRate } from '../../../shared/results/failed-requests.ts'
 
 /**
  * The crosshair of one chart, with a tooltip that lists the figures of that second for the run or the selected step.
@@ -50,7 +51,7 @@ function figuresOf(second: ChartPoint): [string, string, string?][] {
   const [{ plan }, users] = [charts.planned.value, charts.users.value]
   const isPart = charts.step.value !== null
   const achieved = count(handledIn(second))
-  const errorRate = percent(second.completed === 0 ? null : second.failed / second.completed)
+  const errorRate = percent(failureRate(second))
   const figures: [string, string, string?][] = [
     [
       t('chart.achieved'),

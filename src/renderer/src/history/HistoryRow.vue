@@ -16,6 +16,7 @@ import { useNotices } from '../stores/notices.ts'
 import { useRuns } from '../stores/runs.ts'
 import NoteEditor from './NoteEditor.vue'
 import { isOwnLoad, tagsWith, variantName, variantOf } from '../../../shared/task/load/load-variant.ts'
+import { headlineFailureRate } from '../../../shared/results/failed-requests.ts'
 
 const props = defineProps<{ run: Run; selected: boolean }>()
 const emit = defineEmits<{ select: [on: boolean]; remove: []; share: [] }>()
@@ -80,7 +81,7 @@ const menu = computed<MenuItem[]>(() => [
       <template v-else>–</template>
     </td>
     <td class="number">{{ latency(run.headline?.p99 ?? null) }}</td>
-    <td class="number">{{ percent(run.headline?.errorRate ?? null) }}</td>
+    <td class="number">{{ percent(run.headline && headlineFailureRate(run.headline)) }}</td>
     <td class="menu"><ActionMenu :label="t('history.more')" :items="() => menu" /></td>
   </tr>
   <tr v-if="noting">

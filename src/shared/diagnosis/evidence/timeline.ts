@@ -2,6 +2,7 @@ import { OWN_FAULTS } from '../../errors.ts'
 import type { LoadCurve } from '../../results/diagnosis.ts'
 import type { SeriesInfo } from '../../results/monitoring.ts'
 import { MAX_STEPS_PER_POINT, type Point, type StepPoint, type Summary } from '../../results/summary.ts'
+import { failureRate } from '../../results/failed-requests.ts'
 import { stepsIn } from '../../results/views/step-seconds.ts'
 import { lowest, sum } from './statistics.ts'
 import { meanTimeIn, timedIn, timesIn, unansweredIn } from '../../results/counting/second-times.ts'
@@ -158,7 +159,8 @@ export function throughputOf(seconds: readonly Responses[]): number {
 }
 
 export function errorShareOf(seconds: readonly Responses[]): number {
-  return sum(seconds.map(({ failed }) => failed)) / Math.max(1, sum(seconds.map(({ completed }) => completed)))
+  const total = (name: 'failed' | 'completed'): number => sum(seconds.map((second) => second[name]))
+  return failureRate({ failed: total('failed'), completed: total('completed') }) ?? 0
 }
 
 /** The responses of each step of a second, or under `''` those of a task without steps. */

@@ -74,6 +74,7 @@ import { mergeServers, type WithServers } from '../../environments/reached-serve
 import { ShownRates, type RunRates } from './shown-rates.ts'
 import { recentFailures, type RecentFailures } from './recent-failures.ts'
 import { absencesAfter, NO_ABSENCES, type Absences } from './absent-users.ts'
+import { failureRate } from '../failed-requests.ts'
 
 const RECENT_SECONDS = 5
 /** During a run, this many iterations can be in progress by chance, without the target falling behind. */
@@ -360,7 +361,7 @@ export class RunAggregate implements MeasuredRun {
   recentErrorRate(): number | null {
     if (this.#recent.length < RECENT_SECONDS) return null
     const { iterations, failed } = this.recentFailures()
-    return iterations === 0 ? null : failed / iterations
+    return failureRate({ failed, completed: iterations })
   }
 
   /** Rates of the run so far, without the warm-up, rounded for display. */

@@ -12,6 +12,7 @@ import { stepsWithRates } from './step-rows.ts'
 import { loadAfterEvents } from '../../task/workload/changed-load.ts'
 import { ratePeriod } from '../../task/workload/shown-unit.ts'
 import { totalsOfSummary } from './totals.ts'
+import { failureRate } from '../failed-requests.ts'
 
 /**
  * Views of runs that have not started yet or have ended. They are built only from stored data, so an ended run looks
@@ -65,18 +66,14 @@ function storedEnding({ ending }: Pick<Summary, 'ending'>): Pick<Run, 'ending'> 
   return ending === undefined ? {} : { ending }
 }
 
-function headlineOf({
-  ledger: { completed, failed },
-  rate,
-  responseTime,
-  run,
-}: SummaryWithoutPoints): NonNullable<Run['headline']> {
+function headlineOf({ ledger, rate, responseTime, run }: SummaryWithoutPoints): NonNullable<Run['headline']> {
   return {
     targetRate: rate.target,
     achievedRate: rate.achieved,
     ...(rate.shownPer && { shownPer: rate.shownPer }),
     p99: responseTime.p99,
-    errorRate: completed === 0 ? 0 : failed / completed,
+    // Stored as a number. Read it with `headlineFailureRate`.
+    errorRate: failureRate(ledger) ?? 0,
     durationMs: run.durationMs,
   }
 }

@@ -3,6 +3,7 @@ import { answeredInAll } from '../counting/answers.ts'
 import { ErrorGroups } from '../counting/error-groups.ts'
 import { addHeat, BINS, quantileOfHeat } from '../heat.ts'
 import type { ChartPoint, ErrorGroup } from '../summary.ts'
+import { failureRate } from '../failed-requests.ts'
 
 const SECOND_MS = 1000
 
@@ -60,7 +61,7 @@ export function stretchOf(points: readonly ChartPoint[], period?: RatePeriod): S
     completed,
     failed,
     dropped: sum((point) => point.dropped),
-    errorRate: completed === 0 ? null : failed / completed,
+    errorRate: failureRate({ failed, completed }),
     p50,
     p90,
     p95,

@@ -1,6 +1,6 @@
 import { roundedRate, type RateUnit } from '../../format.ts'
 import { requestRateOf } from '../counting/iterations.ts'
-import { endedRequestsOf } from '../failed-requests.ts'
+import { endedRequestsOf, failureRate } from '../failed-requests.ts'
 import type { RunTotals } from '../run.ts'
 import type { ScenarioSummary, SummaryWithoutPoints } from '../summary.ts'
 
@@ -32,7 +32,7 @@ function totalsOf({
     completed: ledger.completed,
     failed: ledger.failed,
     dropped: ledger.dropped,
-    errorRate: ledger.completed === 0 ? null : ledger.failed / ledger.completed,
+    errorRate: failureRate(ledger),
     p50: responseTime.p50,
     p90: responseTime.p90,
     p95: responseTime.p95,
