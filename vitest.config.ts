@@ -1,3 +1,4 @@
+import vue from '@vitejs/plugin-vue'
 import { defineConfig, type TestProjectConfiguration, type TestUserConfig } from 'vitest/config'
 import { inlineScript } from './scripts/inline-script.mjs'
 import { TIMEOUT } from './test/support/until.ts'
@@ -47,7 +48,7 @@ const IN_PROCESS: TestUserConfig = {
 
 /** Projects of one group share its processes. The groups run one after the other, for machines with two cores. */
 function project(name: string, groupOrder: number, settings: TestUserConfig): TestProjectConfiguration {
-  return { plugins: [inlineScript()], test: { name, ...LIMITS, sequence: { groupOrder }, ...settings } }
+  return { plugins: [inlineScript(), vue()], test: { name, ...LIMITS, sequence: { groupOrder }, ...settings } }
 }
 
 const notFirstTier = Object.values(SECOND_TIER).flat()

@@ -137,6 +137,7 @@ const LAYERS: Record<string, string[]> = {
     'charts',
     'compare',
     'overview',
+    'tables',
     'contract',
   ],
   'shared/task/': [

@@ -209,7 +209,7 @@ test('gRPC: reads methods from a .proto file or by reflection, and shows the num
   expect(await run()).toContain(`0 of ${String(TOTAL)}`)
   expect(grpc.calls).toEqual({ Watch: TOTAL })
   expect(grpc.metadata[0]?.get('x-tenant')).toEqual(['blue'])
-  expect((await page.getByTestId('stream-card').innerText()).replace(/\s+/g, ' ')).toContain(
+  expect((await page.getByTestId('table-streams').innerText()).replace(/\s+/g, ' ')).toContain(
     `${String(TOTAL * 3)} chunks`,
   )
 })

@@ -6,15 +6,13 @@ import { metricRows, partRows } from '../../shared/compare/part-rows.ts'
 import type { Comparison } from '../../shared/compare/compare.ts'
 import { bytes, count, elapsed, latency, percent, rate } from '../../shared/format.ts'
 import type { Language, MessageData } from '../../shared/messages/message.ts'
-import { errorLabel } from '../../shared/results/views/labels.ts'
 import { requestRateOf, unitOfSummary } from '../../shared/results/counting/iterations.ts'
-import { outcomeOf } from '../../shared/results/outcome.ts'
 import type { Summary } from '../../shared/results/summary.ts'
-import { statusesOf, statusList } from '../../shared/results/views/status-shares.ts'
+import { resultTables, sourceOfSummary, type Topic } from '../../shared/tables/result-tables.ts'
+import { tableReader, type Cell, type Table } from '../../shared/tables/table.ts'
 import { isOwnLoad, variantName } from '../../shared/task/load/load-variant.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { reportWords, type ReportWords } from './page/view.ts'
-import { OUTCOME_MARKS } from '../../shared/results/ending.ts'
 import { linesOfRun } from '../../shared/compare/step-changes.ts'
 import { stepHeads, type StepCell } from '../../shared/compare/step-table.ts'
 import { MAX_ROWS } from '../../shared/results/views/long-lists.ts'
@@ -24,10 +22,8 @@ import { loadOfSummary } from '../../shared/overview/reached-load.ts'
 import { overviewOf, type Overview } from '../../shared/overview/overview.ts'
 import { testedText } from './page/tested.ts'
 import { endedRequestsOf, failedShare, failureRate } from '../../shared/results/failed-requests.ts'
-import { firstRedirects, redirectText } from '../../shared/results/redirects.ts'
 
 const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜', pending: '⬜' } as const
-const MAX_ERRORS = 5
 const MAX_FINDING_CHARS = 4000
 
 /** The run as a comment for a pull request: what the HTML report shows first, and then the details, folded. */
@@ -49,13 +45,16 @@ export function markdownOf(
     words('report.lasted', { duration: elapsed(run.durationMs) }),
     words('report.run', { id: plain(run.id) }),
   ]
+  const source = sourceOfSummary(summary, summary.points)
+  const reader = tableReader(language, 'short', (object, field) => translateField(language, object, field))
+  const tables = (...topics: Topic[]): string[] =>
+    topics.flatMap((topic) => resultTables(topic, source, reader)).map((one) => resultTable(one, words))
   const details = paragraphs([
     plain(overview.limit),
-    scenarioRows(summary, words),
+    ...tables('scenarios'),
     baseline?.comparable === true ? comparedFigures(baseline, words, language) : figures(summary, words),
     stepRows(summary, baseline, words),
-    statusRows(summary, words),
-    redirectRows(summary, words),
+    ...tables('statuses', 'requests', 'checks', 'times', 'metrics', 'tracing', 'generators'),
     matters.generator ? '' : generator.text,
   ])
   return `${paragraphs([
@@ -68,7 +67,7 @@ export function markdownOf(
     slowestRows(overview, words),
     findingRows(overview, words),
     changeRows(overview, words),
-    errorRows(summary, words, language),
+    ...tables('errors'),
     overview.waiting,
     matters.generator && generator.text !== '' ? `⚠️ ${generator.text}` : '',
     `<details><summary>${words('report.details')}</summary>`,
@@ -113,36 +112,6 @@ function changeRows({ change }: Overview, words: ReportWords): string {
   if (change === null) return ''
   const lines = change.changes.map(({ tone, text }) => `- ${EMOJI[tone]} ${plain(text)}`)
   return paragraphs([`**${words('result.since')}**`, lines.join('\n'), plain(change.note)])
-}
-
-/** One row per scenario with its main results. */
-function scenarioRows({ scenarios }: Summary, words: ReportWords): string {
-  if (scenarios === undefined) return ''
-  return table(
-    [
-      '',
-      words('report.scenario'),
-      words('report.meanRate'),
-      words('report.errors'),
-      'p50',
-      'p95',
-      'p99',
-      words('report.statusCodes'),
-    ],
-    scenarios.map((scenario) => {
-      const { name, rate: rates, ledger, responseTime: time } = scenario
-      return [
-        EMOJI[OUTCOME_MARKS[outcomeOf(scenario)].tone],
-        plain(name),
-        rate(rates.achieved, unitOfSummary(scenario)),
-        percent(failureRate(ledger)),
-        latency(time.p50),
-        latency(time.p95),
-        latency(time.p99),
-        statusList(statusesOf(scenario), words('run.noResponse')),
-      ]
-    }),
-  )
 }
 
 function comparedFigures(baseline: Comparison, words: ReportWords, language: Language): string {
@@ -199,10 +168,6 @@ function figures(summary: Summary, words: ReportWords): string {
         `${percent(failureRate(ledger))} (${words('report.errorsOf', { failed: count(ledger.failed), completed: count(ledger.completed) })})`,
       ],
       ...(unit.startsWith('req') ? [] : [failedRequestsRow(summary, words)]),
-      ...(summary.requests.resent === undefined ? [] : [[words('report.resent'), count(summary.requests.resent)]]),
-      ...(summary.requests.relogins === undefined
-        ? []
-        : [[words('report.relogins'), count(summary.requests.relogins)]]),
       [words('report.received'), bytes(summary.bytes.received)],
     ],
   )
@@ -228,47 +193,29 @@ function stepRows(summary: Summary, baseline: Comparison | null, words: ReportWo
     : `${shown}\n\n${words('stepTable.leftOut', { count: lines.length - MAX_ROWS })}`
 }
 
-/** One line for a single status; for several, a table with their response times. */
-function statusRows(summary: Summary, words: ReportWords): string {
-  const statuses = statusesOf(summary)
-  const none = words('run.noResponse')
-  if (statuses.every(({ status }) => status === 0)) return ''
-  if (statuses.length === 1) return `${words('report.statusCodes')}: ${statusList(statuses, none)}`
-  const stats = ['p50', 'p95', 'p99'] as const
-  return table(
-    [words('report.status'), words('report.count'), ...stats],
-    statuses.map(({ status, count: n, times }) => [
-      status === 0 ? none : String(status),
-      count(n),
-      ...stats.map((stat) => latency(times?.[stat] ?? null)),
-    ]),
-  )
-}
-
-function redirectRows({ requests: { redirects } }: Summary, words: ReportWords): string {
-  if (redirects === undefined) return ''
-  const rows = firstRedirects(redirects).map((one) => [plain(redirectText(one)), count(one.count)])
-  return table([words('run.redirects'), words('report.count')], rows)
-}
-
 function failedRequestsRow(summary: Summary, words: ReportWords): string[] {
   const ended = endedRequestsOf(summary)
   const counts = words('report.errorsOf', { failed: count(ended.failed), completed: count(ended.requests) })
   return [words('tile.failedRequests'), `${percent(failedShare(ended))} (${counts})`]
 }
 
-function errorRows({ errors }: Summary, words: ReportWords, language: Language): string {
-  if (errors.length === 0) return ''
-  return table(
-    [words('report.error'), words('report.count'), words('report.first')],
-    errors
-      .slice(0, MAX_ERRORS)
-      .map((group) => [
-        plain(errorLabel(group, translateField(language, group, 'message'), words)),
-        count(group.count),
-        elapsed(group.firstAtMs),
-      ]),
-  )
+function resultTable({ title, sub, heads, rows, note = '', leftOut = 0 }: Table, words: ReportWords): string {
+  const cells = rows.map((row) => row.map(cellText))
+  return paragraphs([
+    sub === undefined ? '' : `${title}: ${plain(sub)}`,
+    rows.length === 0 ? '' : table(heads, cells),
+    leftOut === 0 ? '' : words('stepTable.leftOut', { count: leftOut }),
+    plain(note),
+  ])
+}
+
+function cellText({ text, mark, href }: Cell): string {
+  const shown = href === undefined ? plain(text) : `[${plain(text)}](${href.replace(/[()|\\]/g, percentEncoded)})`
+  return mark === undefined ? shown : `${EMOJI[mark.tone]} ${shown}`
+}
+
+function percentEncoded(char: string): string {
+  return `%${char.charCodeAt(0).toString(16)}`
 }
 
 function table(heads: readonly string[], rows: readonly (readonly string[])[]): string {

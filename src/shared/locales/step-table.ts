@@ -11,7 +11,6 @@ export const stepTableText = {
   'stepTable.change': { en: 'Change', 'zh-CN': '变化' },
   'stepTable.new': { en: 'not executed before', 'zh-CN': '此前未执行' },
   'stepTable.gone': { en: 'not executed', 'zh-CN': '未执行' },
-  'stepTable.relogins': { en: 'New logins: {count}', 'zh-CN': '重新登录：{count} 次' },
   'stepTable.stepsOf': { en: 'Steps of {name}', 'zh-CN': '{name} 的步骤' },
   'stepTable.openAll': { en: 'Show all steps', 'zh-CN': '展开全部步骤' },
   'stepTable.foldAll': { en: 'Fold steps', 'zh-CN': '收起步骤' },

@@ -1,5 +1,6 @@
 import { count, rate, significant, type ShownUnit } from '../format.ts'
 import type { OverviewWords } from '../locales/overview.ts'
+import type { Words } from '../locales/words.ts'
 import type { Summary } from '../results/summary.ts'
 
 /** The load that a run has reached. A run with scenarios can have both kinds. */
@@ -31,7 +32,7 @@ export function loadInResults(summary: Summary): ReachedLoad {
   }
 }
 
-export function usersText(users: number, words: OverviewWords): string {
+export function usersText(users: number, words: Words<'result.user' | 'result.users'>): string {
   return words(users === 1 ? 'result.user' : 'result.users', { count: count(users) })
 }
 

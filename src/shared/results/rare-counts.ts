@@ -26,7 +26,7 @@ export interface RareCounts {
   redirects?: Redirect[]
 }
 
-const NAMES = [
+export const RARE_COUNT_NAMES = [
   'resent',
   'relogins',
   'pacingMissed',
@@ -42,7 +42,7 @@ const NAMES = [
 /** Returns the sums that are not zero. */
 export function rareCounts(one: RareCounts, other: RareCounts = {}): RareCounts {
   const sums: RareCounts = {}
-  for (const name of NAMES) {
+  for (const name of RARE_COUNT_NAMES) {
     const sum = (one[name] ?? 0) + (other[name] ?? 0)
     if (sum > 0) sums[name] = sum
   }

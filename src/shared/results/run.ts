@@ -8,7 +8,7 @@ import type { Diagnosis } from './diagnosis.ts'
 import type { WithTracing } from './tracing.ts'
 import type { Preparation } from '../task/preparation.ts'
 import type { RequestCounts } from './failed-requests.ts'
-import type { Redirect } from './redirects.ts'
+import type { RareCounts } from './rare-counts.ts'
 
 /** One execution of a task. */
 export interface Run {
@@ -59,7 +59,7 @@ export interface Run {
 export type RunNotes = Partial<Pick<Run, 'note' | 'tags' | 'pinned'>>
 
 /** Everything that the live screen shows, except the points. */
-export interface RunView extends WithLog, WithTracing {
+export interface RunView extends WithLog, WithTracing, RareCounts {
   run: Run
   /** Set if another process with the same data folder executes the run, so it continues if this process exits. */
   inOtherProcess?: true
@@ -98,9 +98,6 @@ export interface RunView extends WithLog, WithTracing {
   checks: { expression: string; passed: number; failed: number }[]
   /** In the order of the task; empty for a task without steps. */
   steps: StepResult[]
-  /** How often users have logged in again because of `relogin`. Missing if none has. */
-  relogins?: number
-  redirects?: Redirect[]
   /** Only for a script. */
   metrics?: MetricResult[]
   /** Only if the task has streamed responses. */

@@ -59,7 +59,7 @@ test('JUnit names the threshold of a scenario after the scenario', async () => {
 })
 
 test('Markdown has a row for each scenario, in English and Chinese', async () => {
-  expect(await exportAs('md')).toContain('| ❌ | buy | 10 req/s | 10% | 500 ms | 500 ms | 500 ms |')
+  expect(await exportAs('md')).toContain('| ❌ buy | 10 req/s | 10 req/s | 100 | 10% | 500 ms | 500 ms | 500 ms |')
   expect(await exportAs('md', 'zh-CN')).toContain('| 场景 |')
 })
 

@@ -12,7 +12,7 @@ const summary = syntheticSummary(3, {
 })
 
 test.each([
-  ['md', /\| 200 \| 4 \| 800 ms \|/],
+  ['md', /\| 200 \| 4 \| [\d.]+% \| 800 ms \|/],
   ['html', />200<\/th>(<td[^>]*>[^<]*<\/td>){2}<td[^>]*>800 ms/],
 ] as const)('%s shows the times of each status', async (format, row) => {
   const text = await exportRun(

@@ -1,46 +1,9 @@
-import { count, latency, percent, rate, type ShownUnit } from '../../../shared/format.ts'
+import { latency, percent, rate, type ShownUnit } from '../../../shared/format.ts'
 import type { ScenarioView } from '../../../shared/results/run.ts'
-import type { Summary } from '../../../shared/results/summary.ts'
 import { fitName, nameWidth, pad, type painter } from './terminal.ts'
-import type { Word } from './words.ts'
 import { unitOfTotals } from '../../../shared/results/views/rate-units.ts'
-import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 
-type Row = (label: Word | '', ...cells: string[]) => string
 type Paint = ReturnType<typeof painter>
-
-/** One row per scenario with its main results. */
-export function scenarioRows(
-  { scenarios = [] }: Summary,
-  row: Row,
-  word: (word: Word) => string,
-  paint: Paint,
-): string[] {
-  if (scenarios.length === 0) return []
-  const width = nameWidth(scenarios)
-  const cells = (
-    name: string,
-    ...figures: [rate: string, completed: string, failed: string, p50: string, p99: string]
-  ) =>
-    `${pad(fitName(name, width), width + 2)}${[26, 12, 10, 12, 0].map((size, i) => pad(figures[i] ?? '', size)).join('')}`
-  return [
-    '',
-    row('scenarios', paint('dim', cells('', word('rate'), word('iterations'), word('failed'), 'p50', 'p99'))),
-    ...scenarios.map((scenario) =>
-      row(
-        '',
-        cells(
-          scenario.name,
-          rateOfTarget(scenario.rate.achieved, scenario.rate.target, unitOfSummary(scenario)),
-          count(scenario.ledger.completed),
-          count(scenario.ledger.failed),
-          latency(scenario.responseTime.p50),
-          latency(scenario.responseTime.p99),
-        ),
-      ),
-    ),
-  ]
-}
 
 export const STATE_MARKS = { ok: '✓', bad: '✕', warn: '▲', pending: '◐', plain: '●' } as const
 export const STATE_STYLES = { ok: 'green', bad: 'red', warn: 'yellow', pending: 'cyan', plain: 'cyan' } as const

@@ -5,12 +5,11 @@ import { latency } from '../../../shared/format.ts'
 import { comparisonText } from '../../../shared/locales/comparison.ts'
 import { wordsIn } from '../../../shared/locales/words.ts'
 import type { Language } from '../../../shared/messages/message.ts'
-import { ITERATION_DURATION } from '../../../shared/results/counting/iterations.ts'
-import { namedInThresholds, OTHER_NAMES } from '../../../shared/results/counting/found-names.ts'
-import { allThresholds } from '../../../shared/results/scenarios/all-thresholds.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { byFailures, mostImportant } from '../../../shared/results/views/long-lists.ts'
 import { stepRowsOf, type StepRow } from '../../../shared/results/views/step-rows.ts'
+import { namesThatStay } from '../../../shared/tables/time-tables.ts'
+import { leftOutLines } from './table-lines.ts'
 import { displayWidth, nameWidth, pad, visible, type painter } from './terminal.ts'
 import { words } from './words.ts'
 
@@ -46,12 +45,12 @@ export function stepTable(
     ]
   })
   const heads = [word('executed'), word('failed'), ...COLUMNS.slice(2)]
-  return [paint('dim', text('', heads, `p99 ${word('service')}`)), ...rows, ...leftOut(all, shown)]
+  return [paint('dim', text('', heads, `p99 ${word('service')}`)), ...rows, ...leftOutLines(all.length - shown.length)]
 }
 
 /** Steps and transactions each have their own limit. */
 function mostImportantSteps(all: readonly StepRow[], summary: Summary): StepRow[] {
-  const isNamed = namedIn(summary)
+  const isNamed = namesThatStay(summary)
   const worstFirst = (one: StepRow, other: StepRow): number =>
     Number(isNamed(other.step ?? '')) - Number(isNamed(one.step ?? '')) ||
     byFailures({ failed: one.failed ?? 0 }, { failed: other.failed ?? 0 }) ||
@@ -64,16 +63,4 @@ function mostImportantSteps(all: readonly StepRow[], summary: Summary): StepRow[
 function serviceP99({ place: { scenario, step = 0 } }: StepRow, summary: Summary): string {
   const owner = scenario === undefined ? summary : summary.scenarios?.[scenario]
   return latency(owner?.steps[step]?.serviceTime.p99 ?? null)
-}
-
-/** In a list that is cut, what a threshold names stays visible, and so do the rows that add up further names. */
-export function namedIn(summary: Summary): (name: string) => boolean {
-  const thresholds = allThresholds(summary).map(({ expression }) => expression)
-  const named = new Set([...namedInThresholds({ thresholds }), ...Object.values(OTHER_NAMES), ITERATION_DURATION.name])
-  return (name) => named.has(name)
-}
-
-/** The last line of a list that is cut. Result files contain all rows. */
-export function leftOut(all: readonly unknown[], shown: readonly unknown[]): string[] {
-  return shown.length < all.length ? [`+${all.length - shown.length}`] : []
 }

@@ -9,26 +9,22 @@ import type { Language } from '../../../shared/messages/message.ts'
 import type { Overview } from '../../../shared/overview/overview.ts'
 import { rateUnitOf, requestRateOf, shareOfTarget, unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 import { furtherServers } from '../../../shared/environments/reached-servers.ts'
-import { firstRedirects, redirectText } from '../../../shared/results/redirects.ts'
 import { measuredMs } from '../../../shared/results/run-length.ts'
 import type { Distribution, Summary } from '../../../shared/results/summary.ts'
 import { isHealthUnknown } from '../../../shared/results/outcome.ts'
 import { busyUsers } from '../../../shared/results/views/busy-users.ts'
-import { byFailures, mostImportant } from '../../../shared/results/views/long-lists.ts'
-import { metricText } from '../../../shared/results/views/metric-text.ts'
-import { tokenSpeedTexts } from '../../../shared/results/views/token-speed.ts'
+import { resultTables, sourceOfSummary, type Topic } from '../../../shared/tables/result-tables.ts'
+import { tableReader } from '../../../shared/tables/table.ts'
 import { isOwnLoad, variantName } from '../../../shared/task/load/load-variant.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { headline, overviewIn, overviewRows } from './overview-rows.ts'
-import { scenarioRows } from './scenario-rows.ts'
-import { statusRows } from './status-rows.ts'
 import { OUTCOME_LINKS, topicOf } from '../../../shared/results/manual-links.ts'
 import { outcomeOf } from '../../../shared/results/outcome.ts'
-import { leftOut, namedIn, stepTable } from './step-rows.ts'
+import { stepTable } from './step-rows.ts'
+import { tableLines } from './table-lines.ts'
 import { targetRows } from './target-rows.ts'
-import { columnWidth, fit, fitName, nameWidth, pad, painter, visible } from './terminal.ts'
-import { tracingRows } from './tracing-rows.ts'
-import { causeOf, eventLine, isPrinted, words, type Word } from './words.ts'
+import { fit, pad, painter, visible } from './terminal.ts'
+import { eventLine, isPrinted, words, type Word } from './words.ts'
 
 type Paint = ReturnType<typeof painter>
 
@@ -49,6 +45,11 @@ export function renderSummary(
   const overview = overviewIn(language, summary, spec, baseline)
   const { serviceTime } = overview.matters
   const steps = stepTable(summary, serviceTime, language, paint)
+  const source = sourceOfSummary(summary, summary.points)
+  const reader = tableReader(language, 'short', (object, field) => translateField(language, object, field))
+  const tables = (topic: Topic): string[] =>
+    resultTables(topic, source, reader).flatMap((table) => tableLines(table, row, paint))
+  const errors = tables('errors')
   const lines = [
     '',
     headline(overview, paint),
@@ -58,23 +59,23 @@ export function renderSummary(
     ...servers.map((server, i) => row(i === 0 ? 'servers' : '', visible(server))),
     ...overviewRows(overview, row, word, paint),
     '',
-    ...countRows(summary, row, word),
-    ...statusRows(summary, row, word, paint),
+    ...countRows(summary, row, word, tables('requests')),
+    ...tables('statuses'),
     ...timeRows(summary, serviceTime, row, word, paint, against),
     ...(baseline?.warnings ?? [])
       .map((warning) => translate(language, warning))
       .filter((text) => text !== overview.change?.note)
       .map((text) => row('', paint('yellow', '▲ '), visible(text))),
-    ...streamRows(summary, row, word),
-    ...scenarioRows(summary, row, word, paint),
+    ...tables('times'),
+    ...tables('scenarios'),
     ...(steps.length === 0 ? [] : ['', ...steps.map((text, i) => row(i === 0 ? 'steps' : '', text))]),
-    ...metricRows(summary, row),
-    ...tracingRows(summary, row, language, paint),
+    ...tables('metrics'),
+    ...tables('tracing'),
     '',
-    ...errorRows(summary, row, language),
+    ...(errors.length === 0 ? [] : [...errors, ...firstFailureRows(summary, row), '']),
     ...busyUserRows(summary, spec ?? {}, row, language),
-    ...checkRows(summary, row, paint),
-    ...nodeRows(summary, word).map((text, index) => row(index === 0 ? 'nodes' : '', text)),
+    ...tables('checks'),
+    ...tables('generators'),
     ...summary.events
       .filter(isPrinted)
       .map((event, index) => row(index === 0 ? 'events' : '', eventLine(event, language, summary.rate.shownPer))),
@@ -95,20 +96,15 @@ function manualTopics(summary: Summary, { notes }: Overview): string[] {
   return [...new Set(links.filter((link) => link !== undefined).map(topicOf))]
 }
 
-/** The numbers of requests, iterations and bytes. */
-function countRows(summary: Summary, row: Row, word: Words<Word>): string[] {
+/** The numbers of requests, iterations and bytes. `more` follows the requests. */
+function countRows(summary: Summary, row: Row, word: Words<Word>, more: readonly string[]): string[] {
   return [
     row(
       'requests',
       pad(count(summary.requests.sent), 14),
       `${word('mean', { rate: rate(requestRateOf(summary), rateUnitOf(summary) === 'req/s' ? unitOfSummary(summary) : 'req/s') })}${rateUnitOf(summary) === 'req/s' ? againstTarget(summary, word) : ''}`,
     ),
-    ...(['resent', 'relogins'] as const).flatMap((name) =>
-      summary.requests[name] === undefined ? [] : [row('', pad(count(summary.requests[name]), 14), word(name))],
-    ),
-    ...firstRedirects(summary.requests.redirects ?? []).map((one, i) =>
-      row(i === 0 ? 'redirected' : '', pad(count(one.count), 14), redirectText(one)),
-    ),
+    ...more,
     row('iterations', ledger(summary, word)),
     ...(rateUnitOf(summary) === 'req/s'
       ? []
@@ -209,58 +205,9 @@ function changeOf(name: (typeof ROWS)[number], { baseline, words }: Baseline, pa
   return now.verdict === 'worse' ? paint('red', text) : now.verdict === 'better' ? paint('green', text) : text
 }
 
-/** For streamed responses: the number of chunks, the time until the first one, and the time between two. */
-function streamRows({ stream }: Summary, row: Row, word: Words<Word>): string[] {
-  if (stream === undefined) return []
-  const times = (distribution: Distribution): string =>
-    (['p50', 'p95', 'p99', 'max'] as const).map((name) => `${name} ${latency(distribution[name])}`).join('  ')
-  return [
-    '',
-    row(
-      'stream',
-      pad(word('chunks', { n: count(stream.chunks) }), 22),
-      ...(stream.tokens === undefined ? [] : [word('tokens', { n: count(stream.tokens) })]),
-    ),
-    row('', pad(word('firstChunk'), 22), times(stream.firstChunk)),
-    row('', pad(word('betweenChunks'), 22), times(stream.gap)),
-    ...(stream.firstText === undefined ? [] : [row('', pad(word('firstText'), 22), times(stream.firstText))]),
-    ...(stream.tokensPerSecond === undefined
-      ? []
-      : [row('', pad(word('tokenSpeed'), 22), tokenSpeedTexts(stream.tokensPerSecond).join('  '))]),
-  ]
-}
-
 type Row = (label: Word | '', ...cells: string[]) => string
 
-/** The metrics of a script. */
-function metricRows(summary: Summary, row: Row): string[] {
-  const { metrics = [] } = summary
-  if (metrics.length === 0) return []
-  const isNamed = namedIn(summary)
-  const shown = mostImportant(metrics, (one, other) => Number(isNamed(other.name)) - Number(isNamed(one.name)))
-  const width = nameWidth(shown)
-  const rows = shown.map((metric) => `${pad(fitName(metric.name, width), width + 2)}${metricText(metric)}`)
-  return ['', ...[...rows, ...leftOut(metrics, shown)].map((text, index) => row(index === 0 ? 'metrics' : '', text))]
-}
-
-const MAX_ERRORS = 8
-const MAX_CAUSE_WIDTH = 300
-
-function errorRows(summary: Summary, row: Row, language: Language): string[] {
-  const word = words(language)
-  const rows = summary.errors.slice(0, MAX_ERRORS).map((group, index) => {
-    const cause = `${group.kind === 'check' ? '' : `${group.kind}: `}${causeOf(group, language)}`.replace(/\s+/g, ' ')
-    return row(
-      index === 0 ? 'errors' : '',
-      // Let a long cause overflow its column. Cutting it there would lose the end, which says what went wrong.
-      pad(`${fit(cause, MAX_CAUSE_WIDTH)}  `, 56),
-      pad(count(group.count), 10),
-      `${word('first')} ${elapsed(group.firstAtMs)}`,
-    )
-  })
-  if (summary.errors.length > MAX_ERRORS) rows.push(row('', `+${summary.errors.length - MAX_ERRORS}`))
-  return rows.length === 0 ? [] : [...rows, ...firstFailureRows(summary, row), '']
-}
+const MAX_SAMPLE_WIDTH = 300
 
 /** The start of the first response that failed, which often says why. */
 function firstFailureRows({ errors }: Summary, row: Row): string[] {
@@ -269,7 +216,7 @@ function firstFailureRows({ errors }: Summary, row: Row): string[] {
   if (first === undefined) return []
   const { method, url, head, body } = first
   return [`${method} ${url}`, head.split('\r\n')[0]!, body.includes('\0') ? '' : body]
-    .map((text) => fit(visible(text.replace(/\s+/g, ' ').trim()), MAX_CAUSE_WIDTH))
+    .map((text) => fit(visible(text.replace(/\s+/g, ' ').trim()), MAX_SAMPLE_WIDTH))
     .filter((text) => text !== '')
     .map((text, index) => row(index === 0 ? 'firstFailure' : '', text))
 }
@@ -277,17 +224,6 @@ function firstFailureRows({ errors }: Summary, row: Row): string[] {
 function busyUserRows(summary: Summary, spec: Pick<TaskSpec, 'data'>, row: Row, language: Language): string[] {
   const busy = summary.errors.length === 0 ? null : busyUsers(spec, summary.points)
   return busy === null ? [] : [row('', wordsIn(language, runText)('run.busyUsers', { ...busy })), '']
-}
-
-function checkRows({ checks }: Summary, row: Row, paint: Paint): string[] {
-  const shown = mostImportant(checks, byFailures)
-  const width = columnWidth(shown.map(({ expression }) => expression))
-  const rows = shown.map(({ expression, passed, failed }) =>
-    failed === 0
-      ? `${passed === 0 ? paint('dim', '–') : paint('green', '✓')} ${pad(expression, width)} ${count(passed)}`
-      : `${paint('red', '✕')} ${pad(expression, width)} ${count(passed)} / ✕ ${count(failed)}`,
-  )
-  return [...rows, ...leftOut(checks, shown)].map((text, index) => row(index === 0 ? 'checks' : '', text))
 }
 
 /** If the load generator matters: how it did, how much delay it added to response times, and its problems. */
@@ -316,21 +252,4 @@ function generatorLines(
       (one) => `  ${elapsed(one.atMs)}–${elapsed(one.untilMs)} ${translateField(language, one, 'detail')}`,
     ),
   ]
-}
-
-const NAME_WIDTH = 20
-
-/** One row per node, for a run on several nodes: `w1  50%  2,500 started  cpu 31%  lag 0.4 ms`. */
-export function nodeRows({ nodes }: Summary, word: Words<Word>): string[] {
-  if (nodes.length < 2) return []
-  return nodes.map(({ name, share, started, cpuPercent, loopLagMsP99, lostAtMs }) =>
-    [
-      pad(fitName(name, NAME_WIDTH), NAME_WIDTH + 2),
-      pad(percent(share), 8),
-      pad(`${word('started')} ${count(started)}`, 20),
-      lostAtMs === null
-        ? `cpu ${Math.round(cpuPercent)}%  ${word('loopLag')} ${latency(loopLagMsP99)}`
-        : `✕ ${word('nodeLost')} ${elapsed(lostAtMs)}`,
-    ].join(''),
-  )
 }

@@ -29,11 +29,6 @@ export const reportText = {
 
   'report.meanRate': { en: 'Mean rate', 'zh-CN': '平均速率' },
   'report.errorsOf': { en: '{failed} of {completed}', 'zh-CN': '{completed} 中有 {failed}' },
-  'report.relogins': { en: 'New logins', 'zh-CN': '重新登录' },
-  'report.resent': {
-    en: 'Sent again, because the server had closed the connection',
-    'zh-CN': '因服务器已关闭连接而重发',
-  },
   'report.received': { en: 'Received', 'zh-CN': '已接收' },
 
   'report.overTime': { en: 'Over time', 'zh-CN': '随时间变化' },
@@ -64,7 +59,6 @@ export const reportText = {
 
   'report.distribution': { en: 'Response time distribution', 'zh-CN': '响应时间分布' },
   'report.responses': { en: 'responses', 'zh-CN': '响应数' },
-  'report.percentiles': { en: 'Percentiles', 'zh-CN': '分位' },
   'report.timesNote': {
     en: 'Response time is measured from the planned send time, service time from the actual one. The difference is the schedule lag.',
     'zh-CN': '响应时间自计划发送时刻计，服务时间自实际发送时刻计，二者之差为发送延迟。',
@@ -73,43 +67,14 @@ export const reportText = {
     en: 'Each virtual user waits for a response before it sends again. A slow target gets fewer requests, so these times can look too good.',
     'zh-CN': '每个虚拟用户收到响应后才再次发送。被测服务变慢时收到的请求更少，因此这些时间可能偏乐观。',
   },
-  'report.streams': { en: 'Streams', 'zh-CN': '流' },
-  'report.pieces': { en: '{count} chunks', 'zh-CN': '{count} 个数据块' },
-  'stream.firstChunk': { en: 'To first chunk', 'zh-CN': '首块时间' },
-  'stream.gap': { en: 'Between chunks', 'zh-CN': '块间隔' },
-  'report.redirect': { en: 'Where they ended', 'zh-CN': '最终地址' },
-  'report.statusCodes': { en: 'Status codes', 'zh-CN': '状态码' },
-  'report.status': { en: 'Status', 'zh-CN': '状态码' },
-  'report.count': { en: 'Count', 'zh-CN': '次数' },
-  'report.share': { en: 'Share', 'zh-CN': '占比' },
 
   'report.metrics': { en: 'Metrics', 'zh-CN': '指标' },
-  'report.scriptMetric': { en: 'Metric', 'zh-CN': '指标' },
-  'report.metricValue': { en: 'Result', 'zh-CN': '结果' },
   'report.scenarios': { en: 'Scenarios', 'zh-CN': '场景' },
-  'report.scenario': { en: 'Scenario', 'zh-CN': '场景' },
-  'report.load': { en: 'Load', 'zh-CN': '负载' },
-  'report.iterations': { en: 'Iterations', 'zh-CN': '迭代次数' },
   'report.stepRequests': { en: 'Requests', 'zh-CN': '请求数' },
-  'report.failedCount': { en: 'Failed', 'zh-CN': '失败' },
-  'report.checks': { en: 'Checks', 'zh-CN': '检查' },
-  'report.check': { en: 'Check', 'zh-CN': '检查' },
-  'report.checkPassed': { en: 'Passed', 'zh-CN': '通过' },
 
   'report.errors': { en: 'Errors', 'zh-CN': '错误' },
-  'report.error': { en: 'Error', 'zh-CN': '错误' },
-  'report.first': { en: 'First at', 'zh-CN': '首次出现' },
   'report.samples': { en: 'Samples (secrets masked)', 'zh-CN': '样本（密钥已隐去）' },
-  'report.moreErrors': {
-    en: '{count} more error types are in this report’s data.',
-    'zh-CN': '另有 {count} 类错误，见本报告所附数据。',
-  },
 
-  'report.node': { en: 'Generator', 'zh-CN': '发压端' },
-  'report.started': { en: 'Started', 'zh-CN': '已发起' },
-  'report.mean': { en: 'mean', 'zh-CN': '平均' },
-  'report.loopLag': { en: 'Loop lag p99', 'zh-CN': '循环延迟 p99' },
-  'report.lostAt': { en: 'lost {time}', 'zh-CN': '离线 {time}' },
   'report.busiest': {
     en: 'Schedule lag p99 {lag}, busiest engine thread {cpu} of a core.',
     'zh-CN': '发送延迟 p99 为 {lag}，最忙的引擎线程占单核 {cpu}。',

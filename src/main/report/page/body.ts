@@ -4,11 +4,10 @@ import { firstScreen, head } from './first-screen.ts'
 import { languages } from './languages.ts'
 import { loadCurveCard } from './load-curve.ts'
 import { fold, html, type Markup, type Part } from './markup.ts'
-import { errors, metrics, responses } from './results.ts'
-import { scenarioSections, scenarioTable } from './scenarios.ts'
+import { errors, responses, tableCards } from './results.ts'
+import { scenarioSections } from './scenarios.ts'
 import { steps } from './steps.ts'
 import { latencySection, overTime, targetOverTime } from './times.ts'
-import { tracingCards } from './tracing.ts'
 import type { ReportView } from './view.ts'
 
 /**
@@ -35,9 +34,9 @@ function folds(view: ReportView): Part {
   const zoom = html`<p class="js note">${words('report.zoomHint')} <button type="button" data-reset="" hidden="">${words('report.resetZoom')}</button></p>`
   return [
     fold('steps', words('stepTable.title'), [steps(view)]),
-    fold('errors', words('report.errors'), [errors(view)]),
+    fold('errors', words('report.errors'), errors(view)),
     fold('baseline', words('report.compared'), [baselineTable(view)]),
-    fold('scenarios', words('report.scenarios'), [scenarioTable(view), ...scenarioSections(view)]),
+    fold('scenarios', words('report.scenarios'), [...tableCards(view, 'scenarios'), ...scenarioSections(view)]),
     fold('curve', words('curve.title'), [curve !== null && limit !== '' && html`<p class="limit">${limit}</p>`, curve]),
     fold(
       'time',
@@ -48,11 +47,11 @@ function folds(view: ReportView): Part {
     fold(
       'times',
       words('report.responseTimes'),
-      [latencySection(view), ...tracingCards(view)],
+      [latencySection(view), ...tableCards(view, 'tracing')],
       matters.serviceTime || matters.lag,
     ),
-    fold('responses', words('report.responsesAndChecks'), [responses(view)]),
-    fold('metrics', words('report.metrics'), [metrics(view)]),
+    fold('responses', words('report.responsesAndChecks'), responses(view)),
+    fold('metrics', words('report.metrics'), tableCards(view, 'metrics')),
     fold('generators', words('report.generatorsAndEvents'), [generators(view), events(view)], matters.generator),
     fold('task', words('report.taskAndData'), [task(view), about(view)]),
   ]

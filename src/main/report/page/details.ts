@@ -1,13 +1,13 @@
 import { flagText } from '../../../shared/charts/chart-words.ts'
 import { flagsOf } from '../../../shared/charts/flag-marks.ts'
-import { bytes, bytesPerSecond, count, elapsed, latency, percent, rateNumber } from '../../../shared/format.ts'
+import { bytes, bytesPerSecond, count, elapsed, latency } from '../../../shared/format.ts'
 import { eventText } from '../../../shared/results/views/labels.ts'
 import { measuredMs } from '../../../shared/results/run-length.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
-import { card, html, table, type Markup } from './markup.ts'
+import { card, html, table, type Markup, type Part } from './markup.ts'
+import { tableCards } from './results.ts'
 import { nameIn } from './times.ts'
 import { moment, type ReportView, type ReportWords } from './view.ts'
-import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 
 /** A node with details that only newer runs have stored. */
 type Node = Summary['nodes'][number] & {
@@ -18,33 +18,15 @@ type Node = Summary['nodes'][number] & {
 }
 
 /** The nodes that sent the load, and whether the result can be trusted. */
-export function generators(view: ReportView): Markup {
-  const {
-    data: { summary },
-    words,
-  } = view
-  const heads = [
-    words('report.node'),
-    words('report.share'),
-    words('report.started'),
-    unitOfSummary(summary),
-    `CPU ${words('report.mean')}`,
-    words('report.loopLag'),
-  ]
-  const seconds = measuredMs({ run: summary.run, points: view.seconds }) / 1000
-  const rows = summary.nodes.map(({ name, share, started, completed, cpuPercent, loopLagMsP99, lostAtMs }) => [
-    html`${name}${lostAtMs !== null && html` <small class="warn">▲ ${words('report.lostAt', { time: elapsed(lostAtMs) })}</small>`}`,
-    { shown: percent(share), by: share },
-    { shown: count(started), by: started },
-    { shown: rateNumber(completed / seconds, summary.rate.shownPer), by: completed },
-    { shown: `${Math.round(cpuPercent)}%`, by: cpuPercent },
-    { shown: latency(loopLagMsP99), by: loopLagMsP99 },
-  ])
-  return card(
-    'generators',
-    words('run.generators'),
-    html`${summary.nodes.length > 0 && table(words('run.generators'), heads, rows)}${trust(view)}<p class="note">${ledger(summary, words)} ${words('report.received')}: ${bytes(summary.bytes.received)} (${bytesPerSecond(summary.bytes.received / seconds)}).${summary.requests.resent !== undefined && html` ${words('report.resent')}: ${count(summary.requests.resent)}.`}${summary.requests.relogins !== undefined && html` ${words('report.relogins')}: ${count(summary.requests.relogins)}.`}</p>`,
-  )
+export function generators(view: ReportView): Part {
+  const { data, seconds: points, words } = view
+  const { summary } = data
+  const { received } = summary.bytes
+  const speed = bytesPerSecond((received * 1000) / measuredMs({ run: summary.run, points }))
+  const below = html`${trust(view)}<p class="note">${ledger(summary, words)} ${words('report.received')}: ${bytes(received)} (${speed}).</p>`
+  return summary.nodes.length === 0
+    ? card('generators', words('run.generators'), below)
+    : tableCards(view, 'generators', below)
 }
 
 function trust({ data: { summary }, seconds, overview, words, fieldText }: ReportView): Markup {

@@ -1,15 +1,13 @@
 import type { Band } from '../../../shared/charts/bands.ts'
 import { flagText } from '../../../shared/charts/chart-words.ts'
-import { count, elapsed, latency } from '../../../shared/format.ts'
+import { count, elapsed } from '../../../shared/format.ts'
 import { eventText } from '../../../shared/results/views/labels.ts'
-import { PHASE_COLUMNS, PHASES, TIME_ROWS } from '../../../shared/results/views/time-rows.ts'
 import { distributionChart, heatChart, latencyChart } from './latency-charts.ts'
-import { card, html, table, type Cell, type Markup } from './markup.ts'
+import { card, html, type Markup } from './markup.ts'
 import { chartCard, hatchingLegend } from './plot.ts'
 import { errorChart, rateChart, requestChart } from './rate-charts.ts'
+import { tableCards } from './results.ts'
 import { sceneOf, type ReportView } from './view.ts'
-import { tokensText } from '../../../shared/results/views/token-speed.ts'
-import { STREAM_TIMES } from '../../../shared/task/thresholds/stream-threshold.ts'
 import { monitoredSection } from './monitored.ts'
 import { unitOfSummary } from '../../../shared/results/counting/iterations.ts'
 
@@ -55,53 +53,9 @@ export function latencySection(view: ReportView): Markup {
   } = view
   const drawn = distributionChart(seconds, summary.responseTime, words)
   const note = words(summary.run.model === 'open' ? 'report.timesNote' : 'report.closedNote')
-  const rows = TIME_ROWS.map((name) => [
-    name,
-    sorted(summary.responseTime[name]),
-    sorted(summary.serviceTime[name]),
-    sorted(summary.scheduleLag[name]),
-  ])
-  const heads = [words('times.percentile'), words('times.response'), words('times.service'), words('times.lag')]
+  const [percentiles = null, ...others] = tableCards(view, 'times', html`<p class="note">${note}</p>`)
   return html`<div class="pair">
     ${drawn !== null && card('distribution', words('report.distribution'), html`<div class="plot">${drawn}</div>`, words('report.responses'))}
-    ${card('percentiles', words('report.percentiles'), html`${table(words('report.percentiles'), heads, rows)}<p class="note">${note}</p>`)}
-  </div>${phases(view)}${streams(view)}`
-}
-
-function phases({ data: { summary }, words }: ReportView): Markup | null {
-  const seen = PHASES.filter((phase) => summary.phases[phase].p50 !== null)
-  if (seen.length === 0) return null
-  const rows = seen.map((phase) => [
-    words(`phase.${phase}`),
-    ...PHASE_COLUMNS.map((name) => sorted(summary.phases[phase][name])),
-  ])
-  return card(
-    'phases',
-    words('times.phases'),
-    table(words('times.phases'), [words('times.phase'), ...PHASE_COLUMNS], rows),
-  )
-}
-
-/** Only for responses that are streams. */
-function streams({
-  data: {
-    summary: { stream },
-  },
-  words,
-}: ReportView): Markup | null {
-  if (stream === undefined) return null
-  const rows = STREAM_TIMES.filter((name) => stream[name] !== undefined).map((name) => [
-    words(`stream.${name}`),
-    ...PHASE_COLUMNS.map((column) => sorted(stream[name]![column])),
-  ])
-  return card(
-    'streams',
-    words('report.streams'),
-    table(words('report.streams'), [words('times.phase'), ...PHASE_COLUMNS], rows),
-    [words('report.pieces', { count: count(stream.chunks) }), ...tokensText(stream, words)].join(' · '),
-  )
-}
-
-export function sorted(ms: number | null): Cell {
-  return { shown: latency(ms), by: ms }
+    ${percentiles}
+  </div>${others}`
 }

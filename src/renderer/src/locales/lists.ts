@@ -190,7 +190,6 @@ export const listText = {
     'zh-CN': '此链接只能在本机打开。如需分享给他人，请这样启动控制台：',
   },
   'share.menu': { en: 'Share…', 'zh-CN': '分享…' },
-  'times.title': { en: 'Percentiles, phases and bytes', 'zh-CN': '分位、各阶段耗时与流量' },
   'times.bytes': { en: 'Received {received}, sent {sent}', 'zh-CN': '接收 {received}，发送 {sent}' },
   'compare.back': { en: 'Back to history', 'zh-CN': '返回历史' },
   'compare.cannot': { en: 'These runs cannot be compared', 'zh-CN': '无法比较这些运行' },

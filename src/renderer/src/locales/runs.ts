@@ -50,9 +50,6 @@ export const runScreenText = {
   'load.and': { en: ', ', 'zh-CN': '，' },
   'tasks.scenarios': { en: '1 scenario | {n} scenarios', 'zh-CN': '{n} 个场景' },
 
-  'checks.title': { en: 'Checks', 'zh-CN': '检查' },
-  'checks.check': { en: 'Check', 'zh-CN': '检查' },
-  'checks.passed': { en: 'Passed', 'zh-CN': '通过' },
 
   // The capacity search.
   ...searchText,

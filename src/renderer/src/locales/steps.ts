@@ -172,14 +172,6 @@ export const stepText = {
   'try.useIn': { en: 'Use it in {name}', 'zh-CN': '在“{name}”中使用' },
   'try.handedOn': { en: 'Extracted', 'zh-CN': '提取的值' },
 
-  'run.stream': { en: 'Streaming', 'zh-CN': '流式响应' },
-  'run.pieces': { en: '{count} chunks', 'zh-CN': '{count} 个数据块' },
-  'run.firstChunk': { en: 'To first chunk', 'zh-CN': '首块时间' },
-  'run.gap': { en: 'Between chunks', 'zh-CN': '块间隔' },
-  'run.metrics': { en: 'Metrics', 'zh-CN': '指标' },
-  'run.metric': { en: 'Metric', 'zh-CN': '指标' },
-  'run.metricValue': { en: 'Result', 'zh-CN': '结果' },
   'run.transactions': { en: 'Transactions', 'zh-CN': '事务' },
   'run.allSteps': { en: 'All steps', 'zh-CN': '全部步骤' },
-  'run.stepRequests': { en: 'Requests', 'zh-CN': '请求数' },
 } as const

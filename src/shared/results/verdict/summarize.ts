@@ -29,6 +29,7 @@ import { variantOf } from '../../task/load/load-variant.ts'
 import { withSharedRows } from './user-warnings.ts'
 import { absenceNotes } from './absence-notes.ts'
 import { mainRequest } from '../../task/workload/main-request.ts'
+import { rareCounts, type RareCounts } from '../rare-counts.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
@@ -213,12 +214,10 @@ export function resultsSoFar(
   | 'metrics'
   | 'stream'
   | 'scriptLog'
-  | 'relogins'
-  | 'redirects'
+  | keyof RareCounts
   | 'tracing'
   | 'monitoring'
 > {
-  const { relogins, redirects } = aggregate.sent()
   return {
     thresholds: aggregate.thresholds(),
     totals: aggregate.totals(),
@@ -229,8 +228,7 @@ export function resultsSoFar(
     ...statusTimesOf(aggregate.measured().total),
     checks: aggregate.checks(),
     steps: stepsOf(aggregate),
-    ...(relogins === undefined ? {} : { relogins }),
-    ...(redirects && { redirects }),
+    ...rareCounts(aggregate.sent()),
     ...metricsOf(aggregate),
     ...aggregate.measured().total.tracing.result(),
     ...monitoringOf(aggregate),

@@ -7,6 +7,7 @@ import { wholeLoad } from '../../task/load/whole-load.ts'
 import type { Run, RunTotals, RunView, ScenarioView } from '../run.ts'
 import type { ScenarioSummary, Summary, SummaryWithoutPoints } from '../summary.ts'
 import { OUTCOME_MARKS } from '../ending.ts'
+import { rareCounts } from '../rare-counts.ts'
 import { endingOf } from '../outcome.ts'
 import { stepsWithRates } from './step-rows.ts'
 import { loadAfterEvents } from '../../task/workload/changed-load.ts'
@@ -131,8 +132,7 @@ function resultsOf(spec: TaskSpec, summary: SummaryWithoutPoints | ScenarioSumma
     ...(summary.responseTimeByStatus === undefined ? {} : { responseTimeByStatus: summary.responseTimeByStatus }),
     checks: summary.checks,
     steps: isSingleRequest(spec) ? [] : stepsWithRates(summary),
-    ...(summary.requests.redirects && { redirects: summary.requests.redirects }),
-    ...(summary.requests.relogins === undefined ? {} : { relogins: summary.requests.relogins }),
+    ...rareCounts(summary.requests),
     ...(summary.metrics === undefined ? {} : { metrics: summary.metrics }),
     ...(summary.stream === undefined ? {} : { stream: summary.stream }),
   }

@@ -1,7 +1,6 @@
-import { count } from '../../format.ts'
 import { answersOf } from '../counting/answers.ts'
 import type { RunView } from '../run.ts'
-import type { Distribution, StepResult, Summary } from '../summary.ts'
+import type { Distribution, StepResult } from '../summary.ts'
 
 /**
  * The responses with one status, for the status bar and its legend. `token` is the colour token. Status 0 means no
@@ -15,25 +14,15 @@ export interface StatusShare {
   times: Distribution | undefined
 }
 
-/** All status codes in ascending order, then the iterations without a response. */
-export function statusShares({
-  statusCodes,
-  responseTimeByStatus,
-  totals,
-  errors,
-}: Pick<RunView, 'statusCodes' | 'responseTimeByStatus' | 'errors'> & {
+export interface StatusCounts extends Pick<RunView, 'statusCodes' | 'responseTimeByStatus' | 'errors'> {
   totals: { completed: number; failed: number }
-}): StatusShare[] {
+}
+
+/** All status codes in ascending order, then the iterations without a response. */
+export function statusShares({ statusCodes, responseTimeByStatus, totals, errors }: StatusCounts): StatusShare[] {
   const unanswered = totals.completed - answersOf(totals, errors, statusCodes)
   const known = answered(statusCodes, responseTimeByStatus)
   return unanswered > 0 ? [...known, { status: 0, count: unanswered, token: 'code-none', times: undefined }] : known
-}
-
-/** Like {@link statusShares}, for the summary of a run or scenario. */
-export function statusesOf(
-  results: Pick<Summary, 'statusCodes' | 'responseTimeByStatus' | 'errors' | 'ledger'>,
-): StatusShare[] {
-  return statusShares({ ...results, totals: results.ledger })
 }
 
 /** The statuses of a step if it has several, because its own times then hide theirs. Otherwise empty. */
@@ -42,11 +31,6 @@ export function mixedStatuses({
   responseTimeByStatus,
 }: Pick<StepResult, 'statusCodes' | 'responseTimeByStatus'>): StatusShare[] {
   return Object.keys(statusCodes).length < 2 ? [] : answered(statusCodes, responseTimeByStatus)
-}
-
-/** Writes `200 (1,250), 429 (12)`. @param none label of status 0. */
-export function statusList(statuses: readonly StatusShare[], none: string): string {
-  return statuses.map((one) => `${one.status === 0 ? none : one.status} (${count(one.count)})`).join(', ') || '–'
 }
 
 function answered(counts: Record<string, number>, times: Record<string, Distribution> = {}): StatusShare[] {

@@ -23,8 +23,8 @@ test('the summary in the terminal has a row for each scenario, and names it at i
     '✕ FAILED   A goal was missed at 110 req/s: “buy” took 500 ms (p95), the goal is under 100 ms.',
   )
   expect(text).toMatch(/ shop {2}2 scenarios {2}00:10/)
-  expect(text).toMatch(/browse +100\/100 req\/s +1,000 +0 +10\.0 ms +10\.0 ms\n/)
-  expect(text).toMatch(/buy +10\/10 req\/s +100 +0 +500 ms +500 ms\n/)
+  expect(text).toMatch(/✓ browse +100 req\/s +100 req\/s +1,000 +0%( +10\.0 ms){3}\n/)
+  expect(text).toMatch(/✕ buy +10 req\/s +10 req\/s +100 +0%( +500 ms){3}\n/)
   expect(text).toMatch(/✓ browse: p99 < 20 ms +10\.0 ms\n/)
   expect(text).toMatch(/✕ buy: p95 < 100 ms +500 ms\n/)
   expect(renderSummary(summary, 'zh-CN', false)).toContain('2 个场景')

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { eventLine, isPrinted, words } from '../../../../src/main/cli/output/words.ts'
-import { nodeRows } from '../../../../src/main/cli/output/summary.ts'
+import { eventLine, isPrinted } from '../../../../src/main/cli/output/words.ts'
+import { renderSummary } from '../../../../src/main/cli/output/summary.ts'
 import type { RunEvent, Summary } from '../../../../src/shared/results/summary.ts'
 import { summaryOf } from '../../../contract/fixtures.ts'
 
@@ -43,7 +43,10 @@ test('nodeRows returns a row per node when a run had several nodes, and none for
     loopLagMsP99: 0.4,
     lostAtMs: null,
   }
-  const of = (nodes: Summary['nodes']): string[] => nodeRows({ ...summaryOf('run', 'task'), nodes }, words('en'))
+  const of = (nodes: Summary['nodes']): string[] =>
+    renderSummary({ ...summaryOf('run', 'task'), nodes }, 'en', false).match(
+      /(?<=^ {3}(?:nodes| {5}) {7})(?:desk|w4).*/gm,
+    ) ?? []
   expect(of([node])).toEqual([])
   expect(of([node, { ...node, id: 'b', name: 'w4', started: 100, lostAtMs: 5000 }])).toEqual([
     expect.stringMatching(/^desk +50% +started 2,500 +cpu 31% {2}loop lag 0\.4 ms$/),

@@ -1,15 +1,14 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { count, elapsed, latency, percent } from '../../../../shared/format.ts'
+import { elapsed, latency } from '../../../../shared/format.ts'
 import type { ErrorGroup } from '../../../../shared/results/summary.ts'
-import { familyOf } from '../../../../shared/charts/error-bars.ts'
+import type { ErrorCells } from '../../../../shared/tables/response-tables.ts'
 import { useText } from '../../locales/use-text.ts'
-import { errorLabel } from '../../../../shared/results/views/labels.ts'
 import { bodyOfSample, type RequestBody } from '../../../../shared/results/views/sample-request.ts'
 
 const props = defineProps<{
   group: ErrorGroup
-  share: number
+  cells: ErrorCells
   open: boolean
   copyable: boolean
   bodies: readonly RequestBody[]
@@ -17,7 +16,6 @@ const props = defineProps<{
 }>()
 defineEmits<{ toggle: []; copy: [] }>()
 const { t, fieldText } = useText()
-const label = computed(() => errorLabel(props.group, fieldText(props.group, 'message'), t))
 const newest = computed(() =>
   props.open
     ? props.group.samples
@@ -32,16 +30,14 @@ const newest = computed(() =>
   <button type="button" class="row" :class="{ open }" :aria-expanded="open" @click="$emit('toggle')">
     <span class="arrow" aria-hidden="true">{{ open ? '▾' : '▸' }}</span>
     <span class="label"
-      ><i :style="{ background: `var(--err-${familyOf(group.kind, group.status)})` }" aria-hidden="true" />{{
-        label
-      }}</span
+      ><i :style="{ background: `var(--${cells.cause.colour})` }" aria-hidden="true" />{{ cells.cause.text }}</span
     >
-    <b>{{ count(group.count) }}</b>
-    <span class="share">{{ percent(share) }}</span>
+    <b>{{ cells.count.text }}</b>
+    <span class="share">{{ cells.share.text }}</span>
   </button>
   <div v-if="open" class="samples">
     <p class="first">
-      {{ t('error.first', { time: elapsed(group.firstAtMs) }) }}
+      {{ t('error.first', { time: cells.first.text }) }}
       <button v-if="copyable" type="button" class="link" data-testid="copy-curl" @click="$emit('copy')">
         {{ t('tasks.copyCurl') }}
       </button>

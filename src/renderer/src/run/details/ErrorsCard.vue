@@ -6,6 +6,7 @@ import { busyUsers } from '../../../../shared/results/views/busy-users.ts'
 import { errorKey } from '../../../../shared/results/counting/error-groups.ts'
 import { requestBodies } from '../../../../shared/results/views/request-bodies.ts'
 import type { ErrorGroup } from '../../../../shared/results/summary.ts'
+import { errorCells } from '../../../../shared/tables/response-tables.ts'
 import { isForCurl } from '../../../../shared/task/commands/to-curl.ts'
 import ErrorChart from '../../charts/ErrorChart.vue'
 import { useRunCharts } from '../../charts/run-charts.ts'
@@ -14,6 +15,7 @@ import { useTaskActions } from '../../composables/use-task-actions.ts'
 import { noResponsesKey } from '../../labels/run-state.ts'
 import { useText } from '../../locales/use-text.ts'
 import { useCluster } from '../../stores/cluster.ts'
+import { useTableReader } from '../common/use-table-reader.ts'
 import ErrorGroupRow from './ErrorGroupRow.vue'
 
 /** Failures by type: how many, their share, when they happened, and samples. */
@@ -38,6 +40,8 @@ const spec = computed(() => props.view.run.spec)
 /** Computed only if there are errors. */
 const bodies = computed(() => requestBodies(spec.value))
 const total = computed(() => groups.value.reduce((sum, group) => sum + group.count, 0))
+const reader = useTableReader()
+const cells = computed(() => errorCells(groups.value, reader.value))
 const busy = computed(() => (total.value === 0 ? null : busyUsers(spec.value, charts.seconds.value)))
 const emptyText = computed(() => {
   const { totals, statusCodes } = props.view
@@ -65,10 +69,10 @@ const emptyText = computed(() => {
       </p>
       <div class="groups">
         <ErrorGroupRow
-          v-for="group in groups"
+          v-for="(group, i) in groups"
           :key="errorKey(group)"
           :group="group"
-          :share="group.count / total"
+          :cells="cells[i]!"
           :node-of="nodeOf"
           :copyable="isForCurl(spec)"
           :bodies="bodies"

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { count } from '../../../../shared/format.ts'
+import { bytes, count } from '../../../../shared/format.ts'
 import type { RunView } from '../../../../shared/results/run.ts'
 import { kneeText } from '../../../../shared/results/views/knee-text.ts'
 import type { Overview } from '../../../../shared/overview/overview.ts'
@@ -8,22 +8,17 @@ import { stepRowsOfView } from '../../../../shared/results/views/step-rows.ts'
 import { useRunCharts } from '../../charts/run-charts.ts'
 import { gotNoResponse, noResponsesKey } from '../../labels/run-state.ts'
 import { useText } from '../../locales/use-text.ts'
-import ChecksCard from './ChecksCard.vue'
 import ErrorsCard from './ErrorsCard.vue'
-import FiguresCard from './FiguresCard.vue'
 import CurveCard from '../findings/CurveCard.vue'
 import type { Evidence } from '../findings/evidence.ts'
 import type { GeneratorRow } from '../common/generators.ts'
 import GeneratorsCard from './GeneratorsCard.vue'
 import LogCard from './LogCard.vue'
-import MetricsCard from './MetricsCard.vue'
 import VerdictCard from '../overview/VerdictCard.vue'
 import ScenariosCard from '../scenarios/ScenariosCard.vue'
-import StatusCodesCard from './StatusCodesCard.vue'
 import StepsCard from './StepsCard.vue'
-import StreamCard from './StreamCard.vue'
 import TargetCard from '../target/TargetCard.vue'
-import TracingCards from './TracingCards.vue'
+import TableCards from './TableCards.vue'
 import type { Folds } from './folds.ts'
 import FoldSection from './FoldSection.vue'
 import LatencyCard from './LatencyCard.vue'
@@ -47,11 +42,14 @@ const steps = computed(() => stepRowsOfView(props.view))
 const curve = computed(() => props.view.diagnosis?.curve)
 const isAnswered = computed(() => !gotNoResponse(props.shown))
 const isScript = computed(() => props.view.run.spec.script !== undefined)
-const hasChecks = computed(() => props.shown.checks.length > 0 && (scenario.value !== null || isScript.value))
 const errors = computed(() => {
   const n = props.shown.errors.reduce((sum, group) => sum + group.count, 0)
   if (n > 0) return { summary: t('fold.errorCount', { n, count: count(n) }), tone: 'bad' }
   return { summary: t(Object.keys(props.shown.statusCodes).length > 0 ? 'run.noErrors' : noResponsesKey(props.shown)) }
+})
+const traffic = computed(() => {
+  const { received = null, sent = null } = props.shown.figures?.bytes ?? {}
+  return t('times.bytes', { received: bytes(received), sent: bytes(sent) })
 })
 const target = computed(() => {
   const { monitoring } = props.view
@@ -72,12 +70,13 @@ const target = computed(() => {
       :summary="view.scenarios.map(({ name }) => name).join(', ')"
     >
       <ScenariosCard :view="view" />
+      <TableCards :view="view" :topics="['scenarios']" />
       <VerdictCard v-if="scenario" :view="shown" :overview="shownOverview" :label="scenario.name" />
     </FoldSection>
     <FoldSection :folds="folds" name="errors" :title="t('fold.errors')" v-bind="errors">
       <div class="columns">
-        <div><ErrorsCard :view="shown" /></div>
-        <div><StatusCodesCard :view="shown" /><ChecksCard v-if="hasChecks" :checks="shown.checks" /></div>
+        <div><ErrorsCard :view="shown" /><TableCards :view="shown" :topics="['errors']" except="errors" /></div>
+        <div><TableCards :view="shown" :topics="['statuses', 'requests', 'checks']" /></div>
       </div>
     </FoldSection>
     <FoldSection v-if="steps.length > 0" :folds="folds" name="steps" :title="t('stepTable.title')">
@@ -93,13 +92,13 @@ const target = computed(() => {
       <TimeTiles :view="shown" :matters="overview.matters" />
       <div class="columns">
         <div><LatencyCard :with-service="overview.matters.serviceTime" with-heat /><RateCards /></div>
-        <div v-if="shown.stream || shown.figures || (!isScript && shown.metrics)">
-          <StreamCard v-if="shown.stream" :stream="shown.stream" />
-          <FiguresCard v-if="shown.figures" :figures="shown.figures" />
-          <MetricsCard v-if="!isScript && shown.metrics" :metrics="shown.metrics" />
+        <div>
+          <TableCards :view="shown" :topics="isScript ? ['times'] : ['times', 'metrics']">
+            <template #percentiles>{{ traffic }}</template>
+          </TableCards>
         </div>
       </div>
-      <TracingCards />
+      <TableCards :view="shown" :topics="['tracing']" />
     </FoldSection>
     <FoldSection v-if="view.monitoring || curve" :folds="folds" name="target" v-bind="target">
       <div class="columns">
@@ -117,7 +116,7 @@ const target = computed(() => {
       name="script"
       :title="t('fold.script')"
     >
-      <MetricsCard v-if="shown.metrics" :metrics="shown.metrics" />
+      <TableCards :view="shown" :topics="['metrics']" />
       <LogCard :view="view" />
     </FoldSection>
     <FoldSection
@@ -128,6 +127,7 @@ const target = computed(() => {
       :tone="overview.matters.generator ? 'warn' : undefined"
     >
       <GeneratorsCard class="untitled" :view="view" :rows="generators" />
+      <TableCards :view="view" :topics="['generators']" />
     </FoldSection>
   </div>
 </template>
@@ -141,7 +141,7 @@ const target = computed(() => {
   display: grid;
   grid-auto-flow: column;
   grid-template-columns: minmax(0, 1fr);
-  grid-auto-columns: 384px;
+  grid-auto-columns: 440px;
   gap: var(--gap);
 }
 .columns > div {
@@ -149,6 +149,9 @@ const target = computed(() => {
   flex-direction: column;
   gap: var(--gap);
   min-width: 0;
+}
+.columns > div:empty {
+  display: none;
 }
 @media (max-width: 1100px) {
   .columns {

@@ -2,7 +2,6 @@
 import { computed } from 'vue'
 import { partKey } from '../../../../shared/compare/part-name.ts'
 import { stepLines, type StepLine } from '../../../../shared/compare/step-table.ts'
-import { count } from '../../../../shared/format.ts'
 import type { StepRow } from '../../../../shared/results/views/step-rows.ts'
 import { useRunCharts } from '../../charts/run-charts.ts'
 import StepTable from '../../components/StepTable.vue'
@@ -12,7 +11,7 @@ import { useCanChart } from '../common/use-can-chart.ts'
 /** The whole-run results of the steps and transactions of all scenarios. Clicking a name charts that row. */
 const props = defineProps<{ rows: readonly StepRow[] }>()
 const emit = defineEmits<{ charted: [] }>()
-const { part, select, view } = useRunCharts()
+const { part, select } = useRunCharts()
 const { t } = useText()
 const lines = computed(() => stepLines(props.rows, t))
 const canChart = useCanChart()
@@ -30,15 +29,5 @@ function choose({ key, place }: StepLine): void {
     :chosen="partKey(part)"
     :can-choose="({ place }) => canChart(place)"
     @choose="choose"
-  >
-    <span v-if="view.relogins" class="relogins" data-testid="relogins">{{
-      t('stepTable.relogins', { count: count(view.relogins) })
-    }}</span>
-  </StepTable>
+  />
 </template>
-
-<style scoped>
-.relogins {
-  margin-right: 12px;
-}
-</style>

@@ -1,11 +1,12 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { elapsed, latency, percent, rate } from '../../../../shared/format.ts'
+import { elapsed, rate } from '../../../../shared/format.ts'
 import { shareOfTarget, SHORT_OF_TARGET } from '../../../../shared/results/counting/iterations.ts'
-import type { RunView, ScenarioView } from '../../../../shared/results/run.ts'
+import type { RunTotals, RunView, ScenarioView } from '../../../../shared/results/run.ts'
 import { usersText } from '../../../../shared/overview/load.ts'
 import { goalOf } from '../../../../shared/overview/overview.ts'
 import { unitOfView } from '../../../../shared/results/views/rate-units.ts'
+import type { Column } from '../../../../shared/tables/table.ts'
 import StateMark from '../../components/StateMark.vue'
 import { runState, viewState, type StateLabel } from '../../labels/run-state.ts'
 import { useText } from '../../locales/use-text.ts'
@@ -15,7 +16,12 @@ import { beginsAt, hasEnded, usersOf, viewOfScenario } from '../../labels/scenar
 import { loadSettingsOf } from '../../../../shared/results/views/load-settings.ts'
 
 /** The table row for one scenario or for the whole run: its adjustable load and its main results. */
-const props = defineProps<{ view: RunView; scenario?: ScenarioView; chosen: boolean }>()
+const props = defineProps<{
+  view: RunView
+  scenario?: ScenarioView
+  chosen: boolean
+  columns: readonly Column<RunTotals>[]
+}>()
 defineEmits<{ choose: [] }>()
 const { t } = useText()
 
@@ -82,10 +88,7 @@ const goal = computed(() => goals.value.find((each) => each.state === 'fails') ?
     <td class="achieved" :class="{ warn: isSlow }" data-testid="scenario-achieved">
       {{ achieved }}
     </td>
-    <td class="p50">{{ latency(figures.p50) }}</td>
-    <td class="p95">{{ latency(figures.p95) }}</td>
-    <td>{{ latency(figures.p99) }}</td>
-    <td :class="{ bad: figures.failed > 0 }">{{ percent(figures.errorRate) }}</td>
+    <td v-for="[head, cell] in columns" :key="head" :class="[head, cell(figures).tone]">{{ cell(figures).text }}</td>
     <td class="thresholds" :title="goals.map(({ mark, label, value }) => `${mark} ${label}: ${value}`).join('\n')">
       <span v-if="goal" :class="goal.state">
         <i :aria-label="goal.stateText" role="img">{{ goal.mark }}</i>
@@ -111,7 +114,7 @@ tr.chosen td:first-child {
 }
 /* Wide enough for every figure, so that the sliders stay in place during a run. */
 td {
-  width: 8%;
+  width: 6.4%;
   height: 32px;
 }
 .name {

@@ -1,10 +1,12 @@
 <script setup lang="ts">
+import { computed } from 'vue'
 import type { RunView } from '../../../../shared/results/run.ts'
+import { scenarioFigures } from '../../../../shared/tables/load-tables.ts'
 import { useRunCharts } from '../../charts/run-charts.ts'
 import ScrolledTable from '../../components/ScrolledTable.vue'
 import { useText } from '../../locales/use-text.ts'
+import { useTableReader } from '../common/use-table-reader.ts'
 import ScenarioRow from './ScenarioRow.vue'
-import { unitOfView } from '../../../../shared/results/views/rate-units.ts'
 
 /**
  * A table with a row for the whole run and one for each scenario, with its rate and results. The selected row decides
@@ -13,6 +15,9 @@ import { unitOfView } from '../../../../shared/results/views/rate-units.ts'
 defineProps<{ view: RunView }>()
 const { t } = useText()
 const { step: chosen, place, select } = useRunCharts()
+// Sliders and goals take most of the room.
+const reader = useTableReader('short')
+const columns = computed(() => scenarioFigures(reader.value))
 
 /** Choosing a scenario again shows all of them, unless one of its steps was charted. */
 function choose(scenario: number): void {
@@ -28,20 +33,18 @@ function choose(scenario: number): void {
           <th scope="col">{{ t(view.run.endedAt === null ? 'tile.recent' : 'tile.whole') }}</th>
           <th scope="col">{{ t('scenarios.target') }}</th>
           <th scope="col">{{ t('result.rate') }}</th>
-          <th scope="col" class="p50">p50</th>
-          <th scope="col" class="p95">p95</th>
-          <th scope="col">p99</th>
-          <th scope="col">{{ t(unitOfView(view).startsWith('req') ? 'run.errors' : 'tile.failedIterations') }}</th>
+          <th v-for="[head] in columns" :key="head" scope="col" :class="head">{{ head }}</th>
           <th scope="col">{{ t('result.goals') }}</th>
         </tr>
       </thead>
       <tbody>
-        <ScenarioRow :view="view" :chosen="chosen === null" @choose="select(null)" />
+        <ScenarioRow :view="view" :columns="columns" :chosen="chosen === null" @choose="select(null)" />
         <ScenarioRow
           v-for="(scenario, i) in view.scenarios"
           :key="scenario.name"
           :view="view"
           :scenario="scenario"
+          :columns="columns"
           :chosen="chosen === i"
           @choose="choose(i)"
         />

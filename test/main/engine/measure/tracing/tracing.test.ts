@@ -7,7 +7,7 @@ import { Http1Parser, type ParserHandler } from '../../../../../src/main/engine/
 import { bytesToJson } from '../../../../../src/shared/base64.ts'
 import { RunAggregate } from '../../../../../src/shared/results/counting/aggregate.ts'
 import { timingsIn, timingsOfPoint } from '../../../../../src/shared/results/counting/server-timings.ts'
-import { traceUrl } from '../../../../../src/shared/results/views/tracing-tables.ts'
+import { traceUrl } from '../../../../../src/shared/tables/tracing-tables.ts'
 import { compileLoad } from '../../../../../src/shared/task/load/load.ts'
 import { sample, spec, tally } from '../../../../shared/samples.ts'
 

@@ -1,0 +1,102 @@
+import { count, elapsed, latency, rate, rateNumber } from '../format.ts'
+import { usersText } from '../overview/load.ts'
+import { rateUnitOf, unitOfSummary } from '../results/counting/iterations.ts'
+import { OUTCOME_MARKS } from '../results/ending.ts'
+import { outcomeOf } from '../results/outcome.ts'
+import type { RunTotals } from '../results/run.ts'
+import type { ScenarioSummary } from '../results/summary.ts'
+import { totalsOfSummary } from '../results/views/totals.ts'
+import { countCell, headsAndRows, shareCell, timeCell, uncapitalized } from './table.ts'
+import type { Cell, Column, Reader, Table, TableSource } from './table.ts'
+
+/**
+ * The tables of who sent the load: scenarios and load generators. They need a summary. The screen has cards of its own
+ * for both, which follow a live run and control it.
+ */
+
+export function scenarioTable({ summary }: TableSource, reader: Reader): Table {
+  const { words, isShort } = reader
+  const scenarios = summary?.scenarios ?? []
+  const name = (scenario: ScenarioSummary): Cell => {
+    const outcome = outcomeOf(scenario)
+    const { mark: sign, tone } = OUTCOME_MARKS[outcome]
+    const href = isShort ? undefined : `#fold-${scenarioId(scenarios.indexOf(scenario))}`
+    return { text: scenario.name, mark: { sign, tone, label: words(`outcome.${outcome}`) }, href }
+  }
+  const rateCell = (scenario: ScenarioSummary, which: 'target' | 'achieved'): Cell => ({
+    text: rate(scenario.rate[which], unitOfSummary(scenario)),
+    value: scenario.rate[which],
+  })
+  const load = (scenario: ScenarioSummary): Cell => {
+    const { users } = scenario.run
+    return users === undefined ? rateCell(scenario, 'target') : { text: usersText(users, words), value: users }
+  }
+  return {
+    id: 'scenarios',
+    title: words('scenarios.title'),
+    ...headsAndRows(scenarios, [
+      [words('scenarios.scenario'), name],
+      [words('scenarios.load'), load],
+      [words('scenarios.meanRate'), (scenario) => rateCell(scenario, 'achieved')],
+      ...scenarioFigures(reader).map(([head, cell]): Column<ScenarioSummary> => [
+        head,
+        (one) => cell(totalsOfSummary(one, rateUnitOf(one))),
+      ]),
+    ]),
+  }
+}
+
+/** The columns that follow the load and the rate of a scenario, also on the screen. */
+export function scenarioFigures({ words, isShort }: Reader): Column<RunTotals>[] {
+  const stats = ['p50', 'p95', 'p99', ...(isShort ? [] : ['max' as const])] as const
+  return [
+    [words('scenarios.iterations'), ({ completed }) => countCell(completed)],
+    [
+      words('run.errors'),
+      ({ errorRate, failed }) => ({ ...shareCell(errorRate), tone: failed > 0 ? 'bad' : undefined }),
+    ],
+    ...stats.map((stat): Column<RunTotals> => [stat, (totals) => timeCell(totals[stat])]),
+  ]
+}
+
+/** Names the section of a scenario in the HTML report. */
+export function scenarioId(place: number): string {
+  return `scenario-${place + 1}`
+}
+
+export function generatorTable({ summary, measuredMs = 0 }: TableSource, { words, isShort }: Reader): Table | null {
+  if (summary === undefined || (isShort && summary.nodes.length < 2)) return null
+  type Node = (typeof summary.nodes)[number]
+  const lost = ({ lostAtMs }: Node): string[] =>
+    lostAtMs === null ? [] : [words('node.lostAt', { time: elapsed(lostAtMs) })]
+  const perSecond = ({ completed }: Node): Cell => ({
+    text: rateNumber((completed * 1000) / measuredMs, summary.rate.shownPer),
+    value: completed,
+  })
+  const cpu = (node: Node): Cell => {
+    const text = `${Math.round(node.cpuPercent)}%`
+    const usage = `cpu ${text}  ${uncapitalized(words('node.loopLag'))} ${latency(node.loopLagMsP99)}`
+    return { text, value: node.cpuPercent, inline: node.lostAtMs === null ? usage : `✕ ${lost(node).join()}` }
+  }
+  const started = (node: Node): Cell => ({
+    ...countCell(node.started),
+    inline: `${uncapitalized(words('generators.started'))} ${count(node.started)}`,
+  })
+  const name = (node: Node): Cell => ({
+    text: [node.name, ...lost(node)].join(' ▲ '),
+    inline: node.name,
+    tone: node.lostAtMs === null ? undefined : 'warn',
+  })
+  return {
+    id: 'generators',
+    title: words('run.generators'),
+    ...headsAndRows(summary.nodes, [
+      [words('generators.generator'), name],
+      [words('table.share'), ({ share }) => shareCell(share)],
+      [words('generators.started'), started],
+      !isShort && [unitOfSummary(summary), perSecond],
+      [words('generators.cpu'), cpu],
+      [words('generators.loopLag'), ({ loopLagMsP99 }) => ({ ...timeCell(loopLagMsP99), inline: '' })],
+    ]),
+  }
+}

@@ -1,0 +1,151 @@
+import { familyOf } from '../charts/error-bars.ts'
+import { count, elapsed } from '../format.ts'
+import { RARE_COUNT_NAMES } from '../results/rare-counts.ts'
+import { firstRedirects, redirectText } from '../results/redirects.ts'
+import type { ErrorGroup, Summary } from '../results/summary.ts'
+import { errorLabel } from '../results/views/labels.ts'
+import { byFailures, mostImportant, sortedIfLong } from '../results/views/long-lists.ts'
+import { statusShares, type StatusShare } from '../results/views/status-shares.ts'
+import { countCell, headsAndRows, labelCell, shareCell, timeColumns, uncapitalized } from './table.ts'
+import type { Cell, Reader, Table, TableSource, TableWords } from './table.ts'
+
+/** The tables of what became of the requests. */
+
+export function statusTable(source: TableSource, { words, isShort }: Reader): Table | null {
+  const statuses = statusShares(source)
+  const named = { id: 'codes', title: words('statuses.title') }
+  if (isShort && statuses.every(({ status }) => status === 0)) return null
+  // The times of a single status are those of the run.
+  if (isShort && statuses.length === 1) return { ...named, sub: statusList(statuses, words), heads: [], rows: [] }
+  const total = statuses.reduce((sum, one) => sum + one.count, 0)
+  return {
+    ...named,
+    ...headsAndRows(statuses, [
+      [words('statuses.status'), ({ status, token }) => ({ text: statusName(status, words), colour: token })],
+      [words('table.count'), (one) => countCell(one.count)],
+      [words('table.share'), (one) => shareCell(one.count / total)],
+      ...timeColumns(({ times }: StatusShare) => times),
+    ]),
+  }
+}
+
+export function scenarioStatusTable(source: TableSource, { words }: Reader): Table | null {
+  if (source.scenarios === undefined || statusShares(source).length < 2) return null
+  return {
+    id: 'scenario-codes',
+    title: words('statuses.ofScenarios'),
+    ...headsAndRows(source.scenarios, [
+      [words('scenarios.scenario'), ({ name }) => ({ text: name })],
+      [words('statuses.title'), (scenario) => ({ text: statusList(statusShares(scenario), words) })],
+    ]),
+  }
+}
+
+/** Such as `200 (1,250), 429 (12)`. */
+function statusList(statuses: readonly StatusShare[], words: TableWords): string {
+  return (
+    statuses.map((one) => `${uncapitalized(statusName(one.status, words))} (${count(one.count)})`).join(', ') || '–'
+  )
+}
+
+function statusName(status: number, words: TableWords): string {
+  return status === 0 ? words('statuses.none') : String(status)
+}
+
+export function rareCountTable(source: TableSource, { words }: Reader): Table {
+  const names = RARE_COUNT_NAMES.filter((name) => source[name] !== undefined)
+  return {
+    id: 'rare-counts',
+    title: words('rare.title'),
+    ...headsAndRows(names, [
+      [words('rare.what'), (name) => labelCell(words(`rare.${name}`))],
+      [words('table.count'), (name) => countCell(source[name] ?? 0)],
+    ]),
+  }
+}
+
+export function redirectTable({ redirects = [] }: TableSource, { words, isShort }: Reader): Table {
+  const title = words('redirects.title')
+  return {
+    id: 'redirects',
+    title,
+    ...headsAndRows(isShort ? firstRedirects(redirects) : redirects, [
+      [isShort ? title : words('redirects.place'), (one) => ({ text: redirectText(one) })],
+      [words('table.count'), (one) => countCell(one.count)],
+    ]),
+  }
+}
+
+type Check = Summary['checks'][number]
+
+export function checkTable({ checks }: TableSource, { words, isShort }: Reader): Table {
+  const shown = (isShort ? mostImportant : sortedIfLong)<Check>(checks, byFailures)
+  const both = ({ passed, failed }: Check): string => `${count(passed)}${failed > 0 ? ` / ✕ ${count(failed)}` : ''}`
+  const passRate = ({ passed, failed }: Check): Cell =>
+    shareCell(passed + failed === 0 ? null : passed / (passed + failed))
+  return {
+    id: 'checks',
+    title: words('checks.title'),
+    ...headsAndRows(shown, [
+      [words('checks.check'), (check) => ({ text: check.expression, mark: checkMark(check), isCode: true })],
+      [words('checks.passed'), (check) => ({ ...countCell(check.passed), inline: both(check) })],
+      [
+        words('checks.failed'),
+        ({ failed }) => ({ ...countCell(failed), inline: '', ...(failed > 0 && { tone: 'bad' }) }),
+      ],
+      !isShort && [words('checks.rate'), passRate],
+    ]),
+    leftOut: checks.length - shown.length,
+  }
+}
+
+/** A check that was never evaluated has neither passed nor failed. */
+function checkMark({ passed, failed }: Check): NonNullable<Cell['mark']> {
+  if (failed > 0) return { sign: '✕', tone: 'bad' }
+  return passed > 0 ? { sign: '✓', tone: 'ok' } : { sign: '–', tone: 'plain' }
+}
+
+/** A report must stay small enough for an email. */
+const SHOWN_ERRORS = { short: 8, full: 20 }
+
+export function errorTable({ errors }: TableSource, reader: Reader): Table {
+  const { words, isShort } = reader
+  const all = errorCells(errors, reader)
+  const shown = all.slice(0, isShort ? SHOWN_ERRORS.short : SHOWN_ERRORS.full)
+  const leftOut = all.length - shown.length
+  return {
+    id: 'errors',
+    title: words('run.errors'),
+    ...headsAndRows(shown, [
+      [words('errors.error'), ({ cause }) => cause],
+      !isShort && ['', ({ kind }) => kind],
+      [words('table.count'), (cells) => cells.count],
+      !isShort && [words('table.share'), ({ share }) => share],
+      [words('errors.first'), ({ first }) => first],
+    ]),
+    ...(isShort ? { leftOut } : leftOut > 0 && { note: words('errors.more', { count: leftOut }) }),
+  }
+}
+
+export type ErrorCells = Record<'cause' | 'kind' | 'count' | 'share' | 'first', Cell>
+
+/** Also for the screen, whose rows open to show samples. */
+export function errorCells(errors: readonly ErrorGroup[], { words, fieldText }: Reader): ErrorCells[] {
+  const total = errors.reduce((sum, group) => sum + group.count, 0)
+  return errors.map((group) => {
+    const { kind, status, firstAtMs } = group
+    const text = errorLabel(group, fieldText(group, 'message'), words)
+    const time = elapsed(firstAtMs)
+    return {
+      cause: {
+        text,
+        inline: (kind === 'check' ? text : `${kind}: ${text}`).replace(/\s+/g, ' '),
+        colour: `err-${familyOf(kind, status)}`,
+      },
+      kind: { text: kind },
+      count: countCell(group.count),
+      share: shareCell(group.count / total),
+      first: { text: time, value: firstAtMs, inline: words('errors.firstAt', { time }) },
+    }
+  })
+}
