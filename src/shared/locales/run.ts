@@ -68,7 +68,6 @@ export const runText = {
   'threshold.pending': { en: 'not reached yet', 'zh-CN': '尚未达到' },
   'threshold.unknown': { en: 'not measured yet', 'zh-CN': '尚无数据' },
 
-  'tile.target': { en: 'target', 'zh-CN': '目标' },
   'tile.last': { en: 'last {time}', 'zh-CN': '最近 {time}' },
   'tile.recent': { en: 'last 5 s', 'zh-CN': '最近 5 秒' },
   'tile.whole': { en: 'whole run', 'zh-CN': '全程' },

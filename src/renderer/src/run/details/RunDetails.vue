@@ -75,8 +75,10 @@ const target = computed(() => {
     </FoldSection>
     <FoldSection :folds="folds" name="errors" :title="t('fold.errors')" v-bind="errors">
       <div class="columns">
-        <div><ErrorsCard :view="shown" /><TableCards :view="shown" :topics="['errors']" except="errors" /></div>
-        <div><TableCards :view="shown" :topics="['statuses', 'requests', 'checks']" /></div>
+        <div>
+          <ErrorsCard :view="shown" /><TableCards :view="shown" :topics="['errors', 'checks']" except="errors" />
+        </div>
+        <div><TableCards :view="shown" :topics="['statuses', 'requests']" /></div>
       </div>
     </FoldSection>
     <FoldSection v-if="steps.length > 0" :folds="folds" name="steps" :title="t('stepTable.title')">
@@ -93,12 +95,12 @@ const target = computed(() => {
       <div class="columns">
         <div><LatencyCard :with-service="overview.matters.serviceTime" with-heat /><RateCards /></div>
         <div>
-          <TableCards :view="shown" :topics="isScript ? ['times'] : ['times', 'metrics']">
+          <TableCards :view="shown" :topics="['times']">
             <template #percentiles>{{ traffic }}</template>
           </TableCards>
         </div>
       </div>
-      <TableCards :view="shown" :topics="['tracing']" />
+      <TableCards :view="shown" :topics="isScript ? ['tracing'] : ['metrics', 'tracing']" />
     </FoldSection>
     <FoldSection v-if="view.monitoring || curve" :folds="folds" name="target" v-bind="target">
       <div class="columns">
