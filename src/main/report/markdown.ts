@@ -54,7 +54,7 @@ export function markdownOf(
     ...tables('scenarios'),
     baseline?.comparable === true ? comparedFigures(baseline, words, language) : figures(summary, words),
     stepRows(summary, baseline, words),
-    ...tables('statuses', 'requests', 'checks', 'times', 'metrics', 'tracing', 'generators'),
+    ...tables('statuses', 'requests', 'checks', 'times', 'streams', 'metrics', 'tracing', 'generators'),
     matters.generator ? '' : generator.text,
   ])
   return `${paragraphs([

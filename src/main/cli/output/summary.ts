@@ -67,6 +67,7 @@ export function renderSummary(
       .filter((text) => text !== overview.change?.note)
       .map((text) => row('', paint('yellow', '▲ '), visible(text))),
     ...tables('times'),
+    ...tables('streams'),
     ...tables('scenarios'),
     ...(steps.length === 0 ? [] : ['', ...steps.map((text, i) => row(i === 0 ? 'steps' : '', text))]),
     ...tables('metrics'),

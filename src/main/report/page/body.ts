@@ -47,7 +47,7 @@ function folds(view: ReportView): Part {
     fold(
       'times',
       words('report.responseTimes'),
-      [latencySection(view), ...tableCards(view, 'tracing')],
+      [latencySection(view), ...tableCards(view, 'streams'), ...tableCards(view, 'tracing')],
       matters.serviceTime || matters.lag,
     ),
     fold('responses', words('report.responsesAndChecks'), responses(view)),

@@ -95,7 +95,7 @@ const target = computed(() => {
       <div class="columns">
         <div><LatencyCard :with-service="overview.matters.serviceTime" with-heat /><RateCards /></div>
         <div>
-          <TableCards :view="shown" :topics="['times']">
+          <TableCards :view="shown" :topics="['streams', 'times']">
             <template #percentiles>{{ traffic }}</template>
           </TableCards>
         </div>
