@@ -45,10 +45,7 @@ export function renderSummary(
   const overview = overviewIn(language, summary, spec, baseline)
   const { serviceTime } = overview.matters
   const steps = stepTable(summary, serviceTime, language, paint)
-  const source = sourceOfSummary(summary, summary.points)
-  const reader = tableReader(language, 'short', (object, field) => translateField(language, object, field))
-  const tables = (topic: Topic): string[] =>
-    resultTables(topic, source, reader).flatMap((table) => tableLines(table, row, paint))
+  const tables = tablesByTopic(summary, language, row, paint)
   const errors = tables('errors')
   const lines = [
     '',
@@ -89,6 +86,12 @@ export function renderSummary(
     '',
   ]
   return `${lines.join('\n')}\n`
+}
+
+function tablesByTopic(summary: Summary, language: Language, row: Row, paint: Paint): (topic: Topic) => string[] {
+  const source = sourceOfSummary(summary, summary.points)
+  const reader = tableReader(language, 'short', (object, field) => translateField(language, object, field))
+  return (topic) => resultTables(topic, source, reader).flatMap((table) => tableLines(table, row, paint))
 }
 
 /** The sections of the manual that explain the ending and its warnings. */
