@@ -1,3 +1,5 @@
+import { connect, type IncomingHttpHeaders } from 'node:http2'
+import { unescape } from 'node:querystring'
 import { OTLPMetricExporter, OTLPMetricExporterBase } from '@opentelemetry/exporter-metrics-otlp-http'
 import { OTLPExporterError } from '@opentelemetry/otlp-exporter-base'
 import { convertLegacyHttpOptions, createOtlpHttpExportDelegate } from '@opentelemetry/otlp-exporter-base/node-http'
@@ -9,8 +11,9 @@ import {
   type ResourceMetrics,
 } from '@opentelemetry/sdk-metrics'
 import { trustSystemAuthorities } from '../../system/tls.ts'
-import { exportOverGrpc } from './otlp-grpc.ts'
 import type { Collector } from './otlp-settings.ts'
+
+const GRPC_METHOD = '/opentelemetry.proto.collector.metrics.v1.MetricsService/Export'
 
 /** Timeout of an export, including retries. An unreachable collector delays the end of a run by at most this long. */
 const TIMEOUT_MS = 3000
@@ -92,4 +95,42 @@ function protobufExporter(options: { url: string; timeoutMillis: number }): OTLP
       undefined,
     ),
   )
+}
+
+/** Sends one encoded export request over gRPC. Exports are seconds apart, so each has its own connection. */
+export async function exportOverGrpc(
+  { address, headers, tls }: Collector,
+  message: Uint8Array,
+  timeoutMs: number,
+): Promise<void> {
+  const { promise, resolve, reject } = Promise.withResolvers<void>()
+  const session = connect(new URL(address).origin, tls).on('error', reject)
+  const timer = setTimeout(() => reject(new Error('Request timed out')), timeoutMs)
+  // A refusal has its status in the head, and no trailers.
+  const readStatus = ({ 'grpc-status': status, 'grpc-message': text = '' }: IncomingHttpHeaders): void => {
+    if (status === '0') resolve()
+    else if (status !== undefined) reject(new Error(`gRPC status ${String(status)} ${unescape(String(text))}`.trim()))
+  }
+  const prefix = Buffer.alloc(5)
+  prefix.writeUInt32BE(message.length, 1)
+  try {
+    session
+      .request({
+        ...headers,
+        ':method': 'POST',
+        ':path': GRPC_METHOD,
+        'content-type': 'application/grpc',
+        te: 'trailers',
+      })
+      .on('response', readStatus)
+      .on('trailers', readStatus)
+      .on('error', (error: Error) => reject(error.cause ?? error))
+      .on('close', () => reject(new Error('The response has no gRPC status')))
+      .resume()
+      .end(Buffer.concat([prefix, message]))
+    await promise
+  } finally {
+    clearTimeout(timer)
+    session.destroy()
+  }
 }

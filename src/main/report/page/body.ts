@@ -1,3 +1,6 @@
+import { comparisonsOfScenarios } from '../../../shared/compare/scenario-comparisons.ts'
+import type { ScenarioSummary } from '../../../shared/results/summary.ts'
+import { scenarioId } from '../../../shared/tables/load-tables.ts'
 import { baselineTable } from './baseline.ts'
 import { about, events, generators, task } from './details.ts'
 import { firstScreen, head } from './first-screen.ts'
@@ -5,7 +8,6 @@ import { languages } from './languages.ts'
 import { loadCurveCard } from './load-curve.ts'
 import { fold, html, type Markup, type Part } from './markup.ts'
 import { errors, responses, tableCards } from './results.ts'
-import { scenarioSections } from './scenarios.ts'
 import { steps } from './steps.ts'
 import { latencySection, overTime, targetOverTime } from './times.ts'
 import type { ReportView } from './view.ts'
@@ -55,4 +57,33 @@ function folds(view: ReportView): Part {
     fold('generators', words('report.generatorsAndEvents'), [generators(view), events(view)], matters.generator),
     fold('task', words('report.taskAndData'), [task(view), about(view)]),
   ]
+}
+
+/** A fold for each scenario with its checks and errors. Its goals and warnings are among those of the run. */
+function scenarioSections(whole: ReportView): (Markup | null)[] {
+  return (whole.data.summary.scenarios ?? []).map((scenario, i) => {
+    const view = viewOf(scenario, i, whole)
+    const title = html`${scenario.name} <small class="mono">${scenario.run.method} ${scenario.run.target}</small>`
+    const ending = html`<p class="note">${view.sentence(scenario.sentence)}</p>`
+    return fold(scenarioId(i), title, [
+      ending,
+      baselineTable(view),
+      tableCards(view, 'metrics'),
+      responses(view),
+      errors(view),
+    ])
+  })
+}
+
+/** A view of one scenario as if it were a whole run, so that the same functions can render it. */
+function viewOf({ name, ...results }: ScenarioSummary, place: number, whole: ReportView): ReportView {
+  const { schema, version, nodes } = whole.data.summary
+  const comparisons = whole.data.baseline === null ? [] : comparisonsOfScenarios(whole.data.baseline)
+  const baseline = comparisons.find(({ runs }) => runs[0]?.name === name) ?? null
+  return {
+    ...whole,
+    data: { ...whole.data, summary: { schema, version, nodes, ...results }, baseline },
+    seconds: [],
+    section: `${scenarioId(place)}-`,
+  }
 }

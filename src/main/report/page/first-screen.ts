@@ -3,9 +3,10 @@ import type { Goal } from '../../../shared/overview/overview.ts'
 import { furtherServers } from '../../../shared/environments/reached-servers.ts'
 import { errorLabel } from '../../../shared/results/views/labels.ts'
 import { isOwnLoad, variantName } from '../../../shared/task/load/load-variant.ts'
-import { findingItems } from './findings.ts'
 import { card, html, type Markup, type Part } from './markup.ts'
+import { chartId, targetCharts } from './monitored.ts'
 import { overviewCard } from './overview-chart.ts'
+import { chartsOfFinding } from './series-rows.ts'
 import { testedText } from './tested.ts'
 import { moment, type ReportView } from './view.ts'
 
@@ -152,4 +153,17 @@ function change({ overview, words }: ReportView): Markup | null {
     note !== '' &&
       (rows.length === 0 ? html`<p>${note}</p>` : html`<p class="note"><a href="#fold-baseline">${note}</a></p>`),
   ])
+}
+
+/** Each finding links to the chart of its first series, or else to the load curve. */
+function findingItems(view: ReportView): Markup[] {
+  const { data, words, overview } = view
+  const charts = targetCharts(view)
+  return overview.findings.map(({ text, finding }) => {
+    const [id = data.summary.diagnosis?.curve === undefined ? 'latency' : 'curve'] = chartsOfFinding(
+      finding,
+      charts,
+    ).map(chartId)
+    return html`<li><b>${words('report.finding')}</b> ${text} <a href="#chart-${id}">${words('findings.chart')}</a></li>`
+  })
 }

@@ -50,7 +50,6 @@ export const runScreenText = {
   'load.and': { en: ', ', 'zh-CN': '，' },
   'tasks.scenarios': { en: '1 scenario | {n} scenarios', 'zh-CN': '{n} 个场景' },
 
-
   // The capacity search.
   ...searchText,
   'capacity.title': { en: 'Find capacity', 'zh-CN': '查找容量' },

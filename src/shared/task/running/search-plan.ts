@@ -4,6 +4,7 @@ import { isClosed } from '../load/load.ts'
 import { withoutStartTime } from '../load/script-load.ts'
 import { hasScenarios, workloadsIn } from '../scenarios/scenarios.ts'
 import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task.ts'
+import { metricOfThreshold } from '../thresholds/metric-table.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { failsOnlyAtEnd, formatThreshold, type Threshold } from '../thresholds/threshold.ts'
 import { visitLength } from '../workload/visit-length.ts'
@@ -127,9 +128,7 @@ function loadLimits(expressions: readonly string[], hasRate: boolean): Threshold
     if (threshold.metric === 'monitor')
       return threshold.operator.startsWith('>') && threshold.unit.endsWith('/s') ? [] : [threshold]
     const isTotal =
-      (threshold.metric === 'requests' || threshold.metric === 'iterations') &&
-      threshold.unit === '' &&
-      threshold.status === undefined
+      metricOfThreshold(threshold)?.about === 'load' && threshold.unit === '' && threshold.status === undefined
     return isTotal || failsOnlyAtEnd(threshold) ? [] : [threshold]
   })
 }

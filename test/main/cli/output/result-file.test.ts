@@ -10,7 +10,7 @@ beforeEach(() => void (folder = temporaryFolder()))
 afterEach(() => folder.remove())
 const file = (name: string): string => join(folder.path, name)
 
-const canMount = spawnSync('unshare', ['-m', 'true']).status === 0
+const canMount = spawnSync('unshare', ['-m', 'mount', '--version']).status === 0
 
 test.runIf(canMount)('writes a file that is mounted into a container', () => {
   for (const name of ['host', 'container']) writeFileSync(file(name), 'the previous result')

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { figureParts } from '../../../../src/renderer/src/run/common/split-text.ts'
+import { figureParts } from '../../../../src/shared/format.ts'
 import { gotNoResponse, runState, viewState } from '../../../../src/renderer/src/labels/run-state.ts'
 import { NO_TOTALS, runView } from '../../synthetic-run.ts'
 import type { ErrorKind } from '../../../../src/shared/errors.ts'

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { figureParts } from './split-text.ts'
+import { figureParts } from '../../../../shared/format.ts'
 
 /** One figure of a row of tiles: its name, its value, and a remark beside it. `span`: the time that it covers. */
 const props = defineProps<{ name: string; figure: string; span?: string | undefined; tone?: string | undefined }>()

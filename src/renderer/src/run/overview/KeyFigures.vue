@@ -1,14 +1,17 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { plannedUsersAt } from '../../../../shared/charts/plan-line.ts'
 import { formatDuration } from '../../../../shared/duration.ts'
-import { elapsed } from '../../../../shared/format.ts'
+import { elapsed, latencyAbout } from '../../../../shared/format.ts'
+import type { OverviewWords } from '../../../../shared/locales/overview.ts'
+import { factsOfView } from '../../../../shared/overview/facts.ts'
 import type { RunView } from '../../../../shared/results/run.ts'
-import type { KeyFigure } from '../../../../shared/overview/figures.ts'
+import { keyFigures, type KeyFigure } from '../../../../shared/overview/figures.ts'
+import type { Stretch } from '../../../../shared/results/views/stretch.ts'
 import { useRunCharts } from '../../charts/run-charts.ts'
 import { useText } from '../../locales/use-text.ts'
 import RunTile from '../common/RunTile.vue'
 import TileRow from '../common/TileRow.vue'
-import { stretchFigures } from './stretch-figures.ts'
 
 /** The load, the response time and the errors of the run or the selected scenario, or of the zoomed time range. */
 const props = defineProps<{ view: RunView; figures: readonly KeyFigure[] }>()
@@ -26,6 +29,32 @@ function spanOf({ key }: KeyFigure): string | undefined {
   return key === 'rate' && rateSeconds !== undefined
     ? t('tile.last', { time: formatDuration(rateSeconds * 1000) })
     : t('tile.recent')
+}
+
+/**
+ * The key figures of a zoomed time range. Its seconds count iterations instead of transactions and failed requests, and
+ * its percentiles are estimates.
+ */
+function stretchFigures(
+  view: RunView,
+  stretch: Stretch,
+  users: readonly [number, number][],
+  words: OverviewWords,
+): KeyFigure[] {
+  const facts = factsOfView(view)
+  const { fromMs, toMs, targetRate } = stretch
+  const { endedRequests, ...totals } = facts.totals
+  const shown = { ...totals, ...stretch, planned: (targetRate * (toMs - fromMs)) / 1000 }
+  const instants = [fromMs, toMs - 1, ...users.map(([ms]) => ms).filter((ms) => ms > fromMs && ms < toMs)]
+  const amounts = users.length === 0 ? [] : instants.map((ms) => plannedUsersAt(users, ms))
+  const load = {
+    users: amounts.length === 0 ? null : { amount: Math.max(...amounts), varies: new Set(amounts).size > 1 },
+    rate: facts.load.rate,
+  }
+  return keyFigures({ ...facts, shown, load, steps: [] }, words).map((figure) => {
+    if (figure.key === 'time' && !stretch.exact) return { ...figure, value: latencyAbout(stretch.p95) }
+    return figure.key === 'errors' && endedRequests ? { ...figure, label: words('tile.failedIterations') } : figure
+  })
 }
 </script>
 
