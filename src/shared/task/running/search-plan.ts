@@ -128,7 +128,10 @@ function loadLimits(expressions: readonly string[], hasRate: boolean): Threshold
     if (threshold.metric === 'monitor')
       return threshold.operator.startsWith('>') && threshold.unit.endsWith('/s') ? [] : [threshold]
     const isTotal =
-      metricOfThreshold(threshold)?.about === 'load' && threshold.unit === '' && threshold.status === undefined
+      metricOfThreshold(threshold)?.about === 'load' &&
+      'unit' in threshold &&
+      threshold.unit === '' &&
+      threshold.status === undefined
     return isTotal || failsOnlyAtEnd(threshold) ? [] : [threshold]
   })
 }

@@ -34,5 +34,7 @@ test('scenarios are searched by the total of their users, each from its peak', (
 
 test("keeps thresholds on a script's metrics, but no lower limits of the throughput", () => {
   const kept = ['logins_ok: rate>0.95', 'stock: value>0', 'retries: count<5', 'errors<1%', 'rate>=95%']
-  expect(capacityThresholds(['requests>=50/s', 'requests>1000', 'succeeded<1000', 'orders: count>100', ...kept])).toEqual(kept)
+  expect(
+    capacityThresholds(['requests>=50/s', 'requests>1000', 'succeeded<1000', 'orders: count>100', ...kept]),
+  ).toEqual(kept)
 })
