@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import vue from '@vitejs/plugin-vue'
 import { defineConfig, type TestProjectConfiguration, type TestUserConfig } from 'vitest/config'
 import { inlineScript } from './scripts/inline-script.mjs'
@@ -5,7 +6,7 @@ import { TIMEOUT } from './test/support/until.ts'
 
 /** The tests of the second tier, by project. Every other test belongs to the first tier, and may need only Node. */
 const SECOND_TIER = {
-  tools: ['test/**/*.tools.test.ts'],
+  integration: ['test/**/*.integration.test.ts'],
   cli: ['test/cli/**/*.test.ts'],
   e2e: ['test/e2e/**/*.test.ts'],
   cluster: ['test/cluster/processes/**/*.test.ts', 'test/examples/**/*.test.ts'],
@@ -20,11 +21,24 @@ const OF_THE_RUNTIME = [
   'test/conformance/**/*.test.ts',
   'test/main/{content,script,system}/**/*.test.ts',
   'test/main/engine/{script,transport}/**/*.test.ts',
-  'test/main/engine/**/{process-engine,thread-heaps,tls-resumption}.test.ts',
+  'test/main/engine/**/{process-engine,thread-heaps,tls-resumption}*.test.ts',
 ]
 
 /** Generous timeouts that only catch hanging tests, because a busy machine slows down all tests. */
 const LIMITS = { testTimeout: 180_000, hookTimeout: 180_000, expect: { poll: TIMEOUT } }
+
+/**
+ * Fewer and cheaper full garbage collections in processes that execute many test files. The last three save a quarter of
+ * the CPU time: otherwise V8 marks the whole heap after every 64 MB of histograms. Not every Node has all of them.
+ */
+const FEWER_COLLECTIONS = [
+  '--no-memory-reducer',
+  '--initial-old-space-size=512',
+  '--external-memory-accounted-in-global-limit',
+  '--single-threaded-gc',
+  '--no-incremental-marking',
+]
+const V8_OPTIONS = execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' })
 
 /** For tests that load the product into their own process. */
 const IN_PROCESS: TestUserConfig = {
@@ -34,9 +48,7 @@ const IN_PROCESS: TestUserConfig = {
     '--no-maglev',
     // Node 22 warns about its SQLite, which would appear in the output of commands.
     '--disable-warning=ExperimentalWarning',
-    // Fewer full garbage collections in processes that execute many test files.
-    '--no-memory-reducer',
-    '--initial-old-space-size=512',
+    ...FEWER_COLLECTIONS.filter((flag) => V8_OPTIONS.includes(flag.replace(/^--(no-)?|=.*/g, ''))),
   ],
   // Twice as many as cores, because a third of the time these tests wait.
   maxWorkers: 4,
@@ -61,7 +73,7 @@ const FIRST_TIER_PROJECTS = [
 ]
 
 const SECOND_TIER_PROJECTS = [
-  project('tools', 1, { ...IN_PROCESS, include: SECOND_TIER.tools }),
+  project('integration', 1, { ...IN_PROCESS, include: SECOND_TIER.integration }),
   project('cli', 1, { ...IN_PROCESS, include: SECOND_TIER.cli }),
   project('e2e', 1, {
     include: SECOND_TIER.e2e,

@@ -385,13 +385,22 @@ function importsOf(path: string): Import[] {
     const local = to !== specifier.text && !to.startsWith('../')
     found.push({ from: path, to, local, typeOnly })
   }
+  // Each access to `ts` goes through two getters, which is slow for millions of nodes.
+  const {
+    forEachChild,
+    isCallExpression,
+    isExportDeclaration,
+    isImportDeclaration,
+    isImportTypeNode,
+    isLiteralTypeNode,
+    SyntaxKind,
+  } = ts
   const visit = (node: ts.Node): void => {
-    if (ts.isImportDeclaration(node)) add(node.moduleSpecifier, isTypeOnly(node.importClause))
-    else if (ts.isExportDeclaration(node)) add(node.moduleSpecifier, node.isTypeOnly)
-    else if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword)
-      add(node.arguments[0], false)
-    else if (ts.isImportTypeNode(node) && ts.isLiteralTypeNode(node.argument)) add(node.argument.literal, true)
-    ts.forEachChild(node, visit)
+    if (isImportDeclaration(node)) add(node.moduleSpecifier, isTypeOnly(node.importClause))
+    else if (isExportDeclaration(node)) add(node.moduleSpecifier, node.isTypeOnly)
+    else if (isCallExpression(node) && node.expression.kind === SyntaxKind.ImportKeyword) add(node.arguments[0], false)
+    else if (isImportTypeNode(node) && isLiteralTypeNode(node.argument)) add(node.argument.literal, true)
+    forEachChild(node, visit)
   }
   visit(ts.createSourceFile(path, code, ts.ScriptTarget.Latest))
   return found

@@ -18,11 +18,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [tools, cli, e2e, cluster, package, electron]
+        part: [integration, cli, e2e, cluster, package, electron]
         node: ['24']
         include:
-          - { part: tools, node: '22.19.0' }
-          - { part: tools, node: latest }
+          - { part: integration, node: '22.19.0' }
+          - { part: integration, node: latest }
           - { part: cli, node: '22.19.0' }
           - { part: cli, node: latest }
     runs-on: ubuntu-24.04

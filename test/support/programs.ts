@@ -4,6 +4,6 @@
  */
 export function otherProgram(name: string): string {
   if (process.env['TEST_TIER'] === 'first')
-    throw new Error(`This test starts ${name}, so the name of its file must end in .tools.test.ts`)
+    throw new Error(`This test starts ${name}, so the name of its file must end in .integration.test.ts`)
   return name
 }

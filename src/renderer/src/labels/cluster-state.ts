@@ -1,5 +1,9 @@
 import type { ClusterView, NodeRow } from '../../../shared/contract/contract.ts'
+import { rate } from '../../../shared/format.ts'
+import type { Language } from '../../../shared/messages/message.ts'
+import { epochText } from './time-text.ts'
 import type { TextKey } from '../locales/index.ts'
+import type { Text } from '../locales/use-text.ts'
 import type { Tone } from './run-state.ts'
 
 /** A cluster problem that is reported in a banner. */
@@ -62,4 +66,49 @@ export function shortAddress(address: string | null): string {
 /** Returns true if only this machine can reach the address. Other machines need a different one to join. */
 export function isLocalAddress(address: string | null): boolean {
   return /^(localhost|127\.\d+\.\d+\.\d+|\[::1\])(:|\/|$)/.test(shortAddress(address))
+}
+
+interface Words {
+  t: Text['t']
+  language: Language
+}
+
+/** Describes the cluster in a few sentences: number of workers, highest measured rate, master and sentinels. */
+export function clusterSummary(
+  working: number,
+  view: ClusterView | null,
+  measuredRate: number | null,
+  { t, language }: Words,
+): string[] {
+  if (view === null) return []
+  if (view.mode === 'local')
+    return [
+      t('nodes.alone'),
+      measuredRate === null ? t('nodes.aloneHint') : t('nodes.aloneMeasured', { rate: rate(measuredRate) }),
+    ]
+  return [
+    t('nodes.many', { n: working }),
+    measuredRate === null ? '' : t('nodes.measured', { rate: rate(measuredRate) }),
+    leadership(view, { t, language }),
+    watchers(view, t),
+  ]
+}
+
+function leadership({ master, connected, masterlessMs }: ClusterView, { t, language }: Words): string {
+  if (master === null) return masterlessMs === null ? '' : t('nodes.nobodyLeads')
+  const epoch = epochText(master.epoch, t, language)
+  return connected
+    ? t('nodes.leads', { name: master.name, epoch, time: `${(master.renewedMs / 1000).toFixed(1)} s` })
+    : t('nodes.led', { name: master.name, epoch })
+}
+
+function watchers({ sentinels }: ClusterView, t: Text['t']): string {
+  if (sentinels.alive === 0) return t('nodes.noSentinels')
+  if (sentinels.alive < sentinels.quorum)
+    return t('nodes.tooFewSentinels', { alive: sentinels.alive, n: sentinels.registered, quorum: sentinels.quorum })
+  return t(sentinels.alive < sentinels.registered ? 'nodes.someSentinels' : 'nodes.sentinels', {
+    alive: sentinels.alive,
+    n: sentinels.registered,
+    quorum: sentinels.quorum,
+  })
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { createTexts } from '../../../src/renderer/src/locales/use-text.ts'
-import { clusterSummary } from '../../../src/renderer/src/nodes/cluster-summary.ts'
+import { clusterSummary } from '../../../src/renderer/src/labels/cluster-state.ts'
 import type { ClusterView } from '../../../src/shared/contract/contract.ts'
 import { ALONE } from '../scripted-bridge.ts'
 
