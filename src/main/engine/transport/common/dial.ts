@@ -252,11 +252,17 @@ function serverCertificate(this: TLSSocket): PeerCertificate {
 
 /** The DER tag of the field `peer` of a session, in OpenSSL and BoringSSL. */
 const PEER = 0xa3
+/** Newer versions of Node put this before a session, followed by two bytes of length and the name of the server. */
+const NODE_PREFIX = '\0nodejs:tls:session:1\0'
+const DER_SEQUENCE = 0x30
 
 /** Returns the bytes of the server's certificate as text; empty if the session has none. */
 export function certificateIn(session: Buffer | undefined): string {
   if (session === undefined) return ''
-  for (let at = derContent(session, 0).start; at < session.length;) {
+  const hasPrefix = session.toString('latin1', 0, NODE_PREFIX.length) === NODE_PREFIX
+  const first = hasPrefix ? NODE_PREFIX.length + 2 + session.readUInt16BE(NODE_PREFIX.length) : 0
+  if (session[first] !== DER_SEQUENCE) return ''
+  for (let at = derContent(session, first).start; at < session.length;) {
     const { start, end } = derContent(session, at)
     if (session[at] === PEER) return session.toString('latin1', start, end)
     at = end

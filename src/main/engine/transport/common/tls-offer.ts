@@ -20,6 +20,12 @@ const BROWSER_CIPHERS = [
 /** OpenSSL begins with these by default since version 3.5. BoringSSL would leave out the first. */
 const BROWSER_GROUPS: readonly KeyExchangeGroup[] = ['X25519MLKEM768', 'X25519', 'P-256', 'P-384']
 
+/**
+ * OpenSSL's own list, which has a name since version 3.5. Without it, the `openssl.cnf` of each machine would choose the
+ * groups, and workers could give a server different work.
+ */
+const OPENSSL_GROUPS = /^(?:1|3\.[0-4])\./.test(process.versions.openssl) ? {} : { ecdhCurve: 'DEFAULT' }
+
 /** BoringSSL's default list, with P-521 and Ed25519, which it accepts from a server only if they are named. */
 const SIGNATURES = [
   'ecdsa_secp256r1_sha256',
@@ -50,7 +56,7 @@ export function offerOf(groups: readonly KeyExchangeGroup[] | undefined): Tls.Se
   requireGroups(groups)
   if (usesBoringSsl())
     return { ciphers: ciphers(), sigalgs: SIGNATURES, ecdhCurve: (groups ?? BROWSER_GROUPS).join(':') }
-  return { ciphers: ciphers(), ...(groups && { ecdhCurve: withKeyShares(groups).join(':') }) }
+  return { ciphers: ciphers(), ...(groups ? { ecdhCurve: withKeyShares(groups).join(':') } : OPENSSL_GROUPS) }
 }
 
 /** Changes only the order of Node's list, so that all servers stay reachable and `--tls-cipher-list` still counts. */

@@ -154,3 +154,9 @@ describe.each(['TLSv1.2', 'TLSv1.3'] as const)('certificates with %s', (maxVersi
     expect(found).toBe(new X509Certificate(belowIntermediate.cert).raw.toString('latin1'))
   })
 })
+
+test('the certificate is also found behind the name that newer versions of Node put before a session', () => {
+  const session = '\x30\x08\x02\x01\x01\xa3\x03der'
+  const found = (prefix: string) => certificateIn(Buffer.from(prefix + session, 'latin1'))
+  expect(['', '\0nodejs:tls:session:1\0\0\x06a.test', '\0other'].map(found)).toEqual(['der', 'der', ''])
+})
