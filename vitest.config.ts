@@ -44,8 +44,8 @@ const V8_OPTIONS = execFileSync(process.execPath, ['--v8-options'], { encoding: 
 const IN_PROCESS: TestUserConfig = {
   setupFiles: ['test/support/property-seed.ts'],
   execArgv: [
-    // On a busy machine, V8's Maglev compiler sometimes crashes in the Node of conda-forge.
-    '--no-maglev',
+    // On a busy machine, V8's Maglev compiler sometimes crashes in the Node of conda-forge, which shares its OpenSSL.
+    ...(process.config.variables.node_shared_openssl ? ['--no-maglev'] : []),
     // Node 22 warns about its SQLite, which would appear in the output of commands.
     '--disable-warning=ExperimentalWarning',
     ...FEWER_COLLECTIONS.filter((flag) => V8_OPTIONS.includes(flag.replace(/^--(no-)?|=.*/g, ''))),
