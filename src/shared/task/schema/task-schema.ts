@@ -29,7 +29,7 @@ import { hasScenarios, workloadsIn } from '../scenarios/scenarios.ts'
 import { canonicalSteps, embeddedObject, stepObject, stepProblems } from './step-schema.ts'
 import { scriptConflicts, scriptField, scriptPartObject, scriptRequest, withoutScriptRequest } from './script-schema.ts'
 import { stepTasks } from '../workload/steps.ts'
-import { thresholdProblems } from './threshold-problems.ts'
+import { failedRequestWarnings, thresholdProblems } from './threshold-problems.ts'
 import { TASK_SCHEMA } from '../task.ts'
 import { field, readLine } from './task-fields.ts'
 import { toProblems } from './task-problems.ts'
@@ -148,8 +148,10 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
   const task = canonical(parsed.data)
   const files = data && withUserModes(data, parsed.data.data ?? {}, executed(task))
   const spec = columnsAsUsed({ ...task, ...filled('data', files) })
+  const specs = executed(spec)
+  const ofThresholds = failedRequestWarnings(asObject(written), specs)
   const ofEnabled = conflicts.length + dataProblems.length === 0 ? parseEnabledParts(spec, parseTaskSpec) : null
-  if (ofEnabled !== null) return { ...ofEnabled, warnings: [...notes, ...ofEnabled.warnings] }
+  if (ofEnabled !== null) return { ...ofEnabled, warnings: [...notes, ...ofThresholds, ...ofEnabled.warnings] }
   const problems = [
     ...conflicts,
     ...dataProblems,
@@ -158,9 +160,9 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
       templates: dataProblems.length === 0,
     }),
   ]
-  const specs = executed(spec)
   const warnings = [
     ...notes,
+    ...ofThresholds,
     ...userRowWarnings(spec, specs),
     ...problemsOfAll(workloads, (workload, i) => warningsOf(specs[i]!, writtenUrls(workload.written))),
   ]
