@@ -103,8 +103,8 @@ export default defineConfig({
   renderer: {
     root: 'src/renderer',
     plugins: [vue()],
-    // The screens use only the Composition API of vue-i18n.
-    define: { __VUE_I18N_LEGACY_API__: 'false' },
+    // The screens use only the Composition API of vue-i18n, and none of its components.
+    define: { __VUE_I18N_LEGACY_API__: 'false', __VUE_I18N_FULL_INSTALL__: 'false' },
     build: {
       // electron-vite does not minify by default, but browsers load the console over the network.
       minify: true,
