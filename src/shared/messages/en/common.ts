@@ -61,6 +61,14 @@ export const common = {
   'text.placed': '{place}: {problem}',
   'task.isRunning.changed': '"{name}" is running and cannot be changed.',
   'task.isRunning.deleted': '"{name}" is running and cannot be deleted.',
+
+  'variant.own': 'Planned load',
+  'variant.scaled': 'Load × {scale}',
+  'variant.both': '{name}, load × {scale}',
+  'variant.smoke': 'Smoke test',
+  'variant.stress': 'Stress test',
+  'variant.spike': 'Spike test',
+  'variant.soak': 'Soak test',
 } as const
 
 export const msg = messagesOf(common)

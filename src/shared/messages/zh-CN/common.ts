@@ -59,4 +59,12 @@ export const common: Record<keyof typeof english, string> = {
   'text.placed': '{place}: {problem}',
   'task.isRunning.changed': '“{name}”正在运行，不能更改。',
   'task.isRunning.deleted': '“{name}”正在运行，不能删除。',
+
+  'variant.own': '计划负载',
+  'variant.scaled': '负载 × {scale}',
+  'variant.both': '{name}，负载 × {scale}',
+  'variant.smoke': '冒烟测试',
+  'variant.stress': '压力测试',
+  'variant.spike': '尖峰测试',
+  'variant.soak': '稳定性测试',
 }

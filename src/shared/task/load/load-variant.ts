@@ -1,4 +1,4 @@
-import { msg } from '../../messages/en/start.ts'
+import { msg } from '../../messages/en/common.ts'
 import type { Message } from '../../messages/message.ts'
 import { defined } from '../../records.ts'
 import type { TaskSpec } from '../task.ts'
