@@ -67,9 +67,14 @@ test.each([
 test('the buffer of an unread body is used again when the script can no longer reach the body', async () => {
   setFlagsFromString('--expose-gc')
   const collectGarbage = runInNewContext('gc') as () => void
-  const lost = receive(LARGE).memory
   // Held, so that each of them takes another spare buffer.
   const later: ReturnType<typeof receive>[] = []
+  // Bodies that earlier tests have left would fill the spare buffers, which then have no room for this one.
+  await nextTurn()
+  collectGarbage()
+  for (let turn = 0; turn < 20; turn++) await nextTurn()
+  const drained = Array.from({ length: 200 }, () => receive(LARGE))
+  const lost = receive(LARGE).memory
   for (let round = 0; round < 10 && !later.some(({ memory }) => memory === lost); round++) {
     await nextTurn()
     collectGarbage()
@@ -77,6 +82,7 @@ test('the buffer of an unread body is used again when the script can no longer r
     later.push(...Array.from({ length: 50 }, () => receive(LARGE)))
   }
   expect(later.some(({ memory }) => memory === lost)).toBe(true)
+  expect(drained.some(({ memory }) => memory === lost)).toBe(false)
 })
 
 test('a body does not hold a buffer that is much larger than itself', () => {
