@@ -44,8 +44,10 @@ const V8_OPTIONS = execFileSync(process.execPath, ['--v8-options'], { encoding: 
 const IN_PROCESS: TestUserConfig = {
   setupFiles: ['test/support/property-seed.ts'],
   execArgv: [
-    // On a busy machine, V8's Maglev compiler sometimes crashes in the Node of conda-forge, which shares its OpenSSL.
-    ...(process.config.variables.node_shared_openssl ? ['--no-maglev'] : []),
+    // V8 sometimes crashes when a background thread allocates memory for machine code, and has to sweep that memory
+    // first. These two compilers would do so. Without Maglev, the short-lived code of tests also costs less.
+    '--no-concurrent-sparkplug',
+    '--no-maglev',
     // Node 22 warns about its SQLite, which would appear in the output of commands.
     '--disable-warning=ExperimentalWarning',
     ...FEWER_COLLECTIONS.filter((flag) => V8_OPTIONS.includes(flag.replace(/^--(no-)?|=.*/g, ''))),
