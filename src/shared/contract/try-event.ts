@@ -95,6 +95,19 @@ export interface TryStep extends Omit<TryResult, 'lane' | 'steps'> {
   extracted: Record<string, string>
   /** Names of the cookies that the iteration has after this step. Missing if there are none. */
   cookieNames?: string[]
+  /** Only in a task with code. */
+  code?: TriedCode
   /** In a flow: the path of the step, or of its parallel block, as in `visits`. */
   place?: string
+}
+
+/** What the code of a step has done. Its tests are among the checks of the step, and its values among the extracted ones. */
+export interface TriedCode {
+  log: { level: 'debug' | 'info' | 'warn' | 'error'; text: string }[]
+  /** The requests of `pm.sendRequest`. `status` is null without a response. */
+  requests: { method: string; url: string; status: number | null; totalMs: number }[]
+  /** The code has skipped the request of the step. */
+  isSkipped?: true
+  /** The script that has thrown an exception, as in `CodePlace`, and its line. */
+  thrownAt?: { path: string; line: number | null }
 }

@@ -1,3 +1,4 @@
+import type { CodeSpec, PostmanOrigin, StepCode } from './code.ts'
 import type { KeyExchangeGroup } from './key-exchange.ts'
 import type { FlowAction } from './flow-action.ts'
 import type { Translatable } from '../messages/message.ts'
@@ -293,7 +294,7 @@ interface Switchable {
 }
 
 /** One request of an iteration that consists of several. */
-export interface StepSpec extends Switchable {
+export interface StepSpec extends Switchable, StepCode {
   /** Unique within the task; identifies the step in results and errors. */
   name: string
   request: RequestSpec
@@ -330,6 +331,9 @@ export interface StepSpec extends Switchable {
   follow?: false
   /** Also load the files that a browser loads with the page. */
   embedded?: true | EmbeddedSpec
+  /** Names in `code.groups`, the outermost first. */
+  groups?: string[]
+  postman?: PostmanOrigin
   /** What a step of the setup has extracted. Set when the run starts. */
   values?: Record<string, string>
 }
@@ -426,6 +430,8 @@ export interface ScenarioSpec
   headers?: RequestSpec['headers']
   vars?: Record<string, string>
   draw?: Record<string, string>
+  /** Each field replaces that of the task's code. */
+  code?: CodeSpec
   tags?: Record<string, string>
   /** Only for the results of this scenario. */
   thresholds?: string[]
@@ -457,6 +463,7 @@ export interface TaskSpec {
    * number of the iteration, not on the node.
    */
   flow?: FlowPart[]
+  code?: CodeSpec
   /** Only for the engine: the values of the setup, see `iterationSpec`. Null if the setup has not extracted a value. */
   setupValues?: Record<string, string | null>
   /**

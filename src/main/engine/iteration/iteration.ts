@@ -97,6 +97,8 @@ export class Iteration {
   request: CompiledRequest | null = null
   /** Used instead of `request` by the HTTP/1.1 lane: the same request as raw text. */
   text = ''
+  /** The request that code has made: instead of that of the step, or with `pm.sendRequest`. */
+  own: CompiledRequest | null = null
   /** Bytes of all responses of the step. */
   received = 0
   /** The request that the last redirect asks for. */
@@ -263,6 +265,16 @@ export interface IterationSink {
   fileEnded?(file: Iteration, now: number): void
   /** A file could not be loaded, so the step has failed. Called once per page, before {@link stepEnded}. */
   pageFailed?(page: Iteration, now: number): void
+  /** Code has run a test. If it has failed, so does the step. */
+  tested?(iteration: Iteration, name: string, problem: string | null): void
+  /** A request of code is sent. `request.step` is the step of that code, and `request.own` the request. */
+  codeSent?(request: Iteration, sentAt: number, bytes: number): void
+  /** A request of code has ended. It has a `failure` without a response, and otherwise a `stepStatus`. */
+  codeEnded?(request: Iteration, now: number): void
+  /** A script has kept the thread busy for this long, ms. */
+  codeRan?(iteration: Iteration, busyMs: number): void
+  /** Code has set a variable. */
+  variableSet?(iteration: Iteration, name: string, value: string): void
   /** Files of a host are not requested, because this machine may not send load to it. */
   hostRefused?(host: string): void
   /** Dropped before anything was sent. */

@@ -52,6 +52,9 @@ export function constantOf(
       return sources.vars[variable.name] ?? ''
     case 'env':
       return sources.env[variable.name] ?? ''
+    // Its step is filled in by `code/step-request.ts`, in Postman's syntax.
+    case 'pm':
+      return `{{${variable.name}}}`
     case 'basic':
     case 'base64':
     case 'base64url':
@@ -87,6 +90,7 @@ export function variableValue(variable: Variable | AddedValue, sources: ValueSou
 function newValueOf(variable: Variable | AddedValue, sources: ValueSources, place: number): VariableValue {
   switch (variable.kind) {
     case 'vars':
+    case 'pm':
     case 'env': {
       const constant = constantOf(variable, sources) ?? ''
       return { text: () => constant }

@@ -1,3 +1,4 @@
+import { code } from './code.ts'
 import { common } from './common.ts'
 import { api } from './api.ts'
 import { capacity } from './capacity.ts'
@@ -22,6 +23,7 @@ import { thresholdMetrics } from './threshold-metrics.ts'
 
 /** All messages in English. Code that creates messages imports the function `msg` of its area in `en/` instead. */
 export const english = {
+  ...code,
   ...common,
   ...api,
   ...capacity,

@@ -1,4 +1,5 @@
 import type { MessageKey } from '../en/all.ts'
+import { code } from './code.ts'
 import { common } from './common.ts'
 import { api } from './api.ts'
 import { capacity } from './capacity.ts'
@@ -23,6 +24,7 @@ import { thresholdMetrics } from './threshold-metrics.ts'
 
 /** All messages in Chinese. Only code that shows Chinese imports it. */
 export const chinese: Record<MessageKey, string> = {
+  ...code,
   ...common,
   ...api,
   ...capacity,

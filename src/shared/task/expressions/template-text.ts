@@ -21,9 +21,10 @@ import { fieldOwner } from './field-names.ts'
  *     {{json step.id}}  in a JSON body: any of the named values; numbers, true, false, null, lists and objects stay what they are
  *     {{base64 users.name ":" step.token}}   named values and texts, joined and encoded; {{base64url …}} for URLs
  *     {{sha256 body}}  {{hmac-sha256 env.KEY (now s) body}}   hashes and signatures, see digest.ts
+ *     {{pm token}}  {{pm "first name"}}   in a step with `postman`: a variable of code, inserted as Postman does it
  *     {{'{{'}}         literal braces, or any other text
  */
-export type Variable = Named | Generated | Encoded | Hashed | SentPart
+export type Variable = Named | Generated | Encoded | Hashed | SentPart | { kind: 'pm'; name: string }
 
 type Hashed = Digest<TemplatePart>
 
@@ -117,6 +118,7 @@ function parseVariable(text: string, known: KnownNames | undefined): ParsedVaria
   const words = written.map(unquoted)
   const [word = ''] = words
   if (word === 'base64' || word === 'base64url') return parseEncoded(word, written.slice(1), known)
+  if (word === 'pm' && words.length === 2) return { ok: true, part: { kind: 'pm', name: words[1]! } }
   if (word === 'raw' || word === 'json') return parseInserted(word, words[1], words.length, known)
   return (
     parseDigest(text, (inner) => parseVariable(inner, known)) ??

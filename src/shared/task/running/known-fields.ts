@@ -1,3 +1,4 @@
+import type { CodeSpec } from '../code.ts'
 import type { ScriptSpec } from '../script.ts'
 import type { SocketIoSpec } from '../socket-io.ts'
 import type * as Spec from '../task.ts'
@@ -33,7 +34,9 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(1, 'script scenarios flow setupValues draw'),
     ...since(2, 'disabled pacing relogin monitors tracing'),
     ...since(3, 'headers'),
+    ...since(4, 'code'),
   }),
+  code: kind<CodeSpec>(({ code }) => [code], { ...since(4, 'shared before after groups variables servers') }),
   load: kind<Spec.LoadSpec>(({ load }) => [load], {
     ...since(0, 'rate stages connections duration requests ramp warmup arrivals maxInFlight'),
     ...since(1, 'startAfter'),
@@ -59,6 +62,7 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(0, 'name request extract checks thinkTime weight onFailure'),
     ...since(1, 'once follow embedded values'),
     ...since(2, 'disabled auth'),
+    ...since(4, 'before after groups postman'),
   }),
   embedded: kind<Spec.EmbeddedSpec>(({ steps = [] }) => steps.map(({ embedded }) => embedded), {
     ...since(1, 'match exclude parallel onFailure cache revalidate'),

@@ -57,6 +57,7 @@ function scenarioTask(task: TaskSpec, name: string, { script, auth, ...own }: Sc
     ...(own.headers && { headers: mergedHeaders(task.headers, own.headers) }),
     ...merged('vars', task.vars, own.vars),
     ...merged('draw', task.draw, own.draw),
+    ...(own.code && { code: { ...task.code, ...own.code } }),
     ...(task.script === undefined
       ? {}
       : {

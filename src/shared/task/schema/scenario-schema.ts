@@ -42,7 +42,7 @@ type Fields = Record<string, unknown>
 const SENDS = ['request', 'steps'] as const
 const ORDER = ['stepOrder', 'flow'] as const
 /** For these fields, the values of the task and of the scenario are merged. */
-const MERGED = ['transport', 'headers', 'tags', 'vars', 'draw', 'script'] as const
+const MERGED = ['transport', 'headers', 'tags', 'vars', 'draw', 'script', 'code'] as const
 /** Fields that only the task can have, not its scenarios. */
 const OF_TASK = ['data', 'env']
 

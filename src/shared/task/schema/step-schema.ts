@@ -3,6 +3,7 @@ import { problem, type Problem } from '../../errors.ts'
 import { z } from 'zod'
 import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { authField } from './auth-schema.ts'
+import { codeField, groupsField, postmanField } from './code-schema.ts'
 import { checkList } from './expressions-schema.ts'
 import { formatExtraction, parseExtraction } from '../expressions/extraction.ts'
 import { keepsUsers } from '../workload/user-rows.ts'
@@ -79,6 +80,10 @@ export const stepObject = z.strictObject({
   }).optional(),
   auth: authField.optional(),
   checks: checkList,
+  before: codeField('Executed before the request is sent.'),
+  after: codeField('Executed when the response has arrived.'),
+  groups: groupsField,
+  postman: postmanField,
   thinkTime: field(readThinkTime, {
     type: ['string', 'number'],
     minimum: 0,

@@ -2,6 +2,7 @@ import { msg } from '../../messages/en/task.ts'
 import { messageOfField, type Text } from '../../messages/message.ts'
 import { z } from 'zod'
 import { authConflicts } from './auth-schema.ts'
+import { codeObject, codeProblems } from './code-schema.ts'
 import { bodyConflicts } from './body-schema.ts'
 import { AppError, problem } from '../../errors.ts'
 import { loadConflicts, loadInconsistencies, loadShape, stageKeys } from './load-schema.ts'
@@ -93,6 +94,7 @@ export const taskSchema = z
 const commonKeys: KnownKeys = {
   'load.stages': stageKeys,
   request: Object.keys(requestObject.shape),
+  code: Object.keys(codeObject.shape),
   relogin: Object.keys(reloginObject.shape),
   steps: Object.keys(stepObject.shape),
   'steps.embedded': Object.keys(embeddedObject.shape),
@@ -187,6 +189,7 @@ function inconsistencies(
       ...otherRequest(asWritten[i]!.spec, requests[i]),
       ...poolProblems(specs[i]!),
       ...stepProblems(specs[i]!),
+      ...codeProblems(specs[i]!),
       ...pacingProblems(specs[i]!),
       ...reloginProblems(specs[i]!),
       ...flowProblems(specs[i]!),
@@ -292,6 +295,7 @@ function canonicalScenario(spec: TaskSpec, own: z.output<typeof scenarioObject>)
     ...filled('tags', own.tags),
     ...filled('vars', own.vars),
     ...filled('draw', own.draw),
+    ...(own.code && { code: own.code }),
     ...(own.disabled === true && { disabled: true }),
   }
 }
@@ -317,6 +321,7 @@ function canonicalWorkload(task: Parsed): TaskSpec {
       pacing: task.pacing,
       relogin: task.relogin && defined<ReloginSpec>(task.relogin),
     }),
+    ...(task.code && { code: task.code }),
     ...filled('headers', task.headers),
     ...(task.auth === undefined || task.auth === 'none' ? {} : { auth: task.auth }),
     checks: task.checks ?? [],

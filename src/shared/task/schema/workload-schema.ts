@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { authField } from './auth-schema.ts'
+import { taskCodeField } from './code-schema.ts'
 import { checkList, thresholdList } from './expressions-schema.ts'
 import { flowField } from './flow-schema.ts'
 import { loadObject } from './load-schema.ts'
@@ -27,6 +28,7 @@ export const workloadShape = {
     })
     .optional(),
   flow: flowField.optional(),
+  code: taskCodeField.optional(),
   cookies: z
     .union([z.boolean(), z.literal('user')])
     .meta({

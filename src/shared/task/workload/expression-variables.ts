@@ -13,13 +13,14 @@ import {
   type Variable,
 } from '../expressions/template-text.ts'
 import type { TaskSpec } from '../task.ts'
+import { codeValues } from './code-values.ts'
 import { conditionsIn } from './flow-problems.ts'
 import { isField, fieldOwner } from '../expressions/field-names.ts'
 import { assignedValues, loopValues } from './flow.ts'
 
 /** Finds and validates the variables in the checks, extractions, conditions and expectations of a task. */
 
-type Workload = { [Field in 'request' | 'checks' | 'steps' | 'flow']?: TaskSpec[Field] | undefined }
+type Workload = { [Field in 'request' | 'checks' | 'steps' | 'flow' | 'code']?: TaskSpec[Field] | undefined }
 
 interface PlacedText {
   path: string
@@ -32,7 +33,8 @@ interface PlacedText {
   needsValue?: boolean
 }
 
-function placedTexts({ request, checks = [], steps = [], flow = [] }: Workload): PlacedText[] {
+function placedTexts(workload: Workload): PlacedText[] {
+  const { request, checks = [], steps = [], flow = [] } = workload
   const ofSteps = steps.flatMap(({ request: sent, checks: own = [], extract = {} }, i) => [
     ...textsOfExpect(sent, `steps[${i}].request.expect`, [i]),
     ...own.flatMap((check, k) => textsOfCheck(check, `steps[${i}].checks[${k}]`, [i])),
@@ -44,7 +46,7 @@ function placedTexts({ request, checks = [], steps = [], flow = [] }: Workload):
         : []
     }),
   ])
-  const ofFlow = conditionsIn(flow, steps).flatMap(({ condition, path, values }) => {
+  const ofFlow = conditionsIn(flow, steps, codeValues(workload)).flatMap(({ condition, path, values }) => {
     const place = { path, steps: [], further: [...values.sometimes] }
     return [
       ...(condition.isVariable ? [{ ...place, text: `{{${condition.name}}}`, needsValue: true }] : []),
@@ -90,12 +92,14 @@ export function valuesNeeded(workload: Workload): string[] {
   return placedTexts(workload).flatMap(stepValuesIn)
 }
 
-/** The names of all values that steps and loops provide. */
-export function extractedNames({ steps = [], flow }: Workload): string[] {
+/** The names of all values that steps, loops and code provide. */
+export function extractedNames(workload: Workload): string[] {
+  const { steps = [], flow } = workload
   return [
     ...steps.flatMap(({ extract = {} }) => Object.keys(extract)),
     ...loopValues(flow),
     ...assignedValues(flow),
+    ...codeValues(workload),
   ].filter((name) => !isField(name))
 }
 

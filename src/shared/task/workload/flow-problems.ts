@@ -3,6 +3,7 @@ import { msg } from '../../messages/en/task.ts'
 import { problem, type Problem } from '../../errors.ts'
 import { holdsWithoutValue, parseCondition, type Condition } from '../expressions/condition.ts'
 import { assignedValues, isAction, isLoop, loopListName, repetitionsOf, stepsIn, sumOfFlow } from './flow.ts'
+import { codeValues } from './code-values.ts'
 import { lastingValues } from './steps.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import type { FlowAction } from '../flow-action.ts'
@@ -34,9 +35,13 @@ interface Visitor {
 }
 
 /** The values that each step can use, by its name. A step that the flow does not execute is missing. */
-export function valuesInFlow(flow: readonly FlowPart[], steps: readonly StepSpec[]): Map<string, ExtractedValues> {
+export function valuesInFlow(
+  flow: readonly FlowPart[],
+  steps: readonly StepSpec[],
+  ofCode: readonly string[] = [],
+): Map<string, ExtractedValues> {
   const before = new Map<string, ExtractedValues>()
-  walk(flow, 'flow', atStart(flow, steps), steps, {
+  walk(flow, 'flow', atStart(flow, steps, ofCode), steps, {
     step: (name, _, values) => {
       const known = before.get(name)
       before.set(name, known === undefined ? values : merged([known, values]))
@@ -45,8 +50,13 @@ export function valuesInFlow(flow: readonly FlowPart[], steps: readonly StepSpec
   return before
 }
 
-function atStart(flow: readonly FlowPart[], steps: readonly StepSpec[]): ExtractedValues {
-  return withNames({ ...NONE, sometimes: new Set(assignedValues(flow)) }, lastingValues(steps))
+/** @param ofCode see `codeValues`. */
+function atStart(
+  flow: readonly FlowPart[],
+  steps: readonly StepSpec[],
+  ofCode: readonly string[] = [],
+): ExtractedValues {
+  return withNames({ ...NONE, sometimes: new Set(assignedValues(flow)) }, [...lastingValues(steps), ...ofCode])
 }
 
 interface PlacedAction {
@@ -55,9 +65,13 @@ interface PlacedAction {
   values: ExtractedValues
 }
 
-export function actionsIn(flow: readonly FlowPart[], steps: readonly StepSpec[]): PlacedAction[] {
+export function actionsIn(
+  flow: readonly FlowPart[],
+  steps: readonly StepSpec[],
+  ofCode: readonly string[] = [],
+): PlacedAction[] {
   const found: PlacedAction[] = []
-  walk(flow, 'flow', atStart(flow, steps), steps, {
+  walk(flow, 'flow', atStart(flow, steps, ofCode), steps, {
     step: () => {},
     action: (action, path, values) => found.push({ action, path, values }),
   })
@@ -71,9 +85,13 @@ interface PlacedCondition {
 }
 
 /** The conditions of all blocks, each with the values that are known there. */
-export function conditionsIn(flow: readonly FlowPart[], steps: readonly StepSpec[]): PlacedCondition[] {
+export function conditionsIn(
+  flow: readonly FlowPart[],
+  steps: readonly StepSpec[],
+  ofCode: readonly string[] = [],
+): PlacedCondition[] {
   const found: PlacedCondition[] = []
-  walk(flow, 'flow', atStart(flow, steps), steps, {
+  walk(flow, 'flow', atStart(flow, steps, ofCode), steps, {
     step: () => {},
     condition: (condition, path, values) => found.push({ condition, path, values }),
   })
@@ -81,14 +99,15 @@ export function conditionsIn(flow: readonly FlowPart[], steps: readonly StepSpec
 }
 
 /** Reports what is wrong with a flow. Requests that use missing values are reported by `template-problems.ts`. */
-export function flowProblems({ flow, steps, stepOrder }: TaskSpec): Problem[] {
+export function flowProblems(spec: TaskSpec): Problem[] {
+  const { flow, steps, stepOrder } = spec
   if (flow === undefined) return []
   if (steps === undefined) return [problem('flow', msg('flow.withoutSteps'), msg('flow.addSteps'))]
   const names = steps.filter(isInIterations).map(({ name }) => name)
   const executed = new Set<string>()
   const unknown: Problem[] = []
   const early: Problem[] = []
-  walk(flow, 'flow', atStart(flow, steps), steps, {
+  walk(flow, 'flow', atStart(flow, steps, codeValues(spec)), steps, {
     step: (name, path) => {
       executed.add(name)
       if (steps.some((step) => step.name === name && step.once === 'leave'))

@@ -4,6 +4,7 @@ import { valuesOfAuth } from './auth-values.ts'
 import { authTexts } from '../request/auth-texts.ts'
 import { parseExtraction } from '../expressions/extraction.ts'
 import { actionsIn, valuesInFlow } from './flow-problems.ts'
+import { codeValues } from './code-values.ts'
 import { lastingValues } from './steps.ts'
 import { joinPath } from '../../plain-input.ts'
 import { DRAWN, parseTemplate, variablesOf, variablesIn } from '../expressions/template-text.ts'
@@ -152,7 +153,7 @@ export function templateProblems(spec: TaskSpec): Problem[] {
     ...expressionProblems(spec, known, extracted),
     ...problemsOf(
       authTexts(spec.auth),
-      { ...known, step: extractedIn(spec.steps ?? []) },
+      { ...known, step: [...extractedIn(spec.steps ?? []), ...codeValues(spec)] },
       spec.auth?.type === 'api-key' && spec.auth.in === 'query' ? undefined : spec.request,
     ),
     ...drawProblems(spec),
@@ -161,8 +162,9 @@ export function templateProblems(spec: TaskSpec): Problem[] {
   ]
 }
 
-function actionProblems({ flow = [], steps = [], data = {} }: TaskSpec, known: KnownNames): Problem[] {
-  return actionsIn(flow, steps).flatMap(({ action, path, values }) => {
+function actionProblems(spec: TaskSpec, known: KnownNames): Problem[] {
+  const { flow = [], steps = [], data = {} } = spec
+  return actionsIn(flow, steps, codeValues(spec)).flatMap(({ action, path, values }) => {
     const names = { ...known, step: [...values.always], maybe: [...values.sometimes] }
     if ('set' in action) return problemsOf([{ path: `${path}.value`, text: action.value }], names)
     if (!('count' in action) || action.rowOf === undefined) return []
@@ -199,11 +201,12 @@ export function stepsWithAuth(spec: TaskSpec): ('always' | 'sometimes' | 'never'
   const needed = valuesOfAuth(spec.auth)
     .map(fieldOwner)
     .filter((name) => !Object.hasOwn(spec.setupValues ?? {}, name))
-  return extractedBefore(spec).map(({ step = [], maybe = [] }, i) => {
+  const ofCode = codeValues(spec)
+  return extractedByStepsBefore(spec, []).map(({ step = [], maybe = [] }, i) => {
     if (spec.steps?.[i]?.auth !== undefined) return 'never'
     const uncertain = needed.filter((name) => !step.includes(name))
     if (uncertain.length === 0) return 'always'
-    return uncertain.every((name) => maybe.includes(name)) ? 'sometimes' : 'never'
+    return uncertain.every((name) => maybe.includes(name) || ofCode.includes(name)) ? 'sometimes' : 'never'
   })
 }
 
@@ -211,14 +214,23 @@ function extractedIn(steps: readonly StepSpec[]): string[] {
   return steps.flatMap(({ extract }) => Object.keys(extract ?? {}))
 }
 
-/** The extracted values that each step can use. */
-export function extractedBefore({
-  steps = [],
-  stepOrder,
-  flow,
-}: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>): Pick<KnownNames, 'step' | 'maybe'>[] {
+type Order = Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow' | 'code'>
+
+/** The values that each step can use. Code may set its values at any time, so all steps can use them. */
+export function extractedBefore(spec: Order): Pick<KnownNames, 'step' | 'maybe'>[] {
+  const ofCode = codeValues(spec)
+  return extractedByStepsBefore(spec, ofCode).map((names) => ({
+    ...names,
+    step: [...new Set([...(names.step ?? []), ...ofCode])],
+  }))
+}
+
+function extractedByStepsBefore(
+  { steps = [], stepOrder, flow }: Order,
+  ofCode: readonly string[],
+): Pick<KnownNames, 'step' | 'maybe'>[] {
   const lasting = lastingValues(steps)
-  const values = flow === undefined ? null : valuesInFlow(flow, steps)
+  const values = flow === undefined ? null : valuesInFlow(flow, steps, ofCode)
   return steps.map(({ name, once }, i) => {
     const before = steps.slice(0, i)
     if (once === 'user') return { step: [...lastingValues(steps, ['setup']), ...lastingValues(before, ['user'])] }

@@ -1,0 +1,26 @@
+import { messagesOf } from '../message.ts'
+import { common } from './common.ts'
+
+/** Code in steps. */
+export const code = {
+  'code.needsSteps': 'Code before or after a request needs steps.',
+  'code.addSteps': 'Write the request as a step: steps: [{ request: … }].',
+  'code.groupUnknown': 'code.groups has no group {name}.',
+  'code.addGroup': 'Add it to code.groups, with its before or after.',
+  'code.postmanOnly': '{variable} is a variable of an imported Postman request.',
+  'code.useStepValue': 'Write a value that code sets as {variable}.',
+  'code.neverSet': 'No step extracts {name}, and no code mentions it.',
+  'code.setIt': "Check its spelling, or set it with pm.environment.set('{name}', …).",
+
+  'code.error': '{place}: {problem}',
+  'code.testFailed': '{name}: {problem}',
+  'code.timeout': 'the script was still waiting after {seconds} s',
+  'code.requestFailed': 'a request of its code failed: {problem}',
+  'code.requestInvalid': 'the request cannot be sent: {problem}',
+  'code.nextUnknown': 'setNextRequest: no step is named {name}',
+  'code.nextInFlow': 'setNextRequest works only if the steps are executed in sequence, without a flow or once',
+  'code.tooManySteps': 'setNextRequest has led to more than {most} requests in one iteration',
+  'code.sendsNothing': 'code has skipped every step',
+} as const
+
+export const msg = messagesOf({ ...common, ...code })
