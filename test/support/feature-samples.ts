@@ -281,4 +281,5 @@ export const SAMPLES: Sample[] = [
       task({ monitors: [{ ...MONITOR, series: [{ name: 'a', query: 'a', role: 'server.active' }] }] }),
     ),
   }),
+  ...of(4, 'worker', { 'threshold on failures': threshold('failures<1') }),
 ]

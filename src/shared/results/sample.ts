@@ -125,6 +125,11 @@ export interface Tally extends RareCounts {
   /** Number of responses by HTTP status. */
   statuses: Record<string, number>
   errors: ErrorTally[]
+  /**
+   * The sum of `errors`, without the responses that have failed only the default check of their status. Missing if it is
+   * 0, and in samples of older nodes.
+   */
+  failures?: number
   /** One element per check of the task, in the same order; the default status check comes last. */
   checks: { passed: number; failed: number }[]
   /** Response time: from the due time to the last byte, or to the timeout. */

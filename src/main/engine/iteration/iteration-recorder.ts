@@ -162,6 +162,7 @@ class IterationRecorder implements IterationSink {
     }
     if (failure === null) return
     step.failed++
+    if (failure.isUntested === true && failure.lacksValue !== true) tally.untested++
     tally.errors.count(failure.kind, failure.status, this.#messageOf(iteration, failure))
     if (failure.hasNoResponse) this.#sample(iteration, failure, now, now - stepDueAt, null, null)
   }

@@ -19,6 +19,8 @@ export interface StepFailure {
   hasNoResponse: boolean
   /** A value to extract was not found. */
   lacksValue?: boolean
+  /** No check or test has failed, except for the default check of the status. */
+  isUntested?: boolean
 }
 
 export function endsIteration({ hasNoResponse, lacksValue }: StepFailure, stops: boolean | 'if-missing'): boolean {

@@ -1,5 +1,5 @@
 import type { Text } from '../../../shared/messages/message.ts'
-import { examinesBody, formatCheck } from '../../../shared/task/expressions/check.ts'
+import { examinesBody, formatCheck, isDefaultCheck } from '../../../shared/task/expressions/check.ts'
 import type { Check, TextComparison, StatusRange, ValueComparison } from '../../../shared/task/expressions/check.ts'
 import {
   includes,
@@ -25,6 +25,8 @@ import { jsonItems } from '../json/json-items.ts'
 export interface CheckFailure {
   status: number
   message: Text
+  /** Only the default check of the status has failed. */
+  isUntested?: true
 }
 
 /** Limit of a body collected for an error sample. */
@@ -48,6 +50,8 @@ export class Checks {
   readonly #failures: ((exchange: Exchange) => CheckFailure)[]
   /** Index of the check on the gRPC status; −1: none. */
   readonly #grpcStatus: number
+  /** Index of the default check; −1: none. */
+  readonly #default: number
   /** By status: 1 if a check on the status fails. */
   readonly #refused = new Uint8Array(1000)
 
@@ -75,6 +79,7 @@ export class Checks {
     })
     this.#failures = checks.map(failureOf)
     this.#grpcStatus = checks.findIndex(({ subject }) => subject === 'grpc-status')
+    this.#default = checks.findIndex(isDefaultCheck)
     const ofStatus = this.#predicates.filter((_, i) => checks[i]!.subject === 'status' && this.#variants[i] === null)
     for (let status = 0; status < 1000; status++) this.#refused[status] = refuses(ofStatus, status) ? 1 : 0
   }
@@ -105,6 +110,8 @@ export class Checks {
       }
     }
     if (first === -1) return null
+    // The default check is the last one.
+    if (first === this.#default) return { ...this.#failures[first]!(exchange), isUntested: true }
     if (this.refusesStatus(exchange.status)) return { status: exchange.status, message: statusText(exchange.status) }
     return this.#failures[
       this.#grpcStatus === -1 || this.#predicates[this.#grpcStatus]!(exchange) ? first : this.#grpcStatus

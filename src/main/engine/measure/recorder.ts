@@ -389,9 +389,10 @@ export class Recorder implements LaneSink {
     tally.bytesSent += bytes
   }
 
-  #fail(tally: LiveTally, { status, message: said }: CheckFailure, now: number, n: number): void {
+  #fail(tally: LiveTally, { status, message: said, isUntested }: CheckFailure, now: number, n: number): void {
     const message = this.cleaned(said)
     tally.failed++
+    if (isUntested) tally.untested++
     tally.errors.count('check', status, message)
     const { head, body, responseTimeMs } = this.#exchange
     this.sample('check', status, message, now, responseTimeMs, head, body, this.#requestOf(n))

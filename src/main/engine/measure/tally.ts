@@ -32,6 +32,8 @@ export class LiveTally {
   completed = 0
   failed = 0
   unanswered = 0
+  /** The part of `errors` in which only the default check of the status has failed. */
+  untested = 0
   durations: DurationSums = noDurations()
   cancelled = 0
   carriedOver: CarriedOver = noneCarriedOver()
@@ -118,6 +120,8 @@ export class LiveTally {
   /** Returns the counts and clears them. */
   drain(): Tally {
     const { planned, started, dropped, completed, failed, cancelled, requests, bytesSent, bytesReceived } = this
+    const errors = this.errors.drain()
+    const failures = errors.reduce((sum, { count }) => sum + count, -this.untested)
     const tally: Tally = {
       planned,
       started,
@@ -129,7 +133,7 @@ export class LiveTally {
       bytesSent,
       bytesReceived,
       statuses: this.#statuses(),
-      errors: this.errors.drain(),
+      errors,
       checks: Array.from(this.checksPassed, (passed, i) => ({ passed, failed: this.checksFailed[i] ?? 0 })),
       ...drainResponses(this.response),
       service: drain(this.service),
@@ -143,6 +147,7 @@ export class LiveTally {
       ...this.redirected.drain(),
       ...carriedOverField(this.carriedOver),
       ...(failed === 0 ? {} : { unanswered: this.unanswered }),
+      ...(failures === 0 ? {} : { failures }),
       ...(this.durations.count === 0 ? {} : { durations: this.durations }),
       ...(this.pieces === null ? {} : { stream: this.pieces.drain() }),
       ...(this.steps.length === 0 ? {} : { steps: this.steps.map((step) => step.drain()) }),
@@ -171,7 +176,7 @@ export class LiveTally {
     this.resent = this.relogins = this.pacingMissed = this.unstartedUsers = this.pausesSkipped = this.extraReplies = 0
     this.requests = this.bytesSent = this.bytesReceived = 0
     this.statuses.fill(0)
-    this.unanswered = 0
+    this.unanswered = this.untested = 0
     this.carriedOver = noneCarriedOver()
     this.durations = noDurations()
     this.checksPassed.fill(0)

@@ -9,6 +9,7 @@ export const thresholdMetrics = {
   'figure.iterations': '{of}The number of iterations',
   'figure.succeeded': '{of}The number of successes',
   'figure.stopped': '{of}The share of iterations stopped by a failure',
+  'figure.failures': '{of}The number of failures',
   'figure.dropped': '{of}The number of dropped iterations',
 } as const
 
@@ -27,6 +28,7 @@ export const metricLabels = {
   errors: { result: 'errors', field: 'Errors', choice: 'Errors' },
   requests: { result: 'requests', field: 'Requests', choice: 'Count or rate' },
   stopped: { result: 'stopped by a failure', field: 'Stopped by a failure', choice: 'Stopped by a failure' },
+  failures: { result: 'failures', field: 'Failures', choice: 'Failures, except untested statuses' },
   rate: { result: 'rate', field: 'Achieved rate', choice: 'Rate' },
   checks: { result: 'checks', field: 'Checks passed', choice: 'Checks passed' },
   iterations: { result: 'iterations', field: 'Iterations', choice: 'Iterations' },

@@ -8,6 +8,7 @@ export const thresholdMetrics: Record<keyof typeof english, string> = {
   'figure.iterations': '{of}迭代数',
   'figure.succeeded': '{of}成功次数',
   'figure.stopped': '{of}因失败而中止的迭代比例',
+  'figure.failures': '{of}失败次数',
   'figure.dropped': '{of}丢弃的迭代数',
 }
 
@@ -19,6 +20,7 @@ export const metricLabels: typeof englishLabels = {
   errors: { result: '错误率', field: '错误率', choice: '错误率' },
   requests: { result: '请求数', field: '请求数', choice: '次数或速率' },
   stopped: { result: '因失败而中止的比例', field: '因失败而中止的比例', choice: '因失败而中止的比例' },
+  failures: { result: '失败次数', field: '失败次数', choice: '失败次数（不含未检查的状态码）' },
   rate: { result: '速率', field: '实际速率', choice: '速率' },
   checks: { result: '检查通过率', field: '检查通过率', choice: '检查通过率' },
   iterations: { result: '迭代数', field: '迭代数', choice: '迭代数' },

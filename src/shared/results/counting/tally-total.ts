@@ -33,6 +33,7 @@ export type Counts = Record<(typeof COUNTS)[number], number>
 export interface SavedTotal extends RareCounts {
   counts: Counts
   unanswered?: number
+  failures?: number
   carriedOver?: CarriedOver
   durations?: DurationSums
   statuses: Record<string, number>
@@ -53,6 +54,7 @@ export class TallyTotal {
   /** Not part of `counts`, because tallies of older nodes do not contain them. */
   rare: RareCounts = {}
   unanswered = 0
+  failures = 0
   readonly carriedOver: CarriedOver = noneCarriedOver()
   readonly durations: DurationSums = noDurations()
   readonly statuses: Record<string, number> = {}
@@ -94,6 +96,7 @@ export class TallyTotal {
     this.times.response.mergeCells(cells.response, statuses)
     for (const what of unreportedIn(tally, cells.response.count)) this.unreported.add(what)
     this.#addCounts(tally, places.checks)
+    this.failures += tally.failures ?? 0
     this.#addAnswers(tally.completed - answeredIn(tally), tally.durations)
     addCarriedOver(this.carriedOver, tally.carriedOver)
     return cells
@@ -105,6 +108,7 @@ export class TallyTotal {
     rare,
     carriedOver,
     unanswered,
+    failures,
     durations,
     statuses,
     checks,
@@ -117,6 +121,7 @@ export class TallyTotal {
     for (const name of TIMES) this.times[name].merge(times[name])
     this.metrics.addAll(metrics.encoded())
     if (stream !== null) this.#streamTotal().merge(stream)
+    this.failures += failures
     this.#addAnswers(unanswered, durations)
     addCarriedOver(this.carriedOver, carriedOver)
     const firstCheck = this.checks.length
@@ -144,6 +149,7 @@ export class TallyTotal {
     | keyof RareCounts
     | 'carriedOver'
     | 'unanswered'
+    | 'failures'
     | 'durations'
     | 'statusTimes'
     | 'steps'
@@ -157,6 +163,7 @@ export class TallyTotal {
       ...carriedOverField(this.carriedOver),
       statusTimes: this.times.response.encodeStatuses(),
       ...(this.counts.failed === 0 ? {} : { unanswered: this.unanswered }),
+      ...(this.failures === 0 ? {} : { failures: this.failures }),
       ...(this.durations.count === 0 ? {} : { durations: { ...this.durations } }),
       ...encodedSteps(this.steps),
       ...this.names.list(),
@@ -178,6 +185,7 @@ export class TallyTotal {
     if (saved.stream !== undefined) total.#streamTotal().add(readStream(saved.stream))
     const { counts, statuses, checks } = saved
     total.#addCounts({ ...counts, ...rareCounts(saved), statuses, checks }, places.checks)
+    total.failures = saved.failures ?? 0
     total.#addAnswers(saved.unanswered ?? 0, saved.durations)
     addCarriedOver(total.carriedOver, saved.carriedOver)
     return total

@@ -200,13 +200,14 @@ export function figuresOf(
 
 /** Reads the counts of a tally by name, and those that follow from them. */
 function countReader(
-  { counts, rare, carriedOver, checks }: TallyTotal,
+  { counts, rare, carriedOver, checks, failures }: TallyTotal,
   inProgress: number,
 ): (name: CountName) => number {
   const withRequests = counts.completed - (rare.emptyIterations ?? 0)
   const all = {
     ...counts,
     ...rare,
+    failures,
     iterations: counts.completed + carriedOver.completed,
     stopped: counts.failed - (rare.failedAtEnd ?? 0),
     // As for the error rate, a share of these is unknown until one iteration is completed.

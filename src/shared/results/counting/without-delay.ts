@@ -76,6 +76,7 @@ export function withoutDelay(
     iterations: iterations + heldBack,
     dropped: Math.max(0, counts.dropped - heldBack),
     stopped: Math.max(0, shown.count('stopped') - delay.failures),
+    failures: Math.max(0, shown.count('failures') - delay.failures - slow),
     passedChecks: Math.min(shown.count('judgedChecks'), shown.count('passedChecks') + slow),
   }
   return {

@@ -125,6 +125,7 @@ export function judgesErrors({ expression, value, ok }: JudgedThreshold): boolea
     if (!isUpperLimit) return threshold.unit === '%' && isMany(1 - value / 100)
     return /^[45]/.test(threshold.status) && (threshold.unit === '%' ? isMany(value / 100) : !ok)
   }
+  if (threshold.metric === 'failures') return isUpperLimit && !ok
   if (threshold.metric === 'checks') return isMany(1 - value / 100)
   if (threshold.metric !== 'custom' || threshold.figure === 'value') return false
   return threshold.figure === 'rate' ? isMany(isUpperLimit ? value : 1 - value) : isUpperLimit && !ok

@@ -139,7 +139,16 @@ export function checksOf(spec: { checks: readonly string[]; request?: { url: str
   const rule = ruleOf(spec.request)
   const settled = rule === null || spec.checks.some((expression) => rule.subject.test(expression))
   const expressions = settled ? spec.checks : [...spec.checks, rule.expression]
-  return expressions.map((expression) => parseCheck(expression)).flatMap((parsed) => (parsed.ok ? [parsed.check] : []))
+  const checks = expressions.map((text) => parseCheck(text)).flatMap((parsed) => (parsed.ok ? [parsed.check] : []))
+  if (!settled) DEFAULT_CHECKS.add(checks.at(-1)!)
+  return checks
+}
+
+const DEFAULT_CHECKS = new WeakSet<Check>()
+
+/** Whether {@link checksOf} has added this check. A task may also write the same expression itself. */
+export function isDefaultCheck(check: Check): boolean {
+  return DEFAULT_CHECKS.has(check)
 }
 
 const STATUS_RULE = { subject: /^\s*status\b/i, expression: DEFAULT_STATUS_CHECK }

@@ -158,6 +158,8 @@ export const TASK_FEATURES: Table<TaskSpec> = [
   ]),
   ['signal of a series', 3, 'master', (spec) => signals(spec).find((name) => SIGNALS_OF_VERSION_3.has(name))],
 
+  each(thresholds, [['threshold on failures', 4, 'worker', threshold(({ metric }) => metric === 'failures')]]),
+
   ['auth: none', 2, 'master', ({ scenarios = {} }) => Object.values(scenarios).some(({ auth }) => auth === 'none')],
   ['abortOnFail, delayAbortEval', 2, 'master', (spec) => workloads(spec).some((one) => abortRulesOf(one).isDetailed)],
   ['startTime', 2, 'master', (spec) => startTimeOf(spec) !== undefined],

@@ -93,6 +93,16 @@ export const METRIC_TABLE = {
     k6Name: null,
     initial: ['<', '1'],
   },
+  /** What fails a run of newman. */
+  failures: {
+    ...COUNT,
+    per: 'run',
+    count: 'failures',
+    scopes: [],
+    about: 'failures',
+    k6Name: null,
+    initial: ['<', '1'],
+  },
   rate: {
     ...SHARE,
     better: 'higher',

@@ -26,8 +26,12 @@ function judge(
 describe('Checks', () => {
   it('fails a status of 400 or above when no check tests the status', () => {
     expect(judge([]).failure).toBeNull()
-    expect(judge([], { status: 503 }).failure).toEqual({ status: 503, message: '503 Service Unavailable' })
-    expect(judge([], { status: 499 }).failure).toEqual({ status: 499, message: '499' })
+    expect(judge([], { status: 503 }).failure).toEqual({
+      status: 503,
+      message: '503 Service Unavailable',
+      isUntested: true,
+    })
+    expect(judge([], { status: 499 }).failure).toEqual({ status: 499, message: '499', isUntested: true })
     expect(judge(['status in 200-299,503'], { status: 503 }).failure).toBeNull()
   })
 
