@@ -46,6 +46,7 @@ const condition = (text: string): Written => as(text, block({ if: text, do: ['b'
 const check = (text: string): Written => as(text, task({ checks: [text] }))
 const extraction = (text: string): Written => as(text, step({ extract: { b: text } }))
 const threshold = (text: string, more?: Fields): Written => as(text, step({}, { thresholds: [text], ...more }))
+const code = (fields: Fields): Written => as('code', step({}, { code: fields }))
 const script = (text: string, fields: Fields = {}, more: Fields = {}): Written =>
   task({ script: { file: 'a.js', modules: { 'a.js': text }, ...fields }, ...more })
 const scriptField = (fields: Fields): Written => script('', fields)
@@ -282,4 +283,17 @@ export const SAMPLES: Sample[] = [
     ),
   }),
   ...of(4, 'worker', { 'threshold on failures': threshold('failures<1') }),
+  ...of(4, 'worker', {
+    'task.code': code({}),
+    'code.shared': code({ shared: 'const a = 1' }),
+    'code.before': code({ before: 'a()' }),
+    'code.after': code({ after: 'a()' }),
+    'code.groups': code({ groups: { g: { before: 'a()' } } }),
+    'code.variables': code({ variables: { globals: { a: 1 } } }),
+    'code.servers': code({ servers: { 'http://shop.test': 'http://staging.test' } }),
+    'step.before': step({ before: 'a()' }),
+    'step.after': step({ after: 'a()' }),
+    'step.groups': step({ groups: [] }),
+    'step.postman': step({ postman: {} }),
+  }),
 ]

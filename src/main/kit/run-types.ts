@@ -1,4 +1,5 @@
 import type { Point, Summary } from '../../shared/results/summary.ts'
+import type { Code, CodeSpec } from '../../shared/task/code.ts'
 import type { MonitorSpec, TracingSpec } from '../../shared/task/monitor.ts'
 import type {
   AuthSpec,
@@ -58,6 +59,7 @@ interface SharedFields extends Partial<
     | 'request'
     | 'steps'
     | 'scenarios'
+    | 'code'
     | 'transport'
     | 'auth'
     | 'headers'
@@ -69,6 +71,8 @@ interface SharedFields extends Partial<
     | 'tracing'
   >
 > {
+  /** A text or a file stands for `shared`. Paths of files are relative to the current folder. */
+  code?: Code | Omit<CodeSpec, 'servers'>
   auth?: AuthInput | 'none'
   headers?: Values
   tags?: Record<string, Value>
@@ -92,7 +96,11 @@ type AuthInput = AuthSpec extends infer Spec
     : never
   : never
 
-type StepInput = Omit<StepSpec, 'request' | 'auth'> & { auth?: AuthInput | 'none'; request: RequestInput }
+type StepInput = Omit<StepSpec, 'request' | 'auth' | 'groups'> & {
+  auth?: AuthInput | 'none'
+  request: RequestInput
+  groups?: string | string[]
+}
 
 /** A whole task, as in a task file. */
 export interface TaskInput extends SharedFields {
@@ -107,8 +115,8 @@ export interface TaskInput extends SharedFields {
 /** One of several workloads. Missing fields are inherited from the task. */
 export interface ScenarioInput
   extends
-    Omit<ScenarioSpec, 'load' | 'request' | 'steps' | 'transport' | 'auth' | 'headers' | 'tags' | 'vars'>,
-    Pick<TaskInput, 'request' | 'steps' | 'transport' | 'auth' | 'headers' | 'tags' | 'vars'> {
+    Omit<ScenarioSpec, 'load' | 'request' | 'steps' | 'code' | 'transport' | 'auth' | 'headers' | 'tags' | 'vars'>,
+    Pick<TaskInput, 'request' | 'steps' | 'code' | 'transport' | 'auth' | 'headers' | 'tags' | 'vars'> {
   load: LoadInput & { startAfter?: string | number }
 }
 

@@ -1,5 +1,3 @@
-import type { StepSpec, TaskSpec } from './task.ts'
-
 /** JavaScript in a task with steps. Its API is Postman's `pm`. It is only ever executed in a restricted process. */
 
 /** A script, or the file that contains it. `text` is filled in when the file is read, so that every node has it. */
@@ -46,17 +44,22 @@ export interface PostmanOrigin {
   base?: { url: string; text: string }
 }
 
-type WithCode = { code?: CodeSpec | undefined; steps?: readonly StepSpec[] | undefined }
+/** A task or a scenario. */
+export interface WithCode {
+  code?: CodeSpec | undefined
+  steps?: readonly (StepCode & { name: string; groups?: string[]; postman?: PostmanOrigin })[] | undefined
+  scenarios?: Record<string, WithCode> | undefined
+}
 
 /** Whether the task or one of its scenarios has code in its steps. A k6 script does not count. */
-export function hasStepCode(spec: WithCode & Pick<TaskSpec, 'scenarios'>): boolean {
+export function hasStepCode(spec: WithCode): boolean {
   const has = ({ code, steps = [] }: WithCode): boolean =>
     code !== undefined || steps.some(({ before, after, postman }) => (before ?? after ?? postman) !== undefined)
   return has(spec) || Object.values(spec.scenarios ?? {}).some(has)
 }
 
 /** Whether the task executes JavaScript of its author, and so needs a restricted process and `--allow-scripts`. */
-export function hasCode(spec: WithCode & Pick<TaskSpec, 'script' | 'scenarios'>): boolean {
+export function hasCode(spec: WithCode & { script?: object | undefined }): boolean {
   return spec.script !== undefined || hasStepCode(spec)
 }
 

@@ -8,7 +8,7 @@ import type { HeartbeatReply, LastHeartbeat } from '../../backend/cluster-state.
  * read large parts of a task that are stored separately (`redis/large-texts.ts`), and load profiles whose old
  * pieces are merged (`merged-profile.ts`). Since minor version 2, a master can judge thresholds by status and refuse
  * a run that too few workers accept, and nodes can read compressed points (`redis/stored-points.ts`). Since minor
- * version 3, the number of virtual users can be changed during a run.
+ * version 3, the number of virtual users can be changed during a run. Since minor version 4, steps can have code.
  */
 export const PROTOCOL = { major: 1, minor: 4 }
 

@@ -12,6 +12,15 @@ export const code = {
   'code.neverSet': 'No step extracts {name}, and no code mentions it.',
   'code.setIt': "Check its spelling, or set it with pm.environment.set('{name}', …).",
 
+  'code.invalid': 'Code must be a text or a file.',
+  'code.example': 'Write the JavaScript on the lines after a |, or name its file, e.g. {example}.',
+  'code.tooLong': 'The script is longer than 2 million characters.',
+  'code.shorten': 'Move its data into a data file.',
+  'code.fileUnread': 'The file {file} was not read, so its code is missing.',
+  'code.runFromFile': 'Run the task from its file or its project folder, or write the JavaScript itself here.',
+  'code.valueInvalid': 'A variable must be a text, a number, true, false or null.',
+  'code.valueExample': 'Put the value in quotes, or write its value and its type: {types}.',
+
   'code.error': '{place}: {problem}',
   'code.testFailed': '{name}: {problem}',
   'code.timeout': 'the script was still waiting after {seconds} s',

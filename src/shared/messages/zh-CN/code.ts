@@ -10,6 +10,15 @@ export const code: Record<keyof typeof english, string> = {
   'code.neverSet': '没有步骤提取 {name}，也没有代码提到它。',
   'code.setIt': "请检查拼写，或用 pm.environment.set('{name}', …) 设置它。",
 
+  'code.invalid': '代码必须是文本或文件。',
+  'code.example': '请在 | 之后的各行写 JavaScript，或写出文件名，例如 {example}。',
+  'code.tooLong': '脚本超过 200 万个字符。',
+  'code.shorten': '请把其中的数据移到数据文件。',
+  'code.fileUnread': '文件 {file} 未被读取，因此缺少其代码。',
+  'code.runFromFile': '请从任务文件或项目文件夹运行任务，或在此处直接写 JavaScript。',
+  'code.valueInvalid': '变量必须是文本、数字、true、false 或 null。',
+  'code.valueExample': '请给值加上引号，或写出 value 和 type：{types}。',
+
   'code.error': '{place}：{problem}',
   'code.testFailed': '{name}：{problem}',
   'code.timeout': '脚本在 {seconds} 秒后仍在等待',

@@ -1,23 +1,48 @@
 import { z } from 'zod'
 import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/code.ts'
-import { defined } from '../../records.ts'
+import { defined, isRecord } from '../../records.ts'
 import { didYouMean, show } from '../../suggest.ts'
-import { VALUE_TYPES, VARIABLE_SCOPES, type Code, type CodeSpec, type PostmanOrigin } from '../code.ts'
+import {
+  VALUE_TYPES,
+  VARIABLE_SCOPES,
+  type Code,
+  type CodeSpec,
+  type InitialValue,
+  type PostmanOrigin,
+  type VariableScope,
+} from '../code.ts'
 import type { TaskSpec } from '../task.ts'
+import { field, type Refuse } from './task-fields.ts'
+import type { KnownKeys } from './task-problems.ts'
 
 /** Reads the code of a task and of its steps. Nothing is executed here. */
 
-const MAX_CODE_CHARACTERS = 2 ** 21
+export const MAX_CODE_CHARACTERS: number = 2 ** 21
 
-const codeText = z.string().max(MAX_CODE_CHARACTERS)
+const FILE_SCHEMA = {
+  type: 'object',
+  properties: {
+    file: { type: 'string', minLength: 1, description: 'File with the JavaScript, relative to the task file.' },
+    text: { type: 'string', description: 'Contents of the file. Filled in when it is read.' },
+  },
+  required: ['file'],
+  additionalProperties: false,
+}
 
 export function codeField(description: string) {
-  return z
-    .union([codeText, z.strictObject({ file: z.string().min(1), text: codeText.optional() })])
-    .transform((code): Code => (typeof code === 'string' ? code : defined(code)))
-    .meta({ description: `${description} Write the JavaScript itself, or { file: PATH }.` })
-    .optional()
+  return field(readCode, { description, anyOf: [{ type: 'string' }, FILE_SCHEMA] }).optional()
+}
+
+/** The messages quote nothing of the code, which can contain secrets. */
+function readCode(value: unknown, refuse: Refuse): Code | undefined {
+  const { file, text, ...others } = isRecord(value) ? value : { file: undefined, text: value }
+  const isFile = typeof file === 'string' && file !== '' && Object.keys(others).length === 0
+  if (isFile && text === undefined) return refuse(msg('code.fileUnread', { file }), msg('code.runFromFile'))
+  if (typeof text !== 'string' || (isRecord(value) && !isFile))
+    return refuse(msg('code.invalid'), msg('code.example', { example: '{ file: sign.js }' }))
+  if (text.length > MAX_CODE_CHARACTERS) return refuse(msg('code.tooLong'), msg('code.shorten'))
+  return isFile ? { file, text } : text
 }
 
 const groupObject = z.strictObject({
@@ -25,13 +50,38 @@ const groupObject = z.strictObject({
   after: codeField('Executed after each step of the group.'),
 })
 
-const initialValue = z.union([
+const initialValues = z.record(
   z.string(),
-  z.number(),
-  z.boolean(),
-  z.null(),
-  z.strictObject({ value: z.string(), type: z.enum(VALUE_TYPES) }),
-])
+  field(readInitialValue, {
+    type: ['string', 'number', 'boolean', 'null', 'object'],
+    properties: {
+      value: { type: 'string', description: 'The value as text.' },
+      type: { enum: [...VALUE_TYPES], description: 'The type to which all values of the variable are converted.' },
+    },
+    required: ['value', 'type'],
+    additionalProperties: false,
+  }).transform((value): InitialValue => value ?? null),
+)
+
+function readInitialValue(written: unknown, refuse: Refuse): InitialValue | undefined {
+  if (written === null || ['string', 'number', 'boolean'].includes(typeof written)) return written as InitialValue
+  const { value, type, ...others } = isRecord(written) ? written : {}
+  const known = VALUE_TYPES.find((one) => one === type)
+  return typeof value === 'string' && known !== undefined && Object.keys(others).length === 0
+    ? { value, type: known }
+    : refuse(msg('code.valueInvalid'), msg('code.valueExample', { types: VALUE_TYPES.join(', ') }))
+}
+
+const scopeField = (description: string) => initialValues.meta({ description }).optional()
+
+const variablesObject = z.strictObject({
+  globals: scopeField('For pm.globals.'),
+  collection: scopeField('For pm.collectionVariables, in addition to vars.'),
+  environment: scopeField('For pm.environment, in addition to env.'),
+  data: scopeField(
+    'For pm.iterationData, in addition to the columns of the data files. They can use columns and draw.',
+  ),
+} satisfies Record<VariableScope, unknown>)
 
 export const codeObject = z.strictObject({
   shared: codeField(
@@ -43,12 +93,8 @@ export const codeObject = z.strictObject({
     .record(z.string(), groupObject)
     .meta({ description: 'Code for the steps that name the group in their groups.' })
     .optional(),
-  variables: z
-    .partialRecord(z.enum(VARIABLE_SCOPES), z.record(z.string(), initialValue))
-    .meta({
-      description:
-        'The variables that each virtual user starts with, by scope. By default, vars are those of the collection, env those of the environment, and the columns of data files the data of the iteration.',
-    })
+  variables: variablesObject
+    .meta({ description: 'The variables that each virtual user starts with, by scope. Texts can use vars and env.' })
     .optional(),
   servers: z
     .record(z.string(), z.string())
@@ -66,7 +112,12 @@ export const taskCodeField = z
     codeObject,
   )
   .transform((code) => defined<CodeSpec>(code as Partial<CodeSpec>))
-  .meta({ type: ['string', 'object'], description: "JavaScript for the steps, with Postman's API pm." })
+  .meta({ description: "JavaScript for the steps, with Postman's API pm. A text or a file stands for shared." })
+
+/** Adds the short forms of `code`, which the JSON Schema of zod lacks. */
+export function withShortCode({ description, ...object }: Record<string, unknown>): Record<string, unknown> {
+  return { description, anyOf: [object, { type: 'string' }, FILE_SCHEMA] }
+}
 
 export const groupsField = z
   .preprocess((written) => (typeof written === 'string' ? [written] : written), z.array(z.string()))
@@ -76,15 +127,26 @@ export const groupsField = z
   })
   .optional()
 
-export const postmanField = z
-  .strictObject({
-    name: z.string().meta({ description: 'The name of the request for code. Default: that of the step.' }).optional(),
-    id: z.string().meta({ description: 'The id of the request for code.' }).optional(),
-    base: z
-      .strictObject({ url: z.string(), text: z.string() })
-      .meta({ description: 'If the URL of the step begins with url, code finds text in its place.' })
-      .optional(),
-  })
+const baseObject = z.strictObject({
+  url: z.string().meta({ description: 'The start of the URL of the step.' }),
+  text: z.string().meta({ description: 'What Postman has in its place, usually a variable.' }),
+})
+
+const postmanObject = z.strictObject({
+  name: z.string().meta({ description: 'The name of the request for code. Default: that of the step.' }).optional(),
+  id: z.string().meta({ description: 'The id of the request for code.' }).optional(),
+  base: baseObject.meta({ description: 'How code sees the server of the request.' }).optional(),
+})
+
+/** For the suggestions after an unknown field. */
+export const codeKeys: KnownKeys = {
+  code: Object.keys(codeObject.shape),
+  'code.variables': VARIABLE_SCOPES,
+  'code.*': Object.keys(groupObject.shape),
+  'steps.postman': Object.keys(postmanObject.shape),
+}
+
+export const postmanField = postmanObject
   .transform((origin) => defined<PostmanOrigin>(origin))
   .meta({ description: 'The request is filled in and encoded as in Postman, with the variables {{pm NAME}}.' })
   .optional()

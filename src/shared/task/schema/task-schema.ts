@@ -2,7 +2,7 @@ import { msg } from '../../messages/en/task.ts'
 import { messageOfField, type Text } from '../../messages/message.ts'
 import { z } from 'zod'
 import { authConflicts } from './auth-schema.ts'
-import { codeObject, codeProblems } from './code-schema.ts'
+import { codeKeys, codeProblems } from './code-schema.ts'
 import { bodyConflicts } from './body-schema.ts'
 import { AppError, problem } from '../../errors.ts'
 import { loadConflicts, loadInconsistencies, loadShape, stageKeys } from './load-schema.ts'
@@ -94,13 +94,13 @@ export const taskSchema = z
 const commonKeys: KnownKeys = {
   'load.stages': stageKeys,
   request: Object.keys(requestObject.shape),
-  code: Object.keys(codeObject.shape),
   relogin: Object.keys(reloginObject.shape),
   steps: Object.keys(stepObject.shape),
   'steps.embedded': Object.keys(embeddedObject.shape),
   'steps.request': Object.keys(requestObject.shape),
   'steps.request.socketio': Object.keys(socketIoObject.shape),
   transport: Object.keys(transportObject.shape),
+  ...codeKeys,
 }
 const keys: KnownKeys = {
   '': Object.keys(taskSchema.shape),
