@@ -282,7 +282,6 @@ export const SAMPLES: Sample[] = [
       task({ monitors: [{ ...MONITOR, series: [{ name: 'a', query: 'a', role: 'server.active' }] }] }),
     ),
   }),
-  ...of(4, 'worker', { 'threshold on failures': threshold('failures<1') }),
   ...of(4, 'worker', {
     'task.code': code({}),
     'code.shared': code({ shared: 'const a = 1' }),
@@ -295,5 +294,8 @@ export const SAMPLES: Sample[] = [
     'step.after': step({ after: 'a()' }),
     'step.groups': step({ groups: [] }),
     'step.postman': step({ postman: {} }),
+    'threshold on failures': threshold('failures<1'),
+    'threshold with != or below 0': as('stock: value!=0', script('', {}, { thresholds: ['stock: value!=0'] })),
+    'http_req_failed + steps': step({}, { thresholds: ['"http_req_failed": rate<0.01'] }),
   }),
 ]

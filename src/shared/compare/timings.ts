@@ -161,6 +161,7 @@ function worseOf(name: string, unit: Trend['unit'], thresholds: readonly Thresho
     thresholds.flatMap(({ expression }) => {
       const parsed = parseThreshold(expression)
       if (!parsed.ok || !('stat' in parsed.threshold) || parsed.threshold.step !== name) return []
+      if (parsed.threshold.operator === '!=') return []
       // `min>0` only checks that the values are plausible.
       return parsed.threshold.operator.startsWith('<') ? 'higher' : parsed.threshold.limit > 0 ? 'lower' : []
     }),

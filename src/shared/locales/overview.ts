@@ -51,6 +51,7 @@ export const overviewText = {
   'result.under': { en: 'under {limit}', 'zh-CN': '低于 {limit}' },
   'result.atMost': { en: 'at most {limit}', 'zh-CN': '不超过 {limit}' },
   'result.over': { en: 'over {limit}', 'zh-CN': '高于 {limit}' },
+  'result.not': { en: 'not {limit}', 'zh-CN': '不等于 {limit}' },
   'result.atLeast': { en: 'at least {limit}', 'zh-CN': '不低于 {limit}' },
   'result.bothShares': {
     en: '{iterations} of iterations and {requests} of requests',

@@ -16,7 +16,7 @@ import type { BaselineChange } from './change.ts'
 import type { RunFacts } from './run-facts.ts'
 import { reachedText, usersText } from './load.ts'
 
-const BOUNDS = { '<': 'under', '<=': 'atMost', '>': 'over', '>=': 'atLeast' } as const
+const BOUNDS = { '<': 'under', '<=': 'atMost', '>': 'over', '>=': 'atLeast', '!=': 'not' } as const
 
 /** Whether the run held, and at what load. If something else decided its ending, that cause. */
 export function verdictSentence(facts: RunFacts, change: BaselineChange | null, wording: Wording): string {

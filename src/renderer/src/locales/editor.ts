@@ -172,6 +172,7 @@ export const editorText = {
 
   'bound.<': { en: '{metric} below', 'zh-CN': '{metric}小于' },
   'bound.<=': { en: '{metric} at most', 'zh-CN': '{metric}不超过' },
+  'bound.!=': { en: '{metric} is not', 'zh-CN': '{metric}不等于' },
   'bound.>': { en: '{metric} above', 'zh-CN': '{metric}大于' },
   'bound.>=': { en: '{metric} at least', 'zh-CN': '{metric}不低于' },
   'metric.latency.max': { en: 'Max response time', 'zh-CN': '最大响应时间' },

@@ -162,10 +162,6 @@ export const task = {
   'threshold.notOfTransactions': 'Transactions have only times, errors and counts, and no status.',
   'threshold.noTransactions': 'There are no transactions to which this threshold could apply.',
   'threshold.addTransaction': 'Put steps into a transaction, or name a step instead.',
-  'threshold.failedIterations':
-    'Here http_req_failed is judged as errors: the share of failed iterations, not that of failed requests.',
-  'threshold.failedOfSteps': 'Write errors < 1% for iterations, or STEP: errors < 1% for the requests of a step.',
-  'threshold.failedOfScript': 'Write errors < 1% for iterations, or set http_req_failed in the options of the script.',
   'threshold.needsRate': '{threshold} needs a target rate, but the load has virtual users.',
   'threshold.addRate': 'Add load.rate, or remove the threshold.',
   'warning.method': '{method} is not a standard method.',

@@ -187,7 +187,8 @@ export function figuresOf(
     },
     ...figuresOfParts(parts, (part, place) => stepFigures(steps[place] ?? NO_STEP, part, inProgress)),
     ofMetric(name) {
-      if (name === FAILED_REQUESTS && !hasSeparateHttp(metrics.all())) return failedRequests(endedRequests)
+      if (name === FAILED_REQUESTS && !hasSeparateHttp(metrics.all()))
+        return failedRequests(hasSteps || parts.length > 0 ? endedRequests : { requests: completed, failed })
       const metric = metrics.get(name)
       if (metric !== null) return metricFigures(metric, seconds)
       // If every iteration is a single request, its duration is the response time.

@@ -14,7 +14,7 @@ import {
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { pauseLength } from '../pauses.ts'
 
-const PLAIN_LIMIT = /\)[<>]=?[\d.]+$|\b(?:avg|min|max)[<>]=?[\d.]+$/
+const PLAIN_LIMIT = /(?:\)|\b(?:avg|min|max))[<>!]=?-?[\d.]+$/
 
 /** Writes a threshold for display, with the name of its scenario if it has one: `browse: p99 < 100 ms`. */
 export function judgedLabel(
@@ -80,13 +80,15 @@ export function latencyThresholds(
 }
 
 function operatorSign(operator: string): string {
-  return operator.replace('<=', '≤').replace('>=', '≥')
+  return operator.replace('<=', '≤').replace('>=', '≥').replace('!=', '≠')
 }
 
 /** A limit without trailing zeros: `100 ms`, `1.5 s`. */
 function wholeTime(ms: number): string {
   if (ms >= 1000) return `${String(Number((ms / 1000).toPrecision(6)))} s`
-  return ms < 1 ? `${String(Number((ms * 1000).toPrecision(6)))} µs` : `${String(Number(ms.toPrecision(6)))} ms`
+  return Math.abs(ms) < 1
+    ? `${String(Number((ms * 1000).toPrecision(6)))} µs`
+    : `${String(Number(ms.toPrecision(6)))} ms`
 }
 
 /** Describes an event of a run in a few words, with the name of the scenario that it concerns. */

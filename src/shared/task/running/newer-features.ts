@@ -65,6 +65,7 @@ const valueNames = (spec: TaskSpec): string[] =>
 
 const hasPhase = (load: LoadPlan): boolean => load.model === 'open' && load.profile.phase !== undefined
 const hasHash = (text: string): boolean => variablesInText(text).some((one) => 'algorithm' in one)
+const isSigned = ({ operator, limit }: Threshold): boolean => operator === '!=' || limit < 0
 const firstThreshold = threshold(({ step, metric }) => step === undefined && FIRST_METRICS.has(metric))
 
 export const TASK_FEATURES: Table<TaskSpec> = [
@@ -158,7 +159,11 @@ export const TASK_FEATURES: Table<TaskSpec> = [
   ]),
   ['signal of a series', 3, 'master', (spec) => signals(spec).find((name) => SIGNALS_OF_VERSION_3.has(name))],
 
-  each(thresholds, [['threshold on failures', 4, 'worker', threshold(({ metric }) => metric === 'failures')]]),
+  each(thresholds, [
+    ['threshold on failures', 4, 'worker', threshold(({ metric }) => metric === 'failures')],
+    ['threshold with != or below 0', 4, 'worker', threshold((one) => one.metric !== 'monitor' && isSigned(one))],
+  ]),
+  ['http_req_failed + steps', 4, 'worker', (spec) => workloads(spec).some(judgesRequestsOfSteps)],
 
   ['auth: none', 2, 'master', ({ scenarios = {} }) => Object.values(scenarios).some(({ auth }) => auth === 'none')],
   ['abortOnFail, delayAbortEval', 2, 'master', (spec) => workloads(spec).some((one) => abortRulesOf(one).isDetailed)],
@@ -263,6 +268,11 @@ function outlastsWarmup(spec: TaskSpec): boolean {
 function thresholdByTag({ judged, setsTags }: Script): string | undefined {
   const [ofResponse, ofUser] = [/[{,]\s*(?:proto|tls_version|error):/, /\b(?:iteration|data_|group_)\w+\{/]
   return judged.find((text) => ofResponse.test(text) || (setsTags && ofUser.test(text)))
+}
+
+/** Older nodes refuse this name in a task without a script. */
+function judgesRequestsOfSteps({ script, thresholds: own }: TaskSpec): boolean {
+  return script === undefined && own.some((text) => text.startsWith('"http_req_failed"'))
 }
 
 /** Older nodes count WebSockets and gRPC calls in `http_req_failed`. */

@@ -30,7 +30,8 @@ import { hasScenarios, workloadsIn } from '../scenarios/scenarios.ts'
 import { canonicalSteps, embeddedObject, stepObject, stepProblems } from './step-schema.ts'
 import { scriptConflicts, scriptField, scriptPartObject, scriptRequest, withoutScriptRequest } from './script-schema.ts'
 import { stepTasks } from '../workload/steps.ts'
-import { failedRequestWarnings, thresholdProblems } from './threshold-problems.ts'
+import { withFailedRequests } from './failed-requests.ts'
+import { thresholdProblems } from './threshold-problems.ts'
 import { TASK_SCHEMA } from '../task.ts'
 import { field, readLine } from './task-fields.ts'
 import { toProblems } from './task-problems.ts'
@@ -147,13 +148,12 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
   // A task with conflicts and no top-level load may have no canonical form, so stop here.
   if (conflicts.length > 0 && parsed.data.load === undefined)
     return { ok: false, problems: [...conflicts, ...dataProblems], warnings: notes }
-  const task = canonical(parsed.data)
+  const task = withFailedRequests(canonical(parsed.data), asObject(written))
   const files = data && withUserModes(data, parsed.data.data ?? {}, executed(task))
   const spec = columnsAsUsed({ ...task, ...filled('data', files) })
   const specs = executed(spec)
-  const ofThresholds = failedRequestWarnings(asObject(written), specs)
   const ofEnabled = conflicts.length + dataProblems.length === 0 ? parseEnabledParts(spec, parseTaskSpec) : null
-  if (ofEnabled !== null) return { ...ofEnabled, warnings: [...notes, ...ofThresholds, ...ofEnabled.warnings] }
+  if (ofEnabled !== null) return { ...ofEnabled, warnings: [...notes, ...ofEnabled.warnings] }
   const problems = [
     ...conflicts,
     ...dataProblems,
@@ -164,7 +164,6 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
   ]
   const warnings = [
     ...notes,
-    ...ofThresholds,
     ...userRowWarnings(spec, specs),
     ...problemsOfAll(workloads, (workload, i) => warningsOf(specs[i]!, writtenUrls(workload.written))),
   ]

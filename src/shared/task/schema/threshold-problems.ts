@@ -1,7 +1,6 @@
 import { msg as expressionMsg } from '../../messages/en/expressions.ts'
 import { msg } from '../../messages/en/task.ts'
-import { changingResult, problem, type Problem } from '../../errors.ts'
-import { isRecord } from '../../records.ts'
+import { problem, type Problem } from '../../errors.ts'
 import { mayHaveTransactions, transactionsIn } from '../workload/flow.ts'
 import { FAILED_REQUESTS, ITERATION_DURATION, K6_METRICS } from '../thresholds/k6-metrics.ts'
 import { isClosed } from '../load/load.ts'
@@ -26,7 +25,8 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
     const parsed = parseThreshold(expression)
     if (!parsed.ok) return []
     const { metric, status } = parsed.threshold
-    const step = parsed.threshold.step === ITERATION_DURATION ? undefined : parsed.threshold.step
+    const isOfRun = parsed.threshold.step === ITERATION_DURATION || isOfFailedRequests(parsed.threshold)
+    const step = isOfRun ? undefined : parsed.threshold.step
     const path = `thresholds[${index}]`
     if (step === EACH_TRANSACTION && !names.includes(step)) return eachProblems(path, parsed.threshold, spec)
     // The requests and groups of a script are only known while it runs.
@@ -47,28 +47,8 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
   })
 }
 
-/**
- * k6's `http_req_failed` becomes `errors`, which counts iterations. That is the same only if each is a single request.
- * @param written the task before its thresholds got their canonical form.
- * @param workloads the task as it is executed, or its scenarios.
- */
-export function failedRequestWarnings(written: Record<string, unknown>, workloads: readonly TaskSpec[]): Problem[] {
-  const ofPart = (part: unknown, path: string, specs: readonly TaskSpec[]): Problem[] => {
-    const thresholds: unknown[] = isRecord(part) && Array.isArray(part['thresholds']) ? part['thresholds'] : []
-    const hasScript = specs.some(({ script }) => script !== undefined)
-    if (!hasScript && specs.every(({ steps = [] }) => steps.length <= 1)) return []
-    const hint = msg(hasScript ? 'threshold.failedOfScript' : 'threshold.failedOfSteps')
-    return thresholds.flatMap((one, i) => {
-      const metric = isRecord(one) ? Object.keys(one)[0] : String(one).split(':')[0]
-      if (metric?.trim() !== FAILED_REQUESTS) return []
-      return [changingResult(problem(`${path}thresholds[${i}]`, msg('threshold.failedIterations'), hint))]
-    })
-  }
-  const scenarios = Object.entries(isRecord(written['scenarios']) ? written['scenarios'] : {})
-  return [
-    ...ofPart(written, '', workloads),
-    ...scenarios.flatMap(([name, scenario], i) => ofPart(scenario, `scenarios.${name}.`, workloads.slice(i, i + 1))),
-  ]
+function isOfFailedRequests(threshold: Threshold): boolean {
+  return threshold.step === FAILED_REQUESTS && threshold.metric === 'custom' && threshold.figure === 'rate'
 }
 
 function eachProblems(path: string, threshold: Threshold, spec: TaskSpec): Problem[] {

@@ -4,6 +4,7 @@ import { parseK6Threshold } from './k6-threshold.ts'
 import { parseDecimal, parseTime } from '../../quantity.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import {
+  formatStepName,
   limitToStatus,
   limitToStep,
   parseStat,
@@ -37,6 +38,7 @@ const NAMED_AFTER =
 /** `{status:200}` in front of the comparison. */
 const STATUS = /\{\s*status\s*:([^{}]{0,40})\}(?=\s*[<>][^"']*$)/i
 const CONDITION = /^([a-z_][\w.]{0,60}(?:\([\d.]{1,8}\))?)\s*(<=|>=|<|>)\s*([^<>=]{1,40})$/i
+const SIGNED = /^([\w.()]{1,20})\s*([<>]=?|!=)\s*(-?)([\d.][^<>=]{0,39})$/
 
 /** `problem.path` is empty; the caller fills in the path of the expression. */
 export function parseThreshold(text: string): ParsedThreshold {
@@ -46,6 +48,8 @@ export function parseThreshold(text: string): ParsedThreshold {
 function parseOwn(text: string): ParsedThreshold {
   const status = STATUS.exec(text)?.[1]
   const { name, condition } = withName(text.replace(STATUS, '').trim())
+  const signed = name === undefined || status !== undefined ? null : parseSigned(name, condition)
+  if (signed !== null) return signed
   const [, metric = '', operator, limit = ''] = CONDITION.exec(condition) ?? []
   if (operator === undefined) return refuseThreshold(msg('threshold.invalid', { threshold: show(text) }), EXAMPLE)
   const figure = METRIC_FIGURES.find((known) => known === metric.toLowerCase())
@@ -56,6 +60,16 @@ function parseOwn(text: string): ParsedThreshold {
       ? parseCondition(metric, operator as Bound, limit)
       : parseOfStatus(status, metric, operator as Bound, limit)
   return name === undefined || !parsed.ok ? parsed : limitToStep(name, parsed.threshold)
+}
+
+/** The values of a script's metric can be below zero. Null unless the condition has such a limit, or `!=`. */
+function parseSigned(name: string, condition: string): ParsedThreshold | null {
+  const [, metric = '', operator, sign, amount = ''] = SIGNED.exec(condition) ?? []
+  if (operator !== '!=' && sign !== '-') return null
+  const parsed = parseOwn(`${formatStepName(name)}: ${metric}<${amount}`)
+  if (!parsed.ok || (parsed.threshold.metric !== 'custom' && parsed.threshold.metric !== 'response')) return null
+  const { limit } = parsed.threshold
+  return accept({ ...parsed.threshold, operator: operator as Bound, limit: sign === '-' ? 0 - limit : limit })
 }
 
 /** Separates the name of a step, transaction or scenario from the condition. */

@@ -38,6 +38,7 @@ export const EACH_TRANSACTION = 'each transaction'
  * After the name of a metric that a script has created, the limits are those of k6:
  *
  *     waiting_time: p(95)<300 · orders: count>100 · orders: rate>5 · logins_ok: rate>0.95 · stock: value>0
+ *     balance: value!=0 · temperature: min>-20
  */
 export type Threshold = {
   /** Name of a step, transaction or scenario, or of a metric of a script. */ step?: string
@@ -77,7 +78,8 @@ export type MetricFigure = 'count' | 'rate' | 'value'
 
 /** A percentile (0 < p ≤ 100), or another statistic of a distribution. */
 export type Stat = number | 'min' | 'mean' | 'max'
-export type Bound = '<' | '<=' | '>' | '>='
+/** Only the metrics of a script can have `!=`. */
+export type Bound = '<' | '<=' | '>' | '>=' | '!='
 /** `problem.path` is empty; the caller fills in the path of the expression. */
 export type ParsedThreshold = { ok: true; threshold: Threshold } | { ok: false; problem: Problem }
 
@@ -195,7 +197,12 @@ function statOf(threshold: Threshold): Stat | null {
 
 function formatLimit(threshold: Threshold): string {
   if (threshold.metric === 'monitor') return `${threshold.limit}${threshold.unit}`
-  return 'stat' in threshold ? formatTime(threshold.limit) : `${threshold.limit}${unitOf(threshold)}`
+  return 'stat' in threshold ? formatTime(threshold.limit) : `${decimal(threshold.limit)}${unitOf(threshold)}`
+}
+
+/** Without an exponent, which the parser does not know. */
+function decimal(limit: number): string {
+  return String(limit).includes('e-') ? limit.toFixed(9).replace(/0+$/, '') : String(limit)
 }
 
 /** Puts a name in quotes if it would otherwise be read as something else. */
@@ -311,7 +318,7 @@ function valueOfMetric(threshold: Threshold, metric: MetricFigures): number | nu
 
 /**
  * Whether the threshold sets a minimum for a count that grows during the run, or for a rate that may still rise. Such a
- * threshold can be met at any time, so it fails only at the end.
+ * threshold can be met at any time, so it fails only at the end. So does one with `!=`.
  */
 export function failsOnlyAtEnd(threshold: Threshold): boolean {
   if ('speed' in threshold) return false
@@ -320,7 +327,7 @@ export function failsOnlyAtEnd(threshold: Threshold): boolean {
       threshold.statistic === 'last' || threshold.statistic === (threshold.operator.startsWith('>') ? 'max' : 'min')
     )
   const grows = 'unit' in threshold && (threshold.metric !== 'custom' || threshold.figure === 'count')
-  return grows && threshold.unit !== '%' && threshold.operator.startsWith('>')
+  return threshold.operator === '!=' || (grows && threshold.unit !== '%' && threshold.operator.startsWith('>'))
 }
 
 /**
@@ -392,6 +399,8 @@ export function holds(value: number, operator: Bound, limit: number): boolean {
       return value > limit
     case '>=':
       return value >= limit
+    case '!=':
+      return value !== limit
   }
 }
 

@@ -80,6 +80,7 @@ function boundsOf(expression: string): string[] {
   if (/^(count|rate)!=0$/.test(expression)) return [expression.replace('!=', '>')]
   const [, figure = '', value = ''] = /^([^=<>!]+)={2,3}([^=<>!]+)$/.exec(expression) ?? []
   if (figure === '') return [expression]
-  if (value === '0') return [`${figure}<=0`]
+  // A gauge can be below 0.
+  if (value === '0' && figure !== 'value') return [`${figure}<=0`]
   return figure === 'rate' && value === '1' ? ['rate>=1'] : [`${figure}<=${value}`, `${figure}>=${value}`]
 }

@@ -5,7 +5,10 @@ import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.
 import { portOf } from '../../../support/closing.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 
-const common = { load: { connections: 2, requests: 4 }, thresholds: ['failures < 1', 'errors <= 0%'] }
+const common = {
+  load: { connections: 2, requests: 4 },
+  thresholds: ['failures < 1', 'errors <= 0%', '"http_req_failed": rate<0.9'],
+}
 
 async function refusingServer(): Promise<string> {
   const server = createServer((request, response) =>
@@ -20,12 +23,14 @@ test('a status that no check examines is an error, but no failure', async () => 
   expect(aggregate.thresholds()).toMatchObject([
     { value: 0, ok: true },
     { value: 100, ok: false },
+    { value: 1, ok: false },
   ])
 })
 
 test('failures are failed checks, missing values and missing responses, whatever the status', async () => {
   const url = await refusingServer()
   const steps = [
+    { name: 'expected', request: { url }, checks: ['status == 401'] },
     { name: 'untested', request: { url } },
     { name: 'written', request: { url }, checks: ['status < 400'] },
     { name: 'body', request: { url }, checks: ['$.ok == true'] },
@@ -36,4 +41,5 @@ test('failures are failed checks, missing values and missing responses, whatever
   const { aggregate } = await runFlow(task, { threads: 2 })
   const restored = RunAggregate.restore(requireTaskSpec(task), aggregate.load, aggregate.serialize())
   for (const one of [aggregate, restored]) expect(one.thresholds()[0]).toMatchObject({ value: 16, ok: false })
+  expect(aggregate.thresholds()[2]).toMatchObject({ value: 0.833333, ok: true })
 })

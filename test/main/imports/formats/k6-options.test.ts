@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest'
+import { thresholdOf } from '../../../../src/shared/task/thresholds/threshold-parser.ts'
+import { judgeMetric } from '../../../../src/shared/task/thresholds/threshold.ts'
 import { ImportNotes } from '../../../../src/main/imports/common/notes.ts'
 import { k6Thresholds } from '../../../../src/main/imports/formats/k6-options.ts'
 
@@ -39,7 +41,7 @@ test('thresholds of a script can filter by tags, and use metrics that are only m
       'checks{check:is paid}': [{ threshold: 'rate==1', abortOnFail: true }],
       http_req_blocked: [{ threshold: 'max<100', abortOnFail: true }],
       'http_reqs{method}': ['count>1'],
-      group_duration: ['avg != 3'],
+      group_duration: ['avg <> 3'],
     },
     notes,
     { file: 'a.js', modules: {} },
@@ -51,7 +53,29 @@ test('thresholds of a script can filter by tags, and use metrics that are only m
     '"http_req_blocked": max<100ms',
   ])
   expect(abortOnFail).toBe(true)
-  expect(notes.skipped.map(({ what }) => what)).toEqual(['http_reqs{method}: count>1', 'group_duration: avg!=3'])
+  expect(notes.skipped.map(({ what }) => what)).toEqual(['http_reqs{method}: count>1', 'group_duration: avg<>3'])
+})
+
+test('thresholds of a script can have != and limits below zero', () => {
+  const written = {
+    balance: ['value != 0', 'value==0'],
+    offset: ['min > -20', 'p(95)!=1.5', 'avg==-1'],
+    sum: ['count>-1'],
+  }
+  const notes = new ImportNotes()
+  const { thresholds } = k6Thresholds(written, notes, { file: 'a.js', modules: {} })
+  expect(notes.skipped).toEqual([])
+  const metric = { unit: '', stat: () => -1, figure: () => -1 } as const
+  expect(thresholds.map((expression) => [expression, judgeMetric(thresholdOf({ expression })!, metric).ok])).toEqual([
+    ['balance: value!=0', true],
+    ['balance: value<=0', true],
+    ['balance: value>=0', false],
+    ['offset: min>-20ms', true],
+    ['offset: p95!=1.5ms', true],
+    ['offset: mean<=-1ms', true],
+    ['offset: mean>=-1ms', true],
+    ['sum: count>-1', false],
+  ])
 })
 
 test('thresholds of a script can name a request by its URL, and demand a count other than 0', () => {

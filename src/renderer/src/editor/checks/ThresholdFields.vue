@@ -17,7 +17,10 @@ const name = computed({ get: () => parts.value.name, set: (text) => setMetric(pr
 /** An option cannot have an empty value, and no name consists of a space. */
 const ALL = ' '
 const choices = computed(() =>
-  props.scopes?.map((one) => ({ value: one.name || ALL, label: t(`threshold.${one.kind}`, { name: one.name }) })),
+  props.scopes
+    ?.map((one) => ({ value: one.name || ALL, label: t(`threshold.${one.kind}`, { name: one.name }) }))
+    // A file can name more than the menu offers, such as `http_req_failed`.
+    .concat(scope.value.kind === 'named' ? [{ value: scope.value.name, label: scope.value.name }] : []),
 )
 const figures = computed(() => FIGURES[scope.value.kind].map((value) => ({ value, label: t(`threshold.of.${value}`) })))
 const stats = computed(() =>
@@ -32,7 +35,10 @@ const percentile = computed({
   set: (text) => setMetric(props.row, scope.value, { stat: `p${text.replace(',', '.').replace(/[^\d.]/g, '')}` }),
 })
 const operators = computed(() =>
-  (['<', '<=', '>', '>='] as const).map((value) => ({ value, label: t(`operator.${value}`) })),
+  [...new Set(['<', '<=', '>', '>=', props.row.operator] as const)].map((value) => ({
+    value,
+    label: t(`operator.${value}`),
+  })),
 )
 const status = computed({
   get: () => props.row.status ?? '',

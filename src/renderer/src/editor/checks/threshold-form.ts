@@ -1,14 +1,19 @@
 import { formatTime } from '../../../../shared/quantity.ts'
 import { METRIC_TABLE, metricNamed, type Metric } from '../../../../shared/task/thresholds/metric-table.ts'
 import { formatStatusFilter } from '../../../../shared/task/thresholds/status-filter.ts'
-import { formatMetric, formatStepName, type Threshold } from '../../../../shared/task/thresholds/threshold.ts'
+import {
+  formatMetric,
+  formatStepName,
+  type Bound,
+  type Threshold,
+} from '../../../../shared/task/thresholds/threshold.ts'
 import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
 import { impliedUnit, seriesMetric, seriesParts, type SeriesParts } from './series-row.ts'
 
 /** A threshold as metric, comparison and value. The metric of a step begins with its name: `login: p95`. */
 export interface ThresholdRow {
   metric: string
-  operator: '<' | '<=' | '>' | '>='
+  operator: Bound
   value: string
   /** Set for a threshold by status: `200` or `2xx`. */
   status?: string
@@ -76,7 +81,7 @@ export function thresholdUnit({ metric, value, monitored }: ThresholdRow): strin
   if (monitored !== undefined) return impliedUnit(monitored, value)
   const { unit } = limitOf(metric)
   if (unit === '%') return value.trim().endsWith('%') ? '' : unit
-  return /^[\d.]*$/.test(value.trim()) ? unit : ''
+  return /^-?[\d.]*$/.test(value.trim()) ? unit : ''
 }
 
 export function thresholdText(row: ThresholdRow): string {
