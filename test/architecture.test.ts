@@ -191,6 +191,7 @@ const LAYERS: Record<string, string[]> = {
     'request',
     'steps',
     'scenarios',
+    'step-code',
     'script',
     'try',
     'tree',

@@ -136,7 +136,40 @@ const shared = {
 }
 const script = { file: 'a.js', modules: { 'a.js': 'export function buy() {}' } }
 
+const typed = { value: '1', type: 'number' }
+const code = {
+  shared: { file: 'shared.js', text: 'function sign() {}\n' },
+  before: { file: 'before.js', text: 'sign()' },
+  after: { file: 'after.js', text: 'pm.test("a", () => {})' },
+  groups: { 'My books': { before: 'sign()\n\nsign()\n', after: { file: 'books.js', text: '' } }, empty: {} },
+  variables: {
+    collection: { ' a b': '{{vars.size}}', n: 1.5, big: 1e21, is: true, none: null, text: '1', typed },
+    globals: { typed },
+    environment: { typed },
+    data: { id: { value: '1', type: 'auto' } },
+  },
+  servers: { 'https://a.test': 'https://b.test' },
+}
+const stepsWithCode = [
+  { name: 'own', request: { url }, before: 'sign()', after: { file: 'id.js', text: 'pm.environment.set("id", 1)' } },
+  {
+    name: 'imported',
+    request: { url: `${url}{{pm id}}/{{step.id}}` },
+    groups: ['My books', 'empty'],
+    postman: { name: 'Show', id: '1', base: { url, text: '{{base}}' } },
+  },
+]
+
 export const EVERY_FIELD: Record<string, object> = {
+  code: { load, vars: { size: '5' }, code, steps: stepsWithCode },
+  'code of scenarios': {
+    vars: { size: '5' },
+    code,
+    scenarios: {
+      inherits: { load, steps: stepsWithCode },
+      own: { load, steps: [{ request: { url }, postman: {} }], code: { shared: 'let a', before: '', groups: {} } },
+    },
+  },
   steps: { ...shared, ...workload },
   weighted,
   'file of a row': { ...shared, load, request: { url, bodyFile: '{{events.a}}.png' } },

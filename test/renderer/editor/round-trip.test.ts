@@ -56,6 +56,8 @@ test('every field of the schema comes back from the form (add new fields to ever
   const lost = new Set(fields.map(([name]) => name).filter((name) => !kept.has(name)))
   // These are resolved when a file is read, or set when a run starts.
   expect([...lost].sort()).toEqual([
+    'code.file',
+    'code.text',
     'load.iterations',
     'load.users',
     'request.protoPath',

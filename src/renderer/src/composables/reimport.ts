@@ -1,11 +1,12 @@
 import type { Imported } from '../../../shared/contract/contract.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 
-/** Copied requests are named after their URL, which many tasks share. */
-const COPIED = [undefined, 'curl', 'fetch', 'powershell']
+/** The formats of a single copied request. */
+export const COPIED = [undefined, 'curl', 'fetch', 'powershell']
 
 /** The task that an import may be a new version of: the newest with its name, or else with its script file. */
 export function taskOfImport({ spec, format, whole }: Imported, tasks: readonly Task[]): Task | undefined {
+  // Copied requests are named after their URL, which many tasks share.
   if (whole !== true && COPIED.includes(format)) return undefined
   const newest = tasks.toSorted((a, b) => b.updatedAt - a.updatedAt)
   return (

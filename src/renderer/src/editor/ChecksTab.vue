@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useText } from '../locales/use-text.ts'
+import { codeFor, isWritten } from './code/code-form.ts'
 import type { Draft } from './draft.ts'
 import SectionTitle from './fields/SectionTitle.vue'
 import ExtractRows from './steps/ExtractRows.vue'
@@ -46,8 +47,14 @@ const defaultCheck = computed(() => {
   const { protocol } = props.draft
   if (protocol === 'tcp') return ''
   if (protocol === 'grpc') return isChecked('grpc-status') ? '' : t('editor.defaultGrpcCheck')
-  return isChecked('status') ? '' : t('editor.defaultCheck')
+  return isChecked('status') ? '' : t(hasCodeAfter() ? 'stepCode.defaultCheck' : 'editor.defaultCheck')
 })
+
+function hasCodeAfter(): boolean {
+  const { form, scenario, step } = props.draft
+  const code = codeFor(form, scenario)
+  return [code, step, ...(step.groups ?? []).map((name) => code.groups?.[name])].some((one) => isWritten(one?.after))
+}
 
 function isChecked(subject: CheckSubject): boolean {
   const typed = new RegExp(`^\\s*${subject}\\b`, 'i')

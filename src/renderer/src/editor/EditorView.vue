@@ -7,6 +7,7 @@ import EmptyState from '../components/EmptyState.vue'
 import { useShortcuts } from '../composables/use-keys.ts'
 import { useReadRecording } from '../composables/use-read-recording.ts'
 import { useStart } from '../composables/use-start.ts'
+import { codeErrorInQuery, type CodeError } from '../labels/code-error.ts'
 import { useText } from '../locales/use-text.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
@@ -20,6 +21,8 @@ import ImportStrip from './import/ImportStrip.vue'
 import { useImport } from './import/use-import.ts'
 import LoadSettings from './LoadSettings.vue'
 import RequestPage from './RequestPage.vue'
+import { showCodeError } from './show-code-error.ts'
+import { namesOfCode } from './step-code/code-names.ts'
 import { namesKnownAt } from './steps/step-order.ts'
 import type { ScenarioForm } from './scenarios/scenario-form.ts'
 import TreeAndForm from './TreeAndForm.vue'
@@ -140,6 +143,11 @@ async function open(id: string | null): Promise<void> {
   if (tasks.pasted?.updates !== undefined) await nextTick()
   if (route.query.focus === 'thresholds') draft.page = 'load'
   else if (!importPasted() && draft.form.script === null && draft.request.url === '') void jumpTo('request.url')
+  const codeError = codeErrorInQuery(route.query)
+  if (codeError !== null) {
+    showCode(codeError)
+    await router.replace({ query: {} })
+  }
   if (route.query.try !== '1') return
   // Removes the query, so that Reload and Back do not send the request again.
   await router.replace({ query: {} })
@@ -231,6 +239,11 @@ async function jumpTo(taskPath: string): Promise<void> {
   if (field instanceof HTMLInputElement && path.endsWith('.name')) field.select()
 }
 
+function showCode(error: CodeError): void {
+  if (!showCodeError(draft, error)) notices.show({ level: 'warn', text: t('stepCode.gone') })
+  else if (draft.page === 'request') tree.showStep()
+}
+
 /** Attaches data files that are dropped outside the Data tab, and files that the script imports or opens. */
 async function drop(event: DragEvent): Promise<void> {
   const files = [...(event.dataTransfer?.files ?? [])]
@@ -312,11 +325,15 @@ async function drop(event: DragEvent): Promise<void> {
             @import="imports.paste"
             @try="sendOnce"
             @jump="jumpTo"
+            @show-code="showCode"
           /> </TreeAndForm
       ></TaskPages>
       <VariableMenu
         :names="variableNames(draft.form, draft.scenario)"
         :extracted="namesKnownAt(draft.workload, tree.current.value?.node ?? null)"
+        :of-code="
+          () => ({ names: namesOfCode(draft.form, draft.scenario), isPostman: draft.step.postman !== undefined })
+        "
       />
     </template>
   </div>

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import type { CodeError } from '../labels/code-error.ts'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 import { addStep } from './steps/step-order.ts'
@@ -13,7 +14,7 @@ import UrlBar from './request/UrlBar.vue'
  * asks the parent to focus a field.
  */
 const props = defineProps<{ draft: Draft; attempt: Attempt | null; trying: boolean }>()
-const emit = defineEmits<{ import: [text: string]; try: []; jump: [path: string] }>()
+const emit = defineEmits<{ import: [text: string]; try: []; jump: [path: string]; showCode: [error: CodeError] }>()
 const { t } = useText()
 /** Only HTTP requests can be steps. */
 const canAddStep = computed(
@@ -33,7 +34,7 @@ function add(): void {
 </script>
 
 <template>
-  <div class="request" :class="{ tried: attempt !== null }">
+  <div class="request" :class="{ tried: attempt !== null, coding: draft.tab === 'code' }">
     <div class="address">
       <div><UrlBar :request="draft.request" @import="$emit('import', $event)" @try="$emit('try')" /></div>
       <button v-if="canAddStep" type="button" class="link" data-testid="add-step" :title="t('steps.none')" @click="add">
@@ -49,6 +50,7 @@ function add(): void {
         :attempt="attempt"
         :trying="trying"
         @next="goOn"
+        @show-code="$emit('showCode', $event)"
       />
     </div>
   </div>
@@ -86,6 +88,10 @@ function add(): void {
 }
 .tried .panes {
   grid-template-rows: minmax(0, 5fr) minmax(0, 6fr);
+}
+/* Two editors need more room. */
+:where(.coding).tried .panes {
+  grid-template-rows: minmax(0, 3fr) minmax(0, 2fr);
 }
 /* Request and response go side by side if both have room for all their tabs. Tasks with steps need more width. */
 @container (min-width: 900px) {

@@ -1,11 +1,13 @@
 <script setup lang="ts">
-import { computed, watch } from 'vue'
+import { computed, defineAsyncComponent, watch } from 'vue'
 import { useText } from '../locales/use-text.ts'
 import ChecksTab from './ChecksTab.vue'
+import { isWritten, SIDES } from './code/code-form.ts'
 import type { Draft } from './draft.ts'
 import { jsonFault, looksLikeJson } from './fields/json-text.ts'
 import { queryPairs, withQuery } from './fields/pairs.ts'
 import PairTable from './fields/PairTable.vue'
+import { followStepName } from './step-code/code-edits.ts'
 import StepTab from './steps/StepTab.vue'
 import TabbedPane from './fields/TabbedPane.vue'
 import { firstTab, pathsOfTab, tabsOf, type TabName } from './tabs.ts'
@@ -21,6 +23,7 @@ import CommonHeaders from './CommonHeaders.vue'
 /** The parts of the selected request as tabs, depending on the protocol. Each tab has a short note on its content. */
 const props = defineProps<{ draft: Draft }>()
 const { t } = useText()
+const CodeTab = defineAsyncComponent(() => import('./step-code/CodeTab.vue'))
 const query = computed({
   get: () => queryPairs(props.draft.request.url),
   set: (pairs) => (props.draft.request.url = withQuery(props.draft.request.url, pairs)),
@@ -66,6 +69,8 @@ function noteOf(tab: TabName): string {
         ...(scenario === undefined ? [] : form.checks),
         ...(workload.stepwise ? [...step.checks, ...step.extract] : []),
       ])
+    case 'code':
+      return countOf(SIDES.filter((side) => isWritten(step[side])))
     case 'message':
     case 'call':
     case 'step':
@@ -90,7 +95,12 @@ function countOf(entries: readonly unknown[]): string {
 
 <template>
   <section class="card" :aria-label="t('editor.request')">
-    <TabbedPane v-model="draft.tab" :tabs="tabs" :label="t('editor.request')" :whole="['body', 'message', 'call']">
+    <TabbedPane
+      v-model="draft.tab"
+      :tabs="tabs"
+      :label="t('editor.request')"
+      :whole="['body', 'message', 'call', 'code']"
+    >
       <template #query>
         <PairTable v-model="query" path="request.query" :name-label="t('editor.parameter')" />
         <InheritedAuth :draft="draft" place="query" />
@@ -107,9 +117,17 @@ function countOf(entries: readonly unknown[]): string {
       </template>
       <template #body><BodyTab :request="draft.request" /></template>
       <template #checks><ChecksTab :draft="draft" /></template>
+      <template #code>
+        <CodeTab :context="draft" @open="Object.assign(draft, { page: 'sharedCode', codePart: $event })" />
+      </template>
       <template #answer><ResponseTab :request="draft.request" /></template>
       <template #step>
-        <StepTab v-if="draft.workload.stepwise" :form="draft.workload" :index="draft.selected" />
+        <StepTab
+          v-if="draft.workload.stepwise"
+          :form="draft.workload"
+          :index="draft.selected"
+          @renaming="followStepName(draft.form, draft.scenario, draft.step, $event)"
+        />
         <StepOptions :step="draft.step" :index="draft.selected" />
       </template>
       <template #message>

@@ -8,6 +8,7 @@ import ThresholdSettings from './ThresholdSettings.vue'
 import AuthPage from './AuthPage.vue'
 import MonitorsPage from './MonitorsPage.vue'
 import TransportPage from './TransportPage.vue'
+import { codeFor, isWritten } from './code/code-form.ts'
 import DataTab from './data/DataTab.vue'
 import VariablesTab from './data/VariablesTab.vue'
 import type { Draft } from './draft.ts'
@@ -17,6 +18,7 @@ import ScenarioSelect from './scenarios/ScenarioSelect.vue'
 import UserSettings from './UserSettings.vue'
 import TabBar from './fields/TabBar.vue'
 import { pagesOf, pathsOfPage, type PageName } from './tabs.ts'
+import { prefixOf } from './tree/tree-rows.ts'
 import ScenarioValues from './ScenarioValues.vue'
 
 /**
@@ -26,6 +28,7 @@ import ScenarioValues from './ScenarioValues.vue'
 const props = defineProps<{ draft: Draft }>()
 const { t } = useText()
 const YamlView = defineAsyncComponent(() => import('./YamlView.vue'))
+const SharedCodePage = defineAsyncComponent(() => import('./step-code/SharedCodePage.vue'))
 const names = computed(() => pagesOf(props.draft.protocol))
 const tabs = computed(() =>
   names.value.map((name) => ({
@@ -33,7 +36,7 @@ const tabs = computed(() =>
     label: labelOf(name),
     note: noteOf(name),
     isWarning: name === 'transport',
-    hasProblem: pathsOfPage(name).some((path) => props.draft.problemAt(path) !== undefined),
+    hasProblem: pathsOf(name).some((path) => props.draft.problemAt(path) !== undefined),
   })),
 )
 /** The open page. Falls back to the request page if the protocol lacks the selected page, as TCP lacks Auth. */
@@ -42,6 +45,11 @@ const page = computed({
   set: (name) => (props.draft.page = name),
 })
 
+function pathsOf(name: PageName): readonly string[] {
+  const own = name === 'sharedCode' && props.draft.scenario ? [`task.${prefixOf(props.draft)}code`] : []
+  return [...pathsOfPage(name), ...own]
+}
+
 function labelOf(name: PageName): string {
   const { scenario, workload } = props.draft
   if (name === 'request') return t(scenario !== undefined || workload.stepwise ? 'editor.steps' : 'editor.request')
@@ -49,7 +57,7 @@ function labelOf(name: PageName): string {
 }
 
 function noteOf(name: PageName): string {
-  const { form, workload, auth, transport, load, spec } = props.draft
+  const { form, scenario, workload, auth, transport, load, spec } = props.draft
   switch (name) {
     case 'yaml':
       return ''
@@ -65,6 +73,11 @@ function noteOf(name: PageName): string {
       return transport.insecure ? t('editor.insecureShort') : ''
     case 'data':
       return form.data.length > 1 ? countOf(form.data) : (form.data[0]?.file.replace(/^.*[/\\]/, '') ?? '')
+    case 'sharedCode': {
+      const code = codeFor(form, scenario)
+      const scripts = [code, ...Object.values(code.groups ?? {})].flatMap(({ before, after }) => [before, after])
+      return countOf([code.shared, ...scripts].filter(isWritten))
+    }
     case 'monitors':
       return countOf(form.monitors)
     case 'variables':
@@ -81,7 +94,7 @@ function countOf(entries: readonly unknown[]): string {
   <TabsRoot v-model="page" class="pages">
     <TabBar class="bar" :tabs="tabs" :label="t('editor.task')" />
     <ScenarioSelect
-      v-if="draft.scenario && ['load', 'variables', 'auth', 'transport'].includes(page)"
+      v-if="draft.scenario && ['load', 'variables', 'sharedCode', 'auth', 'transport'].includes(page)"
       :model-value="draft.place"
       :scenarios="draft.form.scenarios"
       @update:model-value="draft.selectScenario"
@@ -104,12 +117,16 @@ function countOf(entries: readonly unknown[]): string {
           draft.form.steps,
           draft.form.scenarios,
           draft.form.headers,
+          draft.form.code.variables,
           draft.auth,
           draft.form.draw,
           draft.form.monitors,
         ]"
       />
       <ScenarioValues :draft="draft" />
+    </TabsContent>
+    <TabsContent class="page" value="sharedCode" tabindex="-1">
+      <SharedCodePage v-model="draft.codePart" :context="draft" />
     </TabsContent>
     <TabsContent class="card content" value="auth">
       <AuthPage :draft="draft" />

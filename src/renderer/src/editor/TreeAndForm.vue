@@ -9,6 +9,7 @@ import RowForm from './tree/RowForm.vue'
 import TaskTree from './tree/TaskTree.vue'
 import type { TreeState } from './tree/tree-state.ts'
 import type { TriedRow } from './tree/tried-path.ts'
+import { namesOfCode } from './step-code/code-names.ts'
 import type { FlowNode } from './steps/flow-form.ts'
 import { logInOnce, repeatedLogin } from './tree/login-once.ts'
 
@@ -34,7 +35,8 @@ const variables = computed(() => {
     [...form[kind], ...(scenario?.[kind] ?? [])].map(({ name }) => `${kind}.${name}`),
   )
   const columns = form.data.flatMap(({ name, columns: names }) => names.map((column) => `${name}.${column}`))
-  return [...new Set([...columns, ...named, ...form.env.map(({ name }) => `env.${name}`)])]
+  const ofCode = namesOfCode(form, scenario).flatMap((name) => (/^[A-Za-z_][\w-]*$/.test(name) ? `step.${name}` : []))
+  return [...new Set([...ofCode, ...columns, ...named, ...form.env.map(({ name }) => `env.${name}`)])]
 })
 
 async function open(what: 'form' | 'name'): Promise<void> {

@@ -12,7 +12,10 @@ import { flowForm, flowNode, type FlowForm } from './steps/flow-form.ts'
 
 /** Converts a draft of an earlier release, which holds some fields as they are in a task, such as its tags. */
 export function upgradedDraft(draft: TaskForm): TaskForm {
-  const scenarios = draft.scenarios.map((one) => ({ ...one, headers: (one as Partial<ScenarioForm>).headers ?? [] }))
+  const scenarios = draft.scenarios.map((one) => {
+    const { headers = [], code = {} } = one as Partial<ScenarioForm>
+    return { ...one, headers, code }
+  })
   if (Array.isArray(draft.tags)) return { ...withLeave(draft), scenarios: scenarios.map(withLeave) }
   return { ...upgradedSteps(draft), tags: pairsOf(draft.tags), scenarios: scenarios.map(upgradedScenario) }
 }

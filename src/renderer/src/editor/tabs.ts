@@ -2,6 +2,7 @@ import { computed, ref } from 'vue'
 import type { Protocol } from '../../../shared/task/protocol.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
 import type { TaskForm } from './task-form.ts'
+import { codePartAt, createCodeSelection } from './step-code/code-selection.ts'
 import { protocolOfForm } from './request/request-protocol.ts'
 
 /** The pages of the editor, each with the task fields that it shows. */
@@ -10,6 +11,7 @@ const PAGES = {
   load: ['load', 'thresholds', 'abortOnFail', 'cookies', 'pacing', 'relogin'],
   data: ['data'],
   variables: ['vars', 'env', 'draw', 'tags'],
+  sharedCode: ['code'],
   auth: ['auth'],
   transport: ['transport'],
   monitors: ['monitors', 'tracing'],
@@ -32,6 +34,7 @@ const TABS = {
   ],
   call: ['request.message', 'request.proto', 'request.descriptor'],
   checks: ['checks', 'extract'],
+  code: ['before', 'after', 'groups', 'postman'],
   step: ['name', 'thinkTime', 'weight', 'onFailure', 'once', 'auth', 'follow', 'embedded'],
 } as const satisfies Record<string, readonly string[]>
 
@@ -39,8 +42,8 @@ export type PageName = keyof typeof PAGES
 export type TabName = keyof typeof TABS
 
 const REQUEST_TABS: Record<Protocol, readonly TabName[]> = {
-  http: ['query', 'headers', 'body', 'checks', 'answer'],
-  websocket: ['message', 'headers', 'checks'],
+  http: ['query', 'headers', 'body', 'checks', 'code', 'answer'],
+  websocket: ['message', 'headers', 'checks', 'code'],
   tcp: ['message', 'checks'],
   grpc: ['call', 'headers', 'checks'],
 }
@@ -153,6 +156,7 @@ function selectionIn(form: TaskForm) {
     page,
     tab,
     openings,
+    ...createCodeSelection(),
     showFirst,
     showAgain,
     selectScenario,
@@ -161,7 +165,7 @@ function selectionIn(form: TaskForm) {
 
 /** Maps a form field to its path in the task, and back. The path depends on the selected scenario and step. */
 function fieldPaths(form: TaskForm, selection: ReturnType<typeof selectionIn>) {
-  const { place, scenario, workload, ownAuth, selected, protocol, page, tab, selectScenario } = selection
+  const { place, scenario, workload, ownAuth, selected, protocol, page, tab, codePart, selectScenario } = selection
 
   /**
    * Returns where a form field is stored in the task. For example, `request.url` becomes `steps[2].request.url` while
@@ -192,7 +196,9 @@ function fieldPaths(form: TaskForm, selection: ReturnType<typeof selectionIn>) {
     const inStep = field ?? path.replace(/^task\./, '')
     const shown = field === undefined ? pageOf(inStep) : 'request'
     if (shown !== null) page.value = shown
+    if (shown === 'sharedCode') codePart.value = { key: codePartAt(inStep), isOwn: taskPath.startsWith('scenarios') }
     if (shown === 'request') tab.value = tabOf(inStep, protocol.value) ?? tab.value
+    if (shown === 'sharedCode') return `task.${taskPath}`
     return field?.startsWith('request') === true ? field : path
   }
 

@@ -6,9 +6,11 @@ import type { Protocol } from '../../../shared/task/protocol.ts'
 import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { TASK_SCHEMA, type ScenarioSpec, type TaskSpec, type TransportSpec } from '../../../shared/task/task.ts'
+import { COPIED } from '../composables/reimport.ts'
 import { checkRow, checkText } from './checks/check-form.ts'
 import type { SeriesParts } from './checks/series-row.ts'
 import { thresholdRow, thresholdText } from './checks/threshold-form.ts'
+import { codeForm, codeInput } from './code/code-form.ts'
 import { withoutMasks, authForm, authInput, ownAuthForm, ownAuthInput } from './connection/auth-form.ts'
 import { dataInput, dataRows, type DataRow } from './data/data-form.ts'
 import { filled } from './fields/filled.ts'
@@ -24,7 +26,12 @@ import {
   type TracingForm,
 } from './monitors/monitor-form.ts'
 import { requestInput, headersInput } from './request/request-form.ts'
-import type { ScenarioForm, ScenariosForm, WorkloadForm } from './scenarios/scenario-form.ts'
+import {
+  makeStepsForCode,
+  type ScenarioForm,
+  type ScenariosForm,
+  type WorkloadForm,
+} from './scenarios/scenario-form.ts'
 import { flowForm, flowInput } from './steps/flow-form.ts'
 import { cookiesForm, cookiesInput, soleStep, stepForm, stepInput, type StepsForm } from './steps/step-form.ts'
 import { reloginForm, reloginInput } from './steps/relogin-form.ts'
@@ -64,6 +71,7 @@ export function taskForm(spec: TaskSpec): TaskForm {
     headers: pairsOf(spec.headers),
     auth: authForm(spec.auth),
     transport: { ...spec.transport },
+    code: codeForm(spec.code),
     tags: pairsOf(spec.tags),
     vars: pairsOf(spec.vars),
     env: pairsOf(spec.env),
@@ -107,6 +115,7 @@ function scenarioForm(name: string, spec: ScenarioSpec, task: TaskSpec): Scenari
     vars: pairsOf(vars),
     draw: pairsOf(draw),
     tags: pairsOf(tags),
+    code: codeForm(spec.code),
     script: { exec: script?.exec ?? '', env: pairsOf(script?.env) },
   }
 }
@@ -135,8 +144,10 @@ export function importInto(
     })
     return
   }
-  if (scenario !== undefined && imported.script === null && imported.scenarios.length === 0)
-    return importIntoScenario(form, scenario, imported)
+  const isIntoScenario = scenario !== undefined && imported.script === null && imported.scenarios.length === 0
+  // A command has only a request. Other files bring the code that belongs to their steps.
+  if (!COPIED.includes(format)) (isIntoScenario ? scenario : form).code = imported.code
+  if (isIntoScenario) return importIntoScenario(form, scenario, imported)
   const { script, auth, transport, scenarios, vars, env, draw, data, load, checks, thresholds, abortOnFail } = imported
   Object.assign(form, requestsOf(imported), { script, auth, transport, scenarios, headers: imported.headers })
   if (form.name.trim() === '') form.name = imported.name
@@ -148,6 +159,7 @@ export function importInto(
   if (env.length > 0) form.env = env
   if (draw.length > 0) form.draw = draw
   if (data.length > 0) form.data = data
+  makeStepsForCode(form)
 }
 
 /** Imports into one scenario. Variables and data are merged with those of the task, which other scenarios may use. */
@@ -160,6 +172,7 @@ function importIntoScenario(form: TaskForm, scenario: ScenarioForm, imported: Ta
     scenario.transport = { ...(scenario.transport ?? form.transport), ...Object.fromEntries(settings) }
   for (const key of ['vars', 'env', 'draw'] as const) form[key] = withRows(form[key], imported[key])
   form.data = withRows(form.data, imported.data)
+  makeStepsForCode(form)
 }
 
 /** Appends rows, replacing existing rows of the same name. */
@@ -205,6 +218,7 @@ function sharedInput(form: TaskForm, protocol: Protocol): Record<string, unknown
     ...named('tags', form.tags),
     ...named('vars', form.vars),
     ...named('env', form.env),
+    ...codeInput(form.code),
     ...monitorsInput(form.monitors),
     ...tracingInput(form.tracing),
   }
@@ -277,6 +291,7 @@ function scenarioInput(scenario: ScenarioForm, task: TaskForm): Record<string, u
     ...named('vars', scenario.vars),
     ...named('draw', scenario.draw),
     ...named('tags', scenario.tags),
+    ...codeInput(scenario.code, task.code),
     ...(scenario.disabled && { disabled: true }),
     ...(Object.keys(script).length === 0 ? {} : { script }),
   }

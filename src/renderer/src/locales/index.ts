@@ -14,6 +14,7 @@ import { recordText } from './record.ts'
 import { requestText } from './request.ts'
 import { runScreenText } from './runs.ts'
 import { shellText } from './shell.ts'
+import { stepCodeText } from './step-code.ts'
 import { stepText } from './steps.ts'
 import { taskFieldText } from './task-fields.ts'
 import { codeText } from './code.ts'
@@ -31,6 +32,7 @@ export const dictionary = {
   ...codeText,
   ...requestText,
   ...stepText,
+  ...stepCodeText,
   ...treeText,
   ...taskFieldText,
   ...runText,

@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import type { Extension } from '@codemirror/state'
 import { computed, onBeforeUnmount, onMounted, ref, shallowRef, useTemplateRef, watch, watchEffect } from 'vue'
 import { CHINESE_PHRASES } from '../../locales/code.ts'
 import { useText } from '../../locales/use-text.ts'
@@ -14,6 +15,8 @@ const props = defineProps<{
   language?: CodeLanguage
   placeholder?: string
   problems?: readonly LineProblem[]
+  /** For a script: replaces the usual completion. */
+  extension?: Extension
   testid?: string
 }>()
 const text = defineModel<string>({ required: true })
@@ -23,14 +26,16 @@ const host = useTemplateRef<HTMLElement>('host')
 const view = shallowRef<CodeView>()
 const hasFailed = ref(false)
 const syntax = computed(() => props.language ?? languageOfBody(text.value))
+/** The line that was asked for before the editor had loaded. */
+let wantedLine: number | undefined
 
 onMounted(async () => {
   const loaded = await import('./code-view.ts').catch(() => null)
   hasFailed.value = loaded === null
   if (loaded === null || host.value === null) return
-  const source = syntax.value.endsWith('script') ? null : { offers, choosing }
-  view.value = new loaded.CodeView(host.value, text.value, source, (edited) => (text.value = edited))
-  if (document.activeElement === host.value) view.value.focus()
+  const completion = syntax.value.endsWith('script') ? props.extension : loaded.variableCompletion({ offers, choosing })
+  view.value = new loaded.CodeView(host.value, text.value, completion ?? null, (edited) => (text.value = edited))
+  if (document.activeElement === host.value || wantedLine !== undefined) view.value.focus(wantedLine)
 })
 onBeforeUnmount(() => {
   view.value?.destroy()
@@ -48,7 +53,10 @@ watchEffect(() =>
     phrases: locale.value === 'zh-CN' ? CHINESE_PHRASES : { Completions: t('variable.offers') },
   }),
 )
-defineExpose({ goToLine: (line: number) => view.value?.focus(line) })
+defineExpose({
+  goToLine: (line: number) => (view.value ? view.value.focus(line) : void (wantedLine = line)),
+  insertLines: (lines: string) => view.value?.insertLines(lines),
+})
 
 /** CodeMirror would insert the text of a dropped file. The app attaches or opens it instead. */
 function passFilesOn(event: DragEvent): void {

@@ -50,13 +50,13 @@ export class CodeView {
   #text: string
   readonly #languageReads = createReads()
 
-  /** @param source null for scripts, which have no variables in braces. */
-  constructor(parent: HTMLElement, text: string, source: VariableSource | null, onEdit: (text: string) => void) {
+  /** @param completion null for a k6 script, which has no variables in braces and no completion of ours. */
+  constructor(parent: HTMLElement, text: string, completion: Extension | null, onEdit: (text: string) => void) {
     this.#text = text
     const extensions: Extension = [
       [theme, KEYS, lineNumbers(), highlightSpecialChars(), bracketMatching(), indentOnInput()],
       EditorState.tabSize.of(2),
-      source === null ? autocompletion({ icons: false, activateOnTyping: false }) : variables(source),
+      completion ?? autocompletion({ icons: false, activateOnTyping: false }),
       [this.#parts.history.of(history()), this.#parts.language.of([]), this.#parts.labels.of([])],
       EditorView.updateListener.of(({ docChanged, changes, transactions }) => {
         if (docChanged && !transactions.some((one) => one.isUserEvent('load')))
@@ -113,6 +113,19 @@ export class CodeView {
     this.#view.focus()
   }
 
+  /** Inserts whole lines: in the line of the caret if that is blank, and otherwise at the end. */
+  insertLines(text: string): void {
+    const { doc, selection } = this.#view.state
+    const line = [doc.lineAt(selection.main.head), doc.line(doc.lines)].find((one) => one.text.trim() === '')
+    const [from, insert] = line === undefined ? [doc.length, `\n${text}\n`] : [line.to, `${text}\n`]
+    this.#view.dispatch({
+      changes: { from, insert },
+      selection: { anchor: from + insert.length },
+      scrollIntoView: true,
+    })
+    this.#view.focus()
+  }
+
   destroy(): void {
     this.#view.destroy()
   }
@@ -163,7 +176,7 @@ const variableMarks = ViewPlugin.define(
 )
 
 /** Highlights variables, and suggests them after `{{`. */
-function variables({ offers, choosing }: VariableSource): Extension {
+export function variableCompletion({ offers, choosing }: VariableSource): Extension {
   const source: CompletionSource = ({ state, pos }) => {
     const line = state.doc.lineAt(pos)
     const braces = openBraces(line.text, pos - line.from)

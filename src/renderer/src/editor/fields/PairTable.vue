@@ -10,6 +10,7 @@ import type { Pair } from './pairs.ts'
  * Names and values, one pair per row. The last row is always empty, for a new entry.
  * `plain`: values cannot contain variables.
  * `headers`: common header names and values are suggested.
+ * The slot is a further field of each row.
  */
 const props = defineProps<{ path: string; nameLabel: string; plain?: boolean; headers?: boolean }>()
 const rows = defineModel<Pair[]>({ required: true })
@@ -34,7 +35,7 @@ const text = (event: Event): string => (event.target as HTMLInputElement).value
 
 <template>
   <div class="pairs">
-    <div v-for="(row, i) in shown" :key="i" class="pair">
+    <div v-for="(row, i) in shown" :key="i" class="pair" :class="{ further: $slots.default }">
       <input
         :value="row.name"
         class="text-box mono"
@@ -62,6 +63,7 @@ const text = (event: Event): string => (event.target as HTMLInputElement).value
         @input="change(i, { value: text($event) })"
         @blur="touch(path)"
       />
+      <slot v-if="i < rows.length" :index="i" />
       <IconButton v-if="i < rows.length" icon="close" :label="t('editor.remove')" @click="remove(i)" />
       <p v-if="row.name !== '' && problemOf(row.name)" class="bad" role="alert">
         {{ messageText(problemOf(row.name)) }}
@@ -81,6 +83,9 @@ const text = (event: Event): string => (event.target as HTMLInputElement).value
   grid-template-columns: minmax(120px, 32%) minmax(0, 1fr) 28px;
   gap: 8px;
   align-items: center;
+}
+.further {
+  grid-template-columns: minmax(120px, 28%) minmax(0, 1fr) 160px 28px;
 }
 p {
   grid-column: 1 / 3;

@@ -12,6 +12,7 @@ import {
   withEnvironmentNames,
   openBraces,
   withVariable,
+  type CodeNames,
   type Offer,
   type OpenBraces,
 } from './variable-menu.ts'
@@ -26,6 +27,8 @@ const props = defineProps<{
   names: Pick<TaskSpec, 'vars' | 'env' | 'draw' | 'data'>
   /** Names of the values that earlier steps extract. */
   extracted: readonly string[]
+  /** A function, because scripts are searched only when the menu opens. */
+  ofCode: () => CodeNames
 }>()
 type Field = HTMLInputElement | HTMLTextAreaElement
 const { t } = useText()
@@ -104,7 +107,7 @@ function press(event: KeyboardEvent): void {
 
 onMounted(() => {
   currentOffers.value = (typed) =>
-    offersOf(withEnvironmentNames(props.names, useEnvironments().all), props.extracted, typed)
+    offersOf(withEnvironmentNames(props.names, useEnvironments().all), props.extracted, typed, props.ofCode())
   document.addEventListener('input', update)
   document.addEventListener('keydown', press, true)
   document.addEventListener('focusout', close)

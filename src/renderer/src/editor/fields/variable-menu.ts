@@ -15,7 +15,13 @@ export interface Offer {
   /** The text between the braces. */
   name: string
   /** Where the value comes from. `made`: generated for each iteration. */
-  source: 'data' | 'vars' | 'env' | 'step' | 'made'
+  source: 'data' | 'vars' | 'env' | 'step' | 'code' | 'made'
+}
+
+/** The variables of code. An imported Postman request writes them as `{{pm NAME}}`, other steps as `{{step.NAME}}`. */
+export interface CodeNames {
+  names: readonly string[]
+  isPostman: boolean
 }
 
 /** Finds the variables that the selected step can use. The variable menu sets it, and code editors read it. */
@@ -36,9 +42,11 @@ const GENERATED = [
   'date +1d yyyy-MM-dd',
 ]
 
+const POSTMAN_GENERATED = ['$guid', '$timestamp', '$isoTimestamp', '$randomInt']
+
 /** Returns the unfinished variable at the caret, or null. */
 export function openBraces(text: string, caret: number): OpenBraces | null {
-  const match = /\{\{\s*([\w.-]*)$/.exec(text.slice(0, caret))
+  const match = /\{\{\s*(pm [\w$.-]*|[\w.-]*)$/.exec(text.slice(0, caret))
   return match === null ? null : { from: match.index, typed: match[1] ?? '' }
 }
 
@@ -61,10 +69,12 @@ export function offersOf(
   task: Pick<TaskSpec, 'vars' | 'env' | 'draw' | 'data'>,
   extracted: readonly string[],
   typed: string,
+  ofCode: CodeNames = { names: [], isPostman: false },
 ): Offer[] {
   const { vars, env, data } = knownNames(task)
   const all: Offer[] = [
     ...extracted.map((name) => ({ name: `step.${name}`, source: 'step' as const })),
+    ...codeOffers(ofCode, extracted),
     ...Object.entries(data).flatMap(([name, columns]) =>
       (columns ?? []).map((column) => ({
         name: `${name}.${column}`,
@@ -80,6 +90,15 @@ export function offersOf(
   return found.sort(
     (a, b) => Number(b.name.toLowerCase().startsWith(wanted)) - Number(a.name.toLowerCase().startsWith(wanted)),
   )
+}
+
+function codeOffers({ names, isPostman }: CodeNames, extracted: readonly string[]): Offer[] {
+  const written = isPostman
+    ? [...new Set([...names, ...extracted]), ...POSTMAN_GENERATED].map(
+        (name) => `pm ${/^[\w$.-]+$/.test(name) ? name : `"${name}"`}`,
+      )
+    : names.filter((name) => /^[A-Za-z_][\w-]*$/.test(name) && !extracted.includes(name)).map((name) => `step.${name}`)
+  return written.map((name) => ({ name, source: 'code' }))
 }
 
 /** Inserts the variable and returns the new position of the caret. Existing closing braces are not doubled. */

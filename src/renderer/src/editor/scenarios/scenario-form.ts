@@ -1,15 +1,16 @@
 import type { TransportSpec } from '../../../../shared/task/task.ts'
 import { metricParts, renameInThresholds, splitMetric, type ThresholdRow } from '../checks/threshold-form.ts'
+import { codeFor, hasScripts, type CodeForm } from '../code/code-form.ts'
 import type { AuthForm } from '../connection/auth-form.ts'
 import type { LoadForm } from '../load/load-form.ts'
-import type { StepsForm } from '../steps/step-form.ts'
+import { usesCode, type StepsForm } from '../steps/step-form.ts'
 import type { Pair } from '../fields/pairs.ts'
 import { requestsOf } from '../steps/requests-of.ts'
 import { reloginForm } from '../steps/relogin-form.ts'
 import { deepCopy } from '../fields/deep-copy.ts'
 import { freeName } from '../fields/free-name.ts'
 import { flowForm } from '../steps/flow-form.ts'
-import { stepBeside } from '../steps/step-order.ts'
+import { canHaveSteps, makeStepwise, stepBeside } from '../steps/step-order.ts'
 
 /** The requests and the load of a task, or of one of its scenarios. */
 export interface WorkloadForm extends StepsForm {
@@ -31,6 +32,7 @@ export interface ScenarioForm extends WorkloadForm {
   headers: Pair[]
   draw: Pair[]
   tags: Pair[]
+  code: CodeForm
   /** The function of the task's script that the scenario executes (empty: the default), and its own variables. */
   script: { exec: string; env: Pair[] }
 }
@@ -43,6 +45,7 @@ export interface ScenariosForm extends WorkloadForm {
   headers: Pair[]
   auth: AuthForm
   transport: TransportSpec
+  code: CodeForm
 }
 
 /** Turns the requests and load of an ordinary task into scenario 1. Its whole-run thresholds stay with the task. */
@@ -62,31 +65,46 @@ export function addScenario(form: ScenariosForm): number {
   makeScenarios(form)
   const last = form.scenarios.at(-1)!
   const steps = [stepBeside(last.steps[0])]
-  return (
-    form.scenarios.push({
-      steps,
-      stepwise: false,
-      stepOrder: 'sequence',
-      statesSequence: false,
-      flow: flowForm(steps),
-      cookies: 'auto',
-      pacing: '',
-      relogin: reloginForm(),
-      checks: [],
-      thresholds: [],
-      load: deepCopy(last.load),
-      abortOnFail: form.abortOnFail,
-      ...sharedSettings(freeName(`scenario ${String(form.scenarios.length + 1)}`, namesOf(form))),
-      // In a script task, the new scenario executes the same function as the last one.
-      script: deepCopy(last.script),
-    }) - 1
-  )
+  form.scenarios.push({
+    steps,
+    stepwise: false,
+    stepOrder: 'sequence',
+    statesSequence: false,
+    flow: flowForm(steps),
+    cookies: 'auto',
+    pacing: '',
+    relogin: reloginForm(),
+    checks: [],
+    thresholds: [],
+    load: deepCopy(last.load),
+    abortOnFail: form.abortOnFail,
+    ...sharedSettings(freeName(`scenario ${String(form.scenarios.length + 1)}`, namesOf(form))),
+    // In a script task, the new scenario executes the same function as the last one.
+    script: deepCopy(last.script),
+  })
+  makeStepsForCode(form)
+  return form.scenarios.length - 1
+}
+
+/** Whether the steps of a scenario, or of a task without scenarios, have code or can use some. */
+export function needsStepsForCode(form: ScenariosForm, scenario?: ScenarioForm): boolean {
+  const code = codeFor(form, scenario)
+  return hasScripts(code) || (code.groups ?? code.variables) !== undefined || (scenario ?? form).steps.some(usesCode)
+}
+
+/** Only steps can have code, so a single request to which code applies becomes one. */
+export function makeStepsForCode(form: ScenariosForm): void {
+  for (const scenario of form.scenarios.length === 0 ? [undefined] : form.scenarios) {
+    const workload = scenario ?? form
+    if (!workload.stepwise && canHaveSteps(workload) && needsStepsForCode(form, scenario)) makeStepwise(workload)
+  }
 }
 
 /** Inserts a copy of a scenario. Returns its index. */
 export function insertScenario(form: ScenariosForm, index: number, scenario: ScenarioForm): number {
   makeScenarios(form)
   form.scenarios.splice(index, 0, { ...deepCopy(scenario), name: freeName(scenario.name, namesOf(form)) })
+  makeStepsForCode(form)
   return index
 }
 
@@ -104,6 +122,7 @@ export function removeScenario(form: ScenariosForm, index: number): void {
     abortOnFail: last.abortOnFail || form.abortOnFail,
     ...(auth === null ? {} : { auth }),
     ...(transport === null ? {} : { transport }),
+    code: codeFor(form, last),
     scenarios: [],
   })
 }
@@ -143,6 +162,7 @@ function sharedSettings(name: string): Omit<ScenarioForm, keyof WorkloadForm> {
     vars: [],
     draw: [],
     tags: [],
+    code: {},
     script: { exec: '', env: [] },
   }
 }

@@ -9,6 +9,7 @@ import { setOnce } from './step-order.ts'
 
 /** Name of a step, and when it is executed. */
 const props = defineProps<{ form: StepsForm; index: number }>()
+const emit = defineEmits<{ renaming: [name: string] }>()
 const { t } = useText()
 const step = computed(() => props.form.steps[props.index]!)
 const failures = computed(() =>
@@ -23,6 +24,11 @@ const times = computed(() =>
     label: t(`steps.once.${value}`),
   })),
 )
+
+function rename(name: string): void {
+  emit('renaming', name)
+  renameStep(props.form, props.index, name)
+}
 </script>
 
 <template>
@@ -33,7 +39,7 @@ const times = computed(() =>
       :path="`steps[${index}].name`"
       :label="t('steps.name')"
       :placeholder="t('steps.unnamed')"
-      @update:model-value="renameStep(form, index, $event)"
+      @update:model-value="rename"
     />
     <LabelledControl :label="t('steps.once')">
       <ChoiceSelect

@@ -1,6 +1,9 @@
+import { defined } from '../../../../shared/records.ts'
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import { checkRow, checkText, type CheckRow } from '../checks/check-form.ts'
 import { renameInThresholds, splitMetric, type ThresholdRow } from '../checks/threshold-form.ts'
+import { hasScripts, stepCodeInput } from '../code/code-form.ts'
+import { deepCopy } from '../fields/deep-copy.ts'
 import { filled } from '../fields/filled.ts'
 import { transactionNames, type FlowForm } from './flow-form.ts'
 import { requestForm, requestInput, type RequestForm } from '../request/request-form.ts'
@@ -10,7 +13,7 @@ import { embeddedForm, embeddedInput, type EmbeddedForm } from './embedded-form.
 import { extractFields, extractText, type ExtractRow } from './extract-form.ts'
 
 /** One request of an iteration. A single-request task is held as one step, of which only `request` is used. */
-export interface StepForm {
+export interface StepForm extends Pick<StepSpec, 'before' | 'after' | 'groups' | 'postman'> {
   name: string
   request: RequestForm
   extract: ExtractRow[]
@@ -67,6 +70,7 @@ export interface StepsForm {
 
 export function stepForm(step: StepSpec): StepForm {
   const { name, request, extract, checks, thinkTime, weight, onFailure, once, auth, follow, embedded } = step
+  const { before, after, groups, postman } = step
   return {
     name,
     request: requestForm(request),
@@ -83,6 +87,7 @@ export function stepForm(step: StepSpec): StepForm {
     follow: follow ?? true,
     embedded: embeddedForm(embedded),
     disabled: step.disabled === true,
+    ...deepCopy(defined<object>({ before, after, groups, postman })),
   }
 }
 
@@ -102,6 +107,9 @@ export function stepInput(step: StepForm, weighted: boolean): Record<string, unk
       ? {}
       : { extract: Object.fromEntries(extract.map((row) => [row.name.trim(), extractText(row)])) }),
     ...(step.checks.length === 0 ? {} : { checks: step.checks.map(checkText) }),
+    ...stepCodeInput(step),
+    ...(step.groups?.length ? { groups: step.groups } : {}),
+    ...(step.postman && { postman: step.postman }),
     ...filled({ thinkTime: step.thinkTime, weight: weighted ? step.weight : '' }),
     ...(step.onFailure === 'stop' ? {} : { onFailure: step.onFailure }),
     ...(step.once === 'iterations' ? {} : { once: step.once }),
@@ -148,8 +156,15 @@ export function toSingleRequest(form: StepsForm): void {
   first.checks = []
 }
 
-function needsStep({ thinkTime, auth, follow, embedded, request }: StepForm): boolean {
+/** Whether the step has one of the fields for code. */
+export function usesCode(step: StepForm): boolean {
+  return hasScripts(step) || (step.groups ?? []).length > 0 || step.postman !== undefined
+}
+
+function needsStep(step: StepForm): boolean {
+  const { thinkTime, auth, follow, embedded, request } = step
   return (
+    usesCode(step) ||
     thinkTime.trim() !== '' ||
     auth !== null ||
     !follow ||

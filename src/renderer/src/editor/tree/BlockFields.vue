@@ -16,17 +16,19 @@ import type { TreeRow } from './tree-rows.ts'
 import ValueChoice from './ValueChoice.vue'
 import { isField } from '../../../../shared/task/expressions/field-names.ts'
 
-/** The fields of a block. `variables`: the values that a condition can test besides extracted ones. */
+/** The fields of a block. `variables`: the values that a condition can test besides extracted ones. A loop can use those of code. */
 const props = defineProps<{ row: TreeRow; variables: readonly string[] }>()
 const { t } = useText()
 const node = computed(() => props.row.node)
 const path = computed(() => `${props.row.path}.${props.row.kind}`)
 const subjects = computed(() =>
   [
-    ...namesKnownAt(props.row.form, node.value)
-      .filter((name) => !isField(name))
-      .map((name) => `step.${name}`),
-    ...(node.value.condition ? props.variables : []),
+    ...new Set([
+      ...namesKnownAt(props.row.form, node.value)
+        .filter((name) => !isField(name))
+        .map((name) => `step.${name}`),
+      ...props.variables.filter((name) => node.value.condition !== null || name.startsWith('step.')),
+    ]),
   ].map((value) => ({ value, label: value })),
 )
 const operators = computed(() =>

@@ -11,6 +11,7 @@ import type { TreeState } from './tree-state.ts'
 import TreeItem from './TreeItem.vue'
 import TreeMenu from './TreeMenu.vue'
 import type { TriedRow } from './tried-path.ts'
+import { hasOwnCode } from '../step-code/code-edits.ts'
 import type { FlowNode } from '../steps/flow-form.ts'
 
 /**
@@ -142,6 +143,7 @@ function problemOf(row: TreeRow, isHiding = collapsed.has(row.key)): Problem | u
         :row="row"
         :text="text"
         :problem="problemOf(row)"
+        :has-code="row.kind === 'step' && hasOwnCode(draft.form, row.scenario, row.form.steps[row.node.step]!)"
         :tried="tried?.get(row.node)"
         :tabindex="row === current ? 0 : -1"
         :aria-selected="selection.includes(row)"

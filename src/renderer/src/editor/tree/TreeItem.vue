@@ -11,7 +11,13 @@ import { meanMs } from '../../../../shared/task/workload/visit-length.ts'
 import { aboutTime } from '../../../../shared/task/scenarios/load-amount.ts'
 
 /** One row of the tree, with its problem and what "Try once" did there. */
-const props = defineProps<{ row: TreeRow; text: Text; problem: Problem | undefined; tried: TriedRow | undefined }>()
+const props = defineProps<{
+  row: TreeRow
+  text: Text
+  problem: Problem | undefined
+  hasCode: boolean
+  tried: TriedRow | undefined
+}>()
 /** Extracted values can be whole pages. */
 const VALUE_CHARACTERS = 200
 const label = computed(() => rowText(props.row, props.text.t))
@@ -43,6 +49,9 @@ const tooltip = computed(() =>
       <span class="name">{{ label.name }}</span>
     </span>
     <span class="notes">
+      <span v-if="hasCode" class="code" role="img" :aria-label="text.t('stepCode.has')" :title="text.t('stepCode.has')"
+        ><AppIcon name="code" :size="13"
+      /></span>
       <span v-if="shareText(row)">{{ shareText(row) }}</span>
       <span v-if="step && pauseMs > 0" class="think" :title="text.t('pauses.after', { time: step.thinkTime })">{{
         aboutTime(pauseMs)
@@ -151,6 +160,11 @@ const tooltip = computed(() =>
   color: var(--text-2);
   font-size: 11px;
   white-space: nowrap;
+}
+.code {
+  display: grid;
+  place-content: center;
+  height: 18px;
 }
 /* The two bars of a pause sign. */
 .think::before {

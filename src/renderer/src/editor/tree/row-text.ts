@@ -45,6 +45,7 @@ export function lackText({ messages }: Problem, t: Text['t']): string | undefine
 
 export function triedText({ kind }: TreeRow, { reached, passes, hasFailed, response }: TriedRow, t: Text['t']): string {
   if (reached === 0) return t('tree.skipped')
+  if (response?.code?.isSkipped && !hasFailed) return t('stepCode.skipped')
   const failure = hasFailed ? '✕ ' : ''
   if (kind === 'if')
     return failure + (reached > 1 ? t('tree.trueOf', { passes, reached }) : t(passes > 0 ? 'tree.true' : 'tree.false'))

@@ -1,7 +1,24 @@
 import { shallowRef } from 'vue'
+import { codeFor, type CodeForm } from '../code/code-form.ts'
 import { deepCopy } from '../fields/deep-copy.ts'
-import { addScenario, insertScenario, removeScenario, type ScenarioForm } from '../scenarios/scenario-form.ts'
-import { isActionKind, flowNode, isBlock, type BlockKind, type FlowNode, isSection } from '../steps/flow-form.ts'
+import {
+  addScenario,
+  insertScenario,
+  makeStepsForCode,
+  needsStepsForCode,
+  removeScenario,
+  type ScenarioForm,
+} from '../scenarios/scenario-form.ts'
+import { carryCode, carryScenarioCode } from '../step-code/carried-code.ts'
+import {
+  isActionKind,
+  flowNode,
+  isBlock,
+  type BlockKind,
+  type FlowNode,
+  isSection,
+  stepsOf,
+} from '../steps/flow-form.ts'
 import { toSingleRequest, type StepsForm } from '../steps/step-form.ts'
 import { addStep, canHaveSteps, makeStepwise } from '../steps/step-order.ts'
 import {
@@ -32,8 +49,11 @@ import type { TreeState } from './tree-state.ts'
 /** An edit that is ready to be carried out, or null if it is not possible for the selected rows. */
 export type Edit = (() => void) | null
 
+/** With the code that applied to the copied steps. */
+type Copied = (CopiedNodes | { scenario: ScenarioForm; isScript: boolean }) & { code: CodeForm }
+
 /** Lasts while the app is open, so that parts can be copied from one task to another. */
-const clipboard = shallowRef<CopiedNodes | { scenario: ScenarioForm; isScript: boolean } | null>(null)
+const clipboard = shallowRef<Copied | null>(null)
 
 /** What the user can do with the selected rows. Each edit selects its result. */
 export class TreeEdits {
@@ -106,20 +126,20 @@ export class TreeEdits {
 
   duplicate(): Edit {
     const [range, row] = [this.#movable, this.#last]
-    if (row.kind === 'scenario') return () => this.#insertScenario(row.scenario!)
+    if (row.kind === 'scenario') return () => this.#insertScenario(row.scenario!, {})
     return range && (() => this.#select(paste(positionAt(row, 'after')!, copy(range))))
   }
 
   copy(): Edit {
     const [range, { kind, scenario }] = [this.#movable, this.#last]
     if (kind === 'scenario')
-      return () => (clipboard.value = { scenario: deepCopy(scenario!), isScript: this.#isScript })
-    return range && (() => (clipboard.value = copy(range)))
+      return () => (clipboard.value = { scenario: deepCopy(scenario!), isScript: this.#isScript, code: this.#code })
+    return range && (() => (clipboard.value = { ...copy(range), code: this.#code }))
   }
 
   cut(): Edit {
     const range = this.#movable
-    if (range !== null) return () => (clipboard.value = this.#take(range))
+    if (range !== null) return () => (clipboard.value = { code: this.#code, ...this.#take(range) })
     const [keep, remove] = [this.copy(), this.remove()]
     return keep && remove && (() => [keep, remove].forEach((edit) => edit()))
   }
@@ -128,10 +148,10 @@ export class TreeEdits {
     const copied = clipboard.value
     if (copied === null) return null
     if ('scenario' in copied)
-      return copied.isScript === this.#isScript ? () => this.#insertScenario(copied.scenario) : null
+      return copied.isScript === this.#isScript ? () => this.#insertScenario(copied.scenario, copied.code) : null
     const pasted = this.#last.path === '' && isSequence(copied.nodes) ? onlySteps(copied) : copied
     const to = this.#isScript ? null : positionFor(this.#last, kindsOf(pasted))
-    return to && (() => this.#select(paste(to, pasted)))
+    return to && (() => this.#select(this.#arrive(copied.code, to, paste(to, pasted))))
   }
 
   remove(): Edit {
@@ -144,7 +164,7 @@ export class TreeEdits {
     if (range?.form.stepwise !== true) return null
     return () => {
       this.#take(range)
-      if (form.scenarios.length === 0) toSingleRequest(form)
+      if (form.scenarios.length === 0 && !needsStepsForCode(form)) toSingleRequest(form)
     }
   }
 
@@ -152,7 +172,7 @@ export class TreeEdits {
     const [range, { kind, place }] = [this.#range, this.#last]
     if (kind === 'scenario') return this.#moveScenario(place + { up: -1, down: 1, in: 0, out: 0 }[direction])
     const to = positionTowards(this.#tree.selection.value, direction, this.#tree.rows.value)
-    return range && to && (() => this.#select(move(range, to)))
+    return range && to && (() => this.#select(this.#move(range, to)))
   }
 
   drop(row: TreeRow, side: Side): Edit {
@@ -163,8 +183,31 @@ export class TreeEdits {
         : null
     const to = positionAt(row, side)
     if (range === null || to === null) return null
-    if (canMove(range, to)) return () => this.#select(move(range, to), to.form)
+    if (canMove(range, to)) return () => this.#select(this.#move(range, to), to.form)
     return row.path === '' && isSection(to.parent.kind) ? this.#toSection(to) : null
+  }
+
+  #move(range: NodeRange, to: Position): FlowNode[] {
+    return range.form === to.form ? move(range, to) : this.#arrive(this.#code, to, move(range, to))
+  }
+
+  /** Returns the nodes, which have come from a place with this code. */
+  #arrive(code: CodeForm, to: Position, nodes: FlowNode[]): FlowNode[] {
+    const { form } = this.#tree.draft
+    const steps = stepsOf(nodes).map((index) => to.form.steps[index]!)
+    carryCode(
+      code,
+      steps,
+      form,
+      form.scenarios.find((scenario) => scenario === to.form),
+    )
+    makeStepsForCode(form)
+    return nodes
+  }
+
+  /** A copy of the code that applies to the selected rows. */
+  get #code(): CodeForm {
+    return deepCopy(codeFor(this.#tree.draft.form, this.#last.scenario))
   }
 
   #toSection(to: Position): Edit {
@@ -196,6 +239,7 @@ export class TreeEdits {
     const { children } = range.parent
     const neighbour = children[range.index + range.nodes.length] ?? children[range.index - 1] ?? range.parent
     const taken = cut(range)
+    makeStepsForCode(this.#tree.draft.form)
     this.#select([neighbour])
     return taken
   }
@@ -209,9 +253,10 @@ export class TreeEdits {
     }
   }
 
-  #insertScenario(scenario: ScenarioForm): void {
+  #insertScenario(scenario: ScenarioForm, code: CodeForm): void {
     const { form, place } = this.#tree.draft
     this.#selectScenario(insertScenario(form, place + 1, scenario))
+    carryScenarioCode(code, form, form.scenarios[place + 1]!)
   }
 
   #selectScenario(place: number): void {

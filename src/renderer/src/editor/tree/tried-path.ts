@@ -13,7 +13,7 @@ export interface TriedRow {
   /** A step in or below the row has failed. */
   hasFailed: boolean
   /** For a step: its first failure here, or else its last response. */
-  response: Pick<TryStep, 'ok' | 'status' | 'extracted'> | undefined
+  response: Pick<TryStep, 'ok' | 'status' | 'extracted' | 'code'> | undefined
 }
 
 /**

@@ -5,12 +5,15 @@ import type { Protocol } from '../../../../shared/task/protocol.ts'
 import AppButton from '../../components/AppButton.vue'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import { useNow } from '../../composables/use-now.ts'
+import type { CodeError } from '../../labels/code-error.ts'
 import { ago } from '../../labels/time-text.ts'
 import { useText } from '../../locales/use-text.ts'
 import SectionTitle from '../fields/SectionTitle.vue'
 import TabbedPane from '../fields/TabbedPane.vue'
 import VariableName from '../fields/VariableName.vue'
 import type { StepsForm } from '../steps/step-form.ts'
+import { stepName } from '../steps/flow-form.ts'
+import CodeLog from './CodeLog.vue'
 import ResponseBody from './ResponseBody.vue'
 import { cookiesIn, cookieValue, headersIn, headerValue, type ResponseValue } from './response-value.ts'
 import ResponsePairs from './ResponsePairs.vue'
@@ -26,7 +29,7 @@ import ValueBar from './ValueBar.vue'
 const props = defineProps<{ form: StepsForm; protocol: Protocol; attempt: Attempt | null; trying: boolean }>()
 /** Index of the selected step. */
 const selected = defineModel<number>('selected', { required: true })
-const emit = defineEmits<{ next: [] }>()
+const emit = defineEmits<{ next: []; showCode: [error: CodeError] }>()
 const { t, fieldText, messageText, language } = useText()
 const now = useNow(10_000)
 const result = computed(() => props.attempt?.result ?? null)
@@ -41,7 +44,7 @@ const turns = computed(() =>
 const response = computed(() => responses.value[Number(turn.value)] ?? responses.value[0])
 const failed = computed(() => (result.value === null ? -1 : failedStep(result.value, props.form.steps)))
 
-type Tab = `response-${'body' | 'headers' | 'cookies' | 'checks' | 'sent'}`
+type Tab = `response-${'body' | 'headers' | 'cookies' | 'checks' | 'log' | 'sent'}`
 const tab = ref<Tab>('response-body')
 const chosen = ref<ResponseValue | null>(null)
 watch(
@@ -70,7 +73,7 @@ const cookieRows = computed(() =>
   })),
 )
 const tabs = computed(() => {
-  const { checks = [], extracted = {} } = response.value ?? {}
+  const { checks = [], extracted = {}, code } = response.value ?? {}
   const passed = checks.filter(({ ok }) => ok).length
   const countOf = (rows: readonly unknown[]): string => (rows.length === 0 ? '' : String(rows.length))
   return [
@@ -83,9 +86,24 @@ const tabs = computed(() => {
       note: checks.length === 0 ? countOf(Object.keys(extracted)) : `${String(passed)}/${String(checks.length)}`,
       isWarning: passed < checks.length,
     },
+    ...(code === undefined
+      ? []
+      : [{ name: 'response-log' as const, label: t('stepCode.log'), note: countOf([...code.log, ...code.requests]) }]),
     ...(response.value?.sent === undefined ? [] : [{ name: 'response-sent' as const, label: t('try.sent') }]),
   ]
 })
+
+watch(tabs, (now) => {
+  if (response.value && !now.some(({ name }) => name === tab.value)) tab.value = 'response-body'
+})
+
+function showCode(): void {
+  const { code, error } = response.value!
+  const { path, line } = code!.thrownAt!
+  // The editor shows the place itself.
+  const message = error === null ? '' : fieldText(error, 'message').replace(/^.*?:\d+(?:: |：)/, '')
+  emit('showCode', { step: stepName(props.form.steps, selected.value), path, line: line ?? 1, message })
+}
 
 const phases = computed(() => {
   const { dnsMs, connectMs, tlsMs, firstByteMs } = response.value?.timings ?? {}
@@ -107,14 +125,17 @@ const shownValue = computed(() =>
   <section class="card" :aria-label="t('try.title')" data-testid="response-pane">
     <header>
       <h2>{{ t('try.title') }}</h2>
-      <template v-if="response">
+      <b v-if="response?.code?.isSkipped && response.ok" class="status" data-testid="try-status">{{
+        t('stepCode.skipped')
+      }}</b>
+      <template v-else-if="response">
         <span class="status" data-testid="try-status"
           ><b :class="response.ok ? 'ok' : 'bad'">{{ response.status ?? t(response.ok ? 'try.ok' : 'try.failed') }}</b>
           {{ latency(response.timings.totalMs) }}</span
         >
         <span class="dim">{{ bytes(response.bodyBytes) }}</span>
-        <ChoiceSelect v-if="turns.length > 1" v-model="turn" plain :options="turns" :label="t('try.turns')" />
       </template>
+      <ChoiceSelect v-if="turns.length > 1" v-model="turn" plain :options="turns" :label="t('try.turns')" />
       <span v-if="attempt" class="dim">{{ trying ? t('editor.trying') : ago(attempt.at, now, language) }}</span>
       <span v-if="phases" class="dim">{{ phases }}</span>
     </header>
@@ -137,7 +158,16 @@ const shownValue = computed(() =>
       <p v-if="response.url" class="url mono truncate" :title="response.url">
         {{ response.method }} {{ response.url }}
       </p>
-      <p v-if="response.error" class="error bad">{{ fieldText(response.error, 'message') }}</p>
+      <p v-if="response.error" class="error bad">
+        {{ fieldText(response.error, 'message') }}
+        <button v-if="response.code?.thrownAt" type="button" class="link" data-testid="show-code" @click="showCode">
+          {{
+            response.code.thrownAt.line === null
+              ? t('stepCode.show')
+              : t('stepCode.showLine', { line: response.code.thrownAt.line })
+          }}
+        </button>
+      </p>
       <TabbedPane v-model="tab" :tabs="tabs" :label="t('try.title')" :whole="['response-body']">
         <template #response-body>
           <ResponseBody v-if="response.body" v-model="chosen" :response="response" />
@@ -153,14 +183,14 @@ const shownValue = computed(() =>
         </template>
         <template #response-checks>
           <ul v-if="response.checks.length > 0" class="mono results">
-            <li v-for="check in response.checks" :key="check.expression">
+            <li v-for="(check, i) in response.checks" :key="i">
               <b :class="check.ok ? 'ok' : 'bad'">{{ check.ok ? '✓' : '✕' }}</b> {{ check.expression }}
               <span class="dim">{{ fieldText(check, 'actual') }}</span>
             </li>
           </ul>
           <p v-else class="dim">{{ t('try.noChecks') }}</p>
           <section v-if="Object.keys(response.extracted ?? {}).length > 0" class="extracted">
-            <SectionTitle :title="t('try.handedOn')" />
+            <SectionTitle :title="t(response.code ? 'stepCode.values' : 'try.handedOn')" />
             <ul class="mono results">
               <li v-for="(value, name) in response.extracted" :key="name">
                 <VariableName :name="`step.${name}`" /> = {{ value }}
@@ -168,6 +198,7 @@ const shownValue = computed(() =>
             </ul>
           </section>
         </template>
+        <template #response-log><CodeLog v-if="response.code" :code="response.code" /></template>
         <template #response-sent><SentRequest v-if="response.sent" :sent="response.sent" /></template>
       </TabbedPane>
       <ValueBar
@@ -229,6 +260,11 @@ h2 {
 .error {
   flex: none;
   padding: 0 14px 6px;
+}
+.error .link {
+  min-height: 24px;
+  margin-left: 6px;
+  text-decoration: underline;
 }
 .url {
   color: var(--text-3);

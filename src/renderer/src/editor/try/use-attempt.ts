@@ -69,8 +69,9 @@ export function useAttempt() {
   return { attempt, trying, tryOnce, forgetAttempt }
 }
 
-/** A response to one request. `method`, `url` and `extracted` are known for steps. */
-export type TriedResponse = Omit<TryResult, 'lane' | 'steps'> & Partial<Pick<TryStep, 'method' | 'url' | 'extracted'>>
+/** A response to one request. `name`, `method`, `url`, `extracted` and `code` are known for steps. */
+export type TriedResponse = Omit<TryResult, 'lane' | 'steps'> &
+  Partial<Pick<TryStep, 'name' | 'method' | 'url' | 'extracted' | 'code'>>
 
 /**
  * Returns the responses of the step at an index. A flow can execute a step several times, or not at all. A step that

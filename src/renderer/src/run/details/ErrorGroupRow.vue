@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import type { RouteLocationRaw } from 'vue-router'
 import { elapsed, latency } from '../../../../shared/format.ts'
 import type { ErrorGroup } from '../../../../shared/results/summary.ts'
 import type { ErrorCells } from '../../../../shared/tables/response-tables.ts'
@@ -11,6 +12,7 @@ const props = defineProps<{
   cells: ErrorCells
   open: boolean
   copyable: boolean
+  codeLink: { line: number; to: RouteLocationRaw } | null
   bodies: readonly RequestBody[]
   nodeOf: (id: string) => string | null
 }>()
@@ -35,6 +37,11 @@ const newest = computed(() =>
     <b>{{ cells.count.text }}</b>
     <span class="share">{{ cells.share.text }}</span>
   </button>
+  <p v-if="codeLink" class="code" :class="{ open }">
+    <RouterLink class="link" :to="codeLink.to" data-testid="show-code">{{
+      t('stepCode.showLine', { line: codeLink.line })
+    }}</RouterLink>
+  </p>
   <div v-if="open" class="samples">
     <p class="first">
       {{ t('error.first', { time: cells.first.text }) }}
@@ -103,6 +110,14 @@ i {
   height: 8px;
   margin-right: 8px;
   border-radius: 2px;
+}
+.code {
+  padding: 0 14px 2px 48px;
+  font-size: 12px;
+}
+.code a {
+  display: inline-block;
+  line-height: 24px;
 }
 .samples {
   padding: 2px 14px 10px 32px;

@@ -7,11 +7,13 @@ import { errorKey } from '../../../../shared/results/counting/error-groups.ts'
 import { requestBodies } from '../../../../shared/results/views/request-bodies.ts'
 import type { ErrorGroup } from '../../../../shared/results/summary.ts'
 import { errorCells } from '../../../../shared/tables/response-tables.ts'
+import { hasStepCode } from '../../../../shared/task/code.ts'
 import { isForCurl } from '../../../../shared/task/commands/to-curl.ts'
 import ErrorChart from '../../charts/ErrorChart.vue'
 import { useRunCharts } from '../../charts/run-charts.ts'
 import CardBox from '../../components/CardBox.vue'
 import { useTaskActions } from '../../composables/use-task-actions.ts'
+import { codeErrorOf, codeErrorQuery } from '../../labels/code-error.ts'
 import { noResponsesKey } from '../../labels/run-state.ts'
 import { useText } from '../../locales/use-text.ts'
 import { useCluster } from '../../stores/cluster.ts'
@@ -43,6 +45,18 @@ const total = computed(() => groups.value.reduce((sum, group) => sum + group.cou
 const reader = useTableReader()
 const cells = computed(() => errorCells(groups.value, reader.value))
 const busy = computed(() => (total.value === 0 ? null : busyUsers(spec.value, charts.seconds.value)))
+/** For each group: where the editor shows the script that has failed. */
+const codeLinks = computed(() =>
+  groups.value.map(({ message }) => {
+    const error = hasStepCode(spec.value) ? codeErrorOf(spec.value, message, charts.scenario.value?.name) : null
+    return (
+      error && {
+        line: error.line,
+        to: { name: 'task', params: { id: props.view.run.taskId }, query: codeErrorQuery(error) },
+      }
+    )
+  }),
+)
 const emptyText = computed(() => {
   const { totals, statusCodes } = props.view
   if (totals.completed === 0 && Object.keys(statusCodes).length === 0) return noResponsesKey(props.view)
@@ -73,6 +87,7 @@ const emptyText = computed(() => {
           :key="errorKey(group)"
           :group="group"
           :cells="cells[i]!"
+          :code-link="codeLinks[i] ?? null"
           :node-of="nodeOf"
           :copyable="isForCurl(spec)"
           :bodies="bodies"

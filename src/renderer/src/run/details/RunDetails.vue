@@ -116,10 +116,10 @@ const target = computed(() => {
       v-if="(isScript && shown.metrics) || view.scriptLog"
       :folds="folds"
       name="script"
-      :title="t('fold.script')"
+      :title="t(isScript ? 'fold.script' : 'log.title')"
     >
-      <TableCards :view="shown" :topics="['metrics']" />
-      <LogCard :view="view" />
+      <TableCards v-if="isScript" :view="shown" :topics="['metrics']" />
+      <LogCard :class="{ untitled: !isScript }" :view="view" />
     </FoldSection>
     <FoldSection
       :folds="folds"

@@ -1,0 +1,46 @@
+import type { Environment } from '../../../../shared/environments/environment.ts'
+import type { Problem } from '../../../../shared/errors.ts'
+import { codeFor, scriptText } from '../code/code-form.ts'
+import type { DataRow } from '../data/data-form.ts'
+import type { Pair } from '../fields/pairs.ts'
+import type { ScenarioForm, ScenariosForm } from '../scenarios/scenario-form.ts'
+import type { StepForm } from '../steps/step-form.ts'
+import type { MarkedLine } from './code-selection.ts'
+
+/** What the editors of code need of the editor's state. */
+export interface CodeContext {
+  form: ScenariosForm & { vars: Pair[]; env: Pair[]; data: DataRow[] }
+  problems: readonly Problem[]
+  /** The selected scenario and step, and their indexes. */
+  scenario: ScenarioForm | undefined
+  step: StepForm
+  place: number
+  selected: number
+  markedLine: MarkedLine | null
+}
+
+const SETS_VARIABLE =
+  /(?:\b(?:environment|variables|collectionVariables|globals)\s*\.\s*set|\bset(?:Environment|Global)Variable)\s*\(\s*(['"`])([^'"`\n]+)\1\s*,/g
+
+/** The variables of code, as far as they can be told without executing it: those that it sets, and those it starts with. */
+export function namesOfCode(task: ScenariosForm, scenario: ScenarioForm | undefined): string[] {
+  const code = codeFor(task, scenario)
+  const set = [code, ...Object.values(code.groups ?? {}), ...(scenario ?? task).steps]
+    .flatMap(({ before, after }) => [before, after])
+    .concat(code.shared)
+    .flatMap((script) => [...scriptText(script).matchAll(SETS_VARIABLE)].map(([, , name]) => name!))
+  const initial = Object.values(code.variables ?? {}).flatMap((rows) => rows.map(({ name }) => name))
+  return [...new Set([...set, ...initial])].filter((name) => name !== '' && !name.includes('${'))
+}
+
+/** The names that a script may want to read or set. */
+export function variablesForCode({ form, scenario }: CodeContext, environments: readonly Environment[]): string[] {
+  const extracted = (scenario ?? form).steps.flatMap(({ extract }) => extract)
+  const names = [
+    ...namesOfCode(form, scenario),
+    ...[...extracted, ...form.vars, ...(scenario?.vars ?? []), ...form.env].map(({ name }) => name),
+    ...form.data.flatMap(({ columns }) => columns),
+    ...environments.flatMap(({ variables = {}, secrets = [] }) => [...Object.keys(variables), ...secrets]),
+  ]
+  return [...new Set(names)].filter((name) => name !== '')
+}
