@@ -1,5 +1,8 @@
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import { checksOf } from '../../../shared/task/expressions/check.ts'
+import { codeOfStep, hasStepCode } from '../../../shared/task/code.ts'
+import { codeValues } from '../../../shared/task/workload/code-values.ts'
+import { WHOLE_BODY_BYTES } from '../measure/unread-body.ts'
 import { valuesOfAuth } from '../../../shared/task/workload/auth-values.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
@@ -61,6 +64,8 @@ export interface CompiledSteps {
   program?: FlowProgram
   /** To be called before the checks and extractions of a response. */
   enter?: IterationValues['enter']
+  /** Only in a task with code. */
+  values?: IterationValues | undefined
   pacing?: Pacing | undefined
   skippedPauses?: SkippedPauses | undefined
   relogin?: Relogin | undefined
@@ -113,7 +118,9 @@ export interface EmbeddedFiles {
   revalidates: boolean
 }
 
-export interface StepSources extends Partial<Pick<ValueSources, 'seed' | 'data' | 'token' | 'seedNumber'>> {
+export interface StepSources extends Partial<
+  Pick<ValueSources, 'seed' | 'data' | 'token' | 'seedNumber' | 'uuid' | 'now'>
+> {
   /** Returns the due time of the current iteration, ms since 1970. Dates in `draw` are relative to it. */
   startedAt?: () => number
   enter?: IterationValues['enter']
@@ -144,7 +151,9 @@ export function compileSteps(
   const keepsCookies = (spec.cookies ?? (ofUser.length > 0 ? 'user' : true)) === 'user'
   const order = orderOf(spec, values, placeOf)
   const lasting = lastingValues(spec.steps)
-  const assigned = keepsUsers(spec.load) ? assignedValues(spec.flow) : []
+  const hasCode = hasStepCode(spec)
+  const ofCode = hasCode ? [...codeValues(spec), ...Object.keys(setupValues)] : []
+  const assigned = keepsUsers(spec.load) ? [...assignedValues(spec.flow), ...ofCode] : []
   const readsBodies = steps.some(
     ({ extracts, embedded }) => embedded !== null || extracts.some(({ extractor }) => extractor.readsBody),
   )
@@ -152,6 +161,7 @@ export function compileSteps(
     steps,
     names,
     enter: sources.enter,
+    values: hasCode ? { ...sources, ...values } : undefined,
     cookies,
     cachesFiles: steps.some(({ embedded }) => embedded?.cache !== undefined),
     kept: {
@@ -162,7 +172,10 @@ export function compileSteps(
     },
     initial,
     follow: spec.transport.follow,
-    maxBodyBytes: Math.max(readsBodies ? SEARCHED_BODY_BYTES : 0, ...steps.map(({ checks }) => checks.maxBodyBytes)),
+    maxBodyBytes: Math.max(
+      hasCode ? WHOLE_BODY_BYTES : readsBodies ? SEARCHED_BODY_BYTES : 0,
+      ...steps.map(({ checks }) => checks.maxBodyBytes),
+    ),
     pacing: spec.pacing === undefined ? undefined : compilePacing(spec.pacing, sources.seed ?? 0),
     relogin:
       spec.relogin === undefined || ofUser.length === 0 ? undefined : new Relogin(spec.relogin, spec.steps, ofUser),
@@ -232,7 +245,11 @@ function compileEachStep(
         ...(withAuth[i] === 'always' ? authNeeds : []),
       ],
       readsResponse: checks.needsContent || extractors.length > 0 || embedded !== null,
-      readsBody: checks.readsBody || extractors.some((extractor) => extractor.readsBody) || embedded !== null,
+      readsBody:
+        codeOfStep(spec, i, 'after').length > 0 ||
+        checks.readsBody ||
+        extractors.some((extractor) => extractor.readsBody) ||
+        embedded !== null,
       embedded,
       stopsIteration: step.onFailure === 'stop-if-missing' ? 'if-missing' : (step.onFailure ?? 'stop') === 'stop',
       failsIteration: step.onFailure !== 'continue',

@@ -1,4 +1,7 @@
 import type { FlowPart, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { hasStepCode } from '../../../shared/task/code.ts'
+import type { CodeSettings } from './code/coded-steps.ts'
+import { loadCodeRuntime } from './code/load-runtime.ts'
 import { Checks } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import type { UserPlan } from '../schedule/user-pool.ts'
@@ -22,6 +25,7 @@ import type { Rows } from '../request/variables.ts'
 
 /** The compiled steps of a task, and the builder of their requests. */
 export interface PreparedSteps {
+  spec: TaskSpec & { steps: StepSpec[] }
   specs: readonly StepSpec[]
   compiled: CompiledSteps
   requests: StepRequests
@@ -43,6 +47,8 @@ export interface IterationLaneSettings {
   /** Default: `shared`. */
   connectionScope?: ConnectionScope
   sink: IterationSink
+  /** Used if the task has code. The thread must then be restricted. */
+  code?: CodeSettings
 }
 
 /** Throws AppError `bad-input` like {@link compileSteps}. */
@@ -54,10 +60,14 @@ export function prepareSteps(spec: TaskSpec & { steps: StepSpec[] }, sources: St
     startedAt: () => requests.startedAt(),
     enter: (iteration: Iteration) => requests.enter(iteration),
     ...(spec.flow === undefined ? {} : { seedNumber: () => requests.seedNumber() }),
+    ...(hasStepCode(spec) && {
+      uuid: (place: number) => ({ text: () => requests.generated(place, () => crypto.randomUUID()) }),
+      now: () => requests.generated('now', Date.now),
+    }),
   }
   const compiled = compileSteps(spec, { ...sources, ...present }, (place) => requests.presentValue(place))
   requests.steps = compiled.steps
-  return { specs: spec.steps, compiled, requests, iterations, data: present.data }
+  return { spec, specs: spec.steps, compiled, requests, iterations, data: present.data }
 }
 
 /**
@@ -65,7 +75,7 @@ export function prepareSteps(spec: TaskSpec & { steps: StepSpec[] }, sources: St
  * certificate.
  */
 export async function createIterationLane(
-  { specs, compiled: prepared, requests, iterations }: PreparedSteps,
+  { spec, specs, compiled: prepared, requests, iterations }: PreparedSteps,
   {
     lanes,
     options,
@@ -75,6 +85,7 @@ export async function createIterationLane(
     dividesConnections = false,
     connectionScope = 'shared',
     sink,
+    code,
   }: IterationLaneSettings,
 ): Promise<IterationLane> {
   const compiled = { ...prepared, maxBodyBytes: Math.max(prepared.maxBodyBytes, minBodyBytes) }
@@ -86,7 +97,11 @@ export async function createIterationLane(
   const perUser = connectionScope === 'shared' ? Math.max(files, maxParallel(compiled, maxAtOnce)) : Infinity
   const toSteps = laneOptions(options, compiled, pausesUsers ? { perUser } : { targets })
   if (connectionScope !== 'shared') toSteps.connectionsOf = (slot) => iterations[slot]!.user.connections
-  const toRedirects = withGuard(toSteps, options)
+  const runtime = hasStepCode(spec) ? await loadCodeRuntime() : null
+  const toRedirects = withGuard(
+    toSteps,
+    runtime === null ? options : { mayReach: options.mayReach ?? (async () => false) },
+  )
   const sockets = lanes.includes('websocket')
     ? (await import('./socket-lane.ts')).socketLanes({ specs, requests, iterations })
     : null
@@ -94,7 +109,7 @@ export async function createIterationLane(
     lanes.map(async (name) => (name === 'websocket' ? sockets!.create : loadLane(name))),
   )
   const toFiles = withGuard(toSteps, { mayReach: options.mayLoadFrom ?? (async () => false) })
-  const createGuarded = files > 0 || compiled.follow ? await loadHttpLanes() : null
+  const createGuarded = files > 0 || compiled.follow || runtime !== null ? await loadHttpLanes() : null
   return new IterationLane({
     compiled,
     iterations,
@@ -104,6 +119,10 @@ export async function createIterationLane(
     userPlan,
     maxAtOnce,
     disconnects: connectionScope === 'iteration',
+    createCode:
+      runtime === null
+        ? undefined
+        : (send) => new runtime.CodedSteps({ ...code, spec, compiled, requests, sink, send }),
     closeSockets: sockets?.iterationEnded,
     decoder: new ContentDecoder(compiled.maxBodyBytes),
     createLane: (request, laneSink, step, isRedirect) =>

@@ -11,7 +11,8 @@ import { originKey } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledSteps, CompiledStep } from './compile-steps.ts'
 import { endsIteration, Iteration } from './iteration.ts'
-import type { IterationSink } from './iteration.ts'
+import type { CodedSteps, CodedStepsParts } from './code/coded-steps.ts'
+import type { CodeRequest, IterationSink } from './iteration.ts'
 import { PageLoader } from './page-loader.ts'
 import { ParallelSteps } from './parallel-steps.ts'
 import { StepResponses, streamSinkOf } from './step-responses.ts'
@@ -59,6 +60,8 @@ export interface IterationLaneParts {
     /** Creates the lane that requests files from a server that no step uses. */
     createLane: (request: CompiledRequest, sink: LaneSink) => Lane
   }
+  /** Only for a task with code. */
+  createCode?: ((send: CodedStepsParts['send']) => CodedSteps) | undefined
   timers?: Timers
   /** Closes the WebSockets of an iteration that has ended or was cancelled. */
   closeSockets?: ((slot: number) => void) | undefined
@@ -90,6 +93,8 @@ export class IterationLane implements Lane {
   /** For each extracted value, the error message of a step that cannot be sent because the value is missing. */
   readonly #notSent: readonly Text[]
   readonly #responses: StepResponses
+  /** Null if the task has no code. */
+  readonly #code: CodedSteps | null
   /** Null without `once: leave` steps. */
   readonly #leaving: LeavingUsers | null
   #active = 0
@@ -103,7 +108,8 @@ export class IterationLane implements Lane {
     this.#leaving = parts.compiled.leave === undefined ? null : this.#createLeaving(parts.compiled.leave)
     this.#notSent = parts.compiled.names.map((name) => msg('extract.notSent', { name: valueNameOf(name) }))
     this.#loader = parts.files === undefined ? null : this.#createLoader(parts.files)
-    this.#responses = new StepResponses(parts, this.#loader)
+    this.#code = parts.createCode?.((...request) => this.#sendForCode(...request)) ?? null
+    this.#responses = new StepResponses(parts, this.#loader, this.#code)
     this.#laneSink = parts.options.watch?.(this.#createLaneSink(), parts) ?? this.#createLaneSink()
     this.#stepLanes = parts.compiled.steps.map(({ request }, step) => this.#laneTo(request, step, false))
   }
@@ -138,17 +144,15 @@ export class IterationLane implements Lane {
   }
 
   send(dueAt: number, n = 0): boolean {
-    const { compiled, options, iterations } = this.#parts
+    const { options, iterations } = this.#parts
     if (this.#closed || this.#active >= options.maxInFlight) return false
     const user = this.users.take(n)
     if (user === undefined) return false
     const iteration = this.#free.pop() ?? this.#newIteration(iterations)
     this.#active++
     iteration.begin(user, this.users.takenFor, dueAt)
-    iteration.step = compiled.first(iteration)
-    if (iteration.step < 0) this.#end(iteration, dueAt, iteration.pauseMs)
-    else if (iteration.pauseMs > 0) this.#thinking.add(iteration.slot, dueAt + iteration.pauseMs)
-    else this.#start(iteration, dueAt, dueAt)
+    if (this.#code === null) this.#first(iteration, dueAt)
+    else this.#beginCode(this.#code, iteration)
     return true
   }
 
@@ -174,6 +178,7 @@ export class IterationLane implements Lane {
   close(): void {
     this.#closed = true
     this.users.close()
+    this.#code?.close()
     for (const lane of this.#lanes.values()) lane.close()
     this.#thinking.clear()
     this.#pausing = 0
@@ -262,6 +267,18 @@ export class IterationLane implements Lane {
     }
   }
 
+  #beginCode(code: CodedSteps, iteration: Iteration): void {
+    const since = performance.now()
+    code.begin(iteration, () => this.#first(iteration, iteration.dueAt + performance.now() - since))
+  }
+
+  #first(iteration: Iteration, dueAt: number): void {
+    iteration.step = this.#parts.compiled.first(iteration)
+    if (iteration.step < 0) this.#end(iteration, dueAt, iteration.pauseMs)
+    else if (iteration.pauseMs > 0) this.#thinking.add(iteration.slot, dueAt + iteration.pauseMs)
+    else this.#start(iteration, dueAt, dueAt)
+  }
+
   /** @param dueAt when the step is due. */
   #start(iteration: Iteration, dueAt: number, now: number): void {
     const { steps, program } = this.#parts.compiled
@@ -277,13 +294,44 @@ export class IterationLane implements Lane {
       )
       return this.#startParallel(iteration, now)
     }
+    if (this.#code === null) this.#sendStep(iteration, now)
+    else this.#startCode(this.#code, iteration)
+  }
+
+  #startCode(code: CodedSteps, iteration: Iteration): void {
+    code.before(iteration, (isSkipped) => {
+      const now = performance.now()
+      if (this.#mustStop(iteration, now)) this.#cancelOrDrop(iteration)
+      else if (isSkipped) {
+        this.#parts.sink.skipped?.(iteration)
+        this.#afterStep(iteration, 0, false, now)
+      } else if (iteration.failure === null) this.#sendStep(iteration, now)
+      else this.#stepOver(iteration, now)
+    })
+  }
+
+  /** Sends a request of the code of a step. It may go to any allowed host, like a redirect. */
+  #sendForCode(iteration: Iteration, own: CompiledRequest, answer: CodeRequest): void {
+    const now = performance.now()
+    if (this.#closed || this.#mustStop(iteration, now)) return this.#cancelOrDrop(iteration)
+    const request = this.#freeParallel.pop() ?? this.#newIteration(this.#parts.iterations)
+    ;(iteration.whole ?? iteration).isUnderway = true
+    request.join(iteration, iteration)
+    request.beginStep(now)
+    request.own = own
+    request.ofCode = answer
+    this.#sendOn(this.#laneTo(own, iteration.step, true), request)
+  }
+
+  #sendStep(iteration: Iteration, now: number): void {
+    const { step, own } = iteration
     const missing = this.#stepOf(iteration).needs.find((place) => iteration.values[place] === null)
     if (missing !== undefined) {
       iteration.noteMissing(missing)
       iteration.failure = { kind: 'check', status: 0, message: this.#notSent[missing]!, hasNoResponse: true }
       this.#stepOver(iteration, now)
     } else {
-      this.#sendOn(this.#stepLanes[iteration.step]!, iteration)
+      this.#sendOn(own === null ? this.#stepLanes[step]! : this.#laneTo(own, step, true), iteration)
     }
   }
 
@@ -304,15 +352,19 @@ export class IterationLane implements Lane {
 
   /** Starts a later step, or cancels the iteration if sending is no longer allowed. */
   #startNext(iteration: Iteration, dueAt: number, now: number): void {
-    if (this.#parts.options.maySend?.(now) === false || this.users.mustStop(iteration.user, now, iteration.isLeaving))
-      this.#cancelOrDrop(iteration)
+    if (this.#mustStop(iteration, now)) this.#cancelOrDrop(iteration)
     else this.#start(iteration, dueAt, now)
+  }
+
+  #mustStop({ user, isLeaving }: Iteration, now: number): boolean {
+    return this.#parts.options.maySend?.(now) === false || this.users.mustStop(user, now, isLeaving)
   }
 
   #sent(iteration: Iteration, sentAt: number, bytes: number): void {
     const { whole } = iteration
-    if (iteration.file !== null) {
+    if (iteration.file !== null || iteration.ofCode !== null) {
       if (iteration.stepSentAt === 0) iteration.stepSentAt = sentAt
+      if (iteration.file === null) return this.#parts.sink.codeSent?.(iteration, sentAt, bytes)
       return this.#parts.sink.fileSent?.(iteration, sentAt, bytes)
     }
     if (whole !== null) iteration.sentAt = whole.sentAt
@@ -345,8 +397,25 @@ export class IterationLane implements Lane {
     // Otherwise each user would keep its last request, with the body, while it pauses.
     iteration.text = ''
     if (iteration.file !== null) this.#loader!.ended(iteration, now)
-    else if (iteration.loading === null) return this.#stepOver(iteration, now)
-    else this.#loader!.loadNext(iteration, now)
+    else if (iteration.ofCode !== null) this.#codeRequestOver(iteration, iteration.ofCode, now)
+    else if (this.#code === null) return this.#responseOver(iteration, now)
+    else return this.#finishCode(this.#code, iteration, now)
+    this.#parts.sink.idle(now)
+  }
+
+  #finishCode(code: CodedSteps, iteration: Iteration, now: number): void {
+    code.after(iteration, now, (endedAt) => this.#responseOver(iteration, endedAt))
+  }
+
+  #codeRequestOver(request: Iteration, answer: CodeRequest, now: number): void {
+    this.#parts.sink.codeEnded?.(request, now)
+    this.#freeRequest(request)
+    answer.ended(request.failure)
+  }
+
+  #responseOver(iteration: Iteration, now: number): void {
+    if (iteration.loading === null) return this.#stepOver(iteration, now)
+    this.#loader!.loadNext(iteration, now)
     this.#parts.sink.idle(now)
   }
 
@@ -360,6 +429,13 @@ export class IterationLane implements Lane {
     const pauseMs = iteration.isRefused ? 0 : step.thinkMs(iteration.seedNumber)
     const stops = failure !== null && endsIteration(failure, step.stopsIteration)
     if (failure !== null && step.failsIteration) (whole ?? iteration).fail(failure, iteration.stepDueAt)
+    if (whole !== null) whole.parallel!.longestMs = Math.max(whole.parallel!.longestMs, now - iteration.stepDueAt)
+    // What follows is due when the code has ended.
+    this.#afterStep(iteration, pauseMs, stops, this.#code === null ? now : performance.now())
+  }
+
+  #afterStep(iteration: Iteration, pauseMs: number, stops: boolean, now: number): void {
+    const { whole } = iteration
     if (whole === null) return this.#continue(iteration, pauseMs, stops, now)
     const parallel = whole.parallel!
     parallel.pauseMs = Math.max(parallel.pauseMs, pauseMs)
@@ -370,6 +446,7 @@ export class IterationLane implements Lane {
       this.#parts.sink.idle(now)
     } else if (parallel.isCancelled) this.#cancelOrDrop(whole)
     else {
+      if (this.#code !== null) whole.leaveOutCode(now)
       this.#parts.sink.parallelEnded?.(whole, now)
       this.#continue(whole, parallel.pauseMs, parallel.stops, now)
     }
@@ -383,7 +460,8 @@ export class IterationLane implements Lane {
     const { compiled, sink } = this.#parts
     if (iteration.isLeaving) return this.#leaving!.continue(iteration, stops, now)
     iteration.pauseMs = pauseMs
-    const next = stops ? -1 : (compiled.relogin?.next(iteration) ?? compiled.next(iteration))
+    const chosen = this.#code?.next(iteration)
+    const next = stops ? -1 : (compiled.relogin?.next(iteration) ?? chosen ?? compiled.next(iteration))
     if (next < 0) return this.#end(iteration, now, iteration.pauseMs, stops)
     iteration.step = next
     if (iteration.pauseMs > 0) this.#thinking.add(iteration.slot, now + iteration.pauseMs)
@@ -426,6 +504,11 @@ export class IterationLane implements Lane {
     const { whole } = iteration
     if (!iteration.isActive) return
     if (iteration.file !== null) return this.#loader!.cancelled(iteration)
+    if (iteration.ofCode !== null) {
+      this.#freeRequest(iteration)
+      return iteration.ofCode.isAwaited() ? this.#cancelOrDrop(whole!) : undefined
+    }
+    this.#code?.cancel(iteration)
     if (iteration.loading !== null) iteration.loading.isOver = true
     if (whole !== null) {
       whole.parallel!.cancel()

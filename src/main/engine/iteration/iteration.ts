@@ -27,6 +27,15 @@ export function endsIteration({ hasNoResponse, lacksValue }: StepFailure, stops:
   return stops === 'if-missing' ? hasNoResponse || lacksValue === true : stops
 }
 
+/** Receives what becomes of a request that code has sent. */
+export interface CodeRequest {
+  /** Head and body are valid only during the call. */
+  responded(exchange: Exchange): void
+  ended(failure: StepFailure | null): void
+  /** False if its script has ended or was cancelled. */
+  isAwaited(): boolean
+}
+
 /** A new login in the middle of an iteration. */
 export interface Interruption {
   /** The step or the group of parallel steps with which the iteration continues. */
@@ -53,6 +62,8 @@ export class Iteration {
   parallel: ParallelSteps | null = null
   /** Set only if this object loads a file of a page. The page's own iteration is then {@link whole}. */
   file: FileRequest | null = null
+  /** Set only if this object sends a request of code. The iteration of that code is then {@link whole}. */
+  ofCode: CodeRequest | null = null
   /** Tracks the loading of the page's files, once the step has received the page. */
   loading: PageLoad | null = null
   /** How many `once: user` steps have been executed in this iteration. */
@@ -101,6 +112,8 @@ export class Iteration {
   text = ''
   /** The request that code has made: instead of that of the step, or with `pm.sendRequest`. */
   own: CompiledRequest | null = null
+  /** Once code has seen the request: its times and UUIDs, which stay the same if it is built again. */
+  generated: Map<unknown, unknown> | null = null
   /** Bytes of all responses of the step. */
   received = 0
   /** The request that the last redirect asks for. */
@@ -203,6 +216,7 @@ export class Iteration {
     this.step = step
     this.seedNumber = seedNumber
     this.file = file
+    this.ofCode = null
   }
 
   /** The request in flight, without the added cookies. @param ofStep the request of the step, for its target. */
@@ -210,6 +224,12 @@ export class Iteration {
     if (this.request !== null) return this.request
     if (ofStep.source === undefined) return ofStep
     return { ...ofStep, ...splitRequest(this.text), wire: Buffer.from(this.text, 'latin1') }
+  }
+
+  /** Makes the parallel requests that have just ended take as long as the slowest, without the time of their code. */
+  leaveOutCode(now: number): void {
+    this.stepDueAt = now - this.parallel!.longestMs
+    if (this.stepSentAt > 0) this.stepSentAt = Math.max(this.stepSentAt, this.stepDueAt)
   }
 
   beginStep(dueAt: number): void {
@@ -222,6 +242,8 @@ export class Iteration {
     this.failure = null
     this.isRefused = false
     this.request = null
+    this.own = null
+    this.generated = null
     this.redirect = null
     this.redirects = 0
     this.parallel = null
@@ -275,6 +297,10 @@ export interface IterationSink {
   codeEnded?(request: Iteration, now: number): void
   /** A script has kept the thread busy for this long, ms. */
   codeRan?(iteration: Iteration, busyMs: number): void
+  /** A script has thrown its first exception. @param path see `CodePlace`. */
+  threw?(iteration: Iteration, path: string, line: number | null): void
+  /** Called instead of {@link stepEnded} if code has skipped the request of the step. */
+  skipped?(iteration: Iteration): void
   /** Code has set a variable. */
   variableSet?(iteration: Iteration, name: string, value: string): void
   /** Files of a host are not requested, because this machine may not send load to it. */

@@ -12,6 +12,8 @@ export interface ParallelStep {
 export class ParallelSteps {
   /** The longest think time of the steps that have ended, ms. */
   pauseMs = 0
+  /** The longest response time of the steps that have ended, ms. */
+  longestMs = 0
   /** A step has failed, and its failure stops the iteration. */
   stops = false
   isCancelled = false

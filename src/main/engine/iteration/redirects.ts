@@ -38,7 +38,7 @@ export function redirectedRequest(from: CompiledRequest, status: number, locatio
   if (url === null || (url.protocol !== 'http:' && url.protocol !== 'https:')) {
     throw new LaneFailure('protocol', msg('failure.redirectTarget'))
   }
-  const to = targetOf(from, url)
+  const to = requestTarget(from, url)
   const foreign = originKey(to) !== originKey(from)
   const turnsIntoGet =
     status === 303 ? from.method !== 'HEAD' && from.method !== 'GET' : status < 303 && from.method === 'POST'
@@ -58,8 +58,8 @@ function encoded(location: string): string {
   return location.replace(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase()}`)
 }
 
-/** The target of a redirect. A client certificate is only used for the host it was configured for. */
-function targetOf(from: CompiledRequest, url: URL): CompiledRequest {
+/** The target of a redirect, or of a request of code. A client certificate is only used for the host it was configured for. */
+export function requestTarget(from: CompiledRequest, url: URL): CompiledRequest {
   const secure = url.protocol === 'https:'
   const { host, port } = endpointOf(url)
   // HTTP/2 without TLS was configured for the first host only.

@@ -33,8 +33,8 @@ export class Relogin {
     if (iteration.step === this.#logins[0]) user.loggedInAt = now
   }
 
-  isRefusal({ step, file }: Iteration, status: number): boolean {
-    return file === null && this.#statuses[step]!.includes(status)
+  isRefusal({ step, file, ofCode }: Iteration, status: number): boolean {
+    return file === null && ofCode === null && this.#statuses[step]!.includes(status)
   }
 
   /** Plans a new login, or fails the step if it has just had one. */

@@ -47,9 +47,26 @@ export class StepRequests implements RequestSource {
     this.#present = iteration
   }
 
+  /** A time or a UUID of the request being built. It is new each time, unless code has seen the request. */
+  generated<T>(key: unknown, generate: () => T): T {
+    const known = this.#present?.generated
+    if (known == null) return generate()
+    if (!known.has(key)) known.set(key, generate())
+    return known.get(key) as T
+  }
+
+  /** The request of the step for its code, without cookies. */
+  builtFor(iteration: Iteration): CompiledRequest {
+    this.#present = iteration
+    iteration.generated ??= new Map()
+    const { request } = this.#stepOf(iteration)
+    return request.source?.requestFor(iteration.n) ?? request
+  }
+
   textFor(slot: number): string {
     const iteration = this.#enter(slot)
-    if (iteration.file !== null || iteration.redirect !== null) return this.requestFor(slot).wire.toString('latin1')
+    if (iteration.file !== null || iteration.redirect !== null || iteration.own !== null)
+      return this.requestFor(slot).wire.toString('latin1')
     const step = this.#stepOf(iteration)
     const { request } = step
     const text = request.source === undefined ? step.text : request.source.textFor(iteration.n)
@@ -63,7 +80,12 @@ export class StepRequests implements RequestSource {
   requestFor(slot: number): CompiledRequest {
     const iteration = this.#enter(slot)
     const { request } = this.#stepOf(iteration)
-    const own = iteration.redirect ?? iteration.file?.request ?? request.source?.requestFor(iteration.n) ?? request
+    const own =
+      iteration.redirect ??
+      iteration.own ??
+      iteration.file?.request ??
+      request.source?.requestFor(iteration.n) ??
+      request
     iteration.request = own
     iteration.path = own.path
     const cookies = cookiesFor(iteration, own)
@@ -77,13 +99,18 @@ export class StepRequests implements RequestSource {
     return (slot) => {
       const iteration = this.#enter(slot)
       const { stream } = this.#stepOf(iteration).request
-      return stream === undefined || iteration.file !== null ? undefined : streamPlanFor(stream, iteration.n)
+      return stream === undefined || (iteration.file ?? iteration.ofCode) !== null
+        ? undefined
+        : streamPlanFor(stream, iteration.n)
     }
   }
 
   isHead(slot: number): boolean {
     const iteration = this.#iterations[slot]!
-    return (iteration.redirect ?? iteration.file?.request ?? this.#stepOf(iteration).request).method === 'HEAD'
+    return (
+      (iteration.redirect ?? iteration.own ?? iteration.file?.request ?? this.#stepOf(iteration).request).method ===
+      'HEAD'
+    )
   }
 
   payloadFor(slot: number): Buffer {

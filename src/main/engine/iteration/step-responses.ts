@@ -5,6 +5,7 @@ import type { ContentDecoder } from '../measure/content-decoder.ts'
 import { LaneFailure, timeoutsOf } from '../transport/common/failure.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import type { StreamSink } from '../transport/streams/stream-reader.ts'
+import type { CodedSteps } from './code/coded-steps.ts'
 import type { CompiledStep, CompiledSteps } from './compile-steps.ts'
 import type { Iteration, IterationSink } from './iteration.ts'
 import type { PageLoader } from './page-loader.ts'
@@ -38,9 +39,11 @@ export interface StepResponse {
 export class StepResponses {
   readonly #parts: StepResponsesParts
   readonly #loader: PageLoader | null
+  readonly #code: CodedSteps | null
   readonly #exchange: Exchange = { n: 0, status: 0, head: null, body: null, bytesReceived: 0, responseTimeMs: 0 }
 
-  constructor(parts: StepResponsesParts, loader: PageLoader | null) {
+  constructor(parts: StepResponsesParts, loader: PageLoader | null, code: CodedSteps | null) {
+    this.#code = code
     this.#parts = parts
     this.#loader = loader
   }
@@ -50,6 +53,7 @@ export class StepResponses {
     const { compiled, sink } = this.#parts
     // Cookies of the last response are not needed.
     return (
+      this.#code !== null ||
       (compiled.cookies && compiled.mayContinue(iteration.step)) ||
       this.#stepOf(iteration).readsResponse ||
       (compiled.follow && isRedirect(status) && this.#stepOf(iteration).followsRedirects) ||
@@ -63,7 +67,10 @@ export class StepResponses {
     iteration.stepHeadAt = headAt
     if (head !== null) this.#storeCookies(iteration, head)
     const isRefusal = compiled.relogin?.isRefusal(iteration, status) === true
-    const follows = !isRefusal && compiled.follow && isRedirect(status) && this.#stepOf(iteration).followsRedirects
+    const follows =
+      !isRefusal &&
+      isRedirect(status) &&
+      (iteration.ofCode !== null || (compiled.follow && this.#stepOf(iteration).followsRedirects))
     if (follows && head !== null && this.#follow(iteration, status, head, now)) return
     const exchange = this.#exchange
     compiled.enter?.(iteration)
@@ -77,6 +84,11 @@ export class StepResponses {
     if (iteration.file !== null) {
       this.#parts.decoder?.decode(exchange)
       return this.#loader!.responded(iteration, exchange)
+    }
+    if (iteration.ofCode !== null) {
+      this.#parts.decoder?.decode(exchange)
+      iteration.stepStatus = status
+      return iteration.ofCode.responded(exchange)
     }
     if (isRefusal) {
       compiled.relogin!.refused(iteration, status)
@@ -95,7 +107,8 @@ export class StepResponses {
     const failure = wrong ?? (missing === null ? null : { status: 0, message: missing })
     if (failure !== null)
       iteration.failure = { kind: 'check', ...failure, hasNoResponse: false, lacksValue: missing !== null }
-    sink.responded(iteration, exchange, now, iteration.failure)
+    if (this.#code === null) sink.responded(iteration, exchange, now, iteration.failure)
+    else this.#code.responded(iteration, exchange, now)
     if (embedded !== null) iteration.loading = this.#loader!.filesOf(iteration, exchange)
   }
 

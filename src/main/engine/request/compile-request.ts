@@ -41,7 +41,9 @@ export function compileRequest(
     token = () => '',
     step,
     seedNumber,
-  }: Partial<Pick<ValueSources, 'seed' | 'data' | 'token' | 'step' | 'seedNumber'>> = {},
+    uuid,
+    now,
+  }: Partial<Pick<ValueSources, 'seed' | 'data' | 'token' | 'step' | 'seedNumber' | 'uuid' | 'now'>> = {},
 ): CompiledRequest {
   const sources = withDrawn(spec, {
     vars: spec.vars ?? {},
@@ -51,6 +53,8 @@ export function compileRequest(
     token,
     ...(step === undefined ? {} : { step }),
     ...(seedNumber === undefined ? {} : { seedNumber }),
+    ...(uuid === undefined ? {} : { uuid }),
+    ...(now === undefined ? {} : { now }),
   })
   if (protocolOf(spec.request.url) === 'grpc') return compileGrpc(spec, sources)
   if (spec.request.socketio === undefined) return compileTemplate(spec, sources)

@@ -29,7 +29,6 @@ export const code = {
   'code.nextUnknown': 'setNextRequest: no step is named {name}',
   'code.nextInFlow': 'setNextRequest works only if the steps are executed in sequence, without a flow or once',
   'code.tooManySteps': 'setNextRequest has led to more than {most} requests in one iteration',
-  'code.sendsNothing': 'code has skipped every step',
 } as const
 
 export const msg = messagesOf({ ...common, ...code })

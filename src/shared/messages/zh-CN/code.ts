@@ -27,5 +27,4 @@ export const code: Record<keyof typeof english, string> = {
   'code.nextUnknown': 'setNextRequest：没有名为 {name} 的步骤',
   'code.nextInFlow': 'setNextRequest 仅在步骤按顺序执行、且不使用 flow 或 once 时有效',
   'code.tooManySteps': 'setNextRequest 使一次迭代的请求超过了 {most} 个',
-  'code.sendsNothing': '代码跳过了所有步骤',
 }

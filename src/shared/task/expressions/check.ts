@@ -135,9 +135,15 @@ export function formatComparison(comparison: ValueComparison): string {
  * check of the protocol follows, unless the task already checks the same subject. The expressions must have been
  * validated.
  */
-export function checksOf(spec: { checks: readonly string[]; request?: { url: string } }): Check[] {
+export function checksOf(spec: {
+  checks: readonly string[]
+  request?: { url: string }
+  code?: { after?: unknown }
+}): Check[] {
   const rule = ruleOf(spec.request)
-  const settled = rule === null || spec.checks.some((expression) => rule.subject.test(expression))
+  // Code may test the status itself, so the default check waits for it.
+  const settled =
+    rule === null || spec.code?.after !== undefined || spec.checks.some((expression) => rule.subject.test(expression))
   const expressions = settled ? spec.checks : [...spec.checks, rule.expression]
   const checks = expressions.map((text) => parseCheck(text)).flatMap((parsed) => (parsed.ok ? [parsed.check] : []))
   if (!settled) DEFAULT_CHECKS.add(checks.at(-1)!)

@@ -1,3 +1,4 @@
+import { codeOfStep, hasStepCode } from '../code.ts'
 import { checksOf, formatCheck } from '../expressions/check.ts'
 import { parseDuration, formatDuration } from '../../duration.ts'
 import type { RateUnit } from '../../format.ts'
@@ -48,17 +49,19 @@ export function rateUnit(spec: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>)
 }
 
 /**
- * Converts each step to a single-request task. The step's checks come before those of the task. A task without steps is
+ * Converts each step to a single-request task. The step's checks come before those of the task. Of its code, only the fact
+ * remains that there is some after the response. A task without steps is
  * returned as the only element.
  */
 export function stepTasks(spec: TaskSpec): TaskSpec[] {
-  const { steps, stepOrder: _, flow: __, ...task } = spec
+  const { steps, stepOrder: _, flow: __, code: ___, ...task } = spec
   return steps === undefined
     ? [spec]
-    : steps.map((step) => ({
+    : steps.map((step, i) => ({
         ...withOwnAuth(task, step.auth),
         request: step.request,
         checks: [...(step.checks ?? []), ...spec.checks],
+        ...(codeOfStep(spec, i, 'after').length > 0 && { code: { after: '' } }),
         ...(step.follow === false || step.request.stream !== undefined
           ? { transport: { ...spec.transport, follow: false } }
           : {}),
@@ -133,7 +136,8 @@ const LONGEST_ITERATIONS = '10m'
 
 /**
  * Longest possible duration of one iteration, ms: the full timeout of every request (twice if redirects are followed)
- * and all pauses. For a script: how long its iterations may go on after the last one has begun.
+ * and all pauses. For a script: how long its iterations may go on after the last one has begun. Code in steps, which may
+ * wait and repeat steps, gets that time in addition.
  */
 export function longestIterationMs(spec: TaskSpec): number {
   if (hasScript(spec)) return longestScriptMs(spec)
@@ -141,13 +145,18 @@ export function longestIterationMs(spec: TaskSpec): number {
   if (spec.steps === undefined) return requestMs
   // Allows one request time each for the page, for its files, and for the files that those load.
   const stepMs = ({ embedded }: StepSpec): number => (embedded === undefined ? 1 : 3) * requestMs
-  return highestSum(spec, (step) => stepMs(step) + longestPauseMs(step)) + longestFlowPausesMs(spec.flow)
+  const ofSteps = highestSum(spec, (step) => stepMs(step) + longestPauseMs(step)) + longestFlowPausesMs(spec.flow)
+  return ofSteps + (hasStepCode(spec) ? GRACEFUL_STOP_MS + longestCountedMs(spec.load) : 0)
 }
 
 /** As in k6: a fixed number of iterations must end within `maxDuration`, and `gracefulStop` is added to any load. */
 function longestScriptMs({ script, load }: TaskSpec & { script: ScriptSpec }): number {
+  return gracefulStopMs(script) + longestCountedMs(load)
+}
+
+function longestCountedMs(load: TaskSpec['load']): number {
   const isCounted = totalIterations(load) !== undefined && isClosed(load)
-  return gracefulStopMs(script) + (isCounted ? (parseDuration(load.duration ?? LONGEST_ITERATIONS) ?? 0) : 0)
+  return isCounted ? (parseDuration(load.duration ?? LONGEST_ITERATIONS) ?? 0) : 0
 }
 
 /** How long the iterations of a script may go on after the duration of its load, ms. */

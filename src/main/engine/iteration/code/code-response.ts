@@ -1,0 +1,88 @@
+import type * as Sdk from 'postman-collection'
+import { english } from '../../../../shared/messages/message.ts'
+import type { Exchange } from '../../measure/checks.ts'
+import { withBodyLimit } from '../../measure/unread-body.ts'
+import { headerValues } from '../../transport/common/response-head.ts'
+import { sdk } from './libraries.ts'
+
+const STATUS_LINE = /^\S+ \d+ ?([^\r\n]*)/
+const NO_BYTES = Buffer.alloc(0)
+
+/** Head and body of an exchange are valid only while the lane reports it. */
+export function copiedExchange(exchange: Exchange): Exchange {
+  const { head, body } = exchange
+  return { ...exchange, head: head && Buffer.from(head), body: body && Buffer.from(body) }
+}
+
+/**
+ * `pm.response`. It has the methods of Postman's `Response`, but builds its parts only when code reads them: the list of
+ * headers alone costs more than most scripts.
+ */
+export class CodeResponse {
+  responseTime: number
+  #readsStatus = false
+  readonly #exchange: Exchange
+  #headers: Sdk.HeaderList | undefined
+  #text: string | undefined
+
+  /** @param exchange with a decoded body that stays valid. */
+  constructor(exchange: Exchange) {
+    this.#exchange = exchange
+    this.responseTime = Math.round(exchange.responseTimeMs)
+  }
+
+  static isStatusRead(response: CodeResponse): boolean {
+    return response.#readsStatus
+  }
+
+  get code(): number {
+    this.#readsStatus = true
+    return this.#exchange.status
+  }
+
+  get status(): string {
+    const { code } = this
+    return STATUS_LINE.exec(this.#head)?.[1] || new sdk.Response({ code } as never).status
+  }
+
+  get headers(): Sdk.HeaderList {
+    return (this.#headers ??= new sdk.HeaderList(this as never, this.#fields() as never))
+  }
+
+  get cookies(): Sdk.CookieList {
+    return new sdk.CookieList(this as never, headerValues(this.#head, 'set-cookie') as never)
+  }
+
+  /** Throws if the body was too large, because any result from a part of it could be wrong. */
+  get stream(): Buffer {
+    const { body, unread } = this.#exchange
+    if (unread != null) throw new Error(english(withBodyLimit('The response cannot be read', { unread })))
+    return body ?? NO_BYTES
+  }
+
+  get responseSize(): number {
+    return this.stream.length
+  }
+
+  text(): string {
+    return (this.#text ??= this.stream.toString('utf8'))
+  }
+
+  toJSON(): unknown {
+    const { code, status, stream, responseTime } = this
+    return new sdk.Response({ code, status, header: this.#fields(), stream, responseTime } as never).toJSON()
+  }
+
+  get #head(): string {
+    return this.#exchange.head?.toString('latin1') ?? ''
+  }
+
+  #fields(): { key: string; value: string }[] {
+    return headerValues(this.#head, '*').map((line) => {
+      const colon = line.indexOf(':', 1)
+      return { key: line.slice(0, colon), value: line.slice(colon + 1).trim() }
+    })
+  }
+}
+
+Object.setPrototypeOf(CodeResponse.prototype, sdk.Response.prototype)

@@ -1,0 +1,194 @@
+import { format } from 'node:util'
+import type { Iteration } from '../iteration.ts'
+import { SHARE, userFunction, type CompiledCode, type TaskCode } from './compiled-code.ts'
+import { LIBRARY_GLOBALS } from './libraries.ts'
+import { OLDER_GLOBALS } from './older-api.ts'
+import { Pm, type RunningScript, type ScriptContext } from './pm.ts'
+import { ScriptCall, type CallWatcher } from './script-call.ts'
+import type { UserVariables } from './user-variables.ts'
+
+export type CodeLog = (level: 'debug' | 'info' | 'warn' | 'error', text: string) => void
+
+/** What the code of all users of a thread has in common. */
+export interface CodeSurroundings {
+  code: TaskCode
+  console: object
+}
+
+/** Globals of Node that Postman's scripts do not have, and that would make a library take its way for Node. */
+const HIDDEN = new Set(['process', 'navigator', 'localStorage', 'sessionStorage', 'MessageChannel', 'MessagePort'])
+
+/** The globals that differ between users, or that only code has. Each is made when a user first names it. */
+const OWN_GLOBALS: Readonly<Record<string, (user: CodeUser) => unknown>> = {
+  ...LIBRARY_GLOBALS,
+  pm: ({ pm }) => pm,
+  console: ({ surroundings }) => surroundings.console,
+  globalThis: ({ globals }) => globals,
+  global: ({ globals }) => globals,
+  setTimeout: (user) => timerFunction(user, false),
+  setInterval: (user) => timerFunction(user, true),
+  setImmediate:
+    (user) =>
+    (callback: unknown, ...values: unknown[]) =>
+      user.running.call.setTimer(callback, 0, values, false),
+  clearTimeout: clearFunction,
+  clearInterval: clearFunction,
+  clearImmediate: clearFunction,
+  queueMicrotask: () => (callback: () => void) => void Promise.resolve().then(callback),
+  crypto: webCrypto,
+  Function: ({ globals }) =>
+    new Proxy(Function, {
+      apply: (_, __, parts: unknown[]) => userFunction(globals, parts),
+      construct: (_, parts: unknown[]) => userFunction(globals, parts) as object,
+    }),
+}
+
+/** The code of one virtual user: its `pm` and its global names. It executes one script at a time. */
+export class CodeUser {
+  readonly surroundings: CodeSurroundings
+  readonly variables: UserVariables
+  readonly pm: Pm
+  /** What scripts find under the names that they have not declared. */
+  readonly globals: object
+  /** How many iterations it has begun. */
+  iterations = 0
+  /** Its shared code has been executed without an error. */
+  isReady = false
+  readonly #assigned = Object.create(null) as Record<string, unknown>
+  readonly #made = new Map<string, unknown>()
+  #running: RunningScript | null = null
+  /** Scripts of parallel steps that wait for the running one. */
+  #waiting: { call: ScriptCall; start: () => void }[] = []
+
+  constructor(surroundings: CodeSurroundings, variables: UserVariables) {
+    this.surroundings = surroundings
+    this.variables = variables
+    this.pm = new Pm(variables, () => this.running)
+    this.globals = new Proxy(this.#assigned, {
+      has: (_, name) => name !== SHARE,
+      get: (_, name) => (typeof name === 'string' ? this.#read(name) : undefined),
+      set: (_, name, value) => this.#write(String(name), value),
+    })
+  }
+
+  get running(): RunningScript {
+    if (this.#running === null) throw new Error('The script has ended.')
+    return this.#running
+  }
+
+  /** Calls `ended` when the script has ended, which is often before this returns. */
+  run(code: CompiledCode, iteration: Iteration, context: ScriptContext & CallWatcher, ended: () => void): ScriptCall {
+    const call = new ScriptCall(code, context)
+    const share = (declared: object): void =>
+      void Object.defineProperties(this.#assigned, Object.getOwnPropertyDescriptors(declared))
+    const start = (): void => {
+      this.#running = { call, context }
+      this.variables.enter(iteration)
+      call.start(
+        () => code.run(this.globals, share),
+        () => {
+          reportOlderTests(call, context)
+          this.#startWaiting()
+          ended()
+        },
+      )
+    }
+    if (this.#running === null) start()
+    else this.#waiting.push({ call, start })
+    return call
+  }
+
+  cancel(call: ScriptCall): void {
+    call.cancel()
+    this.#waiting = this.#waiting.filter((one) => one.call !== call)
+    if (this.#running?.call === call) this.#startWaiting()
+  }
+
+  #startWaiting(): void {
+    this.#running = null
+    this.#waiting.shift()?.start()
+  }
+
+  #read(name: string): unknown {
+    const { code } = this.surroundings
+    if (name in this.#assigned) {
+      // It may be a function of another script that starts promises.
+      if (code.usesPromises && this.#running !== null) this.#running.call.usesPromises = true
+      return this.#assigned[name]
+    }
+    const made = this.#made.get(name)
+    if (made !== undefined) return made
+    if (Object.hasOwn(OWN_GLOBALS, name)) return this.#made.set(name, OWN_GLOBALS[name]!(this)).get(name)
+    if (Object.hasOwn(OLDER_GLOBALS, name)) {
+      const ofScript = (this.running.call.globals ??= new Map<string, unknown>())
+      if (!ofScript.has(name)) ofScript.set(name, OLDER_GLOBALS[name]!(this.pm, ofScript))
+      return ofScript.get(name)
+    }
+    if (name in globalThis && !HIDDEN.has(name)) return Reflect.get(globalThis, name)
+    if (code.testedNames.has(name)) return undefined
+    throw new ReferenceError(`${name} is not defined`)
+  }
+
+  #write(name: string, value: unknown): true {
+    const isOfScript = !(name in this.#assigned) && Object.hasOwn(OLDER_GLOBALS, name)
+    if (isOfScript) (this.running.call.globals ??= new Map()).set(name, value)
+    else this.#assigned[name] = value
+    return true
+  }
+}
+
+/** `tests['name'] = condition` is the older form of `pm.test`. */
+function reportOlderTests({ globals }: ScriptCall, context: ScriptContext): void {
+  for (const [name, result] of Object.entries(globals?.get('tests') ?? {}))
+    context.tested(name, result ? null : new Error(`expected ${String(result)} to be truthy`))
+}
+
+function timerFunction(user: CodeUser, repeats: boolean): unknown {
+  return (callback: unknown, ms: unknown, ...values: unknown[]) =>
+    user.running.call.setTimer(callback, ms, values, repeats)
+}
+
+function clearFunction(user: CodeUser): unknown {
+  return (id: unknown) => user.running.call.clearTimer(id)
+}
+
+/** WebCrypto, whose operations keep their script alive. */
+function webCrypto(user: CodeUser): object {
+  const operation =
+    (name: string | symbol) =>
+    (...values: unknown[]): unknown => {
+      const { subtle } = crypto
+      const promise = Reflect.apply(
+        Reflect.get(subtle, name) as () => Promise<unknown>,
+        subtle,
+        values,
+      ) as Promise<unknown>
+      user.running.call.waitFor(promise)
+      // A promise of its own, so that a rejection without a handler is noticed.
+      return promise.then()
+    }
+  return {
+    getRandomValues: (array: Uint8Array<ArrayBuffer>) => crypto.getRandomValues(array),
+    randomUUID: () => crypto.randomUUID(),
+    subtle: new Proxy({}, { get: (_, name) => (name in crypto.subtle ? operation(name) : undefined) }),
+  }
+}
+
+export function codeConsole(log: CodeLog): object {
+  const writer =
+    (level: Parameters<CodeLog>[0]) =>
+    (...values: unknown[]): void =>
+      log(level, format(...values))
+  const info = writer('info')
+  const ignored = Object.keys(console).map((name) => [name, () => {}] as const)
+  const written = {
+    log: info,
+    info,
+    dir: info,
+    table: info,
+    debug: writer('debug'),
+    warn: writer('warn'),
+    error: writer('error'),
+  }
+  return { ...Object.fromEntries(ignored), ...written }
+}

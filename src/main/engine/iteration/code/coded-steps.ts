@@ -1,0 +1,347 @@
+import { msg } from '../../../../shared/messages/en/code.ts'
+import { show } from '../../../../shared/suggest.ts'
+import { codeOfStep, codePlaces, sharedCode } from '../../../../shared/task/code.ts'
+import { DEFAULT_STATUS_CHECK, checksOf } from '../../../../shared/task/expressions/check.ts'
+import type { StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
+import { codeValues } from '../../../../shared/task/workload/code-values.ts'
+import { stepTasks } from '../../../../shared/task/workload/steps.ts'
+import { keepsUsers } from '../../../../shared/task/workload/user-rows.ts'
+import { prepareForForeignCode } from '../../../system/foreign-code.ts'
+import type { Exchange } from '../../measure/checks.ts'
+import { splitRequest } from '../../transport/common/compiled-request.ts'
+import { statusText } from '../../transport/common/response-head.ts'
+import type { CompiledSteps } from '../compile-steps.ts'
+import type { Iteration, IterationSink } from '../iteration.ts'
+import type { StepRequests } from '../step-requests.ts'
+import type { VirtualUser } from '../virtual-user.ts'
+import { CodeResponse, copiedExchange } from './code-response.ts'
+import { codeConsole, CodeUser, type CodeLog, type CodeSurroundings } from './code-user.ts'
+import { TaskCode, type CompiledCode } from './compiled-code.ts'
+import { extendLikePostman } from './libraries.ts'
+import type { Pair, RequestRoute } from './request-parts.ts'
+import { LEFT, ScriptCall } from './script-call.ts'
+import { compileStepRequest, type StepRequest } from './step-request.ts'
+import { describeThrown, StepRun, type RunSurroundings } from './step-run.ts'
+import { TaskVariables, UserVariables } from './user-variables.ts'
+
+export interface CodeSettings {
+  log?: CodeLog | undefined
+  /** Becomes `pm.summary`. */
+  summary?: unknown
+  /** Replaces `prepareForForeignCode`. Only tests of their own code may do without it. */
+  protect?: (() => void) | undefined
+}
+
+export interface CodedStepsParts extends CodeSettings {
+  spec: TaskSpec & { steps: StepSpec[] }
+  compiled: CompiledSteps
+  requests: StepRequests
+  sink: IterationSink
+  /** Sends a request of code. */
+  send: RunSurroundings['send']
+}
+
+interface CodedStep {
+  spec: StepSpec
+  before: readonly CompiledCode[]
+  after: readonly CompiledCode[]
+  request(iteration: Iteration): StepRequest
+  /** The default check of the status is left to the time when the scripts have ended. */
+  checksStatus: boolean
+}
+
+/** Where an iteration, or one of its parallel requests, is with its code. */
+interface Progress {
+  run: StepRun | null
+  /** Set while scripts run after a response, which is reported when they have ended. */
+  responded: { exchange: Exchange; at: number } | null
+  /** When the response arrived. The time of the scripts is no part of the step. */
+  respondedAt: number | null
+  /** Continues the iteration, once the lane is ready for that. */
+  resume: (() => void) | null
+  jumps: number
+}
+
+/** Limits the loops that `setNextRequest` can form. */
+const MAX_JUMPS = 10_000
+
+/**
+ * Executes the code around the steps of an `IterationLane`. Each method takes a function that continues the iteration. It
+ * is called at once if no script waits, and never if the iteration is cancelled.
+ */
+export class CodedSteps {
+  readonly #spec: CodedStepsParts['spec']
+  readonly #compiled: CompiledSteps
+  readonly #surroundings: CodeSurroundings & RunSurroundings
+  readonly #variables: TaskVariables
+  readonly #codeValues: readonly string[]
+  readonly #shared: readonly CompiledCode[]
+  readonly #steps: readonly CodedStep[]
+  readonly #users = new WeakMap<VirtualUser, CodeUser>()
+  /** By slot. */
+  readonly #progress: Progress[] = []
+
+  /** Throws AppError `cannot-start` unless the thread is restricted, so no caller can give code the rights of the app. */
+  constructor({
+    spec,
+    compiled,
+    requests,
+    sink,
+    send,
+    log = () => {},
+    summary,
+    protect = prepareForForeignCode,
+  }: CodedStepsParts) {
+    protect()
+    extendLikePostman()
+    this.#spec = spec
+    this.#compiled = compiled
+    const values = compiled.values!
+    this.#variables = new TaskVariables(spec, values)
+    this.#codeValues = codeValues(spec)
+    const initial = Object.values(this.#variables.fixed).flatMap((scope) => [...scope.values()])
+    const code = new TaskCode(
+      codePlaces(spec),
+      initial.map(({ value }) => String(value)),
+    )
+    const routeOf = routes(spec, compiled)
+    const { name: taskName } = spec
+    const iterationCount = iterationsOfUser(spec)
+    this.#surroundings = {
+      code,
+      console: codeConsole(log),
+      taskName,
+      iterationCount,
+      summary,
+      sink,
+      send,
+      route: routeOf(0),
+    }
+    this.#shared = sharedCode(spec).map((place) => code.compile(place, true))
+    this.#steps = stepTasks(spec).map((task, i): CodedStep => {
+      const step = spec.steps[i]!
+      return {
+        spec: step,
+        before: codeOfStep(spec, i, 'before').map((place) => code.compile(place)),
+        after: codeOfStep(spec, i, 'after').map((place) => code.compile(place)),
+        request: compileStepRequest({ step, auth: task.auth, sources: values, requests, route: routeOf(i) }),
+        checksStatus: checksOf(task).every(({ subject }) => subject !== 'status'),
+      }
+    })
+    watchRejections(code, log)
+  }
+
+  /** Called when an iteration begins. A new user first executes the shared code. */
+  begin(iteration: Iteration, then: () => void): void {
+    if (!keepsUsers(this.#spec.load)) this.#users.delete(iteration.user)
+    const user = this.#userOf(iteration)
+    const progress = this.#progressOf(iteration)
+    user.iterations++
+    progress.run = null
+    progress.jumps = 0
+    if (user.isReady) return then()
+    // The tests of shared code count for the first step.
+    iteration.step = 0
+    const run = (progress.run = new StepRun(this.#surroundings, user, iteration, null))
+    run.execute(this.#shared, 'prerequest', () => {
+      user.isReady = run.failure === null
+      then()
+    })
+  }
+
+  /** Afterwards `iteration.own` is the request if code has made one, and `iteration.failure` is set if none must be sent. */
+  before(iteration: Iteration, then: (isSkipped: boolean) => void): void {
+    const since = performance.now()
+    const step = this.#steps[iteration.step]!
+    const progress = this.#progressOf(iteration)
+    const user = this.#userOf(iteration)
+    const ofShared = user.isReady ? null : this.#progressOf(iteration.whole ?? iteration).run?.failure
+    const run = new StepRun(this.#surroundings, user, iteration, { spec: step.spec, request: step.request(iteration) })
+    progress.run = run
+    progress.respondedAt = null
+    if (ofShared != null) run.failure = ofShared
+    run.execute(ofShared == null ? step.before : [], 'prerequest', () => {
+      const isSent = ofShared == null && !run.isSkipped && this.#finishRequest(iteration, run, step)
+      iteration.stepDueAt += performance.now() - since
+      if (isSent) return then(false)
+      this.#checkNext(iteration, run)
+      iteration.failure = run.failure && { ...run.failure, hasNoResponse: true }
+      // Users who send nothing must not keep the thread from its other work.
+      setImmediate(() => progress.run === run && then(run.failure === null))
+    })
+  }
+
+  /** Takes the place of `IterationSink.responded`, which is called when the scripts have ended. */
+  responded(iteration: Iteration, given: Exchange, now: number): void {
+    const { after } = this.#steps[iteration.step]!
+    const progress = this.#progressOf(iteration)
+    const run = progress.run!
+    const exchange = after.length === 0 ? given : copiedExchange(given)
+    progress.responded = { exchange, at: now }
+    progress.respondedAt = now
+    if (after.length > 0) {
+      const { request, text } = iteration
+      const ofStep = this.#compiled.steps[iteration.step]!.request
+      run.stepRequest!.responded(() => request ?? (text === '' ? ofStep : { ...ofStep, ...splitRequest(text) }))
+      run.response = new CodeResponse(exchange)
+    }
+    run.execute(after, 'test', () => {
+      this.#report(iteration, progress)
+      const { resume } = progress
+      progress.resume = null
+      resume?.()
+    })
+  }
+
+  /** Called when the exchange of the step is over. `then` gets the time at which the step has ended. */
+  after(iteration: Iteration, now: number, then: (endedAt: number) => void): void {
+    const progress = this.#progressOf(iteration)
+    const { spec, after } = this.#steps[iteration.step]!
+    const { respondedAt, run } = progress
+    if (respondedAt === null) {
+      // Postman executes the scripts without a response too, and they may decide which request follows.
+      const isExecuted = spec.postman !== undefined && iteration.failure?.hasNoResponse === true
+      return run!.execute(isExecuted ? after : [], 'test', () => then(now))
+    }
+    const resume = (): void => {
+      if (iteration.loading === null) return then(respondedAt)
+      // The step goes on with the files of its page.
+      const spentMs = performance.now() - respondedAt
+      iteration.stepDueAt += spentMs
+      iteration.stepSentAt += spentMs
+      iteration.stepHeadAt += spentMs
+      then(respondedAt + spentMs)
+    }
+    if (progress.responded === null) resume()
+    else progress.resume = resume
+  }
+
+  /** The step that code has chosen, −1 to end the iteration, or undefined for the usual order. */
+  next(iteration: Iteration): number | undefined {
+    const progress = this.#progressOf(iteration)
+    const next = progress.run?.next ?? null
+    // Otherwise each user would keep its last response while it pauses.
+    if (progress.run?.user.isReady === true) progress.run = null
+    if (next === null || !iteration.user.isPrepared) return undefined
+    if (++progress.jumps <= MAX_JUMPS) return this.#stepNamed(next.name)
+    iteration.failed = true
+    iteration.loopFailure = msg('code.tooManySteps', { most: MAX_JUMPS })
+    return -1
+  }
+
+  /** Ends the scripts of an iteration. A response that has arrived is still counted. */
+  cancel(iteration: Iteration): void {
+    const progress = this.#progress[iteration.slot]
+    if (progress?.run == null) return
+    progress.run.cancel()
+    if (progress.responded !== null) {
+      this.#report(iteration, progress, true)
+      this.#surroundings.sink.stepEnded(iteration, progress.respondedAt!)
+    }
+    progress.run = progress.resume = null
+  }
+
+  close(): void {
+    // Parallel steps would start the scripts that wait for a cancelled one.
+    for (const progress of this.#progress.filter(Boolean).toReversed()) {
+      progress.run?.cancel()
+      progress.run = null
+    }
+  }
+
+  /** Returns whether the request can be sent. Postman sends it even after an exception. */
+  #finishRequest(iteration: Iteration, run: StepRun, { spec }: CodedStep): boolean {
+    if (run.hasThrown && spec.postman === undefined) return false
+    try {
+      run.user.variables.enter(iteration)
+      iteration.own = run.stepRequest!.finish(run.user.variables.variables)
+      return true
+    } catch (error) {
+      run.fail(msg('code.requestInvalid', { problem: describeThrown(error, false) }))
+      return false
+    }
+  }
+
+  #report(iteration: Iteration, progress: Progress, isCancelled = false): void {
+    const { sink } = this.#surroundings
+    const { exchange, at } = progress.responded!
+    const run = progress.run!
+    progress.responded = null
+    this.#checkNext(iteration, run)
+    iteration.failure ??= run.failure
+    // A test may expect any status. A cancelled script may not have reached its test yet.
+    const isTested = run.response !== undefined && run.tests > 0 && CodeResponse.isStatusRead(run.response)
+    if (this.#steps[iteration.step]!.checksStatus && !isTested && !isCancelled) {
+      const { status } = exchange
+      const problem = status < 400 ? null : statusText(status)
+      sink.tested?.(iteration, DEFAULT_STATUS_CHECK, problem)
+      if (problem !== null)
+        iteration.failure = { ...iteration.failure, kind: 'check', status, message: problem, hasNoResponse: false }
+    }
+    sink.responded(iteration, exchange, at, iteration.failure)
+  }
+
+  /** As in Postman, an unknown name ends the iteration. That is an error only in steps that are not from Postman. */
+  #checkNext(iteration: Iteration, run: StepRun): void {
+    if (run.next === null) return
+    const { name } = run.next
+    const { once, postman } = this.#steps[iteration.step]!.spec
+    const { flow, stepOrder } = this.#spec
+    const isInSequence = flow === undefined && stepOrder !== 'weighted'
+    if (once !== undefined || iteration.whole !== null || (!isInSequence && name !== null)) {
+      run.next = null
+      run.fail(msg('code.nextInFlow'))
+    } else if (name !== null && postman === undefined && this.#stepNamed(name) < 0)
+      run.fail(msg('code.nextUnknown', { name: show(name) }))
+  }
+
+  /** An id counts before a name, and the last step with a name before the others. */
+  #stepNamed(name: unknown): number {
+    const find = (nameOf: (step: StepSpec) => string | undefined): number =>
+      this.#spec.steps.findLastIndex((step) => step.once === undefined && nameOf(step) === String(name))
+    if (name == null) return -1
+    const byId = find(({ postman }) => postman?.id)
+    return byId >= 0 ? byId : find((step) => step.postman?.name ?? step.name)
+  }
+
+  #userOf(iteration: Iteration): CodeUser {
+    const known = this.#users.get(iteration.user)
+    if (known !== undefined) return known
+    const { sink } = this.#surroundings
+    const variables = new UserVariables(this.#variables, iteration, (...set) => sink.variableSet?.(...set))
+    variables.giveInitial(this.#codeValues)
+    const user = new CodeUser(this.#surroundings, variables)
+    this.#users.set(iteration.user, user)
+    return user
+  }
+
+  #progressOf({ slot }: Iteration): Progress {
+    return (this.#progress[slot] ??= { run: null, responded: null, respondedAt: null, resume: null, jumps: 0 })
+  }
+}
+
+function routes({ code, transport }: TaskSpec, { steps }: CompiledSteps): (step: number) => RequestRoute {
+  const servers = Object.entries(code?.servers ?? {})
+    .map((pair) => pair.map((address) => address.replace(/\/+$/, '')) as Pair)
+    .sort(([a], [b]) => b.length - a.length)
+  return (step) => {
+    const { source: _, stream: __, ...like } = steps[step]!.request
+    return { like: { ...like, message: null }, servers, keepAlive: transport.keepAlive }
+  }
+}
+
+function iterationsOfUser({ load: { iterationsPerUser, requests, connections = 1 } }: TaskSpec): number {
+  return iterationsPerUser ?? (requests === undefined ? Infinity : Math.ceil(requests / connections))
+}
+
+let rejected: ((error: unknown) => void) | undefined
+
+/** A promise of code that is rejected without a handler fails its step. It must not end the thread. */
+function watchRejections(code: TaskCode, log: CodeLog): void {
+  if (rejected === undefined) process.on('unhandledRejection', (error) => rejected!(error))
+  rejected = (error) => {
+    if (ScriptCall.latest !== null) ScriptCall.latest.fail(error)
+    else if (error !== LEFT)
+      log('error', `${code.lineOf(error)?.place.label ?? 'code'}: ${describeThrown(error, true)}`)
+  }
+}

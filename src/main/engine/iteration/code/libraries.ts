@@ -1,0 +1,151 @@
+import { createRequire } from 'node:module'
+import * as chai from 'chai'
+import type * as Sdk from 'postman-collection'
+
+/** The libraries that code can use, as in Postman's sandbox. Each is loaded when a script first names it. */
+
+export const sdk = createRequire(import.meta.url)('postman-collection') as typeof Sdk
+
+interface Validator {
+  (data: unknown): boolean
+  errors?: unknown
+}
+interface Ajv {
+  compile(schema: unknown): Validator
+  errorsText(errors: unknown): string
+}
+type AjvClass = new (options: object) => Ajv
+interface Xml2Js {
+  parseString(text: string, options: object, done: (error: unknown, result: unknown) => void): void
+}
+
+/** What cannot reach files, the network or native modules. */
+const OF_NODE_CRYPTO = `constants createCipheriv createDecipheriv createECDH createHash createHmac createPrivateKey
+  createPublicKey createSecretKey createSign createVerify diffieHellman generateKeyPairSync getCiphers getHashes hash
+  hkdfSync pbkdf2Sync privateDecrypt privateEncrypt publicDecrypt publicEncrypt randomBytes randomFillSync randomInt
+  randomUUID scryptSync sign timingSafeEqual verify X509Certificate`
+const OF_NODE_UTIL = 'format inspect inherits isDeepStrictEqual promisify types TextDecoder TextEncoder'
+
+function only(module: unknown, names: string): object {
+  return Object.fromEntries(names.split(/\s+/).map((name) => [name, Reflect.get(module as object, name)]))
+}
+
+const uuid = (): string => crypto.randomUUID()
+
+const MODULES: Readonly<Record<string, () => unknown>> = {
+  ajv: () => createRequire(import.meta.url)('ajv6') as unknown,
+  assert: () => createRequire(import.meta.url)('node:assert') as unknown,
+  atob: () => fromBase64,
+  btoa: () => toBase64,
+  buffer: () => ({ Buffer }),
+  chai: () => chai,
+  crypto: () => only(createRequire(import.meta.url)('node:crypto'), OF_NODE_CRYPTO),
+  'crypto-js': () => createRequire(import.meta.url)('crypto-js') as unknown,
+  events: () => createRequire(import.meta.url)('node:events') as unknown,
+  lodash: () => createRequire(import.meta.url)('lodash') as unknown,
+  moment: () => createRequire(import.meta.url)('moment') as unknown,
+  path: () => createRequire(import.meta.url)('node:path/posix') as unknown,
+  'postman-collection': () => sdk,
+  querystring: () => createRequire(import.meta.url)('node:querystring') as unknown,
+  string_decoder: () => createRequire(import.meta.url)('node:string_decoder') as unknown,
+  tv4: () => createRequire(import.meta.url)('tv4') as unknown,
+  url: () => createRequire(import.meta.url)('node:url') as unknown,
+  util: () => only(createRequire(import.meta.url)('node:util'), OF_NODE_UTIL),
+  uuid: () => Object.assign(uuid, { v4: uuid }),
+  xml2js: () => createRequire(import.meta.url)('xml2js') as unknown,
+}
+
+const loaded = new Map<string, unknown>()
+
+export function requireLibrary(written: unknown): unknown {
+  const name = String(written).replace(/^node:/, '')
+  if (!loaded.has(name)) {
+    if (!Object.hasOwn(MODULES, name))
+      throw new Error(`Cannot find module '${String(written)}'. Code can require ${Object.keys(MODULES).join(', ')}.`)
+    loaded.set(name, MODULES[name]!())
+  }
+  return loaded.get(name)
+}
+
+/** The libraries that are global names. As in Postman, `_` is lodash 3, while `require` gives lodash 4. */
+export const LIBRARY_GLOBALS: Readonly<Record<string, () => unknown>> = {
+  _: () => createRequire(import.meta.url)('lodash3') as unknown,
+  CryptoJS: () => requireLibrary('crypto-js'),
+  tv4: () => requireLibrary('tv4'),
+  xml2Json: () => xmlToJson,
+  atob: () => fromBase64,
+  btoa: () => toBase64,
+  require: () => requireLibrary,
+}
+
+/** Unlike the functions of browsers, those of Postman accept any text, and Base64 for URLs. */
+function fromBase64(text: unknown): string {
+  return Buffer.from(String(text), 'base64').toString('latin1')
+}
+
+function toBase64(value: unknown): string {
+  return (Buffer.isBuffer(value) ? value : Buffer.from(String(value), 'latin1')).toString('base64')
+}
+
+function xmlToJson(text: string): unknown {
+  let json: unknown = {}
+  const options = { explicitArray: false, async: false, trim: true, mergeAttrs: false }
+  ;(requireLibrary('xml2js') as Xml2Js).parseString(text, options, (_, result) => (json = result))
+  return json
+}
+
+const MAX_SCHEMAS = 1000
+const validators = new Map<string, { ajv: Ajv; validate: Validator }>()
+
+/** What `to.have.jsonSchema` needs of Ajv. It keeps compiled schemas, because compiling one takes milliseconds. */
+class SchemaCheck {
+  errors: unknown = null
+  readonly #options: object
+  #ajv: Ajv | undefined
+
+  constructor(options: object) {
+    this.#options = options
+  }
+
+  validate(schema: unknown, data: unknown): boolean {
+    const key = JSON.stringify([this.#options, schema])
+    let known = validators.get(key)
+    if (known === undefined) {
+      const ajv = new (requireLibrary('ajv') as AjvClass)(this.#options)
+      known = { ajv, validate: ajv.compile(schema) }
+      if (validators.size >= MAX_SCHEMAS) validators.clear()
+      validators.set(key, known)
+    }
+    const isValid = known.validate(data)
+    this.#ajv = known.ajv
+    this.errors = known.validate.errors
+    return isValid
+  }
+
+  errorsText(): string {
+    return this.#ajv?.errorsText(this.errors) ?? ''
+  }
+}
+
+let isExtended = false
+
+/** Adds Postman's assertions to Chai, and what old scripts expect of texts. This changes the whole thread. */
+export function extendLikePostman(): void {
+  if (isExtended) return
+  isExtended = true
+  const plugin = createRequire(import.meta.url)('chai-postman') as (...parts: unknown[]) => Chai.ChaiPlugin
+  chai.use(plugin(sdk, requireLibrary('lodash'), SchemaCheck))
+  for (const { prototype } of [sdk.Request, sdk.Response])
+    Object.defineProperty(prototype, 'to', {
+      get(this: object) {
+        return chai.expect(this).to
+      },
+    })
+  Object.defineProperty(String.prototype, 'has', {
+    value(this: string, part: unknown): boolean {
+      return part instanceof RegExp ? this.search(part) >= 0 : this.includes(String(part))
+    },
+    writable: true,
+    configurable: true,
+  })
+}

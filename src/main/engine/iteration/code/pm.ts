@@ -1,0 +1,175 @@
+import { expect } from 'chai'
+import type * as Sdk from 'postman-collection'
+import type { CodeResponse } from './code-response.ts'
+import { codeCookies } from './code-cookies.ts'
+import { sdk } from './libraries.ts'
+import { LEFT, type ScriptCall } from './script-call.ts'
+import type { UserVariables } from './user-variables.ts'
+import type { VariableScope } from './variable-scopes.ts'
+
+/** Postman's `pm`. Each virtual user has one, which always refers to the script that the user is executing. */
+
+export interface ScriptInfo {
+  eventName: 'prerequest' | 'test'
+  /** How many iterations the user has begun before this one. */
+  iteration: number
+  iterationCount: number
+  requestName: string | undefined
+  requestId: string | undefined
+  /** From 1. Postman does not have it. */
+  userNumber: number
+}
+
+/** What a script can see of its step, and do to it. */
+export interface ScriptContext {
+  readonly info: ScriptInfo
+  /** The names of the task, of the groups and of the step. */
+  readonly location: string[]
+  /** Undefined in shared code. */
+  readonly request: Sdk.Request | undefined
+  readonly response: CodeResponse | undefined
+  readonly summary: unknown
+  /** @param error null if the test has passed. */
+  tested(name: string, error: unknown): void
+  /** `answer` is called later, unless the iteration is cancelled. */
+  send(request: Sdk.Request, answer: (error: Error | null, response?: CodeResponse) => void): void
+  skip(): void
+  setNext(name: unknown): void
+}
+
+export interface RunningScript {
+  call: ScriptCall
+  context: ScriptContext
+}
+
+type Answered = (error: Error | null, response?: CodeResponse, history?: object) => void
+
+export class Pm {
+  readonly globals: VariableScope
+  readonly collectionVariables: VariableScope
+  readonly environment: VariableScope
+  readonly iterationData: VariableScope
+  readonly variables: VariableScope
+  readonly #variables: UserVariables
+  readonly #running: () => RunningScript
+  #test: ((name: unknown, check?: unknown) => Pm) | undefined
+
+  /** @param running throws if the user executes no script. */
+  constructor(variables: UserVariables, running: () => RunningScript) {
+    this.globals = variables.globals
+    this.collectionVariables = variables.collectionVariables
+    this.environment = variables.environment
+    this.iterationData = variables.iterationData
+    this.variables = variables.variables
+    this.#variables = variables
+    this.#running = running
+  }
+
+  get expect(): typeof expect {
+    return expect
+  }
+
+  get info(): ScriptInfo {
+    return this.#running().context.info
+  }
+
+  get request(): Sdk.Request | undefined {
+    return this.#running().context.request
+  }
+
+  get response(): CodeResponse | undefined {
+    return this.#running().context.response
+  }
+
+  /** Only in the teardown of a run: its verdict and figures. Postman does not have it. */
+  get summary(): unknown {
+    return this.#running().context.summary
+  }
+
+  get cookies(): Sdk.CookieList {
+    const url = this.variables.replaceIn(String(this.request?.url ?? ''))
+    return codeCookies(this.#variables.iteration.jar, url, () => this.#running().call)
+  }
+
+  /** Postman shows its result next to a response. newman ignores it too. */
+  get visualizer(): object {
+    return { set: () => {}, clear: () => {} }
+  }
+
+  get execution(): { skipRequest: () => never; setNextRequest: (name: unknown) => void; location: string[] } {
+    const running = this.#running
+    return {
+      skipRequest: () => {
+        const { call, context } = running()
+        context.skip()
+        call.leave()
+        throw LEFT
+      },
+      setNextRequest: (name) => running().context.setNext(name),
+      get location() {
+        const { location } = running().context
+        return Object.assign(location, { current: location.at(-1) })
+      },
+    }
+  }
+
+  get test(): (name: unknown, check?: unknown) => Pm {
+    return (this.#test ??= Object.assign((name: unknown, check?: unknown) => this.#runTest(String(name), check), {
+      skip: () => this,
+    }))
+  }
+
+  /** With a callback, it returns `pm`. Without one, it returns a promise of the response. */
+  get sendRequest(): (request: unknown, callback?: Answered) => Pm | Promise<CodeResponse> {
+    return (request, callback) => {
+      if (typeof callback === 'function') return this.#send(request, callback)
+      const { promise, resolve, reject } = Promise.withResolvers<CodeResponse>()
+      this.#send(request, (error, response) => (error === null ? resolve(response!) : reject(error)))
+      // The step fails anyway.
+      promise.catch(() => {})
+      return promise
+    }
+  }
+
+  #send(request: unknown, callback: Answered): this {
+    const { call, context } = this.#running()
+    if (!request) throw new Error('pm.sendRequest needs a request')
+    const model = sdk.Request.isRequest(request) ? (request as Sdk.Request) : new sdk.Request(request as never)
+    const resume = call.suspend()
+    context.send(model, (error, response) =>
+      resume(() =>
+        callback(
+          error,
+          response,
+          response && {
+            get cookies() {
+              return response.cookies
+            },
+          },
+        ),
+      ),
+    )
+    return this
+  }
+
+  #runTest(name: string, check: unknown): this {
+    const { call, context } = this.#running()
+    let isReported = false
+    const report = (error: unknown): void => {
+      if (!isReported && !call.isOver) context.tested(name, error)
+      isReported = true
+    }
+    const fail = (error: unknown): void => report(error ?? new Error('failed'))
+    try {
+      const takesCallback = typeof check === 'function' && check.length > 0
+      const result: unknown =
+        typeof check === 'function' && Reflect.apply(check, undefined, [(error: unknown) => report(error || null)])
+      if (result instanceof Promise) call.waitFor(result.then(() => !takesCallback && report(null), fail))
+      else if (!takesCallback) report(null)
+    } catch (error) {
+      if (error === LEFT) throw error
+      fail(error)
+    }
+    return this
+  }
+}

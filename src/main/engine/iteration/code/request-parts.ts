@@ -1,0 +1,281 @@
+import { createRequire } from 'node:module'
+import type * as Sdk from 'postman-collection'
+import { findHeader } from '../../../../shared/task/request/header-name.ts'
+import type { PartSpec, RequestSpec } from '../../../../shared/task/task.ts'
+import { BODY_EXPECTED, FORBIDDEN_IN_VALUE, TOKEN } from '../../request/http-syntax.ts'
+import { requestBodyOf, type RequestBody } from '../../request/request-body.ts'
+import { basicOf, wireOf, type CompiledRequest } from '../../transport/common/compiled-request.ts'
+import { sentLength } from '../../transport/common/upload.ts'
+import { requestTarget } from '../redirects.ts'
+import { sdk } from './libraries.ts'
+
+/** Converts between Postman's `Request`, which code reads and changes, and the requests that the lanes send. */
+
+export type Pair = [name: string, value: string]
+
+export type PartsBody =
+  | { mode: 'raw'; raw: string; language?: string | undefined }
+  | { mode: 'urlencoded'; fields: Pair[] }
+  | { mode: 'formdata'; parts: PartSpec[] }
+  /** Code cannot see into it. */
+  | { mode: 'file'; bytes: Buffer }
+
+/** With the names of Postman: `bearer`, `basic` or `apikey`. */
+export interface PartsAuth {
+  type: string
+  values: Record<string, string>
+}
+
+export interface RequestParts {
+  method: string
+  url: string
+  headers: Pair[]
+  body: PartsBody | null
+  auth: PartsAuth | null
+}
+
+const encoder = createRequire(import.meta.url)('postman-url-encoder') as {
+  toNodeUrl(url: string): { href: string; path: string | null }
+}
+
+const RAW_TYPES: Readonly<Record<string, string>> = {
+  json: 'application/json',
+  xml: 'application/xml',
+  html: 'text/html',
+  javascript: 'application/javascript',
+}
+
+const listOf = (pairs: readonly Pair[]): object[] => pairs.map(([key, value]) => ({ key, value }))
+
+export function postmanRequest({ method, url, headers, body, auth }: RequestParts): Sdk.Request {
+  return new sdk.Request({
+    method,
+    url,
+    header: listOf(headers),
+    ...(body !== null && { body: postmanBodyOf(body) }),
+    ...(auth !== null && { auth: { type: auth.type, [auth.type]: listOf(Object.entries(auth.values)) } }),
+  } as never)
+}
+
+function postmanBodyOf(body: PartsBody): object {
+  switch (body.mode) {
+    case 'raw':
+      return { mode: 'raw', raw: body.raw }
+    case 'urlencoded':
+      return { mode: 'urlencoded', urlencoded: listOf(body.fields) }
+    case 'file':
+      return { mode: 'file', file: { src: '' } }
+    case 'formdata':
+      return {
+        mode: 'formdata',
+        formdata: body.parts.map(({ name: key, value, filename, contentType }) =>
+          value === undefined ? { key, type: 'file', src: filename } : { key, value, type: 'text', contentType },
+        ),
+      }
+  }
+}
+
+type Entry = { key?: unknown; value?: unknown; disabled?: boolean; type?: string; contentType?: string }
+
+function enabledIn(list: unknown): Entry[] {
+  const entries = (Array.isArray(list) ? list : ((list as { members?: unknown[] } | null)?.members ?? [])) as Entry[]
+  return entries.filter(({ disabled }) => disabled !== true)
+}
+
+const pairOf = ({ key, value }: Entry): Pair => [String((key ?? '') as string), String((value ?? '') as string)]
+
+/**
+ * Code may also have replaced a part by a text or a plain object.
+ * @param before the body that the request was made with. Code cannot read files, so they can only come from there.
+ */
+export function partsOfRequest(request: Sdk.Request, before: PartsBody | null = null): RequestParts {
+  const { method, url, headers, body, auth } = request as unknown as Record<string, unknown>
+  const list = sdk.HeaderList.isHeaderList(headers) ? headers : new sdk.HeaderList(request as never, headers as never)
+  return {
+    method: String(method).toUpperCase(),
+    url: typeof url === 'string' ? url : (sdk.Url.isUrl(url) ? (url as Sdk.Url) : new sdk.Url(url as never)).toString(),
+    headers: enabledIn(list).map(pairOf),
+    body:
+      body == null
+        ? null
+        : bodyOfParts(body instanceof sdk.RequestBody ? body : new sdk.RequestBody(body as never), before),
+    auth:
+      auth == null ? null : authOfParts(auth instanceof sdk.RequestAuth ? auth : new sdk.RequestAuth(auth as never)),
+  }
+}
+
+function bodyOfParts(body: Sdk.RequestBody, before: PartsBody | null): PartsBody | null {
+  const { mode, raw, urlencoded, formdata, graphql, options, disabled } = body as unknown as Record<string, unknown>
+  if (disabled === true) return null
+  if (mode === 'file') return before?.mode === 'file' ? before : null
+  if (mode === 'urlencoded') return { mode, fields: enabledIn(urlencoded).map(pairOf) }
+  if (mode === 'formdata') return { mode, parts: enabledIn(formdata).flatMap((entry) => partsOfEntry(entry, before)) }
+  if (mode === 'graphql') return { mode: 'raw', raw: graphqlText(graphql ?? {}), language: 'json' }
+  if (raw == null || raw === '') return null
+  if (Buffer.isBuffer(raw)) return { mode: 'file', bytes: raw }
+  const { language } = (options as { raw?: { language?: string } } | undefined)?.raw ?? {}
+  return { mode: 'raw', raw: typeof raw === 'string' ? raw : JSON.stringify(raw), language }
+}
+
+function partsOfEntry({ key, value = '', type, contentType, ...file }: Entry, before: PartsBody | null): PartSpec[] {
+  const name = String(key)
+  if (type !== 'file')
+    return [
+      { name, value: typeof value === 'string' ? value : JSON.stringify(value), ...(contentType && { contentType }) },
+    ]
+  const files = before?.mode === 'formdata' ? before.parts.filter((part) => part.value === undefined) : []
+  const found = files.find((part) => part.name === name && part.filename === (file as { src?: unknown }).src)
+  if (found === undefined) throw new Error(`code cannot read the file for the field ${name}`)
+  return [found]
+}
+
+function graphqlText({
+  query,
+  operationName,
+  variables,
+}: {
+  query?: unknown
+  operationName?: unknown
+  variables?: unknown
+}): string {
+  if (typeof variables !== 'string') return JSON.stringify({ query, operationName, variables })
+  const others = JSON.stringify({ query, operationName })
+  return variables === '' ? others : `${others.slice(0, -1)},"variables":${variables}}`
+}
+
+function authOfParts(auth: Sdk.RequestAuth): PartsAuth {
+  return {
+    type: String(Reflect.get(auth, 'type')),
+    values: Object.fromEntries(enabledIn(auth.parameters()).map(pairOf)),
+  }
+}
+
+/** Applies a change to every text. */
+export function withPartTexts(
+  { method, url, headers, body, auth }: RequestParts,
+  change: (text: string) => string,
+): RequestParts {
+  const each = (pairs: readonly Pair[]): Pair[] => pairs.map(([name, value]) => [change(name), change(value)])
+  const part = (one: PartSpec): PartSpec => ({
+    ...one,
+    name: change(one.name),
+    ...(one.value !== undefined && { value: change(one.value) }),
+  })
+  const changed = (): PartsBody | null => {
+    if (body?.mode === 'raw') return { ...body, raw: change(body.raw) }
+    if (body?.mode === 'urlencoded') return { ...body, fields: each(body.fields) }
+    return body?.mode === 'formdata' ? { ...body, parts: body.parts.map(part) } : body
+  }
+  return {
+    method: change(method),
+    url: change(url),
+    headers: each(headers),
+    body: changed(),
+    auth: auth && { ...auth, values: Object.fromEntries(each(Object.entries(auth.values))) },
+  }
+}
+
+/** As in Postman, it replaces a header of the same name, and an empty token is not sent. */
+export function withAuthApplied(parts: RequestParts): RequestParts {
+  if (parts.auth === null || parts.auth.type === 'noauth') return parts
+  const { token = '', username = '', password = '', key = '', value = '', in: place } = parts.auth.values
+  const withHeader = (name: string, text: string): RequestParts => ({
+    ...parts,
+    headers: [...parts.headers.filter(([other]) => other.toLowerCase() !== name.toLowerCase()), [name, text]],
+  })
+  switch (parts.auth.type) {
+    case 'bearer':
+      return token === '' ? parts : withHeader('Authorization', `Bearer ${token}`)
+    case 'basic':
+      return withHeader('Authorization', `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`)
+    case 'apikey': {
+      if (key + value === '') return parts
+      if (place !== 'query') return withHeader(key, value)
+      const url = new sdk.Url(parts.url)
+      url.removeQueryParams(key)
+      url.addQueryParams([{ key, value }] as never)
+      return { ...parts, url: url.toString() }
+    }
+    default:
+      throw new Error(`authentication of the type ${parts.auth.type} is not supported`)
+  }
+}
+
+/** Where requests of code go, and how they connect. */
+export interface RequestRoute {
+  /** A request of the task, for the settings of the connection. */
+  like: CompiledRequest
+  /** See `CodeSpec.servers`; the longest address first. */
+  servers: readonly Pair[]
+  keepAlive: boolean
+}
+
+/** Encodes a request as Postman does. Throws if it could not be sent, or would break the framing of HTTP. */
+export function encodedRequest(parts: RequestParts, { like, servers, keepAlive }: RequestRoute): CompiledRequest {
+  const { href, path } = encoder.toNodeUrl(movedAddress(parts.url, servers))
+  const url = URL.parse(href)
+  if (url === null || !/^https?:$/.test(url.protocol) || url.hostname.includes('{'))
+    throw new Error(`"${parts.url.replace(/[?#].*|(?<=\/\/)[^/]*@/gs, '')}" is no valid HTTP address`)
+  const { method } = parts
+  if (!TOKEN.test(method)) throw new Error(`${JSON.stringify(method)} is no valid method`)
+  const own = parts.headers.filter(([name]) => name !== '' && !/^(?:content-length|transfer-encoding)$/i.test(name))
+  const content = contentOf(parts.body, own)
+  const body = content?.bytes ?? null
+  const headers = parts.body?.mode === 'formdata' ? own.filter(([name]) => !/^content-type$/i.test(name)) : own
+  const add = (name: string, value: string | null | undefined): void => {
+    if (value != null && findHeader(headers, name.toLowerCase()) === undefined) headers.push([name, value])
+  }
+  if (findHeader(headers, 'host') === undefined) headers.unshift(['Host', url.host])
+  add('User-Agent', 'stampede')
+  if (url.username + url.password !== '') add('Authorization', basicOf(url))
+  add('Content-Type', content?.contentType)
+  if (body !== null || BODY_EXPECTED.has(method)) add('Content-Length', String(sentLength(body ?? '')))
+  if (!keepAlive) add('Connection', 'close')
+  for (const [name, value] of headers) {
+    if (!TOKEN.test(name)) throw new Error(`${JSON.stringify(name)} is no valid name of a header`)
+    if (FORBIDDEN_IN_VALUE.test(value))
+      throw new Error(`the header ${name} contains a line break or a control character`)
+  }
+  const target = path ?? '/'
+  return {
+    ...requestTarget(like, url),
+    method,
+    path: target,
+    headers,
+    body,
+    wire: wireOf(method, target, headers, body),
+  }
+}
+
+function movedAddress(written: string, servers: readonly Pair[]): string {
+  if (servers.length === 0) return written
+  const url = written.trimStart().replace(/^(?![a-z][a-z\d+.-]*:\/\/)/i, 'http://')
+  const found = servers.find(
+    ([from]) =>
+      url.slice(0, from.length).toLowerCase() === from.toLowerCase() && /^(?:[/?#]|$)/.test(url.slice(from.length)),
+  )
+  return found === undefined ? url : found[1] + url.slice(found[0].length)
+}
+
+function contentOf(body: PartsBody | null, headers: readonly Pair[]): RequestBody | null {
+  const type = findHeader(headers, 'content-type')
+  const request: RequestSpec = { method: '', url: '', headers: type === undefined ? {} : { 'Content-Type': type } }
+  switch (body?.mode) {
+    case 'raw':
+      return {
+        bytes: requestBodyOf({ ...request, body: body.raw }, 0)!.bytes,
+        contentType: RAW_TYPES[body.language ?? ''] ?? 'text/plain',
+      }
+    case 'urlencoded': {
+      const fields = [...Map.groupBy(body.fields, ([name]) => name)]
+      const form = Object.fromEntries(fields.map(([name, pairs]) => [name, pairs.map(([, value]) => value)]))
+      return fields.length === 0 ? null : requestBodyOf({ ...request, form }, 0)
+    }
+    case 'formdata':
+      return body.parts.length === 0 ? null : requestBodyOf({ ...request, multipart: body.parts }, 0)
+    case 'file':
+      return { bytes: body.bytes, contentType: null }
+    default:
+      return null
+  }
+}

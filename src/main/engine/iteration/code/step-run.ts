@@ -1,0 +1,184 @@
+import type * as Sdk from 'postman-collection'
+import { msg } from '../../../../shared/messages/en/code.ts'
+import { english, type Text } from '../../../../shared/messages/message.ts'
+import type { StepSpec } from '../../../../shared/task/task.ts'
+import type { Exchange } from '../../measure/checks.ts'
+import type { CompiledRequest } from '../../transport/common/compiled-request.ts'
+import type { CodeRequest, Iteration, IterationSink, StepFailure } from '../iteration.ts'
+import { CodeResponse, copiedExchange } from './code-response.ts'
+import type { CodeUser } from './code-user.ts'
+import type { CompiledCode } from './compiled-code.ts'
+import type { ScriptContext, ScriptInfo } from './pm.ts'
+import { encodedRequest, partsOfRequest, withAuthApplied, type RequestRoute } from './request-parts.ts'
+import { MAX_WAIT_MS, type CallWatcher, type ScriptCall } from './script-call.ts'
+import type { StepRequest } from './step-request.ts'
+
+/** What the executions of all steps have in common. */
+export interface RunSurroundings {
+  taskName: string
+  iterationCount: number
+  summary: unknown
+  sink: IterationSink
+  route: RequestRoute
+  send(iteration: Iteration, request: CompiledRequest, answer: CodeRequest): void
+}
+
+const MAX_MESSAGE_CHARACTERS = 500
+
+/** The scripts of one execution of a step, or the shared code of a user, and what they have done. */
+export class StepRun implements ScriptContext, CallWatcher {
+  readonly user: CodeUser
+  /** Null for shared code. */
+  readonly stepRequest: StepRequest | null
+  response: CodeResponse | undefined
+  /** The first failed test, exception or request. */
+  failure: StepFailure | null = null
+  hasThrown = false
+  /** How many tests the scripts after the response have run. */
+  tests = 0
+  isSkipped = false
+  /** The argument of `setNextRequest`, if it was called. */
+  next: { name: unknown } | null = null
+  readonly #surroundings: RunSurroundings
+  readonly #iteration: Iteration
+  readonly #step: StepSpec | null
+  #event: ScriptInfo['eventName'] = 'prerequest'
+  #call: ScriptCall | null = null
+
+  constructor(
+    surroundings: RunSurroundings,
+    user: CodeUser,
+    iteration: Iteration,
+    step: { spec: StepSpec; request: StepRequest } | null,
+  ) {
+    this.#surroundings = surroundings
+    this.user = user
+    this.#iteration = iteration
+    this.#step = step?.spec ?? null
+    this.stepRequest = step?.request ?? null
+  }
+
+  /** An exception ends the list, except in a step from Postman, which goes on. */
+  execute(scripts: readonly CompiledCode[], event: ScriptInfo['eventName'], ended: () => void): void {
+    this.#event = event
+    this.tests = 0
+    const from = (index: number): void => {
+      const script = scripts[index]
+      this.#call = null
+      if (script === undefined || this.isSkipped || (this.hasThrown && this.#step?.postman === undefined))
+        return ended()
+      const call = this.user.run(script, this.#iteration, this, () => from(index + 1))
+      if (!call.isOver || this.isSkipped) this.#call ??= call
+    }
+    from(0)
+  }
+
+  cancel(): void {
+    if (this.#call !== null) this.user.cancel(this.#call)
+    this.#call = null
+  }
+
+  fail(message: Text, kind: StepFailure['kind'] = 'check'): void {
+    this.failure ??= { kind, status: 0, message, hasNoResponse: false }
+  }
+
+  get info(): ScriptInfo {
+    return {
+      eventName: this.#event,
+      iteration: this.user.iterations - 1,
+      iterationCount: this.#surroundings.iterationCount,
+      requestName: this.#step?.postman?.name ?? this.#step?.name,
+      requestId: this.#step?.postman?.id ?? this.#step?.name,
+      userNumber: this.#iteration.user.number,
+    }
+  }
+
+  get location(): string[] {
+    const { requestName } = this.info
+    return [
+      this.#surroundings.taskName,
+      ...(this.#step?.groups ?? []),
+      ...(requestName === undefined ? [] : [requestName]),
+    ]
+  }
+
+  get request(): Sdk.Request | undefined {
+    return this.stepRequest?.model
+  }
+
+  get summary(): unknown {
+    return this.#surroundings.summary
+  }
+
+  tested(name: string, error: unknown): void {
+    const problem = error === null ? null : describeThrown(error, false)
+    this.tests++
+    this.#surroundings.sink.tested?.(this.#iteration, name, problem)
+    if (problem !== null) this.fail(msg('code.testFailed', { name: name.slice(0, MAX_MESSAGE_CHARACTERS), problem }))
+  }
+
+  send(request: Sdk.Request, answer: (error: Error | null, response?: CodeResponse) => void): void {
+    const { route, send } = this.#surroundings
+    const call = this.user.running.call
+    const failed = (problem: Text, kind?: StepFailure['kind']): void => {
+      if (!call.isOver) this.fail(msg('code.requestFailed', { problem }), kind)
+      answer(new Error(english(problem)))
+    }
+    let exchange: Exchange | undefined
+    const listener: CodeRequest = {
+      isAwaited: () => !call.isOver,
+      responded: (given) => void (exchange = copiedExchange(given)),
+      ended: (failure) =>
+        failure === null ? answer(null, new CodeResponse(exchange!)) : failed(failure.message, failure.kind),
+    }
+    // Sent later, because the script may be running within a callback of the lane.
+    try {
+      const encoded = encodedRequest(withAuthApplied(partsOfRequest(request)), route)
+      queueMicrotask(() => call.isOver || send(this.#iteration, encoded, listener))
+    } catch (error) {
+      queueMicrotask(() => failed(describeThrown(error, false)))
+    }
+  }
+
+  skip(): void {
+    if (this.#event !== 'prerequest' || this.#step === null)
+      throw new TypeError('pm.execution.skipRequest works only before a request')
+    this.isSkipped = true
+  }
+
+  setNext(name: unknown): void {
+    this.next = { name }
+  }
+
+  threw({ code }: ScriptCall, error: unknown): void {
+    const { place, line } = this.user.surroundings.code.lineOf(error, code) ?? { place: code, line: null }
+    if (!this.hasThrown) this.#surroundings.sink.threw?.(this.#iteration, place.path, line)
+    this.#stop(line === null ? place.label : `${place.label}:${line}`, describeThrown(error, true))
+  }
+
+  timedOut({ code }: ScriptCall): void {
+    this.#stop(code.label, msg('code.timeout', { seconds: MAX_WAIT_MS / 1000 }))
+  }
+
+  ran(ms: number): void {
+    this.#surroundings.sink.codeRan?.(this.#iteration, ms)
+  }
+
+  /** An exception says more than the tests that have failed before it, which are counted as checks anyway. */
+  #stop(place: string, problem: Text): void {
+    if (!this.hasThrown) this.failure = null
+    this.hasThrown = true
+    this.fail(msg('code.error', { place, problem }))
+  }
+}
+
+/** Code can throw anything. */
+export function describeThrown(error: unknown, withKind: boolean): string {
+  try {
+    const { name, message } = Object(error) as Partial<Error>
+    const text = typeof message !== 'string' ? String(error) : withKind && name ? `${name}: ${message}` : message
+    return text.slice(0, MAX_MESSAGE_CHARACTERS)
+  } catch {
+    return 'an exception without a text'
+  }
+}

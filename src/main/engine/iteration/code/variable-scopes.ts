@@ -1,0 +1,158 @@
+import { isRecord } from '../../../../shared/records.ts'
+import { sdk } from './libraries.ts'
+
+/**
+ * The variables of one virtual user, with the methods of Postman's `VariableScope`. That class would copy all initial
+ * values for each user, which costs 0.8 ms for 100 of them. Here users share them, and keep only their changes.
+ */
+
+export interface CodeVariable {
+  value: unknown
+  /** All values of the variable are converted to it. */
+  type?: string | undefined
+}
+
+/** The variables that a scope starts with. */
+export interface InitialVariables {
+  get(name: string): CodeVariable | undefined
+  keys(): Iterable<string>
+}
+
+const NO_VARIABLES: InitialVariables = new Map<string, CodeVariable>()
+const IN_BRACES = /\{\{([^{}]*?)\}\}/g
+/** How often Postman replaces variables in the values of variables. */
+const MAX_ROUNDS = 19
+
+export function typedVariable(value: unknown, type: string | undefined): CodeVariable {
+  switch (type) {
+    case 'string':
+      return { type, value: String(value) }
+    case 'number':
+      return { type, value: Number(value) }
+    case 'boolean':
+      return { type, value: Boolean(value) }
+    case 'json':
+    case 'object':
+    case 'array':
+      return { type: 'json', value: typeof value === 'string' ? value : JSON.stringify(value) }
+    default:
+      return { value }
+  }
+}
+
+function valueOf(variable: CodeVariable | undefined): unknown {
+  if (variable?.type !== 'json') return variable?.value
+  try {
+    return JSON.parse(variable.value as string)
+  } catch {
+    return null
+  }
+}
+
+export class VariableScope {
+  #initial: InitialVariables
+  /** Null for a variable that was removed. */
+  #own: Map<string, CodeVariable | null> | null = null
+  readonly #outer: readonly VariableScope[]
+  readonly #changed: (name: string, value: unknown) => void
+
+  /** @param outer are searched in order for what this scope lacks. */
+  constructor(
+    changed: (name: string, value: unknown) => void,
+    initial: InitialVariables = NO_VARIABLES,
+    outer: readonly VariableScope[] = [],
+  ) {
+    this.#changed = changed
+    this.#initial = initial
+    this.#outer = outer
+  }
+
+  has(name: unknown): boolean {
+    return this.#find(String(name)) !== undefined
+  }
+
+  get(name: unknown): unknown {
+    return valueOf(this.#find(String(name)))
+  }
+
+  set(key: unknown, value: unknown, type?: string): void {
+    const name = String(key)
+    const variable = typedVariable(value, type ?? this.#findHere(name)?.type)
+    ;(this.#own ??= new Map()).set(name, variable)
+    this.#changed(name, variable.value)
+  }
+
+  unset(key: unknown): void {
+    const name = String(key)
+    if (this.#initial.get(name) === undefined) this.#own?.delete(name)
+    else (this.#own ??= new Map()).set(name, null)
+    this.#changed(name, undefined)
+  }
+
+  clear(): void {
+    const names = this.#names()
+    this.#initial = NO_VARIABLES
+    this.#own = null
+    for (const name of names) this.#changed(name, undefined)
+  }
+
+  toObject(): Record<string, unknown> {
+    const names = [...this.#outer.toReversed(), this].flatMap((scope) => scope.#names())
+    return Object.fromEntries(names.map((name) => [name, this.get(name)]))
+  }
+
+  /** A copy, as Postman's `VariableList`. */
+  get values(): object {
+    return new sdk.VariableList(undefined as never, this.toJSON().values as never)
+  }
+
+  toJSON(): { values: { type: string; value: unknown; key: string }[] } {
+    return {
+      values: this.#names().map((key) => ({ type: this.#findHere(key)!.type ?? 'any', value: this.get(key), key })),
+    }
+  }
+
+  /** Replaces `{{name}}` in a text, or in all texts of a list or an object. Unknown names stay as they are. */
+  replaceIn<T>(template: T): T {
+    if (typeof template === 'string') return this.#filled(template) as T
+    if (Array.isArray(template)) return template.map((item: unknown) => this.replaceIn(item)) as T
+    if (!isRecord(template)) return template
+    return Object.fromEntries(Object.entries(template).map(([key, value]) => [key, this.replaceIn(value)])) as T
+  }
+
+  #filled(template: string): string {
+    let text = template
+    for (let round = 0; round < MAX_ROUNDS && text.includes('{{'); round++) {
+      const before = text
+      text = text.replace(IN_BRACES, (written, name: string) => {
+        const variable = this.#find(name)
+        if (variable === undefined) return name.startsWith('$') ? dynamicValue(written) : written
+        const value = valueOf(variable)
+        return value === undefined ? '' : String(value as string)
+      })
+      if (text === before) break
+    }
+    return text
+  }
+
+  #find(name: string): CodeVariable | undefined {
+    let found = this.#findHere(name)
+    for (let i = 0; found === undefined && i < this.#outer.length; i++) found = this.#outer[i]!.#findHere(name)
+    return found
+  }
+
+  #findHere(name: string): CodeVariable | undefined {
+    const own = this.#own?.get(name)
+    return own === undefined ? this.#initial.get(name) : (own ?? undefined)
+  }
+
+  #names(): string[] {
+    const names = new Set([...this.#initial.keys(), ...(this.#own?.keys() ?? [])])
+    return [...names].filter((name) => this.#findHere(name) !== undefined)
+  }
+}
+
+/** Such as `{{$guid}}` or `{{$randomCity}}`. */
+function dynamicValue(written: string): string {
+  return sdk.Property.replaceSubstitutions(written, [] as never) as string
+}

@@ -1,0 +1,89 @@
+import { decideStepLanes } from '../../src/main/engine/iteration/choose-step-lanes.ts'
+import { createIterationLane, prepareSteps } from '../../src/main/engine/iteration/create-iteration-lane.ts'
+import type { IterationSink } from '../../src/main/engine/iteration/iteration.ts'
+import { mayReachFor } from '../../src/main/engine/request/destination.ts'
+import { cursorsOf } from '../../src/main/engine/request/variables.ts'
+import { openData } from '../../src/main/data/open-data.ts'
+import { english } from '../../src/shared/messages/message.ts'
+import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
+import { withCommonHeaders } from '../../src/shared/task/workload/common-headers.ts'
+import { iterationSpec } from '../../src/shared/task/workload/steps.ts'
+
+/** What the engine has reported, in order. */
+export interface CodeRun {
+  /** `responseMs` is what a run would record. */
+  steps: { name: string; user: number; failure: string | null; responseMs: number }[]
+  tests: [name: string, problem: string | null][]
+  skipped: string[]
+  log: string[]
+  thrown: [path: string, line: number | null][]
+  /** Whether each iteration has passed, or why a loop has stopped it. */
+  iterations: (boolean | string)[]
+}
+
+/**
+ * Executes a task with code in this process, which is not restricted: only for code that the test itself has written.
+ * All users begin at once, and each executes its iterations one after the other.
+ */
+export async function runCode(task: object, { users = 1, iterations = 1, summary = undefined } = {}): Promise<CodeRun> {
+  const load = { users, iterationsPerUser: iterations }
+  const spec = iterationSpec(withCommonHeaders(requireTaskSpec({ load, ...task })))
+  const prepared = prepareSteps(spec, { seed: 1, data: cursorsOf(await openData(spec), 1) })
+  const run: CodeRun = { steps: [], tests: [], skipped: [], log: [], thrown: [], iterations: [] }
+  let ended = () => {}
+  const sink: IterationSink = {
+    wantsContent: () => false,
+    sent: () => {},
+    judge: ({ step }, exchange) => {
+      const { checks } = prepared.compiled.steps[step]
+      return checks.judge(exchange, new Float64Array(checks.count), new Float64Array(checks.count))
+    },
+    responded: () => {},
+    stepEnded: ({ step, user, failure, stepDueAt }, now) => {
+      const { name } = spec.steps[step]
+      run.steps.push({
+        name,
+        user: user.number,
+        failure: failure && english(failure.message),
+        responseMs: now - stepDueAt,
+      })
+    },
+    tested: (_, name, problem) => void run.tests.push([name, problem]),
+    threw: (_, path, line) => void run.thrown.push([path, line]),
+    skipped: ({ step }) => void run.skipped.push(spec.steps[step].name),
+    ended: ({ failed, loopFailure }) => {
+      run.iterations.push(loopFailure === null ? !failed : english(loopFailure))
+      ended()
+    },
+    cancelled: () => {},
+    dropped: () => {},
+    connected: () => {},
+    idle: () => {},
+  }
+  const limits = { maxConnections: users, maxInFlight: users, timeoutMs: 60_000, keepAlive: true, connectsPerTurn: 8 }
+  const lane = await createIterationLane(prepared, {
+    lanes: (await decideStepLanes(spec)).steps,
+    options: { ...limits, mayReach: mayReachFor(spec, []) },
+    pausesUsers: false,
+    connectionScope: 'user',
+    sink,
+    code: {
+      log: (level, text) => void run.log.push(level === 'info' ? text : `${level}: ${text}`),
+      summary,
+      protect: () => {},
+    },
+  })
+  const timer = setInterval(() => lane.tick(performance.now()), 20)
+  try {
+    for (let round = 0; round < iterations; round++) {
+      const { promise, resolve } = Promise.withResolvers()
+      ended = () => run.iterations.length === (round + 1) * users && resolve()
+      for (let user = 1; user <= users; user++) lane.send(performance.now(), round * users + user)
+      await promise
+    }
+  } finally {
+    clearInterval(timer)
+    lane.close()
+  }
+  return run
+}
