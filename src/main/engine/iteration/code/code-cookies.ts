@@ -12,7 +12,7 @@ export function codeCookies(jar: CookieJar | null, url: string, call: () => Scri
       ...cookie,
       ...(Number.isFinite(expiresAt) && { expires: new Date(expiresAt) }),
     }))
-    return new sdk.CookieList(undefined as never, (cookies ?? []) as never)
+    return new sdk.CookieList(undefined, cookies ?? [])
   }
   const remove = (address: unknown, name?: unknown): void => {
     const site = requireSite(address)

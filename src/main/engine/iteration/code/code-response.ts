@@ -46,11 +46,11 @@ export class CodeResponse {
   }
 
   get headers(): Sdk.HeaderList {
-    return (this.#headers ??= new sdk.HeaderList(this as never, this.#fields() as never))
+    return (this.#headers ??= new sdk.HeaderList(this, this.#fields() as never))
   }
 
   get cookies(): Sdk.CookieList {
-    return new sdk.CookieList(this as never, headerValues(this.#head, 'set-cookie') as never)
+    return new sdk.CookieList(this, headerValues(this.#head, 'set-cookie') as never)
   }
 
   /** Throws if the body was too large, because any result from a part of it could be wrong. */

@@ -1,5 +1,7 @@
 import type * as Sdk from 'postman-collection'
+import type { CodeResponse } from './code-response.ts'
 import type { Pm } from './pm.ts'
+import { javaScriptText } from '../../../../shared/javascript-text.ts'
 import { partsOfRequest } from './request-parts.ts'
 import type { VariableScope } from './variable-scopes.ts'
 
@@ -15,9 +17,13 @@ export const OLDER_GLOBALS: Readonly<Record<string, (pm: Pm, made: Map<string, u
   responseCode: (pm) => pm.response && { ...responseOf(pm)!.details(), name: pm.response.status },
   responseTime: (pm) => pm.response?.responseTime,
   responseHeaders: (pm) =>
-    pm.response && Object.fromEntries(pm.response.headers.all().map(({ key, value }: Sdk.Header) => [key, value])),
+    pm.response && Object.fromEntries(headersOf(pm.response).map(({ key, value }) => [key, value])),
   responseCookies: (pm) => pm.cookies,
   postman: olderPostman,
+}
+
+function headersOf({ headers }: CodeResponse): { key: string; value: string }[] {
+  return (headers as unknown as { members: { key: string; value: string }[] }).members
 }
 
 function responseOf({ response }: Pm): (Sdk.Response & { details(): object }) | undefined {
@@ -50,7 +56,7 @@ function olderPostman(pm: Pm, made: Map<string, unknown>): object {
     return {
       [`get${kind}Variable`]: (name: string) => scope.get(name),
       [`set${kind}Variable`]: (name: string, value: unknown) =>
-        scope.set(name, (copy()[name] = value || value === false ? String(value as string) : value)),
+        scope.set(name, (copy()[name] = value || value === false ? javaScriptText(value) : value)),
       [`clear${kind}Variable`]: (name: string) => {
         Reflect.deleteProperty(copy(), name)
         scope.unset(name)
@@ -65,7 +71,7 @@ function olderPostman(pm: Pm, made: Map<string, unknown>): object {
     ...methods('Environment', pm.environment, 'environment'),
     ...methods('Global', pm.globals, 'globals'),
     setNextRequest: pm.execution.setNextRequest,
-    getResponseHeader: (name: string) => pm.response?.headers.get(name),
-    getResponseCookie: (name: string) => pm.cookies.one(name),
+    getResponseHeader: (name: string): unknown => pm.response?.headers.get(name),
+    getResponseCookie: (name: string): unknown => pm.cookies.one(name),
   }
 }

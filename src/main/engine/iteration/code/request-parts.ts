@@ -1,3 +1,4 @@
+import { javaScriptText } from '../../../../shared/javascript-text.ts'
 import { createRequire } from 'node:module'
 import type * as Sdk from 'postman-collection'
 import { findHeader } from '../../../../shared/task/request/header-name.ts'
@@ -82,7 +83,7 @@ function enabledIn(list: unknown): Entry[] {
   return entries.filter(({ disabled }) => disabled !== true)
 }
 
-const pairOf = ({ key, value }: Entry): Pair => [String((key ?? '') as string), String((value ?? '') as string)]
+const pairOf = ({ key, value }: Entry): Pair => [javaScriptText(key ?? ''), javaScriptText(value ?? '')]
 
 /**
  * Code may also have replaced a part by a text or a plain object.
@@ -90,17 +91,13 @@ const pairOf = ({ key, value }: Entry): Pair => [String((key ?? '') as string), 
  */
 export function partsOfRequest(request: Sdk.Request, before: PartsBody | null = null): RequestParts {
   const { method, url, headers, body, auth } = request as unknown as Record<string, unknown>
-  const list = sdk.HeaderList.isHeaderList(headers) ? headers : new sdk.HeaderList(request as never, headers as never)
+  const list = sdk.HeaderList.isHeaderList(headers) ? headers : new sdk.HeaderList(request, headers as never)
   return {
     method: String(method).toUpperCase(),
-    url: typeof url === 'string' ? url : (sdk.Url.isUrl(url) ? (url as Sdk.Url) : new sdk.Url(url as never)).toString(),
+    url: typeof url === 'string' ? url : (sdk.Url.isUrl(url) ? (url as Sdk.Url) : new sdk.Url(url)).toString(),
     headers: enabledIn(list).map(pairOf),
-    body:
-      body == null
-        ? null
-        : bodyOfParts(body instanceof sdk.RequestBody ? body : new sdk.RequestBody(body as never), before),
-    auth:
-      auth == null ? null : authOfParts(auth instanceof sdk.RequestAuth ? auth : new sdk.RequestAuth(auth as never)),
+    body: body == null ? null : bodyOfParts(body instanceof sdk.RequestBody ? body : new sdk.RequestBody(body), before),
+    auth: auth == null ? null : authOfParts(auth instanceof sdk.RequestAuth ? auth : new sdk.RequestAuth(auth)),
   }
 }
 

@@ -4,7 +4,7 @@ import type { CompiledCode } from './compiled-code.ts'
 export const MAX_WAIT_MS = 600_000
 
 /** Thrown to leave a script that has ended itself, as with `skipRequest`. */
-export const LEFT = Symbol('left')
+export const LEFT = new Error('The script has ended itself.')
 
 export interface CallWatcher {
   threw(call: ScriptCall, error: unknown): void

@@ -20,7 +20,7 @@ export interface RunSurroundings {
   summary: unknown
   sink: IterationSink
   route: RequestRoute
-  send(iteration: Iteration, request: CompiledRequest, answer: CodeRequest): void
+  send: (iteration: Iteration, request: CompiledRequest, answer: CodeRequest) => void
 }
 
 const MAX_MESSAGE_CHARACTERS = 500

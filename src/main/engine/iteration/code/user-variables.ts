@@ -1,4 +1,5 @@
 import type { InitialValue, VariableScope as ScopeName } from '../../../../shared/task/code.ts'
+import { javaScriptText } from '../../../../shared/javascript-text.ts'
 import { isField } from '../../../../shared/task/expressions/field-names.ts'
 import { DRAWN, parseTemplate, variablesOf } from '../../../../shared/task/expressions/template-text.ts'
 import { typeNameOf, valueNameOf, VALUE_TYPES } from '../../../../shared/task/expressions/value-types.ts'
@@ -184,7 +185,7 @@ function isJsonValue(value: unknown): boolean {
 function textOfVariable(value: unknown): string | null {
   if (value == null || typeof value === 'function') return null
   if (value instanceof Date) return value.toJSON()
-  if (typeof value !== 'object' || !isJsonValue(value)) return String(value as string)
+  if (typeof value !== 'object' || !isJsonValue(value)) return javaScriptText(value)
   try {
     return JSON.stringify(value)
   } catch {

@@ -1,3 +1,4 @@
+import { javaScriptText } from '../../../../shared/javascript-text.ts'
 import { isRecord } from '../../../../shared/records.ts'
 import { sdk } from './libraries.ts'
 
@@ -103,7 +104,7 @@ export class VariableScope {
 
   /** A copy, as Postman's `VariableList`. */
   get values(): object {
-    return new sdk.VariableList(undefined as never, this.toJSON().values as never)
+    return new sdk.VariableList(undefined as never, this.toJSON().values)
   }
 
   toJSON(): { values: { type: string; value: unknown; key: string }[] } {
@@ -128,7 +129,7 @@ export class VariableScope {
         const variable = this.#find(name)
         if (variable === undefined) return name.startsWith('$') ? dynamicValue(written) : written
         const value = valueOf(variable)
-        return value === undefined ? '' : String(value as string)
+        return value === undefined ? '' : javaScriptText(value)
       })
       if (text === before) break
     }
@@ -154,5 +155,5 @@ export class VariableScope {
 
 /** Such as `{{$guid}}` or `{{$randomCity}}`. */
 function dynamicValue(written: string): string {
-  return sdk.Property.replaceSubstitutions(written, [] as never) as string
+  return sdk.Property.replaceSubstitutions(written, [] as never)
 }
