@@ -1,9 +1,8 @@
 import type * as Sdk from 'postman-collection'
 import type { CodeResponse } from './code-response.ts'
 import type { Pm } from './pm.ts'
-import { javaScriptText } from '../../../../shared/javascript-text.ts'
 import { partsOfRequest } from './request-parts.ts'
-import type { VariableScope } from './variable-scopes.ts'
+import { codeText, type VariableScope } from './variable-scopes.ts'
 
 /** The global names from before `pm`, which many collections still use. Each script gets new ones, when it names them. */
 export const OLDER_GLOBALS: Readonly<Record<string, (pm: Pm, made: Map<string, unknown>) => unknown>> = {
@@ -56,7 +55,7 @@ function olderPostman(pm: Pm, made: Map<string, unknown>): object {
     return {
       [`get${kind}Variable`]: (name: string) => scope.get(name),
       [`set${kind}Variable`]: (name: string, value: unknown) =>
-        scope.set(name, (copy()[name] = value || value === false ? javaScriptText(value) : value)),
+        scope.set(name, (copy()[name] = value || value === false ? codeText(value) : value)),
       [`clear${kind}Variable`]: (name: string) => {
         Reflect.deleteProperty(copy(), name)
         scope.unset(name)

@@ -1,4 +1,3 @@
-import { javaScriptText } from '../../../../shared/javascript-text.ts'
 import { createRequire } from 'node:module'
 import type * as Sdk from 'postman-collection'
 import { findHeader } from '../../../../shared/task/request/header-name.ts'
@@ -9,6 +8,7 @@ import { basicOf, wireOf, type CompiledRequest } from '../../transport/common/co
 import { sentLength } from '../../transport/common/upload.ts'
 import { requestTarget } from '../redirects.ts'
 import { sdk } from './libraries.ts'
+import { codeText } from './variable-scopes.ts'
 
 /** Converts between Postman's `Request`, which code reads and changes, and the requests that the lanes send. */
 
@@ -83,7 +83,7 @@ function enabledIn(list: unknown): Entry[] {
   return entries.filter(({ disabled }) => disabled !== true)
 }
 
-const pairOf = ({ key, value }: Entry): Pair => [javaScriptText(key ?? ''), javaScriptText(value ?? '')]
+const pairOf = ({ key, value }: Entry): Pair => [codeText(key ?? ''), codeText(value ?? '')]
 
 /**
  * Code may also have replaced a part by a text or a plain object.

@@ -1,5 +1,4 @@
 import type { InitialValue, VariableScope as ScopeName } from '../../../../shared/task/code.ts'
-import { javaScriptText } from '../../../../shared/javascript-text.ts'
 import { isField } from '../../../../shared/task/expressions/field-names.ts'
 import { DRAWN, parseTemplate, variablesOf } from '../../../../shared/task/expressions/template-text.ts'
 import { typeNameOf, valueNameOf, VALUE_TYPES } from '../../../../shared/task/expressions/value-types.ts'
@@ -9,7 +8,7 @@ import { variableValue, type ValueSources } from '../../request/variables.ts'
 import type { IterationValues } from '../conditions.ts'
 import type { Iteration } from '../iteration.ts'
 import { fieldWriter, type WriteFields } from '../value-fields.ts'
-import { typedVariable, VariableScope, type CodeVariable } from './variable-scopes.ts'
+import { codeText, typedVariable, VariableScope, type CodeVariable } from './variable-scopes.ts'
 
 /** Fills the scopes of a user from its task, and keeps them in step with its values `{{step.NAME}}`. */
 
@@ -185,7 +184,7 @@ function isJsonValue(value: unknown): boolean {
 function textOfVariable(value: unknown): string | null {
   if (value == null || typeof value === 'function') return null
   if (value instanceof Date) return value.toJSON()
-  if (typeof value !== 'object' || !isJsonValue(value)) return javaScriptText(value)
+  if (typeof value !== 'object' || !isJsonValue(value)) return codeText(value)
   try {
     return JSON.stringify(value)
   } catch {

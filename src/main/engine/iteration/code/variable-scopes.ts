@@ -1,4 +1,3 @@
-import { javaScriptText } from '../../../../shared/javascript-text.ts'
 import { isRecord } from '../../../../shared/records.ts'
 import { sdk } from './libraries.ts'
 
@@ -129,7 +128,7 @@ export class VariableScope {
         const variable = this.#find(name)
         if (variable === undefined) return name.startsWith('$') ? dynamicValue(written) : written
         const value = valueOf(variable)
-        return value === undefined ? '' : javaScriptText(value)
+        return value === undefined ? '' : codeText(value)
       })
       if (text === before) break
     }
@@ -156,4 +155,9 @@ export class VariableScope {
 /** Such as `{{$guid}}` or `{{$randomCity}}`. */
 function dynamicValue(written: string): string {
   return sdk.Property.replaceSubstitutions(written, [] as never)
+}
+
+/** The text of a value that code has made. Objects such as the hashes of CryptoJS have a `toString` of their own. */
+export function codeText(value: unknown): string {
+  return String(value)
 }
