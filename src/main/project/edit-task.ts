@@ -1,3 +1,4 @@
+import { mapParts, objectFields } from '../../shared/environments/task-urls.ts'
 import { defined, isRecord } from '../../shared/records.ts'
 import { defaultMethod } from '../../shared/task/schema/request-schema.ts'
 import type { RequestSpec, TaskSpec } from '../../shared/task/task.ts'
@@ -17,14 +18,30 @@ type Fields = Record<string, unknown>
  * @param before the task that was read from the text.
  */
 export function editedTask(text: string, format: TextFormat, before: TaskSpec, after: TaskSpec): string {
-  return changedText(text, format, (written) => {
+  return changedText(text, format, (file) => {
+    const written = withLongCode(file as Fields)
     const merged = repeatsRequest(written)
       ? mergeChanges(written, ...spelledLike(written, before, after))
-      : mergeChanges(
-          unshared(written as Fields, before, after),
-          ...spelledLike(written, writtenTask(before), writtenTask(after)),
-        )
-    return withImplied(merged as Fields, after)
+      : mergeChanges(unshared(written, before, after), ...spelledLike(written, writtenTask(before), writtenTask(after)))
+    return withCodeLike(withImplied(merged as Fields, after), file as Fields)
+  })
+}
+
+const isShortCode = (code: unknown): boolean => typeof code === 'string' || (isRecord(code) && 'file' in code)
+
+/** Writes out `code.shared` where the file has its short form. */
+function withLongCode(task: Fields): Fields {
+  return mapParts(task, (part) => (isShortCode(part['code']) ? { ...part, code: { shared: part['code'] } } : part))
+}
+
+/** Keeps that short form as long as there is no other code. */
+function withCodeLike(task: Fields, file: Fields): Fields {
+  return mapParts(task, (part, [scenario]) => {
+    const { code } = scenario === undefined ? file : objectFields(objectFields(file['scenarios'])[scenario])
+    const { shared, ...others } = objectFields(part['code'])
+    return isShortCode(code) && shared !== undefined && Object.keys(others).length === 0
+      ? { ...part, code: shared }
+      : part
   })
 }
 

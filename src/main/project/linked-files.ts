@@ -1,9 +1,12 @@
-import { isAbsolute, posix } from 'node:path'
+import { isAbsolute, join, posix } from 'node:path'
 import { fileNameOf } from '../../shared/file-name.ts'
 import { isSame } from '../../shared/plain-input.ts'
 import { ofEach } from '../../shared/records.ts'
+import { mapScripts, scriptsIn, textOfCode, unreadFileOf } from '../../shared/task/code-parts.ts'
+import { decodeText } from '../../shared/task/data/encoding.ts'
 import { withNamedSecrets } from '../../shared/task/secrets/secret-columns.ts'
 import type { DataSpec, TaskSpec } from '../../shared/task/task.ts'
+import { isReallyWithin } from '../script/load/project-folder.ts'
 import type { Fields } from '../task-files/sources/task-source.ts'
 import type { Changes } from './changes.ts'
 import { readInside } from './folder-files.ts'
@@ -81,9 +84,37 @@ export class LinkedFiles {
     })
   }
 
+  /** Writes edited code to its file. If the task uses that file with different texts, the file stays as it is. */
+  saveCode(after: TaskSpec): void {
+    const { root } = this.#changes
+    const linked = scriptsIn(this.#file?.written ?? {}).flatMap(({ code }) => unreadFileOf(code) ?? [])
+    for (const file of new Set(linked)) {
+      const uses = scriptsIn(after).filter(({ code }) => objectFields(code)['file'] === file)
+      const [text, ...others] = new Set(uses.map(({ code }) => textOfCode(code)))
+      if (text === undefined || others.length > 0 || text === this.#textOf(file)) continue
+      const path = pathFrom(root, this.#path, file)
+      this.#changes.replace(path, encodedLike(readInside(root, path), text))
+    }
+  }
+
+  /** Code that differs from its file stays in the task. */
+  #code(code: unknown): unknown {
+    const { file } = objectFields(code)
+    return typeof file === 'string' && this.#textOf(file) === textOfCode(code) ? { file } : code
+  }
+
+  #textOf(file: string): string | undefined {
+    const { root } = this.#changes
+    const path = pathFrom(root, this.#path, file)
+    if (!isReallyWithin(join(root, path), root)) return undefined
+    const bytes = readInside(root, path)
+    return (this.#changes.pending(path) ?? (bytes === null ? undefined : decodeText(bytes)))?.replace(/\r\n?/g, '\n')
+  }
+
   /** The task with paths. Edited rows go into their file, and new data into a file beside the task. */
   withPaths(spec: TaskSpec): Fields {
-    const task = mapRequests(spec, (request) => ({
+    const withCode = mapScripts(spec, (code) => this.#code(code))
+    const task = mapRequests(withCode, (request) => ({
       ...this.#named(request, 'bodyFile'),
       ...('multipart' in request && {
         multipart: objectsInList(request['multipart']).map((part) => this.#named(part, 'file')),

@@ -1,5 +1,7 @@
 import { objectFields, mapParts, mapStrings } from '../../shared/environments/task-urls.ts'
 import { isSecretField } from '../../shared/task/secret-names.ts'
+import { scriptsIn, textOfCode } from '../../shared/task/code-parts.ts'
+import { secretLiterals } from '../../shared/task/secrets/code-secrets.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { only } from './task-parts.ts'
 import { REQUEST_TEXTS } from './task-secrets.ts'
@@ -23,7 +25,7 @@ export function isPlainSecret(name: string, value: string): boolean {
 
 /**
  * The names of values that look like secrets, in a task as it is saved. These are in places where a reference could
- * change what is sent: `vars`, scripts, body files, and values with escapes.
+ * change what is sent: `vars`, scripts, code, body files, and values with escapes.
  */
 export function plainSecretsIn(spec: TaskSpec): string[] {
   const names = new Set<string>()
@@ -35,6 +37,7 @@ export function plainSecretsIn(spec: TaskSpec): string[] {
     return text
   }
   mapStrings(spec.script?.modules, search)
+  for (const { code } of scriptsIn(spec)) for (const { name } of secretLiterals(textOfCode(code) ?? '')) names.add(name)
   mapParts(spec, (part) => {
     for (const [name, value] of Object.entries(objectFields(part['vars']))) check(name, String(value))
     mapStrings(only(objectFields(part['request']), ...REQUEST_TEXTS), search)

@@ -19,6 +19,7 @@ import { withStoredKeys, type TaskSecrets } from './task-secrets.ts'
 import { objectFields } from '../../shared/environments/task-urls.ts'
 import { readYaml } from '../../shared/task-text/read-yaml.ts'
 import { UNKNOWN_LOAD } from '../../shared/task/schema/unread-script.ts'
+import { scriptsIn, unreadFileOf } from '../../shared/task/code-parts.ts'
 import { isRowPath } from '../../shared/task/workload/row-files.ts'
 
 /** Reads a task for the list and the editor, only from the files of the folder. Runs use `written-file.ts`. */
@@ -55,7 +56,7 @@ export async function projectFileSource(root: string, path: string, text: string
     : await readYaml(text.replace(/\r\n?/g, '\n'), path)
   if (!isRecord(written)) throw invalid(path, [])
   const uses = requireInside(root, path, written)
-  if (typeof written['script'] !== 'string') return { path, text, written, script: null, uses }
+  if (typeof written['script'] !== 'string') return { path, text, written, script: null, uses: [...new Set(uses)] }
   const script = pathFrom(root, path, written['script'])
   const named = filesNamedBy(root, { [script]: String(readInside(root, script)) })
   return { path, text, written, script, uses: [...uses, ...named].filter((one) => one !== path) }
@@ -69,6 +70,7 @@ export function requireInside(root: string, path: string, task: Fields): string[
   const names = [
     ...data.flatMap((one) => Object.values(objectFields(one['files'])).map((file) => objectFields(file)['path'])),
     task['script'],
+    ...scriptsIn(task).map(({ code }) => unreadFileOf(code)),
     ...data.flatMap((one) => (one['content'] === undefined ? [one['csv'], one['jsonl']] : [])),
     ...requestsOf(task).flatMap((request) => [
       fixed(request['bodyFile']),
@@ -140,8 +142,12 @@ function unreadScript({ written, script, uses }: Source, read: (path: string) =>
   }
 }
 
-/** The written fields, with the contents of the files that their requests name. */
-export async function withRequestFiles(root: string, { path, written, uses }: Source): Promise<Fields> {
+/** The written fields, with the contents of the files that their requests and their code name. */
+export async function withRequestFiles(
+  root: string,
+  { path, written, uses }: Source,
+  notes: Problem[] = [],
+): Promise<Fields> {
   const task = mapRequests(written, (request) => ({ ...request }))
   if (uses.length === 0) return task
   const folder = dirname(join(root, path))
@@ -155,7 +161,7 @@ export async function withRequestFiles(root: string, { path, written, uses }: So
     Object.assign(request, { proto: posix.basename(proto), descriptor: read.descriptor })
   }
   const problems: Problem[] = []
-  await readRequestFiles(task, folder, problems)
+  await readRequestFiles(task, folder, problems, notes)
   if (problems.length > 0) throw invalid(path, problems)
   return task
 }

@@ -1,6 +1,9 @@
 import { defined, isRecord, ofEach } from '../../shared/records.ts'
 import { holdsSecret, secretFieldsIn, secretKindOf, type SecretGroup } from '../../shared/task/secrets/secret-fields.ts'
 import { isSecretField, isSecretHeader, isSecretName } from '../../shared/task/secret-names.ts'
+import { mapCodeVariables } from '../../shared/task/code-parts.ts'
+import { isSecretValue } from '../../shared/task/secrets/code-secrets.ts'
+import { maskCode, unmaskedCode } from '../../shared/task/secrets/mask-code.ts'
 import { secretVariableName } from '../../shared/task/secrets/system-variables.ts'
 import { withNames } from '../../shared/task/monitors/monitor-names.ts'
 import { hostPart } from '../../shared/task/request/url-host.ts'
@@ -81,7 +84,7 @@ export function withStoredKeys(task: Fields, { transport }: TaskSecrets): Fields
 
 /** Masks what `maskSpec` masks, in the fields of a file. */
 export function withMasks(written: Fields): Fields {
-  return mapMaskable(written, (value, place, name) => {
+  return mapMaskable(maskCode(written), (value, place, name) => {
     const part = /(?:^|\/)transport\/\w+$/.test(place) ? secretKindOf('transport', name)?.part : undefined
     const isVisible = part === undefined ? /^(?:\{\{[^{}]*\}\})*$/.test(String(value)) : !part.test(String(value))
     return isVisible ? value : MASK
@@ -92,7 +95,9 @@ export function withMasks(written: Fields): Fields {
 export function withoutMasks(task: Fields, written: Fields): Fields {
   const values = new Map<string, unknown>()
   mapMaskable(written, (value, place) => values.set(place, value))
-  return mapMaskable(task, (value, place) => (value === MASK ? (values.get(place) ?? value) : value))
+  return mapMaskable(unmaskedCode(task, written), (value, place) =>
+    value === MASK ? (values.get(place) ?? value) : value,
+  )
 }
 
 function mapMaskable(task: Fields, change: ChangeAt): Fields {
@@ -164,8 +169,12 @@ function literalsIn(written: Fields): Set<string> {
 function mapSecrets(part: Fields, replace: Replace): Fields {
   const { auth, transport, request, headers, monitors } = part
   const inAuth: Replace = (value, name) => replace(value, name === 'value' ? 'API_KEY' : name)
+  const { code } = mapCodeVariables({ code: part['code'] }, (value, { name }) =>
+    typeof value === 'string' && isSecretValue(name, value) ? replace(value, name) : value,
+  )
   return {
     ...part,
+    ...(code !== undefined && { code }),
     ...(isRecord(auth) && { auth: mapNamed(auth, takesVariables('auth'), inAuth) }),
     ...(isRecord(transport) && { transport: mapNamed(transport, takesVariables('transport'), replace) }),
     ...(isRecord(headers) && { headers: mapNamed(headers, isSecretHeader, replace) }),

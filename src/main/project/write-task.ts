@@ -3,6 +3,7 @@ import { isSame } from '../../shared/plain-input.ts'
 import { editedText } from './edit-text.ts'
 import { taskYaml } from '../../shared/task-text/task-yaml.ts'
 import { decodeText } from '../../shared/task/data/encoding.ts'
+import { mapScripts, unreadFileOf } from '../../shared/task/code-parts.ts'
 import { maskProblems } from '../../shared/task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { assignDefined, type Fields } from '../task-files/sources/task-source.ts'
@@ -47,6 +48,7 @@ export async function writeEditedTask(
   const linked = await LinkedFiles.of(writing.changes, path, file)
   if (path === file.path) linked.saveBodies(file.spec, spec)
   const before = splitSecrets(linked.withPaths(file.spec), file.written).task
+  if (path === file.path) linked.saveCode(spec)
   const { task: after, secrets } = splitSecrets(linked.withPaths(spec), file.written)
   const orderOf = (task: Fields): string[] => Object.keys(objectFields(task['scenarios']))
   if (isSame([before, orderOf(before)], [after, orderOf(after)])) return write(writing, path, file.text, secrets)
@@ -79,12 +81,16 @@ export async function writeText(
   return write(writing, path, text, secrets)
 }
 
-/** Reads the task as it will be when its data and body files are replaced too. */
+/** Reads the task as it will be when its data, body and code files are replaced too. */
 async function readAgain(writing: Writing, path: string, text: string, secrets: TaskSecrets): Promise<OpenedFile> {
   const source = await projectFileSource(writing.root, path, text)
   const pending = (name: unknown): string | undefined =>
     typeof name === 'string' ? writing.changes.pending(pathFrom(writing.root, path, name)) : undefined
-  const written = mapRequests(source.written, (request) => {
+  const withCode = mapScripts(source.written, (code) => {
+    const edited = pending(unreadFileOf(code))
+    return edited === undefined ? code : { ...objectFields(code), text: edited }
+  })
+  const written = mapRequests(withCode, (request) => {
     const body = pending(request['bodyFile'])
     return body === undefined ? request : { ...without(request, 'bodyFile'), body }
   })

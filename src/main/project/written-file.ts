@@ -3,6 +3,7 @@ import { objectFields } from '../../shared/environments/task-urls.ts'
 import type { Problem } from '../../shared/errors.ts'
 import { isScriptName } from '../../shared/imports/k6-script.ts'
 import type { WrittenTask } from '../../shared/task/running/prepared-task.ts'
+import { scriptsIn } from '../../shared/task/code-parts.ts'
 import { savedText } from '../task-files/sources/task-source.ts'
 import { readInside } from './folder-files.ts'
 import { requireInside, withRequestFiles, type Reading, type Source } from './read-file.ts'
@@ -19,8 +20,10 @@ export async function writtenFile(
   requireInside(root, path, written)
   const warnings: Problem[] = []
   if (!isScriptName(path)) savedText(readInside(root, path) ?? Buffer.of(), path, warnings)
-  const task = withStoredKeys(await withRequestFiles(root, source), secrets)
-  const env = { ...only(secrets.env, ...usedEnvNames(task)), ...objectFields(task['env']) }
+  const task = withStoredKeys(await withRequestFiles(root, source, warnings), secrets)
+  // Code can read any of them.
+  const stored = scriptsIn(task).length > 0 ? secrets.env : only(secrets.env, ...usedEnvNames(task))
+  const env = { ...stored, ...objectFields(task['env']) }
   const set = Object.fromEntries(Object.entries(variables).filter(([, value]) => value !== ''))
   const files = { folder: dirname(join(root, path)), confined: { root, variables: set }, scriptEnv: secrets.env }
   return { fields: { ...task, env }, warnings, files }

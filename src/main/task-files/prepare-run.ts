@@ -9,6 +9,8 @@ import { requireEnabled, withoutDisabled } from '../../shared/task/scenarios/ena
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { withHosts, withServers, type RunEnvironment } from '../../shared/environments/apply-environment.ts'
+import { withCodeEnvironment, withRemovedEnv } from '../../shared/environments/code-environment.ts'
+import { hasStepCode } from '../../shared/task/code.ts'
 import { loadedServers } from '../../shared/environments/loaded-servers.ts'
 import type { PreparedTask, WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import { scrubberOf, scrubberOfScript } from '../engine/request/scrubber.ts'
@@ -17,6 +19,7 @@ import { withProxy } from './fields/connection.ts'
 import { flagWarnings } from './fields/flag-warnings.ts'
 import { chosenScenario } from './fields/scenarios.ts'
 import { readTask, type Reading } from './read-task.ts'
+import { parsePairs } from './sources/task-source.ts'
 import { copyLocalParts } from './scripts/local-scripts.ts'
 import type { LoadVariant } from '../../shared/task/load/load-variant.ts'
 import { readVariant, type WrittenVariant } from '../../shared/task/schema/variant-fields.ts'
@@ -44,8 +47,10 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   const { variant, ...reading } = withVariant(preparing)
   const { spec: whole, warnings, flags } = await readTask(task, { ...reading, environment })
   requireEnabled(whole, flags?.scenario)
-  const written = withoutDisabled(whole, (text) => warnings.push(changingResult(problem('thresholds', text))))
-  if (environment !== null) requireSecrets(written, environment)
+  if (hasStepCode(whole)) warnings.push(...(await import('./code-syntax.ts')).requireValidCode(whole, flags?.scenario))
+  const enabled = withoutDisabled(whole, (text) => warnings.push(changingResult(problem('thresholds', text))))
+  if (environment !== null) requireSecrets(enabled, environment)
+  const written = withCodeEnvironment(enabled, environment, Object.keys(parsePairs(flags?.env ?? [], '', '', [])))
   const filled = withCommonHeaders(withHosts(written, environment))
   const placed = withProxy(environment === null ? filled : withServers(filled, environment, { ...written }), flags)
   if (placed !== whole) copyLocalParts(whole, placed)
@@ -121,7 +126,11 @@ function forNodes(spec: TaskSpec, written: TaskSpec, environment: RunEnvironment
   const env = Object.entries(spec.env).filter(
     ([name, value]) => needed.includes(name) || !inUrls.includes(name) || !isServer(value),
   )
-  return defined<TaskSpec>({ ...spec, env: env.length === 0 ? undefined : Object.fromEntries(env) })
+  const removed = Object.entries(spec.env).filter(([name]) => !env.some(([kept]) => kept === name))
+  return withRemovedEnv(
+    defined<TaskSpec>({ ...spec, env: env.length === 0 ? undefined : Object.fromEntries(env) }),
+    removed,
+  )
 }
 
 /** Warnings quote parts of the task, and get into its reports. Each is kept once. */

@@ -50,7 +50,7 @@ export async function readTask(task: WrittenTask, reading: Reading): Promise<Rea
   const problems = misplacedK6Flags({ ...task.fields }, flags)
   const variables = files === undefined ? {} : (files.confined?.variables ?? process.env)
   const given = environment === null ? {} : valuesOf(environment)
-  if (files !== undefined) await readRequestFiles(raw, files.folder, problems)
+  if (files !== undefined) await readRequestFiles(raw, files.folder, problems, warnings)
   applyMonitors(raw, { environment, flags, variables }, problems, warnings)
   if (reading.flags !== undefined) await applyFlags(raw, flags, given, problems, warnings)
   if (files !== undefined) {

@@ -1,3 +1,4 @@
+import { withCodeServers } from './code-environment.ts'
 import { valuesOf, type ResolvedEnvironment } from './environment.ts'
 import { fillHosts, hasHostVariables, namesTarget, urlsSetBy } from './host-variables.ts'
 import { movedModules, readsTarget, scriptPlaces } from './script-servers.ts'
@@ -48,7 +49,8 @@ export function withServers(spec: TaskSpec, environment: RunEnvironment, written
   const all = movesOf(environment, namesTarget(written) ? [] : mainPlaces({ ...spec }).filter(isOpen))
   const moves: Moves = (place) => (isOpen(place) ? all(place) : undefined)
   for (const url of requestUrls({ ...spec })) refusePath(url, moves, environment)
-  return valid(movedContent(movedTask({ ...spec }, moves), moves), environment)
+  const moved = valid(movedContent(movedTask({ ...spec }, moves), moves), environment)
+  return withCodeServers(moved, spec, moves, Object.keys(environment.servers ?? {}))
 }
 
 /** How messages call an environment. */

@@ -1,7 +1,7 @@
 import { isRecord } from '../records.ts'
 import { hostPart } from '../task/request/url-host.ts'
 import { withoutFirstScenario } from '../task/schema/scenario-schema.ts'
-import { objectFields, mapUrls, requestUrls, type Fields } from './task-urls.ts'
+import { objectFields, mapBases, mapUrls, requestUrls, type Fields } from './task-urls.ts'
 
 /** Variables that name a server, as in `{{vars.base}}/orders`. They are replaced before the run. */
 
@@ -36,7 +36,10 @@ export function fillHosts(task: Fields, given: { env?: Fields; vars?: Fields } =
   const fill = (part: Fields): Fields => {
     const vars = { ...objectFields(task['vars']), ...objectFields(part['vars']), ...given.vars }
     const env = { ...objectFields(task['env']), ...given.env }
-    return mapUrls(part, (url) => filledUrl(url, { env, vars }))
+    return mapBases(
+      mapUrls(part, (url) => filledUrl(url, { env, vars })),
+      (url) => filledUrl(`${url}/`, { env, vars }).slice(0, -1),
+    )
   }
   if (!isRecord(scenarios)) return fill(task)
   // Scenarios can share their requests, and still send them to different servers.

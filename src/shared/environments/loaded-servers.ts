@@ -1,3 +1,4 @@
+import { reachedByCode } from './code-environment.ts'
 import { valuesOf } from './environment.ts'
 import { fillHosts } from './host-variables.ts'
 import { scriptUrls } from './script-servers.ts'
@@ -9,6 +10,8 @@ import { msg } from '../messages/en/start.ts'
 import { endpointOf, hostPart } from '../task/request/url-host.ts'
 import { routeTo } from '../task/running/route.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
+import { hasCode } from '../task/code.ts'
+import { mentionsOf } from '../task/workload/code-mentions.ts'
 import { mentions } from '../task/script.ts'
 import type { TaskSpec } from '../task/task.ts'
 import type { PreparedTask } from '../task/running/prepared-task.ts'
@@ -29,21 +32,31 @@ export interface Placing {
 export function loadedServers(
   placing: Placing,
   environment: RunEnvironment | null,
-): Pick<PreparedTask, 'servers' | 'environmentHosts' | 'warnings'> {
+): Pick<PreparedTask, 'servers' | 'codeServers' | 'environmentHosts' | 'warnings'> {
   const { spec } = placing
   const workloads = workloadsIn(spec).map((one) => one.spec)
   const servers = [...new Set(workloads.flatMap(routedServers))].slice(0, MAX_SERVERS)
-  if (environment === null) return { servers, warnings: [] }
+  const ofSteps = urlsOf(spec).map(urlOrigin)
+  const ofCode = [...new Set(workloads.flatMap(reachedByCode))].filter((origin) => !ofSteps.includes(origin))
+  const found = { servers, ...(ofCode.length > 0 && { codeServers: ofCode.slice(0, MAX_SERVERS) }) }
+  if (environment === null) return { ...found, warnings: [] }
   const hosts = hostsOf(environment, placing)
   const source = environmentLabel(environment)
-  if (!hasEffect(environment, placing, hosts))
-    return { servers, warnings: [changingResult(problem('', msg('start.noChange', { source })))] }
-  if (spec.script === undefined) return { servers, warnings: otherServers(spec, environment, hosts) }
-  // Only the run shows whether the script uses them, and its result then has the serious warning.
-  const others = [...new Set(urlsOf(spec).map(urlOrigin))].filter((url) => !hosts.includes(hostAndPort(url)))
+  if (!hasEffect(environment, placing, hosts, ofCode))
+    return { ...found, warnings: [changingResult(problem('', msg('start.noChange', { source })))] }
+  const isScript = spec.script !== undefined
+  const staying = isScript ? [] : otherServers(spec, environment, hosts)
+  if (!hasCode(spec)) return { ...found, warnings: staying }
+  // Only the run shows whether a script or code uses them, and its result then has the serious warning.
+  const others = [...new Set(isScript ? ofSteps : ofCode)].filter((url) => !hosts.includes(hostAndPort(url)))
   const named = problem('', msg('start.serversNamed', { servers: others.slice(0, MAX_SERVERS).join(', '), source }))
-  const warnings = environment.target === undefined || others.length === 0 ? [] : [named]
-  return { servers, ...(hosts.length > 0 && { environmentHosts: hosts }), warnings }
+  const isExpected = environment.target === undefined && (isScript || hosts.length === 0)
+  const known = [...new Set([...hosts, ...(isScript ? [] : ofSteps.map(hostAndPort))])]
+  return {
+    ...found,
+    ...(hosts.length > 0 && { environmentHosts: known }),
+    warnings: [...staying, ...(isExpected || others.length === 0 ? [] : [named])],
+  }
 }
 
 /** If `connectTo` or `resolve` sends the connections elsewhere, that address follows the server's name. */
@@ -82,15 +95,24 @@ function hostsOf(environment: RunEnvironment, { written, filled, spec }: Placing
 }
 
 /** An environment that names the server which the task has anyway describes the run correctly, so that counts. */
-function hasEffect(environment: RunEnvironment, { written, spec }: Placing, hosts: readonly string[]): boolean {
+function hasEffect(
+  environment: RunEnvironment,
+  { written, spec }: Placing,
+  hosts: readonly string[],
+  ofCode: readonly string[],
+): boolean {
   const { script } = written
+  const { names, readsAnyVariable } = mentionsOf(written)
   const used = usedVariables(written)
   // A script can also compute the names of its variables.
   const isRead = (name: string): boolean =>
-    used.includes(name) || (script !== undefined && (mentions(script, name) || mentions(script, /__ENV\s*\[[^'"]/)))
+    used.includes(name) ||
+    names.has(name) ||
+    readsAnyVariable ||
+    (script !== undefined && (mentions(script, name) || mentions(script, /__ENV\s*\[[^'"]/)))
   return (
     Object.keys(valuesOf(environment)).some(isRead) ||
-    urlsOf(spec).some((url) => hosts.includes(hostAndPort(url))) ||
+    [...urlsOf(spec), ...ofCode].some((url) => hosts.includes(hostAndPort(url))) ||
     (environment.monitors ?? []).length > 0
   )
 }

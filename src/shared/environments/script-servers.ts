@@ -35,9 +35,13 @@ export function scriptUrls(script: ScriptSpec): string[] {
   return urlsIn(texts, Object.fromEntries(read))
 }
 
+export function quotedServers(text: string): string[] {
+  return text.match(SERVERS) ?? []
+}
+
 function urlsIn(texts: readonly string[], env: Record<string, string>): string[] {
   return [
-    ...texts.flatMap((text) => text.match(SERVERS) ?? []),
+    ...texts.flatMap(quotedServers),
     ...Object.values(withoutSourceSecrets(env)).filter((value) => /^(?:https?|wss?):\/\//i.test(value)),
     ...texts.flatMap(grpcServers).map((address) => `tcp://${address}`),
   ]

@@ -1,7 +1,7 @@
 import { isRecord } from '../records.ts'
 import { protocolOf, SCHEMES } from '../task/protocol.ts'
 import { isStage } from '../task/workload/steps.ts'
-import { mapParts, mapStrings, mapUrls, requestUrls, type Fields } from './task-urls.ts'
+import { mapBases, mapParts, mapStrings, mapUrls, requestUrls, type Fields } from './task-urls.ts'
 
 /** Replaces the servers of a task, for environments and for `--target`. */
 
@@ -21,11 +21,13 @@ export type Moves = (place: Place) => { from: Place; to: URL } | undefined
 
 /** The moves that the `servers` of an environment list. */
 export function listedMoves(servers: Record<string, string>): Moves {
-  const listed = Object.entries(servers).map(([from, to]) => ({
-    from: serverPlace(from.includes('://') ? from : `${from.endsWith(':80') ? 'http' : 'https'}://${from}`),
-    to: new URL(to),
-  }))
+  const listed = Object.entries(servers).map(([from, to]) => ({ from: serverPlace(listedUrl(from)), to: new URL(to) }))
   return (place) => listed.find(({ from }) => isSamePlace(from, place))
+}
+
+/** A server in that list can be written without a scheme. */
+export function listedUrl(server: string): string {
+  return server.includes('://') ? server : `${server.endsWith(':80') ? 'http' : 'https'}://${server}`
 }
 
 /** Formats a server as users write it, without a trailing slash: `https://preview-12.example`. */
@@ -66,15 +68,13 @@ function mostFrequent(places: readonly Place[], part: keyof Place): string[] {
 
 /** Moves the URLs of a valid task. Also Host, Origin and Referer, which servers compare with their own address. */
 export function movedTask(task: Fields, moves: Moves): Fields {
-  return mapParts(
-    mapUrls(task, (url) => movedUrl(url, moves)),
-    (part) => {
-      const { request } = part
-      if (!isRecord(request)) return part
-      const headers = mapStrings(request['headers'], (value, name) => movedHeader(name, value, moves))
-      return { ...part, request: { ...request, headers } }
-    },
-  )
+  const moved = (url: string): string => movedUrl(url, moves)
+  return mapParts(mapBases(mapUrls(task, moved), moved), (part) => {
+    const { request } = part
+    if (!isRecord(request)) return part
+    const headers = mapStrings(request['headers'], (value, name) => movedHeader(name, value, moves))
+    return { ...part, request: { ...request, headers } }
+  })
 }
 
 function movedHeader(name: string, value: string, moves: Moves): string {

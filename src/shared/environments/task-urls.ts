@@ -46,6 +46,16 @@ export function mapUrls(task: Fields, change: (url: string) => string): Fields {
   }))
 }
 
+/** Applies a change to the start of the URL of each step from Postman, which must go wherever that URL goes. */
+export function mapBases(task: Fields, change: (url: string) => string): Fields {
+  return mapParts(task, (part) => {
+    const postman = objectFields(part['postman'])
+    const base = objectFields(postman['base'])
+    if (typeof base['url'] !== 'string') return part
+    return { ...part, postman: { ...postman, base: { ...base, url: change(base['url']) } } }
+  })
+}
+
 /** Applies a change to all texts in a value. `name` is that of the field that holds the text. */
 export function mapStrings<T>(value: T, change: (text: string, name: string) => string, name = ''): T {
   if (typeof value === 'string') return change(value, name) as T

@@ -5,6 +5,9 @@ import { EXPRESSIONS } from '../task/masking.ts'
 import { ENVIRONMENT_SOURCE, secretName } from '../task/secret-sources.ts'
 import { valuesOf, type ResolvedEnvironment } from './environment.ts'
 import { objectFields, mapParts, mapStrings, type Fields } from './task-urls.ts'
+import { mapScripts } from '../task/code-parts.ts'
+import type { WithCode } from '../task/code.ts'
+import { mentionsOf } from '../task/workload/code-mentions.ts'
 import { mentions, type ScriptSpec } from '../task/script.ts'
 
 /** Gives a task the variables of an environment. */
@@ -23,7 +26,10 @@ function mapVariables(task: Fields, change: (kind: VariableKind, name: string) =
   const inText = (text: string, field: string): string =>
     CONDITIONS.has(field) ? inExpression(text) : text.replace(EXPRESSIONS, inExpression)
   const fields = Object.entries(task).filter(([name]) => !WITHOUT_VARIABLES.has(name))
-  return { ...task, ...mapStrings(Object.fromEntries(fields), inText) }
+  // Scripts have braces of their own, so they are set aside.
+  const scripts: unknown[] = []
+  const bare = mapScripts(Object.fromEntries(fields), (code) => scripts.push(code) - 1)
+  return { ...task, ...mapScripts(mapStrings(bare, inText), (index) => scripts[index as number]) }
 }
 
 /** The variables that the task uses, but does not define at its top level. */
@@ -67,10 +73,11 @@ export function withValues(task: Fields, values: Partial<Record<VariableKind, Fi
  * Throws AppError `bad-input` if the task uses a secret without a value. The task's own value is no substitute, because it
  * belongs to another system.
  */
-export function requireSecrets(task: { script?: ScriptSpec }, environment: ResolvedEnvironment): void {
+export function requireSecrets(task: WithCode & { script?: ScriptSpec }, environment: ResolvedEnvironment): void {
   const { name, secrets = [], secretValues = {} } = environment
+  const ofCode = mentionsOf(task).names
   const isUsed = (one: string): boolean =>
-    (task.script !== undefined && mentions(task.script, one)) || usedVariables(task).includes(one)
+    (task.script !== undefined && mentions(task.script, one)) || usedVariables(task).includes(one) || ofCode.has(one)
   const secret = secrets.find((one) => !Object.hasOwn(secretValues, one) && isUsed(one))
   if (secret !== undefined)
     throw new AppError('bad-input', msg('environment.secretMissing', { name, secret }), {

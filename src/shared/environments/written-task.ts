@@ -2,7 +2,7 @@ import { plainInput } from '../plain-input.ts'
 import { defined, isRecord } from '../records.ts'
 import { MASK } from '../task/masking.ts'
 import { parseTaskSpec } from '../task/schema/task-schema.ts'
-import type { ParseResult, ScenarioSpec, TaskSpec } from '../task/task.ts'
+import type { ParseResult, ScenarioSpec, StepSpec, TaskSpec } from '../task/task.ts'
 import { valuesOf, type Environment } from './environment.ts'
 import { fillHosts, hasHostVariable, withSharedRequests } from './host-variables.ts'
 import { objectFields, mapStrings, type Fields } from './task-urls.ts'
@@ -53,13 +53,15 @@ function exampleValues(environments: readonly Environment[]): Map<string, string
   return new Map([...values, ...secrets, ...values.filter(([, value]) => value !== '')])
 }
 
-type Part = Pick<ScenarioSpec, 'request' | 'steps' | 'auth'> & Pick<TaskSpec, 'scenarios'>
+type Part = Pick<ScenarioSpec, 'request' | 'steps' | 'auth'> & Pick<StepSpec, 'postman'> & Pick<TaskSpec, 'scenarios'>
 
 /** Puts the URLs with variables in their host back into a task, a scenario or a step. */
 function withWrittenUrls<T extends Part>(part: T, written: Fields): T {
   const [{ url }, { tokenUrl }] = [objectFields(written['request']), objectFields(written['auth'])]
   const result: Part = { ...part }
   if (hasHostVariable(url)) result.request = { ...part.request!, url }
+  const { url: base } = objectFields(objectFields(written['postman'])['base'])
+  if (hasHostVariable(base)) result.postman = { ...part.postman, base: { ...part.postman!.base!, url: base } }
   if (hasHostVariable(tokenUrl))
     result.auth = mapStrings(part.auth!, (text, name) => (name === 'tokenUrl' ? tokenUrl : text))
   if (part.steps !== undefined) {

@@ -74,7 +74,8 @@ export interface CodePlace {
 
 function placed(code: Code | undefined, path: string, label: string): CodePlace[] {
   if (code === undefined) return []
-  return [typeof code === 'string' ? { path, label, text: code } : { path, label: code.file, text: code.text ?? '' }]
+  if (typeof code === 'string') return [{ path, label, text: code }]
+  return [{ path, label: code.file || label, text: code.text ?? 'throw new Error("the file was not read")' }]
 }
 
 export function sharedCode({ code }: WithCode): CodePlace[] {

@@ -5,7 +5,9 @@ import type { Translatable } from '../messages/message.ts'
 export interface Preparation {
   /** The servers that get requests, such as `https://shop.example`. A script can reach others than these. */
   servers: string[]
-  /** Only for a script: the hosts and ports that its environment names. Reaching others gives a warning. */
+  /** Further servers that the code of steps names. Only the run shows whether they get requests. */
+  codeServers?: string[]
+  /** Only for a script or code: the hosts and ports that its environment names. Reaching others gives a warning. */
   environmentHosts?: string[]
   warnings: StartWarning[]
 }

@@ -113,7 +113,7 @@ export async function start(id: string, flags: StoreFlags, entries: Entries): Pr
     if (flags.json === true) printJson({ taskId: task.id, runId, servers })
     else
       process.stdout.write(
-        `${planLines(prepared.spec, 'en')}Starting ${task.spec.name} on the cluster, run ${runId}. ${serversText(servers, hasScript(task.spec)).text}${await masterNote(cluster)}\n`,
+        `${planLines(prepared.spec, 'en')}Starting ${task.spec.name} on the cluster, run ${runId}. ${serversText(prepared, hasScript(task.spec)).text}${await masterNote(cluster)}\n`,
       )
     return null
   })

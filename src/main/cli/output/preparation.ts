@@ -13,10 +13,10 @@ import type { Language } from '../../../shared/messages/message.ts'
 
 /** Prints the servers, plan and warnings on stderr. With `--quiet`, the servers are named only if they were replaced. */
 export function announced(prepared: PreparedTask, flags: Pick<RunFlags, 'lang' | 'quiet' | 'target'>): PreparedTask {
-  const { spec, servers, environment, warnings } = prepared
+  const { spec, environment, warnings } = prepared
   const sentences = [
     ...(environment === undefined ? [] : [msg('start.environment', { name: environment })]),
-    serversText(servers, hasScript(spec)),
+    serversText(prepared, hasScript(spec)),
   ]
   if (flags.quiet !== true || (environment ?? flags.target) !== undefined)
     process.stderr.write(`${sentences.map((one) => translate(terminalLanguage(flags.lang), one)).join(' ')}\n`)

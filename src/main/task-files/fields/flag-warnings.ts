@@ -2,6 +2,7 @@ import { valuesOf, type ResolvedEnvironment } from '../../../shared/environments
 import { problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 import type { Message } from '../../../shared/messages/message.ts'
+import { hasStepCode } from '../../../shared/task/code.ts'
 import { isClosed } from '../../../shared/task/load/load.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
@@ -53,7 +54,8 @@ function ifGiven(flags: RunFlags, keys: (keyof RunFlags)[], why: Message): Probl
 
 /** Any mention counts as a use, so that a variable with an effect is never named. */
 function ofVariables({ fields, written, environment }: Origin, flags: RunFlags): Found {
-  if ((flags.var ?? flags.env) === undefined) return []
+  // Code can read any variable.
+  if ((flags.var ?? flags.env) === undefined || hasStepCode(written)) return []
   const { script, env = {} } = written
   const parts = [
     { ...fields, data: null },

@@ -17,6 +17,7 @@ import { assignDefined, type Fields, type RawTask } from '../sources/task-source
 import type { UploadSpec } from '../../../shared/task/task.ts'
 import { objectFields, mapParts } from '../../../shared/environments/task-urls.ts'
 import { filledUrl } from '../../../shared/environments/host-variables.ts'
+import { readCodeFiles } from './code-files.ts'
 import { isRowPath } from '../../../shared/task/workload/row-files.ts'
 
 /** Flags override the request of the task file. @param given the values of the environment. */
@@ -186,10 +187,16 @@ async function partOf(written: string, problems: Problem[]): Promise<Fields | nu
 }
 
 /**
- * Reads the files named in the requests of a task. Small ones become part of it, so the nodes do not need them. A
+ * Reads the files named in the requests and the code of a task. Small ones become part of it, so the nodes do not need them. A
  * file that cannot be read is reported with its path in the task.
  */
-export async function readRequestFiles(raw: RawTask, folder: string, problems: Problem[]): Promise<void> {
+export async function readRequestFiles(
+  raw: RawTask,
+  folder: string,
+  problems: Problem[],
+  notes: Problem[] = [],
+): Promise<void> {
+  await readCodeFiles(raw, folder, problems, notes)
   Object.assign(raw, await requestsWithFiles(raw, '', folder, problems))
   const { scenarios } = raw
   if (!isRecord(scenarios)) return

@@ -1,4 +1,5 @@
 import type { Imported } from '../../../shared/contract/contract.ts'
+import { hasCode } from '../../../shared/task/code.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { escaped } from '../../imports/common/extractions.ts'
 import { flaggedData, type DataFlags } from './data-flags.ts'
@@ -20,7 +21,7 @@ export function mayUse({ format, spec }: Imported, names: readonly string[], tex
 
 /** The names of the files of `--csv` that the task does not read. */
 export function unusedData(spec: TaskSpec, flags: DataFlags): string[] {
-  if (flags.csv === undefined || spec.script !== undefined) return []
+  if (flags.csv === undefined || hasCode(spec)) return []
   const written = JSON.stringify({ ...spec, data: null, name: null })
   return Object.keys(flaggedData(flags)).filter((name) => !new RegExp(`[{( "]${escaped(name)}[.} ]`).test(written))
 }

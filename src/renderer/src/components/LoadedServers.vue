@@ -21,7 +21,7 @@ const task = computed(() => tasks.rows.find((row) => row.task.id === props.id)?.
 const servers = computed(() =>
   found.value === null
     ? ''
-    : fieldText(texts({ text: serversText(found.value.servers, task.value?.spec.script !== undefined) }), 'text'),
+    : fieldText(texts({ text: serversText(found.value, task.value?.spec.script !== undefined) }), 'text'),
 )
 const warnings = computed(() => found.value?.warnings.filter(({ changesResult }) => changesResult) ?? [])
 

@@ -95,11 +95,12 @@ export function useRerun(): (run: Run) => Promise<void> {
     const isFile = tasks.rows.some(({ task }) => task.id === id && task.file !== undefined)
     if (!isFile || before.length === 0 || environment !== choice.environment) return run()
     // The start reports why a task cannot be prepared.
-    const { servers = [] } = (await bridge.invoke('task.prepare', { id, ...choice }).catch(() => null)) ?? {}
+    const prepared = await bridge.invoke('task.prepare', { id, ...choice }).catch(() => null)
+    const servers = [...(prepared?.servers ?? []), ...(prepared?.codeServers ?? [])]
     const added = servers.filter((server) => !before.includes(server))
-    // A script can name addresses that it never uses.
-    if (added.length === 0 || (spec.script !== undefined && before.every((server) => servers.includes(server))))
-      return run()
+    // A script or code can name addresses that it never uses.
+    const mayBeUnused = spec.script !== undefined || added.every((server) => prepared?.codeServers?.includes(server))
+    if (added.length === 0 || (mayBeUnused && before.every((server) => servers.includes(server)))) return run()
     const text = t('tasks.otherServers', { before: before.join(', '), servers: servers.join(', ') })
     notices.show({ level: 'warn', text, action: { label: t('tasks.runThere'), run: () => void run() } }, UNDO_MS)
   }

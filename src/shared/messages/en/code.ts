@@ -21,6 +21,22 @@ export const code = {
   'code.valueInvalid': 'A variable must be a text, a number, true, false or null.',
   'code.valueExample': 'Put the value in quotes, or write its value and its type: {types}.',
 
+  'code.fileUnreadable': 'cannot read {file}: {reason}.',
+  'code.checkPath': 'Check the path. It is relative to the task file.',
+  'code.postmanNested': 'A variable of Postman cannot stand inside another expression.',
+  'code.postmanHttp': 'Only a request over HTTP can be sent as in Postman.',
+  'code.removePostman': 'Remove postman, and write its variables as {{step.NAME}}.',
+  'code.variableVaries': 'A variable of code can use only vars and env, and in the scope data also columns and draw.',
+  'code.setInScript': 'Set it in a script, or give it a name in draw and use that in the scope data.',
+  'code.newUsers':
+    'At a rate, each iteration is a new virtual user. So shared code is executed every time, and a token that code has kept is fetched again.',
+  'code.addPool': 'To keep the users and their variables, add userPool to the load, or use --user-pool.',
+  'code.syntax': '{place}, line {line}: {problem}.',
+  'code.fixSyntax': 'Correct the JavaScript.',
+  'code.failsEachTime': 'As in Postman, this script fails each time.',
+  'code.moduleUnknown': '{place}, line {line}: there is no module {name}.',
+  'code.modules': 'Code can require {names}. Other functions can be copied into shared code.',
+
   'code.error': '{place}: {problem}',
   'code.testFailed': '{name}: {problem}',
   'code.timeout': 'the script was still waiting after {seconds} s',

@@ -5,6 +5,7 @@ import { common } from './common.ts'
 export const start = {
   'start.more': '{n} more warnings are not stored. stampede run --explain lists all.',
   'start.servers': 'Requests go to {servers}.',
+  'start.codeServers': 'Requests go to {servers}. The code also names {others}.',
   'start.scriptServers': 'The script names {servers}. The result lists the servers that it reaches.',
   'start.scriptDecides': 'The script computes its servers. The result lists them.',
   'start.environment': 'Environment: {name}.',

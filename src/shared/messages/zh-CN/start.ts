@@ -3,6 +3,7 @@ import type { start as english } from '../en/start.ts'
 export const start: Record<keyof typeof english, string> = {
   'start.more': '另有 {n} 条警告未保存。stampede run --explain 会列出全部警告。',
   'start.servers': '请求发往 {servers}。',
+  'start.codeServers': '请求发往 {servers}。代码中还出现了 {others}。',
   'start.scriptServers': '脚本中写有 {servers}。结果会列出实际访问的服务器。',
   'start.scriptDecides': '脚本在运行时才确定服务器。结果会列出它们。',
   'start.environment': '环境：{name}。',

@@ -43,7 +43,7 @@ export interface PreparedTask extends Omit<Preparation, 'warnings'> {
 /** The lists of runs contain the warnings, so their number is limited. */
 const MAX_STORED = 20
 
-export function preparationOf({ servers, environmentHosts, warnings }: PreparedTask): Preparation {
+export function preparationOf({ servers, codeServers, environmentHosts, warnings }: PreparedTask): Preparation {
   const all = [...warnings.filter((one) => one.changesResult), ...warnings.filter((one) => !one.changesResult)]
   const stored = all
     .slice(0, MAX_STORED)
@@ -52,7 +52,12 @@ export function preparationOf({ servers, environmentHosts, warnings }: PreparedT
       ...(changesResult && { changesResult }),
     }))
   const more = all.length > MAX_STORED ? [texts({ text: msg('start.more', { n: all.length - MAX_STORED }) })] : []
-  return { servers, ...(environmentHosts && { environmentHosts }), warnings: [...stored, ...more] }
+  return {
+    servers,
+    ...(codeServers && { codeServers }),
+    ...(environmentHosts && { environmentHosts }),
+    warnings: [...stored, ...more],
+  }
 }
 
 export function previewOf(prepared: PreparedTask): Preview {

@@ -5,7 +5,7 @@ import { enabledSteps, hasDisabledSteps, type WrittenPaths } from '../workload/e
 import { mayHaveTransactions, transactionsIn } from '../workload/flow.ts'
 import { fileParts } from '../workload/steps.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
-import { extractsAuth } from './scenarios.ts'
+import { providesAuth } from './scenarios.ts'
 import { AppError } from '../../errors.ts'
 import { msg } from '../../messages/en/flow.ts'
 import type { Message } from '../../messages/message.ts'
@@ -34,7 +34,7 @@ export function enabledSpec(spec: TaskSpec, paths: WrittenPaths = new Map()): Ta
   const { load, request = spec.request } = kept[0]?.[1] ?? spec
   const thresholds = thresholdsWithout(gone, spec.thresholds, paths)
   // Scenarios without a login do not send its token, also if they are the only ones left.
-  const logins = all.filter(([, scenario]) => extractsAuth(scenario, spec.auth))
+  const logins = all.filter(([, scenario]) => providesAuth(scenario, spec))
   const task = logins.length > 0 && logins.every(([name]) => gone.includes(name)) ? withOwnAuth(spec, 'none') : spec
   return { ...task, load, request, thresholds, scenarios: Object.fromEntries(kept) }
 }

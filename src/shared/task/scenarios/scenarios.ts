@@ -1,3 +1,5 @@
+import { withInheritedCode } from '../code-parts.ts'
+import { settableBy } from '../workload/code-mentions.ts'
 import { valuesOfAuth } from '../workload/auth-values.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
 import { dataForScenario } from '../workload/large-texts.ts'
@@ -20,11 +22,11 @@ export function hasScenarios(spec: TaskSpec): spec is TaskSpec & { scenarios: Re
  */
 export function scenarioTasks(whole: TaskSpec): { name: string; spec: TaskSpec }[] {
   const { scenarios = {}, data, ...task } = withoutMonitors(whole)
-  const logsIn = (scenario: ScenarioSpec): boolean => extractsAuth(scenario, task.auth)
+  const logsIn = (scenario: ScenarioSpec): boolean => providesAuth(scenario, task)
   // Like the steps before a login, scenarios without one do not send its token.
   const withoutLogin = Object.values(scenarios).some(logsIn) ? withOwnAuth(task, 'none') : task
   return Object.entries(scenarios).map(([name, scenario], i) => {
-    const rows = dataForScenario(data, i)
+    const rows = dataForScenario(data, i, scenario.code)
     return {
       name,
       spec: {
@@ -40,10 +42,12 @@ export function workloadsIn(spec: TaskSpec): { name: string; spec: TaskSpec }[] 
   return hasScenarios(spec) ? scenarioTasks(spec) : [{ name: '', spec }]
 }
 
-/** Whether a scenario extracts a value that the authentication needs. */
-export function extractsAuth({ steps = [] }: ScenarioSpec, auth: TaskSpec['auth']): boolean {
-  const needed = valuesOfAuth(auth).map(fieldOwner)
-  return steps.some(({ extract = {} }) => needed.some((name) => Object.hasOwn(extract, name)))
+/** Whether a scenario extracts a value that the authentication of its task needs, or has code that may set it. */
+export function providesAuth(scenario: ScenarioSpec, task: Pick<TaskSpec, 'auth' | 'code'>): boolean {
+  const needed = valuesOfAuth(task.auth).map(fieldOwner)
+  if (needed.length === 0 || scenario.steps === undefined) return false
+  const isExtracted = scenario.steps.some(({ extract = {} }) => needed.some((name) => Object.hasOwn(extract, name)))
+  return isExtracted || needed.some(settableBy(withInheritedCode(scenario, task)))
 }
 
 function scenarioTask(task: TaskSpec, name: string, { script, auth, ...own }: ScenarioSpec): TaskSpec {

@@ -1,5 +1,6 @@
 import type { TaskSpec } from '../task.ts'
 import { seriesThresholdOf } from '../thresholds/series-threshold.ts'
+import { mentionsOf } from '../workload/code-mentions.ts'
 import { lacksRequestParts } from '../workload/large-texts.ts'
 
 /**
@@ -13,8 +14,10 @@ export function withoutMonitors(spec: TaskSpec): TaskSpec {
   const ofMonitors = variablesIn(monitors)
   if (ofMonitors.size === 0 || lacksRequestParts(task)) return task
   const needed = variablesIn(task)
+  const ofCode = mentionsOf(task).names
   for (const kind of ['env', 'vars'] as const) {
-    const isKept = (name: string): boolean => needed.has(`${kind}.${name}`) || !ofMonitors.has(`${kind}.${name}`)
+    const isKept = (name: string): boolean =>
+      needed.has(`${kind}.${name}`) || ofCode.has(name) || !ofMonitors.has(`${kind}.${name}`)
     if (task[kind] !== undefined)
       task[kind] = Object.fromEntries(Object.entries(task[kind]).filter(([name]) => isKept(name)))
   }

@@ -1,8 +1,6 @@
 import { z } from 'zod'
-import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/code.ts'
 import { defined, isRecord } from '../../records.ts'
-import { didYouMean, show } from '../../suggest.ts'
 import {
   VALUE_TYPES,
   VARIABLE_SCOPES,
@@ -12,7 +10,6 @@ import {
   type PostmanOrigin,
   type VariableScope,
 } from '../code.ts'
-import type { TaskSpec } from '../task.ts'
 import { field, type Refuse } from './task-fields.ts'
 import type { KnownKeys } from './task-problems.ts'
 
@@ -150,23 +147,3 @@ export const postmanField = postmanObject
   .transform((origin) => defined<PostmanOrigin>(origin))
   .meta({ description: 'The request is filled in and encoded as in Postman, with the variables {{pm NAME}}.' })
   .optional()
-
-/** @param spec canonical, without scenarios. */
-export function codeProblems({ code, steps }: TaskSpec): Problem[] {
-  if (steps === undefined)
-    return (code?.before ?? code?.after) === undefined
-      ? []
-      : [problem('code', msg('code.needsSteps'), msg('code.addSteps'))]
-  const known = Object.keys(code?.groups ?? {})
-  return steps.flatMap(({ groups = [] }, i) =>
-    groups
-      .filter((name) => !known.includes(name))
-      .map((name) =>
-        problem(
-          `steps[${i}].groups`,
-          msg('code.groupUnknown', { name: show(name) }),
-          known.length === 0 ? msg('code.addGroup') : didYouMean(name, known),
-        ),
-      ),
-  )
-}

@@ -2,7 +2,8 @@ import { msg } from '../../messages/en/task.ts'
 import { messageOfField, type Text } from '../../messages/message.ts'
 import { z } from 'zod'
 import { authConflicts } from './auth-schema.ts'
-import { codeKeys, codeProblems } from './code-schema.ts'
+import { codeProblems, codeVariableProblems, idleCodeProblems } from './code-problems.ts'
+import { codeKeys } from './code-schema.ts'
 import { bodyConflicts } from './body-schema.ts'
 import { AppError, problem } from '../../errors.ts'
 import { loadConflicts, loadInconsistencies, loadShape, stageKeys } from './load-schema.ts'
@@ -149,7 +150,7 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
   if (conflicts.length > 0 && parsed.data.load === undefined)
     return { ok: false, problems: [...conflicts, ...dataProblems], warnings: notes }
   const task = withFailedRequests(canonical(parsed.data), asObject(written))
-  const files = data && withUserModes(data, parsed.data.data ?? {}, executed(task))
+  const files = data && withUserModes(data, parsed.data.data ?? {}, executed({ ...task, data }))
   const spec = columnsAsUsed({ ...task, ...filled('data', files) })
   const specs = executed(spec)
   const ofEnabled = conflicts.length + dataProblems.length === 0 ? parseEnabledParts(spec, parseTaskSpec) : null
@@ -192,10 +193,13 @@ function inconsistencies(
       ...pacingProblems(specs[i]!),
       ...reloginProblems(specs[i]!),
       ...flowProblems(specs[i]!),
-      ...(check.templates ? [...templateProblems(specs[i]!), ...loopRowProblems(specs[i]!)] : []),
+      ...(check.templates
+        ? [templateProblems, codeVariableProblems, loopRowProblems].flatMap((of) => of(specs[i]!))
+        : []),
       ...protocolsOf(specs[i]!, written),
     ]),
     ...userRowProblems(spec, specs),
+    ...idleCodeProblems(spec),
     ...monitorProblems(spec.monitors ?? [], spec),
     ...(hasScenarios(spec) ? [...thresholdProblems(spec), ...uniqueDataProblems(withCommonHeaders(spec))] : []),
   ]

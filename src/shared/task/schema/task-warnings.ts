@@ -13,6 +13,7 @@ import { taskLoad, type LimitingData } from '../workload/task-load.ts'
 import { maskVariables } from '../masking.ts'
 import type { RequestSpec, TaskSpec } from '../task.ts'
 import { broadcastWarnings } from './socket-schema.ts'
+import { newUserWarnings } from './code-problems.ts'
 import { variableWarnings } from './variable-warnings.ts'
 import { msg as expressionMsg } from '../../messages/en/expressions.ts'
 import { loopRowWarnings } from '../workload/loop-row-problems.ts'
@@ -38,6 +39,7 @@ export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Prob
     ...movedOnceWarnings(spec),
     ...broadcastWarnings(spec),
     ...variableWarnings(spec),
+    ...newUserWarnings(spec),
   ]
 }
 

@@ -15,11 +15,13 @@ import { mainRequest } from '../workload/main-request.ts'
 const REPLACED = [
   /^(?:steps\[\d+\]\.)?request\.(?:url|headers|body|bodyFile|send|message|expect|socketio|form|multipart\[\d+\]\.(?:value|file))\b/,
   /^(?:steps\[\d+\]\.)?(?:checks|extract|auth(?!\.name))\b/,
-  /^(?:headers|draw|transport\.passphrase)\b|^flow.*\.(?:if|until|while|value)$/,
+  /^(?:headers|draw|code\.variables|transport\.passphrase)\b|^flow.*\.(?:if|until|while|value)$/,
   /^monitors\[\d+\]\.(?:url|labels|headers|auth|key|series\[\d+\]\.query)\b/,
 ]
 /** Values from outside the task. Their braces are content, and may be secret. */
 const CONTENT = /^(?:env|script|scenarios|setupValues|steps\[\d+\]\.values|data\.[^.]+\.(?:content|files))\b/
+/** The braces of JavaScript and of Postman. */
+const CODE = /^(?:code\.(?!variables)|steps\[\d+\]\.(?:before|after|groups|postman)\b)/
 /** Names that are only shown. Imported ones often contain the variables of another tool. */
 const LABEL = /^(?:name|description|steps\[\d+\]\.name|flow.*|thresholds.*)$/
 
@@ -36,7 +38,7 @@ export function variableWarnings(spec: TaskSpec): Problem[] {
 
 /** @param isSecret whether the field holds a secret. */
 function warningsIn(value: unknown, path: string, isSecret = false): Problem[] {
-  if (CONTENT.test(path)) return []
+  if (CONTENT.test(path) || CODE.test(path)) return []
   if (typeof value === 'string' && /(?:bodyBase64|\]\.base64)$/.test(path))
     return notReplaced(variableInFile(value), path)
   if (typeof value === 'string') {

@@ -4,6 +4,8 @@ import { isSame, joinPath } from '../../plain-input.ts'
 import { dataPath } from '../data/data-text.ts'
 import type { AuthSpec, DataSpec, RequestSpec, ScenarioSpec, StepSpec, TaskSpec, TransportSpec } from '../task.ts'
 import { isReference, maskedFields, maskFields, maskProxy, secretFieldsIn, unmaskedFields } from './secret-fields.ts'
+import { hasStepCode } from '../code.ts'
+import { maskCode, maskCodeForOthers, masksOfCode, unmaskedCode, withoutScriptTexts } from './mask-code.ts'
 import { maskMonitor, maskMonitorRequest, unmaskedMonitor } from './mask-monitors.ts'
 import { maskScript, masksOfScript, unmaskedScript } from './mask-script.ts'
 import { ofEach } from '../../records.ts'
@@ -15,13 +17,14 @@ import { savedTask } from '../running/saved-task.ts'
 
 /**
  * Masks the secrets of a task before it is displayed or exported: values from the environment, secrets of its auth, its
- * private key, the password of its proxy, the secret columns of its data, and what a script got from its environment and
+ * private key, the password of its proxy, the secret columns of its data, the secrets in its code, and what a script got from its environment and
  * its `setup()`. When a masked task is sent back, each mask is replaced by the stored value.
  */
 export { MASK, maskProxy }
 const NOT_HERE = msg('mask.unknown')
 
-export function maskSpec(spec: TaskSpec): TaskSpec {
+export function maskSpec(task: TaskSpec): TaskSpec {
+  const spec = hasStepCode(task) ? maskCode(task) : task
   const { env, auth, transport, script, scenarios, data } = spec
   return {
     ...spec,
@@ -79,8 +82,9 @@ export function masked<T extends { spec: TaskSpec }>(holder: T): T {
  * @param stored null if no value is stored.
  */
 export function unmasked(input: unknown, stored: TaskSpec | null): unknown {
-  const spec = objectOf(input)
-  if (spec === null || stored === null) return input
+  const given = objectOf(input)
+  if (given === null || stored === null) return input
+  const spec = unmaskedCode(given, stored)
   const [env, scenarios, data] = [objectOf(spec['env']), objectOf(spec['scenarios']), objectOf(spec['data'])]
   const allSteps = [stored, ...Object.values(stored.scenarios ?? {})].flatMap(({ steps = [] }) =>
     steps.filter(({ auth }) => typeof auth === 'object'),
@@ -145,9 +149,14 @@ export function maskProblems({ env = {}, scenarios = {}, data = {}, ...task }: T
   const ofMonitors = (task.monitors ?? []).flatMap((one, i) =>
     [...masksOf(one), ...maskedFields('monitor', one)].map((path) => `monitors[${i}].${path}`),
   )
-  return [...masksIn(env, 'env'), ...ofData, ...ofMonitors, ...masksOf(task), ...ofScenarios].map((path) =>
-    problem(path, NOT_HERE, msg('mask.writeValue')),
-  )
+  return [
+    ...masksIn(env, 'env'),
+    ...ofData,
+    ...ofMonitors,
+    ...masksOf(task),
+    ...ofScenarios,
+    ...masksOfCode({ ...task, scenarios }),
+  ].map((path) => problem(path, NOT_HERE, msg('mask.writeValue')))
 }
 
 /** Paths of the masks in a task, scenario or step. */
@@ -165,7 +174,7 @@ function masksOf({
 
 /** A task as it may appear in a report for other people: all secrets are masked, but it still shows what was sent. */
 export function shareableSpec(spec: TaskSpec): TaskSpec {
-  const { script, data, scenarios, ...rest } = maskSpec(spec)
+  const { script, data, scenarios, ...rest } = withoutScriptTexts(maskCodeForOthers(maskSpec(spec), isReference))
   return {
     ...rest,
     ...shareableWorkload(rest),
@@ -264,9 +273,8 @@ function maskRequest(request: RequestSpec, spares?: IsVisible): RequestSpec {
  * is kept, so that the run can be exported and opened elsewhere.
  */
 export function archivedSpec(spec: TaskSpec): TaskSpec {
-  const { scenarios, ...rest } = maskSpec(
-    spec.data === undefined ? spec : { ...spec, data: ofEach(spec.data, withNamedSecrets) },
-  )
+  const shown = maskSpec(spec.data === undefined ? spec : { ...spec, data: ofEach(spec.data, withNamedSecrets) })
+  const { scenarios, ...rest } = maskCodeForOthers(shown, hasVariable)
   return {
     ...rest,
     ...archivedWorkload(rest),

@@ -1,32 +1,65 @@
+import { joinPath } from '../../plain-input.ts'
 import { isRecord } from '../../records.ts'
 import { hasStepCode } from '../code.ts'
+import { EXPRESSIONS } from '../masking.ts'
 import type { TaskSpec } from '../task.ts'
+import { namesSetBy } from './code-mentions.ts'
 import { assignedValues, loopValues } from './flow.ts'
 
 type Workload = { [Field in 'steps' | 'flow' | 'code' | 'auth' | 'headers' | 'checks']?: TaskSpec[Field] | undefined }
 
-const STEP_VALUE = /\bstep\.([A-Za-z_][\w-]*)/g
-const IN_BRACES = /\{\{.*?\}\}/gs
+const STEP_VALUE = /(?<![\w.-])step\.([A-Za-z_][\w-]*)/g
+/** In these places, a value is written without braces. */
+const FLOW_SUBJECT = /^flow.*\.(?:if|until|while|forEach)$/
+const NEAR_VALUE = /\b(?:before|after) step\.\S+/g
 
 /**
- * The names of the values `{{step.NAME}}` that only code can provide. Which names code sets is not known before it runs,
- * so these are all that the task uses, and that nothing else provides.
+ * The names of the values `{{step.NAME}}` that code provides. Which names code sets is not known before it runs, so
+ * these are all that the task uses, except those that something else provides and no script clearly sets.
  */
 export function codeValues(spec: Workload): string[] {
   if (!hasStepCode(spec)) return []
-  const { steps = [], flow, auth, headers, checks } = spec
-  const templates = textsIn([steps.map(({ before: _, after: __, ...step }) => step), auth, headers, checks])
-  const used = [...templates.flatMap((text) => text.match(IN_BRACES) ?? []), ...textsIn(flow)]
-  const provided = new Set([
-    ...steps.flatMap(({ extract = {} }) => Object.keys(extract)),
-    ...loopValues(flow),
-    ...assignedValues(flow),
-  ])
-  const names = used.flatMap((text) => [...text.matchAll(STEP_VALUE)].map(([, name]) => name!))
-  return [...new Set(names)].filter((name) => !provided.has(name))
+  const { steps = [], flow } = spec
+  const ofFlow = [...loopValues(flow), ...assignedValues(flow)]
+  const extracted = steps.flatMap(({ extract = {} }) => Object.keys(extract))
+  const set = namesSetBy(spec)
+  const names = new Set(stepValueUses(spec).map(({ name }) => name))
+  return [...names].filter((name) => !ofFlow.includes(name) && (!extracted.includes(name) || set.includes(name)))
 }
 
-function textsIn(value: unknown): string[] {
-  if (typeof value === 'string') return [value]
-  return Array.isArray(value) || isRecord(value) ? Object.values(value).flatMap(textsIn) : []
+/** Each use of `{{step.NAME}}` or of one of its fields. */
+export function stepValueUses(spec: Workload): { name: string; path: string }[] {
+  return textsWithVariables(spec).flatMap(({ path, text }) => {
+    const expressions = [
+      ...(text.match(EXPRESSIONS) ?? []).filter((one) => !/^\{\{\s*pm\s/.test(one)),
+      ...(FLOW_SUBJECT.test(path) ? text.split(/\s/, 1) : []),
+      ...(path.includes('.extract') ? (text.match(NEAR_VALUE) ?? []) : []),
+    ]
+    return expressions
+      .flatMap((one) => [...one.replace(/'[^']*'|"[^"]*"/g, ' ').matchAll(STEP_VALUE)])
+      .map(([, name]) => ({ name: name!, path }))
+  })
+}
+
+/** The texts of a task without scenarios that can use the values of steps. */
+export function textsWithVariables({ steps = [], flow, auth, headers, checks }: Workload): PlacedText[] {
+  const ofSteps = steps.map(({ request, extract, auth: own, checks: ownChecks, thinkTime }) => ({
+    request,
+    extract,
+    auth: own,
+    checks: ownChecks,
+    thinkTime,
+  }))
+  return placedTextsIn({ steps: ofSteps, flow, auth, headers, checks }, '')
+}
+
+interface PlacedText {
+  path: string
+  text: string
+}
+
+function placedTextsIn(value: unknown, path: string): PlacedText[] {
+  if (typeof value === 'string') return value.includes('{{') || value.includes('step.') ? [{ path, text: value }] : []
+  if (Array.isArray(value)) return value.flatMap((one, i) => placedTextsIn(one, joinPath(path, i)))
+  return isRecord(value) ? Object.entries(value).flatMap(([name, one]) => placedTextsIn(one, joinPath(path, name))) : []
 }

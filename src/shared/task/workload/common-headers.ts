@@ -3,23 +3,36 @@ import { fieldOwner } from '../expressions/field-names.ts'
 import { variablesOf } from '../expressions/template-text.ts'
 import { protocolOf } from '../protocol.ts'
 import type { RequestSpec, ScenarioSpec, StepSpec, TaskSpec } from '../task.ts'
+import { withInheritedCode } from '../code-parts.ts'
+import { settableBy } from './code-mentions.ts'
+import { codeValues } from './code-values.ts'
 import { extractedNames } from './expression-variables.ts'
 import { extractedBefore } from './template-problems.ts'
 import { mergedHeaders } from '../request/header-name.ts'
 
 /**
  * Moves the `headers` of a task and its scenarios into their requests, where `-H` puts its own. So the engine, the
- * masking of secrets and the nodes of older releases see only ordinary headers.
+ * masking of secrets and the nodes of older releases see only ordinary headers. Those with a value of code also stay in
+ * `headers`, which tells the engine to leave them out until they have that value.
  */
 export function withCommonHeaders(spec: TaskSpec): TaskSpec {
   const parts = [spec, ...Object.values(spec.scenarios ?? {})]
   if (parts.every((part) => part.headers === undefined)) return spec
   const { headers = {}, ...task } = spec
-  const extracted = parts.flatMap(extractedNames)
-  if (task.scenarios === undefined) return inRequests(task, headers, extracted)
-  const scenarios = ofEach(task.scenarios, ({ headers: own, ...scenario }) =>
-    inRequests(scenario, mergedHeaders(inheritedBy(scenario, headers), own), extracted),
-  )
+  const ofCode = (part: ScenarioSpec): string[] => {
+    const { steps, flow, code } = withInheritedCode(part, spec)
+    const whole = { steps, flow, code, headers: mergedHeaders(headers, part.headers) }
+    return codeValues(whole).filter(settableBy(whole))
+  }
+  const extracted = parts.flatMap((part) => [
+    ...extractedNames({ steps: part.steps, flow: part.flow }),
+    ...ofCode(part),
+  ])
+  if (task.scenarios === undefined) return inRequests(task, headers, extracted, ofCode(spec))
+  const scenarios = ofEach(task.scenarios, (whole) => {
+    const { headers: own, ...scenario } = whole
+    return inRequests(scenario, mergedHeaders(inheritedBy(scenario, headers), own), extracted, ofCode(whole))
+  })
   return { ...task, scenarios, request: Object.values(scenarios)[0]?.request ?? task.request }
 }
 
@@ -37,25 +50,34 @@ export function withDefaultHeaders(request: RequestSpec, headers?: Headers): Req
   return { ...request, headers: mergedHeaders(fitting, request.headers) }
 }
 
-/** As with `auth`, the steps before a login do not send its token. @param extracted all values of the task. */
-function inRequests<Part extends ScenarioSpec>(part: Part, headers: Headers, extracted: readonly string[]): Part {
+/**
+ * As with `auth`, the steps before a login do not send its token.
+ * @param extracted all values of the task. @param ofCode those that the code of this part may set.
+ */
+function inRequests<Part extends ScenarioSpec>(
+  part: Part,
+  headers: Headers,
+  extracted: readonly string[],
+  ofCode: readonly string[],
+): Part {
   const usable = (known: readonly string[]): Headers =>
-    without(headers, (_, value) =>
-      [value]
-        .flat()
-        .flatMap(variablesOf)
-        .some(
-          (one) =>
-            one.kind === 'step' && extracted.includes(fieldOwner(one.name)) && !known.includes(fieldOwner(one.name)),
-        ),
-    )
+    without(headers, (_, value) => valuesIn(value).some((name) => extracted.includes(name) && !known.includes(name)))
   if (part.steps === undefined)
     return part.request ? { ...part, request: withDefaultHeaders(part.request, usable([])) } : part
   const steps = extractedBefore(part).map(({ step: always = [], maybe = [] }, i) => {
     const step = part.steps![i]!
-    return { ...step, request: withDefaultHeaders(step.request, inheritedBy(step, usable([...always, ...maybe]))) }
+    const known = [...always, ...maybe, ...ofCode]
+    return { ...step, request: withDefaultHeaders(step.request, inheritedBy(step, usable(known))) }
   })
-  return { ...part, steps, request: steps[0]!.request }
+  const waiting = without(headers, (_, value) => !valuesIn(value).some((name) => ofCode.includes(name)))
+  return { ...part, steps, request: steps[0]!.request, ...(Object.keys(waiting).length > 0 && { headers: waiting }) }
+}
+
+function valuesIn(header: string | string[]): string[] {
+  return [header]
+    .flat()
+    .flatMap(variablesOf)
+    .flatMap((one) => (one.kind === 'step' ? fieldOwner(one.name) : []))
 }
 
 /** A step or scenario with its own `auth` does not get the credentials of the others. */

@@ -1,3 +1,6 @@
+import { defined } from '../../records.ts'
+import { mapScripts, withInheritedCode } from '../code-parts.ts'
+import { hasStepCode, type Code, type CodeSpec } from '../code.ts'
 import type { DataSpec, TaskSpec } from '../task.ts'
 import { variablesUsed } from './template-problems.ts'
 import { mentions } from '../script.ts'
@@ -53,6 +56,7 @@ const FIELDS = [
   'files',
   'setupData',
   'sharedArrays',
+  'text',
 ]
 
 /**
@@ -108,8 +112,9 @@ export function wholeSpec(spec: TaskSpec, read: (hash: string) => string | null)
  * The `data` for one scenario of a task whose large texts are stored separately. The entry that lists these texts is
  * reduced to those of this scenario.
  * @param index the index of the scenario.
+ * @param ownCode replaces parts of the task's code.
  */
-export function dataForScenario(data: TaskSpec['data'], index: number): TaskSpec['data'] {
+export function dataForScenario(data: TaskSpec['data'], index: number, ownCode: CodeSpec = {}): TaskSpec['data'] {
   const missing = missingIn({ data })
   if (missing === null) return data
   const { [ENTRY]: _, ...others } = data!
@@ -117,16 +122,24 @@ export function dataForScenario(data: TaskSpec['data'], index: number): TaskSpec
   const own = `scenarios.${index}.`
   const parts = Object.entries(missing.parts).flatMap(([path, hash]): [string, string][] => {
     if (path.startsWith(own)) return [[path.slice(own.length), hash]]
-    return /^(data|script)\./.test(path) ? [[path, hash]] : []
+    const ofCode = /^code\.(\w+)/.exec(path)?.[1]
+    const isInherited = ofCode === undefined ? /^(data|script)\./.test(path) : !Object.hasOwn(ownCode, ofCode)
+    return isInherited ? [[path, hash]] : []
   })
   if (parts.length === 0) return Object.keys(others).length === 0 ? undefined : others
   return { ...others, [ENTRY]: { ...entry, parts: Object.fromEntries(parts), uses: usesOf[index] ?? [] } as Missing }
 }
 
-function dataOfScenarios({ scenarios = {}, request, data, draw }: TaskSpec): string[][] {
+function dataOfScenarios(spec: TaskSpec): string[][] {
+  const { scenarios = {}, request, data, draw } = spec
   const known = missingIn({ data })?.usesOf
   return Object.values(scenarios).map((own, i) => {
-    const here = dataUsed({ request, ...own, draw: { ...draw, ...own.draw } })
+    const here = dataUsed({
+      request,
+      ...withInheritedCode(own, spec),
+      draw: { ...draw, ...own.draw },
+      data: known ? {} : (data ?? {}),
+    })
     return [...new Set([...here, ...(known?.[i] ?? [])])]
   })
 }
@@ -138,14 +151,19 @@ export function hashesIn(spec: { data?: TaskSpec['data'] | undefined }): string[
 
 /** Whether parts of requests are missing, so that not all variables of the task can be seen. */
 export function lacksRequestParts(spec: Pick<TaskSpec, 'data'>): boolean {
-  return Object.keys(missingIn(spec)?.parts ?? {}).some((path) => /\brequest\.(?!bodyBase64|descriptor)/.test(path))
+  return Object.keys(missingIn(spec)?.parts ?? {}).some((path) =>
+    /\brequest\.(?!bodyBase64|descriptor)|\.text$/.test(path),
+  )
 }
 
 /** Names of the data that a task uses, including data that only its removed large parts use. */
 export function dataUsed(
   spec: Pick<TaskSpec, 'data' | 'request' | 'steps' | 'draw'> & Pick<Partial<TaskSpec>, 'scenarios'>,
 ): string[] {
-  const here = variablesUsed(spec).flatMap((variable) => (variable.kind === 'data' ? [variable.data] : []))
+  // Without its text, a script could read any column. The list of the whole task says which it does.
+  const hasScripts = !Object.keys(missingIn(spec)?.parts ?? {}).some((path) => path.endsWith('.text'))
+  const used = variablesUsed(hasScripts ? spec : { ...spec, data: {} })
+  const here = used.flatMap((variable) => (variable.kind === 'data' ? [variable.data] : []))
   return [...new Set([...here, ...(missingIn(spec)?.uses ?? [])])]
 }
 
@@ -220,9 +238,15 @@ function missingIn({ data }: { data?: TaskSpec['data'] | undefined }): Missing |
 
 type Requests = Pick<Partial<TaskSpec>, 'request' | 'steps'>
 
-/** Applies a change to every request, to the script and to every data entry. */
-function changed(spec: TaskSpec, change: (fields: Fields, at: string) => Fields): TaskSpec {
+/** Applies a change to every request, to the script, to the code and to every data entry. */
+function changed(task: TaskSpec, change: (fields: Fields, at: string) => Fields): TaskSpec {
   const of = <T extends object>(holder: T, at: string): T => change(holder as Fields, at) as T
+  // Without its text, a script is a file that has not been read, so it is never taken for an empty one.
+  const ofCode = (code: Code, at: string): Code => {
+    const { file, text } = of(typeof code === 'string' ? { file: '', text: code } : code, at)
+    return file === '' && text !== undefined ? text : defined<Exclude<Code, string>>({ file, text })
+  }
+  const spec = hasStepCode(task) ? mapScripts(task, (code, { indexed }) => ofCode(code as Code, indexed)) : task
   const requestsOf = ({ request, steps }: Requests, at: string): Requests => ({
     ...(request === undefined ? {} : { request: of(request, `${at}request`) }),
     ...(steps === undefined

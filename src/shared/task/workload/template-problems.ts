@@ -4,6 +4,9 @@ import { valuesOfAuth } from './auth-values.ts'
 import { authTexts } from '../request/auth-texts.ts'
 import { parseExtraction } from '../expressions/extraction.ts'
 import { actionsIn, valuesInFlow } from './flow-problems.ts'
+import { variableTextsIn, withInheritedCode } from '../code-parts.ts'
+import { hasStepCode, type WithCode } from '../code.ts'
+import { mentionsOf } from './code-mentions.ts'
 import { codeValues } from './code-values.ts'
 import { lastingValues } from './steps.ts'
 import { joinPath } from '../../plain-input.ts'
@@ -56,7 +59,7 @@ export function templatesOf(request: RequestSpec): { path: string; text: string 
 export function variablesUsed(
   spec: Pick<TaskSpec, 'request' | 'steps' | 'draw'> &
     Pick<StepSpec, 'auth'> &
-    Pick<Partial<TaskSpec>, 'scenarios' | 'checks' | 'flow' | 'headers'>,
+    Pick<Partial<TaskSpec>, 'scenarios' | 'checks' | 'flow' | 'headers' | 'code' | 'data'>,
 ): Variable[] {
   const workloads = [spec, ...Object.values(spec.scenarios ?? {})]
   return workloads
@@ -75,6 +78,23 @@ export function variablesUsed(
     ])
     .flatMap(({ text }): Variable[] => variablesOf(text))
     .concat(workloads.flatMap(expressionVariables))
+    .concat(workloads.flatMap((one) => variablesOfCode({ ...withInheritedCode(one, spec), scenarios: {} }, spec.data)))
+}
+
+/** The variables in `code.variables`, and the columns that code may read. */
+function variablesOfCode(workload: WithCode, data: TaskSpec['data'] = {}): Variable[] {
+  if (!hasStepCode(workload)) return []
+  const declared: Variable[] = variableTextsIn(workload).flatMap(({ text }) => variablesOf(text))
+  if (Object.keys(data).length === 0) return declared
+  const { names, readsAnyColumn } = mentionsOf(workload)
+  // The name of the entry for large texts has a dot.
+  const files = Object.entries(data).filter(([name]) => !name.includes('.'))
+  const read = files.flatMap(([name, { columns = [] }]) =>
+    columns
+      .filter((column) => readsAnyColumn || names.has(column) || names.has(`${name}.${column}`))
+      .map((column): Variable => ({ kind: 'data', data: name, column })),
+  )
+  return [...declared, ...read]
 }
 
 /** The names under which the types of extracted values are kept, for those that are sent as JSON. */
@@ -113,7 +133,11 @@ export function columnsAsUsed(spec: TaskSpec): TaskSpec {
           : [],
       ),
     )
-    return [name, missing.size === 0 ? entry : { ...entry, columns: renamed(columns, [...missing]) }]
+    if (missing.size === 0) return [name, entry]
+    // Code finds a column only by its exact name.
+    const { names } = mentionsOf(spec)
+    const kept = renamed(columns, [...missing]).map((column, i) => (names.has(columns[i]!) ? columns[i]! : column))
+    return [name, { ...entry, columns: kept }]
   })
   return { ...spec, data: Object.fromEntries(data) }
 }

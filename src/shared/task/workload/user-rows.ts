@@ -36,7 +36,11 @@ export function rowsOfUsers(workloads: readonly TaskSpec[], name: string): numbe
 /** Whether a step with `once: user` reads a data file. */
 export function isReadAtLogin(spec: TaskSpec, name: string): boolean {
   const logins = spec.steps?.filter(({ once }) => once === 'user') ?? []
-  return logins.length > 0 && reads({ ...spec, flow: [] }, logins, name)
+  // The functions of shared code may be meant for the other steps.
+  const { shared: _, groups = {}, ...code } = spec.code ?? {}
+  const ofLogins = Object.entries(groups).filter(([group]) => logins.some((step) => step.groups?.includes(group)))
+  const atLogin = { ...spec, flow: [], ...(spec.code && { code: { ...code, groups: Object.fromEntries(ofLogins) } }) }
+  return logins.length > 0 && reads(atLogin, logins, name)
 }
 
 /** Whether the requests that are repeated read a data file. */

@@ -1,6 +1,7 @@
 import { createRequire } from 'node:module'
 import * as chai from 'chai'
 import type * as Sdk from 'postman-collection'
+import type { CODE_MODULES } from '../../../../shared/task/code-modules.ts'
 
 /** The libraries that code can use, as in Postman's sandbox. Each is loaded when a script first names it. */
 
@@ -53,7 +54,7 @@ const MODULES: Readonly<Record<string, () => unknown>> = {
   util: () => only(createRequire(import.meta.url)('node:util'), OF_NODE_UTIL),
   uuid: () => Object.assign(uuid, { v4: uuid }),
   xml2js: () => createRequire(import.meta.url)('xml2js') as unknown,
-}
+} satisfies Record<(typeof CODE_MODULES)[number], unknown>
 
 const loaded = new Map<string, unknown>()
 

@@ -1,0 +1,45 @@
+import { readFile, stat } from 'node:fs/promises'
+import { AppError, problem, type Problem } from '../../../shared/errors.ts'
+import { msg } from '../../../shared/messages/en/code.ts'
+import { mapScripts, scriptsIn, unreadFileOf } from '../../../shared/task/code-parts.ts'
+import { MAX_CODE_CHARACTERS } from '../../../shared/task/schema/code-schema.ts'
+import { resolveWritten } from '../../data/written-path.ts'
+import { unreadableFileReason } from '../sources/named-files.ts'
+import { savedText, type RawTask } from '../sources/task-source.ts'
+
+/** No encoding needs more bytes for a character. */
+const MAX_BYTES = MAX_CODE_CHARACTERS * 4
+
+/** Adds the text to each script that is written as `{ file }`, so that the nodes do not need the file. */
+export async function readCodeFiles(
+  raw: RawTask,
+  folder: string,
+  problems: Problem[],
+  notes: Problem[],
+): Promise<void> {
+  const texts = new Map<string, string>()
+  for (const { code, path } of scriptsIn(raw)) {
+    const file = unreadFileOf(code)
+    if (file === undefined || texts.has(file)) continue
+    const text = await textOf(resolveWritten(folder, file), file, notes).catch((cause: unknown) => {
+      const reason = unreadableFileReason(cause)
+      if (cause instanceof AppError) problems.push(...cause.problems)
+      else problems.push(problem(path, msg('code.fileUnreadable', { file, reason }), msg('code.checkPath')))
+      // The task is refused, but still parsed to find its other problems. This text may set any value.
+      return 'set(name)'
+    })
+    texts.set(file, text)
+  }
+  if (texts.size === 0) return
+  const withText = (code: unknown): unknown => {
+    const file = unreadFileOf(code)
+    return file === undefined ? code : { ...(code as object), text: texts.get(file) }
+  }
+  Object.assign(raw, mapScripts(raw, withText))
+}
+
+async function textOf(path: string, file: string, notes: Problem[]): Promise<string> {
+  if ((await stat(path)).size <= MAX_BYTES) return savedText(await readFile(path), file, notes)
+  const problems = [problem(file, msg('code.tooLong'), msg('code.shorten'))]
+  throw new AppError('bad-input', msg('code.tooLong'), { problems })
+}

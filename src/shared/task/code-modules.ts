@@ -1,0 +1,23 @@
+/** What code can `require`, also with `node:` before the name. */
+export const CODE_MODULES = [
+  'ajv',
+  'assert',
+  'atob',
+  'btoa',
+  'buffer',
+  'chai',
+  'crypto',
+  'crypto-js',
+  'events',
+  'lodash',
+  'moment',
+  'path',
+  'postman-collection',
+  'querystring',
+  'string_decoder',
+  'tv4',
+  'url',
+  'util',
+  'uuid',
+  'xml2js',
+] as const
