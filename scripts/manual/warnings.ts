@@ -66,15 +66,15 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     '[Upgrade that node](versions.md).',
   ],
   'names-grouped': [
-    'A script used more than 1,000 names for its requests, groups or checks.',
-    'Give requests of one kind the same tag `name`.',
+    'A script used more than 1,000 names for its requests, groups or checks, or the code of a step more than 100 for its tests.',
+    'Give requests of one kind the same tag `name`, and keep changing values out of the names of tests.',
   ],
   'large-bundle': [
     'A file of a script has over 100 kB of code; its calls [cost more CPU](scripts.md#packages-from-npm) than in Node.',
     'This matters only if the generator runs out of CPU. Then import less, or add a worker.',
   ],
   'nothing-sent': [
-    'A script sent no request, or the run ended before anything was measured.',
+    'A script sent no request, code skipped every step, or the run ended before anything was measured.',
     '`stampede try` shows what one iteration does.',
   ],
   'no-response': [

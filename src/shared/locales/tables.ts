@@ -20,7 +20,8 @@ export const tableText = {
   'rare.relogins': { en: 'New logins', 'zh-CN': '重新登录' },
   'rare.pacingMissed': { en: 'Iterations that took longer than their pacing', 'zh-CN': '耗时超过 pacing 的迭代' },
   'rare.failedAtEnd': { en: 'Iterations that went on after a failure', 'zh-CN': '失败后仍继续执行的迭代' },
-  'rare.emptyIterations': { en: 'Iterations that only paused', 'zh-CN': '只有停顿的迭代' },
+  'rare.emptyIterations': { en: 'Iterations that sent no request', 'zh-CN': '未发送请求的迭代' },
+  'rare.skippedSteps': { en: 'Steps skipped by their code', 'zh-CN': '被代码跳过的步骤' },
   'rare.pausesSkipped': {
     en: 'Iterations that a failure ended before a sleep()',
     'zh-CN': '在 sleep() 之前因失败而结束的迭代',

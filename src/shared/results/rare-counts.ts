@@ -10,8 +10,10 @@ export interface RareCounts {
   pacingMissed?: number
   /** Failed iterations that went on to their end. */
   failedAtEnd?: number
-  /** Iterations that only paused. Thresholds on the share of failures leave them out. */
+  /** Iterations that only paused, or whose steps were all skipped. Thresholds on the share of failures leave them out. */
   emptyIterations?: number
+  /** Steps whose request was skipped by their code. */
+  skippedSteps?: number
   /** Iterations of a script that a failure has ended before a `sleep()`. */
   pausesSkipped?: number
   /** Virtual users that a ramp had not started when the iterations or the unique rows were used up. */
@@ -32,6 +34,7 @@ export const RARE_COUNT_NAMES = [
   'pacingMissed',
   'failedAtEnd',
   'emptyIterations',
+  'skippedSteps',
   'unstartedUsers',
   'restartedUsers',
   'unplannedUsers',

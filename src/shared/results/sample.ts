@@ -155,12 +155,21 @@ export interface Tally extends RareCounts {
   stream?: StreamTally
   /** One element per step of the task, in the same order; missing for a task without steps. */
   steps?: StepTally[]
-  /** For a script: the names of the elements of `steps` and `checks`. */
-  names?: { steps: FoundStep[]; checks: string[] }
+  /**
+   * For a script, or code in steps: the names of the elements of `steps` and `checks` that were found during the run. They
+   * follow those that the task has `declared`.
+   */
+  names?: { steps: FoundStep[]; checks: string[]; declared?: DeclaredCounts }
   /** Metrics that a script has recorded, each once. */
   metrics?: MetricTally[]
   /** Missing if there is nothing to report, and in samples of older nodes. */
   tracing?: TracingTally
+}
+
+/** How many elements of a tally's `steps` and `checks` are known from the task. */
+export interface DeclaredCounts {
+  steps: number
+  checks: number
 }
 
 /**
@@ -261,6 +270,8 @@ export interface GeneratorVitals {
    */
   scheduleLagMs: number
   threads: number
+  /** Set if code in steps was a large part of the work of the busiest thread: the step whose code took longest. */
+  busyCode?: string
 }
 
 /** Problems of a generator that can distort the results. */

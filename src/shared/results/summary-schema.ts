@@ -243,6 +243,7 @@ const results = {
     restartedUsers: count.optional(),
     unplannedUsers: count.optional(),
     pausesSkipped: count.optional(),
+    skippedSteps: count.optional(),
     extraReplies: count.optional(),
     redirects: z.array(z.looseObject({ step: text, to: text, count })).optional(),
   }),

@@ -1,22 +1,24 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
+import { FoundNames } from '../../../shared/results/counting/found-names.ts'
+import { hasStepCode } from '../../../shared/task/code.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
 import { Checks } from '../measure/checks.ts'
 import type { Exchange, CheckFailure } from '../measure/checks.ts'
 import { Recorder, micros, recordTimes } from '../measure/recorder.ts'
 import type { LiveStepTally, LiveTally } from '../measure/tally.ts'
-import { secretsOfRows, scrubberOf, secretsOfValues } from '../request/scrubber.ts'
+import { secretsOfRows, scrubberOf, secretsOfValues, secretsOfHeaders } from '../request/scrubber.ts'
 import type { DataCursor } from '../request/variables.ts'
 import type { LaneUsers, UserPlan } from '../schedule/user-pool.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
 import { statusText } from '../transport/common/response-head.ts'
+import type { CodeSettings } from './code/coded-steps.ts'
 import type { CompiledStep } from './compile-steps.ts'
 import type { FlowProgram, TransactionWatcher } from './flow-program.ts'
 import { prepareSteps, createIterationLane } from './create-iteration-lane.ts'
 import type { IterationOptions, IterationLane } from './iteration-lane.ts'
-import type { IterationSink, Iteration, StepFailure } from './iteration.ts'
-import { isTimeout } from '../transport/common/failure.ts'
+import { hasTime, hasTimedOut, type IterationSink, type Iteration, type StepFailure } from './iteration.ts'
 import { connectionScopeOf } from '../../../shared/task/running/connection-scope.ts'
 import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
@@ -33,17 +35,20 @@ export interface RecordedLaneParts {
   tokens: () => readonly string[]
   /** Receives warnings for the user, such as a refused host. */
   log: (text: Text) => void
+  code?: CodeSettings | undefined
 }
 
 /** Creates a thread's lane for a task with steps, and its recorder. Throws AppError `bad-input`. */
 export async function createRecordedLane(
   spec: TaskSpec & { steps: StepSpec[] },
-  { load, userPlan, seed, stepLanes, options, data, tokens, log }: RecordedLaneParts,
+  { load, userPlan, seed, stepLanes, options, data, tokens, log, code }: RecordedLaneParts,
 ): Promise<{ lane: IterationLane; recorder: Recorder; users: LaneUsers }> {
   const prepared = prepareSteps(spec, { seed, data, token: () => tokens()[0]! })
   const { steps, program } = prepared.compiled
   const transactions = program?.transactions ?? []
+  const names = hasStepCode(spec) ? new FoundNames() : undefined
   const recorder = new Recorder({
+    ...(names && { names }),
     checks: new Checks([]),
     steps: [
       ...steps.map(({ checks }) => checks.count),
@@ -61,6 +66,7 @@ export async function createRecordedLane(
     program === undefined || transactions.length === 0
       ? new IterationRecorder(recorder, steps, log)
       : new TransactionRecorder(recorder, steps, log, program)
+  const withCode = names && (await import('./code-recorder.ts')).recordCode(sink, { spec, recorder, names, steps })
   const lane = await createIterationLane(prepared, {
     lanes: stepLanes,
     options,
@@ -68,7 +74,8 @@ export async function createRecordedLane(
     pausesUsers: load.model === 'closed',
     connectionScope: connectionScopeOf(spec),
     dividesConnections: spec.load.connections !== undefined,
-    sink,
+    sink: withCode ?? sink,
+    ...(code && { code }),
   })
   return { lane, recorder, users: lane.users }
 }
@@ -79,6 +86,8 @@ export async function createRecordedLane(
  * step has its own counts and times. Error messages begin with the name of the step.
  */
 class IterationRecorder implements IterationSink {
+  /** Set if the task has code, whose messages vary and can hold its secrets. */
+  messageOfCode: ((iteration: Iteration, failure: StepFailure) => Text) | null = null
   readonly #recorder: Recorder
   readonly #steps: readonly CompiledStep[]
   readonly #log: (text: Text) => void
@@ -108,7 +117,8 @@ class IterationRecorder implements IterationSink {
     this.#carryOver(iteration)
     if (before === 0) this.#recorder.tallyFor(dueAt).started++
     this.#recorder.sentFurther(stepDueAt, sentAt, bytes)
-    if (iteration.redirect !== null) this.#reached(iteration, iteration.redirect)
+    const other = iteration.redirect ?? iteration.own
+    if (other !== null) this.#reached(iteration, other)
     // Redirects are part of their step.
     if (stepSentAt === 0) this.#recorder.tallyFor(stepDueAt).lag.record(micros(sentAt - stepDueAt))
   }
@@ -230,6 +240,12 @@ class IterationRecorder implements IterationSink {
     this.#recorder.idle(now)
   }
 
+  secretsOf({ n, step, values, sentSecrets, user, own }: Iteration): string[] {
+    const extracted = [...sentSecrets, ...this.#steps[step]!.secrets.map((place) => values[place])]
+    const ofCode = [...(user.codeSecrets?.all ?? []), ...secretsOfHeaders(own?.headers)]
+    return [...this.#recorder.rowSecrets(n), ...secretsOfValues(extracted), ...ofCode]
+  }
+
   /** The steps of a user who leaves are no iteration. */
   #carryOver(step: Iteration): void {
     if (!step.isLeaving) this.#recorder.carryOver(step.whole ?? step, step.stepDueAt)
@@ -244,17 +260,20 @@ class IterationRecorder implements IterationSink {
   #redirected(iteration: Iteration, to: CompiledRequest): void {
     const { name, request } = this.#steps[iteration.step]!
     const { redirected } = this.#recorder.tallyFor(iteration.stepDueAt)
-    redirected.count(name, originText(request), originText(to) + to.path, () => this.#secretsOf(iteration))
+    redirected.count(name, originText(iteration.own ?? request), originText(to) + to.path, () =>
+      this.secretsOf(iteration),
+    )
   }
 
-  #secretsOf({ n, step, values, sentSecrets }: Iteration): string[] {
-    const extracted = [...sentSecrets, ...this.#steps[step]!.secrets.map((place) => values[place])]
-    return [...this.#recorder.rowSecrets(n), ...secretsOfValues(extracted)]
+  /** The request as the task has it, or as code has made it. */
+  #written({ step, own }: Iteration): { method: string; url: string } {
+    const { request, url } = this.#steps[step]!
+    return own === null ? { method: request.method, url } : { method: own.method, url: originText(own) + own.path }
   }
 
   #keep(iteration: Iteration, now: number): void {
     const { step, stepDueAt, stepStatus } = iteration
-    const { name, request, url } = this.#steps[step]!
+    const { name } = this.#steps[step]!
     this.#recorder
       .tallyFor(iteration.stepDueAt)
       .tracing.keep(step, name, iteration.details, {
@@ -265,8 +284,8 @@ class IterationRecorder implements IterationSink {
         endedAt: now,
         status: stepStatus,
         failed: iteration.failure !== null,
-        written: { method: request.method, url },
-        secrets: this.#secretsOf(iteration),
+        written: this.#written(iteration),
+        secrets: this.secretsOf(iteration),
       })
   }
 
@@ -274,7 +293,9 @@ class IterationRecorder implements IterationSink {
     return this.#recorder.tallyFor(stepDueAt).steps[step]!
   }
 
-  #messageOf({ step }: Iteration, { message: problem }: StepFailure): Text {
+  #messageOf(iteration: Iteration, failure: StepFailure): Text {
+    if (this.messageOfCode !== null) return this.messageOfCode(iteration, failure)
+    const [{ step }, { message: problem }] = [iteration, failure]
     const last = this.#lastMessages[step]!
     if (last.problem !== problem) {
       last.problem = problem
@@ -291,7 +312,6 @@ class IterationRecorder implements IterationSink {
     head: Buffer | null,
     body: Buffer | null,
   ): void {
-    const { request, url } = this.#steps[iteration.step]!
     this.#recorder.sample(
       failure.kind,
       failure.status,
@@ -300,18 +320,9 @@ class IterationRecorder implements IterationSink {
       responseTimeMs,
       head,
       body,
-      {
-        written: { method: request.method, url },
-        details: iteration.details,
-        secrets: () => this.#secretsOf(iteration),
-      },
+      { written: this.#written(iteration), details: iteration.details, secrets: () => this.secretsOf(iteration) },
     )
   }
-}
-
-/** Whether a request has a response time: it got a response, or timed out. */
-function hasTime(failure: StepFailure | null): boolean {
-  return failure === null || !failure.hasNoResponse || isTimeout(failure)
 }
 
 /** A transaction that an iteration has begun. Times are sums over its steps, ms, so they exclude pauses. */
@@ -382,7 +393,7 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
       if (open.tally !== tally) open.failed = false
       open.tally = tally
       open.failed ||= failure !== null
-      open.hasTimeout ||= failure !== null && isTimeout(failure)
+      open.hasTimeout ||= failure !== null && hasTimedOut(failure)
       open.hasNoResponse ||= failure?.hasNoResponse === true
     }
     if (whole === null) this.#addTimes(iteration, now)

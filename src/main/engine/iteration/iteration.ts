@@ -9,6 +9,7 @@ import type { ParallelStep, ParallelSteps } from './parallel-steps.ts'
 import { lacksResponse } from '../../../shared/results/counting/answers.ts'
 import type { VirtualUser } from './virtual-user.ts'
 import type { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
+import { isTimeout } from '../transport/common/failure.ts'
 import { ExchangeDetails } from '../transport/common/exchange-details.ts'
 
 /** Why a step failed. `status` is 0 unless the status itself was wrong, see ErrorTally. */
@@ -21,6 +22,18 @@ export interface StepFailure {
   lacksValue?: boolean
   /** No check or test has failed, except for the default check of the status. */
   isUntested?: boolean
+  /** A test, an exception, or a request of the step's code. */
+  isOfCode?: boolean
+}
+
+/** Whether the request of the step itself has timed out. */
+export function hasTimedOut(failure: StepFailure): boolean {
+  return failure.isOfCode !== true && isTimeout(failure)
+}
+
+/** Whether a request has a response time: it got a response, or timed out. */
+export function hasTime(failure: StepFailure | null): boolean {
+  return failure === null || !failure.hasNoResponse || hasTimedOut(failure)
 }
 
 export function endsIteration({ hasNoResponse, lacksValue }: StepFailure, stops: boolean | 'if-missing'): boolean {
@@ -114,6 +127,9 @@ export class Iteration {
   own: CompiledRequest | null = null
   /** Once code has seen the request: its times and UUIDs, which stay the same if it is built again. */
   generated: Map<unknown, unknown> | null = null
+  /** The response has arrived, but code may still fail the step. {@link onJudged} is called when it has ended. */
+  awaitsCode = false
+  onJudged: (() => void) | null = null
   /** Bytes of all responses of the step. */
   received = 0
   /** The request that the last redirect asks for. */
@@ -301,6 +317,8 @@ export interface IterationSink {
   threw?(iteration: Iteration, path: string, line: number | null): void
   /** Called instead of {@link stepEnded} if code has skipped the request of the step. */
   skipped?(iteration: Iteration): void
+  /** Code writes to its log. `write` must be called with the text, or with the text without its secrets. */
+  logged?(iteration: Iteration, text: string, write: (text: string) => void): void
   /** Code has set a variable. */
   variableSet?(iteration: Iteration, name: string, value: string): void
   /** Files of a host are not requested, because this machine may not send load to it. */

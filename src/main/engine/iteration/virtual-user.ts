@@ -1,4 +1,5 @@
 import { CookieJar } from '../../../shared/cookies.ts'
+import type { CodeSecrets } from './code-secrets.ts'
 import { FileCache } from './file-cache.ts'
 import { UserConnections } from '../transport/common/user-connections.ts'
 
@@ -48,6 +49,8 @@ export class VirtualUser {
   nextDueAt = -Infinity
   /** The rows that counters have selected, from 1, by the name of the data. */
   countedRows: Map<string, number> | null = null
+  /** Null until its code sets one. */
+  codeSecrets: CodeSecrets | null = null
   readonly #settings: UserSettings
   /** Created on first use, because most users have none. */
   #attachments: Map<unknown, Attachment> | null = null

@@ -30,6 +30,8 @@ export interface ThreadVitals {
   loopLagMs: number
   /** 99th percentile of the delay in passing arrivals to the lane. */
   latenessMs: number
+  /** Share of time in which it executed code of steps, %, and the step whose code took longest. Missing without any. */
+  code?: { percent: number; step: string }
 }
 
 const CPU_PERCENT = 90
@@ -38,6 +40,8 @@ const CPU_PERCENT_WITH_DROPS = 80
 const BUSY_PERCENT = 97
 /** Above this share of the whole machine, threads have to wait for a core. */
 const OTHERS_PERCENT = 50
+/** Code is named as a cause from this share of a thread's work on. The engine needs about as much to serve it. */
+const SHARE_OF_CODE = 1 / 3
 const LOOP_LAG_MS = 20
 const LATENESS_MS = 5
 const LATENESS_OF_MEDIAN = 0.1
@@ -68,7 +72,24 @@ export function problemsOf(figures: SecondFigures): HealthProblem[] {
   const own = [cpuProblem(threads, figures), loopProblem(threads), latenessProblem(threads, figures)].filter(
     (problem) => problem !== null,
   )
-  return [...byOthers(own, threads, figures.othersPercent ?? 0), ...exhaustion(figures.errors)]
+  return [...byOthers(byCode(own, threads), threads, figures.othersPercent ?? 0), ...exhaustion(figures.errors)]
+}
+
+/** The code of the busiest thread, if it was a large part of that thread's work. */
+export function busyCodeOf(threads: readonly ThreadVitals[]): ThreadVitals['code'] {
+  const most = greatest(threads.map(({ busyPercent }) => busyPercent))
+  const code = threads.find(({ busyPercent }) => busyPercent === most)?.code
+  return code !== undefined && code.percent >= SHARE_OF_CODE * most ? code : undefined
+}
+
+function byCode(problems: HealthProblem[], threads: ThreadVitals[]): HealthProblem[] {
+  const code = busyCodeOf(threads)
+  if (code === undefined) return problems
+  const figures = { percent: Math.round(code.percent), step: code.step }
+  return problems.map((problem) => ({
+    kind: problem.kind,
+    ...texts({ detail: msg('health.code', { problem: messageOfField(problem, 'detail'), ...figures }) }),
+  }))
 }
 
 function byOthers(problems: HealthProblem[], threads: ThreadVitals[], othersPercent: number): HealthProblem[] {

@@ -39,6 +39,12 @@ export function maskLog(line: string): string {
   return masked + text.slice(from)
 }
 
+/** Like {@link maskLog}, but only for long words. Names of tests such as `Password: required` stay. */
+export function maskTokens(text: string): string {
+  let masked: string | undefined
+  return text.replace(/[\w.~+/=-]{16,}/g, (word) => ((masked ??= maskLog(text)).includes(word) ? word : MASK))
+}
+
 function isSecret(name: string, value: string, isAssigned: boolean): boolean {
   if (value === '' || NOTHING.test(value) || (value.includes(' ') && WORDS.test(value))) return false
   if (!isAssigned) return value.length >= 6 && !isProse(value) && !/^https?:|^\/|:$|^\w+=[^=]/.test(value)

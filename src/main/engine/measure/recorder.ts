@@ -31,7 +31,7 @@ export interface RecorderOptions {
   checks: Checks
   /** Number of checks of each step, in order, for a task with steps. `checks` is then not used. */
   steps?: readonly number[]
-  /** For a script: the names that it has used so far. `checks` is then not used. */
+  /** For a script or code in steps: the names that it has used so far. `checks` is then not used. */
   names?: FoundNames
   /** For a script: counters of dropped iterations that its thresholds name, such as `dropped_iterations{env:test}`. */
   droppedMetrics?: readonly MetricKind[]
@@ -72,6 +72,8 @@ export class Recorder implements LaneSink {
   log: LogBuffer | undefined
   /** Called for each failure; set by the request log. */
   onFailure: ((kind: ErrorKind, message: Text) => void) | null = null
+  /** Called before the results of a second are taken. */
+  beforeDrain: (() => void) | null = null
   /** Iterations planned and not yet dropped, completed or cancelled. */
   outstanding = 0
   /** When the last request was sent. */
@@ -349,6 +351,7 @@ export class Recorder implements LaneSink {
   /** Returns the results since the last call. */
   drain(): { tally: Tally; warmup: Tally | null; errorSamples: ErrorSample[]; failure?: ScriptFailure } & WithLog &
     WithServers {
+    this.beforeDrain?.()
     const errorSamples = this.#samples
     this.#samples = []
     const warmup = this.#warmup === null || this.#warmup.empty ? null : this.#warmup.drain()

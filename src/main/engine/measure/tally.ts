@@ -43,6 +43,7 @@ export class LiveTally {
   pacingMissed = 0
   failedAtEnd = 0
   emptyIterations = 0
+  skippedSteps = 0
   unstartedUsers = 0
   restartedUsers = 0
   unplannedUsers = 0
@@ -69,12 +70,12 @@ export class LiveTally {
   readonly metrics = new MetricTotals()
   /** Empty for a task without steps. */
   readonly steps: readonly LiveStepTally[]
-  /** Counts for the steps and checks of a script, whose names are only known during the run; null without a script. */
-  readonly script: ScriptTally | null
+  /** Counts for the steps and checks whose names are only known during the run; null without a script or code. */
+  readonly found: FoundTally | null
   readonly tracing: LiveTracing
   readonly redirected: RedirectCounts
 
-  /** @param steps number of checks of each step, in order. @param names the names a script has used so far. */
+  /** @param steps number of checks of each step, in order. @param names the names that were found so far. */
   constructor(
     checks: number,
     {
@@ -84,7 +85,7 @@ export class LiveTally {
       scrub,
     }: { streams?: boolean; steps?: readonly number[]; names?: FoundNames; scrub?: Scrub } = {},
   ) {
-    this.script = names === undefined ? null : new ScriptTally(names)
+    this.found = names === undefined ? null : new FoundTally(names)
     this.tracing = new LiveTracing(scrub)
     this.redirected = new RedirectCounts(scrub)
     this.pieces = streams ? new StreamTotal() : null
@@ -151,12 +152,11 @@ export class LiveTally {
       ...(this.durations.count === 0 ? {} : { durations: this.durations }),
       ...(this.pieces === null ? {} : { stream: this.pieces.drain() }),
       ...(this.steps.length === 0 ? {} : { steps: this.steps.map((step) => step.drain()) }),
-      ...this.script?.drain(),
       ...this.metrics.encoded(),
       ...this.tracing.drain(),
     }
     this.#clear()
-    return tally
+    return this.found === null ? tally : { ...tally, ...this.found.drain(tally) }
   }
 
   #statuses(): Record<string, number> {
@@ -171,7 +171,7 @@ export class LiveTally {
 
   #clear(): void {
     this.planned = this.started = this.dropped = this.completed = this.failed = this.cancelled = 0
-    this.failedAtEnd = this.emptyIterations = 0
+    this.failedAtEnd = this.emptyIterations = this.skippedSteps = 0
     this.restartedUsers = this.unplannedUsers = 0
     this.resent = this.relogins = this.pacingMissed = this.unstartedUsers = this.pausesSkipped = this.extraReplies = 0
     this.requests = this.bytesSent = this.bytesReceived = 0
@@ -288,8 +288,8 @@ export class SampleQuota {
   }
 }
 
-/** Counts of a script in the current second, indexed like the names of steps and checks in this thread. */
-class ScriptTally {
+/** Counts of a script or of code in the current second, indexed like the names of steps and checks in this thread. */
+class FoundTally {
   readonly #names: FoundNames
   readonly #steps: StepTotal[] = []
   readonly #checks: { passed: number; failed: number }[] = []
@@ -310,8 +310,8 @@ class ScriptTally {
     else check.failed++
   }
 
-  /** Returns what was counted, with its names, and clears it. */
-  drain(): Pick<Tally, 'names' | 'steps' | 'checks'> {
+  /** Returns what was counted, with its names, behind the steps and checks of the task. Then clears it. */
+  drain({ steps: ownSteps, checks: ownChecks }: Tally): Pick<Tally, 'names' | 'steps' | 'checks'> {
     const steps = this.#names.steps.flatMap((found, place) => {
       const total = this.#steps[place]
       return total === undefined || total.requests === 0 ? [] : [{ found, total }]
@@ -320,10 +320,12 @@ class ScriptTally {
       const { passed, failed } = this.#checks[place] ?? { passed: 0, failed: 0 }
       return passed + failed === 0 ? [] : [{ name, passed, failed }]
     })
+    const declared = ownSteps && { declared: { steps: ownSteps.length, checks: ownChecks.length } }
+    const all = [...(ownSteps ?? []), ...(encodedSteps(steps.map(({ total }) => total)).steps ?? [])]
     const tally = {
-      names: { steps: steps.map(({ found }) => found), checks: checks.map(({ name }) => name) },
-      ...encodedSteps(steps.map(({ total }) => total)),
-      checks: checks.map(({ passed, failed }) => ({ passed, failed })),
+      names: { steps: steps.map(({ found }) => found), checks: checks.map(({ name }) => name), ...declared },
+      ...(all.length === 0 ? {} : { steps: all }),
+      checks: [...(declared ? ownChecks : []), ...checks.map(({ passed, failed }) => ({ passed, failed }))],
     }
     clearSteps(this.#steps)
     this.#checks.length = 0

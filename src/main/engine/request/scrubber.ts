@@ -8,7 +8,8 @@ import { spellingsOf, type Spellings } from '../../../shared/task/secrets/secret
 import { echoesOf } from '../../../shared/task/secrets/secret-fields.ts'
 import { secretValues, withNamedSecrets } from '../../../shared/task/secrets/secret-columns.ts'
 import type { TaskSpec, AuthSpec, StepSpec, RequestSpec } from '../../../shared/task/task.ts'
-import { basicOf } from '../transport/common/compiled-request.ts'
+import { isSecretHeader } from '../../../shared/task/secret-names.ts'
+import { basicOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import { secretsOfScript, secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
 import { constantText, type ValueSources } from './variables.ts'
 import { socketIoTexts } from '../../../shared/task/socket-io.ts'
@@ -23,7 +24,7 @@ export type Scrub = (text: string, isCut?: boolean) => string
 
 type Sources = Pick<
   TaskSpec,
-  'auth' | 'env' | 'vars' | 'transport' | 'request' | 'steps' | 'data' | 'script' | 'setupValues'
+  'auth' | 'env' | 'vars' | 'transport' | 'request' | 'steps' | 'data' | 'script' | 'setupValues' | 'code'
 >
 
 /** Minimum length of values that count as secrets only because of their name, such as a cookie. */
@@ -32,6 +33,8 @@ const MIN_NAMED = 8
 const MAX_OF_DATA = 100
 /** Only the beginning of a body is searched for secrets, because this happens during the run. */
 const SEARCHED_CHARACTERS = 16_384
+
+const USED_VALUE = /\bstep\.([\w.-]+)|\{\{\s*pm\s+(?:"([^"]+)"|([^\s"}]+))/g
 
 const NO_TOKENS: readonly string[] = []
 
@@ -47,7 +50,7 @@ export function scrubberOfScript(script: Parameters<typeof secretsOfScript>[0]):
   return scrubberFor(() => secretsOfScript(script).certain)
 }
 
-/** Names of the extracted values that are secret, because of their own name or of the place where they are sent. */
+/** Names of the extracted values and of the variables of code that are secret, because of their own name or of the place where they are sent. */
 export function secretStepValues({ auth, steps = [], flow }: Pick<TaskSpec, 'auth' | 'steps' | 'flow'>): Set<string> {
   const places = [
     ...authsOf(auth, steps)
@@ -55,7 +58,7 @@ export function secretStepValues({ auth, steps = [], flow }: Pick<TaskSpec, 'aut
       .map(({ text }) => text),
     ...steps.flatMap(({ request }) => namedIn(request)),
   ]
-  const sent = places.flatMap((text) => [...text.matchAll(/\bstep\.([\w.-]+)/g)].map(([, name]) => name!))
+  const sent = places.flatMap((text) => [...text.matchAll(USED_VALUE)].map(([, ...names]) => names.find(Boolean)!))
   const extracted = steps.flatMap(({ extract = {} }) => Object.keys(extract))
   const fields = steps[0] === undefined ? [] : fieldsUsed({ request: steps[0].request, steps })
   const isSecret = (name: string): boolean => maskNamed(name.split('.').at(-1)!, '') === MASK
@@ -89,6 +92,11 @@ export function secretsOfValues(values: readonly (string | null | undefined)[]):
   return values.map((value) => value?.replace(/^"(.*)"$/s, '$1') ?? '').filter(({ length }) => length >= MIN_NAMED)
 }
 
+/** The credentials in a request that code has made. It may have kept them in no variable. */
+export function secretsOfHeaders(headers: CompiledRequest['headers'] = []): string[] {
+  return secretsOfValues(credentialsIn(headers.flatMap(([name, value]) => (isSecretHeader(name) ? value : []))))
+}
+
 export function scrubberFor(secrets: () => string[], tokens = (): readonly string[] => NO_TOKENS): Scrub {
   // Built on first use, because many scrubbers are never used.
   let known: Spellings[] | null = null
@@ -111,6 +119,7 @@ function secretsOf({
   data = {},
   script,
   setupValues,
+  code,
 }: Sources): string[] {
   const constant = (text: string): string => constantText(text, { env, vars }) ?? ''
   const named = [
@@ -118,6 +127,7 @@ function secretsOf({
       .filter(([name, value]) => maskNamed(name, value) === MASK)
       .map(([, value]) => value),
     ...[request, ...steps.map((step) => step.request)].flatMap(namedIn).map(constant),
+    ...initialSecrets(code, auth, steps).map(constant),
   ]
   const found = [secretsOfScript(script ?? {}), secretsOfSetup([setupValues, ...steps.map(({ values }) => values)])]
   return [
@@ -129,6 +139,16 @@ function secretsOf({
     ...proxyCredentials(transport.proxy),
     ...named.filter(({ length }) => length >= MIN_NAMED),
   ]
+}
+
+/** The secrets among the variables with which code starts. */
+function initialSecrets(code: Sources['code'], auth: AuthSpec | undefined, steps: StepSpec[]): string[] {
+  if (code?.variables === undefined) return []
+  const sent = secretStepValues({ steps, ...(auth && { auth }) })
+  return Object.values(code.variables)
+    .flatMap((scope) => Object.entries(scope))
+    .filter(([name]) => sent.has(name) || maskNamed(name, '') === MASK)
+    .map(([, initial]) => String(typeof initial === 'object' ? (initial?.value ?? '') : initial))
 }
 
 function authsOf(ofTask: AuthSpec | undefined, steps: readonly StepSpec[]): AuthSpec[] {
@@ -148,9 +168,6 @@ function namedIn({ headers, url, form = {}, multipart = [], body, message, send,
   const fields = Object.entries(headers)
     .filter(([name]) => maskHeader(name, '') === MASK)
     .flatMap(([, value]) => value)
-  const credentials = fields
-    .flatMap((value) => value.split(/;\s*/))
-    .map((value) => value.replace(/^(?:[\w-]+ |[^\s=]+=)(?=.)/, ''))
   const query = [
     ...new URLSearchParams(/\?([^#]*)/.exec(url)?.[1] ?? ''),
     ...Object.entries(form).flatMap(([name, value]) => [value].flat().map((one) => [name, one] as const)),
@@ -160,10 +177,15 @@ function namedIn({ headers, url, form = {}, multipart = [], body, message, send,
   const inBody = contents.flatMap((text) => secretsInBody(text.slice(0, SEARCHED_CHARACTERS)))
   return [
     ...fields,
-    ...credentials,
+    ...credentialsIn(fields),
     ...inBody.slice(0, MAX_OF_DATA).flatMap((value) => [value, unescape(value.replaceAll('+', ' '))]),
     ...query.filter(([name]) => maskNamed(name, '') === MASK).map(([, value]) => value),
   ]
+}
+
+/** Without the scheme, or the name of a cookie. */
+function credentialsIn(fields: readonly string[]): string[] {
+  return fields.flatMap((value) => value.split(/;\s*/)).map((value) => value.replace(/^(?:[\w-]+ |[^\s=]+=)(?=.)/, ''))
 }
 
 /** The login of a proxy as it is sent. */

@@ -140,7 +140,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     let path = name
     for (let i = groups.length - 1; i >= 0; i--) path = `${groups[i]!.name}: ${path}`
     const label = shortName(path)
-    tally.script!.check(this.#names.placeOfCheck(label), passed)
+    tally.found!.check(this.#names.placeOfCheck(label), passed)
     this.#limit(user, 'checks', passed ? 1 : 0, now, [{ check: name }, tags])
     if (passed) return
     user.fail()
@@ -158,7 +158,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     const { tally, pausedMs } = user
     const place = this.#names.placeOfGroup(shortName(group.name))
     this.#names.executedIn(place, innermostGroup(user))
-    const step = tally.script!.step(place)
+    const step = tally.found!.step(place)
     const us = micros(now - group.enteredAt - (pausedMs - group.pausedMs))
     step.requests++
     if (group.failed) step.failed++
@@ -241,7 +241,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   #recordTimes(exchange: Exchange, place: number, status: number, failed: boolean): void {
     const { user, dueAt, sentAt, endedAt, details } = exchange
     const { tally } = user!
-    const step = tally.script!.step(place)
+    const step = tally.found!.step(place)
     recordTimes(tally, dueAt, sentAt, endedAt, status)
     recordTimes(step, dueAt, sentAt, endedAt, status)
     const { name } = this.#names.steps[place]!
@@ -284,7 +284,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     if (!this.#limited.isEmpty) this.#limitRequest(exchange, status, failure, head)
     const place = this.#names.placeOfRequest(name)
     this.#names.executedIn(place, innermostGroup(user!))
-    const step = tally.script!.step(place)
+    const step = tally.found!.step(place)
     this.transferred(user!, 0, received)
     if (exchange.isHttp && exchange.sentAt > 0) user!.inFlight--
     if (exchange.request.redirectedFrom !== undefined && !isRedirect(status)) this.#redirected(exchange)

@@ -11,7 +11,7 @@ import type {
 } from '../../../shared/results/sample.ts'
 import { TallyTotal, TIMES } from '../../../shared/results/counting/tally-total.ts'
 import type { TimeName } from '../../../shared/results/counting/tally-total.ts'
-import { problemsOf } from '../measure/health.ts'
+import { busyCodeOf, problemsOf } from '../measure/health.ts'
 import { errorKey } from '../../../shared/results/counting/error-groups.ts'
 import { SampleQuota } from '../measure/tally.ts'
 import type { ThreadSecond } from './thread-messages.ts'
@@ -141,12 +141,14 @@ export class ThreadMerger {
 
   #vitals(parts: ThreadSecond[]): GeneratorVitals {
     const vitals = parts.map((part) => part.vitals)
+    const code = busyCodeOf(vitals)
     return {
       processCpuPercent: this.#processCpu(),
       threadCpuPercent: Math.max(...vitals.map(({ cpuPercent }) => cpuPercent)),
       loopLagMs: Math.max(...vitals.map(({ loopLagMs }) => loopLagMs)),
       scheduleLagMs: Math.max(...vitals.map(({ latenessMs }) => latenessMs)),
       threads: parts.length,
+      ...(code && { busyCode: code.step }),
     }
   }
 

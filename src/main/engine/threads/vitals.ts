@@ -2,6 +2,7 @@ import { performance } from 'node:perf_hooks'
 import type { Histogram } from '../../../shared/results/histogram.ts'
 import { processorTimes } from '../../system/container.ts'
 import { delayPercentile, SHORTEST_WINDOW_MS } from '../measure/health.ts'
+import { CodeTime } from '../measure/code-time.ts'
 import type { ThreadVitals } from '../measure/health.ts'
 import { threadCpu } from '../../system/awake-clock.ts'
 
@@ -12,6 +13,7 @@ import { threadCpu } from '../../system/awake-clock.ts'
 export class VitalsMeter {
   readonly #intervalMs: number
   readonly #cpuPercent = meterOf(threadCpu, percentOfCore)
+  readonly #code = new CodeTime()
   #windowStart = performance.now()
   #utilization = performance.eventLoopUtilization()
   #lastTick = performance.now()
@@ -42,6 +44,7 @@ export class VitalsMeter {
       busyPercent: 100 * performance.eventLoopUtilization(utilization, this.#utilization).utilization,
       loopLagMs: delayPercentile(this.#blocks, windowMs),
       latenessMs: (lateness.percentile(99) ?? 0) / 1000,
+      ...this.#code.drain(windowMs),
     }
     this.#windowStart = now
     this.#utilization = utilization

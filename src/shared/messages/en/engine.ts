@@ -50,6 +50,7 @@ export const engine = {
   'script.socketUrl': '"{url}" is not a ws or wss URL',
   'lane.script': 'a script chooses its targets; HTTP/2 is used where an https server offers it',
   'health.others': '{problem}, while other programs used {percent} % of the CPU',
+  'health.code': '{problem}; code took {percent} % of its time, most of all that of "{step}"',
   'health.thread': 'engine thread at {percent} % of a core',
   'health.threadWithCores':
     'engine thread at {percent} % of a core, while others are idle; try --threads {threads}, or Threads in the app’s settings',

@@ -87,6 +87,8 @@ export const results = {
   'verdict.doubt.figure': 'Not trustworthy: {name} was {value}, of which {delay} may be the generator’s own delay.',
   'verdict.doubt.figure.others':
     'Not trustworthy: {name} was {value}, of which {delay} may be the generator’s own delay. Other programs used the CPU of {node}: end them, or send from another machine.',
+  'verdict.code':
+    '{sentence} Code kept the generator busy, most of all that of the step "{step}". Make it cheaper, or add threads or workers.',
   'verdict.scenario': '{name}: {sentence}',
   'verdict.died': 'The run was aborted at {at}, because its process died or its nodes stopped responding.',
   'verdict.teardown': '{reason}',
@@ -95,6 +97,8 @@ export const results = {
     'The script contains a large bundle or library. Stampede checks after its calls whether they wait for a response, so this code needs more CPU than it would in Node.',
   'warning.names-grouped':
     'The script used too many different names, so further results are added up as {names}. Give similar requests the same name tag, and keep changing values out of the names of groups and checks.',
+  'warning.tests-grouped':
+    'The code used too many different names for tests, so further ones are added up as {names}. Keep changing values out of these names.',
   'warning.threshold-incomplete':
     'The threshold {expression} cannot be judged, because a node with an older version of Stampede did not report all its values. Update all nodes.',
   'warning.slow-part':
@@ -108,6 +112,7 @@ export const results = {
   'warning.redirects':
     'All responses were redirects ({statuses}), so the pages behind them were not measured. Check the login, follow the redirects, or add a check for this status.',
   'warning.script-sent-nothing': 'The script sent no request. Its log may show why.',
+  'warning.code-sent-nothing': 'No request was sent, because code skipped the steps or failed before them.',
   'warning.teardown-missing':
     'The teardown has not been completed. If the process that started the run has ended, it will not be sent, and test data may be left behind.',
   'warning.no-baseline': 'Nothing was compared, because there is no baseline yet.',

@@ -46,6 +46,7 @@ export const engine: Record<keyof typeof english, string> = {
   'script.socketUrl': '“{url}”不是 ws 或 wss 的 URL',
   'lane.script': '目标由脚本决定；https 服务器支持 HTTP/2 时使用 HTTP/2',
   'health.others': '{problem}，期间其他程序占用了{percent}%的 CPU',
+  'health.code': '{problem}；代码占用了其{percent}%的时间，其中“{step}”的代码最多',
   'health.thread': '引擎线程占用单核的{percent}%',
   'health.threadWithCores':
     '引擎线程占用单核的{percent}%，其他核心仍空闲；可尝试 --threads {threads}，或应用设置中的“线程数”',

@@ -71,6 +71,7 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.doubt.figure': '结果不可信：{name} 为 {value}，其中 {delay} 可能是发压端自身的延迟。',
   'verdict.doubt.figure.others':
     '结果不可信：{name} 为 {value}，其中 {delay} 可能是发压端自身的延迟。其他程序占用了 {node} 的 CPU：请结束它们，或改用其他机器发压。',
+  'verdict.code': '{sentence}代码占用了发压端，其中步骤“{step}”的代码耗时最多。请降低其开销，或增加线程或工作节点。',
   'verdict.scenario': '{name}：{sentence}',
   'verdict.died': '运行在 {at} 中止，因为其进程已退出或其节点不再响应。',
   'verdict.teardown': '{reason}',
@@ -79,6 +80,7 @@ export const results: Record<keyof typeof english, string> = {
     '脚本包含较大的打包文件或库。Stampede 会在其调用之后检查是否需要等待响应，因此这些代码比在 Node 中消耗更多 CPU。',
   'warning.names-grouped':
     '脚本使用的名称过多，其余结果已合并计入 {names}。请为同类请求设置相同的 name 标签，并避免在分组和检查的名称中使用变化的值。',
+  'warning.tests-grouped': '代码使用的测试名称过多，其余测试已合并计入 {names}。请避免在这些名称中使用变化的值。',
   'warning.threshold-incomplete':
     '有节点的 Stampede 版本较旧，未上报全部数据，因此无法判定通过标准 {expression}。请升级所有节点。',
   'warning.slow-part':
@@ -92,6 +94,7 @@ export const results: Record<keyof typeof english, string> = {
   'warning.redirects':
     '所有响应都是重定向（{statuses}），其后的页面未被测量。请检查登录、跟随重定向，或为该状态码添加检查。',
   'warning.script-sent-nothing': '脚本未发送任何请求。其日志可能会说明原因。',
+  'warning.code-sent-nothing': '未发送任何请求，因为代码跳过了这些步骤，或在请求之前出错。',
   'warning.teardown-missing':
     '清理（teardown）尚未完成。如果启动本次运行的进程已退出，清理将不会执行，测试数据可能会残留。',
   'warning.no-baseline': '尚无基线，因此未做任何对比。',

@@ -8,7 +8,7 @@ import { AppError } from '../../errors.ts'
 import { statMs } from './figures.ts'
 import { namedInThresholds } from './found-names.ts'
 import { roundedRate } from '../../format.ts'
-import { GeneratorDelay, type SavedDelay } from './generator-delay.ts'
+import { GeneratorDelay, type HeldBack, type SavedDelay } from './generator-delay.ts'
 import { healthEvent, HealthRanges, type HealthRange } from '../health-ranges.ts'
 import { readCells, type Histogram } from '../histogram.ts'
 import { isShortOfTarget, ITERATION_DURATION, requestsPerSecond } from './iterations.ts'
@@ -45,7 +45,9 @@ import type {
   ThresholdResult,
 } from '../summary.ts'
 import { checkLabels, hasScript, iterationSpec, maxRequests } from '../../task/workload/steps.ts'
+import { hasStepCode } from '../../task/code.ts'
 import type { TaskSpec } from '../../task/task.ts'
+import { CodeResults } from './code-results.ts'
 import { foundParts, measuredParts, NO_STEP, type MeasuredPart } from './measured-parts.ts'
 import { TallyTotal, TIMES, type SavedTotal, type TimeName } from './tally-total.ts'
 import type { ThresholdFigures } from '../../task/thresholds/threshold.ts'
@@ -128,6 +130,8 @@ export class RunAggregate implements MeasuredRun {
   /** Labels of the checks; null for a script, whose tallies contain the names of its checks and steps. */
   readonly #expressions: string[] | null
   readonly #parts: MeasuredPart[] | null
+  /** Null without code in steps. */
+  readonly #code: CodeResults | null
   /** Maximum number of requests of one iteration; null for a script. */
   readonly #declaredRequests: number | null
   #load: LoadPlan
@@ -168,6 +172,7 @@ export class RunAggregate implements MeasuredRun {
     this.#total = new TallyTotal(namedInThresholds(spec))
     this.#expressions = isScript ? null : checkLabels(spec)
     this.#parts = isScript ? null : measuredParts(spec)
+    this.#code = hasStepCode(spec) ? new CodeResults(spec) : null
     this.#declaredRequests = isScript ? null : maxRequests(spec)
     this.#timedChecks = isScript ? [] : timedChecks(spec)
     this.#limits = newLimits(spec)
@@ -386,12 +391,13 @@ export class RunAggregate implements MeasuredRun {
   }
 
   checks(): { expression: string; passed: number; failed: number }[] {
-    return (this.#expressions ?? this.#total.names.checks).map((expression, i) => ({
+    const checks = [...(this.#expressions ?? []), ...this.#total.names.checks].map((expression, i) => ({
       expression,
       passed: 0,
       failed: 0,
       ...this.#total.checks[i],
     }))
+    return this.#code?.byStep(checks) ?? checks
   }
 
   /** Timing of streamed responses; null if there were none. */
@@ -401,12 +407,15 @@ export class RunAggregate implements MeasuredRun {
 
   /** The steps and transactions, in the order of the step tallies. */
   get #measured(): MeasuredPart[] {
-    return this.#parts ?? foundParts(this.#total)
+    const parts = this.#parts ?? foundParts(this.#total)
+    return this.#code === null ? parts : [...parts, ...this.#code.parts(this.#total.names.steps)]
   }
 
   /** Results of each step and transaction; empty for a task without steps. */
   steps(): StepResult[] {
-    return this.#measured.map(({ name, transaction, within }, i) => {
+    // The last parts can be requests that a threshold names, and that code has not sent.
+    const shown = this.#measured.slice(0, (this.#parts?.length ?? 0) + this.#total.names.steps.length)
+    return shown.map(({ name, transaction, within }, i) => {
       const step = this.#total.steps[i] ?? NO_STEP
       const { requests, failed, response } = step
       const { times, statuses } = figuresOfStep(step)
@@ -468,9 +477,8 @@ export class RunAggregate implements MeasuredRun {
   }
 
   /** See `heldBack` in `Evidence`. */
-  heldBack(): { unsent: number; saturated: number } {
-    const { unsent, saturated } = this.#delay
-    return { unsent, saturated }
+  heldBack(): HeldBack {
+    return this.#delay.heldBack
   }
 
   holdingLimits(): HoldingLimits {

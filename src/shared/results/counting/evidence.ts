@@ -1,3 +1,4 @@
+import type { HeldBack } from './generator-delay.ts'
 import type { Text } from '../../messages/message.ts'
 import type { HealthRange } from '../health-ranges.ts'
 import { isShortOfTarget } from './iterations.ts'
@@ -47,7 +48,7 @@ export interface Evidence {
    * `unsent`: arrivals not sent in time because of the generators. `saturated`: arrivals due while their generator was
    * saturated.
    */
-  heldBack: { unsent: number; saturated: number }
+  heldBack: HeldBack
   /** How much of the response times may be delay caused by the generators. */
   ownDelay: PercentileDelays
   /** The limits of the generator that held the load back. */

@@ -1,6 +1,6 @@
 import type { TaskSpec } from '../../task/task.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
-import type { FoundStep, Tally } from '../sample.ts'
+import type { DeclaredCounts, FoundStep, Tally } from '../sample.ts'
 
 /** Limit for the distinct names of each kind. Those that a threshold names do not count. */
 export const MAX_NAMES = 1000
@@ -15,14 +15,16 @@ export function namedInThresholds({ thresholds, script }: Pick<TaskSpec, 'thresh
 }
 
 /**
- * The requests, groups and checks of a script. Their names are only known during the run, and each thread and node can
- * find them in a different order. Results are therefore merged by name, at the index (place) that the name has here.
+ * The requests, groups and checks of a script, or of code in steps. Their names are only known during the run, and each
+ * thread and node can find them in a different order. Results are therefore merged by name, at the index (place) that the
+ * name has here.
  */
 export class FoundNames {
   readonly steps: FoundStep[] = []
   readonly checks: string[] = []
-  /** Whether any tally contained names. If so, these are the results of a script. */
+  /** Whether any tally contained names. */
   isUsed = false
+  #declared: DeclaredCounts | undefined
   readonly #requests: Places
   readonly #groups: Places
   readonly #checks: Places
@@ -69,24 +71,30 @@ export class FoundNames {
     } else if (first !== group && step.within !== undefined) delete step.within
   }
 
-  /** Maps a tally's steps and checks to their indexes in this object. Returns `{}` if the tally has no names. */
+  /** Maps a tally's steps and checks to their indexes in the totals. Returns `{}` if the tally has no names. */
   placesOf({ names }: Pick<Tally, 'names'>): { steps?: number[]; checks?: number[] } {
     if (names === undefined) return {}
     this.isUsed = true
-    return {
-      steps: names.steps.map(({ name, transaction, within = null }) => {
-        const place = transaction === true ? this.placeOfGroup(name) : this.placeOfRequest(name)
-        this.executedIn(place, within)
-        return place
-      }),
-      checks: names.checks.map((name) => this.placeOfCheck(name)),
-    }
+    this.#declared = names.declared
+    const steps = names.steps.map(({ name, transaction, within = null }) => {
+      const place = transaction === true ? this.placeOfGroup(name) : this.placeOfRequest(name)
+      this.executedIn(place, within)
+      return place
+    })
+    const checks = names.checks.map((name) => this.placeOfCheck(name))
+    return { steps: behind(names.declared?.steps, steps), checks: behind(names.declared?.checks, checks) }
   }
 
   /** The names in the format of a tally; an empty object for a task that lists its steps and checks. */
   list(): Pick<Tally, 'names'> {
-    return this.isUsed ? { names: { steps: this.steps, checks: this.checks } } : {}
+    const declared = this.#declared
+    return this.isUsed ? { names: { steps: this.steps, checks: this.checks, ...(declared && { declared }) } } : {}
   }
+}
+
+/** What is declared keeps its places, and what was found follows. */
+function behind(declared: number | undefined, found: number[]): number[] {
+  return declared === undefined ? found : [...Array(declared).keys(), ...found.map((place) => declared + place)]
 }
 
 /** Maps names to their indexes in a list. */

@@ -7,6 +7,20 @@ export interface SavedDelay {
   unsent: number
   saturated: number
   failures: number
+  byCode?: CodeDelay
+}
+
+/** How many of the delays arose while code in steps kept a generator busy, and the step whose code last did so. */
+interface CodeDelay {
+  count: number
+  step: string
+}
+
+export interface HeldBack {
+  unsent: number
+  saturated: number
+  /** Set if code in steps has caused most delays: the step whose code took longest. */
+  code?: string
 }
 
 interface DelayOptions {
@@ -47,6 +61,7 @@ export class GeneratorDelay {
   saturated = 0
   /** Failures that the generator may have caused. */
   failures = 0
+  #byCode: CodeDelay | undefined
   readonly #timeoutMs: number
   readonly #reads: number
   readonly #inTimeUs: number
@@ -78,8 +93,10 @@ export class GeneratorDelay {
       (tally.steps ?? tally.names) === undefined ? 0 : tally.requests,
     )
     const readLateUs = vitals.loopLagMs * 1000 * this.#reads
+    const before = this.delays.count
     if (isSaturated) this.delays.recordMany(UNBOUNDED_US, requests)
     else this.#addDelays(requests, readLateUs < NOTICEABLE_US ? 0 : readLateUs)
+    if (vitals.busyCode !== undefined) this.#addByCode({ count: this.delays.count - before, step: vitals.busyCode })
     const timeouts = countOf(tally, (kind) => kind === 'timeout' || kind === 'connect-timeout')
     const unsent = lacksSockets
       ? sentLate.above(this.#inTimeWithoutSocketsUs) + ownFaults + timeouts + tally.dropped
@@ -93,8 +110,16 @@ export class GeneratorDelay {
     if (wasPaused) this.failures += countOf(tally, (kind) => kind === 'reset' || kind === 'eof')
   }
 
+  get heldBack(): HeldBack {
+    const { unsent, saturated } = this
+    const isByCode = this.#byCode !== undefined && 2 * this.#byCode.count > this.delays.count
+    return { unsent, saturated, ...(isByCode && { code: this.#byCode!.step }) }
+  }
+
   /** Adds the delays and counts of another run. */
-  merge({ delays, unsent, saturated, failures }: GeneratorDelay): void {
+  merge(other: GeneratorDelay): void {
+    const { delays, unsent, saturated, failures } = other
+    if (other.#byCode !== undefined) this.#addByCode(other.#byCode)
     this.delays.merge(delays)
     this.unsent += unsent
     this.saturated += saturated
@@ -103,12 +128,17 @@ export class GeneratorDelay {
 
   save(): SavedDelay {
     const { unsent, saturated, failures } = this
-    return { delays: this.delays.encode(), unsent, saturated, failures }
+    return { delays: this.delays.encode(), unsent, saturated, failures, ...(this.#byCode && { byCode: this.#byCode }) }
   }
 
-  restore({ delays, ...counts }: SavedDelay): void {
+  restore({ delays, byCode, ...counts }: SavedDelay): void {
+    this.#byCode = byCode
     this.delays.mergeEncoded(delays)
     Object.assign(this, counts)
+  }
+
+  #addByCode({ count, step }: CodeDelay): void {
+    if (count > 0) this.#byCode = { count: count + (this.#byCode?.count ?? 0), step }
   }
 
   #addDelays(requests: number, readLateUs: number): void {

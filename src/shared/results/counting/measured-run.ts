@@ -2,6 +2,7 @@ import type { RareCounts } from '../rare-counts.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
 import type { HealthRange } from '../health-ranges.ts'
 import type { Histogram } from '../histogram.ts'
+import type { HeldBack } from './generator-delay.ts'
 import type { NodeTotal } from './node-total.ts'
 import type { HoldingLimits } from './reached-limits.ts'
 import type { RunTotals } from '../run.ts'
@@ -72,7 +73,7 @@ export interface MeasuredRun {
   /** How much of the response times may be delay caused by the generators. */
   ownDelay(): PercentileDelays
   /** See `heldBack` in `Evidence`. */
-  heldBack(): { unsent: number; saturated: number }
+  heldBack(): HeldBack
   /** The limits that held the load back during more than 5 % of the run. */
   holdingLimits(): HoldingLimits
   /** Problems of the generators, ordered by their start. */

@@ -65,7 +65,7 @@ export class TallyTotal {
   readonly unreported = new Set<Unreported>()
 
   readonly steps: StepTotal[] = []
-  /** For a script: the names of the elements of `steps` and `checks`. */
+  /** The names of the elements of `steps` and `checks` that the task does not declare. */
   readonly names: FoundNames
   readonly metrics = new MetricTotals()
   readonly tracing = new TracingTotal()

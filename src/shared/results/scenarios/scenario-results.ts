@@ -10,6 +10,7 @@ import { namedInThresholds } from '../counting/found-names.ts'
 import type { Measured, RunAggregate } from '../counting/aggregate.ts'
 import { ErrorGroups } from '../counting/error-groups.ts'
 import { distributionOf } from '../counting/figures.ts'
+import type { HeldBack } from '../counting/generator-delay.ts'
 import type { HealthRange } from '../health-ranges.ts'
 import { requestsPerSecond } from '../counting/iterations.ts'
 import { isIdleSecond } from '../counting/idle-second.ts'
@@ -338,9 +339,8 @@ export class ScenarioResults implements MeasuredRun {
     return delayOfPercentiles(this.time('response'), this.#total.delay.delays)
   }
 
-  heldBack(): { unsent: number; saturated: number } {
-    const { unsent, saturated } = this.#total.delay
-    return { unsent, saturated }
+  heldBack(): HeldBack {
+    return this.#total.delay.heldBack
   }
 
   holdingLimits(): HoldingLimits {

@@ -33,7 +33,9 @@ export function doubtOf(evidence: Evidence): Doubt | null {
   if (doubt === null) return null
   // If the generator lacked sockets for long, the verdict names this cause, because the user can remove it.
   const exhausted = longestProblem({ ...evidence, health: evidence.health.filter(isExhaustion) })
-  return exhausted === null ? doubt : doubtFromProblem(exhausted, evidence)
+  if (exhausted !== null) return doubtFromProblem(exhausted, evidence)
+  const { code: step } = evidence.heldBack
+  return step === undefined ? doubt : { ...doubt, sentence: msg('verdict.code', { sentence: doubt.sentence, step }) }
 }
 
 function effectOfDelay(evidence: Evidence): Doubt | null {

@@ -8,8 +8,9 @@ import { latency } from '../../format.ts'
 import { EACH_TRANSACTION, formatStepName } from '../../task/thresholds/threshold.ts'
 import type { JudgedThreshold } from '../counting/evidence.ts'
 
-/** Reports that a script has used more names than get results of their own. */
-export function groupedNames({ steps, checks }: Pick<Summary, 'steps' | 'checks'>): Message | null {
+/** Reports that a script or code has used more names than get results of their own. */
+export function groupedNames({ steps, checks }: Pick<Summary, 'steps' | 'checks'>, hasCode = false): Message | null {
+  if (hasCode) return groupedTests(checks.map(({ expression }) => expression))
   // In a short list, such a name was chosen by the script.
   const lists = [steps.map(({ name }) => name), checks.map(({ expression }) => expression)].filter(
     ({ length }) => length > OLDER_MAX_NAMES,
@@ -18,6 +19,11 @@ export function groupedNames({ steps, checks }: Pick<Summary, 'steps' | 'checks'
   return grouped.length === 0
     ? null
     : msg('warning.names-grouped', { names: grouped.map((name) => `"${name}"`).join(', ') })
+}
+
+function groupedTests(names: readonly string[]): Message | null {
+  const grouped = names.find((name) => `: ${name}`.endsWith(`: ${OTHER_NAMES.checks}`))
+  return grouped === undefined ? null : msg('warning.tests-grouped', { names: `"${grouped}"` })
 }
 
 /** Explains why a threshold has no value although there were responses. */

@@ -4,6 +4,7 @@ import { msg } from '../../messages/en/results.ts'
 import { msg as socketMsg } from '../../messages/en/sockets.ts'
 import type { Message } from '../../messages/message.ts'
 import { hasLargeBundle, hasTeardown } from '../../task/workload/large-texts.ts'
+import { hasStepCode } from '../../task/code.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { formatThreshold, holds, type Threshold } from '../../task/thresholds/threshold.ts'
@@ -41,6 +42,7 @@ export interface WarningInput {
 const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] = [
   ['paused', ({ evidence }) => pauseWarning(evidence)],
   ['nothing-sent', nothingSent],
+  ['nothing-sent', nothingSentByCode],
   ['no-response', unansweredScript],
   ['errors', manyErrors],
   ['empty-iterations', dilutedErrors],
@@ -56,7 +58,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['load-raised', raisedByFailures],
   ['threshold-not-measured', ({ evidence }) => unmeasuredThresholds(evidence.thresholds)],
   ['threshold-incomplete', ({ results }) => incompleteThreshold(results)],
-  ['names-grouped', ({ results }) => groupedNames(results)],
+  ['names-grouped', ({ spec, results }) => groupedNames(results, hasStepCode(spec))],
   ['empty-streams', emptyStreams],
   ['extra-replies', manyExtraReplies],
   ['failed-steps', continuedSteps],
@@ -87,6 +89,13 @@ function nothingSent({ cause, evidence, results }: WarningInput): Message | null
   const hasSent =
     results.requests.sent > 0 || results.steps.some((step) => step.transaction !== true && step.requests > 0)
   return isScript && !hasSent ? msg('warning.script-sent-nothing') : null
+}
+
+/** Without it, iterations that only skip would look like a run with a fine rate and no errors. */
+function nothingSentByCode({ spec, results: { requests, errors } }: WarningInput): Message | null {
+  if (spec.scenarios !== undefined || !hasStepCode(spec) || requests.sent > 0) return null
+  const isByCode = (requests.skippedSteps ?? errors[0]) !== undefined && errors.every(({ kind }) => kind === 'script')
+  return isByCode ? msg('warning.code-sent-nothing') : null
 }
 
 /** As in k6, the thresholds of a script decide even without any response. */

@@ -3,7 +3,7 @@ import type { ScenarioSpec, TaskSpec } from '../task.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { enabledSteps, hasDisabledSteps, type WrittenPaths } from '../workload/enabled-steps.ts'
 import { mayHaveTransactions, transactionsIn } from '../workload/flow.ts'
-import { fileParts } from '../workload/steps.ts'
+import { codePart, fileParts } from '../workload/steps.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
 import { providesAuth } from './scenarios.ts'
 import { AppError } from '../../errors.ts'
@@ -78,7 +78,7 @@ function logsIn({ steps = [] }: ScenarioSpec): boolean {
 }
 
 function measuredNames({ steps = [], flow = [] }: ScenarioSpec): string[] {
-  return [...steps.map(({ name }) => name), ...transactionsIn(flow), ...fileParts(steps)]
+  return [...steps.flatMap(({ name }) => [name, codePart(name)]), ...transactionsIn(flow), ...fileParts(steps)]
 }
 
 function thresholdsWithout(gone: readonly string[], thresholds: readonly string[], paths: WrittenPaths): string[] {

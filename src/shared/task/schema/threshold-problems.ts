@@ -4,7 +4,7 @@ import { problem, type Problem } from '../../errors.ts'
 import { mayHaveTransactions, transactionsIn } from '../workload/flow.ts'
 import { FAILED_REQUESTS, ITERATION_DURATION, K6_METRICS } from '../thresholds/k6-metrics.ts'
 import { isClosed } from '../load/load.ts'
-import { fileParts } from '../workload/steps.ts'
+import { codeParts, fileParts } from '../workload/steps.ts'
 import { didYouMean, nearest, show } from '../../suggest.ts'
 import type { TaskSpec } from '../task.ts'
 import { hasScope, metricOfThreshold } from '../thresholds/metric-table.ts'
@@ -19,6 +19,7 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
     ...(spec.steps ?? []).map(({ name }) => name),
     ...transactionsIn(spec.flow ?? []),
     ...fileParts(spec.steps ?? []),
+    ...codeParts(spec),
   ]
   const isAllClosed = scenarios.length === 0 ? isClosed(spec.load) : scenarios.every(([, { load }]) => isClosed(load))
   return spec.thresholds.flatMap((expression, index) => {

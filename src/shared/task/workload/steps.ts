@@ -42,6 +42,16 @@ export function fileParts(steps: readonly Pick<StepSpec, 'name' | 'embedded'>[])
   return steps.flatMap(({ name, embedded }) => (embedded === undefined ? [] : [`${name} (files)`]))
 }
 
+/** The name under which the requests that the code of a step sends are measured. */
+export function codePart(step: string): string {
+  return `${step} (code)`
+}
+
+/** All such names that a task without scenarios can have. Which code sends requests is only known while it runs. */
+export function codeParts(spec: Pick<Partial<TaskSpec>, 'code' | 'steps'>): string[] {
+  return hasStepCode(spec) ? (spec.steps ?? []).map(({ name }) => codePart(name)) : []
+}
+
 /** The unit of rates of iterations: `iter/s` if an iteration can send several requests. */
 export function rateUnit(spec: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>): RateUnit {
   const parts = [spec, ...Object.values(spec.scenarios ?? {})]

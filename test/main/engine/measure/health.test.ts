@@ -46,6 +46,15 @@ describe('problemsOf', () => {
     expect(kinds({ cpuPercent: 89, busyPercent: 95 })).toEqual([])
   })
 
+  it('names code that was a large part of the work of the busiest thread', () => {
+    const detailOf = (percent: number) => {
+      const thread = { ...HEALTHY, cpuPercent: 95, busyPercent: 96, code: { percent, step: 'Sign' } }
+      return problemsOf({ threads: [HEALTHY, thread], medianResponseMs: 1, dropped: 0, errors: [] })[0].detail
+    }
+    expect(detailOf(80)).toBe('engine thread at 95 % of a core; code took 80 % of its time, most of all that of "Sign"')
+    expect(detailOf(10)).toBe('engine thread at 95 % of a core')
+  })
+
   it('reports an event loop delay of more than 20 ms', () => {
     expect(kinds({ loopLagMs: 21 })).toEqual(['loop-lag'])
   })

@@ -131,3 +131,22 @@ describe('results with names that are only known during the run', () => {
     expect(total.steps.at(-1)).toMatchObject({ requests: MAX_NAMES, response: { count: MAX_NAMES } })
   })
 })
+
+it('merges what code has found by name, behind the steps and checks of the task', () => {
+  const ofThread = (...names: string[]) => ({
+    ...tally({ steps: [step(1), step(2), ...names.map(() => step(10))] }),
+    checks: [1, ...names.map(() => 10)].map((passed) => ({ passed, failed: 0 })),
+    names: {
+      declared: { steps: 2, checks: 1 },
+      steps: names.map((name) => ({ name: `${name} (code)` })),
+      checks: names.map((name) => `${name}: ok`),
+    },
+  })
+  const [ofNode, ofRun] = [new TallyTotal(), new TallyTotal()]
+  for (const one of [ofThread('a'), ofThread('b', 'a'), ofThread()]) ofNode.add(one)
+  ofRun.add(ofThread('b'))
+  ofRun.add({ ...tally(), checks: ofNode.checks, ...ofNode.optional() })
+  expect(ofRun.names.checks).toEqual(['b: ok', 'a: ok'])
+  expect(ofRun.checks.map(({ passed }) => passed)).toEqual([4, 20, 20])
+  expect(ofRun.steps.map(({ requests }) => requests)).toEqual([4, 8, 20, 20])
+})

@@ -56,6 +56,21 @@ describe('delay of the generator', () => {
   /** Responses take 20 ms; a fifth of the requests is sent 40 ms late. */
   const counts: Counts = { response: [...times(80, 20_000), ...times(20, 60_000)], late: times(20, 40_000) }
 
+  test('is blamed on code if that caused most of it, also after a change of master', () => {
+    const reasonOf = (secondsOfCode: number): string => {
+      const vitals = (second: number) => ({
+        ...withLoopLag(0).vitals,
+        ...(second < secondsOfCode && { busyCode: 'Sign' }),
+      })
+      const saved = runOf(['p95<50ms'], (s) => [sample(s, counts, { vitals: vitals(s) })]).serialize()
+      return summaryFor(RunAggregate.restore(spec(LOAD, ['p95<50ms']), compileLoad(LOAD), saved)).reason
+    }
+    expect(reasonOf(8)).toMatch(
+      /^Not trustworthy: .* Code kept the generator busy, most of all that of the step "Sign"/,
+    )
+    expect(reasonOf(2)).toMatch(/^Not trustworthy: .*60\.0 ms\.$/)
+  })
+
   test('does not affect a threshold that holds or fails regardless of it', () => {
     expect(summaryOf(['p95<500ms'], counts, { problems: [late] })).toMatchObject({
       verdict: 'passed',

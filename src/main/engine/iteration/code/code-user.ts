@@ -12,7 +12,7 @@ export type CodeLog = (level: 'debug' | 'info' | 'warn' | 'error', text: string)
 /** What the code of all users of a thread has in common. */
 export interface CodeSurroundings {
   code: TaskCode
-  console: object
+  log(iteration: Iteration, ...line: Parameters<CodeLog>): void
 }
 
 /** Globals of Node that Postman's scripts do not have, and that would make a library take its way for Node. */
@@ -22,7 +22,7 @@ const HIDDEN = new Set(['process', 'navigator', 'localStorage', 'sessionStorage'
 const OWN_GLOBALS: Readonly<Record<string, (user: CodeUser) => unknown>> = {
   ...LIBRARY_GLOBALS,
   pm: ({ pm }) => pm,
-  console: ({ surroundings }) => surroundings.console,
+  console: ({ surroundings, variables }) => codeConsole((...line) => surroundings.log(variables.iteration, ...line)),
   globalThis: ({ globals }) => globals,
   global: ({ globals }) => globals,
   setTimeout: (user) => timerFunction(user, false),
@@ -174,13 +174,14 @@ function webCrypto(user: CodeUser): object {
   }
 }
 
-export function codeConsole(log: CodeLog): object {
+const SILENT_CONSOLE: object = Object.fromEntries(Object.keys(console).map((name) => [name, () => {}]))
+
+function codeConsole(log: CodeLog): object {
   const writer =
     (level: Parameters<CodeLog>[0]) =>
     (...values: unknown[]): void =>
       log(level, format(...values))
   const info = writer('info')
-  const ignored = Object.keys(console).map((name) => [name, () => {}] as const)
   const written = {
     log: info,
     info,
@@ -190,5 +191,5 @@ export function codeConsole(log: CodeLog): object {
     warn: writer('warn'),
     error: writer('error'),
   }
-  return { ...Object.fromEntries(ignored), ...written }
+  return Object.assign(Object.create(SILENT_CONSOLE) as object, written)
 }

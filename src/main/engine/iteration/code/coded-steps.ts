@@ -15,7 +15,7 @@ import type { Iteration, IterationSink } from '../iteration.ts'
 import type { StepRequests } from '../step-requests.ts'
 import type { VirtualUser } from '../virtual-user.ts'
 import { CodeResponse, copiedExchange } from './code-response.ts'
-import { codeConsole, CodeUser, type CodeLog, type CodeSurroundings } from './code-user.ts'
+import { CodeUser, type CodeLog, type CodeSurroundings } from './code-user.ts'
 import { TaskCode, type CompiledCode } from './compiled-code.ts'
 import { extendLikePostman } from './libraries.ts'
 import type { Pair, RequestRoute } from './request-parts.ts'
@@ -109,7 +109,8 @@ export class CodedSteps {
     const iterationCount = iterationsOfUser(spec)
     this.#surroundings = {
       code,
-      console: codeConsole(log),
+      log: (iteration, level, text) =>
+        sink.logged === undefined ? log(level, text) : sink.logged(iteration, text, (masked) => log(level, masked)),
       taskName,
       iterationCount,
       summary,
@@ -179,6 +180,7 @@ export class CodedSteps {
     const exchange = after.length === 0 ? given : copiedExchange(given)
     progress.responded = { exchange, at: now }
     progress.respondedAt = now
+    iteration.awaitsCode = true
     if (after.length > 0) {
       const { request, text } = iteration
       const ofStep = this.#compiled.steps[iteration.step]!.request
@@ -268,6 +270,7 @@ export class CodedSteps {
     const run = progress.run!
     progress.responded = null
     this.#checkNext(iteration, run)
+    if (run.failure !== null && iteration.failure !== null) iteration.failure.isUntested = false
     iteration.failure ??= run.failure
     // A test may expect any status. A cancelled script may not have reached its test yet.
     const isTested = run.response !== undefined && run.tests > 0 && CodeResponse.isStatusRead(run.response)
@@ -275,10 +278,14 @@ export class CodedSteps {
       const { status } = exchange
       const problem = status < 400 ? null : statusText(status)
       sink.tested?.(iteration, DEFAULT_STATUS_CHECK, problem)
+      const others = iteration.failure ?? { isUntested: true }
       if (problem !== null)
-        iteration.failure = { ...iteration.failure, kind: 'check', status, message: problem, hasNoResponse: false }
+        iteration.failure = { ...others, kind: 'check', status, message: problem, hasNoResponse: false }
     }
     sink.responded(iteration, exchange, at, iteration.failure)
+    iteration.awaitsCode = false
+    iteration.onJudged?.()
+    iteration.onJudged = null
   }
 
   /** As in Postman, an unknown name ends the iteration. That is an error only in steps that are not from Postman. */

@@ -20,6 +20,8 @@ export interface CallWatcher {
 export class ScriptCall {
   /** The call whose code has run last. A promise that is rejected without a handler is most likely its. */
   static latest: ScriptCall | null = null
+  /** Promise callbacks are `due` to be timed, or `running` and being timed. */
+  static #callbacks: 'due' | 'running' | null = null
   readonly code: CompiledCode
   /** Global names that last for only one script, such as `tests`. Null until one is used. */
   globals: Map<string, unknown> | null = null
@@ -115,14 +117,29 @@ export class ScriptCall {
     if (this.isOver) return
     const since = performance.now()
     ScriptCall.latest = this
+    if (this.usesPromises) this.#timeCallbacks()
     try {
       code()
     } catch (error) {
       this.fail(error)
     }
-    this.#watcher.ran(performance.now() - since)
+    this.#watcher.ran(ScriptCall.#callbacks === 'running' ? 0 : performance.now() - since)
     this.#pending--
     this.#endIfIdle()
+  }
+
+  /** What follows an `await` runs outside of {@link #continue}. Node calls `nextTick` when all of that has ended. */
+  #timeCallbacks(): void {
+    if (ScriptCall.#callbacks !== null) return
+    ScriptCall.#callbacks = 'due'
+    queueMicrotask(() => {
+      const since = performance.now()
+      ScriptCall.#callbacks = 'running'
+      process.nextTick(() => {
+        ScriptCall.#callbacks = null
+        this.#watcher.ran(performance.now() - since)
+      })
+    })
   }
 
   #endIfIdle(): void {

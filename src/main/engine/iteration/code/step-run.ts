@@ -79,7 +79,7 @@ export class StepRun implements ScriptContext, CallWatcher {
   }
 
   fail(message: Text, kind: StepFailure['kind'] = 'check'): void {
-    this.failure ??= { kind, status: 0, message, hasNoResponse: false }
+    this.failure ??= { kind, status: 0, message, hasNoResponse: false, isOfCode: true }
   }
 
   get info(): ScriptInfo {
@@ -114,7 +114,7 @@ export class StepRun implements ScriptContext, CallWatcher {
     const problem = error === null ? null : describeThrown(error, false)
     this.tests++
     this.#surroundings.sink.tested?.(this.#iteration, name, problem)
-    if (problem !== null) this.fail(msg('code.testFailed', { name: name.slice(0, MAX_MESSAGE_CHARACTERS), problem }))
+    if (problem !== null) this.fail(msg('code.testFailed', { name: cut(name), problem }))
   }
 
   send(request: Sdk.Request, answer: (error: Error | null, response?: CodeResponse) => void): void {
@@ -168,8 +168,13 @@ export class StepRun implements ScriptContext, CallWatcher {
   #stop(place: string, problem: Text): void {
     if (!this.hasThrown) this.failure = null
     this.hasThrown = true
-    this.fail(msg('code.error', { place, problem }))
+    this.fail(msg('code.error', { place, problem }), 'script')
   }
+}
+
+/** The mark also tells the masking that the text may end within a secret. */
+function cut(text: string): string {
+  return text.length > MAX_MESSAGE_CHARACTERS ? `${text.slice(0, MAX_MESSAGE_CHARACTERS)}…` : text
 }
 
 /** Code can throw anything. */
@@ -177,7 +182,7 @@ export function describeThrown(error: unknown, withKind: boolean): string {
   try {
     const { name, message } = Object(error) as Partial<Error>
     const text = typeof message !== 'string' ? String(error) : withKind && name ? `${name}: ${message}` : message
-    return text.slice(0, MAX_MESSAGE_CHARACTERS)
+    return cut(text)
   } catch {
     return 'an exception without a text'
   }

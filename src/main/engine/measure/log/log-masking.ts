@@ -4,6 +4,8 @@ import { SHORTEST_SECRET, spellingsOf } from '../../../../shared/task/secrets/se
 import type { Scrub } from '../../request/scrubber.ts'
 
 const MAX_CACHED = 1000
+/** The last word before a cut. Assertions show only the beginning of a long value. */
+const CUT = /(?<![^\s'"…])[^\s'"…]{4,}?(?="?(?:…|\.\.\.))/g
 const IS_BASE64 = Array.from({ length: 128 }, (_, code) => /[\w+/-]/.test(String.fromCharCode(code)))
 
 /** Removes secrets from the texts of the request log. Unlike error samples, this happens for every request. */
@@ -14,7 +16,7 @@ export class LogMasking {
   /** @param scrub removes the secrets of the task. */
   constructor(scrub: Scrub) {
     this.#urls = cached((url) => scrub(mayNameSecret(url) ? maskUrl(url) : url))
-    this.#texts = cached(scrub)
+    this.#texts = cached((text) => scrub(text).replace(CUT, (word) => scrub(word, true)))
   }
 
   /** @param secrets those of the iteration: from its rows, and extracted ones. */
@@ -23,7 +25,8 @@ export class LogMasking {
   }
 
   text(text: string, secrets: readonly string[]): string {
-    return this.#texts(secrets.reduce(withoutSecret, text))
+    const rest = secrets.reduce(withoutSecret, text)
+    return this.#texts(rest.replace(CUT, (word) => secrets.reduce(withoutBeginning, word)))
   }
 }
 
@@ -57,6 +60,11 @@ function withoutSecret(text: string, secret: string): string {
   if (rest.includes('%')) rest = rest.replaceAll(encodeURIComponent(secret.toWellFormed()), MASK)
   if (!mayBeEncodedIn(rest, secret)) return rest
   return spellingsOf([secret]).reduce((clean, spellings) => spellings.maskIn(clean, false), rest)
+}
+
+function withoutBeginning(word: string, secret: string): string {
+  const start = secret.length < SHORTEST_SECRET ? -1 : word.indexOf(secret.slice(0, SHORTEST_SECRET))
+  return start >= 0 && secret.startsWith(word.slice(start)) ? word.slice(0, start) + MASK : word
 }
 
 /** The search for all spellings is slow to prepare. It is needed only if the text has a piece that no escaping changes. */

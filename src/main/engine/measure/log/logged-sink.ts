@@ -8,6 +8,8 @@ export interface RequestDetails {
   describe(request: LoggedRequest, n: number): void
   /** Called after the response was checked. Returns why it has failed. */
   checked?(request: LoggedRequest, n: number, now: number): LoggedFailure | null
+  /** Returns false if the response has been checked. Otherwise it calls `then` once that is so. */
+  defer?(n: number, then: () => void): boolean
 }
 
 /** Returns a sink that also logs each request. Runs without a log do not have it, so they pay nothing. */
@@ -53,7 +55,12 @@ export function loggedSink(sink: LaneSink, log: RequestLog, details: RequestDeta
       request.headAt = headAt
       request.status = status || null
       request.bytesReceived = bytes
-      log.ended(request, now, details.checked?.(request, n, now) ?? log.refusal)
+      const finish = (): void => {
+        inFlight.delete(n)
+        log.ended(request, now, details.checked?.(request, n, now) ?? log.refusal)
+      }
+      if (details.defer?.(n, finish) === true) inFlight.set(n, request)
+      else finish()
     },
     failed(dueAt, sentAt, now, kind, message, bytes, n) {
       const request = take(n) ?? begin(dueAt, sentAt, n)

@@ -1,0 +1,46 @@
+import { MASK, secretsInBody } from '../../../shared/task/masking.ts'
+import { secretsOfValues } from '../request/scrubber.ts'
+
+/** A user can set any number of variables, but only the secrets of the latest ones are searched for. */
+const MAX_NAMES = 32
+/** Of a longer value, only the beginning is searched for. */
+const MAX_CHARACTERS = 4096
+const MAX_OF_JSON = 8
+
+/** The secrets that the code of one user has put into variables. */
+export class CodeSecrets {
+  /** By the name of the variable, the one that was changed last at the end. A response may still have the former value. */
+  readonly #variables = new Map<string, { value: string; present: string[]; former: string[] }>()
+  #all: string[] | null = null
+
+  set(name: string, value: string): void {
+    const known = this.#variables.get(name)
+    if (known?.value === value) return
+    this.#variables.delete(name)
+    if (this.#variables.size >= MAX_NAMES) this.#variables.delete(this.#variables.keys().next().value!)
+    this.#variables.set(name, {
+      value,
+      present: secretsIn(value.slice(0, MAX_CHARACTERS)),
+      former: known?.present ?? [],
+    })
+    this.#all = null
+  }
+
+  /** The longest first, so that a secret that contains another one is masked whole. */
+  get all(): readonly string[] {
+    return (this.#all ??= [...this.#variables.values()]
+      .flatMap(({ present, former }) => [...present, ...former])
+      .sort((a, b) => b.length - a.length))
+  }
+
+  /** Masks them where they stand unchanged, which is cheap enough for every text. */
+  maskIn(text: string): string {
+    return this.all.reduce((rest, secret) => rest.replaceAll(secret, MASK), text)
+  }
+}
+
+/** A variable can hold a whole header, or the whole answer to a login. */
+function secretsIn(value: string): string[] {
+  const nested = /^[[{]/.test(value) ? secretsInBody(value).slice(0, MAX_OF_JSON) : []
+  return secretsOfValues([value.replace(/^(?:Bearer|Basic|Token) +/i, ''), ...nested])
+}
