@@ -1,5 +1,6 @@
 import { mapParts, objectFields } from '../../shared/environments/task-urls.ts'
 import { defined, isRecord } from '../../shared/records.ts'
+import { mapScripts } from '../../shared/task/code-parts.ts'
 import { defaultMethod } from '../../shared/task/schema/request-schema.ts'
 import type { RequestSpec, TaskSpec } from '../../shared/task/task.ts'
 import { changedText } from './edit-text.ts'
@@ -15,9 +16,10 @@ type Fields = Record<string, unknown>
 
 /**
  * Writes the changes of a task into the text of its file, and leaves the rest of the text as it is.
- * @param before the task that was read from the text.
+ * @param former the task that was read from the text.
  */
-export function editedTask(text: string, format: TextFormat, before: TaskSpec, after: TaskSpec): string {
+export function editedTask(text: string, format: TextFormat, former: TaskSpec, edited: TaskSpec): string {
+  const [before, after] = [mapScripts(former, fitForBlock), mapScripts(edited, fitForBlock)]
   return changedText(text, format, (file) => {
     const written = withLongCode(file as Fields)
     const merged = repeatsRequest(written)
@@ -25,6 +27,14 @@ export function editedTask(text: string, format: TextFormat, before: TaskSpec, a
       : mergeChanges(unshared(written, before, after), ...spelledLike(written, writtenTask(before), writtenTask(after)))
     return withCodeLike(withImplied(merged as Fields, after), file as Fields)
   })
+}
+
+/** A block of YAML cannot hold a CR, or end with empty lines. Neither means anything in JavaScript. */
+function fitForBlock(code: unknown): unknown {
+  if (typeof code !== 'string') return code
+  const text = code.replaceAll('\r\n', '\n')
+  const end = text.indexOf('\n', text.trimEnd().length)
+  return end < 0 ? text : text.slice(0, end + 1)
 }
 
 const isShortCode = (code: unknown): boolean => typeof code === 'string' || (isRecord(code) && 'file' in code)

@@ -52,3 +52,16 @@ test('secrets of code are masked in the text of the file, and new variables stay
   await save(longer, { code: { ...longer.spec.code, variables: { environment: { apiKey: 'my-new-key' } } } })
   expect(read('a.yaml')).toContain('{{env.APIKEY}}')
 })
+
+test('a script of several lines is saved as a block, also in a step that was written in brackets', async () => {
+  const request = "request: { url: 'http://127.0.0.1:9/' }"
+  const kept = `  - name: b\n    ${request}\n    before: "a()\\n\\n" # as it is\n`
+  const { get, save, read } = await openProject({
+    'a.yaml': `${START}steps:\n  # first\n  - { name: a, ${request} }\n${kept}`,
+  })
+  const task = await get('a.yaml')
+  const [a, b] = task.spec.steps!
+  await save(task, { steps: [{ ...a!, before: 'a()\r\nb()\n\n  ', after: '\nc()' }, b!] })
+  expect(read('a.yaml')).toMatch(/# first\n.* before: \|\n {6}a\(\)\n {6}b\(\)\n {4}after: \|-\n *\n {6}c\(\)\n/s)
+  expect(read('a.yaml')).toContain(kept)
+})

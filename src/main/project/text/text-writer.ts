@@ -1,4 +1,14 @@
-import { Document, isCollection, isScalar, isSeq, Scalar, visit, type ParsedNode, type ToStringOptions } from 'yaml'
+import {
+  Document,
+  isCollection,
+  isPair,
+  isScalar,
+  isSeq,
+  Scalar,
+  visit,
+  type ParsedNode,
+  type ToStringOptions,
+} from 'yaml'
 import { YAML_STYLE } from '../../../shared/task-text/task-yaml.ts'
 import { MERGE_KEY, shifted, type Edit, type Entry, type Layout } from './layout.ts'
 import { formerKey, partsIn, pathOf, type Part } from './origins.ts'
@@ -12,6 +22,8 @@ export interface Style {
   /** Whether a part that moves to another map or list takes its text along. */
   moves: boolean
 }
+
+const SCRIPT_KEYS: readonly unknown[] = ['code', 'shared', 'before', 'after']
 
 /** What a collection must have: an entry that it has already, or a part that is new in it. A merge key has no part. */
 type Wanted = { entry: Entry; part?: Part } | { entry: undefined; part: Part }
@@ -49,11 +61,20 @@ export class TextWriter {
     if (typeof value !== 'object') return this.#editsOfScalar(node, value, isInFlow)
     if (!isCollection(node) || isSeq(node) !== Array.isArray(value)) return null
     if (node.items.length === 0 || children.length === 0) return null
+    if (node.flow === true && !isInFlow && this.#needsBlock(part)) return null
     const entries = this.#layout.entriesOf(node, pathOf(match!))
     const wanted = wantedIn(entries, part)
     if (wanted.length === entries.length && wanted.every(({ entry }, place) => entry === entries[place]))
       return wanted.flatMap((one) => this.#editsOfEntry(one.entry!, one.part))
     return [node.flow === true ? this.#rearrangedFlow(entries, wanted) : this.#rearrangedBlock(entries, wanted)]
+  }
+
+  /** Brackets cannot hold a block of text, and a script of several lines is unreadable without one. */
+  #needsBlock(part: Part): boolean {
+    const isEditedScript = ({ key, value, match }: Part): boolean =>
+      SCRIPT_KEYS.includes(key) && typeof value === 'string' && value.includes('\n') && value !== match?.value
+    const { format, blocks } = this.#style
+    return format === 'yaml' && blocks && part.parent !== undefined && partsIn(part).some(isEditedScript)
   }
 
   #editsOfScalar(node: ParsedNode | null, value: unknown, isInFlow: boolean): Edit[] | null {
@@ -158,7 +179,8 @@ export class TextWriter {
   #block(value: unknown, column: number): string {
     // A block that begins or ends with empty lines would depend on the lines around it.
     const quoted = this.#style.blocks ? /^\s.*\n|^\n|\n\s+$/s : /\n/
-    const text = yamlOf(value, quoted, { indent: Math.max(2, this.#indent.length) })
+    const inScript = this.#style.blocks ? /\n\s+$/ : quoted
+    const text = yamlOf(value, { quoted, inScript }, { indent: Math.max(2, this.#indent.length) })
     return shifted(text, column).replaceAll('\n', this.#layout.lineEnd)
   }
 
@@ -186,15 +208,21 @@ function wantedIn(entries: readonly Entry[], { match, children }: Part): Wanted[
 }
 
 export function inlineYaml(value: unknown): string {
-  return yamlOf([value], /\n/, { collectionStyle: 'flow' }).slice(2, -2)
+  return yamlOf([value], { quoted: /\n/ }, { collectionStyle: 'flow' }).slice(2, -2)
 }
 
-/** @param quoted texts that are written in double quotes, on one line. */
-function yamlOf(value: unknown, quoted: RegExp, style: ToStringOptions): string {
+/** The patterns match the texts, and the scripts, that are written in double quotes, on one line. */
+function yamlOf(
+  value: unknown,
+  { quoted, inScript = quoted }: { quoted: RegExp; inScript?: RegExp },
+  style: ToStringOptions,
+): string {
   const document = new Document(value, { aliasDuplicateObjects: false })
   visit(document, {
-    Scalar(_key, scalar) {
-      if (quoted.test(String(scalar.value))) scalar.type = Scalar.QUOTE_DOUBLE
+    Scalar(_key, scalar, path) {
+      const holder = path.at(-1)
+      const isScript = isPair(holder) && SCRIPT_KEYS.includes(String(holder.key))
+      if ((isScript ? inScript : quoted).test(String(scalar.value))) scalar.type = Scalar.QUOTE_DOUBLE
     },
   })
   return document.toString({ ...YAML_STYLE, ...style }).slice(0, -1)
