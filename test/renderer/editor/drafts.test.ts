@@ -31,3 +31,14 @@ test('a draft from before once: leave gets that section', () => {
   Reflect.deleteProperty(form.flow, 'leave')
   expect(upgradedDraft(form).flow.leave).toMatchObject({ kind: 'leave', children: [] })
 })
+
+test('a draft leaves out the secrets in code, and gets them back from the form in memory', () => {
+  const code = { shared: "const password = 'hidden-1'", variables: { globals: { password: 'hidden-2', n: 1 } } }
+  const own = [{ request: steps[0]!.request, before: { file: 'a.js', text: "const password = 'hidden-3'" } }]
+  for (const task of [{ load, code, steps: own }, { scenarios: { a: { load, code, steps: own } } }]) {
+    const form = taskForm(requireTaskSpec(task))
+    const draft = formWithoutSecrets(form)
+    expect(JSON.stringify(draft)).not.toContain('hidden-')
+    expect(withSecrets(draft, form)).toEqual(form)
+  }
+})

@@ -6,6 +6,7 @@ import type { TransportSpec } from '../../../shared/task/task.ts'
 import { draftKey as keyOf } from '../stores/draft-key.ts'
 import { withAuthSecrets, withoutAuthSecrets } from './connection/auth-form.ts'
 import { withMonitorSecrets, withoutMonitorSecrets } from './monitors/monitor-form.ts'
+import { withCodeSecrets, withoutCodeSecrets } from './step-code/draft-secrets.ts'
 import { emptyForm, type TaskForm } from './task-form.ts'
 import { upgradedDraft } from './earlier-drafts.ts'
 import { snapshotOf } from './form-history.ts'
@@ -83,13 +84,13 @@ export function formWithoutSecrets(form: TaskForm): TaskForm {
     script: form.script && maskScript(form.script),
     transport: withoutKeys(form.transport),
     auth: withoutAuthSecrets(form.auth),
-    steps: withoutStepSecrets(form),
+    ...withoutCodeSecrets({ ...form, steps: withoutStepSecrets(form) }),
     monitors: form.monitors.map(withoutMonitorSecrets),
     scenarios: form.scenarios.map((scenario) => ({
       ...scenario,
       transport: scenario.transport && withoutKeys(scenario.transport),
       auth: scenario.auth && withoutAuthSecrets(scenario.auth),
-      steps: withoutStepSecrets(scenario),
+      ...withoutCodeSecrets({ ...scenario, steps: withoutStepSecrets(scenario) }),
       script: { ...scenario.script, env: scenario.script.env.map(({ name }) => ({ name, value: MASK })) },
     })),
     env: form.env.map(({ name }) => ({ name, value: '' })),
@@ -111,7 +112,7 @@ export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm 
     },
     transport: withKeys(draft.transport, stored?.transport),
     auth: withAuthSecrets(draft.auth, stored?.auth),
-    steps: withStepSecrets(draft, stored?.steps),
+    ...withCodeSecrets({ ...draft, steps: withStepSecrets(draft, stored?.steps) }, stored),
     monitors: draft.monitors.map((one) => withMonitorSecrets(one, stored?.monitors ?? [])),
     scenarios: draft.scenarios.map((scenario) => {
       const former = stored?.scenarios.find(({ name }) => name === scenario.name)
@@ -119,7 +120,7 @@ export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm 
         ...scenario,
         transport: scenario.transport && withKeys(scenario.transport, former?.transport),
         auth: scenario.auth && withAuthSecrets(scenario.auth, former?.auth ?? undefined),
-        steps: withStepSecrets(scenario, former?.steps),
+        ...withCodeSecrets({ ...scenario, steps: withStepSecrets(scenario, former?.steps) }, former),
         script: {
           ...scenario.script,
           env: scenario.script.env.map((row) => former?.script.env.find(({ name }) => name === row.name) ?? row),

@@ -1,5 +1,4 @@
-import { codePlaces } from '../../../shared/task/code.ts'
-import type { ScenarioSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { codePlaces, type WithCode } from '../../../shared/task/code.ts'
 
 /** An error in a script, with what the editor needs to show its line. */
 export interface CodeError {
@@ -13,11 +12,11 @@ export interface CodeError {
 }
 
 /**
- * Finds the script that the message of a run's error names as `LABEL:LINE`.
+ * Finds the script that the English message of an error names as `LABEL:LINE`.
  * @param preferred the scenario to look at first, because steps of several scenarios can have one name.
  */
-export function codeErrorOf(spec: TaskSpec, message: string, preferred?: string): CodeError | null {
-  const scenarios: [string | undefined, Pick<ScenarioSpec, 'code' | 'steps'>][] =
+export function codeErrorOf(spec: WithCode, message: string, preferred?: string): CodeError | null {
+  const scenarios: [string | undefined, WithCode][] =
     spec.scenarios === undefined ? [[undefined, spec]] : Object.entries(spec.scenarios)
   const found = scenarios.flatMap(([scenario, { code, steps = [] }]) =>
     codePlaces({ code: { ...spec.code, ...code }, steps }).flatMap(({ path, label }) => {

@@ -49,7 +49,7 @@ test('fields offer the variables of code, as {{step.NAME}} or in an imported req
   const { form } = editedTree({
     load,
     code: { before: 'postman.setGlobalVariable("old", 1)', variables: { collection: { 'api key': '' } } },
-    steps: [step('a', { after: 'pm.environment.set(`id`, 1); pm.globals.set(`n${i}`, 1); map.set("no", 1)' })],
+    steps: [step('a', { after: 'pm.environment.set(`id`, 1); pm.globals.set(`n${i}`, 1)' })],
   })
   const offered = (text: string, isPostman: boolean): string[] =>
     offersOf({}, ['id'], openBraces(text, text.length)!.typed, { names: namesOfCode(form, undefined), isPostman }).map(

@@ -50,10 +50,12 @@ const text = (event: Event): string => (event.target as HTMLInputElement).value
         @input="change(i, { name: text($event) })"
         @blur="touch(path)"
       />
-      <input
+      <!-- An input would drop the line breaks of a value. -->
+      <component
+        :is="row.value.includes('\n') ? 'textarea' : 'input'"
         :value="row.value"
         class="text-box mono"
-        type="text"
+        :type="row.value.includes('\n') ? undefined : 'text'"
         spellcheck="false"
         autocomplete="off"
         :placeholder="t('editor.value')"
@@ -85,7 +87,12 @@ const text = (event: Event): string => (event.target as HTMLInputElement).value
   align-items: center;
 }
 .further {
-  grid-template-columns: minmax(120px, 28%) minmax(0, 1fr) 160px 28px;
+  grid-template-columns: minmax(120px, 28%) minmax(0, 1fr) 190px 28px;
+}
+textarea.text-box {
+  height: 84px;
+  padding-block: 5px;
+  resize: vertical;
 }
 p {
   grid-column: 1 / 3;

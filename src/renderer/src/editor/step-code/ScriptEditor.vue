@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, onBeforeUnmount, shallowRef, useTemplateRef, watch } from 'vue'
+import { computed, onBeforeUnmount, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import ActionMenu, { type MenuItem } from '../../components/ActionMenu.vue'
 import { useText } from '../../locales/use-text.ts'
 import { useEnvironments } from '../../stores/environments.ts'
@@ -11,6 +11,7 @@ import SectionTitle from '../fields/SectionTitle.vue'
 import { setScript } from './code-edits.ts'
 import { variablesForCode, type CodeContext } from './code-names.ts'
 import { scriptExtension } from './script-extension.ts'
+import type { ScriptNames } from './script-offers.ts'
 import { syntaxErrorIn } from './script-syntax.ts'
 import { snippetsFor } from './snippets.ts'
 
@@ -36,20 +37,23 @@ const text = computed({
   set: (typed) => setScript(props.context.form, props.holder, props.field, typed),
 })
 const lineCount = computed(() => Math.min(text.value.split('\n', 20).length, 20))
-const extension = scriptExtension(() => {
+const isChoosing = ref(false)
+const extension = scriptExtension(names, (isOpen) => (isChoosing.value = isOpen))
+
+function names(): ScriptNames {
   const { form, scenario } = props.context
   return {
     shared: props.field === 'shared' ? '' : scriptText(codeFor(form, scenario).shared),
     variables: variablesForCode(props.context, environments.all),
     steps: (scenario ?? form).steps.map(({ name, postman }) => postman?.name ?? name),
   }
-})
+}
 
 const syntaxError = shallowRef(syntaxErrorIn(text.value))
 let timer: ReturnType<typeof setTimeout> | undefined
-watch(text, () => {
+watch([text, isChoosing], () => {
   clearTimeout(timer)
-  timer = setTimeout(() => (syntaxError.value = syntaxErrorIn(text.value)), CHECK_AFTER_MS)
+  if (!isChoosing.value) timer = setTimeout(() => (syntaxError.value = syntaxErrorIn(text.value)), CHECK_AFTER_MS)
 })
 onBeforeUnmount(() => clearTimeout(timer))
 

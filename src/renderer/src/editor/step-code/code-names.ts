@@ -1,6 +1,7 @@
 import type { Environment } from '../../../../shared/environments/environment.ts'
 import type { Problem } from '../../../../shared/errors.ts'
-import { codeFor, scriptText } from '../code/code-form.ts'
+import { namesSetBy } from '../../../../shared/task/workload/code-mentions.ts'
+import { codeFor } from '../code/code-form.ts'
 import type { DataRow } from '../data/data-form.ts'
 import type { Pair } from '../fields/pairs.ts'
 import type { ScenarioForm, ScenariosForm } from '../scenarios/scenario-form.ts'
@@ -19,18 +20,13 @@ export interface CodeContext {
   markedLine: MarkedLine | null
 }
 
-const SETS_VARIABLE =
-  /(?:\b(?:environment|variables|collectionVariables|globals)\s*\.\s*set|\bset(?:Environment|Global)Variable)\s*\(\s*(['"`])([^'"`\n]+)\1\s*,/g
-
 /** The variables of code, as far as they can be told without executing it: those that it sets, and those it starts with. */
 export function namesOfCode(task: ScenariosForm, scenario: ScenarioForm | undefined): string[] {
-  const code = codeFor(task, scenario)
-  const set = [code, ...Object.values(code.groups ?? {}), ...(scenario ?? task).steps]
-    .flatMap(({ before, after }) => [before, after])
-    .concat(code.shared)
-    .flatMap((script) => [...scriptText(script).matchAll(SETS_VARIABLE)].map(([, , name]) => name!))
-  const initial = Object.values(code.variables ?? {}).flatMap((rows) => rows.map(({ name }) => name))
-  return [...new Set([...set, ...initial])].filter((name) => name !== '' && !name.includes('${'))
+  const { variables = {}, ...code } = codeFor(task, scenario)
+  const initial = Object.values(variables).flatMap((rows) => rows.map(({ name }) => name))
+  return [...new Set([...namesSetBy({ code, steps: (scenario ?? task).steps }), ...initial])].filter(
+    (name) => name !== '',
+  )
 }
 
 /** The names that a script may want to read or set. */

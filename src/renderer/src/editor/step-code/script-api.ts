@@ -27,7 +27,7 @@ export const MEMBERS: Record<string, string> = {
   'pm.response.to.have': 'status(code); header(name, value); body(text); jsonBody(path, value); jsonSchema(schema)',
   'pm.response.to.be': 'ok; success; json; redirection; clientError; serverError; error; unauthorized; notFound',
   'pm.execution': 'skipRequest(); setNextRequest(name)',
-  'pm.info': 'requestName; requestId; eventName; iteration; iterationCount',
+  'pm.info': 'requestName; requestId; eventName; iteration; iterationCount; userNumber',
   'pm.cookies': 'get(name); has(name); toObject()',
   console: 'log(…values); info(…values); warn(…values); error(…values); debug(…values)',
   CryptoJS: [...HASHES.flatMap((hash) => [`${hash}(text)`, `Hmac${hash}(text, key)`]), 'AES; enc; mode; pad'].join(
@@ -60,4 +60,9 @@ export const LIBRARIES = [
   'buffer',
   'url',
   'querystring',
+  'assert',
+  'util',
+  'events',
+  'path',
+  'postman-collection',
 ]

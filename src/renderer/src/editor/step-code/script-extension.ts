@@ -1,4 +1,4 @@
-import { autocompletion, type CompletionSource } from '@codemirror/autocomplete'
+import { autocompletion, currentCompletions, type CompletionSource } from '@codemirror/autocomplete'
 import { javascriptLanguage } from '@codemirror/lang-javascript'
 import { syntaxTree } from '@codemirror/language'
 import type { Extension } from '@codemirror/state'
@@ -8,8 +8,11 @@ import { scriptOffers, type ScriptNames } from './script-offers.ts'
 /** Bundled libraries have very long lines. */
 const MOST_BEFORE_CARET = 200
 
-/** What the editor of a script has besides JavaScript's own keywords and local names. */
-export function scriptExtension(names: () => ScriptNames): Extension {
+/**
+ * What the editor of a script has besides JavaScript's own keywords and local names.
+ * @param choosing is told whether the list of completions is open.
+ */
+export function scriptExtension(names: () => ScriptNames, choosing: (isOpen: boolean) => void): Extension {
   const autocomplete: CompletionSource = ({ state, pos, explicit }) => {
     const line = state.sliceDoc(Math.max(state.doc.lineAt(pos).from, pos - MOST_BEFORE_CARET), pos)
     if (!explicit && !/[\w$.'"`]$/.test(line)) return null
@@ -21,6 +24,7 @@ export function scriptExtension(names: () => ScriptNames): Extension {
   return [
     autocompletion({ icons: false }),
     javascriptLanguage.data.of({ autocomplete }),
+    EditorView.updateListener.of(({ state }) => choosing(currentCompletions(state).length > 0)),
     EditorView.lineWrapping,
     EditorView.theme({
       '&.cm-editor .cm-content': { padding: '2px 0 8px' },

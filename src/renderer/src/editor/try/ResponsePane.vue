@@ -5,7 +5,7 @@ import type { Protocol } from '../../../../shared/task/protocol.ts'
 import AppButton from '../../components/AppButton.vue'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import { useNow } from '../../composables/use-now.ts'
-import type { CodeError } from '../../labels/code-error.ts'
+import { codeErrorOf, type CodeError } from '../../labels/code-error.ts'
 import { ago } from '../../labels/time-text.ts'
 import { useText } from '../../locales/use-text.ts'
 import SectionTitle from '../fields/SectionTitle.vue'
@@ -102,7 +102,10 @@ function showCode(): void {
   const { path, line } = code!.thrownAt!
   // The editor shows the place itself.
   const message = error === null ? '' : fieldText(error, 'message').replace(/^.*?:\d+(?:: |：)/, '')
-  emit('showCode', { step: stepName(props.form.steps, selected.value), path, line: line ?? 1, message })
+  const steps = props.form.steps.map((step, i, all) => ({ ...step, name: stepName(all, i) }))
+  // A function that another step has defined fails in the script of that step.
+  const step = codeErrorOf({ steps }, error?.message ?? '')?.step ?? steps[selected.value]!.name
+  emit('showCode', { step, path, line: line ?? 1, message })
 }
 
 const phases = computed(() => {
