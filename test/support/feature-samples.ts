@@ -283,6 +283,7 @@ export const SAMPLES: Sample[] = [
     ),
   }),
   ...of(4, 'worker', {
+    'variable in a pause': as('{{step.id}}s', step({ thinkTime: '{{step.id}}s' })),
     'task.code': code({}),
     'code.shared': code({ shared: 'const a = 1' }),
     'code.before': code({ before: 'a()' }),

@@ -6,7 +6,7 @@ import { WHOLE_BODY_BYTES } from '../measure/unread-body.ts'
 import { valuesOfAuth } from '../../../shared/task/workload/auth-values.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
-import { lastingValues, parseThinkTime, stepTasks } from '../../../shared/task/workload/steps.ts'
+import { lastingValues, stepTasks } from '../../../shared/task/workload/steps.ts'
 import type { EmbeddedSpec, TaskSpec, StepSpec } from '../../../shared/task/task.ts'
 import { stepsWithAuth, variablesUsed, typeNamesUsed } from '../../../shared/task/workload/template-problems.ts'
 import { JsonReader } from '../json/json-reader.ts'
@@ -20,7 +20,9 @@ import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { compilePattern, type Pattern } from '../transport/common/pattern.ts'
 import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
 import { compileExtractors, type Extractor } from './extractor.ts'
-import { chosen } from './flow-instructions.ts'
+import { compilePause, type ValueNames } from './flow-actions.ts'
+import { chosen, type Pause } from './flow-instructions.ts'
+import { compileVariants, waitingHeaders, type OptionalPart, type RequestVariant } from './optional-parts.ts'
 import { compilePacing, compileSkippedPauses, type Pacing, type SkippedPauses } from './iteration-pauses.ts'
 import { FlowProgram } from './flow-program.ts'
 import type { Iteration } from './iteration.ts'
@@ -79,11 +81,8 @@ export interface CompiledStep {
   text: string
   /** The host name in the step's own Host header, if it has one. */
   hostHeader?: string | undefined
-  /**
-   * The request without `auth`, sent until a login has provided the values in `authNeeds`. Set only for a step that can
-   * run both before and after the login.
-   */
-  beforeLogin?: (Pick<CompiledStep, 'request' | 'text'> & { authNeeds: number[] }) | undefined
+  /** Only for a step whose `auth` or headers wait for values: its request as long as some are missing. */
+  variantFor?: ReturnType<typeof compileVariants>
   checks: Checks
   /** What to extract from the response, and the index at which each value is stored. */
   extracts: { extractor: Extractor; place: number; writeFields?: WriteFields | undefined }[]
@@ -105,6 +104,8 @@ export interface CompiledStep {
   secrets: readonly number[]
   /** Think time after the step in iteration n, ms. */
   thinkMs(n: number): number
+  /** Only for a think time with variables. Must be called before `thinkMs`. */
+  readPause?: Pause['read']
 }
 
 /** Which files a step loads with its page, and how. */
@@ -217,12 +218,15 @@ function compileEachStep(
     const task = withAuth[i] === 'never' && step.auth === undefined ? anonymous : tasks[i]!
     const own = seed ^ Math.imul(i, 0x85ebca6b)
     const json = new JsonReader()
-    const compile = (from: TaskSpec): Pick<CompiledStep, 'request' | 'text'> => {
-      const request = compileRequest(from, { ...sources, seed: own, step: values.step })
+    const waiting = waitingHeaders(spec, step, placeOf)
+    const optional = withAuth[i] === 'sometimes' ? [...waiting, { header: null, needs: authNeeds }] : waiting
+    const compile = (leftOut: readonly (string | null)[]): RequestVariant => {
+      const from = leftOut.includes(null) ? anonymous : task
+      const request = compileRequest(from, { ...sources, seed: own, step: values.step }, leftOut)
       return { request, text: request.wire.toString('latin1') }
     }
     const { request, text, checks, extractors, embedded } = inStep(i, () => ({
-      ...compile(task),
+      ...compile([]),
       checks: new Checks(checksOf(task), json, values),
       extractors: compileExtractors(step.extract ?? {}, 'extract', json, own, values),
       embedded: embeddedFilesOf(step),
@@ -232,7 +236,7 @@ function compileEachStep(
       request,
       text,
       hostHeader: hostHeaderOf(task),
-      beforeLogin: withAuth[i] === 'sometimes' ? { ...compile(anonymous), authNeeds } : undefined,
+      variantFor: compileVariants(optional, compile),
       checks,
       extracts: extractors.map((extractor) => ({
         extractor,
@@ -240,7 +244,7 @@ function compileEachStep(
         writeFields: fieldWriter(values.stepNames!, extractor.name),
       })),
       needs: [
-        ...valuesSent(step).map(placeOf),
+        ...valuesSent(step, waiting).map(placeOf),
         ...valuesNeeded({ steps: [step], checks: spec.checks }).map(placeOf),
         ...(withAuth[i] === 'always' ? authNeeds : []),
       ],
@@ -256,14 +260,15 @@ function compileEachStep(
       followsRedirects: task.transport.follow,
       url: maskUrl(step.request.url),
       secrets,
-      thinkMs: pauseOf(step, own ^ 0x7f4a7c15),
+      ...pauseOf(step, own ^ 0x7f4a7c15, { values, placeOf }),
     }
   })
 }
 
 /** A field that is sent as JSON may be null. It then has a type, but no value. */
-function valuesSent(step: StepSpec): string[] {
-  return variablesUsed(step).flatMap((one) =>
+function valuesSent(step: StepSpec, waiting: readonly OptionalPart[]): string[] {
+  const headers = Object.entries(step.request.headers).filter(([name]) => waiting.every((one) => one.header !== name))
+  return variablesUsed({ ...step, request: { ...step.request, headers: Object.fromEntries(headers) } }).flatMap((one) =>
     one.kind !== 'step' ? [] : [one.json && isField(one.name) ? typeNameOf(one.name) : one.name],
   )
 }
@@ -357,10 +362,15 @@ function embeddedFilesOf({ embedded }: StepSpec): EmbeddedFiles | null {
 }
 
 /** Depends only on the iteration number, so the think time is the same on every node. */
-function pauseOf({ thinkTime, once }: StepSpec, seed: number): (n: number) => number {
-  if (once === 'leave') return () => 0
-  const { minMs, maxMs } = parseThinkTime(thinkTime ?? '0s') ?? { minMs: 0, maxMs: 0 }
-  return minMs === maxMs ? () => minMs : (n) => minMs + seededRandom(seed, n) * (maxMs - minMs)
+function pauseOf(
+  { thinkTime, once }: StepSpec,
+  seed: number,
+  names: ValueNames,
+): Pick<CompiledStep, 'thinkMs' | 'readPause'> {
+  if (once === 'leave' || thinkTime === undefined) return { thinkMs: () => 0 }
+  const { length, read } = compilePause(thinkTime, seed, names)
+  if (read === undefined && length.minMs === length.maxMs) return { thinkMs: () => length.minMs }
+  return { thinkMs: (n) => length.minMs + seededRandom(seed, n) * (length.maxMs - length.minMs), readPause: read }
 }
 
 /** Adds the index of the step to the paths of problems. */

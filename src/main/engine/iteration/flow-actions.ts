@@ -1,28 +1,35 @@
-import { parseTemplate, variablesOf } from '../../../shared/task/expressions/template-text.ts'
+import { msg } from '../../../shared/messages/en/flow.ts'
+import type { Text } from '../../../shared/messages/message.ts'
+import { show } from '../../../shared/suggest.ts'
+import { hasVariables, parseTemplate, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { typeNameOf } from '../../../shared/task/expressions/value-types.ts'
 import type { Counter, FlowAction } from '../../../shared/task/flow-action.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
 import { sumOfFlow } from '../../../shared/task/workload/flow.ts'
-import { parseThinkTime } from '../../../shared/task/workload/steps.ts'
-import { numberInTurn } from '../request/random-values.ts'
+import { MAX_THINK_MS, parseThinkTime } from '../../../shared/task/workload/steps.ts'
+import { numberInTurn, turnOf } from '../request/random-values.ts'
 import { variableValue } from '../request/variables.ts'
 import type { IterationValues } from './conditions.ts'
-import type { Assignment, Instruction } from './flow-instructions.ts'
+import type { Assignment, Instruction, Pause } from './flow-instructions.ts'
+import type { Iteration } from './iteration.ts'
 import { fieldWriter } from './value-fields.ts'
 
 /** Compiles the parts of a flow that pause, set a value or count. */
 
-export interface ActionContext {
-  flow: readonly FlowPart[]
+export interface ValueNames {
   values: IterationValues
   placeOf: (name: string) => number
+}
+
+export interface ActionContext extends ValueNames {
+  flow: readonly FlowPart[]
   /** Receives the shared counters that iterations reach unequally often, by name. */
   counters: Map<string, UnusedNumbers>
 }
 
 /** @param seed differs for each action. */
 export function compileAction(action: FlowAction, seed: number, context: ActionContext): Instruction {
-  if ('pause' in action) return { do: 'pause', ...parseThinkTime(action.pause)!, seed }
+  if ('pause' in action) return { do: 'pause', ...compilePause(action.pause, seed, context), seed }
   const name = 'set' in action ? action.set : action.count
   const [place, typeAt] = [context.placeOf(name), context.placeOf(typeNameOf(name))]
   const value = 'set' in action ? compileValue(action.value, seed, context) : compileCounter(action, context)
@@ -30,8 +37,25 @@ export function compileAction(action: FlowAction, seed: number, context: ActionC
   return { do: 'assign', place, typeAt, value, writeFields, data: 'count' in action ? action.rowOf : undefined }
 }
 
+/** Also for the think time of a step. A longer pause than the schema allows is shortened. */
+export function compilePause(written: string, seed: number, names: ValueNames): Pause {
+  if (!hasVariables(written)) return { length: parseThinkTime(written)! }
+  const [length, textFor] = [{ minMs: 0, maxMs: 0 }, compileValue(written, seed, names)]
+  const read = (iteration: Iteration): Text | null => {
+    const text = textFor(iteration, turnOf(iteration.seedNumber))
+    if (text === null) return msg('pause.lacksValue', { pause: written })
+    const found = parseThinkTime(text)
+    if (found === null || found.minMs > found.maxMs)
+      return msg('pause.noDuration', { pause: written, value: show(text) })
+    length.minMs = Math.min(MAX_THINK_MS, found.minMs)
+    length.maxMs = Math.min(MAX_THINK_MS, found.maxMs)
+    return null
+  }
+  return { length, read }
+}
+
 /** If a value in the text is missing, so is the result. */
-function compileValue(text: string, seed: number, { values, placeOf }: ActionContext): Assignment {
+function compileValue(text: string, seed: number, { values, placeOf }: ValueNames): Assignment {
   let [seedNumber, pauseMs] = [0, 0]
   // The flow goes on to the next step before the pauses on its way have passed.
   const now = (): number => Date.now() + Math.round(pauseMs)

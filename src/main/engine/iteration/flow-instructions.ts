@@ -1,3 +1,5 @@
+import type { ThinkTime } from '../../../shared/task/workload/steps.ts'
+import type { Text } from '../../../shared/messages/message.ts'
 import { seededRandom } from '../request/random-values.ts'
 import type { Iteration } from './iteration.ts'
 import type { WriteFields } from './value-fields.ts'
@@ -31,10 +33,17 @@ export class Position {
 /** @param before how often the iteration has already set or counted this value. */
 export type Assignment = (iteration: Iteration, before: number) => string | null
 
+export interface Pause {
+  /** With variables: as last read in this thread, which is also the guess for an iteration that has failed. */
+  length: ThinkTime
+  /** Only with variables: sets `length` for this iteration. Returns a problem if they give none. */
+  read?: ((iteration: Iteration) => Text | null) | undefined
+}
+
 /** Jump targets (`end`, `repeat`, `otherwise`, `starts`, `to`) are indexes in the program. */
 export type Instruction =
   | { do: 'step'; step: number }
-  | { do: 'pause'; minMs: number; maxMs: number; seed: number }
+  | ({ do: 'pause'; seed: number } & Pause)
   /** `typeAt` is where the JSON type of an extracted value with the same name is kept, or −1. */
   | {
       do: 'assign'

@@ -154,8 +154,9 @@ function follow(
       return times === 0 ? end : at + 1
     }
     case 'pause':
+      return pause(instruction, at, position, iteration)
     case 'assign':
-      act(instruction, at, position, iteration)
+      assign(instruction, position, iteration)
       return at + 1
     case 'again':
       return --position.left[instruction.repeat]! > 0 ? instruction.repeat + 1 : at + 1
@@ -193,18 +194,23 @@ function follow(
   }
 }
 
-function act(
-  instruction: Extract<Instruction, { do: 'pause' | 'assign' }>,
+function pause(
+  { length, read, seed }: Extract<Instruction, { do: 'pause' }>,
   at: number,
   position: Position,
   iteration: Iteration,
-): void {
-  if (instruction.do === 'pause') {
-    const { minMs, maxMs, seed } = instruction
-    iteration.pauseMs += minMs + position.random(seed, at, iteration.n) * (maxMs - minMs)
-    position.hasPaused = true
-    return
+): number {
+  const problem = read?.(iteration) ?? null
+  if (problem !== null) {
+    position.at = at - 1
+    return fail(iteration, problem)
   }
+  iteration.pauseMs += length.minMs + position.random(seed, at, iteration.n) * (length.maxMs - length.minMs)
+  position.hasPaused = true
+  return at + 1
+}
+
+function assign(instruction: Extract<Instruction, { do: 'assign' }>, position: Position, iteration: Iteration): void {
   const { place, typeAt, value, data } = instruction
   const before = position.assignments[place] ?? 0
   position.assignments[place] = before + 1

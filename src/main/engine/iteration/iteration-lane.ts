@@ -426,6 +426,7 @@ export class IterationLane implements Lane {
     if (failure?.hasNoResponse === true) this.#responses.extractNothing(iteration)
     this.#parts.sink.stepEnded(iteration, now)
     iteration.details.clear()
+    step.readPause?.(iteration)
     const pauseMs = iteration.isRefused ? 0 : step.thinkMs(iteration.seedNumber)
     const stops = failure !== null && endsIteration(failure, step.stopsIteration)
     if (failure !== null && step.failsIteration) (whole ?? iteration).fail(failure, iteration.stepDueAt)

@@ -248,6 +248,13 @@ export class Iteration {
     if (this.stepSentAt > 0) this.stepSentAt = Math.max(this.stepSentAt, this.stepDueAt)
   }
 
+  /** Fails the step if the variables in its think time give no duration. Returns the failure of the step. */
+  checkPause(read: ((iteration: Iteration) => Text | null) | undefined): StepFailure | null {
+    const message = this.failure === null && read !== undefined ? read(this) : null
+    if (message !== null) this.failure = { kind: 'check', status: 0, message, hasNoResponse: false }
+    return this.failure
+  }
+
   beginStep(dueAt: number): void {
     this.details.clear()
     this.stepDueAt = dueAt

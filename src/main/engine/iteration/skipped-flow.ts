@@ -41,7 +41,7 @@ export class SkippedFlow {
       case 'step':
         return [this.#pauseOf(instruction.step), at + 1]
       case 'pause':
-        return [(instruction.minMs + instruction.maxMs) / 2, at + 1]
+        return [(instruction.length.minMs + instruction.length.maxMs) / 2, at + 1]
       case 'repeat': {
         const { min, max, end } = instruction
         return [((min + max) / 2) * this.#sum(at + 1, end - 1), end]

@@ -3,6 +3,7 @@ import { wireOf } from '../transport/common/compiled-request.ts'
 import type { RequestSource, CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledStep } from './compile-steps.ts'
 import type { CookieJar } from '../../../shared/cookies.ts'
+import type { RequestVariant } from './optional-parts.ts'
 import type { Iteration } from './iteration.ts'
 import { streamPlanFor } from '../transport/streams/stream-reader.ts'
 
@@ -61,6 +62,11 @@ export class StepRequests implements RequestSource {
     iteration.generated ??= new Map()
     const { request } = this.#stepOf(iteration)
     return request.source?.requestFor(iteration.n) ?? request
+  }
+
+  /** The headers, and null for `auth`, that the step does not send yet. */
+  leftOut(iteration: Iteration): readonly (string | null)[] {
+    return this.#stepOf(iteration).leftOut ?? []
   }
 
   textFor(slot: number): string {
@@ -135,10 +141,9 @@ export class StepRequests implements RequestSource {
     return iteration
   }
 
-  #stepOf({ step, values }: Iteration): Pick<CompiledStep, 'request' | 'text'> {
+  #stepOf({ step, values }: Iteration): RequestVariant {
     const compiled = this.steps[step]!
-    const { beforeLogin } = compiled
-    return beforeLogin?.authNeeds.some((place) => values[place] === null) === true ? beforeLogin : compiled
+    return compiled.variantFor?.(values) ?? compiled
   }
 }
 

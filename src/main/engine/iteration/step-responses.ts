@@ -96,7 +96,7 @@ export class StepResponses {
       if (iteration.failure !== null) this.extractNothing(iteration)
       return
     }
-    const { readsBody, checks, embedded } = this.#stepOf(iteration)
+    const { readsBody, checks, embedded, readPause } = this.#stepOf(iteration)
     const undecoded = readsBody ? (this.#parts.decoder?.decode(exchange) ?? null) : null
     if (undecoded !== null && !checks.refusesStatus(status)) {
       iteration.failure = { kind: 'protocol', status: 0, message: undecoded, hasNoResponse: true }
@@ -107,7 +107,7 @@ export class StepResponses {
     const failure = wrong ?? (missing === null ? null : { status: 0, message: missing })
     if (failure !== null)
       iteration.failure = { kind: 'check', ...failure, hasNoResponse: false, lacksValue: missing !== null }
-    if (this.#code === null) sink.responded(iteration, exchange, now, iteration.failure)
+    if (this.#code === null) sink.responded(iteration, exchange, now, iteration.checkPause(readPause))
     else this.#code.responded(iteration, exchange, now)
     if (embedded !== null) iteration.loading = this.#loader!.filesOf(iteration, exchange)
   }

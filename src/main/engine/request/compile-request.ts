@@ -32,6 +32,7 @@ type Header = [name: string, value: string]
  * template. The spec must come from parseTaskSpec. As a safeguard, values that could break the framing of a request are
  * checked again here. Throws AppError `bad-input` with all problems.
  * @param seed of random values: the same on every node.
+ * @param leftOut names of headers with variables. The other variables have the same values as with these headers.
  */
 export function compileRequest(
   spec: TaskSpec,
@@ -44,6 +45,7 @@ export function compileRequest(
     uuid,
     now,
   }: Partial<Pick<ValueSources, 'seed' | 'data' | 'token' | 'step' | 'seedNumber' | 'uuid' | 'now'>> = {},
+  leftOut: readonly (string | null)[] = [],
 ): CompiledRequest {
   const sources = withDrawn(spec, {
     vars: spec.vars ?? {},
@@ -57,13 +59,14 @@ export function compileRequest(
     ...(now === undefined ? {} : { now }),
   })
   if (protocolOf(spec.request.url) === 'grpc') return compileGrpc(spec, sources)
-  if (spec.request.socketio === undefined) return compileTemplate(spec, sources)
-  return compileSocketIo(spec.request, (request) => compileTemplate({ ...spec, request }, sources))
+  if (spec.request.socketio === undefined) return compileTemplate(spec, sources, leftOut)
+  return compileSocketIo(spec.request, (request) => compileTemplate({ ...spec, request }, sources, leftOut))
 }
 
-function compileTemplate(spec: TaskSpec, sources: ValueSources): CompiledRequest {
+function compileTemplate(spec: TaskSpec, sources: ValueSources, leftOut: readonly (string | null)[]): CompiledRequest {
   const marked = markVariables(spec.request, spec.auth, spec.data)
   if (marked === null) return compileFixed(spec, sources)
+  for (const name of leftOut) if (name !== null) delete marked.request.headers[name]
   const fixed = compileFixed({ ...spec, request: marked.request }, sources)
   return marked.variables.length === 0 ? fixed : { ...fixed, source: new RequestTemplate(fixed, marked, sources) }
 }

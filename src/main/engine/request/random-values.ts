@@ -95,6 +95,10 @@ export function numberInTurn(n: number, turn: number): number {
   return n + turn * 2 ** 42
 }
 
+export function turnOf(number: number): number {
+  return Math.floor(number / 2 ** 42)
+}
+
 /**
  * A random number in [0, 1) with 53 bits that depends only on seed and iteration number, so that it is the same on
  * every node.

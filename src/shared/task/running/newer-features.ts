@@ -21,7 +21,7 @@ import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION, type Threshold } from '../thresholds/threshold.ts'
 import { blocksIn, loopsIn } from '../workload/flow.ts'
 import { hasRawBody, readsJsonValues, scriptFeaturesOf } from '../workload/large-texts.ts'
-import { templatesOf } from '../workload/template-problems.ts'
+import { templatesOf, variablePauses } from '../workload/template-problems.ts'
 import type { ScriptFeatures } from '../workload/script-features.ts'
 import { fieldsUsed } from '../workload/used-fields.ts'
 
@@ -164,6 +164,8 @@ export const TASK_FEATURES: Table<TaskSpec> = [
     ['threshold with != or below 0', 4, 'worker', threshold((one) => one.metric !== 'monitor' && isSigned(one))],
   ]),
   ['http_req_failed + steps', 4, 'worker', (spec) => workloads(spec).some(judgesRequestsOfSteps)],
+
+  ['variable in a pause', 4, 'worker', (spec) => workloads(spec).flatMap(variablePauses)[0]],
 
   ['auth: none', 2, 'master', ({ scenarios = {} }) => Object.values(scenarios).some(({ auth }) => auth === 'none')],
   ['abortOnFail, delayAbortEval', 2, 'master', (spec) => workloads(spec).some((one) => abortRulesOf(one).isDetailed)],

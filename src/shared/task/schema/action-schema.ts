@@ -15,7 +15,12 @@ const whole = (description: string): object => ({ type: ['integer', 'string'], d
 
 /** The JSON Schemas of the fields of each kind. */
 export const ACTION_FIELDS: Record<'pause' | 'set' | 'count', Record<string, object>> = {
-  pause: { pause: { type: ['string', 'number'], description: '500ms, or 1s-3s for a random length.' } },
+  pause: {
+    pause: {
+      type: ['string', 'number'],
+      description: '500ms, or 1s-3s for a random length. It can contain variables.',
+    },
+  },
   set: { set: NAME, value: { type: ['string', 'number', 'boolean'], description: 'A text with variables.' } },
   count: {
     count: NAME,

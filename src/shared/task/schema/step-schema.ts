@@ -6,6 +6,8 @@ import { authField } from './auth-schema.ts'
 import { codeField, groupsField, postmanField } from './code-schema.ts'
 import { checkList } from './expressions-schema.ts'
 import { formatExtraction, parseExtraction } from '../expressions/extraction.ts'
+import { hasVariables } from '../expressions/template-text.ts'
+import { replaceVariables } from '../masking.ts'
 import { keepsUsers } from '../workload/user-rows.ts'
 import { isVariableName } from './names-schema.ts'
 import { protocolOf } from '../protocol.ts'
@@ -88,7 +90,7 @@ export const stepObject = z.strictObject({
     type: ['string', 'number'],
     minimum: 0,
     description:
-      'Pause before the next step; a range gives a random one. With a rate, a pause after the last step is skipped.',
+      'Pause before the next step; a range gives a random one. It can contain variables. With a rate, a pause after the last step is skipped.',
     examples: ['500ms', '1s-3s'],
   }).optional(),
   weight: field(readWeight, {
@@ -202,6 +204,7 @@ function readExtraction(name: string, expression: unknown, refuse: Refuse): stri
 }
 
 export function readThinkTime(value: unknown, refuse: Refuse): string | undefined {
+  if (typeof value === 'string' && hasVariables(value) && isPauseTemplate(value)) return value.trim()
   const parsed = typeof value === 'string' || typeof value === 'number' ? parseThinkTime(String(value)) : null
   if (parsed === null) return refuse(msg('step.pauseInvalid', { value: show(value) }), THINK_EXAMPLE)
   if (parsed.minMs > parsed.maxMs)
@@ -210,6 +213,11 @@ export function readThinkTime(value: unknown, refuse: Refuse): string | undefine
       msg('hint.writePlain', { text: formatThinkTime({ minMs: parsed.maxMs, maxMs: parsed.minMs }) }),
     )
   return parsed.maxMs > MAX_THINK_MS ? refuse(msg('step.pauseTooLong'), THINK_EXAMPLE) : formatThinkTime(parsed)
+}
+
+/** Whether numbers in place of the variables would give a pause. The variables are checked with all others. */
+function isPauseTemplate(text: string): boolean {
+  return parseThinkTime(replaceVariables(text, '1')) !== null
 }
 
 export function readWeight(value: unknown, refuse: Refuse): number | undefined {

@@ -14,8 +14,8 @@ import { mainRequest } from '../workload/main-request.ts'
 /** The paths of the texts in which variables are replaced. Any other field gets a warning, also one that is added later. */
 const REPLACED = [
   /^(?:steps\[\d+\]\.)?request\.(?:url|headers|body|bodyFile|send|message|expect|socketio|form|multipart\[\d+\]\.(?:value|file))\b/,
-  /^(?:steps\[\d+\]\.)?(?:checks|extract|auth(?!\.name))\b/,
-  /^(?:headers|draw|code\.variables|transport\.passphrase)\b|^flow.*\.(?:if|until|while|value)$/,
+  /^(?:steps\[\d+\]\.)?(?:checks|extract|thinkTime|auth(?!\.name))\b/,
+  /^(?:headers|draw|code\.variables|transport\.passphrase)\b|^flow.*\.(?:if|until|while|value|pause)$/,
   /^monitors\[\d+\]\.(?:url|labels|headers|auth|key|series\[\d+\]\.query)\b/,
 ]
 /** Values from outside the task. Their braces are content, and may be secret. */

@@ -3,6 +3,7 @@ import { checksOf, formatCheck } from '../expressions/check.ts'
 import { parseDuration, formatDuration } from '../../duration.ts'
 import type { RateUnit } from '../../format.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
+import { hasVariables } from '../expressions/template-text.ts'
 import { sumOfFlow } from './flow.ts'
 import { isClosed, totalIterations } from '../load/load.ts'
 import { scenarioOptions, type ScriptSpec } from '../script.ts'
@@ -183,12 +184,12 @@ export function longestFlowPausesMs(flow: TaskSpec['flow'] = [], loops?: number)
     'max',
     () => 0,
     loops,
-    (action) => ('pause' in action ? (parseThinkTime(action.pause)?.maxMs ?? 0) : 0),
+    (action) => ('pause' in action ? longestPauseMs({ thinkTime: action.pause }) : 0),
   )
 }
 
-function longestPauseMs({ thinkTime }: StepSpec): number {
-  return parseThinkTime(thinkTime ?? '0ms')?.maxMs ?? 0
+function longestPauseMs({ thinkTime = '0ms' }: Pick<StepSpec, 'thinkTime'>): number {
+  return hasVariables(thinkTime) ? MAX_THINK_MS : (parseThinkTime(thinkTime)?.maxMs ?? 0)
 }
 
 /** Maximum number of requests that one iteration sends, without redirects. A script has no such limit. */

@@ -10,7 +10,7 @@ import { mentionsOf } from './code-mentions.ts'
 import { codeValues } from './code-values.ts'
 import { lastingValues } from './steps.ts'
 import { joinPath } from '../../plain-input.ts'
-import { DRAWN, parseTemplate, variablesOf, variablesIn } from '../expressions/template-text.ts'
+import { DRAWN, hasVariables, parseTemplate, variablesOf, variablesIn } from '../expressions/template-text.ts'
 import type { Problem } from '../../errors.ts'
 import type { DataSpec, RequestSpec, StepSpec, TaskSpec } from '../task.ts'
 import type { KnownNames, Variable } from '../expressions/template-text.ts'
@@ -75,10 +75,23 @@ export function variablesUsed(
         .flat()
         .map((text) => ({ text })),
       ...blocksIn(flow).flatMap((block) => ('set' in block ? [{ text: block.value }] : [])),
+      ...variablePauses({ steps, flow }).map((text) => ({ text })),
     ])
     .flatMap(({ text }): Variable[] => variablesOf(text))
     .concat(workloads.flatMap(expressionVariables))
     .concat(workloads.flatMap((one) => variablesOfCode({ ...withInheritedCode(one, spec), scenarios: {} }, spec.data)))
+}
+
+/** The think times and pauses whose length comes from variables. */
+export function variablePauses({
+  steps = [],
+  flow,
+}: {
+  steps?: StepSpec[] | undefined
+  flow?: TaskSpec['flow']
+}): string[] {
+  const ofFlow = blocksIn(flow).flatMap((block) => ('pause' in block ? block.pause : []))
+  return [...steps.flatMap(({ thinkTime }) => thinkTime ?? []), ...ofFlow].filter(hasVariables)
 }
 
 /** The variables in `code.variables`, and the columns that code may read. */
@@ -174,6 +187,7 @@ export function templateProblems(spec: TaskSpec): Problem[] {
   return [
     ...ofRequests,
     ...ofExtracts,
+    ...thinkTimeProblems(spec, known, extracted),
     ...expressionProblems(spec, known, extracted),
     ...problemsOf(
       authTexts(spec.auth),
@@ -186,11 +200,24 @@ export function templateProblems(spec: TaskSpec): Problem[] {
   ]
 }
 
+/** A step pauses after its extractions, so it can use their values too. */
+function thinkTimeProblems(
+  { steps = [] }: TaskSpec,
+  known: KnownNames,
+  extracted: ReturnType<typeof extractedBefore>,
+): Problem[] {
+  return steps.flatMap((step, i) => {
+    const names = { ...known, ...extracted[i], step: [...(extracted[i]!.step ?? []), ...extractedIn([step])] }
+    return problemsOf([{ path: `steps[${i}].thinkTime`, text: step.thinkTime ?? '' }], names)
+  })
+}
+
 function actionProblems(spec: TaskSpec, known: KnownNames): Problem[] {
   const { flow = [], steps = [], data = {} } = spec
   return actionsIn(flow, steps, codeValues(spec)).flatMap(({ action, path, values }) => {
     const names = { ...known, step: [...values.always], maybe: [...values.sometimes] }
     if ('set' in action) return problemsOf([{ path: `${path}.value`, text: action.value }], names)
+    if ('pause' in action) return problemsOf([{ path: `${path}.pause`, text: action.pause }], names)
     if (!('count' in action) || action.rowOf === undefined) return []
     const { rowOf: name, count } = action
     const isTaken =

@@ -48,6 +48,7 @@ interface CodedStep {
   request(iteration: Iteration): StepRequest
   /** The default check of the status is left to the time when the scripts have ended. */
   checksStatus: boolean
+  readPause: CompiledSteps['steps'][number]['readPause']
 }
 
 /** Where an iteration, or one of its parallel requests, is with its code. */
@@ -126,6 +127,7 @@ export class CodedSteps {
         before: codeOfStep(spec, i, 'before').map((place) => code.compile(place)),
         after: codeOfStep(spec, i, 'after').map((place) => code.compile(place)),
         request: compileStepRequest({ step, auth: task.auth, sources: values, requests, route: routeOf(i) }),
+        readPause: compiled.steps[i]!.readPause,
         checksStatus: checksOf(task).every(({ subject }) => subject !== 'status'),
       }
     })
@@ -282,7 +284,8 @@ export class CodedSteps {
       if (problem !== null)
         iteration.failure = { ...others, kind: 'check', status, message: problem, hasNoResponse: false }
     }
-    sink.responded(iteration, exchange, at, iteration.failure)
+    const { readPause } = this.#steps[iteration.step]!
+    sink.responded(iteration, exchange, at, iteration.checkPause(isCancelled ? undefined : readPause))
     iteration.awaitsCode = false
     iteration.onJudged?.()
     iteration.onJudged = null

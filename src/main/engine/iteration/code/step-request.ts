@@ -163,6 +163,9 @@ function compileWritten({ step, auth, sources, requests }: StepRequestParts): (i
     const parts = withPartTexts(written, (text) => texts.get(text)?.(iteration.n) ?? text)
     if (hasBase) parts.url = base.text + parts.url
     if (auth?.type === 'oauth2') parts.auth = { type: 'bearer', values: { token: sources.token?.() ?? '' } }
+    const leftOut = requests.leftOut(iteration)
+    if (leftOut.includes(null)) parts.auth = null
+    if (leftOut.length > 0) parts.headers = parts.headers.filter(([name]) => !leftOut.includes(name))
     if (body !== undefined) return parts
     const built = requests.builtFor(iteration)
     const type = built.headers.filter(
