@@ -19,7 +19,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   system: { shared: 'all' },
   node: { shared: 'all', backend: 'type', engine: 'type', monitor: 'type' },
   api: { shared: 'all', backend: 'type', monitor: 'type' },
-  imports: { shared: 'all', content: 'all' },
+  imports: { shared: 'all', content: 'all', script: 'all' },
   record: { shared: 'all', engine: 'all', imports: 'all' },
   report: { shared: 'all' },
   monitor: { shared: 'all', engine: 'all' },

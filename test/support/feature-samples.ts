@@ -288,6 +288,7 @@ export const SAMPLES: Sample[] = [
     'code.shared': code({ shared: 'const a = 1' }),
     'code.before': code({ before: 'a()' }),
     'code.after': code({ after: 'a()' }),
+    'code.modules': code({ modules: { 'a.js': 'exports.a = 1' } }),
     'code.groups': code({ groups: { g: { before: 'a()' } } }),
     'code.variables': code({ variables: { globals: { a: 1 } } }),
     'code.servers': code({ servers: { 'http://shop.test': 'http://staging.test' } }),

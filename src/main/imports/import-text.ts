@@ -19,7 +19,7 @@ const MAX_OFFERED = 2000
 const WITH_LOAD: ReadonlySet<ImportFormat> = new Set(['k6', 'jmeter', 'artillery', 'taurus'])
 
 /** What only the command line can provide. */
-export interface CommandLineOptions extends Pick<ImportOptions, 'readPart' | 'saveRows' | 'location'> {
+export interface CommandLineOptions extends Pick<ImportOptions, 'readPart' | 'readCode' | 'saveRows' | 'location'> {
   /** Text of the file that holds the configuration of an Artillery script. */
   config?: string | undefined
   /** Reads the data file of a Postman collection. Not called for other formats. */

@@ -3,8 +3,14 @@ import { AppError, problem, type Problem } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/code.ts'
 import { msg as projectMsg } from '../../shared/messages/en/project.ts'
 import { joinPath } from '../../shared/plain-input.ts'
-import { CODE_MODULES } from '../../shared/task/code-modules.ts'
-import { codePlaces, type CodePlace } from '../../shared/task/code.ts'
+import {
+  ARTILLERY_ADAPTER,
+  CODE_MODULES,
+  findCodeModule,
+  isCodeLibrary,
+  isRelativeModule,
+} from '../../shared/task/code-modules.ts'
+import { codePlaces, moduleCode, type CodePlace } from '../../shared/task/code.ts'
 import { enabledSpec } from '../../shared/task/scenarios/enabled-spec.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
@@ -29,10 +35,12 @@ export function requireValidCode(task: TaskSpec, scenario?: string): Problem[] {
   const faults = new Map<string, Fault>()
   for (const { name, spec } of workloads)
     for (const place of codePlaces(spec)) {
-      const [holder, field = ''] = place.path.split('.')
+      const [holder, field = ''] = place.path.split(/[.[]/)
       const isOwn = name !== '' && (holder !== 'code' || Object.hasOwn(task.scenarios![name]!.code ?? {}, field))
       const path = writtenPath(isOwn ? `${joinPath('scenarios', name)}.${place.path}` : place.path, paths)
-      const fault = faults.has(path) ? null : faultOf({ ...place, path }, isFromPostman(spec, place))
+      const fault = faults.has(path)
+        ? null
+        : faultOf({ ...place, path }, isFromPostman(spec, place), requirableIn(spec, place))
       if (fault !== null) faults.set(path, fault)
     }
   const problems = [...faults.values()].flatMap(({ found, isCertain }) => (isCertain ? found : []))
@@ -45,7 +53,21 @@ function isFromPostman({ steps = [] }: TaskSpec, { path }: CodePlace): boolean {
   return (index === undefined ? steps : [steps[Number(index)]!]).some(({ postman }) => postman !== undefined)
 }
 
-function faultOf({ path, label: place, text }: CodePlace, isLenient: boolean): Fault | null {
+/** Returns a test of whether a script can `require` something. */
+function requirableIn(spec: TaskSpec, { path }: CodePlace): (name: string) => boolean {
+  const modules = moduleCode(spec)
+  const [from = ''] = [...modules].find(([, place]) => place.path === path) ?? []
+  return (name) =>
+    isRelativeModule(name)
+      ? findCodeModule(name, from, (one) => modules.has(one)) !== undefined
+      : isCodeLibrary(name) || (name === ARTILLERY_ADAPTER && from === '')
+}
+
+function faultOf(
+  { path, label: place, text }: CodePlace,
+  isLenient: boolean,
+  isKnown: (name: string) => boolean,
+): Fault | null {
   const lineAt = (position: number): number =>
     text.slice(0, Math.min(position, text.trimEnd().length)).split('\n').length
   const program = programOf(text)
@@ -58,7 +80,8 @@ function faultOf({ path, label: place, text }: CodePlace, isLenient: boolean): F
       isCertain: !isLenient,
     }
   }
-  const [missing] = /\brequire\b/.test(text) && !DECLARES_REQUIRE.test(text) ? missingModules(program, true) : []
+  const required = /\brequire\b/.test(text) && !DECLARES_REQUIRE.test(text) ? requiredIn(program, true) : []
+  const missing = required.find(({ name }) => !isKnown(name))
   if (missing === undefined) return null
   const message = msg('code.moduleUnknown', { place, line: lineAt(missing.start), name: missing.name })
   const hint = msg('code.modules', { names: CODE_MODULES.join(', ') })
@@ -88,16 +111,15 @@ const DECLARES_REQUIRE = /\b(?:function|const|let|var)\s+require\b|[(,]\s*requir
 const CONDITIONAL = /Function|^(?:If|Switch)Statement$|^(?:Conditional|Logical)Expression$/
 
 /** Code that expects a module to be missing has the call in a `try`. */
-function missingModules(node: AnyNode, isAlways: boolean): { name: string; start: number; isAlways: boolean }[] {
+function requiredIn(node: AnyNode, isAlways: boolean): { name: string; start: number; isAlways: boolean }[] {
   if (node.type === 'TryStatement') return []
   if (node.type === 'CallExpression' && node.callee.type === 'Identifier' && node.callee.name === 'require') {
     const [first] = node.arguments
     const name = first?.type === 'Literal' && typeof first.value === 'string' ? first.value : null
-    const isKnown = name === null || CODE_MODULES.some((one) => one === name.replace(/^node:/, ''))
-    return isKnown ? [] : [{ name, start: node.start, isAlways }]
+    return name === null ? [] : [{ name, start: node.start, isAlways }]
   }
   return Object.values(node)
     .flat()
     .filter((part: unknown): part is AnyNode => typeof (part as Partial<AnyNode> | null)?.type === 'string')
-    .flatMap((part) => missingModules(part, isAlways && !CONDITIONAL.test(node.type)))
+    .flatMap((part) => requiredIn(part, isAlways && !CONDITIONAL.test(node.type)))
 }

@@ -29,7 +29,10 @@ export function mapScripts<T extends object>(task: T, change: (code: unknown, pl
       const groups = isRecord(code['groups'])
         ? { groups: ofEach(code['groups'], (group, name) => sides(group, joinPath('code.groups', name))) }
         : {}
-      return sides({ ...code, ...groups }, 'code', ['shared', 'before', 'after'])
+      const modules = isRecord(code['modules'])
+        ? { modules: ofEach(code['modules'], (one, name) => changed(one, joinPath('code.modules', name))) }
+        : {}
+      return sides({ ...code, ...groups, ...modules }, 'code', ['shared', 'before', 'after'])
     }
     const { code, steps } = workload
     return {

@@ -1,3 +1,5 @@
+import { joinPath } from '../plain-input.ts'
+
 /** JavaScript in a task with steps. Its API is Postman's `pm`. It is only ever executed in a restricted process. */
 
 /** A script, or the file that contains it. `text` is filled in when the file is read, so that every node has it. */
@@ -13,6 +15,8 @@ export interface StepCode {
 export interface CodeSpec extends StepCode {
   /** Each virtual user executes it once, before its first step. The other scripts can use what it declares. */
   shared?: Code
+  /** CommonJS modules by their paths, for `require('./PATH')`. The users of a thread share each. */
+  modules?: Record<string, Code>
   /** For the steps that name a group in `groups`, like a folder in Postman. */
   groups?: Record<string, StepCode>
   /**
@@ -82,6 +86,12 @@ export function sharedCode({ code }: WithCode): CodePlace[] {
   return placed(code?.shared, 'code.shared', 'shared code')
 }
 
+/** By the names of the modules. */
+export function moduleCode({ code }: WithCode): Map<string, CodePlace> {
+  const modules = Object.entries(code?.modules ?? {})
+  return new Map(modules.map(([name, one]) => [name, placed(one, joinPath('code.modules', name), name)[0]!]))
+}
+
 /** The scripts of one side of a step, in the order of Postman: those of the task, of the groups, and of the step. */
 export function codeOfStep({ code = {}, steps = [] }: WithCode, index: number, side: keyof StepCode): CodePlace[] {
   const step = steps[index]!
@@ -100,5 +110,9 @@ export function codePlaces(spec: WithCode): CodePlace[] {
     ...codeOfStep(spec, i, 'before'),
     ...codeOfStep(spec, i, 'after'),
   ])
-  return [...new Map([...sharedCode(spec), ...ofSteps].map((place) => [place.path, place])).values()]
+  return [
+    ...new Map(
+      [...sharedCode(spec), ...moduleCode(spec).values(), ...ofSteps].map((place) => [place.path, place]),
+    ).values(),
+  ]
 }

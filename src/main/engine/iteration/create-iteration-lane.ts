@@ -119,10 +119,7 @@ export async function createIterationLane(
     userPlan,
     maxAtOnce,
     disconnects: connectionScope === 'iteration',
-    createCode:
-      runtime === null
-        ? undefined
-        : (send) => new runtime.CodedSteps({ ...code, spec, compiled, requests, sink, send }),
+    createCode: await runtime?.prepareCode({ ...code, spec, compiled, requests, sink }),
     closeSockets: sockets?.iterationEnded,
     decoder: new ContentDecoder(compiled.maxBodyBytes),
     createLane: (request, laneSink, step, isRedirect) =>

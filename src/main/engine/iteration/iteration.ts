@@ -20,6 +20,8 @@ export interface StepFailure {
   hasNoResponse: boolean
   /** A value to extract was not found. */
   lacksValue?: boolean
+  /** Code has demanded that the iteration ends. */
+  isFatal?: boolean
   /** No check or test has failed, except for the default check of the status. */
   isUntested?: boolean
   /** A test, an exception, or a request of the step's code. */
@@ -36,8 +38,11 @@ export function hasTime(failure: StepFailure | null): boolean {
   return failure === null || !failure.hasNoResponse || hasTimedOut(failure)
 }
 
-export function endsIteration({ hasNoResponse, lacksValue }: StepFailure, stops: boolean | 'if-missing'): boolean {
-  return stops === 'if-missing' ? hasNoResponse || lacksValue === true : stops
+export function endsIteration(
+  { hasNoResponse, lacksValue, isFatal }: StepFailure,
+  stops: boolean | 'if-missing',
+): boolean {
+  return isFatal === true || (stops === 'if-missing' ? hasNoResponse || lacksValue === true : stops)
 }
 
 /** Receives what becomes of a request that code has sent. */

@@ -43,6 +43,28 @@ export function capturedBy(request: Foreign, used: ReadonlySet<string>, isStrict
   })
 }
 
+/** All values of a request, for a processor. Those from JSON are extracted as JSON, so that they keep their type. */
+export function capturedWhole(request: Foreign, isStrict: boolean): Captured[] {
+  return capturesIn(request).map((capture) => {
+    const isText = capture['json'] === undefined
+    const expression = expressionOf(capture, '')?.concat(isText ? '' : ' as json') ?? ''
+    const name = text(capture['as']) ?? ''
+    const isSound = name !== '' && !expression.includes('{{') && isValidExtraction(expression)
+    return {
+      name,
+      expression: isSound ? expression : null,
+      isText,
+      isStrict: (capture['strict'] ?? isStrict) !== false,
+    }
+  })
+}
+
+/** Whether a scenario ends if a value cannot be captured. */
+export function isStrictIn(config: Foreign): boolean {
+  const defaults = [record(record(config['http'])['defaults']), record(config['defaults'])]
+  return !defaults.some((one) => one['strictCapture'] === false)
+}
+
 /** Marks the current element of a loop in a name: `items[*].id`. */
 export const EACH = '[*]'
 /** A JSON path that can match several values. */

@@ -1,4 +1,4 @@
-import { accounted } from '../common/accounting.ts'
+import { accounted, peek } from '../common/accounting.ts'
 import { columnsOf, dataName, DELIMITERS, headerIn, type DataSets } from '../common/data-sets.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
 import { list, record, text, type Foreign } from '../common/foreign.ts'
@@ -13,12 +13,23 @@ export class ScriptData {
   /** For each list, the paths that are used within its elements. */
   readonly #paths = new Map<unknown, Set<string>>()
   readonly #known = new Map<unknown, string>()
+  #columns: string[] | undefined
 
   /** @param pathOf replaces variables in a path. */
   constructor(payload: unknown, files: FilesBeside, pathOf: (written: string) => string) {
     this.#payloads = [payload].flat().map(record)
     this.#files = files
     this.#pathOf = pathOf
+  }
+
+  /** The names that the files give to each user. A file with `loadAll` gives its rows as one list instead. */
+  get columns(): string[] {
+    const byRow = this.#payloads.filter((one) => peek(() => one['loadAll']) !== true && one['path'] !== undefined)
+    return (this.#columns ??= [...new Set(byRow.flatMap((one) => this.#fieldsOf(one)))])
+  }
+
+  has(column: string): boolean {
+    return this.#payloads.some((one) => this.#fieldsOf(one).includes(column))
   }
 
   /** The column with this name; null if no file has it. */
@@ -46,6 +57,11 @@ export class ScriptData {
     this.#known.set(elements, data)
     this.#paths.set(elements, new Set(paths))
     return `${data}.${columns[paths.indexOf(path)]}`
+  }
+
+  /** The names of the lists that hold whole files (`loadAll`). */
+  get wholeFiles(): string[] {
+    return this.#payloads.flatMap((one) => (one['loadAll'] === true ? (text(one['name']) ?? []) : []))
   }
 
   /** The settings of a file have no effect if no request uses it. */

@@ -6,6 +6,7 @@ import { isValidCheck, xpathSelector } from '../common/selectors.ts'
 import { capturedPath } from './captures.ts'
 import { wholeExpression } from './expressions.ts'
 import type { Call } from './flow.ts'
+import { socketActionOf } from './socket-flow.ts'
 import { withVariables } from '../common/check-variables.ts'
 
 /** What a request expects of its response (`expect`, `match`), as checks of a step. */
@@ -32,8 +33,37 @@ export function expectPluginOf(config: Foreign): ExpectPlugin | null {
   }
 }
 
+/** The checks of a step, and whether a failed one ends the iteration. An error status alone does not in Artillery. */
+interface Judged {
+  checks: string[]
+  stops: boolean
+}
+
+/** `hasExpectations`: a step has checks that come from `expect`. */
+export function judgedBy(
+  calls: readonly Call[],
+  texts: readonly TextOf[],
+  config: Foreign,
+  notes: ImportNotes,
+): { judged: Judged[]; hasExpectations: boolean } {
+  const plugin = expectPluginOf(config)
+  const expected = calls.map((call, i) =>
+    expectedOf(call, socketActionOf(call) === null ? plugin : null, texts[i]!, notes),
+  )
+  const hasExpectations = expected.some((checks) => checks.length > 0)
+  const judged = calls.map((call, i): Judged => {
+    const checks = [...new Set([...expected[i]!, ...matchedOf(call, texts[i]!, notes)])]
+    const stops = hasStrictMatch(call) || call.once !== undefined || (expected[i]!.length > 0 && plugin!.endsUser)
+    if (socketActionOf(call) !== null) return { checks, stops: true }
+    if (checks.some((check) => check.startsWith('status'))) return { checks, stops }
+    if (hasExpectations && call.once === undefined) notes.skip(call.place, 'status-checked')
+    return { checks: [...checks, ...allowedStatuses(call)], stops }
+  })
+  return { judged, hasExpectations }
+}
+
 /** The checks of `expect`. Artillery ignores it without the plugin, and in `before` and `after`. */
-export function expectedOf(call: Call, plugin: ExpectPlugin | null, textOf: TextOf, notes: ImportNotes): string[] {
+function expectedOf(call: Call, plugin: ExpectPlugin | null, textOf: TextOf, notes: ImportNotes): string[] {
   const { request, place, once } = call
   const written = [request['expect'] ?? []].flat()
   // Each expectation is converted or listed below.
@@ -51,19 +81,19 @@ export function expectedOf(call: Call, plugin: ExpectPlugin | null, textOf: Text
 }
 
 /** The error statuses that a request expects. They are no errors, even where Artillery ignores `expect`. */
-export function allowedStatuses({ request }: Call): string[] {
+function allowedStatuses({ request }: Call): string[] {
   const codes = [request['expect']].flat().flatMap((one) => member(one, 'statusCode'))
   const errors = codes.map(Number).filter((code) => code >= 400 && code < 600)
   return errors.length === 0 ? [] : [`status in 200-399,${errors.join(',')}`]
 }
 
 /** Whether a failed `match` ends the virtual user. */
-export function hasStrictMatch({ request }: Call): boolean {
+function hasStrictMatch({ request }: Call): boolean {
   return [request['match'] ?? []].flat().filter((one) => member(one, 'strict') !== false).length > 0
 }
 
 /** The checks of `match`. */
-export function matchedOf({ request, place }: Call, textOf: TextOf, notes: ImportNotes): string[] {
+function matchedOf({ request, place }: Call, textOf: TextOf, notes: ImportNotes): string[] {
   const matches = [request['match'] ?? []].flat().map(record)
   return soundChecks(
     matches.map((match) => ({ name: 'match', checks: matchOf(match, textOf) })),

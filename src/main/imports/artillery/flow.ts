@@ -1,14 +1,16 @@
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
-import { formatThinkTime, MAX_THINK_MS } from '../../../shared/task/workload/steps.ts'
+import { formatThinkTime } from '../../../shared/task/workload/steps.ts'
 import { MAX_LOOP_LIMIT, stepsIn } from '../../../shared/task/workload/flow.ts'
-import { accounted, lazyObject } from '../common/accounting.ts'
-import { withVariables } from '../common/check-variables.ts'
+import { accounted, lazyObject, peek } from '../common/accounting.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { StepNames } from '../common/names.ts'
 import type { ImportNotes } from '../common/notes.ts'
+import { adapterCall } from './adapter-calls.ts'
 import { asElement, asList, capturedPath, capturesIn, EACH, SEVERAL } from './captures.ts'
-import { secondsOf } from './durations.ts'
 import { namesIn, templatePieces, replaced, splitName, valueAt } from './expressions.ts'
+import { readIfTrue } from './if-true.ts'
+import { jitterOf, pauseOf, type Pause } from './pauses.ts'
+import type { Executed } from './processor-use.ts'
 import type { Scenario, Script } from './script.ts'
 import { listsIn, type ScriptValues } from './values.ts'
 import { hasPool } from './transport.ts'
@@ -29,6 +31,9 @@ export interface Call {
   /** Pause after it. */
   pause: Pause
   once: StepSpec['once']
+  scenario: Scenario
+  /** Set for a step that only executes this script, and sends nothing. */
+  code?: string
 }
 
 const METHODS = new Set(['get', 'post', 'put', 'patch', 'delete', 'head', 'options'])
@@ -56,6 +61,8 @@ interface Context {
   values: ScriptValues
   notes: ImportNotes
   thinkTime: boolean
+  /** Null if the functions of the script are left out. */
+  executed: Executed | null
 }
 
 export class FlowReader {
@@ -64,9 +71,10 @@ export class FlowReader {
   readonly #names = new StepNames()
   /** The request that is always sent directly before this place. A pause here becomes its `thinkTime`. */
   #last: Call | null = null
-  #scenario = ''
+  #current!: Scenario
   #socket: SocketFlow | null = null
   #cookies: Foreign = {}
+  #loops = 0
   #once: StepSpec['once'] = undefined
 
   constructor(context: Context) {
@@ -75,17 +83,28 @@ export class FlowReader {
 
   /** @param once set for the script's `before` and `after` sections. */
   read(scenario: Scenario, once?: StepSpec['once']): FlowPart[] {
-    const { notes } = this.#context
-    ;[this.#scenario, this.#once, this.#last, this.#cookies] = [scenario.name, once, null, {}]
+    const { notes, executed } = this.#context
+    ;[this.#current, this.#once, this.#last, this.#cookies] = [scenario, once, null, {}]
     this.#socket = isSocketEngine(scenario.engine) ? new SocketFlow(scenario, this.#context.script.config) : null
     if (scenario.engine !== 'http' && this.#socket === null) {
       notes.skip(`${scenario.name}: ${scenario.engine}`, 'not-http')
       accounted(scenario.flow)
       return []
     }
-    for (const name of scenario.functions) notes.skip(`${scenario.name}: ${name}`, 'script')
-    const parts = this.#parts(this.#withoutLastPause(this.#socket?.steps ?? scenario.flow))
+    const { beforeScenario, afterScenario, onError } = scenario.hooks
+    const hasHooks = executed !== null && this.#socket === null
+    for (const name of hasHooks ? onError : Object.values(scenario.hooks).flat())
+      notes.skip(`${scenario.name}: ${name}`, executed === null ? 'script' : 'code')
+    const [first, last] = [beforeScenario, afterScenario].map((names) =>
+      hasHooks ? names.map((name) => ({ function: name })) : [],
+    )
+    const parts = this.#parts(this.#withoutLastPause([...first!, ...(this.#socket?.steps ?? scenario.flow), ...last!]))
+    if (executed !== null && once === 'setup') parts.push(this.#code('share variables', adapterCall('share')))
     return stepsIn(parts).length === 0 ? [] : parts
+  }
+
+  get #scenario(): string {
+    return this.#current.name
   }
 
   /** A pause at the end delays no request. It only matters if the number of virtual users is limited. */
@@ -114,7 +133,9 @@ export class FlowReader {
     if (step['parallel'] !== undefined) return this.#parallel(list(step['parallel']))
     if (step['think'] !== undefined) return this.#think(step)
     if (step['function'] !== undefined) {
-      this.#context.notes.skip(`${this.#scenario}: ${text(step['function'])}`, 'script')
+      const name = text(step['function']) ?? ''
+      if (this.#context.executed !== null) return [this.#code(name, adapterCall('call', name))]
+      this.#context.notes.skip(`${this.#scenario}: ${name}`, 'script')
       return []
     }
     // `log` only prints a text.
@@ -135,7 +156,9 @@ export class FlowReader {
       text(request['name']) ?? `${verb} ${titleOf(text(request['url'] ?? request['uri']) ?? '')}`,
     )
     const place = `${this.#scenario}: ${name}`
-    const condition = this.#conditionOf(request, place)
+    // With a processor, the script of the step tests the condition.
+    const isPlain = this.#context.executed === null
+    const condition = isPlain ? this.#conditionOf(request, place) : true
     const probability = Number(request['probability'] ?? 100)
     if (condition === false || probability <= 0) {
       accounted(request)
@@ -143,12 +166,31 @@ export class FlowReader {
       return []
     }
     this.#cookies = { ...this.#cookies, ...record(request['cookie']) }
-    const cookies = this.#cookies
-    const call: Call = { name, method: verb, request, cookies, place, pause: { minMs: 0, maxMs: 0 }, once: this.#once }
-    this.calls.push(call)
+    const call = this.#add({ name, method: verb, request, place })
     const parts = byChance(name, probability)
-    this.#last = condition === true && parts[0] === name ? call : null
+    const isAlwaysSent = condition === true && parts[0] === name && (isPlain || request['ifTrue'] === undefined)
+    this.#last = isAlwaysSent ? call : null
     return condition === true ? parts : [{ if: condition, do: parts }]
+  }
+
+  /** Adds a step that only executes a script, and returns its name. */
+  #code(title: string, code: string): string {
+    const name = this.#names.of(title)
+    this.#add({ name, method: 'GET', request: {}, place: `${this.#scenario}: ${name}`, code })
+    this.#last = null
+    return name
+  }
+
+  #add(own: Pick<Call, 'name' | 'method' | 'request' | 'place' | 'code'>): Call {
+    const call = {
+      ...own,
+      cookies: this.#cookies,
+      pause: { minMs: 0, maxMs: 0 },
+      once: this.#once,
+      scenario: this.#current,
+    }
+    this.calls.push(call)
+    return call
   }
 
   /** The condition for the flow, or whether the request is always or never sent. */
@@ -165,9 +207,15 @@ export class FlowReader {
   }
 
   #think(step: Foreign): FlowPart[] {
-    const { notes, script, thinkTime, values } = this.#context
+    const { notes, script, thinkTime, values, executed } = this.#context
     if (!thinkTime || this.#once !== undefined) return []
-    const pause = pauseOf(step, script.config, values)
+    const pause = pauseOf(step, script.config, executed?.ofProcessor ?? values)
+    if (pause === null && executed !== null && namesIn(step['think']).size > 0) {
+      const think = adapterCall('think', executed.ofProcessor.use(step['think']), {
+        jitter: jitterOf(step, script.config),
+      })
+      return [this.#code('think', think)]
+    }
     const place = `${this.#scenario}: think ${text(step['think'])}`
     if (Number(step['think']) % 1 > 0) notes.skip(`think: ${text(step['think'])}`, 'fraction')
     if (pause === null) notes.skip(place, 'pause-unknown')
@@ -180,16 +228,42 @@ export class FlowReader {
   }
 
   #loop(step: Foreign): FlowPart[] {
-    const { notes, script, values } = this.#context
+    const { notes, executed } = this.#context
     const loop: Loop = {
       body: list(step['loop']),
       index: text(step['loopValue']) ?? '$loopCount',
       element: text(step['loopElement']) ?? '$loopElement',
       place: `${this.#scenario}: loop`,
     }
+    accounted(step['over'])
+    if (executed === null) return this.#plainLoop(step, loop)
+    if (this.#once === undefined) return this.#executedLoop(step, loop, executed)
+    // The setup and the teardown have no flow.
+    const parts = this.#plainLoop(step, loop)
+    if (parts.some((part) => typeof part !== 'string')) notes.skip(loop.place, 'once-per-iteration')
+    return parts
+  }
+
+  /** A step without a request sets the variables of the loop, and decides whether it goes on. */
+  #executedLoop(step: Foreign, loop: Loop, { processor, ofProcessor }: Executed): FlowPart[] {
+    const { body, index, element } = loop
+    const { count, over, whileTrue, loopValue, loopElement } = step
+    const used = peek(() => JSON.stringify(body))
+    const isSeen = [index, element].some((name) => used.includes(name) || processor.mentions(name))
+    const isCounted = (over ?? whileTrue) === undefined
+    if (isCounted && (!count || (!isSeen && ofProcessor.fixed(text(count) ?? '') !== null)))
+      return this.#countedLoop(loop, this.#countOf(step, this.#context.values), null)
+    const goesOn = this.#context.values.nameOf(`loop ${++this.#loops}`)
+    const settings = ofProcessor.use({ count, over, whileTrue, loopValue, loopElement })
+    const test = this.#code(text(whileTrue) ?? 'loop', adapterCall('loop', goesOn, settings))
+    const parts = this.#inBlock(() => this.#parts(body))
+    return [test, { while: `step.${goesOn} == true`, limit: MAX_LOOP_LIMIT, do: [...parts, test] }]
+  }
+
+  #plainLoop(step: Foreign, loop: Loop): FlowPart[] {
+    const { notes, script, values } = this.#context
     const { body, index, element, place } = loop
     const { over } = step
-    accounted(over)
     const lists = typeof over === 'string' ? listsIn(script.config['variables'], over) : undefined
     if (typeof over === 'string' && lists === undefined) return this.#loopOverCaptured(loop, over)
     if (step['whileTrue'] !== undefined) {
@@ -286,10 +360,12 @@ export class FlowReader {
   #parallel(steps: readonly unknown[]): FlowPart[] {
     const before = this.calls.length
     const parts = this.#parts(steps)
-    const isOneServer = this.calls.slice(before).every(({ request }) => text(request['url'])?.startsWith('/'))
+    const calls = this.calls.slice(before)
+    const isOneServer = calls.every(({ request, code }) => code !== undefined || text(request['url'])?.startsWith('/'))
     if (isOneServer && !hasPool(this.#context.script.config)) return parts
     const names = parts.filter((part) => typeof part === 'string')
-    if (names.length === parts.length) return names.length > 1 ? [{ parallel: names }] : parts
+    if (names.length === parts.length && calls.every(({ code }) => code === undefined))
+      return names.length > 1 ? [{ parallel: names }] : parts
     if (stepsIn(parts).length > 0) this.#context.notes.skip(`${this.#scenario}: parallel`, 'one-by-one')
     return parts
   }
@@ -333,83 +409,4 @@ function byChance(name: string, probability: number): FlowPart[] {
     { weight: 100 - probability, do: [] },
   ]
   return [{ choose }]
-}
-
-export interface Pause {
-  minMs: number
-  maxMs: number
-}
-
-/** A pause (`think`), with its random part (`jitter`). Null if its length is only known during the run. */
-function pauseOf(step: Foreign, config: Foreign, values: ScriptValues): Pause | null {
-  const written = text(step['think']) ?? ''
-  const [, from, to, unit = ''] =
-    /^\{\{\s*\$randomNumber\(\s*(\d+)\s*,\s*(\d+)\s*\)\s*\}\}\s*([a-z]*)$/.exec(written.trim()) ?? []
-  const [min, max] = [from, to].map((one) => secondsOf(`${one}${unit}`))
-  if (typeof min === 'number' && typeof max === 'number') return limitedPause(min * 1000, max * 1000)
-  const seconds = secondsOf(values.fixed(written))
-  if (seconds === null) return null
-  const [ofHttp, ofAll] = [member(config['http'], 'defaults'), config['defaults']].map((one) =>
-    record(member(one, 'think')),
-  )
-  const jitter = text(step['jitter'] ?? ofHttp!['jitter'] ?? ofAll!['jitter']) ?? '0'
-  const amount = parseFloat(jitter) || 0
-  const spread = jitter.includes('%') ? (seconds * 1000 * amount) / 100 : amount
-  return limitedPause(seconds * 1000 - spread, seconds * 1000 + spread)
-}
-
-function limitedPause(minMs: number, maxMs: number): Pause {
-  const [min, max] = [minMs, maxMs].map((ms) => Math.round(Math.min(MAX_THINK_MS, Math.max(0, ms)))) as [number, number]
-  return { minMs: Math.min(min, max), maxMs: Math.max(min, max) }
-}
-
-/** Any text but an empty one, `0` and `false`. Regular expressions of tasks have no look-ahead. */
-const TRUTHY = '^(?:[^0f]|0.|f.{0,3}$|f[^a]|fa[^l]|fal[^s]|fals[^e]|false.)'
-const VARIABLE = /^(not\s+|!\s*)?([A-Za-z_][\w.]*)$/
-const COMPARISON =
-  /^([A-Za-z_][\w.]*)\s*(==|!=|<=|>=|<|>)\s*(?:"([^"]*)"|'([^']*)'|(-?\d+(?:\.\d+)?|true|false)|([A-Za-z_][\w.]*))$/
-
-/**
- * Translates a request's `ifTrue`, which may be a variable or its comparison with a value. Returns a flow condition,
- * or true or false if the variable has a fixed value. Returns null for other expressions.
- * @param isCaptured whether a response changes this variable.
- */
-function readIfTrue(
-  written: string,
-  values: ScriptValues,
-  isCaptured: (name: string) => boolean,
-): string | boolean | null {
-  const text = written
-    .trim()
-    .replace(/^\((.*)\)$/s, '$1')
-    .trim()
-  const fixedValue = (name: string): string | null => (isCaptured(name) ? null : values.fixed(`{{ ${name} }}`))
-  const [, not, name] = VARIABLE.exec(text) ?? []
-  if (name !== undefined) {
-    const known = fixedValue(name)
-    if (known !== null) return ['', '0', 'false'].includes(known) === (not !== undefined)
-    const subject = values.compared(`{{ ${name} }}`, () => isCaptured(name))
-    if (subject === null) return null
-    return `${withVariables(subject).slice(2, -2)} ${not === undefined ? '' : 'not '}matches "${TRUTHY}"`
-  }
-  const [, compared, operator = '', double, single, bare, other] = COMPARISON.exec(text) ?? []
-  if (compared === undefined) return null
-  const templateOf = (one: string): string | null => {
-    const marked = values.compared(`{{ ${one} }}`, () => isCaptured(one))
-    return marked && withVariables(marked)
-  }
-  const value = other === undefined ? (bare ?? double ?? single ?? '') : fixedValue(other)
-  const known = fixedValue(compared)
-  if (known !== null) return value === null ? null : comparisonHolds(known, operator, value)
-  const bound = value ?? templateOf(other!)
-  if (bound === null) return null
-  const isBare = bare !== undefined || (other !== undefined && /^-?\d+(?:\.\d+)?$/.test(bound))
-  const subject = templateOf(compared)?.slice(2, -2) ?? `step.${values.nameOf(compared)}`
-  return `${subject} ${operator} ${isBare ? bound : JSON.stringify(bound)}`
-}
-
-function comparisonHolds(value: string, operator: string, other: string): boolean {
-  if (operator === '==' || operator === '!=') return (value === other) === (operator === '==')
-  const difference = Number(value) - Number(other)
-  return difference === 0 ? operator.endsWith('=') : operator.startsWith('<') ? difference < 0 : difference > 0
 }

@@ -8,7 +8,7 @@ import type { ImportNotes } from '../common/notes.ts'
 import { inUrl, type Part } from '../common/template-parts.ts'
 import type { Call } from './flow.ts'
 import { socketActionOf, type SocketAction } from './socket-flow.ts'
-import type { IsKnown, ScriptValues } from './values.ts'
+import type { IsKnown, RequestValues } from './values.ts'
 
 /** A request of a test script, with the defaults of the script. */
 
@@ -18,7 +18,7 @@ const IN_URL = new Set(['GET', 'HEAD'])
 export interface RequestSource {
   call: Call
   config: Foreign
-  values: ScriptValues
+  values: RequestValues
   notes: ImportNotes
   files: FilesBeside
   /** Base URL instead of that in the script. */
@@ -27,9 +27,7 @@ export interface RequestSource {
 }
 
 function callRequest(source: RequestSource): RequestSpec {
-  const { call, notes } = source
-  for (const hook of ['beforeRequest', 'afterResponse'])
-    for (const name of [call.request[hook] ?? []].flat()) notes.skip(`${call.place}: ${hook} ${text(name)}`, 'script')
+  const { call } = source
   const headers = callHeaders(source)
   const body = bodyOf(source, headers)
   if (call.request['gzip'] === false) headers.addDefault('Accept-Encoding', 'identity')
@@ -73,7 +71,7 @@ function withFixedStart(parts: readonly Part[]): Part[] {
 }
 
 /** The target of the script, without a slash at its end. */
-function baseOf(source: Omit<RequestSource, 'files'>): string {
+export function baseOf(source: Pick<RequestSource, 'config' | 'server' | 'values' | 'notes'>): string {
   const { config, server, values } = source
   if (server !== undefined) return server.replace(/\/+$/, '')
   const written = text(config['target']) ?? ''

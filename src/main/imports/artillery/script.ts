@@ -32,12 +32,12 @@ export interface Scenario {
   /** Options of Socket.IO that replace those of the script. */
   socketio: Foreign
   /** Names of functions that are executed around the scenario or its requests. */
-  functions: string[]
+  hooks: Record<(typeof HOOKS)[number], string[]>
 }
 
 /** Settings that belong in `config`, but are often written beside it. */
 const OFTEN_BESIDE = ['environments', 'ensure', 'payload', 'phases', 'variables', 'defaults']
-const HOOKS = ['beforeScenario', 'afterScenario', 'beforeRequest', 'afterResponse', 'onError']
+const HOOKS = ['beforeScenario', 'afterScenario', 'beforeRequest', 'afterResponse', 'onError'] as const
 
 /** Whether a document is an Artillery script. Its `scenarios` are a list, whereas those of k6 are an object. */
 export function isArtillery({ config, scenarios }: Foreign): boolean {
@@ -107,8 +107,13 @@ function readScenario(scenario: Foreign, config: Foreign, otherwise: string): Sc
     flow: Array.isArray(flow) ? (flow as unknown[]).flat(5) : flow === undefined || flow === null ? [] : [flow],
     engine: text(scenario['engine']) ?? (testFunction === undefined ? text(config['engine']) : undefined) ?? 'http',
     socketio: record(scenario['socketio']),
-    functions: HOOKS.flatMap((hook) => [scenario[hook]].flat().flatMap((name) => text(name) ?? [])),
+    hooks: Object.fromEntries(HOOKS.map((hook) => [hook, functionNames(scenario[hook])])) as Scenario['hooks'],
   }
+}
+
+/** A hook names one function or several. */
+export function functionNames(hook: unknown): string[] {
+  return [hook].flat().flatMap((name) => text(name) ?? [])
 }
 
 /** Merges an environment's settings into the config. As in Artillery, lists are merged element by element. */

@@ -24,6 +24,9 @@ type Value = Exclude<Part, string> & { kind: Kind }
 /** Whether an earlier request has extracted a value, by its name in the task. */
 export type IsKnown = (name: string) => boolean
 
+/** Translates the texts of a request. */
+export type RequestValues = Pick<ScriptValues, 'parts' | 'template' | 'json' | 'fixed' | 'isLater'>
+
 interface Sources {
   config: Foreign
   environment: string | undefined

@@ -34,6 +34,8 @@ export interface ImportOptions {
   readFile?: ReadFile | undefined
   /** Like `readFile`, for the other files of an OpenAPI document. The path is relative to the document. */
   readPart?: ReadPart | undefined
+  /** Reads a file with code, relative to the imported file. Undefined where the files of the user are not accessible. */
+  readCode?: ReadCode | undefined
   /** Saves CSV that is too large for a task, and returns the path of the file. */
   saveRows?: ((csv: string) => string) | undefined
   /** The URL that serves an OpenAPI document. Its servers may be relative to it. */
@@ -43,6 +45,8 @@ export interface ImportOptions {
 /** With `max`, only the first `max` bytes are read, and the file may have any size. */
 export type ReadFile = (path: string, max?: number) => Uint8Array
 export type ReadPart = (path: string) => Promise<string>
+/** Returns null if there is no such file. Otherwise throws like `ReadFile`. */
+export type ReadCode = (path: string) => string | null
 
 /** The result of a parser. */
 export interface Found {

@@ -1,13 +1,14 @@
-import { openAsBlob } from 'node:fs'
+import { existsSync, openAsBlob, realpathSync, statSync } from 'node:fs'
 import { readFile, realpath, stat } from 'node:fs/promises'
 import { basename, dirname, isAbsolute, relative, resolve, sep } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { AppError } from '../../../shared/errors.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
+import { decodeText } from '../../../shared/task/data/encoding.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
-import type { ReadPart } from '../../imports/common/notes.ts'
+import type { ReadCode, ReadPart } from '../../imports/common/notes.ts'
 import { fetchWithSystemTrust } from '../../system/tls.ts'
-import { MAX_OF_RECORDING, unreadableFileReason } from './named-files.ts'
+import { MAX_OF_RECORDING, readNamed, unreadableFileReason } from './named-files.ts'
 
 /** Reads the input of an import (a file, standard input or a URL), and files that an OpenAPI document refers to. */
 
@@ -91,6 +92,25 @@ export function referencedFileReader(source: string, current = '.'): ReadPart {
       throw new Error('it is hidden, or outside the folder of the document and the current folder')
     if (!/\.(?:json|ya?ml)$/i.test(file)) throw new Error('it is neither JSON nor YAML')
     return readSource(file)
+  }
+}
+
+/**
+ * Returns a reader for the code that a local file names, with the same limits: scripts and JSON below its folder or the
+ * current folder, unless they are hidden.
+ * @param sources the files that may have named it. The first folder that has the file is used.
+ */
+export function codeFileReader(sources: readonly string[], current = '.'): ReadCode {
+  const folders = sources.map((source) => dirname(source))
+  return (path) => {
+    const isFile = (one: string): boolean => existsSync(one) && statSync(one).isFile()
+    const found = folders.map((folder) => resolve(folder, path)).find(isFile)
+    if (found === undefined) return null
+    const file = realpathSync(found)
+    if (![...folders, current].some((folder) => isVisibleIn(realpathSync(folder), file)))
+      throw new Error(`${path} is hidden, or outside the folder of the script and the current folder`)
+    if (!/\.(?:[cm]?[jt]s|json)$/i.test(file)) throw new Error(`${path} is neither a script nor JSON`)
+    return decodeText(readNamed(file))
   }
 }
 

@@ -11,7 +11,7 @@ import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { resolveWritten } from '../../data/written-path.ts'
 import type { ReadFile } from '../../imports/common/notes.ts'
 import { flaggedData, type DataFlags, type FlaggedData } from './data-flags.ts'
-import { isUrl, referencedFileReader, readSource } from './import-source.ts'
+import { codeFileReader, isUrl, referencedFileReader, readSource } from './import-source.ts'
 import { readNamed, unreadableFileReason } from './named-files.ts'
 import { environmentValue } from './windows.ts'
 import { objectFields } from '../../../shared/environments/task-urls.ts'
@@ -83,6 +83,7 @@ export async function importedFrom(
     readData: data && (() => headerOf(data)),
     saveRows: isUrl(source) || source === '-' ? undefined : (csv) => saveBeside(source, csv),
     readPart: referencedFileReader(source),
+    readCode: isUrl(source) ? undefined : codeFileReader(config === undefined ? [source] : [config, source]),
     location,
   })
   const imported = found.format === 'postman' && data !== undefined ? withDataFile(found, data[1]) : found
@@ -116,6 +117,7 @@ export async function importWithFiles(input: ImportInput, source: string): Promi
   const { importText } = await import('../../imports/import-text.ts')
   const imported = await importText(input, (path, max) => readNamed(resolveWritten(folder, path), max), {
     readPart: referencedFileReader(source, folder),
+    readCode: codeFileReader([source], folder),
   })
   const { spec, format } = imported
   if (format === undefined || spec.data === undefined) return imported

@@ -38,6 +38,7 @@ const HARMLESS: readonly string[] = [
   'paced-iterations',
   'pause-spread',
   'preflight',
+  'processor-metric',
   'proxied',
   'removed',
   'rows-saved',

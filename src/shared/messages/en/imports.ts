@@ -252,6 +252,19 @@ export const imports = {
     'These limits apply here. Artillery 2 checks them only with ensure in config.plugins.',
   'imports.skipped.status-checked':
     'It expects no status. Unlike in Artillery, an error status fails the run as a failed expect does.',
+  'imports.taken.processor': 'the processor {name}',
+  'imports.skipped.processor-elsewhere':
+    'The processor cannot be read from here, so it is not executed. Import the script with the command line or the desktop app.',
+  'imports.skipped.processor-unreadable': 'The processor cannot be executed without this file: {why}',
+  'imports.skipped.processor-syntax': 'The processor is not executed, because it needs {syntax} to load.',
+  'imports.skipped.processor-package':
+    'The processor needs the npm package {name}. Name a bundle as config.processor: npx esbuild FILE --bundle --platform=node --outfile=bundle.cjs',
+  'imports.skipped.processor-built-in':
+    'The processor needs the module {name}, which code cannot use. Require data as a JSON file or put it into a bundle, and send requests as steps.',
+  'imports.skipped.processor-function': 'The processor has no such function.',
+  'imports.skipped.processor-metric': 'The metrics that a processor emits are not measured.',
+  'imports.skipped.processor-variable': 'The processor gets this environment variable only with --env {name}=VALUE.',
+  'imports.skipped.processor-unknown': 'Neither the script nor its processor defines this, so it has no value.',
   'imports.skipped.last-pause': 'The final pause is left out, so each virtual user becomes free sooner.',
   'imports.skipped.first-element': 'The list comes from a response; only its first element is used.',
   'imports.skipped.not-strict': 'It does not decide whether the test passes.',

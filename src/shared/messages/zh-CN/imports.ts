@@ -222,6 +222,18 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.outside-config': '此处会使用它，但 Artillery 只在 config 内读取它。',
   'imports.skipped.ensure-ignored': '这些限制在此处生效。Artillery 2 仅在 config.plugins 含有 ensure 时才检查它们。',
   'imports.skipped.status-checked': '它未指定预期状态码。与 Artillery 不同，错误状态码会像 expect 失败一样使运行失败。',
+  'imports.taken.processor': '处理器 {name}',
+  'imports.skipped.processor-elsewhere': '此处无法读取处理器，因此不会执行它。请用命令行或桌面应用导入脚本。',
+  'imports.skipped.processor-unreadable': '没有此文件就无法执行处理器：{why}',
+  'imports.skipped.processor-syntax': '处理器加载时需要 {syntax}，因此不会执行。',
+  'imports.skipped.processor-package':
+    '处理器需要 npm 包 {name}。请将打包文件设为 config.processor：npx esbuild FILE --bundle --platform=node --outfile=bundle.cjs',
+  'imports.skipped.processor-built-in':
+    '处理器需要模块 {name}，但代码不能使用它。请以 JSON 文件引入数据或将其打包，并以步骤发送请求。',
+  'imports.skipped.processor-function': '处理器中没有此函数。',
+  'imports.skipped.processor-metric': '不会测量处理器发出的指标。',
+  'imports.skipped.processor-variable': '只有使用 --env {name}=VALUE，处理器才能得到此环境变量。',
+  'imports.skipped.processor-unknown': '脚本及其处理器都未定义它，因此它没有值。',
   'imports.skipped.last-pause': '结尾的停顿不计入虚拟用户的上限。',
   'imports.skipped.first-element': '列表来自响应；只使用第一个元素。',
   'imports.skipped.not-strict': '它不决定测试是否通过。',

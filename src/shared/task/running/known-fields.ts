@@ -36,7 +36,7 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(3, 'headers'),
     ...since(4, 'code'),
   }),
-  code: kind<CodeSpec>(({ code }) => [code], { ...since(4, 'shared before after groups variables servers') }),
+  code: kind<CodeSpec>(({ code }) => [code], { ...since(4, 'shared before after modules groups variables servers') }),
   load: kind<Spec.LoadSpec>(({ load }) => [load], {
     ...since(0, 'rate stages connections duration requests ramp warmup arrivals maxInFlight'),
     ...since(1, 'startAfter'),

@@ -86,6 +86,13 @@ export const codeObject = z.strictObject({
   ),
   before: codeField('Executed before every step.'),
   after: codeField('Executed after every step.'),
+  modules: z
+    .record(z.string().min(1), codeField('A CommonJS module.').unwrap())
+    .meta({
+      description:
+        "Modules by their paths, such as lib/sign.js, for require('./lib/sign.js'). Each is executed once per thread, and has no pm.",
+    })
+    .optional(),
   groups: z
     .record(z.string(), groupObject)
     .meta({ description: 'Code for the steps that name the group in their groups.' })

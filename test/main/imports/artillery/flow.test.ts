@@ -256,6 +256,7 @@ describe('the flow of an Artillery scenario', () => {
     expect(imported.spec.request.url).toBe('http://shop.test/{{env.item}}')
     expect(skippedOf(imported)).toEqual({
       'plugins: fuzzer': 'unsupported',
+      './code.js': 'processor-unreadable',
       'Buy: prepare': 'script',
       'Buy: choose': 'script',
       'Buy: item: beforeRequest sign': 'script',

@@ -16,7 +16,9 @@ export function importScript(
   files: Record<string, string> = {},
 ): Promise<Imported> {
   const script = { config: { target: 'http://shop.test', ...config }, ...parts }
-  return importText({ format: 'auto', text: JSON.stringify(script), ...options }, readerOf(files))
+  return importText({ format: 'auto', text: JSON.stringify(script), ...options }, readerOf(files), {
+    readCode: (path) => files[path] ?? null,
+  })
 }
 
 /** Imports one scenario. */

@@ -1,7 +1,9 @@
 import { format } from 'node:util'
+import { ARTILLERY_ADAPTER } from '../../../../shared/task/code-modules.ts'
 import type { Iteration } from '../iteration.ts'
 import { SHARE, userFunction, type CompiledCode, type TaskCode } from './compiled-code.ts'
 import { LIBRARY_GLOBALS } from './libraries.ts'
+import type { LoadedModules } from './loaded-modules.ts'
 import { OLDER_GLOBALS } from './older-api.ts'
 import { Pm, type RunningScript, type ScriptContext } from './pm.ts'
 import { ScriptCall, type CallWatcher } from './script-call.ts'
@@ -13,6 +15,9 @@ export type CodeLog = (level: 'debug' | 'info' | 'warn' | 'error', text: string)
 export interface CodeSurroundings {
   code: TaskCode
   log(iteration: Iteration, ...line: Parameters<CodeLog>): void
+  modules: LoadedModules
+  /** What `require` gives for the adapter of Artillery, if a script names it. */
+  adapter: ((user: CodeUser) => unknown) | undefined
 }
 
 /** Globals of Node that Postman's scripts do not have, and that would make a library take its way for Node. */
@@ -23,6 +28,10 @@ const OWN_GLOBALS: Readonly<Record<string, (user: CodeUser) => unknown>> = {
   ...LIBRARY_GLOBALS,
   pm: ({ pm }) => pm,
   console: ({ surroundings, variables }) => codeConsole((...line) => surroundings.log(variables.iteration, ...line)),
+  require: (user) => (name: unknown) => {
+    const { modules, adapter } = user.surroundings
+    return name === ARTILLERY_ADAPTER && adapter !== undefined ? adapter(user) : modules.require(String(name))
+  },
   globalThis: ({ globals }) => globals,
   global: ({ globals }) => globals,
   setTimeout: (user) => timerFunction(user, false),
@@ -85,7 +94,7 @@ export class CodeUser {
       this.#running = { call, context }
       this.variables.enter(iteration)
       call.start(
-        () => code.run(this.globals, share),
+        () => this.surroundings.modules.calledBy({ call, iteration }, () => code.run(this.globals, share)),
         () => {
           reportOlderTests(call, context)
           this.#startWaiting()
@@ -176,7 +185,7 @@ function webCrypto(user: CodeUser): object {
 
 const SILENT_CONSOLE: object = Object.fromEntries(Object.keys(console).map((name) => [name, () => {}]))
 
-function codeConsole(log: CodeLog): object {
+export function codeConsole(log: CodeLog): object {
   const writer =
     (level: Parameters<CodeLog>[0]) =>
     (...values: unknown[]): void =>

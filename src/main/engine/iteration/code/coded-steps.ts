@@ -1,7 +1,8 @@
 import { msg } from '../../../../shared/messages/en/code.ts'
 import { show } from '../../../../shared/suggest.ts'
-import { codeOfStep, codePlaces, sharedCode } from '../../../../shared/task/code.ts'
+import { codeOfStep, codePlaces, moduleCode, sharedCode } from '../../../../shared/task/code.ts'
 import { DEFAULT_STATUS_CHECK, checksOf } from '../../../../shared/task/expressions/check.ts'
+import { ARTILLERY_ADAPTER } from '../../../../shared/task/code-modules.ts'
 import type { StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import { codeValues } from '../../../../shared/task/workload/code-values.ts'
 import { stepTasks } from '../../../../shared/task/workload/steps.ts'
@@ -14,10 +15,12 @@ import type { CompiledSteps } from '../compile-steps.ts'
 import type { Iteration, IterationSink } from '../iteration.ts'
 import type { StepRequests } from '../step-requests.ts'
 import type { VirtualUser } from '../virtual-user.ts'
+import type { artilleryAdapter } from './artillery.ts'
 import { CodeResponse, copiedExchange } from './code-response.ts'
-import { CodeUser, type CodeLog, type CodeSurroundings } from './code-user.ts'
+import { codeConsole, CodeUser, type CodeLog, type CodeSurroundings } from './code-user.ts'
 import { TaskCode, type CompiledCode } from './compiled-code.ts'
 import { extendLikePostman } from './libraries.ts'
+import { LoadedModules } from './loaded-modules.ts'
 import type { Pair, RequestRoute } from './request-parts.ts'
 import { LEFT, ScriptCall } from './script-call.ts'
 import { compileStepRequest, type StepRequest } from './step-request.ts'
@@ -39,6 +42,16 @@ export interface CodedStepsParts extends CodeSettings {
   sink: IterationSink
   /** Sends a request of code. */
   send: RunSurroundings['send']
+  adapter?: typeof artilleryAdapter | undefined
+}
+
+/** Loads the adapter for Artillery if a script names it. Returns a function that gives a lane its code. */
+export async function prepareCode(
+  parts: Omit<CodedStepsParts, 'send' | 'adapter'>,
+): Promise<(send: CodedStepsParts['send']) => CodedSteps> {
+  const isNamed = codePlaces(parts.spec).some(({ text }) => text.includes(ARTILLERY_ADAPTER))
+  const adapter = isNamed ? (await import('./artillery.ts')).artilleryAdapter : undefined
+  return (send) => new CodedSteps({ ...parts, send, adapter })
 }
 
 interface CodedStep {
@@ -89,6 +102,7 @@ export class CodedSteps {
     requests,
     sink,
     send,
+    adapter,
     log = () => {},
     summary,
     protect = prepareForForeignCode,
@@ -108,10 +122,13 @@ export class CodedSteps {
     const routeOf = routes(spec, compiled)
     const { name: taskName } = spec
     const iterationCount = iterationsOfUser(spec)
+    const masked = maskedLog(sink, log)
+    const modules = modulesOf(spec, this.#variables, masked)
     this.#surroundings = {
       code,
-      log: (iteration, level, text) =>
-        sink.logged === undefined ? log(level, text) : sink.logged(iteration, text, (masked) => log(level, masked)),
+      log: masked,
+      modules,
+      adapter: adapter?.(modules),
       taskName,
       iterationCount,
       summary,
@@ -168,7 +185,7 @@ export class CodedSteps {
       iteration.stepDueAt += performance.now() - since
       if (isSent) return then(false)
       this.#checkNext(iteration, run)
-      iteration.failure = run.failure && { ...run.failure, hasNoResponse: true }
+      iteration.failure = run.failure && { ...run.failure, hasNoResponse: true, isFatal: run.isFatal }
       // Users who send nothing must not keep the thread from its other work.
       setImmediate(() => progress.run === run && then(run.failure === null))
     })
@@ -255,7 +272,7 @@ export class CodedSteps {
 
   /** Returns whether the request can be sent. Postman sends it even after an exception. */
   #finishRequest(iteration: Iteration, run: StepRun, { spec }: CodedStep): boolean {
-    if (run.hasThrown && spec.postman === undefined) return false
+    if (run.isFatal || (run.hasThrown && spec.postman === undefined)) return false
     try {
       run.user.variables.enter(iteration)
       iteration.own = run.stepRequest!.finish(run.user.variables.variables)
@@ -284,6 +301,7 @@ export class CodedSteps {
       if (problem !== null)
         iteration.failure = { ...others, kind: 'check', status, message: problem, hasNoResponse: false }
     }
+    if (run.isFatal) iteration.failure = { ...iteration.failure!, isFatal: true }
     const { readPause } = this.#steps[iteration.step]!
     sink.responded(iteration, exchange, at, iteration.checkPause(isCancelled ? undefined : readPause))
     iteration.awaitsCode = false
@@ -328,6 +346,19 @@ export class CodedSteps {
   #progressOf({ slot }: Iteration): Progress {
     return (this.#progress[slot] ??= { run: null, responded: null, respondedAt: null, resume: null, jumps: 0 })
   }
+}
+
+function maskedLog(sink: IterationSink, log: CodeLog): CodeSurroundings['log'] {
+  return (iteration, level, text) =>
+    sink.logged === undefined ? log(level, text) : sink.logged(iteration, text, (masked) => log(level, masked))
+}
+
+function modulesOf(spec: TaskSpec, { fixed }: TaskVariables, log: CodeSurroundings['log']): LoadedModules {
+  const modules: LoadedModules = new LoadedModules(moduleCode(spec), {
+    console: codeConsole((...line) => log(modules.caller!.iteration, ...line)) as Console,
+    env: Object.fromEntries([...fixed.environment].map(([name, { value }]) => [name, value])),
+  })
+  return modules
 }
 
 function routes({ code, transport }: TaskSpec, { steps }: CompiledSteps): (step: number) => RequestRoute {

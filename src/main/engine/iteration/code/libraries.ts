@@ -76,7 +76,6 @@ export const LIBRARY_GLOBALS: Readonly<Record<string, () => unknown>> = {
   xml2Json: () => xmlToJson,
   atob: () => fromBase64,
   btoa: () => toBase64,
-  require: () => requireLibrary,
 }
 
 /** Unlike the functions of browsers, those of Postman accept any text, and Base64 for URLs. */

@@ -34,6 +34,8 @@ export interface ScriptContext {
   /** `answer` is called later, unless the iteration is cancelled. */
   send(request: Sdk.Request, answer: (error: Error | null, response?: CodeResponse) => void): void
   skip(): void
+  /** From now on, an exception ends the iteration whatever `onFailure` says, and no request is sent after it. */
+  stopOnException(): void
   setNext(name: unknown): void
 }
 

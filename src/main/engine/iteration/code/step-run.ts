@@ -43,6 +43,7 @@ export class StepRun implements ScriptContext, CallWatcher {
   readonly #iteration: Iteration
   readonly #step: StepSpec | null
   #event: ScriptInfo['eventName'] = 'prerequest'
+  #stopsOnException = false
   #call: ScriptCall | null = null
 
   constructor(
@@ -80,6 +81,10 @@ export class StepRun implements ScriptContext, CallWatcher {
 
   fail(message: Text, kind: StepFailure['kind'] = 'check'): void {
     this.failure ??= { kind, status: 0, message, hasNoResponse: false, isOfCode: true }
+  }
+
+  get isFatal(): boolean {
+    return this.hasThrown && this.#stopsOnException
   }
 
   get info(): ScriptInfo {
@@ -144,6 +149,10 @@ export class StepRun implements ScriptContext, CallWatcher {
     if (this.#event !== 'prerequest' || this.#step === null)
       throw new TypeError('pm.execution.skipRequest works only before a request')
     this.isSkipped = true
+  }
+
+  stopOnException(): void {
+    this.#stopsOnException = true
   }
 
   setNext(name: unknown): void {
