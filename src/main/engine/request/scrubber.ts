@@ -5,6 +5,8 @@ import { authTexts } from '../../../shared/task/request/auth-texts.ts'
 import { MASK } from '../../../shared/task/secrets/mask-spec.ts'
 import { maskNamed, maskHeader, secretsInBody } from '../../../shared/task/masking.ts'
 import { spellingsOf, type Spellings } from '../../../shared/task/secrets/secret-spellings.ts'
+import { scriptsIn, textOfCode } from '../../../shared/task/code-parts.ts'
+import { secretLiterals } from '../../../shared/task/secrets/code-secrets.ts'
 import { echoesOf } from '../../../shared/task/secrets/secret-fields.ts'
 import { secretValues, withNamedSecrets } from '../../../shared/task/secrets/secret-columns.ts'
 import type { TaskSpec, AuthSpec, StepSpec, RequestSpec } from '../../../shared/task/task.ts'
@@ -128,6 +130,9 @@ function secretsOf({
       .map(([, value]) => value),
     ...[request, ...steps.map((step) => step.request)].flatMap(namedIn).map(constant),
     ...initialSecrets(code, auth, steps).map(constant),
+    ...scriptsIn({ code, steps }).flatMap((one) =>
+      secretLiterals(textOfCode(one.code) ?? '').map(({ value }) => value),
+    ),
   ]
   const found = [secretsOfScript(script ?? {}), secretsOfSetup([setupValues, ...steps.map(({ values }) => values)])]
   return [

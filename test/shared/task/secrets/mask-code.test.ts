@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { scrubberOf } from '../../../../src/main/engine/request/scrubber.ts'
 import { secretLiterals } from '../../../../src/shared/task/secrets/code-secrets.ts'
 import {
   archivedSpec,
@@ -63,6 +64,11 @@ test('screens, archives and reports show no secret of code', () => {
   expect(JSON.stringify(shareableSpec(spec))).not.toContain('ada')
   expect(JSON.stringify(archivedSpec(spec))).not.toContain('•••#')
   expect(maskSpec(shown)).toEqual(shown)
+})
+
+test('a secret literal is also removed from responses', () => {
+  const task = accepted({ load, steps: [{ request, before: "const appSecret = 'my-own-secret'" }] })
+  expect(scrubberOf(task)('wrong key my-own-secret')).toBe('wrong key •••')
 })
 
 describe('a masked task that is saved again', () => {
