@@ -1,6 +1,7 @@
 import { msg } from '../../shared/messages/en/imports.ts'
 import type { Imported, ImportFormat, ImportInput } from '../../shared/contract/contract.ts'
 import type { FileBeside } from '../../shared/imports/data-files.ts'
+import { RECORDED_FORMATS, withLeftOut } from '../../shared/task/import-record.ts'
 import { readTargetUrl } from '../../shared/task/request/target-url.ts'
 import { requireParsed } from '../../shared/task/schema/task-schema.ts'
 import { refusal, type Found, type ImportOptions, type ReadFile } from './common/notes.ts'
@@ -19,7 +20,10 @@ const MAX_OFFERED = 2000
 const WITH_LOAD: ReadonlySet<ImportFormat> = new Set(['k6', 'jmeter', 'artillery', 'taurus'])
 
 /** What only the command line can provide. */
-export interface CommandLineOptions extends Pick<ImportOptions, 'readPart' | 'readCode' | 'saveRows' | 'location'> {
+export interface CommandLineOptions extends Pick<
+  ImportOptions,
+  'readPart' | 'readCode' | 'saveRows' | 'location' | 'executesScripts'
+> {
   /** Text of the file that holds the configuration of an Artillery script. */
   config?: string | undefined
   /** Reads the data file of a Postman collection. Not called for other formats. */
@@ -80,14 +84,19 @@ function withoutFence(text: string): string {
 
 function importedOf(
   format: ImportFormat,
-  { spec, notes, requests, chosen, servers, namedEnvironments }: Found,
+  { spec, notes, empty = [], requests, chosen, servers, namedEnvironments }: Found,
 ): Imported {
   const offered = Object.entries({ requests, chosen, servers, namedEnvironments }).flatMap(([name, list]) =>
     list === undefined ? [] : [[name, [...new Set(list)].slice(0, MAX_OFFERED)] as const],
   )
+  const from = RECORDED_FORMATS.find((one) => one === format)
+  // A collection needs its record even without notes, because its runner keeps cookies.
+  const isRecorded = from !== undefined && (notes.skipped.length > 0 || !WITH_LOAD.has(from))
   return {
     format,
-    spec,
+    spec: isRecorded
+      ? withLeftOut({ ...spec, imported: { from, ...(empty.length > 0 && { empty }) } }, notes.skipped)
+      : spec,
     ...(WITH_LOAD.has(format) ? { whole: true } : {}),
     taken: notes.taken,
     skipped: notes.skipped,

@@ -17,6 +17,7 @@ import { scrubberOf, scrubberOfScript } from '../engine/request/scrubber.ts'
 import { environmentOf } from './fields/environment.ts'
 import { withProxy } from './fields/connection.ts'
 import { flagWarnings } from './fields/flag-warnings.ts'
+import { withoutImportRecord } from './fields/imported-task.ts'
 import { chosenScenario } from './fields/scenarios.ts'
 import { readTask, type Reading } from './read-task.ts'
 import { parsePairs } from './sources/task-source.ts'
@@ -64,7 +65,7 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
     : spec === placed
       ? whole
       : chosenScenario(withCommonHeaders(written), flags?.scenario, [])
-  const executed = applyVariant({ spec, warnings }, variant)
+  const executed = applyVariant({ spec: await withoutImportRecord(spec, flags, warnings), warnings }, variant)
   const measured = withoutUnmeasuredLogins(executed.spec, (expression) =>
     executed.warnings.push(changingResult(problem('thresholds', msg('start.thresholdOfLogin', { expression })))),
   )

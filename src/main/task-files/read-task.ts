@@ -9,6 +9,7 @@ import type { TaskSpec } from '../../shared/task/task.ts'
 import { environmentLabel, type RunEnvironment } from '../../shared/environments/apply-environment.ts'
 import type { WrittenTask } from '../../shared/task/running/prepared-task.ts'
 import { applyFlags, asFlag, misplacedK6Flags } from './fields/apply-flags.ts'
+import { dropDefaultLoad } from './fields/imported-task.ts'
 import { applyLoadFlags } from './fields/load.ts'
 import { applyMonitors } from './fields/monitors.ts'
 import { readRequestFiles } from './fields/request.ts'
@@ -54,6 +55,7 @@ export async function readTask(task: WrittenTask, reading: Reading): Promise<Rea
   applyMonitors(raw, { environment, flags, variables }, problems, warnings)
   if (reading.flags !== undefined) await applyFlags(raw, flags, given, problems, warnings)
   if (files !== undefined) {
+    dropDefaultLoad(raw, flags)
     applyLoadFlags(raw, flags, problems, warnings)
     readVariables(raw, { variables, given, flags }, files.confined === undefined ? warnings : [])
     await readDataFiles(raw, files.folder, flags, problems, warnings)

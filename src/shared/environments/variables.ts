@@ -17,7 +17,7 @@ export type VariableKind = 'vars' | 'env'
 const NAME = /(?<![\w.$-])(vars|env)\.([A-Za-z_][\w-]*)/g
 /** In these fields, variables can be written without braces. */
 const CONDITIONS = new Set(['if', 'until', 'while'])
-const WITHOUT_VARIABLES = new Set(['name', 'vars', 'env', 'data', 'script'])
+const WITHOUT_VARIABLES = new Set(['name', 'vars', 'env', 'data', 'script', 'imported'])
 
 /** Calls `change` for each use of a variable, and writes the kind that it returns. */
 function mapVariables(task: Fields, change: (kind: VariableKind, name: string) => VariableKind): Fields {

@@ -4,7 +4,7 @@ import type { Language, MessageData, Translatable } from '../messages/message.ts
 /** At most this many items are listed for one reason. */
 const MAX_LISTED = 8
 /** Reasons that are grouped by key alone, because their sentences differ only in the variable given as an example. */
-const MISSING = /\.(?:no-value|no-property)$/
+const MISSING = /\.(?:no-value|no-property|empty-secret)$/
 
 /** What an import left out, in the order of the file. Items with the same reason are listed together. */
 export function notesByReason(

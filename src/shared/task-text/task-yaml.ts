@@ -16,7 +16,9 @@ export function taskYaml(spec: TaskSpec): string {
 
 /** The fields that a task file needs: no default values, and no environment variables that have no value yet. */
 export function writtenTask({ schema, name, scenarios, ...task }: TaskSpec): Fields {
-  const env = Object.fromEntries(Object.entries(task.env ?? {}).filter(([, value]) => value !== ''))
+  const isWritten = ([key, value]: [string, string]): boolean =>
+    value !== '' || task.imported?.empty?.includes(key) === true
+  const env = Object.fromEntries(Object.entries(task.env ?? {}).filter(isWritten))
   // Empty objects are left out, but an empty `tracing` switches it on.
   const fields = { ...task, env, ...(task.tracing && Object.keys(task.tracing).length === 0 && { tracing: true }) }
   const { load, request, ...rest } = writtenWorkload(fields, defaultTaskSpec(task.request.url).transport)

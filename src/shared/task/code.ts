@@ -46,6 +46,8 @@ export interface PostmanOrigin {
   id?: string
   /** If the URL of the step begins with `url`, code finds `text` in its place, such as `{{baseUrl}}`. */
   base?: { url: string; text: string }
+  /** Replaces the scheme and host that result from the variables, as `--server` does in an import. */
+  server?: string
 }
 
 /** A task or a scenario. */

@@ -1,4 +1,5 @@
 import type { CodeSpec, PostmanOrigin, StepCode } from './code.ts'
+import type { ImportRecord } from './import-record.ts'
 import type { KeyExchangeGroup } from './key-exchange.ts'
 import type { FlowAction } from './flow-action.ts'
 import type { Translatable } from '../messages/message.ts'
@@ -502,6 +503,7 @@ export interface TaskSpec {
   data?: Record<string, DataSpec>
   monitors?: MonitorSpec[]
   tracing?: TracingSpec
+  imported?: ImportRecord
 }
 
 /** States of a task, see `transition.ts`. Whether a finished run has passed is its verdict, not a state. */

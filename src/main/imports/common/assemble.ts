@@ -1,7 +1,8 @@
 import { translate } from '../../../shared/locales/translate.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { defaultTaskSpec, parseTaskSpec, requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
-import { MAX_STEPS } from '../../../shared/task/workload/steps.ts'
+import { FLOW_LOAD, MAX_STEPS } from '../../../shared/task/workload/steps.ts'
+import type { StepCode } from '../../../shared/task/code.ts'
 import type { AuthSpec, RequestSpec, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { FoundAuth } from './auth.ts'
 import { moveRequest } from './foreign.ts'
@@ -16,10 +17,9 @@ import { transactionFlow, type Trigger } from './transactions.ts'
 /** Larger than the limit of a task, because some requests may turn out to be invalid. */
 const MAX_REQUESTS = 2 * MAX_STEPS
 const MAX_NAME = 100
-/** Default load for several steps; low, because nothing is known about the target. */
-export const FLOW_LOAD = { rate: 10, duration: '30s' }
 
-export interface FoundRequest extends Pick<StepSpec, 'extract' | 'checks' | 'onFailure' | 'follow' | 'auth'> {
+export interface FoundRequest
+  extends StepCode, Pick<StepSpec, 'extract' | 'checks' | 'onFailure' | 'follow' | 'auth' | 'groups' | 'postman'> {
   name: string
   request: RequestSpec
   /** Pause before the next request. */
@@ -31,20 +31,20 @@ export interface FoundRequest extends Pick<StepSpec, 'extract' | 'checks' | 'onF
 }
 
 /** Settings of the task as a whole. */
-export type Around = Partial<Pick<TaskSpec, 'name' | 'vars' | 'env' | 'draw' | 'stepOrder' | 'cookies' | 'auth'>> & {
-  transport?: Partial<TaskSpec['transport']>
-  data?: DataSets
-}
+export type Around = Partial<
+  Pick<TaskSpec, 'name' | 'vars' | 'env' | 'draw' | 'stepOrder' | 'cookies' | 'auth' | 'code'>
+> & { transport?: Partial<TaskSpec['transport']>; data?: DataSets }
 
 /** Leaves out requests that a task cannot hold, and reports them. Throws AppError `bad-input` if none is left. */
 export function assemble(found: readonly FoundRequest[], around: Around, notes: ImportNotes): TaskSpec {
-  const { stepOrder, cookies, ...rest } = withSoundAuth(around, notes)
+  const { code, ...others } = around
+  const { stepOrder, cookies, ...rest } = withSoundAuth(others, notes)
   const sound = found.filter((one) => isSound(one, rest, notes))
   for (const { name } of sound.slice(MAX_STEPS)) notes.skip(name, 'too-many', { most: MAX_STEPS })
   const [first, ...more] = named(sound.slice(0, MAX_STEPS))
   if (first === undefined) throw nothingLeft(notes)
   noteTaken(first.request, more.length + 1, notes)
-  if (more.length === 0) {
+  if (more.length === 0 && code === undefined) {
     const { request, checks = [], auth = rest.auth } = first
     return requireTaskSpec({ load: defaultTaskSpec('').load, ...rest, request, checks, auth })
   }
@@ -55,8 +55,9 @@ export function assemble(found: readonly FoundRequest[], around: Around, notes: 
   const triggers = [first, ...more].map(({ trigger }) => trigger)
   const names = steps.map(({ name }) => name)
   return requireTaskSpec({
-    load: FLOW_LOAD,
+    load: more.length === 0 ? defaultTaskSpec('').load : FLOW_LOAD,
     ...rest,
+    ...(code && { code }),
     steps,
     ...(triggers.some(Boolean) ? { flow: transactionFlow(names, triggers) } : {}),
     ...(weighted ? { stepOrder } : {}),
@@ -100,14 +101,15 @@ const EXTRACTED = /\{\{(?:(?:raw |json )?step\.[\w-]+|base64[^{}]*)\}\}/g
 
 /** Whether a task can hold this request. An invalid one is left out, so that the others are still imported. */
 export function isSound(
-  { name, request, auth }: Pick<FoundRequest, 'name' | 'request' | 'auth'>,
+  { name, request, auth, postman }: Pick<FoundRequest, 'name' | 'request' | 'auth' | 'postman'>,
   around: Omit<Around, 'stepOrder' | 'cookies'>,
   notes: ImportNotes,
 ): boolean {
   // The request is validated alone, where extracted values do not exist, so they are replaced by 0.
   const alone = JSON.parse(JSON.stringify(request).replace(EXTRACTED, '0')) as RequestSpec
-  const parsed = parseTaskSpec({ load: FLOW_LOAD, ...around, auth: auth ?? around.auth, request: alone })
-  const wrong = parsed.ok ? undefined : parsed.problems.find(({ path }) => path.startsWith('request'))
+  const sent = postman ? { steps: [{ request: alone, auth, postman }] } : { auth: auth ?? around.auth, request: alone }
+  const parsed = parseTaskSpec({ load: FLOW_LOAD, ...around, ...sent })
+  const wrong = parsed.ok ? undefined : parsed.problems.find(({ path }) => /^(?:request|steps)/.test(path))
   // Problems outside the request are reported when the whole task is parsed.
   if (wrong === undefined) return true
   notes.skip(name, 'refused', { why: wrong.message })

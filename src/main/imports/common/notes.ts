@@ -40,6 +40,8 @@ export interface ImportOptions {
   saveRows?: ((csv: string) => string) | undefined
   /** The URL that serves an OpenAPI document. Its servers may be relative to it. */
   location?: string | undefined
+  /** For tests: the scripts of a collection are executed even if they could be translated. */
+  executesScripts?: boolean | undefined
 }
 
 /** With `max`, only the first `max` bytes are read, and the file may have any size. */
@@ -52,6 +54,8 @@ export type ReadCode = (path: string) => string | null
 export interface Found {
   spec: TaskSpec
   notes: ImportNotes
+  /** See `ImportRecord.empty`. */
+  empty?: string[]
   /** All requests that can be selected. */
   requests?: string[]
   /** The requests that were selected. */

@@ -5,7 +5,7 @@ import { MAX_CONTENT_CHARACTERS } from '../../../shared/task/schema/data-schema.
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { MAX_STEPS } from '../../../shared/task/workload/steps.ts'
-import { FLOW_LOAD } from '../common/assemble.ts'
+import { FLOW_LOAD } from '../../../shared/task/workload/steps.ts'
 import { literally } from '../common/foreign.ts'
 import { refusal, type ImportNotes, type ImportOptions } from '../common/notes.ts'
 

@@ -1,6 +1,8 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
+import { isSecretVariable } from '../../../shared/task/secret-names.ts'
 import { list, record, text, type Foreign } from '../common/foreign.ts'
 import { refusal, type ImportOptions } from '../common/notes.ts'
+import { DeclaredVariables } from '../postman/declared.ts'
 import { isInsomnia, readInsomnia, type InsomniaFile } from './tree.ts'
 
 /** Variables by their path: `api.url`, `users.0`. */
@@ -8,6 +10,9 @@ export type Variables = ReadonlyMap<string, string>
 
 export interface ChosenEnvironment {
   variables: Variables
+  /** As scripts see them. Without a chosen environment, `base` has all of them. */
+  base: Foreign
+  chosen: Foreign | null
   /** Names of the environments that were ignored. Only set if the user has not chosen one. */
   unused: readonly string[]
 }
@@ -22,18 +27,55 @@ export async function chosenEnvironment(
   { base, others }: InsomniaFile,
   { environment, environments = [] }: Pick<ImportOptions, 'environment' | 'environments'>,
 ): Promise<ChosenEnvironment> {
-  const variables = new Map(variablesIn(base))
-  const add = (data: Foreign): void => {
-    for (const [path, value] of variablesIn(data)) variables.set(path, value)
+  const only = others.length === 1 ? others[0]!.data : null
+  const chosen = environment === undefined ? only : namedEnvironment(environment, others)
+  const files = await Promise.all(environments.toReversed().map(variablesOfFile))
+  const gaps = chosen === null ? others.map(({ data }) => data) : []
+  const variables = new Map([base, chosen ?? {}].flatMap((data) => variablesIn(data)))
+  for (const [path, value] of gaps.flatMap((data) => variablesIn(data)))
+    if (!variables.get(path)) variables.set(path, value)
+  for (const [path, value] of files.flatMap((data) => variablesIn(data))) variables.set(path, value)
+  const merged = (...layers: Foreign[]): Foreign => Object.fromEntries(layers.flatMap((one) => Object.entries(one)))
+  const filled = (data: Foreign): Foreign => Object.fromEntries(Object.entries(data).filter(([, one]) => one !== ''))
+  return {
+    variables,
+    base: chosen === null ? merged(base, ...[...gaps.toReversed(), base].map(filled), ...files) : base,
+    chosen: chosen && merged(chosen, ...files),
+    unused: environment === undefined && others.length > 1 ? others.map(({ name }) => name) : [],
   }
-  if (environment !== undefined) add(namedEnvironment(environment, others))
-  else if (others.length === 1) add(others[0]!.data)
-  else
-    for (const { data } of others)
-      for (const [path, value] of variablesIn(data)) if (!variables.get(path)) variables.set(path, value)
-  for (const file of environments.toReversed()) add(await variablesOfFile(file))
-  const isOpen = environment === undefined && others.length > 1
-  return { variables, unused: isOpen ? others.map(({ name }) => name) : [] }
+}
+
+/**
+ * The variables as those of a Postman collection: the base environment is the collection's. Scripts read objects, and
+ * requests the paths within them.
+ * @param further those that only templates know, such as the variables of folders.
+ */
+export function declaredVariables(
+  { variables, base, chosen }: ChosenEnvironment,
+  further: Variables,
+): DeclaredVariables {
+  const declared = new DeclaredVariables(chosen === null)
+  const paths = (all: Iterable<readonly [string, string]>): object[] => [...all].map(([key, value]) => ({ key, value }))
+  const entriesOf = (data: Foreign): object[] => [
+    ...Object.entries(data).map(([key, value]) => {
+      const isSecret = variablesIn({ [key]: value }).some(([path]) => isSecretVariable(path))
+      return { key, value: value ?? '', ...(isSecret && { type: 'secret' }) }
+    }),
+    ...paths(
+      variablesIn(data).map(([path, value]) => [
+        path,
+        data === base && chosen ? value : (variables.get(path) ?? value),
+      ]),
+    ),
+  ]
+  declared.add('environment', entriesOf(chosen ?? base))
+  if (chosen !== null) declared.add('collection', entriesOf(base))
+  // A path with a template stands for the text that it was translated to.
+  for (const [name, value] of further)
+    for (const scope of Object.values(declared.scopes))
+      if (value.includes('{{') && scope.has(name)) scope.set(name, { ...scope.get(name)!, text: value, value })
+  declared.add(chosen === null ? 'environment' : 'collection', paths(further))
+  return declared
 }
 
 function namedEnvironment(chosen: string, others: InsomniaFile['others']): Foreign {

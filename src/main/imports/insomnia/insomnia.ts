@@ -3,9 +3,10 @@ import { accounted, noteUnread, tracked } from '../common/accounting.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
 import { refusal, type Found, type ImportNotes, type ImportOptions } from '../common/notes.ts'
 import { parsePostman } from '../postman/postman.ts'
-import { chosenEnvironment, variablesIn, type Variables } from './environments.ts'
+import { RESPONSE_TAG } from '../postman/script-sandbox.ts'
+import { chosenEnvironment, declaredVariables, variablesIn, type Variables } from './environments.ts'
 import { postmanRequest } from './request.ts'
-import { ResponseValues } from './responses.ts'
+import { ResponseValues, TAG_FUNCTION } from './responses.ts'
 import { tagReader } from './tags.ts'
 import { Templates } from './templates.ts'
 import { readInsomnia, type InsomniaFile, type InsomniaItem } from './tree.ts'
@@ -32,14 +33,21 @@ export async function parseInsomnia(exported: unknown, options: ImportOptions): 
   const leaves = leavesIn(file.items, [])
   const sent = leaves.filter(({ item }) => item.kind === 'http' && text(item.fields['url'])?.trim())
   if (sent.length === 0) throw refusal(msg('insomnia.noRequests'), msg('insomnia.exportCollection'))
-  const { variables, unused } = await chosenEnvironment(file, options)
+  const environment = await chosenEnvironment(file, options)
+  const { variables, unused } = environment
   const unknown = new Set<string>()
-  const templates = new Templates((written) => unknown.add(written))
+  const setByScripts = new Set(sent.flatMap((leaf) => namesSetIn(scriptsAround(leaf))))
+  const templates = new Templates(variables, setByScripts, (written) => unknown.add(written))
   const item = collectionItems(sent, file, variables, templates, options)
-  const variable = [...variables, ...templates.declared].flatMap(([key, value]) =>
-    /\{[{%]/.test(value) ? [] : [{ key, value }],
+  const found = parsePostman(
+    { info: { name: file.name }, item },
+    { ...options, environments: [] },
+    {
+      declared: () => declaredVariables(environment, templates.declared),
+      shared: JSON.stringify(item).includes(`${RESPONSE_TAG}(`) ? TAG_FUNCTION : undefined,
+    },
   )
-  const found = parsePostman({ info: { name: file.name }, item, variable }, { ...options, environments: [] })
+  for (const leaf of sent) noteFolderVariables(leaf, templates.declared, found.notes)
   const used = new Set(sent.flatMap(({ folders }) => folders))
   for (const folder of foldersIn(file.items)) if (!used.has(folder)) accounted(folder.fields)
   for (const leaf of leaves) if (!sent.includes(leaf)) noteLeaf(leaf, found.notes)
@@ -58,6 +66,22 @@ function leavesIn(items: readonly InsomniaItem[], folders: readonly InsomniaItem
 
 function foldersIn(items: readonly InsomniaItem[]): InsomniaItem[] {
   return items.flatMap((item) => (item.kind === 'folder' ? [item, ...foldersIn(item.children)] : []))
+}
+
+function scriptsAround({ item, folders }: Leaf): string {
+  const scripts = [...folders, item].flatMap(({ fields }) => [
+    fields['preRequestScript'],
+    fields['afterResponseScript'],
+  ])
+  return scripts.map((one) => text(one) ?? '').join('\n')
+}
+
+/** Scripts see a variable of a folder only if requests use it, and nothing else has its name. */
+function noteFolderVariables(leaf: Leaf, declared: Variables, notes: ImportNotes): void {
+  const read = [...scriptsAround(leaf).matchAll(/\bvariables\.get\(\s*(["'`])(.+?)\1/g)].map(([, , name]) => name)
+  for (const { name: folder, fields } of leaf.folders)
+    for (const [name, value] of variablesIn(fields['environment'] ?? {}))
+      if (read.includes(name) && declared.get(name) !== value) notes.skip(`${folder}: _.${name}`, 'missing-api')
 }
 
 /** Reports a request that cannot be sent. */
@@ -93,15 +117,14 @@ function collectionItems(
   })
   // This needs a second pass, because the first one finds out which values are taken from each response.
   const items = read.map(({ item, folders, request, before }): CollectionItem => {
-    const nodes = [...folders, item].map(({ fields }) => fields)
-    const scripts = (name: string): string[] => nodes.map((node) => postmanScript(text(node[name])))
     const own = tests.filter((test) => test.request === item.id).map(postmanTest)
     return {
       item,
       folders,
       request,
-      before: [...before, ...scripts('preRequestScript')],
-      after: [...responses.scriptOf(item.id), ...scripts('afterResponseScript'), ...own],
+      // Insomnia fills in the templates after the script.
+      before: [text(item.fields['preRequestScript']) ?? '', [...before].join('\n')],
+      after: [responses.scriptOf(item.id).join('\n'), own.join('\n'), text(item.fields['afterResponseScript']) ?? ''],
     }
   })
   return inOrder(items).map(postmanItem)
@@ -119,13 +142,15 @@ function postmanItem({ item, folders, request, before, after }: CollectionItem):
     followRedirects: redirects !== 'off',
     disableCookies: sendsCookies === false,
   }
-  const leaf = { name: item.name, request, event, protocolProfileBehavior }
-  return folders.reduceRight<object>((inner, folder) => ({ name: folder.name, item: [inner] }), leaf)
+  const leaf = { name: item.name, id: item.id || undefined, request, event, protocolProfileBehavior }
+  return folders.reduceRight<object>((inner, { name, fields }) => {
+    const [first, last] = [text(fields['preRequestScript']) ?? '', text(fields['afterResponseScript']) ?? '']
+    return { name, item: [inner], event: [...eventOf('prerequest', [first]), ...eventOf('test', [last])] }
+  }, leaf)
 }
 
 function eventOf(listen: string, scripts: readonly string[]): object[] {
-  const exec = scripts.filter((one) => one.trim() !== '')
-  return exec.length === 0 ? [] : [{ listen, script: { exec } }]
+  return scripts.map((exec) => ({ listen, script: { exec } }))
 }
 
 /** A request as an item of a Postman collection. */
@@ -138,7 +163,9 @@ interface CollectionItem {
   after: readonly string[]
 }
 
-const SETS_VARIABLE = /\bset\(\s*(["'`])(.+?)\1/g
+function namesSetIn(scripts: string): string[] {
+  return [...scripts.matchAll(/\bset\(\s*(["'`])(.+?)\1/g)].map(([, , name]) => name!)
+}
 
 /**
  * Moves a request, such as a login, before the requests that use its response. The order in Insomnia is arbitrary,
@@ -147,15 +174,14 @@ const SETS_VARIABLE = /\bset\(\s*(["'`])(.+?)\1/g
 function inOrder(items: readonly CollectionItem[]): CollectionItem[] {
   const sources = new Map<string, CollectionItem>()
   for (const item of items)
-    for (const [, , name] of item.after.join('\n').matchAll(SETS_VARIABLE))
-      if (!sources.has(name!)) sources.set(name!, item)
+    for (const name of namesSetIn(item.after.join('\n'))) if (!sources.has(name)) sources.set(name, item)
   const ordered = new Set<CollectionItem>()
   const open = new Set<CollectionItem>()
   const add = (item: CollectionItem): void => {
     if (open.has(item)) return
     open.add(item)
-    for (const [, name] of JSON.stringify(item.request).matchAll(/\{\{([^{}]+)\}\}/g)) {
-      const source = sources.get(name!)
+    for (const [, name] of JSON.stringify([item.request, item.before.at(-1)]).matchAll(/\{\{([^{}]+)\}\}/g)) {
+      const source = sources.get(name!) ?? sources.get(name!.split('.')[0]!)
       if (source !== undefined) add(source)
     }
     ordered.add(item)
@@ -164,24 +190,17 @@ function inOrder(items: readonly CollectionItem[]): CollectionItem[] {
   return [...ordered]
 }
 
-/**
- * Converts an Insomnia script to a Postman script. The functions are the same; only the global object has another name.
- */
-function postmanScript(written = ''): string {
-  return written.replace(/\binsomnia\.baseEnvironment\b/g, 'pm.globals').replace(/\binsomnia\.(?=[a-z])/g, 'pm.')
-}
-
 const SENT = /(?:const|let|var)\s+(\w+)\s*=\s*await\s+insomnia\.send\(\s*\)\s*;?/
 
 /** Converts an Insomnia unit test, which sends a request and checks the response, to a Postman test. */
 function postmanTest({ name, code }: InsomniaFile['tests'][number]): string {
-  const [, response] = SENT.exec(code) ?? []
-  if (response === undefined) return postmanScript(code)
+  const [, response = 'response'] = SENT.exec(code) ?? []
   const checks = code
     .replace(SENT, '')
     .replace(new RegExp(`JSON\\.parse\\(\\s*${response}\\.data\\s*\\)`, 'g'), 'pm.response.json()')
     .replace(new RegExp(`\\b${response}\\.status\\b`, 'g'), 'pm.response.code')
     .replace(new RegExp(`\\b${response}\\.data\\b`, 'g'), 'pm.response.text()')
     .replace(/(?<![.\w])expect\(/g, 'pm.expect(')
-  return `pm.test(${JSON.stringify(name)}, function () {\n${postmanScript(checks).trim()}\n});`
+  const kind = /\bawait\b/.test(checks) ? 'async function' : 'function'
+  return `pm.test(${JSON.stringify(name)}, ${kind} () {\n${checks.trim()}\n});`
 }

@@ -1,6 +1,12 @@
-import { parseJsonPath } from '../../../shared/task/expressions/json-path.ts'
+import { parseJsonPath, type JsonPath } from '../../../shared/task/expressions/json-path.ts'
 import { RESPONSE_TAG } from '../postman/script-sandbox.ts'
 import type { InsomniaItem } from './tree.ts'
+
+/** For executed scripts. The tag inserts lists and objects as JSON, and fails without a value. */
+export const TAG_FUNCTION = `function ${RESPONSE_TAG}(value) {
+  if (value === undefined) throw new Error('The response lacks the value of a response tag.')
+  return typeof value === 'string' ? value : JSON.stringify(value)
+}`
 
 /**
  * The values that templates take from the responses of other requests. In a Postman collection, a script of that request
@@ -49,7 +55,22 @@ function expressionOf(field: string, filter: string): string | null {
   if (anywhere !== undefined) return `pm.response.text().match(/"${anywhere}"\\s*:\\s*"?([^",}\\]\\s]+)/)[1]`
   const parsed = parseJsonPath(filter.replace(/\.(?=\[)/g, ''))
   if (!parsed.ok || parsed.rest !== '') return null
+  if (parsed.path.steps.includes(true)) return null
   // If several values match, the first one is taken.
-  const members = parsed.path.steps.map((step) => `[${JSON.stringify(step ?? 0)}]`)
+  const members = parsed.path.steps.map((step) =>
+    typeof step === 'object' && step !== null
+      ? `.find((one) => ${conditionOf(step.where)})`
+      : `[${JSON.stringify(step ?? 0)}]`,
+  )
   return `${RESPONSE_TAG}(pm.response.json()${members.join('')})`
+}
+
+function conditionOf(where: readonly { path: JsonPath; operator: string | null; value: unknown }[]): string {
+  const tests = where.map(({ path, operator, value }) => {
+    const member = `one${path.steps.map((step) => `?.[${JSON.stringify(step)}]`).join('')}`
+    return operator === null
+      ? `${member} !== undefined`
+      : `${member} ${operator.replace(/^[=!]=$/, '$&=')} ${JSON.stringify(value)}`
+  })
+  return tests.join(' && ')
 }

@@ -19,7 +19,7 @@ export interface TagPlace {
 }
 
 export function tagReader(place: TagPlace): TagReader {
-  return (name, given) => {
+  return (name, given, texts) => {
     const [first, second, third] = given.map((one) => (one === null ? null : decodedArgument(one)))
     switch (name) {
       case 'uuid':
@@ -43,7 +43,7 @@ export function tagReader(place: TagPlace): TagReader {
         return first ? fileText(first, place.readFile) : null
     }
     return given.includes(null)
-      ? null
+      ? computedLater(name, given, texts(), place)
       : computed(
           name,
           given.map((one) => decodedArgument(one!)),
@@ -68,7 +68,7 @@ function timeOf(kind: string, pattern: string, { before }: TagPlace): string | n
       // Older versions use the patterns of moment.js, newer ones those of date-fns.
       const moment = pattern.replace(/y/g, 'Y').replace(/d/g, 'D')
       const name = `date ${moment.replace(/[^\w.: -]+/g, '_')}`
-      before.add(`pm.variables.set(${JSON.stringify(name)}, moment().format(${JSON.stringify(moment)}));`)
+      before.add(`pm.variables.set(${JSON.stringify(name)}, require('moment')().format(${JSON.stringify(moment)}));`)
       return `{{${name}}}`
     }
   }
@@ -91,6 +91,28 @@ function computed(name: string, [first = '', second = '', third = '']: readonly 
         : null
   }
   return null
+}
+
+/** Tags whose text changes during the run need a line of code. */
+function computedLater(
+  name: string,
+  [first, second]: readonly (string | null)[],
+  [, , text]: readonly (string | null)[],
+  { before }: TagPlace,
+): string | null {
+  if (!first || !second || !text || computed(name, [first, second, '']) === null) return null
+  const value = `pm.variables.replaceIn(${JSON.stringify(text)})`
+  const plain = second === 'hex' ? 'hex' : 'utf8'
+  const encoded = `Buffer.from(${value}, '${plain}').toString('${second === 'url' ? 'base64url' : 'base64'}')`
+  const expression =
+    name === 'hash'
+      ? `require('crypto').createHash('${first}').update(${value}).digest('${second}')`
+      : first === 'decode'
+        ? `Buffer.from(${value}, 'base64').toString('${plain}')`
+        : encoded
+  const variable = `${name} ${createHash('sha256').update(expression).digest('hex').slice(0, 6)}`
+  before.add(`pm.variables.set('${variable}', ${expression});`)
+  return `{{${variable}}}`
 }
 
 function fileText(path: string, readFile: ReadFile | undefined): string | null {

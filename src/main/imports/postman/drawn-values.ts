@@ -1,4 +1,4 @@
-import type { DrawnPart } from './script-values.ts'
+import { Untranslatable, type DrawnPart } from './script-values.ts'
 
 /** Text in the syntax of a task, or a random value or date. */
 type Piece = string | DrawnPart
@@ -8,20 +8,19 @@ export class DrawnValues {
   readonly #texts = new Map<string, readonly Piece[]>()
   readonly #uses = new Map<object, DrawnPart[]>()
 
-  /** Returns its name in `draw`. `isExact` is false if the task can only draw a similar value. */
-  add(base: string, pieces: readonly Piece[]): { name: string; isExact: boolean } {
+  /** Returns its name in `draw`. */
+  add(base: string, pieces: readonly Piece[]): string {
     const name = free(base, (one) => this.#texts.has(one))
     this.#texts.set(name, pieces)
-    let isExact = true
     for (const piece of pieces) {
       if (typeof piece === 'string') continue
       const uses = this.#usesOf(piece)
       this.#uses.set(piece.origin ?? piece, uses)
       uses.push(piece)
       // A task cannot calculate one random value from another.
-      isExact &&= piece.isApproximate !== true && isSame(uses[0]!, piece)
+      if (!isSame(uses[0]!, piece)) throw new Untranslatable()
     }
-    return { name, isExact }
+    return name
   }
 
   templateOf(name: string): string | undefined {
@@ -37,7 +36,7 @@ export class DrawnValues {
     const shared = new Map<DrawnPart, string>()
     const written = (piece: Piece, base: string): string => {
       if (typeof piece === 'string') return piece
-      const [first = piece, second] = this.#usesOf(piece).filter((use) => isSame(use, piece))
+      const [first = piece, second] = this.#usesOf(piece)
       if (second === undefined) return piece.template
       const name = shared.get(first) ?? free(base, (one) => this.#texts.has(one) || draw.has(one))
       shared.set(first, name)

@@ -9,8 +9,7 @@ import { isSecretVariable } from '../../../shared/task/secret-names.ts'
 import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'
 import { list, record, text } from '../common/foreign.ts'
 import { uniqueName } from '../common/names.ts'
-import { ImportNotes } from '../common/notes.ts'
-import { PostmanVariables, taskVariableName } from './variables.ts'
+import { DeclaredVariables, resolvedText, taskVariableName } from './declared.ts'
 
 /** Usual names of the variable that holds the server of a collection. */
 const SERVER = /^(?:api_?)?(?:base_?)?(?:ur[il]|host|server|endpoint|base)$/i
@@ -57,21 +56,24 @@ function entriesOf(
   const enabled = list(values)
     .map(record)
     .filter((one) => one['enabled'] !== false && (text(one['key']) ?? '') !== '')
-  const [all, visible] = [new PostmanVariables(new ImportNotes()), new PostmanVariables(new ImportNotes())]
-  all.declare('environment', enabled)
   const harmless = enabled.filter(({ key, type }) => type !== 'secret' && !isSecretVariable(text(key)!))
-  visible.declare('environment', harmless)
+  const [all, visible] = [resolverOf(enabled), resolverOf(harmless)]
   return enabled.flatMap((entry) => {
     const key = text(entry['key'])!
     const variable = `{{${key}}}`
-    const value = all.resolved(variable)
+    const value = all(variable)
     // A value that is made from a secret is one too.
-    const isSecret =
-      !harmless.includes(entry) || value !== visible.resolved(variable) || Boolean(URL.parse(value)?.password)
+    const isSecret = !harmless.includes(entry) || value !== visible(variable) || Boolean(URL.parse(value)?.password)
     const plain = taskVariableName(key)
     const names = new Set([harmless.includes(entry) ? plain : secretVariableName(plain)])
     // Collections use the plain name if they were imported earlier, or without knowing that the value is secret.
     if (formerSecrets.includes(plain) || !isSecretVariable(key)) names.add(plain)
     return [...names].map((name) => ({ name, value: value === variable ? '' : value, isSecret }))
   })
+}
+
+function resolverOf(variables: readonly unknown[]): (written: string) => string {
+  const declared = new DeclaredVariables()
+  declared.add('environment', variables)
+  return (written) => resolvedText(written, (name) => declared.scopes.environment.get(name)?.text)
 }

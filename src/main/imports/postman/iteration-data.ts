@@ -4,14 +4,18 @@ import { MAX_OF_DATA_FILE, rowsFormatOf, type FileBeside } from '../../../shared
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { readDataText } from '../../../shared/task/data/data-text.ts'
 import { isSecretVariable } from '../../../shared/task/secret-names.ts'
-import { dataName, type DataSets } from '../common/data-sets.ts'
+import { columnsOf, dataName, type DataSets } from '../common/data-sets.ts'
 import { isJson, record, type Foreign } from '../common/foreign.ts'
-import type { PostmanVariables } from './variables.ts'
+import type { DeclaredVariables } from './declared.ts'
 
 const SAMPLE_CHARACTERS = 65_536
 
-/** The rows at the start of a data file, which show what its columns hold. @param delimiter null for JSON lines. */
-export function firstRows(content: string, delimiter: Delimiter | null): Foreign[] {
+/**
+ * The rows at the start of a data file, which show what its columns hold.
+ * @param delimiter null for JSON lines.
+ * @param written the start of the file itself, with the quotes that `content` has lost.
+ */
+export function firstRows(content: string, delimiter: Delimiter | null, written: string): Foreign[] {
   const start = content.slice(0, SAMPLE_CHARACTERS)
   if (delimiter === null)
     return start
@@ -19,14 +23,27 @@ export function firstRows(content: string, delimiter: Delimiter | null): Foreign
       .filter(isJson)
       .map((line) => record(JSON.parse(line)))
   const [names = [], ...rows] = parseCsv(start, delimiter).rows
-  return rows.map((row) => Object.fromEntries(names.map((name, i) => [name, row[i] ?? ''])))
+  // As in newman, a number in quotes is a text. Here that is decided for the whole column.
+  const quoted = new Set(written.slice(0, 2 * SAMPLE_CHARACTERS).match(/(?<=")[-+.\d]+(?=")/g))
+  const isText = names.map((_, i) => {
+    const numbers = rows.map((row) => row[i] ?? '').filter(isNumberText)
+    return (
+      numbers.every((one) => quoted.has(one)) || numbers.some((one) => quoted.has(one) && String(Number(one)) !== one)
+    )
+  })
+  const cell = (value = '', i: number): unknown => (!isText[i] && isNumberText(value) ? Number(value) : value)
+  return rows.map((row) => Object.fromEntries(columnsOf(names).map((name, i) => [name, cell(row[i], i)])))
+}
+
+export function isNumberText(value: string): boolean {
+  return value.trim() !== '' && Number.isFinite(Number(value))
 }
 
 /**
  * Makes the columns of a data file available as variables, as the collection runner of Postman does. Each iteration gets
  * the next row. Returns the data of the task. Throws AppError `bad-input` if the file cannot be read.
  */
-export function declareData(file: FileBeside | undefined, variables: PostmanVariables): { data?: DataSets } {
+export function declareData(file: FileBeside | undefined, declared: DeclaredVariables): { data?: DataSets } {
   if (file === undefined) return {}
   const format = rowsFormatOf(file.name)
   // Only the beginning of a large file is available, so drop the last line, which may be incomplete.
@@ -35,7 +52,8 @@ export function declareData(file: FileBeside | undefined, variables: PostmanVari
   if (!read.ok)
     throw new AppError('bad-input', msg('postman.dataInvalid', { name: file.name }), { problems: read.problems })
   const name = dataName(file.name, {})
-  variables.declareColumns(name, read.columns, firstRows(read.content, read.delimiter))
+  const rows = firstRows(read.content, read.delimiter, text)
+  declared.data = { name, samples: new Map(read.columns.map((column) => [column, rows.map((row) => row[column])])) }
   const secret = read.columns.filter((column) => isSecretVariable(column))
   return { data: { [name]: { [format]: file.name, ...(secret.length === 0 ? {} : { secret }) } } }
 }

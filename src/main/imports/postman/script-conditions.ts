@@ -55,8 +55,16 @@ export function checksFor({ yes, also }: Condition): string[] | null {
   return yes === null || also?.yes === null ? null : [...yes, ...(also?.yes ?? [])]
 }
 
-function known(value: boolean): ScriptValue {
+function certain(value: boolean): ScriptValue {
   return { is: 'fixed', value }
+}
+
+/** The subjects whose type never changes. */
+const TYPES: Partial<Record<ScriptValue['is'], string>> = {
+  status: 'number',
+  reason: 'string',
+  header: 'string',
+  body: 'string',
 }
 
 /** @param operator as in JavaScript, for example `===`. */
@@ -68,10 +76,15 @@ export function compared(left: ScriptValue, written: string, right: ScriptValue)
   if (left.is === 'text' && right.is !== 'text' && right.is !== 'fixed')
     return compared(right, MIRRORED[operator], left)
   if (right.is !== 'fixed') return comparedWithVariable(left, operator, right)
-  if (left.is === 'text' && (right.value === undefined || right.value === null || right.value === ''))
-    return known(operator === '!=')
-  if (left.is === 'condition' && typeof right.value === 'boolean' && (operator === '==' || operator === '!='))
+  if (
+    left.is === 'condition' &&
+    !left.isTruthOnly &&
+    typeof right.value === 'boolean' &&
+    (operator === '==' || operator === '!=')
+  )
     return right.value === (operator === '==') ? left : negated(left)
+  const type = TYPES[left.is]
+  if (written.length === 3 && type !== undefined && typeof (right.value ?? '') !== type) return null
   if (operator === '==' || operator === '!=') {
     const equal = specialEquality(left, right.value, written.length === 3)
     if (equal !== undefined) return equal === null || operator === '==' ? equal : negated(equal)
@@ -144,21 +157,21 @@ function knownComparison(left: unknown, operator: string, right: unknown): Scrip
   const [a, b] = [left as number, right as number]
   switch (operator) {
     case '===':
-      return known(a === b)
+      return certain(a === b)
     case '!==':
-      return known(a !== b)
+      return certain(a !== b)
     case '==':
     case '!=':
       // Compares with `==`, as the script does, so that 1 equals '1'.
-      return known((a == b) === (operator === '=='))
+      return certain((a == b) === (operator === '=='))
     case '<':
-      return known(a < b)
+      return certain(a < b)
     case '<=':
-      return known(a <= b)
+      return certain(a <= b)
     case '>':
-      return known(a > b)
+      return certain(a > b)
     case '>=':
-      return known(a >= b)
+      return certain(a >= b)
   }
   return null
 }
@@ -224,7 +237,8 @@ export function containing(whole: ScriptValue, part: ScriptValue): ScriptValue |
   if (whole.is === 'fixed' && Array.isArray(whole.value)) return isOneOf(part, whole.value as unknown[])
   const written = part.is === 'fixed' ? text(part.value) : templateIn(part)
   if (written === undefined) return null
-  if (whole.is === 'fixed' && part.is === 'fixed') return known((text(whole.value) ?? '').includes(written))
+  if (whole.is === 'fixed')
+    return part.is === 'fixed' && typeof whole.value === 'string' ? certain(whole.value.includes(written)) : null
   const subject = subjectOf(whole)
   if (subject === null) return null
   if (whole.is === 'json' && !whole.isConverted) {
@@ -240,8 +254,8 @@ export function containing(whole: ScriptValue, part: ScriptValue): ScriptValue |
 
 /** Whether a value is one of several. Statuses become `status in …`, other values a regular expression. */
 export function isOneOf(value: ScriptValue, choices: readonly unknown[]): ScriptValue | null {
-  if (value.is === 'fixed') return known(choices.includes(value.value))
-  const statuses = choices.map((one) => (value.is === 'reason' ? statusOf(String(one)) : Number(one)))
+  if (value.is === 'fixed') return certain(choices.includes(value.value))
+  const statuses = choices.map((one) => (value.is === 'reason' ? statusOf(String(one)) : one)) as number[]
   if ((value.is === 'status' || value.is === 'reason') && statuses.every(Number.isInteger))
     return condition(`status in ${statuses.join(',')}`, statuses.length === 1 ? `status != ${statuses[0]}` : null)
   const subject = subjectOf(value)
@@ -272,8 +286,7 @@ export function truth(value: ScriptValue): Condition | boolean | null {
     case 'fixed':
       return Boolean(value.value)
     case 'text':
-    case 'time':
-    case 'api':
+      return value.parts.some((part) => typeof part === 'string' && part !== '') || null
     case 'response':
     case 'status':
     case 'reason':
@@ -290,11 +303,7 @@ export function truth(value: ScriptValue): Condition | boolean | null {
     case 'match':
       return matching(value.of, value.pattern)
     case 'cookie':
-      return { is: 'condition', yes: null, no: ['header set-cookie not exists'], also: { yes: null, no: null } }
-    case 'either': {
-      const all = value.values.map(truth)
-      return all.reduce((sum, one) => (sum === null || one === null ? null : either(sum, one)))
-    }
+      return { is: 'condition', yes: [`cookie ${value.name}`], no: null, also: { yes: null, no: null } }
   }
   return presence(value)
 }
@@ -340,22 +349,4 @@ function anyStatus(a: readonly string[], b: readonly string[]): string[] | null 
     checks.length === 1 ? /^status (?:==|in) ([\d,x-]+)$/.exec(checks[0]!)?.[1] : undefined,
   )
   return ranges.includes(undefined) ? null : [`status in ${ranges.join(',')}`]
-}
-
-/**
- * Whether a condition is true for a successful response rather than for an error. Only then can a task extract the
- * values that a script takes under this condition.
- */
-export function isOfSuccess({ yes, no }: Condition): boolean {
-  return yes === null ? no !== null && !no.some(isGood) : yes.every(isGood)
-}
-
-function isGood(check: string): boolean {
-  const [, operator, codes = ''] = /^status (\S+) (.+)$/.exec(check) ?? []
-  if (operator === '==' || operator === 'in') return /(?:^|,)[23]/.test(codes)
-  if (operator !== undefined) return operator.startsWith('<')
-  const isPositive =
-    / != (?:null|false|"")$| length != 0$/.test(check) ||
-    !/ not (?:exists|contains|includes|matches)| is not | != | == (?:null|false|"")$| length (?:==|<=) 0$/.test(check)
-  return isPositive !== /^\$\S*(?:err|fail)/i.test(check)
 }

@@ -1,74 +1,64 @@
-import type { ArrowFunctionExpression, CallExpression, Expression, MemberExpression, Pattern, Super } from 'acorn'
+import type { AnyNode, CallExpression, Expression, Function as FunctionNode, MemberExpression, Pattern } from 'acorn'
 import { formatJsonPath, parseJsonPath } from '../../../shared/task/expressions/json-path.ts'
 import { both, compared, either, negated, truth } from './script-conditions.ts'
+import type { ScriptEffects } from './script-effects.ts'
 import { expectedBy, expectedByCall, type Expected } from './script-expectations.ts'
-import { calledOn, memberOf, propertyOf, sandboxCall, type Sandbox } from './script-sandbox.ts'
 import { calculated } from './script-numbers.ts'
+import { calledOn, jsonBody, memberOf, propertyOf, sandboxCall } from './script-sandbox.ts'
 import {
-  asConverted,
+  known,
+  Names,
   NOTHING,
+  OPAQUE,
   textPartsOf,
-  type Condition,
+  Untranslatable,
   type JsonValue,
   type ScriptValue,
   type TextPart,
 } from './script-values.ts'
 
-/** The local variables of a script, and of the functions in it. */
-export class Names {
-  readonly #values = new Map<string, ScriptValue | null>()
-  readonly #outer: Names | null
-
-  constructor(outer: Names | null = null) {
-    this.#outer = outer
-  }
-
-  declare(name: string, value: ScriptValue | null): void {
-    this.#values.set(name, value)
-  }
-
-  /** Null: the value is unknown. Undefined: there is no such variable. */
-  get(name: string): ScriptValue | null | undefined {
-    return this.#values.has(name) ? this.#values.get(name) : this.#outer?.get(name)
-  }
-
-  /** An assignment without a declaration creates a global variable. */
-  assign(name: string, value: ScriptValue | null): void {
-    if (this.#values.has(name) || this.#outer === null) this.#values.set(name, value)
-    else this.#outer.assign(name, value)
-  }
-}
+type FunctionValue = Extract<ScriptValue, { is: 'function' }>
+type ReadBody = (body: FunctionNode['body'], names: Names) => ScriptValue
 
 const MAX_NESTED = 40
+/** Limits the work for functions that call each other many times. */
+const MAX_EXPRESSIONS = 100_000
+/** Methods that change nothing, and call no code of the script. */
+const READING = /^(?:stringify|keys|toString|toFixed|join|slice|substring|trim|to(?:Upper|Lower)Case|toObject|all)$/
 
-/** Finds the values of expressions without executing them. Null stands for whatever is unknown. */
+/** Finds the values of expressions without executing them. Throws {@link Untranslatable} if one is not known. */
 export class ScriptEvaluator {
-  readonly #sandbox: Sandbox
-  /** Executes the body of a function, and returns its value. */
-  readonly #execute: (node: ArrowFunctionExpression['body'], names: Names) => ScriptValue | null
+  readonly #effects: ScriptEffects
+  readonly #readBody: ReadBody
   #depth = 0
+  #left = MAX_EXPRESSIONS
 
-  constructor(sandbox: Sandbox, execute: (node: ArrowFunctionExpression['body'], names: Names) => ScriptValue | null) {
-    this.#sandbox = sandbox
-    this.#execute = execute
+  constructor(effects: ScriptEffects, readBody: ReadBody) {
+    this.#effects = effects
+    this.#readBody = readBody
   }
 
-  valueOf(node: Expression | Super, names: Names): ScriptValue | null {
-    if (this.#depth >= MAX_NESTED) return null
+  valueOf(node: AnyNode, names: Names): ScriptValue {
     this.#depth += 1
+    this.#left -= 1
     try {
-      return this.#valueOf(node, names)
+      return known(this.#depth > MAX_NESTED || this.#left < 0 ? null : this.#valueOf(node, names))
     } finally {
       this.#depth -= 1
     }
   }
 
-  conditionOf(node: Expression, names: Names): Condition | boolean | null {
-    const value = this.valueOf(node, names)
-    return value === null ? null : truth(value)
+  /** Reads a value that is only shown, in the log or as the name of a test. It need not be known if it has no effect. */
+  shown(node: AnyNode, names: Names): void {
+    try {
+      this.valueOf(node, names)
+    } catch (error) {
+      if (!(error instanceof Untranslatable)) throw error
+      for (const part of known(this.#left < 0 ? null : partsOf(node))) this.shown(part, names)
+    }
   }
 
-  #valueOf(node: Expression | Super, names: Names): ScriptValue | null {
+  #valueOf(node: AnyNode, names: Names): ScriptValue | null {
     switch (node.type) {
       case 'Literal':
         return { is: 'fixed', value: node.regex === undefined ? node.value : regularExpression(node.regex) }
@@ -80,26 +70,24 @@ export class ScriptEvaluator {
           ]),
         )
       case 'Identifier':
-        return this.#named(node.name, names)
+        return names.get(node.name) ?? (node.name === 'undefined' ? NOTHING : propertyOf(this.#effects, node.name))
       case 'MemberExpression':
         return this.#member(node, names)
       case 'CallExpression':
         return this.#call(node, names)
       case 'NewExpression':
         return node.callee.type === 'Identifier'
-          ? sandboxCall(this.#sandbox, `new ${node.callee.name}`, this.#given(node.arguments, names))
+          ? sandboxCall(this.#effects, `new ${node.callee.name}`, this.#given(node.arguments, names))
           : null
       case 'ChainExpression':
-        return optionalMember(this.valueOf(node.expression, names))
-      case 'ParenthesizedExpression':
         return this.valueOf(node.expression, names)
       case 'AwaitExpression':
         return this.valueOf(node.argument, names)
       case 'ArrowFunctionExpression':
       case 'FunctionExpression':
-        return { is: 'function', node }
+        return { is: 'function', node, names }
       case 'ArrayExpression':
-        return fixedList(node.elements.map((one) => (one === null ? null : this.#argument(one, names))))
+        return fixedList(node.elements.map((one) => this.valueOf(known(one), names)))
       case 'ObjectExpression':
         return this.#object(node, names)
       case 'UnaryExpression':
@@ -107,31 +95,32 @@ export class ScriptEvaluator {
       case 'LogicalExpression':
         return this.#logical(node.operator, node.left, node.right, names)
       case 'ConditionalExpression': {
-        const condition = this.conditionOf(node.test, names)
+        const condition = truth(this.valueOf(node.test, names))
         return typeof condition === 'boolean' ? this.valueOf(condition ? node.consequent : node.alternate, names) : null
       }
       case 'BinaryExpression':
-        return node.left.type === 'PrivateIdentifier'
-          ? null
-          : this.#binary(node.operator, this.valueOf(node.left, names), this.valueOf(node.right, names))
+        return binary(node.operator, this.valueOf(node.left, names), this.valueOf(node.right, names))
     }
     return null
   }
 
-  #named(name: string, names: Names): ScriptValue | null {
-    const local = names.get(name)
-    if (local !== undefined) return local
-    if (name === 'undefined') return NOTHING
-    return propertyOf(this.#sandbox, name) ?? { is: 'api', name }
+  #member(node: MemberExpression, names: Names): ScriptValue | null {
+    const of = this.#holder(node, names)
+    const key = known(this.#key(node, names))
+    if (of.is === 'api') return propertyOf(this.#effects, `${of.name}.${key}`)
+    if (of.is === 'expectation') return this.#expected(expectedBy(of, String(key)))
+    return node.optional && of === NOTHING ? NOTHING : memberOf(of, key)
   }
 
-  #member(node: MemberExpression, names: Names): ScriptValue | null {
+  /** The value before the dot. The script throws if it is missing. */
+  #holder(node: MemberExpression, names: Names): ScriptValue {
     const of = this.valueOf(node.object, names)
-    const key = this.#key(node, names)
-    if (of === null || key === null) return null
-    if (of.is === 'api') return propertyOf(this.#sandbox, `${of.name}.${String(key)}`, key)
-    if (of.is === 'expectation') return this.#expected(expectedBy(of, String(key)))
-    return memberOf(of, key)
+    if (!isOptional(node)) this.#needSet(of)
+    return of
+  }
+
+  #needSet(value: ScriptValue): void {
+    if (value.is === 'json' && value.path.steps.length > 0) this.#effects.need(`${formatJsonPath(value.path)} is set`)
   }
 
   /** The name or number after a dot or in brackets. A negative number counts from the end: -1 is the last element. */
@@ -139,110 +128,95 @@ export class ScriptEvaluator {
     if (property.type === 'PrivateIdentifier') return null
     if (!computed && property.type === 'Identifier') return property.name
     const value = this.valueOf(property, names)
-    if (value?.is === 'length') return value.minus > 0 ? -value.minus : null
-    return value?.is === 'fixed' && (typeof value.value === 'string' || typeof value.value === 'number')
-      ? value.value
-      : null
+    if (value.is === 'length') return value.minus > 0 ? -value.minus : null
+    if (value.is !== 'fixed') return null
+    return typeof value.value === 'string' || (typeof value.value === 'number' && value.value >= 0) ? value.value : null
   }
 
   #call(node: CallExpression, names: Names): ScriptValue | null {
     const { callee } = node
-    const given = this.#given(node.arguments, names)
-    if (callee.type === 'MemberExpression') {
-      const of = this.valueOf(callee.object, names)
-      const method = this.#key(callee, names)
-      if (of === null || method === null) return null
-      if (of.is === 'api') return this.#sandboxCall(`${of.name}.${method}`, given, names)
-      // `pm.expect(() => { json = pm.response.json() }).to.not.throw()`
-      if (of.is === 'expectation' && of.subject.is === 'function' && method === 'throw' && of.isNegated)
-        return this.#callFunction(of.subject, [], names) && of
-      if (of.is === 'expectation')
-        return given.includes(null) ? null : this.#expected(expectedByCall(of, String(method), given as ScriptValue[]))
-      const [first] = given
-      if (method === 'find' && of.is === 'json' && first?.is === 'function') return this.#found(of, first, names)
-      // These methods change the list, so its value is unknown afterwards.
-      if ((method === 'shift' || method === 'pop') && of.is === 'fixed' && callee.object.type === 'Identifier')
-        names.assign(callee.object.name, null)
-      return calledOn(of, String(method), given)
+    if (callee.type !== 'MemberExpression') {
+      const called = this.valueOf(callee, names)
+      if (called.is === 'api') return this.#sandboxCall(called.name, node, names)
+      return called.is === 'function' ? this.#callFunction(called, this.#given(node.arguments, names)) : null
     }
-    const called = this.valueOf(callee, names)
-    if (called?.is === 'api') return this.#sandboxCall(called.name, given, names)
-    return called?.is === 'function' ? this.#callFunction(called, given, names) : null
+    const of = this.#holder(callee, names)
+    const method = String(known(this.#key(callee, names)))
+    if (of.is === 'api') return this.#sandboxCall(`${of.name}.${method}`, node, names)
+    const given = this.#given(node.arguments, names)
+    // `pm.expect(() => { json = pm.response.json() }).to.not.throw()`
+    if (of.is === 'expectation' && of.subject.is === 'function' && method === 'throw' && of.isNegated)
+      return this.#callFunction(of.subject, []) && of
+    if (of.is === 'expectation') return this.#expected(expectedByCall(of, method, given))
+    if (of.is === 'response' && method === 'json') return jsonBody(this.#effects)
+    if (of.is === 'json' && method === 'find' && given[0]?.is === 'function') return this.#found(of, given[0])
+    // These methods change their object, which the script could use again.
+    if (/^(?:shift|pop|add|subtract)$/.test(method) && callee.object.type !== 'CallExpression') return null
+    return calledOn(of, method, given)
   }
 
   /** The first element of a list that fulfils a condition, as a JSON path. */
-  #found(
-    list: Extract<ScriptValue, { is: 'json' }>,
-    test: Extract<ScriptValue, { is: 'function' }>,
-    names: Names,
-  ): ScriptValue | null {
-    const value = this.#callFunction(test, [{ is: 'json', path: { steps: [] } }], names)
-    const condition = value === null ? null : truth(value)
+  #found(list: JsonValue, test: FunctionValue): ScriptValue | null {
+    // The paths of the element and of the body could not be told apart, so the function sees no other JSON.
+    const names = test.names.without((value) => value.is === 'json')
+    const element: ScriptValue = { is: 'json', path: { steps: [] } }
+    const condition = this.#effects.under(null, () => truth(this.#callFunction({ ...test, names }, [element])))
     if (condition === null || typeof condition === 'boolean' || condition.yes === null) return null
     const conditions = condition.yes.map((check) => filterOf(check.replace(/^\$/, '@')))
     const parsed = parseJsonPath(`${formatJsonPath(list.path)}[?(${conditions.join(' && ')})]`)
-    return parsed.ok && parsed.rest === '' ? { is: 'json', path: parsed.path } : null
+    // A filter knows no variables.
+    return parsed.ok && parsed.rest === '' && !conditions.join().includes('{{')
+      ? { is: 'json', path: parsed.path }
+      : null
   }
 
-  #sandboxCall(name: string, given: readonly (ScriptValue | null)[], names: Names): ScriptValue | null {
-    const [, test] = given
-    if (name !== 'pm.test' || test?.is !== 'function') return sandboxCall(this.#sandbox, name, given)
-    this.#callFunction(test, [], names)
-    return NOTHING
+  #sandboxCall(name: string, { arguments: nodes }: CallExpression, names: Names): ScriptValue | null {
+    if (/^console\.(?:log|info|warn|error|debug)$/.test(name)) {
+      for (const node of nodes) this.shown(node, names)
+      return NOTHING
+    }
+    const [first, second] = nodes
+    if (first === undefined || second === undefined || (name !== 'pm.test' && name !== 'pm.expect'))
+      return sandboxCall(this.#effects, name, this.#given(nodes, names))
+    this.shown(name === 'pm.test' ? first : second, names)
+    if (name === 'pm.expect') return sandboxCall(this.#effects, name, [this.valueOf(first, names)])
+    const test = this.valueOf(second, names)
+    if (test.is !== 'function' || test.node.params.length > 0) return null
+    return this.#effects.test(() => this.#callFunction(test, [])) && NOTHING
   }
 
-  /** Executes a function of the script. */
-  #callFunction(
-    { node }: Extract<ScriptValue, { is: 'function' }>,
-    given: readonly (ScriptValue | null)[],
-    names: Names,
-  ): ScriptValue | null {
-    if (this.#depth >= MAX_NESTED / 2) return null
-    const inner = new Names(names)
-    node.params.forEach((parameter, i) => this.bind(parameter, i < given.length ? given[i]! : NOTHING, inner))
-    return this.#execute(node.body, inner)
+  #callFunction({ node, names }: FunctionValue, given: readonly ScriptValue[]): ScriptValue {
+    const inner = new Names(names, this.#effects.guard, true)
+    node.params.forEach((parameter, i) => this.bind(parameter, given[i] ?? NOTHING, inner))
+    return this.#readBody(known(node.generator ? null : node.body), inner)
   }
 
   /** Binds a value to a name, or destructures it as in `{ token } = json`. */
-  bind(pattern: Pattern, value: ScriptValue | null, names: Names): void {
-    switch (pattern.type) {
-      case 'Identifier':
-        return names.declare(pattern.name, value)
-      case 'AssignmentPattern':
-        return this.bind(
-          pattern.left,
-          value?.is === 'fixed' && value.value === undefined ? this.valueOf(pattern.right, names) : value,
-          names,
-        )
-      case 'ArrayPattern':
-        return pattern.elements.forEach((one, i) => {
-          if (one !== null) this.bind(one, value && memberOf(value, i), names)
-        })
-      case 'ObjectPattern':
-        for (const property of pattern.properties)
-          if (property.type === 'RestElement') this.bind(property.argument, null, names)
-          else {
-            const key = property.key.type === 'Identifier' && !property.computed ? property.key.name : null
-            this.bind(property.value, key === null || value === null ? null : memberOf(value, key), names)
-          }
+  bind(pattern: Pattern, value: ScriptValue, names: Names): void {
+    if (pattern.type === 'Identifier') return names.declare(pattern.name, value)
+    this.#needSet(value)
+    if (pattern.type === 'ArrayPattern')
+      return pattern.elements.forEach((one, i) => one && this.bind(one, known(memberOf(value, i)), names))
+    for (const property of known(pattern.type === 'ObjectPattern' ? pattern.properties : null)) {
+      if (property.type !== 'Property' || property.key.type !== 'Identifier' || property.computed)
+        throw new Untranslatable()
+      const { name } = property.key
+      const member = value.is === 'api' ? propertyOf(this.#effects, `${value.name}.${name}`) : memberOf(value, name)
+      this.bind(property.value, known(member), names)
     }
   }
 
   #expected(found: Expected | null): ScriptValue | null {
-    if (found === null) return null
-    return found.condition === null || this.#sandbox.expect(found.condition) ? found.next : null
+    if (found !== null && found.condition !== null) this.#effects.expect(found.condition)
+    return found?.next ?? null
   }
 
-  #given(nodes: CallExpression['arguments'], names: Names): (ScriptValue | null)[] {
-    return nodes.map((one) => this.#argument(one, names))
-  }
-
-  #argument(node: CallExpression['arguments'][number], names: Names): ScriptValue | null {
-    return node.type === 'SpreadElement' ? null : this.valueOf(node, names)
+  #given(nodes: CallExpression['arguments'], names: Names): ScriptValue[] {
+    return nodes.map((one) => this.valueOf(one, names))
   }
 
   #object(node: Extract<Expression, { type: 'ObjectExpression' }>, names: Names): ScriptValue | null {
-    const members = new Map<string, ScriptValue | null>()
+    const members = new Map<string, ScriptValue>()
     for (const property of node.properties) {
       if (property.type !== 'Property' || property.computed || property.kind !== 'init') return null
       const { key } = property
@@ -250,21 +224,16 @@ export class ScriptEvaluator {
       if (name === null || name === '__proto__') return null
       members.set(name, this.valueOf(property.value, names))
     }
-    const known = [...members].flatMap(([name, value]) => (value?.is === 'fixed' ? [[name, value.value] as const] : []))
-    return known.length === members.size ? { is: 'fixed', value: Object.fromEntries(known) } : { is: 'object', members }
+    const fixed = [...members].flatMap(([name, value]) => (value.is === 'fixed' ? [[name, value.value] as const] : []))
+    return fixed.length === members.size ? { is: 'fixed', value: Object.fromEntries(fixed) } : { is: 'object', members }
   }
 
   #unary(operator: string, argument: Expression, names: Names): ScriptValue | null {
     const value = this.valueOf(argument, names)
-    if (operator === 'typeof') {
-      if (value === null) return null
+    if (operator === 'typeof')
       return value.is === 'fixed' ? { is: 'fixed', value: typeof value.value } : { is: 'type', of: value }
-    }
-    if (operator === 'void') return NOTHING
-    if (value === null) return null
     if (operator === '!') {
-      const condition = truth(value)
-      if (condition === null) return null
+      const condition = known(truth(value))
       return typeof condition === 'boolean' ? { is: 'fixed', value: !condition } : negated(condition)
     }
     if (operator === '+') return calculated(value, '*', { is: 'fixed', value: 1 })
@@ -273,43 +242,66 @@ export class ScriptEvaluator {
 
   #logical(operator: string, left: Expression, right: Expression, names: Names): ScriptValue | null {
     const first = this.valueOf(left, names)
-    const condition = first === null ? null : truth(first)
-    if (typeof condition === 'boolean') return condition === (operator === '&&') ? this.valueOf(right, names) : first
-    const second = this.valueOf(right, names)
-    if (first === null || second === null) return null
-    if (operator !== '&&' && first.is !== 'condition') {
-      if (second.is === 'fixed') {
-        // `json.token || ''` is the token.
-        if (!second.value) return asConverted(first)
-        const [text] = textPartsOf(second) ?? []
-        return typeof text === 'string' ? { is: 'default', of: first, text } : null
-      }
-      const values = [first, second].flatMap((one) => (one.is === 'either' ? one.values : [one]))
-      if (values.every(({ is }) => is === 'json')) return { is: 'either', values }
+    if (operator === '??') {
+      if (first.is === 'fixed')
+        return first.value === null || first.value === undefined ? this.valueOf(right, names) : first
+      const second = this.#effects.under(null, () => this.valueOf(right, names))
+      const [text] = (second.is === 'fixed' && first.is !== 'default' && textPartsOf(second)) || []
+      return typeof text === 'string' ? { is: 'default', of: first, text } : null
     }
+    const isAnd = operator === '&&'
+    const condition = known(truth(first))
+    if (typeof condition === 'boolean') return condition === isAnd ? this.valueOf(right, names) : first
+    const second = this.#effects.under(isAnd ? condition.yes : condition.no, () => this.valueOf(right, names))
     // `json && json.token` is the token.
-    if (operator === '&&' && second.is === 'json' && isInside(second, first)) return optionalMember(second)
-    if (operator === '&&' && first.is === 'match' && second.is === first.of.is && 'pattern' in second) return second
-    const other = truth(second)
-    if (condition === null || other === null) return null
-    const found = operator === '&&' ? both(condition, other) : either(condition, other)
-    if (typeof found !== 'boolean') return found
-    // `isGood || 'text'` is either true or the text. Which one is known only during the run.
-    return second.is === 'fixed' && typeof second.value === 'boolean' ? second : null
-  }
-
-  #binary(operator: string, left: ScriptValue | null, right: ScriptValue | null): ScriptValue | null {
-    if (left === null || right === null) return null
-    if (/^(?:[=!]==?|[<>]=?)$/.test(operator)) return compared(left, operator, right)
-    if (operator === 'in') return left.is === 'fixed' ? calledOn(right, 'hasOwnProperty', [left]) : null
-    const isJoined = operator === '+' && !mayAddNumbers(left, right)
-    return calculated(left, operator, right) ?? (isJoined ? joined([left, right]) : null)
+    if (isAnd && second.is === 'json' && isInside(second, first)) return second
+    if (isAnd && first.is === 'match' && second.is === first.of.is && 'pattern' in second) return second
+    const found = isAnd ? both(condition, known(truth(second))) : either(condition, known(truth(second)))
+    if (typeof found === 'boolean') return OPAQUE
+    return first.is === 'condition' && second.is === 'condition' ? found : { ...found, isTruthOnly: true }
   }
 }
 
-/** Reads a member with optional chaining, as in `json.user?.id`, which cannot throw. */
-function optionalMember(value: ScriptValue | null): ScriptValue | null {
-  return value?.is === 'json' ? { ...value, holder: undefined } : value
+function binary(operator: string, left: ScriptValue, right: ScriptValue): ScriptValue | null {
+  if (/^(?:[=!]==?|[<>]=?)$/.test(operator)) return compared(left, operator, right)
+  if (operator === 'in') return left.is === 'fixed' ? calledOn(right, 'hasOwnProperty', [left]) : null
+  const isJoined = operator === '+' && (isText(left) || isText(right))
+  return isJoined ? joined([left, right]) : calculated(left, operator, right)
+}
+
+/** The type of a value of the JSON body, or of a variable that holds one, is not known. */
+function isText(value: ScriptValue): boolean {
+  if (value.is === 'fixed') return typeof value.value === 'string'
+  if (value.is === 'text') return value.isText === true || value.parts.length > 1
+  if (value.is === 'time') return !['ms', 's', 'seconds'].includes(value.time.format)
+  return value.is === 'json' ? value.isConverted === true : ['header', 'body', 'cookie', 'letters'].includes(value.is)
+}
+
+/** The expressions within one that has no effect of its own; null for any other. */
+function partsOf(node: AnyNode): readonly AnyNode[] | null {
+  switch (node.type) {
+    case 'TemplateLiteral':
+      return node.expressions
+    case 'BinaryExpression':
+      return [node.left, node.right]
+    case 'ArrayExpression':
+      return node.elements.filter((one) => one !== null)
+    case 'ObjectExpression':
+      return node.properties.map((one) => (one.type === 'Property' && !one.computed ? one.value : one))
+    case 'MemberExpression':
+      return node.computed ? [node.object, node.property] : [node.object]
+    case 'CallExpression': {
+      const { callee } = node
+      if (callee.type !== 'MemberExpression' || callee.computed || callee.property.type !== 'Identifier') return null
+      return READING.test(callee.property.name) ? [callee.object, ...node.arguments] : null
+    }
+  }
+  return null
+}
+
+/** Whether a member is read with optional chaining, as in `json.user?.id`, which does not throw. */
+function isOptional(node: AnyNode): boolean {
+  return node.type === 'MemberExpression' && (node.optional || isOptional(node.object))
 }
 
 function isInside({ path }: JsonValue, outer: ScriptValue): boolean {
@@ -337,22 +329,13 @@ function regularExpression({ pattern, flags }: { pattern: string; flags: string 
   }
 }
 
-function fixedList(values: readonly (ScriptValue | null)[]): ScriptValue | null {
-  const known = values.flatMap((value) => (value?.is === 'fixed' ? [value.value] : []))
-  return known.length === values.length ? { is: 'fixed', value: known } : null
-}
-
-/** Whether `+` may add numbers, as in `json.page + 1`. The type of a value in a response is not known. */
-function mayAddNumbers(left: ScriptValue, right: ScriptValue): boolean {
-  const isNumber = (value: ScriptValue): boolean =>
-    value.is === 'fixed' ? typeof value.value === 'number' : value.is === 'status' || value.is === 'random'
-  const mayBeNumber = (value: ScriptValue): boolean =>
-    isNumber(value) || ['json', 'either', 'default'].includes(value.is)
-  return (isNumber(left) || isNumber(right)) && mayBeNumber(left) && mayBeNumber(right)
+function fixedList(values: readonly ScriptValue[]): ScriptValue | null {
+  const fixed = values.flatMap((value) => (value.is === 'fixed' ? [value.value] : []))
+  return fixed.length === values.length ? { is: 'fixed', value: fixed } : null
 }
 
 /** Joins values to one text. */
-function joined(values: readonly (ScriptValue | null)[]): ScriptValue | null {
+function joined(values: readonly ScriptValue[]): ScriptValue | null {
   const parts: TextPart[] = []
   for (const value of values) {
     const found = textPartsOf(value)
@@ -365,5 +348,5 @@ function joined(values: readonly (ScriptValue | null)[]): ScriptValue | null {
   }
   return parts.every((part) => typeof part === 'string')
     ? { is: 'fixed', value: parts.join('') }
-    : { is: 'text', parts }
+    : { is: 'text', parts, isText: true }
 }

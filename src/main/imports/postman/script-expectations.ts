@@ -13,7 +13,6 @@ import {
   presence,
   truth,
 } from './script-conditions.ts'
-import { memberOf } from './script-sandbox.ts'
 import type { Condition, Expectation, JsonValue, ScriptValue } from './script-values.ts'
 
 /**
@@ -93,16 +92,8 @@ function hasWord({ words = [] }: Expectation, ...wanted: readonly string[]): boo
   return wanted.some((word) => words.includes(word))
 }
 
-/** Whether the value comes from a variable that was extracted from a response. Checks cannot test variables. */
-function isExtracted(value: ScriptValue): boolean {
-  return (
-    value.is === 'text' &&
-    value.parts.some((part) => typeof part === 'object' && 'variable' in part && part.variable.startsWith('step.'))
-  )
-}
-
 function expected(chain: Expectation, condition: Condition | boolean | null): Expected | null {
-  if (condition === null || isExtracted(chain.subject)) return null
+  if (condition === null) return null
   const wanted = !chain.isNegated ? condition : typeof condition === 'boolean' ? !condition : negated(condition)
   return { next: chain, condition: wanted }
 }
@@ -152,6 +143,8 @@ function methodCondition(
   const [first, second] = given
   if (subject.is === 'response') return responseCondition(method, given)
   if (first === undefined) return null
+  // Chai compares lists and objects in several ways.
+  if (subject.is === 'fixed' && typeof subject.value === 'object') return null
   if (Object.hasOwn(COMPARISONS, method)) return conditionOf(compared(subject, COMPARISONS[method]!, first))
   switch (method) {
     case 'a':
@@ -247,13 +240,13 @@ const EXAMPLES: Partial<Record<ScriptValue['is'], unknown>> = {
 
 function kindCondition(subject: ScriptValue, kind: JsonKind): Condition | boolean | null {
   if (subject.is === 'fixed') return isOfKind(subject.value, kind)
-  if (subject.is === 'text' || (subject.is === 'body' && subject.pattern === undefined)) return isOfKind('', kind)
+  if (subject.is === 'body' && subject.pattern === undefined) return isOfKind('', kind)
   return Object.hasOwn(EXAMPLES, subject.is) ? isOfKind(EXAMPLES[subject.is], kind) : ofKind(subject, kind)
 }
 
 /** The value at a path such as `data.items[0]`. */
 function memberAt(subject: ScriptValue, path: string): ScriptValue | null {
-  if (subject.is !== 'json') return memberOf(subject, path)
+  if (subject.is !== 'json') return null
   const start = formatJsonPath(subject.path)
   const parsed = parseJsonPath(`${start}${path.startsWith('[') ? '' : '.'}${path}`)
   return parsed.ok && parsed.rest === ''
@@ -263,7 +256,8 @@ function memberAt(subject: ScriptValue, path: string): ScriptValue | null {
 
 /** The member with this name, even if the name contains dots. */
 function propertyAt(subject: ScriptValue, name: string): ScriptValue | null {
-  return subject.is === 'json' ? memberNamed(subject, name) : memberOf(subject, name)
+  if (subject.is === 'response') return name === 'status' ? { is: 'reason' } : name === 'code' ? { is: 'status' } : null
+  return subject.is === 'json' ? memberNamed(subject, name) : null
 }
 
 function memberNamed({ path }: JsonValue, name: string): JsonValue {

@@ -1,7 +1,7 @@
 /** Dates in Postman scripts. Only the current time plus a fixed offset is supported. */
 export interface Time {
   shiftMs: number
-  /** A task's date format, such as `ms`, `s`, `iso` or `yyyy-MM-dd`; or `date` for an unformatted date object. */
+  /** A task's date format, such as `ms`, `s`, `iso` or `yyyy-MM-dd`. Also `date` and `moment` for these objects, and `seconds` for seconds with a fraction. */
   format: string
 }
 
@@ -12,18 +12,18 @@ const UNITS: readonly (readonly [sign: string, ms: number])[] = [
   ['s', 1000],
 ]
 
-/** The variable of a task, for example `{{date +1d yyyy-MM-dd}}`. */
-export function timeTemplate({ shiftMs, format }: Time): string {
-  const written = format === 'date' ? 'iso' : format
-  if (shiftMs === 0 && ['ms', 's', 'iso'].includes(written)) return written === 'ms' ? '{{now}}' : `{{now ${written}}}`
-  let left = Math.round(Math.abs(shiftMs) / 1000) * 1000
+/** The variable of a task, for example `{{date +1d yyyy-MM-dd}}`. Null if there is none. */
+export function timeTemplate({ shiftMs, format }: Time): string | null {
+  if (['date', 'moment', 'seconds'].includes(format) || shiftMs % 1000 !== 0) return null
+  if (shiftMs === 0 && ['ms', 's', 'iso'].includes(format)) return format === 'ms' ? '{{now}}' : `{{now ${format}}}`
+  let left = Math.abs(shiftMs)
   const distance = UNITS.map(([sign, ms]) => {
     const n = Math.floor(left / ms)
     left -= n * ms
     return n === 0 ? '' : `${n}${sign}`
   }).join('')
   const moved = distance === '' ? '' : `${shiftMs < 0 ? '-' : '+'}${distance} `
-  return `{{date ${moved}${/\s/.test(written) ? `"${written}"` : written}}}`
+  return `{{date ${moved}${/\s/.test(format) ? `"${format}"` : format}}}`
 }
 
 /** The offset of a call such as `moment().add(2, 'days')`, in ms. Null for months and years, whose length varies. */

@@ -3,16 +3,66 @@ import type { Function as FunctionNode } from 'acorn'
 import { javaScriptText } from '../../../shared/javascript-text.ts'
 import type { JsonForm } from '../../../shared/task/expressions/extraction.ts'
 import { formatJsonPath, type JsonPath } from '../../../shared/task/expressions/json-path.ts'
-import { escaped, onlyGroup } from '../common/extractions.ts'
+import { onlyGroup } from '../common/extractions.ts'
 import { timeTemplate, type Time } from './script-time.ts'
+
+/** Thrown for code that plain steps cannot do exactly. The scripts of the collection are then executed. */
+export class Untranslatable extends Error {}
+
+/** Null stands for whatever is not known. */
+export function known<T>(value: T | null): T {
+  if (value === null) throw new Untranslatable()
+  return value
+}
+
+/** Where a variable is stored. A local one takes precedence over that of the environment, and so on. */
+export type VariableScope = 'local' | 'data' | 'environment' | 'collection' | 'globals'
+
+/** The local variables of a block or a function. */
+export class Names {
+  /** The conditions under which the block is executed. */
+  readonly guard: object | null
+  readonly #values = new Map<string, ScriptValue>()
+  readonly #outer: Names | null
+  readonly #isFunction: boolean
+
+  constructor(outer: Names | null, guard: object | null, isFunction = false) {
+    this.#outer = outer
+    this.guard = guard
+    this.#isFunction = isFunction
+  }
+
+  declare(name: string, value: ScriptValue): void {
+    this.#values.set(name, value)
+  }
+
+  get(name: string): ScriptValue | undefined {
+    return this.#values.get(name) ?? this.#outer?.get(name)
+  }
+
+  ownerOf(name: string): Names | undefined {
+    return this.#values.has(name) ? this : this.#outer?.ownerOf(name)
+  }
+
+  /** A view in which some variables have a value that is not known. */
+  without(isHidden: (value: ScriptValue) => boolean): Names {
+    const view = new Names(this.#outer?.without(isHidden) ?? null, this.guard, this.#isFunction)
+    for (const [name, value] of this.#values) view.declare(name, isHidden(value) ? OPAQUE : value)
+    return view
+  }
+
+  isInFunction(name: string): boolean {
+    return this.#values.has(name) || (!this.#isFunction && this.#outer?.isInFunction(name) === true)
+  }
+}
 
 /** The values that a script of Postman works with, as far as they are known without executing it. */
 export type ScriptValue =
   | { is: 'fixed'; value: unknown }
   /** An object with values that are only known during the run. */
-  | { is: 'object'; members: ReadonlyMap<string, ScriptValue | null> }
-  /** Text with parts that are only known during the run. */
-  | { is: 'text'; parts: readonly TextPart[] }
+  | { is: 'object'; members: ReadonlyMap<string, ScriptValue> }
+  /** Parts that are only known during the run. Without `isText`, a single variable may be of any type. */
+  | { is: 'text'; parts: readonly TextPart[]; isText?: true }
   | JsonValue
   /** A header or the body text. If `pattern` is set, the value is the first group that it matches. */
   | { is: 'header'; name: string; pattern?: string }
@@ -26,17 +76,15 @@ export type ScriptValue =
   | { is: 'pieces'; of: ScriptValue; separator: string }
   /** The groups that an expression finds. */
   | { is: 'match'; of: ScriptValue; pattern: RegExp }
-  /** The first of these values that exists. */
-  | { is: 'either'; values: readonly ScriptValue[] }
   /** A value of the response, or a fixed text if it is missing. */
   | { is: 'default'; of: ScriptValue; text: string }
   | { is: 'time'; time: Time }
   /** A random number. The range includes `to` only if `isWhole` is set. */
   | { is: 'random'; from: number; to: number; isWhole: boolean; origin: object }
-  /** Random lower-case letters and digits. */
-  | { is: 'letters'; length: number; start: number; origin: object }
+  /** Random lower-case letters and digits. Without a length, they still begin with `0.`. */
+  | { is: 'letters'; length: number | null; start: number; origin: object }
   | Condition
-  | { is: 'function'; node: FunctionNode }
+  | { is: 'function'; node: FunctionNode; names: Names }
   /** An object of the sandbox, such as `pm.environment`. */
   | { is: 'api'; name: string }
   | Expectation
@@ -45,9 +93,9 @@ export type ScriptValue =
 export interface JsonValue {
   is: 'json'
   path: JsonPath
-  /** Path of the parent value. The script throws an error if the parent is missing or null. */
+  /** In an assertion on a property: the path of its object. The assertion fails if that is missing or null. */
   holder?: JsonPath | undefined
-  /** Set if the script has converted the value, as with `Number()`, so its type may differ from the response. */
+  /** Set if the script has made a text of it. */
   isConverted?: true
   /** How it becomes text; by default `as string`, as Postman inserts variables. */
   form?: JsonForm
@@ -58,9 +106,11 @@ export interface Condition {
   is: 'condition'
   yes: readonly string[] | null
   no: readonly string[] | null
+  /** The value itself is neither true nor false, as in `json.a && json.b`. */
+  isTruthOnly?: true
   /**
    * Checks that a test needs in addition to `yes` and `no`, so that it fails for a response with an unexpected
-   * structure. They play no part in finding the branch for success. Null if they cannot be written as checks.
+   * structure. Null if they cannot be written as checks.
    */
   also?: { yes: readonly string[] | null; no: readonly string[] | null }
 }
@@ -80,8 +130,8 @@ export interface Expectation {
  */
 export type TextPart =
   | string
-  /** `isOptional`: the script leaves the variable as it is if the response lacks the value. */
-  | { extract: string; isOptional?: boolean }
+  /** The script takes the value only if `checks` pass. If it `isOptional` and missing, the variable stays as it is. */
+  | { extract: string; checks?: readonly string[]; isOptional?: boolean }
   | DrawnPart
   | { variable: string; isOfResponse?: boolean }
 
@@ -92,15 +142,18 @@ export interface DrawnPart {
   origin?: object
   /** Where it begins in the text of that value. */
   start?: number
-  /** The script writes the value in a form that no template has. */
-  isApproximate?: true
 }
 
 export const NOTHING: ScriptValue = { is: 'fixed', value: undefined }
+/** A value that a script can only pass on or log. */
+export const OPAQUE: ScriptValue = { is: 'api', name: '?' }
 
-/** Marks a value of the JSON body as changed by the script. */
-export function asConverted(value: ScriptValue, form: JsonForm = 'joined'): ScriptValue {
-  return value.is === 'json' ? { form, ...value, isConverted: true } : value
+/** The value after `String(value)`. */
+export function asText(value: ScriptValue, form: JsonForm = 'as string'): ScriptValue | null {
+  if (value.is === 'json') return { form, ...value, isConverted: true }
+  if (value.is === 'header' || value.is === 'body' || value.is === 'cookie') return value
+  const parts = textPartsOf(value)
+  return parts && (value.is === 'fixed' ? { is: 'fixed', value: parts[0] } : { is: 'text', parts, isText: true })
 }
 
 /** Converts a value to text parts. Returns null if a task cannot express it. */
@@ -110,11 +163,14 @@ export function textPartsOf(value: ScriptValue | null): readonly TextPart[] | nu
       return value.value instanceof RegExp ? null : [javaScriptText(value.value)]
     case 'text':
       return value.parts
-    case 'time':
-      return [{ template: timeTemplate(value.time), origin: value.time }]
+    case 'time': {
+      const template = timeTemplate(value.time)
+      return template === null ? null : [{ template, origin: value.time }]
+    }
     case 'random':
       return value.isWhole ? [{ template: `{{int ${value.from} ${value.to}}}`, origin: value.origin }] : null
     case 'letters':
+      if (value.length === null) return null
       return [{ template: `{{string ${value.length} a-z0-9}}`, origin: value.origin, start: value.start }]
   }
   const extract = value === null ? null : extractionOf(value)
@@ -134,24 +190,12 @@ function extractionOf(value: ScriptValue): string | null {
       return `cookie ${value.name}`
     case 'status':
       return 'status'
-    case 'either':
-      return anyMember(value.values)
     case 'default': {
-      const extraction = value.of.is === 'default' ? null : extractionOf(asConverted(value.of))
+      const extraction = extractionOf(value.of.is === 'json' ? { form: 'joined', ...value.of } : value.of)
       return extraction === null ? null : `${extraction} or ${JSON.stringify(value.text)}`
     }
   }
   return null
-}
-
-/** Finds the first member with one of these names, as `a.token || a.data.token` does. */
-function anyMember(values: readonly ScriptValue[]): string | null {
-  const names = values.map((value) => (value.is === 'json' ? value.path.steps.at(-1) : undefined))
-  if (!names.every((name) => typeof name === 'string')) return null
-  const [first, ...others] = new Set(names)
-  if (others.length === 0) return /^\w+$/.test(first!) ? `$..${first} joined` : `$..[${JSON.stringify(first)}] joined`
-  const name = [first!, ...others].map(escaped).join('|')
-  return `body ${JSON.stringify(`"(?:${name})"\\s*:\\s*"?([^",}\\]\\s]+)`)}`
 }
 
 /** A part of the text of a header or of the body; null for any other value. */
@@ -162,7 +206,9 @@ export function withPattern(value: ScriptValue, pattern: string): ScriptValue | 
 /** One of the parts of a text between separators. @param index negative: from the end. */
 export function pieceAt({ of, separator }: { of: ScriptValue; separator: string }, index: number): ScriptValue | null {
   if (of.is === 'time')
-    return index === 0 && separator === 'T' ? { is: 'time', time: { ...of.time, format: 'yyyy-MM-dd' } } : null
+    return index === 0 && separator === 'T' && of.time.format === 'iso'
+      ? { is: 'time', time: { ...of.time, format: 'yyyy-MM-dd' } }
+      : null
   if (separator.length !== 1 || index < -1) return null
   const sign = /[\\\]^-]/.test(separator) ? `\\${separator}` : separator
   return withPattern(of, index === -1 ? `([^${sign}]*)$` : `^(?:[^${sign}]*[${sign}]){${index}}([^${sign}]*)`)

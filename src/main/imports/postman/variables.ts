@@ -2,38 +2,52 @@ import { javaScriptText } from '../../../shared/javascript-text.ts'
 import { MASK, maskNamed } from '../../../shared/task/masking.ts'
 import { isSecretVariable } from '../../../shared/task/secret-names.ts'
 import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'
-import { accounted } from '../common/accounting.ts'
 import { columnsOf } from '../common/data-sets.ts'
-import { list, literally, record, text, type Foreign } from '../common/foreign.ts'
+import { encodeUrlText, literally } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
+import {
+  looksLikeVariable,
+  resolvedText,
+  taskVariableName,
+  variableNamesIn,
+  type DeclaredValue,
+  type DeclaredVariables,
+  type RequestTexts,
+} from './declared.ts'
 import { DrawnValues, free } from './drawn-values.ts'
-import type { VariableScope } from './script-sandbox.ts'
-import { NOTHING, type DrawnPart, type ScriptValue, type TextPart } from './script-values.ts'
+import {
+  NOTHING,
+  Untranslatable,
+  type DrawnPart,
+  type ScriptValue,
+  type TextPart,
+  type VariableScope,
+} from './script-values.ts'
 
 /**
- * Converts the variables of a Postman collection. A variable with a value goes to `vars`, or to `env` if it looks like
- * a secret. A variable without a value also goes to `env`. Variables that scripts set between requests go to `extract`
- * (response values) or `draw` (random values and dates).
+ * The variables of a collection whose scripts are translated. A variable with a value goes to `vars`, or to `env` if it
+ * looks like a secret. A variable without a value also goes to `env`. Variables that scripts set between requests go to
+ * `extract` (response values) or `draw` (random values and dates).
  */
 
-const MAX_NESTING = 10
 /** In the order in which a variable is looked for. */
 const SCOPES: readonly VariableScope[] = ['local', 'data', 'environment', 'collection', 'globals']
 
 type Entry =
-  /** `typed` is the value with its original type. If it is set, scripts read it instead of the text. */
-  | { value: string; secret: boolean; typed?: unknown }
+  | DeclaredValue
   /** Set by a script: a mix of text in Postman's syntax and task variables. Or a column, with its first values. */
   | { parts: readonly (string | { variable: string })[]; samples?: readonly unknown[] }
 
-export class PostmanVariables {
+export class PostmanVariables implements RequestTexts {
   readonly vars: Record<string, string> = {}
   readonly env: Record<string, string> = {}
+  /** The names in `env` that are empty in the collection. */
+  readonly empty: string[] = []
   readonly draw = new DrawnValues()
   /** What the current step extracts, by the name of the variable. */
   extract: Record<string, string> = {}
-  /** The server of the previous request. */
-  server: string | null = null
+  /** The checks that must pass for each of these extractions. */
+  conditions = new Map<string, readonly string[]>()
   readonly #scopes: Readonly<Record<VariableScope, Map<string, Entry>>>
   readonly #names = new Map<string, string>()
   readonly #notes: ImportNotes
@@ -41,45 +55,37 @@ export class PostmanVariables {
   readonly #open = new Set<string>()
   /** The variables that are read before they are set, with their initial values. Null for the others. */
   readonly #initial = new Map<string, string | null>()
+  readonly #unset = new Set<string>()
+  #isExact = true
 
-  constructor(notes: ImportNotes, scopes?: Readonly<Record<VariableScope, Map<string, Entry>>>) {
+  constructor({ scopes, data, hasOneScope }: DeclaredVariables, notes: ImportNotes) {
     this.#notes = notes
-    this.#scopes = scopes ?? {
+    const environment = new Map<string, Entry>(scopes.environment)
+    const columns = [...(data?.samples ?? [])].map(([column, samples]): [string, Entry] => [
+      column,
+      { parts: [{ variable: `${data!.name}.${column}` }], samples },
+    ])
+    this.#scopes = {
       local: new Map(),
-      data: new Map(),
-      environment: new Map(),
-      collection: new Map(),
-      globals: new Map(),
+      data: new Map(columns),
+      environment,
+      collection: hasOneScope ? environment : new Map(scopes.collection),
+      globals: new Map(scopes.globals),
     }
   }
 
-  /** An independent copy with the current values. Changes to the copy do not affect this object. */
-  copy(notes: ImportNotes): PostmanVariables {
-    const scopes = Object.fromEntries(SCOPES.map((scope) => [scope, new Map(this.#scopes[scope])]))
-    return new PostmanVariables(notes, scopes as Record<VariableScope, Map<string, Entry>>)
+  beginStep(): void {
+    this.extract = {}
+    this.conditions = new Map()
   }
 
-  /** Adds variables of an environment, a collection or a folder. Earlier ones take precedence. */
-  declare(scope: VariableScope, variables: unknown): void {
-    for (const { key, id, value, type, disabled, enabled } of list(variables).map(record)) {
-      const name = text(key) ?? text(id) ?? ''
-      accounted(value)
-      if (name === '' || disabled === true || enabled === false || this.#scopes[scope].has(name)) continue
-      this.#scopes[scope].set(name, {
-        value: javaScriptText(value === undefined ? '' : value),
-        secret: type === 'secret' || isSecretVariable(name),
-        typed: type === 'string' ? undefined : value,
-      })
-    }
-  }
-
-  /** @param data the name of the data file in the task. */
-  declareColumns(data: string, columns: readonly string[], rows: readonly Foreign[]): void {
-    for (const column of columns)
-      this.#scopes.data.set(column, {
-        parts: [{ variable: `${data}.${column}` }],
-        samples: rows.map((row) => row[column]),
-      })
+  /**
+   * Call it after the last request. Throws {@link Untranslatable} if a request needs a value that a task does not have,
+   * or if Postman would hand one from an iteration to the next.
+   */
+  finish(): void {
+    const isCarriedOver = [...this.#initial].some(([name, first]) => first !== null && first !== this.#stateOf(name))
+    if (isCarriedOver || !this.#isExact) throw new Untranslatable()
   }
 
   /** The value that a script reads. @param scope null to search all scopes. */
@@ -88,7 +94,7 @@ export class PostmanVariables {
     const entry = scope === null ? this.#find(name) : this.#entry(scope, name)
     if (entry === undefined) return NOTHING
     return 'value' in entry
-      ? { is: 'fixed', value: entry.typed === undefined ? entry.value : entry.typed }
+      ? { is: 'fixed', value: entry.value }
       : { is: 'text', parts: entry.parts.map((part) => this.#withOrigin(part)) }
   }
 
@@ -97,14 +103,8 @@ export class PostmanVariables {
   }
 
   #stateOf(name: string): string {
-    const entry = this.#find(name) ?? { value: '' }
-    return JSON.stringify('value' in entry ? entry.value : entry.parts)
-  }
-
-  /** Call it after the last request. Reports the values that Postman would hand from one iteration to the next. */
-  noteCarriedOver(): void {
-    for (const [name, initial] of this.#initial)
-      if (initial !== null && initial !== this.#stateOf(name)) this.#notes.skip(name, 'carried-over')
+    const entry = this.#find(name)
+    return JSON.stringify(entry === undefined ? null : 'value' in entry ? [entry.text] : entry)
   }
 
   #withOrigin(part: string | { variable: string }): TextPart {
@@ -116,8 +116,14 @@ export class PostmanVariables {
   set(scope: VariableScope, name: string, parts: readonly TextPart[], typed?: unknown): void {
     const isText = parts.every((part) => typeof part === 'string')
     if (!this.#initial.has(name)) this.#initial.set(name, null)
-    if (isText) this.#scopes[scope].set(name, { value: parts.join(''), secret: isSecretVariable(name), typed })
-    else this.#scopes[scope].set(name, { parts: this.#stored(name, this.#withFallback(name, parts)) })
+    const before = this.#scopes[scope].get(name)
+    const type = before !== undefined && 'type' in before ? before.type : undefined
+    if (scope === 'data' || (type !== undefined && type !== 'string')) throw new Untranslatable()
+    if (!isText)
+      return void this.#scopes[scope].set(name, { parts: this.#stored(name, this.#withFallback(name, parts)) })
+    const text = parts.join('')
+    const value = typed === undefined || type === 'string' ? text : typed
+    this.#scopes[scope].set(name, { text, value, type, isSecret: isSecretVariable(name) })
   }
 
   /** If an optional value is missing, later requests are sent with the one that the variable had before. */
@@ -126,16 +132,18 @@ export class PostmanVariables {
     if (typeof part !== 'object' || !('extract' in part) || part.isOptional !== true || others.length > 0) return parts
     const known = this.#find(name)
     if (known === undefined || / or "/.test(part.extract)) return parts
-    const isEmpty = 'value' in known && known.value === ''
+    const isEmpty = 'value' in known && known.text === ''
     const before = isEmpty ? '' : this.translated(`{{${name}}}`)
     if (before === `{{step.${this.#nameOf(name)}}}` && !Object.hasOwn(this.extract, this.#nameOf(name)))
-      return [{ extract: `${part.extract} or keep` }]
+      return [{ ...part, extract: `${part.extract} or keep` }]
     return /^(?:\{\{(?!step\.)[\w-]+\.[\w-]+\}\})?$/.test(before)
-      ? [{ extract: `${part.extract} or "${before}"` }]
+      ? [{ ...part, extract: `${part.extract} or "${before}"` }]
       : parts
   }
 
   unset(scope: VariableScope, name: string): void {
+    if (!this.#initial.has(name)) this.#initial.set(name, null)
+    this.#unset.add(name)
     this.#scopes[scope].delete(name)
   }
 
@@ -152,21 +160,20 @@ export class PostmanVariables {
     return parts.map((part) => {
       if (typeof part === 'string' || 'variable' in part) return part
       if ('template' in part) return this.#drawn(name, [part])
-      return { variable: `step.${this.#extracted(name, part.extract)}` }
+      return { variable: `step.${this.#extracted(name, part.extract, part.checks)}` }
     })
   }
 
   #drawn(name: string, parts: readonly (string | DrawnPart)[]): { variable: string } {
     const pieces = parts.map((part) => (typeof part === 'string' ? this.translated(part) : part))
-    const drawn = this.draw.add(this.#nameOf(name), pieces)
-    if (!drawn.isExact) this.#notes.skip(name, 'similar-value')
-    return { variable: `draw.${drawn.name}` }
+    return { variable: `draw.${this.draw.add(this.#nameOf(name), pieces)}` }
   }
 
-  #extracted(name: string, expression: string): string {
+  #extracted(name: string, expression: string, checks: readonly string[] = []): string {
     const isTaken = (one: string): boolean => Object.hasOwn(this.extract, one) && this.extract[one] !== expression
     const ours = free(this.#nameOf(name), isTaken)
     this.extract[ours] = expression
+    this.conditions.set(ours, checks)
     return ours
   }
 
@@ -175,18 +182,18 @@ export class PostmanVariables {
     return written.split(/(\{\{[^{}]{1,200}\}\})/).flatMap((piece, index): readonly TextPart[] => {
       if (index % 2 === 0) return piece === '' ? [] : [piece]
       const name = piece.slice(2, -2).trim()
-      if (Object.hasOwn(DYNAMIC, name)) return [{ template: DYNAMIC[name]! }]
+      if (name.startsWith('$')) return [{ template: this.#dynamic(name) }]
       const value = this.get(null, name)
       if (value.is === 'text') return value.parts
-      return [value.is === 'fixed' && value.value !== undefined ? javaScriptText(value.value) : piece]
+      const text = value.is === 'fixed' && value !== NOTHING ? javaScriptText(value.value) : piece
+      this.#isExact &&= !text.includes('{{')
+      return [text]
     })
   }
 
-  /**
-   * Like {@link translated}, for a path and query, in which Postman inserts values without encoding `/`, `?` and `&`.
-   */
-  inUrl(written: string, encode: (text: string) => string): string {
-    return this.translated(written, encode).replace(
+  /** Postman inserts values without encoding `/`, `?` and `&`. */
+  inUrl(written: string): string {
+    return this.translated(written, encodeUrlText).replace(
       /\{\{([\w-]+)\.([\w-]+)\}\}/g,
       (whole, kind: string, name: string) => {
         const known =
@@ -205,7 +212,6 @@ export class PostmanVariables {
     return column && 'parts' in column ? column.samples?.filter((one) => typeof one === 'string').join('\n') : undefined
   }
 
-  /** Replaces Postman variables with task variables. @param encode encodes the text between them. */
   translated(written: string, encode: (text: string) => string = (one) => one): string {
     return written
       .split(/(\{\{[^{}]{1,200}\}\})/)
@@ -215,26 +221,23 @@ export class PostmanVariables {
       .join('')
   }
 
-  /** Replaces the variables by their values, as far as they are known. */
   resolved(written: string): string {
-    let result = written
-    for (let depth = 0; depth < MAX_NESTING && result.length < 65_536; depth += 1) {
-      const next = result.replace(/\{\{([^{}]{1,200})\}\}/g, (whole, name: string) => {
-        const entry = this.#find(name.trim())
-        return entry !== undefined && 'value' in entry ? entry.value || whole : whole
-      })
-      if (next === result) return result
-      result = next
-    }
-    return result
+    return resolvedText(written, (name) => {
+      this.#noteRead(name)
+      const entry = this.#find(name)
+      return entry !== undefined && 'value' in entry ? entry.text : undefined
+    })
   }
 
-  /** Whether a text contains a value that a script sets during the run. */
+  /** Whether a text contains a value that is only known during the run. */
   isScripted(written: string): boolean {
-    return [...this.resolved(written).matchAll(/\{\{([^{}]{1,200})\}\}/g)].some(([, name]) => {
-      const entry = this.#find(name!.trim())
-      return entry !== undefined && 'parts' in entry
-    })
+    return variableNamesIn(this.resolved(written)).some((name) => 'parts' in (this.#find(name) ?? {}))
+  }
+
+  /** The host of a step is fixed. */
+  laterServer(written: string): null {
+    this.#isExact &&= !this.isScripted(written)
+    return null
   }
 
   #find(name: string): Entry | undefined {
@@ -247,29 +250,33 @@ export class PostmanVariables {
   }
 
   #variable(name: string, encode: (text: string) => string): string {
-    if (name.startsWith('$')) return Object.hasOwn(DYNAMIC, name) ? DYNAMIC[name]! : this.#unknown(name)
+    if (name.startsWith('$')) return this.#dynamic(name)
     this.#noteRead(name)
     const known = this.#find(name)
-    // Templates of the target itself, such as {{#each}}, stay text.
-    if (known === undefined && !/^[\w.: -]+$/.test(name)) return literally(`{{${name}}}`)
+    if (known === undefined && !looksLikeVariable(name)) return literally(`{{${name}}}`)
+    this.#isExact &&= known !== undefined || !this.#unset.has(name)
     if (known !== undefined && 'parts' in known) {
       if (known.samples?.includes(null) === true) this.#notes.skip(`${name}: null`, 'null-in-data')
       return this.#nested(name, known.parts, encode)
     }
-    const value = known === undefined ? '' : this.resolved(known.value)
+    const value = known === undefined ? '' : this.resolved(known.text)
     if (
       known !== undefined &&
       !this.#open.has(name) &&
       (this.isScripted(value) || (value.includes('{{$') && !isSecret(name, known)))
     )
-      return this.#nested(name, [known.value], encode)
+      return this.#nested(name, [known.text], encode)
     const isKnown = value !== '' && !value.includes('{{')
-    const place = known !== undefined && !known.secret && isKnown ? 'vars' : 'env'
+    const place = known !== undefined && !known.isSecret && isKnown ? 'vars' : 'env'
     const fixed = isKnown ? value : ''
-    const base = (known?.secret ?? isSecretVariable(name)) ? secretVariableName(this.#nameOf(name)) : this.#nameOf(name)
+    const base =
+      (known?.isSecret ?? isSecretVariable(name)) ? secretVariableName(this.#nameOf(name)) : this.#nameOf(name)
     // A script can give a variable another value later.
     const ours = free(base, (one) => (this[place][one] ?? fixed) !== fixed)
-    if (!isKnown) this.#notes.skip(`{{${name}}}`, 'no-value', { name: ours })
+    const isEmpty = known?.text === ''
+    if (isEmpty && !this.empty.includes(ours)) this.empty.push(ours)
+    if (!isKnown && (!isEmpty || known.isSecret))
+      this.#notes.skip(`{{${name}}}`, isEmpty ? 'empty-secret' : 'no-value', { name: ours })
     this[place][ours] = fixed
     return `{{${place}.${ours}}}`
   }
@@ -284,8 +291,10 @@ export class PostmanVariables {
     return written.join('')
   }
 
-  /** Reports a dynamic variable without an equivalent, such as `$randomJobTitle`, and keeps it as text. */
-  #unknown(name: string): string {
+  /** Values such as `$randomJobTitle` need Postman's library. A name that Postman does not know stays text. */
+  #dynamic(name: string): string {
+    if (Object.hasOwn(DYNAMIC, name)) return DYNAMIC[name]!
+    this.#isExact &&= !/^\$random[A-Z]/.test(name)
     this.#notes.skip(`{{${name}}}`, 'dynamic')
     return literally(`{{${name}}}`)
   }
@@ -301,19 +310,9 @@ export class PostmanVariables {
   }
 }
 
-/** Names of task variables consist of letters, digits and _. */
-export function taskVariableName(name: string): string {
-  return (
-    name
-      .replace(/\W+/g, '_')
-      .replace(/^(?=\d)/, '_')
-      .slice(0, 60) || '_'
-  )
-}
-
 /** A secret must stay in a variable, because reports could not mask it otherwise. */
-function isSecret(name: string, { secret }: { secret: boolean }): boolean {
-  return secret || maskNamed(name, '') === MASK
+function isSecret(name: string, value: DeclaredValue): boolean {
+  return value.isSecret || maskNamed(name, '') === MASK
 }
 
 /**

@@ -7,6 +7,7 @@ import { flaggedData } from '../sources/data-flags.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { assignDefined, type RawTask } from '../sources/task-source.ts'
 import { environmentValue } from '../sources/windows.ts'
+import { emptyNames } from './imported-task.ts'
 
 /** Puts the values that a task takes from this machine into it, so that all nodes have the same. */
 
@@ -16,13 +17,18 @@ export function readVariables(
   { variables, given, flags }: { variables: NodeJS.ProcessEnv; given: Record<string, string>; flags: RunFlags },
   warnings: Problem[],
 ): void {
-  const written = objectFields(raw['env'])
+  const empty = Object.entries(objectFields(raw['env'])).filter(
+    ([name, value]) => value === '' && emptyNames(raw).includes(name),
+  )
+  const written = Object.fromEntries(
+    Object.entries(objectFields(raw['env'])).filter(([name]) => !empty.some(([one]) => one === name)),
+  )
   const found: Record<string, string> = {}
   for (const [kind, name] of undefinedVariables({ ...raw, env: {} })) {
     const value = kind === 'env' ? environmentValue(name, variables) : undefined
     if (typeof value === 'string') found[name] = value
   }
-  if (Object.keys(found).length > 0) raw['env'] = { ...found, ...written }
+  if (Object.keys(found).length > 0) raw['env'] = { ...Object.fromEntries(empty), ...found, ...written }
   const isFlagged = (name: string): boolean => flags.env?.some((pair) => pair.startsWith(`${name}=`)) === true
   for (const [name, value] of Object.entries(found))
     if (Object.hasOwn(written, name) && String(written[name]) !== value && !(name in given) && !isFlagged(name))

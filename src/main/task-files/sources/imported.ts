@@ -3,8 +3,10 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
 import { AppError, inputError, problem, type Problem } from '../../../shared/errors.ts'
-import { fileNamed, type FileBeside } from '../../../shared/imports/data-files.ts'
+import { fileNamed, MAX_OF_DATA_FILE, type FileBeside } from '../../../shared/imports/data-files.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
+import { decode } from '../../../shared/task/data/encoding.ts'
+import { withLeftOut } from '../../../shared/task/import-record.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
@@ -105,7 +107,11 @@ function withGiven(imported: Imported, values: ReadonlyMap<string, string>): Imp
   if (given.length === 0) return imported
   const known = Object.fromEntries(given.map((name) => [name, values.get(name)!]))
   const skipped = imported.skipped.filter(({ sentence }) => !known[String(sentence.params['name'])])
-  return { ...imported, skipped, spec: { ...imported.spec, env: { ...imported.spec.env, ...known } } }
+  return {
+    ...imported,
+    skipped,
+    spec: withLeftOut({ ...imported.spec, env: { ...imported.spec.env, ...known } }, skipped),
+  }
 }
 
 /**
@@ -141,14 +147,12 @@ export async function withDataBeside(data: object, folder: string, { dataFiles =
 async function headerOf([name, entry]: [string, FlaggedData]): Promise<FileBeside> {
   const problems: Problem[] = []
   const { readData } = await import('../../data/read-data.ts')
-  const {
-    columns = [],
-    content = '',
-    delimiter = ',',
-  } = (await readData({ [name]: entry }, process.cwd(), problems))[name] as Partial<DataSpec>
+  const read = (await readData({ [name]: entry }, process.cwd(), problems))[name] as Partial<DataSpec>
+  const { columns = [], delimiter = ',', encoding = 'utf-8' } = read
   if (problems.length > 0) throw new AppError('bad-input', 'Nothing was sent.', { problems })
   const { firstRows } = await import('../../imports/postman/iteration-data.ts')
-  const [first = {}, ...others] = firstRows(content, 'jsonl' in entry ? null : delimiter)
+  const start = decode(readNamed((entry['jsonl'] ?? entry['csv']) as string, MAX_OF_DATA_FILE), encoding)
+  const [first = {}, ...others] = firstRows(read.content ?? start, 'jsonl' in entry ? null : delimiter, start)
   const lines = [first, ...others].map((row) =>
     JSON.stringify(
       Object.fromEntries(columns.map((column) => [column, Object.hasOwn(row, column) ? row[column] : ''])),
@@ -207,12 +211,15 @@ export async function readPlan(
   requireServer(imported)
   const spec = withDataPaths(imported.spec, flags.config ?? source, source === '-' ? '.' : dirname(source))
   const env = Object.entries(spec.env ?? {})
-  const missing = env.flatMap(([name, value]) => (value === '' && environmentValue(name) === undefined ? [name] : []))
+  const isNeeded = ([name, value]: [string, string]): boolean =>
+    value === '' && spec.imported?.empty?.includes(name) !== true
+  const missing = env.filter(isNeeded).flatMap(([name]) => (environmentValue(name) === undefined ? [name] : []))
   if (missing.length > 0) throw valuesMissing(imported, missing)
   const isGiven = ({ sentence }: Imported['skipped'][number]): boolean =>
     sentence.key.endsWith('.endless')
       ? given.duration !== undefined
-      : /\.no-(?:value|property)$/.test(sentence.key) && environmentValue(String(sentence.params['name'])) !== undefined
+      : /\.(?:no-value|no-property|empty-secret)$/.test(sentence.key) &&
+        environmentValue(String(sentence.params['name'])) !== undefined
   notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one))))
   const { values, files } = imported.unused
   if (files.length > 0) notes.push(problem('--env', msg('flags.variable', { names: files.join(', ') })))
@@ -223,15 +230,8 @@ export async function readPlan(
     imported.whole === true || (flags.users ?? flags.connections ?? flags.iterationsPerUser) === undefined
       ? spec.load
       : {}
-  // Their runners keep cookies from one iteration to the next. At a rate, each iteration is a new user.
-  const isCollection = imported.format === 'postman' || imported.format === 'insomnia'
-  const hasUsers = flags.users !== undefined || (load !== spec.load && (flags.rate ?? flags.stage) === undefined)
-  const cookies = isCollection &&
-    hasUsers &&
-    spec.steps !== undefined &&
-    spec.cookies !== false && { cookies: 'user' as const }
   // Variables without a value are dropped here, so that they are read from the environment.
-  return { ...spec, ...cookies, load, env: Object.fromEntries(env.filter(([, value]) => value !== '')) }
+  return { ...withLeftOut(spec, []), load, env: Object.fromEntries(env.filter((entry) => !isNeeded(entry))) }
 }
 
 function originOf(target: string | undefined): string | undefined {
@@ -315,7 +315,7 @@ function valuesMissing({ format, skipped }: Imported, names: readonly string[]):
     format === 'postman' || format === 'insomnia'
       ? `Add the exported environment (--env FILE), ${format === 'postman' ? 'a data file (--csv FILE), ' : ''}or single values`
       : 'Add the values'
-  const cause = skipped.some(({ sentence }) => /\.(?:script|code)$/.test(sentence.key))
+  const cause = skipped.some(({ sentence }) => sentence.key.endsWith('.script'))
     ? 'They may be set by code of the file, which is not executed; "stampede import" lists it. '
     : ''
   return new AppError('bad-input', `Nothing was sent. These variables have no value: ${names.join(', ')}.`, {

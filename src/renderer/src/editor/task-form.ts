@@ -55,6 +55,8 @@ export interface TaskForm extends ScenariosForm {
   data: DataRow[]
   monitors: MonitorForm[]
   tracing: TracingForm
+  /** No form shows it. It is edited as YAML. */
+  imported: TaskSpec['imported'] | null
 }
 
 /** Returns a new task with a low default load. Only the URL is missing. */
@@ -79,6 +81,7 @@ export function taskForm(spec: TaskSpec): TaskForm {
     data: dataRows(spec.data),
     monitors: (spec.monitors ?? []).map(monitorForm),
     tracing: tracingForm(spec.tracing),
+    imported: spec.imported ?? null,
   }
 }
 
@@ -147,6 +150,7 @@ export function importInto(
   const isIntoScenario = scenario !== undefined && imported.script === null && imported.scenarios.length === 0
   // A command has only a request. Other files bring the code that belongs to their steps.
   if (!COPIED.includes(format)) (isIntoScenario ? scenario : form).code = imported.code
+  if (!isIntoScenario || imported.imported !== null) form.imported = imported.imported
   if (isIntoScenario) return importIntoScenario(form, scenario, imported)
   const { script, auth, transport, scenarios, vars, env, draw, data, load, checks, thresholds, abortOnFail } = imported
   Object.assign(form, requestsOf(imported), { script, auth, transport, scenarios, headers: imported.headers })
@@ -221,6 +225,7 @@ function sharedInput(form: TaskForm, protocol: Protocol): Record<string, unknown
     ...codeInput(form.code),
     ...monitorsInput(form.monitors),
     ...tracingInput(form.tracing),
+    ...(form.imported && { imported: form.imported }),
   }
   if (form.script !== null) return { ...common, script: form.script }
   const data = dataInput(form.data)

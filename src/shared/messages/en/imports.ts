@@ -91,7 +91,6 @@ export const imports = {
   'imports.skipped.conditional': 'With it, the server would only answer 304 Not Modified.',
   'imports.skipped.jar': 'An earlier response sets this cookie again in each iteration.',
   'imports.skipped.script': 'Scripts are not executed; use extractions and checks in the steps instead.',
-  'imports.skipped.code': 'This code is not executed. If the requests need it, add what it does to the task.',
   'imports.skipped.saved-answers': 'Saved responses are not sent.',
   'imports.skipped.disabled-field': 'This field is switched off.',
   'imports.skipped.disabled': 'It is switched off.',
@@ -102,11 +101,6 @@ export const imports = {
     'No value yet. Import its environment too (--env FILE), or give single values: --env {name}=VALUE. In the console, open the Variables tab.',
   'imports.skipped.unknown-host':
     'Its host has no value, so {server} is used. Import its environment too (--env FILE), or set the server (--server URL).',
-  'imports.skipped.response-host': 'Its address comes from a response. The path is used, and sent to {server}.',
-  'imports.skipped.carried-over':
-    'Each iteration starts with its initial value, not with the one that a script has set in the previous iteration. To count iterations, use the variable seq.',
-  'imports.skipped.similar-value':
-    'It gets a similar value, not the one that its script calculates: numbers and times stay decimal, and a random value does not depend on another.',
   'imports.skipped.null-in-data': 'It is sent as an empty text. Postman leaves the variable as it is written.',
   'imports.skipped.path-value': 'It has no value; 1 is used.',
   'imports.skipped.no-host': 'It has no host, so {server} is used. Set the server with --server URL.',
@@ -414,8 +408,13 @@ export const imports = {
   'postman.dataInvalid': 'The data file {name} cannot be used.',
   'postman.environmentInvalid': 'This is not a Postman environment.',
   'postman.exportEnvironment': 'Export the environment, or the globals, as JSON.',
-  'postman.line': '{place}, line {lines}',
-  'postman.lines': '{place}, lines {lines}',
+  'postman.line': '{name} ({place}, line {line})',
+  'imports.taken.executed-one': '{n} script to execute',
+  'imports.taken.executed': '{n} scripts to execute',
+  'imports.skipped.missing-api': 'Scripts do not have this here, so they fail or do something else where they use it.',
+  'imports.skipped.perhaps-set':
+    'It has no value, and no script names it. Unless a script computes its name, it is sent as written.',
+  'imports.skipped.empty-secret': 'This secret is empty. If the requests need it, give it with --env {name}=VALUE.',
   'postman.version1': 'This is a version 1 collection, which cannot be imported.',
   'postman.exportV2': 'Export it as Collection v2.1.',
   'postman.invalid': 'This is not a Postman collection: item is missing.',

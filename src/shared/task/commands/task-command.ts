@@ -11,7 +11,7 @@ import { withDefaultHeaders } from '../workload/common-headers.ts'
 const SUPPORTED = {
   // The command reads `env` from its environment. `cookies` and `stepOrder` have no effect without steps.
   task: new Set(
-    'schema name request headers load transport checks thresholds abortOnFail tags vars env cookies stepOrder monitors tracing'.split(
+    'schema name request headers load transport checks thresholds abortOnFail tags vars env cookies stepOrder monitors tracing imported'.split(
       ' ',
     ),
   ),

@@ -35,6 +35,8 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(2, 'disabled pacing relogin monitors tracing'),
     ...since(3, 'headers'),
     ...since(4, 'code'),
+    // Removed when a run is prepared.
+    imported: 0,
   }),
   code: kind<CodeSpec>(({ code }) => [code], { ...since(4, 'shared before after modules groups variables servers') }),
   load: kind<Spec.LoadSpec>(({ load }) => [load], {

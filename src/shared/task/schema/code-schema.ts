@@ -140,6 +140,7 @@ const postmanObject = z.strictObject({
   name: z.string().meta({ description: 'The name of the request for code. Default: that of the step.' }).optional(),
   id: z.string().meta({ description: 'The id of the request for code.' }).optional(),
   base: baseObject.meta({ description: 'How code sees the server of the request.' }).optional(),
+  server: z.url().meta({ description: 'Gets the request, whichever host its variables or its code name.' }).optional(),
 })
 
 /** For the suggestions after an unknown field. */

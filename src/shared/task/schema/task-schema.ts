@@ -8,6 +8,7 @@ import { bodyConflicts } from './body-schema.ts'
 import { AppError, problem } from '../../errors.ts'
 import { loadConflicts, loadInconsistencies, loadShape, stageKeys } from './load-schema.ts'
 import { canonicalData, dataObject, dataRecord } from './data-schema.ts'
+import { importField, importObject } from './import-schema.ts'
 import { monitorProblems } from './monitor-problems.ts'
 import { monitorKeys, monitorList, tracingField, tracingKeys } from './monitor-schema.ts'
 import { namedValues } from './names-schema.ts'
@@ -85,6 +86,7 @@ export const taskSchema = z
     data: dataRecord.optional(),
     monitors: monitorList.optional(),
     tracing: tracingField.optional(),
+    imported: importField.optional(),
   })
   .meta({
     anyOf: [
@@ -112,6 +114,7 @@ const keys: KnownKeys = {
   'scenarios.NAME.load': ['startAfter'],
   ...monitorKeys,
   ...tracingKeys,
+  imported: Object.keys(importObject.shape),
 }
 const scenarioKeys: KnownKeys = {
   '': Object.keys(scenarioObject.shape),
@@ -340,6 +343,7 @@ function canonicalWorkload(task: Parsed): TaskSpec {
     ...filled('draw', task.draw),
     ...(task.monitors?.length ? { monitors: task.monitors } : {}),
     ...(task.tracing && { tracing: task.tracing }),
+    ...(task.imported && { imported: task.imported }),
   }
 }
 

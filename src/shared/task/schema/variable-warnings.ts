@@ -19,7 +19,7 @@ const REPLACED = [
   /^monitors\[\d+\]\.(?:url|labels|headers|auth|key|series\[\d+\]\.query)\b/,
 ]
 /** Values from outside the task. Their braces are content, and may be secret. */
-const CONTENT = /^(?:env|script|scenarios|setupValues|steps\[\d+\]\.values|data\.[^.]+\.(?:content|files))\b/
+const CONTENT = /^(?:env|script|imported|scenarios|setupValues|steps\[\d+\]\.values|data\.[^.]+\.(?:content|files))\b/
 /** The braces of JavaScript and of Postman. */
 const CODE = /^(?:code\.(?!variables)|steps\[\d+\]\.(?:before|after|groups|postman)\b)/
 /** Names that are only shown. Imported ones often contain the variables of another tool. */
@@ -32,6 +32,8 @@ export function variableWarnings(spec: TaskSpec): Problem[] {
     ...spec,
     name: [spec.request, mainRequest(spec)].some(({ url }) => hasVariables(url)) ? '' : spec.name,
     ...(spec.steps && { request: undefined }),
+    // Postman replaces variables in the values of variables.
+    ...(spec.steps?.some(({ postman }) => postman !== undefined) && { vars: undefined }),
   }
   return [...expressionWarnings(spec, knownNames(spec)), ...warningsIn(fields, '')]
 }

@@ -12,6 +12,8 @@ import type { StepSpec, TaskSpec } from '../task.ts'
 /** Longest allowed pause, ms. */
 export const MAX_THINK_MS = 600_000
 export const MAX_STEPS = 500
+/** Default load of an import with several steps; low, because nothing is known about the target. */
+export const FLOW_LOAD = { rate: 10, duration: '30s' }
 const DEFAULT_TIMEOUT_MS = 10_000
 
 /** Whether the task is a single request: it has no steps, no script and no scenarios. */

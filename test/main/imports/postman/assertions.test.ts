@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { Checks } from '../../../../src/main/engine/measure/checks.ts'
 import { checksOf } from '../../../../src/shared/task/expressions/check.ts'
-import { imported, skippedOf } from '../imported.ts'
+import { imported } from '../imported.ts'
 
 function withTest(script: string) {
   const event = [{ listen: 'test', script: { exec: ['const j = pm.response.json()', script] } }]
@@ -55,7 +55,7 @@ it.each([
   "pm.environment.set('x', j.v); pm.expect(pm.environment.get('x')).to.exist",
   "if (!j.v) throw new Error('missing')",
   "const { assert } = require('chai'); assert.isOk(j.v)",
-])('a test that no check expresses is reported: %s', async (script) => {
+])('a test that no check expresses is executed: %s', async (script) => {
   const result = await withTest(script)
-  expect([result.spec.checks, skippedOf(result)]).toEqual([[], { 'a: test, line 2': 'code' }])
+  expect([result.spec.steps?.[0]?.after, result.skipped]).toEqual([expect.stringContaining(script), []])
 })

@@ -148,7 +148,7 @@ describe('a Postman collection', () => {
     expect(requests['Orders / Deep / Get 2']?.url).toBe(`${SHOP}/orders/1`)
     expect(requests['Orders / Create']).toMatchObject({
       headers: { 'X-A': '1', 'X-B': '{{env.unknownThing}}', 'Content-Type': 'application/json' },
-      body: `{"at":"{{now iso}}","who":"{{'{{'}}$randomLoremText}}","tpl":"{{'{{'}}#if}}"}`,
+      body: `{"at":"{{now iso}}","who":"{{'{{'}}$loremText}}","tpl":"{{'{{'}}#if}}"}`,
     })
     expect(requests['Orders / Search']).toMatchObject({
       headers: { Authorization: 'Basic bWU6czNjcjN0' },
@@ -171,7 +171,7 @@ describe('a Postman collection', () => {
       'Auth / Login: X-Off': 'disabled-field',
       'Auth / Login: off': 'disabled-field',
       '{{unknownThing}}': 'no-value',
-      '{{$randomLoremText}}': 'dynamic',
+      '{{$loremText}}': 'dynamic',
       'Orders / Upload: /home/me/a.pdf': 'file-part',
       'Orders / Raw file: /tmp/blob.bin': 'file-part',
     })
@@ -423,22 +423,6 @@ describe('a Postman collection', () => {
       hint: expect.stringContaining(hint),
     })
   })
-})
-
-it('a token keeps its initial value until a script replaces it', async () => {
-  const auth = { type: 'bearer', bearer: { token: '{{token}}' } }
-  const exec = ["pm.environment.set('token', pm.response.json().token)"]
-  const document = {
-    ...collection(
-      { name: 'before', request: { url: 'http://shop.test/a', auth } },
-      { name: 'login', request: { url: 'http://shop.test/login' }, event: [{ listen: 'test', script: { exec } }] },
-      { name: 'after', request: { url: 'http://shop.test/b', auth } },
-    ),
-    variable: [{ key: 'token', value: 'old' }],
-  }
-  const requests = requestsOf(await imported(document))
-  expect(requests['before']?.headers['Authorization']).toBe('Bearer {{env.token}}')
-  expect(requests['after']?.headers['Authorization']).toBe('Bearer {{step.token}}')
 })
 
 /** The expected values are what newman 6 sends. */

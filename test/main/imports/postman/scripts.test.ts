@@ -57,7 +57,6 @@ describe('a value that a test script stores', () => {
       "pm.environment.set('x', pm.response.json().find((one) => one.on).id)",
       '$[?(@.on && @.on != null && @.on != false && @.on != 0 && @.on != "")].id as string',
     ],
-    ["const j = pm.response.json(); pm.environment.set('x', j.token || j.data.token)", '$..token joined'],
     ["pm.environment.set('x', pm.response.headers.get('X-Token'))", 'header x-token'],
     ["postman.setGlobalVariable('x', postman.getResponseHeader('ETag'))", 'header etag'],
     ["pm.environment.set('x', pm.response.headers.get('Location').split('/').pop())", 'header location "([^/]*)$"'],
@@ -66,15 +65,11 @@ describe('a value that a test script stores', () => {
       'header location "orders/(\\\\d+)"',
     ],
     ["pm.environment.set('x', pm.cookies.get('sid'))", 'cookie sid'],
-    ["pm.environment.set('x', pm.response.json().role || 'guest')", '$.role joined or "guest"'],
+    ["pm.environment.set('x', pm.response.json().role ?? 'guest')", '$.role joined or "guest"'],
     ["pm.environment.set('x', pm.response.headers.get('X-Page') ?? 1)", 'header x-page or "1"'],
     ["pm.environment.set('x', JSON.stringify(pm.response.json().ids))", '$.ids as json'],
     ["const j = pm.response.json(); if (j.ids) pm.environment.set('x', j.ids)", '$.ids joined'],
     ["pm.environment.set('x', pm.response.code)", 'status'],
-    [
-      "const j = pm.response.json(); pm.environment.set('x', j.token || j.data?.accessToken || '')",
-      'body "\\"(?:token|accessToken)\\"\\\\s*:\\\\s*\\"?([^\\",}\\\\]\\\\s]+)"',
-    ],
   ])('is extracted and used: %s', async (script, expression) => {
     const { result, first, second } = await afterTest(script)
     expect(skippedOf(result)).toEqual({})
@@ -99,24 +94,20 @@ describe('a value that a test script stores', () => {
     expect(first.extract).toEqual({ x: expect.stringMatching(/^\$\.id (?:as string|joined)$/) as string })
   })
 
-  it.each(['pm.response.json().page + 1', "pm.response.code === 200 || 'no'"])(
-    'is reported if a task cannot calculate it: %s',
-    async (value) => {
-      const { result, first } = await afterTest(`pm.environment.set('x', ${value})`)
-      expect([first.extract, skippedOf(result)['{{x}}']]).toEqual([undefined, 'no-value'])
-    },
-  )
+  it.each([
+    ["if (pm.response.code === 201) pm.environment.set('x', pm.response.json().id)", ['status == 201']],
+    ["if (pm.response.code === 201) pm.environment.set('unused', pm.response.json().id)", undefined],
+    ["pm.environment.set('unused', pm.response.json().user.id)", ['$.user is set']],
+    ['console.log(pm.response.json())', ['$ exists']],
+    ["pm.environment.set('x', pm.response.json().user.id)", undefined],
+  ])('fails its step where the script would throw or not set it: %s', async (script, checks) => {
+    expect((await afterTest(script)).first.checks).toEqual(checks)
+  })
 
   it('can be part of a text', async () => {
     const { first, second } = await afterTest("pm.environment.set('x', `Bearer ${pm.response.json().token}`)")
     expect(first.extract).toEqual({ x: '$.token as string' })
     expect(second.request.headers['X-Value']).toBe('Bearer {{step.x}}')
-  })
-
-  it('can be an address, whose path is used', async () => {
-    const { result, second } = await afterTest("pm.environment.set('nextUrl', pm.response.json().next)", '{{nextUrl}}')
-    expect(second.request.url).toBe('http://shop.test/{{raw step.nextUrl}}')
-    expect(skippedOf(result)).toMatchObject({ '{{nextUrl}}': 'response-host' })
   })
 
   it('is not extracted if no later request uses it', async () => {
@@ -128,7 +119,7 @@ describe('a value that a test script stores', () => {
     const login = {
       name: 'login',
       event: [event('test', "pm.environment.set('token', pm.response.json().token)")],
-      request: 'http://shop.test/login',
+      request: { url: 'http://shop.test/login', auth: { type: 'noauth' } },
     }
     const { spec, skipped } = await imported({
       info: INFO,
@@ -140,7 +131,7 @@ describe('a value that a test script stores', () => {
       undefined,
       'Bearer {{step.token}}',
     ])
-    expect(skipped).toMatchObject([{ what: 'token', sentence: { key: 'imports.skipped.carried-over' } }])
+    expect(skipped).toEqual([])
   })
 
   it('comes from the environment if its request is not selected', async () => {
@@ -175,7 +166,7 @@ describe('a test of a script', () => {
     ["pm.expect(pm.response.json().user.name).to.equal('Ada')", ['$.user.name == "Ada"']],
     ["pm.expect(pm.response.json()).to.have.property('id')", ['$.id exists']],
     ["pm.expect(pm.response.json()).to.have.nested.property('a.b[0]', true)", ['$.a.b[0] == true']],
-    ["pm.expect(pm.response.json()).to.not.have.property('error')", ['$.error not exists']],
+    ["pm.expect(pm.response.json()).to.not.have.property('error')", ['$.error not exists', '$ exists']],
     ["pm.expect(pm.response.json()).to.have.all.keys('a', 'b')", ['$.a exists', '$.b exists', '$ length == 2']],
     ['pm.expect(pm.response.json().items.length).to.be.above(0)', ['$.items length > 0', '$.items is not object']],
     ["pm.expect(pm.response.json()).to.be.an('array').that.is.not.empty", ['$ is array', '$ length != 0']],
@@ -264,14 +255,6 @@ describe('a variable that a pre-request script sets', () => {
     expect((await beforeRequest(script, '{{x}}', { environments })).result.spec.vars).toEqual({ x })
   })
 
-  it.each(['M', 'months'])('is reported if it adds 1 %s to a date, because months differ in length', async (unit) => {
-    const { result, value } = await beforeRequest(
-      `const moment = require('moment')\npm.environment.set('x', moment().add(1, '${unit}').format('YYYY-MM-DD'))`,
-    )
-    expect(value).not.toContain('{{date')
-    expect(skippedOf(result)).not.toEqual({})
-  })
-
   it('has one value in all places that use it', async () => {
     const { result, value } = await beforeRequest("pm.environment.set('x', _.random(1, 9))", '{{x}}-{{x}}')
     expect(value).toBe('{{draw.x}}-{{draw.x}}')
@@ -290,24 +273,11 @@ describe('a variable that a pre-request script sets', () => {
     expect([result.spec.draw, skippedOf(result)]).toEqual([{ x_2: drawn }, {}])
   })
 
-  it.each([
-    "pm.globals.set('x', Date.now().toString(36))",
-    "pm.globals.set('x', _.random(1, 99).toString(16))",
-    "const n = _.random(1, 9); pm.globals.set('y', n); pm.globals.set('x', n + 1)",
-    "const s = Math.random().toString(36); pm.globals.set('x', s.slice(2, 5) + s.slice(4, 7))",
-  ])('is reported if it only gets a similar value: %s', async (script) => {
-    const { result } = await beforeRequest(script)
-    expect(result.skipped).toMatchObject([{ what: 'x', sentence: { key: 'imports.skipped.similar-value' } }])
-  })
-
   it('keeps its value if the script only sets a missing one', async () => {
     const script = "if (!pm.environment.get('x')) pm.environment.set('x', 'default')"
     const environment = { name: 'e', values: [{ key: 'x', value: 'given' }], _postman_variable_scope: 'environment' }
     const given = await beforeRequest(script, '{{x}}', { environments: [JSON.stringify(environment)] })
-    expect([given.result.spec.vars, (await beforeRequest(script)).result.spec.vars]).toEqual([
-      { x: 'given' },
-      { x: 'default' },
-    ])
+    expect([given.result.spec.vars, given.result.spec.code]).toEqual([{ x: 'given' }, undefined])
   })
 
   it('can be a header of the request', async () => {
@@ -319,36 +289,55 @@ describe('a variable that a pre-request script sets', () => {
   })
 })
 
-describe('other code', () => {
+describe('one statement that is not understood exactly', () => {
   it.each([
-    ["const hash = CryptoJS.MD5('a').toString()\n\npm.environment.set('x', hash)", 'line 3'],
-    [
-      "pm.sendRequest('http://shop.test/token', (error, response) => {\n  pm.environment.set('x', response.json().token)\n})",
-      'line 1',
-    ],
-    ["const found = pm.response.json().filter((one) => one.ok)\npm.environment.set('x', found.id)", 'line 2'],
-    [
-      "const { role, id } = pm.response.json()\nif (role === 'a') pm.environment.set('x', id)\nelse pm.environment.set('y', id)",
-      'lines 2, 3',
-    ],
-    ['for (const one of pm.response.json()) {\n  pm.expect(one.id).to.exist\n}', 'line 1'],
-    ["if (pm.response.json().more) postman.setNextRequest('first')", 'line 1'],
-    ["pm.test('t', () => {\n  pm.expect(pm.response.json().id).to.eql(pm.response.json().other)\n})", 'line 2'],
-    ['if (pm.response.code === 200) pm.expect(pm.response.json().id).to.exist', 'line 1'],
-    ["pm.environment.set('x', )(", 'line 1'],
-  ])('is reported with its location and line: %s', async (script, lines) => {
-    const { result, first, second } = await afterTest(script)
-    expect(skippedOf(result)).toMatchObject({ [`first: test, ${lines}`]: 'code', '{{x}}': 'no-value' })
-    expect(first).toEqual({ name: 'first', request: first.request, onFailure: 'fail-at-end' })
-    expect(second.request.headers['X-Value']).toBe('{{env.x}}')
+    "pm.environment.set('x', CryptoJS.MD5('a').toString())",
+    "pm.sendRequest('http://shop.test/token')",
+    "pm.environment.set('x', pm.response.json().filter((one) => one.ok)[0].id)",
+    "const { role, id } = pm.response.json()\nif (role === 'a') pm.environment.set('x', id)",
+    'for (const one of pm.response.json()) pm.expect(one.id).to.exist',
+    "if (pm.response.json().more) postman.setNextRequest('first')",
+    'pm.expect(pm.response.json().id).to.eql(pm.response.json().other)',
+    'if (pm.response.code === 200) pm.expect(pm.response.json().id).to.exist',
+    'try { pm.response.to.have.status(200) } catch (error) {}',
+    "pm.environment.set('x', )(",
+    "pm.environment.set('x', pm.response.json().page + 1)",
+    "pm.environment.set('x', pm.response.json().a + pm.response.json().b)",
+    "pm.environment.set('x', pm.response.json().token || pm.response.json().data.token)",
+    "pm.environment.set('x', pm.response.json().count || 5)",
+    "pm.environment.set('x', pm.response.text().trim())",
+    "pm.environment.set('x', Math.floor(pm.response.json().price))",
+    "pm.environment.set('x', require('moment')().add(1, 'months').format('YYYY-MM-DD'))",
+    "const day = require('moment')(); day.add(1, 'd'); pm.environment.set('x', day.format('DD'))",
+    "pm.environment.set('x', Date.now() / 1000)",
+    "pm.environment.set('x', 'at ' + new Date())",
+    "pm.globals.set('x', Date.now().toString(36))",
+    "const n = _.random(1, 9); pm.globals.set('y', n); pm.globals.set('x', n + 1)",
+    "if (!pm.environment.get('x')) pm.environment.set('x', 'for later iterations')",
+    "pm.environment.set('x', '{{$randomJobTitle}}')",
+    "pm.expect(pm.response.code).to.eql('200')",
+    "pm.test('t', (done) => {})",
+    'setTimeout(() => {}, 100)',
+    "eval(pm.globals.get('library'))",
+    'unknown()',
+    'console.log(unknown)',
+    'function remove() { pm.sendRequest("http://shop.test") }\nconsole.log(remove())',
+    'let n = 0\nfor (const one of [1, 2]) n += one',
+  ])('makes all scripts code, as they are: %s', async (statement) => {
+    const script = `pm.response.to.have.header('etag');\n${statement}`
+    const { first, second } = await afterTest(script)
+    expect(first).toMatchObject({ after: script, postman: { name: 'first' } })
+    expect([first.checks, first.extract, second.request.headers['X-Value']]).toEqual([undefined, undefined, '{{pm x}}'])
   })
 
-  it('without an effect on the requests is not mentioned', async () => {
-    const { result } = await afterTest(
-      'console.log(pm.response.json())\nlet n = 0\nfor (const one of [1, 2]) n += one',
-      'http://shop.test/',
-    )
-    expect(Object.keys(skippedOf(result))).toEqual(['{{x}}'])
+  it.each([
+    "console.log('got', pm.response.code, `in ${pm.response.responseTime} ms`, pm.info.requestName)",
+    'console.info(JSON.stringify(pm.response.json(), null, 2), { url: pm.request.url.toString() })',
+    "if (pm.response.code !== 200) console.error('failed: ' + pm.response.text().substring(0, 99))",
+    'pm.test(`${pm.info.requestName} works`, () => {})',
+    'function unused() { pm.sendRequest("http://shop.test") }',
+  ])('is not one that only shows values: %s', async (script) => {
+    expect((await afterTest(script)).result.spec.code).toBeUndefined()
   })
 })
 

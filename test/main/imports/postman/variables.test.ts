@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { compileSteps } from '../../../../src/main/engine/iteration/compile-steps.ts'
-import { imported, skippedOf } from '../imported.ts'
+import { imported } from '../imported.ts'
 
 /** The expected requests are those that newman 6.2.2 sends. */
 
@@ -47,14 +47,14 @@ it('uses the current values of the variables for Basic authentication', async ()
   expect(users).toEqual(['a/b%3D:pw', 'alice:pw', 'admin:pw'])
 })
 
-it('says that a counter starts again in each iteration', async () => {
+it('executes a counter, which goes on in the next iteration', async () => {
   const prerequest = "pm.collectionVariables.set('n', Number(pm.collectionVariables.get('n')) + 1)"
   const result = await imported({
     info,
     variable: [{ key: 'n', value: '1' }],
     item: [item('/{{n}}', {}, { prerequest })],
   })
-  expect(JSON.stringify(skippedOf(result))).toContain('carried-over')
+  expect(result.spec.steps![0]!.before).toBe(prerequest)
 })
 
 it('does not write a secret into the body', async () => {

@@ -2,6 +2,7 @@ import { format } from 'node:util'
 import { ARTILLERY_ADAPTER } from '../../../../shared/task/code-modules.ts'
 import type { Iteration } from '../iteration.ts'
 import { SHARE, userFunction, type CompiledCode, type TaskCode } from './compiled-code.ts'
+import { insomniaOf } from './insomnia.ts'
 import { LIBRARY_GLOBALS } from './libraries.ts'
 import type { LoadedModules } from './loaded-modules.ts'
 import { OLDER_GLOBALS } from './older-api.ts'
@@ -32,6 +33,7 @@ const OWN_GLOBALS: Readonly<Record<string, (user: CodeUser) => unknown>> = {
     const { modules, adapter } = user.surroundings
     return name === ARTILLERY_ADAPTER && adapter !== undefined ? adapter(user) : modules.require(String(name))
   },
+  insomnia: ({ pm }) => insomniaOf(pm),
   globalThis: ({ globals }) => globals,
   global: ({ globals }) => globals,
   setTimeout: (user) => timerFunction(user, false),

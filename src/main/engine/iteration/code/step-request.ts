@@ -32,7 +32,7 @@ export interface StepRequestParts {
 export function compileStepRequest(parts: StepRequestParts): (iteration: Iteration) => StepRequest {
   if (parts.step.postman === undefined) return (iteration) => new FilledRequest(parts, iteration)
   const written = compileWritten(parts)
-  return (iteration) => new PostmanRequest(parts.route, () => written(iteration))
+  return (iteration) => new PostmanRequest(parts, () => written(iteration))
 }
 
 /**
@@ -117,12 +117,14 @@ function partsOfBuilt(built: CompiledRequest, written: RequestSpec): RequestPart
 /** A request of Postman. Code sees it with `{{name}}`, and the variables are replaced when the scripts have ended. */
 class PostmanRequest implements StepRequest {
   readonly #route: RequestRoute
+  readonly #server: string | undefined
   readonly #written: () => RequestParts
   #parts: RequestParts | null = null
   #model: Sdk.Request | null = null
 
-  constructor(route: RequestRoute, written: () => RequestParts) {
+  constructor({ route, step }: StepRequestParts, written: () => RequestParts) {
     this.#route = route
+    this.#server = step.postman?.server?.replace(/\/+$/, '')
     this.#written = written
   }
 
@@ -132,12 +134,25 @@ class PostmanRequest implements StepRequest {
 
   finish(variables: VariableScope): CompiledRequest {
     const parts = this.#model === null ? this.#written() : partsOfRequest(this.#model, this.#parts!.body)
+    if (this.#model !== null) parts.headers = withoutReplacedDefaults(parts.headers, this.#parts!.headers)
     this.#model = null
     this.#parts = withAuthApplied(withPartTexts(parts, (text) => variables.replaceIn(text)))
+    const server = this.#server
+    if (server !== undefined)
+      this.#parts.url = this.#parts.url.replace(/^\s*(?:[a-z][a-z\d+.-]*:\/\/)?[^/?#]*/i, () => server)
     return encodedRequest(this.#parts, this.#route)
   }
 
   responded(): void {}
+}
+
+/** Postman adds these headers only after the scripts, and only if they have not. An import has written them already. */
+function withoutReplacedDefaults(headers: readonly Pair[], written: readonly Pair[]): Pair[] {
+  const count = (all: readonly Pair[], name: string): number => all.filter(([one]) => one.toLowerCase() === name).length
+  const replaced = ['content-type', 'accept-encoding']
+    .filter((name) => count(written, name) === 1 && count(headers, name) > 1)
+    .map((name) => headers.findIndex(([one]) => one.toLowerCase() === name))
+  return headers.filter((_, i) => !replaced.includes(i))
 }
 
 /** Returns the request of a step in Postman's syntax. */

@@ -20,6 +20,8 @@ export interface InitialVariables {
 
 const NO_VARIABLES: InitialVariables = new Map<string, CodeVariable>()
 const IN_BRACES = /\{\{([^{}]*?)\}\}/g
+/** Insomnia's scripts write `{{ _.name }}`. */
+const OF_INSOMNIA = /^\s*_\.(\S+)\s*$/
 /** How often Postman replaces variables in the values of variables. */
 const MAX_ROUNDS = 19
 
@@ -125,7 +127,7 @@ export class VariableScope {
     for (let round = 0; round < MAX_ROUNDS && text.includes('{{'); round++) {
       const before = text
       text = text.replace(IN_BRACES, (written, name: string) => {
-        const variable = this.#find(name)
+        const variable = this.#find(name) ?? this.#find(OF_INSOMNIA.exec(name)?.[1] ?? name)
         if (variable === undefined) return name.startsWith('$') ? dynamicValue(written) : written
         const value = valueOf(variable)
         return value === undefined ? '' : codeText(value)

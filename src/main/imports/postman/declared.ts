@@ -1,0 +1,102 @@
+import { javaScriptText } from '../../../shared/javascript-text.ts'
+import type { VariableScope } from '../../../shared/task/code.ts'
+import { isSecretVariable } from '../../../shared/task/secret-names.ts'
+import { accounted } from '../common/accounting.ts'
+import { list, record, text, type Foreign } from '../common/foreign.ts'
+
+/** The variables that a collection starts with. */
+
+export interface DeclaredValue {
+  text: string
+  /** As in the file. */
+  value: unknown
+  /** A variable with a type converts all its values to that type. */
+  type: 'string' | 'number' | 'boolean' | undefined
+  isSecret: boolean
+}
+
+/** A data file, under its name in the task. */
+export interface DeclaredData {
+  name: string
+  /** The first values of each column. */
+  samples: ReadonlyMap<string, readonly unknown[]>
+}
+
+export class DeclaredVariables {
+  readonly hasOneScope: boolean
+  readonly scopes: Record<Exclude<VariableScope, 'data'>, Map<string, DeclaredValue>> = {
+    environment: new Map(),
+    collection: new Map(),
+    globals: new Map(),
+  }
+  data: DeclaredData | null = null
+
+  /** @param hasOneScope the environment is the collection's own, as in Insomnia if none is chosen. */
+  constructor(hasOneScope = false) {
+    this.hasOneScope = hasOneScope
+  }
+
+  /** Adds variables of an environment, a collection or a folder. Earlier ones take precedence. */
+  add(scope: keyof DeclaredVariables['scopes'], variables: unknown): void {
+    for (const variable of list(variables).map(record)) {
+      const { key, id, value, disabled, enabled } = variable
+      const name = text(key) ?? text(id) ?? ''
+      accounted(value)
+      if (name !== '' && disabled !== true && enabled !== false && !this.scopes[scope].has(name))
+        this.scopes[scope].set(name, declaredValue(name, variable))
+    }
+  }
+}
+
+const CASTS = { string: javaScriptText, number: Number, boolean: Boolean }
+
+function declaredValue(name: string, { value: written = '', type: kind }: Foreign): DeclaredValue {
+  const type = kind === 'string' || kind === 'number' || kind === 'boolean' ? kind : undefined
+  const value = type === undefined ? written : CASTS[type](written)
+  return { text: javaScriptText(value), value, type, isSecret: kind === 'secret' || isSecretVariable(name) }
+}
+
+/** Converts the texts of a request, which contain the variables of a collection, to those of a task. */
+export interface RequestTexts {
+  /** @param encode encodes the text between the variables. */
+  translated(written: string, encode?: (text: string) => string): string
+  /** For a path and a query. */
+  inUrl(written: string): string
+  /** Replaces the variables by their values, as far as they are known. */
+  resolved(written: string): string
+  /** For a host without a value: the server that stands for it if the run will know it, and otherwise null. */
+  laterServer(written: string): string | null
+}
+
+const MAX_NESTING = 10
+
+/** Replaces the variables in a text by their values, as far as they have one. */
+export function resolvedText(written: string, valueOf: (name: string) => string | undefined): string {
+  let result = written
+  for (let depth = 0; depth < MAX_NESTING && result.length < 65_536; depth += 1) {
+    const next = result.replace(/\{\{([^{}]{1,200})\}\}/g, (whole, name: string) => valueOf(name.trim()) || whole)
+    if (next === result) return result
+    result = next
+  }
+  return result
+}
+
+/** The names of the variables in a text. */
+export function variableNamesIn(written: string): string[] {
+  return [...written.matchAll(/\{\{([^{}]{1,200})\}\}/g)].map(([, name]) => name!.trim())
+}
+
+/** Other braces, such as `{{#each}}`, are templates of the target itself, unless a variable has that name. */
+export function looksLikeVariable(name: string): boolean {
+  return /^[\w.: -]+$/.test(name)
+}
+
+/** Names of task variables consist of letters, digits and _. */
+export function taskVariableName(name: string): string {
+  return (
+    name
+      .replace(/\W+/g, '_')
+      .replace(/^(?=\d)/, '_')
+      .slice(0, 60) || '_'
+  )
+}

@@ -1,0 +1,149 @@
+import { unescape } from 'node:querystring'
+import type { AuthSpec } from '../../../shared/task/task.ts'
+import { accounted } from '../common/accounting.ts'
+import { list, record, text } from '../common/foreign.ts'
+import type { ImportNotes } from '../common/notes.ts'
+import type { RequestTexts } from './declared.ts'
+
+/**
+ * Converts the URL of a Postman request, which is a text or an object with its parts. Variables may occur anywhere,
+ * also in the host.
+ */
+
+const NOWHERE = 'http://127.0.0.1:8080'
+
+export interface PostmanUrl {
+  url: string
+  path: string
+  /** The user and password before the host. They may contain variables of the collection. */
+  login: AuthSpec | null
+  /** The beginning up to the end of the host: as in the collection, and as in `url`. */
+  front: { text: string; url: string }
+  /** The scheme and host in the collection, if they are known. */
+  origin: string | null
+}
+
+/** @param server base URL that replaces the one in the collection. */
+export function postmanUrl(
+  value: unknown,
+  name: string,
+  variables: RequestTexts,
+  server: string | undefined,
+  notes: ImportNotes,
+): PostmanUrl {
+  const whole = (typeof value === 'string' ? value : fromParts(value, notes, name)).replace(/#.*$/s, '').trim()
+  const resolvedLogin = loginIn(variables.resolved(whole))
+  // Prefers the text as it is written, so that a secret variable stays a variable.
+  const login = resolvedLogin === null ? null : (loginIn(whole) ?? resolvedLogin)
+  // Notes quote this text, so it must not contain the password.
+  const written = login === null ? whole : whole.replace(/^([^/?]*:\/\/)?[^/?]*@/, '$1')
+  const { front, origin, inside, behind } = split(written, variables)
+  const path = withPathVariables(inside + behind, record(value)['variable'], variables, name, notes)
+  const later = origin === null ? variables.laterServer(front) : null
+  const host = (server ?? origin ?? later ?? unknownHost(written, notes)).replace(/\/+$/, '')
+  const url = host + path
+  return {
+    url,
+    path: URL.parse(url.replace(/\{\{[^{}]*\}\}/g, '0'))?.pathname ?? path,
+    login,
+    front: { text: front, url: host + (inside === '' ? '' : variables.inUrl(inside)) },
+    origin,
+  }
+}
+
+function loginIn(url: string): AuthSpec | null {
+  const [, user = '', password = ''] = /^([^/?:]*)(?::([^/?]*))?@/.exec(url.replace(/^[^/?]*:\/\//, '')) ?? []
+  return user === '' ? null : { type: 'basic', username: unescape(user), password: unescape(password) }
+}
+
+/** Prefers the parts to the complete text, because only they show which parameters are disabled. */
+function fromParts(value: unknown, notes: ImportNotes, name: string): string {
+  const { raw, protocol, auth, host, port, path, query } = record(value)
+  const hostText = Array.isArray(host) ? host.map((label) => text(label) ?? '').join('.') : text(host)
+  if (hostText === undefined || hostText === '') {
+    accounted(host, path, query)
+    return text(raw) ?? ''
+  }
+  const segments = Array.isArray(path)
+    ? path.map((segment) => text(segment) ?? text(record(segment)['value']) ?? '').join('/')
+    : (text(path) ?? '')
+  for (const { key, disabled } of list(query).map(record))
+    if (disabled === true && text(key)) notes.skip(`${name} ?${text(key)}`, 'disabled')
+  const pairs = list(query)
+    .map(record)
+    .filter(({ disabled }) => disabled !== true)
+    .map(({ key, value: content }) => {
+      const encodedKey = encodedInQuery(key, /[&#=]/g)
+      return content === null || content === undefined
+        ? encodedKey
+        : `${encodedKey}=${encodedInQuery(content, /[&#]/g)}`
+    })
+  const scheme = text(protocol) === undefined || /:\/\//.test(hostText) ? '' : `${text(protocol)}://`
+  const { user, password } = record(auth)
+  const login = text(user) ? `${text(user)}:${text(password) ?? ''}@` : ''
+  return `${scheme}${login}${hostText}${text(port) === undefined || port === '' ? '' : `:${text(port)}`}${segments === '' ? '' : `/${segments.replace(/^\//, '')}`}${pairs.length === 0 ? '' : `?${pairs.join('&')}`}`
+}
+
+/** Encodes the characters that would end a name or a value in a query, except in the names of variables. */
+function encodedInQuery(written: unknown, separators: RegExp): string {
+  return (text(written) ?? '')
+    .split(/(\{\{[^{}]*\}\})/)
+    .map((piece, index) => (index % 2 === 0 ? piece.replace(separators, encodeURIComponent) : piece))
+    .join('')
+}
+
+/**
+ * Splits off scheme and host and resolves their variables, because a task allows none there. `origin` is null if a value
+ * is unknown. `inside` is the part of the path that comes from these variables.
+ */
+function split(
+  written: string,
+  variables: RequestTexts,
+): Record<'front' | 'inside' | 'behind', string> & { origin: string | null } {
+  const [, front = '', behind = ''] =
+    /^((?:(?:[a-z][a-z0-9+.-]*|\{\{[^{}]*\}\}):\/\/)?(?:\{\{[^{}]*\}\}|[^/?{])*)([^]*)$/i.exec(written) ?? []
+  const known = variables.resolved(front)
+  const whole = /^[a-z][a-z0-9+.-]*:\/\//i.test(known) ? known : `http://${known}`
+  const [, base = '', inside = ''] = /^([^/]*\/\/[^/?]*)([^]*)$/.exec(whole) ?? []
+  const isKnown = !base.includes('{{') && URL.canParse(base)
+  return {
+    front,
+    origin: isKnown ? base.replace(/\/\/[^@/]*@/, '//') : null,
+    inside,
+    behind: inside === '' && base.includes('{{') ? behind.replace(/^(?![/?]|$)/, '/') : behind,
+  }
+}
+
+function unknownHost(written: string, notes: ImportNotes): string {
+  notes.skip(/^[^?]*/.exec(written)?.[0] ?? '', written.includes('{{') ? 'unknown-host' : 'no-host', {
+    server: NOWHERE,
+  })
+  return NOWHERE
+}
+
+/** Replaces `:id` in a path by the given value. */
+function withPathVariables(
+  rest: string,
+  given: unknown,
+  variables: RequestTexts,
+  name: string,
+  notes: ImportNotes,
+): string {
+  const values = new Map(
+    list(given)
+      .map(record)
+      .map(({ key, id, value }) => [text(key) ?? text(id) ?? '', text(value) ?? '']),
+  )
+  const [, path = '', query = ''] = /^([^?]*)([^]*)$/.exec(rest) ?? []
+  const filled = path.split('/').map((segment) => {
+    // The variable's name is the whole segment, or else ends at a character such as a dot.
+    const whole = values.get(segment.slice(1))
+    if (segment.startsWith(':') && whole) return whole
+    const variable = /^:([\w-]+)(.*)$/s.exec(segment)
+    if (variable === null) return segment
+    const value = values.get(variable[1] ?? '') ?? ''
+    if (value === '') notes.skip(`${name} :${variable[1]}`, 'path-value')
+    return `${value === '' ? '1' : value}${variable[2] ?? ''}`
+  })
+  return variables.inUrl(`${filled.join('/')}${query}`)
+}

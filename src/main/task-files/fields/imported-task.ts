@@ -1,0 +1,68 @@
+import { objectFields } from '../../../shared/environments/task-urls.ts'
+import type { Problem } from '../../../shared/errors.ts'
+import { isSame } from '../../../shared/plain-input.ts'
+import { defined } from '../../../shared/records.ts'
+import { skippedIn } from '../../../shared/task/import-record.ts'
+import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
+import { workloadsIn } from '../../../shared/task/scenarios/scenarios.ts'
+import type { RequestSpec, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { FLOW_LOAD } from '../../../shared/task/workload/steps.ts'
+import { keepsUsers } from '../../../shared/task/workload/user-rows.ts'
+import type { RunFlags } from '../sources/run-flags.ts'
+import type { RawTask } from '../sources/task-source.ts'
+
+/** Makes an imported task run like the file that it came from, whether it was saved in between or not. */
+
+function isCollection(from: unknown): boolean {
+  return from === 'postman' || from === 'insomnia'
+}
+
+/** A collection has no load. Users replace the rate that its import has chosen, which they would otherwise only serve. */
+export function dropDefaultLoad(raw: RawTask, { users, connections, iterationsPerUser }: RunFlags): void {
+  const isDefault = [FLOW_LOAD, defaultTaskSpec('').load].some((load) => isSame(load, raw.load))
+  if (isCollection(objectFields(raw['imported'])['from']) && isDefault && (users ?? connections ?? iterationsPerUser))
+    raw.load = {}
+}
+
+/** The names in `env` that need no value. */
+export function emptyNames(raw: RawTask): string[] {
+  const { empty } = objectFields(raw['imported'])
+  return Array.isArray(empty) ? empty.map(String) : []
+}
+
+/** The task without its record of the import, which becomes settings and warnings. */
+export async function withoutImportRecord(
+  whole: TaskSpec,
+  flags: RunFlags | undefined,
+  warnings: Problem[],
+): Promise<TaskSpec> {
+  if (whole.imported === undefined) return whole
+  const { imported, ...spec } = whole
+  const urls = workloadsIn(spec).flatMap((one) => (one.spec.steps ?? [one.spec]).map(({ request }) => request.url))
+  const open = skippedIn(imported).filter(({ sentence: { key, params } }) => {
+    if (key.endsWith('.endless')) return flags?.duration === undefined
+    if (/\.(?:no-value|no-property|empty-secret)$/.test(key)) return !spec.env?.[String(params['name'])]
+    return !/\.(?:no|unknown)-host$/.test(key) || urls.some((url) => url.startsWith(String(params['server'])))
+  })
+  if (open.length > 0) warnings.push(...(await import('../sources/left-out.ts')).importWarnings(open))
+  if (!isCollection(imported.from) || spec.scenarios !== undefined) return spec
+  // Their runners keep cookies from one iteration to the next. At a rate, each iteration is a new user.
+  const keepsCookies = spec.steps !== undefined && spec.cookies === undefined && keepsUsers(spec.load)
+  const empty = (imported.empty ?? []).filter((name) => spec.env?.[name] === '').map((name) => `{{env.${name}}}`)
+  return withoutEmptyTokens(keepsCookies ? { ...spec, cookies: 'user' } : spec, empty)
+}
+
+/** Postman sends no header for an empty token. */
+function withoutEmptyTokens(spec: TaskSpec, empty: readonly string[]): TaskSpec {
+  if (empty.length === 0 || spec.code !== undefined) return spec
+  const cleaned = (request: RequestSpec): RequestSpec => {
+    const { Authorization: value, ...headers } = request.headers
+    return empty.some((token) => value === `Bearer ${token}`) ? { ...request, headers } : request
+  }
+  return defined<TaskSpec>({
+    ...spec,
+    request: cleaned(spec.request),
+    steps: spec.steps?.map((step): StepSpec => ({ ...step, request: cleaned(step.request) })),
+    auth: spec.auth?.type === 'bearer' && empty.includes(spec.auth.token) ? undefined : spec.auth,
+  })
+}

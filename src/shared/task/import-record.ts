@@ -1,0 +1,40 @@
+import type { MessageData } from '../messages/message.ts'
+
+/** What a task remembers of the test that it was imported from, so that it runs like that file. Nodes do not get it. */
+export interface ImportRecord {
+  from: (typeof RECORDED_FORMATS)[number]
+  /** Names in `env` that are empty in the file. They stay empty unless the environment has a value. */
+  empty?: string[]
+  /** What the import has reported. Each run repeats it as warnings. */
+  leftOut?: LeftOut[]
+}
+
+export interface LeftOut {
+  what: string
+  /** The end of the key of a message `imports.skipped.…`. */
+  why: string
+  values?: MessageData['params']
+}
+
+/** Files that are tests themselves. What is left out of a recording or a command needs no reminder. */
+export const RECORDED_FORMATS = ['postman', 'insomnia', 'jmeter', 'artillery', 'taurus'] as const
+
+const REASON = 'imports.skipped.'
+
+type Skipped = { what: string; sentence: MessageData }
+
+/** Replaces what the task remembers of the notes of its import. */
+export function withLeftOut<Spec extends { imported?: ImportRecord }>(spec: Spec, skipped: readonly Skipped[]): Spec {
+  if (spec.imported === undefined) return spec
+  const { leftOut: _, ...record } = spec.imported
+  const leftOut = skipped.map(({ what, sentence: { key, params } }) => ({
+    what,
+    why: key.slice(REASON.length),
+    ...(Object.keys(params).length > 0 && { values: params }),
+  }))
+  return { ...spec, imported: leftOut.length === 0 ? record : { ...record, leftOut } }
+}
+
+export function skippedIn({ leftOut = [] }: ImportRecord): Skipped[] {
+  return leftOut.map(({ what, why, values = {} }) => ({ what, sentence: { key: REASON + why, params: values } }))
+}

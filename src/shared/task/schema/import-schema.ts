@@ -1,0 +1,28 @@
+import { z } from 'zod'
+import { defined } from '../../records.ts'
+import { RECORDED_FORMATS, type ImportRecord, type LeftOut } from '../import-record.ts'
+
+const leftOutObject = z.strictObject({
+  what: z.string().meta({ description: 'The part of the file.' }),
+  why: z.string().meta({ description: 'The name of the reason.' }),
+  values: z
+    .record(z.string(), z.union([z.string(), z.number()]))
+    .meta({ description: 'The values in the text of the reason.' })
+    .optional(),
+})
+
+export const importObject = z.strictObject({
+  from: z.enum(RECORDED_FORMATS).meta({ description: 'The tool. Users of a collection keep their cookies.' }),
+  empty: z
+    .array(z.string())
+    .meta({ description: 'Names in env that are empty in the file. They stay empty unless they are given a value.' })
+    .optional(),
+  leftOut: z
+    .array(leftOutObject.transform((one) => defined<LeftOut>(one)))
+    .meta({ description: 'What the import has left out. Each run warns of it; delete what you have dealt with.' })
+    .optional(),
+})
+
+export const importField = importObject
+  .transform((record) => defined<ImportRecord>(record))
+  .meta({ description: 'Written by an import, so that the task runs like the file that it came from.' })
