@@ -91,6 +91,7 @@ export const imports = {
   'imports.skipped.conditional': 'With it, the server would only answer 304 Not Modified.',
   'imports.skipped.jar': 'An earlier response sets this cookie again in each iteration.',
   'imports.skipped.script': 'Scripts are not executed; use extractions and checks in the steps instead.',
+  'imports.skipped.code': 'This code is not executed. If the requests need it, add what it does to the task.',
   'imports.skipped.saved-answers': 'Saved responses are not sent.',
   'imports.skipped.disabled-field': 'This field is switched off.',
   'imports.skipped.disabled': 'It is switched off.',

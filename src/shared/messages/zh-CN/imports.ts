@@ -89,6 +89,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.conditional': '响应只会是“未修改”。',
   'imports.skipped.jar': '每次迭代中由之前的响应重新设置该 Cookie。',
   'imports.skipped.script': '不会执行脚本；请改用步骤中的提取与检查。',
+  'imports.skipped.code': '不会执行这段代码。如果请求需要它，请在任务中补上它的作用。',
   'imports.skipped.saved-answers': '已保存的响应不会发送。',
   'imports.skipped.disabled-field': '此字段已停用。',
   'imports.skipped.disabled': '已停用。',
