@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import vue from '@vitejs/plugin-vue'
 import { defineConfig } from 'electron-vite'
@@ -17,6 +18,17 @@ const checks = { pluginTimings: false, bundlerTimings: false }
 
 /** Writes the licences of the bundled packages into a file that is shipped with each bundle. */
 const license = { fileName: 'licenses.md' }
+
+/**
+ * Vite fails on the list of licences in the package.json of tv4, so that package is loaded as a virtual module. It is in
+ * the public domain, and needs no notice.
+ */
+const withoutLicence: Plugin = {
+  name: 'without-licence',
+  enforce: 'pre',
+  resolveId: { filter: { id: /^tv4$/ }, handler: () => '\0tv4.cjs' },
+  load: { filter: { id: /^\0tv4\.cjs$/ }, handler: () => readFileSync('node_modules/tv4/tv4.js', 'utf8') },
+}
 
 /**
  * Gives out/main its own package.json, where Node looks up the module type. A process with restricted permissions may
@@ -59,7 +71,7 @@ const requiredPackages: Plugin = {
  */
 export default defineConfig({
   main: {
-    plugins: [inlineScript(), moduleType, requiredPackages, cachedChunks()],
+    plugins: [inlineScript(), moduleType, withoutLicence, requiredPackages, cachedChunks()],
     build: {
       license,
       outDir: `${out}/main`,
