@@ -34,7 +34,8 @@ const actions: Record<Action['what'], (value: string) => string | Promise<string
     }),
   evaluate: (code) => {
     prepareForForeignCode()
-    return compileFunction(code)() as string | Promise<string>
+    const call = (callback: (value: string) => unknown, value: string): unknown => callback(value)
+    return compileFunction(code, ['call'])(call) as string | Promise<string>
   },
   'exhaust memory': () => {
     const held: object[] = []

@@ -1,4 +1,6 @@
+import { registerHooks } from 'node:module'
 import { dirname } from 'node:path'
+import { getCallSites } from 'node:util'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/engine.ts'
 
@@ -6,6 +8,10 @@ import { msg } from '../../shared/messages/en/engine.ts'
 const OF_PROCESS = ['kill', '_kill', '_debugProcess', 'getBuiltinModule', '_linkedBinding', 'dlopen', 'execve']
 /** Ways into the network that the engine does not control. */
 const GLOBAL = ['fetch', 'WebSocket', 'EventSource', 'BroadcastChannel']
+/** More than the frames of Node between an `import()` and its hook. */
+const FRAMES = 32
+
+let refusesImports = false
 
 /**
  * Prepares this thread for untrusted code: globals that it does not need are removed, so that it reaches the network
@@ -32,6 +38,24 @@ export function prepareForForeignCode(readable: readonly string[] = []): void {
       Reflect.deleteProperty(owner, name)
       Object.defineProperty(owner, name, { value: undefined, writable: true, configurable: true })
     }
+  if (!refusesImports) refuseImportsOfTexts()
+  refusesImports = true
+}
+
+/**
+ * Foreign code is compiled without `import()`. But what `eval` or `Function` compiles may import whatever their caller
+ * may, and that can be a module of this program: a library that compiles templates, or any function that takes a callback.
+ */
+function refuseImportsOfTexts(): void {
+  registerHooks({
+    resolve(specifier, context, next) {
+      const [, ...callers] = getCallSites(FRAMES)
+      // Only code from a text has no name. `sourceURL` does not give it one here.
+      if (callers.find(({ scriptName }) => !scriptName.startsWith('node:'))?.scriptName === '')
+        throw Object.assign(new TypeError('import() is not available here.'), { code: 'ERR_ACCESS_DENIED' })
+      return next(specifier, context)
+    },
+  })
 }
 
 /** Tries it with a missing file, because `process.permission` does not know about --no-addons. */

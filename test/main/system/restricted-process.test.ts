@@ -119,6 +119,16 @@ describe('untrusted code', () => {
     })
   })
 
+  test.each([
+    ['call(eval, text)'],
+    ['call(Function, "return " + text)()'],
+    ['call(eval, text + "\\n//# sourceURL=node:internal")'],
+    ['Promise.resolve(text).then(eval)'],
+  ])('cannot let the program load modules for it with %s', async (way) => {
+    const code = `const text = 'import("node:net")'; return ${way}.then(() => 'loaded', () => 'refused')`
+    expect(await start().attempt({ what: 'evaluate', with: code, inThread: true })).toEqual({ result: 'refused' })
+  })
+
   test('is refused in a process whose permissions are not restricted', () => {
     expect(prepareForForeignCode).toThrow('This version of Node cannot restrict script permissions')
     expect(fetch).toBeTypeOf('function')
