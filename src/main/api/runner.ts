@@ -2,6 +2,7 @@ import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/api.ts'
 import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
+import { withThrownPath } from '../../shared/task/workload/thrown-paths.ts'
 import { hasStages } from '../../shared/task/workload/steps.ts'
 import { preparationOf } from '../../shared/task/running/prepared-task.ts'
 import { transition } from '../../shared/task/running/transition.ts'
@@ -53,7 +54,10 @@ export function taskRunner(
     async tryOnce(prepared, { scenario, allow }) {
       const { monitors: _, ...spec } = workloadOf(prepared.spec, scenario)
       await admit(spec, allow)
-      return { ...(await parts.tryOnce({ ...prepared, spec }, allow)), preparation: preparationOf(prepared) }
+      const result = await parts.tryOnce({ ...prepared, spec }, allow)
+      const written = prepared.writtenSteps?.[scenario ?? Object.keys(prepared.spec.scenarios ?? {})[0] ?? '']
+      const steps = written && result.steps?.map((step) => withThrownPath(step, spec, written))
+      return { ...result, ...(steps && { steps }), preparation: preparationOf(prepared) }
     },
   }
 }

@@ -230,14 +230,10 @@ async function openContext(options: AppOptions): Promise<Context> {
     ...(await settings()).allowedHosts,
   ]
   const background = new BackgroundWork()
-  const scripts = new ScriptStages({
-    entry: options.entries.process,
-    allowedHosts,
-    requestLog: options.requestLog,
-    callsSummary: options.callsSummary,
-    onSetup: (runId, setup) => results.showSetupLog(runId, setup),
-  })
-  const steps = new StepStages(allowedHosts, (text) => board.notify('warn', text), undefined, options.requestLog)
+  const onSetup = results.showSetupLog.bind(results)
+  const ofStages = { entry: options.entries.process, requestLog: options.requestLog, onSetup }
+  const scripts = new ScriptStages({ ...ofStages, allowedHosts, callsSummary: options.callsSummary })
+  const steps = new StepStages(allowedHosts, (text) => board.notify('warn', text), ofStages)
   const stages = new RunStages({
     scripts,
     steps,

@@ -10,7 +10,7 @@ import {
   type AfterLoad,
   type Judged,
 } from '../../shared/results/verdict/decide-ending.ts'
-import { logFrom, mergeLogs, type WithLog } from '../../shared/results/run-log.ts'
+import { logFrom, mergeLogs, withoutLog, type WithLog } from '../../shared/results/run-log.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import { msg } from '../../shared/messages/en/results.ts'
 import { mergeServers } from '../../shared/environments/reached-servers.ts'
@@ -65,22 +65,34 @@ export class LateResults {
     return view?.run.endedAt === null && log !== undefined ? { ...view, ...mergeLogs([log, view]) } : view
   }
 
-  /** Errors of the store are ignored here, because the master reports such problems. */
+  /** The result as the code of the teardown sees it. Undefined if the run has never begun. */
+  async beforeTeardown(runId: string, preparation?: Preparation): Promise<Summary | undefined> {
+    const summary = await this.#summaryOf(runId)
+    if (summary === null) return undefined
+    return withoutLog({ ...summary, ...decideEnding(this.#completed(judgedBy(summary), summary, preparation)) })
+  }
+
   async add(runId: string, after: AfterLoad, stages: Stages | null = null, preparation?: Preparation): Promise<void> {
-    const summary = this.live.summary(runId) ?? (await this.#tasks.summary(runId).catch(() => null))
+    const summary = await this.#summaryOf(runId)
     if (summary === null) return
     const measured =
       stages === null ? summary : withStageResults(withStageServers(withStageLogs(summary, stages), stages), stages)
     const load = judgedBy(measured)
-    // A master of an older release ignores the preparation.
-    const decision = decideEnding(
-      withStartWarnings(this.#withUnwatched(load, summary), preparation, summary.run),
-      after,
-    )
+    const decision = decideEnding(this.#completed(load, summary, preparation), after)
     if (measured === summary && isDeepStrictEqual(decision, decideEnding(load))) return
     const complete = { ...measured, ...decision }
     await this.#tasks.closeRun(runId, complete).catch(() => undefined)
     this.show(complete)
+  }
+
+  /** Errors of the store are ignored here, because the master reports such problems. */
+  async #summaryOf(runId: string): Promise<Summary | null> {
+    return this.live.summary(runId) ?? this.#tasks.summary(runId).catch(() => null)
+  }
+
+  /** A master of an older release ignores the preparation. */
+  #completed(load: Judged, summary: Summary, preparation: Preparation | undefined): Judged {
+    return withStartWarnings(this.#withUnwatched(load, summary), preparation, summary.run)
   }
 
   /** A master of an older release ignores the monitors of a task. */

@@ -12,7 +12,7 @@ import { msg } from '../../shared/messages/en/script.ts'
 export interface RunStagesParts {
   scripts: ScriptStages
   steps: StepStages
-  results: Pick<LateResults, 'add'>
+  results: Pick<LateResults, 'add' | 'beforeTeardown'>
   tasks: Pick<TaskStore, 'task' | 'run'>
   live: Pick<LiveRuns, 'view'>
   /** Calls the listener when the task changes. Returns the function that stops it. */
@@ -62,13 +62,17 @@ export class RunStages {
 
   async #tearDown(runId: string): Promise<Error | null> {
     const { scripts, steps, results } = this.#parts
-    const [{ stages, error }, failedSteps] = await Promise.all([scripts.tearDown(runId), steps.tearDown(runId)])
+    const preparation = this.#preparations.get(runId)
+    const [{ stages, error }, failedSteps] = await Promise.all([
+      scripts.tearDown(runId),
+      steps.tearDown(runId, () => results.beforeTeardown(runId, preparation)),
+    ])
     const markedAsFailed = stages?.setup.failure ?? stages?.teardown.failure
     await results.add(
       runId,
       { markedAsFailed, teardown: { failure: failureOf(error), failedSteps } },
-      stages,
-      this.#preparations.get(runId),
+      stages ?? steps.resultsOf(runId),
+      preparation,
     )
     this.#preparations.delete(runId)
     this.#done.push(runId)

@@ -1,13 +1,21 @@
 import { randomInt } from 'node:crypto'
 import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/task.ts'
-import { english, messageOfField, type Text } from '../../shared/messages/message.ts'
+import { english, mapText, messageOfField, type Text } from '../../shared/messages/message.ts'
 import type { TryResult, TryStep } from '../../shared/contract/contract.ts'
 import { parseExtraction } from '../../shared/task/expressions/extraction.ts'
 import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
+import { secretsOfSetup } from '../../shared/task/secrets/script-secrets.ts'
 import { hasSteps, setupValues } from '../../shared/task/workload/steps.ts'
 import type { StepSpec, TaskSpec } from '../../shared/task/task.ts'
-import type { Scrub } from '../engine/request/scrubber.ts'
+import { hasStepCode } from '../../shared/task/code.ts'
+import type { Summary } from '../../shared/results/summary.ts'
+import { stepNamesOf, withThrownPath } from '../../shared/task/workload/thrown-paths.ts'
+import { LogBuffer } from '../engine/measure/log-buffer.ts'
+import { scrubberFor, scrubberOf, type Scrub } from '../engine/request/scrubber.ts'
+import type { ExecutedOnce } from '../engine/try/once-messages.ts'
+import { mergeLogs, type WithLog } from '../../shared/results/run-log.ts'
+import { NO_RESULTS, type Stages } from './stage-results.ts'
 import type { NodeLog } from './request-log.ts'
 import { typeNamesUsed } from '../../shared/task/workload/template-problems.ts'
 import { warningPrinter } from '../config/print-warning.ts'
@@ -24,7 +32,18 @@ export interface ExecutedStage {
   scrub: Scrub
 }
 
-type StageListener = (executed: ExecutedStage) => void
+type ReadSummary = () => Promise<Summary | undefined>
+type Stage = ExecutedStage['stage']
+
+export interface StepStagesOptions {
+  /** Entry of the process that executes code: `engine-process.ts`. Without it, steps with code are refused. */
+  entry?: URL
+  /** Sees all steps, with the log of their code, which is then not printed. */
+  listener?: (executed: ExecutedStage) => void
+  requestLog?: NodeLog | undefined
+  /** Receives what the code of a setup has logged. */
+  onSetup?: (runId: string, log: WithLog) => void
+}
 
 interface Part {
   spec: StepTask
@@ -33,6 +52,8 @@ interface Part {
   seed: number
   /** Undefined for a task without scenarios. */
   scenario: string | undefined
+  /** What the code has logged. */
+  logs: Partial<Record<Stage, WithLog>>
 }
 
 interface StartedRun {
@@ -48,8 +69,7 @@ interface StartedRun {
 export class StepStages {
   readonly #allowedHosts: () => Promise<readonly string[]>
   readonly #warn: (text: Text) => void
-  readonly #listener: StageListener | undefined
-  readonly #requestLog: NodeLog | undefined
+  readonly #options: StepStagesOptions
   /** Runs that were started here. Those that have ended are kept until the next one starts. */
   readonly #runs = new Map<string, StartedRun>()
 
@@ -57,11 +77,9 @@ export class StepStages {
   constructor(
     allowedHosts: () => Promise<readonly string[]>,
     warn: (text: Text) => void,
-    listener?: StageListener,
-    requestLog?: NodeLog,
+    options: StepStagesOptions = {},
   ) {
-    this.#requestLog = requestLog
-    this.#listener = listener
+    this.#options = options
     this.#allowedHosts = allowedHosts
     this.#warn = warn
   }
@@ -77,7 +95,7 @@ export class StepStages {
     try {
       for (const { name, spec: own } of [{ name: undefined, spec }, ...scenarioTasks(spec)]) {
         if (!hasSteps(own)) continue
-        const part = await this.#setUp({ spec: own, runId, seed: randomInt(2 ** 32), scenario: name })
+        const part = await this.#setUp({ spec: own, runId, seed: randomInt(2 ** 32), scenario: name, logs: {} })
         const { steps } = part.spec
         parts.push(part)
         if (name === undefined) ready.steps = steps
@@ -88,36 +106,56 @@ export class StepStages {
       throw error
     }
     this.#runs.set(runId, { parts, teardown: null })
+    this.#options.onSetup?.(runId, logOf(parts, 'setup'))
     return ready
   }
 
-  /** To be called when the run has ended. Resolves with the errors of its teardown, which are also reported at once. */
-  async tearDown(runId: string): Promise<Text[]> {
+  /**
+   * To be called when the run has ended. Resolves with the errors of its teardown, which are also reported at once.
+   * @param readSummary is called only for a teardown with code.
+   */
+  async tearDown(runId: string, readSummary?: ReadSummary): Promise<Text[]> {
     const run = this.#runs.get(runId)
-    return run === undefined ? [] : (run.teardown ??= this.#tearDown(run.parts))
+    return run === undefined ? [] : (run.teardown ??= this.#tearDown(run.parts, readSummary))
+  }
+
+  /** What the code of the setup and the teardown has logged, in the form of a script's results; null if nothing. */
+  resultsOf(runId: string): Stages | null {
+    const { parts = [] } = this.#runs.get(runId) ?? {}
+    const [setup, teardown] = [logOf(parts, 'setup'), logOf(parts, 'teardown')]
+    if ((setup.scriptLog ?? teardown.scriptLog) === undefined) return null
+    return {
+      setup: { ...NO_RESULTS, ...setup },
+      teardown: { ...NO_RESULTS, ...teardown },
+      ofScenario: [],
+      ofScript: [],
+    }
   }
 
   async #setUp(part: Part): Promise<Part> {
-    const results = await this.#execute(part, 'setup')
+    const { results, values } = await this.#execute(part, 'setup')
+    const last = part.spec.steps.findLast(({ once }) => once === 'setup')
     const cookies = results.at(-1)?.cookieNames ?? []
     if (cookies.length > 0 && !part.spec.steps.some(extractsSetupCookie))
       this.#warn(msg('step.setupCookies', { names: cookies.join(', '), name: likelySession(cookies) }))
     const steps = part.spec.steps.map((step) => {
       const { values: _, ...own } = step
+      // Code can repeat steps and change earlier values, so only those at its end count.
+      if (values !== undefined) return step === last ? { ...own, values } : own
       const extracted = results.find(({ name }) => name === step.name)?.extracted
       return extracted === undefined ? own : { ...own, values: extracted }
     })
     return { ...part, spec: { ...part.spec, steps } }
   }
 
-  async #tearDown(parts: readonly Part[]): Promise<Text[]> {
+  async #tearDown(parts: readonly Part[], readSummary?: ReadSummary): Promise<Text[]> {
     const errors: Text[] = []
     for (const part of parts) {
       try {
-        await this.#execute(part, 'teardown')
+        await this.#execute(part, 'teardown', readSummary)
       } catch (error) {
         // If the run has never begun, there is no result to hold this, and the command line shows no notices yet.
-        if (this.#listener === undefined) warningPrinter()(errorReason(error))
+        if (this.#options.listener === undefined) warningPrinter()(errorReason(error))
         else this.#warn(errorReason(error))
         errors.push(errorReason(error))
       }
@@ -125,24 +163,57 @@ export class StepStages {
     return errors
   }
 
-  async #execute({ spec, runId, seed, scenario }: Part, stage: 'setup' | 'teardown'): Promise<readonly TryStep[]> {
+  async #execute(
+    part: Part,
+    stage: Stage,
+    readSummary?: ReadSummary,
+  ): Promise<{ results: readonly TryStep[]; values?: StepSpec['values'] }> {
+    const { spec, scenario } = part
     const steps = spec.steps.flatMap(({ once, ...step }) => (once === stage ? [step] : []))
-    if (steps.length === 0) return []
+    if (steps.length === 0) return { results: [] }
     const { stepOrder: _, flow: __, ...task } = spec
-    const { executeOnce } = await import('../engine/try/try-once.ts')
-    const log = this.#requestLog?.target({ run: runId, scenario: scenario ?? null, stage })
     const types = Object.fromEntries(typeNamesUsed(spec).map((name) => [name, null]))
-    const known = { setupValues: stage === 'setup' ? types : setupValues(spec.steps) }
-    const { scrub, ...result } = await executeOnce({ ...task, steps, ...known }, await this.#allowedHosts(), seed, log)
-    this.#listener?.({ stage, scenario, result, scrub })
-    const { steps: results = [] } = result
+    const known = { setupValues: stage === 'setup' ? types : setupValues(spec) }
+    const { secrets, values, ...result } = await this.#send({ ...task, steps, ...known }, part, stage, readSummary)
+    const results = (result.steps ?? []).map((step) => withThrownPath(step, { steps }, stepNamesOf(spec)))
+    const scrub = scrubberFor(() => secrets)
+    this.#options.listener?.({ stage, scenario, result: { ...result, steps: results }, scrub })
+    part.logs[stage] = keptLogOf(results, spec, secrets)
     const failed = results.find(
       ({ name, ok }) => !ok && steps.find((step) => step.name === name)?.onFailure !== 'continue',
     )
-    if (failed === undefined) return results
+    if (failed === undefined) return { results, values }
     const name = scenario === undefined ? failed.name : `${failed.name} (${scenario})`
-    throw new AppError('cannot-start', msg(`step.${stage}Failed`, { name, reason: reasonFor(failed) }))
+    throw new AppError(
+      'cannot-start',
+      msg(`step.${stage}Failed`, { name, reason: mapText(reasonFor(failed), scrubberOf(spec, undefined, secrets)) }),
+    )
   }
+
+  async #send(spec: TaskSpec, part: Part, stage: Stage, readSummary?: ReadSummary): Promise<ExecutedOnce> {
+    const { runId, seed, scenario = null } = part
+    const { entry, listener, requestLog } = this.#options
+    const allowedHosts = await this.#allowedHosts()
+    const log = requestLog?.target({ run: runId, scenario, stage })
+    if (entry === undefined || !hasStepCode(spec))
+      return (await import('../engine/try/try-once.ts')).executeOnce(spec, allowedHosts, seed, log)
+    const { onceInProcess } = await import('../engine/try/once-process.ts')
+    const given = { seed, requestLog: log?.settings, summary: await readSummary?.(), printsLog: listener === undefined }
+    return onceInProcess(entry, { spec, allowedHosts, stage: given }, { onRequests: log?.write })
+  }
+}
+
+/** The values of a setup were not known yet when its code logged them, so they are masked only now. */
+function keptLogOf(results: readonly TryStep[], spec: TaskSpec, secrets: readonly string[]): WithLog {
+  const { certain } = secretsOfSetup(results.map(({ extracted }) => extracted))
+  const kept = new LogBuffer(scrubberOf(spec, undefined, [...secrets, ...certain]))
+  for (const { level, text } of results.flatMap(({ code }) => code?.log ?? []))
+    if (level !== 'debug') kept.add(level, text)
+  return kept.drain()
+}
+
+function logOf(parts: readonly Part[], stage: Stage): WithLog {
+  return mergeLogs(parts.map(({ logs }) => logs[stage] ?? {}))
 }
 
 /** Whether a setup step extracts a cookie. Its author then needs no warning that cookies are not passed on. */

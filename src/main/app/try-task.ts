@@ -1,9 +1,11 @@
-import type { TryListener, TryResult } from '../../shared/contract/try-event.ts'
+import type { TryListener, TryResult, TryStep } from '../../shared/contract/try-event.ts'
 import { messageOfField, type Text } from '../../shared/messages/message.ts'
-import { maskUrl } from '../../shared/task/masking.ts'
+import { MASK, maskHeader, maskNamed, maskResponseBody, maskUrl } from '../../shared/task/masking.ts'
 import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
-import { hasScript } from '../../shared/task/workload/steps.ts'
+import { hasStepCode } from '../../shared/task/code.ts'
+import { hasScript, iterationSpec } from '../../shared/task/workload/steps.ts'
+import { stepNamesOf, withThrownPath } from '../../shared/task/workload/thrown-paths.ts'
 import {
   scrubberOf,
   scrubberOfScript,
@@ -28,7 +30,7 @@ export interface TriedStage extends Pick<TryResult, 'lane' | 'ok' | 'visits' | '
 }
 
 export interface TryOptions {
-  /** Entry of the process that executes scripts. */
+  /** Entry of the process that executes scripts and code. */
   entry: URL
   allowedHosts: readonly string[]
   /** Do not mask the tokens that steps extract. The secrets of the task itself are always masked. */
@@ -55,10 +57,16 @@ export async function tryTask({ spec: task }: PreparedTask, options: TryOptions)
   const withPage = (await import('../engine/try/tried-page.ts')).pageReader(options.showsTokens)
   const listener = withoutSecrets(task, { ...options, listener: (event) => options.listener(withPage(event)) })
   const allowedHosts = async (): Promise<readonly string[]> => options.allowedHosts
-  const steps = new StepStages(allowedHosts, options.warn, ({ stage, scenario, result, scrub }) => {
-    listener({ type: 'stage', stage, scenario })
-    for (const step of result.steps ?? []) listener({ type: 'request', step: stepWithoutSecrets(step, scrub) })
-    options.onResult?.({ stage, lane: result.lane, ok: result.ok })
+  const steps = new StepStages(allowedHosts, options.warn, {
+    entry: options.entry,
+    listener: ({ stage, scenario, result, scrub }) => {
+      listener({ type: 'stage', stage, scenario })
+      showSteps(
+        (result.steps ?? []).map((step) => stepWithoutSecrets(step, scrub)),
+        { ...options, listener },
+      )
+      options.onResult?.({ stage, lane: result.lane, ok: result.ok })
+    },
   })
   const scripts = new ScriptStages({ entry: options.entry, allowedHosts, listener, onLog: options.onLog })
   const ready = await scripts.setUp(await steps.setUp(task, RUN_ID), RUN_ID)
@@ -103,17 +111,48 @@ function hasFailures({ checks, requests }: StageResults): boolean {
   return checks.some(({ failed }) => failed > 0) || (requests?.counts[FAILED_REQUESTS] ?? 0) > 0
 }
 
-async function tryRequests(spec: TaskSpec, { allowedHosts, listener, onResult }: TryOptions): Promise<boolean> {
-  const result = await tryOnce(spec, allowedHosts)
+async function tryRequests(spec: TaskSpec, options: TryOptions): Promise<boolean> {
+  const { entry, allowedHosts, listener, onResult } = options
+  const executed = iterationSpec(spec)
+  const result = hasStepCode(executed)
+    ? await (await import('../engine/try/once-process.ts')).onceInProcess(entry, { spec, allowedHosts })
+    : await tryOnce(spec, allowedHosts)
   const { method, url } = result.sent ?? spec.request
   const steps = result.steps ?? [{ ...result, name: '', method, url: maskUrl(url), extracted: {} }]
-  for (const step of steps) listener({ type: 'request', step })
+  showSteps(
+    steps.map((step) => withThrownPath(step, executed, stepNamesOf(spec))),
+    options,
+  )
   if (result.stoppedAfter !== undefined)
     listener({ type: 'note', message: flowMsg('flow.tryStopped', { count: result.stoppedAfter }) })
   if (result.error !== null && result.error.message !== steps.at(-1)?.error?.message)
     listener({ type: 'error', message: messageOfField(result.error, 'message') })
   onResult?.({ ...result, stage: 'iteration' })
   return result.ok
+}
+
+function showSteps(steps: readonly TryStep[], { listener, showsTokens }: TryOptions): void {
+  const tokens = showsTokens ? [] : tokensOfCode(steps)
+  const scrub = scrubberOfValues(tokens)
+  for (const step of steps)
+    listener({ type: 'request', step: tokens.length === 0 ? step : stepWithoutSecrets(step, scrub) })
+}
+
+/** Which values of code are tokens shows only now: in their names, in the fields they came from, or in later headers. */
+function tokensOfCode(steps: readonly TryStep[]): string[] {
+  const headers = steps.flatMap(({ sent }) => sent?.headers ?? [])
+  const credentials = headers.flatMap(([name, value]) => (maskHeader(name, '') === MASK ? [value] : []))
+  return steps.flatMap(({ code, extracted, body }) => {
+    if (code === undefined) return []
+    const shownBody = maskResponseBody(body)
+    const isToken = ([name, value]: [string, string]): boolean =>
+      maskNamed(name, '') === MASK ||
+      (body.includes(value) && !shownBody.includes(value)) ||
+      credentials.some((text) => text.includes(value))
+    return Object.entries(extracted)
+      .filter(isToken)
+      .map(([, value]) => value)
+  })
 }
 
 /** Returns a listener that masks the secrets of the task, and the tokens that its steps have extracted so far. */

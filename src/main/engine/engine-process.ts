@@ -8,7 +8,7 @@ import type { Engine, EnginePlan, EngineRun } from './plan.ts'
 import { clockLead } from './process-messages.ts'
 import type { ProcessCommand, ProcessInput, ProcessReport, ScriptCommand, ScriptReport } from './process-messages.ts'
 import { maskLog } from './measure/mask-log.ts'
-import { scrubberOfScript, type Scrub } from './request/scrubber.ts'
+import { scrubberOf as scrubberOfTask, scrubberOfScript, type Scrub } from './request/scrubber.ts'
 import { prepareThread } from './script/prepare-thread.ts'
 import { ThreadSupply } from './threads/thread-supply.ts'
 import { askForFineClock } from './threads/ticker-clock.ts'
@@ -26,10 +26,11 @@ import { compiledOf, rememberCompiled } from '../script/load/compiled-scripts.ts
 import type { CompiledMessage } from './share-compiled.ts'
 import { pipedLog } from './script/piped-log.ts'
 import { httpDebugOf } from './try/http-debug.ts'
+import type { OnceCommand, OnceReport } from './try/once-messages.ts'
 
 /**
- * Entry point of the process for tasks with a script. The process executes either the scenarios of one run,
- * controlled by `process-engine.ts`, or parts of a script outside of a run.
+ * Entry point of the process for tasks with a script or code. The process executes either the scenarios of one run,
+ * controlled by `process-engine.ts`, or parts of a script or steps with code outside of a run.
  */
 
 const MEMORY_CHECK_MS = 250
@@ -41,8 +42,8 @@ const MAX_ERROR_CHARS = 2000
 useLocalIps(process.env['STAMPEDE_LOCAL_IPS'])
 
 const node = connectToParent<
-  (ProcessReport & OfRun) | ScriptReport | CompiledMessage,
-  (ProcessCommand & OfRun) | ScriptCommand | CompiledMessage
+  (ProcessReport & OfRun) | ScriptReport | OnceReport | CompiledMessage,
+  (ProcessCommand & OfRun) | ScriptCommand | OnceCommand | CompiledMessage
 >()
 const runs = new Map<OfRun['run'], EngineRun>()
 const commonParts = new CommonParts()
@@ -74,7 +75,7 @@ async function executeRun(plan: EnginePlan, given: ProcessInput, index: OfRun['r
     send({ type: 'ready', lane: run.lane, threads: run.threads })
     for await (const sample of run.samples()) send({ type: 'sample', sample })
   } catch (error) {
-    scrub = scrubberOfScript(plan.spec.script ?? {})
+    scrub = plan.spec.script === undefined ? scrubberOfTask(plan.spec) : scrubberOfScript(plan.spec.script)
     fail(error, index)
   }
 }
@@ -94,7 +95,7 @@ function engineOf(given: ProcessInput, first: EnginePlan): Engine {
   const cores = Math.ceil(given.cores)
   const threads = Math.max(first.threads, wholeOf(first.runId) === null ? 1 : Math.min(cores, UNSHARED_THREADS))
   const supply = new ThreadSupply(entries, {
-    execArgv: threadRights(entries.thread),
+    execArgv: threadRights(entries.thread, given.readable),
     heapMb: threadHeapMb(given.heapsMb, threads),
     youngMb: YOUNG_GENERATION_MB,
   })
@@ -124,6 +125,14 @@ function usedBytes(): number {
     // On Linux, rss() reads a file, so it fails when no file descriptor is left. Use the peak memory instead.
     return process.resourceUsage().maxRSS * 1024
   }
+}
+
+async function executeSteps(command: OnceCommand): Promise<void> {
+  scrub = scrubberOfTask(command.call.spec)
+  limitMemory(command.memoryMb)
+  // Both are entry files, which lie in one folder in the build as in the source.
+  const thread = new URL(import.meta.url.endsWith('.ts') ? 'engine-thread.ts' : 'engine.js', import.meta.url)
+  await (await import('./try/watched-thread.ts')).onceInThread(command, thread, (report) => node.send(report))
 }
 
 async function executeScript(command: ScriptCommand): Promise<void> {
@@ -209,6 +218,7 @@ function isForScript(command: ProcessCommand | ScriptCommand): command is Script
 node.onMessage((command) => {
   if (command.type === 'compiled') compiledByNode = command.compiled
   else if (command.type === 'plan') void executeRun(commonParts.putBack(command.plan), command.given, command.run)
+  else if (command.type === 'once') executeSteps(command).catch(fail)
   else if (isForScript(command)) executeScript(command).catch(fail)
   else execute(command)
 })

@@ -5,7 +5,14 @@ import { AppError, errorReason } from '../../shared/errors.ts'
 import { hasUserRows } from '../../shared/task/workload/user-rows.ts'
 import { checksOf } from '../../shared/task/expressions/check.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
-import { gracefulStopMs, hasScript, hasSteps, longestIterationMs } from '../../shared/task/workload/steps.ts'
+import {
+  gracefulStopMs,
+  hasScript,
+  hasSteps,
+  loadsFiles,
+  longestIterationMs,
+} from '../../shared/task/workload/steps.ts'
+import { hasCode, hasStepCode } from '../../shared/task/code.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec, StepSpec } from '../../shared/task/task.ts'
 import { saveCompiledCode } from '../system/code-cache.ts'
@@ -13,7 +20,7 @@ import { Checks } from './measure/checks.ts'
 import { Recorder } from './measure/recorder.ts'
 import { compileRequest } from './request/compile-request.ts'
 import { mayLoadFor, mayReachFor, prepareTls } from './request/destination.ts'
-import { scrubberOf, scrubberOfScript, secretsOfRows } from './request/scrubber.ts'
+import { scrubberOf, scrubberOfScript, secretsOfRows, type Scrub } from './request/scrubber.ts'
 import { cursorsOf, lastRowOf } from './request/variables.ts'
 import type { DataCursor } from './request/variables.ts'
 import type { LaneUsers, UserPlan } from './schedule/user-pool.ts'
@@ -38,6 +45,7 @@ import { tracerOf } from './transport/common/traceparent.ts'
 import { numberInTask, OF_SCRIPT } from '../../shared/task/scenarios/user-numbers.ts'
 import type { UserNumbering } from '../../shared/task/load/user-numbering.ts'
 import { UserIterations } from './schedule/user-iterations.ts'
+import type { keptLog as KeptLog } from './script/limited-log.ts'
 import type { ScenarioGroup } from './script/scenario-group.ts'
 import { reuseOf } from './threads/user-threads.ts'
 
@@ -82,7 +90,7 @@ let restricted: Promise<void> | undefined
 async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
   const { spec } = plan
   const { send, lease } = hosted
-  if (spec.script !== undefined) await (restricted ??= restrict())
+  if (hasCode(spec)) await (restricted ??= hasScript(spec) ? restrictForScript() : restrictForCode())
   const userPlan = userPlanOf(plan)
   const data = cursorsOf(plan.data, plan.seed, userPlan.userOfIteration, hosted.numberings)
   const lastRow = lastRowOf(spec, data)
@@ -90,6 +98,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
     userPlan.iterations = new UserIterations(plan.load, plan.share, true, lastRow)
   const requestLog = (hosted.requestLog = await requestLogOf(plan, data, hosted))
   const ticker = tickerOf(plan)
+  const findsHosts = spec.transport.follow || hasStepCode(spec)
   const options: CommonOptions = {
     maxConnections: plan.maxConnections,
     maxInFlight: plan.maxInFlight,
@@ -101,9 +110,9 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
     maySend: (now) => lease.holds(now),
     noteLane: watchLanes((lane) => send({ type: 'lane', lane })),
     ...(requestLog === undefined ? {} : { watch: requestLog.steps }),
-    ...(spec.transport.follow ? { mayReach: mayReachFor(spec, plan.allowedHosts) } : {}),
+    ...(findsHosts ? { mayReach: mayReachFor(spec, plan.allowedHosts) } : {}),
   }
-  if (spec.transport.follow || spec.steps?.some(({ embedded }) => embedded !== undefined) === true) prepareTls(spec)
+  if (findsHosts || loadsFiles(spec)) prepareTls(spec)
   const { lane, recorder, users } = await (hasScript(spec)
     ? laneForScript(spec, plan, options, hosted)
     : hasSteps(spec)
@@ -137,12 +146,23 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
 }
 
 /** The code for scripts is loaded first, because loading it needs functions that a restricted thread lacks. */
-async function restrict(): Promise<void> {
+async function restrictForScript(): Promise<void> {
   const [{ prepareThread }] = await Promise.all([
     import('./script/prepare-thread.ts'),
     import('./script/create-script-lane.ts'),
   ])
   prepareThread()
+}
+
+/** The steps are loaded first for the same reason. */
+async function restrictForCode(): Promise<void> {
+  const [{ prepareForForeignCode }, { loadCodeRuntime }] = await Promise.all([
+    import('../system/foreign-code.ts'),
+    import('./iteration/code/load-runtime.ts'),
+    import('./iteration/iteration-recorder.ts'),
+  ])
+  await loadCodeRuntime()
+  prepareForForeignCode()
 }
 
 function tickerOf({ ticker, load }: ThreadPlan): ReadyTicker | null {
@@ -229,7 +249,13 @@ async function laneForSteps(
   const { createRecordedLane } = await import('./iteration/iteration-recorder.ts')
   // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
   const options = Object.assign(common, { mayLoadFrom: mayLoadFor(spec, allowedHosts) })
-  return createRecordedLane(spec, {
+  const code = hasStepCode(spec)
+    ? await logOfThread(
+        scrubberOf(spec, () => tokens),
+        send,
+      )
+    : undefined
+  const recorded = await createRecordedLane(spec, {
     load,
     seed,
     stepLanes,
@@ -238,7 +264,19 @@ async function laneForSteps(
     userPlan,
     tokens: () => tokens,
     log: (text) => send(logReport(text)),
+    code: code && { log: (level, text) => code.log(level, text, 'console') },
   })
+  recorded.recorder.log = code?.kept
+  return recorded
+}
+
+/** Where a script or code logs: to the command or as notices, and for the run screen. */
+async function logOfThread(scrub: Scrub, send: Hosted['send']): Promise<ReturnType<typeof KeptLog>> {
+  const { keptLog, limitedLog } = await import('./script/limited-log.ts')
+  const { pipedLog } = await import('./script/piped-log.ts')
+  const { msg } = await import('../../shared/messages/en/script.ts')
+  const asNotices = limitedLog(scrub, (text) => send(logReport(msg('script.logLine', { text }))))
+  return keptLog(scrub, pipedLog(scrub, asNotices))
 }
 
 async function laneForScript(
@@ -251,14 +289,9 @@ async function laneForScript(
   const { createInitialUsers } = await import('./initial-users.ts')
   const { createScriptLane } = await import('./script/create-script-lane.ts')
   const { ScenarioGroup } = await import('./script/scenario-group.ts')
-  const { keptLog, limitedLog } = await import('./script/limited-log.ts')
   const { programOf } = await import('../script/load/script-program.ts')
-  const { pipedLog } = await import('./script/piped-log.ts')
   const debugged = await (await import('./try/http-debug.ts')).httpDebugOf(spec.script)
-  const scrub = scrubberOfScript(spec.script)
-  const { msg: scriptMsg } = await import('../../shared/messages/en/script.ts')
-  const asNotices = limitedLog(scrub, (text) => send(logReport(scriptMsg('script.logLine', { text }))))
-  const { log, kept } = keptLog(scrub, pipedLog(scrub, asNotices))
+  const { log, kept } = await logOfThread(scrubberOfScript(spec.script), send)
   const numberOf = (id: number): number => numberInTask(id, spec.script.userOffset ?? 0, numberings.get(OF_SCRIPT))
   const { preload } = await import('./script/preload.ts')
   const [program] = await Promise.all([programOf(spec, script!, log, scriptData), preload(spec)])
@@ -284,7 +317,7 @@ async function laneForScript(
 
 function execute(
   { run, lease, timeOrigin, tokens, numberings }: Hosted,
-  command: Exclude<ThreadCommand, { type: 'plan' | 'ticker' }>,
+  command: Exclude<ThreadCommand, { type: 'plan' | 'ticker' | 'once' }>,
 ): void {
   if (command.type === 'lease') return lease.receive(command.end)
   if (command.type === 'token')
@@ -352,5 +385,7 @@ async function host(plan: ThreadPlan, run: OfRun['run']): Promise<void> {
 port.on('message', (command: ThreadCommand & OfRun) => {
   if (command.type === 'plan') void host(commonParts.putBack(command.plan), command.run)
   else if (command.type === 'ticker') sharedTicker = new SharedTicker(new LinkedTicker(command.link))
+  else if (command.type === 'once')
+    void import('./try/once-thread.ts').then(({ answerOnce }) => answerOnce(command.call, port.postMessage.bind(port)))
   else execute(hostedRuns.get(command.run)!, command)
 })

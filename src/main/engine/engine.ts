@@ -11,11 +11,13 @@ import type { Sample, UserProgress } from '../../shared/results/sample.ts'
 import type { LoadProfile, LoadGrowth } from '../../shared/task/load/load.ts'
 import { protocolOf } from '../../shared/task/protocol.ts'
 import { hasScript, hasSteps, iterationSpec, loadsFiles } from '../../shared/task/workload/steps.ts'
+import { hasCode, hasStepCode } from '../../shared/task/code.ts'
 import { withProfile } from '../../shared/task/workload/task-load.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { SharedRows } from '../data/row-table.ts'
 import type { CompiledScript } from '../script/compile/compiled-script.ts'
 import type { Engine, EngineRun, EnginePlan } from './plan.ts'
+import type { ProcessEngine } from './process-engine.ts'
 import type { TokenRenewer } from './request/access-token.ts'
 import { compileRequest } from './request/compile-request.ts'
 import { keepingUsers, usersStayOnThreads, reachedLimit, threadsFor, threadPlans } from './thread-plans.ts'
@@ -47,7 +49,7 @@ import { turnsOfRun } from './schedule/user-limit.ts'
 const HANDOVER_MS = 5
 
 /**
- * Executes runs in threads of this process. A run with a script gets its own process with restricted permissions.
+ * Executes runs in threads of this process. A run with a script or code gets its own, restricted process.
  * @param supply provides the threads; by default the engine creates its own.
  * @param allowedHosts public hosts that redirects may lead to, in addition to those in the task; none by default.
  */
@@ -56,12 +58,17 @@ export function createEngine(
   supply: ThreadSupply = new ThreadSupply(entries),
   allowedHosts: (runId: string) => Promise<readonly string[]> = async () => [],
 ): Engine {
-  const inThreads = createThreadEngine(threadsOfTasks(supply), allowedHosts)
-  let inProcesses: Engine | undefined
+  let inProcesses: ProcessEngine | undefined
+  const inThreads = createThreadEngine(
+    threadsOfTasks(supply),
+    allowedHosts,
+    undefined,
+    () => inProcesses?.cpuPercent() ?? 0,
+  )
   return {
     async prepare(plan, onNote, signal) {
       plan.onUsers?.({ created: 0, wanted: 0 })
-      if (plan.spec.script === undefined) return inThreads.prepare(plan, onNote)
+      if (!hasCode(plan.spec)) return inThreads.prepare(plan, onNote)
       supply.close()
       const { createProcessEngine } = await import('./process-engine.ts')
       inProcesses ??= createProcessEngine(entries, allowedHosts)
@@ -93,7 +100,7 @@ export function createThreadEngine(
         {
           data,
           allowedHosts:
-            spec.transport.follow || hasScript(spec) || loadsFiles(spec) ? await allowedHosts(plan.runId) : [],
+            spec.transport.follow || hasCode(spec) || loadsFiles(spec) ? await allowedHosts(plan.runId) : [],
           ...(hasScript(spec) ? { script: await compiledOf(spec.script) } : {}),
         },
         tokens,
@@ -173,7 +180,7 @@ class ThreadedRun implements EngineRun {
   /** Receives what a script writes to its log. */
   onLog: (text: Text) => void = () => {}
   readonly #script: CompiledScript | undefined
-  /** Detects threads that a script has blocked. Null without a script, and before the run has begun. */
+  /** Detects threads that a script has blocked. Null without one, and before the run has begun. */
   #watch: { silence: SilenceWatch; timer: NodeJS.Timeout; startAt: number } | null = null
   #prepared = false
   #hasBegun = false
@@ -227,7 +234,7 @@ class ThreadedRun implements EngineRun {
     this.#hasBegun = true
     this.#merger.begin(Math.floor((fromMs ?? 0) / 1000))
     this.#send({ type: 'begin', at, fromMs: fromMs ?? 0 })
-    if (this.#script !== undefined) this.#watchScript(this.#script, at, fromMs ?? 0)
+    if (hasCode(this.#plan.spec)) this.#watchScript(at, fromMs ?? 0)
   }
 
   setProfile(profile: LoadProfile, growth: LoadGrowth = {}): void {
@@ -293,8 +300,11 @@ class ThreadedRun implements EngineRun {
     // Read the limit now, because it is no longer available after the thread has ended.
     const heapMb = worker.resourceLimits?.maxOldGenerationSizeMb ?? 0
     worker.on('error', (error: NodeJS.ErrnoException) => {
-      if (error.code === 'ERR_WORKER_OUT_OF_MEMORY' && this.#script !== undefined)
-        this.#failThread(index, msg('thread.outOfMemory', { most: heapMb }), { hint: msg('script.saveMemory') })
+      const { spec } = this.#plan
+      if (error.code === 'ERR_WORKER_OUT_OF_MEMORY' && hasCode(spec))
+        this.#failThread(index, msg('thread.outOfMemory', { most: heapMb }), {
+          hint: msg(hasStepCode(spec) ? 'thread.saveMemory' : 'script.saveMemory'),
+        })
       else this.#failThread(index, aboutThread(index, msg('thread.failed', { reason: errorReason(error) })))
     })
     worker.on('exit', () => this.#failThread(index, aboutThread(index, msg('thread.ended'))))
@@ -345,25 +355,17 @@ class ThreadedRun implements EngineRun {
   }
 
   /** Fails the run if a thread stops reporting. A thread whose script loops endlessly cannot react to commands. */
-  #watchScript({ modules }: CompiledScript, startAt: number, fromMs: number): void {
+  #watchScript(startAt: number, fromMs: number): void {
     const silence = new SilenceWatch(this.threads, startAt + fromMs)
     const check = async (): Promise<void> => {
       const now = steadyNow()
       silence.tick(now)
       const index = silence.silentThread(now)
       if (index === null || this.#over) return
-      const { lineOfBusyThread } = await import('./threads/busy-thread.ts')
-      const place = lineOfBusyThread(
-        this.#workers[index]!,
-        modules.map(({ file }) => file),
-      )
-      const seconds = silence.silentSeconds(index, steadyNow())
-      this.#fail(
-        new AppError(
-          'internal',
-          place === null ? msg('thread.endless', { seconds }) : msg('thread.endlessAt', { place, seconds }),
-        ),
-      )
+      const { endlessCode, endlessScript } = await import('./threads/busy-thread.ts')
+      const [thread, seconds] = [this.#workers[index]!, silence.silentSeconds(index, steadyNow())]
+      const files = this.#script?.modules.map(({ file }) => file)
+      this.#fail(files ? endlessScript(thread, files, seconds) : endlessCode(thread, this.#plan.spec, seconds))
     }
     this.#watch = { silence, startAt, timer: setInterval(() => void check(), WATCH_MS).unref() }
   }

@@ -1,3 +1,4 @@
+import { codeOfStep, hasStepCode, sharedCode } from '../../shared/task/code.ts'
 import { k6DurationMs } from '../../shared/task/k6-duration.ts'
 import { protocolOf } from '../../shared/task/protocol.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
@@ -18,6 +19,9 @@ const REQUEST_MS = { single: 0.04, step: 0.25, script: 0.5 }
 /** Requests that are spread thinly cost up to three times as much as those of a busy thread, and responses may be large. */
 const RESERVE_OF_USERS = 4
 const HANDSHAKE_MS = 1.5
+/** CPU time of a script before or after a step, of a request in Postman's form, and of a script with slow cryptography. */
+const CODE_MS = { script: 0.4, postman: 0.4, slow: 3 }
+const SLOW_CODE = /RSA|ECDSA|PBKDF2|createSign|privateDecrypt|xml2Json|jsonSchema/i
 /** The target is taken to respond so fast that this many users without pauses keep a thread busy. */
 export const BUSY_USERS = 50
 /** However long they pause, a thread gets no more users, because they need memory and may all connect at once. */
@@ -54,9 +58,13 @@ function workOfTask(spec: TaskSpec): ExpectedWork {
   }
   const pagesOf = ({ checks = [], extract = {} }: Pick<StepSpec, 'checks' | 'extract'>): number =>
     Number([...spec.checks, ...checks, ...Object.values(extract)].some((text) => /^(?:css|xpath)\b/i.test(text)))
+  const code = hasStepCode(spec) ? new Map(steps?.map((step, i) => [step, workOfCode(spec, i)])) : null
+  const requestsOf = (step: StepSpec): number =>
+    (step.embedded === undefined ? 1 : 1 + FILES_OF_PAGE) + (code?.get(step)?.requests ?? 0)
+  const computeMsOf = (step: StepSpec): number => PAGE_MS * pagesOf(step) + (code?.get(step)?.computeMs ?? 0)
   const work = {
-    requests: steps === undefined ? 1 : sumOf(({ embedded }) => (embedded === undefined ? 1 : 1 + FILES_OF_PAGE)),
-    computeMs: PAGE_MS * (steps === undefined ? pagesOf({}) : sumOf(pagesOf)),
+    requests: steps === undefined ? 1 : sumOf(requestsOf),
+    computeMs: steps === undefined ? PAGE_MS * pagesOf({}) : sumOf(computeMsOf),
     pauseMs: visitLength(spec)!.pausesMs,
   }
   const requests = (steps ?? [spec]).map(({ request }) => request)
@@ -67,6 +75,19 @@ function workOfTask(spec: TaskSpec): ExpectedWork {
   const requestMs = steps === undefined ? REQUEST_MS.single : REQUEST_MS.step
   const sendingMs = work.requests * requestMs + (usesTls ? handshakesMs(spec, work) : 0)
   return iterationOf(work, sendingMs, meanMs(spec.pacing), getsMessages ? BUSY_USERS : PAUSING_USERS)
+}
+
+/** What the scripts of a step add to it. Any of them may call the shared code. */
+function workOfCode(spec: TaskSpec, index: number): Omit<CodeWork, 'pauseMs'> {
+  const texts = [...codeOfStep(spec, index, 'before'), ...codeOfStep(spec, index, 'after')].map(({ text }) => text)
+  const reached = texts.length === 0 ? '' : [...texts, ...sharedCode(spec).map(({ text }) => text)].join('\n')
+  return {
+    requests: Number(reached.includes('sendRequest')),
+    computeMs:
+      texts.length * CODE_MS.script +
+      (spec.steps![index]!.postman === undefined ? 0 : CODE_MS.postman) +
+      (SLOW_CODE.test(reached) ? CODE_MS.slow : 0),
+  }
 }
 
 function workOfScript(spec: TaskSpec, script: ScriptSpec, compiled?: ScriptWork): ExpectedWork {

@@ -1,10 +1,13 @@
 import { AppError, errorReason } from '../../shared/errors.ts'
 import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
+import { processKindOf } from '../../shared/task/running/local-files.ts'
+import { hasScript } from '../../shared/task/workload/steps.ts'
 import { Container, memoryLimit } from '../system/container.ts'
 import { restrictedProcess } from '../system/restricted-process.ts'
 import { initLimitMs } from './init-limit.ts'
 import type { Engine } from './plan.ts'
 import { clockLead, type ProcessInput } from './process-messages.ts'
+import { readableFiles } from './readable-files.ts'
 import { RunProcess } from './run-process.ts'
 import type { EngineEntries } from './threads/thread-supply.ts'
 import { findClockAddon } from './threads/ticker-clock.ts'
@@ -14,8 +17,13 @@ import { appCpuMeter } from './threads/vitals.ts'
 /** The fraction of this machine's memory that a run may use; the rest is left for the node and other programs. */
 const MEMORY_SHARE = 0.5
 
+export interface ProcessEngine extends Engine {
+  /** Expected CPU use of all its processes, % of one core. */
+  cpuPercent(): number
+}
+
 /**
- * Executes each run in a restricted process of its own, because its script is untrusted code. Its scenarios share it.
+ * Executes each run in a restricted process of its own, because its script or code is untrusted. Its scenarios share it.
  * @param allowedHosts see `createEngine`.
  * @param initMs replaces the time limit of the init code.
  */
@@ -23,10 +31,11 @@ export function createProcessEngine(
   entries: EngineEntries,
   allowedHosts: (runId: string) => Promise<readonly string[]>,
   initMs?: number,
-): Engine {
-  /** Each with the id of its run. */
+): ProcessEngine {
+  /** Each with the id of its run and its kind. */
   const processes = new Map<RunProcess, string>()
   return {
+    cpuPercent: () => cpuPercentOf(processes),
     async prepare({ requestLog, onUsers, ...plan }, onNote = () => undefined, signal) {
       const hosts = await allowedHosts(plan.runId)
       signal?.throwIfAborted()
@@ -34,20 +43,23 @@ export function createProcessEngine(
       const isScenario = runId !== plan.runId
       const clockAddon = isScenario || plan.load.model === 'open' ? findClockAddon(entries.ticker.href) : undefined
       const appPercent = appCpuMeter()
+      const [key, readable] = [runId + processKindOf(plan.spec), readableFiles(plan.spec)]
       const process =
-        [...processes].find(([one, id]) => isScenario && id === runId && one.takesRuns)?.[0] ??
+        [...processes].find(([one, id]) => isScenario && id === key && one.takesRuns)?.[0] ??
         new RunProcess(
-          restrictedProcess({ entry: entries.process, threads: true, addon: clockAddon }),
-          initLimitMs(plan.spec.script?.modules, initMs),
+          restrictedProcess({ entry: entries.process, readable, threads: true, addon: clockAddon }),
+          // The code of steps is not executed before the start, and reading a large data file may take long.
+          hasScript(plan.spec) ? initLimitMs(plan.spec.script.modules, initMs) : Infinity,
           () => reportSiblings(processes, appPercent()),
         )
-      processes.set(process, runId)
+      processes.set(process, key)
       const given: ProcessInput = {
         thread: entries.thread.href,
         ticker: entries.ticker.href,
         clockAddon,
+        readable,
         allowedHosts: hosts,
-        ...limits(),
+        ...processLimits(),
         clockLead: clockLead(),
         requestLog: requestLog?.settings,
       }
@@ -67,7 +79,7 @@ export function createProcessEngine(
 }
 
 /** Computed here, because the restricted process cannot read the limits of its container. */
-function limits(): Pick<ProcessInput, 'heapsMb' | 'memoryMb' | 'cores'> {
+export function processLimits(): Pick<ProcessInput, 'heapsMb' | 'memoryMb' | 'cores'> {
   const container = new Container()
   const memoryMb = Math.round((memoryLimit(container) * MEMORY_SHARE) / 2 ** 20)
   return { heapsMb: allHeapsMb(memoryMb), memoryMb, cores: container.cores }
@@ -76,6 +88,10 @@ function limits(): Pick<ProcessInput, 'heapsMb' | 'memoryMb' | 'cores'> {
 /** Forgets the processes that have ended, and tells each of the others how much CPU the rest of the node uses. */
 function reportSiblings(processes: Map<RunProcess, string>, appPercent: number): void {
   for (const process of processes.keys()) if (process.isOver) processes.delete(process)
-  const total = [...processes.keys()].reduce((sum, { cpuPercent }) => sum + cpuPercent, appPercent)
+  const total = appPercent + cpuPercentOf(processes)
   for (const process of processes.keys()) process.setSiblings(total - process.cpuPercent)
+}
+
+function cpuPercentOf(processes: Map<RunProcess, string>): number {
+  return [...processes.keys()].reduce((sum, { cpuPercent }) => sum + cpuPercent, 0)
 }

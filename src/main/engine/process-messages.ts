@@ -35,6 +35,8 @@ export interface ProcessInput {
   ticker: string
   /** Path of the native module for the 1 ms timer of Windows, if the run needs it. */
   clockAddon: string | undefined
+  /** The large data files and uploads of the task. */
+  readable: readonly string[]
   /** Public hosts that redirects may lead to, in addition to those in the task. */
   allowedHosts: readonly string[]
   /** Memory limit of the heaps of all engine threads, and of the whole process, MB. */

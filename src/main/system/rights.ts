@@ -6,9 +6,10 @@ import { codeCacheFolder } from './code-cache.ts'
 /**
  * Flags for `execArgv` of a thread within a restricted process. The thread may read the built program and the working
  * directory, but not start threads. Without these flags it could start threads with unlimited permissions.
+ * @param readable further files, which the process must be allowed to read too.
  */
-export function threadRights(entry: URL): string[] {
-  return rights(codeFolders(entry))
+export function threadRights(entry: URL, readable: readonly string[] = []): string[] {
+  return rights([...codeFolders(entry), ...readable])
 }
 
 /** The folders of the built program and of its compiled code. */

@@ -31,6 +31,7 @@ import { ONCE, parseTemplate } from '../../shared/task/expressions/template-text
 import { withCommonHeaders } from '../../shared/task/workload/common-headers.ts'
 import { hasExecutor, highestInitialUser, usersInK6 } from '../../shared/task/scenarios/scenario-users.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
+import { stepNamesOf } from '../../shared/task/workload/thrown-paths.ts'
 import { variableValue } from '../engine/request/variables.ts'
 
 export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'> {
@@ -75,6 +76,7 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
     saved: withoutSecretsOf(environment, saved),
     ...(environment?.name && { environment: environment.name }),
     warnings: withoutSecrets([...executed.warnings, ...furtherUsers(measured)], placed),
+    ...(hasStepCode(spec) && { writtenSteps: ofEach(whole.scenarios ?? { '': whole }, stepNamesOf) }),
   } as PreparedTask
 }
 

@@ -47,7 +47,8 @@ export interface TryResult {
     firstByteMs: number | null
     totalMs: number
   }
-  checks: ({ expression: string; ok: boolean; actual: string } & Translatable)[]
+  /** `isTest`: a `pm.test`, whose `actual` is the reason why it has failed. */
+  checks: ({ expression: string; ok: boolean; actual: string; isTest?: true } & Translatable)[]
   error: ({ kind: string; message: string } & Translatable) | null
   /** The last request, after redirects. Missing if none was sent over HTTP, and in responses of older versions. */
   sent?: SentRequest

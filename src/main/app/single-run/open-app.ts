@@ -2,6 +2,7 @@ import { AppError } from '../../../shared/errors.ts'
 import { monitoredHosts } from '../../../shared/task/monitors/filled-monitors.ts'
 import { reachedHosts } from '../../../shared/task/running/route.ts'
 import { hasScript } from '../../../shared/task/workload/steps.ts'
+import { hasCode } from '../../../shared/task/code.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { App, AppOptions } from '../app.ts'
 import { configuresNode, GIVE_REDIS, mayHaveCluster } from '../../config/node-flags.ts'
@@ -96,7 +97,7 @@ export async function withApp<R>(
 export function permissionsFor(spec: TaskSpec): NonNullable<AppOptions['allowForOwnRuns']> {
   return hasScript(spec)
     ? { hosts: ['*'], scripts: true }
-    : { hosts: [...reachedHosts(spec), ...monitoredHosts(spec)].map(({ host }) => host), scripts: false }
+    : { hosts: [...reachedHosts(spec), ...monitoredHosts(spec)].map(({ host }) => host), scripts: hasCode(spec) }
 }
 
 interface RequiredNodes {

@@ -26,6 +26,7 @@ import { withScriptLog } from '../output/with-script-log.ts'
 import { localPartsOf } from '../../task-files/scripts/local-scripts.ts'
 import { prepareTarget } from '../../app/single-run/prepare-target.ts'
 import { currentLogPipes } from '../../system/log-pipe.ts'
+import { hasCode } from '../../../shared/task/code.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { PreparedTask } from '../../../shared/task/running/prepared-task.ts'
 import { announced } from '../output/preparation.ts'
@@ -155,7 +156,7 @@ async function runOnce(app: App, task: SingleTask, flags: RunFlags, outputs: Out
     const { openProgress } = await import('../output/progress.ts')
     const progress = await openProgress({
       quiet: flags.quiet === true,
-      hasScript: hasScript(task.prepared.spec),
+      hasScript: hasCode(task.prepared.spec),
       color: flags.color,
       language,
       setRate: (rate) => app.api['task.setRate']({ id: task.id, rate }),

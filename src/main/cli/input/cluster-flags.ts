@@ -35,7 +35,7 @@ export function addNodeFlags(command: Command, nameFlag: '--name' | '--node-name
   command.option(`${nameFlag} <name>`, 'name of this node (default: host name)')
   for (const [flags, text] of NODE) command.option(flags, text)
   command.addOption(
-    new Option('--allow-scripts', 'execute scripts started by other machines in the cluster').preset('true'),
+    new Option('--allow-scripts', 'execute scripts and code started by other machines in the cluster').preset('true'),
   )
   command.option('--allow-host <host>', 'allow load on this public host, * for any; repeatable', collect)
   return command

@@ -3,6 +3,7 @@ import type { TryEvent } from '../../../shared/contract/try-event.ts'
 import { translateField } from '../../../shared/locales/translate.ts'
 import { texts, type Language } from '../../../shared/messages/message.ts'
 import { maskBody, maskHead, maskHeader, maskResponseBody } from '../../../shared/task/masking.ts'
+import { maskLog } from '../../engine/measure/mask-log.ts'
 import { visible, type painter } from './terminal.ts'
 
 /** Writes requests and responses for people, with `>` before what is sent and `<` before what is received. */
@@ -28,6 +29,8 @@ const WORDS = {
     'zh-CN': '（HTML 页面的文本；--full 显示其源码）',
   },
   pageError: { en: 'The page says', 'zh-CN': '页面提示' },
+  skipped: { en: 'skipped by its code', 'zh-CN': '已被代码跳过' },
+  noResponse: { en: 'no response', 'zh-CN': '无响应' },
   passed: { en: 'PASSED', 'zh-CN': '通过' },
   failed: { en: 'FAILED', 'zh-CN': '未通过' },
 }
@@ -71,14 +74,22 @@ function stepLines(step: TryStep, style: TryStyle): string[] {
       ? [...response, '', WORDS.pageText[language], ...bodyLines(page.text, style)]
       : withBody(response, body.includes('\0') ? binary(step.bodyBytes) : body)
   const results = [
+    ...codeLines(step, style),
     ...(page?.errors ?? []).map((text) => visible(`${WORDS.pageError[language]}: ${text}`)),
     ...Object.entries(extracted).map(([key, value]) => visible(`${key} = ${bodyLines(value, style).join(' ')}`)),
     ...checks.map((check) => {
-      const found = ` (${WORDS.found[language]}: ${translateField(language, check, 'actual')})`
+      const actual = translateField(language, check, 'actual')
+      const found = check.isTest ? `: ${actual}` : ` (${WORDS.found[language]}: ${actual})`
       return marked(check.ok, check.expression + (check.ok ? '' : found), style)
     }),
     ...(error === null ? [] : [marked(false, translateField(language, error, 'message'), style)]),
   ]
+  // Its code has skipped it, or has failed before it was sent.
+  if ((step.code?.isSkipped ?? step.code?.thrownAt) !== undefined && sent === undefined && step.status === null)
+    return [
+      marked(ok, step.code?.isSkipped ? `${name}  ${WORDS.skipped[language]}` : name, style),
+      ...results.map((line) => `  ${line}`),
+    ]
   return [
     marked(ok, title, style),
     ...prefixed(
@@ -88,6 +99,20 @@ function stepLines(step: TryStep, style: TryStyle): string[] {
     ...prefixed('<', received),
     ...results.map((line) => `  ${line}`),
   ]
+}
+
+/** The requests and the log of a step's code. */
+function codeLines({ code }: TryStep, style: TryStyle): string[] {
+  const { language, paint, showsTokens } = style
+  const requests = (code?.requests ?? []).map(({ method, url, status, totalMs }) =>
+    visible(`pm.sendRequest: ${method} ${url}  ${status ?? WORDS.noResponse[language]}  ${totalMs.toFixed(1)} ms`),
+  )
+  const log = (code?.log ?? []).flatMap(({ level, text }) =>
+    bodyLines(showsTokens ? text : maskLog(text), style).map(
+      (line) => `${paint('dim', level === 'info' ? 'log:' : `${level}:`)} ${visible(line)}`,
+    ),
+  )
+  return [...requests, ...log]
 }
 
 function masked(step: TryStep): TryStep {

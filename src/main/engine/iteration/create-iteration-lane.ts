@@ -9,6 +9,7 @@ import { originKey, originText } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
 import type { LaneOptions, LaneSink } from '../transport/common/lane.ts'
+import { hostForbidden } from '../transport/common/permission.ts'
 import { loadHttpLanes, loadLane } from '../transport/load-lane.ts'
 import type { CreateLane } from '../transport/load-lane.ts'
 import { inSequence, compileSteps } from './compile-steps.ts'
@@ -48,7 +49,7 @@ export interface IterationLaneSettings {
   connectionScope?: ConnectionScope
   sink: IterationSink
   /** Used if the task has code. The thread must then be restricted. */
-  code?: CodeSettings
+  code?: CodeSettings | undefined
 }
 
 /** Throws AppError `bad-input` like {@link compileSteps}. */
@@ -98,10 +99,8 @@ export async function createIterationLane(
   const toSteps = laneOptions(options, compiled, pausesUsers ? { perUser } : { targets })
   if (connectionScope !== 'shared') toSteps.connectionsOf = (slot) => iterations[slot]!.user.connections
   const runtime = hasStepCode(spec) ? await loadCodeRuntime() : null
-  const toRedirects = withGuard(
-    toSteps,
-    runtime === null ? options : { mayReach: options.mayReach ?? (async () => false) },
-  )
+  const ofCode = { mayReach: options.mayReach ?? (async () => false), forbidden: hostForbidden }
+  const toRedirects = withGuard(toSteps, runtime === null ? options : ofCode)
   const sockets = lanes.includes('websocket')
     ? (await import('./socket-lane.ts')).socketLanes({ specs, requests, iterations })
     : null
@@ -126,13 +125,9 @@ export async function createIterationLane(
       isRedirect
         ? createGuarded!({ ...request, source: requests }, toRedirects, laneSink)
         : creators[step]!({ ...request, source: requests }, toSteps, laneSink),
-    ...(files === 0
-      ? {}
-      : {
-          files: {
-            createLane: (request, laneSink) => createGuarded!({ ...request, source: requests }, toFiles, laneSink),
-          },
-        }),
+    ...(files > 0 && {
+      files: { createLane: (request, laneSink) => createGuarded!({ ...request, source: requests }, toFiles, laneSink) },
+    }),
   })
 }
 
@@ -170,8 +165,11 @@ function laneOptions(
 }
 
 /** Adds the check for allowed hosts. A task's targets are checked before the run, but redirects only during it. */
-function withGuard(options: LaneOptions, { mayReach }: Pick<LaneOptions, 'mayReach'>): LaneOptions {
-  return Object.create(options, { mayReach: { value: mayReach } }) as LaneOptions
+function withGuard(
+  options: LaneOptions,
+  { mayReach, forbidden }: Pick<LaneOptions, 'mayReach' | 'forbidden'>,
+): LaneOptions {
+  return Object.create(options, { mayReach: { value: mayReach }, forbidden: { value: forbidden } }) as LaneOptions
 }
 
 /**

@@ -10,6 +10,7 @@ import { lacksResponse } from '../../../shared/results/counting/answers.ts'
 import type { VirtualUser } from './virtual-user.ts'
 import type { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 import { isTimeout } from '../transport/common/failure.ts'
+import type { SetupScope } from '../../../shared/task/workload/setup-variables.ts'
 import { ExchangeDetails } from '../transport/common/exchange-details.ts'
 
 /** Why a step failed. `status` is 0 unless the status itself was wrong, see ErrorTally. */
@@ -52,6 +53,16 @@ export interface CodeRequest {
   ended(failure: StepFailure | null): void
   /** False if its script has ended or was cancelled. */
   isAwaited(): boolean
+}
+
+/** Code has set or removed a variable. */
+export interface VariableChange {
+  scope: SetupScope
+  name: string
+  /** Null if it has no value any more. */
+  text: string | null
+  /** The value is no string, and the text is its JSON. */
+  isJson: boolean
 }
 
 /** A new login in the middle of an iteration. */
@@ -333,6 +344,8 @@ export interface IterationSink {
   logged?(iteration: Iteration, text: string, write: (text: string) => void): void
   /** Code has set a variable. */
   variableSet?(iteration: Iteration, name: string, value: string): void
+  /** Like {@link variableSet}, with all that a setup passes on. */
+  variableChanged?(iteration: Iteration, change: VariableChange): void
   /** Files of a host are not requested, because this machine may not send load to it. */
   hostRefused?(host: string): void
   /** Dropped before anything was sent. */

@@ -212,6 +212,14 @@ export function stepWithoutSecrets(step: TryStep, scrub: Scrub): TryStep {
     ...withoutSecretsIn(step, scrub),
     url: scrub(step.url),
     extracted: Object.fromEntries(Object.entries(step.extracted).map(([name, value]) => [name, scrub(value)])),
+    ...(step.code && {
+      checks: withoutSecretsIn(step, scrub).checks.map((check) => ({ ...check, expression: scrub(check.expression) })),
+      code: {
+        ...step.code,
+        log: step.code.log.map((line) => ({ ...line, text: scrub(line.text, true) })),
+        requests: step.code.requests.map((request) => ({ ...request, url: scrub(request.url) })),
+      },
+    }),
   }
 }
 

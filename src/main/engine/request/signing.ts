@@ -1,3 +1,5 @@
+import type Crypto from 'node:crypto'
+import { createRequire } from 'node:module'
 import type { Digest, SentPart } from '../../../shared/task/expressions/digest.ts'
 import { variablesIn, type TemplatePart, type Variable } from '../../../shared/task/expressions/template-text.ts'
 import type { VariableValue } from './random-values.ts'
@@ -7,8 +9,9 @@ export function digestValue(
   { kind, algorithm, encoding, parts }: Digest<TemplatePart>,
   valueFor: (part: Variable, index: number) => VariableValue,
 ): VariableValue {
-  // Not imported, because that would delay the start of each thread of other tasks.
-  const { createHash, createHmac } = process.getBuiltinModule('node:crypto')
+  // Not imported, because that would delay the start of each thread of other tasks. Threads that execute code have no
+  // `process.getBuiltinModule()`.
+  const { createHash, createHmac } = createRequire(import.meta.url)('node:crypto') as typeof Crypto
   const inputs = parts.map((part, i) => ({
     value: typeof part === 'string' ? { text: () => part } : valueFor(part, i),
     isBinary: typeof part === 'object' && part.kind === 'body',

@@ -1,7 +1,13 @@
 import type { Worker } from 'node:worker_threads'
+import { AppError, problem, type AppErrorCode } from '../../../shared/errors.ts'
+import { msg } from '../../../shared/messages/en/engine.ts'
+import { codeOfStep, codePlaces } from '../../../shared/task/code.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
 
-/** A line of a stack trace: `at name (orders.js:12:5)`. */
-const FRAME = /^at .*\((.+):(\d+):\d+\)$/
+/** A line of a stack trace: `at name (orders.js:12:5)`, or without a name `at Log in (before):12:5`. */
+const FRAME = /^at (.+):(\d+):\d+\)?$/
+/** A loop that awaits is often between two of its rounds, or at the start of its script, where it is resumed. */
+const ATTEMPTS = 20
 
 /** The part of a report that is read. */
 interface ThreadReport {
@@ -9,19 +15,65 @@ interface ThreadReport {
   javascriptStack: { stack?: string[] }
 }
 
+type Thread = Pick<Worker, 'threadId'>
+
+/** The error for a thread whose k6 script does not return. @param files of the script. */
+export function endlessScript(thread: Thread, files: readonly string[], seconds: number): AppError {
+  const [place] = linesOfBusyThread(thread, files).map(({ file, line }) => `${file}:${line}`)
+  return new AppError(
+    'internal',
+    place === undefined ? msg('thread.endless', { seconds }) : msg('thread.endlessAt', { place, seconds }),
+  )
+}
+
+/** The error for a thread in which the code of a step does not return. */
+export function endlessCode(
+  thread: Thread,
+  spec: TaskSpec,
+  seconds: number,
+  code: AppErrorCode = 'internal',
+): AppError {
+  const places = codePlaces(spec)
+  const lines = linesOfBusyThread(
+    thread,
+    places.map(({ label }) => label),
+  )
+  const [inner, outer] = [lines[0], lines.at(-1)]
+  if (inner === undefined || outer === undefined) return new AppError(code, msg('thread.endless', { seconds }))
+  const [at, caller] = [inner, outer].map(({ file, line }) => `${file}:${line}`) as [string, string]
+  const step = onlyStepWith(spec, outer.file)
+  const from = step === undefined || outer.file.startsWith(step) ? caller : `${caller} (${step})`
+  const place = at === caller ? from : msg('thread.calledFrom', { place: at, caller: from })
+  const message = msg('thread.endlessAt', { place, seconds })
+  const { path } = places.find(({ label }) => label === inner.file)!
+  return new AppError(code, message, { problems: [problem(path, message)] })
+}
+
+/** The name of a file does not tell its step. Of a script for several steps, the stack does not either. */
+function onlyStepWith(spec: TaskSpec, label: string): string | undefined {
+  const steps = (spec.steps ?? []).filter((_, i) =>
+    [...codeOfStep(spec, i, 'before'), ...codeOfStep(spec, i, 'after')].some((place) => place.label === label),
+  )
+  return steps.length === 1 ? steps[0]!.name : undefined
+}
+
 /**
- * Returns the line of a script that a thread executes now, e.g. `orders.js:12`, or null if it executes none. This works
- * while the thread is in an endless loop, because Node interrupts it for a report.
- * @param files of the script.
+ * Returns the lines of the given files that a thread executes now, the innermost first. This works while the thread is in
+ * an endless loop, because Node interrupts it for a report.
  */
-export function lineOfBusyThread({ threadId }: Pick<Worker, 'threadId'>, files: readonly string[]): string | null {
+function linesOfBusyThread({ threadId }: Thread, files: readonly string[]): { file: string; line: number }[] {
   // Looking up the names of all connections would take long.
   const report = Object.assign(process.report, { excludeNetwork: true })
-  const { workers = [] } = report.getReport() as unknown as { workers?: ThreadReport[] }
-  const stack = workers.find(({ header }) => header.threadId === threadId)?.javascriptStack.stack ?? []
-  for (const frame of stack) {
-    const [, file = '', line] = FRAME.exec(frame) ?? []
-    if (files.includes(file)) return `${file}:${line}`
+  let found: { file: string; line: number }[] = []
+  for (let attempt = 0; attempt < ATTEMPTS && (found[0]?.line ?? 1) === 1; attempt++) {
+    const { workers = [] } = report.getReport() as unknown as { workers?: ThreadReport[] }
+    const stack = workers.find(({ header }) => header.threadId === threadId)?.javascriptStack.stack ?? []
+    const lines = stack.flatMap((frame) => {
+      const [, place = '', line] = FRAME.exec(frame) ?? []
+      const file = files.find((one) => place === one || place.endsWith(` (${one}`))
+      return file === undefined ? [] : [{ file, line: Number(line) }]
+    })
+    if (lines.length > 0) found = lines
   }
-  return null
+  return found
 }

@@ -11,11 +11,13 @@ const FINAL_SILENCE_MS = 2_000
 export class SilenceWatch {
   /** When each thread reported last; Infinity: it has ended. */
   readonly #reportedAt: number[]
+  readonly #longestMs: number
   #endedBy = Infinity
   #tickedAt: number
 
   /** @param startAt when the run starts. */
-  constructor(threads: number, startAt: number) {
+  constructor(threads: number, startAt: number, longestMs: number = LONGEST_SILENCE_MS) {
+    this.#longestMs = longestMs
     this.#tickedAt = startAt
     this.#reportedAt = Array.from({ length: threads }, () => startAt)
   }
@@ -45,7 +47,7 @@ export class SilenceWatch {
 
   /** Returns a thread that is silent for too long, or null. */
   silentThread(now: number): number | null {
-    const limitMs = now > this.#endedBy ? FINAL_SILENCE_MS : LONGEST_SILENCE_MS
+    const limitMs = now > this.#endedBy ? FINAL_SILENCE_MS : this.#longestMs
     const thread = this.#reportedAt.findIndex((at) => now - at > limitMs)
     return thread < 0 ? null : thread
   }

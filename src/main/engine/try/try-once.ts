@@ -13,7 +13,7 @@ import { compileRequest } from '../request/compile-request.ts'
 import { mayLoadFor, mayReachFor } from '../request/destination.ts'
 import { withDrawn, requestValues } from '../request/drawn-values.ts'
 import { withDescriptor } from '../request/reflection.ts'
-import { scrubTryResult, scrubberFor, scrubberOf, secretsOfRows, type Scrub } from '../request/scrubber.ts'
+import { scrubTryResult, scrubberOf, secretsOfRows } from '../request/scrubber.ts'
 import { cursorsOf, type ValueSources } from '../request/variables.ts'
 import { withRedirects } from '../iteration/create-iteration-lane.ts'
 import { decideLane } from '../transport/choose-lane.ts'
@@ -22,6 +22,8 @@ import { exchangeOnce } from '../transport/exchange-once.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
 import { loadHttpLanes, loadLane, type CreateLane } from '../transport/load-lane.ts'
 import type { SingleOutcome } from '../transport/exchange-once.ts'
+import type { ExecutedOnce } from './once-messages.ts'
+import type { CodeOfStage } from './tried-code.ts'
 import { describeSent, withReports } from './sent-request.ts'
 import { added, judgeChecks, shownResponseBody, PAGE_BYTES } from './try-report.ts'
 import type { IterationOptions } from '../iteration/iteration-lane.ts'
@@ -54,7 +56,7 @@ interface Report {
  * Sends the request of a task once, or each of its steps once without think times, over the lanes that a run would use,
  * and returns all details. Nothing is recorded. A failed request is a normal result. Throws AppError only if the task
  * cannot be sent at all: `bad-input`, or `cannot-start` without an access token.
- * The setup and the teardown are left to the caller, see `app/try-task.ts`.
+ * The setup and the teardown are left to the caller, see `app/try-task.ts`. Code needs `once-process.ts`.
  * @param allowedHosts public hosts that redirects may lead to, in addition to those in the task.
  */
 export async function tryOnce(spec: TaskSpec, allowedHosts: readonly string[] = []): Promise<TryResult> {
@@ -67,7 +69,7 @@ export async function tryOnce(spec: TaskSpec, allowedHosts: readonly string[] = 
 }
 
 /**
- * Like {@link tryOnce}, for Stampede's own use: secrets are not removed from the result. Its `scrub` masks those that
+ * Like {@link tryOnce}, for Stampede's own use: secrets are not removed from the result. Its `secrets` are those that
  * the caller cannot find in the task: the access token, and the secret columns of the rows that were used.
  * @param seed calls with the same seed get the same values in `draw`. Other random values are new each time.
  */
@@ -76,14 +78,15 @@ export async function executeOnce(
   allowedHosts: readonly string[],
   seed: number = randomInt(2 ** 32),
   logTo?: LogTarget,
-): Promise<TryResult & { scrub: Scrub }> {
+  code?: CodeOfStage,
+): Promise<ExecutedOnce> {
   const { vars = {}, env = {} } = spec
   const token = await tokenFor(spec, logTo)
   const { data } = withDrawn(spec, { vars, env, seed, data: cursorsOf(await openData(spec), 0) })
   const tokens = [token]
   const log = logTo && (await import('../threads/thread-log.ts')).openThreadLog(logTo, spec, data, () => tokens)
-  const result = await attempt(spec, { token, data }, allowedHosts, log?.steps).finally(() => log?.close())
-  return { ...result, scrub: scrubberFor(() => [token, ...secretsOfRows(spec, data, FIRST)]) }
+  const result = await attempt(spec, { token, data }, allowedHosts, log?.steps, code).finally(() => log?.close())
+  return { ...result, secrets: [token, ...secretsOfRows(spec, data, FIRST)] }
 }
 
 function secretsOfAllRounds(spec: TaskSpec, rows: ValueSources['data']): string[] {
@@ -111,14 +114,17 @@ async function attempt(
   { token, data }: Values,
   allowedHosts: readonly string[],
   watch?: IterationOptions['watch'],
-): Promise<TryResult> {
+  code?: CodeOfStage,
+): Promise<Omit<ExecutedOnce, 'secrets'>> {
   const mayReach = mayReachFor(given, allowedHosts)
   if (hasSteps(given))
-    return (await import('./try-steps.ts')).trySteps(given, data, token, {
-      mayReach,
-      mayLoadFrom: mayLoadFor(given, allowedHosts),
-      watch,
-    })
+    return (await import('./try-steps.ts')).trySteps(
+      given,
+      data,
+      token,
+      { mayReach, mayLoadFrom: mayLoadFor(given, allowedHosts), watch },
+      code,
+    )
   const spec = await withDescriptor(given, token)
   const values = requestValues(spec, randomInt(2 ** 32), data)
   const request = compileRequest(spec, { ...values, token: () => token })

@@ -7,6 +7,7 @@ import { AppError, errorReason } from '../../../shared/errors.ts'
 import { hashesIn } from '../../../shared/task/workload/large-texts.ts'
 import { profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
+import { hasCode } from '../../../shared/task/code.ts'
 import type { NodeLimits } from '../common/driver.ts'
 import { unknownField } from '../../../shared/task/running/known-fields.ts'
 import { PROTOCOL } from '../common/process.ts'
@@ -47,13 +48,11 @@ export async function admitRun(
   }
 }
 
-/** Throws AppError if the task has a script that must not be executed. */
-export function checkScriptsAllowed(
-  { allowScripts = true }: Pick<NodeLimits, 'allowScripts'>,
-  { script }: TaskSpec,
-): void {
-  if (script !== undefined && !allowScripts)
-    throw new AppError('conflict', msg('admission.noScripts'), { hint: msg('admission.allowScripts') })
+/** Throws AppError if the task has a script or code that must not be executed. */
+export function checkScriptsAllowed({ allowScripts = true }: Pick<NodeLimits, 'allowScripts'>, spec: TaskSpec): void {
+  if (allowScripts || !hasCode(spec)) return
+  const reason = msg(spec.script === undefined ? 'admission.noCode' : 'admission.noScripts')
+  throw new AppError('conflict', reason, { hint: msg('admission.allowScripts') })
 }
 
 function checkDuration({ maxDurationMs }: NodeLimits, load: LoadPlan): void {

@@ -53,6 +53,7 @@ export const cluster = {
   'node.ignoresCommands': 'The node is not responding to commands.',
   'node.refuses': '{name} rejects the task: {reason}',
   'admission.noScripts': 'The node executes scripts only if it is started with --allow-scripts.',
+  'admission.noCode': 'The node executes the code of steps only if it is started with --allow-scripts.',
   'admission.allowScripts': 'Start it with this flag, or run the test on other machines.',
   'admission.endless': 'this one has no end',
   'admission.lasts': 'this one takes {duration}',

@@ -7,6 +7,10 @@ export const engine = {
   'thread.failed': 'failed: {reason}',
   'thread.ended': 'ended before the run did.',
   'thread.outOfMemory': 'The script needs more than {most} MB of memory in one thread.',
+  'thread.saveMemory':
+    'Each virtual user keeps the variables of its code. Put large data in a data file, or use more threads (--threads) or machines.',
+  'thread.calledFrom': '{place}, called from {caller},',
+  'thread.exited': 'The code has ended its thread.',
   'thread.problem': 'Engine thread {number} {problem}',
   'script.unprotected': 'This version of Node cannot restrict script permissions, so scripts are not executed.',
   'script.saveMemory':

@@ -50,6 +50,7 @@ export const cluster: Record<keyof typeof english, string> = {
   'node.ignoresCommands': '不响应指令。',
   'node.refuses': '{name}拒绝此任务：{reason}',
   'admission.noScripts': '该节点仅在以 --allow-scripts 启动时才执行脚本。',
+  'admission.noCode': '该节点仅在以 --allow-scripts 启动时才执行步骤中的代码。',
   'admission.allowScripts': '请以此参数启动该节点，或在其他机器上运行测试。',
   'admission.endless': '此任务没有终点',
   'admission.lasts': '此任务需要{duration}',

@@ -5,6 +5,10 @@ export const engine: Record<keyof typeof english, string> = {
   'thread.failed': '失败：{reason}',
   'thread.ended': '在运行结束之前退出。',
   'thread.outOfMemory': '脚本在一个线程中需要的内存超过 {most} MB。',
+  'thread.saveMemory':
+    '每个虚拟用户都会保留其代码的变量。请把大量数据放入数据文件，或使用更多线程（--threads）或机器。',
+  'thread.calledFrom': '{place}（由 {caller} 调用）',
+  'thread.exited': '代码结束了它所在的线程。',
   'thread.problem': '引擎线程{number} {problem}',
   'script.unprotected': '此版本的 Node 无法限制脚本的权限，因此不执行任何脚本。',
   'script.saveMemory':

@@ -38,6 +38,8 @@ export interface PreparedTask extends Omit<Preparation, 'warnings'> {
   /** The name to record with the run. */
   environment?: string
   warnings: Problem[]
+  /** With code: the names of all steps, also the disabled ones, by scenario. '' stands for a task without scenarios. */
+  writtenSteps?: Record<string, string[]>
 }
 
 /** The lists of runs contain the warnings, so their number is limited. */

@@ -4,6 +4,7 @@ import { parseDuration, formatDuration } from '../../duration.ts'
 import type { RateUnit } from '../../format.ts'
 import { withOwnAuth } from '../request/auth-texts.ts'
 import { hasVariables } from '../expressions/template-text.ts'
+import { codeValues } from './code-values.ts'
 import { sumOfFlow } from './flow.ts'
 import { isClosed, totalIterations } from '../load/load.ts'
 import { scenarioOptions, type ScriptSpec } from '../script.ts'
@@ -122,19 +123,20 @@ export function hasStageSteps({ steps, scenarios = {} }: TaskSpec): boolean {
   return [steps, ...Object.values(scenarios).map((scenario) => scenario.steps)].some((list) => list?.some(isStage))
 }
 
-/** What the steps of the setup have extracted. */
-export function setupValues(steps: readonly StepSpec[]): Record<string, string | null> {
-  return Object.fromEntries(
-    steps.flatMap(({ once, extract, values }) =>
-      once === 'setup' ? Object.keys({ ...extract, ...values }).map((name) => [name, values?.[name] ?? null]) : [],
-    ),
+/** What the steps of the setup have extracted, or its code has set. The steps that use it need no code of their own. */
+export function setupValues(spec: TaskSpec): Record<string, string | null> {
+  const ofSteps = (spec.steps ?? []).flatMap(({ once, extract, values }) =>
+    once === 'setup'
+      ? Object.keys({ ...extract, ...values }).map((name) => [name, values?.[name] ?? null] as const)
+      : [],
   )
+  return Object.fromEntries([...codeValues(spec).map((name) => [name, null] as const), ...ofSteps])
 }
 
 /** The task as iterations see it: setup and teardown steps are removed, and the values from the setup are added. */
 export function iterationSpec(spec: TaskSpec): TaskSpec {
   return spec.steps?.some(isStage) === true
-    ? { ...spec, steps: spec.steps.filter((step) => !isStage(step)), setupValues: setupValues(spec.steps) }
+    ? { ...spec, steps: spec.steps.filter((step) => !isStage(step)), setupValues: setupValues(spec) }
     : spec
 }
 

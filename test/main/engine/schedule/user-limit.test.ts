@@ -39,8 +39,9 @@ it('lets all users of a script take turns', async () => {
 })
 
 it('divides what the rates of a node leave among its runs with users', () => {
-  const run = (runId: string, load: object, share = ALL) => ({
+  const run = (runId: string, load: object, share = ALL, spec = {}) => ({
     runId,
+    spec,
     share,
     elapsedMs: 0,
     load: compileLoad({ duration: '1m', ...load }),
@@ -49,4 +50,7 @@ it('divides what the rates of a node leave among its runs with users', () => {
   expect(rateForUsers(100, [...users, run('d', { rate: 80 }, HALVES[0])])).toBe(30)
   expect(rateForUsers(100, [...users, run('d', { rate: 80, startAfter: '1m' })])).toBe(50)
   expect(rateForUsers(100, [...users, run('d', { rate: 100 })])).toBe(0)
+  const scenario = (runId: string, spec: object) => run(runId, { connections: 5 }, ALL, spec)
+  expect(rateForUsers(100, [scenario('a.1', {}), scenario('a.2', {})])).toBe(100)
+  expect(rateForUsers(100, [scenario('a.1', {}), scenario('a.2', { code: {} })])).toBe(50)
 })

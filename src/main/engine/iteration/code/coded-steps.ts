@@ -31,6 +31,8 @@ export interface CodeSettings {
   log?: CodeLog | undefined
   /** Becomes `pm.summary`. */
   summary?: unknown
+  /** Asked before code chooses the next step. True ends the iteration. */
+  isStopped?: (() => boolean) | undefined
   /** Replaces `prepareForForeignCode`. Only tests of their own code may do without it. */
   protect?: (() => void) | undefined
 }
@@ -87,6 +89,7 @@ export class CodedSteps {
   readonly #spec: CodedStepsParts['spec']
   readonly #compiled: CompiledSteps
   readonly #surroundings: CodeSurroundings & RunSurroundings
+  readonly #isStopped: CodeSettings['isStopped']
   readonly #variables: TaskVariables
   readonly #codeValues: readonly string[]
   readonly #shared: readonly CompiledCode[]
@@ -105,11 +108,13 @@ export class CodedSteps {
     adapter,
     log = () => {},
     summary,
+    isStopped,
     protect = prepareForForeignCode,
   }: CodedStepsParts) {
     protect()
     extendLikePostman()
     this.#spec = spec
+    this.#isStopped = isStopped
     this.#compiled = compiled
     const values = compiled.values!
     this.#variables = new TaskVariables(spec, values)
@@ -244,6 +249,7 @@ export class CodedSteps {
     // Otherwise each user would keep its last response while it pauses.
     if (progress.run?.user.isReady === true) progress.run = null
     if (next === null || !iteration.user.isPrepared) return undefined
+    if (next.name != null && this.#isStopped?.() === true) return -1
     if (++progress.jumps <= MAX_JUMPS) return this.#stepNamed(next.name)
     iteration.failed = true
     iteration.loopFailure = msg('code.tooManySteps', { most: MAX_JUMPS })
@@ -336,7 +342,7 @@ export class CodedSteps {
     const known = this.#users.get(iteration.user)
     if (known !== undefined) return known
     const { sink } = this.#surroundings
-    const variables = new UserVariables(this.#variables, iteration, (...set) => sink.variableSet?.(...set))
+    const variables = new UserVariables(this.#variables, iteration, sink)
     variables.giveInitial(this.#codeValues)
     const user = new CodeUser(this.#surroundings, variables)
     this.#users.set(iteration.user, user)

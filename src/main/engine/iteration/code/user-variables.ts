@@ -4,9 +4,10 @@ import { DRAWN, parseTemplate, variablesOf } from '../../../../shared/task/expre
 import { typeNameOf, valueNameOf, VALUE_TYPES } from '../../../../shared/task/expressions/value-types.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { jsonColumnName } from '../../../../shared/task/workload/json-columns.ts'
+import { parseScopedName, REMOVED, type SetupScope } from '../../../../shared/task/workload/setup-variables.ts'
 import { variableValue, type ValueSources } from '../../request/variables.ts'
 import type { IterationValues } from '../conditions.ts'
-import type { Iteration } from '../iteration.ts'
+import type { Iteration, IterationSink } from '../iteration.ts'
 import { fieldWriter, type WriteFields } from '../value-fields.ts'
 import { codeText, typedVariable, VariableScope, type CodeVariable } from './variable-scopes.ts'
 
@@ -32,14 +33,17 @@ interface StepValue {
 
 /** What the variables of all users have in common. */
 export class TaskVariables {
-  readonly fixed: Record<Exclude<ScopeName, 'data'>, ReadonlyMap<string, CodeVariable>>
+  readonly fixed: Record<SetupScope, Map<string, CodeVariable>>
+  /** The names that the code of the setup was the last to set. */
+  readonly ofSetup: readonly string[]
   readonly data: Initial
   /** Columns by their full names, such as `users.id`. They are not listed by `toObject`. */
   readonly columns: Initial = new Map()
   readonly stepValues: ReadonlyMap<string, StepValue>
   readonly enter: IterationValues['enter']
 
-  constructor({ code: { variables = {} } = {}, vars = {}, env = {} }: TaskSpec, values: IterationValues) {
+  constructor(spec: TaskSpec, values: IterationValues) {
+    const { code: { variables = {} } = {}, vars = {}, env = {}, setupValues = {} } = spec
     const used = Object.values(variables)
       .flatMap((scope) => Object.values(scope))
       .flatMap((initial) => variablesOf(textOfInitial(initial) ?? ''))
@@ -55,7 +59,9 @@ export class TaskVariables {
       globals: fixed('globals'),
       collection: fixed('collection', unused('vars', vars)),
       environment: fixed('environment', unused('env', env)),
+      local: new Map(),
     }
+    this.ofSetup = addSetupVariables(this.fixed, setupValues)
     this.data = scope('data')
     for (const [name, rows] of values.data) {
       const isListed = name !== DRAWN && !used.some((one) => one.kind === 'data' && one.data === name)
@@ -69,13 +75,33 @@ export class TaskVariables {
     const names = values.stepNames ?? []
     this.stepValues = new Map(
       names.flatMap((name, place): [string, StepValue][] =>
-        isField(name) || valueNameOf(name) !== name
+        isField(name) || valueNameOf(name) !== name || parseScopedName(name) !== null
           ? []
           : [[name, { place, typeAt: names.indexOf(typeNameOf(name)), writeFields: fieldWriter(names, name) }]],
       ),
     )
     this.enter = values.enter
   }
+}
+
+/** Returns the names whose variables no later step of the setup has extracted again. */
+function addSetupVariables(scopes: TaskVariables['fixed'], values: Record<string, string | null>): string[] {
+  return Object.entries(values).flatMap(([key, json]) => {
+    const scoped = parseScopedName(key)
+    if (scoped === null || json === null) return []
+    const { name, scope } = scoped
+    const type = scopes[scope].get(name)?.type
+    if (json === REMOVED) scopes[scope].delete(name)
+    else if (type !== undefined) scopes[scope].set(name, typedVariable(parsedOrText(json), type))
+    else
+      scopes[scope].set(name, {
+        // Users must not share an object.
+        get value() {
+          return parsedOrText(json)
+        },
+      })
+    return values[name] === json || JSON.stringify(values[name]) === json ? [name] : []
+  })
 }
 
 function textOfInitial(initial: InitialValue): string | null {
@@ -96,6 +122,8 @@ function compileInitial(initial: InitialValue, sources: ValueSources): (n: numbe
   }
 }
 
+type VariableSink = Pick<IterationSink, 'variableSet' | 'variableChanged'>
+
 export class UserVariables {
   readonly globals: VariableScope
   readonly collectionVariables: VariableScope
@@ -105,26 +133,27 @@ export class UserVariables {
   /** The iteration, or the parallel request, whose code is running. */
   iteration: Iteration
   readonly #task: TaskVariables
-  readonly #onSet: (iteration: Iteration, name: string, value: string) => void
+  readonly #sink: VariableSink
   /** The values of the steps when they last agreed with the variables, by their place. */
   readonly #agreed: (string | null | undefined)[] = []
   #isTaking = false
 
-  constructor(
-    task: TaskVariables,
-    iteration: Iteration,
-    onSet: (iteration: Iteration, name: string, value: string) => void,
-  ) {
+  constructor(task: TaskVariables, iteration: Iteration, sink: VariableSink) {
     this.#task = task
-    this.#onSet = onSet
+    this.#sink = sink
     this.iteration = iteration
-    const changed = (name: string, value: unknown): void => this.#changed(name, value)
-    this.globals = new VariableScope(changed, task.fixed.globals)
-    this.collectionVariables = new VariableScope(changed, task.fixed.collection)
-    this.environment = new VariableScope(changed, task.fixed.environment)
-    this.iterationData = new VariableScope(changed, { get: (name) => this.#cell(name), keys: () => task.data.keys() })
+    const changed = (scope: SetupScope) => (name: string, value: unknown) => this.#changed(scope, name, value)
+    this.globals = new VariableScope(changed('globals'), task.fixed.globals)
+    this.collectionVariables = new VariableScope(changed('collection'), task.fixed.collection)
+    this.environment = new VariableScope(changed('environment'), task.fixed.environment)
+    this.iterationData = new VariableScope(changed('local'), {
+      get: (name) => this.#cell(name),
+      keys: () => task.data.keys(),
+    })
     const outer = [this.iterationData, this.environment, this.collectionVariables, this.globals]
-    this.variables = new VariableScope(changed, undefined, outer)
+    this.variables = new VariableScope(changed('local'), task.fixed.local, outer)
+    // Otherwise they would count as extracted, and so hide the variables of other scopes from `pm.variables`.
+    for (const name of task.ofSetup) this.#give(name, task.stepValues.get(name))
   }
 
   /** Values that code may change start with the variable of their name, if there is one. */
@@ -157,15 +186,17 @@ export class UserVariables {
     return cell(this.iteration.n)
   }
 
-  #changed(name: string, value: unknown): void {
+  #changed(scope: SetupScope, name: string, value: unknown): void {
     if (this.#isTaking) return
     const text = textOfVariable(value)
-    if (text !== null) this.#onSet(this.iteration, name, text)
-    const stepValue = this.#task.stepValues.get(name)
-    if (stepValue !== undefined) this.#give(name, stepValue)
+    if (text !== null) this.#sink.variableSet?.(this.iteration, name, text)
+    this.#sink.variableChanged?.(this.iteration, { scope, name, text, isJson: isJsonValue(value) })
+    this.#give(name, this.#task.stepValues.get(name))
   }
 
-  #give(name: string, { place, typeAt, writeFields }: StepValue): void {
+  #give(name: string, stepValue: StepValue | undefined): void {
+    if (stepValue === undefined) return
+    const { place, typeAt, writeFields } = stepValue
     const { values } = this.iteration
     const value = this.variables.get(name)
     const text = textOfVariable(value)

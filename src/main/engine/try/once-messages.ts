@@ -1,0 +1,47 @@
+import type { TryResult } from '../../../shared/contract/try-event.ts'
+import type { WireError } from '../../../shared/errors.ts'
+import type { Summary } from '../../../shared/results/summary.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
+import type { LogSettings } from '../measure/log/request-log.ts'
+
+/** Steps with code are executed outside of a run by a thread of a restricted process. These are its messages. */
+
+export interface OnceCall {
+  spec: TaskSpec
+  allowedHosts: readonly string[]
+  /** Only for a setup or teardown, see `executeOnce`. Otherwise an iteration is tried. */
+  stage?: {
+    seed: number
+    requestLog: LogSettings | undefined
+    /** The result of the run, for its teardown. */
+    summary: Summary | undefined
+    /** The command that has started the process prints the log of the code. */
+    printsLog: boolean
+  }
+}
+
+export interface OnceCommand {
+  type: 'once'
+  call: OnceCall
+  readable: readonly string[]
+  /** Limits of the thread's heap, and of the whole process, MB. */
+  heapMb: number
+  memoryMb: number
+  /** Replaces the time after which code counts as endless. */
+  silenceMs?: number | undefined
+}
+
+export interface ExecutedOnce extends TryResult {
+  /** Those that the caller cannot find in the task. */
+  secrets: string[]
+  /** Only for a stage with code: what it passes on in the end, see `setup-variables.ts`. */
+  values?: Record<string, string>
+}
+
+export type OnceReport =
+  | { type: 'requests'; lines: string }
+  | { type: 'executed'; result: ExecutedOnce }
+  | { type: 'failed'; error: WireError }
+
+/** A thread that is not blocked also says so each second. */
+export type OnceThreadReport = OnceReport | { type: 'alive' }

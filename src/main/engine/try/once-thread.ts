@@ -1,0 +1,36 @@
+import { AppError, errorReason } from '../../../shared/errors.ts'
+import { prepareForForeignCode } from '../../system/foreign-code.ts'
+import { useLocalIps } from '../../system/local-ips.ts'
+import type { CodeLog } from '../iteration/code/code-user.ts'
+import { loadCodeRuntime } from '../iteration/code/load-runtime.ts'
+import { scrubberOf } from '../request/scrubber.ts'
+import { pipedLog } from '../script/piped-log.ts'
+import { WATCH_MS } from '../threads/silence-watch.ts'
+import type { ExecutedOnce, OnceCall, OnceThreadReport } from './once-messages.ts'
+import { executeOnce, tryOnce } from './try-once.ts'
+
+type Send = (report: OnceThreadReport) => void
+
+/** In an engine thread of a restricted process: executes steps with code outside of a run, and sends the result. */
+export async function answerOnce(call: OnceCall, send: Send): Promise<void> {
+  try {
+    useLocalIps(process.env['STAMPEDE_LOCAL_IPS'])
+    await loadCodeRuntime()
+    prepareForForeignCode()
+    send({ type: 'alive' })
+    setInterval(() => send({ type: 'alive' }), WATCH_MS)
+    send({ type: 'executed', result: await execute(call, send) })
+  } catch (error) {
+    const known = error instanceof AppError ? error : new AppError('cannot-start', errorReason(error))
+    send({ type: 'failed', error: known.toJSON() })
+  }
+}
+
+async function execute({ spec, allowedHosts, stage }: OnceCall, send: Send): Promise<ExecutedOnce> {
+  if (stage === undefined) return { ...(await tryOnce(spec, allowedHosts)), secrets: [] }
+  const { seed, requestLog: settings, summary, printsLog } = stage
+  const logTo = settings && { settings, write: (lines: string) => send({ type: 'requests', lines }) }
+  const piped = pipedLog(scrubberOf(spec), () => undefined)
+  const log: CodeLog = (level, text) => piped(level, text, 'console')
+  return executeOnce(spec, allowedHosts, seed, logTo, { summary, log: printsLog ? log : undefined })
+}

@@ -1,0 +1,186 @@
+import type { TryResult } from '../../../shared/contract/contract.ts'
+import type { Check } from '../../../shared/task/expressions/check.ts'
+import type { CompiledSteps } from '../iteration/compile-steps.ts'
+import type { PreparedSteps } from '../iteration/create-iteration-lane.ts'
+import type { Iteration, IterationSink, StepFailure } from '../iteration/iteration.ts'
+import type { CheckFailure, Exchange } from '../measure/checks.ts'
+import { ContentDecoder } from '../measure/content-decoder.ts'
+import type { CompiledRequest } from '../transport/common/compiled-request.ts'
+import { withSentTrace } from '../transport/common/traceparent.ts'
+import { sentUrl, watchRequests } from './sent-request.ts'
+import type { CodeOfStep, CodeWatcher } from './tried-code.ts'
+import { added, isPage, PAGE_BYTES, SHOWN_BODY_BYTES } from './try-report.ts'
+
+type Phases = Pick<TryResult['timings'], 'dnsMs' | 'connectMs' | 'tlsMs'>
+const NO_PHASES: Phases = { dnsMs: null, connectMs: null, tlsMs: null }
+
+/** The result of one step. */
+export interface Seen {
+  /** The checks of the step, with the values that they had. Empty if the response was not checked. */
+  filled: (Check | null)[]
+  step: number
+  place: string | undefined
+  exchange: Exchange | null
+  failure: StepFailure | null
+  url: string
+  method: string
+  extracted: Record<string, string>
+  cookieNames: string[]
+  timings: TryResult['timings']
+  /** Undefined if no request was sent. */
+  sent: CompiledRequest | undefined
+  ofCode: CodeOfStep | undefined
+}
+
+export type End = Pick<Iteration, 'failed' | 'loopFailure'>
+
+/** What is known of a step before it ends. Code may wait with a response while those of parallel steps arrive. */
+interface Underway {
+  built?: Partial<CompiledRequest>
+  sent?: CompiledRequest
+  filled?: Seen['filled']
+  phases?: Phases
+}
+
+/** Stores all results. Head and body are copied, because they are valid only during the call. */
+export class StepWatcher implements IterationSink {
+  readonly seen: Seen[] = []
+  readonly over: PromiseWithResolvers<End> = Promise.withResolvers()
+  /** Tells the place in the flow. */
+  trace: { place?: string } | undefined
+  readonly #specs: PreparedSteps['specs']
+  readonly #compiled: CompiledSteps
+  readonly #code: CodeWatcher | undefined
+  readonly #decoder = new ContentDecoder(PAGE_BYTES)
+  /** By the slot of the iteration. */
+  readonly #underway: (Underway | undefined)[] = []
+  #phases = NO_PHASES
+
+  constructor({ specs, compiled, requests }: PreparedSteps, code: CodeWatcher | undefined) {
+    this.#specs = specs
+    this.#compiled = compiled
+    this.#code = code
+    Object.assign(this, code?.sink)
+    watchRequests(requests, (slot, parts) => ((this.#underway[slot] ??= {}).built = parts))
+  }
+
+  wantsContent(): boolean {
+    return true
+  }
+
+  sent({ slot, step, request, own }: Iteration): void {
+    const underway = (this.#underway[slot] ??= {})
+    const target = own === null || request === null ? this.#compiled.steps[step]!.request : request
+    underway.sent = request?.message == null ? { ...target, ...underway.built } : request
+  }
+
+  judge({ slot, step, n }: Iteration, exchange: Exchange): CheckFailure | null {
+    const { checks } = this.#compiled.steps[step]!
+    Object.assign((this.#underway[slot] ??= {}), { filled: checks.filled(n), phases: this.#phases })
+    return checks.judge(exchange, new Float64Array(checks.count), new Float64Array(checks.count))
+  }
+
+  responded(iteration: Iteration, exchange: Exchange, now: number): void {
+    const compiled = this.#compiled
+    const shown = { ...exchange, head: copyOf(exchange.head), body: copyOf(exchange.body) }
+    if (!compiled.steps[iteration.step]!.readsBody || isRefusal(compiled, iteration, exchange))
+      this.#decoder.decode(shown)
+    this.#see(iteration, withNeededBody(shown, compiled.maxBodyBytes), now)
+  }
+
+  stepEnded(iteration: Iteration, now: number): void {
+    const { step, failure, loading, stepDueAt } = iteration
+    if (failure?.hasNoResponse === true) return this.#see(iteration, null, now)
+    if (loading === null) return
+    // The step lasts until the files of its page are loaded, and can fail because of them.
+    const page = this.seen.findLast((one) => one.step === step)!
+    page.failure = failure
+    page.timings.totalMs = now - stepDueAt
+  }
+
+  skipped(iteration: Iteration): void {
+    this.#code!.skip(iteration)
+    this.#see(iteration, null, iteration.stepDueAt)
+  }
+
+  ended({ failed, loopFailure }: Iteration): void {
+    this.over.resolve({ failed, loopFailure })
+  }
+
+  cancelled(): void {
+    this.over.resolve({ failed: true, loopFailure: null })
+  }
+
+  dropped(): void {
+    this.cancelled()
+  }
+
+  idle(): void {}
+
+  connected(dnsMs: number, connectMs: number, tlsMs: number): void {
+    this.#phases = withConnection(this.#phases, dnsMs, connectMs, tlsMs)
+  }
+
+  #see(iteration: Iteration, exchange: Exchange | null, now: number): void {
+    const { slot, step, failure, stepSentAt, stepHeadAt, stepDueAt } = iteration
+    const { sent, filled = [], phases = this.#phases } = this.#underway[slot] ?? {}
+    const extracted = isRefusal(this.#compiled, iteration, exchange) ? {} : extractedBy(this.#compiled, iteration)
+    this.seen.push({
+      filled,
+      step,
+      // A new login interrupts the flow, and is not part of it.
+      place: this.#specs[step]!.once === undefined ? this.trace?.place : undefined,
+      exchange,
+      failure,
+      ...targetOf(this.#compiled, iteration),
+      extracted,
+      ofCode: this.#code?.take(iteration, extracted),
+      cookieNames: iteration.jar?.names ?? [],
+      timings: { ...phases, firstByteMs: exchange === null ? null : stepHeadAt - stepSentAt, totalMs: now - stepDueAt },
+      sent: sent && withSentTrace(sent, iteration.details),
+    })
+    this.#underway[slot] = undefined
+    this.#phases = NO_PHASES
+  }
+}
+
+/** Whether a response says that the login has expired. It is neither decoded nor checked then. */
+function isRefusal({ relogin }: CompiledSteps, iteration: Iteration, exchange: Exchange | null): boolean {
+  return exchange !== null && relogin?.isRefusal(iteration, exchange.status) === true
+}
+
+function withConnection(phases: Phases, dnsMs: number, connectMs: number, tlsMs: number): Phases {
+  return {
+    dnsMs: added(phases.dnsMs, dnsMs),
+    connectMs: added(phases.connectMs, connectMs),
+    tlsMs: added(phases.tlsMs, tlsMs),
+  }
+}
+
+function targetOf(compiled: CompiledSteps, { step, request, own, path }: Iteration): { method: string; url: string } {
+  const target = request ?? own ?? compiled.steps[step]!.request
+  return { method: target.method, url: sentUrl(target, path === '' ? target.path : path) }
+}
+
+function extractedBy(compiled: CompiledSteps, { step, values }: Iteration): Record<string, string> {
+  return Object.fromEntries(
+    compiled.steps[step]!.extracts.flatMap(({ extractor, place }) =>
+      compiled.names.flatMap((name, at) =>
+        (at === place || name.startsWith(`${extractor.name}.`)) && values[at] != null ? [[name, values[at]]] : [],
+      ),
+    ),
+  )
+}
+
+/** Hundreds of responses are kept. Only pages, and bodies that steps examine, are needed beyond what is shown. */
+function withNeededBody(exchange: Exchange, examinedBytes: number): Exchange {
+  const { head, body } = exchange
+  const needed = Math.max(examinedBytes, SHOWN_BODY_BYTES + 1)
+  if (head === null || body === null || body.length <= needed) return exchange
+  if (isPage(head.toString('latin1'), body.toString('utf8', 0, SHOWN_BODY_BYTES))) return exchange
+  return { ...exchange, body: copyOf(body.subarray(0, needed)) }
+}
+
+function copyOf(bytes: Buffer | null): Buffer | null {
+  return bytes === null ? null : Buffer.from(bytes)
+}

@@ -1,0 +1,112 @@
+import type { TriedCode, TryStep } from '../../../shared/contract/try-event.ts'
+import { typeNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
+import { secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
+import { REMOVED, scopedName } from '../../../shared/task/workload/setup-variables.ts'
+import type { CodeLog } from '../iteration/code/code-user.ts'
+import type { Iteration, IterationSink, VariableChange } from '../iteration/iteration.ts'
+import { scrubberFor } from '../request/scrubber.ts'
+import { sentUrl } from './sent-request.ts'
+
+/** What the code of a setup or teardown gets. */
+export interface CodeOfStage {
+  summary: unknown
+  log: CodeLog | undefined
+}
+
+/** What the code of one step has done. */
+export interface CodeOfStep {
+  code: TriedCode
+  tests: TryStep['checks']
+  /** Its values at the end of the step. */
+  variables: Map<string, string>
+}
+
+/** Of each step, so many lines, requests and passed tests are shown. */
+const MAX_OF_STEP = 200
+const MAX_LINE_CHARACTERS = 16_384
+
+/** Collects what code does while steps are executed once. */
+export class CodeWatcher {
+  /** The values that a setup passes on, see `setup-variables.ts`. */
+  readonly values = new Map<string, string>()
+  readonly log: CodeLog
+  readonly sink: Partial<IterationSink>
+  /** Of the steps that have not ended, by the slot of their iteration. */
+  readonly #open = new Map<number, CodeOfStep>()
+  /** Not yet in the log of a step. One that no script has written, such as a late error, goes to the next step. */
+  readonly #lines: TriedCode['log'] = []
+  /** They wait for the end of their step, because code may log a token before it sets it. */
+  readonly #unprinted: TriedCode['log'] = []
+  readonly #print: CodeLog | undefined
+
+  /** @param print receives the whole log, without the tokens that the steps have set so far. */
+  constructor(print?: CodeLog) {
+    this.#print = print
+    this.log = (level, text) => {
+      if (print !== undefined && this.#unprinted.push({ level, text }) > MAX_OF_STEP) this.#printLines()
+      if (this.#lines.length <= MAX_OF_STEP) this.#lines.push({ level, text: text.slice(0, MAX_LINE_CHARACTERS) })
+    }
+    this.sink = {
+      logged: (iteration, text, write) => {
+        write(text)
+        this.#of(iteration)
+      },
+      threw: (iteration, path, line) => void (this.#of(iteration).code.thrownAt ??= { path, line }),
+      variableChanged: (iteration, change) => this.#changed(iteration, change),
+      tested: (iteration, name, problem) => {
+        const { tests } = this.#of(iteration)
+        if (tests.length < (problem === null ? 1 : 2) * MAX_OF_STEP)
+          tests.push({ expression: name, ok: problem === null, actual: problem ?? '', isTest: true })
+      },
+      codeEnded: ({ whole, own, failure, stepStatus, stepDueAt }, now) => {
+        const { requests } = this.#of(whole!).code
+        const [url, status] = [sentUrl(own!, own!.path), failure === null ? stepStatus : null]
+        if (requests.length < MAX_OF_STEP) requests.push({ method: own!.method, url, status, totalMs: now - stepDueAt })
+      },
+    }
+  }
+
+  skip(iteration: Iteration): void {
+    this.#of(iteration).code.isSkipped = true
+  }
+
+  /** Called when a step has ended. @param extracted its values, which code may have changed already. */
+  take(iteration: Iteration, extracted: Record<string, string>): CodeOfStep {
+    const taken = this.#of(iteration)
+    this.#open.delete(iteration.slot)
+    for (const entry of Object.entries(extracted)) this.values.set(...entry)
+    this.#printLines()
+    return taken
+  }
+
+  #printLines(): void {
+    const scrub = scrubberFor(() => secretsOfSetup(Object.fromEntries(this.values)).certain)
+    for (const { level, text } of this.#unprinted.splice(0)) this.#print!(level, scrub(text))
+  }
+
+  #of({ slot, whole }: Iteration): CodeOfStep {
+    // What the shared code has done counts for the first step, also if that is one of several parallel ones.
+    const ofShared = whole === null ? undefined : this.#open.get(whole.slot)
+    const step: CodeOfStep = this.#open.get(slot) ??
+      ofShared ?? { code: { log: [], requests: [] }, tests: [], variables: new Map() }
+    if (step === ofShared) this.#open.delete(whole!.slot)
+    this.#open.set(slot, step)
+    const { log } = step.code
+    for (const line of this.#lines.splice(0))
+      if (log.length <= MAX_OF_STEP) log.push(log.length < MAX_OF_STEP ? line : { level: 'warn', text: '…' })
+    return step
+  }
+
+  #changed(iteration: Iteration, { scope, name, text, isJson }: VariableChange): void {
+    const { variables } = this.#of(iteration)
+    this.values.set(scopedName(name, scope), text === null ? REMOVED : isJson ? text : JSON.stringify(text))
+    if (text === null) {
+      variables.delete(name)
+      this.values.delete(name)
+      this.values.delete(typeNameOf(name))
+    } else {
+      variables.set(name, text)
+      this.values.set(name, text).set(typeNameOf(name), isJson ? VALUE_TYPES.json : VALUE_TYPES.string)
+    }
+  }
+}
