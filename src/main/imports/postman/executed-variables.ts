@@ -21,9 +21,10 @@ import { isNumberText } from './iteration-data.ts'
  */
 
 const DYNAMIC = /^\$(?:guid|timestamp|isoTimestamp|random[A-Z]\w*)$/
-/** A call that sets a variable, with its name and its value if they are fixed texts. */
-const SETTING =
-  /\b(?:(?:[eE]nvironment|[vV]ariables|globals)\s*\.\s*set|set(?:Environment|Global)Variable)\s*\(\s*(?:(["'`])([^"'`$]+)\1\s*,\s*(?:(["'`])([^"'`$\s]+)\3\s*\))?)?/g
+/** A call that sets a variable, with its name, and with its value if that is a fixed text. */
+const SETTING = /\bset(?:\w+Variable)?\s*\(\s*(["'`])([^"'`$]+)\1\s*,\s*(?:(["'`])([^"'`$\s]+)\3\s*\))?/g
+const SETS_ANY_NAME =
+  /(?:(?:environment|variables|globals)\s*\.\s*set|\bset\w+Variable)\s*\((?!\s*(["'`])[^"'`$]+\1\s*,)|\beval\s*\(/i
 
 export class ExecutedVariables implements RequestTexts {
   /** Stands for a host that only the run will know. */
@@ -44,9 +45,8 @@ export class ExecutedVariables implements RequestTexts {
     this.#notes = notes
     const values = Object.values(declared.scopes).flatMap((scope) => [...scope.values()].map(({ text }) => text))
     this.#code = [...scripts, ...values.filter((one) => /\b(?:pm|postman|insomnia)\./.test(one))].join('\n')
-    const calls = [...this.#code.matchAll(SETTING)]
-    for (const [, , name, , value] of calls) if (name !== undefined) this.#set.set(name, this.#set.get(name) ?? value)
-    this.#setsAnyName = calls.some(([, , name]) => name === undefined) || /\beval\s*\(/.test(this.#code)
+    for (const [, , name, , value] of this.#code.matchAll(SETTING)) this.#set.set(name!, this.#set.get(name!) ?? value)
+    this.#setsAnyName = SETS_ANY_NAME.test(this.#code)
     for (const [scope, variables] of Object.entries(declared.scopes)) {
       const entries = [...variables].map(
         ([name, one]) => [name, this.values.of(name, scope, one, this.#set.has(name))] as const,

@@ -104,6 +104,8 @@ export class ScriptEffects {
    * object around the value becomes a check, if a later request uses the value.
    */
   #guarded(extract: string, isAlone: boolean): TextPart {
+    // An error before `??` is caught, so the default does not apply.
+    if (this.#isCaught && / or "/.test(extract)) throw new Untranslatable()
     const [, path] = /^(\$.*) as string$/.exec(extract) ?? []
     const ofValue = this.guard.filter((check) => isAlone && saysPresent(check, extract))
     const ofHolders = this.guard.filter((check) => path !== undefined && isAround(check, path))
