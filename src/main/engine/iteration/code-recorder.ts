@@ -2,22 +2,20 @@ import { decorated } from '../../../shared/decorated.ts'
 import { english, mapText, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { OTHER_NAMES, type FoundNames } from '../../../shared/results/counting/found-names.ts'
-import { MASK, maskNamed } from '../../../shared/task/masking.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { codePart } from '../../../shared/task/workload/steps.ts'
 import { countCodeTime } from '../measure/code-time.ts'
-import { cached, LogMasking } from '../measure/log/log-masking.ts'
+import { LogMasking } from '../measure/log/log-masking.ts'
 import { maskTokens } from '../measure/mask-log.ts'
 import { recordTimes, type Recorder } from '../measure/recorder.ts'
 import { VaryingTexts } from '../measure/varying-texts.ts'
-import { secretStepValues } from '../request/scrubber.ts'
 import { originText } from '../transport/common/compiled-request.ts'
-import { CodeSecrets } from './code-secrets.ts'
+import { secretsKeeper } from './code-secrets.ts'
 import type { CompiledStep } from './compile-steps.ts'
 import { hasTime, type Iteration, type IterationSink, type StepFailure } from './iteration.ts'
 
 /** For each step. Tests in a loop can rightly differ only in a number, so more of them stay apart than of the messages. */
-const TEST_LIMITS = { alike: 20, most: 100 }
+const TEST_LIMITS = { alike: 10, most: 100 }
 const MESSAGE_LIMITS = { alike: 3, most: 20 }
 const MAX_NAME_CHARACTERS = 200
 const MAX_WAITING = 100
@@ -41,12 +39,10 @@ interface StepRecorder extends IterationSink {
 export function recordCode(ofSteps: StepRecorder, parts: CodeRecorderParts): IterationSink {
   const code = new CodeRecorder(parts, (iteration) => ofSteps.secretsOf(iteration))
   ofSteps.messageOfCode = (iteration, failure) => code.messageOf(iteration, failure)
-  return decorated<IterationSink>(ofSteps, code.sink)
+  return decorated<IterationSink>(ofSteps, { ...code.sink, variableSet: secretsKeeper(parts.spec) })
 }
 
-type CodeSink = Required<
-  Pick<IterationSink, 'tested' | 'logged' | 'skipped' | 'codeSent' | 'codeEnded' | 'codeRan' | 'variableSet'>
->
+type CodeSink = Required<Pick<IterationSink, 'tested' | 'logged' | 'skipped' | 'codeSent' | 'codeEnded' | 'codeRan'>>
 
 /**
  * Records what code in steps does: its tests, its requests and its time. It also learns the secrets that code sets, and
@@ -56,7 +52,6 @@ class CodeRecorder {
   readonly #parts: CodeRecorderParts
   readonly #secretsOf: StepRecorder['secretsOf']
   readonly #masking: LogMasking
-  readonly #isSecret: (name: string) => boolean
   /** By step: the indexes of its tests among the found names, and its error messages. */
   readonly #tests: VaryingTexts<number>[]
   readonly #messages: VaryingTexts<Text>[]
@@ -64,11 +59,9 @@ class CodeRecorder {
   readonly #waiting: (() => void)[] = []
 
   constructor(parts: CodeRecorderParts, secretsOf: StepRecorder['secretsOf']) {
-    const sentAsSecret = secretStepValues(parts.spec)
     this.#secretsOf = secretsOf
     this.#parts = parts
     this.#masking = new LogMasking(parts.recorder.scrub)
-    this.#isSecret = cached((name) => sentAsSecret.has(name) || maskNamed(name, '') === MASK)
     this.#tests = parts.steps.map(() => new VaryingTexts(TEST_LIMITS))
     this.#messages = parts.steps.map(() => new VaryingTexts(MESSAGE_LIMITS))
     parts.recorder.beforeDrain = () => this.#flush()
@@ -86,9 +79,6 @@ class CodeRecorder {
     codeRan: ({ step }, busyMs) => {
       countCodeTime(this.#parts.steps[step]?.name ?? '', busyMs)
       this.#flush()
-    },
-    variableSet: ({ user }, name, value) => {
-      if (this.#isSecret(name)) (user.codeSecrets ??= new CodeSecrets()).set(name, value)
     },
   }
 

@@ -1,11 +1,24 @@
-import { MASK, secretsInBody } from '../../../shared/task/masking.ts'
-import { secretsOfValues } from '../request/scrubber.ts'
+import { MASK, maskNamed, secretsInBody } from '../../../shared/task/masking.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
+import { cached } from '../measure/log/log-masking.ts'
+import { secretsOfValues, secretStepValues } from '../request/scrubber.ts'
 
 /** A user can set any number of variables, but only the secrets of the latest ones are searched for. */
 const MAX_NAMES = 32
 /** Of a longer value, only the beginning is searched for. */
 const MAX_CHARACTERS = 4096
 const MAX_OF_JSON = 8
+
+/** Returns what a sink does when code sets a variable: it keeps a secret with its user, where the masking finds it. */
+export function secretsKeeper(
+  spec: TaskSpec,
+): (iteration: { user: { codeSecrets: CodeSecrets | null } }, name: string, value: string) => void {
+  const sentAsSecret = secretStepValues(spec)
+  const isSecret = cached((name) => sentAsSecret.has(name) || maskNamed(name, '') === MASK)
+  return ({ user }, name, value) => {
+    if (isSecret(name)) (user.codeSecrets ??= new CodeSecrets()).set(name, value)
+  }
+}
 
 /** The secrets that the code of one user has put into variables. */
 export class CodeSecrets {

@@ -2,6 +2,8 @@ import type { TriedCode, TryStep } from '../../../shared/contract/try-event.ts'
 import { typeNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 import { secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
 import { REMOVED, scopedName } from '../../../shared/task/workload/setup-variables.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
+import { secretsKeeper } from '../iteration/code-secrets.ts'
 import type { CodeLog } from '../iteration/code/code-user.ts'
 import type { Iteration, IterationSink, VariableChange } from '../iteration/iteration.ts'
 import { scrubberFor } from '../request/scrubber.ts'
@@ -40,7 +42,7 @@ export class CodeWatcher {
   readonly #print: CodeLog | undefined
 
   /** @param print receives the whole log, without the tokens that the steps have set so far. */
-  constructor(print?: CodeLog) {
+  constructor(spec: TaskSpec, print?: CodeLog) {
     this.#print = print
     this.log = (level, text) => {
       if (print !== undefined && this.#unprinted.push({ level, text }) > MAX_OF_STEP) this.#printLines()
@@ -52,6 +54,7 @@ export class CodeWatcher {
         this.#of(iteration)
       },
       threw: (iteration, path, line) => void (this.#of(iteration).code.thrownAt ??= { path, line }),
+      variableSet: secretsKeeper(spec),
       variableChanged: (iteration, change) => this.#changed(iteration, change),
       tested: (iteration, name, problem) => {
         const { tests } = this.#of(iteration)

@@ -108,9 +108,9 @@ describe('tests', () => {
     const countless = `for (let i = 1; i <= 103; i++) pm.test('x'.repeat(i), () => {})`
     const steps = [countless, varying].map((after, i) => ({ name: 'ab'[i], request: { url }, after }))
     const { summary } = await record({ steps }, 6)
-    expect(summary.checks).toHaveLength(101 + 23)
+    expect(summary.checks).toHaveLength(101 + 13)
     expect(checksOf(summary)).toContainEqual(['a: other checks', 4 * 6, 0])
-    expect(checksOf(summary)).toContainEqual(['b: order … has 2 items', 10 * 6, 0])
+    expect(checksOf(summary)).toContainEqual(['b: order … has 2 items', 20 * 6, 0])
     expect(errorsOf(summary)).toHaveLength(4)
     expect(summary.errors[0]).toMatchObject({ message: "b: paid: expected … to equal 'paid'", count: 3 })
     expect(summary.errors[0].samples).toHaveLength(3)
