@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { inRepository, type Bench } from './bench-context.ts'
 import { buildsOf } from './builds.ts'
+import { code } from './groups/code.ts'
 import { cpu } from './groups/cpu.ts'
 import { fleet } from './groups/fleet.ts'
 import { idle } from './groups/idle.ts'
@@ -46,6 +47,7 @@ const MEASURE: Record<GroupName, (bench: Bench) => Promise<Row[]>> = {
   long,
   lanes,
   scripts,
+  code,
   release,
 }
 
@@ -59,7 +61,7 @@ async function main(argv: string[]): Promise<number> {
   }
   if (process.platform !== 'linux') throw new Error('The benchmarks read /proc and pin to cores: they need Linux.')
   haveNeeded(options.peers)
-  if (options.groups.includes('k6')) installK6(say)
+  if (options.groups.some((group) => group === 'k6' || group === 'code')) installK6(say)
   endAllAtExit()
   const results = await measureAll(options)
   write(options, results)

@@ -17,6 +17,7 @@ export const GROUPS = [
   'long',
   'lanes',
   'scripts',
+  'code',
   'release',
 ] as const
 export type GroupName = (typeof GROUPS)[number]

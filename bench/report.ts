@@ -22,6 +22,7 @@ const TITLES: Record<GroupName, string> = {
   overhead: 'The whole product compared with its engine alone, 5,000/s',
   lanes: 'CPU per exchange of single lanes, 50 at once, start-up excluded',
   scripts: 'k6 scripts and scenarios',
+  code: 'Code in steps',
   release: 'This build compared with an earlier one, start-up included',
   monitors: 'Five monitors of 2,000 series each, read every second with gzip',
   long: 'Long runs on three nodes whose master is killed; `--minutes 30` sets their length',
