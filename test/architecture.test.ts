@@ -285,6 +285,11 @@ describe('source code', () => {
     expect(having(/stderr\.write.*warning/).filter((path) => ['app', 'task-files'].includes(partOf(path)))).toEqual([])
   })
 
+  test('executes the code of steps only after checking the rights of the thread', () => {
+    const importers = imports.filter(({ to, typeOnly }) => to.endsWith('code/coded-steps.ts') && !typeOnly)
+    expect(importers.map(({ from }) => from)).toEqual(['main/engine/iteration/code/load-runtime.ts'])
+  })
+
   test('has no import cycles', () => {
     const ofTools = ['../bench/', '../scripts/'].flatMap(filesIn).flatMap(importsOf)
     expect(cyclesIn([...imports, ...ofTools])).toEqual([])

@@ -1,4 +1,5 @@
 import { decideStepLanes } from '../../src/main/engine/iteration/choose-step-lanes.ts'
+import { prepareCode } from '../../src/main/engine/iteration/code/coded-steps.ts'
 import { createIterationLane, prepareSteps } from '../../src/main/engine/iteration/create-iteration-lane.ts'
 import type { IterationSink } from '../../src/main/engine/iteration/iteration.ts'
 import { mayReachFor } from '../../src/main/engine/request/destination.ts'
@@ -67,11 +68,10 @@ export async function runCode(task: object, { users = 1, iterations = 1, summary
     pausesUsers: false,
     connectionScope: 'user',
     sink,
-    code: {
+    code: await prepareCode(spec, {
       log: (level, text) => void run.log.push(level === 'info' ? text : `${level}: ${text}`),
       summary,
-      protect: () => {},
-    },
+    }),
   })
   const timer = setInterval(() => lane.tick(performance.now()), 20)
   try {

@@ -46,6 +46,7 @@ import { numberInTask, OF_SCRIPT } from '../../shared/task/scenarios/user-number
 import type { UserNumbering } from '../../shared/task/load/user-numbering.ts'
 import { UserIterations } from './schedule/user-iterations.ts'
 import type { keptLog as KeptLog } from './script/limited-log.ts'
+import type { loadCodeRuntime as LoadCodeRuntime } from './iteration/code/load-runtime.ts'
 import type { ScenarioGroup } from './script/scenario-group.ts'
 import { reuseOf } from './threads/user-threads.ts'
 
@@ -85,7 +86,7 @@ const commonParts = new CommonParts()
 const scriptData = { files: new Map(), texts: new Map(), buffers: new Map(), arrays: new Map() }
 const scenarioGroups = new Map<number | undefined, ScenarioGroup>()
 let sharedTicker: SharedTicker | undefined
-let restricted: Promise<void> | undefined
+let restricted: Promise<unknown> | undefined
 
 async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
   const { spec } = plan
@@ -155,14 +156,12 @@ async function restrictForScript(): Promise<void> {
 }
 
 /** The steps are loaded first for the same reason. */
-async function restrictForCode(): Promise<void> {
-  const [{ prepareForForeignCode }, { loadCodeRuntime }] = await Promise.all([
-    import('../system/foreign-code.ts'),
+async function restrictForCode(): ReturnType<typeof LoadCodeRuntime> {
+  const [{ loadCodeRuntime }] = await Promise.all([
     import('./iteration/code/load-runtime.ts'),
     import('./iteration/iteration-recorder.ts'),
   ])
-  await loadCodeRuntime()
-  prepareForForeignCode()
+  return loadCodeRuntime()
 }
 
 function tickerOf({ ticker, load }: ThreadPlan): ReadyTicker | null {
@@ -264,7 +263,7 @@ async function laneForSteps(
     userPlan,
     tokens: () => tokens,
     log: (text) => send(logReport(text)),
-    code: code && { log: (level, text) => code.log(level, text, 'console') },
+    code: code && (await (await restrictForCode())(spec, { log: (level, text) => code.log(level, text, 'console') })),
   })
   recorded.recorder.log = code?.kept
   return recorded

@@ -1,7 +1,6 @@
 import type { FlowPart, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
-import type { CodeSettings } from './code/coded-steps.ts'
-import { loadCodeRuntime } from './code/load-runtime.ts'
+import type { CreateCode } from './step-code.ts'
 import { Checks } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import type { UserPlan } from '../schedule/user-pool.ts'
@@ -48,8 +47,8 @@ export interface IterationLaneSettings {
   /** Default: `shared`. */
   connectionScope?: ConnectionScope
   sink: IterationSink
-  /** Used if the task has code. The thread must then be restricted. */
-  code?: CodeSettings | undefined
+  /** Required if the task has code. */
+  code?: CreateCode | undefined
 }
 
 /** Throws AppError `bad-input` like {@link compileSteps}. */
@@ -98,9 +97,7 @@ export async function createIterationLane(
   const perUser = connectionScope === 'shared' ? Math.max(files, maxParallel(compiled, maxAtOnce)) : Infinity
   const toSteps = laneOptions(options, compiled, pausesUsers ? { perUser } : { targets })
   if (connectionScope !== 'shared') toSteps.connectionsOf = (slot) => iterations[slot]!.user.connections
-  const runtime = hasStepCode(spec) ? await loadCodeRuntime() : null
-  const ofCode = { mayReach: options.mayReach ?? (async () => false), forbidden: hostForbidden }
-  const toRedirects = withGuard(toSteps, runtime === null ? options : ofCode)
+  const toRedirects = withGuard(toSteps, guardOfRedirects(spec, options, code))
   const sockets = lanes.includes('websocket')
     ? (await import('./socket-lane.ts')).socketLanes({ specs, requests, iterations })
     : null
@@ -108,7 +105,7 @@ export async function createIterationLane(
     lanes.map(async (name) => (name === 'websocket' ? sockets!.create : loadLane(name))),
   )
   const toFiles = withGuard(toSteps, { mayReach: options.mayLoadFrom ?? (async () => false) })
-  const createGuarded = files > 0 || compiled.follow || runtime !== null ? await loadHttpLanes() : null
+  const createGuarded = files > 0 || compiled.follow || code !== undefined ? await loadHttpLanes() : null
   return new IterationLane({
     compiled,
     iterations,
@@ -118,7 +115,7 @@ export async function createIterationLane(
     userPlan,
     maxAtOnce,
     disconnects: connectionScope === 'iteration',
-    createCode: await runtime?.prepareCode({ ...code, spec, compiled, requests, sink }),
+    createCode: code && ((send) => code({ spec, compiled, requests, sink, send })),
     closeSockets: sockets?.iterationEnded,
     decoder: new ContentDecoder(compiled.maxBodyBytes),
     createLane: (request, laneSink, step, isRedirect) =>
@@ -129,6 +126,17 @@ export async function createIterationLane(
       files: { createLane: (request, laneSink) => createGuarded!({ ...request, source: requests }, toFiles, laneSink) },
     }),
   })
+}
+
+/** The requests of code use the lanes of redirects. They reach no further host unless one is allowed. */
+function guardOfRedirects(
+  spec: TaskSpec,
+  options: IterationOptions,
+  code: CreateCode | undefined,
+): Parameters<typeof withGuard>[1] {
+  if (code !== undefined) return { mayReach: options.mayReach ?? (async () => false), forbidden: hostForbidden }
+  if (hasStepCode(spec)) throw new Error('The steps of this task must not be sent without their code.')
+  return options
 }
 
 /** Maximum number of files of a page that are requested at the same time; 0: none. */

@@ -11,7 +11,7 @@ import { originKey } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledSteps, CompiledStep } from './compile-steps.ts'
 import { endsIteration, Iteration } from './iteration.ts'
-import type { CodedSteps, CodedStepsParts } from './code/coded-steps.ts'
+import type { CodeOfLane, LaneOfCode } from './step-code.ts'
 import type { CodeRequest, IterationSink } from './iteration.ts'
 import { PageLoader } from './page-loader.ts'
 import { ParallelSteps } from './parallel-steps.ts'
@@ -61,7 +61,7 @@ export interface IterationLaneParts {
     createLane: (request: CompiledRequest, sink: LaneSink) => Lane
   }
   /** Only for a task with code. */
-  createCode?: ((send: CodedStepsParts['send']) => CodedSteps) | undefined
+  createCode?: ((send: LaneOfCode['send']) => CodeOfLane) | undefined
   timers?: Timers
   /** Closes the WebSockets of an iteration that has ended or was cancelled. */
   closeSockets?: ((slot: number) => void) | undefined
@@ -94,7 +94,7 @@ export class IterationLane implements Lane {
   readonly #notSent: readonly Text[]
   readonly #responses: StepResponses
   /** Null if the task has no code. */
-  readonly #code: CodedSteps | null
+  readonly #code: CodeOfLane | null
   /** Null without `once: leave` steps. */
   readonly #leaving: LeavingUsers | null
   #active = 0
@@ -267,7 +267,7 @@ export class IterationLane implements Lane {
     }
   }
 
-  #beginCode(code: CodedSteps, iteration: Iteration): void {
+  #beginCode(code: CodeOfLane, iteration: Iteration): void {
     const since = performance.now()
     code.begin(iteration, () => this.#first(iteration, iteration.dueAt + performance.now() - since))
   }
@@ -298,7 +298,7 @@ export class IterationLane implements Lane {
     else this.#startCode(this.#code, iteration)
   }
 
-  #startCode(code: CodedSteps, iteration: Iteration): void {
+  #startCode(code: CodeOfLane, iteration: Iteration): void {
     code.before(iteration, (isSkipped) => {
       const now = performance.now()
       if (this.#mustStop(iteration, now)) this.#cancelOrDrop(iteration)
@@ -403,7 +403,7 @@ export class IterationLane implements Lane {
     this.#parts.sink.idle(now)
   }
 
-  #finishCode(code: CodedSteps, iteration: Iteration, now: number): void {
+  #finishCode(code: CodeOfLane, iteration: Iteration, now: number): void {
     code.after(iteration, now, (endedAt) => this.#responseOver(iteration, endedAt))
   }
 

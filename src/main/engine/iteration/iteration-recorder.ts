@@ -13,7 +13,7 @@ import type { DataCursor } from '../request/variables.ts'
 import type { LaneUsers, UserPlan } from '../schedule/user-pool.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
 import { statusText } from '../transport/common/response-head.ts'
-import type { CodeSettings } from './code/coded-steps.ts'
+import type { CreateCode } from './step-code.ts'
 import type { CompiledStep } from './compile-steps.ts'
 import type { FlowProgram, TransactionWatcher } from './flow-program.ts'
 import { prepareSteps, createIterationLane } from './create-iteration-lane.ts'
@@ -35,7 +35,7 @@ export interface RecordedLaneParts {
   tokens: () => readonly string[]
   /** Receives warnings for the user, such as a refused host. */
   log: (text: Text) => void
-  code?: CodeSettings | undefined
+  code?: CreateCode | undefined
 }
 
 /** Creates a thread's lane for a task with steps, and its recorder. Throws AppError `bad-input`. */

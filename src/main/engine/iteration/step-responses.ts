@@ -5,7 +5,7 @@ import type { ContentDecoder } from '../measure/content-decoder.ts'
 import { LaneFailure, timeoutsOf } from '../transport/common/failure.ts'
 import { headerValues } from '../transport/common/response-head.ts'
 import type { StreamSink } from '../transport/streams/stream-reader.ts'
-import type { CodedSteps } from './code/coded-steps.ts'
+import type { CodeOfLane } from './step-code.ts'
 import type { CompiledStep, CompiledSteps } from './compile-steps.ts'
 import type { Iteration, IterationSink } from './iteration.ts'
 import type { PageLoader } from './page-loader.ts'
@@ -39,10 +39,10 @@ export interface StepResponse {
 export class StepResponses {
   readonly #parts: StepResponsesParts
   readonly #loader: PageLoader | null
-  readonly #code: CodedSteps | null
+  readonly #code: CodeOfLane | null
   readonly #exchange: Exchange = { n: 0, status: 0, head: null, body: null, bytesReceived: 0, responseTimeMs: 0 }
 
-  constructor(parts: StepResponsesParts, loader: PageLoader | null, code: CodedSteps | null) {
+  constructor(parts: StepResponsesParts, loader: PageLoader | null, code: CodeOfLane | null) {
     this.#code = code
     this.#parts = parts
     this.#loader = loader

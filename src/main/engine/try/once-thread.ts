@@ -1,5 +1,4 @@
 import { AppError, errorReason } from '../../../shared/errors.ts'
-import { prepareForForeignCode } from '../../system/foreign-code.ts'
 import { useLocalIps } from '../../system/local-ips.ts'
 import type { CodeLog } from '../iteration/code/code-user.ts'
 import { loadCodeRuntime } from '../iteration/code/load-runtime.ts'
@@ -16,7 +15,6 @@ export async function answerOnce(call: OnceCall, send: Send): Promise<void> {
   try {
     useLocalIps(process.env['STAMPEDE_LOCAL_IPS'])
     await loadCodeRuntime()
-    prepareForForeignCode()
     send({ type: 'alive' })
     setInterval(() => send({ type: 'alive' }), WATCH_MS)
     send({ type: 'executed', result: await execute(call, send) })

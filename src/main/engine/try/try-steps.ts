@@ -12,6 +12,7 @@ import { prepareSteps, createIterationLane } from '../iteration/create-iteration
 import type { IterationLane, IterationOptions } from '../iteration/iteration-lane.ts'
 import type { Iteration } from '../iteration/iteration.ts'
 import type { ValueSources } from '../request/variables.ts'
+import { loadCodeRuntime } from '../iteration/code/load-runtime.ts'
 import { CodeWatcher, type CodeOfStage } from './tried-code.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import type { ExecutedOnce } from './once-messages.ts'
@@ -67,7 +68,7 @@ export async function trySteps(
       minBodyBytes: PAGE_BYTES,
       pausesUsers: true,
       sink,
-      code: code && { log: code.log, summary: stage?.summary, isStopped },
+      code: code && (await (await loadCodeRuntime())(spec, { log: code.log, summary: stage?.summary, isStopped })),
     },
   )
   await iterateOnce(lane, over.promise)

@@ -1,6 +1,7 @@
 import { createServer } from 'node:http'
 import { describe, expect, test } from 'vitest'
 import { decideStepLanes } from '../../../../src/main/engine/iteration/choose-step-lanes.ts'
+import { prepareCode } from '../../../../src/main/engine/iteration/code/coded-steps.ts'
 import { createRecordedLane } from '../../../../src/main/engine/iteration/iteration-recorder.ts'
 import { CodeTime } from '../../../../src/main/engine/measure/code-time.ts'
 import { mayReachFor } from '../../../../src/main/engine/request/destination.ts'
@@ -51,7 +52,7 @@ async function record(task: object, iterations = 1): Promise<Recorded> {
     data: new Map(),
     tokens: () => [],
     log: () => {},
-    code: { log: (_, text) => void log.push(text), protect: () => {} },
+    code: await prepareCode(spec, { log: (_, text) => void log.push(text) }),
   })
   let aggregate = new RunAggregate(spec, load)
   recorder.begin(performance.now())

@@ -7,13 +7,12 @@ import type { StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import { codeValues } from '../../../../shared/task/workload/code-values.ts'
 import { stepTasks } from '../../../../shared/task/workload/steps.ts'
 import { keepsUsers } from '../../../../shared/task/workload/user-rows.ts'
-import { prepareForForeignCode } from '../../../system/foreign-code.ts'
 import type { Exchange } from '../../measure/checks.ts'
 import { splitRequest } from '../../transport/common/compiled-request.ts'
 import { statusText } from '../../transport/common/response-head.ts'
 import type { CompiledSteps } from '../compile-steps.ts'
 import type { Iteration, IterationSink } from '../iteration.ts'
-import type { StepRequests } from '../step-requests.ts'
+import type { CodeOfLane, CreateCode, LaneOfCode } from '../step-code.ts'
 import type { VirtualUser } from '../virtual-user.ts'
 import type { artilleryAdapter } from './artillery.ts'
 import { CodeResponse, copiedExchange } from './code-response.ts'
@@ -33,27 +32,17 @@ export interface CodeSettings {
   summary?: unknown
   /** Asked before code chooses the next step. True ends the iteration. */
   isStopped?: (() => boolean) | undefined
-  /** Replaces `prepareForForeignCode`. Only tests of their own code may do without it. */
-  protect?: (() => void) | undefined
 }
 
-export interface CodedStepsParts extends CodeSettings {
-  spec: TaskSpec & { steps: StepSpec[] }
-  compiled: CompiledSteps
-  requests: StepRequests
-  sink: IterationSink
-  /** Sends a request of code. */
-  send: RunSurroundings['send']
-  adapter?: typeof artilleryAdapter | undefined
+interface CodedStepsParts extends CodeSettings, LaneOfCode {
+  adapter: typeof artilleryAdapter | undefined
 }
 
-/** Loads the adapter for Artillery if a script names it. Returns a function that gives a lane its code. */
-export async function prepareCode(
-  parts: Omit<CodedStepsParts, 'send' | 'adapter'>,
-): Promise<(send: CodedStepsParts['send']) => CodedSteps> {
-  const isNamed = codePlaces(parts.spec).some(({ text }) => text.includes(ARTILLERY_ADAPTER))
+/** Loads the adapter for Artillery if a script names it. The product calls this only through `loadCodeRuntime`. */
+export async function prepareCode(spec: TaskSpec, settings: CodeSettings): Promise<CreateCode> {
+  const isNamed = codePlaces(spec).some(({ text }) => text.includes(ARTILLERY_ADAPTER))
   const adapter = isNamed ? (await import('./artillery.ts')).artilleryAdapter : undefined
-  return (send) => new CodedSteps({ ...parts, send, adapter })
+  return (lane) => new CodedSteps({ ...settings, ...lane, adapter })
 }
 
 interface CodedStep {
@@ -81,11 +70,8 @@ interface Progress {
 /** Limits the loops that `setNextRequest` can form. */
 const MAX_JUMPS = 10_000
 
-/**
- * Executes the code around the steps of an `IterationLane`. Each method takes a function that continues the iteration. It
- * is called at once if no script waits, and never if the iteration is cancelled.
- */
-export class CodedSteps {
+/** Executes the code around the steps of an `IterationLane`. */
+class CodedSteps implements CodeOfLane {
   readonly #spec: CodedStepsParts['spec']
   readonly #compiled: CompiledSteps
   readonly #surroundings: CodeSurroundings & RunSurroundings
@@ -98,20 +84,7 @@ export class CodedSteps {
   /** By slot. */
   readonly #progress: Progress[] = []
 
-  /** Throws AppError `cannot-start` unless the thread is restricted, so no caller can give code the rights of the app. */
-  constructor({
-    spec,
-    compiled,
-    requests,
-    sink,
-    send,
-    adapter,
-    log = () => {},
-    summary,
-    isStopped,
-    protect = prepareForForeignCode,
-  }: CodedStepsParts) {
-    protect()
+  constructor({ spec, compiled, requests, sink, send, adapter, log = () => {}, summary, isStopped }: CodedStepsParts) {
     extendLikePostman()
     this.#spec = spec
     this.#isStopped = isStopped
@@ -156,7 +129,6 @@ export class CodedSteps {
     watchRejections(code, log)
   }
 
-  /** Called when an iteration begins. A new user first executes the shared code. */
   begin(iteration: Iteration, then: () => void): void {
     if (!keepsUsers(this.#spec.load)) this.#users.delete(iteration.user)
     const user = this.#userOf(iteration)
@@ -174,7 +146,6 @@ export class CodedSteps {
     })
   }
 
-  /** Afterwards `iteration.own` is the request if code has made one, and `iteration.failure` is set if none must be sent. */
   before(iteration: Iteration, then: (isSkipped: boolean) => void): void {
     const since = performance.now()
     const step = this.#steps[iteration.step]!
@@ -196,7 +167,6 @@ export class CodedSteps {
     })
   }
 
-  /** Takes the place of `IterationSink.responded`, which is called when the scripts have ended. */
   responded(iteration: Iteration, given: Exchange, now: number): void {
     const { after } = this.#steps[iteration.step]!
     const progress = this.#progressOf(iteration)
@@ -219,7 +189,6 @@ export class CodedSteps {
     })
   }
 
-  /** Called when the exchange of the step is over. `then` gets the time at which the step has ended. */
   after(iteration: Iteration, now: number, then: (endedAt: number) => void): void {
     const progress = this.#progressOf(iteration)
     const { spec, after } = this.#steps[iteration.step]!
@@ -242,7 +211,6 @@ export class CodedSteps {
     else progress.resume = resume
   }
 
-  /** The step that code has chosen, −1 to end the iteration, or undefined for the usual order. */
   next(iteration: Iteration): number | undefined {
     const progress = this.#progressOf(iteration)
     const next = progress.run?.next ?? null
@@ -256,7 +224,6 @@ export class CodedSteps {
     return -1
   }
 
-  /** Ends the scripts of an iteration. A response that has arrived is still counted. */
   cancel(iteration: Iteration): void {
     const progress = this.#progress[iteration.slot]
     if (progress?.run == null) return

@@ -2,6 +2,7 @@ import { createHmac } from 'node:crypto'
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
+import { loadCodeRuntime } from '../../../../../src/main/engine/iteration/code/load-runtime.ts'
 import { createIterationLane, prepareSteps } from '../../../../../src/main/engine/iteration/create-iteration-lane.ts'
 import { requireTaskSpec } from '../../../../../src/shared/task/schema/task-schema.ts'
 import { portOf } from '../../../../support/closing.ts'
@@ -35,9 +36,10 @@ const printed = async (after, task = {}) => {
 
 test('refuses to execute code with the rights of the app', async () => {
   const spec = requireTaskSpec({ load: { users: 1, duration: '1s' }, steps: [step('a', '/', { before: '1' })] })
-  await expect(createIterationLane(prepareSteps(spec, {}), { lanes: ['http1'], options: {} })).rejects.toMatchObject({
-    code: 'cannot-start',
-  })
+  await expect(loadCodeRuntime()).rejects.toMatchObject({ code: 'cannot-start' })
+  await expect(createIterationLane(prepareSteps(spec, {}), { lanes: ['http1'], options: {} })).rejects.toThrow(
+    'without their code',
+  )
 })
 
 describe('order and scopes', () => {

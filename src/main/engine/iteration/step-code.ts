@@ -1,0 +1,38 @@
+import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import type { Exchange } from '../measure/checks.ts'
+import type { CompiledRequest } from '../transport/common/compiled-request.ts'
+import type { CompiledSteps } from './compile-steps.ts'
+import type { CodeRequest, Iteration, IterationSink } from './iteration.ts'
+import type { StepRequests } from './step-requests.ts'
+
+/**
+ * What an `IterationLane` needs of the code around its steps. `then` continues the iteration. It is called at once if no
+ * script waits, and never if the iteration is cancelled.
+ */
+export interface CodeOfLane {
+  /** Called when an iteration begins. A new user first executes the shared code. */
+  begin(iteration: Iteration, then: () => void): void
+  /** Afterwards `iteration.own` is the request if code has made one, and `iteration.failure` is set if none must be sent. */
+  before(iteration: Iteration, then: (isSkipped: boolean) => void): void
+  /** Takes the place of `IterationSink.responded`, which is called when the scripts have ended. */
+  responded(iteration: Iteration, exchange: Exchange, now: number): void
+  /** Called when the exchange of the step is over. `then` gets the time at which the step has ended. */
+  after(iteration: Iteration, now: number, then: (endedAt: number) => void): void
+  /** The step that code has chosen, −1 to end the iteration, or undefined for the usual order. */
+  next(iteration: Iteration): number | undefined
+  /** Ends the scripts of an iteration. A response that has arrived is still counted. */
+  cancel(iteration: Iteration): void
+  close(): void
+}
+
+/** What the code needs of its lane. */
+export interface LaneOfCode {
+  spec: TaskSpec & { steps: StepSpec[] }
+  compiled: CompiledSteps
+  requests: StepRequests
+  sink: IterationSink
+  /** Sends a request of the code of this iteration. */
+  send: (iteration: Iteration, request: CompiledRequest, answer: CodeRequest) => void
+}
+
+export type CreateCode = (lane: LaneOfCode) => CodeOfLane
