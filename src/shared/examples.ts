@@ -40,6 +40,16 @@ export const EXAMPLES: readonly Example[] = [
   },
   { name: 'form', files: ['form.yaml'], title: { en: 'Form with a CSRF token', 'zh-CN': '带 CSRF 令牌的表单' } },
   { name: 'scenarios', files: ['scenarios.yaml'], title: { en: 'Two scenarios at once', 'zh-CN': '同时运行两个场景' } },
+  {
+    name: 'code',
+    files: ['code.yaml'],
+    title: { en: 'Code in steps: log in, sign and test', 'zh-CN': '步骤中的代码：登录、签名和测试' },
+  },
+  {
+    name: 'chat-message',
+    files: ['chat-message.yaml'],
+    title: { en: 'A message to a chat after the run', 'zh-CN': '运行结束后向群聊发送消息' },
+  },
   { name: 'script', files: ['script.js'], title: { en: 'k6 script with a login', 'zh-CN': '带登录的 k6 脚本' } },
   {
     name: 'script-scenarios',

@@ -1,5 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto'
-import type { IncomingMessage } from 'node:http'
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 
 export interface ShopReply {
   status: number
@@ -17,6 +17,7 @@ const PRODUCTS = [
 ]
 /** Tokens are signed instead of stored, so that any number of logins needs no memory. */
 const KEY = randomBytes(16)
+const SIGNING_KEY = 'demo-signing-key'
 
 /** The part of the demo target with a login and a form, for the guide and the examples. Rejects if the request breaks off. */
 export async function shopReply(request: IncomingMessage): Promise<ShopReply> {
@@ -27,20 +28,31 @@ export async function shopReply(request: IncomingMessage): Promise<ShopReply> {
       return withForm(request, logIn)
     case 'GET /shop/orders':
       return ordersOf(request.headers.authorization ?? '')
+    case 'POST /shop/orders':
+      return withText(request, (text) => placeOrder(text, request.headers))
+    case 'POST /shop/chat':
+      return withText(request, chat)
     case 'GET /shop/contact':
       return contactForm()
     case 'POST /shop/contact':
       return withForm(request, (form) => contact(form, request.headers.cookie ?? ''))
     default:
-      return refusal(404, 'The shop has GET /shop/products, POST /shop/login, GET /shop/orders and /shop/contact.')
+      return refusal(
+        404,
+        'The shop has GET /shop/products, POST /shop/login, /shop/orders, /shop/contact and POST /shop/chat.',
+      )
   }
 }
 
-async function withForm(request: IncomingMessage, reply: (form: URLSearchParams) => ShopReply): Promise<ShopReply> {
+function withForm(request: IncomingMessage, reply: (form: URLSearchParams) => ShopReply): Promise<ShopReply> {
+  return withText(request, (text) => reply(new URLSearchParams(text)))
+}
+
+async function withText(request: IncomingMessage, reply: (text: string) => ShopReply): Promise<ShopReply> {
   let text = ''
   for await (const chunk of request.setEncoding('utf8')) if (text.length <= MAX_FORM_CHARS) text += chunk as string
   if (text.length > MAX_FORM_CHARS) return refusal(413, 'The form is too large.')
-  return reply(new URLSearchParams(text))
+  return reply(text)
 }
 
 function logIn(form: URLSearchParams): ShopReply {
@@ -55,6 +67,31 @@ function ordersOf(authorization: string): ShopReply {
   const user = Buffer.from(name, 'base64url').toString()
   if (token !== tokenOf(user)) return refusal(401, 'Log in, and send the token in the Authorization header.')
   return { status: 200, body: { user, orders: [{ id: 1001, product: 1, quantity: 2 }] } }
+}
+
+function placeOrder(text: string, { authorization = '', 'x-signature': signature }: IncomingHttpHeaders): ShopReply {
+  const own = ordersOf(authorization)
+  if (own.status !== 200) return own
+  if (signature !== createHmac('sha256', SIGNING_KEY).update(text).digest('hex'))
+    return refusal(403, `Send the HMAC-SHA256 of the body in X-Signature, in hex. Its key is ${SIGNING_KEY}.`)
+  const { product, quantity } = jsonFields(text)
+  const price = PRODUCTS.find(({ id }) => id === product)?.price
+  if (price === undefined || typeof quantity !== 'number') return refusal(400, 'Send JSON with product and quantity.')
+  return { status: 201, body: { id: 1002, total: price * quantity } }
+}
+
+/** Stands for the webhook of a chat. */
+function chat(text: string): ShopReply {
+  const message = jsonFields(text)['text']
+  return typeof message === 'string' ? { status: 200, body: { ok: true } } : refusal(400, 'Send JSON with a text.')
+}
+
+function jsonFields(text: string): Record<string, unknown> {
+  try {
+    return Object(JSON.parse(text)) as Record<string, unknown>
+  } catch {
+    return {}
+  }
 }
 
 function contactForm(): ShopReply {
