@@ -12,17 +12,17 @@ export interface SecretLiteral {
 /** The group is the start of a checksum, see `maskCode`. */
 export const MASKED_LITERAL: RegExp = /^•••(?:#([\da-f]+))?\n*$/
 
-const NAME = String.raw`[\p{L}\p{N}_$-]{1,100}`
+const NAME = String.raw`[\w$\xc0-\uffff-]{1,100}`
 /** Only looks ahead, because the text can be JSON with names of its own. */
 const TEXT = String.raw`(?=(?<quote>['"\x60])(?<value>(?:(?!\k<quote>)[^\\\n]|\\.){1,8192})\k<quote>)`
 const NAMED = [
   // A variable or a field.
-  String.raw`(?<![\p{L}\p{N}_$-])(?<name>${NAME})['"]?\]?[ \t]{0,20}[:=]\s{0,40}${TEXT}`,
+  String.raw`(?<![\w$\xc0-\uffff-])(?<name>${NAME})['"]?\]?[ \t]{0,20}[:=]\s{0,40}${TEXT}`,
   // A variable of Postman.
   String.raw`\bset\w{0,20}\(\s{0,40}['"](?<name>[^'"\n]{1,100})['"]\s{0,9},\s{0,40}${TEXT}`,
   // A header or a field of a form.
   String.raw`\bkey['"]?\s{0,9}:\s{0,9}['"](?<name>${NAME})['"]\s{0,9},\s{0,40}['"]?value['"]?\s{0,9}:\s{0,9}${TEXT}`,
-].map((source) => new RegExp(source, 'dgu'))
+].map((source) => new RegExp(source, 'dg'))
 const UNNAMED = [
   /(?<=['"`])(?<name>Bearer|Basic) (?<value>[\w.~+/=-]{16,}|•••(?:#\w+)?)(?=['"`])/dg,
   /-----BEGIN (?<name>[A-Z ]*PRIVATE KEY)-----(?<value>[^]{1,20000}?)-----END/dg,
@@ -34,8 +34,12 @@ const CRYPTO_KEY = /(?:aes|des|hmac|sign(?:ing)?|encrypt(?:ion)?|app|client)[-_]
 /** A variable, an address, or a scheme to which the token is added. */
 const NO_SECRET = /\{\{|\$\{|^(?:https?:)?\/|^(?:Bearer|Basic|Token)\s*$/i
 
+/** Most scripts have none of these words, and this test costs much less than the search. */
+const ANY_NAME = /token|secret|key|jwt|signature|credential|pass|pw|密码|口令|authorization|cookie|bearer|basic|•••/i
+
 /** In the order of the text. A literal that is masked already is found too. */
 export function secretLiterals(text: string): SecretLiteral[] {
+  if (!ANY_NAME.test(text)) return []
   const found = (patterns: readonly RegExp[]): SecretLiteral[] =>
     patterns.flatMap((pattern) =>
       [...text.matchAll(pattern)].map(({ groups, indices }) => ({
