@@ -25,14 +25,13 @@ interface Answer {
 }
 
 const judged = (isRight: boolean): Answer => (isRight ? { seen: 'accepted' } : { seen: 'refused', status: 401 })
-const md5 = (data: string | Buffer): string => crypto.hash('md5', data)
+const md5 = (data: crypto.BinaryLike): string => crypto.hash('md5', data)
 const passwordOf = (user: string): string => `p&${user}+ü<1>`
 const documentOf = (version: number): object => ({ id: 7, version, title: 'a "b"', price: 10.5, owner: { version: 9 } })
 
-let keys: crypto.KeyPairKeyObjectResult | undefined
+let keys: object
 /** The server's own, and that of its client. */
-export const rsaKeys = (): crypto.KeyPairKeyObjectResult =>
-  (keys ??= crypto.generateKeyPairSync('rsa', { modulusLength: 1024 }))
+export const rsaKeys = () => (keys ??= crypto.generateKeyPairSync('rsa', { modulusLength: 1024 }))
 
 function totp({ json }: Call): Answer {
   // JBSWY3DPEHPK3PXA in Base32, and so on.
@@ -72,16 +71,12 @@ function rsa({ path, json }: Call): Answer {
 }
 
 function aes({ json }: Call): Answer {
-  const through = (create: typeof crypto.createCipheriv | typeof crypto.createDecipheriv, data: Buffer): Buffer => {
-    const cipher = create('aes-128-cbc', '0123456789abcdef', 'fedcba9876543210')
-    return Buffer.concat([cipher.update(data), cipher.final()])
-  }
-  const isPaid = JSON.parse(through(crypto.createDecipheriv, Buffer.from(json.data, 'base64')).toString()).n % 5 > 0
-  const answer = Buffer.from(JSON.stringify({ code: isPaid ? 0 : 7, msg: '成功' }))
-  return {
-    seen: isPaid ? 'paid' : 'declined',
-    body: { data: through(crypto.createCipheriv, answer).toString('base64') },
-  }
+  const settings = ['aes-128-cbc', '0123456789abcdef', 'fedcba9876543210'] as const
+  const [decipher, cipher] = [crypto.createDecipheriv(...settings), crypto.createCipheriv(...settings)]
+  const isPaid = JSON.parse(decipher.update(json.data, 'base64', 'utf8') + decipher.final('utf8')).n % 5 > 0
+  const answer = JSON.stringify({ code: isPaid ? 0 : 7, msg: '成功' })
+  const data = Buffer.concat([cipher.update(answer), cipher.final()]).toString('base64')
+  return { seen: isPaid ? 'paid' : 'declined', body: { data } }
 }
 
 function file({ path, method, body }: Call, known: Map<string, unknown>): Answer {
