@@ -46,13 +46,20 @@ export function mapUrls(task: Fields, change: (url: string) => string): Fields {
   }))
 }
 
-/** Applies a change to the start of the URL of each step from Postman, which must go wherever that URL goes. */
+/** Applies a change to the base and the server of each step from Postman, which must go wherever its URL goes. */
 export function mapBases(task: Fields, change: (url: string) => string): Fields {
   return mapParts(task, (part) => {
-    const postman = objectFields(part['postman'])
-    const base = objectFields(postman['base'])
-    if (typeof base['url'] !== 'string') return part
-    return { ...part, postman: { ...postman, base: { ...base, url: change(base['url']) } } }
+    const { postman } = part
+    if (!isRecord(postman)) return part
+    const { base, server } = postman
+    return {
+      ...part,
+      postman: {
+        ...postman,
+        ...(isRecord(base) && typeof base['url'] === 'string' && { base: { ...base, url: change(base['url']) } }),
+        ...(typeof server === 'string' && { server: change(server) }),
+      },
+    }
   })
 }
 

@@ -126,7 +126,7 @@ describe('the variables of code', () => {
     const before = "pm.variables.replaceIn('{{vars.KEY}} {{env.PATH}} {{once uuid}} {{step.a}} {{$guid}} {{')"
     const { spec, warnings } = await fromFiles(task({ before }, { code: before }), {}, {}, environment)
     expect([spec.steps![0]!.before, spec.code!.shared, spec.env]).toEqual([before, before, { KEY: 'staging-key' }])
-    expect(warnings.map(({ message }) => message)).toEqual([expect.stringContaining('Nothing in this task')])
+    expect(warnings.map(({ message }) => message)).toEqual([expect.stringContaining('Requests stay on')])
   })
 
   test('come from the environment and from flags, and none is called unused', async () => {
@@ -169,7 +169,7 @@ describe('the servers of code', () => {
   const login = "pm.sendRequest('https://login.test/token'); const schema = 'http://json-schema.org/draft-07/schema'"
   const imported = {
     request: { url: 'https://shop.test/api/books' },
-    postman: { base: { url: 'https://shop.test/api', text: '{{base}}' } },
+    postman: { base: { url: 'https://shop.test/api', text: '{{base}}' }, server: 'https://shop.test' },
   }
   const variables = { collection: { base: 'https://shop.test/api', logo: 'https://cdn.test/a.png' } }
   const scenarios = {
@@ -197,7 +197,10 @@ describe('the servers of code', () => {
     expect([buy!.code, books!.code]).toMatchObject([{ servers: moved }, { servers: moved, variables }])
     expect(plain!.code).toBeUndefined()
     expect(buy!.steps![0]!.before).toBe(login)
-    expect(books!.steps![0]!.postman!.base!.url).toBe('http://127.0.0.1:81/v2/api')
+    expect(books!.steps![0]!.postman).toMatchObject({
+      base: { url: 'http://127.0.0.1:81/v2/api' },
+      server: staging.target,
+    })
     expect([servers, codeServers, warnings]).toEqual([['http://127.0.0.1:81'], ['http://127.0.0.1:82'], []])
   })
 

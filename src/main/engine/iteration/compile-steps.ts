@@ -219,6 +219,7 @@ function compileEachStep(
     const own = seed ^ Math.imul(i, 0x85ebca6b)
     const json = new JsonReader()
     const waiting = waitingHeaders(spec, step, placeOf)
+    const needed = [...valuesSent(step, waiting), ...valuesNeeded({ steps: [step], checks: spec.checks })]
     const optional = withAuth[i] === 'sometimes' ? [...waiting, { header: null, needs: authNeeds }] : waiting
     const compile = (leftOut: readonly (string | null)[]): RequestVariant => {
       const from = leftOut.includes(null) ? anonymous : task
@@ -243,11 +244,7 @@ function compileEachStep(
         place: placeOf(extractor.name),
         writeFields: fieldWriter(values.stepNames!, extractor.name),
       })),
-      needs: [
-        ...valuesSent(step, waiting).map(placeOf),
-        ...valuesNeeded({ steps: [step], checks: spec.checks }).map(placeOf),
-        ...(withAuth[i] === 'always' ? authNeeds : []),
-      ],
+      needs: [...needed.map(placeOf), ...(withAuth[i] === 'always' ? authNeeds : [])],
       readsResponse: checks.needsContent || extractors.length > 0 || embedded !== null,
       readsBody:
         codeOfStep(spec, i, 'after').length > 0 ||

@@ -7,11 +7,13 @@ import { hasStepCode, type WithCode } from '../code.ts'
  */
 
 const QUOTED = /['"`]([^'"`\\\n$]{1,200})(?=['"`])|\{\{\s*(?:pm\s+["']?)?([^{}"']{1,200}?)["']?\s*\}\}/g
-/** Postman's older globals, as in `data.user`. */
-const PROPERTY = /\b(?:data|environment|globals)\??\.([\w$\xc0-\uffff]+)/g
+/** Postman's older globals, as in `data.user`, and Artillery's `context.vars.user` and `process.env.KEY`. */
+const PROPERTY = /\b(?:data|environment|globals|vars|env)\??\.([\w$\xc0-\uffff]+)/g
 const LITERAL = String.raw`\s*(?:'[^'\n]*'|"[^"\n]*"|\x60[^\x60$]*\x60)\s*`
 const WITH_LITERAL = String.raw`\s*\.\s*(?:(?:set|unset|clear|replaceIn)\b|(?:get|has)\(${LITERAL}\))`
-const ANY_COLUMN = new RegExp(String.raw`\b(?:iterationData|pm\s*\.\s*variables)\b(?!${WITH_LITERAL})|(?<![\w.])data\[`)
+const ANY_COLUMN = new RegExp(
+  String.raw`\b(?:iterationData|pm\s*\.\s*variables)\b(?!${WITH_LITERAL})|(?<![\w.])data\[|\.vars\b(?!\.\w)`,
+)
 const ANY_VARIABLE = new RegExp(
   String.raw`\bpm\s*\.\s*(?:environment|variables)\b(?!${WITH_LITERAL})|(?<![\w.])environment\[|getEnvironmentVariable\((?!${LITERAL}\))`,
 )

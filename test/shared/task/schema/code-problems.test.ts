@@ -102,6 +102,8 @@ describe('data that only code reads', () => {
     [{ before: "pm.iterationData.get('name')" }, true],
     [{ before: "pm.variables.get('u.name')" }, true],
     [{ before: 'data.name' }, true],
+    [{ before: 'context.vars.name' }, true],
+    [{ before: 'const { name } = context.vars' }, true],
     [{ before: 'pm.iterationData.toObject()' }, true],
     [{ before: 'pm.variables.get(key)' }, true],
     [{ before: "pm.variables.replaceIn('a {{name}}')" }, true],
