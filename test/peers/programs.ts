@@ -21,7 +21,7 @@ export function writeFiles(folder: string, files: Record<string, string>): void 
 
 export function runIn(
   folder: string,
-  [program, ...args]: string[],
+  [program = '', ...args]: string[],
   variables: Record<string, string> = {},
 ): Promise<{ code: number; output: string }> {
   const env = { ...process.env, STAMPEDE_DATA_DIR: join(folder, '.data'), ...variables }

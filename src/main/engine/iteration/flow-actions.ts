@@ -37,7 +37,7 @@ export function compileAction(action: FlowAction, seed: number, context: ActionC
   return { do: 'assign', place, typeAt, value, writeFields, data: 'count' in action ? action.rowOf : undefined }
 }
 
-/** Also for the think time of a step. A longer pause than the schema allows is shortened. */
+/** Also for the think time of a step. */
 export function compilePause(written: string, seed: number, names: ValueNames): Pause {
   if (!hasVariables(written)) return { length: parseThinkTime(written)! }
   const [length, textFor] = [{ minMs: 0, maxMs: 0 }, compileValue(written, seed, names)]
@@ -47,8 +47,8 @@ export function compilePause(written: string, seed: number, names: ValueNames): 
     const found = parseThinkTime(text)
     if (found === null || found.minMs > found.maxMs)
       return msg('pause.noDuration', { pause: written, value: show(text) })
-    length.minMs = Math.min(MAX_THINK_MS, found.minMs)
-    length.maxMs = Math.min(MAX_THINK_MS, found.maxMs)
+    if (found.maxMs > MAX_THINK_MS) return msg('pause.tooLong', { pause: written, value: show(text) })
+    Object.assign(length, found)
     return null
   }
   return { length, read }

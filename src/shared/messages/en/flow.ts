@@ -37,6 +37,7 @@ export const flow = {
   'count.dataInvalid': 'The counter cannot select the row of "{name}".',
   'count.chooseData': 'Name data with mode: sequential whose rows no other counter or loop selects.',
   'pause.lacksValue': 'the pause {pause} has no length, because a value is missing',
+  'pause.tooLong': 'the pause {pause} is {value}, which is longer than 10 minutes',
   'pause.noDuration': 'the pause {pause} is {value}, which is no duration',
   'loop.empty': 'The flow sent no request, because its loops had nothing to repeat',
   'loop.sendsNothing': 'The loops of the flow keep repeating without sending a request',

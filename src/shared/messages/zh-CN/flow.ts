@@ -34,6 +34,7 @@ export const flow: Record<keyof typeof english, string> = {
   'count.dataInvalid': '计数器无法选择“{name}”的行。',
   'count.chooseData': '请指定 mode: sequential 的数据，且没有其他计数器或循环选择它的行。',
   'pause.lacksValue': '暂停 {pause} 缺少值，因此没有时长',
+  'pause.tooLong': '暂停 {pause} 的值是 {value}，超过了 10 分钟',
   'pause.noDuration': '暂停 {pause} 的值是 {value}，不是时长',
   'loop.empty': '流程没有发送请求，因为其中的循环没有可重复的内容',
   'loop.sendsNothing': '流程中的循环不断重复，却没有发送请求',

@@ -30,7 +30,7 @@ function skipPauses(): number[] {
 
 test.each([
   ['180', 3],
-  ['86400', 10],
+  ['600', 10],
 ])('a think time and a pause with the value %s last %i minutes', async (wait, length) => {
   const minutes = skipPauses()
   const thinkTime = '{{step.wait}}s'
@@ -49,6 +49,8 @@ test('a value that is no duration fails the step or the iteration', async () => 
   expect(await tryOnce(accepted({ load, steps }))).toMatchObject({ ok: false, steps: [{ error: { message } }] })
   const flow = ['a', { pause: '{{step.wait}}s' }, 'b']
   expect((await runCode({ steps: await stepsWaiting('soon'), flow })).iterations).toEqual([message])
+  const long = await stepsWaiting('601', { thinkTime: '{{step.wait}}s' })
+  expect((await runCode({ steps: long })).steps).toMatchObject([{ failure: expect.stringContaining('10 minutes') }])
   const unset = await stepsWaiting('1', { thinkTime: '{{step.own}}', after: '// own' })
   expect((await runCode({ steps: unset })).steps).toMatchObject([{ failure: expect.stringContaining('is missing') }])
 })
