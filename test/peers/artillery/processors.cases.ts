@@ -110,7 +110,7 @@ export const cases: Cases = {
     `module.exports = {
       async all(request, context) {
         context.vars.seen = [request.method, request.url.replace(context.vars.target, ''), request.json, request.name, request.mine]
-        request.url += '/more'
+        request.url = request.url.replace('{{ n }}', '{{n}}0') + '/more'
         request.headers = { 'X-Added': '{{ late }}', 'x-number': 5 }
         request.json = { ...request.json, added: '{{ seen }}' }
         context.vars.late = 'set in the hook'

@@ -141,6 +141,7 @@ const code = {
   shared: { file: 'shared.js', text: 'function sign() {}\n' },
   before: { file: 'before.js', text: 'sign()' },
   after: { file: 'after.js', text: 'pm.test("a", () => {})' },
+  modules: { 'lib/a.js': 'exports.a = 1\n', 'b.js': { file: 'b.js', text: 'exports.b = 2' } },
   groups: { 'My books': { before: 'sign()\n\nsign()\n', after: { file: 'books.js', text: '' } }, empty: {} },
   variables: {
     collection: { ' a b': '{{vars.size}}', n: 1.5, big: 1e21, is: true, none: null, text: '1', typed },

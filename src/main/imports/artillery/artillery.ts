@@ -90,7 +90,9 @@ export async function parseArtillery(document: unknown, options: ImportOptions):
     ...written(task),
   })
   noteParts(spec.load, Object.keys({ ...vars, ...env }).length, spec.thresholds.length, notes)
-  noteTaken(task.steps[0]!.request, task.steps.length, notes)
+  const sending = task.steps.filter((step) => !kept.some(({ name, code }) => name === step.name && code !== undefined))
+  if (sending.length === 0) throw nothingLeft(notes)
+  noteTaken(sending[0]!.request, sending.length, notes)
   const servers = script.targets.flatMap((target) => values.fixed(target) ?? []).filter((url) => URL.canParse(url))
   return {
     spec,

@@ -43,10 +43,12 @@ export class ProcessorValues {
 
   /** For an HTTP request, whose templates the adapter fills in after the hooks. */
   get kept(): RequestValues {
+    // A hook that looks for templates must find them with their spaces.
+    const isExact = this.#sources.processor.mentions('{{')
     const parts = (written: string): Part[] =>
       templatePieces(written).map((piece) => {
         if (typeof piece === 'string') return piece
-        const word = this.#isValid(piece) ? wordOf(piece.expression) : null
+        const word = this.#isValid(piece) ? wordOf(isExact ? piece.written.slice(2, -2) : piece.expression) : null
         if (word === null) return piece.written
         const value = this.fixed(piece.written)
         return { variable: `pm ${word}`, ...(value === null ? {} : { value }) }
@@ -74,7 +76,7 @@ export class ProcessorValues {
       if (expression === null || !this.#isValid({ expression, written })) return `"${jsonTextOf(parts(written))}"`
       const name = values.nameOf(`${expression} as json`)
       wanted.jsonValues = { ...wanted.jsonValues, [name]: written }
-      return `{{raw step.${name}}}`
+      return `{{step.${name}}}`
     }
     return { ...this.#requestValues(parts, string), compared: (written) => markedText(parts(written)) }
   }

@@ -10,6 +10,7 @@ import { FLOW_LOAD } from '../../../shared/task/workload/steps.ts'
 import { keepsUsers } from '../../../shared/task/workload/user-rows.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import type { RawTask } from '../sources/task-source.ts'
+import { environmentValue } from '../sources/windows.ts'
 
 /** Makes an imported task run like the file that it came from, whether it was saved in between or not. */
 
@@ -41,6 +42,8 @@ export async function withoutImportRecord(
   const urls = workloadsIn(spec).flatMap((one) => (one.spec.steps ?? [one.spec]).map(({ request }) => request.url))
   const open = skippedIn(imported).filter(({ sentence: { key, params } }) => {
     if (key.endsWith('.endless')) return flags?.duration === undefined
+    // Artillery would not have a value either, unless this machine has one.
+    if (key.endsWith('.processor-variable')) return isKeptBack(String(params['name']), spec)
     if (/\.(?:no-value|no-property|empty-secret)$/.test(key)) return !spec.env?.[String(params['name'])]
     return !/\.(?:no|unknown)-host$/.test(key) || urls.some((url) => url.startsWith(String(params['server'])))
   })
@@ -50,6 +53,10 @@ export async function withoutImportRecord(
   const keepsCookies = spec.steps !== undefined && spec.cookies === undefined && keepsUsers(spec.load)
   const empty = (imported.empty ?? []).filter((name) => spec.env?.[name] === '').map((name) => `{{env.${name}}}`)
   return withoutEmptyTokens(keepsCookies ? { ...spec, cookies: 'user' } : spec, empty)
+}
+
+function isKeptBack(name: string, { env = {} }: TaskSpec): boolean {
+  return !Object.hasOwn(env, name) && environmentValue(name) !== undefined
 }
 
 /** Postman sends no header for an empty token. */

@@ -220,7 +220,9 @@ export async function readPlan(
       ? given.duration !== undefined
       : /\.(?:no-value|no-property|empty-secret)$/.test(sentence.key) &&
         environmentValue(String(sentence.params['name'])) !== undefined
-  notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one))))
+  const isUnset = ({ sentence: { key, params } }: Imported['skipped'][number]): boolean =>
+    key.endsWith('.processor-variable') && environmentValue(String(params['name'])) === undefined
+  notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one) && !isUnset(one))))
   const { values, files } = imported.unused
   if (files.length > 0) notes.push(problem('--env', msg('flags.variable', { names: files.join(', ') })))
   // Other flags may use these values. If not, they are reported as for any task.
@@ -310,6 +312,8 @@ function foundBeside(path: string, source: string): string {
   return ['.', dirname(source)].map((folder) => resolveWritten(folder, path)).find(existsSync) ?? path
 }
 
+const PROCESSOR_NOT_LOADED = /\.processor-(?:package|built-in|unreadable|syntax|elsewhere)$/
+
 function valuesMissing({ format, skipped }: Imported, names: readonly string[]): AppError {
   const add =
     format === 'postman' || format === 'insomnia'
@@ -320,5 +324,6 @@ function valuesMissing({ format, skipped }: Imported, names: readonly string[]):
     : ''
   return new AppError('bad-input', `Nothing was sent. These variables have no value: ${names.join(', ')}.`, {
     hint: `${cause}${add}: --env ${names[0]}=VALUE`,
+    problems: importWarnings(skipped.filter(({ sentence }) => PROCESSOR_NOT_LOADED.test(sentence.key))),
   })
 }

@@ -28,13 +28,15 @@ export const TEMPLATE_FUNCTIONS: Fields = {
 /** Returns a copy of lists and plain objects. A text that is one variable becomes its value, with its type. */
 export function withTemplatesFilled(value: unknown, context: TemplateValues): unknown {
   if (typeof value === 'string') return value.includes('{{') ? filledText(value, context) : value
-  if (Array.isArray(value)) return value.map((one) => withTemplatesFilled(one, context))
+  const member = (inner: unknown): unknown => {
+    const filled = withTemplatesFilled(inner, context)
+    // Artillery goes on into an object that it has just inserted.
+    return typeof inner === 'string' && typeof filled === 'object' ? withTemplatesFilled(filled, context) : filled
+  }
+  if (Array.isArray(value)) return value.map(member)
   if ((value as object | null | undefined)?.constructor !== Object) return value
   return Object.fromEntries(
-    Object.entries(value as Fields).map(([name, inner]) => [
-      String(withTemplatesFilled(name, context)),
-      withTemplatesFilled(inner, context),
-    ]),
+    Object.entries(value as Fields).map(([name, inner]) => [String(withTemplatesFilled(name, context)), member(inner)]),
   )
 }
 

@@ -40,13 +40,14 @@ function variableRow([name, value]: [string, InitialValue]): VariableRow {
 
 /** @param inherited the code of the task, for a scenario. An empty script switches off that of the task. */
 export function codeInput(form: CodeForm, inherited: CodeForm = {}): { code?: CodeSpec } {
-  const { groups, variables, servers } = form
+  const { modules, groups, variables, servers } = form
   const script = (field: ScriptField): Code | undefined =>
     isWritten(form[field]) || isWritten(inherited[field]) ? form[field] : undefined
   const code = defined<CodeSpec>({
     shared: script('shared'),
     before: script('before'),
     after: script('after'),
+    modules,
     groups: groups && ofEach(groups, stepCodeInput),
     variables: variables && ofEach(variables, valuesOf),
     servers,

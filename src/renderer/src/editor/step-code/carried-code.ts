@@ -8,7 +8,7 @@ import { addGroup, ownerOf, setVariables, type CodeOwner } from './code-edits.ts
 
 /**
  * Steps have arrived from another scenario or task. Gives them what their code needs and their new place lacks: their
- * groups, the variables that they mention, and the shared functions if there are none yet. Code for every step stays
+ * groups, the variables that they mention, and the shared functions and modules if there are none yet. Code for every step stays
  * behind, like common headers.
  * @param from the code that applied to them.
  */
@@ -26,6 +26,8 @@ export function carryCode(
   const isScripted = holders.some(hasScripts)
   if (isScripted && isWritten(from.shared) && codeFor(task, scenario).shared === undefined)
     (scenario ?? task).code.shared = deepCopy(from.shared)
+  if (isScripted && from.modules !== undefined && codeFor(task, scenario).modules === undefined)
+    (scenario ?? task).code.modules = deepCopy(from.modules)
   if (isScripted || steps.some(({ postman }) => postman !== undefined))
     addVariables(from, JSON.stringify([holders, from.shared]), task, scenario ?? task)
 }

@@ -2,6 +2,7 @@
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { afterAll, beforeEach, describe, expect, test } from 'vitest'
+import { WebSocketServer } from 'ws'
 import { portOf } from '../../../../support/closing.ts'
 import { runCode } from '../../../../support/code-run.ts'
 import { importScript } from '../../../imports/artillery/scripts.ts'
@@ -14,6 +15,12 @@ const server = createServer((request, response) => {
     response.end(JSON.stringify({ id: 7, zip: '012', empty: '', items: [{ id: 1 }, { id: 2 }] }))
   })
 })
+new WebSocketServer({ server }).on('connection', (socket) =>
+  socket.on('message', (data: Buffer) => {
+    seen.push({ line: String(data) })
+    socket.send('{"id":7}')
+  }),
+)
 const target = `http://127.0.0.1:${await portOf(server)}`
 afterAll(() => void server.close())
 beforeEach(() => void (seen = []))
@@ -50,7 +57,7 @@ test('calls hooks in order, and gives each iteration new variables but the same 
 test('shows hooks the templates, and fills them in afterwards', async () => {
   const processor = `module.exports = {
     async json(request, { vars }) {
-      vars.late = { written: request.json.n === '{' + '{n}}' }
+      vars.late = { written: request.json.n === '{{ n }}', nested: '{{ n }}' }
       Object.assign(request, { url: '/b/{{ n }}', method: 'PUT', headers: { 'X-Late': 'is {{ late }}', none: undefined } })
       request.json.late = '{{ late }}'
     },
@@ -65,14 +72,14 @@ test('shows hooks the templates, and fills them in afterwards', async () => {
   ]
   await run(processor, flow, { config: { variables: { n: 7, text: 'a&b c' } } })
   expect(lines()).toEqual([
-    'PUT /b/7 {"n":7,"late":{"written":true}}',
+    'PUT /b/7 {"n":7,"late":{"written":true,"nested":7}}',
     'GET /c?page=1&q=a%26b+c&next=2',
     'POST /d a=a%26b+c&more=7%26',
     'POST /e n=7',
   ])
   expect(seen[0].headers).toMatchObject({
     own: '1',
-    'x-late': 'is {"written":true}',
+    'x-late': 'is {"written":true,"nested":"7"}',
     'content-type': 'application/json',
   })
   expect(seen[0].headers).not.toHaveProperty('none')
@@ -187,4 +194,16 @@ test('executes ES modules and TypeScript with their imports, and names their lin
   const result = await run(files, [{ function: 'set' }, post('/a', { json: '{{ all }}' }), { function: 'fail' }])
   expect(lines()).toEqual(['POST /a [{"count":1},4,true,1,32]'])
   expect(failures(result)).toEqual(['lib/count.ts:4: Error: no'])
+})
+
+test('exchanges values between functions and the messages on a socket', async () => {
+  const processor = `exports.set = async ({ vars }) => { vars.room = { name: 'a"b', after: vars.id } }`
+  const send = { send: { payload: { room: '{{ room }}', text: 'in {{ room.name }}' }, ...captured('id') } }
+  const options = { config: { target: target.replace('http', 'ws') }, scenario: { engine: 'ws' } }
+  const result = await run(processor, [{ function: 'set' }, send, { function: 'set' }, send], options)
+  expect(failures(result)).toEqual([])
+  expect(lines().map((line) => JSON.parse(line))).toEqual([
+    { room: { name: 'a"b' }, text: 'in a"b' },
+    { room: { name: 'a"b', after: 7 }, text: 'in a"b' },
+  ])
 })
