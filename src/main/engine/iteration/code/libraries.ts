@@ -33,6 +33,13 @@ function only(module: unknown, names: string): object {
 
 const uuid = (): string => crypto.randomUUID()
 
+/** Postman has CryptoJS 3. Version 4.2 derives another key from the same password, unless it gets the old defaults. */
+function cryptoJs(): unknown {
+  const library = createRequire(import.meta.url)('crypto-js') as { algo: { SHA1: object; PBKDF2: { cfg: object } } }
+  Object.assign(library.algo.PBKDF2.cfg, { hasher: library.algo.SHA1, iterations: 1 })
+  return library
+}
+
 const MODULES: Readonly<Record<string, () => unknown>> = {
   ajv: () => createRequire(import.meta.url)('ajv6') as unknown,
   assert: () => createRequire(import.meta.url)('node:assert') as unknown,
@@ -41,7 +48,7 @@ const MODULES: Readonly<Record<string, () => unknown>> = {
   buffer: () => ({ Buffer }),
   chai: () => chai,
   crypto: () => only(createRequire(import.meta.url)('node:crypto'), OF_NODE_CRYPTO),
-  'crypto-js': () => createRequire(import.meta.url)('crypto-js') as unknown,
+  'crypto-js': cryptoJs,
   events: () => createRequire(import.meta.url)('node:events') as unknown,
   lodash: () => createRequire(import.meta.url)('lodash') as unknown,
   moment: () => createRequire(import.meta.url)('moment') as unknown,
@@ -72,11 +79,20 @@ export function requireLibrary(written: unknown): unknown {
 export const LIBRARY_GLOBALS: Readonly<Record<string, () => unknown>> = {
   _: () => createRequire(import.meta.url)('lodash3') as unknown,
   CryptoJS: () => requireLibrary('crypto-js'),
+  JSON: () => LENIENT_JSON,
   tv4: () => requireLibrary('tv4'),
   xml2Json: () => xmlToJson,
   atob: () => fromBase64,
   btoa: () => toBase64,
 }
+
+/** As in Postman, `parse` skips a byte order mark, which some servers send. */
+const LENIENT_JSON: unknown = Object.create(JSON, {
+  parse: {
+    value: (text: unknown, reviver?: () => unknown): unknown => JSON.parse(String(text).replace(/^\uFEFF/, ''), reviver),
+    writable: true,
+  },
+})
 
 /** Unlike the functions of browsers, those of Postman accept any text, and Base64 for URLs. */
 function fromBase64(text: unknown): string {

@@ -1,4 +1,4 @@
-import { createHmac } from 'node:crypto'
+import { createHmac, pbkdf2Sync } from 'node:crypto'
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -390,6 +390,8 @@ describe('the next step', () => {
 test.each([
   ['require("moment").utc("2031-01-30").add(2, "days").format("DD.MM.")', '01.02.'],
   ['_.pluck([{ a: 1 }], "a") + require("lodash").sumBy([{ a: 2 }], "a")', '12'],
+  ['CryptoJS.PBKDF2("a", "salt")', pbkdf2Sync('a', 'salt', 1, 16, 'sha1').toString('hex')],
+  ['JSON.stringify(JSON.parse("\\uFEFF[1]"))', '[1]'],
   ['require("uuid").v4().length', '36'],
   ['xml2Json("<a><b>c</b></a>").a.b', 'c'],
   ['tv4.validate(1, { type: "string" })', 'false'],
