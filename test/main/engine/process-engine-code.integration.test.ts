@@ -121,6 +121,25 @@ test('scenarios with and without code run together, and only the command prints 
   expect(summaryOf(ended).scriptLog).toBeUndefined()
 })
 
+test('the bundled libraries can be used like their packages', async () => {
+  const { url, seen } = await serve()
+  const values = [
+    "require('moment').utc(0).year()",
+    "require('lodash').sum([1, 2])",
+    "_.pluck([{ a: 'b' }], 'a')",
+    "CryptoJS.MD5('a').toString().slice(0, 4)",
+    "new (require('ajv'))().validate({ type: 'string' }, 1)",
+    "tv4.validate(1, { type: 'number' })",
+    "xml2Json('<a>c</a>').a",
+    "require('chai').assert.isTrue.name",
+    "new (require('postman-collection').Url)('http://d/').getHost()",
+    "pm.variables.replaceIn('{{$randomBoolean}}').at(-1)",
+  ]
+  const before = `pm.request.url.addQueryParams([${values.join(', ')}].join())`
+  await project({ load: ONCE, steps: [{ request: { url }, before }] }).stampede('try')
+  expect(seen.map(({ path }) => path)).toEqual([expect.stringMatching(/\?1970,3,b,0cc1,false,true,c,\w*,d,e$/)])
+})
+
 const endless = (url: string) => ({
   load: { rate: 10, duration: '1m' },
   code: 'function spin() {\n  for (;;) {}\n}',

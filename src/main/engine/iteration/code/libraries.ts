@@ -51,7 +51,8 @@ const MODULES: Readonly<Record<string, () => unknown>> = {
   'crypto-js': cryptoJs,
   events: () => createRequire(import.meta.url)('node:events') as unknown,
   lodash: () => createRequire(import.meta.url)('lodash') as unknown,
-  moment: () => createRequire(import.meta.url)('moment') as unknown,
+  // For the bare name, the bundler takes an ES module, which has the function only as its default export.
+  moment: () => createRequire(import.meta.url)('moment/moment.js') as unknown,
   path: () => createRequire(import.meta.url)('node:path/posix') as unknown,
   'postman-collection': () => sdk,
   querystring: () => createRequire(import.meta.url)('node:querystring') as unknown,
@@ -89,7 +90,8 @@ export const LIBRARY_GLOBALS: Readonly<Record<string, () => unknown>> = {
 /** As in Postman, `parse` skips a byte order mark, which some servers send. */
 const LENIENT_JSON: unknown = Object.create(JSON, {
   parse: {
-    value: (text: unknown, reviver?: () => unknown): unknown => JSON.parse(String(text).replace(/^\uFEFF/, ''), reviver),
+    value: (text: unknown, reviver?: () => unknown): unknown =>
+      JSON.parse(String(text).replace(/^\uFEFF/, ''), reviver),
     writable: true,
   },
 })
