@@ -6,6 +6,7 @@ import { mayReachFor } from '../../src/main/engine/request/destination.ts'
 import { cursorsOf } from '../../src/main/engine/request/variables.ts'
 import { openData } from '../../src/main/data/open-data.ts'
 import { english } from '../../src/shared/messages/message.ts'
+import { hasStepCode } from '../../src/shared/task/code.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import { withCommonHeaders } from '../../src/shared/task/workload/common-headers.ts'
 import { iterationSpec } from '../../src/shared/task/workload/steps.ts'
@@ -68,10 +69,12 @@ export async function runCode(task: object, { users = 1, iterations = 1, summary
     pausesUsers: false,
     connectionScope: 'user',
     sink,
-    code: await prepareCode(spec, {
-      log: (level, text) => void run.log.push(level === 'info' ? text : `${level}: ${text}`),
-      summary,
-    }),
+    code: !hasStepCode(spec)
+      ? undefined
+      : await prepareCode(spec, {
+          log: (level, text) => void run.log.push(level === 'info' ? text : `${level}: ${text}`),
+          summary,
+        }),
   })
   const timer = setInterval(() => lane.tick(performance.now()), 20)
   try {
