@@ -68,7 +68,10 @@ export class StepRun implements ScriptContext, CallWatcher {
       this.#call = null
       if (script === undefined || this.isSkipped || (this.hasThrown && this.#step?.postman === undefined))
         return ended()
-      const call = this.user.run(script, this.#iteration, this, () => from(index + 1))
+      const call = this.user.run(script, this.#iteration, this, () => {
+        this.user.variables.endScript(this.#step?.postman !== undefined)
+        from(index + 1)
+      })
       if (!call.isOver || this.isSkipped) this.#call ??= call
     }
     from(0)

@@ -179,6 +179,12 @@ export class UserVariables {
     this.#isTaking = false
   }
 
+  /** See `VariableScope.endScript`. */
+  endScript(asJson: boolean): void {
+    for (const scope of [this.globals, this.collectionVariables, this.environment, this.iterationData, this.variables])
+      scope.endScript(asJson)
+  }
+
   #cell(name: string): CodeVariable | undefined {
     const cell = this.#task.data.get(name) ?? this.#task.columns.get(name)
     if (cell === undefined) return undefined

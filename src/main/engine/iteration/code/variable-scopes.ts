@@ -10,6 +10,8 @@ export interface CodeVariable {
   value: unknown
   /** All values of the variable are converted to it. */
   type?: string | undefined
+  /** An object as it was when the script that has set it ended. See {@link VariableScope.endScript}. */
+  saved?: string
 }
 
 /** The variables that a scope starts with. */
@@ -51,10 +53,24 @@ function valueOf(variable: CodeVariable | undefined): unknown {
   }
 }
 
+/** @param isLocal Postman passes on `pm.variables` as a whole, and only the calls of `set` for the other scopes. */
+function passAsJson(variable: CodeVariable, isLocal: boolean): void {
+  if (isLocal && variable.value === undefined) return
+  try {
+    const json = variable.saved ?? JSON.stringify(variable.value) ?? 'null'
+    variable.value = JSON.parse(json)
+    if (!isLocal && typeof variable.value === 'object' && variable.value !== null) variable.saved = json
+  } catch {
+    // Postman keeps an object that contains itself too.
+  }
+}
+
 export class VariableScope {
   #initial: InitialVariables
   /** Null for a variable that was removed. */
   #own: Map<string, CodeVariable | null> | null = null
+  /** The variables that the running script has set or read, unless their values are texts. */
+  #used: Set<CodeVariable> | null = null
   readonly #outer: readonly VariableScope[]
   readonly #changed: (name: string, value: unknown) => void
 
@@ -74,14 +90,26 @@ export class VariableScope {
   }
 
   get(name: unknown): unknown {
-    return valueOf(this.#find(String(name)))
+    const variable = this.#find(String(name))
+    if (variable?.saved !== undefined) (this.#used ??= new Set()).add(variable)
+    return valueOf(variable)
   }
 
   set(key: unknown, value: unknown, type?: string): void {
     const name = String(key)
     const variable = typedVariable(value, type ?? this.#findHere(name)?.type)
     ;(this.#own ??= new Map()).set(name, variable)
+    if (typeof variable.value !== 'string') (this.#used ??= new Set()).add(variable)
     this.#changed(name, variable.value)
+  }
+
+  /**
+   * @param asJson Postman passes values on as JSON. So a date becomes its ISO text and `undefined` becomes null, and a
+   * change within an object is lost unless the script sets the variable again.
+   */
+  endScript(asJson: boolean): void {
+    if (asJson) for (const variable of this.#used ?? []) passAsJson(variable, this.#outer.length > 0)
+    this.#used = null
   }
 
   unset(key: unknown): void {
