@@ -48,7 +48,13 @@ export interface PostmanOrigin {
   base?: { url: string; text: string }
   /** Replaces the scheme and host that result from the variables, as `--server` does in an import. */
   server?: string
+  /** The kind of body that code sees, if the step has none, or has a form or a GraphQL query as text. */
+  body?: (typeof POSTMAN_BODIES)[number]
 }
+export const POSTMAN_BODIES = ['text', 'json', 'xml', 'html', 'javascript', 'urlencoded', 'graphql'] as const
+
+/** Postman sends no body with these methods unless `disableBodyPruning` is set, even if the request has one. */
+export const BODILESS_IN_POSTMAN: ReadonlySet<string> = new Set(['GET', 'HEAD', 'COPY', 'PURGE', 'UNLOCK'])
 
 /** A task or a scenario. */
 export interface WithCode {

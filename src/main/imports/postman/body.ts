@@ -1,4 +1,5 @@
 import stripJsonComments from 'strip-json-comments'
+import { POSTMAN_BODIES, type PostmanOrigin } from '../../../shared/task/code.ts'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { accounted } from '../common/accounting.ts'
@@ -51,6 +52,16 @@ export function postmanBody(value: unknown, parts: BodyParts): Sent {
   return {}
 }
 
+/** See `PostmanOrigin.body`. */
+export function bodyKindOf(value: unknown, sent: RequestSpec): PostmanOrigin['body'] {
+  const { mode, options } = record(value)
+  if (mode === 'graphql') return sent.body === undefined ? undefined : mode
+  if (mode === 'urlencoded') return sent.form === undefined ? mode : undefined
+  if (mode !== 'raw' || sent.body !== undefined) return undefined
+  const { language } = record(record(options)['raw'])
+  return POSTMAN_BODIES.find((kind) => kind === language && kind in RAW_TYPES) ?? 'text'
+}
+
 function fileBody(path: string | undefined, parts: BodyParts): Sent {
   const bytes = path === undefined ? null : fileOf(path, parts)
   const type = mimeTypeOf(path ?? '')
@@ -95,6 +106,7 @@ function formBody(body: Foreign, { headers, variables, notes, name }: BodyParts)
     written === undefined
       ? enabled(body['urlencoded'], notes, name).map(({ key, value }) => [text(key) ?? '', text(value) ?? ''] as const)
       : []
+  if (fields.length === 0 && !written) return {}
   const form = formOf(fields.map(([key, value]) => [key, variables.translated(value)]))
   if (form !== null) return { form }
   headers.addDefault('Content-Type', 'application/x-www-form-urlencoded')
@@ -142,10 +154,11 @@ function multipartBody(body: Foreign, given: BodyParts): Sent {
 /** The query and its variables as JSON for GraphQL over HTTP. */
 function graphqlBody({ query, variables: given, operationName }: Foreign, { headers, variables }: BodyParts): string {
   headers.addDefault('Content-Type', 'application/json')
-  const written = (typeof given === 'string' ? given.trim() : JSON.stringify(given ?? {})) || '{}'
+  const written = (typeof given === 'string' ? given.trim() : JSON.stringify(given ?? {})) || null
+  const json = written === null || isJson(written) || written.includes('{{') ? written : JSON.stringify(written)
   const operation = text(operationName)
   return variables.translated(
-    `{"query":${JSON.stringify(text(query) ?? '')},"variables":${isJson(written) || written.includes('{{') ? written : JSON.stringify(written)}${operation ? `,"operationName":${JSON.stringify(operation)}` : ''}}`,
+    `{"query":${JSON.stringify(text(query) ?? '')}${json === null ? '' : `,"variables":${json}`}${operation ? `,"operationName":${JSON.stringify(operation)}` : ''}}`,
   )
 }
 

@@ -62,8 +62,11 @@ export interface RequestTexts {
   translated(written: string, encode?: (text: string) => string): string
   /** For a path and a query. */
   inUrl(written: string): string
-  /** Replaces the variables by their values, as far as they are known. */
-  resolved(written: string): string
+  /**
+   * Replaces the variables by their values, as far as they are known.
+   * @param isFinal the run cannot change the result, so a variable stays if a script may change its value.
+   */
+  resolved(written: string, isFinal?: boolean): string
   /** For a host without a value: the server that stands for it if the run will know it, and otherwise null. */
   laterServer(written: string): string | null
 }

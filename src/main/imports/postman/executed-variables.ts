@@ -81,8 +81,11 @@ export class ExecutedVariables implements RequestTexts {
     for (const inner of variableNamesIn(this.#find(name)?.text ?? '')) this.#use(inner)
   }
 
-  resolved(written: string): string {
-    return resolvedText(written, (name) => this.#find(name)?.text || this.#set.get(name))
+  resolved(written: string, isFinal = false): string {
+    return resolvedText(written, (name) => {
+      const initial = this.#find(name)?.text
+      return isFinal && initial && this.#set.has(name) ? undefined : initial || this.#set.get(name)
+    })
   }
 
   laterServer(written: string): string | null {

@@ -2,8 +2,9 @@ import type { CodeSpec, PostmanOrigin, StepCode } from '../../../shared/task/cod
 import { defined } from '../../../shared/records.ts'
 import type { AuthSpec, StepSpec } from '../../../shared/task/task.ts'
 import type { FoundRequest } from '../common/assemble.ts'
-import { text } from '../common/foreign.ts'
+import { record, text } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
+import { bodyKindOf } from './body.ts'
 import { free } from './drawn-values.ts'
 import { ExecutedVariables } from './executed-variables.ts'
 import type { Leaf, Scripts } from './leaves.ts'
@@ -33,7 +34,8 @@ export function executedSteps(leaves: readonly Leaf[], conversion: Conversion): 
     const names = parts
       .slice(parts[0]?.level === ofCollection ? 1 : 0)
       .map(({ place, code }) => groups.add(place, code))
-    const postman = defined<PostmanOrigin>({ name: text(item['name']), id: text(item['id']), ...origin })
+    const body = bodyKindOf(record(item['request'])['body'], step.request)
+    const postman = defined<PostmanOrigin>({ name: text(item['name']), id: text(item['id']), ...origin, body })
     return { ...step, ...auths.ofSteps[i], ...own, ...(names.length > 0 && { groups: names }), postman }
   })
   const initial = variables.initial()

@@ -11,7 +11,8 @@ const REQUIRE = /(?<![\w$])(pm\s*\.\s*)?require\s*\(\s*(["'`])([^"'`\n]+)\2/g
 const MISSING = new RegExp(
   [
     String.raw`(?:pm|insomnia)\.(?:vault|datasets|state|mock|execution\.runRequest)`,
-    String.raw`(?:pm|insomnia)\.request\.(?:url\.variables|body\.graphql|certificate|proxy)`,
+    String.raw`(?:pm|insomnia)\.request\.(?:url\.variables|certificate|description|proxy)`,
+    String.raw`pm\.environment\.name`,
     String.raw`insomnia\.(?:parentFolders|clientCertificates|send)`,
     String.raw`(?:cheerio|Backbone)(?=[.(])`,
   ]
@@ -20,6 +21,13 @@ const MISSING = new RegExp(
   'g',
 )
 
+/**
+ * Postman adds the methods of Sugar.js to texts, lists, numbers and dates. These are the ones that scripts use, and that
+ * their libraries lack. Any other throws an error that names it.
+ */
+const OF_SUGAR =
+  /(?<!\b(?:_|lodash))\.(add(?:Days|Hours|Minutes|Months|Seconds|Weeks|Years)|(?:days?|hours?|minutes?)(?:Ago|FromNow)|capitalize|decodeBase64|encodeBase64|isBlank|randomize|stripTags)(?=\()|\b(Date\.create|Number\.random|Object\.(?:isEmpty|isString|isNumber|isObject|size))(?=\()/g
+
 export function noteMissingApi({ place, before, after }: Scripts, notes: ImportNotes): void {
   const note = (script: string, side: string): void => {
     const code = withoutComments(script)
@@ -27,6 +35,9 @@ export function noteMissingApi({ place, before, after }: Scripts, notes: ImportN
     const found = [
       ...modules.map(({ index, 1: ofPm, 3: name }) => ({ index, name: `${ofPm ? 'pm.' : ''}require('${name}')` })),
       ...[...code.matchAll(MISSING)].map(({ index, 0: name }) => ({ index, name })),
+      ...[...code.matchAll(OF_SUGAR)]
+        .filter(({ 1: method }) => method === undefined || !code.includes(`prototype.${method}`))
+        .map(({ index, 0: name }) => ({ index, name: `${name}()` })),
     ]
     for (const [name, [first]] of Map.groupBy(found, (one) => one.name)) {
       const line = code.slice(0, first!.index).split('\n').length

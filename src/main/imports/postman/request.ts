@@ -1,3 +1,4 @@
+import { BODILESS_IN_POSTMAN } from '../../../shared/task/code.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { accounted } from '../common/accounting.ts'
@@ -38,10 +39,6 @@ export interface PostmanStep extends Pick<FoundRequest, 'name' | 'request' | 'fo
 
 /** Postman sends this header by default. */
 const COMPRESSED = 'gzip, deflate, br'
-/**
- * Postman sends no body with these methods unless `disableBodyPruning` is set, even if the editor still contains one.
- */
-const BODILESS = new Set(['GET', 'HEAD', 'COPY', 'PURGE', 'UNLOCK'])
 
 export function postmanStep(leaf: Leaf, variables: RequestTexts, { options, notes }: Conversion): PostmanStep {
   const { method, ...address } = postmanHead(leaf, variables, options.server, notes)
@@ -81,8 +78,8 @@ function contentOf(
   else
     for (const { key, value } of enabled(written, notes, name))
       if (text(key)?.trim())
-        headers.offerIfSound(variables.resolved(text(key)!.trim()), variables.translated(text(value) ?? ''))
-  const isPruned = BODILESS.has(method) && behavior['disableBodyPruning'] !== true
+        headers.offerIfSound(variables.resolved(text(key)!.trim(), true), variables.translated(text(value) ?? ''))
+  const isPruned = BODILESS_IN_POSTMAN.has(method) && behavior['disableBodyPruning'] !== true
   const hasType = headers.has('Content-Type')
   if (isPruned) accounted(request['body'])
   const body = isPruned ? {} : postmanBody(request['body'], { headers, variables, notes, name, readFile })

@@ -7,6 +7,7 @@ import {
   type Code,
   type CodeSpec,
   type InitialValue,
+  POSTMAN_BODIES,
   type PostmanOrigin,
   type VariableScope,
 } from '../code.ts'
@@ -141,6 +142,10 @@ const postmanObject = z.strictObject({
   id: z.string().meta({ description: 'The id of the request for code.' }).optional(),
   base: baseObject.meta({ description: 'How code sees the server of the request.' }).optional(),
   server: z.url().meta({ description: 'Gets the request, whichever host its variables or its code name.' }).optional(),
+  body: z
+    .enum(POSTMAN_BODIES)
+    .meta({ description: 'The kind of body that code sees, if the step has none, or has a form or GraphQL as text.' })
+    .optional(),
 })
 
 /** For the suggestions after an unknown field. */

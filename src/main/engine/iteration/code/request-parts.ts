@@ -17,11 +17,12 @@ export type Pair = [name: string, value: string]
 export type PartsBody =
   | { mode: 'raw'; raw: string; language?: string | undefined }
   | { mode: 'urlencoded'; fields: Pair[] }
+  | { mode: 'graphql'; graphql: Partial<Record<'query' | 'operationName' | 'variables', string>> }
   | { mode: 'formdata'; parts: PartSpec[] }
   /** Code cannot see into it. */
   | { mode: 'file'; bytes: Buffer }
 
-/** With the names of Postman: `bearer`, `basic` or `apikey`. */
+/** With the names of Postman: `bearer`, `basic`, `apikey` or `oauth2`. */
 export interface PartsAuth {
   type: string
   values: Record<string, string>
@@ -61,7 +62,9 @@ export function postmanRequest({ method, url, headers, body, auth }: RequestPart
 function postmanBodyOf(body: PartsBody): object {
   switch (body.mode) {
     case 'raw':
-      return { mode: 'raw', raw: body.raw }
+      return { mode: 'raw', raw: body.raw, ...(body.language && { options: { raw: { language: body.language } } }) }
+    case 'graphql':
+      return body
     case 'urlencoded':
       return { mode: 'urlencoded', urlencoded: listOf(body.fields) }
     case 'file':
@@ -107,7 +110,7 @@ function bodyOfParts(body: Sdk.RequestBody, before: PartsBody | null): PartsBody
   if (mode === 'file') return before?.mode === 'file' ? before : null
   if (mode === 'urlencoded') return { mode, fields: enabledIn(urlencoded).map(pairOf) }
   if (mode === 'formdata') return { mode, parts: enabledIn(formdata).flatMap((entry) => partsOfEntry(entry, before)) }
-  if (mode === 'graphql') return { mode: 'raw', raw: graphqlText(graphql ?? {}), language: 'json' }
+  if (mode === 'graphql') return { mode, graphql: graphqlTexts({ ...(graphql as object) }) }
   if (raw == null || raw === '') return null
   if (Buffer.isBuffer(raw)) return { mode: 'file', bytes: raw }
   const { language } = (options as { raw?: { language?: string } } | undefined)?.raw ?? {}
@@ -126,18 +129,9 @@ function partsOfEntry({ key, value = '', type, contentType, ...file }: Entry, be
   return [found]
 }
 
-function graphqlText({
-  query,
-  operationName,
-  variables,
-}: {
-  query?: unknown
-  operationName?: unknown
-  variables?: unknown
-}): string {
-  if (typeof variables !== 'string') return JSON.stringify({ query, operationName, variables })
-  const others = JSON.stringify({ query, operationName })
-  return variables === '' ? others : `${others.slice(0, -1)},"variables":${variables}}`
+function graphqlTexts({ query = '', operationName, variables }: Record<string, unknown>): Record<string, string> {
+  const given = Object.entries({ query, operationName, variables }).filter(([, value]) => value != null)
+  return Object.fromEntries(given.map(([key, one]) => [key, typeof one === 'string' ? one : JSON.stringify(one)]))
 }
 
 function authOfParts(auth: Sdk.RequestAuth): PartsAuth {
@@ -160,6 +154,7 @@ export function withPartTexts(
   })
   const changed = (): PartsBody | null => {
     if (body?.mode === 'raw') return { ...body, raw: change(body.raw) }
+    if (body?.mode === 'graphql') return { ...body, graphql: Object.fromEntries(each(Object.entries(body.graphql))) }
     if (body?.mode === 'urlencoded') return { ...body, fields: each(body.fields) }
     return body?.mode === 'formdata' ? { ...body, parts: body.parts.map(part) } : body
   }
@@ -192,6 +187,14 @@ export function withAuthApplied(parts: RequestParts): RequestParts {
       url.removeQueryParams(key)
       url.addQueryParams([{ key, value }] as never)
       return { ...parts, url: url.toString() }
+    }
+    case 'oauth2': {
+      const { accessToken = '', addTokenTo, headerPrefix = 'Bearer' } = parts.auth.values
+      if (accessToken === '') return parts
+      if (addTokenTo !== 'queryParams')
+        return withHeader('Authorization', `${headerPrefix.trim()} ${accessToken}`.trim())
+      const values = { key: 'access_token', value: accessToken, in: 'query' }
+      return withAuthApplied({ ...parts, auth: { type: 'apikey', values } })
     }
     default:
       throw new Error(`authentication of the type ${parts.auth.type} is not supported`)
@@ -258,7 +261,14 @@ function contentOf(body: PartsBody | null, headers: readonly Pair[]): RequestBod
   const type = findHeader(headers, 'content-type')
   const request: RequestSpec = { method: '', url: '', headers: type === undefined ? {} : { 'Content-Type': type } }
   switch (body?.mode) {
+    case 'graphql': {
+      const { variables = '', ...others } = body.graphql
+      const head = JSON.stringify(others)
+      const json = variables === '' ? head : `${head.slice(0, -1)},"variables":${variables}}`
+      return { bytes: Buffer.from(json), contentType: 'application/json' }
+    }
     case 'raw':
+      if (body.raw === '') return null
       return {
         bytes: requestBodyOf({ ...request, body: body.raw }, 0)!.bytes,
         contentType: RAW_TYPES[body.language ?? ''] ?? 'text/plain',
@@ -266,7 +276,11 @@ function contentOf(body: PartsBody | null, headers: readonly Pair[]): RequestBod
     case 'urlencoded': {
       const fields = [...Map.groupBy(body.fields, ([name]) => name)]
       const form = Object.fromEntries(fields.map(([name, pairs]) => [name, pairs.map(([, value]) => value)]))
-      return fields.length === 0 ? null : requestBodyOf({ ...request, form }, 0)
+      if (fields.length === 0) return null
+      const { bytes, contentType } = requestBodyOf({ ...request, form }, 0)!
+      // Postman encodes these too, which matters to a signature of the body.
+      const escape = (sign: string): string => `%${sign.charCodeAt(0).toString(16).toUpperCase()}`
+      return { bytes: Buffer.from(bytes.toString().replace(/[!'()*]/g, escape)), contentType }
     }
     case 'formdata':
       return body.parts.length === 0 ? null : requestBodyOf({ ...request, multipart: body.parts }, 0)

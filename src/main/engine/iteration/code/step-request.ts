@@ -1,5 +1,8 @@
 import { isUtf8 } from 'node:buffer'
 import type * as Sdk from 'postman-collection'
+import stripJsonComments from 'strip-json-comments'
+import { BODILESS_IN_POSTMAN, type PostmanOrigin } from '../../../../shared/task/code.ts'
+import { findHeader } from '../../../../shared/task/request/header-name.ts'
 import type { AuthSpec, RequestSpec, StepSpec } from '../../../../shared/task/task.ts'
 import type { ValueSources } from '../../request/variables.ts'
 import { originText, type CompiledRequest } from '../../transport/common/compiled-request.ts'
@@ -118,6 +121,7 @@ function partsOfBuilt(built: CompiledRequest, written: RequestSpec): RequestPart
 class PostmanRequest implements StepRequest {
   readonly #route: RequestRoute
   readonly #server: string | undefined
+  readonly #request: RequestSpec
   readonly #written: () => RequestParts
   #parts: RequestParts | null = null
   #model: Sdk.Request | null = null
@@ -125,6 +129,7 @@ class PostmanRequest implements StepRequest {
   constructor({ route, step }: StepRequestParts, written: () => RequestParts) {
     this.#route = route
     this.#server = step.postman?.server?.replace(/\/+$/, '')
+    this.#request = step.request
     this.#written = written
   }
 
@@ -140,10 +145,26 @@ class PostmanRequest implements StepRequest {
     const server = this.#server
     if (server !== undefined)
       this.#parts.url = this.#parts.url.replace(/^\s*(?:[a-z][a-z\d+.-]*:\/\/)?[^/?#]*/i, () => server)
-    return encodedRequest(this.#parts, this.#route)
+    const encoded = encodedRequest({ ...this.#parts, body: sentBody(this.#parts, this.#request) }, this.#route)
+    // Not Host and Content-Length, which would be wrong in a changed copy that a script sends.
+    this.#parts.headers = encoded.headers.filter(
+      ([name]) => name !== 'Content-Length' && (name !== 'Host' || parts.headers.some(([own]) => own === name)),
+    )
+    return encoded
   }
 
   responded(): void {}
+}
+
+/** An import has applied Postman's rules to the written body. They hold for what scripts and variables make of it too. */
+function sentBody({ method, headers, body }: RequestParts, written: RequestSpec): PartsBody | null {
+  if (BODILESS_IN_POSTMAN.has(method) && writtenBody(written) === null) return null
+  if (body?.mode !== 'raw') return body
+  const type = findHeader(headers, 'content-type')
+  const isTypeOff = written.body !== undefined && findHeader(pairsOf(written.headers), 'content-type') === undefined
+  if (type === undefined && isTypeOff) return { mode: 'file', bytes: Buffer.from(body.raw) }
+  const isJson = body.language === 'json' || /^application\/(?:\S+\+)?json/.test(type ?? '')
+  return isJson && /\/[/*]/.test(body.raw) ? { ...body, raw: stripJsonComments(body.raw, { whitespace: false }) } : body
 }
 
 /** Postman adds these headers only after the scripts, and only if they have not. An import has written them already. */
@@ -158,7 +179,7 @@ function withoutReplacedDefaults(headers: readonly Pair[], written: readonly Pai
 /** Returns the request of a step in Postman's syntax. */
 function compileWritten({ step, auth, sources, requests }: StepRequestParts): (iteration: Iteration) => RequestParts {
   const { method, url, headers } = step.request
-  const { base } = step.postman!
+  const { base, body: kind } = step.postman!
   const hasBase = base !== undefined && url.startsWith(base.url)
   const body = writtenBody(step.request)
   const written: RequestParts = {
@@ -181,13 +202,31 @@ function compileWritten({ step, auth, sources, requests }: StepRequestParts): (i
     const leftOut = requests.leftOut(iteration)
     if (leftOut.includes(null)) parts.auth = null
     if (leftOut.length > 0) parts.headers = parts.headers.filter(([name]) => !leftOut.includes(name))
-    if (body !== undefined) return parts
+    if (body !== undefined) return kind === undefined ? parts : { ...parts, body: bodyOfKind(kind, parts.body) }
     const built = requests.builtFor(iteration)
     const type = built.headers.filter(
       ([name]) => name === 'Content-Type' && !parts.headers.some(([own]) => /^content-type$/i.test(own)),
     )
     return { ...parts, headers: [...parts.headers, ...type], body: built.body && { mode: 'file', bytes: built.body } }
   }
+}
+
+const JSON_TEXT = String.raw`"(?:[^"\\]|\\.)*"`
+const GRAPHQL = new RegExp(
+  `^\\{"query":(${JSON_TEXT})(?:,"variables":(.*?))?(?:,"operationName":(${JSON_TEXT}))?\\}$`,
+  's',
+)
+
+/** Takes a text apart again, so that each value of a variable is encoded for its place. */
+function bodyOfKind(kind: NonNullable<PostmanOrigin['body']>, body: PartsBody | null): PartsBody | null {
+  if (body !== null && body.mode !== 'raw') return body
+  const raw = body?.raw ?? ''
+  if (kind === 'urlencoded') return { mode: kind, fields: [...new URLSearchParams(raw)] }
+  if (kind !== 'graphql') return { mode: 'raw', raw, language: kind }
+  const [, query, variables = '', name] = GRAPHQL.exec(raw) ?? []
+  if (query === undefined) return body
+  const operation = name === undefined ? {} : { operationName: JSON.parse(name) as string }
+  return { mode: kind, graphql: { query: JSON.parse(query) as string, ...operation, variables } }
 }
 
 function pairsOf(fields: RequestSpec['headers']): Pair[] {
