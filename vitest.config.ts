@@ -21,6 +21,7 @@ const OF_THE_RUNTIME = [
   'test/conformance/**/*.test.ts',
   'test/main/{content,script,system}/**/*.test.ts',
   'test/main/engine/{script,transport}/**/*.test.ts',
+  'test/main/app/code-rights.integration.test.ts',
   'test/main/engine/**/{process-engine,thread-heaps,tls-resumption}*.test.ts',
 ]
 

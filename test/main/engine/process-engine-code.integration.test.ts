@@ -6,6 +6,7 @@ import { buffer } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocketServer } from 'ws'
 import { onceInProcess } from '../../../src/main/engine/try/once-process.ts'
+import { restrictedProcess } from '../../../src/main/system/restricted-process.ts'
 import { serve } from '../../support/answering-server.ts'
 import { certificates } from '../../support/certificates.ts'
 import { summaryOf } from '../../support/cli.ts'
@@ -63,7 +64,7 @@ test('in a run and in a try, steps with code can do all that plain steps can', a
     code: { after: "pm.environment.set('count', (pm.environment.get('count') ?? 0) + 1)" },
     data: { users: { csv: 'users.csv' } },
     auth: { type: 'oauth2', tokenUrl: `${url}/token`, clientId: 'me', clientSecret: 'secret' },
-    transport: { timeout: PATIENT, proxy: proxy.url, cacert: ca, ...client },
+    transport: { timeout: PATIENT, protocol: 'http2', proxy: proxy.url, cacert: ca, ...client },
     steps: [
       {
         request: { url: `${url}/page/{{users.name}}`, headers: { 'x-sign': '{{hmac-sha256 env.API_KEY "text"}}' } },
@@ -160,5 +161,17 @@ test('so it is outside of a run, also if the loop awaits', async () => {
   await expect(onceInProcess(entries.process, call, { silenceMs: 4000 })).rejects.toMatchObject({
     message: expect.stringMatching(/did not return from Log in \(after\):[12] /),
     problems: [{ path: 'steps[0].after' }],
+  })
+})
+
+test('code that needs too much memory is ended with a message', async () => {
+  const { url } = await serve()
+  const steps = [{ request: { url }, before: 'const all = []; for (;;) all.push({ at: all.length })' }]
+  const call = { spec: await executed({ load: ONCE, steps }), allowedHosts: [] }
+  const process = restrictedProcess({ entry: entries.process, threads: true })
+  onTestFinished(() => process.kill())
+  process.send({ type: 'once', call, readable: [], heapMb: 100, memoryMb: 2000 })
+  expect(await new Promise((resolve) => process.onMessage(resolve))).toMatchObject({
+    error: { message: 'The script needs more than 100 MB of memory in one thread.' },
   })
 })

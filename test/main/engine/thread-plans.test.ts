@@ -85,6 +85,15 @@ describe('on eight cores, the threads follow the work', () => {
     expect(threadsOf({ thinkTime: '1s-3s', request: { url: 'wss://shop/', send: 'hello' } })).toBe(6)
   })
 
+  it('the code of steps counts, and its requests', () => {
+    const threadsOf = (code: object) =>
+      threadsOfTask({ steps: [step('home', code)], load: { rate: 2000, duration: '1m' } })
+    expect(threadsOf({})).toBe(1)
+    expect(threadsOf({ before: 'sign()', after: 'test()' })).toBe(3)
+    expect(threadsOf({ before: 'pm.sendRequest(url)' })).toBe(2)
+    expect(threadsOf({ before: "crypto.subtle.sign('RSA-PSS', key, text)" })).toBe(7)
+  })
+
   it('at a rate, the requests of an iteration count, and their handshakes', () => {
     const load = { rate: 2000, duration: '1m' }
     const request = { url: 'https://shop/' }
