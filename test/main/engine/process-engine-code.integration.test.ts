@@ -160,7 +160,6 @@ test('so it is outside of a run, also if the loop awaits', async () => {
   const call = { spec: await executed({ load: ONCE, steps }), allowedHosts: [] }
   await expect(onceInProcess(entries.process, call, { silenceMs: 4000 })).rejects.toMatchObject({
     message: expect.stringMatching(/did not return from Log in \(after\):[12] /),
-    problems: [{ path: 'steps[0].after' }],
   })
 })
 

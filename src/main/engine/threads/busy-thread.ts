@@ -1,5 +1,5 @@
 import type { Worker } from 'node:worker_threads'
-import { AppError, problem, type AppErrorCode } from '../../../shared/errors.ts'
+import { AppError, type AppErrorCode } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { codeOfStep, codePlaces } from '../../../shared/task/code.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -33,20 +33,15 @@ export function endlessCode(
   seconds: number,
   code: AppErrorCode = 'internal',
 ): AppError {
-  const places = codePlaces(spec)
-  const lines = linesOfBusyThread(
-    thread,
-    places.map(({ label }) => label),
-  )
+  const labels = codePlaces(spec).map(({ label }) => label)
+  const lines = linesOfBusyThread(thread, labels)
   const [inner, outer] = [lines[0], lines.at(-1)]
   if (inner === undefined || outer === undefined) return new AppError(code, msg('thread.endless', { seconds }))
   const [at, caller] = [inner, outer].map(({ file, line }) => `${file}:${line}`) as [string, string]
   const step = onlyStepWith(spec, outer.file)
   const from = step === undefined || outer.file.startsWith(step) ? caller : `${caller} (${step})`
   const place = at === caller ? from : msg('thread.calledFrom', { place: at, caller: from })
-  const message = msg('thread.endlessAt', { place, seconds })
-  const { path } = places.find(({ label }) => label === inner.file)!
-  return new AppError(code, message, { problems: [problem(path, message)] })
+  return new AppError(code, msg('thread.endlessAt', { place, seconds }))
 }
 
 /** The name of a file does not tell its step. Of a script for several steps, the stack does not either. */
