@@ -10,7 +10,7 @@ import { hasSteps, setupValues } from '../../shared/task/workload/steps.ts'
 import type { StepSpec, TaskSpec } from '../../shared/task/task.ts'
 import { hasStepCode } from '../../shared/task/code.ts'
 import type { Summary } from '../../shared/results/summary.ts'
-import { stepNamesOf, withThrownPath } from '../../shared/task/workload/thrown-paths.ts'
+import { stepNamesOf, withThrownPath } from '../../shared/contract/thrown-paths.ts'
 import { LogBuffer } from '../engine/measure/log-buffer.ts'
 import { scrubberFor, scrubberOf, type Scrub } from '../engine/request/scrubber.ts'
 import type { ExecutedOnce } from '../engine/try/once-messages.ts'
@@ -197,7 +197,7 @@ export class StepStages {
     const log = requestLog?.target({ run: runId, scenario, stage })
     if (entry === undefined || !hasStepCode(spec))
       return (await import('../engine/try/try-once.ts')).executeOnce(spec, allowedHosts, seed, log)
-    const { onceInProcess } = await import('../engine/try/once-process.ts')
+    const { onceInProcess } = await import('../engine/once-process.ts')
     const given = { seed, requestLog: log?.settings, summary: await readSummary?.(), printsLog: listener === undefined }
     return onceInProcess(entry, { spec, allowedHosts, stage: given }, { onRequests: log?.write })
   }

@@ -5,7 +5,7 @@ import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { hasStepCode } from '../../shared/task/code.ts'
 import { hasScript, iterationSpec } from '../../shared/task/workload/steps.ts'
-import { stepNamesOf, withThrownPath } from '../../shared/task/workload/thrown-paths.ts'
+import { stepNamesOf, withThrownPath } from '../../shared/contract/thrown-paths.ts'
 import {
   scrubberOf,
   scrubberOfScript,
@@ -14,6 +14,7 @@ import {
   stepWithoutSecrets,
   type Scrub,
 } from '../engine/request/scrubber.ts'
+import { maskLog } from '../engine/measure/mask-log.ts'
 import { tryOnce } from '../engine/try/try-once.ts'
 import { inScriptProcess, type ScriptProcessOptions } from '../task-files/scripts/script-process.ts'
 import { ScriptStages } from './script-stages.ts'
@@ -115,7 +116,7 @@ async function tryRequests(spec: TaskSpec, options: TryOptions): Promise<boolean
   const { entry, allowedHosts, listener, onResult } = options
   const executed = iterationSpec(spec)
   const result = hasStepCode(executed)
-    ? await (await import('../engine/try/once-process.ts')).onceInProcess(entry, { spec, allowedHosts })
+    ? await (await import('../engine/once-process.ts')).onceInProcess(entry, { spec, allowedHosts })
     : await tryOnce(spec, allowedHosts)
   const { method, url } = result.sent ?? spec.request
   const steps = result.steps ?? [{ ...result, name: '', method, url: maskUrl(url), extracted: {} }]
@@ -132,10 +133,16 @@ async function tryRequests(spec: TaskSpec, options: TryOptions): Promise<boolean
 }
 
 function showSteps(steps: readonly TryStep[], { listener, showsTokens }: TryOptions): void {
-  const tokens = showsTokens ? [] : tokensOfCode(steps)
-  const scrub = scrubberOfValues(tokens)
-  for (const step of steps)
-    listener({ type: 'request', step: tokens.length === 0 ? step : stepWithoutSecrets(step, scrub) })
+  for (const step of showsTokens ? steps : withoutTokensOfCode(steps)) listener({ type: 'request', step })
+}
+
+function withoutTokensOfCode(steps: readonly TryStep[]): TryStep[] {
+  const scrub = scrubberOfValues(tokensOfCode(steps))
+  return steps.map((step) => {
+    if (step.code === undefined) return step
+    const log = step.code.log.map((line) => ({ ...line, text: maskLog(line.text) }))
+    return stepWithoutSecrets({ ...step, code: { ...step.code, log } }, scrub)
+  })
 }
 
 /** Which values of code are tokens shows only now: in their names, in the fields they came from, or in later headers. */

@@ -48,6 +48,7 @@ import { UserIterations } from './schedule/user-iterations.ts'
 import type { keptLog as KeptLog } from './script/limited-log.ts'
 import type { loadCodeRuntime as LoadCodeRuntime } from './iteration/code/load-runtime.ts'
 import type { ScenarioGroup } from './script/scenario-group.ts'
+import type { OnceThreadCommand } from './try/once-messages.ts'
 import { reuseOf } from './threads/user-threads.ts'
 
 /**
@@ -316,7 +317,7 @@ async function laneForScript(
 
 function execute(
   { run, lease, timeOrigin, tokens, numberings }: Hosted,
-  command: Exclude<ThreadCommand, { type: 'plan' | 'ticker' | 'once' }>,
+  command: Exclude<ThreadCommand, { type: 'plan' | 'ticker' }>,
 ): void {
   if (command.type === 'lease') return lease.receive(command.end)
   if (command.type === 'token')
@@ -381,7 +382,7 @@ async function host(plan: ThreadPlan, run: OfRun['run']): Promise<void> {
   }
 }
 
-port.on('message', (command: ThreadCommand & OfRun) => {
+port.on('message', (command: (ThreadCommand & OfRun) | OnceThreadCommand) => {
   if (command.type === 'plan') void host(commonParts.putBack(command.plan), command.run)
   else if (command.type === 'ticker') sharedTicker = new SharedTicker(new LinkedTicker(command.link))
   else if (command.type === 'once')

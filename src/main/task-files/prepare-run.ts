@@ -31,7 +31,7 @@ import { ONCE, parseTemplate } from '../../shared/task/expressions/template-text
 import { withCommonHeaders } from '../../shared/task/workload/common-headers.ts'
 import { hasExecutor, highestInitialUser, usersInK6 } from '../../shared/task/scenarios/scenario-users.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
-import { stepNamesOf } from '../../shared/task/workload/thrown-paths.ts'
+import { stepNamesOf } from '../../shared/contract/thrown-paths.ts'
 import { variableValue } from '../engine/request/variables.ts'
 
 export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'> {

@@ -3,7 +3,6 @@ import type { TryEvent } from '../../../shared/contract/try-event.ts'
 import { translateField } from '../../../shared/locales/translate.ts'
 import { texts, type Language } from '../../../shared/messages/message.ts'
 import { maskBody, maskHead, maskHeader, maskResponseBody } from '../../../shared/task/masking.ts'
-import { maskLog } from '../../engine/measure/mask-log.ts'
 import { visible, type painter } from './terminal.ts'
 
 /** Writes requests and responses for people, with `>` before what is sent and `<` before what is received. */
@@ -103,14 +102,12 @@ function stepLines(step: TryStep, style: TryStyle): string[] {
 
 /** The requests and the log of a step's code. */
 function codeLines({ code }: TryStep, style: TryStyle): string[] {
-  const { language, paint, showsTokens } = style
+  const { language, paint } = style
   const requests = (code?.requests ?? []).map(({ method, url, status, totalMs }) =>
     visible(`pm.sendRequest: ${method} ${url}  ${status ?? WORDS.noResponse[language]}  ${totalMs.toFixed(1)} ms`),
   )
   const log = (code?.log ?? []).flatMap(({ level, text }) =>
-    bodyLines(showsTokens ? text : maskLog(text), style).map(
-      (line) => `${paint('dim', level === 'info' ? 'log:' : `${level}:`)} ${visible(line)}`,
-    ),
+    bodyLines(text, style).map((line) => `${paint('dim', level === 'info' ? 'log:' : `${level}:`)} ${visible(line)}`),
   )
   return [...requests, ...log]
 }

@@ -16,7 +16,6 @@ import type { SharedRows } from '../../data/row-table.ts'
 import type { CompiledScript } from '../../script/compile/compiled-script.ts'
 import type { ThreadVitals } from '../measure/health.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
-import type { OnceCall } from '../try/once-messages.ts'
 import type { LeaseEnd } from './run-lease.ts'
 import type { TickerLink } from './ticker.ts'
 import type { LogSettings } from '../measure/log/request-log.ts'
@@ -64,8 +63,6 @@ export interface OfRun {
 export type ThreadCommand =
   /** The ticker for all runs of a shared thread. */
   | { type: 'ticker'; link: TickerLink }
-  /** Instead of a run. */
-  | { type: 'once'; call: OnceCall }
   /** Sent first, and only once. */
   | { type: 'plan'; plan: ThreadPlan }
   /**

@@ -20,9 +20,13 @@ export interface OnceCall {
   }
 }
 
-export interface OnceCommand {
+/** An engine thread gets this instead of a plan. */
+export interface OnceThreadCommand {
   type: 'once'
   call: OnceCall
+}
+
+export interface OnceCommand extends OnceThreadCommand {
   readable: readonly string[]
   /** Limits of the thread's heap, and of the whole process, MB. */
   heapMb: number

@@ -4,9 +4,8 @@ import { msg } from '../../../shared/messages/en/engine.ts'
 import { threadRights } from '../../system/rights.ts'
 import { endlessCode } from '../threads/busy-thread.ts'
 import { SilenceWatch, WATCH_MS } from '../threads/silence-watch.ts'
-import type { ThreadCommand } from '../threads/thread-messages.ts'
 import { ThreadSupply } from '../threads/thread-supply.ts'
-import type { OnceCommand, OnceReport, OnceThreadReport } from './once-messages.ts'
+import type { OnceCommand, OnceReport, OnceThreadCommand, OnceThreadReport } from './once-messages.ts'
 
 /**
  * In a restricted process: executes a call in an engine thread, and watches that as a run does. Only another thread can
@@ -36,7 +35,7 @@ export async function onceInThread(
     if (silence?.silentThread(now) === 0)
       reject(endlessCode(worker, call.spec, silence.silentSeconds(0, now), 'cannot-start'))
   }, WATCH_MS)
-  worker.postMessage({ type: 'once', call } satisfies ThreadCommand)
+  worker.postMessage({ type: 'once', call } satisfies OnceThreadCommand)
   return promise.finally(() => clearInterval(timer))
 }
 

@@ -1,10 +1,10 @@
-import { AppError } from '../../../shared/errors.ts'
-import { msg } from '../../../shared/messages/en/engine.ts'
-import { restrictedProcess } from '../../system/restricted-process.ts'
-import { processLimits } from '../process-engine.ts'
-import { readableFiles } from '../readable-files.ts'
-import { threadHeapMb } from '../threads/thread-heaps.ts'
-import type { ExecutedOnce, OnceCall, OnceCommand, OnceReport } from './once-messages.ts'
+import { AppError } from '../../shared/errors.ts'
+import { msg } from '../../shared/messages/en/engine.ts'
+import { restrictedProcess } from '../system/restricted-process.ts'
+import { processLimits } from './process-engine.ts'
+import { readableFiles } from './readable-files.ts'
+import { threadHeapMb } from './threads/thread-heaps.ts'
+import type { ExecutedOnce, OnceCall, OnceCommand, OnceReport } from './try/once-messages.ts'
 
 export interface OnceOptions extends Pick<OnceCommand, 'silenceMs'> {
   /** Receives lines of the request log. */

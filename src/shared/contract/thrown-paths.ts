@@ -1,5 +1,5 @@
-import type { TryStep } from '../../contract/try-event.ts'
-import type { TaskSpec } from '../task.ts'
+import type { TryStep } from './try-event.ts'
+import type { TaskSpec } from '../task/task.ts'
 
 /**
  * Makes the place of an exception refer to all steps of a task, although only some of them were executed.
