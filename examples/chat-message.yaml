@@ -8,6 +8,7 @@ steps:
   - name: tell the team
     once: teardown
     before: |
+      if (pm.summary === undefined) pm.execution.skipRequest() // Try once has no result.
       const { run, verdict, requests, responseTime } = pm.summary
       const figures = `${requests.sent} requests, ${requests.failed} failed, p95 ${Math.round(responseTime.p95)} ms`
       pm.variables.set('message', `Load test ${run.name}: ${verdict}. ${figures}`)
