@@ -13,8 +13,8 @@ import { iterationSpec } from '../../src/shared/task/workload/steps.ts'
 
 /** What the engine has reported, in order. */
 export interface CodeRun {
-  /** `responseMs` is what a run would record. */
-  steps: { name: string; user: number; failure: string | null; responseMs: number }[]
+  /** The times are what a run would record. */
+  steps: { name: string; user: number; failure: string | null; responseMs: number; serviceMs: number }[]
   tests: [name: string, problem: string | null][]
   skipped: string[]
   log: string[]
@@ -41,13 +41,14 @@ export async function runCode(task: object, { users = 1, iterations = 1, summary
       return checks.judge(exchange, new Float64Array(checks.count), new Float64Array(checks.count))
     },
     responded: () => {},
-    stepEnded: ({ step, user, failure, stepDueAt }, now) => {
+    stepEnded: ({ step, user, failure, stepDueAt, stepSentAt }, now) => {
       const { name } = spec.steps[step]
       run.steps.push({
         name,
         user: user.number,
         failure: failure && english(failure.message),
         responseMs: now - stepDueAt,
+        serviceMs: now - stepSentAt,
       })
     },
     tested: (_, name, problem) => void run.tests.push([name, problem]),

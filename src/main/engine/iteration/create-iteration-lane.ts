@@ -97,6 +97,7 @@ export async function createIterationLane(
   const perUser = connectionScope === 'shared' ? Math.max(files, maxParallel(compiled, maxAtOnce)) : Infinity
   const toSteps = laneOptions(options, compiled, pausesUsers ? { perUser } : { targets })
   if (connectionScope !== 'shared') toSteps.connectionsOf = (slot) => iterations[slot]!.user.connections
+  if (code !== undefined) toSteps.executesCode = true
   const toRedirects = withGuard(toSteps, guardOfRedirects(spec, options, code))
   const sockets = lanes.includes('websocket')
     ? (await import('./socket-lane.ts')).socketLanes({ specs, requests, iterations })

@@ -168,6 +168,8 @@ export interface LaneOptions {
    * waits is `dropped`. By default sending is allowed.
    */
   maySend?: (now: number) => boolean
+  /** The sink executes code between a response and the next request, so the time of that response is out of date. */
+  executesCode?: boolean
   /** Adds `traceparent` to HTTP requests and gRPC calls. */
   tracer?: Tracer | undefined
   /** Is told which protocols the run uses. */

@@ -124,7 +124,7 @@ export abstract class PooledLane<C extends LaneConnection & { above: C | null; b
   protected clock(): number {
     const now = this.readAt
     this.readAt = 0
-    return now === 0 ? performance.now() : now
+    return now === 0 || this.options.executesCode === true ? performance.now() : now
   }
 
   /** Cancels an attempt to connect. */

@@ -293,11 +293,13 @@ describe('waiting and further requests', () => {
         step('a', '/a', { before: working, after: working }),
         step('b', '/b', { before: waiting, after: waiting }),
         step('c', '/c'),
+        step('d', '/d', { before: working }),
       ],
     })
-    expect(ahead).toBe(5 * 3_600_000)
+    expect(steps.filter(({ serviceMs }) => serviceMs >= 3_600_000)).toEqual([])
+    expect(ahead).toBe(6 * 3_600_000)
     expect(steps.map(({ failure, responseMs }) => [failure, responseMs > 0 && responseMs < 3_600_000])).toEqual(
-      Array(3).fill([null, true]),
+      Array(4).fill([null, true]),
     )
   })
 
