@@ -120,11 +120,16 @@ export default defineConfig({
     build: {
       // electron-vite does not minify by default, but browsers load the console over the network.
       minify: true,
-      chunkSizeWarningLimit: 2_000,
+      chunkSizeWarningLimit: 2_500,
       license,
       outDir: `${out}/renderer`,
       emptyOutDir: true,
-      rollupOptions: { checks, input: { index: resolve('src/renderer/index.html') } },
+      rollupOptions: {
+        checks,
+        input: { index: resolve('src/renderer/index.html') },
+        // Otherwise what the start shares with lazy parts is split off, and its styles come before `base.css`.
+        output: { codeSplitting: { groups: [{ name: 'start', tags: ['$initial'] }] } },
+      },
     },
   },
 })
