@@ -8,7 +8,12 @@ import { editedTree, load, step } from './tree/edited-tree.ts'
 
 const steps = [step('off', { disabled: true }), step('b', { name: 'a: b', after: 'own()', groups: 'My.books' })]
 const { form, opened } = editedTree({
-  code: { shared: { file: 'lib.js', text: 'lib()' }, before: 'task()', groups: { 'My.books': { after: 'group()' } } },
+  code: {
+    shared: { file: 'lib.js', text: 'lib()' },
+    modules: { 'lib/a.cjs': 'module()' },
+    before: 'task()',
+    groups: { 'My.books': { after: 'group()' } },
+  },
   scenarios: { one: { load, steps }, two: { load, steps, code: { before: 'two()' } } },
 })
 const newDraft = () => reactive({ form, ...createSelection(form) })
@@ -21,6 +26,7 @@ test.each([
     'two',
     { page: 'sharedCode', codePart: { key: 'shared', isOwn: false }, markedLine: { text: 'lib()' } },
   ],
+  ['lib/a.cjs:3: no', 'one', { codePart: { key: 'modules.lib/a.cjs' }, markedLine: { text: 'module()' } }],
   ['task (before):3: no', 'two', { codePart: { key: 'every', isOwn: true }, markedLine: { text: 'two()' } }],
   ['My.books (group, after):3: no', 'one', { codePart: { key: 'groups.My.books' }, markedLine: { text: 'group()' } }],
 ])('the error "%s" of a run leads to its script and line', (message, scenario, shown) => {

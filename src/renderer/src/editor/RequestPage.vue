@@ -100,7 +100,7 @@ function add(): void {
     grid-template-rows: minmax(0, 1fr);
   }
 }
-@container (min-width: 1080px) {
+@container (min-width: 1220px) {
   .request .panes {
     grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);
     grid-template-rows: minmax(0, 1fr);

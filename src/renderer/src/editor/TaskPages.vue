@@ -76,7 +76,7 @@ function noteOf(name: PageName): string {
     case 'sharedCode': {
       const code = codeFor(form, scenario)
       const scripts = [code, ...Object.values(code.groups ?? {})].flatMap(({ before, after }) => [before, after])
-      return countOf([code.shared, ...scripts].filter(isWritten))
+      return countOf([code.shared, ...Object.values(code.modules ?? {}), ...scripts].filter(isWritten))
     }
     case 'monitors':
       return countOf(form.monitors)

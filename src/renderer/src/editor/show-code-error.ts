@@ -1,8 +1,8 @@
 import type { CodeError } from '../labels/code-error.ts'
-import { scriptText, type ScriptField, type ScriptHolder } from './code/code-form.ts'
+import { scriptText, type ScriptField, type Scripts } from './code/code-form.ts'
 import type { Draft } from './draft.ts'
 import { ownerOf } from './step-code/code-edits.ts'
-import { codePartAt, groupOfPart } from './step-code/code-selection.ts'
+import { codePartAt, nameInPart } from './step-code/code-selection.ts'
 import { stepName } from './steps/flow-form.ts'
 
 type Shown = Pick<Draft, 'form' | 'place' | 'scenario' | 'workload' | 'selected' | 'page' | 'tab' | 'selectScenario'> &
@@ -12,26 +12,28 @@ type Shown = Pick<Draft, 'form' | 'place' | 'scenario' | 'workload' | 'selected'
 export function showCodeError(draft: Shown, error: CodeError): boolean {
   const place = draft.form.scenarios.findIndex(({ name }) => name.trim() === error.scenario)
   if (place >= 0 && place !== draft.place) draft.selectScenario(place)
-  const field = /\.(shared|before|after)$/.exec(error.path)?.[1] as ScriptField | undefined
-  if (field === undefined) return false
+  const moduleName = nameInPart(codePartAt(error.path), 'modules')
+  const field = moduleName ?? error.path.replace(/^.*\./s, '')
   const holder = error.path.startsWith('steps') ? openStep(draft, error.step) : openPart(draft, error.path, field)
-  if (holder?.[field] === undefined) return false
+  const code = (holder as Scripts<string> | undefined)?.[field]
+  if (holder === undefined || typeof (typeof code === 'object' ? code.text : code) !== 'string') return false
   const { line, message } = error
-  draft.markedLine = { holder, field, text: scriptText(holder[field]), line, message, wantsFocus: true }
+  draft.markedLine = { holder, field, text: scriptText(code), line, message, wantsFocus: true }
   return true
 }
 
-function openStep(draft: Shown, name: string | undefined): ScriptHolder | undefined {
+function openStep(draft: Shown, name: string | undefined): object | undefined {
   const { steps } = draft.workload
   const index = steps.findIndex((_, i) => stepName(steps, i) === name)
   if (index >= 0) Object.assign(draft, { selected: index, page: 'request', tab: 'code' })
   return steps[index]
 }
 
-function openPart(draft: Shown, path: string, field: ScriptField): ScriptHolder | undefined {
+function openPart(draft: Shown, path: string, field: string): object | undefined {
   const key = codePartAt(path)
-  const group = groupOfPart(key)
-  const owner = ownerOf(draft.form, draft.scenario, group === null ? field : 'groups')
+  const list = (['groups', 'modules'] as const).find((one) => nameInPart(key, one) !== null)
+  const owner = ownerOf(draft.form, draft.scenario, list ?? (field as ScriptField))
   Object.assign(draft, { page: 'sharedCode', codePart: { key, isOwn: owner !== draft.form } })
-  return group === null ? owner.code : owner.code.groups?.[group]
+  if (list === 'groups') return owner.code.groups?.[nameInPart(key, list)!]
+  return list === 'modules' ? owner.code.modules : owner.code
 }

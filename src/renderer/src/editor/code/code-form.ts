@@ -26,6 +26,9 @@ export type ScriptField = 'shared' | keyof StepCode
 /** A step, a group, or the code of a task or scenario. */
 export type ScriptHolder = Pick<CodeSpec, ScriptField>
 
+/** A holder of scripts, or the modules by their paths. */
+export type Scripts<Field extends string> = Partial<Record<Field, Code>>
+
 export function codeForm({ variables, ...code }: CodeSpec = {}): CodeForm {
   const rowsOf = (values: Record<string, InitialValue>): VariableRow[] => Object.entries(values).map(variableRow)
   return { ...deepCopy(code), ...(variables && { variables: ofEach(variables, rowsOf) }) }

@@ -1,9 +1,10 @@
-<script setup lang="ts">
+<script setup lang="ts" generic="Field extends string">
 import { computed, onBeforeUnmount, ref, shallowRef, useTemplateRef, watch } from 'vue'
+import type { Code } from '../../../../shared/task/code.ts'
 import ActionMenu, { type MenuItem } from '../../components/ActionMenu.vue'
 import { useText } from '../../locales/use-text.ts'
 import { useEnvironments } from '../../stores/environments.ts'
-import { codeFor, scriptText, type ScriptField, type ScriptHolder } from '../code/code-form.ts'
+import { codeFor, scriptText, type Scripts } from '../code/code-form.ts'
 import CodeEditor from '../code/CodeEditor.vue'
 import ProblemList from '../code/ProblemList.vue'
 import { useFieldProblems } from '../fields/field-problems.ts'
@@ -18,8 +19,8 @@ import { snippetsFor } from './snippets.ts'
 /** One script, with its snippets and its errors. It grows with its text. */
 const props = defineProps<{
   context: CodeContext
-  holder: ScriptHolder
-  field: ScriptField
+  holder: Scripts<Field>
+  field: Field
   path: string
   title: string
   placeholder: string
@@ -30,7 +31,7 @@ const { t, messageText } = useText()
 const { problemsAt } = useFieldProblems()
 const environments = useEnvironments()
 const editor = useTemplateRef<{ goToLine: (line: number) => void; insertLines: (text: string) => void }>('editor')
-const code = computed(() => props.holder[props.field])
+const code = computed<Code | undefined>(() => props.holder[props.field])
 const file = computed(() => (typeof code.value === 'object' ? code.value : null))
 const text = computed({
   get: () => scriptText(code.value),
@@ -90,9 +91,7 @@ function snippets(): MenuItem[] {
 }
 
 function leaveFile(): void {
-  const kept = text.value
-  delete props.holder[props.field]
-  text.value = kept
+  props.holder[props.field] = text.value
 }
 </script>
 
@@ -106,7 +105,7 @@ function leaveFile(): void {
         <button v-if="file" type="button" class="link" @click="leaveFile">
           {{ t('stepCode.leaveFile') }}
         </button>
-        <ActionMenu opener="text" :label="t('stepCode.snippets')" :items="snippets" />
+        <ActionMenu v-if="snippets().length > 0" opener="text" :label="t('stepCode.snippets')" :items="snippets" />
       </span>
     </header>
     <CodeEditor

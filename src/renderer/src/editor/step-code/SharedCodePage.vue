@@ -8,7 +8,7 @@ import { useFieldProblems } from '../fields/field-problems.ts'
 import FieldProblem from '../fields/FieldProblem.vue'
 import { addGroup } from './code-edits.ts'
 import type { CodeContext } from './code-names.ts'
-import { groupOfPart, type CodePart } from './code-selection.ts'
+import { nameInPart, type CodePart } from './code-selection.ts'
 import CodeVariables from './CodeVariables.vue'
 import GroupFields from './GroupFields.vue'
 import ScriptEditor from './ScriptEditor.vue'
@@ -36,7 +36,7 @@ const scopes = computed(() =>
   })),
 )
 const parts = computed(() => {
-  const { shared, groups = {}, variables = {} } = owner.value.code
+  const { shared, modules = {}, groups = {}, variables = {} } = owner.value.code
   const entry = (key: CodePart['key'], label: string, note: string | false, ...paths: string[]) => ({
     key,
     label,
@@ -47,6 +47,7 @@ const parts = computed(() => {
   const at = (field: string): string => `${path.value}.${field}`
   return [
     entry('shared', t('stepCode.part.shared'), isWritten(shared) && 'JS', at('shared')),
+    ...Object.keys(modules).map((name) => entry(`modules.${name}`, name, 'JS', joinPath(at('modules'), name))),
     entry(
       'every',
       t('stepCode.part.every'),
@@ -61,7 +62,8 @@ const parts = computed(() => {
 })
 /** Undo, or another scenario, can take the selected group away. */
 const key = computed(() => (parts.value.some((one) => one.key === part.value.key) ? part.value.key : 'shared'))
-const group = computed(() => groupOfPart(key.value))
+const group = computed(() => nameInPart(key.value, 'groups'))
+const moduleName = computed(() => nameInPart(key.value, 'modules'))
 const fields = computed<readonly ScriptField[]>(() => (key.value === 'shared' ? ['shared'] : SIDES))
 
 function select(chosen: CodePart['key']): void {
@@ -109,6 +111,16 @@ function toggleInherited(field: ScriptField): void {
     </div>
     <div :key="path" class="card selected">
       <CodeVariables v-if="key === 'variables'" :task="context.form" :owner="owner" :path="`${path}.variables`" />
+      <ScriptEditor
+        v-else-if="moduleName !== null"
+        :key="key"
+        :context="context"
+        :holder="owner.code.modules!"
+        :field="moduleName"
+        :path="joinPath(`${path}.modules`, moduleName)"
+        :title="t('code.module')"
+        placeholder="module.exports = { … }"
+      />
       <template v-else>
         <GroupFields
           v-if="group !== null"

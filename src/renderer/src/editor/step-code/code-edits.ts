@@ -1,11 +1,11 @@
-import type { VariableScope } from '../../../../shared/task/code.ts'
+import type { Code, VariableScope } from '../../../../shared/task/code.ts'
 import {
   codeFor,
   isWritten,
   scriptText,
   SIDES,
   type CodeForm,
-  type ScriptField,
+  type Scripts,
   type ScriptHolder,
   type VariableRow,
 } from '../code/code-form.ts'
@@ -20,18 +20,25 @@ export type CodeOwner = ScenariosForm | ScenarioForm
 
 const FIELDS = ['shared', ...SIDES] as const
 
-/** Everything in the task that can have scripts. */
-function holdersIn(task: ScenariosForm): ScriptHolder[] {
-  return [task, ...task.scenarios].flatMap(({ code, steps }) => [code, ...Object.values(code.groups ?? {}), ...steps])
+function allScripts(task: ScenariosForm): (Code | undefined)[] {
+  return [task, ...task.scenarios].flatMap(({ code, steps }) => {
+    const holders: ScriptHolder[] = [code, ...Object.values(code.groups ?? {}), ...steps]
+    return [...holders.flatMap((holder) => FIELDS.map((field) => holder[field])), ...Object.values(code.modules ?? {})]
+  })
 }
 
-/** A script from a file keeps its file, and changes in all places that name it. */
-export function setScript(task: ScenariosForm, holder: ScriptHolder, field: ScriptField, text: string): void {
-  const former = holder[field]
+/** A script from a file keeps its file, and changes in all places that name it. An empty module stays. */
+export function setScript<Field extends string>(
+  task: ScenariosForm,
+  holder: Scripts<Field>,
+  field: Field,
+  text: string,
+): void {
+  const former: Code | undefined = holder[field]
+  const isModule = [task, ...task.scenarios].some(({ code }) => code.modules === holder)
   if (typeof former === 'object') {
-    for (const code of holdersIn(task).flatMap(({ shared, before, after }) => [shared, before, after]))
-      if (typeof code === 'object' && code.file === former.file) code.text = text
-  } else if (text === '') delete holder[field]
+    for (const code of allScripts(task)) if (typeof code === 'object' && code.file === former.file) code.text = text
+  } else if (text === '' && !isModule) delete holder[field]
   else holder[field] = text
   makeStepsForCode(task)
 }

@@ -41,7 +41,7 @@ pm.request.headers.upsert({ key: 'X-Signature', value: signature.toString(Crypto
 export type SnippetName = keyof typeof SNIPPETS
 
 /** @param url of a step. A snippet that sends a request sends it to the same server. */
-export function snippetsFor(field: ScriptField, url: string): { name: SnippetName; text: string }[] {
+export function snippetsFor(field: string, url: string): { name: SnippetName; text: string }[] {
   const origin = /^https?:\/\/[\w.:[\]-]+(?=[/?#]|$)/i.exec(url)?.[0] ?? 'http://localhost'
   return (Object.keys(SNIPPETS) as SnippetName[])
     .filter((name) => SNIPPETS[name].fields.some((one) => one === field))

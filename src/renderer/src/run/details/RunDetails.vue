@@ -116,10 +116,10 @@ const target = computed(() => {
       v-if="(isScript && shown.metrics) || view.scriptLog"
       :folds="folds"
       name="script"
-      :title="t(isScript ? 'fold.script' : 'log.title')"
+      :title="t(isScript ? 'fold.script' : 'editor.code')"
     >
       <TableCards v-if="isScript" :view="shown" :topics="['metrics']" />
-      <LogCard :class="{ untitled: !isScript }" :view="view" />
+      <LogCard :view="view" />
     </FoldSection>
     <FoldSection
       :folds="folds"
