@@ -1,6 +1,7 @@
 // `npm run screenshots`: takes the pictures for the docs from the built product during real runs. Needs the programs
 // of `npm run test:system`, ImageMagick and a Chinese font (Debian: fonts-noto-cjk). On a busy machine, the pictures show its warnings.
-// `node scripts/screenshots.mjs findings` takes only the picture of a finding, and `… window` that of the README.
+// `node scripts/screenshots.mjs findings` takes only the picture of a finding, `… window` that of the README, and
+// `… code` that of the Code tab.
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -63,11 +64,13 @@ async function take(page, name, theme, prepare = async () => {}) {
 
 async function main() {
   mkdirSync(images, { recursive: true })
-  if (process.argv[2] !== 'findings') await takeWindow()
-  if (process.argv[2] === 'window') return
+  const only = process.argv[2]
+  if (only === undefined || only === 'window') await takeWindow()
+  if (only === 'window') return
   const browser = await chromium.launch({ executablePath: chromiumPath(), args: ['--no-sandbox'] })
-  await takeFindings(browser)
-  if (process.argv[2] === 'findings') return browser.close()
+  if (only !== 'code') await takeFindings(browser)
+  if (only !== 'findings') await takeCode(browser)
+  if (only !== undefined) return browser.close()
   await start(process.execPath, [cli, 'demo-server'], /Demo target/)
   for (const language of ['en', 'zh-CN']) await takeTutorial(browser, language)
   await takeApp(browser)
@@ -117,6 +120,54 @@ async function takeFindings(browser) {
   await page.setViewportSize({ ...SIZE, height: 1760 })
   await take(page, 'findings-light', 'light', () => page.getByRole('button', { name: 'Show chart' }).first().click())
   await page.close()
+}
+
+const TASK_WITH_CODE = `name: Signed orders
+load: { users: 20, duration: 1m }
+vars: { key: k-123 }
+code: |
+  const sign = (text) => CryptoJS.HmacSHA256(text, pm.variables.get('key')).toString()
+steps:
+  - name: Catalogue
+    request: { url: ORIGIN/books }
+  - name: Order
+    request: { method: POST, url: ORIGIN/orders, body: '{"book":2}' }
+    before: |
+      const signature = sign(pm.request.body.raw)
+      pm.request.headers.upsert({ key: 'X-Signature', value: signature })
+    after: |
+      const order = pm.response.json()
+      pm.test('is paid', () => pm.expect(order.paid).to.be.true)
+      pm.environment.set('id', order.id)
+      console.log('ordered', order)
+  - name: Receipt
+    request: { url: 'ORIGIN/orders/{{step.id}}' }
+`
+
+/** The Code tab of a step, after "Try once". */
+async function takeCode(browser) {
+  const target = createHttpServer((_request, response) => {
+    response.writeHead(200, { 'content-type': 'application/json' }).end('{"id":1042,"paid":true}')
+  }).listen(0, '127.0.0.1')
+  await once(target, 'listening')
+  const folder = join(work, 'orders')
+  mkdirSync(folder)
+  const origin = `http://127.0.0.1:${target.address().port}`
+  writeFileSync(join(folder, 'orders.yaml'), TASK_WITH_CODE.replaceAll('ORIGIN', origin))
+  const page = await browser.newPage({ viewport: { ...SIZE, height: 800 }, locale: 'en' })
+  await page.goto(await stampede('code', ['serve', '--port', '0', folder], /Console: (\S+)/))
+  await page.getByTestId('task-row').click()
+  await page.getByTestId('step-row').nth(1).click()
+  await page.getByRole('tab', { name: /^Code/ }).click()
+  await page.getByTestId('try-button').click()
+  await page
+    .getByTestId('response-pane')
+    .getByRole('tab', { name: /^Checks/ })
+    .click()
+  await take(page, 'code-light', 'light')
+  await page.close()
+  target.closeAllConnections()
+  target.close()
 }
 
 /** The report and the editor, with the files of docs/guide/first-test.md. */
