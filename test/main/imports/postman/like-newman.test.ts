@@ -22,6 +22,14 @@ describe('values pass to later scripts and to requests as JSON', () => {
     expect(sent).toEqual([`/?v=${text}`])
   })
 
+  it('before they are converted to the type of their variable', async () => {
+    const { base, sent } = await recordingServer()
+    const variable = pairs({ base, a: '', b: '' }).map((one) => ({ ...one, type: 'string' }))
+    const prerequest = "pm.collectionVariables.set('a', undefined); pm.collectionVariables.set('b', new Date(0))"
+    await runImported(await importCollection({ variable, item: [item('/{{a}}/{{b}}', { prerequest })] }, {}, true))
+    expect(sent).toEqual(['/null/1970-01-01T00:00:00.000Z'])
+  })
+
   it('so a change within an object lasts only if the script sets it', async () => {
     const prerequest = "const list = [1]; pm.environment.set('list', list); list.push(2)"
     const test = "pm.variables.get('list').push(3); console.log(String(pm.environment.get('list')))"

@@ -54,11 +54,11 @@ function valueOf(variable: CodeVariable | undefined): unknown {
 }
 
 /** @param isLocal Postman passes on `pm.variables` as a whole, and only the calls of `set` for the other scopes. */
-function passAsJson(variable: CodeVariable, isLocal: boolean): void {
-  if (isLocal && variable.value === undefined) return
+function passAsJson(variable: CodeVariable, given: unknown, isLocal: boolean): void {
+  if (isLocal && given === undefined) return
   try {
-    const json = variable.saved ?? JSON.stringify(variable.value) ?? 'null'
-    variable.value = JSON.parse(json)
+    const json = variable.saved ?? JSON.stringify(given) ?? 'null'
+    variable.value = typedVariable(JSON.parse(json), variable.type).value
     if (!isLocal && typeof variable.value === 'object' && variable.value !== null) variable.saved = json
   } catch {
     // Postman keeps an object that contains itself too.
@@ -69,8 +69,8 @@ export class VariableScope {
   #initial: InitialVariables
   /** Null for a variable that was removed. */
   #own: Map<string, CodeVariable | null> | null = null
-  /** The variables that the running script has set or read, unless their values are texts. */
-  #used: Set<CodeVariable> | null = null
+  /** The variables that the running script has set or read, unless to a text, with their values before conversion. */
+  #used: Map<CodeVariable, unknown> | null = null
   readonly #outer: readonly VariableScope[]
   readonly #changed: (name: string, value: unknown) => void
 
@@ -91,7 +91,7 @@ export class VariableScope {
 
   get(name: unknown): unknown {
     const variable = this.#find(String(name))
-    if (variable?.saved !== undefined) (this.#used ??= new Set()).add(variable)
+    if (variable?.saved !== undefined) (this.#used ??= new Map()).set(variable, variable.value)
     return valueOf(variable)
   }
 
@@ -99,7 +99,7 @@ export class VariableScope {
     const name = String(key)
     const variable = typedVariable(value, type ?? this.#findHere(name)?.type)
     ;(this.#own ??= new Map()).set(name, variable)
-    if (typeof variable.value !== 'string') (this.#used ??= new Set()).add(variable)
+    if (typeof value !== 'string') (this.#used ??= new Map()).set(variable, value)
     this.#changed(name, variable.value)
   }
 
@@ -108,7 +108,7 @@ export class VariableScope {
    * change within an object is lost unless the script sets the variable again.
    */
   endScript(asJson: boolean): void {
-    if (asJson) for (const variable of this.#used ?? []) passAsJson(variable, this.#outer.length > 0)
+    if (asJson) for (const [variable, given] of this.#used ?? []) passAsJson(variable, given, this.#outer.length > 0)
     this.#used = null
   }
 
