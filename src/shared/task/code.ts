@@ -50,7 +50,17 @@ export interface PostmanOrigin {
   server?: string
   /** The kind of body that code sees, if the step has none, or has a form or a GraphQL query as text. */
   body?: (typeof POSTMAN_BODIES)[number]
+  /** The headers that Postman adds by itself. Code does not see them before the request, and can replace them. */
+  added?: string[]
+  /** For `pm.execution.location`. Default: the groups of the step. */
+  folders?: string[]
 }
+
+/** Steps of other imports use Postman's syntax too, but not all its habits. A request of a collection lists `added`. */
+export function isOfCollection(step: { postman?: PostmanOrigin | undefined } | null): boolean {
+  return step?.postman?.added !== undefined
+}
+
 export const POSTMAN_BODIES = ['text', 'json', 'xml', 'html', 'javascript', 'urlencoded', 'graphql'] as const
 
 /** Postman sends no body with these methods unless `disableBodyPruning` is set, even if the request has one. */

@@ -13,6 +13,7 @@ export interface ChosenEnvironment {
   /** As scripts see them. Without a chosen environment, `base` has all of them. */
   base: Foreign
   chosen: Foreign | null
+  name: string | undefined
   /** Names of the environments that were ignored. Only set if the user has not chosen one. */
   unused: readonly string[]
 }
@@ -40,6 +41,7 @@ export async function chosenEnvironment(
   return {
     variables,
     base: chosen === null ? merged(base, ...[...gaps.toReversed(), base].map(filled), ...files) : base,
+    name: others.find(({ data }) => data === chosen)?.name,
     chosen: chosen && merged(chosen, ...files),
     unused: environment === undefined && others.length > 1 ? others.map(({ name }) => name) : [],
   }
@@ -51,10 +53,11 @@ export async function chosenEnvironment(
  * @param further those that only templates know, such as the variables of folders.
  */
 export function declaredVariables(
-  { variables, base, chosen }: ChosenEnvironment,
+  { variables, base, chosen, name: environmentName }: ChosenEnvironment,
   further: Variables,
 ): DeclaredVariables {
   const declared = new DeclaredVariables(chosen === null)
+  declared.environmentName = environmentName
   const paths = (all: Iterable<readonly [string, string]>): object[] => [...all].map(([key, value]) => ({ key, value }))
   const entriesOf = (data: Foreign): object[] => [
     ...Object.entries(data).map(([key, value]) => {

@@ -30,6 +30,7 @@ export class DeclaredVariables {
     globals: new Map(),
   }
   data: DeclaredData | null = null
+  environmentName: string | undefined
 
   /** @param hasOneScope the environment is the collection's own, as in Insomnia if none is chosen. */
   constructor(hasOneScope = false) {

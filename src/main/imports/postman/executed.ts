@@ -5,6 +5,7 @@ import type { FoundRequest } from '../common/assemble.ts'
 import { record, text } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { bodyKindOf } from './body.ts'
+import type { DeclaredVariables } from './declared.ts'
 import { free } from './drawn-values.ts'
 import { ExecutedVariables } from './executed-variables.ts'
 import type { Leaf, Scripts } from './leaves.ts'
@@ -24,31 +25,44 @@ export function executedSteps(leaves: readonly Leaf[], conversion: Conversion): 
     variables.server = step.address.origin ?? variables.server
     return { ...step, origin: originOf(step, variables, conversion.options.server) }
   })
-  const auths = authsOf(steps, variables, notes)
+  const auths = authsOf(steps, leaves, variables, notes)
   const groups = new Groups()
+  const mentions = (pattern: RegExp): boolean => scripts.some((one) => pattern.test(one))
   const [ofCollection] = leaves[0]?.scripts ?? []
-  const requests = steps.map(({ auth: _, address: __, origin, ...step }, i): FoundRequest => {
-    const { item, scripts: all } = leaves[i]!
+  const requests = steps.map(({ auth: _, address: __, origin, added, ...step }, i): FoundRequest => {
+    const { item, folders, scripts: all } = leaves[i]!
     const parts = all.flatMap((level) => partsOf(level).map((code) => ({ place: level.place, code, level })))
     const own = parts.at(-1)?.level === all.at(-1) ? parts.pop()!.code : {}
     const names = parts
       .slice(parts[0]?.level === ofCollection ? 1 : 0)
       .map(({ place, code }) => groups.add(place, code))
-    const body = bodyKindOf(record(item['request'])['body'], step.request)
-    const postman = defined<PostmanOrigin>({ name: text(item['name']), id: text(item['id']), ...origin, body })
+    const postman = defined<PostmanOrigin>({
+      name: text(item['name']),
+      id: text(item['id']),
+      ...origin,
+      added,
+      body: bodyKindOf(record(item['request'])['body'], step.request),
+      folders: mentions(/\blocation\b/) ? [...folders] : undefined,
+    })
     return { ...step, ...auths.ofSteps[i], ...own, ...(names.length > 0 && { groups: names }), postman }
   })
   const initial = variables.initial()
   const { vars, env, empty } = variables.values
   if (scripts.length > 0) notes.take(scripts.length === 1 ? 'executed-one' : 'executed', { n: scripts.length })
   const code = defined<CodeSpec>({
-    shared: conversion.shared,
+    shared:
+      [conversion.shared, mentions(/\benvironment\.name\b/) && nameLine(declared)].filter(Boolean).join('\n') ||
+      undefined,
     ...(ofCollection && partsOf(ofCollection)[0]),
     groups: groups.record(),
     variables: Object.keys(initial).length === 0 ? undefined : initial,
     servers: movedServers(steps, conversion.options.server),
   })
   return { requests, around: { vars, env, code, ...auths.ofTask }, empty }
+}
+
+function nameLine({ environmentName }: DeclaredVariables): string | undefined {
+  return environmentName && `pm.environment.name = ${JSON.stringify(environmentName)}`
 }
 
 /** Scripts see the host of a request as it is written, and may change it unless the user has given a server. */
@@ -114,6 +128,7 @@ function firstServer(leaves: readonly Leaf[], scripts: readonly string[], { decl
 /** Each step has its own authentication, which is applied after its scripts. Only a task can have an OAuth 2.0 client. */
 function authsOf(
   steps: readonly { auth: AuthSpec | null }[],
+  leaves: readonly Leaf[],
   variables: ExecutedVariables,
   notes: ImportNotes,
 ): { ofTask: { auth?: AuthSpec }; ofSteps: Pick<StepSpec, 'auth'>[] } {
@@ -130,8 +145,10 @@ function authsOf(
   }
   return {
     ofTask: clients[0] === undefined ? {} : { auth: converted(clients[0]) },
-    ofSteps: steps.map(({ auth }) => {
-      if (auth === null) return clients.length === 0 ? {} : { auth: 'none' }
+    ofSteps: steps.map(({ auth }, i) => {
+      // Scripts of the collection often leave out the requests that say so.
+      const saysNone = record(record(leaves[i]!.item['request'])['auth'])['type'] === 'noauth'
+      if (auth === null) return clients.length > 0 || saysNone ? { auth: 'none' } : {}
       return auth.type === 'oauth2' ? {} : { auth: converted(auth) }
     }),
   }

@@ -12,7 +12,6 @@ const MISSING = new RegExp(
   [
     String.raw`(?:pm|insomnia)\.(?:vault|datasets|state|mock|execution\.runRequest)`,
     String.raw`(?:pm|insomnia)\.request\.(?:url\.variables|certificate|description|proxy)`,
-    String.raw`pm\.environment\.name`,
     String.raw`insomnia\.(?:parentFolders|clientCertificates|send)`,
     String.raw`(?:cheerio|Backbone)(?=[.(])`,
   ]

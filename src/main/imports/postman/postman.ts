@@ -82,6 +82,7 @@ function parseAs(
   const declared = source.declared?.() ?? new DeclaredVariables()
   const { environments, globals } = readEnvironments(options.environments)
   for (const { values } of environments) declared.add('environment', values)
+  declared.environmentName ??= environments.map(({ name }) => text(name)).find((name) => name !== '--env')
   for (const { values } of globals) declared.add('globals', values)
   const data = declareData(options.dataFiles?.[0], declared)
   const leaves = leavesOf(collection, (variables) => declared.add('collection', variables), notes)

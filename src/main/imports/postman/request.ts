@@ -35,6 +35,8 @@ export interface PostmanStep extends Pick<FoundRequest, 'name' | 'request' | 'fo
   /** With the variables of the collection. */
   auth: AuthSpec | null
   address: PostmanUrl
+  /** The headers that Postman adds by itself, even if the request has switched them off. */
+  added: string[]
 }
 
 /** Postman sends this header by default. */
@@ -43,12 +45,20 @@ const COMPRESSED = 'gzip, deflate, br'
 export function postmanStep(leaf: Leaf, variables: RequestTexts, { options, notes }: Conversion): PostmanStep {
   const { method, ...address } = postmanHead(leaf, variables, options.server, notes)
   const { url, login } = address
-  const request = { method, url, ...contentOf(leaf, method, variables, options, notes) }
+  const { added, ...content } = contentOf(leaf, method, variables, options, notes)
+  const request = { method, url, ...content }
   const hasOwnAuth = leaf.auth !== null || hasHeader(request, 'Authorization')
   if (login !== null && hasOwnAuth) notes.skip(`${leaf.name}: user:password@`, 'overridden')
   // Postman follows redirects unless that is switched off.
   const follows = leaf.behavior['followRedirects'] !== false && protocolOf(url) === 'http'
-  return { name: leaf.name, request, auth: hasOwnAuth ? leaf.auth : login, address, ...(!follows && { follow: false }) }
+  return {
+    name: leaf.name,
+    request,
+    auth: hasOwnAuth ? leaf.auth : login,
+    address,
+    added,
+    ...(!follows && { follow: false }),
+  }
 }
 
 export function postmanHead(
@@ -68,7 +78,7 @@ function contentOf(
   variables: RequestTexts,
   { readFile }: ImportOptions,
   notes: ImportNotes,
-): Omit<RequestSpec, 'method' | 'url'> {
+): Omit<RequestSpec, 'method' | 'url'> & Pick<PostmanStep, 'added'> {
   const request = record(item['request'])
   const headers = new ImportHeaders(notes)
   const written = request['header']
@@ -80,10 +90,12 @@ function contentOf(
       if (text(key)?.trim())
         headers.offerIfSound(variables.resolved(text(key)!.trim(), true), variables.translated(text(value) ?? ''))
   const isPruned = BODILESS_IN_POSTMAN.has(method) && behavior['disableBodyPruning'] !== true
-  const hasType = headers.has('Content-Type')
+  const own = new Set(['Content-Type', 'Accept-Encoding'].filter((one) => headers.has(one)))
   if (isPruned) accounted(request['body'])
   const body = isPruned ? {} : postmanBody(request['body'], { headers, variables, notes, name, readFile })
-  if (behavior['noType'] === true && !hasType) headers.drop('Content-Type')
+  const isAdded = (one: string): boolean => headers.has(one) && !own.has(one)
+  const type = isAdded('Content-Type') ? ['Content-Type'] : []
+  if (behavior['noType'] === true && type.length > 0) headers.drop('Content-Type')
   if (behavior['noEncoding'] !== true) headers.addDefault('Accept-Encoding', COMPRESSED)
-  return { headers: headers.toRecord(), ...body }
+  return { headers: headers.toRecord(), ...body, added: [...type, ...['Accept-Encoding'].filter(isAdded)] }
 }

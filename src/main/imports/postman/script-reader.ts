@@ -27,6 +27,7 @@ type Ending = ScriptValue | null
 class ScriptReader {
   readonly #effects: ScriptEffects
   readonly #evaluator: ScriptEvaluator
+  readonly #testNames = new Set<unknown>()
 
   constructor(effects: ScriptEffects) {
     this.#effects = effects
@@ -98,6 +99,12 @@ class ScriptReader {
     if (left.type === 'Identifier') this.#assign(left.name, value, names)
     else if (left.type === 'MemberExpression' && left.object.type === 'Identifier' && left.object.name === 'tests') {
       if (left.computed) this.#evaluator.shown(left.property, names)
+      // A later test with the same name replaces the earlier one.
+      const { property } = left
+      const name =
+        property.type === 'Literal' ? property.value : !left.computed && 'name' in property ? property.name : {}
+      if (this.#testNames.has(name)) throw new Untranslatable()
+      this.#testNames.add(name)
       this.#effects.test(() => this.#effects.expect(known(truth(value))))
     } else throw new Untranslatable()
     return value

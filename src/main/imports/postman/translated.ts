@@ -32,7 +32,7 @@ export function translatedSteps(leaves: readonly Leaf[], conversion: Conversion)
   const everSet = new Set([...scripts].flatMap((one) => [...one.matchAll(SET)].map(([, , name]) => name!)))
   const steps = leaves.flatMap((leaf): Step[] => {
     const { headers } = effectsOf(leaf, 'before', variables)
-    const { auth: written, address: _, ...step } = postmanStep(leaf, variables, conversion)
+    const { auth: written, address: _, added: __, ...step } = postmanStep(leaf, variables, conversion)
     const { auth, request } = authorized(withHeaders(step.request, headers), written, everSet, variables, notes)
     const { vars, env } = variables
     // Skip the test scripts of a request that is left out, because there is no response to take values from.

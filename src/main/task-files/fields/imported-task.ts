@@ -47,7 +47,7 @@ export async function withoutImportRecord(
     if (/\.(?:no-value|no-property|empty-secret)$/.test(key)) return !spec.env?.[String(params['name'])]
     return !/\.(?:no|unknown)-host$/.test(key) || urls.some((url) => url.startsWith(String(params['server'])))
   })
-  if (open.length > 0) warnings.push(...(await import('../sources/left-out.ts')).importWarnings(open))
+  if (open.length > 0) warnings.unshift(...(await import('../sources/left-out.ts')).importWarnings(open))
   if (!isCollection(imported.from) || spec.scenarios !== undefined) return spec
   // Their runners keep cookies from one iteration to the next. At a rate, each iteration is a new user.
   const keepsCookies = spec.steps !== undefined && spec.cookies === undefined && keepsUsers(spec.load)

@@ -146,6 +146,14 @@ const postmanObject = z.strictObject({
     .enum(POSTMAN_BODIES)
     .meta({ description: 'The kind of body that code sees, if the step has none, or has a form or GraphQL as text.' })
     .optional(),
+  added: z
+    .array(z.string())
+    .meta({ description: 'Headers that code does not see before the request, because Postman adds them later.' })
+    .optional(),
+  folders: z
+    .array(z.string())
+    .meta({ description: 'The folders of the request, for pm.execution.location.' })
+    .optional(),
 })
 
 /** For the suggestions after an unknown field. */

@@ -24,7 +24,7 @@ export function environment(values: object, scope = 'environment'): string {
 export interface Answer {
   status?: number
   headers?: Record<string, string>
-  body?: string
+  body?: string | Buffer
 }
 
 /** `sent` has a line for each request: its path, its headers Authorization and `X-…`, and its body. */

@@ -1,3 +1,4 @@
+import { gzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
 import { skippedOf } from '../imported.ts'
 import { environment, events, importCollection, item, pairs, recordingServer, runImported } from './collections.ts'
@@ -150,6 +151,34 @@ describe('the server', () => {
     await runImported(await importCollection({ variable, item: [item('/1', { test }), item2] }, { server: base }))
     expect(sent).toEqual([`${path}/1`, `${path}/own`, `${path}/2?n=1`])
   })
+})
+
+it('scripts get the content of a compressed response to their own request', async () => {
+  const { base } = await recordingServer(() => ({ headers: { 'content-encoding': 'gzip' }, body: gzipSync('packed') }))
+  const test = `pm.sendRequest('${base}', (_, response) => console.log(response.text()))`
+  expect((await runImported(await executed({ variable: pairs({ base }), item: [item('/', { test })] }))).log).toEqual([
+    'packed',
+  ])
+})
+
+it('values go from one script to the next as JSON, and a row cannot be changed for later', async () => {
+  const { base, sent } = await recordingServer()
+  const first = "pm.globals.set('at', new Date(0)); pm.globals.set('no', undefined); pm.globals.set('ids', [1, 2])"
+  const second = "pm.globals.get('ids').shift(); pm.iterationData.set('at', 'row')"
+  const steps = [item('/a', { prerequest: first, test: second }), item('/{{at}}/{{no}}/{{ids}}')]
+  await runImported(await executed({ variable: pairs({ base }), item: steps }))
+  expect(sent[1]).toBe('/1970-01-01T00:00:00.000Z/null/1,2')
+})
+
+it('variables in GraphQL and in the names of a form are escaped', async () => {
+  const { base, sent } = await recordingServer()
+  const bodies = [
+    { mode: 'graphql', graphql: { query: '{ a(b: {{v}}) }', variables: '{"c":{{v}}}' } },
+    { mode: 'urlencoded', urlencoded: pairs({ '{{v}}': '{{v}} *' }) },
+  ]
+  const steps = bodies.map((body) => item('/', {}, { method: 'POST', body }))
+  await runImported(await executed({ variable: pairs({ base, v: '"&"' }), item: steps }))
+  expect(sent).toEqual(['/ | {"query":"{ a(b: \\"&\\") }","variables":{"c":"&"}}', '/ | %22%26%22=%22%26%22%20%2A'])
 })
 
 it('what scripts do not have here is named with its line', async () => {

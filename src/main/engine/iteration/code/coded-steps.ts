@@ -20,9 +20,10 @@ import { codeConsole, CodeUser, type CodeLog, type CodeSurroundings } from './co
 import { TaskCode, type CompiledCode } from './compiled-code.ts'
 import { extendLikePostman } from './libraries.ts'
 import { LoadedModules } from './loaded-modules.ts'
+import { compilePostmanRequest } from './postman-request.ts'
 import type { Pair, RequestRoute } from './request-parts.ts'
 import { LEFT, ScriptCall } from './script-call.ts'
-import { compileStepRequest, type StepRequest } from './step-request.ts'
+import { compileFilledRequest, type StepRequest } from './step-request.ts'
 import { describeThrown, StepRun, type RunSurroundings } from './step-run.ts'
 import { TaskVariables, UserVariables } from './user-variables.ts'
 
@@ -121,7 +122,13 @@ class CodedSteps implements CodeOfLane {
         spec: step,
         before: codeOfStep(spec, i, 'before').map((place) => code.compile(place)),
         after: codeOfStep(spec, i, 'after').map((place) => code.compile(place)),
-        request: compileStepRequest({ step, auth: task.auth, sources: values, requests, route: routeOf(i) }),
+        request: (step.postman ? compilePostmanRequest : compileFilledRequest)({
+          step,
+          auth: task.auth,
+          sources: values,
+          requests,
+          route: routeOf(i),
+        }),
         readPause: compiled.steps[i]!.readPause,
         checksStatus: checksOf(task).every(({ subject }) => subject !== 'status'),
       }
@@ -262,7 +269,8 @@ class CodedSteps implements CodeOfLane {
     const run = progress.run!
     progress.responded = null
     this.#checkNext(iteration, run)
-    if (run.failure !== null && iteration.failure !== null) iteration.failure.isUntested = false
+    if (run.failure !== null && !run.failure.isUntested && iteration.failure !== null)
+      iteration.failure.isUntested = false
     iteration.failure ??= run.failure
     // A test may expect any status. A cancelled script may not have reached its test yet.
     const isTested = run.response !== undefined && run.tests > 0 && CodeResponse.isStatusRead(run.response)

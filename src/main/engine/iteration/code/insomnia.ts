@@ -6,7 +6,7 @@ import type { VariableScope } from './variable-scopes.ts'
 export function insomniaOf(pm: Pm): object {
   // An import without a chosen environment has no variables of the collection. Both names then mean the same.
   const hasOneScope = Object.keys(pm.collectionVariables.toObject()).length === 0
-  const environment = environmentOf(pm.environment)
+  const environment = { ...environmentOf(pm.environment), name: Reflect.get(pm.environment, 'name') as unknown }
   const baseEnvironment = hasOneScope ? environment : environmentOf(pm.collectionVariables)
   const globals = environmentOf(pm.globals)
   const scopes = [pm.variables, pm.iterationData, pm.environment, pm.collectionVariables, pm.globals]

@@ -7,7 +7,7 @@ export const MAX_WAIT_MS = 600_000
 export const LEFT = new Error('The script has ended itself.')
 
 export interface CallWatcher {
-  threw(call: ScriptCall, error: unknown): void
+  threw(call: ScriptCall, error: unknown, isInCallback: boolean): void
   timedOut(call: ScriptCall): void
   /** Code has kept the thread busy for this long, ms. */
   ran(ms: number): void
@@ -56,15 +56,15 @@ export class ScriptCall {
     }, MAX_WAIT_MS)
   }
 
-  fail(error: unknown): void {
-    if (error !== LEFT && !this.isOver) this.#watcher.threw(this, error)
+  fail(error: unknown, isInCallback = false): void {
+    if (error !== LEFT && !this.isOver) this.#watcher.threw(this, error, isInCallback)
   }
 
   /** Keeps the call alive. The returned function continues it with some code, and must be called once. */
   suspend(): (code: () => void) => void {
     this.#pending++
     this.usesPromises = true
-    return (code) => this.#continue(code)
+    return (code) => this.#continue(code, true)
   }
 
   /** Keeps the call alive until the promise has settled. */
@@ -113,7 +113,7 @@ export class ScriptCall {
     if (ScriptCall.latest === this) ScriptCall.latest = null
   }
 
-  #continue(code: () => void): void {
+  #continue(code: () => void, isCallback = false): void {
     if (this.isOver) return
     const since = performance.now()
     ScriptCall.latest = this
@@ -121,7 +121,7 @@ export class ScriptCall {
     try {
       code()
     } catch (error) {
-      this.fail(error)
+      this.fail(error, isCallback)
     }
     this.#watcher.ran(ScriptCall.#callbacks === 'running' ? 0 : performance.now() - since)
     this.#pending--

@@ -1,16 +1,12 @@
 import { isUtf8 } from 'node:buffer'
 import type * as Sdk from 'postman-collection'
-import stripJsonComments from 'strip-json-comments'
-import { BODILESS_IN_POSTMAN, type PostmanOrigin } from '../../../../shared/task/code.ts'
-import { findHeader } from '../../../../shared/task/request/header-name.ts'
 import type { AuthSpec, RequestSpec, StepSpec } from '../../../../shared/task/task.ts'
 import type { ValueSources } from '../../request/variables.ts'
 import { originText, type CompiledRequest } from '../../transport/common/compiled-request.ts'
 import type { Iteration } from '../iteration.ts'
 import type { StepRequests } from '../step-requests.ts'
-import { encodedRequest, partsOfRequest, postmanRequest, withAuthApplied, withPartTexts } from './request-parts.ts'
-import type { Pair, PartsAuth, PartsBody, RequestParts, RequestRoute } from './request-parts.ts'
-import { compilePlainText } from './user-variables.ts'
+import { encodedRequest, partsOfRequest, postmanRequest, withAuthApplied } from './request-parts.ts'
+import type { Pair, PartsBody, RequestParts, RequestRoute } from './request-parts.ts'
 import type { VariableScope } from './variable-scopes.ts'
 
 /** The request of one execution of a step, as code sees and changes it. */
@@ -32,10 +28,8 @@ export interface StepRequestParts {
   route: RequestRoute
 }
 
-export function compileStepRequest(parts: StepRequestParts): (iteration: Iteration) => StepRequest {
-  if (parts.step.postman === undefined) return (iteration) => new FilledRequest(parts, iteration)
-  const written = compileWritten(parts)
-  return (iteration) => new PostmanRequest(parts, () => written(iteration))
+export function compileFilledRequest(parts: StepRequestParts): (iteration: Iteration) => StepRequest {
+  return (iteration) => new FilledRequest(parts, iteration)
 }
 
 /**
@@ -115,149 +109,4 @@ function partsOfBuilt(built: CompiledRequest, written: RequestSpec): RequestPart
     return isText ? { mode: 'raw', raw: bytes.toString() } : { mode: 'file', bytes }
   }
   return { method, url: originText(built) + path, headers, body: body && shown(body), auth: null }
-}
-
-/** A request of Postman. Code sees it with `{{name}}`, and the variables are replaced when the scripts have ended. */
-class PostmanRequest implements StepRequest {
-  readonly #route: RequestRoute
-  readonly #server: string | undefined
-  readonly #request: RequestSpec
-  readonly #written: () => RequestParts
-  #parts: RequestParts | null = null
-  #model: Sdk.Request | null = null
-
-  constructor({ route, step }: StepRequestParts, written: () => RequestParts) {
-    this.#route = route
-    this.#server = step.postman?.server?.replace(/\/+$/, '')
-    this.#request = step.request
-    this.#written = written
-  }
-
-  get model(): Sdk.Request {
-    return (this.#model ??= postmanRequest((this.#parts ??= this.#written())))
-  }
-
-  finish(variables: VariableScope): CompiledRequest {
-    const parts = this.#model === null ? this.#written() : partsOfRequest(this.#model, this.#parts!.body)
-    if (this.#model !== null) parts.headers = withoutReplacedDefaults(parts.headers, this.#parts!.headers)
-    this.#model = null
-    this.#parts = withAuthApplied(withPartTexts(parts, (text) => variables.replaceIn(text)))
-    const server = this.#server
-    if (server !== undefined)
-      this.#parts.url = this.#parts.url.replace(/^\s*(?:[a-z][a-z\d+.-]*:\/\/)?[^/?#]*/i, () => server)
-    const encoded = encodedRequest({ ...this.#parts, body: sentBody(this.#parts, this.#request) }, this.#route)
-    // Not Host and Content-Length, which would be wrong in a changed copy that a script sends.
-    this.#parts.headers = encoded.headers.filter(
-      ([name]) => name !== 'Content-Length' && (name !== 'Host' || parts.headers.some(([own]) => own === name)),
-    )
-    return encoded
-  }
-
-  responded(): void {}
-}
-
-/** An import has applied Postman's rules to the written body. They hold for what scripts and variables make of it too. */
-function sentBody({ method, headers, body }: RequestParts, written: RequestSpec): PartsBody | null {
-  if (BODILESS_IN_POSTMAN.has(method) && writtenBody(written) === null) return null
-  if (body?.mode !== 'raw') return body
-  const type = findHeader(headers, 'content-type')
-  const isTypeOff = written.body !== undefined && findHeader(pairsOf(written.headers), 'content-type') === undefined
-  if (type === undefined && isTypeOff) return { mode: 'file', bytes: Buffer.from(body.raw) }
-  const isJson = body.language === 'json' || /^application\/(?:\S+\+)?json/.test(type ?? '')
-  return isJson && /\/[/*]/.test(body.raw) ? { ...body, raw: stripJsonComments(body.raw, { whitespace: false }) } : body
-}
-
-/** Postman adds these headers only after the scripts, and only if they have not. An import has written them already. */
-function withoutReplacedDefaults(headers: readonly Pair[], written: readonly Pair[]): Pair[] {
-  const count = (all: readonly Pair[], name: string): number => all.filter(([one]) => one.toLowerCase() === name).length
-  const replaced = ['content-type', 'accept-encoding']
-    .filter((name) => count(written, name) === 1 && count(headers, name) > 1)
-    .map((name) => headers.findIndex(([one]) => one.toLowerCase() === name))
-  return headers.filter((_, i) => !replaced.includes(i))
-}
-
-/** Returns the request of a step in Postman's syntax. */
-function compileWritten({ step, auth, sources, requests }: StepRequestParts): (iteration: Iteration) => RequestParts {
-  const { method, url, headers } = step.request
-  const { base, body: kind } = step.postman!
-  const hasBase = base !== undefined && url.startsWith(base.url)
-  const body = writtenBody(step.request)
-  const written: RequestParts = {
-    method,
-    url: hasBase ? url.slice(base.url.length) : url,
-    headers: pairsOf(headers),
-    body: body ?? null,
-    auth: auth === undefined ? null : writtenAuth(auth),
-  }
-  const texts = new Map<string, (n: number) => string>()
-  withPartTexts(written, (text) => {
-    if (text.includes('{{')) texts.set(text, compilePlainText(text, { ...sources, seed: sources.seed + texts.size }))
-    return text
-  })
-  return (iteration) => {
-    requests.enter(iteration)
-    const parts = withPartTexts(written, (text) => texts.get(text)?.(iteration.n) ?? text)
-    if (hasBase) parts.url = base.text + parts.url
-    if (auth?.type === 'oauth2') parts.auth = { type: 'bearer', values: { token: sources.token?.() ?? '' } }
-    const leftOut = requests.leftOut(iteration)
-    if (leftOut.includes(null)) parts.auth = null
-    if (leftOut.length > 0) parts.headers = parts.headers.filter(([name]) => !leftOut.includes(name))
-    if (body !== undefined) return kind === undefined ? parts : { ...parts, body: bodyOfKind(kind, parts.body) }
-    const built = requests.builtFor(iteration)
-    const type = built.headers.filter(
-      ([name]) => name === 'Content-Type' && !parts.headers.some(([own]) => /^content-type$/i.test(own)),
-    )
-    return { ...parts, headers: [...parts.headers, ...type], body: built.body && { mode: 'file', bytes: built.body } }
-  }
-}
-
-const JSON_TEXT = String.raw`"(?:[^"\\]|\\.)*"`
-const GRAPHQL = new RegExp(
-  `^\\{"query":(${JSON_TEXT})(?:,"variables":(.*?))?(?:,"operationName":(${JSON_TEXT}))?\\}$`,
-  's',
-)
-
-/** Takes a text apart again, so that each value of a variable is encoded for its place. */
-function bodyOfKind(kind: NonNullable<PostmanOrigin['body']>, body: PartsBody | null): PartsBody | null {
-  if (body !== null && body.mode !== 'raw') return body
-  const raw = body?.raw ?? ''
-  if (kind === 'urlencoded') return { mode: kind, fields: [...new URLSearchParams(raw)] }
-  if (kind !== 'graphql') return { mode: 'raw', raw, language: kind }
-  const [, query, variables = '', name] = GRAPHQL.exec(raw) ?? []
-  if (query === undefined) return body
-  const operation = name === undefined ? {} : { operationName: JSON.parse(name) as string }
-  return { mode: kind, graphql: { query: JSON.parse(query) as string, ...operation, variables } }
-}
-
-function pairsOf(fields: RequestSpec['headers']): Pair[] {
-  return Object.entries(fields).flatMap(([name, value]) => [value].flat().map((one): Pair => [name, one]))
-}
-
-/** Undefined for a body that is no text, and so is built like that of any step. */
-function writtenBody({
-  body,
-  form,
-  multipart,
-  bodyBase64,
-  bodyFile,
-  upload,
-}: RequestSpec): PartsBody | null | undefined {
-  if (body !== undefined) return { mode: 'raw', raw: body }
-  if (form !== undefined) return { mode: 'urlencoded', fields: pairsOf(form) }
-  if (multipart !== undefined)
-    return multipart.some(({ file }) => file !== undefined) ? undefined : { mode: 'formdata', parts: multipart }
-  return (bodyBase64 ?? bodyFile ?? upload) === undefined ? null : undefined
-}
-
-function writtenAuth(auth: AuthSpec): PartsAuth | null {
-  switch (auth.type) {
-    case 'basic':
-      return { type: 'basic', values: { username: auth.username, password: auth.password } }
-    case 'bearer':
-      return { type: 'bearer', values: { token: auth.token } }
-    case 'api-key':
-      return { type: 'apikey', values: { key: auth.name, value: auth.value, in: auth.in } }
-    case 'oauth2':
-      return null
-  }
 }

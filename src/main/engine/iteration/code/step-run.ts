@@ -1,6 +1,8 @@
 import type * as Sdk from 'postman-collection'
 import { msg } from '../../../../shared/messages/en/code.ts'
 import { english, type Text } from '../../../../shared/messages/message.ts'
+import { isOfCollection } from '../../../../shared/task/code.ts'
+import { findHeader } from '../../../../shared/task/request/header-name.ts'
 import type { StepSpec } from '../../../../shared/task/task.ts'
 import type { Exchange } from '../../measure/checks.ts'
 import type { CompiledRequest } from '../../transport/common/compiled-request.ts'
@@ -83,7 +85,8 @@ export class StepRun implements ScriptContext, CallWatcher {
   }
 
   fail(message: Text, kind: StepFailure['kind'] = 'check'): void {
-    this.failure ??= { kind, status: 0, message, hasNoResponse: false, isOfCode: true }
+    if (this.failure === null || this.failure.isUntested === true)
+      this.failure = { kind, status: 0, message, hasNoResponse: false, isOfCode: true }
   }
 
   get isFatal(): boolean {
@@ -105,7 +108,7 @@ export class StepRun implements ScriptContext, CallWatcher {
     const { requestName } = this.info
     return [
       this.#surroundings.taskName,
-      ...(this.#step?.groups ?? []),
+      ...(this.#step?.postman?.folders ?? this.#step?.groups ?? []),
       ...(requestName === undefined ? [] : [requestName]),
     ]
   }
@@ -141,7 +144,10 @@ export class StepRun implements ScriptContext, CallWatcher {
     }
     // Sent later, because the script may be running within a callback of the lane.
     try {
-      const encoded = encodedRequest(withAuthApplied(partsOfRequest(request)), route)
+      const parts = withAuthApplied(partsOfRequest(request))
+      if (isOfCollection(this.#step) && findHeader(parts.headers, 'accept-encoding') === undefined)
+        parts.headers.push(['Accept-Encoding', 'gzip, deflate, br'])
+      const encoded = encodedRequest(parts, route)
       queueMicrotask(() => call.isOver || send(this.#iteration, encoded, listener))
     } catch (error) {
       queueMicrotask(() => failed(describeThrown(error, false)))
@@ -159,13 +165,18 @@ export class StepRun implements ScriptContext, CallWatcher {
   }
 
   setNext(name: unknown): void {
-    this.next = { name }
+    this.next = name === undefined && isOfCollection(this.#step) ? null : { name }
   }
 
-  threw({ code }: ScriptCall, error: unknown): void {
+  threw({ code }: ScriptCall, error: unknown, isInCallback: boolean): void {
     const { place, line } = this.user.surroundings.code.lineOf(error, code) ?? { place: code, line: null }
     if (!this.hasThrown) this.#surroundings.sink.threw?.(this.#iteration, place.path, line)
-    this.#stop(line === null ? place.label : `${place.label}:${line}`, describeThrown(error, true))
+    const where = line === null ? place.label : `${place.label}:${line}`
+    if (!isInCallback || !isOfCollection(this.#step)) return this.#stop(where, describeThrown(error, true))
+    // newman ignores an exception in a callback. Here it is an error of the step, but none of its `failures`.
+    if (this.failure !== null) return
+    this.fail(msg('code.error', { place: where, problem: describeThrown(error, true) }), 'script')
+    this.failure!.isUntested = true
   }
 
   timedOut({ code }: ScriptCall): void {

@@ -5,11 +5,11 @@ import { typeNameOf, valueNameOf, VALUE_TYPES } from '../../../../shared/task/ex
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { jsonColumnName } from '../../../../shared/task/workload/json-columns.ts'
 import { parseScopedName, REMOVED, type SetupScope } from '../../../../shared/task/workload/setup-variables.ts'
-import { variableValue, type ValueSources } from '../../request/variables.ts'
+import { jsonCellOf, variableValue, type ValueSources } from '../../request/variables.ts'
 import type { IterationValues } from '../conditions.ts'
 import type { Iteration, IterationSink } from '../iteration.ts'
 import { fieldWriter, type WriteFields } from '../value-fields.ts'
-import { codeText, typedVariable, VariableScope, type CodeVariable } from './variable-scopes.ts'
+import { codeText, typedVariable, VariableScope, type CodeVariable, type InitialVariables } from './variable-scopes.ts'
 
 /** Fills the scopes of a user from its task, and keeps them in step with its values `{{step.NAME}}`. */
 
@@ -17,7 +17,7 @@ import { codeText, typedVariable, VariableScope, type CodeVariable } from './var
 export function compilePlainText(text: string, sources: ValueSources): (n: number) => string {
   const parsed = parseTemplate(text)
   const parts = (parsed.ok ? parsed.parts : [text]).map((part, i) =>
-    typeof part === 'string' ? { text: () => part } : variableValue(part, sources, i),
+    typeof part === 'string' ? { text: () => part } : (jsonCellOf(part, sources) ?? variableValue(part, sources, i)),
   )
   return (n) => parts.reduce((whole, part) => whole + part.text(n), '')
 }
@@ -117,6 +117,7 @@ function compileInitial(initial: InitialValue, sources: ValueSources): (n: numbe
   const type = typeof initial === 'object' ? initial?.type : undefined
   return (n) => {
     const text = textFor(n)
+    if (type === 'json' && text === 'null') return { value: null, isNotInserted: true }
     if (type === 'auto') return { value: NUMBER.test(text) ? Number(text) : text }
     return typedVariable(type === 'boolean' ? text !== '' && text !== 'false' : text, type)
   }
@@ -134,6 +135,7 @@ export class UserVariables {
   iteration: Iteration
   readonly #task: TaskVariables
   readonly #sink: VariableSink
+  readonly #row: InitialVariables
   /** The values of the steps when they last agreed with the variables, by their place. */
   readonly #agreed: (string | null | undefined)[] = []
   #isTaking = false
@@ -146,10 +148,8 @@ export class UserVariables {
     this.globals = new VariableScope(changed('globals'), task.fixed.globals)
     this.collectionVariables = new VariableScope(changed('collection'), task.fixed.collection)
     this.environment = new VariableScope(changed('environment'), task.fixed.environment)
-    this.iterationData = new VariableScope(changed('local'), {
-      get: (name) => this.#cell(name),
-      keys: () => task.data.keys(),
-    })
+    this.#row = { get: (name) => this.#cell(name), keys: () => task.data.keys() }
+    this.iterationData = new VariableScope(changed('local'), this.#row)
     const outer = [this.iterationData, this.environment, this.collectionVariables, this.globals]
     this.variables = new VariableScope(changed('local'), task.fixed.local, outer)
     // Otherwise they would count as extracted, and so hide the variables of other scopes from `pm.variables`.
@@ -181,8 +181,11 @@ export class UserVariables {
 
   /** See `VariableScope.endScript`. */
   endScript(asJson: boolean): void {
-    for (const scope of [this.globals, this.collectionVariables, this.environment, this.iterationData, this.variables])
+    for (const scope of [this.globals, this.collectionVariables, this.environment, this.variables])
       scope.endScript(asJson)
+    // A change of the row lasts for one script. Otherwise it would hide the rows of later iterations.
+    this.iterationData.endScript(false)
+    this.iterationData.restore(this.#row)
   }
 
   #cell(name: string): CodeVariable | undefined {

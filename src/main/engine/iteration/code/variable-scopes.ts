@@ -12,6 +12,8 @@ export interface CodeVariable {
   type?: string | undefined
   /** An object as it was when the script that has set it ended. See {@link VariableScope.endScript}. */
   saved?: string
+  /** `{{name}}` stays as it is, as for null in a data file. */
+  isNotInserted?: true
 }
 
 /** The variables that a scope starts with. */
@@ -97,7 +99,9 @@ export class VariableScope {
 
   set(key: unknown, value: unknown, type?: string): void {
     const name = String(key)
-    const variable = typedVariable(value, type ?? this.#findHere(name)?.type)
+    // Postman has no type `json`. Here it only stands for an initial value that is no text.
+    const former = this.#findHere(name)?.type
+    const variable = typedVariable(value, type ?? (former === 'json' ? undefined : former))
     ;(this.#own ??= new Map()).set(name, variable)
     if (typeof value !== 'string') (this.#used ??= new Map()).set(variable, value)
     this.#changed(name, variable.value)
@@ -110,6 +114,12 @@ export class VariableScope {
   endScript(asJson: boolean): void {
     if (asJson) for (const [variable, given] of this.#used ?? []) passAsJson(variable, given, this.#outer.length > 0)
     this.#used = null
+  }
+
+  /** Forgets what scripts have changed. */
+  restore(initial: InitialVariables): void {
+    this.#initial = initial
+    this.#own = null
   }
 
   unset(key: unknown): void {
@@ -157,6 +167,7 @@ export class VariableScope {
       text = text.replace(IN_BRACES, (written, name: string) => {
         const variable = this.#find(name) ?? this.#find(OF_INSOMNIA.exec(name)?.[1] ?? name)
         if (variable === undefined) return name.startsWith('$') ? dynamicValue(written) : written
+        if (variable.isNotInserted) return written
         const value = valueOf(variable)
         return value === undefined ? '' : codeText(value)
       })

@@ -1,0 +1,182 @@
+import type * as Sdk from 'postman-collection'
+import stripJsonComments from 'strip-json-comments'
+import { BODILESS_IN_POSTMAN, isOfCollection, type PostmanOrigin } from '../../../../shared/task/code.ts'
+import { findHeader } from '../../../../shared/task/request/header-name.ts'
+import type { AuthSpec, RequestSpec, StepSpec } from '../../../../shared/task/task.ts'
+import { originText, type CompiledRequest } from '../../transport/common/compiled-request.ts'
+import type { Iteration } from '../iteration.ts'
+import { encodedRequest, partsOfRequest, postmanRequest, withAuthApplied, withPartTexts } from './request-parts.ts'
+import type { Pair, PartsAuth, PartsBody, RequestParts, RequestRoute } from './request-parts.ts'
+import type { StepRequest, StepRequestParts } from './step-request.ts'
+import { compilePlainText } from './user-variables.ts'
+import type { VariableScope } from './variable-scopes.ts'
+
+export function compilePostmanRequest(parts: StepRequestParts): (iteration: Iteration) => StepRequest {
+  const written = compileWritten(parts)
+  return (iteration) => new PostmanRequest(parts, () => written(iteration))
+}
+
+/** A request of Postman. Code sees it with `{{name}}`, and the variables are replaced when the scripts have ended. */
+class PostmanRequest implements StepRequest {
+  readonly #route: RequestRoute
+  readonly #origin: PostmanOrigin
+  readonly #step: StepSpec
+  readonly #written: () => RequestParts
+  #parts: RequestParts | null = null
+  #model: Sdk.Request | null = null
+
+  constructor({ route, step }: StepRequestParts, written: () => RequestParts) {
+    this.#route = route
+    this.#origin = step.postman!
+    this.#step = step
+    this.#written = written
+  }
+
+  get model(): Sdk.Request {
+    if (this.#model !== null) return this.#model
+    if (this.#parts !== null) return (this.#model = postmanRequest(this.#parts))
+    const written = (this.#parts = this.#written())
+    return (this.#model = postmanRequest({ ...written, headers: written.headers.filter((one) => !this.#isAdded(one)) }))
+  }
+
+  finish(variables: VariableScope): CompiledRequest {
+    const changed = this.#model === null ? this.#written() : this.#changed(this.#model, this.#parts!)
+    const parts = withAuthApplied(withPartTexts(changed, (text) => variables.replaceIn(text)))
+    const { server } = this.#origin
+    if (server !== undefined)
+      parts.url = parts.url.replace(/^\s*(?:[a-z][a-z\d+.-]*:\/\/)?[^/?#]*/i, () => server.replace(/\/+$/, ''))
+    const body = sentBody(parts, this.#step)
+    const isEmpty = body === null || (body.mode === 'raw' && body.raw === '')
+    const sent = isEmpty ? parts.headers.filter((one) => !this.#isAdded(one) || !isType(one)) : parts.headers
+    const encoded = encodedRequest({ ...parts, headers: sent, body }, this.#route)
+    // Not Host and Content-Length, which would be wrong in a changed copy that a script sends.
+    const headers = encoded.headers.filter(
+      ([name]) => name !== 'Content-Length' && (name !== 'Host' || parts.headers.some(([own]) => own === name)),
+    )
+    this.#model = null
+    this.#parts = { ...parts, url: originText(encoded) + encoded.path, headers }
+    return encoded
+  }
+
+  responded(): void {}
+
+  #isAdded([name]: Pair): boolean {
+    return this.#origin.added?.includes(name) === true
+  }
+
+  /** The request after the scripts, with the headers that Postman adds only then. */
+  #changed(model: Sdk.Request, written: RequestParts): RequestParts {
+    const parts = partsOfRequest(model, written.body)
+    const kindOf = ({ body }: RequestParts): unknown => (body?.mode === 'raw' && body.language) || body?.mode
+    const hasSameType = kindOf(parts) === kindOf(written)
+    const added = written.headers.filter(
+      (one) =>
+        this.#isAdded(one) &&
+        findHeader(parts.headers, one[0].toLowerCase()) === undefined &&
+        (hasSameType || !isType(one)),
+    )
+    return { ...parts, headers: [...parts.headers, ...added] }
+  }
+}
+
+/** An import has applied Postman's rules to the written body. They hold for what scripts and variables make of it too. */
+function sentBody({ method, headers, body }: RequestParts, step: StepSpec): PartsBody | null {
+  const written = step.request
+  if (isOfCollection(step) && BODILESS_IN_POSTMAN.has(method) && writtenBody(written) === null) return null
+  if (body?.mode !== 'raw') return body
+  const type = findHeader(headers, 'content-type')
+  const isTypeOff = written.body !== undefined && findHeader(pairsOf(written.headers), 'content-type') === undefined
+  if (type === undefined && isTypeOff) return { mode: 'file', bytes: Buffer.from(body.raw) }
+  const isJson = body.language === 'json' || /^application\/(?:\S+\+)?json/.test(type ?? '')
+  return isJson && /\/[/*]/.test(body.raw) ? { ...body, raw: stripJsonComments(body.raw, { whitespace: false }) } : body
+}
+
+function isType([name]: Pair): boolean {
+  return name.toLowerCase() === 'content-type'
+}
+
+/** Returns the request of a step in Postman's syntax. */
+function compileWritten({ step, auth, sources, requests }: StepRequestParts): (iteration: Iteration) => RequestParts {
+  const { method, url, headers } = step.request
+  const { base, body: kind } = step.postman!
+  const hasBase = base !== undefined && url.startsWith(base.url)
+  const body = writtenBody(step.request)
+  const written: RequestParts = {
+    method,
+    url: hasBase ? url.slice(base.url.length) : url,
+    headers: pairsOf(headers),
+    body: body ?? null,
+    auth: step.auth === 'none' ? { type: 'noauth', values: {} } : auth === undefined ? null : writtenAuth(auth),
+  }
+  const texts = new Map<string, (n: number) => string>()
+  withPartTexts(written, (text) => {
+    if (text.includes('{{')) texts.set(text, compilePlainText(text, { ...sources, seed: sources.seed + texts.size }))
+    return text
+  })
+  return (iteration) => {
+    requests.enter(iteration)
+    const parts = withPartTexts(written, (text) => texts.get(text)?.(iteration.n) ?? text)
+    if (hasBase) parts.url = base.text + parts.url
+    if (auth?.type === 'oauth2') parts.auth = { type: 'bearer', values: { token: sources.token?.() ?? '' } }
+    const leftOut = requests.leftOut(iteration)
+    if (leftOut.includes(null)) parts.auth = null
+    if (leftOut.length > 0) parts.headers = parts.headers.filter(([name]) => !leftOut.includes(name))
+    if (body !== undefined) return kind === undefined ? parts : { ...parts, body: bodyOfKind(kind, parts.body) }
+    const built = requests.builtFor(iteration)
+    const type = built.headers.filter(
+      ([name]) => name === 'Content-Type' && !parts.headers.some(([own]) => /^content-type$/i.test(own)),
+    )
+    return { ...parts, headers: [...parts.headers, ...type], body: built.body && { mode: 'file', bytes: built.body } }
+  }
+}
+
+const JSON_TEXT = String.raw`"(?:[^"\\]|\\.)*"`
+const GRAPHQL = new RegExp(
+  `^\\{"query":(${JSON_TEXT})(?:,"variables":(.*?))?(?:,"operationName":(${JSON_TEXT}))?\\}$`,
+  's',
+)
+
+/** Takes a text apart again, so that each value of a variable is encoded for its place. */
+function bodyOfKind(kind: NonNullable<PostmanOrigin['body']>, body: PartsBody | null): PartsBody | null {
+  if (body !== null && body.mode !== 'raw') return body
+  const raw = body?.raw ?? ''
+  if (kind === 'urlencoded') return { mode: kind, fields: [...new URLSearchParams(raw)] }
+  if (kind !== 'graphql') return { mode: 'raw', raw, language: kind }
+  const [, query, variables = '', name] = GRAPHQL.exec(raw) ?? []
+  if (query === undefined) return body
+  const operation = name === undefined ? {} : { operationName: JSON.parse(name) as string }
+  return { mode: kind, graphql: { query: JSON.parse(query) as string, ...operation, variables } }
+}
+
+function pairsOf(fields: RequestSpec['headers']): Pair[] {
+  return Object.entries(fields).flatMap(([name, value]) => [value].flat().map((one): Pair => [name, one]))
+}
+
+/** Undefined for a body that is no text, and so is built like that of any step. */
+function writtenBody({
+  body,
+  form,
+  multipart,
+  bodyBase64,
+  bodyFile,
+  upload,
+}: RequestSpec): PartsBody | null | undefined {
+  if (body !== undefined) return { mode: 'raw', raw: body }
+  if (form !== undefined) return { mode: 'urlencoded', fields: pairsOf(form) }
+  if (multipart !== undefined)
+    return multipart.some(({ file }) => file !== undefined) ? undefined : { mode: 'formdata', parts: multipart }
+  return (bodyBase64 ?? bodyFile ?? upload) === undefined ? null : undefined
+}
+
+function writtenAuth(auth: AuthSpec): PartsAuth | null {
+  switch (auth.type) {
+    case 'basic':
+      return { type: 'basic', values: { username: auth.username, password: auth.password } }
+    case 'bearer':
+      return { type: 'bearer', values: { token: auth.token } }
+    case 'api-key':
+      return { type: 'apikey', values: { key: auth.name, value: auth.value, in: auth.in } }
+    case 'oauth2':
+      return null
+  }
+}
