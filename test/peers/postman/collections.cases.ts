@@ -1,4 +1,4 @@
-// newman runs a collection as one user. Its failed tests correspond to the threshold on errors.
+// Collections whose scripts are translated. newman runs a collection as one user.
 import assert from 'node:assert/strict'
 import { runIn, STAMPEDE, writeFiles, type Case, type Cases } from '../programs.ts'
 import { record } from '../recording-server.ts'
@@ -33,7 +33,7 @@ function same(collection: object, { data = {}, fails = false } = {}): Case {
     ]
     const theirs = await record((base) => runNewman(folder, args(base, '--env-var', '-d')), shop())
     const ours = await record(
-      (base) => runIn(folder, [...STAMPEDE, ...args(base, '--env', '--csv'), '-c', '1', '-l', 'errors<1%']),
+      (base) => runIn(folder, [...STAMPEDE, ...args(base, '--env', '--csv'), '-c', '1', '-l', 'failures<1']),
       shop(),
     )
     assert.deepEqual([ours.result.code, theirs.result.code], fails ? [99, 1] : [0, 0], ours.result.output)

@@ -1,0 +1,99 @@
+// Runs a collection with newman and with Stampede against the same site, and compares requests and verdicts.
+import assert from 'node:assert/strict'
+import { runIn, STAMPEDE, writeFiles, type Case } from '../programs.ts'
+import { record, type Answer, type Recorded } from '../recording-server.ts'
+import { describeFully, shop } from '../shop.ts'
+import { runNewman } from './newman.ts'
+
+const BOOKS = [
+  { id: 1, title: 'Dunes', stock: 0 },
+  { id: 2, title: 'Tides', stock: 4 },
+  { id: 3, title: 'Peaks', stock: 9 },
+]
+
+/** The shop, with books, a token, a SOAP session and a job that is busy twice. */
+function bookshop(): (request: Recorded) => Answer {
+  const others = shop()
+  let polls = 0
+  const json = (body: object): Answer => ({
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(body),
+  })
+  return (request) => {
+    switch (request.url.replace(/\?.*/, '')) {
+      case '/token':
+        return json({ access_token: 't1', expires_in: 600 })
+      case '/soap':
+        return { body: '<s:Envelope xmlns:s="urn:s"><s:Body><Session>x42</Session></s:Body></s:Envelope>' }
+      case '/jobs/7':
+        return json({ busy: ++polls % 3 !== 0 })
+      case '/books':
+        return json({ items: BOOKS })
+      case '/ping':
+        return { body: 'pong\n' }
+      default:
+        return others(request)
+    }
+  }
+}
+
+/** Boundaries of multipart bodies are random. */
+function described(request: Recorded, base: string): string {
+  const [, boundary = 'BOUNDARY'] = /boundary=(.+)/.exec(request.headers['content-type'] ?? '') ?? []
+  return describeFully(request).replaceAll(boundary, 'BOUNDARY').replaceAll(new URL(base).port, 'PORT')
+}
+
+export interface Comparison {
+  iterations?: number
+  fails?: boolean
+  isInOrder?: boolean
+  /** Files by name: `environment.json`, `globals.json`, `rows.csv` or `rows.json`. */
+  files?: Record<string, string>
+  /** Also compare the task that `stampede import` saves. */
+  isSaved?: boolean
+  /** Gets the requests of Stampede. */
+  check?: (requests: Recorded[]) => void
+}
+
+/** @param collection its text for the address of the site. */
+export function sameAsNewman(collection: (base: string) => string, comparison: Comparison = {}): Case {
+  const { iterations = 1, fails = false, isInOrder = true, files = {}, isSaved = false, check } = comparison
+  const flags = (environment: string, globals: string, rows: string): string[] =>
+    Object.keys(files).flatMap((name) => [
+      name.startsWith('rows') ? rows : name.startsWith('globals') ? globals : environment,
+      name,
+    ])
+  return async (folder) => {
+    const visit = async (run: () => ReturnType<typeof runIn>) => {
+      let site = ''
+      const { requests, result } = await record((base) => {
+        writeFiles(folder, { 'c.json': collection((site = base)), ...files })
+        return run()
+      }, bookshop())
+      return { ...result, requests, sent: requests.map((request) => described(request, site)) }
+    }
+    const load = ['--users', '1', '-n', String(iterations), '--threshold', 'failures < 1']
+    const file = ['c.json', ...flags('--env', '--env', '--csv')]
+    const saved = async () => {
+      await runIn(folder, [...STAMPEDE.slice(0, 2), 'import', ...file, '-o', 'task.yaml'])
+      return runIn(folder, [...STAMPEDE, 'task.yaml', ...load])
+    }
+    const theirs = await visit(() =>
+      runNewman(folder, ['c.json', '-n', String(iterations), ...flags('-e', '-g', '-d')]),
+    )
+    assert.equal(theirs.code, fails ? 1 : 0, theirs.output)
+    for (const run of [() => runIn(folder, [...STAMPEDE, ...file, ...load]), ...(isSaved ? [saved] : [])]) {
+      const ours = await visit(run)
+      const lines = (sent: string[]): string[] => (isInOrder ? sent : sent.toSorted()).flatMap((one) => one.split('\n'))
+      assert.deepEqual(
+        lines(ours.sent),
+        lines(theirs.sent),
+        ours.sent.length === 0 ? new Error(ours.output) : undefined,
+      )
+      assert.equal(ours.code, fails ? 99 : 0, ours.output)
+      assert.doesNotMatch(ours.output, /^warning:(?!.*this script fails each time)/m)
+      check?.(ours.requests)
+    }
+    return `${theirs.sent.length} requests, ${fails ? 'failed' : 'passed'}`
+  }
+}
