@@ -157,12 +157,18 @@ const stepsWithCode = [
     name: 'imported',
     request: { url: `${url}{{pm id}}/{{step.id}}` },
     groups: ['My books', 'empty'],
-    postman: { name: 'Show', id: '1', base: { url, text: '{{base}}' } },
+    postman: { name: 'Show', id: '1', base: { url, text: '{{base}}' }, server: 'https://shop.test', body: 'json' },
   },
 ]
 
+const imported = {
+  from: 'postman',
+  empty: ['TOKEN'],
+  leftOut: [{ what: 'Upload', why: 'data-file', values: { a: 1 } }],
+}
+
 export const EVERY_FIELD: Record<string, object> = {
-  code: { load, vars: { size: '5' }, code, steps: stepsWithCode },
+  code: { load, vars: { size: '5' }, imported, code, steps: stepsWithCode },
   'code of scenarios': {
     vars: { size: '5' },
     code,

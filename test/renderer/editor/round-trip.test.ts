@@ -79,7 +79,8 @@ const examples = MANUAL_PAGES.flatMap((page) =>
 function completed(task: Record<string, unknown>): unknown {
   const text = JSON.stringify(task)
     .replace(/"bodyFile":"[^"]*"/g, '"bodyBase64":"AAAA"')
-    .replace(/"file":"[^"]*"/g, '"base64":"AAAA"')
+    .replace(/"file":"[^"]*\.c?js"/g, '"text":"// read",$&')
+    .replace(/(?<!read",)"file":"[^"]*"/g, '"base64":"AAAA"')
     .replace(/"proto":/g, '"descriptor":"AAAA","proto":')
   const env = Object.fromEntries([...text.matchAll(/\benv\.(\w+)/g)].map(([, name]) => [name!, 'value']))
   const request = { url: 'https://shop.test/' }

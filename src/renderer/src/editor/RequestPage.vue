@@ -41,6 +41,10 @@ function add(): void {
         {{ t('steps.add') }}
       </button>
     </div>
+    <p v-if="draft.step.postman?.server" class="server">
+      <span class="dim">{{ t('stepCode.server', { server: draft.step.postman.server }) }}</span>
+      <button type="button" class="link" @click="delete draft.step.postman.server">{{ t('stepCode.noServer') }}</button>
+    </p>
     <div class="panes">
       <RequestTabs :draft="draft" />
       <ResponsePane
@@ -78,6 +82,17 @@ function add(): void {
   flex: none;
   line-height: 38px;
   font-weight: 550;
+}
+.server {
+  display: flex;
+  flex: none;
+  gap: 12px;
+  margin: -8px 0 6px;
+  font-size: 12px;
+}
+.server,
+.server .link {
+  line-height: 24px;
 }
 .panes {
   display: grid;

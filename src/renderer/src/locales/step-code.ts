@@ -77,5 +77,10 @@ export const stepCodeText = {
   'stepCode.skipped': { en: 'skipped by code', 'zh-CN': '已被代码跳过' },
   'stepCode.showLine': { en: 'Show line {line}', 'zh-CN': '查看第 {line} 行' },
   'stepCode.show': { en: 'Show the script', 'zh-CN': '查看脚本' },
+  'stepCode.server': {
+    en: 'Sent to {server}, whatever host the URL has.',
+    'zh-CN': '无论 URL 中的主机是什么，都发送到 {server}。',
+  },
+  'stepCode.noServer': { en: 'Use the host of the URL', 'zh-CN': '使用 URL 中的主机' },
   'stepCode.gone': { en: 'The task no longer has this script.', 'zh-CN': '任务中已没有此脚本。' },
 }
