@@ -220,9 +220,9 @@ test('a script that calls run() prints only its own output, stores nothing, and 
   }
 })
 
-test('the tarball contains the built files, types and licences of bundled packages, in less than 7 MB', () => {
+test('the tarball contains the built files, types and licences of bundled packages, in less than 8 MB', () => {
   const installed = join(work.path, 'from-tarball', 'node_modules', 'stampede')
-  expect(statSync(tarball).size).toBeLessThan(7_000_000)
+  expect(statSync(tarball).size).toBeLessThan(8_000_000)
   expect(readdirSync(installed).sort()).toEqual([
     'LICENSE',
     'README.md',

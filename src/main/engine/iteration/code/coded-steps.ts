@@ -18,7 +18,7 @@ import type { artilleryAdapter } from './artillery.ts'
 import { CodeResponse, copiedExchange } from './code-response.ts'
 import { codeConsole, CodeUser, type CodeLog, type CodeSurroundings } from './code-user.ts'
 import { TaskCode, type CompiledCode } from './compiled-code.ts'
-import { extendLikePostman } from './libraries.ts'
+import { preloadLibraries, extendLikePostman } from './libraries.ts'
 import { LoadedModules } from './loaded-modules.ts'
 import { compilePostmanRequest } from './postman-request.ts'
 import type { Pair, RequestRoute } from './request-parts.ts'
@@ -39,9 +39,11 @@ interface CodedStepsParts extends CodeSettings, LaneOfCode {
   adapter: typeof artilleryAdapter | undefined
 }
 
-/** Loads the adapter for Artillery if a script names it. The product calls this only through `loadCodeRuntime`. */
+/** Loads what the scripts name, also the adapter for Artillery. The product calls this only through `loadCodeRuntime`. */
 export async function prepareCode(spec: TaskSpec, settings: CodeSettings): Promise<CreateCode> {
-  const isNamed = codePlaces(spec).some(({ text }) => text.includes(ARTILLERY_ADAPTER))
+  const texts = codePlaces(spec).map(({ text }) => text)
+  preloadLibraries(texts)
+  const isNamed = texts.some((text) => text.includes(ARTILLERY_ADAPTER))
   const adapter = isNamed ? (await import('./artillery.ts')).artilleryAdapter : undefined
   return (lane) => new CodedSteps({ ...settings, ...lane, adapter })
 }

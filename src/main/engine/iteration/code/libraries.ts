@@ -1,9 +1,10 @@
 import { createRequire } from 'node:module'
 import * as chai from 'chai'
 import type * as Sdk from 'postman-collection'
+import { loadCryptoJs } from './crypto-js.ts'
 import type { CODE_MODULES } from '../../../../shared/task/code-modules.ts'
 
-/** The libraries that code can use, as in Postman's sandbox. Each is loaded when a script first names it. */
+/** The libraries that code can use, as in Postman's sandbox. Each is loaded only if a script names it. */
 
 export const sdk = createRequire(import.meta.url)('postman-collection') as typeof Sdk
 
@@ -33,13 +34,6 @@ function only(module: unknown, names: string): object {
 
 const uuid = (): string => crypto.randomUUID()
 
-/** Postman has CryptoJS 3. Version 4.2 derives another key from the same password, unless it gets the old defaults. */
-function cryptoJs(): unknown {
-  const library = createRequire(import.meta.url)('crypto-js') as { algo: { SHA1: object; PBKDF2: { cfg: object } } }
-  Object.assign(library.algo.PBKDF2.cfg, { hasher: library.algo.SHA1, iterations: 1 })
-  return library
-}
-
 const MODULES: Readonly<Record<string, () => unknown>> = {
   ajv: () => createRequire(import.meta.url)('ajv6') as unknown,
   assert: () => createRequire(import.meta.url)('node:assert') as unknown,
@@ -48,7 +42,7 @@ const MODULES: Readonly<Record<string, () => unknown>> = {
   buffer: () => ({ Buffer }),
   chai: () => chai,
   crypto: () => only(createRequire(import.meta.url)('node:crypto'), OF_NODE_CRYPTO),
-  'crypto-js': cryptoJs,
+  'crypto-js': loadCryptoJs,
   events: () => createRequire(import.meta.url)('node:events') as unknown,
   lodash: () => createRequire(import.meta.url)('lodash') as unknown,
   // For the bare name, the bundler takes an ES module, which has the function only as its default export.
@@ -85,6 +79,23 @@ export const LIBRARY_GLOBALS: Readonly<Record<string, () => unknown>> = {
   xml2Json: () => xmlToJson,
   atob: () => fromBase64,
   btoa: () => toBase64,
+}
+
+/** Other names with which a script uses a module. */
+const MODULE_OF_NAME: Readonly<Record<string, string>> = {
+  CryptoJS: 'crypto-js',
+  xml2Json: 'xml2js',
+  jsonSchema: 'ajv',
+}
+
+/** Loads the libraries that the scripts name. During the run, that would hold up the responses of all other users. */
+export function preloadLibraries(texts: readonly string[]): void {
+  const words = new Set(texts.flatMap((text) => text.match(/[\w-]+/g) ?? []))
+  for (const word of words) {
+    const name = Object.hasOwn(MODULE_OF_NAME, word) ? MODULE_OF_NAME[word]! : word
+    if (Object.hasOwn(MODULES, name)) requireLibrary(name)
+  }
+  if (texts.some((text) => /(?<![\w$.])_\./.test(text))) LIBRARY_GLOBALS['_']!()
 }
 
 /** As in Postman, `parse` skips a byte order mark, which some servers send. */

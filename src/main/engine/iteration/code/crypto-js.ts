@@ -1,0 +1,53 @@
+import { createHash, createHmac } from 'node:crypto'
+import { createRequire } from 'node:module'
+
+/** CryptoJS as Postman's scripts expect it, with faster hashes. */
+
+/** Bytes in groups of four, the highest first. */
+interface WordArray {
+  words: number[]
+  sigBytes: number
+}
+
+type Hash = (message: unknown, keyOrSettings?: unknown) => WordArray
+
+type CryptoJs = Record<string, Hash> & {
+  algo: { SHA1: object; PBKDF2: { cfg: object } }
+  lib: { WordArray: { init: new (words: number[]) => WordArray } }
+}
+
+const HASHES = ['MD5', 'SHA1', 'SHA224', 'SHA256', 'SHA384', 'SHA512']
+
+export function loadCryptoJs(): unknown {
+  const library = createRequire(import.meta.url)('crypto-js') as CryptoJs
+  // Postman has version 3. Version 4.2 derives another key from the same password, unless it gets the old defaults.
+  Object.assign(library.algo.PBKDF2.cfg, { hasher: library.algo.SHA1, iterations: 1 })
+  for (const name of HASHES) useNativeHash(library, name)
+  return library
+}
+
+/** Node computes them several times as fast. Unusual arguments are left to the library. */
+function useNativeHash(library: CryptoJs, name: string): void {
+  const algorithm = name.toLowerCase()
+  const [hash, hmac] = [library[name]!, library[`Hmac${name}`]!]
+  const wordsOf = (bytes: Buffer): WordArray =>
+    new library.lib.WordArray.init(Array.from({ length: bytes.length / 4 }, (_, i) => bytes.readInt32BE(4 * i)))
+  library[name] = (message, settings) => {
+    const input = hashInput(message)
+    return input === null ? hash(message, settings) : wordsOf(createHash(algorithm).update(input).digest())
+  }
+  library[`Hmac${name}`] = (message, key) => {
+    const [input, secret] = [hashInput(message), hashInput(key)]
+    if (input === null || secret === null || secret.length === 0) return hmac(message, key)
+    return wordsOf(createHmac(algorithm, secret).update(input).digest())
+  }
+}
+
+function hashInput(value: unknown): string | Buffer | null {
+  if (typeof value === 'string') return value.isWellFormed() ? value : null
+  const { words, sigBytes } = Object(value) as Partial<WordArray>
+  if (!Array.isArray(words) || !Number.isInteger(sigBytes) || sigBytes! < 0 || sigBytes! > 4 * words.length) return null
+  const bytes = Buffer.allocUnsafe(4 * words.length)
+  for (let i = 0; i < words.length; i++) bytes.writeInt32BE(words[i]! | 0, 4 * i)
+  return bytes.subarray(0, sigBytes)
+}
