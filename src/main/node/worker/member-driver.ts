@@ -436,7 +436,8 @@ export class StressWorkDriver extends MemberDriver {
       whole,
     } = deps
     const onNote = (note: Problem): void => {
-      const text = msg('text.placed', { place: note.path, problem: explanationOf(note) })
+      const problem = explanationOf(note)
+      const text = note.path === '' ? problem : msg('text.placed', { place: note.path, problem })
       const kind = note.messages?.['message']?.key === 'script.logLine' ? { isLog: true } : {}
       deps.onNotice({ id: `${note.path}: ${note.message}`, level: 'warn', text, isBrief: true, ...kind })
     }
