@@ -31,7 +31,7 @@ export function postmanUrl(
   server: string | undefined,
   notes: ImportNotes,
 ): PostmanUrl {
-  const whole = (typeof value === 'string' ? value : fromParts(value, notes, name)).replace(/#.*$/s, '').trim()
+  const whole = trimmedUrl((typeof value === 'string' ? value : fromParts(value, notes, name)).replace(/#.*$/s, ''))
   const resolvedLogin = loginIn(variables.resolved(whole))
   // Prefers the text as it is written, so that a secret variable stays a variable.
   const login = resolvedLogin === null ? null : (loginIn(whole) ?? resolvedLogin)
@@ -49,6 +49,11 @@ export function postmanUrl(
     front: { text: front, url: host + (inside === '' ? '' : variables.inUrl(inside)) },
     origin,
   }
+}
+
+/** Postman sends the white space at the end of a path or a query. */
+function trimmedUrl(url: string): string {
+  return /[/?]/.test(url.replace('://', '')) ? url.trimStart() : url.trim()
 }
 
 function loginIn(url: string): AuthSpec | null {

@@ -76,6 +76,13 @@ describe('bodies', () => {
   })
 })
 
+it.each([false, true])('white space at the end of a URL is sent (executed: %s)', async (isExecuted) => {
+  const { base, sent } = await recordingServer()
+  const document = { variable: pairs({ base }), item: ['/a\n', '/b?c=d ', ' '].map((path) => item(path)) }
+  await runImported(await importCollection(document, {}, isExecuted))
+  expect(sent).toEqual(['/a%0A', '/b?c=d%20', '/'])
+})
+
 it('a request of a script has the token of its OAuth 2.0 settings', async () => {
   const send = (values: object) =>
     `pm.sendRequest({ url: pm.variables.get('base'), auth: ${JSON.stringify({ type: 'oauth2', oauth2: pairs(values) })} })`
@@ -87,7 +94,7 @@ it('a request of a script has the token of its OAuth 2.0 settings', async () => 
 
 it('warns of what would differ', async () => {
   const prerequest = [
-    "pm.environment.set('header', pm.environment.name)",
+    "pm.environment.set('header', pm.info.requestName)",
     'new Date().addDays(1); Date.create(); _.capitalize("a")',
     'Date.prototype.addHours = () => {}; new Date().addHours(1)',
   ].join('\n')
@@ -98,7 +105,6 @@ it('warns of what would differ', async () => {
     true,
   )
   expect(skippedOf(imported)).toEqual({
-    'pm.environment.name (/a: prerequest, line 1)': 'missing-api',
     '.addDays() (/a: prerequest, line 2)': 'missing-api',
     'Date.create() (/a: prerequest, line 2)': 'missing-api',
     '{{header}}': 'refused',
