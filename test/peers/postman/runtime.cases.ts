@@ -444,6 +444,7 @@ export const cases: Cases = {
                 "responseBody.has('token')",
                 'typeof responseTime',
                 'environment.n',
+                'environment.e',
                 "pm.environment.get('zero')",
                 'globals.o',
                 'xml2Json(\'<a b="1"><c>2</c></a>\')',

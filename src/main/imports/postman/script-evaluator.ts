@@ -26,6 +26,9 @@ const MAX_EXPRESSIONS = 100_000
 /** Methods that change nothing, and call no code of the script. */
 const READING = /^(?:stringify|keys|toString|toFixed|join|slice|substring|trim|to(?:Upper|Lower)Case|toObject|all)$/
 
+/** Variables are no properties of their scope, so `delete pm.environment.token` does nothing. */
+const NO_VARIABLE = /^pm\.(?:variables|environment|globals|collectionVariables)\.(?!values$)\w+$/
+
 /** Finds the values of expressions without executing them. Throws {@link Untranslatable} if one is not known. */
 export class ScriptEvaluator {
   readonly #effects: ScriptEffects
@@ -236,6 +239,7 @@ export class ScriptEvaluator {
       const condition = known(truth(value))
       return typeof condition === 'boolean' ? { is: 'fixed', value: !condition } : negated(condition)
     }
+    if (operator === 'delete') return value.is === 'api' && NO_VARIABLE.test(value.name) ? OPAQUE : null
     if (operator === '+') return calculated(value, '*', { is: 'fixed', value: 1 })
     return operator === '-' && value.is === 'fixed' ? { is: 'fixed', value: -Number(value.value) } : null
   }

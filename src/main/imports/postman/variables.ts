@@ -56,6 +56,9 @@ export class PostmanVariables implements RequestTexts {
   /** The variables that are read before they are set, with their initial values. Null for the others. */
   readonly #initial = new Map<string, string | null>()
   readonly #unset = new Set<string>()
+  /** Variables without a value that scripts have read, and those that get theirs when the run starts. */
+  readonly #readAsEmpty = new Set<string>()
+  readonly #givenLater = new Set<string>()
   #isExact = true
 
   constructor({ scopes, data, hasOneScope }: DeclaredVariables, notes: ImportNotes) {
@@ -85,13 +88,16 @@ export class PostmanVariables implements RequestTexts {
    */
   finish(): void {
     const isCarriedOver = [...this.#initial].some(([name, first]) => first !== null && first !== this.#stateOf(name))
-    if (isCarriedOver || !this.#isExact) throw new Untranslatable()
+    const isReadTooEarly = [...this.#readAsEmpty].some((name) => this.#givenLater.has(name))
+    if (isCarriedOver || isReadTooEarly || !this.#isExact) throw new Untranslatable()
   }
 
   /** The value that a script reads. @param scope null to search all scopes. */
   get(scope: VariableScope | null, name: string): ScriptValue {
     this.#noteRead(name)
     const entry = scope === null ? this.#find(name) : this.#entry(scope, name)
+    const found = this.#find(name) ?? { text: '' }
+    if ('text' in found && found.text === '') this.#readAsEmpty.add(name)
     if (entry === undefined) return NOTHING
     return 'value' in entry
       ? { is: 'fixed', value: entry.value }
@@ -273,6 +279,7 @@ export class PostmanVariables implements RequestTexts {
       (known?.isSecret ?? isSecretVariable(name)) ? secretVariableName(this.#nameOf(name)) : this.#nameOf(name)
     // A script can give a variable another value later.
     const ours = free(base, (one) => (this[place][one] ?? fixed) !== fixed)
+    if (!isKnown) this.#givenLater.add(name)
     const isEmpty = known?.text === ''
     if (isEmpty && !this.empty.includes(ours)) this.empty.push(ours)
     if (!isKnown && (!isEmpty || known.isSecret))

@@ -234,6 +234,7 @@ describe('one statement that is not understood exactly', () => {
     "pm.environment.set('x', '{{$randomJobTitle}}')",
     "pm.expect(pm.response.code).to.eql('200')",
     "pm.test('t', (done) => {})",
+    "pm.expect(pm.response.json().id).to.eql(pm.variables.get('x'))",
     'setTimeout(() => {}, 100)',
     "eval(pm.globals.get('library'))",
     'unknown()',
@@ -252,8 +253,9 @@ describe('one statement that is not understood exactly', () => {
     'console.info(JSON.stringify(pm.response.json(), null, 2), { url: pm.request.url.toString() })',
     "if (pm.response.code !== 200) console.error('failed: ' + pm.response.text().substring(0, 99))",
     'pm.test(`${pm.info.requestName} works`, () => {})',
+    'delete pm.variables.token',
     'function unused() { pm.sendRequest("http://shop.test") }',
-  ])('is not one that only shows values: %s', async (script) => {
+  ])('is not one without an effect: %s', async (script) => {
     expect((await afterTest(script)).result.spec.code).toBeUndefined()
   })
 })
