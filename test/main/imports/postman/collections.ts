@@ -27,7 +27,7 @@ export interface Answer {
   body?: string | Buffer
 }
 
-/** `sent` has a line for each request: its path, its headers Authorization and `X-…`, and its body. */
+/** `sent` has a line for each request: its path, its headers Authorization and `X-…`, and its body. Responses repeat its type as `sent-type`. */
 export async function recordingServer(
   answer: (url: string) => Answer = () => ({ body: '{"id":7,"token":"t1","user":{"name":"Ada"}}' }),
 ): Promise<{ base: string; sent: string[] }> {
@@ -37,7 +37,7 @@ export async function recordingServer(
     void text(request).then((content) => {
       sent.push([request.url, ...headers.map((pair) => pair.join(': ')).sort(), content].filter(Boolean).join(' | '))
       const { status = 200, headers: own, body } = answer(request.url!)
-      response.writeHead(status, own).end(body)
+      response.writeHead(status, { 'sent-type': String(request.headers['content-type']), ...own }).end(body)
     })
   })
   return { base: `http://127.0.0.1:${await portOf(closing(server))}`, sent }

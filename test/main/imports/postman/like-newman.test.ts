@@ -45,7 +45,7 @@ describe('bodies', () => {
   const set = (value: string) => `pm.variables.set('v', ${JSON.stringify(value)})`
   const FORM = 'application/x-www-form-urlencoded'
   const JSON_TYPE = 'application/json'
-  const test = "console.log(String(pm.request.headers.get('Content-Type')))"
+  const test = "console.log(pm.response.headers.get('sent-type'))"
 
   it.each([
     [form(pairs({ a: '{{v}}' })), set("!'()* +"), 'a=%21%27%28%29%2A%20%2B', FORM],

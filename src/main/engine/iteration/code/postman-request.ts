@@ -50,8 +50,10 @@ class PostmanRequest implements StepRequest {
     const sent = isEmpty ? parts.headers.filter((one) => !this.#isAdded(one) || !isType(one)) : parts.headers
     const encoded = encodedRequest({ ...parts, headers: sent, body }, this.#route)
     // Not Host and Content-Length, which would be wrong in a changed copy that a script sends.
+    // newman does not show the type of a form either.
+    const added = body?.mode === 'urlencoded' ? ['Host', 'Content-Type'] : ['Host']
     const headers = encoded.headers.filter(
-      ([name]) => name !== 'Content-Length' && (name !== 'Host' || parts.headers.some(([own]) => own === name)),
+      ([name]) => name !== 'Content-Length' && (!added.includes(name) || parts.headers.some(([own]) => own === name)),
     )
     this.#model = null
     this.#parts = { ...parts, url: originText(encoded) + encoded.path, headers }
