@@ -31,7 +31,7 @@ const FILES: Record<string, string[]> = {
     'engine/iteration/socket-lane.ts',
     'engine/threads/thread-log.ts',
     'engine/transport/grpc-lane.ts',
-    'engine/iteration/code/coded-steps.ts',
+    'engine/code/coded-steps.ts',
     'engine/iteration/code-recorder.ts',
     'engine/script/limited-log.ts',
     'engine/try/once-thread.ts',

@@ -111,7 +111,19 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
 
 /** Folders in order: each may import those before it. '' stands for the files beside the folders. */
 const LAYERS: Record<string, string[]> = {
-  'main/engine/': ['json', 'schedule', 'transport', 'request', 'measure', 'iteration', 'script', 'threads', 'try', ''],
+  'main/engine/': [
+    'json',
+    'schedule',
+    'transport',
+    'request',
+    'measure',
+    'iteration',
+    'code',
+    'script',
+    'threads',
+    'try',
+    '',
+  ],
   'main/script/': ['', 'waiting', 'compile', 'library', 'api', 'load'],
   'main/script/api/': ['user', 'http', 'sockets', 'grpc', 'modules', ''],
   'main/engine/transport/': ['common', 'streams', 'http1', 'http2', 'websocket', ''],
@@ -287,7 +299,7 @@ describe('source code', () => {
 
   test('executes the code of steps only after checking the rights of the thread', () => {
     const importers = imports.filter(({ to, typeOnly }) => to.endsWith('code/coded-steps.ts') && !typeOnly)
-    expect(importers.map(({ from }) => from)).toEqual(['main/engine/iteration/code/load-runtime.ts'])
+    expect(importers.map(({ from }) => from)).toEqual(['main/engine/code/load-runtime.ts'])
   })
 
   test('has no import cycles', () => {

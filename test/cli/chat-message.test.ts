@@ -4,7 +4,7 @@ import { runCommand } from '../support/command.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { startSituations } from '../support/situation-server.ts'
 
-const TASK = fileURLToPath(new URL('../main/engine/iteration/code/situations/robot.yaml', import.meta.url))
+const TASK = fileURLToPath(new URL('../main/engine/code/situations/robot.yaml', import.meta.url))
 
 test('the teardown sends the verdict and the figures of a failed run to a chat', async () => {
   const data = temporaryFolder()

@@ -2,11 +2,11 @@ import { createHmac, pbkdf2Sync } from 'node:crypto'
 import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
-import { loadCodeRuntime } from '../../../../../src/main/engine/iteration/code/load-runtime.ts'
-import { createIterationLane, prepareSteps } from '../../../../../src/main/engine/iteration/create-iteration-lane.ts'
-import { requireTaskSpec } from '../../../../../src/shared/task/schema/task-schema.ts'
-import { portOf } from '../../../../support/closing.ts'
-import { runCode } from '../../../../support/code-run.ts'
+import { loadCodeRuntime } from '../../../../src/main/engine/code/load-runtime.ts'
+import { createIterationLane, prepareSteps } from '../../../../src/main/engine/iteration/create-iteration-lane.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
+import { portOf } from '../../../support/closing.ts'
+import { runCode } from '../../../support/code-run.ts'
 
 let seen = []
 const server = createServer((request, response) => {

@@ -1,6 +1,6 @@
 import { format } from 'node:util'
-import { ARTILLERY_ADAPTER } from '../../../../shared/task/code-modules.ts'
-import type { Iteration } from '../iteration.ts'
+import { ARTILLERY_ADAPTER } from '../../../shared/task/code-modules.ts'
+import type { Iteration } from '../iteration/iteration.ts'
 import { SHARE, userFunction, type CompiledCode, type TaskCode } from './compiled-code.ts'
 import { insomniaOf } from './insomnia.ts'
 import { LIBRARY_GLOBALS } from './libraries.ts'

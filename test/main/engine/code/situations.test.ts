@@ -2,12 +2,12 @@ import { randomBytes } from 'node:crypto'
 import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { prepareRun } from '../../../../../src/main/task-files/prepare-run.ts'
-import { readTarget } from '../../../../../src/main/task-files/sources/task-source.ts'
-import { runCode } from '../../../../support/code-run.ts'
-import { entries } from '../../../../support/entries.ts'
-import { temporaryFolder } from '../../../../support/folder.ts'
-import { rsaKeys, startSituations } from '../../../../support/situation-server.ts'
+import { prepareRun } from '../../../../src/main/task-files/prepare-run.ts'
+import { readTarget } from '../../../../src/main/task-files/sources/task-source.ts'
+import { runCode } from '../../../support/code-run.ts'
+import { entries } from '../../../support/entries.ts'
+import { temporaryFolder } from '../../../support/folder.ts'
+import { rsaKeys, startSituations } from '../../../support/situation-server.ts'
 
 /** The files in `situations/` solve what a task without code cannot. `robot.yaml` is run by the command line's tests. */
 

@@ -3,9 +3,9 @@ import { createServer } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { afterAll, beforeEach, describe, expect, test } from 'vitest'
 import { WebSocketServer } from 'ws'
-import { portOf } from '../../../../support/closing.ts'
-import { runCode } from '../../../../support/code-run.ts'
-import { importScript } from '../../../imports/artillery/scripts.ts'
+import { portOf } from '../../../support/closing.ts'
+import { runCode } from '../../../support/code-run.ts'
+import { importScript } from '../../imports/artillery/scripts.ts'
 
 let seen = []
 const server = createServer((request, response) => {

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest'
-import { LoadedModules } from '../../../../../src/main/engine/iteration/code/loaded-modules.ts'
-import { moduleCode } from '../../../../../src/shared/task/code.ts'
+import { LoadedModules } from '../../../../src/main/engine/code/loaded-modules.ts'
+import { moduleCode } from '../../../../src/shared/task/code.ts'
 
 const load = (modules, error = () => {}) =>
   new LoadedModules(moduleCode({ code: { modules } }), { console: { error }, env: { KEY: 'k' } })

@@ -2,7 +2,7 @@ import { createRequire } from 'node:module'
 import * as chai from 'chai'
 import type * as Sdk from 'postman-collection'
 import { loadCryptoJs } from './crypto-js.ts'
-import type { CODE_MODULES } from '../../../../shared/task/code-modules.ts'
+import type { CODE_MODULES } from '../../../shared/task/code-modules.ts'
 
 /** The libraries that code can use, as in Postman's sandbox. Each is loaded only if a script names it. */
 

@@ -1,6 +1,6 @@
 import type * as Sdk from 'postman-collection'
-import type { CookieJar, CookieSite } from '../../../../shared/cookies.ts'
-import { urlHost } from '../../../../shared/task/request/url-host.ts'
+import type { CookieJar, CookieSite } from '../../../shared/cookies.ts'
+import { urlHost } from '../../../shared/task/request/url-host.ts'
 import { sdk } from './libraries.ts'
 import type { ScriptCall } from './script-call.ts'
 

@@ -1,4 +1,4 @@
-import { isRecord } from '../../../../shared/records.ts'
+import { isRecord } from '../../../shared/records.ts'
 import { sdk } from './libraries.ts'
 
 /**

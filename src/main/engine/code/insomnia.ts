@@ -1,4 +1,4 @@
-import { isRecord } from '../../../../shared/records.ts'
+import { isRecord } from '../../../shared/records.ts'
 import type { Pm } from './pm.ts'
 import type { VariableScope } from './variable-scopes.ts'
 

@@ -1,8 +1,8 @@
 import type * as Sdk from 'postman-collection'
-import { english } from '../../../../shared/messages/message.ts'
-import type { Exchange } from '../../measure/checks.ts'
-import { withBodyLimit } from '../../measure/unread-body.ts'
-import { headerValues } from '../../transport/common/response-head.ts'
+import { english } from '../../../shared/messages/message.ts'
+import type { Exchange } from '../measure/checks.ts'
+import { withBodyLimit } from '../measure/unread-body.ts'
+import { headerValues } from '../transport/common/response-head.ts'
 import { sdk } from './libraries.ts'
 
 const STATUS_LINE = /^\S+ \d+ ?([^\r\n]*)/

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { requireLibrary } from '../../../../../src/main/engine/iteration/code/libraries.ts'
+import { requireLibrary } from '../../../../src/main/engine/code/libraries.ts'
 
 const CryptoJS = requireLibrary('crypto-js')
 const input = fc.oneof(

@@ -1,6 +1,6 @@
 import { compileFunction } from 'node:vm'
 import { parse, type Pattern } from 'acorn'
-import type { CodePlace } from '../../../../shared/task/code.ts'
+import type { CodePlace } from '../../../shared/task/code.ts'
 
 /**
  * Compiles the scripts of a task, once per thread. Each is a function within `with (globals)`, where `globals` belongs to

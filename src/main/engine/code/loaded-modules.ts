@@ -1,8 +1,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { compileFunction } from 'node:vm'
-import type { CodePlace } from '../../../../shared/task/code.ts'
-import { findCodeModule, isRelativeModule } from '../../../../shared/task/code-modules.ts'
-import type { Iteration } from '../iteration.ts'
+import type { CodePlace } from '../../../shared/task/code.ts'
+import { findCodeModule, isRelativeModule } from '../../../shared/task/code-modules.ts'
+import type { Iteration } from '../iteration/iteration.ts'
 import { requireLibrary } from './libraries.ts'
 import type { ScriptCall } from './script-call.ts'
 
