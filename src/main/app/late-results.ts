@@ -69,7 +69,9 @@ export class LateResults {
   async beforeTeardown(runId: string, preparation?: Preparation): Promise<Summary | undefined> {
     const summary = await this.#summaryOf(runId)
     if (summary === null) return undefined
-    return withoutLog({ ...summary, ...decideEnding(this.#completed(judgedBy(summary), summary, preparation)) })
+    // The teardown is under way, so it is not missing.
+    const after = { teardown: { failure: null, failedSteps: [] } }
+    return withoutLog({ ...summary, ...decideEnding(this.#completed(judgedBy(summary), summary, preparation), after) })
   }
 
   async add(runId: string, after: AfterLoad, stages: Stages | null = null, preparation?: Preparation): Promise<void> {

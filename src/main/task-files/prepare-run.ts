@@ -9,6 +9,7 @@ import { requireEnabled, withoutDisabled } from '../../shared/task/scenarios/ena
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { withHosts, withServers, type RunEnvironment } from '../../shared/environments/apply-environment.ts'
+import { withCurrentBases } from '../../shared/environments/postman-bases.ts'
 import { withCodeEnvironment, withRemovedEnv } from '../../shared/environments/code-environment.ts'
 import { hasStepCode } from '../../shared/task/code.ts'
 import { loadedServers } from '../../shared/environments/loaded-servers.ts'
@@ -52,7 +53,8 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   if (hasStepCode(whole)) warnings.push(...(await import('./code-syntax.ts')).requireValidCode(whole, flags?.scenario))
   const enabled = withoutDisabled(whole, (text) => warnings.push(changingResult(problem('thresholds', text))))
   if (environment !== null) requireSecrets(enabled, environment)
-  const written = withCodeEnvironment(enabled, environment, Object.keys(parsePairs(flags?.env ?? [], '', '', [])))
+  const flagged = Object.keys(parsePairs(flags?.env ?? [], '', '', []))
+  const written = withCurrentBases(withCodeEnvironment(enabled, environment, flagged))
   const filled = withCommonHeaders(withHosts(written, environment))
   const placed = withProxy(environment === null ? filled : withServers(filled, environment, { ...written }), flags)
   if (placed !== whole) copyLocalParts(whole, placed)

@@ -103,13 +103,14 @@ test('the variables of the setup reach all users in their scopes, and the teardo
     pm.environment.set('token', token)
     pm.collectionVariables.set('shop', { id, visits: 0 })
     pm.globals.set('api.version', 2)
+    pm.variables.set('until', new Date())
     pm.collectionVariables.unset('old')
     pm.environment.set('id', Number(pm.environment.get('id')) + 1)`
   const work = `pm.collectionVariables.get('shop').visits++
     const [globals, collection] = [pm.globals.toObject(), pm.collectionVariables.toObject()]
     pm.request.body = { mode: 'raw', raw: JSON.stringify([globals, collection, Object.keys(pm.environment.toObject()).sort()]) }`
   const tell =
-    "pm.variables.set('text', [pm.summary.schema, pm.summary.verdict, pm.summary.ledger.completed, pm.globals.get('api.version')].join(' '))"
+    "pm.variables.set('text', [pm.summary.schema, pm.summary.verdict, pm.summary.ending.warnings.some(({ kind }) => kind === 'teardown-missing'), pm.summary.ledger.completed, pm.globals.get('api.version')].join(' '))"
   const spec = {
     ...COMMON,
     vars: { old: 'value' },
@@ -130,16 +131,17 @@ test('the variables of the setup reach all users in their scopes, and the teardo
   const { runId: id } = await api['task.start']({ id: (await api['task.create']({ spec })).id })
   const lines = await until('the log of the teardown', async () => {
     const { lines = [] } = (await api['run.get']({ id })).scriptLog ?? {}
-    return lines.length === 2 && lines
+    return lines.length === 3 && lines
   })
   expect(lines).toEqual([
     { level: 'info', text: 'got •••', stage: 'setup' },
+    { level: 'warn', text: expect.stringContaining('until is a Date'), stage: 'setup' },
     { level: 'info', text: 'told', stage: 'teardown' },
   ])
   const ofUser = `/8/7 ${JSON.stringify([{ 'api.version': 2 }, { shop: { id: 7, visits: 0 } }, ['id', 'token']])}`
   expect(seen.slice(1).map(({ path, body }) => `${path} ${body}`)).toEqual([
     ...Array(4).fill(ofUser),
-    '/chat stampede.summary/1 failed 4 2',
+    '/chat stampede.summary/1 failed false 4 2',
   ])
   expect(JSON.stringify(await api['run.export']({ id }))).not.toContain(TOKEN)
 })

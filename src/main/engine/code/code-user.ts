@@ -99,8 +99,10 @@ export class CodeUser {
         () => this.surroundings.modules.calledBy({ call, iteration }, () => code.run(this.globals, share)),
         () => {
           reportOlderTests(call, context)
-          this.#startWaiting()
+          this.#running = null
+          // The step first executes its other scripts and builds its request, with the values that it has set.
           ended()
+          this.#startWaiting()
         },
       )
     }
@@ -112,12 +114,12 @@ export class CodeUser {
   cancel(call: ScriptCall): void {
     call.cancel()
     this.#waiting = this.#waiting.filter((one) => one.call !== call)
-    if (this.#running?.call === call) this.#startWaiting()
+    if (this.#running?.call === call) this.#running = null
+    this.#startWaiting()
   }
 
   #startWaiting(): void {
-    this.#running = null
-    this.#waiting.shift()?.start()
+    if (this.#running === null) this.#waiting.shift()?.start()
   }
 
   #read(name: string): unknown {

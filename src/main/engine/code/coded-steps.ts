@@ -1,4 +1,5 @@
 import { msg } from '../../../shared/messages/en/code.ts'
+import { english } from '../../../shared/messages/message.ts'
 import { show } from '../../../shared/suggest.ts'
 import { codeOfStep, codePlaces, moduleCode, sharedCode } from '../../../shared/task/code.ts'
 import { DEFAULT_STATUS_CHECK, checksOf } from '../../../shared/task/expressions/check.ts'
@@ -22,7 +23,7 @@ import { preloadLibraries, extendLikePostman } from './libraries.ts'
 import { LoadedModules } from './loaded-modules.ts'
 import { compilePostmanRequest } from './postman-request.ts'
 import type { Pair, RequestRoute } from './request-parts.ts'
-import { LEFT, ScriptCall } from './script-call.ts'
+import { LEFT, LONG_WAIT_MS, ScriptCall } from './script-call.ts'
 import { compileFilledRequest, type StepRequest } from './step-request.ts'
 import { describeThrown, StepRun, type RunSurroundings } from './step-run.ts'
 import { TaskVariables, UserVariables } from './user-variables.ts'
@@ -112,6 +113,8 @@ class CodedSteps implements CodeOfLane {
       adapter: adapter?.(modules),
       taskName,
       iterationCount,
+      keepsUsers: keepsUsers(spec.load),
+      noteWaiting: waitingWarner(log),
       summary,
       sink,
       send,
@@ -233,15 +236,16 @@ class CodedSteps implements CodeOfLane {
     return -1
   }
 
-  cancel(iteration: Iteration): void {
+  cancel(iteration: Iteration): boolean {
     const progress = this.#progress[iteration.slot]
-    if (progress?.run == null) return
+    if (progress?.run == null) return false
     progress.run.cancel()
     if (progress.responded !== null) {
       this.#report(iteration, progress, true)
       this.#surroundings.sink.stepEnded(iteration, progress.respondedAt!)
     }
     progress.run = progress.resume = null
+    return true
   }
 
   close(): void {
@@ -351,6 +355,14 @@ function routes({ code, transport }: TaskSpec, { steps }: CompiledSteps): (step:
   return (step) => {
     const { source: _, stream: __, ...like } = steps[step]!.request
     return { like: { ...like, message: null }, servers, keepAlive: transport.keepAlive }
+  }
+}
+
+function waitingWarner(log: CodeLog): (label: string) => void {
+  const named = new Set<string>()
+  return (label) => {
+    if (!named.has(label)) log('warn', english(msg('code.waitsLong', { place: label, seconds: LONG_WAIT_MS / 1000 })))
+    named.add(label)
   }
 }
 

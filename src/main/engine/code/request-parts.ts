@@ -8,7 +8,7 @@ import { basicOf, wireOf, type CompiledRequest } from '../transport/common/compi
 import { sentLength } from '../transport/common/upload.ts'
 import { requestTarget } from '../iteration/redirects.ts'
 import { sdk } from './libraries.ts'
-import { codeText } from './variable-scopes.ts'
+import { codeText, refusePromise } from './variable-scopes.ts'
 
 /** Converts between Postman's `Request`, which code reads and changes, and the requests that the lanes send. */
 
@@ -232,6 +232,7 @@ export function encodedRequest(parts: RequestParts, { like, servers, keepAlive }
   if (body !== null || BODY_EXPECTED.has(method)) add('Content-Length', String(sentLength(body ?? '')))
   if (!keepAlive) add('Connection', 'close')
   for (const [name, value] of headers) {
+    refusePromise(value, `the header ${name}`)
     if (!TOKEN.test(name)) throw new Error(`${JSON.stringify(name)} is no valid name of a header`)
     if (FORBIDDEN_IN_VALUE.test(value))
       throw new Error(`the header ${name} contains a line break or a control character`)

@@ -2,12 +2,15 @@ import type { CompiledCode } from './compiled-code.ts'
 
 /** The longest pause of a task. A script may wait as long. */
 export const MAX_WAIT_MS = 600_000
+export const LONG_WAIT_MS = 15_000
 
 /** Thrown to leave a script that has ended itself, as with `skipRequest`. */
 export const LEFT = new Error('The script has ended itself.')
 
 export interface CallWatcher {
   threw(call: ScriptCall, error: unknown, isInCallback: boolean): void
+  /** It has waited for a long time, and not for a timer of its own. */
+  waitsLong(call: ScriptCall): void
   timedOut(call: ScriptCall): void
   /** Code has kept the thread busy for this long, ms. */
   ran(ms: number): void
@@ -50,10 +53,15 @@ export class ScriptCall {
       if (result instanceof Promise) this.waitFor(result.catch((error: unknown) => this.fail(error)))
     })
     if (this.isOver) return
+    this.#limit = setTimeout(() => this.#waitedLong(), LONG_WAIT_MS)
+  }
+
+  #waitedLong(): void {
+    if ((this.#timers?.size ?? 0) === 0) this.#watcher.waitsLong(this)
     this.#limit = setTimeout(() => {
       this.#watcher.timedOut(this)
       this.#end()
-    }, MAX_WAIT_MS)
+    }, MAX_WAIT_MS - LONG_WAIT_MS)
   }
 
   fail(error: unknown, isInCallback = false): void {

@@ -57,15 +57,15 @@ class FilledRequest implements StepRequest {
   }
 
   finish(): CompiledRequest | null {
-    if (this.#shown === null) return null
+    // A parallel step may change the values while this one waits for a connection.
+    if (this.#shown === null) return this.#iteration.whole === null ? null : this.#plain(this.#build())
     const { model, parts: before, body } = this.#shown
     const after = partsOfRequest(model, body)
     const built = this.#build()
     const isSame = (part: keyof RequestParts): boolean =>
       before[part] === after[part] || JSON.stringify(before[part]) === JSON.stringify(after[part])
     const same = { url: isSame('url'), body: isSame('body') }
-    if (same.url && same.body && isSame('headers') && isSame('method') && after.auth === null)
-      return built.message === null ? built : null
+    if (same.url && same.body && isSame('headers') && isSame('method') && after.auth === null) return this.#plain(built)
     if (built.message !== null) throw new Error('code cannot change the request of a WebSocket; set a variable instead')
     const again = partsOfBuilt(built, this.#parts.step.request)
     const merged: RequestParts = {
@@ -77,6 +77,11 @@ class FilledRequest implements StepRequest {
     // An environment has moved the URL of the step already.
     const isMoved = merged.url.startsWith(`${originText(built)}/`)
     return encodedRequest(withAuthApplied(merged), { ...this.#parts.route, ...(isMoved && { servers: [] }) })
+  }
+
+  /** The lane of a WebSocket builds its messages itself. */
+  #plain(built: CompiledRequest): CompiledRequest | null {
+    return built.message === null ? built : null
   }
 
   responded(sent: () => CompiledRequest): void {

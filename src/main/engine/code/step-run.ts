@@ -19,6 +19,10 @@ import type { StepRequest } from './step-request.ts'
 export interface RunSurroundings {
   taskName: string
   iterationCount: number
+  /** Otherwise each iteration is a new user. */
+  keepsUsers: boolean
+  /** Warns of a script that is still waiting, once per thread. */
+  noteWaiting: (label: string) => void
   summary: unknown
   sink: IterationSink
   route: RequestRoute
@@ -100,7 +104,7 @@ export class StepRun implements ScriptContext, CallWatcher {
       iterationCount: this.#surroundings.iterationCount,
       requestName: this.#step?.postman?.name ?? this.#step?.name,
       requestId: this.#step?.postman?.id ?? this.#step?.name,
-      userNumber: this.#iteration.user.number,
+      userNumber: this.#surroundings.keepsUsers ? this.#iteration.user.number : this.#iteration.n,
     }
   }
 
@@ -177,6 +181,10 @@ export class StepRun implements ScriptContext, CallWatcher {
     if (this.failure !== null) return
     this.fail(msg('code.error', { place: where, problem: describeThrown(error, true) }), 'script')
     this.failure!.isUntested = true
+  }
+
+  waitsLong({ code }: ScriptCall): void {
+    this.#surroundings.noteWaiting(code.label)
   }
 
   timedOut({ code }: ScriptCall): void {

@@ -173,6 +173,8 @@ export class UserVariables {
       const text = values[place] ?? null
       if (text === (this.#agreed[place] ?? null)) continue
       this.#agreed[place] = text
+      // It would hide the newer value.
+      this.variables.unset(name)
       if (text === null) this.environment.unset(name)
       else this.environment.set(name, values[typeAt] === VALUE_TYPES.json ? parsedOrText(text) : text)
     }
@@ -199,7 +201,8 @@ export class UserVariables {
     if (this.#isTaking) return
     const text = textOfVariable(value)
     if (text !== null) this.#sink.variableSet?.(this.iteration, name, text)
-    this.#sink.variableChanged?.(this.iteration, { scope, name, text, isJson: isJsonValue(value) })
+    const lostKind = [Date, Map, Set].find((kind) => value instanceof kind)?.name
+    this.#sink.variableChanged?.(this.iteration, { scope, name, text, isJson: isJsonValue(value), lostKind })
     this.#give(name, this.#task.stepValues.get(name))
   }
 

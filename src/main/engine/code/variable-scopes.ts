@@ -99,6 +99,7 @@ export class VariableScope {
 
   set(key: unknown, value: unknown, type?: string): void {
     const name = String(key)
+    refusePromise(value, `the variable ${name}`)
     // Postman has no type `json`. Here it only stands for an initial value that is no text.
     const former = this.#findHere(name)?.type
     const variable = typedVariable(value, type ?? (former === 'json' ? undefined : former))
@@ -196,6 +197,12 @@ export class VariableScope {
 /** Such as `{{$guid}}` or `{{$randomCity}}`. */
 function dynamicValue(written: string): string {
   return sdk.Property.replaceSubstitutions(written, [] as never)
+}
+
+/** A forgotten `await` would otherwise be sent as `{}` or `[object Promise]`. */
+export function refusePromise(value: unknown, place: string): void {
+  if (value instanceof Promise || (typeof value === 'string' && value.includes('[object Promise]')))
+    throw new TypeError(`${place} gets a promise instead of its result; add await`)
 }
 
 /** The text of a value that code has made. Objects such as the hashes of CryptoJS have a `toString` of their own. */

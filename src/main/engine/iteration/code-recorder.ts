@@ -119,7 +119,8 @@ class CodeRecorder {
     tally.bytesReceived += received
     row.requests++
     if (failure === null) tally.statuses[stepStatus]!++
-    else row.failed++
+    // As for the files of a page, the row shows a bad status even if the step does not fail for it.
+    if (failure !== null || stepStatus >= 400) row.failed++
     if (hasTime(failure)) recordTimes(row, stepDueAt, stepSentAt, now, stepStatus)
   }
 

@@ -509,7 +509,7 @@ export class IterationLane implements Lane {
       this.#freeRequest(iteration)
       return iteration.ofCode.isAwaited() ? this.#cancelOrDrop(whole!) : undefined
     }
-    this.#code?.cancel(iteration)
+    if (this.#code?.cancel(iteration) === true) (whole ?? iteration).isUnderway = true
     if (iteration.loading !== null) iteration.loading.isOver = true
     if (whole !== null) {
       whole.parallel!.cancel()

@@ -63,6 +63,8 @@ export interface VariableChange {
   text: string | null
   /** The value is no string, and the text is its JSON. */
   isJson: boolean
+  /** Such as `Date`, if the value is of a kind that JSON does not have. */
+  lostKind?: string | undefined
 }
 
 /** A new login in the middle of an iteration. */

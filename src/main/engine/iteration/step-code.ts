@@ -20,8 +20,8 @@ export interface CodeOfLane {
   after(iteration: Iteration, now: number, then: (endedAt: number) => void): void
   /** The step that code has chosen, −1 to end the iteration, or undefined for the usual order. */
   next(iteration: Iteration): number | undefined
-  /** Ends the scripts of an iteration. A response that has arrived is still counted. */
-  cancel(iteration: Iteration): void
+  /** Ends the scripts of an iteration. A response that has arrived is still counted. Returns whether any had begun. */
+  cancel(iteration: Iteration): boolean
   close(): void
 }
 

@@ -1,3 +1,5 @@
+import { msg } from '../../../shared/messages/en/code.ts'
+import { english } from '../../../shared/messages/message.ts'
 import type { TriedCode, TryStep } from '../../../shared/contract/try-event.ts'
 import { typeNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 import { secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
@@ -40,10 +42,13 @@ export class CodeWatcher {
   /** They wait for the end of their step, because code may log a token before it sets it. */
   readonly #unprinted: TriedCode['log'] = []
   readonly #print: CodeLog | undefined
+  /** Its variables go to other processes, as JSON. */
+  readonly #passesValues: boolean
 
-  /** @param print receives the whole log, without the tokens that the steps have set so far. */
-  constructor(spec: TaskSpec, print?: CodeLog) {
-    this.#print = print
+  /** @param stage its log receives the whole log, without the tokens that the steps have set so far. */
+  constructor(spec: TaskSpec, stage?: CodeOfStage) {
+    const print = (this.#print = stage?.log)
+    this.#passesValues = stage !== undefined && stage.summary === undefined
     this.log = (level, text) => {
       if (print !== undefined && this.#unprinted.push({ level, text }) > MAX_OF_STEP) this.#printLines()
       if (this.#lines.length <= MAX_OF_STEP) this.#lines.push({ level, text: text.slice(0, MAX_LINE_CHARACTERS) })
@@ -100,7 +105,9 @@ export class CodeWatcher {
     return step
   }
 
-  #changed(iteration: Iteration, { scope, name, text, isJson }: VariableChange): void {
+  #changed(iteration: Iteration, { scope, name, text, isJson, lostKind }: VariableChange): void {
+    if (lostKind !== undefined && this.#passesValues)
+      this.log('warn', english(msg('code.passedAsJson', { name, kind: lostKind })))
     const { variables } = this.#of(iteration)
     this.values.set(scopedName(name, scope), text === null ? REMOVED : isJson ? text : JSON.stringify(text))
     if (text === null) {

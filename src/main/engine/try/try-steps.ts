@@ -46,7 +46,7 @@ export async function trySteps(
   const traced = { ...spec, ...(spec.flow && { flow: tracedFlow(spec.flow) }) }
   const prepared = prepareSteps(traced, { seed: randomInt(2 ** 32), data, token: () => token })
   const compiled = atOnce(prepared.compiled, spec)
-  const code = hasStepCode(spec) ? new CodeWatcher(spec, stage?.log) : undefined
+  const code = hasStepCode(spec) ? new CodeWatcher(spec, stage) : undefined
   const sink = new StepWatcher({ ...prepared, compiled }, code)
   const { seen, over } = sink
   const isFull = (): boolean => stage === undefined && seen.length >= MAX_STEPS

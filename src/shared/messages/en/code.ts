@@ -30,7 +30,7 @@ export const code = {
   'code.setInScript': 'Set it in a script, or give it a name in draw and use that in the scope data.',
   'code.newUsers':
     'At a rate, each iteration is a new virtual user. So shared code is executed every time, and a token that code has kept is fetched again.',
-  'code.addPool': 'To keep the users and their variables, add userPool to the load, or use --user-pool.',
+  'code.addPool': 'To keep the users and their variables, add users to the load, or use --users.',
   'code.syntax': '{place}, line {line}: {problem}.',
   'code.fixSyntax': 'Correct the JavaScript.',
   'code.failsEachTime': 'As in Postman, this script fails each time.',
@@ -39,6 +39,10 @@ export const code = {
 
   'code.error': '{place}: {problem}',
   'code.testFailed': '{name}: {problem}',
+  'code.waitsLong':
+    '{place} has been waiting for {seconds} s. Does it never call its callback, or never resolve a promise?',
+  'code.passedAsJson':
+    'The variable {name} is a {kind}, but virtual users get it as JSON. Set a number, text, list or plain object.',
   'code.timeout': 'the script was still waiting after {seconds} s',
   'code.requestFailed': 'a request of its code failed: {problem}',
   'code.requestInvalid': 'the request cannot be sent: {problem}',

@@ -27,7 +27,7 @@ export const code: Record<keyof typeof english, string> = {
   'code.variableVaries': '代码的变量只能使用 vars 和 env；在 data 作用域中还可以使用列和 draw。',
   'code.setInScript': '请在脚本中设置它，或在 draw 中命名后用于 data 作用域。',
   'code.newUsers': '按速率运行时，每次迭代都是新的虚拟用户。因此共享代码每次都会执行，代码保存的令牌也会重新获取。',
-  'code.addPool': '要保留用户及其变量，请在负载中添加 userPool，或使用 --user-pool。',
+  'code.addPool': '要保留用户及其变量，请在负载中添加 users，或使用 --users。',
   'code.syntax': '{place}，第 {line} 行：{problem}。',
   'code.fixSyntax': '请修正 JavaScript。',
   'code.failsEachTime': '与在 Postman 中一样，此脚本每次都会失败。',
@@ -36,6 +36,8 @@ export const code: Record<keyof typeof english, string> = {
 
   'code.error': '{place}：{problem}',
   'code.testFailed': '{name}：{problem}',
+  'code.waitsLong': '{place} 已等待 {seconds} 秒。它是否从未调用回调，或有 Promise 从未完成？',
+  'code.passedAsJson': '变量 {name} 是 {kind}，但虚拟用户得到的是 JSON。请设置数字、文本、列表或普通对象。',
   'code.timeout': '脚本在 {seconds} 秒后仍在等待',
   'code.requestFailed': '代码发出的请求失败：{problem}',
   'code.requestInvalid': '无法发送请求：{problem}',

@@ -249,10 +249,10 @@ function drawProblems({ draw, ...spec }: TaskSpec): Problem[] {
  * sent without `auth`, and so are steps with one of their own.
  */
 export function stepsWithAuth(spec: TaskSpec): ('always' | 'sometimes' | 'never')[] {
+  const ofCode = codeValues(spec)
   const needed = valuesOfAuth(spec.auth)
     .map(fieldOwner)
-    .filter((name) => !Object.hasOwn(spec.setupValues ?? {}, name))
-  const ofCode = codeValues(spec)
+    .filter((name) => ofCode.includes(name) || !Object.hasOwn(spec.setupValues ?? {}, name))
   return extractedByStepsBefore(spec, []).map(({ step = [], maybe = [] }, i) => {
     if (spec.steps?.[i]?.auth !== undefined) return 'never'
     const uncertain = needed.filter((name) => !step.includes(name))

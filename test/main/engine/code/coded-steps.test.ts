@@ -93,6 +93,31 @@ describe('order and scopes', () => {
     expect(log).toEqual(['undefined', 'undefined'])
   })
 
+  test('numbers such users by their iteration', async () => {
+    const task = {
+      load: { rate: 1, duration: '2s' },
+      steps: [step('a', '/', { after: 'console.log(pm.info.userNumber)' })],
+    }
+    expect((await runCode(task, { iterations: 2 })).log).toEqual(['1', '2'])
+  })
+
+  test('sends the login without the token that its code sets, also in a task with a setup', async () => {
+    await runCode({
+      auth: { type: 'bearer', token: '{{step.token}}' },
+      steps: [
+        step('setup', '/setup', { once: 'setup' }),
+        step('login', '/login', { once: 'user', after: 'pm.environment.set("token", "t")' }),
+        step('a', '/a'),
+      ],
+    })
+    expect(seen.map(({ headers }) => headers.authorization)).toEqual([undefined, 'Bearer t'])
+  })
+
+  test('gives code the value that a step has extracted, instead of its own older one', async () => {
+    const code = { before: 'pm.variables.set("id", "none")', after: 'console.log(pm.variables.get("id"))' }
+    expect((await runCode({ steps: [step('a', '/a', { extract: { id: '$.id' }, ...code })] })).log).toEqual(['7'])
+  })
+
   test('starts from vars, env and the row, with the precedence and the types of Postman', async () => {
     const task = {
       vars: { a: 'vars', b: 'vars', n: '3' },
@@ -340,6 +365,36 @@ describe('waiting and further requests', () => {
     }
     await runCode({ code, steps: [step('a', '/a'), step('b', '/b')], flow: [{ parallel: ['a', 'b'] }] })
     expect(lines().sort()).toEqual(['GET /a?of=a', 'GET /b?of=b'])
+  })
+
+  test('sends each parallel step with the values that its own scripts have set', async () => {
+    const code = { before: 'pm.variables.set("id", pm.info.requestName); await new Promise((go) => setTimeout(go, 1))' }
+    const names = [...'abcdefgh']
+    const steps = names.map((name) => step(name, `/${name}?id={{step.id}}`, { before: '// the second script' }))
+    await runCode({ code, steps, flow: [{ parallel: names }] })
+    expect(lines().sort()).toEqual(names.map((name) => `GET /${name}?id=${name}`))
+  })
+
+  test('names a script that never ends, and fails its step in the end', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const { promise: isWaiting, resolve } = Promise.withResolvers()
+    vi.stubGlobal('hasBegun', resolve)
+    onTestFinished(() => void vi.unstubAllGlobals())
+    const running = runCode({ steps: [step('a', '/a', { before: 'hasBegun(); await new Promise(() => {})' })] })
+    await isWaiting
+    vi.advanceTimersByTime(600_000)
+    const run = await running
+    expect(run.log).toEqual([expect.stringContaining('warn: a (before) has been waiting for 15 s')])
+    expect(failures(run)).toEqual(['a (before): the script was still waiting after 600 s'])
+  })
+
+  test.each([
+    'pm.variables.set("a", Promise.resolve())',
+    'pm.request.headers.add({ key: "A", value: "v1=" + Promise.resolve() })',
+  ])('does not send a promise: %s', async (before) => {
+    const run = await runCode({ steps: [step('a', '/a', { before })] })
+    expect([lines(), failures(run)]).toEqual([[], [expect.stringContaining('add await')]])
   })
 
   test('waits for WebCrypto without await', async () => {

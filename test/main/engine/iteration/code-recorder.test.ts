@@ -165,6 +165,7 @@ test('requests of code are counted as the server counts them, in a row of their 
   expect(summary.requests.sent).toBe(shop.seen.length + other.seen.length)
   expect([summary.bytes.sent, summary.bytes.received]).toEqual(shop.bytes().map((n, i) => n + other.bytes()[i]))
   expect(summary.statusCodes).toEqual({ 200: 6, 201: 2, 404: 1 })
+  expect(summary.steps.filter(({ failed }) => failed > 0).map(({ name }) => name)).toEqual(['a (code)'])
   expect(summary.run.servers).toContain(other.url)
   expect(requestLog).toHaveLength(summary.requests.sent)
   expect(requestLog.slice(0, 5).map(({ step, method, url }) => [step, method, url])).toEqual([
