@@ -157,7 +157,15 @@ const stepsWithCode = [
     name: 'imported',
     request: { url: `${url}{{pm id}}/{{step.id}}` },
     groups: ['My books', 'empty'],
-    postman: { name: 'Show', id: '1', base: { url, text: '{{base}}' }, server: 'https://shop.test', body: 'json' },
+    postman: {
+      name: 'Show',
+      id: '1',
+      base: { url, text: '{{base}}' },
+      server: 'https://shop.test',
+      body: 'json',
+      added: ['Accept'],
+      folders: ['Books'],
+    },
   },
 ]
 

@@ -141,7 +141,11 @@ const postmanObject = z.strictObject({
   name: z.string().meta({ description: 'The name of the request for code. Default: that of the step.' }).optional(),
   id: z.string().meta({ description: 'The id of the request for code.' }).optional(),
   base: baseObject.meta({ description: 'How code sees the server of the request.' }).optional(),
-  server: z.url().meta({ description: 'Gets the request, whichever host its variables or its code name.' }).optional(),
+  server: z
+    .string()
+    .regex(/^https?:\/\/\S+$/i)
+    .meta({ description: 'Gets the request, whichever host its variables or its code name.' })
+    .optional(),
   body: z
     .enum(POSTMAN_BODIES)
     .meta({ description: 'The kind of body that code sees, if the step has none, or has a form or GraphQL as text.' })

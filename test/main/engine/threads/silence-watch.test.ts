@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads'
 import { expect, it } from 'vitest'
-import { lineOfBusyThread } from '../../../../src/main/engine/threads/busy-thread.ts'
+import { endlessScript } from '../../../../src/main/engine/threads/busy-thread.ts'
 import { SilenceWatch } from '../../../../src/main/engine/threads/silence-watch.ts'
 
 it('finds a thread that has not reported for 30 s', () => {
@@ -46,8 +46,8 @@ it('finds the line of an endless loop in another thread', async () => {
   const thread = new Worker(code, { eval: true })
   try {
     await new Promise((resolve) => thread.once('message', resolve))
-    expect(lineOfBusyThread(thread, ['lib.js', 'checkout.js'])).toMatch(/^checkout\.js:[34]$/)
-    expect(lineOfBusyThread(thread, ['other.js'])).toBeNull()
+    expect(endlessScript(thread, ['lib.js', 'checkout.js'], 30).message).toMatch(/checkout\.js:[34]\b/)
+    expect(endlessScript(thread, ['other.js'], 30).message).not.toMatch(/\.js/)
   } finally {
     await thread.terminate()
   }
