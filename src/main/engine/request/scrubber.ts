@@ -11,7 +11,7 @@ import { echoesOf } from '../../../shared/task/secrets/secret-fields.ts'
 import { secretValues, withNamedSecrets } from '../../../shared/task/secrets/secret-columns.ts'
 import type { TaskSpec, AuthSpec, StepSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { isSecretHeader } from '../../../shared/task/secret-names.ts'
-import { basicOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
+import { basicOf } from '../transport/common/compiled-request.ts'
 import { secretsOfScript, secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
 import { constantText, type ValueSources } from './variables.ts'
 import { socketIoTexts } from '../../../shared/task/socket-io.ts'
@@ -52,7 +52,7 @@ export function scrubberOfScript(script: Parameters<typeof secretsOfScript>[0]):
   return scrubberFor(() => secretsOfScript(script).certain)
 }
 
-/** Names of the extracted values and of the variables of code that are secret, because of their own name or of the place where they are sent. */
+/** Names of the extracted values and variables of code that are secret, by their own name or by where they are sent. */
 export function secretStepValues({ auth, steps = [], flow }: Pick<TaskSpec, 'auth' | 'steps' | 'flow'>): Set<string> {
   const places = [
     ...authsOf(auth, steps)
@@ -95,7 +95,7 @@ export function secretsOfValues(values: readonly (string | null | undefined)[]):
 }
 
 /** The credentials in a request that code has made. It may have kept them in no variable. */
-export function secretsOfHeaders(headers: CompiledRequest['headers'] = []): string[] {
+export function secretsOfHeaders(headers: readonly (readonly [name: string, value: string])[] = []): string[] {
   return secretsOfValues(credentialsIn(headers.flatMap(([name, value]) => (isSecretHeader(name) ? value : []))))
 }
 
