@@ -260,7 +260,7 @@ test('Postman collection: becomes steps, and reports what was skipped', async ()
     item: ['login', 'orders'].map((name) => ({
       name,
       request: { method: 'GET', url: `http://127.0.0.1:${String(portOf(shop))}/${name}` },
-      event: [{ listen: 'test', script: { exec: ['pm.sendRequest("http://127.0.0.1/", () => {})'] } }],
+      event: [{ listen: 'test', script: { exec: ['require("cheerio")'] } }],
     })),
   }
   await page
