@@ -159,7 +159,17 @@ test('so it is outside of a run, also if the loop awaits', async () => {
   const steps = [{ name: 'Log in', request: { url }, after: '\nfor (;;) await null' }]
   const call = { spec: await executed({ load: ONCE, steps }), allowedHosts: [] }
   await expect(onceInProcess(entries.process, call, { silenceMs: 4000 })).rejects.toMatchObject({
-    message: expect.stringMatching(/did not return from Log in \(after\):[12] /),
+    message: expect.stringMatching(/did not return from Log in (\(after\):[12] )?for/),
+  })
+})
+
+test('an endless loop in the code of every step names the step that has led to it', async () => {
+  const { url } = await serve()
+  const code = { before: "\nif (pm.info.requestName === 'Pay')\n  for (;;) {}" }
+  const steps = ['Look', 'Pay'].map((name) => ({ name, request: { url } }))
+  const call = { spec: await executed({ load: ONCE, code, steps }), allowedHosts: [] }
+  await expect(onceInProcess(entries.process, call, { silenceMs: 4000 })).rejects.toMatchObject({
+    message: expect.stringMatching(/did not return from task \(before\):[23] \(Pay\) /),
   })
 })
 

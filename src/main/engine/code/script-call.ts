@@ -1,3 +1,4 @@
+import { noteRunningStep } from '../../system/running-step.ts'
 import type { CompiledCode } from './compiled-code.ts'
 
 /** The longest pause of a task. A script may wait as long. */
@@ -8,6 +9,8 @@ export const LONG_WAIT_MS = 15_000
 export const LEFT = new Error('The script has ended itself.')
 
 export interface CallWatcher {
+  /** Empty for shared code. */
+  readonly stepName: string
   threw(call: ScriptCall, error: unknown, isInCallback: boolean): void
   /** It has waited for a long time, and not for a timer of its own. */
   waitsLong(call: ScriptCall): void
@@ -125,6 +128,7 @@ export class ScriptCall {
     if (this.isOver) return
     const since = performance.now()
     ScriptCall.latest = this
+    noteRunningStep(this.#watcher.stepName)
     if (this.usesPromises) this.#timeCallbacks()
     try {
       code()

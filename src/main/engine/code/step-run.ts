@@ -97,6 +97,10 @@ export class StepRun implements ScriptContext, CallWatcher {
     return this.hasThrown && this.#stopsOnException
   }
 
+  get stepName(): string {
+    return this.#step?.name ?? ''
+  }
+
   get info(): ScriptInfo {
     return {
       eventName: this.#event,

@@ -1,8 +1,9 @@
 import type { Worker } from 'node:worker_threads'
 import { AppError, type AppErrorCode } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
-import { codeOfStep, codePlaces } from '../../../shared/task/code.ts'
+import { codePlaces } from '../../../shared/task/code.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
+import { runningStepOf } from '../../system/running-step.ts'
 
 /** A line of a stack trace: `at name (orders.js:12:5)`, or without a name `at Log in (before):12:5`. */
 const FRAME = /^at (.+):(\d+):\d+\)?$/
@@ -36,20 +37,16 @@ export function endlessCode(
   const labels = codePlaces(spec).map(({ label }) => label)
   const lines = linesOfBusyThread(thread, labels)
   const [inner, outer] = [lines[0], lines.at(-1)]
-  if (inner === undefined || outer === undefined) return new AppError(code, msg('thread.endless', { seconds }))
+  const step = runningStepOf(thread.threadId)
+  if (inner === undefined || outer === undefined)
+    return new AppError(
+      code,
+      step === '' ? msg('thread.endless', { seconds }) : msg('thread.endlessAt', { place: step, seconds }),
+    )
   const [at, caller] = [inner, outer].map(({ file, line }) => `${file}:${line}`) as [string, string]
-  const step = onlyStepWith(spec, outer.file)
-  const from = step === undefined || outer.file.startsWith(step) ? caller : `${caller} (${step})`
+  const from = outer.file.startsWith(step) ? caller : `${caller} (${step})`
   const place = at === caller ? from : msg('thread.calledFrom', { place: at, caller: from })
   return new AppError(code, msg('thread.endlessAt', { place, seconds }))
-}
-
-/** The name of a file does not tell its step. Of a script for several steps, the stack does not either. */
-function onlyStepWith(spec: TaskSpec, label: string): string | undefined {
-  const steps = (spec.steps ?? []).filter((_, i) =>
-    [...codeOfStep(spec, i, 'before'), ...codeOfStep(spec, i, 'after')].some((place) => place.label === label),
-  )
-  return steps.length === 1 ? steps[0]!.name : undefined
 }
 
 /**
