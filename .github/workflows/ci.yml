@@ -60,4 +60,5 @@ jobs:
       - run: npm run build
       # The part of the first tier that needs no Unix tool.
       - run: npx vitest run --project unit test/shared test/main/engine test/main/imports test/main/node
+      - run: npx vitest run --project integration engine/iteration/ engine/grpc-servers engine/script/scripts
       - run: node out/main/cli.js demo --duration 5s --allow-saturated
