@@ -1,6 +1,7 @@
 import { Command, CommanderError, Option } from 'commander'
 import { AppError } from '../../shared/errors.ts'
 import { VERSION } from '../version.ts'
+import { addCluster } from './commands/cluster/add-cluster.ts'
 import type { DemoFlags } from './commands/demo.ts'
 import type { DemoServerFlags } from './commands/demo-server.ts'
 import type { DocsFlags } from './commands/docs.ts'
@@ -15,7 +16,7 @@ import type { RecordFlags, ReplayFlags } from './commands/record.ts'
 import type { ImportFlags } from './commands/task-files.ts'
 import type * as Tasks from './commands/tasks.ts'
 import type { TrendFlags } from './commands/trend.ts'
-import { addClusterFlags, addNodeFlags, collect } from './input/cluster-flags.ts'
+import { addClusterFlags, addNodeFlags, collect, refuseJoinCode } from './input/cluster-flags.ts'
 import type { NodeFlags } from '../config/node-flags.ts'
 import { withK6Arguments } from './input/k6-arguments.ts'
 import { REQUEST_LOG_FLAGS } from './input/request-log-flags.ts'
@@ -52,9 +53,10 @@ export async function runCommandLine(argv: string[], entries: Entries): Promise<
     },
     argv[0],
   )
-  const warning = singleQuoteWarning(argv)
-  if (warning !== null) process.stderr.write(`warning: ${warning}\n`)
   try {
+    refuseJoinCode(argv)
+    const warning = singleQuoteWarning(argv)
+    if (warning !== null) process.stderr.write(`warning: ${warning}\n`)
     if (argv.length === 0) program.outputHelp()
     else await program.parseAsync(withK6Arguments(argv, process.env), { from: 'user' })
     return exitCode
@@ -73,6 +75,7 @@ const COMMANDS = new Map<string, AddCommands>([
   ['demo-server', addDemo],
   ['capacity', addCapacity],
   ['serve', addServe],
+  ['cluster', addCluster],
   ['worker', addMembers],
   ['sentinel', addMembers],
   ['task', addTasks],

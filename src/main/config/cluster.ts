@@ -1,4 +1,5 @@
 import { hostname } from 'node:os'
+import { accessOfJoinCode, type JoinCode } from '../../shared/cluster/join-code.ts'
 import type { RedisAccess, RedisLogin } from '../../shared/cluster/redis-access.ts'
 import { NAMESPACE, holdsPassword, maskRedisAddress } from '../../shared/cluster/redis-address.ts'
 import { parseDuration } from '../../shared/duration.ts'
@@ -6,6 +7,7 @@ import { AppError } from '../../shared/errors.ts'
 import { parseDecimal, parsePercent } from '../../shared/quantity.ts'
 import { parseRate } from '../../shared/task/schema/load-schema.ts'
 import { withoutBrackets } from '../../shared/task/request/url-host.ts'
+import { joinCodeInEnvironment } from './given-join-code.ts'
 import { passwordFile, readKey, readPem, readSecret } from './secret.ts'
 import {
   CLUSTER_KEYS,
@@ -80,10 +82,11 @@ const CONTROL = /\p{C}/u
  */
 export function resolveCluster(sources: ValueSources, stored: StoredCluster | null = null): ClusterConfig {
   const address = givenValue('redis', sources)
-  const node = nodeOf(sources, address === null ? stored : null)
-  if (address === null)
-    return { redis: stored === null ? null : redisOf(stored, node.name, sources), node, warnings: [] }
   const warnings: string[] = []
+  const code = joinCodeOf(sources, warnings)
+  const node = nodeOf(sources, address === null && code === null ? stored : null)
+  if (code !== null) return { redis: redisOfCode(code.value, node.name, sources, warnings), node, warnings }
+  if (address === null) return { redis: stored === null ? null : redisOf(stored, node.name, sources), node, warnings }
   if (address.source === 'flag' && holdsPassword(address.value))
     warnings.push(
       'Everybody on this machine can read the password in --redis. Set the address in STAMPEDE_REDIS_URL instead.',
@@ -97,6 +100,27 @@ export function resolveCluster(sources: ValueSources, stored: StoredCluster | nu
     name: node.name,
   }
   return { redis, node, warnings }
+}
+
+/** The join code that selects the cluster. An address in a flag or in the environment comes first. */
+function joinCodeOf(sources: ValueSources, warnings: string[]): GivenValue<JoinCode> | null {
+  const address = givenValue('redis', sources)
+  return address === null || address.source === 'configuration' ? joinCodeInEnvironment(sources.env, warnings) : null
+}
+
+/**
+ * The address, login and certificate of a code are used only together, so that no password goes to another server than
+ * its own. Flags and variables can choose another namespace and secret on that server.
+ */
+function redisOfCode(code: JoinCode, name: string, sources: ValueSources, warnings: string[]): RedisAccess {
+  const given = { ...sources, file: {} }
+  const namespace = givenValue('namespace', given)
+  return {
+    ...accessOfJoinCode(code),
+    namespace: namespace === null ? code.namespace : namespaceOf(namespace),
+    secret: readSecret(given, warnings) || code.secret,
+    name,
+  }
 }
 
 function loginOf(sources: ValueSources, warnings: string[]): RedisLogin {

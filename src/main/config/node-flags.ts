@@ -59,8 +59,14 @@ export function configuresNode(flags: NodeFlags, env: NodeJS.ProcessEnv = proces
 export function mayHaveCluster({ redis, dataDir }: ClusterFlags, env: NodeJS.ProcessEnv = process.env): boolean {
   return (
     redis !== undefined ||
-    Boolean(env['STAMPEDE_REDIS_URL']) ||
-    Boolean(env['STAMPEDE_CONFIG']) ||
+    ['STAMPEDE_REDIS_URL', 'STAMPEDE_JOIN_CODE', 'STAMPEDE_JOIN_CODE_FILE', 'STAMPEDE_CONFIG'].some(
+      (name) => env[name],
+    ) ||
     existsSync(join(dataDirOf(dataDir), 'config.yaml'))
   )
+}
+
+/** The file in which `stampede cluster join` and the app store the join code. */
+export function joinCodePath(dataDir: string | undefined): string {
+  return join(dataDirOf(dataDir), 'join-code')
 }

@@ -36,10 +36,16 @@ function secretIn(file: GivenValue, warnings: string[]): string {
  * wrong path at once.
  */
 export function passwordFile(file: GivenValue, warnings: string[]): string {
-  if (readText(file).trim() === '')
+  if (readSecretText(file, warnings).trim() === '')
     throw new AppError('bad-input', `${file.name}: ${file.value} is empty.`, { hint: 'Write the password into it.' })
-  warnIfOpen(file, warnings)
   return file.value
+}
+
+/** Reads a file that other users should not be able to read. */
+export function readSecretText(file: GivenValue, warnings: string[]): string {
+  const text = readText(file)
+  warnIfOpen(file, warnings)
+  return text
 }
 
 function warnIfOpen(file: GivenValue, warnings: string[]): void {

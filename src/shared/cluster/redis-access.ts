@@ -15,6 +15,8 @@ export interface RedisLogin {
    * Certificate (PEM) of the authority that signed the servers' certificates, if the system does not trust it already.
    */
   ca?: string
+  /** The login comes from a join code. `ca` is then the certificate of the server itself, and no other is accepted. */
+  fromJoinCode?: true
   /** Client certificate and key (PEM), for servers that require one. */
   cert?: string
   key?: string

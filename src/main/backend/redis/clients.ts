@@ -1,4 +1,5 @@
 import { msg } from '../../../shared/messages/en/store.ts'
+import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { checkServerIdentity, type ConnectionOptions, type PeerCertificate } from 'node:tls'
@@ -204,11 +205,14 @@ type TlsFor = (host: string) => TlsOptions
 /**
  * Node.js does not send a server's name (SNI) by itself, so it is set here, and the certificate must match it.
  * Sentinels and Redis Clusters often know their servers only by IP address, which certificates seldom contain. So for
- * an IP address, a certificate for any host name in the Redis address is accepted too.
+ * an IP address, a certificate for any host name in the Redis address is accepted too. The certificate of a join
+ * code identifies its server by itself, under any name.
  */
-export function tlsFor({ hosts }: RedisAddress, { ca, cert, key }: Pick<RedisLogin, 'ca' | 'cert' | 'key'>): TlsFor {
+export function tlsFor({ hosts }: RedisAddress, { ca, cert, key, fromJoinCode }: RedisLogin): TlsFor {
   const names = hosts.map(({ host }) => host).filter((host) => isIP(host) === 0)
   const identify = (host: string, certificate: PeerCertificate): Error | undefined => {
+    if (fromJoinCode === true)
+      return new X509Certificate(ca ?? '').raw.equals(certificate.raw) ? undefined : new Error('UNABLE_TO_VERIFY')
     const refusal = checkServerIdentity(host, certificate)
     const isNamed = isIP(host) !== 0 && names.some((name) => checkServerIdentity(name, certificate) === undefined)
     return isNamed ? undefined : refusal

@@ -1,4 +1,5 @@
 import { Option, type Command } from 'commander'
+import { holdsJoinCode } from '../../../shared/cluster/holds-join-code.ts'
 import { AppError } from '../../../shared/errors.ts'
 
 const CLUSTER: [flags: string, text: string][] = [
@@ -52,5 +53,17 @@ function refuseSecret(): never {
     'bad-input',
     '--secret: everybody on this machine can read a secret on the command line, so this one is no longer safe.',
     { hint: 'Create a new secret, and pass it with --secret-file FILE or STAMPEDE_SECRET.' },
+  )
+}
+
+/** Refuses a join code in any argument, before a message about an unknown flag or a missing file can quote it. */
+export function refuseJoinCode(argv: readonly string[]): void {
+  if (!argv.some(holdsJoinCode)) return
+  throw new AppError(
+    'bad-input',
+    'Everybody on this machine can read a join code on the command line, so this one is no longer safe.',
+    {
+      hint: 'Replace it on the first host: sudo stampede cluster code --replace. "stampede cluster join" asks for the code, or reads it from a pipe or from STAMPEDE_JOIN_CODE.',
+    },
   )
 }

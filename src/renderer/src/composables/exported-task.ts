@@ -1,4 +1,5 @@
 import { fromBase64 } from '../../../shared/base64.ts'
+import { crc32 } from '../../../shared/crc32.ts'
 import { fileNameOf } from '../../../shared/file-name.ts'
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
@@ -64,10 +65,6 @@ function levelsUp(path: string): number {
   return /^(?:\.\.\/)*/.exec(path)![0].length / 3
 }
 
-const CRC_TABLE = Array.from({ length: 256 }, (_, value) => {
-  for (let bit = 0; bit < 8; bit++) value = value & 1 ? 0xedb88320 ^ (value >>> 1) : value >>> 1
-  return value
-})
 const ZIP_VERSION = 20
 const UTF8_NAMES = 0x800
 /** 1 January 1980, the earliest date of the format. */
@@ -97,8 +94,4 @@ function u16(...values: number[]): number[] {
 
 function u32(...values: number[]): number[] {
   return values.flatMap((value) => u16(value, value >>> 16))
-}
-
-function crc32(bytes: Uint8Array): number {
-  return ~bytes.reduce((crc, byte) => CRC_TABLE[(crc ^ byte) & 0xff]! ^ (crc >>> 8), -1)
 }

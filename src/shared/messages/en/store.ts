@@ -139,6 +139,17 @@ export const store = {
   'redis.step.secret-other.cure': 'Give this node the same secret, or use another namespace.',
   'redis.step.secret-needed': 'no secret is set, although other machines can access Redis',
   'redis.step.secret-needed.cure': 'Generate one and give it to every node of the cluster.',
+  'joinCode.none': 'This is not a join code. A code is one long word that begins with "stampede1".',
+  'joinCode.cutOff': 'The join code is cut off.',
+  'joinCode.damaged': 'The join code is damaged: some of its characters are missing or changed.',
+  'joinCode.newer': 'The join code is from a newer version of Stampede.',
+  'joinCode.copyAgain': 'Copy the whole code. On the first host of the cluster, "sudo stampede cluster code" shows it.',
+  'joinCode.update': 'Update Stampede on this machine.',
+  'joinCode.unwritable':
+    'A join code needs an address such as rediss://host:6380, a namespace, a password, a secret and a small certificate.',
+  'joinCode.notAPath': 'STAMPEDE_JOIN_CODE_FILE holds a join code instead of the path of a file.',
+  'joinCode.otherVariable': 'Set the code in STAMPEDE_JOIN_CODE.',
+  'joinCode.notRemoved': 'The join code in {path} cannot be removed.',
   'redisAddress.example':
     'Write redis://host:6379, rediss://user:password@host:6380 for TLS, redis+sentinel://host1,host2/name or redis+cluster://host1,host2. In a password, write %40 for @, %2F for / and %25 for %.',
   'redisAddress.primaryMissing': 'The address of the Sentinels needs the name of the primary.',
