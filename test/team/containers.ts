@@ -1,0 +1,190 @@
+// Copies of a bare Debian, booted with their own systemd, on a network that leads nowhere else. It needs root.
+import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { temporaryFolder } from '../support/folder.ts'
+import { until } from '../support/until.ts'
+import { debianRoot } from './debian-root.ts'
+
+const SUBNET = '10.77.0'
+/** The address of the bridge, for servers and clients that run on this machine's files. */
+export const BRIDGE = { name: 'bridge0', address: `${SUBNET}.1` }
+const LOGIN = ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', 'HOME=/root', 'LANG=C.UTF-8']
+
+export interface Outcome {
+  code: number | null
+  stdout: string
+  stderr: string
+}
+
+const ip = (words: string): void => void execFileSync('ip', words.split(' '), { stdio: 'pipe' })
+
+/** A bridge in a network namespace of its own, and the containers on it. All is removed when this process exits. */
+export class Network {
+  /** The namespace of the bridge. `ip netns exec NAME PROGRAM` starts a program there. */
+  readonly name = `stampede-${process.pid}`
+  readonly #folder = temporaryFolder()
+  readonly #containers: Container[] = []
+
+  constructor() {
+    process.once('exit', () => this.#remove())
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(1))
+    ip(`netns add ${this.name}`)
+    ip(`-n ${this.name} link add ${BRIDGE.name} type bridge`)
+    ip(`-n ${this.name} address add ${BRIDGE.address}/24 dev ${BRIDGE.name}`)
+    for (const link of ['lo', BRIDGE.name]) ip(`-n ${this.name} link set ${link} up`)
+  }
+
+  /** @param name its host name, of at most 15 characters. */
+  async boot(name: string): Promise<Container> {
+    const address = `${SUBNET}.${11 + this.#containers.length}`
+    const container = new Container(name, address, `${this.name}-${name}`, join(this.#folder.path, name))
+    this.#containers.push(container)
+    ip(`netns add ${container.id}`)
+    ip(`-n ${this.name} link add name ${name} type veth peer name eth0 netns ${container.id}`)
+    ip(`-n ${this.name} link set dev ${name} master ${BRIDGE.name} up`)
+    ip(`-n ${container.id} address add ${address}/24 dev eth0`)
+    for (const link of ['lo', 'eth0']) ip(`-n ${container.id} link set ${link} up`)
+    // The bridge forwards nothing. Programs look at this route to find their own address.
+    ip(`-n ${container.id} route add default via ${BRIDGE.address}`)
+    await container.start()
+    await container.sh(`echo '127.0.0.1 localhost\n127.0.1.1 ${name}' > /etc/hosts`)
+    return container
+  }
+
+  #remove(): void {
+    for (const container of this.#containers) container.remove()
+    spawnSync('ip', ['netns', 'delete', this.name])
+    this.#folder.remove()
+  }
+}
+
+/** Mounts the copy in a namespace of its own, so that no mount and no file in /run outlives the container. */
+const BOOT = `
+  for group in $GROUPS_TO_JOIN; do echo $$ > "$group/cgroup.procs"; done
+  mount -t tmpfs tmpfs /run
+  mount -t overlay overlay -o "lowerdir=$DEBIAN,upperdir=changes,workdir=work" root
+  exec systemd-nspawn --quiet --boot --directory=root --machine="$NAME" --register=no --keep-unit \
+    --link-journal=no --resolv-conf=off --timezone=off --console=read-only`
+
+export class Container {
+  readonly name: string
+  readonly address: string
+  /** The name of its network namespace and of its control groups. */
+  readonly id: string
+  readonly #folder: string
+  #nspawn: ChildProcess | null = null
+
+  constructor(name: string, address: string, id: string, folder: string) {
+    this.name = name
+    this.address = address
+    this.id = id
+    this.#folder = folder
+  }
+
+  /** The process id of its systemd, as this machine sees it. */
+  get pid(): number {
+    const parent = this.#nspawn?.pid
+    const children = readFileSync(`/proc/${parent}/task/${parent}/children`, 'utf8').match(/\d+/g) ?? []
+    const found = children.find((pid) => readFileSync(`/proc/${pid}/comm`, 'utf8') === 'systemd\n')
+    if (found === undefined) throw new Error(`${this.name} is not running`)
+    return Number(found)
+  }
+
+  /** Starts a shell command in it, as root. */
+  spawn(command: string): ChildProcess {
+    const shell = ['env', '-i', '-C', '/root', ...LOGIN, 'sh', '-ec', command]
+    return spawn('nsenter', ['--all', `--target=${this.pid}`, ...shell])
+  }
+
+  async exec(command: string, input: string | Buffer = ''): Promise<Outcome> {
+    const child = this.spawn(command)
+    let [stdout, stderr] = ['', '']
+    child.stdout!.setEncoding('utf8').on('data', (text) => (stdout += text))
+    child.stderr!.setEncoding('utf8').on('data', (text) => (stderr += text))
+    child.stdin!.on('error', () => {}).end(input)
+    const [code] = await once(child, 'close')
+    return { code, stdout, stderr }
+  }
+
+  /** Like {@link exec}, for a command that must succeed. Returns its stdout. */
+  async sh(command: string, input?: string | Buffer): Promise<string> {
+    const { code, stdout, stderr } = await this.exec(command, input)
+    if (code !== 0) throw new Error(`${this.name}: "${command}" ended with ${code}\n${stdout}${stderr}`)
+    return stdout
+  }
+
+  async copyIn(file: string, path: string): Promise<void> {
+    await this.sh(`cat > '${path}'`, readFileSync(file))
+  }
+
+  async start(): Promise<void> {
+    for (const name of ['changes', 'work', 'root']) mkdirSync(join(this.#folder, name), { recursive: true })
+    const groups = controlGroups(this.id)
+    for (const group of groups) mkdirSync(group)
+    const env = { PATH: process.env.PATH, GROUPS_TO_JOIN: groups.join(' '), DEBIAN: debianRoot(), NAME: this.name }
+    const words = [`--net=/run/netns/${this.id}`, 'unshare', '--mount', 'sh', '-ec', BOOT]
+    const nspawn = spawn('nsenter', words, {
+      cwd: this.#folder,
+      env,
+      stdio: ['ignore', 'pipe', 'pipe'],
+      detached: true,
+    })
+    this.#nspawn = nspawn
+    let output = ''
+    for (const stream of [nspawn.stdout, nspawn.stderr]) stream.on('data', (chunk) => (output += chunk))
+    await until(
+      `${this.name} to boot`,
+      async () =>
+        nspawn.exitCode !== null || /running|degraded/.test((await this.exec('systemctl is-system-running')).stdout),
+    )
+    if (nspawn.exitCode !== null) throw new Error(`${this.name} did not boot\n${output}`)
+  }
+
+  /** Shuts it down in order, and boots it again with the same files. */
+  async restart(): Promise<void> {
+    const ended = once(this.#nspawn!, 'exit')
+    await this.exec('systemctl poweroff')
+    await ended
+    removeGroups(this.id)
+    await this.start()
+  }
+
+  /** Without waiting for events, because it is called while this process exits. */
+  remove(): void {
+    removeGroups(this.id)
+    spawnSync('ip', ['netns', 'delete', this.id])
+  }
+}
+
+/**
+ * The groups in which a container's systemd keeps its services: in the unified hierarchy, and in the old one of systemd
+ * if this machine has it. They lie below the groups of this process, whose limits therefore apply.
+ */
+function controlGroups(name: string): string[] {
+  const own = readFileSync('/proc/self/cgroup', 'utf8')
+  const unified = existsSync('/sys/fs/cgroup/unified') ? '/sys/fs/cgroup/unified' : '/sys/fs/cgroup'
+  return [
+    [unified, /^0::(.*)/m.exec(own)?.[1]],
+    ['/sys/fs/cgroup/systemd', /:name=systemd:(.*)/.exec(own)?.[1]],
+  ].flatMap(([mount, path]) => (path === undefined ? [] : [join(mount!, path, name)]))
+}
+
+/** Ends all processes of a container, and removes its groups. */
+function removeGroups(name: string): void {
+  for (const group of controlGroups(name).filter(existsSync)) removeGroup(group)
+}
+
+function removeGroup(group: string): void {
+  // Ends everything at once, so that systemd starts no service again.
+  if (existsSync(join(group, 'cgroup.kill'))) writeFileSync(join(group, 'cgroup.kill'), '1')
+  for (const entry of readdirSync(group, { withFileTypes: true }))
+    if (entry.isDirectory()) removeGroup(join(group, entry.name))
+  for (let tries = 0; tries < 200; tries++) {
+    const pids = readFileSync(join(group, 'cgroup.procs'), 'utf8').match(/[1-9]\d*/g)
+    if (pids === null) break
+    spawnSync('sh', ['-c', `kill -KILL ${pids.join(' ')}; sleep 0.05`])
+  }
+  rmdirSync(group)
+}
