@@ -8,6 +8,8 @@ export interface HealthOptions {
   host: string
   /** 0 takes any free port. */
   port: number
+  /** Why this process needs a restart; null if it does not. */
+  broken: () => string | null
   /** Why this process cannot take part in a run at the moment; null if it can. */
   notReady: () => string | null
   /** In the Prometheus text format. */
@@ -29,8 +31,8 @@ export async function startHealthServer(options: HealthOptions): Promise<HealthS
     const isRead = request.method === 'GET' || request.method === 'HEAD'
     const path = (request.url ?? '').replace(/\?.*/s, '')
     if (!isRead) send(response.setHeader('allow', 'GET, HEAD'), 405, 'use GET')
-    else if (path === '/healthz') send(response, 200, 'ok')
-    else if (path === '/readyz') sendReadiness(response, options.notReady())
+    else if (path === '/healthz') sendState(response, 'ok', options.broken())
+    else if (path === '/readyz') sendState(response, 'ready', options.notReady())
     else if (path === '/metrics')
       options.metrics().then(
         (text) => send(response, 200, text, METRICS_TYPE),
@@ -51,8 +53,8 @@ export async function startHealthServer(options: HealthOptions): Promise<HealthS
   }
 }
 
-function sendReadiness(response: ServerResponse, reason: string | null): void {
-  if (reason === null) send(response, 200, 'ready')
+function sendState(response: ServerResponse, well: string, reason: string | null): void {
+  if (reason === null) send(response, 200, well)
   else send(response, 503, reason)
 }
 

@@ -166,16 +166,22 @@ export class Outage {
 }
 
 /** Reports outages of a connection that has worked before. */
-function followOutages({ commands, label }: RedisLink, notify: Notify): void {
+function followOutages({ commands, label, isClosed }: RedisLink, notify: Notify): void {
   const outage = new Outage(label, notify, { quietMs: SHORT_MS })
   let reason: unknown = null
-  commands.on('error', (error: unknown) => (reason = error))
-  commands.on('close', () => {
-    if (commands.status === 'end') return // closed on purpose
-    outage.failed(explainRedis(reason ?? new Error('Connection is closed'), label))
+  const failed = (): void => {
+    if (!isClosed()) outage.failed(explainRedis(reason ?? new Error('Connection is closed'), label))
     reason = null
+  }
+  commands.on('error', (error: unknown) => {
+    if (failureOf(error, false) !== 'not-connected') reason = error
   })
-  commands.on('ready', () => outage.over())
+  // An attempt that finds no primary ends without a socket that could close.
+  commands.on('close', failed).on('end', failed)
+  commands.on('ready', () => {
+    reason = null
+    outage.over()
+  })
 }
 
 function inSeconds(ms: number): string {

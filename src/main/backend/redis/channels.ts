@@ -35,7 +35,7 @@ export class NotificationChannel {
     const others = this.#waiting.get(topic) ?? 0
     this.#waiting.set(topic, others + 1)
     if (others === 0)
-      this.#space.subscriber.subscribe(this.#nameOf(topic)).then(() => this.#notify(topic), this.#onRefused)
+      this.#space.subscriptions.add(this.#nameOf(topic)).then(() => this.#notify(topic), this.#onRefused)
     let listening = true
     return () => {
       unsubscribe()
@@ -47,7 +47,7 @@ export class NotificationChannel {
   close(): void {
     this.#space.subscriber.off('message', this.#onMessage)
     this.#space.subscriber.off('ready', this.#lookAtAll)
-    for (const topic of this.#waiting.keys()) this.#unsubscribe(topic)
+    for (const topic of this.#waiting.keys()) this.#space.subscriptions.remove(this.#nameOf(topic))
     for (const { timer } of this.#paced.values()) clearTimeout(timer)
     this.#notifications.clear()
   }
@@ -80,12 +80,7 @@ export class NotificationChannel {
   #leave(topic: Topic): void {
     const left = (this.#waiting.get(topic) ?? 1) - 1
     if (left > 0) this.#waiting.set(topic, left)
-    else if (this.#waiting.delete(topic)) this.#unsubscribe(topic)
-  }
-
-  #unsubscribe(topic: Topic): void {
-    // An error means that the connection is closed, and the subscription with it.
-    this.#space.subscriber.unsubscribe(this.#nameOf(topic)).catch(() => undefined)
+    else if (this.#waiting.delete(topic)) this.#space.subscriptions.remove(this.#nameOf(topic))
   }
 
   #nameOf(topic: Topic): string {
@@ -116,7 +111,7 @@ export class Presence {
   join(node: Boot): boolean {
     const channel = this.#channelOf(node)
     const isListening = this.#own.get(channel)
-    if (isListening === undefined) this.#listen(channel)
+    if (isListening === undefined) this.#listen(node)
     return isListening === true && !this.#noted.has(channel)
   }
 
@@ -132,8 +127,7 @@ export class Presence {
 
   leave(id: string, boot: string): void {
     const channel = this.#channelOf({ id, boot })
-    // An error means that the connection is closed, and the subscription with it.
-    if (this.#own.delete(channel)) this.#space.subscriber.unsubscribe(channel).catch(() => undefined)
+    if (this.#own.delete(channel)) this.#space.subscriptions.remove(channel)
   }
 
   async of(nodes: readonly NodeInfo[]): Promise<Member[]> {
@@ -152,16 +146,16 @@ export class Presence {
   }
 
   close(): void {
-    // An error means that the connection is closed, and the subscription with it.
-    for (const channel of this.#own.keys()) this.#space.subscriber.unsubscribe(channel).catch(() => undefined)
+    for (const channel of this.#own.keys()) this.#space.subscriptions.remove(channel)
     this.#own.clear()
   }
 
-  #listen(channel: string): void {
+  #listen(node: Boot): void {
+    const channel = this.#channelOf(node)
     this.#own.set(channel, false)
     const done = (): void => void (this.#own.has(channel) && this.#own.set(channel, true))
-    // If this fails (not allowed, or not connected), the next heartbeat tries again.
-    this.#space.subscriber.subscribe(channel).then(done, () => this.#own.delete(channel))
+    // If Redis refuses, the next heartbeat tries again.
+    this.#space.subscriptions.add(channel).then(done, () => this.leave(node.id, node.boot))
   }
 
   /**

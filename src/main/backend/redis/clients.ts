@@ -16,9 +16,10 @@ import type { RedisAddress } from '../../../shared/cluster/redis-address.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { decodeText } from '../../../shared/task/data/encoding.ts'
 import { trustSystemAuthorities } from '../../system/tls.ts'
-import { timeOutOnSilence, tolerateMissingInfo } from './ioredis-patches.ts'
+import { timeOutOnSilence, tolerateMissingInfo, tolerateNeedlessPassword } from './ioredis-patches.ts'
 
 tolerateMissingInfo()
+tolerateNeedlessPassword()
 timeOutOnSilence()
 
 export type RedisClient = Redis | Cluster
@@ -33,7 +34,7 @@ const SENTINEL_RECONNECT_MS = 5000
  */
 const DISCONNECT_TIMEOUT_MS = 200
 
-/** `replyMapping` is left out, so that replies always have the form of Redis' older protocol (RESP2). */
+/** `replyMapping` is left out, because it is only for RESP3. */
 type Options = Omit<RedisOptions, 'replyMapping'>
 
 export interface Place {
@@ -71,12 +72,13 @@ export function clientFor(
 ): RedisClient {
   const retry = (attempt: number): number | null => {
     if (!mayRetry()) return null
-    if (client instanceof Redis) renewLogin(client, address, given)
-    return retryDelay(attempt)
+    return prepareRetry(client, address, given, attempt)
   }
   const common: Options = {
     ...kind,
     ...loginOf(address, given),
+    // RESP3 begins with HELLO, which many proxies refuse, and has nothing that we need.
+    protocol: 2,
     connectTimeout: CONNECT_TIMEOUT_MS,
     disconnectTimeout: DISCONNECT_TIMEOUT_MS,
     keepAlive: 5000,
@@ -87,7 +89,18 @@ export function clientFor(
   if (given.name !== undefined) common.connectionName = given.name
   const client = clientOf(address, common, retry, tlsFor(address, given))
   if (client instanceof Redis) surviveFailedSubscriptions(client)
+  else rememberNodes(client)
   return client
+}
+
+/** ioredis reconnects only to the nodes in the address, which may be the ones that have failed. This adds all others. */
+function rememberNodes(client: Cluster): void {
+  const inner = client as unknown as { startupNodes: object[] }
+  const given = inner.startupNodes
+  client.on('refresh', () => {
+    const known = client.nodes().map(({ options: { host, port, tls } }) => ({ host, port, ...(tls && { tls }) }))
+    inner.startupNodes = [...known, ...given]
+  })
 }
 
 /**
@@ -159,13 +172,18 @@ function placeOf(key: string): Place {
   return { host: key.slice(0, colon), port: Number(key.slice(colon + 1)) }
 }
 
-/** Reads the password files again, as they may have changed. If one cannot be read, the old password stays. */
-function renewLogin({ options }: Redis, address: RedisAddress, given: RedisLogin): void {
+/**
+ * Reads the password files again, as they may have changed. If one cannot be read, the old password stays. Returns the
+ * delay before this attempt to connect, ms.
+ */
+export function prepareRetry(client: RedisClient, address: RedisAddress, given: RedisLogin, attempt: number): number {
+  const { connectionPool } = client as unknown as { connectionPool?: { redisOptions: object } }
   try {
-    Object.assign(options, loginOf(address, given))
+    Object.assign(connectionPool?.redisOptions ?? client.options, loginOf(address, given))
   } catch {
     // tried again with the next connection
   }
+  return retryDelay(attempt)
 }
 
 /** 50 ms, doubled with each attempt up to a second, plus a random part so that not all nodes return at once. */

@@ -4,8 +4,10 @@ import { setTimeout } from 'node:timers/promises'
 import type { RedisLogin } from '../../../shared/cluster/redis-access.ts'
 import { labelOf, parseRedisAddress, type RedisAddress } from '../../../shared/cluster/redis-address.ts'
 import { AppError } from '../../../shared/errors.ts'
-import { clientFor, COMMANDS, SUBSCRIBER, TRANSFER, type RedisClient } from './clients.ts'
+import { clientFor, COMMANDS, prepareRetry, SUBSCRIBER, TRANSFER, type RedisClient } from './clients.ts'
 import { explainRedis, failureOf, isUnselected } from './failures.ts'
+import { keepOpen } from './keep-open.ts'
+import { Subscriptions } from './subscriptions.ts'
 
 export interface ConnectOptions extends RedisLogin {
   /** See `redis-address.ts` for the accepted forms. */
@@ -17,19 +19,23 @@ export interface ConnectOptions extends RedisLogin {
 }
 
 /**
- * Two connections to the same Redis, so that commands never wait behind pub/sub messages. Both reconnect by themselves.
+ * Two connections to the same Redis, so that commands never wait behind pub/sub messages. Both reconnect by themselves
+ * until `close` is called.
  */
 export interface RedisLink {
   /** The address, without user and password. */
   readonly label: string
   readonly commands: RedisClient
   readonly subscriber: RedisClient
+  /** The channels of `subscriber`. */
+  readonly subscriptions: Subscriptions
   /** Warnings about this server for the user, e.g. that it deletes data when it is full. */
   readonly notices: Text[]
   /** Whether this Redis supports script flags, such as `allow-oom`. */
   readonly knowsFlags: boolean
   /** Opens a third connection for a large value, which could otherwise delay heartbeats or time out. */
   transfer<T>(command: (redis: RedisClient) => Promise<T>): Promise<T>
+  readonly isClosed: () => boolean
   close(): void
 }
 
@@ -48,7 +54,14 @@ export async function connectRedis(options: ConnectOptions): Promise<RedisLink> 
   const commands = clientFor(address, options, COMMANDS, () => isOpen)
   const subscriber = clientFor(address, options, SUBSCRIBER, () => isOpen)
   const clients = new Set([commands, subscriber])
-  const close = (): void => clients.forEach((client) => client.disconnect())
+  const subscriptions = new Subscriptions(subscriber, () => commands.status === 'ready')
+  let keepers: (() => void)[] = []
+  const close = (): void => {
+    isOpen = false
+    for (const stop of keepers) stop()
+    subscriptions.close()
+    for (const client of clients) client.disconnect()
+  }
   const transfer: RedisLink['transfer'] = async (command) => {
     // During an outage, this fails at once like every other command.
     if (commands.status !== 'ready') return command(commands)
@@ -66,12 +79,17 @@ export async function connectRedis(options: ConnectOptions): Promise<RedisLink> 
     await reach(commands)
     await reach(subscriber)
     isOpen = true
+    keepers = [commands, subscriber].map((client) =>
+      keepOpen(client, (attempt) => prepareRetry(client, address, options, attempt)),
+    )
     return {
       label,
       commands,
       subscriber,
+      subscriptions,
       ...inspected(await serverFacts(commands), label, options.anyServer === true),
       transfer,
+      isClosed: () => !isOpen,
       close,
     }
   } catch (error) {
@@ -109,7 +127,8 @@ async function reach(client: RedisClient): Promise<void> {
   let reason: unknown = null
   // This listener stays: without one, ioredis prints every later error.
   client.on('error', (error: unknown) => {
-    reason ??= error
+    // SELECT is sent together with AUTH. If the password is wrong, its own error comes first, and says less.
+    if (reason === null || failureOf(error, true) === 'wrong-password') reason = error
     if (isUnselected(error)) client.disconnect(true) // otherwise ioredis would continue in database 0
   })
   const late = new AbortController()

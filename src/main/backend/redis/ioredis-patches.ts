@@ -55,7 +55,21 @@ export function tolerateMissingInfo(): void {
   const check = inner._readyCheck
   inner._readyCheck = function (done) {
     check.call(this, (error, info) =>
-      /unknown command/i.test(error?.message ?? '') ? done(null, {}) : done(error, info),
+      /(unknown|unsupported) command/i.test(error?.message ?? '') ? done(null, {}) : done(error, info),
     )
+  }
+}
+
+/**
+ * A Redis without a password refuses AUTH, and ioredis then prints a warning for each connection. The connection works,
+ * so this counts as a login.
+ */
+export function tolerateNeedlessPassword(): void {
+  const inner = Redis.prototype as unknown as { auth: (this: Redis, ...login: unknown[]) => Promise<unknown> }
+  const { auth } = inner
+  inner.auth = function (...login) {
+    return auth.apply(this, login).catch((error: Error) => {
+      if (!error.message.includes('without any password configured')) throw error
+    })
   }
 }

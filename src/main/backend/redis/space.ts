@@ -7,6 +7,7 @@ import type { RedisClient } from './clients.ts'
 import type { RedisLink } from './connection.ts'
 import { explainRedis } from './failures.ts'
 import type { Script } from './script.ts'
+import type { Subscriptions } from './subscriptions.ts'
 
 /**
  * Heartbeats and the master's lease wait behind other commands. So larger writes get a connection of their own, and
@@ -41,6 +42,10 @@ export class RedisSpace {
 
   get subscriber(): RedisClient {
     return this.#link.subscriber
+  }
+
+  get subscriptions(): Subscriptions {
+    return this.#link.subscriptions
   }
 
   /**

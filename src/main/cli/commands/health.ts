@@ -32,7 +32,8 @@ export async function startHealth(
   if (healthPort === undefined) return async () => undefined
   const port = parsePort(healthPort, '--health-port', '9465')
   const { startHealthServer } = await import('../../api/http/health-server.ts')
-  const server = await startHealthServer({ ...source, host: healthHost, port })
+  const { whyBroken } = await import('../../app/liveness.ts')
+  const server = await startHealthServer({ ...source, broken: whyBroken, host: healthHost, port })
   return () => server.close()
 }
 

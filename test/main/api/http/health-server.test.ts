@@ -2,12 +2,15 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { startHealthServer, type HealthServer } from '../../../../src/main/api/http/health-server.ts'
 
 let reason: string | null
+let fault: string | null
 let server: HealthServer
 beforeEach(async () => {
   reason = 'waiting for Redis'
+  fault = null
   server = await startHealthServer({
     host: '127.0.0.1',
     port: 0,
+    broken: () => fault,
     notReady: () => reason,
     metrics: async () => {
       if (reason !== null) throw new Error('not connected')
@@ -29,6 +32,11 @@ test('a process that waits for Redis is alive, but not ready', async () => {
   reason = null
   expect(await ask('/readyz')).toEqual([200, 'ready\n'])
   expect(await ask('/metrics?x=1')).toEqual([200, 'stampede_info 1\n'])
+})
+
+test('a process that needs a restart says why', async () => {
+  fault = 'has stopped trying to connect to Redis'
+  expect(await ask('/healthz')).toEqual([503, `${fault}\n`])
 })
 
 test('other addresses and methods are refused', async () => {
