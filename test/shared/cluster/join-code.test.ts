@@ -11,6 +11,11 @@ describe('a join code', () => {
     expect(text).toMatch(/^stampede1[0-9A-Za-z]{400,800}$/)
   })
 
+  test('is read whatever its checksum is', () => {
+    const codes = Array.from({ length: 16 }, (_, index) => ({ ...SAMPLE_CODE, password: `password-${index}` }))
+    expect(codes.map((code) => readJoinCode(writeJoinCode(code)))).toEqual(codes)
+  })
+
   test.each([
     ['as it is', text],
     ['in quotes and a code block', `\`\`\`\n“${text}”\n\`\`\``],
