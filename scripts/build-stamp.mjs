@@ -8,6 +8,8 @@ import { root } from './process.mjs'
 export function hashOfProduct() {
   return hashOf([
     ...['src', 'examples'].flatMap(filesIn),
+    'deploy/stampede-redis.service',
+    'deploy/stampede-worker.service',
     'electron.vite.config.ts',
     'scripts/cached-chunks.ts',
     'scripts/inline-script.mjs',

@@ -25,6 +25,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   monitor: { shared: 'all', engine: 'all' },
   demo: { shared: 'all' },
   config: { shared: 'all' },
+  host: { shared: 'all', system: 'all', config: 'all', backend: 'all' },
   ahead: { engine: 'all' },
   'task-files': {
     shared: 'all',
@@ -89,6 +90,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
     record: 'type',
   },
   cli: {
+    host: 'all',
     project: 'all',
     'task-files': 'all',
     shared: 'all',

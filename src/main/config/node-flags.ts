@@ -70,3 +70,6 @@ export function mayHaveCluster({ redis, dataDir }: ClusterFlags, env: NodeJS.Pro
 export function joinCodePath(dataDir: string | undefined): string {
   return join(dataDirOf(dataDir), 'join-code')
 }
+
+/** The file in which `stampede cluster init` and `cluster join --worker` store the join code. Only root can read it. */
+export const HOST_JOIN_CODE = '/etc/stampede/join-code'

@@ -161,6 +161,13 @@ export class Envelopes {
     return parsePlain(json)
   }
 
+  /** Signs the content of an envelope of `former` with this secret. Null unless that envelope is valid. */
+  takeOver(former: Envelopes, purpose: Purpose, place: string, text: string): string | null {
+    if (!former.open(purpose, place, text).ok) return null
+    const json = text.slice(VERSION.length + former.keyId.length + MAC_LENGTH + 3)
+    return `${VERSION}.${this.keyId}.${this.#mac(purpose, place, json)}.${json}`
+  }
+
   #mac(purpose: Purpose, place: string, json: string): string {
     return createHmac('sha256', this.#key)
       .update(`${purpose}\0${this.#namespace}\0${place}\0`)

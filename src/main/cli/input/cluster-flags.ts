@@ -32,7 +32,11 @@ export function addClusterFlags(command: Command): Command {
  * @param nameFlag the flag for the node's name: `--name`, unless the command uses that for the task.
  */
 export function addNodeFlags(command: Command, nameFlag: '--name' | '--node-name' = '--name'): Command {
-  addClusterFlags(command)
+  return addNodeSettings(addClusterFlags(command), nameFlag)
+}
+
+/** Adds the flags for the name, the limits and the permissions of a node. */
+export function addNodeSettings(command: Command, nameFlag: '--name' | '--node-name' = '--name'): Command {
   command.option(`${nameFlag} <name>`, 'name of this node (default: host name)')
   for (const [flags, text] of NODE) command.option(flags, text)
   command.addOption(

@@ -5,6 +5,7 @@ import { common } from './common.ts'
 export const store = {
   'store.sessionNotStored': '{problem} Nothing from this session will be stored.',
   'run.processEnded': 'The process of this run ended before the run did.',
+  'run.secretChanged': 'The run was aborted, because the secret of the cluster was replaced.',
   'store.runsNotCopied': 'Runs of the cluster are not stored on this machine: {reason}',
   'store.taskNotCopied': 'The task "{name}" is stored in the cluster, but not on this machine: {reason}',
   'store.taskEditedTwice':

@@ -3,6 +3,7 @@ import type { store as english } from '../en/store.ts'
 export const store: Record<keyof typeof english, string> = {
   'store.sessionNotStored': '{problem}本次会话的内容不会保存。',
   'run.processEnded': '执行它的进程在运行结束之前退出。',
+  'run.secretChanged': '运行已中止，因为集群密钥已被更换。',
   'store.runsNotCopied': '集群的运行未保存在本机：{reason}',
   'store.taskNotCopied': '任务“{name}”已保存在集群中，但未保存在本机：{reason}',
   'store.taskEditedTwice': '任务“{name}”在本机和集群中均被修改。你的版本已另存为“{copy}”。',

@@ -1,17 +1,26 @@
 import type { Command } from 'commander'
 import type { Entries } from '../../../app/single-run/open-app.ts'
+import { addCode, addInitCluster, leaveAnyCluster, orAsWorker } from './add-host-commands.ts'
 import type { JoinFlags } from './membership.ts'
 
 const DATA_DIR = 'folder for tasks and runs'
 
 /** Adds `stampede cluster`. The code of each command is loaded only when it runs. */
-export function addCluster(program: Command, _entries: Entries, done: (code: number) => void): void {
+export function addCluster(program: Command, entries: Entries, done: (code: number) => void): void {
   const cluster = program.command('cluster').description('set up, join or leave a cluster').exitOverride()
   const add = (name: string, text: string): Command => cluster.command(name).description(text).exitOverride()
-  add('join', 'use a cluster from this machine; asks for its join code')
-    .option('--data-dir <folder>', DATA_DIR)
-    .action(async (flags: JoinFlags) => done(await (await import('./membership.ts')).joinCluster(flags)))
-  add('leave', 'leave the cluster that this machine has joined')
-    .option('--data-dir <folder>', DATA_DIR)
-    .action(async (flags: JoinFlags) => done(await (await import('./membership.ts')).leaveCluster(flags)))
+  addInitCluster(add('init', 'make this Linux host the first of a cluster, and print its join code'), entries, done)
+  orAsWorker(
+    add('join', 'use a cluster from this machine; asks for its join code').option('--data-dir <folder>', DATA_DIR),
+    entries,
+    done,
+    async (flags: JoinFlags) => (await import('./membership.ts')).joinCluster(flags),
+  )
+  leaveAnyCluster(
+    add('leave', 'leave the cluster; on its first host, end it').option('--data-dir <folder>', DATA_DIR),
+    entries,
+    done,
+    async (flags: JoinFlags) => (await import('./membership.ts')).leaveCluster(flags),
+  )
+  addCode(add('code', 'on the first host: print the join code again, or replace it'), entries, done)
 }

@@ -23,16 +23,20 @@ const BACKSPACES = ['\b', '\u007f']
 /**
  * Gets the join code from the environment, from a pipe, or from the user, without showing it. Throws AppError
  * `bad-input`. Ctrl-C at the prompt ends the process, as it does anywhere else.
+ * @param present the code to keep if none is given.
  */
 export async function askJoinCode(
   { env, input, output }: CodeInput = { env: process.env, input: process.stdin, output: process.stderr },
+  present: JoinCode | null = null,
 ): Promise<JoinCode> {
   const warnings: string[] = []
   const given = joinCodeInEnvironment(env, warnings)
   warnings.forEach(warningPrinter())
   if (given !== null) return given.value
+  if (present !== null && input.isTTY === true) output.write('To keep the present code, only press Enter.\n')
   const text = input.isTTY === true ? await hiddenInput(input, output) : await pipedText(input)
   if (text.trim() !== '') return readJoinCode(text)
+  if (present !== null) return present
   throw new AppError('bad-input', 'No join code was given.', {
     hint: 'Paste it at the prompt, pipe it into the command, or set STAMPEDE_JOIN_CODE. On the first host, "sudo stampede cluster code" shows it.',
   })

@@ -21,12 +21,12 @@ const SUBJECT_ALT_NAME = '551d11'
 
 /**
  * A new key and a self-signed certificate for 127.0.0.1, as PEM. Node cannot create certificates, and a key that is
- * shipped with the program would be known to everyone.
+ * shipped with the program would be known to everyone. It is valid from 1970 to 9999, so a wrong clock does not matter.
  */
-export function loopbackCertificate(): { key: string; cert: string } {
+export function loopbackCertificate(title = 'Stampede self-test'): { key: string; cert: string } {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' })
   const algorithm = sequence(id(ECDSA_WITH_SHA256))
-  const name = sequence(der(TAG.set, sequence(id(COMMON_NAME), der(TAG.text, Buffer.from('Stampede self-test')))))
+  const name = sequence(der(TAG.set, sequence(id(COMMON_NAME), der(TAG.text, Buffer.from(title)))))
   const addresses = sequence(der(TAG.ipAddress, Buffer.of(127, 0, 0, 1)))
   const content = sequence(
     der(TAG.version, der(TAG.integer, Buffer.of(2))),
