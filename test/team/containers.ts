@@ -74,7 +74,7 @@ export class Container {
   /** The name of its network namespace and of its control groups. */
   readonly id: string
   readonly #folder: string
-  #nspawn: ChildProcess | null = null
+  #nspawn?: ChildProcess
 
   constructor(name: string, address: string, id: string, folder: string) {
     this.name = name
@@ -98,7 +98,7 @@ export class Container {
     return spawn('nsenter', ['--all', `--target=${this.pid}`, ...shell])
   }
 
-  async exec(command: string, input: string | Buffer = ''): Promise<Outcome> {
+  async exec(command: string, input: string | Uint8Array = ''): Promise<Outcome> {
     const child = this.spawn(command)
     let [stdout, stderr] = ['', '']
     child.stdout!.setEncoding('utf8').on('data', (text) => (stdout += text))
@@ -109,7 +109,7 @@ export class Container {
   }
 
   /** Like {@link exec}, for a command that must succeed. Returns its stdout. */
-  async sh(command: string, input?: string | Buffer): Promise<string> {
+  async sh(command: string, input?: string | Uint8Array): Promise<string> {
     const { code, stdout, stderr } = await this.exec(command, input)
     if (code !== 0) throw new Error(`${this.name}: "${command}" ended with ${code}\n${stdout}${stderr}`)
     return stdout
