@@ -27,12 +27,17 @@ const modes = {
   'test:deb': () => child(modernNode(), [join(root, 'test', 'deb', 'run.ts')]),
   'test:windows': () => child(modernNode(), [join(root, 'test', 'windows', 'run.ts'), ...args]),
   check: testBothTiers,
-  /** Builds packages for this system, or as the flags of electron-builder say. */
-  dist: () => child(modernNode(), [join(root, 'node_modules', 'electron-builder', 'cli.js'), ...args], { cwd: root }),
+  dist,
   screenshots: () => child(modernNode(), [join(root, 'scripts', 'screenshots.mjs')]),
   bench: () => child(modernNode(), [join(root, 'bench', 'bench.ts'), ...args]),
   'bench:ui': () => child(modernNode(), [join(root, 'bench', 'ui', 'ui.ts'), ...args]),
   'bench:cluster': () => child(modernNode(), [join(root, 'bench', 'cluster', 'promises.ts'), ...args]),
+}
+
+/** Builds the package for servers, or the desktop installers: for this system, or as the flags of electron-builder say. */
+function dist() {
+  if (args[0] === 'server') return child(modernNode(), [join(root, 'scripts', 'release', 'server-package.ts')])
+  return child(modernNode(), [join(root, 'node_modules', 'electron-builder', 'cli.js'), ...args], { cwd: root })
 }
 
 /**

@@ -33,6 +33,10 @@ case "$package" in
     npm install --global --prefix "$work" "$package"
     if [ -f "$work/stampede.cmd" ]; then check_command "$work/stampede.cmd"; else check_command "$work/bin/stampede"; fi
     ;;
+  */stampede-server-*.deb)
+    check_in_container debian:12-slim
+    check_in_container ubuntu:24.04
+    ;;
   *.deb)
     check_in_container debian:12-slim
     check_in_container ubuntu:24.04
