@@ -5,6 +5,7 @@ import { inRepository } from '../bench-context.ts'
 import { chooseCores, describeMachine } from '../machine.ts'
 import { backlog } from './backlog.ts'
 import { failOver } from './fail-over.ts'
+import { largeFiles } from './files.ts'
 import { masterSilent, workerCutOff, workerKilled, workerSilent } from './lost-nodes.ts'
 import { ordersObeyed } from './orders.ts'
 import { redisOutage } from './outage.ts'
@@ -24,6 +25,7 @@ const MEASURE: Record<string, (rounds: number) => Promise<Promised[]>> = {
   cut: workerCutOff,
   outage: redisOutage,
   orders: ordersObeyed,
+  files: largeFiles,
   backlog,
   week: storedWeek,
 }

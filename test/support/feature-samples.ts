@@ -285,6 +285,7 @@ export const SAMPLES: Sample[] = [
   ...of(4, 'worker', {
     'variable in a pause': as('{{step.id}}s', step({ thinkTime: '{{step.id}}s' })),
     'task.code': code({}),
+    'script.withheldBytes': scriptField({ withheldBytes: 7e6 }),
     'code.shared': code({ shared: 'const a = 1' }),
     'code.before': code({ before: 'a()' }),
     'code.after': code({ after: 'a()' }),

@@ -16,7 +16,7 @@ import { guardTargets, nodeGuard } from '../api/target-guard.ts'
 import { openBackend, type Backend } from '../backend/open/backend.ts'
 import type { Patience } from '../backend/cluster-state.ts'
 import type { Cipher } from '../backend/secrets.ts'
-import type { TaskStore } from '../backend/task-store.ts'
+import { SENDING_TASK, type TaskStore } from '../backend/task-store.ts'
 import { dataDirOf } from '../config/sources.ts'
 import type { ClusterConfig } from '../config/cluster.ts'
 import type { NodeNotice } from '../node/common/driver.ts'
@@ -26,6 +26,7 @@ import { DemoTargets } from './demo-targets.ts'
 import { BackgroundWork, endRuns, endSearches } from './ending.ts'
 import { Limits } from './limits.ts'
 import { LateResults } from './late-results.ts'
+import type { RunFiles } from './run-files.ts'
 import { RunStages } from './run-stages.ts'
 import { ScriptStages } from './script-stages.ts'
 import { startProblems } from './start-problems.ts'
@@ -33,7 +34,7 @@ import { StepStages } from './step-stages.ts'
 import { recordingsWith, type OpenRecordedWindow } from './recordings.ts'
 import type { OtherProcesses } from './other-processes.ts'
 import { OwnRuns, TemporaryTasks } from './own-runs.ts'
-import { startOwnNode, type OwnNodeOptions } from './own-node.ts'
+import { startOwnNode, type OwnNode, type OwnNodeOptions } from './own-node.ts'
 import { secretsIn, storedIn, storePathOf } from './stored-data.ts'
 import type { BaselineResult } from '../../shared/results/verdict/decide-ending.ts'
 import { requireFiles } from '../task-files/scripts/local-scripts.ts'
@@ -122,7 +123,7 @@ export interface App {
  */
 export async function createApp(options: AppOptions): Promise<App> {
   const context = await openContext(options)
-  const { hub, board, backend, background, allowedHosts } = context
+  const { hub, board, backend, background } = context
   if (options.stays === true) await closeOrphanedRuns(backend, board)
   const config = options.cluster?.node
   const limits = new Limits(
@@ -130,20 +131,7 @@ export async function createApp(options: AppOptions): Promise<App> {
     options.stays === true ? (await context.settings()).limits : null,
     backend.mode === 'local' || options.allowForOwnRuns?.scripts === true,
   )
-  const node = await startOwnNode(options, {
-    backend,
-    tasks: withChangeListener(backend.tasks, (id) => hub.emit('task:changed', { id })),
-    config,
-    limits,
-    dataDir: dataDirOf(options.dataDir),
-    isTemporary: options.memoryStore === true,
-    admit: async (spec, runId) => {
-      if (!context.ownRuns.has(runId)) checkScriptsAllowed({ allowScripts: config?.allowScripts === true }, spec)
-      await nodeGuard(() => allowedHosts(runId))(spec)
-    },
-    allowedHosts,
-    onNotice: ({ level, text, ...rest }) => board.notify(level, text, rest),
-  })
+  const node = await startNodeOf(context, limits)
   if (options.requiredWorkers !== undefined)
     context.ownRuns.requireWorkers({ count: options.requiredWorkers, startedBy: node.id })
   const demo = new DemoTargets(options.entries.cli, backend.local)
@@ -170,6 +158,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       await endRuns(backend, node.id, api)
       for (const text of (await context.temporary?.remove((id) => api['task.stop']({ id }))) ?? []) options.warn?.(text)
       await node.close(hurry)
+      await context.files?.close()
       stopFeeds()
       others?.close()
       await context.stages.close()
@@ -179,6 +168,26 @@ export async function createApp(options: AppOptions): Promise<App> {
       await backend.close()
     },
   }
+}
+
+function startNodeOf(context: Context, limits: Limits): Promise<OwnNode> {
+  const { options, hub, board, backend, allowedHosts } = context
+  const config = options.cluster?.node
+  return startOwnNode(options, {
+    backend,
+    tasks: withChangeListener(backend.tasks, (id) => hub.emit('task:changed', { id })),
+    config,
+    limits,
+    dataDir: dataDirOf(options.dataDir),
+    isTemporary: options.memoryStore === true,
+    admit: async (spec, runId) => {
+      if (!context.ownRuns.has(runId)) checkScriptsAllowed({ allowScripts: config?.allowScripts === true }, spec)
+      await nodeGuard(() => allowedHosts(runId))(spec)
+    },
+    allowedHosts,
+    files: context.files,
+    onNotice: ({ level, text, ...rest }) => board.notify(level, text, rest),
+  })
 }
 
 /** What the node, the API and the events share. */
@@ -201,13 +210,15 @@ interface Context {
   scripts: ScriptStages
   stages: RunStages
   results: LateResults
+  /** Null without a cluster. */
+  files: RunFiles | null
 }
 
 async function openContext(options: AppOptions): Promise<Context> {
   const { hub, board } = options.events ?? newEvents()
   const opened = await openBackend({
     storePath: options.memoryStore === true ? ':memory:' : storePathOf(options.dataDir),
-    onNotice: (text, level = 'warn', id) => board.notify(level, text, id === undefined ? {} : { id }),
+    onNotice: (text, level = 'warn', id) => board.notify(level, text, noticeFields(id)),
     onChangedSummary: (summary) => ownRuns.has(summary.run.id) || results.show(summary),
     combine: options.stays === true,
     ...redisOf(options),
@@ -220,7 +231,9 @@ async function openContext(options: AppOptions): Promise<Context> {
   const { discardTask } = backend
   const temporary = options.temporaryTasks === true && discardTask !== null ? new TemporaryTasks(discardTask) : null
   const shown = backend.combined?.store ?? backend.tasks
-  const watched = ownRuns.watching(temporary?.watching(shown) ?? shown)
+  const files = await filesOf(backend, options)
+  const offering = files?.offered.watching(shown) ?? shown
+  const watched = ownRuns.watching(temporary?.watching(offering) ?? offering)
   const tasks = withChangeListener(watched, announceTask)
   const secrets = secretsIn(options)
   const settings = (): Promise<Settings> => readSettings({ settings: backend.local, secrets })
@@ -257,6 +270,7 @@ async function openContext(options: AppOptions): Promise<Context> {
     scripts,
     stages,
     results,
+    files,
   }
 }
 
@@ -303,7 +317,7 @@ function apiParts(
     data: () =>
       options.memoryStore === true ? null : storedIn(dataDirOf(options.dataDir), storePathOf(options.dataDir)),
     admit: async (spec, allowed) => {
-      requireFiles(spec, mode !== 'local')
+      requireFiles(spec)
       await guard?.(spec, allowed)
       await demo.restart(spec)
     },
@@ -414,6 +428,14 @@ function startFeeds({ hub, board, backend, tasks, background, settings, stages }
 async function followOtherProcesses({ hub, backend, settings }: Context, limits: Limits): Promise<OtherProcesses> {
   const { OtherProcesses } = await import('./other-processes.ts')
   return new OtherProcesses({ store: backend.local, hub, onChange: async () => limits.update(await settings()) })
+}
+
+function noticeFields(id: string | undefined): { id?: string; isBrief?: boolean } {
+  return id === undefined ? {} : { id, ...(id === SENDING_TASK && { isBrief: true }) }
+}
+
+async function filesOf({ files }: Backend, { dataDir }: AppOptions): Promise<RunFiles | null> {
+  return files && new (await import('./run-files.ts')).RunFiles(files, dataDirOf(dataDir))
 }
 
 function redisOf({ cluster }: AppOptions): { redis?: RedisAccess } {

@@ -66,7 +66,7 @@ export async function importChosenScript(given: ScriptSpec, path: string, readin
     ({ script }) => script,
     () => withoutExecuting(path),
   )
-  requireFiles({ script: found }, false)
+  requireFiles({ script: found })
   const names = Object.keys({ ...found.modules, ...found.files }).map((one) => posix.basename(one))
   const others = (entries: Record<string, string> = {}): Record<string, string> =>
     Object.fromEntries(Object.entries(entries).filter(([name]) => !names.includes(name)))

@@ -16,6 +16,7 @@ import { guardTargets } from '../api/target-guard.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { RedisAccess } from '../../shared/cluster/redis-access.ts'
 import type { TaskStore } from '../backend/task-store.ts'
+import { OfferedFiles } from './offered-files.ts'
 import { startProblems } from './start-problems.ts'
 import { requireFiles } from '../task-files/scripts/local-scripts.ts'
 
@@ -45,21 +46,29 @@ export async function connectToCluster(
   allowedHosts: () => Promise<readonly string[]> = async () => [],
 ): Promise<ClusterClient> {
   const { openRedisBackend } = await import('../backend/redis/backend.ts')
-  const { cluster, tasks, link } = await openRedisBackend({ ...redis, name: 'stampede-command' }, { onNotice })
-  const api = createClientApi({
+  const { cluster, tasks, files, link } = await openRedisBackend({ ...redis, name: 'stampede-command' }, { onNotice })
+  const offered = new OfferedFiles(files)
+  const commands = createClientApi({
     cluster,
-    tasks,
+    tasks: offered.watching(tasks),
     live: NOTHING_FOLLOWED,
     thisNode: { id: '', mode: 'redis', address: link.label, namespace: redis.namespace, secured: redis.secret !== '' },
     admit: async (spec) => {
-      requireFiles(spec, true)
+      requireFiles(spec)
       await guardTargets()(spec, await allowedHosts())
     },
     startProblems,
     startAfterSetup: async ({ spec }, _runId, start) => start(withoutStages(spec)),
     newId: ulid,
   })
+  const start: ClientApi['start'] = async (...args) => {
+    const started = await commands.start(...args)
+    await offered.untilReceived(started.runId, cluster)
+    return started
+  }
+  const api = { ...commands, start }
   const close = async (): Promise<void> => {
+    await offered.close()
     await cluster.close()
     link.close()
   }

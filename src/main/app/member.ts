@@ -18,6 +18,7 @@ import { VERSION } from '../version.ts'
 import { DeliveredResults, infoMetric } from './node-metrics.ts'
 import { resolveNodeId } from './node-id.ts'
 import type { NodeLog } from './request-log.ts'
+import { RunFiles } from './run-files.ts'
 import { useLocalIps } from '../system/local-ips.ts'
 import { monitorWatcher } from './monitor-watcher.ts'
 
@@ -64,8 +65,10 @@ export function joinAsWorker(options: WorkerOptions): Promise<Member> {
   return join(options, 'node', ({ parts, identity, vitals, onIdTaken }) => {
     const results = new DeliveredResults(parts.cluster)
     const engine = createEngine(options.entries, undefined, async () => config.allowHosts)
+    const files = new RunFiles(parts.files, options.dataDir)
     const node = startNode({
       ...parts,
+      withFiles: (request) => files.provide(request),
       cluster: results.cluster,
       engine: options.requestLog?.logging(engine, parts.tasks) ?? engine,
       vitals,
@@ -82,7 +85,7 @@ export function joinAsWorker(options: WorkerOptions): Promise<Member> {
     return {
       info: () => node.info,
       metrics: () => [infoMetric(identity), ...results.metrics(node.info)],
-      close: () => node.close(),
+      close: () => node.close().finally(() => files.close()),
     }
   })
 }

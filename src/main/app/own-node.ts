@@ -15,6 +15,7 @@ import { startNode, type RunningNode } from '../node/node.ts'
 import { createVitals } from '../system/vitals.ts'
 import { VERSION } from '../version.ts'
 import type { NodeLog } from './request-log.ts'
+import type { RunFiles } from './run-files.ts'
 import { useLocalIps } from '../system/local-ips.ts'
 import type { Engine } from '../engine/plan.ts'
 import { withLocalEnv } from '../task-files/scripts/local-scripts.ts'
@@ -53,6 +54,8 @@ export interface OwnNodeParts {
   admit: (spec: TaskSpec, runId: string) => Promise<void>
   /** Public hosts that this node may load in a run. */
   allowedHosts: (runId: string) => Promise<readonly string[]>
+  /** Null without a cluster. */
+  files: RunFiles | null
   onNotice: (notice: NodeNotice) => void
 }
 
@@ -62,7 +65,7 @@ const PRIORITY = 5
 
 /** Starts the node of an app with screens or commands: it generates load and may become master. */
 export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts): Promise<OwnNode> {
-  const { backend, tasks, config, limits, admit, allowedHosts, onNotice } = parts
+  const { backend, tasks, config, limits, admit, allowedHosts, files, onNotice } = parts
   useLocalIps(config?.localIps)
   if (options.windowCpuMs !== undefined) countWindowAsOwn(options.windowCpuMs)
   const boot = newBoot()
@@ -93,6 +96,7 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
     rebalance: config?.rebalance ?? 'never',
     ...(config === undefined ? {} : { drivers: { strategy: config.strategy } }),
     limits,
+    withFiles: files?.provide.bind(files),
     carriesLoad: options.carriesLoad !== false,
     // On a single machine, permission for the target is checked before the run is started.
     ...(backend.mode === 'local' ? { timings: ALONE } : { admit }),

@@ -116,6 +116,8 @@ export interface ClusterTaskStore extends TaskStore {
 
 /** How long a deleted task can be restored, ms. */
 export const UNDO_MS: number = 24 * 3_600_000
+/** The id of the notices that tell the progress while a large task is sent to a cluster. */
+export const SENDING_TASK = 'sending-task'
 
 /** A task that was never started. */
 export function newTask(spec: TaskSpec, now: number): Task {

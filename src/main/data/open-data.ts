@@ -118,7 +118,7 @@ function missing(name: string, path: string, cause: unknown): AppError {
   return refused(
     name,
     code === 'ENOENT' ? msg('data.fileNotHere', { path }) : msg('file.unreadable', { path, reason: String(code) }),
-    msg('data.fileOnEveryNode'),
+    msg('data.sameFile'),
   )
 }
 

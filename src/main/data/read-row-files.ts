@@ -1,5 +1,5 @@
 import { readFile, stat } from 'node:fs/promises'
-import { inputError, problem, type AppError, type Problem } from '../../shared/errors.ts'
+import { inputError, problem, type AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/data.ts'
 import { msg as projectMsg } from '../../shared/messages/en/project.ts'
 import type { Text } from '../../shared/messages/message.ts'
@@ -26,7 +26,7 @@ export interface UploadFolder {
  * read while they are sent. Throws AppError `bad-input`.
  * @param from without it, the task must already contain all files.
  */
-export async function withRowFiles(spec: TaskSpec, from?: UploadFolder, notes: Problem[] = []): Promise<TaskSpec> {
+export async function withRowFiles(spec: TaskSpec, from?: UploadFolder): Promise<TaskSpec> {
   const data = { ...spec.data }
   let room = MAX_BODY_BYTES - storedUploadBytes(Object.values(data))
   for (const [name, templates] of Map.groupBy(rowPathsIn(spec), (path) => path.data)) {
@@ -39,8 +39,6 @@ export async function withRowFiles(spec: TaskSpec, from?: UploadFolder, notes: P
       if (Buffer.isBuffer(file)) room -= file.length
       files.set(path, Buffer.isBuffer(file) ? file.toString('base64') : file)
     }
-    if ([...files.values()].some((file) => typeof file !== 'string'))
-      notes.push(problem(dataPath(name), msg('upload.fromDisk')))
     data[name] = { ...data[name], files: Object.fromEntries(files) }
   }
   return spec.data === undefined ? spec : { ...spec, data }

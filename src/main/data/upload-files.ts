@@ -18,11 +18,28 @@ export async function describeUpload(path: string): Promise<UploadSpec> {
  * its author already knows.
  */
 export async function verifyUploads(uploads: readonly UploadSpec[]): Promise<void> {
-  for (const { path, bytes, hash } of new Map(uploads.map((one) => [JSON.stringify(one), one])).values()) {
-    const found = await stat(path)
-      .then(async (file) => (file.isFile() && file.size === bytes ? describeUpload(path) : null))
-      .catch(() => null)
-    if (found?.hash !== hash)
-      throw new AppError('bad-input', msg('upload.notHere', { path }), { hint: msg('data.fileOnEveryNode') })
-  }
+  for (const upload of uploads)
+    if (!(await hasContent(upload)))
+      throw new AppError('bad-input', msg('upload.notHere', { path: upload.path }), { hint: msg('data.sameFile') })
+}
+
+/** The hashes of the files that were read last, by their path, size and time of modification. */
+const hashes = new Map<string, Promise<string | null>>()
+const MAX_HASHES = 5000
+
+/** Whether the file at this path has this content. A file is read again only after it has changed. */
+export async function hasContent({ path, bytes, hash }: UploadSpec): Promise<boolean> {
+  const file = await stat(path).catch(() => null)
+  if (file === null || !file.isFile() || file.size !== bytes) return false
+  const key = JSON.stringify([path, file.ino, file.size, file.mtimeMs])
+  if (hashes.size >= MAX_HASHES) hashes.clear()
+  const found =
+    hashes.get(key) ??
+    describeUpload(path).then(
+      ({ hash }) => hash,
+      () => null,
+    )
+  hashes.set(key, found)
+  if ((await found) !== hash) hashes.delete(key)
+  return (await found) === hash
 }

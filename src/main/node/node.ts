@@ -22,6 +22,7 @@ import type {
 } from './common/driver.ts'
 import { ID_TAKEN } from './common/process.ts'
 import { rounds } from './common/rounds.ts'
+import type { WorkDeps } from './common/driver.ts'
 import { STRESS, stressDrivers, type DriverKit } from './drivers.ts'
 import { leaveGracefully } from './leadership/leaving.ts'
 import { terms } from './leadership/terms.ts'
@@ -61,6 +62,7 @@ export interface NodeOptions {
   /** `wall`: the machine's clock, ms since the epoch. `uptime`: time since the machine started, including sleep, ms. */
   wall?: () => number
   uptime?: () => number
+  withFiles?: WorkDeps['withFiles']
   onNotice?: (notice: NodeNotice) => void
   /** Called when another living process uses this node's id. This node has then stopped and must be restarted. */
   onIdTaken?: () => void
@@ -121,6 +123,7 @@ export function startNode(options: NodeOptions): RunningNode {
     threads,
     admit,
     whole: (spec) => tasks.whole(spec),
+    withFiles: options.withFiles,
     limits,
     carriesLoad,
     ...common,

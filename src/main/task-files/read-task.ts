@@ -64,19 +64,19 @@ export async function readTask(task: WrittenTask, reading: Reading): Promise<Rea
   problems.push(...(parsed.ok ? maskProblems(parsed.value) : parsed.problems.map((one) => asFlag(one, flags))))
   if (!parsed.ok || problems.length > 0) throw refusal(raw, reading, problems)
   return {
-    spec: await withUploads(parsed.value, task, warnings),
+    spec: await withUploads(parsed.value, task),
     flags: reading.flags && flags,
     warnings: [...warnings, ...parsed.warnings.flatMap((one) => weighed(one, parsed.value, given))],
   }
 }
 
-async function withUploads(spec: TaskSpec, { files, uploads }: WrittenTask, warnings: Problem[]): Promise<TaskSpec> {
+async function withUploads(spec: TaskSpec, { files, uploads }: WrittenTask): Promise<TaskSpec> {
   if (rowPathsIn(spec).length === 0) return spec
   const { withRowFiles } = await import('../data/read-row-files.ts')
   const { isReallyWithin } = await import('../script/load/project-folder.ts')
   const { folder, root } = uploads ?? { folder: files?.folder, root: files?.confined?.root }
   const mayRead = (path: string): boolean => root === undefined || isReallyWithin(path, root)
-  return withRowFiles(spec, folder === undefined ? undefined : { folder, mayRead }, warnings)
+  return withRowFiles(spec, folder === undefined ? undefined : { folder, mayRead })
 }
 
 /** The parser warns of a secret such as `{{env.PWD}}`, but cannot see whether the value really is that of the shell. */

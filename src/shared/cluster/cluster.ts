@@ -1,7 +1,7 @@
 import type { Translatable } from '../messages/message.ts'
 import type { WireError } from '../errors.ts'
 import type { LoadPlan } from '../task/load/load.ts'
-import type { AssignmentPhase, InitialUsers } from '../results/run.ts'
+import type { AssignmentPhase, FileProgress, InitialUsers } from '../results/run.ts'
 import type { Sample, UserProgress } from '../results/sample.ts'
 import type { TaskSpec } from '../task/task.ts'
 
@@ -90,6 +90,11 @@ export interface WorkReport {
    * master can wait for it without a time limit.
    */
   initialUsers?: InitialUsers
+  /**
+   * Until the node is ready, if the task has large files: how much it has received of those that it lacked. It ends a
+   * transfer that makes no progress by itself, so the master can wait for it without a time limit.
+   */
+  files?: FileProgress
   /** The transport implementation that the engine chose, and why. Available from the phase `armed` on. */
   lane?: { lane: string; reason: string } & Translatable
   threads?: number

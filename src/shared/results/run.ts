@@ -110,6 +110,8 @@ export interface RunView extends WithLog, WithTracing, RareCounts {
     toRate?: number
     toUsers?: number
     users?: InitialUsers
+    /** Of the node that has the most left to receive. */
+    files?: FileProgress
   } | null
   events: RunEvent[]
   /** Every node that takes part or took part, in the order in which they joined. */
@@ -198,6 +200,12 @@ export interface RunTotals {
   lagP99: number | null
   inFlight: number
   bytesReceived: number
+}
+
+/** How much a node has received of the large files that it lacked, bytes. */
+export interface FileProgress {
+  received: number
+  bytes: number
 }
 
 /** The virtual users of a script that are created before its load starts. */

@@ -8,7 +8,9 @@ export interface ScriptSpec {
   files?: Record<string, string>
   /** Instead of `files`, if these are too large for a task: their hash. */
   withheldFiles?: string
-  /** The contents of these files. Set in the same way as `localEnv`. */
+  /** The size of the bundle in which these files travel to other nodes. */
+  withheldBytes?: number
+  /** The contents of these files. Set only on the way to a script process. */
   localFiles?: Record<string, Uint8Array>
   /** Values of `__ENV`. */
   env?: Record<string, string>

@@ -282,7 +282,7 @@ export interface DataSpec {
   bytes?: number
   /** SHA-256 of the file, in hexadecimal. */
   hash?: string
-  /** Contents of the file, at most 4 MiB for all data of a task. Larger files must exist on every node. */
+  /** Contents of the file, at most 4 MiB for all data of a task. Larger files travel to the nodes by their hash. */
   content?: string
   /** The files that its rows name for uploads, by path: in base64, or where each node finds them. */
   files?: Record<string, string | UploadSpec>

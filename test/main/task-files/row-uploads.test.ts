@@ -65,7 +65,7 @@ it('sends a body in each round, and reads from the disk what exceeds 4 MiB', asy
   })
   await tryOnce(spec)
   expect(Object.values(files).map((bytes, i) => bytes.equals(visits[i]!.bytes))).toEqual([true, true, true])
-  expect(warnings).toMatchObject([{ message: expect.stringContaining('each machine needs them') }])
+  expect(warnings).toEqual([])
   writeFileSync(join(folder, 'docs/b'), 'other')
   await expect(tryOnce(spec)).rejects.toThrow('different content')
 })

@@ -3,6 +3,10 @@ import type { Message } from '../../../shared/messages/message.ts'
 import type { ClusterView, Notice } from '../../../shared/contract/contract.ts'
 import { elapsed } from '../../../shared/format.ts'
 import type { RunView } from '../../../shared/results/run.ts'
+import { translate } from '../../../shared/locales/translate.ts'
+import { SENDING_TASK } from '../../backend/task-store.ts'
+import { terminalLanguage } from '../../config/language.ts'
+import type { App } from '../app.ts'
 
 type ClusterState = 'led' | 'masterless' | 'cut-off'
 
@@ -38,6 +42,13 @@ function stateText(state: ClusterState, { address, workersStopInMs, master, form
   return master === null ? msg('notice.reconnected') : msg('notice.recovered', { name: master.name })
 }
 
+/** Prints the progress while a large task is sent to Redis. That happens before there is a run to follow. */
+export function printSending({ on }: Pick<App, 'on'>, lang: string | undefined): void {
+  on('notice', ({ id, sentence }) => {
+    if (id === SENDING_TASK) process.stderr.write(`${translate(terminalLanguage(lang), sentence)}\n`)
+  })
+}
+
 /** If a start takes longer than this, a message names the nodes that it is waiting for, ms. */
 const SLOW_START_MS = 3000
 const MAX_NAMED = 5
@@ -54,9 +65,9 @@ export function startNotices(report: (notice: Notice) => void): { update(view: R
   const timer = setInterval(check, SLOW_START_MS).unref()
   return {
     update({ run, pending }) {
-      // On one machine, the progress of its users says more than its name.
-      const showsUsers = pending?.users !== undefined && pending.of === 1
-      waitingFor = run.status === 'starting' && pending?.order === 'start' && !showsUsers ? pending.waitingFor : []
+      // The progress of files says more than names, and on one machine so does that of its users.
+      const showsProgress = pending?.files !== undefined || (pending?.users !== undefined && pending.of === 1)
+      waitingFor = run.status === 'starting' && pending?.order === 'start' && !showsProgress ? pending.waitingFor : []
       if (run.status !== 'starting') clearInterval(timer)
     },
     close: () => clearInterval(timer),

@@ -74,6 +74,7 @@ export async function withApp<R>(
     })
     try {
       if (app.address === null) return await use(app, task)
+      if (!silent && flags.quiet !== true) (await import('./notices.ts')).printSending(app, flags.lang)
       if (required.wanted > 0 && !silent)
         process.stderr.write(
           `Waiting for ${required.wanted} ${required.wanted === 1 ? 'worker' : 'workers'} at ${app.address}.\n`,

@@ -8,6 +8,7 @@ import type { CombinedStore } from '../combined/combined-store.ts'
 import { forCopies, recordingDeletions } from '../combined/copied-runs.ts'
 import { followLiveRuns, type LiveRuns } from '../live-runs.ts'
 import { MemoryClusterState } from '../memory/cluster-state.ts'
+import type { FileExchange } from '../run-files.ts'
 import { openSqliteTaskStore } from '../sqlite/task-store.ts'
 import type { ClusterTaskStore, LocalTaskStore, TaskStore } from '../task-store.ts'
 import type { SummaryWithoutPoints } from '../../../shared/results/summary.ts'
@@ -20,6 +21,8 @@ export interface Backend {
   combined: CombinedStore | null
   /** Null without a cluster. */
   discardTask: ClusterTaskStore['discard'] | null
+  /** Null without a cluster. */
+  files: FileExchange | null
   live: LiveRuns
   /** The store of this machine. In a cluster it still has the settings, own tasks, and copies of the runs. */
   local: LocalTaskStore
@@ -79,6 +82,7 @@ function aloneWith(local: LocalTaskStore, notices: Text[], clock: { now?: () => 
     tasks: recordingDeletions(local),
     combined: null,
     discardTask: null,
+    files: null,
     live,
     local,
     mode: 'local',
@@ -103,7 +107,7 @@ async function inCluster(
     import('../combined/combined-store.ts'),
   ])
   const how = { onNotice, ...(options.now === undefined ? {} : { now: options.now }) }
-  const { cluster, tasks, link } = await (options.patience === undefined
+  const { cluster, tasks, files, link } = await (options.patience === undefined
     ? openRedisBackend(redis, how)
     : awaitRedisBackend(redis, how, options.patience))
   for (const notice of link.notices) onNotice(notice)
@@ -133,6 +137,7 @@ async function inCluster(
     tasks,
     combined,
     discardTask: (id) => tasks.discard(id),
+    files,
     live,
     local,
     mode: 'redis',

@@ -5,9 +5,13 @@ import { isLoopback, labelOf, parseRedisAddress } from '../../../shared/cluster/
 import { formatDuration } from '../../../shared/duration.ts'
 import { AppError, explanationOf } from '../../../shared/errors.ts'
 import type { ClusterState, Notify, Patience } from '../cluster-state.ts'
-import type { ClusterTaskStore } from '../task-store.ts'
+import { SENDING_TASK, type ClusterTaskStore } from '../task-store.ts'
 import { openRedisClusterState } from './cluster-state.ts'
 import { connectRedis, type RedisLink } from './connection.ts'
+import { Envelopes, Vault } from './envelopes.ts'
+import { redisFileExchange } from './file-exchange.ts'
+import { RedisSpace } from './space.ts'
+import type { FileExchange } from '../run-files.ts'
 import { explainRedis, failureOf, type RedisFailure } from './failures.ts'
 import { openRedisTaskStore } from './task-store.ts'
 
@@ -15,6 +19,7 @@ import { openRedisTaskStore } from './task-store.ts'
 export interface RedisParts {
   cluster: ClusterState
   tasks: ClusterTaskStore
+  files: FileExchange
   link: RedisLink
 }
 
@@ -38,10 +43,12 @@ export async function openRedisBackend(
     const tasks = openRedisTaskStore(link, {
       namespace,
       secret,
+      onProgress: (text) => options.onNotice(text, 'info', SENDING_TASK),
       ...(options.now === undefined ? {} : { now: options.now }),
     })
     followOutages(link, options.onNotice)
-    return { cluster, tasks, link }
+    const vault = new Vault(new Envelopes(secret, namespace), options.onNotice)
+    return { cluster, tasks, files: redisFileExchange(new RedisSpace(link, namespace), vault), link }
   } catch (error) {
     link.close()
     throw error

@@ -54,7 +54,7 @@ export const COMMANDS: Options = {
   reconnectOnError: (error) => (error.message.includes('READONLY') ? 1 : false),
 }
 
-/** Options for large values. The time is enough for 4 MiB at about 1.5 Mbit/s. */
+/** Options for large values, for which Redis can need some time. */
 export const TRANSFER: Options = { ...COMMANDS, commandTimeout: 30_000 }
 
 /** Options for subscriptions: they wait for a connection and are restored with it. */

@@ -94,6 +94,7 @@ const CAPS = {
   setting: 256 << 10,
   job: 8 << 20,
   piece: 1 << 20,
+  want: 8 << 10,
 } as const
 
 export type Purpose = keyof typeof CAPS

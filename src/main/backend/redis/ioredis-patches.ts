@@ -12,9 +12,19 @@ const receivedAt = new WeakMap<Socket, { ms: number }>()
 export function timeOutOnSilence(): void {
   const { sendCommand } = Redis.prototype as { sendCommand: (this: Redis, ...args: unknown[]) => unknown }
   Redis.prototype.sendCommand = function (this: Redis, command: Command, ...rest: unknown[]) {
-    command.setTimeout = (limitMs) => watch(command, limitMs, this.stream)
+    command.setTimeout = (limitMs) => watch(command, limitMs + sendingMs(command), this.stream)
     return sendCommand.call(this, command, ...rest)
   }
+}
+
+/** The slowest link that a large command must be able to cross, bytes per ms. Smaller ones get no extra time. */
+const SLOWEST_LINK = 20
+const LARGE_BYTES = 128_000
+
+/** A server is also silent while it receives a command. How far that has got is hidden by the system's buffers. */
+function sendingMs({ args }: Command): number {
+  const bytes = args.reduce<number>((sum, arg) => sum + ((arg as { length?: number } | null)?.length ?? 0), 0)
+  return bytes > LARGE_BYTES ? bytes / SLOWEST_LINK : 0
 }
 
 function watch(command: Command, limitMs: number, socket: Socket | undefined): void {

@@ -1,14 +1,22 @@
 import { z } from 'zod'
+import { bytes } from '../../../shared/format.ts'
+import { msg } from '../../../shared/messages/en/store.ts'
+import type { Text } from '../../../shared/messages/message.ts'
 import { hashesIn, lightSpec, wholeSpec } from '../../../shared/task/workload/large-texts.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { hashOf, RecentTexts } from '../large-texts.ts'
 import type { Vault } from './envelopes.ts'
 import { allNodesSpeak } from './node-list.ts'
 import { script } from './script.ts'
-import { replyText, type RedisSpace } from './space.ts'
+import type { RedisClient } from './clients.ts'
+import { LinkPace, PIECE_BYTES, pieceCount } from './link-pace.ts'
+import { numberOf, replyText, type RedisSpace } from './space.ts'
 
 /** The first minor version of the protocol in which nodes can read large texts that are stored separately. */
 const FINDS_TEXTS = 1
+/** Texts cross the link in pieces. These are deleted if nobody has used them for this long, ms. */
+const PIECES_KEPT_MS = 15_000
+const PROGRESS_EVERY_MS = 3000
 
 /**
  * Stores each large text of a cluster's tasks and runs only once, and records which tasks and runs use it. While a node
@@ -21,7 +29,11 @@ export class RedisLargeTexts {
   readonly #recent = new RecentTexts()
   readonly #downloads = new Map<string, Promise<string | null>>()
 
-  constructor(space: RedisSpace, vault: Vault) {
+  readonly #onProgress: (text: Text) => void
+
+  /** @param onProgress is called every few seconds while a text is uploaded. */
+  constructor(space: RedisSpace, vault: Vault, onProgress: (text: Text) => void = () => undefined) {
+    this.#onProgress = onProgress
     this.#space = space
     this.#vault = vault
   }
@@ -67,8 +79,26 @@ export class RedisLargeTexts {
   /** Resolves with whether the text is in Redis now. */
   async #store(hash: string, owner: string, sealed: string): Promise<boolean> {
     const space = this.#space
-    if (sealed === '') return (await space.run(keepText, [hash, owner, ''])) === 1
-    return (await space.transfer((redis) => redis.eval(keepText.source, 1, space.prefix, hash, owner, sealed))) === 1
+    const pieces = sealed === '' ? 0 : await space.transfer((redis) => this.#upload(redis, hash, Buffer.from(sealed)))
+    return (await space.run(keepText, [hash, owner, pieces])) === 1
+  }
+
+  /** Resolves with the number of pieces. */
+  async #upload(redis: RedisClient, hash: string, sealed: Buffer): Promise<number> {
+    const [key, count] = [`${this.#space.prefix}store:upload:${hash}`, pieceCount(sealed.length)]
+    const pieceOf = (number: number): Buffer => sealed.subarray(number * PIECE_BYTES, (number + 1) * PIECE_BYTES)
+    let [sent, shownAt] = [0, performance.now()]
+    await (
+      await LinkPace.of(redis)
+    ).carryAll(count, async (numbers) => {
+      const pieces = new Map(numbers.map((number) => [`${number}`, pieceOf(number)]))
+      await Promise.all([redis.hset(key, pieces), redis.pexpire(key, PIECES_KEPT_MS)])
+      sent = Math.min(sealed.length, sent + numbers.length * PIECE_BYTES)
+      if (performance.now() - shownAt < PROGRESS_EVERY_MS) return
+      shownAt = performance.now()
+      this.#onProgress(msg('task.sending', { sent: bytes(sent), all: bytes(sealed.length) }))
+    })
+    return count
   }
 
   /** Empty if this process does not have the text. */
@@ -85,12 +115,32 @@ export class RedisLargeTexts {
   }
 
   async #download(hash: string): Promise<string | null> {
-    const sealed = replyText(
-      await this.#space.transfer((redis) => redis.hget(`${this.#space.prefix}store:text:${hash}`, 'text')),
+    // A full Redis has no room for the pieces.
+    const count = numberOf(await this.#space.run(splitText, [hash, PIECE_BYTES, PIECES_KEPT_MS]).catch(() => 0))
+    const sealed = await this.#space.transfer(
+      async (redis) =>
+        (await this.#readPieces(redis, hash, count)) ??
+        replyText(await redis.hget(`${this.#space.prefix}store:text:${hash}`, 'text')),
     )
     const text = this.#vault.open<string>('text', placeOf(hash), sealed, z.string())
     if (text !== null) this.#recent.add(hash, text)
     return text
+  }
+
+  /** Null if one is missing. */
+  async #readPieces(redis: RedisClient, hash: string, count: number): Promise<string | null> {
+    if (count === 0) return null
+    const [key, pieces] = [`${this.#space.prefix}store:pieces:${hash}`, [] as (Buffer | null)[]]
+    await (
+      await LinkPace.of(redis)
+    ).carryAll(count, async (numbers) => {
+      const [found] = await Promise.all([
+        redis.hmgetBuffer(key, ...numbers.map(String)),
+        redis.pexpire(key, PIECES_KEPT_MS),
+      ])
+      numbers.forEach((number, i) => (pieces[number] = found[i] ?? null))
+    })
+    return pieces.every((piece) => piece !== null) ? Buffer.concat(pieces).toString() : null
   }
 }
 
@@ -99,10 +149,10 @@ function placeOf(hash: string): string {
 }
 
 /**
- * Records that a task or run uses a large text, and stores the text if it is given.
+ * Records that a task or run uses a large text, and joins the text from its uploaded pieces.
  *
  * KEYS 1 prefix
- * ARGV 1 hash · 2 task or run · 3 envelope, or '' to check first whether it is there
+ * ARGV 1 hash · 2 task or run · 3 number of pieces, or 0 to check first whether it is there
  * returns 1 if the text is there now, else 0
  */
 const keepText = script(
@@ -110,8 +160,37 @@ const keepText = script(
   `
 local text = P .. 'store:text:' .. ARGV[1]
 redis.call('HSET', text, 'of:' .. ARGV[2], '1')
-if ARGV[3] ~= '' then redis.call('HSET', text, 'text', ARGV[3]) end
+local upload, pieces = P .. 'store:upload:' .. ARGV[1], {}
+for n = 1, whole(ARGV[3]) do
+  pieces[n] = redis.call('HGET', upload, n - 1)
+  if not pieces[n] then return redis.call('HEXISTS', text, 'text') end
+end
+if #pieces > 0 then
+  redis.call('DEL', upload, P .. 'store:pieces:' .. ARGV[1])
+  redis.call('HSET', text, 'text', table.concat(pieces))
+end
 return redis.call('HEXISTS', text, 'text')
+`,
+  'bulk',
+)
+
+/**
+ * Makes a copy of a large text in pieces, which all its readers share for a short time.
+ *
+ * KEYS 1 prefix
+ * ARGV 1 hash · 2 bytes of a piece · 3 how long the copy is kept, ms
+ * returns the number of pieces
+ */
+const splitText = script(
+  'split-text',
+  `
+local pieces, size = P .. 'store:pieces:' .. ARGV[1], whole(ARGV[2])
+if redis.call('EXISTS', pieces) == 0 then
+  local text = redis.call('HGET', P .. 'store:text:' .. ARGV[1], 'text') or ''
+  for n = 1, math.ceil(#text / size) do redis.call('HSET', pieces, n - 1, string.sub(text, (n - 1) * size + 1, n * size)) end
+end
+redis.call('PEXPIRE', pieces, ARGV[3])
+return redis.call('HLEN', pieces)
 `,
   'bulk',
 )
@@ -127,7 +206,7 @@ const releaseText = script(
   `
 local text = P .. 'store:text:' .. ARGV[1]
 redis.call('HDEL', text, 'of:' .. ARGV[2])
-if redis.call('HLEN', text) <= 1 then redis.call('DEL', text) end
+if redis.call('HLEN', text) <= 1 then redis.call('DEL', text, P .. 'store:pieces:' .. ARGV[1]) end
 return 'done'
 `,
 )

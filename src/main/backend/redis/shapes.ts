@@ -43,6 +43,7 @@ export const nodeShape = z.looseObject({
       revision: whole,
       phase,
       initialUsers: z.looseObject({ created: whole, wanted: whole }).optional(),
+      files: z.looseObject({ received: whole, bytes: whole }).optional(),
     }),
   ),
 })

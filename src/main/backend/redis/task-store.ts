@@ -26,6 +26,8 @@ interface RedisTaskStoreOptions {
   namespace: string
   secret: string
   now?: () => number
+  /** Is called every few seconds while a large task is uploaded. */
+  onProgress?: (text: Text) => void
 }
 
 /** Maximum number of messages kept for the user. */
@@ -49,10 +51,10 @@ class RedisTaskStore implements ClusterTaskStore {
   readonly #now: () => number
   readonly #notices: Text[] = []
 
-  constructor(link: RedisLink, { namespace, secret, now = Date.now }: RedisTaskStoreOptions) {
+  constructor(link: RedisLink, { namespace, secret, now = Date.now, onProgress }: RedisTaskStoreOptions) {
     this.#space = new RedisSpace(link, namespace)
     this.#vault = new Vault(new Envelopes(secret, namespace), (text) => this.#note(text))
-    this.#texts = new RedisLargeTexts(this.#space, this.#vault)
+    this.#texts = new RedisLargeTexts(this.#space, this.#vault, onProgress)
     this.#tasks = new StoredTasks(this.#space, this.#vault, this.#texts)
     this.#runs = new StoredRuns(this.#space, this.#vault, this.#texts)
     this.#now = now

@@ -50,7 +50,11 @@ function plainProgress(language: Language): Progress {
   return {
     show: (next) => {
       view = next
-      if (view.pending?.users === undefined || performance.now() - startShownAt < START_LINE_MS) return
+      if (
+        (view.pending?.users ?? view.pending?.files) === undefined ||
+        performance.now() - startShownAt < START_LINE_MS
+      )
+        return
       startShownAt = performance.now()
       process.stderr.write(`${translate(language, view.sentence)}\n`)
     },

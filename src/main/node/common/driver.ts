@@ -1,7 +1,7 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import type { Lease, Manifest, NodeInfo, WorkReport } from '../../../shared/cluster/cluster.ts'
 import type { Timings } from '../../../shared/cluster/timings.ts'
-import type { Run } from '../../../shared/results/run.ts'
+import type { FileProgress, Run } from '../../../shared/results/run.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 import type { Acquired, AggregateCommit, Applied, ClusterState, HeartbeatReply } from '../../backend/cluster-state.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
@@ -203,6 +203,16 @@ export interface NodeLimits {
   stopAtErrors: number | null
 }
 
+/** A node's request for the large files of a run. */
+export interface FileRequest {
+  runId: string
+  spec: TaskSpec
+  /** Aborted when the run has ended on this node. */
+  over: AbortSignal
+  /** Is called if there are such files, with a function that tells the progress. */
+  follow: (progress: () => FileProgress) => void
+}
+
 export interface WorkDeps {
   cluster: ClusterState
   engine: Engine
@@ -215,6 +225,8 @@ export interface WorkDeps {
   admit: (spec: TaskSpec, runId: string) => Promise<void>
   /** Loads the large parts of a task, which assignments leave out. */
   whole: (spec: TaskSpec) => Promise<TaskSpec>
+  /** Resolves with a task whose large files are on this machine. Without it, they must be at the paths in the task. */
+  withFiles?: ((request: FileRequest) => Promise<TaskSpec>) | undefined
   limits: NodeLimits
   /** False: the node takes part in the cluster and may become master, but gets no load. Default: true. */
   carriesLoad?: boolean

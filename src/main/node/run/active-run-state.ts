@@ -307,6 +307,11 @@ export function isPreparing({ report }: Participant): boolean {
   return report?.phase === 'prepare' && report.initialUsers !== undefined && !hasProblem(report)
 }
 
+/** Whether the node is receiving or checking large files; see `WorkReport.files`. */
+export function awaitsFiles(participant: Participant): boolean {
+  return isPreparing(participant) && participant.report?.files !== undefined
+}
+
 /** Whether the node cannot execute the run. */
 export function hasProblem(report: WorkReport | null): boolean {
   return report?.problem !== undefined
@@ -315,7 +320,7 @@ export function hasProblem(report: WorkReport | null): boolean {
 /** Whether a report contains anything new. */
 export function hasChanged(
   { report: known }: Participant,
-  { epoch, revision, phase, lane, problem, initialUsers }: WorkReport,
+  { epoch, revision, phase, lane, problem, initialUsers, files }: WorkReport,
 ): boolean {
   return (
     known === null ||
@@ -323,6 +328,8 @@ export function hasChanged(
     known.revision !== revision ||
     known.phase !== phase ||
     (phase === 'prepare' && JSON.stringify(known.initialUsers) !== JSON.stringify(initialUsers)) ||
+    known.files?.received !== files?.received ||
+    known.files?.bytes !== files?.bytes ||
     (known.lane === undefined) !== (lane === undefined) ||
     known.problem?.message !== problem?.message
   )

@@ -163,6 +163,11 @@ export class ActiveRun {
     for (const participant of this.#state.participants.filter(isPreparing)) this.#set(participant, { invitedAt: now })
   }
 
+  /** While files travel, all time limits of the start wait, and nodes that appear still take part from the beginning. */
+  waitForFiles(now: number): void {
+    this.#state.openedAt = now
+  }
+
   /** Lets a run fail instead of beginning. The nodes stop without having sent anything. */
   refuse(reason: Text): void {
     const state = this.#state

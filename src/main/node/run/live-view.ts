@@ -15,7 +15,7 @@ import {
 import type { ActiveRun } from './active-run.ts'
 import type { RunResults } from './run-results.ts'
 import { laneOfRun } from './lane-of-run.ts'
-import { startingSentence, sumOfUsers } from '../../../shared/results/initial-users.ts'
+import { slowestTransfer, startingSentence, sumOfUsers } from '../../../shared/results/start-progress.ts'
 import { scaleOf } from '../../../shared/task/load/scaled-load.ts'
 import { significant } from '../../../shared/format.ts'
 
@@ -50,7 +50,7 @@ export function liveViewOf(
   const pending = pendingOf(run, epoch)
   const verdict = hasBegun(state)
     ? judgeLive(aggregate, { nodes, events }, queued)
-    : { sentence: startingSentence(pending?.users), tone: 'pending' as const }
+    : { sentence: startingSentence(pending ?? {}), tone: 'pending' as const }
   return {
     run: state.run,
     ...planOf(state.load),
@@ -86,6 +86,7 @@ function pendingOf(run: ActiveRun, epoch: number): RunView['pending'] {
   const users = sumOfUsers(activeParticipants(run.state).map(({ report }) => report?.initialUsers))
   return {
     ...(phase === 'prepare' && users.wanted > 0 ? { users } : {}),
+    ...(phase === 'prepare' ? slowestTransfer(late.map(({ report }) => report?.files)) : {}),
     order: command.kind,
     waitingFor: late.map(({ name }) => name),
     of: participants.filter(({ status }) => status === 'in').length,

@@ -3,6 +3,7 @@ import { messageOfField, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import {
   activeParticipants,
+  awaitsFiles,
   awaitsNodes,
   hasBegun,
   hasProblem,
@@ -67,6 +68,8 @@ function awaitsMonitors({ state }: ActiveRun, { now }: Round, monitored: Monitor
 function waitWhilePreparing(runs: readonly ActiveRun[], { now }: Round): void {
   if (runs.some(({ state }) => activeParticipants(state).some(isPreparing)))
     for (const run of runs) run.keepWaiting(now)
+  if (runs.some(({ state }) => activeParticipants(state).some(awaitsFiles)))
+    for (const run of runs) run.waitForFiles(now)
 }
 
 /**

@@ -458,6 +458,7 @@ export class StressWorkDriver extends MemberDriver {
           maxInFlight: () => limits.maxInFlight,
           admit: (assignment) => admitRun({ name, limits, admit }, assignment),
           whole: (spec) => wholeTask(spec, whole),
+          withFiles: deps.withFiles,
         }),
     )
   }

@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { messageOfField, texts } from '../../../shared/messages/message.ts'
 import type { Assignment, WorkReport } from '../../../shared/cluster/cluster.ts'
-import type { AssignmentPhase, InitialUsers } from '../../../shared/results/run.ts'
+import type { AssignmentPhase, FileProgress, InitialUsers } from '../../../shared/results/run.ts'
 import { AppError, detailedReasonOf, type Problem, errorReason } from '../../../shared/errors.ts'
 import {
   cumulative,
@@ -20,6 +20,7 @@ import { reportsProgress, userCount } from '../../../shared/cluster/user-progres
 import { seedOf } from '../../../shared/seed.ts'
 import { positionAfterChange } from '../../../shared/task/load/profile-arrivals.ts'
 import { AFTER_LAST_MS, graceOf, LONGEST_LEAD_MS } from '../common/run-times.ts'
+import type { WorkDeps } from '../common/driver.ts'
 import { SampleRing } from './sample-ring.ts'
 import { UserHandover } from './user-handover.ts'
 import { RunSleep } from './run-sleep.ts'
@@ -36,6 +37,7 @@ export interface WorkRunDeps {
   admit: (assignment: Assignment) => Promise<void>
   /** Adds the large parts that an assignment leaves out. Throws AppError if one cannot be read. */
   whole: (spec: TaskSpec) => Promise<TaskSpec>
+  withFiles?: WorkDeps['withFiles']
   /** Whether other nodes may execute parts of the same run, so that all have to follow one clock. */
   isShared: boolean
   /** Steady clock of this node. */
@@ -56,6 +58,7 @@ export interface WorkRunDeps {
 const CATCH_UP_MS = 1500
 /** A node that joins late starts sending this long from now, so that its engine threads get the command in time, ms. */
 const JOIN_LEAD_MS = 20
+const NO_USERS: InitialUsers = { created: 0, wanted: 0 }
 
 /** One run on this node. Makes the engine follow the newest assignment. */
 export class WorkRun {
@@ -63,7 +66,9 @@ export class WorkRun {
   readonly #deps: WorkRunDeps
   readonly #users: UserHandover
   #preparation = new AbortController()
+  readonly #over = new AbortController()
   #initialUsers: InitialUsers | undefined
+  #files: (() => FileProgress) | null = null
   #assignment: Assignment
   #stamp: Applied
   #engineRun: EngineRun | null = null
@@ -114,6 +119,8 @@ export class WorkRun {
       ...(this.#users.stamp ?? this.#stamp),
       phase: this.#complete && this.ring.allAccepted ? 'stop' : this.#phase,
       ...this.#timing,
+      // With `initialUsers`, masters of older releases wait too.
+      ...(this.#files === null || this.#phase !== 'prepare' ? {} : { files: this.#files(), initialUsers: NO_USERS }),
       ...(this.#initialUsers === undefined || this.#begun ? {} : { initialUsers: this.#initialUsers }),
       ...(this.#knowsUsers ? { users: this.#users.progress } : {}),
       ...(this.#cutShort && this.#problem === undefined ? { samples: this.ring.lastSeq } : {}),
@@ -256,7 +263,7 @@ export class WorkRun {
     let engine: EngineRun
     try {
       await this.#deps.admit(this.#assignment)
-      const spec = await this.#deps.whole(this.#assignment.spec)
+      const spec = await this.#completeTask()
       const { runId, load, share } = this.#assignment
       this.#noteInForce(this.#assignment)
       engine = await this.#deps.engine.prepare(
@@ -285,6 +292,16 @@ export class WorkRun {
     if (this.#phase === 'prepare') this.#phase = 'armed'
     this.#apply()
     this.#deps.onChange()
+  }
+
+  /** The task with its large parts, and with the paths that its large files have on this machine. */
+  #completeTask(): Promise<TaskSpec> {
+    const { whole, withFiles } = this.#deps
+    const { runId, spec } = this.#assignment
+    const follow = (progress: () => FileProgress): void => void (this.#files = progress)
+    return withFiles === undefined
+      ? whole(spec)
+      : whole(spec).then((found) => withFiles({ runId, spec: found, over: this.#over.signal, follow }))
   }
 
   /**
@@ -424,6 +441,7 @@ export class WorkRun {
 
   #end(): void {
     this.#complete = true
+    this.#over.abort()
     this.#users.loseEngine()
     clearTimeout(this.#startTimer)
     this.#deps.onChange()

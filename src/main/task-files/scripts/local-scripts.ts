@@ -3,7 +3,7 @@ import { MAX_LOCAL_FILE_BYTES, type ScriptSpec } from '../../../shared/task/scri
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
 
-/** What a script gets only from the process that has read it from disk. It is never stored or sent to other nodes. */
+/** What a script gets only from the process that has read it from disk. It is never stored with the task. */
 export interface LocalParts {
   /** The environment variables that are not part of the task. */
   env: Record<string, string>
@@ -44,12 +44,13 @@ export function withLocalEnv<T extends { script?: ScriptSpec }>(spec: T): T {
     script !== undefined && (script.withheldEnv ?? script.withheldFiles) !== undefined
       ? localPartsOf(script)
       : undefined
-  return parts === undefined ? spec : { ...spec, script: { ...script, localEnv: parts.env, localFiles: parts.files } }
+  if (parts === undefined) return spec
+  return { ...spec, script: { ...script, localEnv: parts.env, localFiles: parts.files ?? script?.localFiles } }
 }
 
-/** Throws AppError `bad-input` if a node that is to execute the script would lack its files. */
-export function requireFiles({ script }: { script?: ScriptSpec }, isCluster: boolean): void {
-  if (script?.withheldFiles !== undefined && (isCluster || localPartsOf(script)?.files === undefined))
+/** Throws AppError `bad-input` if the files of a script are neither in its task nor in this process. */
+export function requireFiles({ script }: { script?: ScriptSpec }): void {
+  if (script?.withheldFiles !== undefined && localPartsOf(script)?.files === undefined)
     throw new AppError('bad-input', msg('script.filesWithheld'), { hint: msg('script.runAlone') })
 }
 

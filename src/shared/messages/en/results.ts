@@ -4,6 +4,7 @@ import { common } from './common.ts'
 /** Messages about results: the verdict, the search for capacity, comparisons, monitors and stored files. */
 export const results = {
   'verdict.starting': 'Starting.',
+  'verdict.sending-files': 'Sending files to the workers: {sent} of {all}.',
   'verdict.creating-users': 'Creating virtual users: {created} of {wanted}.',
   'verdict.warming-up': 'Warming up until {until}; this time is not included in the result.',
   'verdict.could-not-run': 'The run could not be executed: {reason}',

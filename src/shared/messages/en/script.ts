@@ -20,9 +20,8 @@ export const script = {
     'Not all modules of the script were found. Call require() with at most {most} computed names, and not in eval().',
   'script.variablesSent':
     'The script copies __ENV or computes names of variables. Other machines get only these: {names}. Pass others with -e NAME=value.',
-  'script.filesWithheld':
-    'The script opens more than 6 MiB or 1,000 files, so its files are neither stored with the task nor sent to a cluster.',
-  'script.runAlone': 'Run the script file with stampede run on one machine, or make its files smaller.',
+  'script.filesWithheld': 'The script opens more than 6 MiB or 1,000 files, so its files are not stored with the task.',
+  'script.runAlone': 'Run the script file itself, or make its files smaller.',
   'script.archiveInvalid': '{file} is damaged, or is not an archive of k6.',
   'script.createArchive': 'Create one with: k6 archive script.js',
   'script.stageFailed': '{name}() failed: {reason}',

@@ -197,6 +197,10 @@ export const store = {
   'hint.tryAgain': 'Try again.',
   'task.writeConflict': 'Other processes keep changing this task.',
   'envelope.fieldMissing': 'it has no {path}',
+  'files.nobodySends': 'No machine of the cluster sends it.',
+  'files.startWhereTheyAre':
+    'Start the run on the machine that has the file, and keep it connected until the load has begun.',
+  'task.sending': 'Sending the task to Redis: {sent} of {all}.',
   'envelope.otherPlace': 'it was signed for another key',
   'redis.entryIgnored': 'A {what} in Redis ({place}) was ignored: {reason}.',
   'redis.entriesRefused':

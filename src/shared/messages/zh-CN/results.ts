@@ -2,6 +2,7 @@ import type { results as english } from '../en/results.ts'
 
 export const results: Record<keyof typeof english, string> = {
   'verdict.starting': '正在启动。',
+  'verdict.sending-files': '正在向工作节点发送文件：{sent} / {all}。',
   'verdict.creating-users': '正在创建虚拟用户：{created} / {wanted}。',
   'verdict.warming-up': '预热至 {until}，期间数据不计入结果。',
   'verdict.could-not-run': '无法执行本次运行：{reason}',

@@ -17,8 +17,8 @@ export const script: Record<keyof typeof english, string> = {
     '未能找到脚本的全部模块。require() 最多使用 {most} 个计算得出的名称，且不能在 eval() 中调用。',
   'script.variablesSent':
     '脚本会复制 __ENV 或动态计算变量名。其他机器只会收到这些变量：{names}。其余变量请用 -e NAME=value 传入。',
-  'script.filesWithheld': '脚本打开的文件超过 6 MiB 或 1,000 个，因此这些文件不会随任务保存，也不会发送到集群。',
-  'script.runAlone': '请在单台机器上用 stampede run 运行脚本文件，或缩小这些文件。',
+  'script.filesWithheld': '脚本打开的文件超过 6 MiB 或 1,000 个，因此这些文件不会随任务保存。',
+  'script.runAlone': '请直接运行脚本文件，或缩小这些文件。',
   'script.archiveInvalid': '{file} 已损坏，或不是 k6 归档文件。',
   'script.createArchive': '可用此命令创建：k6 archive script.js',
   'script.stageFailed': '{name}() 失败：{reason}',

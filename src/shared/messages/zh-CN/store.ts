@@ -185,6 +185,9 @@ export const store: Record<keyof typeof english, string> = {
   'hint.tryAgain': '请重试。',
   'task.writeConflict': '此任务正被多方同时修改。',
   'envelope.fieldMissing': '缺少{path}',
+  'files.nobodySends': '集群中没有机器发送该文件。',
+  'files.startWhereTheyAre': '请在拥有该文件的机器上启动运行，并保持连接直到负载开始。',
+  'task.sending': '正在将任务发送到 Redis：{sent} / {all}。',
   'envelope.otherPlace': '内容与位置不符',
   'redis.entryIgnored': '已忽略 Redis 中的{what}（{place}）：{reason}。',
   'redis.entriesRefused':

@@ -9,7 +9,7 @@ import { decisiveThresholds, judgeLiveWhole, messageOf } from './whole-verdict.t
 import type { LiveVerdict } from '../verdict/verdict.ts'
 import { isSuccess } from '../verdict/decide-ending.ts'
 import { joinLanes } from '../lane-names.ts'
-import { startingSentence, sumOfUsers } from '../initial-users.ts'
+import { slowestTransfer, startingSentence, sumOfUsers } from '../start-progress.ts'
 import { withoutLog } from '../run-log.ts'
 import { tracingOfScenarios, withoutTracing } from '../counting/tracing-total.ts'
 import { amountAt } from '../../task/workload/changed-load.ts'
@@ -67,7 +67,15 @@ function judge(
   meta: { nodes: RunNode[]; events: readonly RunEvent[] },
 ): LiveVerdict {
   if (scenarios.every(({ view }) => view.run.status === 'starting'))
-    return { sentence: startingSentence(sumOfUsers(scenarios.map(({ view }) => view.pending?.users))), tone: 'pending' }
+    return {
+      sentence: startingSentence(
+        pendingOf(
+          results,
+          scenarios.map(({ view }) => view),
+        ) ?? {},
+      ),
+      tone: 'pending',
+    }
   const judged = scenarios.map(({ name, view: { run, cause, sentence, tone, thresholds } }) => ({
     name,
     ...(cause === undefined ? {} : { cause }),
@@ -108,6 +116,7 @@ function pendingOf(results: ScenarioResults, views: readonly RunView[]): RunView
   const users = sumOfUsers(pending.map((each) => each.users))
   return {
     ...(users.wanted > 0 ? { users } : {}),
+    ...slowestTransfer(pending.map(({ files }) => files)),
     order: first.order,
     waitingFor: [...new Set(pending.flatMap(({ waitingFor }) => waitingFor))],
     of: Math.max(...pending.map(({ of }) => of)),

@@ -54,6 +54,7 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
   script: kind<Omit<ScriptSpec, 'overridden'>>(({ script }) => [script], {
     ...since(1, 'file modules files env options scenario exec setupData sharedArrays wholeThresholds userOffset'),
     ...since(2, 'rpsShare withheldEnv localEnv withheldFiles localFiles plannedUsers'),
+    ...since(4, 'withheldBytes'),
   }),
   relogin: kind<Spec.ReloginSpec>(({ relogin }) => [relogin], { ...since(2, 'status after') }),
   auth: kind<Spec.AuthSpec>((task) => withSteps(task).map(({ auth }) => auth), {

@@ -1,5 +1,6 @@
+import { ofEach } from '../../records.ts'
 import { hasCode } from '../code.ts'
-import type { TaskSpec } from '../task.ts'
+import type { DataSpec, RequestSpec, TaskSpec, UploadSpec } from '../task.ts'
 import { uploadsOf } from '../workload/uploads.ts'
 
 /** The data files and uploads that are too large to be part of the task, and that each node reads from its disk. */
@@ -8,6 +9,48 @@ export function localFilesOf(spec: TaskSpec): { path: string; hash: string | und
     content === undefined ? [{ path: csv ?? jsonl ?? '', hash }] : [],
   )
   return [...data, ...uploadsOf(spec).map(({ path, hash }) => ({ path, hash }))]
+}
+
+/** A node receives at most this much for one run. */
+export const MAX_TRANSFER_BYTES = 2e9
+
+/** The files of a whole task and its scenarios that can travel to a node that lacks them. */
+export function largeFilesOf(spec: TaskSpec): UploadSpec[] {
+  const parts = [spec, ...Object.values(spec.scenarios ?? {})]
+  return [
+    ...Object.values(spec.data ?? {}).flatMap((data) => fileOfData(data) ?? []),
+    ...parts.flatMap((part) => uploadsOf({ ...part, data: spec.data })),
+  ]
+}
+
+/** A task without scenarios whose {@link largeFilesOf} are at other paths. */
+export function withFilesAt(spec: TaskSpec, pathOf: (file: UploadSpec) => string | undefined): TaskSpec {
+  const moved = (file: UploadSpec): UploadSpec => ({ ...file, path: pathOf(file) ?? file.path })
+  const withUpload = <T extends { upload?: UploadSpec }>(holder: T): T =>
+    holder.upload === undefined ? holder : { ...holder, upload: moved(holder.upload) }
+  const ofRequest = (request: RequestSpec): RequestSpec =>
+    withUpload(request.multipart === undefined ? request : { ...request, multipart: request.multipart.map(withUpload) })
+  const ofData = (data: DataSpec): DataSpec => {
+    const file = fileOfData(data)
+    return {
+      ...data,
+      ...(file && { [data.jsonl === undefined ? 'csv' : 'jsonl']: moved(file).path }),
+      ...(data.files && { files: ofEach(data.files, (one) => (typeof one === 'string' ? one : moved(one))) }),
+    }
+  }
+  return {
+    ...spec,
+    request: ofRequest(spec.request),
+    ...(spec.steps && { steps: spec.steps.map((step) => ({ ...step, request: ofRequest(step.request) })) }),
+    ...(spec.data && { data: ofEach(spec.data, ofData) }),
+  }
+}
+
+function fileOfData({ csv, jsonl, content, hash, bytes }: DataSpec): UploadSpec | null {
+  const path = csv ?? jsonl
+  return content === undefined && path !== undefined && hash !== undefined && bytes !== undefined
+    ? { path, hash, bytes }
+    : null
 }
 
 /**

@@ -26,7 +26,7 @@ const PART_KEYS = ['name', 'value', 'base64', 'file', 'upload', 'filename', 'con
 const TOO_LARGE = msg('body.sendSmaller')
 
 export const uploadObject = z.strictObject({
-  path: z.string().min(1).max(4096).meta({ description: 'Path of a large file, the same on each machine.' }),
+  path: z.string().min(1).max(4096).meta({ description: 'Path of a large file, on the machine that starts the run.' }),
   bytes: z.int().min(1).meta({ description: 'Its size.' }),
   hash: z
     .string()

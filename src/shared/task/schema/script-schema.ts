@@ -22,6 +22,7 @@ const KEYS = [
   'files',
   'env',
   ...WITHHELD,
+  'withheldBytes',
   'options',
   'overridden',
   'scenario',
@@ -62,6 +63,7 @@ export const scriptField = field(readScript, {
       type: 'string',
       description: 'Hash of files that are too large for a task. Set when the script is read.',
     },
+    withheldBytes: { type: 'integer', description: 'Size of these files. Set when the script is read.' },
     withheldEnv: {
       type: 'string',
       description: 'Hashed names of the environment variables that are not in env. Set when the script is read.',
@@ -116,7 +118,7 @@ function readScript(script: unknown, refuse: Refuse): ScriptSpec | undefined {
       msg('hint.known', { known: KEYS.join(', ') }),
       [strange],
     )
-  const { file, options = {}, scenario, exec, setupData } = script
+  const { file, options = {}, scenario, exec, setupData, withheldBytes } = script
   const modules = readTexts(script['modules'], 'modules', refuse)
   const files = readTexts(script['files'] ?? {}, 'files', refuse)
   const env = readTexts(script['env'] ?? {}, 'env', refuse)
@@ -144,6 +146,7 @@ function readScript(script: unknown, refuse: Refuse): ScriptSpec | undefined {
     ...(Object.keys(files).length === 0 ? {} : { files }),
     ...(Object.keys(env).length === 0 ? {} : { env }),
     ...Object.fromEntries(withheld),
+    ...(Number.isSafeInteger(withheldBytes) ? { withheldBytes: withheldBytes as number } : {}),
     ...(Object.keys(options).length === 0 ? {} : { options }),
     ...(overridden.length === 0 ? {} : { overridden }),
     ...(scenario === undefined ? {} : { scenario }),

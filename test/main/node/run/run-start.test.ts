@@ -163,3 +163,36 @@ describe('a run whose nodes create the users of a script', () => {
     expect(run.state.phase).toBe('run')
   })
 })
+
+describe('a run whose nodes receive files', () => {
+  const receiving = (received: number): Partial<WorkReport> => ({
+    phase: 'prepare',
+    initialUsers: { created: 0, wanted: 0 },
+    files: { received, bytes: 600 },
+  })
+  beforeEach(() => {
+    run = new ActiveRun(runOf({ a: [{ from: 0, to: 0.5 }], b: [{ from: 0.5, to: 1 }] }, 0))
+    run.markWritten(STAMP)
+    report('a')
+    for (let second = 0; second <= 600; second += 5) {
+      report('b', receiving(second))
+      prepareAt(second * 1000, ['a', 'b'])
+      run.giveUpOverdue(second * 1000)
+    }
+  })
+
+  test('begins only when they have them, however long that takes', () => {
+    expect([run.state.phase, part('b').status]).toEqual(['prepare', 'in'])
+    report('b')
+    prepareAt(601_000, ['a', 'b'])
+    expect(run.state.phase).toBe('run')
+  })
+
+  test('gives a share to a node that appears meanwhile, and the usual time to get ready', () => {
+    prepareAt(601_000, ['a', 'b', 'c'])
+    report('b')
+    prepareAt(602_000, ['a', 'b', 'c'])
+    expect([run.state.phase, part('c').status]).toEqual(['prepare', 'in'])
+    expect(measure(latestShare(part('c')))).toBeCloseTo(1 / 3)
+  })
+})

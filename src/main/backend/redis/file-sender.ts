@@ -1,0 +1,173 @@
+import { setTimeout } from 'node:timers/promises'
+import { ulid } from 'ulid'
+import type { FileOffer, FileSource } from '../run-files.ts'
+import type { RedisClient } from './clients.ts'
+import { FILES_BEAT_MS, pieceName, shortHash, WINDOW_PIECES, type FileBoard, type Want } from './file-board.ts'
+import { LinkPace, PIECE_BYTES, pieceCount, piecesBetween } from './link-pace.ts'
+import type { RedisSpace } from './space.ts'
+
+/** The others do not wait longer for a receiver whose request no longer changes, ms. */
+const SILENT_RECEIVER_MS = 4000
+/** The shortest pause between two looks at what is wanted, ms. */
+const LOOK_EVERY_MS = 15
+const SMALLEST_WINDOW = 16
+
+interface Piece {
+  name: string
+  file: FileSource
+  number: number
+}
+
+/**
+ * Puts the pieces that the nodes of a run ask for into Redis, and deletes them again.
+ *
+ * All receivers go through the files in the order of their hashes, and the one that is furthest behind is served first.
+ * So they stay together, and a piece crosses the sender's link once, however many nodes need it.
+ */
+export class FileSender implements FileOffer {
+  readonly #space: RedisSpace
+  readonly #board: FileBoard
+  readonly #isStarter: boolean
+  readonly #id = ulid()
+  readonly #files = new Map<string, FileSource>()
+  /** When the beat of each receiver was first seen, monotonic ms. */
+  readonly #beats = new Map<string, { beat: number; at: number }>()
+  readonly #closing = new AbortController()
+  readonly #ended: Promise<void>
+  #window = WINDOW_PIECES
+  #sent = 0
+  #claimedAt = -Infinity
+
+  constructor(space: RedisSpace, board: FileBoard, isStarter: boolean) {
+    this.#space = space
+    this.#board = board
+    this.#isStarter = isStarter
+    this.#ended = this.#run()
+  }
+
+  add(files: readonly FileSource[]): void {
+    for (const file of files) this.#files.set(shortHash(file), file)
+  }
+
+  close(): Promise<void> {
+    this.#closing.abort()
+    return this.#ended
+  }
+
+  async #run(): Promise<void> {
+    while (await this.#pause(FILES_BEAT_MS / 2)) {
+      try {
+        if (this.#files.size > 0 && (await this.#board.hasWants()))
+          await this.#space.transfer((redis) => this.#serve(redis))
+      } catch {
+        // It is tried again, with less data in case Redis is nearly full. Receivers report it if nothing arrives.
+        this.#window = Math.max(SMALLEST_WINDOW, Math.floor(this.#window / 4))
+      }
+      await this.#release()
+    }
+  }
+
+  /** Returns when nobody wants anything. */
+  async #serve(redis: RedisClient): Promise<void> {
+    const pace = await LinkPace.of(redis)
+    for (;;) {
+      const wanted = await this.#wanted(redis)
+      if (wanted === null) return
+      if (wanted.length > 0 && (await this.#isSender())) await this.#send(redis, pace, wanted)
+      await this.#release()
+      if (!(await this.#pause(FILES_BEAT_MS))) return
+    }
+  }
+
+  /** Returns when this process has nothing that is wanted, or is no longer the sender. */
+  async #send(redis: RedisClient, pace: LinkPace, first: Piece[]): Promise<void> {
+    const stored = new Set(await redis.hkeys(this.#board.piecesKey))
+    let wanted = first
+    let lookedAt = performance.now()
+    let look: Promise<void> | null = null
+    const lookAgain = async (): Promise<void> => {
+      wanted = (await this.#isSender()) ? ((await this.#wanted(redis)) ?? []) : []
+      const names = new Set(wanted.map(({ name }) => name))
+      // The newest of the others stay as long as there is room, for a receiver that begins a moment later.
+      const unwanted = [...stored].filter((name) => !names.has(name))
+      const surplus = unwanted.slice(0, Math.max(0, unwanted.length + names.size - this.#window))
+      for (const name of surplus) stored.delete(name)
+      if (surplus.length > 0) await redis.hdel(this.#board.piecesKey, ...surplus)
+      ;[look, lookedAt] = [null, performance.now()]
+    }
+    while (wanted.length > 0 && !this.#closing.signal.aborted) {
+      const room = await pace.room()
+      if (look === null && performance.now() - lookedAt >= LOOK_EVERY_MS) pace.watch((look = lookAgain()))
+      const next = wanted.filter(({ name }) => !stored.has(name)).slice(0, room)
+      for (const { name } of next) stored.add(name)
+      if (next.length === 0) await (look ?? setTimeout(LOOK_EVERY_MS))
+      else pace.carry(next.length, this.#put(redis, await contentsOf(next)))
+    }
+    await look
+  }
+
+  async #put(redis: RedisClient, pieces: Map<string, Buffer>): Promise<number> {
+    await this.#board.putPieces(redis, pieces)
+    this.#sent += pieces.size
+    return pieces.size
+  }
+
+  /** The first pieces that are wanted and that this process has, in order. Null if nobody wants anything. */
+  async #wanted(redis: RedisClient): Promise<Piece[] | null> {
+    const ranges: Want['ranges'] = []
+    for (const [receiver, want] of await this.#board.wants(redis))
+      if (want !== null && this.#isAlive(receiver, want)) ranges.push(...want.ranges)
+      else await this.#board.forget(receiver)
+    if (ranges.length === 0) return null
+    const pieces: Piece[] = []
+    for (const [short, from, to] of ranges.sort(([a, i], [b, j]) => (a === b ? i - j : a < b ? -1 : 1))) {
+      const file = this.#files.get(short)
+      if (file === undefined) continue
+      const last = pieces.at(-1)
+      const first = Math.max(from, last?.file === file ? last.number + 1 : 0)
+      const end = Math.min(to, pieceCount(file.bytes), first + this.#window - pieces.length)
+      for (const number of piecesBetween(first, end)) pieces.push({ name: pieceName(short, number), file, number })
+    }
+    return pieces
+  }
+
+  #isAlive(receiver: string, { beat }: Want): boolean {
+    const now = performance.now()
+    if (this.#beats.get(receiver)?.beat !== beat) this.#beats.set(receiver, { beat, at: now })
+    return now - this.#beats.get(receiver)!.at < SILENT_RECEIVER_MS
+  }
+
+  async #isSender(): Promise<boolean> {
+    const now = performance.now()
+    if (now - this.#claimedAt < FILES_BEAT_MS) return true
+    const isSender = await this.#board.claim(this.#id, this.#isStarter, this.#sent)
+    this.#claimedAt = isSender ? now : -Infinity
+    return isSender
+  }
+
+  async #release(): Promise<void> {
+    if (this.#claimedAt === -Infinity) return
+    this.#claimedAt = -Infinity
+    await this.#board.release(this.#id).catch(() => undefined) // the keys expire by themselves
+  }
+
+  /** Resolves with false once the offer is closed. */
+  #pause(ms: number): Promise<boolean> {
+    return setTimeout(ms, true, { signal: this.#closing.signal }).catch(() => false)
+  }
+}
+
+/** Reads neighbouring pieces together. */
+async function contentsOf(pieces: readonly Piece[]): Promise<Map<string, Buffer>> {
+  const contents = new Map<string, Buffer>()
+  for (let from = 0, to = 1; from < pieces.length; from = to++) {
+    const { file, number } = pieces[from]!
+    while (pieces[to]?.file === file && pieces[to]!.number === number + to - from) to++
+    const offset = number * PIECE_BYTES
+    const bytes = await file.read(offset, Math.min((to - from) * PIECE_BYTES, file.bytes - offset))
+    pieces
+      .slice(from, to)
+      .forEach(({ name }, i) => contents.set(name, bytes.subarray(i * PIECE_BYTES, (i + 1) * PIECE_BYTES)))
+  }
+  return contents
+}

@@ -1,0 +1,154 @@
+import { createHash, randomBytes } from 'node:crypto'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { connectRedis, type RedisLink } from '../../../../src/main/backend/redis/connection.ts'
+import { Envelopes, Vault } from '../../../../src/main/backend/redis/envelopes.ts'
+import { redisFileExchange } from '../../../../src/main/backend/redis/file-exchange.ts'
+import { RedisSpace } from '../../../../src/main/backend/redis/space.ts'
+import { documentedUser } from '../../../support/documented-user.ts'
+import { startFaultProxy } from '../../../support/fault-proxy.ts'
+import { startRedis, type RedisServer } from '../../../support/redis.ts'
+import { until } from '../../../support/until.ts'
+
+let server: RedisServer
+let admin: RedisLink
+let login: Awaited<ReturnType<typeof documentedUser>>
+beforeAll(async () => {
+  server = await startRedis()
+  login = await documentedUser(server, '*')
+  admin = await connectRedis({ address: server.url })
+})
+afterAll(async () => {
+  admin.close()
+  await server.stop()
+})
+
+const NEVER = new AbortController().signal
+
+async function machine({ address = login.address, secret = 'secret', patienceMs = 20_000 } = {}) {
+  const link = await connectRedis({ ...login, address })
+  onTestFinished(() => link.close())
+  const vault = new Vault(new Envelopes(secret, 'files'), () => undefined)
+  return redisFileExchange(new RedisSpace(link, 'files'), vault, patienceMs)
+}
+
+function sourceOf(content: Buffer) {
+  const source = {
+    hash: createHash('sha256').update(content).digest('hex'),
+    bytes: content.length,
+    sent: 0,
+    async read(offset: number, length: number) {
+      source.sent += length
+      return content.subarray(offset, offset + length)
+    },
+  }
+  return source
+}
+
+function sinkOf({ hash, bytes }: { hash: string; bytes: number }, start: Buffer = Buffer.alloc(0)) {
+  const soFar = createHash('sha256').update(start)
+  const sink = {
+    hash,
+    bytes,
+    received: start.length,
+    isRight: false,
+    afterAppend: async (): Promise<unknown> => null,
+    async append(more: Buffer) {
+      sink.received += more.length
+      sink.isRight = soFar.update(more).copy().digest('hex') === hash
+      await sink.afterAppend()
+    },
+  }
+  return sink
+}
+
+async function offering(runId: string, sources: ReturnType<typeof sourceOf>[], isStarter = true) {
+  const offer = (await machine()).offer(runId, isStarter)
+  onTestFinished(() => offer.close())
+  offer.add(sources)
+  return offer
+}
+
+const keysOf = (runId: string) => admin.commands.keys(`*:files:${runId}:*`)
+
+test('files of every size reach three nodes, are sent once, and Redis holds only a part at a time', async () => {
+  const sizes = [50e6, 16_000, 16_001, 0, ...Array.from({ length: 100 }, (_, i) => i + 20)]
+  const sources = sizes.map((size) => sourceOf(randomBytes(size)))
+  const nodes = await Promise.all([machine(), machine(), machine()])
+  const sinks = nodes.map(() => sources.map((source) => sinkOf(source)))
+  let mostPieces = 0
+  sinks[0]![0]!.afterAppend = async () =>
+    (mostPieces = Math.max(mostPieces, await admin.commands.hlen('{stampede:files}:files:all:pieces')))
+  const received = Promise.all(nodes.map((node, i) => node.receive('all', sinks[i]!, NEVER)))
+  await until('all ask', async () => (await admin.commands.hlen('{stampede:files}:files:all:wants')) === 3)
+  await offering('all', sources)
+  await received
+  expect(sinks.flat().filter(({ isRight }) => !isRight)).toEqual([])
+  expect(sources.map(({ sent }) => sent)).toEqual(sizes)
+  expect(mostPieces).toBeGreaterThan(0)
+  expect(mostPieces).toBeLessThanOrEqual(1000)
+  await until('Redis is clean', async () => (await keysOf('all')).length === 0)
+})
+
+test('a transfer continues in the middle of a piece, after a broken connection, and after Redis has lost its data', async () => {
+  const content = randomBytes(40e6)
+  const [source, wire] = [sourceOf(content), await startFaultProxy(server.port)]
+  onTestFinished(() => wire.stop())
+  const sink = sinkOf(source, content.subarray(0, 10_000_123))
+  const faults = [() => wire.reset(), () => admin.commands.flushall()]
+  sink.afterAppend = async () => sink.received > 25e6 - faults.length * 5e6 && faults.shift()?.()
+  await offering('broken', [source])
+  const address = login.address.replace(`${server.port}`, `${wire.port}`)
+  await (await machine({ address })).receive('broken', [sink], NEVER)
+  expect([sink.isRight, faults.length]).toEqual([true, 0])
+})
+
+test('a node that hangs does not hold up the others', async () => {
+  const source = sourceOf(randomBytes(40e6))
+  const [hanging, other] = [sinkOf(source), sinkOf(source)]
+  const [stop, asleep] = [new AbortController(), Promise.withResolvers<void>()]
+  hanging.afterAppend = () => asleep.promise
+  await offering('hang', [source])
+  const late = (await machine()).receive('hang', [hanging], stop.signal).catch(() => 'stopped')
+  await until('the first piece', async () => hanging.received > 0)
+  await (await machine()).receive('hang', [other], NEVER)
+  stop.abort()
+  asleep.resolve()
+  expect([other.isRight, await late]).toEqual([true, 'stopped'])
+})
+
+test('a worker that has a file takes over from the starter, which sends the rest', async () => {
+  const [shared, own] = [randomBytes(30e6), randomBytes(1e6)]
+  const [ofStarter, ofWorker, rest] = [sourceOf(shared), sourceOf(shared), sourceOf(own)]
+  const read = ofStarter.read.bind(ofStarter)
+  ofStarter.read = (...args) => new Promise((resolve) => setTimeout(() => resolve(read(...args)), args[1] / 100))
+  await Promise.all([offering('peers', [ofStarter, rest]), offering('peers', [ofWorker], false)])
+  const sinks = [sinkOf(ofStarter), sinkOf(rest)]
+  await (await machine()).receive('peers', sinks, NEVER)
+  expect(sinks.map(({ isRight }) => isRight)).toEqual([true, true])
+  expect(ofStarter.sent).toBeLessThan(3e6)
+})
+
+test('nothing is sent to a program without the secret, which then fails like a node whose file nobody has', async () => {
+  const source = sourceOf(randomBytes(1000))
+  await offering('secret', [source])
+  const stranger = await machine({ secret: 'another', patienceMs: 1200 })
+  await expect(stranger.receive('secret', [sinkOf(source)], NEVER)).rejects.toThrow(
+    'No machine of the cluster sends it',
+  )
+  expect(source.sent).toBe(0)
+})
+
+test('a nearly full Redis still carries a file, and a full one is named', async () => {
+  const source = sourceOf(randomBytes(30e6))
+  await offering('full', [source])
+  onTestFinished(async () => void (await admin.commands.config('SET', 'maxmemory', 0)))
+  const used = Number(/used_memory:(\d+)/.exec(await admin.commands.info('memory'))![1])
+  await admin.commands.config('SET', 'maxmemory', used + 6e6)
+  const sink = sinkOf(source)
+  await (await machine()).receive('full', [sink], NEVER)
+  expect(sink.isRight).toBe(true)
+  await until('Redis is clean', async () => (await keysOf('full')).length === 0)
+  await admin.commands.config('SET', 'maxmemory', 1)
+  const node = await machine({ patienceMs: 1200 })
+  await expect(node.receive('full', [sinkOf(source)], NEVER)).rejects.toThrow(/full|memory/)
+})

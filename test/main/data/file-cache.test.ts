@@ -1,0 +1,59 @@
+import { createHash } from 'node:crypto'
+import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { FileCache } from '../../../src/main/data/file-cache.ts'
+import { folderWith } from '../../support/script-project.ts'
+
+const fileOf = (text: string) => ({ hash: createHash('sha256').update(text).digest('hex'), bytes: text.length })
+
+function cacheOf(limitBytes = 1000) {
+  const folder = join(folderWith({}), 'files')
+  const cache = new FileCache(folder, limitBytes)
+  const put = async (text: string, kept: string[] = []) => {
+    await cache.makeRoom([fileOf(text)], new Set(kept.map((one) => fileOf(one).hash)))
+    await (await cache.incoming(fileOf(text))).append(Buffer.from(text))
+  }
+  const texts = () => readdirSync(folder).map((name) => readFileSync(join(folder, name), 'utf8'))
+  return { cache, put, texts }
+}
+
+test('an interrupted file is continued, and counts only when it is complete', async () => {
+  const [{ cache }, file] = [cacheOf(), fileOf('abcdef')]
+  await cache.makeRoom([file], new Set())
+  const first = await cache.incoming(file)
+  await first.append(Buffer.from('abcd'))
+  await first.close()
+  expect(await cache.has(file)).toBe(false)
+  const second = await cache.incoming(file)
+  expect(second.received).toBe(4)
+  await second.append(Buffer.from('ef'))
+  expect(await cache.has(file)).toBe(true)
+  if (process.platform !== 'win32') expect(statSync(cache.pathOf(file)).mode & 0o777).toBe(0o600)
+})
+
+test('other content is refused, whether it arrives or lies in the cache', async () => {
+  const [{ cache, put, texts }, file] = [cacheOf(), fileOf('abc')]
+  await cache.makeRoom([file], new Set())
+  await expect((await cache.incoming(file)).append(Buffer.from('abx'))).rejects.toThrow('not the file of the task')
+  expect(texts()).toEqual([])
+  writeFileSync(cache.pathOf(file), 'aby')
+  expect(await cache.has(file)).toBe(false)
+  await put('abc')
+  expect([await cache.has(file), texts()]).toEqual([true, ['abc']])
+})
+
+test('the files that were not used for the longest time make room, unless a run needs them', async () => {
+  const { cache, put, texts } = cacheOf(16)
+  for (const [i, text] of ['need', 'used', 'old1', 'old2'].entries()) {
+    await put(text)
+    utimesSync(cache.pathOf(fileOf(text)), 1000 + i, 1000)
+  }
+  await cache.has(fileOf('used'))
+  await put('new1', ['need'])
+  expect(texts().sort()).toEqual(['need', 'new1', 'old2', 'used'])
+})
+
+test('a hash cannot name a file outside the cache', async () => {
+  await expect(cacheOf().cache.incoming({ hash: '../node-id', bytes: 1 })).rejects.toMatchObject({ code: 'bad-input' })
+})
