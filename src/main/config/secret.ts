@@ -1,4 +1,5 @@
 import { readFileSync, statSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { AppError } from '../../shared/errors.ts'
 import { decodeText, markLength } from '../../shared/task/data/encoding.ts'
 import { givenValue, type GivenValue, type ValueSources } from './sources.ts'
@@ -49,6 +50,8 @@ export function readSecretText(file: GivenValue, warnings: string[]): string {
 }
 
 function warnIfOpen(file: GivenValue, warnings: string[]): void {
+  // systemd protects a credential with an ACL, which looks like a right of the group.
+  if (dirname(file.value) === process.env['CREDENTIALS_DIRECTORY']) return
   if (process.platform !== 'win32' && (statSync(file.value).mode & 0o077) !== 0)
     warnings.push(`Other users of this machine can read ${file.value}. To prevent this: chmod 600 ${file.value}`)
 }

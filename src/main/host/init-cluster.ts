@@ -41,7 +41,6 @@ export async function initCluster(host: Host, options: InitOptions): Promise<Joi
   const address = urlOfEndpoint(publicEndpoint(options, former, redis.port, port))
   const { code, keyFiles } = former === null ? newCluster(address) : { code: { ...former, address }, keyFiles: [] }
   const ofRedis = changedFiles(machine, [
-    ...keyFiles,
     { path: REDIS_FILES.certificate, text: code.certificate, purpose: 'the self-signed certificate of Redis' },
     redisUsersFile(code),
     redisSettingsFile(port, options.memoryBytes, machine.read(REDIS_FILES.settings)),
@@ -52,16 +51,22 @@ export async function initCluster(host: Host, options: InitOptions): Promise<Joi
     worker.files(redis.localCode(code, port), options.settings, host.installation()),
   )
   // A code without its key would be useless. After the code, every interruption can be resumed.
-  const files = [...new Set([...keyFiles, ...changedFiles(machine, [redis.codeFile(code)]), ...ofRedis, ...ofWorker])]
-  await announce(host, files, [
-    ...effectsOf(former === null, ofRedis.length > 0, ofWorker.length > 0),
-    addressText(code, options.ownAddresses),
-    worker.permissions(options.settings),
-  ])
+  const first = changedFiles(machine, [...keyFiles, redis.codeFile(code)])
+  await announce(
+    host,
+    [...first, ...ofRedis, ...ofWorker],
+    [
+      ...effectsOf(former === null, ofRedis.length > 0, ofWorker.length > 0),
+      addressText(code, options.ownAddresses),
+      worker.permissions(options.settings),
+    ],
+  )
   await resumable(repeatOrUndo('stampede cluster init'), async () => {
-    for (const file of files) machine.write(file)
-    ;(await redis.start(code, ofRedis.length > 0)).close()
-    dialog.say(await worker.start(ofWorker.length > 0))
+    for (const file of first) machine.write(file)
+    redis.service.write(ofRedis)
+    worker.service.write(ofWorker)
+    ;(await redis.start(code)).close()
+    dialog.say(await worker.start())
   })
   if (former !== null && former.address !== address)
     dialog.say(`The join code has changed. Machines with the old one still connect to ${former.address}.`)

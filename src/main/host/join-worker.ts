@@ -34,8 +34,8 @@ export async function installWorker(
     worker.permissions(settings),
   ])
   await resumable(repeatOrUndo('stampede cluster join --worker'), async () => {
-    for (const file of files) machine.write(file)
-    dialog.say(await worker.start(files.length > 0))
+    worker.service.write(files)
+    dialog.say(await worker.start())
   })
 }
 

@@ -6,7 +6,7 @@ import type { HostFile } from './machine.ts'
 /** Only the first host has this folder. */
 export const REDIS_FOLDER = '/etc/stampede/redis'
 export const REDIS_FILES = {
-  /** The code for other machines. It is written first and removed last. */
+  /** The code for other machines. It marks a first host, so it is removed last. */
   code: `${REDIS_FOLDER}/join-code`,
   /** Exists while the code is being replaced. */
   nextCode: `${REDIS_FOLDER}/next-join-code`,

@@ -67,11 +67,10 @@ export class RedisService {
   /**
    * Starts Redis, and connects with this code as soon as it can. The caller closes the link. Throws AppError
    * `cannot-start`.
-   * @param restart also if it is running. That closes all connections.
    */
-  async start(code: JoinCode, restart: boolean): Promise<RedisLink> {
+  async start(code: JoinCode): Promise<RedisLink> {
     const since = Date.now()
-    await this.service.start(restart)
+    await this.service.start()
     const deadline = performance.now() + READY_WITHIN_MS
     for (;;) {
       try {

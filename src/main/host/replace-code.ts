@@ -2,7 +2,6 @@ import type { JoinCode } from '../../shared/cluster/join-code.ts'
 import { changeSecret } from '../backend/redis/change-secret.ts'
 import { affectedLines, readContents } from './cluster-contents.ts'
 import { freshCredentials } from './init-cluster.ts'
-import type { Machine } from './machine.ts'
 import { REDIS_FILES, redisUsersFile } from './redis-files.ts'
 import { RedisService } from './redis-service.ts'
 import { resumable, type Host } from './setup.ts'
@@ -31,23 +30,23 @@ export async function replaceCode({ machine, dialog }: Host): Promise<JoinCode> 
   }
   await resumable(FINISH, async () => {
     machine.write(redis.codeFile(next, REDIS_FILES.nextCode))
-    await signAgain(machine, redis, former, next)
-    for (const file of [redis.codeFile(next), redisUsersFile(next), worker.codeFile(redis.localCode(next))])
-      machine.write(file)
-    ;(await redis.start(next, true)).close()
+    await signAgain(redis, former, next)
+    redis.service.write([redis.codeFile(next), redisUsersFile(next)])
+    worker.service.write([worker.codeFile(redis.localCode(next))])
+    ;(await redis.start(next)).close()
     machine.remove(REDIS_FILES.nextCode)
   })
   await resumable('The code is replaced. Mend that, and run "sudo stampede cluster init" to get it.', async () =>
-    dialog.say(await worker.start(true)),
+    dialog.say(await worker.start()),
   )
   return next
 }
 
 /** Restarts Redis with a user that only this process knows, which shuts out everybody else. */
-async function signAgain(machine: Machine, redis: RedisService, former: JoinCode, next: JoinCode): Promise<void> {
+async function signAgain(redis: RedisService, former: JoinCode, next: JoinCode): Promise<void> {
   const administrator = { ...former, username: 'replacement', password: freshCredentials().password }
-  machine.write(redisUsersFile(administrator, ['~*', '&*', '+@all']))
-  const link = await redis.start(administrator, true)
+  redis.service.write([redisUsersFile(administrator, ['~*', '&*', '+@all'])])
+  const link = await redis.start(administrator)
   try {
     // Until its next start, Redis has room for the copies, even if it is full.
     await link.commands.call('CONFIG', 'SET', 'maxmemory', '0')

@@ -41,6 +41,8 @@ export class Service {
   readonly #unit: string
   readonly #unitPath: string
   readonly #dropInPath: string
+  /** Exists while its process may be older than its files. */
+  readonly #outdatedPath: string
 
   constructor(machine: Machine, name: string, unit: string) {
     this.name = name
@@ -48,6 +50,7 @@ export class Service {
     this.#unit = unit
     this.#unitPath = `${LOCAL_UNITS}/${name}.service`
     this.#dropInPath = `${this.#unitPath}.d/cluster.conf`
+    this.#outdatedPath = `/run/${name}.outdated`
   }
 
   /** The path of a unit with this name that the administrator has installed; null if there is none. */
@@ -86,24 +89,31 @@ export class Service {
     return (await this.#machine.execute('systemctl', ['is-active', this.name])).ok
   }
 
-  /** Starts it now and with the machine. @param restart also if it is running, so that it reads its files again. */
-  async start(restart: boolean): Promise<void> {
+  /**
+   * Writes files that the service reads when it starts. Its next {@link start} is then a restart, even if this command is
+   * interrupted before it: otherwise a permission that was taken back could stay in effect.
+   */
+  write(files: readonly HostFile[]): void {
+    if (files.length > 0) this.#machine.write({ path: this.#outdatedPath, text: '', purpose: '' })
+    for (const file of files) this.#machine.write(file)
+  }
+
+  /** Starts it now and with the machine. If it is running with its present files, nothing happens. */
+  async start(): Promise<void> {
     await this.#control('daemon-reload')
     await this.#control('enable', this.name)
     await this.#machine.execute('systemctl', ['reset-failed', this.name])
-    await this.#control(restart ? 'restart' : 'start', this.name)
-  }
-
-  /** Resolves when its process has ended. */
-  async stop(): Promise<void> {
-    if (await this.#isKnown()) await this.#control('stop', this.name)
+    await this.#control(this.#machine.has(this.#outdatedPath) ? 'restart' : 'start', this.name)
+    this.#machine.remove(this.#outdatedPath)
   }
 
   /** Stops it for good, and removes its {@link traces}. */
   async uninstall(): Promise<void> {
-    await this.stop()
-    if (await this.#isKnown()) await this.#control('disable', this.name)
-    for (const path of this.traces()) this.#machine.remove(path)
+    // A service whose unit is gone may still be running.
+    const isKnown = await this.#isKnown()
+    if (isKnown || (await this.isActive())) await this.#control('stop', this.name)
+    if (isKnown) await this.#control('disable', this.name)
+    for (const path of [...this.traces(), this.#outdatedPath]) this.#machine.remove(path)
     this.#machine.removeIfEmpty(`${this.#unitPath}.d`)
     await this.#machine.execute('systemctl', ['reset-failed', this.name])
     await this.#control('daemon-reload')

@@ -96,13 +96,10 @@ export class WorkerService {
     return permissionsText(settingsIn(this.#settingsText(changes)))
   }
 
-  /**
-   * Resolves with a sentence when the worker is in the cluster. Otherwise throws AppError `cannot-start`.
-   * @param restart also if it is running. It then hands its load over first.
-   */
-  async start(restart: boolean): Promise<string> {
+  /** Resolves with a sentence when the worker is in the cluster. Otherwise throws AppError `cannot-start`. */
+  async start(): Promise<string> {
     const since = Date.now()
-    await this.service.start(restart)
+    await this.service.start()
     const deadline = performance.now() + READY_WITHIN_MS
     for (;;) {
       const answer = await askReadiness(this.#probeAddress())

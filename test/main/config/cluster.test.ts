@@ -2,7 +2,7 @@ import { execFileSync, spawn } from 'node:child_process'
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { clusterSources, resolveCluster, type StoredCluster } from '../../../src/main/config/cluster.ts'
 import { readConfigFile, type ClusterValues } from '../../../src/main/config/sources.ts'
 
@@ -159,6 +159,10 @@ describe('cluster secret', () => {
     expect(resolveCluster(places({ redis: 'redis://x', secretFile: path })).warnings).toEqual([
       expect.stringContaining('chmod 600'),
     ])
+    vi.stubEnv('CREDENTIALS_DIRECTORY', folder)
+    const ofSystemd = resolveCluster(places({ redis: 'redis://x', secretFile: path })).warnings
+    vi.unstubAllEnvs()
+    expect(ofSystemd).toEqual([])
   })
 })
 

@@ -83,6 +83,11 @@ describe.skipIf(process.platform === 'win32')('cluster init', () => {
     expect(read(REDIS_CONF)).toMatch(new RegExp(`tls-port ${port}\n[^]*maxmemory 9gb`))
   })
 
+  test('restarts a service whose files an interrupted command has changed', async () => {
+    await init()
+    await expect(initCluster(host, options)).rejects.toThrow('"systemctl restart stampede-redis" failed')
+  })
+
   test('adds only drop-in files to the units of the package', async () => {
     for (const name of ['worker', 'redis']) put(`/lib/systemd/system/stampede-${name}.service`, '')
     await init()

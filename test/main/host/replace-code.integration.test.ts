@@ -13,15 +13,14 @@ import { chooseRedis } from '../../../src/main/host/programs.ts'
 import { replaceCode } from '../../../src/main/host/replace-code.ts'
 import { accessOfJoinCode, writeJoinCode, type JoinCode } from '../../../src/shared/cluster/join-code.ts'
 import { openRunOf, specOf, summaryOf } from '../../contract/fixtures.ts'
-import { runCli } from '../../support/cli.ts'
-import { entries } from '../../support/entries.ts'
+import { runCli, summaryOf as printedSummary } from '../../support/cli.ts'
 import { FolderHost } from '../../support/folder-host.ts'
 import { temporaryFolder } from '../../support/folder.ts'
 import { measuredPoints, repeated } from '../../support/measured-points.ts'
 import { freePort } from '../../support/ports.ts'
 import { otherProgram } from '../../support/programs.ts'
 
-const cli = fileURLToPath(entries.cli)
+const cli = fileURLToPath(new URL('../../../out/main/cli.js', import.meta.url))
 const installation = { command: [process.execPath, cli] as [string, string], isElectron: false }
 const [first, second] = [new FolderHost(installation), new FolderHost(installation)]
 const laptop = temporaryFolder()
@@ -69,9 +68,10 @@ async function contentsOf(store: TaskStore): Promise<unknown> {
 
 test('a run needs only the code, and no right that the written user lacks', async () => {
   const env = { STAMPEDE_JOIN_CODE: writeJoinCode(code) }
-  const args = ['demo', '-r', '20', '-d', '2s', '--workers', '2', '--no-local-load', '--json']
-  const { stdout, stderr } = await runCli(args, { dataDir: laptop.path, env, cli })
-  expect(stdout, stderr).toMatch(/"started": ?40\b/)
+  const args = ['demo', '--users', '4', '--iterations', '40', '--workers', '2', '--no-local-load', '--json']
+  const { ledger, nodes } = printedSummary(await runCli(args, { dataDir: laptop.path, env }))
+  expect(ledger).toMatchObject({ started: 40, lost: 0 })
+  expect(nodes.map(({ name }) => name)).toEqual(expect.arrayContaining(['first', 'second']))
   expect(await asAdministrator((redis) => redis.call('ACL', 'LOG'))).toEqual([])
   await expect(connectRedis({ address: code.address, ca: code.certificate })).rejects.toThrow(/password/)
   await expect(connectRedis({ address: code.address.replace('rediss', 'redis') })).rejects.toThrow()
