@@ -179,7 +179,8 @@ describe.concurrent('commands on a cluster', () => {
 
   test('doctor checks each step of the connection to Redis', async ({ terminal }) => {
     const { stdout } = await terminal.run('doctor')
-    for (const step of ['dns', 'tcp', 'tls', 'auth', 'server', 'policy', 'secret'])
+    expect(stdout).toMatch(/^ – redis dns .*\n.*\n – redis tls /m)
+    for (const step of ['tcp', 'auth', 'server', 'policy', 'secret', 'commands', 'scripts', 'pubsub'])
       expect(stdout).toMatch(new RegExp(`^ [✓▲] redis ${step} `, 'm'))
   })
 })

@@ -86,7 +86,7 @@ function withoutStages(spec: TaskSpec): TaskSpec {
 }
 
 /**
- * Checks the connection to a cluster step by step, without changing anything. Throws `bad-input` for an invalid
+ * Checks the connection to a cluster step by step, without changing the cluster. Throws `bad-input` for an invalid
  * address.
  */
 export async function probeCluster({

@@ -564,7 +564,7 @@ export type RedisTest = Pick<ClusterSettingsChange, 'address' | 'namespace' | 'u
 
 /** Result of one step of a connection test. The steps run in this order; after a failure the rest are skipped. */
 export interface ConnectionStep {
-  step: 'dns' | 'tcp' | 'tls' | 'auth' | 'server' | 'policy' | 'secret'
+  step: 'dns' | 'tcp' | 'tls' | 'auth' | 'server' | 'policy' | 'secret' | 'commands' | 'scripts' | 'pubsub'
   state: 'ok' | 'warning' | 'failed' | 'skipped'
   /** The finding. */
   detail: MessageData

@@ -67,6 +67,8 @@ export interface RedisClusterOptions {
    * reached from other machines.
    */
   secret: string
+  /** Keeps this state apart from that of the nodes in the namespace; see {@link RedisSpace}. */
+  area?: string
   /** How long a lease is valid without being renewed, ms. */
   leaseTtlMs?: number
   /** Receives messages for the user, each once. */
@@ -120,7 +122,7 @@ export class RedisClusterState implements ClusterState {
   constructor(link: RedisLink, options: RedisClusterOptions) {
     const onNotice = options.onNotice ?? (() => undefined)
     this.#onNotice = onNotice
-    this.#space = new RedisSpace(link, options.namespace)
+    this.#space = new RedisSpace(link, options.namespace, options.area)
     this.#envelopes = new Envelopes(options.secret, options.namespace)
     this.#vault = new Vault(this.#envelopes, onNotice)
     this.#results = new RedisResults(this.#space, this.#vault)

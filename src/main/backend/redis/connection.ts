@@ -165,6 +165,8 @@ export interface ServerFacts {
   name: string
   version: string | null
   isReplica: boolean
+  /** It runs in the Windows Subsystem for Linux 2, which has a network of its own. */
+  isInWsl: boolean
   /** What it does when its memory is full (`maxmemory-policy`). */
   policy: string | null
   usedBytes: number
@@ -191,10 +193,16 @@ export async function serverFacts(client: { info(): Promise<string> }): Promise<
     name: field('dragonfly_version') !== null ? DRAGONFLY : valkey === null ? 'Redis' : 'Valkey',
     version: valkey ?? version('redis_version'),
     isReplica: field('role') === 'slave',
+    isInWsl: /microsoft-standard/i.test(field('os') ?? ''),
     policy: field('maxmemory_policy') || null,
     usedBytes: Number(field('used_memory')),
     maxBytes: Number(field('maxmemory')),
   }
+}
+
+/** Whether Redis uses so much of `maxmemory` that old runs are deleted. */
+export function isNearlyFull({ usedBytes, maxBytes }: ServerFacts): boolean {
+  return maxBytes > 0 && usedBytes > 0.8 * maxBytes
 }
 
 /** Every version of Valkey is new enough, and also supports script flags. */

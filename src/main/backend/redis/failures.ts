@@ -1,6 +1,7 @@
 import { msg, type store } from '../../../shared/messages/en/store.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import { AppError, type AppErrorCode } from '../../../shared/errors.ts'
+import { commandsInLine } from './script.ts'
 
 /** All known failures of Redis: the message keys that have a `.cure` text, which explains how to fix it. */
 export type RedisFailure = keyof typeof store extends infer K
@@ -17,7 +18,10 @@ const MEANINGS: readonly (readonly [said: RegExp, means: RedisFailure])[] = [
   [/DB index is out of range|invalid DB index|SELECT is not allowed/i, 'no-database'],
   [/WRONGPASS|invalid password|invalid username-password/i, 'wrong-password'],
   [/NOAUTH|Authentication required/i, 'no-password'],
-  [/NOPERM/, 'no-permission'],
+  [/KEYS array|not in KEYS|undeclared key/, 'script-keys'],
+  [/can't run this command|no permissions to run|not allowed from script/i, 'refused-command'],
+  [/(unknown|unsupported) (Redis |sub)?command|command .*not (support|allowed)(?! when)/i, 'refused-command'],
+  [/NOPERM|ACL failure|user executing the script can't/, 'no-permission'],
   [/READONLY/, 'replica'],
   [/CERT_HAS_EXPIRED/, 'expired'],
   [/ALTNAME_INVALID/, 'other-host'],
@@ -34,6 +38,7 @@ const MEANINGS: readonly (readonly [said: RegExp, means: RedisFailure])[] = [
   [/LOADING/, 'loading'],
   [/MOVED|CROSSSLOT|CLUSTERDOWN/, 'cluster'],
   [/WRONGTYPE/, 'foreign-keys'],
+  [/user_script:/, 'script-failed'],
 ]
 const NOT_CONNECTED =
   /isn't writeable|max retries per request|Connection is closed|ECONNRESET|EPIPE|socket hang up|aborted due to connection close|None of startup nodes/i
@@ -57,7 +62,38 @@ export function describeFailure(
 ): { sentence: Message; cure: Message | null } {
   const failure = failureOf(error, starting)
   if (failure === null) return { sentence: msg('redis.failed', { label, what: messageOf(error).trim() }), cure: null }
-  return { sentence: msg(`redis.${failure}`, { label }), cure: msg(`redis.${failure}.cure`) }
+  const cure = msg(`redis.${failure}.cure`)
+  if (failure === 'refused-command' || failure === 'script-failed')
+    return { sentence: msg(`redis.${failure}`, { label, command: commandOf(error), what: reasonIn(error) }), cure }
+  return { sentence: msg(`redis.${failure}`, { label }), cure }
+}
+
+/** What ioredis attaches to an error of Redis. `inScript` replaces the arguments of a script when they are removed. */
+interface Failed {
+  command?: { name?: string; args?: unknown[]; inScript?: string[] }
+  lastNodeError?: unknown
+}
+
+/** The name of the command that has failed. If a line of a script has several, all are named. */
+function commandOf(error: unknown): string {
+  const { command, lastNodeError } = error as Failed
+  if (lastNodeError !== undefined && lastNodeError !== null) return commandOf(lastNodeError)
+  const named = /to run the '([\w|]+)' command/.exec(messageOf(error))?.[1]?.replace('|', ' ')
+  const inScript = scriptCommandsOf(error)
+  return (named ?? (inScript.length > 0 ? inScript.join('/') : (command?.name ?? '?'))).toUpperCase()
+}
+
+function scriptCommandsOf(error: unknown): string[] {
+  const { name = '', args, inScript = [] } = (error as Failed).command ?? {}
+  const line = /user_script:(\d+)/.exec(messageOf(error))?.[1]
+  if (args === undefined || line === undefined || !/^eval/i.test(name)) return inScript
+  return commandsInLine(String(args[0]), Number(line))
+}
+
+/** The error of a script without its SHA-1 and line, which mean nothing to the user. */
+function reasonIn(error: unknown): string {
+  const place = /\bERR |Error running script \(call to \w+\): |@?user_script: ?\d+: | script: (\w+, )?on @.*/g
+  return messageOf(error).replace(place, '').trim()
 }
 
 /** `label`: the address without the password. `starting`: there was no working connection before. */
@@ -74,14 +110,17 @@ export function explainRedis(error: unknown, label: string, starting = false): A
  * logs.
  */
 function forgetArguments(error: unknown): void {
-  const { command, lastNodeError } = (error ?? {}) as { command?: { args?: unknown }; lastNodeError?: unknown }
-  if (command !== undefined) delete command.args
+  const { command, lastNodeError } = (error ?? {}) as Failed
+  if (command !== undefined) {
+    command.inScript = scriptCommandsOf(error)
+    delete command.args
+  }
   if (lastNodeError !== undefined) forgetArguments(lastNodeError)
 }
 
 /** Whether the SELECT at the start of a connection has failed. */
 export function isUnselected(error: unknown): boolean {
-  return (error as { command?: { name?: string } } | null)?.command?.name === 'select'
+  return (error as Failed | null)?.command?.name === 'select'
 }
 
 /** The code and message of an error. For a Redis Cluster, they come from the error of the last node that was tried. */

@@ -11,6 +11,7 @@ import { latency } from '../../../shared/format.ts'
 import { tlsFor, type Place, type TlsOptions } from './clients.ts'
 import {
   connectRedis,
+  isNearlyFull,
   isTooOld,
   OLDEST_REDIS,
   serverFacts,
@@ -20,6 +21,7 @@ import {
 } from './connection.ts'
 import { Envelopes } from './envelopes.ts'
 import { describeFailure, failureOf } from './failures.ts'
+import { Rehearsal } from './rehearsal.ts'
 
 /** What to test. Empty texts and null mean that nothing was given. */
 export interface ProbeOptions extends Omit<RedisLogin, 'username' | 'password' | 'ca'> {
@@ -34,13 +36,24 @@ export interface ProbeOptions extends Omit<RedisLogin, 'username' | 'password' |
 type Step = ConnectionStep['step']
 type Found = Omit<ConnectionStep, 'step'>
 
-const STEPS: readonly Step[] = ['dns', 'tcp', 'tls', 'auth', 'server', 'policy', 'secret']
+const STEPS: readonly Step[] = [
+  'dns',
+  'tcp',
+  'tls',
+  'auth',
+  'server',
+  'policy',
+  'secret',
+  'commands',
+  'scripts',
+  'pubsub',
+]
 /** A certificate that expires in fewer days than this causes a warning. */
 const SOON_DAYS = 14
 
 /**
- * Tests the connection to Redis step by step, until one fails. Writes nothing. Throws AppError `bad-input` for an
- * invalid address or namespace.
+ * Tests the connection to Redis step by step, until one fails. Changes nothing in the cluster. Throws AppError
+ * `bad-input` for an invalid address or namespace.
  */
 export async function probeRedis(options: ProbeOptions): Promise<ConnectionStep[]> {
   const probe = new Probe(options)
@@ -92,6 +105,12 @@ class Probe {
         return this.#policy()
       case 'secret':
         return this.#secret()
+      case 'commands':
+        return this.#rehearse((rehearsal) => this.#commands(rehearsal))
+      case 'scripts':
+        return this.#rehearse((rehearsal) => rehearsal.scripts().then(() => ok(msg('redis.step.scripts'))))
+      case 'pubsub':
+        return this.#pubsub()
       default:
         return step satisfies never
     }
@@ -147,13 +166,13 @@ class Probe {
     try {
       this.#link = await connectRedis({ ...this.#login(), anyServer: true })
     } catch (error) {
-      return this.#failed(error instanceof AppError ? (error.cause ?? error) : error)
+      return this.#failed(error)
     }
     const refusal = await this.#link.commands.ping().then(
       () => null,
       (error: unknown) => error,
     )
-    if (refusal !== null && failureOf(refusal, true) !== 'no-permission') return this.#failed(refusal)
+    if (refusal !== null && failureOf(refusal, true) !== 'refused-command') return this.#failed(refusal)
     if (this.#options.password === null && this.#options.passwordFile === undefined && this.#address.password === null)
       return isLoopback(this.#address)
         ? ok(msg('redis.step.auth-open'))
@@ -173,16 +192,19 @@ class Probe {
         detail: msg('redis.step.too-old', name),
         hint: msg('redis.step.too-old.cure', { oldest: OLDEST_REDIS }),
       }
-    return facts.version === null ? ok(msg('redis.step.server-untold')) : ok(msg('redis.step.server', name))
+    if (facts.version === null) return skipped(msg('redis.step.server-untold'))
+    const found = ok(msg('redis.step.server', name))
+    return facts.isInWsl ? warning(found, msg('redis.step.wsl.cure')) : found
   }
 
   async #policy(): Promise<Found> {
     const policy = this.#facts?.policy ?? null
     if (policy === null)
       return { ...skipped(msg('redis.step.policy-untold')), hint: msg('redis.step.policy-untold.cure') }
-    return policy === 'noeviction'
-      ? ok(msg('redis.step.policy'))
-      : warning(ok(msg('redis.step.evicts', { policy })), msg('redis.step.evicts.cure'))
+    if (policy !== 'noeviction') return warning(ok(msg('redis.step.evicts', { policy })), msg('redis.step.evicts.cure'))
+    return this.#facts !== null && isNearlyFull(this.#facts)
+      ? warning(ok(msg('redis.step.nearly-full')), msg('redis.full.cure'))
+      : ok(msg('redis.step.policy'))
   }
 
   /** Compares the fingerprint of the secret with the one that the first node of the cluster has stored. */
@@ -206,6 +228,31 @@ class Probe {
     }
   }
 
+  async #commands(rehearsal: Rehearsal): Promise<Found> {
+    const refused = await rehearsal.refusedCommands()
+    if (refused.length === 0) return ok(msg('redis.step.commands'))
+    return {
+      state: 'failed',
+      detail: msg('redis.step.refused', { commands: refused.join(', ') }),
+      hint: msg('redis.step.refused.cure', { rules: refused.map((name) => `+${name.toLowerCase()}`).join(' ') }),
+    }
+  }
+
+  /** Only a warning, because nodes also poll. */
+  async #pubsub(): Promise<Found> {
+    const found = await this.#rehearse(async (rehearsal) =>
+      (await rehearsal.notification())
+        ? ok(msg('redis.step.pubsub'))
+        : { state: 'failed', detail: msg('redis.step.pubsub-silent'), hint: null },
+    )
+    return found.state === 'failed' ? warning(found, msg('redis.step.pubsub.cure')) : found
+  }
+
+  async #rehearse(part: (rehearsal: Rehearsal) => Promise<Found>): Promise<Found> {
+    if (this.#link === null) return skipped(msg('redis.step.skipped'))
+    return part(new Rehearsal(this.#link, this.#options.namespace)).catch((error: unknown) => this.#failed(error))
+  }
+
   #login(): ConnectOptions {
     const { username, password, ca, namespace: _namespace, secret: _secret, ...more } = this.#options
     return {
@@ -218,7 +265,8 @@ class Probe {
   }
 
   #failed(error: unknown): Found {
-    const { sentence, cure } = describeFailure(error, labelOf(this.#address), true)
+    const cause = error instanceof AppError ? (error.cause ?? error) : error
+    const { sentence, cure } = describeFailure(cause, labelOf(this.#address), true)
     return { state: 'failed', detail: sentence, hint: cure }
   }
 }

@@ -32,8 +32,23 @@ export function script(name: string, source: string, kind: ScriptKind = 'control
   return { name, ...withSha(whole), pressing: kind === 'control' ? withSha(`#!lua flags=allow-oom\n${whole}`) : null }
 }
 
+/** The sources of all scripts, by SHA-1. */
+const SOURCES = new Map<string, string>()
+
 function withSha(source: string): { source: string; sha: string } {
-  return { source, sha: createHash('sha1').update(source).digest('hex') }
+  const sha = createHash('sha1').update(source).digest('hex')
+  SOURCES.set(sha, source)
+  return { source, sha }
+}
+
+/**
+ * The commands that a script executes in this line, or last before it. Errors of Redis often name only the line.
+ * @param sent the source or its SHA-1.
+ */
+export function commandsInLine(sent: string, line: number): string[] {
+  const lines = (SOURCES.get(sent) ?? sent).split('\n').slice(0, line)
+  const calls = lines.map((text) => text.match(/(?<=redis\.p?call\(')[A-Z]+/g) ?? [])
+  return [...new Set(calls.findLast((commands) => commands.length > 0))]
 }
 
 /** Searches from last to first, because helpers may use those above them. */
@@ -60,10 +75,13 @@ end
 `,
 
   clock: `
--- The clock of Redis, ms since the epoch, with microseconds.
+-- The clock of Redis, ms since the epoch. Where scripts may not ask for it, the id of a new stream entry shows it.
 local function clock()
-  local t = redis.call('TIME')
-  return t[1] * 1000 + t[2] / 1000
+  local t = redis.pcall('TIME')
+  if not t.err then return t[1] * 1000 + t[2] / 1000 end
+  local id = redis.call('XADD', P .. 'clock', '*', 'a', '')
+  redis.call('DEL', P .. 'clock')
+  return tonumber(string.match(id, '^%d+'))
 end
 `,
 

@@ -27,13 +27,16 @@ export class RedisSpace {
   readonly prefix: string
   readonly #link: RedisLink
 
-  /** Throws AppError `bad-input` for an invalid namespace. */
-  constructor(link: RedisLink, namespace: string) {
+  /**
+   * Throws AppError `bad-input` for an invalid namespace.
+   * @param area added to the prefix, for data that the nodes of the cluster must not see.
+   */
+  constructor(link: RedisLink, namespace: string, area = '') {
     if (!NAMESPACE.test(namespace))
       throw new AppError('bad-input', msg('namespace.invalid', { namespace }), { hint: msg('namespace.example') })
     this.#link = link
     this.namespace = namespace
-    this.prefix = `{stampede:${namespace}}:`
+    this.prefix = `{stampede:${namespace}}:${area}`
   }
 
   get label(): string {

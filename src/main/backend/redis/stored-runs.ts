@@ -11,7 +11,7 @@ import { readAllPoints } from '../run-points.ts'
 import { filteredRuns, unfinishedRun, unknownRun, type PointPage } from '../task-store.ts'
 import type { Vault } from './envelopes.ts'
 import type { RedisLargeTexts } from './large-texts.ts'
-import { serverFacts } from './connection.ts'
+import { isNearlyFull, serverFacts } from './connection.ts'
 import { script } from './script.ts'
 import { eventShape, runShape, summaryShape } from './shapes.ts'
 import { replyList, pairsOf, replyText, type RedisSpace } from './space.ts'
@@ -20,8 +20,6 @@ import { StoredPoints } from './stored-points.ts'
 const MAX_ATTEMPTS = 5
 /** Enough points for the longest run: seven days (604,800 s), plus a warm-up of the same length. */
 const KEPT_POINTS = 2_000_000
-/** Old runs are deleted when Redis uses more than this fraction of `maxmemory`. */
-const NEARLY_FULL = 0.8
 /**
  * At most this many runs are deleted at a time. If other programs have filled Redis, even deleting all runs would not
  * help.
@@ -156,8 +154,7 @@ export class StoredRuns {
   }
 
   async isNearlyFull(): Promise<boolean> {
-    const { usedBytes, maxBytes } = await this.#space.ask(async (redis) => serverFacts(redis))
-    return maxBytes > 0 && usedBytes > NEARLY_FULL * maxBytes
+    return isNearlyFull(await this.#space.ask(async (redis) => serverFacts(redis)))
   }
 
   async summary(id: string): Promise<Summary | null> {

@@ -36,6 +36,7 @@ async function redis(flags: ClusterFlags): Promise<Check[]> {
     name: `redis ${step}`,
     ok: state !== 'failed',
     warning: state === 'warning',
+    skipped: state === 'skipped',
     value: translate('en', detail),
     ...(hint === null ? {} : { cure: translate('en', hint) }),
   }))
@@ -84,7 +85,8 @@ async function openFiles(): Promise<Check> {
 
 async function ports(): Promise<Check> {
   const range = await readFile('/proc/sys/net/ipv4/ip_local_port_range', 'utf8').catch(() => null)
-  if (range === null) return { name: 'ports', ok: true, value: 'unknown, because this system does not show the range' }
+  if (range === null)
+    return { name: 'ports', ok: true, skipped: true, value: 'unknown, because this system does not show the range' }
   const [low = 0, high = 0] = range.trim().split(/\s+/).map(Number)
   return {
     name: 'ports',
@@ -97,6 +99,13 @@ async function ports(): Promise<Check> {
 /** Closed connections hold their ports for a while. Many of them mean that keep-alive is off somewhere. */
 async function timeWait(): Promise<Check> {
   const tables = await Promise.all(['tcp', 'tcp6'].map((name) => readFile(`/proc/net/${name}`, 'utf8').catch(() => '')))
+  if (tables.every((table) => table === ''))
+    return {
+      name: 'closed, waiting',
+      ok: true,
+      skipped: true,
+      value: 'unknown, because this system does not list them',
+    }
   const waiting = tables
     .join('\n')
     .split('\n')
@@ -113,7 +122,7 @@ async function timeWait(): Promise<Check> {
 async function clock(): Promise<Check> {
   const sources = await readdir('/sys/devices/system/clocksource').catch(() => [])
   if (sources.length === 0)
-    return { name: 'clock', ok: true, value: 'unknown, because this system does not show its source' }
+    return { name: 'clock', ok: true, skipped: true, value: 'unknown, because this system does not show its source' }
   const source = (
     await readFile('/sys/devices/system/clocksource/clocksource0/current_clocksource', 'utf8').catch(() => 'unknown')
   ).trim()
@@ -176,6 +185,7 @@ export function clockCheck({ nodes, aheadMs }: ClusterStatus): Check {
       : []),
     ...(unknown.length > 0 ? [`unknown for ${listed(unknown)}`] : []),
   ]
+  if (known.length === 0) return { name: 'clocks', ok: true, skipped: true, value: parts.join('; ') }
   return {
     name: 'clocks',
     ok: true,

@@ -73,6 +73,15 @@ export const store = {
   'redis.no-permission': 'Redis at {label} does not let this user access the commands or keys that the cluster needs.',
   'redis.no-permission.cure':
     'Give the ACL user the commands and keys that the manual lists: stampede docs redis/access-to-redis',
+  'redis.refused-command': 'Redis at {label} refuses the command {command}, which the cluster needs.',
+  'redis.refused-command.cure':
+    'Allow it for this user, or use a Redis that offers it. All commands are in the manual: stampede docs redis/access-to-redis',
+  'redis.script-keys': 'Redis at {label} refuses scripts (EVAL) that do not name all their keys in advance.',
+  'redis.script-keys.cure':
+    'Turn that check off; the keys of a cluster are all in one slot. On Alibaba Cloud, set script_check_enable to 0. Or connect to Redis without its proxy.',
+  'redis.script-failed':
+    'Redis at {label} could not execute a script of the cluster, near the command {command}: {what}.',
+  'redis.script-failed.cure': 'Run "stampede doctor" to test this Redis. If it finds nothing, try another namespace.',
   'redis.replica': 'Redis at {label} is a read-only replica.',
   'redis.replica.cure': 'Give the address of the primary, or redis+sentinel://host/name to find it.',
   'redis.expired': 'Redis at {label} has a TLS certificate that has expired.',
@@ -128,12 +137,25 @@ export const store = {
   'redis.step.server': '{name} {version}',
   'redis.step.server-untold': 'version unknown, because this Redis does not show it',
   'redis.step.too-old': '{name} {version} is too old',
-  'redis.step.too-old.cure': 'The cluster needs Redis {oldest} or newer, or Valkey.',
+  'redis.step.too-old.cure':
+    'The cluster needs Redis {oldest} or newer, or Valkey. Azure Cache for Redis (Basic, Standard, Premium) ends at 6.0: use Azure Managed Redis, or a Redis of your own.',
   'redis.step.policy': 'keeps its data when it is full (noeviction)',
   'redis.step.policy-untold': 'unknown, because this Redis does not show what it does when it is full',
   'redis.step.policy-untold.cure': 'Make sure that maxmemory-policy is noeviction.',
   'redis.step.evicts': 'deletes data when it is full ({policy}), including runs',
-  'redis.step.evicts.cure': 'Set maxmemory-policy to noeviction.',
+  'redis.step.evicts.cure':
+    'Set maxmemory-policy to noeviction: in redis.conf, on ElastiCache in a parameter group of your own, on Azure as the eviction policy of the cache. If you cannot, keep enough memory free.',
+  'redis.step.nearly-full': 'more than 80 % full, so each new run deletes old ones',
+  'redis.step.wsl.cure':
+    'This Redis runs in WSL 2, which other machines reach only with mirrored networking or a port proxy. Better put it on a host that stays on.',
+  'redis.step.commands': 'all that a run needs are allowed, including streams',
+  'redis.step.refused': 'refused: {commands}',
+  'redis.step.refused.cure': 'Allow them for this user (ACL SETUSER NAME {rules}), or use a Redis that offers them.',
+  'redis.step.scripts': 'a trial node has joined, become master, reported and left',
+  'redis.step.pubsub': 'notifications arrive',
+  'redis.step.pubsub-silent': 'a notification did not arrive',
+  'redis.step.pubsub.cure':
+    'Runs work, but commands can take a second longer, and the load of a killed worker moves after 12 s instead of 3. Allow pub/sub as the manual says: stampede docs redis/access-to-redis',
   'redis.step.secret': 'matches the cluster in the namespace {namespace}',
   'redis.step.secret-new': 'the namespace {namespace} is free: this node would start the cluster',
   'redis.step.secret-other': 'the namespace {namespace} belongs to a cluster with another secret',
@@ -183,7 +205,8 @@ export const store = {
   'redis.endlessMaster':
     '{name} would stay master in Redis at {label} forever. If that node no longer exists: redis-cli DEL "{prefix}master"',
   'redis.tooOld': 'Redis at {label} has version {version}; the cluster needs {oldest} or newer.',
-  'redis.update': 'Update Redis, or use Valkey.',
+  'redis.update':
+    'Update Redis, or use Valkey. Azure Cache for Redis (Basic, Standard, Premium) ends at 6.0: use Azure Managed Redis, or a Redis of your own.',
   'redis.evicts':
     'Redis at {label} deletes data when it is full (maxmemory-policy {policy}), including runs. Set it to noeviction.',
   'redis.passwordFile': 'The Redis password cannot be read from {path}.',

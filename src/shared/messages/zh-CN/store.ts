@@ -64,6 +64,14 @@ export const store: Record<keyof typeof english, string> = {
   'redis.no-password.cure': '请通过环境变量、文件或设置提供密码。',
   'redis.no-permission': '{label} 的 Redis 不允许该用户执行集群所需的操作。',
   'redis.no-permission.cure': '请为该 ACL 用户授予手册中列出的命令与键权限：stampede docs redis/access-to-redis',
+  'redis.refused-command': '{label} 的 Redis 拒绝了集群所需的命令 {command}。',
+  'redis.refused-command.cure':
+    '请为该用户放行此命令，或改用支持它的 Redis。所需命令见手册：stampede docs redis/access-to-redis',
+  'redis.script-keys': '{label} 的 Redis 拒绝未预先声明全部键的脚本（EVAL）。',
+  'redis.script-keys.cure':
+    '请关闭该检查；集群的键都在同一个槽中。在阿里云上，请将 script_check_enable 设为 0。也可以绕过代理直连 Redis。',
+  'redis.script-failed': '{label} 的 Redis 无法执行集群的脚本，出错位置在命令 {command} 附近：{what}。',
+  'redis.script-failed.cure': '请运行 "stampede doctor" 检查此 Redis。若未发现问题，请换一个命名空间。',
   'redis.replica': '{label} 的 Redis 是只读副本。',
   'redis.replica.cure': '请填写主库地址，或用 redis+sentinel://host/name 自动查找。',
   'redis.expired': '{label} 的 Redis 的 TLS 证书已过期。',
@@ -118,12 +126,25 @@ export const store: Record<keyof typeof english, string> = {
   'redis.step.server': '{name} {version}',
   'redis.step.server-untold': '版本未知，此 Redis 未告知',
   'redis.step.too-old': '{name} {version} 版本过旧',
-  'redis.step.too-old.cure': '集群需要 Redis {oldest} 或更新版本，或使用 Valkey。',
+  'redis.step.too-old.cure':
+    '集群需要 Redis {oldest} 或更新版本，或使用 Valkey。Azure Cache for Redis（基本、标准、高级层）最高只有 6.0：请改用 Azure Managed Redis 或自建 Redis。',
   'redis.step.policy': '内存满时保留数据（noeviction）',
   'redis.step.policy-untold': '未知，此 Redis 未告知内存满时的策略',
   'redis.step.policy-untold.cure': '请确认 maxmemory-policy 为 noeviction。',
   'redis.step.evicts': '内存满时会丢弃数据（{policy}），包括运行数据',
-  'redis.step.evicts.cure': '请将 maxmemory-policy 设为 noeviction。',
+  'redis.step.evicts.cure':
+    '请将 maxmemory-policy 设为 noeviction：自建的在 redis.conf 中，ElastiCache 在自定义参数组中，Azure 在缓存的逐出策略中。若无法修改，请保留足够的空闲内存。',
+  'redis.step.nearly-full': '内存已用超过 80%，每次新的运行都会删除旧的运行',
+  'redis.step.wsl.cure':
+    '此 Redis 运行在 WSL 2 中，其他机器只有通过镜像网络或端口代理才能访问。最好把它放在常开的主机上。',
+  'redis.step.commands': '运行所需的命令均可使用，包括流',
+  'redis.step.refused': '被拒绝：{commands}',
+  'redis.step.refused.cure': '请为该用户放行这些命令（ACL SETUSER NAME {rules}），或改用支持它们的 Redis。',
+  'redis.step.scripts': '试验节点已完成加入、成为主节点、上报和退出',
+  'redis.step.pubsub': '通知可以送达',
+  'redis.step.pubsub-silent': '通知未送达',
+  'redis.step.pubsub.cure':
+    '运行不受影响，但命令可能晚一秒生效，被终止的工作节点的负载要 12 秒而不是 3 秒后才转移。请按手册放行发布/订阅：stampede docs redis/access-to-redis',
   'redis.step.secret': '与命名空间 {namespace} 的集群相符',
   'redis.step.secret-new': '命名空间 {namespace} 尚无集群，本节点将创建它',
   'redis.step.secret-other': '命名空间 {namespace} 属于使用其他密钥的集群',
@@ -172,7 +193,8 @@ export const store: Record<keyof typeof english, string> = {
   'redis.endlessMaster':
     '{name}在{label}上 Redis 中的主节点身份永不过期。若该节点已不存在：redis-cli DEL "{prefix}master"',
   'redis.tooOld': '{label}的 Redis 版本为{version}，集群需要{oldest}或更新版本。',
-  'redis.update': '请升级 Redis，或使用 Valkey。',
+  'redis.update':
+    '请升级 Redis，或使用 Valkey。Azure Cache for Redis（基本、标准、高级层）最高只有 6.0：请改用 Azure Managed Redis 或自建 Redis。',
   'redis.evicts': '{label}的 Redis 内存满时会丢弃数据（maxmemory-policy {policy}），包括运行数据。请设为 noeviction。',
   'redis.passwordFile': '无法从{path}读取 Redis 的密码。',
   'redis.checkPasswordFile': '请检查路径及读取权限。',

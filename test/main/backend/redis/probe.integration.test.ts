@@ -26,6 +26,7 @@ const probe = (options: Partial<ProbeOptions>): Promise<ConnectionStep[]> =>
 /** Returns the steps as `dns ok, tcp ok, …`. */
 const statesOf = (steps: readonly ConnectionStep[]): string =>
   steps.map(({ step, state }) => `${step} ${state}`).join(', ')
+const rehearsal = (state: string): string => `commands ${state}, scripts ${state}, pubsub ${state}`
 const textOf = (steps: readonly ConnectionStep[], wanted: ConnectionStep['step']): string => {
   const found = steps.find(({ step }) => step === wanted)
   return found === undefined
@@ -48,13 +49,15 @@ describe('probeRedis', () => {
 
   test('passes all steps with the right password', async () => {
     const steps = await probe({ address: server.url, password: 'right' })
-    expect(statesOf(steps)).toBe('dns skipped, tcp ok, tls skipped, auth ok, server ok, policy ok, secret ok')
+    expect(statesOf(steps)).toBe(
+      `dns skipped, tcp ok, tls skipped, auth ok, server ok, policy ok, secret ok, ${rehearsal('ok')}`,
+    )
     expect(textOf(steps, 'auth')).toBe('logged in as default')
     expect(textOf(steps, 'server')).toMatch(/^(Redis|Valkey) \d/)
     expect(textOf(steps, 'secret')).toContain('is free')
   })
 
-  test('writes nothing', async () => {
+  test('leaves nothing behind', async () => {
     const link = await connectRedis({ address: server.url, password: 'right' })
     expect(await link.commands.dbsize()).toBe(0)
     link.close()
@@ -63,7 +66,7 @@ describe('probeRedis', () => {
   test('fails at the DNS step for an unknown host', async () => {
     const steps = await probe({ address: 'redis://no-such-host.invalid' })
     expect(statesOf(steps)).toBe(
-      'dns failed, tcp skipped, tls skipped, auth skipped, server skipped, policy skipped, secret skipped',
+      `dns failed, tcp skipped, tls skipped, auth skipped, server skipped, policy skipped, secret skipped, ${rehearsal('skipped')}`,
     )
     expect(textOf(steps, 'dns')).toContain('an unknown host name. Correct the host')
   })
@@ -106,7 +109,7 @@ describe('probeRedis', () => {
       'matches the cluster in the namespace team-a',
     )
     const steps = await probe({ ...asked, secret: 'some other secret' })
-    expect(statesOf(steps)).toMatch(/policy ok, secret failed$/)
+    expect(statesOf(steps)).toMatch(/policy ok, secret failed, commands skipped/)
     expect(textOf(steps, 'secret')).toContain('another secret Give this node the same secret')
     await cluster.close()
     link.close()
@@ -141,7 +144,9 @@ describe('probeRedis', () => {
         'tls-auth-clients': 'no',
       })
       const steps = await probe({ address: `rediss://localhost:${port}`, ca })
-      expect(statesOf(steps)).toBe('dns ok, tcp ok, tls ok, auth ok, server ok, policy ok, secret ok')
+      expect(statesOf(steps)).toBe(
+        `dns ok, tcp ok, tls ok, auth ok, server ok, policy ok, secret ok, ${rehearsal('ok')}`,
+      )
       expect(textOf(steps, 'tls')).toMatch(/^TLSv1\.\d, the certificate expires in (29|30) days$/)
       const unknown = await probe({ address: `rediss://localhost:${port}` })
       expect(statesOf(unknown)).toMatch(/tcp ok, tls failed, auth skipped/)
@@ -156,7 +161,9 @@ test('an address outside this machine needs a secret, and gets warnings without 
   const server = await started()
   // 0.0.0.0 reaches this machine, but is not a loopback address.
   const steps = await probe({ address: `redis://0.0.0.0:${server.port}` })
-  expect(statesOf(steps)).toBe('dns skipped, tcp ok, tls skipped, auth warning, server ok, policy ok, secret failed')
+  expect(statesOf(steps)).toContain(
+    'dns skipped, tcp ok, tls skipped, auth warning, server ok, policy ok, secret failed',
+  )
   expect(textOf(steps, 'tls')).toContain('are sent unencrypted. Write rediss:// if Redis supports')
 })
 
