@@ -42,12 +42,14 @@ function dist() {
 
 /**
  * Runs the long random tests: generated tasks, then faults in simulated clusters. Flags select one of them: --tasks the
- * first, --processes faults in real processes, and any other the second. Each chaos.ts describes its flags.
+ * first, --processes faults in real processes, --failovers those of Redis, and any other the second. Each chaos.ts
+ * describes its flags.
  */
 async function chaos() {
   const runIn = (folder) => child(modernNode(), [join(root, 'test', folder, 'chaos.ts'), ...args])
   if (args.length === 0) return (await runIn('generated')) || runIn('cluster')
   if (args.some((arg) => /^--tasks(=|$)/.test(arg))) return runIn('generated')
+  if (args.some((arg) => /^--failovers(=|$)/.test(arg))) return runIn('cluster/processes/failovers')
   return runIn(args.includes('--processes') ? 'cluster/processes/chaos' : 'cluster')
 }
 

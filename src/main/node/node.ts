@@ -1,4 +1,3 @@
-import { english } from '../../shared/messages/message.ts'
 import { uptime } from 'node:os'
 import { steadyNow } from '../../shared/clock.ts'
 import type { NodeInfo } from '../../shared/cluster/cluster.ts'
@@ -20,6 +19,7 @@ import type {
   WatchRun,
   WorkNodeDriver,
 } from './common/driver.ts'
+import { withoutRepeatedNotices } from './common/repeated-notices.ts'
 import { ID_TAKEN } from './common/process.ts'
 import { rounds } from './common/rounds.ts'
 import type { WorkDeps } from './common/driver.ts'
@@ -159,17 +159,7 @@ function commonOf({
   monotonic = () => performance.now(),
   onNotice = () => undefined,
 }: NodeOptions): Common {
-  return { timings: timingsOf(timings), now, monotonic, onNotice: withoutRepeats(onNotice) }
-}
-
-/** A notice that repeats, such as an error each second, is passed on once, until a different one comes. */
-function withoutRepeats(notify: (notice: NodeNotice) => void): (notice: NodeNotice) => void {
-  let last = ''
-  return (notice) => {
-    const text = `${notice.id} ${english(notice.text)}`
-    if (text !== last) notify(notice)
-    last = text
-  }
+  return { timings: timingsOf(timings), now, monotonic, onNotice: withoutRepeatedNotices(onNotice, monotonic) }
 }
 
 /** Runs a master driver whenever this node is master. All driver names are checked before anything starts. */

@@ -1,5 +1,6 @@
 import { Cluster } from 'ioredis'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
+import { TIMINGS } from '../../../shared/cluster/timings.ts'
 import type { Member, Topic } from '../cluster-state.ts'
 import { Notifications } from '../notifications.ts'
 import { numberOf, pairsOf, replyText, type RedisSpace } from './space.ts'
@@ -102,6 +103,8 @@ export class Presence {
   readonly #own = new Map<string, boolean>()
   /** For each channel, the id of the Redis data set (`incarnation`) in which the subscription was recorded. */
   readonly #noted = new Map<string, string>()
+  /** When each listed node's channel last had a subscriber, by `performance.now()`. */
+  #seenAt = new Map<string, number>()
 
   constructor(space: RedisSpace) {
     this.#space = space
@@ -130,11 +133,21 @@ export class Presence {
     if (this.#own.delete(channel)) this.#space.subscriptions.remove(channel)
   }
 
+  /**
+   * A failover or restart of Redis closes the connections of all nodes, and they return one by one while they go on
+   * sending load. So after this process has reconnected, a node that has not been back yet is not taken for dead.
+   */
   async of(nodes: readonly NodeInfo[]): Promise<Member[]> {
     const listeners = await this.#listeners(nodes)
+    const [now, before, { reconnectedAt }] = [performance.now(), this.#seenAt, this.#space]
+    this.#seenAt = new Map(
+      [...listeners].map(([channel, count]) => [channel, count > 0 ? now : (before.get(channel) ?? -Infinity)]),
+    )
     return nodes.map((info) => {
-      const count = listeners.get(this.#channelOf(info))
-      return { info, connected: count === undefined ? null : count > 0 }
+      const channel = this.#channelOf(info)
+      const [count, seenAt = -Infinity] = [listeners.get(channel), this.#seenAt.get(channel)]
+      const mayReturn = seenAt < reconnectedAt && now - reconnectedAt < TIMINGS.runLeaseMs
+      return { info, connected: count === undefined || mayReturn ? null : count > 0 }
     })
   }
 

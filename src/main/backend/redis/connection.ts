@@ -35,6 +35,8 @@ export interface RedisLink {
   readonly knowsFlags: boolean
   /** Opens a third connection for a large value, which could otherwise delay heartbeats or time out. */
   transfer<T>(command: (redis: RedisClient) => Promise<T>): Promise<T>
+  /** When `commands` has last reconnected, by `performance.now()`; -Infinity: never. */
+  readonly reconnectedAt: () => number
   readonly isClosed: () => boolean
   close(): void
 }
@@ -79,6 +81,8 @@ export async function connectRedis(options: ConnectOptions): Promise<RedisLink> 
     await reach(commands)
     await reach(subscriber)
     isOpen = true
+    let reconnectedAt = -Infinity
+    commands.on('ready', () => (reconnectedAt = performance.now()))
     keepers = [commands, subscriber].map((client) =>
       keepOpen(client, (attempt) => prepareRetry(client, address, options, attempt)),
     )
@@ -89,6 +93,7 @@ export async function connectRedis(options: ConnectOptions): Promise<RedisLink> 
       subscriptions,
       ...inspected(await serverFacts(commands), label, options.anyServer === true),
       transfer,
+      reconnectedAt: () => reconnectedAt,
       isClosed: () => !isOpen,
       close,
     }

@@ -47,6 +47,10 @@ export class RedisSpace {
     return this.#link.subscriber
   }
 
+  get reconnectedAt(): number {
+    return this.#link.reconnectedAt()
+  }
+
   get subscriptions(): Subscriptions {
     return this.#link.subscriptions
   }

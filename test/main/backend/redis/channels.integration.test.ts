@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import type { ClusterState } from '../../../../src/main/backend/cluster-state.ts'
 import { openRedisClusterState } from '../../../../src/main/backend/redis/cluster-state.ts'
 import { connectRedis } from '../../../../src/main/backend/redis/connection.ts'
@@ -45,6 +45,31 @@ test('a closed connection is detected without another heartbeat', async () => {
   await until(async () => (await connected()) === false)
   expect((await master!.cluster.members()).map(({ info }) => info.id)).toEqual(['w'])
   master!.link.close()
+})
+
+test('after a failover, a node that is not back yet counts as disconnected only when it has stopped sending', async () => {
+  const [master, worker] = await processes(2)
+  onTestFinished(() => master.link.close())
+  const connected = async () => (await master.cluster.members())[0]?.connected
+  const reconnect = () => new Promise((resolve) => master.link.commands.once('ready', resolve).disconnect(true))
+  await beatUntil(worker.cluster, connected)
+  worker.link.close()
+  await until(async () => (await connected()) === false)
+  await reconnect()
+  expect(await connected()).toBeNull()
+  const later = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 10_000)
+  expect(await connected().finally(() => later.mockRestore())).toBe(false)
+})
+
+test('a node that dies after it was back from a failover is detected at once', async () => {
+  const [master, worker] = await processes(2)
+  onTestFinished(() => master.link.close())
+  const connected = async () => (await master.cluster.members())[0]?.connected
+  await new Promise((resolve) => master.link.commands.once('ready', resolve).disconnect(true))
+  await beatUntil(worker.cluster, connected)
+  worker.link.close()
+  await until(async () => (await connected()) !== true)
+  expect(await connected()).toBe(false)
 })
 
 test('a new master also detects that a node is disconnected', async () => {

@@ -1,0 +1,10 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { failoverRound } from './failovers/round.ts'
+import { buildFailoverWorld } from './failovers/world.ts'
+
+test('when the primary of Redis is killed during a run, all nodes reconnect and the counts are exact', async () => {
+  const world = await buildFailoverWorld()
+  onTestFinished(() => world.stop())
+  const { violations, events } = await failoverRound(world, 500)
+  expect(violations, events.join('\n')).toEqual([])
+})
