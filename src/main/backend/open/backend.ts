@@ -108,7 +108,7 @@ async function inCluster(
   ])
   const how = { onNotice, ...(options.now === undefined ? {} : { now: options.now }) }
   const { cluster, tasks, files, link } = await (options.patience === undefined
-    ? openRedisBackend(redis, how)
+    ? openRedisBackend(redis, { ...how, ifRefused: 'fail' })
     : awaitRedisBackend(redis, how, options.patience))
   for (const notice of link.notices) onNotice(notice)
   const live = followLiveRuns(cluster)

@@ -13,6 +13,7 @@ import { redisFileExchange } from './file-exchange.ts'
 import { RedisSpace } from './space.ts'
 import type { FileExchange } from '../run-files.ts'
 import { explainRedis, failureOf, type RedisFailure } from './failures.ts'
+import { Rehearsal } from './rehearsal.ts'
 import { openRedisTaskStore } from './task-store.ts'
 
 /** Cluster state and task store on one pair of connections, which they own. */
@@ -23,15 +24,19 @@ export interface RedisParts {
   link: RedisLink
 }
 
+interface OpenOptions {
+  now?: () => number
+  onNotice: Notify
+  /** What to do if Redis refuses a command that a run needs. Default: this is not tested. */
+  ifRefused?: 'fail' | 'warn'
+}
+
 /**
  * Opens the cluster state and the task store. Throws AppError `bad-input` for an invalid address or namespace. Throws
  * `cannot-start`, with advice, if Redis cannot be used, if the secret is wrong, or if there is no secret although other
  * machines can reach Redis.
  */
-export async function openRedisBackend(
-  redis: RedisAccess,
-  options: { now?: () => number; onNotice: Notify },
-): Promise<RedisParts> {
+export async function openRedisBackend(redis: RedisAccess, options: OpenOptions): Promise<RedisParts> {
   const { namespace, secret, name, ...login } = redis
   refuseWithoutSecret(redis)
   const link = await connectRedis({
@@ -46,6 +51,7 @@ export async function openRedisBackend(
       onProgress: (text) => options.onNotice(text, 'info', SENDING_TASK),
       ...(options.now === undefined ? {} : { now: options.now }),
     })
+    if (options.ifRefused !== undefined) await checkCommands(link, namespace, options)
     followOutages(link, options.onNotice)
     const vault = new Vault(new Envelopes(secret, namespace), options.onNotice)
     return { cluster, tasks, files: redisFileExchange(new RedisSpace(link, namespace), vault), link }
@@ -53,6 +59,22 @@ export async function openRedisBackend(
     link.close()
     throw error
   }
+}
+
+/**
+ * A command that is refused only in the middle of a run would make it wait forever, or lose its results. Other
+ * failures, such as a full Redis, may pass, and are reported where they matter.
+ */
+async function checkCommands(link: RedisLink, namespace: string, { ifRefused, onNotice }: OpenOptions): Promise<void> {
+  const refused = await new Rehearsal(link, namespace).refusedInScripts().catch(() => [])
+  if (refused.length === 0) return
+  const error = new AppError(
+    'cannot-start',
+    msg('redis.refused-command', { label: link.label, command: refused.join(', ') }),
+    { hint: msg('redis.refused-command.cure') },
+  )
+  if (ifRefused === 'fail') throw error
+  onNotice(explanationOf(error))
 }
 
 /** Without a secret, everyone who reaches Redis could make this machine send load to any target. */
@@ -66,16 +88,19 @@ const LONGEST_DELAY_MS = 15_000
 /** Failures that only another configuration can solve. */
 const FOR_GOOD: ReadonlySet<RedisFailure | null> = new Set<RedisFailure>(['no-database', 'cluster', 'foreign-keys'])
 
-/** Like `openRedisBackend`, but retries after temporary failures. If `until` is aborted, it stops and rejects. */
+/**
+ * Like `openRedisBackend`, but retries after temporary failures, and only warns of refused commands, which can be allowed
+ * while the node runs. If `until` is aborted, it stops and rejects.
+ */
 export async function awaitRedisBackend(
   redis: RedisAccess,
-  options: Parameters<typeof openRedisBackend>[1],
+  options: Omit<OpenOptions, 'ifRefused'>,
   { until, notify }: Patience,
 ): Promise<RedisParts> {
   const outage = new Outage(labelOf(parseRedisAddress(redis.address)), notify)
   for (let attempt = 1; ; attempt++) {
     try {
-      const parts = await openRedisBackend(redis, options)
+      const parts = await openRedisBackend(redis, { ...options, ifRefused: 'warn' })
       outage.over()
       return parts
     } catch (error) {

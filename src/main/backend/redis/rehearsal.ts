@@ -86,8 +86,8 @@ export class Rehearsal {
 
   /** Returns all commands that Redis refuses, so that the user need not find them one by one. */
   async refusedCommands(): Promise<string[]> {
-    const inScript = pairsOf(await this.#space.run(tryCommands))
-    if (inScript.length > 0) return this.#refusedOf(inScript.map(([name, said]) => [name, new Error(replyText(said))]))
+    const inScripts = await this.refusedInScripts()
+    if (inScripts.length > 0) return inScripts
     const errors = await Promise.all(
       COMMANDS.filter(([name]) => OUTSIDE.test(name)).map(async ([name, key, ...args]) => {
         const reply = this.#link.commands.call(name.toLowerCase(), this.#space.prefix + key, ...args)
@@ -99,6 +99,12 @@ export class Rehearsal {
     )
     await this.#space.run(cleanUp)
     return this.#refusedOf(errors.flat())
+  }
+
+  /** The part of {@link refusedCommands} that takes a single round trip. */
+  async refusedInScripts(): Promise<string[]> {
+    const refused = pairsOf(await this.#space.run(tryCommands))
+    return this.#refusedOf(refused.map(([name, said]) => [name, new Error(replyText(said))]))
   }
 
   /** Takes a node through the scripts of a run: it joins, becomes master, gives itself work, reports and leaves. */

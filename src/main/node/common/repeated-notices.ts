@@ -8,7 +8,10 @@ const SAME_PROBLEM_MS = 3000
  * A notice that repeats, such as an error each second, is passed on once. That includes notices that take turns, like
  * those of worker and master while Redis is down.
  */
-export function withoutRepeatedNotices(notify: (notice: NodeNotice) => void, monotonic: () => number): (notice: NodeNotice) => void {
+export function withoutRepeatedNotices(
+  notify: (notice: NodeNotice) => void,
+  monotonic: () => number,
+): (notice: NodeNotice) => void {
   let last = ''
   const recent = new Map<string, { text: string; at: number }>()
   return (notice) => {
@@ -20,4 +23,3 @@ export function withoutRepeatedNotices(notify: (notice: NodeNotice) => void, mon
     last = text
   }
 }
-

@@ -73,9 +73,9 @@ export const store = {
   'redis.no-permission': 'Redis at {label} does not let this user access the commands or keys that the cluster needs.',
   'redis.no-permission.cure':
     'Give the ACL user the commands and keys that the manual lists: stampede docs redis/access-to-redis',
-  'redis.refused-command': 'Redis at {label} refuses the command {command}, which the cluster needs.',
+  'redis.refused-command': 'Redis at {label} refuses {command}, which the cluster needs.',
   'redis.refused-command.cure':
-    'Allow it for this user, or use a Redis that offers it. All commands are in the manual: stampede docs redis/access-to-redis',
+    'Change the rights of this user, or use another Redis. The manual lists all commands: stampede docs redis/access-to-redis',
   'redis.script-keys': 'Redis at {label} refuses scripts (EVAL) that do not name all their keys in advance.',
   'redis.script-keys.cure':
     'Turn that check off; the keys of a cluster are all in one slot. On Alibaba Cloud, set script_check_enable to 0. Or connect to Redis without its proxy.',

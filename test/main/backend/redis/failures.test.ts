@@ -31,13 +31,13 @@ test.each([
   `ERR This Redis command is not allowed from script script: ${sha}, on @user_script:${line}.`,
   `ERR Unknown Redis command called from script script: ${sha}, on @user_script:${line}.`,
 ])('names the command that a script may not execute: %s', (message) => {
-  const sentence = 'Redis at redis://a refuses the command XADD, which the cluster needs.'
+  const sentence = 'Redis at redis://a refuses XADD, which the cluster needs.'
   expect([explained(message), explained(message, 'eval', [source])]).toEqual([sentence, sentence])
 })
 
 test.each([
-  ["ERR unsupported command 'evalsha'", 'refuses the command EVALSHA,'],
-  ["NOPERM User me has no permissions to run the 'pubsub|numsub' command", 'refuses the command PUBSUB NUMSUB,'],
+  ["ERR unsupported command 'evalsha'", 'refuses EVALSHA,'],
+  ["NOPERM User me has no permissions to run the 'pubsub|numsub' command", 'refuses PUBSUB NUMSUB,'],
   [
     'ERR bad lua script for redis cluster, all the keys that the script uses should be passed using the KEYS array',
     'do not name all their keys',

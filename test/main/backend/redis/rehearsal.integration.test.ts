@@ -1,8 +1,9 @@
 import { Redis } from 'ioredis'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { openRedisBackend } from '../../../../src/main/backend/redis/backend.ts'
+import { awaitRedisBackend, openRedisBackend } from '../../../../src/main/backend/redis/backend.ts'
 import { probeRedis, type ProbeOptions } from '../../../../src/main/backend/redis/probe.ts'
 import { translate } from '../../../../src/shared/locales/translate.ts'
+import { english } from '../../../../src/shared/messages/message.ts'
 import { nodeOf } from '../../../contract/fixtures.ts'
 import { documentedRules, documentedUser } from '../../../support/documented-user.ts'
 import { RedisFleet, NAMESPACE } from '../../../support/redis-fleet.ts'
@@ -77,6 +78,25 @@ test('all refused commands are named at once', async () => {
       /^commands failed: refused: XADD, XRANGE, XREVRANGE, XTRIM .*\+xadd \+xrange \+xrevrange \+xtrim/,
     ),
   ])
+})
+
+test('a run does not start without a command that it would need only later, and a worker warns', async () => {
+  onTestFinished(async () => void (await admin.flushall()))
+  const user = await documentedUser(server, 'default', { without: ['+xtrim', '+zadd'] })
+  const access = { ...user, namespace: 'default', secret: 'secret' }
+  const notices: string[] = []
+  const onNotice = (text: Parameters<typeof english>[0]): void => void notices.push(english(text))
+  await expect(openRedisBackend(access, { onNotice, ifRefused: 'fail' })).rejects.toMatchObject({
+    code: 'cannot-start',
+    message: expect.stringContaining('refuses XTRIM, ZADD, which'),
+  })
+  const { link } = await awaitRedisBackend(
+    access,
+    { onNotice },
+    { until: new AbortController().signal, notify: onNotice },
+  )
+  link.close()
+  expect(notices).toEqual([expect.stringMatching(/refuses XTRIM, ZADD, which .* stampede docs redis/)])
 })
 
 test('a proxy that refuses a command outside of scripts fails', async () => {

@@ -115,7 +115,7 @@ describe.concurrent('Redis Sentinels with TLS and their own users', () => {
       sentinelPassword: SENTINEL_PASSWORD,
     })
     expect(steps.map(({ step, state }) => `${step} ${state}`).join(', ')).toBe(
-      'dns ok, tcp ok, tls ok, auth ok, server ok, policy ok, secret ok',
+      'dns ok, tcp ok, tls ok, auth ok, server ok, policy ok, secret ok, commands ok, scripts ok, pubsub ok',
     )
     expectNoReadablePassword(sentinel)
   })
