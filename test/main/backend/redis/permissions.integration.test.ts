@@ -16,7 +16,11 @@ function commandsUsed(): string[] {
   const sources = readdirSync(backend, { recursive: true, encoding: 'utf8' }).filter(
     (path) => /(^|[\\/])(lua|redis)[\\/-].*\.ts$/.test(path) || /^redis-.*\.ts$/.test(path),
   )
-  const text = sources.map((path) => readFileSync(join(backend, path), 'utf8')).join('\n')
+  // The secret is changed by the administrator of Redis.
+  const text = sources
+    .filter((path) => !path.endsWith('change-secret.ts'))
+    .map((path) => readFileSync(join(backend, path), 'utf8'))
+    .join('\n')
   const inScripts = [...text.matchAll(/redis\.p?call\('([A-Z]+)'(?:, '(NUMSUB)')?/g)].map(([, command = '', sub]) =>
     sub === undefined ? command : `${command}|${sub}`,
   )
