@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
+import { serverGroups, serversOfRun } from '../../shared/compare/run-servers.ts'
 import { TrendBuilder, type Trend } from '../../shared/compare/trend.ts'
 import type { RunFilter } from '../../shared/results/views/run-filter.ts'
 import type { Run } from '../../shared/results/run.ts'
@@ -30,9 +31,11 @@ export async function readTrend(
   ])
   const variant = wanted ?? variants[0] ?? {}
   const builder = new TrendBuilder()
-  for (const run of withinLimit(await tasks.runs({ ...task, environment, variant, limit })).reverse()) {
+  const runs = withinLimit(await tasks.runs({ ...task, environment, variant, limit })).reverse()
+  const groups = serverGroups(runs.map(serversOfRun))
+  for (const [index, run] of runs.entries()) {
     const summary = await tasks.summary(run.id)
-    if (summary !== null) builder.add({ summary, spec: null, tags: run.tags })
+    if (summary !== null) builder.add({ summary, spec: null, tags: run.tags }, groups[index])
     await setImmediate()
   }
   return {

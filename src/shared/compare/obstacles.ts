@@ -6,6 +6,7 @@ import { firstDelayedPercentile } from '../results/counting/without-delay.ts'
 import type { Summary } from '../results/summary.ts'
 import { protocolOf, type Protocol } from '../task/protocol.ts'
 import { variantName } from '../task/load/load-variant.ts'
+import { differentServers, mayBeSameServers, serversOfSummary } from './run-servers.ts'
 
 /** Target rates or numbers of virtual users that differ by more than this share count as different loads. */
 const SAME_LOAD = 0.05
@@ -74,10 +75,19 @@ export function findObstacles(summaries: readonly Summary[]): { obstacles: Messa
     remarks.push(
       msg('compare.environments', { one: base.run.environment ?? '–', other: elsewhere.run.environment ?? '–' }),
     )
+  remarks.push(...otherServers(base, others))
   const short = summaries.filter(({ points }) => points.length < 10)
   if (short.length > 0)
     remarks.push(msg('compare.short', { seconds: count(Math.min(...short.map(({ points }) => points.length))) }))
   return { obstacles, remarks }
+}
+
+function otherServers(base: Summary, others: readonly Summary[]): Message[] {
+  const one = serversOfSummary(base)
+  const other = others.map(serversOfSummary).find((servers) => !mayBeSameServers(one, servers))
+  return other === undefined
+    ? []
+    : [msg('compare.servers', { one: differentServers(one, other), other: differentServers(other, one) })]
 }
 
 /** Whether the response times are those of whole iterations with several requests, as older versions measured them. */

@@ -3,6 +3,7 @@ import type { Words } from '../locales/words.ts'
 import { metricName, metricValue, partName } from './change-text.ts'
 import { unitOf } from './metrics.ts'
 import { isWholeRun, partKey } from './part-name.ts'
+import { differentServers, mayBeSameServers, type RunServers } from './run-servers.ts'
 import type { Trend, TrendChange, TrendMetric, TrendRun } from './trend.ts'
 
 /** For example `131 ms`, `0.42%` or `990 req/s`. */
@@ -15,7 +16,7 @@ export function trendValue(metric: TrendMetric, run: Pick<TrendRun, 'values' | '
  * @param nameOf returns the display name of a run, without its release.
  */
 export function trendChangeText(
-  { metric, verdict, since, from, to, ...part }: TrendChange,
+  { metric, verdict, since, before, from, to, ...part }: TrendChange,
   { runs }: Trend,
   nameOf: (run: TrendRun) => string,
   words: Words<TrendTextKey>,
@@ -25,7 +26,7 @@ export function trendChangeText(
   const name = nameOf(run)
   const kind =
     metric === 'rate' || metric === 'errors' ? (`trend.${verdict}.${metric}` as const) : (`trend.${verdict}` as const)
-  return words(kind, {
+  const change = words(kind, {
     run: run.release === null ? name : words('trend.release', { run: name, release: run.release }),
     figures: words('trend.figures', {
       metric: `${isWholeRun(part) ? '' : `${partName(part, words)} `}${metricName(metric, words)}`,
@@ -33,6 +34,14 @@ export function trendChangeText(
       to: figure(metric, to, run),
     }),
   })
+  const [one, other] = [serversOf(runs.find(({ id }) => id === before)), serversOf(run)]
+  return mayBeSameServers(one, other)
+    ? change
+    : words('trend.otherServers', { change, from: differentServers(one, other), to: differentServers(other, one) })
+}
+
+function serversOf(run: TrendRun | undefined): RunServers {
+  return { servers: run?.servers ?? [], machine: run?.machine }
 }
 
 /**

@@ -9,6 +9,7 @@ import { comparisonsFor, notJudged } from './judge.ts'
 import { measurementsOf, stepMeasurementsOf, metricFigure } from './measurements.ts'
 import { STEP_METRICS, unitOf } from './metrics.ts'
 import { isWholeRun, partKey, type PartName } from './part-name.ts'
+import { serversOfSummary } from './run-servers.ts'
 import { Level, type LevelChange, type Observed } from './trend-level.ts'
 import type { LoadVariant } from '../task/load/load-variant.ts'
 
@@ -42,6 +43,9 @@ export interface TrendRun {
   verdict: Summary['verdict']
   /** From the tags `release`, `version` or `git`; null without them. */
   release: string | null
+  /** As in its summary; missing if they are not known. */
+  servers?: string[]
+  machine?: string
   /** Runs with the same number can be compared with each other. Null: the result is not trustworthy, and not judged. */
   series: number | null
   /** `errors`: share from 0 to 1. `rate`: per second. Others: ms. */
@@ -72,16 +76,20 @@ export class TrendBuilder {
   readonly #runs: TrendRun[] = []
   readonly #series: Series[] = []
 
-  add(run: ComparableRun): void {
+  /** @param group runs of different groups are never compared; see `serverGroups`. */
+  add(run: ComparableRun, group = 0): void {
     const { summary, tags = {} } = run
     const release = RELEASE_TAGS.map((name) => tags[name]).find((value) => value !== undefined) ?? null
+    const { servers, machine } = serversOfSummary(summary)
     const isJudged = summary.verdict !== 'not-trustworthy' && summary.ledger.completed > 0
     this.#runs.push({
       id: summary.run.id,
       startedAt: summary.run.startedAt,
       verdict: summary.verdict,
       release,
-      ...(isJudged ? this.#place(summary) : { series: null }),
+      ...(servers.length > 0 && { servers: [...servers] }),
+      ...(machine !== undefined && { machine }),
+      ...(isJudged ? this.#place(summary, group) : { series: null }),
       values: Object.fromEntries(
         TREND_METRICS.map((metric) => [metric, metricFigure(metric, summary)]),
       ) as TrendRun['values'],
@@ -105,11 +113,12 @@ export class TrendBuilder {
   }
 
   /** Adds a run to the series to which it belongs. */
-  #place(summary: Summary): Pick<TrendRun, 'series'> & Undecided {
+  #place(summary: Summary, group: number): Pick<TrendRun, 'series'> & Undecided {
     const known = this.#series.findLastIndex(
-      ({ first }) => whyNotCompared({ summary: first, spec: null }, { summary, spec: null }) === null,
+      (one) =>
+        one.group === group && whyNotCompared({ summary: one.first, spec: null }, { summary, spec: null }) === null,
     )
-    const series = known === -1 ? this.#series.push(new Series(summary)) - 1 : known
+    const series = known === -1 ? this.#series.push(new Series(summary, group)) - 1 : known
     return { series, ...this.#series[series]!.add(summary) }
   }
 }
@@ -119,10 +128,12 @@ type Undecided = Pick<TrendRun, 'notJudged' | 'partsNotJudged'>
 /** Runs that can be compared with each other. */
 class Series {
   readonly first: Summary
+  readonly group: number
   readonly #parts = new Map<string, { part: PartName; levels: Level<TrendMetric>[] }>()
 
-  constructor(first: Summary) {
+  constructor(first: Summary, group: number) {
     this.first = first
+    this.group = group
   }
 
   add(summary: Summary): Undecided {

@@ -10,6 +10,10 @@ export const trendText = {
   'trend.worse.errors': { en: 'More errors since {run}: {figures}', 'zh-CN': '自 {run} 起错误增多：{figures}' },
   'trend.better.errors': { en: 'Fewer errors since {run}: {figures}', 'zh-CN': '自 {run} 起错误减少：{figures}' },
   'trend.figures': { en: '{metric} {from} → {to}', 'zh-CN': '{metric} {from} → {to}' },
+  'trend.otherServers': {
+    en: '{change}, on another server: {from} → {to}',
+    'zh-CN': '{change}，服务器不同：{from} → {to}',
+  },
   'trend.run': { en: 'run {run}', 'zh-CN': '运行 {run}' },
   'trend.release': { en: '{run} (release {release})', 'zh-CN': '{run}（版本 {release}）' },
   'trend.steady': { en: '{metric}: no change beyond noise', 'zh-CN': '{metric}：没有超出噪声范围的变化' },
@@ -25,8 +29,8 @@ export const trendText = {
   'trend.someParts': { en: 'Some steps or scenarios', 'zh-CN': '部分步骤或场景' },
   'trend.single': { en: 'There are no comparable runs yet.', 'zh-CN': '还没有两次可以比较的运行。' },
   'trend.other': {
-    en: 'Not compared with the newest run: different path or load, or not trustworthy.',
-    'zh-CN': '不与最近一次运行比较：路径或负载不同，或结果不可信。',
+    en: 'Not compared with the newest run: different path, load or servers, or not trustworthy.',
+    'zh-CN': '不与最近一次运行比较：路径、负载或服务器不同，或结果不可信。',
   },
 } as const
 

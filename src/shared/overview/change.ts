@@ -38,6 +38,12 @@ interface Changed {
 
 /** What has changed since the baseline, which is the first run of the comparison. */
 export function changeOf(baseline: Comparison, steps: readonly StepRow[], wording: Wording): BaselineChange {
+  const change = figureChanges(baseline, steps, wording)
+  const servers = baseline.comparable ? baseline.warnings.find(({ key }) => key === 'compare.servers') : undefined
+  return servers === undefined ? change : { ...change, note: `${wording.sentence(servers)} ${change.note}`.trim() }
+}
+
+function figureChanges(baseline: Comparison, steps: readonly StepRow[], wording: Wording): BaselineChange {
   const { words } = wording
   const verdict = shownVerdict(baseline)
   if (verdict === 'not-comparable') {

@@ -93,6 +93,7 @@ const bundle = z.strictObject({
     taskName: text,
     environment: text.optional(),
     servers: z.array(text).optional(),
+    machine: text.optional(),
     spec: z.unknown(),
     status: z.enum(['finished', 'failed', 'aborted']),
     verdict: z.enum(['passed', 'failed', 'no-thresholds', 'not-trustworthy']).nullable(),

@@ -39,6 +39,8 @@ export interface Run {
   environment?: string
   /** The servers that get requests. For a script, they are known only at the end. Missing in runs of older versions. */
   servers?: string[]
+  /** As in its summary. Missing until the end. */
+  machine?: string
   /** Removed at the end, when its warnings are part of the ending. */
   preparation?: Preparation
   /** The node that sent all the load; null if several did. Missing until the end, and in runs of older releases. */

@@ -212,6 +212,7 @@ const results = {
     profile: z.enum(PROFILES).optional(),
     scale: z.number().optional(),
     servers: z.array(text).optional(),
+    machine: text.optional(),
   }),
   status: z.enum(['finished', 'aborted', 'failed']),
   verdict: z.enum(['passed', 'failed', 'no-thresholds', 'not-trustworthy']),

@@ -339,6 +339,8 @@ export interface Summary extends WithLog, WithTracing {
     scale?: number | undefined
     /** The servers of the task's requests, or those that a script has reached. Missing in older results. */
     servers?: string[] | undefined
+    /** In a cluster: the name of the machine on which the run has stayed, because the servers are its own. */
+    machine?: string | undefined
   }
   status: 'finished' | 'aborted' | 'failed'
   verdict: Verdict

@@ -9,6 +9,8 @@ export interface Preparation {
   codeServers?: string[]
   /** Only for a script or code: the hosts and ports that its environment names. Reaching others gives a warning. */
   environmentHosts?: string[]
+  /** The name of the only machine of a cluster that sends the run, because the servers are its own. */
+  machine?: string
   warnings: StartWarning[]
 }
 
@@ -30,4 +32,14 @@ export interface StartWarning extends Translatable {
   text: string
   /** It makes the headline amber. Without this, it is advice. */
   changesResult?: true
+}
+
+/** Advice that screens show before a run has ended, because it may be a reason to stop it. */
+const URGENT_ADVICE = ['start.staysHere', 'start.loopbackNamed', 'start.loopbackMonitor', 'start.redisHere']
+
+/** The warnings that screens show before and during a run. The others appear with its result. */
+export function earlyWarnings({ warnings }: Pick<Preparation, 'warnings'>): StartWarning[] {
+  return warnings.filter(
+    ({ changesResult, messages }) => changesResult ?? URGENT_ADVICE.includes(messages?.['text']?.key ?? ''),
+  )
 }

@@ -61,7 +61,8 @@ export function openGate(
     explain() {
       if (last === null) return
       print(`Compared with the baseline: ${comparisonText(last, words)}`)
-      if (!last.comparable) for (const warning of last.warnings) print(translate(language, warning))
+      for (const warning of last.warnings)
+        if (!last.comparable || warning.key === 'compare.servers') print(translate(language, warning))
     },
   }
 }

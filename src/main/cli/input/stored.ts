@@ -1,5 +1,11 @@
 import { existsSync } from 'node:fs'
 import type { ComparableRun } from '../../../shared/compare/compare.ts'
+import {
+  differentServers,
+  mayBeSameServers,
+  serversOfRun,
+  type RunServers,
+} from '../../../shared/compare/run-servers.ts'
 import type { Api } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
 import type { RunFilter } from '../../../shared/results/views/run-filter.ts'
@@ -208,9 +214,10 @@ async function runInFile(path: string): Promise<RunSource> {
 const MAX_RUNS = 1000
 
 /**
- * Reads the run for `--baseline`. `last` is the newest finished run of a task with this name; anything else is a run or a
- * file. Returns null if there is no such run or file yet, as in the first run of a pipeline. Throws AppError `not-found`
- * for an unknown run, and `bad-input` for one of another environment, profile or factor.
+ * Reads the run for `--baseline`. `last` is the newest finished run of a task with this name against the same servers.
+ * Without one it is the newest of that name, because a pipeline may have other servers in each run. Anything else is a
+ * run or a file. Returns null if there is no such run or file yet, as in the first run of a pipeline. Throws
+ * AppError `not-found` for an unknown run, and `bad-input` for one of another environment, profile or factor.
  */
 export async function readBaseline(
   wanted: string,
@@ -218,6 +225,7 @@ export async function readBaseline(
   api: Pick<Api, 'run.get' | 'run.list' | 'run.summary'>,
   environment = '',
   variant: LoadVariant = {},
+  own: RunServers = { servers: [] },
 ): Promise<ComparableRun | null> {
   const store = {
     runs: (filter: RunFilter) => api['run.list'](filter),
@@ -234,9 +242,15 @@ export async function readBaseline(
     return null
   }
   if (wanted !== 'last') return ofVariant(ofEnvironment(await readRun(wanted, store), environment), variant)
-  const last = (await api['run.list']({ environment, variant, limit: MAX_RUNS })).find(
+  const earlier = (await api['run.list']({ environment, variant, limit: MAX_RUNS })).filter(
     (run) => hasTaskName(run, taskName) && run.status === 'finished',
   )
+  const same = earlier.find((run) => mayBeSameServers(serversOfRun(run), own))
+  const last = same ?? earlier[0]
+  if (last !== undefined && same === undefined)
+    process.stderr.write(
+      `There is no earlier run of "${taskName}" against ${differentServers(own, serversOfRun(last))}. The baseline is run ${shortId(last.id)}, against ${differentServers(serversOfRun(last), own)}.\n`,
+    )
   if (last !== undefined) return readRun(last.id, store)
   process.stderr.write(
     `There is no earlier run of "${taskName}"${isOwnLoad(variant) ? '' : ` (${variantName(variant).text})`}${environment && ` ${placeText(environment)}`} to compare with.\n`,

@@ -61,7 +61,7 @@ export function renderSummary(
     ...timeRows(summary, serviceTime, row, word, paint, against),
     ...(baseline?.warnings ?? [])
       .map((warning) => translate(language, warning))
-      .filter((text) => text !== overview.change?.note)
+      .filter((text) => overview.change?.note.includes(text) !== true)
       .map((text) => row('', paint('yellow', '▲ '), visible(text))),
     ...tables('times'),
     ...tables('streams'),

@@ -1,3 +1,4 @@
+import { mayBeSameServers, serversOfRun } from '../../../shared/compare/run-servers.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { ScreenBridge } from './bridge.ts'
 import { matchesFilter, peersOf } from '../../../shared/results/views/run-filter.ts'
@@ -25,12 +26,13 @@ export async function counterpartOf(bridge: Pick<ScreenBridge, 'invoke'>, run: R
   )
 }
 
-/** Prefers runs of the same environment, profile and factor. @param runs newest first. */
+/** Prefers runs of the same environment, profile, factor and servers. @param runs newest first. */
 function closest(run: Run, runs: readonly Run[]): Run | undefined {
   const others = runs.filter(
     (other) => other.id !== run.id && other.endedAt !== null && hasTaskName(other, run.taskName),
   )
   const alike = others.filter((other) => matchesFilter(other, { ...peersOf(run), taskId: other.taskId }))
-  const best = alike.length > 0 ? alike : others
+  const same = alike.filter((other) => mayBeSameServers(serversOfRun(other), serversOfRun(run)))
+  const best = [same, alike].find(({ length }) => length > 0) ?? others
   return best.find(({ startedAt }) => startedAt < run.startedAt) ?? best[0]
 }

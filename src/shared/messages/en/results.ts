@@ -180,6 +180,7 @@ export const results = {
   'compare.delayed': 'In run {run}, {delay} of {name} may be the generator’s own delay.',
   'compare.profiles': 'The runs are different kinds of test: {one} and {other}.',
   'compare.environments': 'The runs are from different environments: {one} and {other}.',
+  'compare.servers': 'The runs went to different servers: {one} and {other}.',
   'compare.untrusted': 'Run {run} is not trustworthy: its results include problems of the generator.',
   'compare.short':
     'A run of {seconds} s is short: only large changes can be distinguished from noise. Run for 30 s or more.',

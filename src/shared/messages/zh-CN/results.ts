@@ -153,6 +153,7 @@ export const results: Record<keyof typeof english, string> = {
   'compare.delayed': '运行 {run} 的 {name} 中有 {delay} 可能是发压端自身的延迟。',
   'compare.profiles': '这些运行的测试类型不同：{one} 和 {other}。',
   'compare.environments': '这些运行来自不同的环境：{one} 和 {other}。',
+  'compare.servers': '两次运行的服务器不同：{one} 和 {other}。',
   'compare.untrusted': '运行 {run} 的结果不可信：其数据包含发压端自身的问题。',
   'compare.short': '仅 {seconds} 秒的运行过短，只有较大的变化才能与噪声区分。建议运行 30 秒以上。',
   'run.stateDamaged': '运行的保存状态已损坏。',

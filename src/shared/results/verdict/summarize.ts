@@ -158,6 +158,7 @@ function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summar
     ...(run.environment === undefined ? {} : { environment: run.environment }),
     ...variant,
     ...mergeServers([run, aggregate.reached]),
+    ...(run.preparation?.machine !== undefined && { machine: run.preparation.machine }),
   }
 }
 

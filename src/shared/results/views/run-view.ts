@@ -52,6 +52,7 @@ export function endedRun({ stoppedBy: _, preparation: __, ...run }: Run, summary
   return {
     ...run,
     ...(summary.run.servers && { servers: summary.run.servers }),
+    ...(summary.run.machine !== undefined && { machine: summary.run.machine }),
     status: summary.status,
     verdict: summary.verdict,
     sentence: summary.sentence,

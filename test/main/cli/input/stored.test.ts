@@ -47,6 +47,23 @@ test('readBaseline finds a run by its task name', async () => {
   await expect(readBaseline('nobody', 'new', api)).rejects.toMatchObject({ code: 'not-found' })
 })
 
+test('the last run is one against the same servers, or else the other servers are named', async () => {
+  const runs = ['http://theirs', 'http://mine'].map((server, i) =>
+    openRunOf(idOf(i), 'task', { taskName: 'new', status: 'finished', servers: [server] }),
+  )
+  const api = {
+    'run.list': async () => runs,
+    'run.get': async ({ id }) => ({ run: await store.run(id) }),
+    'run.summary': ({ id }) => store.summary(id),
+  } as Pick<Api, 'run.get' | 'run.list' | 'run.summary'>
+  const said = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  const last = async (server: string) =>
+    (await readBaseline('last', 'new', api, '', {}, { servers: [server] }))?.summary.run.id
+  expect([await last('http://mine'), await last('http://preview')]).toEqual([idOf(1), idOf(0)])
+  expect(said.mock.calls).toEqual([[expect.stringMatching(/against http:..preview\. .* against http:..theirs\./)]])
+  said.mockRestore()
+})
+
 test('an empty id matches nothing, and a name takes precedence over an id suffix', () => {
   const [first, second] = [
     { id: '01B', name: 'a' },
