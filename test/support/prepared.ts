@@ -15,6 +15,10 @@ export const executed = async (...args: Parameters<typeof prepared>) => (await p
 
 /** The task commands with only the given parts. */
 export function commandsWith(parts: object, admit: Parameters<typeof taskRunner>[2] = async () => undefined) {
-  const all = { prepare: ({ fields }: WrittenTask) => prepared(fields), ...parts } as never
+  const all = {
+    prepare: ({ fields }: WrittenTask) => prepared(fields),
+    place: async (task: unknown) => task,
+    ...parts,
+  } as never
   return taskCommands(all, {} as never, taskRunner(all, {} as never, admit))
 }

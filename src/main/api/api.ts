@@ -64,7 +64,7 @@ function withValidInput<C extends CommandName>(name: C, command: Api[C]): Api[C]
  * The part of the API that a short-lived CLI command can use without joining the cluster. It validates its input like
  * the full API.
  */
-export type ClientApi = Pick<Runner, 'start'> &
+export type ClientApi = Pick<Runner, 'place' | 'start'> &
   Pick<Api, 'task.stop' | 'task.setRate' | 'task.setLoad' | 'node.list' | 'node.drain' | 'node.resume'>
 
 type Parts = Omit<RunnerParts, 'prepare' | 'tryOnce'> &
@@ -81,6 +81,7 @@ export function createClientApi(parts: Parts): ClientApi {
   const tasks = taskCommands(parts, stops, runner)
   const nodes = nodeCommands(parts, new ClusterWatch(parts.cluster, parts.thisNode))
   return {
+    place: runner.place,
     start: runner.start,
     'task.stop': withValidInput('task.stop', tasks['task.stop']),
     'task.setRate': withValidInput('task.setRate', tasks['task.setRate']),

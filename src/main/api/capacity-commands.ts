@@ -33,7 +33,7 @@ const FIRST_LEVEL_WITHIN_MS = 15_000
 /** Capacity search commands. A node runs one search at a time and stores the results in this machine's settings. */
 export function capacityCommands(
   parts: ApiParts,
-  commands: SearchCommands,
+  commands: SearchCommands & Pick<Runner, 'place'>,
 ): Pick<Api, CapacityCommand> & Pick<Runner, 'search'> {
   let current: { search: CapacitySearch; load: SearchRun } | null = null
 
@@ -45,7 +45,8 @@ export function capacityCommands(
       .then((kept) => parts.settings.setSetting(KEY, JSON.stringify(kept)))
       .catch((error: unknown) => process.emitWarning(error as Error))
 
-  const start: Runner['search'] = async (input, prepared) => {
+  const start: Runner['search'] = async (input, given) => {
+    const prepared = await commands.place(given)
     const saved = enabledSpec((await existing(parts.tasks, input.id)).spec)
     await requireMaster(parts.cluster, (minor) => (minor < 3 ? 'capacity' : null))
     if (current !== null) throw new AppError('conflict', msg('capacity.running'), { hint: msg('capacity.stopFirst') })

@@ -3,6 +3,7 @@ import { msg } from '../../shared/messages/en/api.ts'
 import type { Api, Events, NodeRow, Notice } from '../../shared/contract/contract.ts'
 import { decorated } from '../../shared/decorated.ts'
 import type { Task } from '../../shared/task/task.ts'
+import { sharesLoad } from '../../shared/cluster/load-nodes.ts'
 import { ConfirmedNodes } from '../../shared/cluster/membership.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
@@ -184,7 +185,7 @@ export class LostNodes {
   readonly #lost = new Set<string>()
 
   news(rows: readonly NodeRow[]): Notice[] {
-    const workers = rows.filter(({ info, isThis }) => info.role !== 'sentinel' && !isThis)
+    const workers = rows.filter(({ info, isThis }) => sharesLoad(info) && !isThis)
     this.#proven.read(workers.map(({ info }) => info))
     const lost = workers.filter(
       ({ info: { id }, state }) => state === 'lost' && this.#proven.has(id) && !this.#lost.has(id),

@@ -55,6 +55,7 @@ export interface ApiParts {
   /** The environments; none if they cannot be read. */
   knownEnvironments: () => Promise<Environment[]>
   prepare: TaskRunner['prepare']
+  place: TaskRunner['place']
   cluster: Pick<ClusterState, 'node' | 'nodes' | 'master' | 'request' | 'stop' | 'sentinels'>
   live: Pick<LiveRuns, 'view' | 'views' | 'summary' | 'points'>
   capabilities: Omit<Capabilities, 'measuredRate' | 'mostRate' | 'data' | 'recording'>
@@ -105,6 +106,8 @@ export interface ApiParts {
 export interface TaskRunner {
   /** Throws AppError `not-found` for an unknown environment, and `bad-input`. */
   prepare: (task: WrittenTask, environment?: string, variant?: LoadVariant) => Promise<PreparedTask>
+  /** In a cluster, decides which machines send the task, and adds the warnings about that. `start` does so too. */
+  place: (task: PreparedTask) => Promise<PreparedTask>
   start: (id: string, task: PreparedTask) => Promise<{ runId: string }>
   tryOnce: (task: PreparedTask, choice: Pick<Input<'task.tryOnce'>, 'scenario' | 'allow'>) => Promise<TryResult>
 }

@@ -16,7 +16,7 @@ import { withoutShownPer } from '../../shared/task/load/written-load.ts'
 type Start = Extract<TaskEvent, { type: 'start' }>
 export type RunnerParts = Pick<
   ApiParts,
-  'tasks' | 'cluster' | 'prepare' | 'tryOnce' | 'startProblems' | 'startAfterSetup' | 'newId'
+  'tasks' | 'cluster' | 'prepare' | 'place' | 'tryOnce' | 'startProblems' | 'startAfterSetup' | 'newId'
 >
 
 /**
@@ -30,23 +30,27 @@ export function taskRunner(
   admit: (spec: TaskSpec, allowedNow?: readonly string[]) => Promise<void>,
 ): TaskRunner {
   const { tasks, cluster, newId } = parts
+  const place: TaskRunner['place'] = async (task) => (task.starter === undefined ? parts.place(task) : task)
   return {
     prepare: parts.prepare,
-    async start(id, prepared) {
-      const { environment } = prepared
+    place,
+    async start(id, given) {
+      const prepared = await place(given)
+      const { environment, starter } = prepared
       const task = await existing(tasks, id)
       await admit(prepared.spec)
       const spec = await forMaster(cluster, prepared)
       const problems = await parts.startProblems(spec)
       if (problems.length > 0) throw invalidTask(problems)
       const [runId, preparation] = [newId(), preparationOf(prepared)]
-      const start: Start = { type: 'start', runId, spec, preparation, ...(environment && { environment }) }
+      const origin = { ...(environment && { environment }), ...(starter && { starter }) }
+      const start: Start = { type: 'start', runId, spec, preparation, ...origin }
       // Throws if the task is running already, so that the setup is not executed in that case.
       const started = transition(task, start, 0)
       const begin = async (): Promise<void> => void (await tasks.change(id, start))
       if (hasStages(spec)) await startWithSetup(parts, stops, task, started, start)
-      else if (spec.monitors === undefined && preparation.warnings.length === 0) await begin()
-      // There is no setup, but this process then adds to the result what an older master leaves out.
+      else if (starter === undefined && spec.monitors === undefined && preparation.warnings.length === 0) await begin()
+      // There is no setup, but this process then adds to the result what an older master leaves out, or no master knows.
       else await parts.startAfterSetup(started, runId, begin)
       await cluster.request({ id: newId(), op: 'look' })
       return { runId }

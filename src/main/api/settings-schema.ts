@@ -81,6 +81,7 @@ export const settingsChange = z.strictObject({
   language: z.enum(['system', 'en', 'zh-CN']).optional(),
   notifications: z.boolean().optional(),
   keepAwake: z.boolean().optional(),
+  sharesLoad: z.boolean().optional(),
   dismissedHints: lines.optional(),
   allowedHosts: lines.optional(),
   limits: limits.optional(),

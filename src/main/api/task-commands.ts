@@ -2,6 +2,8 @@ import type { NodeInfo } from '../../shared/cluster/cluster.ts'
 import { msg } from '../../shared/messages/en/api.ts'
 import type { Api, Input, TaskRow } from '../../shared/contract/contract.ts'
 import { scriptVariables } from '../../shared/environments/variables.ts'
+import { isMeantFor } from '../../shared/cluster/load-nodes.ts'
+import { NEXT_HEARTBEAT_MS } from '../../shared/cluster/timings.ts'
 import { AppError, type Problem } from '../../shared/errors.ts'
 import { endedWithoutResponse, outcomeOf } from '../../shared/results/outcome.ts'
 import { masked, maskProblems, maskStored, unmasked } from '../../shared/task/secrets/mask-spec.ts'
@@ -23,7 +25,7 @@ import { previewOf, type PreparedTask } from '../../shared/task/running/prepared
 import { isOwnLoad, variantOf } from '../../shared/task/load/load-variant.ts'
 import { SEARCH_TAG, taskLoad } from '../../shared/task/workload/task-load.ts'
 import { unsupportedLoad } from '../../shared/task/running/unsupported.ts'
-import { partIds } from '../../shared/task/scenarios/scenario-parts.ts'
+import { partIds, wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import { unreadScriptTask } from '../../shared/task/schema/unread-script.ts'
 import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
 import { changedLoad } from '../../shared/task/workload/changed-load.ts'
@@ -59,13 +61,13 @@ export function taskCommands(
       return {}
     },
     'task.restore': async ({ id }) => masked(await tasks.restore(id)),
-    'task.prepare': async (input) => previewOf(await prepareStored(tasks, runner, input)),
+    'task.prepare': async (input) => previewOf(await runner.place(await prepareStored(tasks, runner, input))),
     'task.start': async (input) => runner.start(input.id, await prepareStored(tasks, runner, input)),
     'task.stop': ({ id }) => stops.stop(id),
     'task.setRate': async ({ id, rate, scenario }) => {
       const task = await changeableTask(tasks, id)
       const elapsedMs = hasScenarios(task.spec)
-        ? (live.view(task.runId ?? '')?.elapsedMs ?? (await elapsedOf(tasks, task)))
+        ? (live.view(task.runId ?? '')?.elapsedMs ?? (await elapsedOf(tasks, task, cluster)))
         : null
       await tasks.change(id, rateChangeOf(task, { rate, scenario, elapsedMs }))
       await cluster.request({ id: newId(), op: 'look' })
@@ -75,7 +77,7 @@ export function taskCommands(
       const task = await changeableTask(tasks, id)
       requireChangeable(task)
       const view = live.view(task.runId ?? '')
-      const elapsedMs = view?.elapsedMs ?? (await elapsedOf(tasks, task)) ?? 0
+      const elapsedMs = view?.elapsedMs ?? (await elapsedOf(tasks, task, cluster)) ?? 0
       const ended = view?.scenarios?.filter(({ verdict }) => verdict != null).map(({ name }) => name) ?? []
       const change = loadChangeOf(task, wanted, { elapsedMs, ended })
       await requireSupport(cluster, task, change.loads)
@@ -122,10 +124,23 @@ async function changeableTask(tasks: ApiParts['tasks'], id: string): Promise<Tas
   return task
 }
 
-/** Time since the start of the task's run, by the clock of this machine, ms; null if the run is not stored. */
-export async function elapsedOf(tasks: Pick<TaskStore, 'run'>, { runId }: Task): Promise<number | null> {
+/**
+ * Time since the start of the task's run, ms; null if the run is not stored. In a cluster, the clock of this machine
+ * counts only as far as it agrees with the last heartbeats.
+ */
+export async function elapsedOf(
+  tasks: Pick<TaskStore, 'run'>,
+  { runId }: Task,
+  cluster: Pick<ApiParts['cluster'], 'nodes'> | null = null,
+): Promise<number | null> {
   const run = runId === null ? null : await tasks.run(runId)
-  return run === null ? null : Math.max(0, Date.now() - run.startedAt)
+  if (run === null) return null
+  const byClock = Math.max(0, Date.now() - run.startedAt)
+  const reported = ((await cluster?.nodes()) ?? [])
+    .flatMap(({ work }) => work.filter((one) => (wholeOf(one.runId)?.id ?? one.runId) === runId))
+    .flatMap(({ elapsedMs }) => elapsedMs ?? [])
+  const least = Math.max(0, ...reported)
+  return reported.length === 0 ? byClock : Math.min(Math.max(byClock, least), least + NEXT_HEARTBEAT_MS)
 }
 
 /**
@@ -221,14 +236,15 @@ async function requireSupport(
   for (const [index, { name, spec }] of workloadsIn(task.spec).entries()) {
     if (!Object.hasOwn(changes, name)) continue
     const load = changedLoad(spec, taskLoad(spec).load, 0, changes[name]!)
-    const workers = nodes.filter((node) => maySend(node, runIds[index]!))
+    const workers = nodes.filter((node) => maySend(node, runIds[index]!, task))
     if (workers.length > 0 && workers.every(({ protocol }) => unsupportedLoad(load, protocol.minor) !== null))
       throw new AppError('cannot-start', msg('change.oldNodes'), { hint: msg('change.addNode') })
   }
 }
 
-function maySend({ role, drained, work }: NodeInfo, runId: string): boolean {
-  return role !== 'sentinel' && !drained && !work.some((one) => one.runId === runId && one.problem !== undefined)
+function maySend(node: NodeInfo, runId: string, { starter }: Task): boolean {
+  const hasRefused = node.work.some((one) => one.runId === runId && one.problem !== undefined)
+  return isMeantFor(node, starter) && !node.drained && !hasRefused
 }
 
 type ImportCommand = Extract<keyof Api, `import.${string}`>

@@ -1,10 +1,10 @@
 import { ulid } from 'ulid'
 import type { RedisAccess } from '../../shared/cluster/redis-access.ts'
-import type { Api, Capabilities, Settings } from '../../shared/contract/contract.ts'
+import type { Api, Capabilities, NodeRow, Settings } from '../../shared/contract/contract.ts'
 import { decorated } from '../../shared/decorated.ts'
 import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
-import type { Text } from '../../shared/messages/message.ts'
+import { texts, type Text } from '../../shared/messages/message.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import { createApi } from '../api/api.ts'
 import { EventHub, NoticeSender, type On } from '../api/events.ts'
@@ -28,13 +28,14 @@ import { Limits } from './limits.ts'
 import { LateResults } from './late-results.ts'
 import type { RunFiles } from './run-files.ts'
 import { RunStages } from './run-stages.ts'
+import { SharedWorkers } from './shared-workers.ts'
 import { ScriptStages } from './script-stages.ts'
 import { startProblems } from './start-problems.ts'
 import { StepStages } from './step-stages.ts'
 import { recordingsWith, type OpenRecordedWindow } from './recordings.ts'
 import type { OtherProcesses } from './other-processes.ts'
 import { OwnRuns, TemporaryTasks } from './own-runs.ts'
-import { startOwnNode, type OwnNode, type OwnNodeOptions } from './own-node.ts'
+import { startOwnNode, type OwnNode, type OwnNodeOptions, type OwnNodeParts } from './own-node.ts'
 import { secretsIn, storedIn, storePathOf } from './stored-data.ts'
 import type { BaselineResult } from '../../shared/results/verdict/decide-ending.ts'
 import { requireFiles } from '../task-files/scripts/local-scripts.ts'
@@ -100,6 +101,8 @@ export interface App {
   readonly nodeId: string
   /** The address of Redis, without user and password; null on a single machine. */
   readonly address: string | null
+  /** False for the run of someone else, if this node sends only its own. */
+  mayTakePartIn(runId: string): boolean
   /** Calls into the script of a run that was started here, after the run has ended. */
   readonly scripts: Pick<ScriptStages, 'scrubberOf' | 'handleSummary'>
   /** Waits for the teardown of a run that was started here and has ended. Resolves with the error of a script's. */
@@ -128,16 +131,18 @@ export async function createApp(options: AppOptions): Promise<App> {
   const config = options.cluster?.node
   const limits = new Limits(
     config,
-    options.stays === true ? (await context.settings()).limits : null,
+    options.stays === true ? await context.settings() : null,
     backend.mode === 'local' || options.allowForOwnRuns?.scripts === true,
+    (settings) => backend.mode === 'redis' && sendsOwnRunsOnly(options, settings),
   )
   const node = await startNodeOf(context, limits)
   if (options.requiredWorkers !== undefined)
     context.ownRuns.requireWorkers({ count: options.requiredWorkers, startedBy: node.id })
   const demo = new DemoTargets(options.entries.cli, backend.local)
   const others = options.stays === true ? await followOtherProcesses(context, limits) : null
-  const { api: commands, runner } = createApi(apiParts(context, node.id, demo, others))
-  const api = limits.following(commands)
+  const place = placement(context, node.id, () => api['node.list']({}))
+  const { api: commands, runner } = createApi({ ...apiParts(context, node.id, demo, others), place })
+  const api: Api = limits.following(commands)
   const stopFeeds = startFeeds(context, api)
   return {
     api,
@@ -146,6 +151,7 @@ export async function createApp(options: AppOptions): Promise<App> {
     on: hub.on,
     nodeId: node.id,
     address: backend.address,
+    mayTakePartIn: (runId) => !limits.ownRunsOnly || context.ownRuns.has(runId),
     scripts: context.scripts,
     tearDown: (runId) => context.stages.tearDown(runId),
     addComparison: (runId, baseline) => context.results.add(runId, { baseline }),
@@ -155,7 +161,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       if (options.recording === undefined) await api['record.close']({})
       await endSearches(api)
       context.ownRuns.close()
-      await endRuns(backend, node.id, api)
+      await endRuns(backend, node.id, api, context.ownRuns)
       for (const text of (await context.temporary?.remove((id) => api['task.stop']({ id }))) ?? []) options.warn?.(text)
       await node.close(hurry)
       await context.files?.close()
@@ -180,14 +186,39 @@ function startNodeOf(context: Context, limits: Limits): Promise<OwnNode> {
     limits,
     dataDir: dataDirOf(options.dataDir),
     isTemporary: options.memoryStore === true,
-    admit: async (spec, runId) => {
-      if (!context.ownRuns.has(runId)) checkScriptsAllowed({ allowScripts: config?.allowScripts === true }, spec)
-      await nodeGuard(() => allowedHosts(runId))(spec)
-    },
+    admit: admission(context, limits),
     allowedHosts,
     files: context.files,
     onNotice: ({ level, text, ...rest }) => board.notify(level, text, rest),
   })
+}
+
+/**
+ * A command leaves when its run ends, so it takes no other. The desktop app does so if its user wants it. Without a
+ * choice, it shares the load only in a cluster that was set up by its address, as such machines always have.
+ */
+function sendsOwnRunsOnly({ stays, host, cluster }: AppOptions, settings: Settings | null): boolean {
+  if (stays !== true) return true
+  return host === 'desktop' && !(settings?.sharesLoad ?? cluster?.redis?.fromJoinCode !== true)
+}
+
+function admission({ options, ownRuns, allowedHosts }: Context, limits: Limits): OwnNodeParts['admit'] {
+  return async (spec, runId) => {
+    if (!ownRuns.has(runId)) {
+      if (limits.ownRunsOnly) throw new AppError('conflict', msg('admission.ownRunsOnly'))
+      checkScriptsAllowed({ allowScripts: options.cluster?.node.allowScripts === true }, spec)
+    }
+    await nodeGuard(() => allowedHosts(runId))(spec)
+  }
+}
+
+function placement({ options, backend }: Context, nodeId: string, nodes: () => Promise<NodeRow[]>): ApiParts['place'] {
+  const { address } = backend
+  if (address === null) return async (task) => task
+  const mayStayHere = options.cluster?.redis?.fromJoinCode === true && options.requiredWorkers === undefined
+  const isPersonal = options.stays !== true || options.host === 'desktop'
+  return async (task) =>
+    (await import('./placement.ts')).placed(task, await nodes(), { nodeId, address, mayStayHere, isPersonal })
 }
 
 /** What the node, the API and the events share. */
@@ -300,7 +331,7 @@ function apiParts(
   nodeId: string,
   demo: DemoTargets,
   others: OtherProcesses | null,
-): ApiParts {
+): Omit<ApiParts, 'place'> {
   const { cluster, live, local, mode, address, namespace } = backend
   const guard = options.targetConsent === true ? null : guardTargets()
   const secured = (options.cluster?.redis?.secret ?? '') !== ''
@@ -395,7 +426,8 @@ function environmentParts({
 }
 
 /** Starts the watchers of tasks, runs and nodes, which emit the events. Returns the function that stops them. */
-function startFeeds({ hub, board, backend, tasks, background, settings, stages }: Context, api: Api): () => void {
+function startFeeds(context: Context, api: Api): () => void {
+  const { hub, board, backend, tasks, background, settings, stages } = context
   const { cluster, live, local, mode } = backend
   const reportStoreNotices = (): void =>
     new Set([...backend.notices, ...tasks.notices(), ...local.notices()]).forEach((text) => board.notify('bad', text))
@@ -420,9 +452,21 @@ function startFeeds({ hub, board, backend, tasks, background, settings, stages }
     hub.on('run:changed', reportStoreNotices),
     hub.on('run:changed', deleteOldRuns),
     hub.on('run:changed', ({ run }) => run.endedAt !== null && void stages.tearDown(run.id)),
-    ...(mode === 'redis' ? [feedTasks(tasks, cluster, hub)] : []),
+    ...(mode === 'redis' ? [feedTasks(tasks, cluster, hub), watchSharedWorkers(context)] : []),
   ]
   return () => stops.forEach((stop) => stop())
+}
+
+function watchSharedWorkers({ hub, board, backend, ownRuns, stages }: Context): () => void {
+  const shared = new SharedWorkers({
+    isOwn: (runId) => ownRuns.has(runId),
+    nameOf: (runId) => backend.live.view(runId)?.run.spec.name,
+    tell: (runId, now, afterwards) => {
+      board.notify('warn', now)
+      stages.warn(runId, texts({ text: afterwards }))
+    },
+  })
+  return hub.on('node:changed', (rows) => shared.read(rows))
 }
 
 async function followOtherProcesses({ hub, backend, settings }: Context, limits: Limits): Promise<OtherProcesses> {

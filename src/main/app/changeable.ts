@@ -147,6 +147,10 @@ class ChangeableApp implements App {
     return this.#app.store(...args)
   }
 
+  mayTakePartIn(runId: string): boolean {
+    return this.#app.mayTakePartIn(runId)
+  }
+
   get scripts(): App['scripts'] {
     return this.#app.scripts
   }

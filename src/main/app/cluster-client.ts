@@ -48,7 +48,7 @@ export async function connectToCluster(
   const { openRedisBackend } = await import('../backend/redis/backend.ts')
   const { cluster, tasks, files, link } = await openRedisBackend({ ...redis, name: 'stampede-command' }, { onNotice })
   const offered = new OfferedFiles(files)
-  const commands = createClientApi({
+  const commands: ClientApi = createClientApi({
     cluster,
     tasks: offered.watching(tasks),
     live: NOTHING_FOLLOWED,
@@ -57,6 +57,13 @@ export async function connectToCluster(
       requireFiles(spec)
       await guardTargets()(spec, await allowedHosts())
     },
+    place: async (task) =>
+      (await import('./placement.ts')).placed(task, await commands['node.list']({}), {
+        nodeId: '',
+        address: link.label,
+        mayStayHere: redis.fromJoinCode === true,
+        isPersonal: true,
+      }),
     startProblems,
     startAfterSetup: async ({ spec }, _runId, start) => start(withoutStages(spec)),
     newId: ulid,

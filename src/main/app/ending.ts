@@ -1,28 +1,41 @@
 import type { NodeInfo } from '../../shared/cluster/cluster.ts'
+import { isMeantFor } from '../../shared/cluster/load-nodes.ts'
 import { checkHeartbeats } from '../../shared/cluster/membership.ts'
 import { NEXT_HEARTBEAT_MS } from '../../shared/cluster/timings.ts'
 import type { Api } from '../../shared/contract/contract.ts'
+import type { Run } from '../../shared/results/run.ts'
 import type { Backend } from '../backend/open/backend.ts'
+import type { OwnRuns } from './own-runs.ts'
 
 /** How long live runs may take to end when the app is closed, ms. After that, their load is cut off. */
 const ENDING_MS = 7000
 
 /**
- * Ends live runs before this process exits. If other nodes can continue them, nothing happens. Otherwise every live run
- * is stopped, and its end is awaited so that the result is stored.
+ * Ends live runs before this process exits. If other nodes can continue them, nothing happens. Otherwise they are
+ * stopped, and their end is awaited so that the results are stored. Another tester's node continues only its own runs.
  */
-export async function endRuns(backend: Backend, thisNode: string, api: Api): Promise<void> {
+export async function endRuns(
+  backend: Backend,
+  thisNode: string,
+  api: Api,
+  ownRuns: Pick<OwnRuns, 'has' | 'starterOf'>,
+): Promise<void> {
   const { live } = backend
-  const isLive = (): boolean => live.views().some(({ run }) => run.endedAt === null)
-  if (!isLive() || (await hasOthers(backend, thisNode))) return
+  const liveRuns = (): Run[] => live.views().flatMap(({ run }) => (run.endedAt === null ? [run] : []))
+  if (liveRuns().length === 0) return
+  const others = await otherNodes(backend, thisNode)
+  if (others === null) return
+  const isLeftAlone = ({ id }: Run): boolean =>
+    others.length === 0 || (ownRuns.has(id) && !others.some((node) => isMeantFor(node, ownRuns.starterOf(id))))
+  const going = (): Run[] => liveRuns().filter(isLeftAlone)
+  if (going().length === 0) return
   const ended = new Promise<void>(
     (resolve) =>
       void live.watch(() => {
-        if (!isLive()) resolve()
+        if (going().length === 0) resolve()
       }),
   )
-  const going = live.views().filter(({ run }) => run.endedAt === null)
-  await Promise.allSettled(going.map(({ run }) => api['task.stop']({ id: run.taskId })))
+  await Promise.allSettled(going().map(({ taskId }) => api['task.stop']({ id: taskId })))
   await Promise.race([ended, new Promise((resolve) => setTimeout(resolve, ENDING_MS).unref())])
 }
 
@@ -53,14 +66,14 @@ export async function endSearches(api: Api): Promise<void> {
   )
 }
 
-/** Whether another load node is alive. */
-async function hasOthers({ mode, cluster }: Backend, thisNode: string): Promise<boolean> {
-  if (mode === 'local') return false
+/** The other load nodes that are alive; null if that is not known. */
+async function otherNodes({ mode, cluster }: Backend, thisNode: string): Promise<NodeInfo[] | null> {
+  if (mode === 'local') return []
   const others = async (): Promise<NodeInfo[]> =>
     (await cluster.nodes()).filter(({ id, role }) => id !== thisNode && role !== 'sentinel')
   try {
-    return (await checkHeartbeats(others, NEXT_HEARTBEAT_MS)).alive.length > 0
+    return (await checkHeartbeats(others, NEXT_HEARTBEAT_MS)).alive
   } catch {
-    return true // not reachable, so nodes can be neither counted nor stopped
+    return null // not reachable, so nodes can be neither counted nor stopped
   }
 }

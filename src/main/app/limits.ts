@@ -2,7 +2,7 @@ import type { Api, Settings } from '../../shared/contract/contract.ts'
 import type { NodeConfig } from '../config/cluster.ts'
 import type { NodeLimits } from '../node/common/driver.ts'
 
-type Given = Pick<NodeConfig, Exclude<keyof NodeLimits, 'threads'>>
+type Given = Pick<NodeConfig, Exclude<keyof NodeLimits, 'threads' | 'ownRunsOnly'>>
 type NumericLimit = Exclude<keyof Given, 'allowScripts'>
 
 /**
@@ -12,13 +12,21 @@ type NumericLimit = Exclude<keyof Given, 'allowScripts'>
 export class Limits implements NodeLimits {
   readonly allowScripts: boolean
   readonly #given: Given | undefined
-  #settings: Settings['limits'] | null
+  readonly #isPersonal: (settings: Settings | null) => boolean
+  #settings: Settings | null
 
   /**
    * @param settings null for a process that ignores the settings.
    * @param hasOwnScripts whether the user of this machine may start scripts on it.
+   * @param isPersonal whether the node sends only the runs that it has started.
    */
-  constructor(given: Given | undefined, settings: Settings['limits'] | null, hasOwnScripts: boolean) {
+  constructor(
+    given: Given | undefined,
+    settings: Settings | null,
+    hasOwnScripts: boolean,
+    isPersonal: (settings: Settings | null) => boolean = () => false,
+  ) {
+    this.#isPersonal = isPersonal
     this.allowScripts = hasOwnScripts || given?.allowScripts === true
     this.#given = given
     this.#settings = settings
@@ -41,11 +49,15 @@ export class Limits implements NodeLimits {
   }
 
   get threads(): number | null {
-    return this.#settings?.threads ?? null
+    return this.#settings?.limits.threads ?? null
   }
 
-  update({ limits }: Settings): void {
-    if (this.#settings !== null) this.#settings = limits
+  get ownRunsOnly(): boolean {
+    return this.#isPersonal(this.#settings)
+  }
+
+  update(settings: Settings): void {
+    if (this.#settings !== null) this.#settings = settings
   }
 
   /** Wraps the api so that changed settings take effect at once. */
@@ -61,6 +73,6 @@ export class Limits implements NodeLimits {
   }
 
   #of(name: NumericLimit): number | null {
-    return this.#given?.[name] ?? this.#settings?.[name] ?? null
+    return this.#given?.[name] ?? this.#settings?.limits[name] ?? null
   }
 }

@@ -13,6 +13,7 @@ import { newBoot } from '../node/common/process.ts'
 import type { NodeIdentity, NodeNotice } from '../node/common/driver.ts'
 import { startNode } from '../node/node.ts'
 import { startSentinel } from '../node/leadership/sentinel.ts'
+import { machineId } from '../system/machine.ts'
 import { createVitals } from '../system/vitals.ts'
 import { VERSION } from '../version.ts'
 import { DeliveredResults, infoMetric } from './node-metrics.ts'
@@ -107,7 +108,7 @@ export function joinAsSentinel(options: SentinelOptions): Promise<Member> {
 /** What a member needs to start once it is connected and has its id. */
 interface Joined {
   parts: RedisParts
-  identity: Pick<NodeIdentity, 'id' | 'name' | 'boot' | 'version' | 'runtime'>
+  identity: Pick<NodeIdentity, 'id' | 'name' | 'boot' | 'version' | 'runtime' | 'machine'>
   vitals: ReturnType<typeof createVitals>['read']
   onIdTaken: () => void
 }
@@ -125,7 +126,7 @@ async function join(
   const vitals = createVitals({ detailAfterMs: 0 })
   const { info, metrics, close } = start({
     parts,
-    identity: { id, name, boot, version: VERSION, runtime: process.versions.node },
+    identity: { id, name, boot, version: VERSION, runtime: process.versions.node, machine: machineId() },
     vitals: vitals.read,
     onIdTaken: taken.resolve,
   })

@@ -87,6 +87,7 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
       priority: (backend.mode === 'local' ? null : config?.priority) ?? options.priority ?? PRIORITY,
       version: VERSION,
       runtime: process.versions.node,
+      ...(backend.mode === 'redis' && { machine: (await import('../system/machine.ts')).machineId() }),
     },
     engine: options.requestLog?.logging(engine, tasks) ?? engine,
     vitals: (isBusy) => vitals.read(isBusy && isListed),

@@ -3,7 +3,7 @@ import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import type { Text } from '../../shared/messages/message.ts'
-import type { RequiredWorkers } from '../../shared/task/task.ts'
+import type { RequiredWorkers, Starter } from '../../shared/task/task.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 
 /**
@@ -11,7 +11,7 @@ import type { TaskStore } from '../backend/task-store.ts'
  * to runs that other nodes of the cluster have started.
  */
 export class OwnRuns {
-  readonly #ids = new Set<string>()
+  readonly #starters = new Map<string, Starter | undefined>()
   /** Stored with the start of each run, so that every master applies them. */
   readonly #conditions: { stopAtErrors?: number; requiredWorkers?: RequiredWorkers; allowSaturated: boolean }
   #isClosed = false
@@ -31,7 +31,7 @@ export class OwnRuns {
       change: async (id, event) => {
         if (event.type !== 'start') return store.change(id, event)
         if (this.#isClosed) throw new AppError('conflict', msg('run.notBegun'))
-        this.#ids.add(event.runId)
+        this.#starters.set(event.runId, event.starter)
         return store.change(id, { ...event, ...this.#conditions })
       },
     })
@@ -47,7 +47,12 @@ export class OwnRuns {
 
   /** @param runId of a run, or of one of its scenarios. */
   has(runId: string): boolean {
-    return this.#ids.has(wholeOf(runId)?.id ?? runId)
+    return this.#starters.has(wholeOf(runId)?.id ?? runId)
+  }
+
+  /** Undefined for the runs of others, and outside a cluster. */
+  starterOf(runId: string): Starter | undefined {
+    return this.#starters.get(runId)
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
+import type { StartWarning } from '../../shared/task/preparation.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { TaskStore } from '../backend/task-store.ts'
@@ -46,6 +47,12 @@ export class RunStages {
     const starting = this.#start(task, runId, start)
     this.#starts.add(starting)
     await starting.finally(() => this.#starts.delete(starting))
+  }
+
+  /** Adds a warning to the result of a run that was started here and has not ended yet. */
+  warn(runId: string, warning: StartWarning): void {
+    const known = this.#preparations.get(runId)
+    if (known !== undefined) this.#preparations.set(runId, { ...known, warnings: [...known.warnings, warning] })
   }
 
   /**

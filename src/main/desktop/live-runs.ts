@@ -23,11 +23,13 @@ export class LiveRunList {
   #ended: RunView | null = null
   readonly #listeners = new Set<(live: readonly RunView[], changed: RunView) => void>()
 
-  constructor(on: On) {
+  /** @param mayTakePartIn other runs do not keep the machine awake, and quitting does not stop them. */
+  constructor(on: On, mayTakePartIn: (runId: string) => boolean) {
     on('run:changed', (view) => {
       // A script can still add results to a run that has ended. That matters here only if it changes how the run ended.
       const isKnown = this.#ended?.run.id === view.run.id && this.#ended.cause === view.cause
       if (isKnown || view.inOtherProcess === true) return
+      if (!this.#live.has(view.run.id) && !mayTakePartIn(view.run.id)) return
       if (view.run.endedAt !== null) this.#ended = view
       if (view.run.endedAt === null) this.#live.set(view.run.id, view)
       else this.#live.delete(view.run.id)

@@ -55,7 +55,14 @@ export async function execute(
       entries,
       () => read(task, flags, entries, options),
       async (app, prepared) => follow(app, { id: await app.store(prepared, task), prepared }, options, stopped),
-      { memoryStore: store === false, env, signal, silent: true, requestLog },
+      {
+        memoryStore: store === false,
+        env,
+        signal,
+        silent: true,
+        requestLog,
+        onStartWarning: (text) => warn(english(text)),
+      },
     )
     hasRun = true
     return summary

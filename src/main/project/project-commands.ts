@@ -73,7 +73,9 @@ export class ProjectCommands {
       'task.delete': ({ id }) => (project.memory.isOfFile(id) ? this.#delete(id) : stored['task.delete']({ id })),
       'task.restore': ofFile(stored['task.restore'], (folder, { id }) => folder.restore(id)),
       'task.prepare': async (input) =>
-        project.memory.isOfFile(input.id) ? previewOf(await this.#prepare(input)) : stored['task.prepare'](input),
+        project.memory.isOfFile(input.id)
+          ? previewOf(await this.#runner.place(await this.#prepare(input)))
+          : stored['task.prepare'](input),
       'task.start': async (input) =>
         project.memory.isOfFile(input.id)
           ? this.#runner.start(input.id, await this.#runnable(input))

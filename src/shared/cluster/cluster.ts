@@ -51,6 +51,10 @@ export interface NodeInfo {
   clockErrorMs: number
   /** The node accepts no load, and its share is being moved to other nodes. */
   drained: boolean
+  /** The node of a tester, which sends only the runs that it has started. Masters before 1.4 ask it anyway; it refuses. */
+  ownRunsOnly?: true
+  /** The same for all nodes that reach the same servers at 127.0.0.1. Missing before 1.4. */
+  machine?: string
   /**
    * The node has lost contact with the cluster, or has just regained it. It sends no load until it has confirmed its
    * current instructions.

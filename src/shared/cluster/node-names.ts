@@ -16,3 +16,11 @@ export function distinctNames(nodes: readonly NamedNode[]): Map<string, string> 
   for (const { name } of nodes) counts.set(name, (counts.get(name) ?? 0) + 1)
   return new Map(nodes.map((node) => [node.id, counts.get(node.name) === 1 ? node.name : nameWithId(node)]))
 }
+
+const MAX_NAMED = 5
+
+/** The names of the first few nodes, such as `w1, w2, w3, w4, w5, +3`. */
+export function namesText(nodes: readonly { name: string }[]): string {
+  const more = nodes.length - MAX_NAMED
+  return [...nodes.slice(0, MAX_NAMED).map(({ name }) => name), ...(more > 0 ? [`+${more}`] : [])].join(', ')
+}

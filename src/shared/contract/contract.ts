@@ -498,6 +498,10 @@ export interface Settings {
   notifications: boolean
   /** Whether the desktop app prevents the machine from sleeping during a run. */
   keepAwake: boolean
+  /**
+   * Whether the desktop app sends the runs of others in a cluster. By default it does, unless it has joined with a code.
+   */
+  sharesLoad?: boolean
   /** Hints that the user has closed. */
   dismissedHints: string[]
   /** Public hosts that the user has confirmed as load targets. */

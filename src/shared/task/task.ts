@@ -545,6 +545,8 @@ export interface Task {
   stopAtErrors?: number | null
   /** Applies only to the run with this id. Only a cluster's store saves it. */
   requiredWorkers?: RequiredWorkers & { runId: string }
+  /** Applies only to the run with this id. Only a cluster's store saves it. */
+  starter?: Starter & { runId: string }
   /** The id of a run that was started with `--allow-saturated`. Only a cluster's store saves it. */
   allowSaturatedIn?: string
   /** Why the run failed or was aborted, in one sentence; otherwise null. */
@@ -554,6 +556,13 @@ export interface Task {
   updatedAt: number
   /** For a task of the project folder; never stored. Lists and scripts have no `text`. */
   file?: { path: string; version: string; text?: string }
+}
+
+/** The node that has started a run in a cluster. */
+export interface Starter {
+  nodeId: string
+  /** Only the nodes with this `machine` may send the run, because the others cannot reach its servers. */
+  onlyMachine?: string
 }
 
 /** A run begins only if `count` nodes accept it, apart from the node with the id `startedBy`. */
@@ -572,6 +581,7 @@ export type TaskEvent =
       runId: string
       stopAtErrors?: number
       requiredWorkers?: RequiredWorkers
+      starter?: Starter
       allowSaturated?: boolean
       /** What to execute. Default: the saved spec. */
       spec?: TaskSpec

@@ -19,6 +19,7 @@ function createCommands(isAllowed: boolean) {
     admit: async () => {
       if (!isAllowed) throw new AppError('target-not-allowed', 'Not from here.')
     },
+    place: async (task) => task,
     startProblems: async () => [],
     startAfterSetup: async ({ spec }, _runId, start) => {
       setups.push(spec.script?.file ?? '')

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test as plain } from 'vitest'
 import { createApp, type App, type AppOptions } from '../../../src/main/app/app.ts'
 import { createChangeableApp } from '../../../src/main/app/changeable.ts'
+import { waitForWorkers } from '../../../src/main/app/single-run/workers.ts'
 import type { Events } from '../../../src/shared/contract/contract.ts'
 import { entries, PATIENT } from '../../support/entries.ts'
 import { startRedis, type RedisServer } from '../../support/redis.ts'
@@ -178,6 +179,45 @@ describe.concurrent('two apps in one cluster', () => {
       reason: expect.stringContaining('script'),
     })
     expect([ledger.completed, place.served]).toEqual([10, 10])
+  })
+
+  test('send no load for each other as testers, tell of a shared worker, and may leave as master', async ({
+    place,
+  }) => {
+    const colleague = await place.joined('colleague', { stays: false })
+    await until('the master', async () => (await colleague.api['cluster.get']({})).master !== null)
+    const access = {
+      address: redis.url,
+      namespace: place.namespace,
+      secret: '',
+      name: 'desk',
+      fromJoinCode: true as const,
+    }
+    const desk = await place.joined('desk', { host: 'desktop', cluster: { redis: access, node: node('desk') } })
+    await place.joined('worker')
+    await until('all are listed', async () => (await desk.api['node.list']({})).length === 3)
+    await expect(waitForWorkers(desk.api, 2, 2500)).rejects.toThrow('colleague sends only its own runs')
+    const start = async (app: App, duration: string): Promise<string> => {
+      const { id } = await app.api['task.create']({ spec: place.spec({ rate: 20, duration }) })
+      return (await app.api['task.start']({ id })).runId
+    }
+    const ended = async (app: App, id: string) => {
+      await isOver(app, id)
+      await app.tearDown(id)
+      const { nodes, ledger, ending } = await app.api['run.summary']({ id })
+      const remarks = ending?.remarks?.map(({ text }) => text).join()
+      return [nodes.map(({ name }) => name).sort(), ledger.completed, remarks]
+    }
+    const [mine, theirs] = [await start(desk, '10s'), await start(colleague, '4s')]
+    const told = expect.stringContaining('was using worker at the same time')
+    expect(await ended(colleague, theirs)).toEqual([['colleague', 'worker'], 80, told])
+    await place.leave(colleague)
+    expect(await ended(desk, mine)).toEqual([['desk', 'worker'], 200, told])
+    expect([place.served, desk.mayTakePartIn(theirs)]).toEqual([280, false])
+    await desk.api['settings.set']({ sharesLoad: true })
+    await until('the desk to share', async () =>
+      (await desk.api['node.list']({})).every(({ info }) => !info.ownRunsOnly),
+    )
   })
 
   test('store the result on both machines, and keep separate settings', async ({ place }) => {

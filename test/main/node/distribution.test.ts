@@ -1,5 +1,6 @@
 import { english } from '../../../src/shared/messages/message.ts'
 import { describe, expect } from 'vitest'
+import { steadyNow } from '../../../src/shared/clock.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import type { RunEvent } from '../../../src/shared/results/summary.ts'
 import { NO_LIMITS } from '../../../src/main/node/node.ts'
@@ -57,6 +58,14 @@ describe.concurrent('before the start of a run', () => {
     a!.last.measure(100, { last: true })
     await ended(world, runId)
     expect(await world.store.summary(runId)).toMatchObject({ status: 'finished', ledger: { started: 100, lost: 0 } })
+  })
+
+  test('the start is recorded by the clock of the cluster, whatever that of the master says', async ({ world }) => {
+    const heartbeat = world.cluster.heartbeat.bind(world.cluster)
+    world.cluster.heartbeat = async (...input) => ({ ...(await heartbeat(...input)), now: steadyNow() - 600_000 })
+    const [a] = await fleet(world, {})
+    const { runId } = await running(world)
+    expect(Math.round((a!.last.startAt! - world.view(runId).run.startedAt) / 60_000)).toBe(10)
   })
 
   test('the run fails only if no node can execute it', async ({ world }) => {

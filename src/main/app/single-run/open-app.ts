@@ -1,4 +1,5 @@
 import { AppError } from '../../../shared/errors.ts'
+import type { Text } from '../../../shared/messages/message.ts'
 import { monitoredHosts } from '../../../shared/task/monitors/filled-monitors.ts'
 import { reachedHosts } from '../../../shared/task/running/route.ts'
 import { hasScript } from '../../../shared/task/workload/steps.ts'
@@ -31,6 +32,8 @@ interface Embedding extends Pick<AppOptions, 'memoryStore' | 'requestLog' | 'cal
   /** Ends the wait for workers. */
   signal?: AbortSignal | undefined
   silent?: boolean
+  /** Receives the warnings about the task that depend on the cluster. By default they are printed. */
+  onStartWarning?: (text: Text) => void
   /** A script runs in a process of its own, so no engine threads are started for it. */
   isScript?: boolean
   /** The user has not typed the task, so it gets no permission for its hosts. */
@@ -46,7 +49,15 @@ export async function withApp<R>(
   entries: Entries,
   read: () => Promise<PreparedTask>,
   use: (app: App, task: PreparedTask) => Promise<R>,
-  { env = process.env, signal, silent = false, isScript = false, isStored = false, ...storage }: Embedding = {},
+  {
+    env = process.env,
+    signal,
+    silent = false,
+    isScript = false,
+    isStored = false,
+    onStartWarning,
+    ...storage
+  }: Embedding = {},
 ): Promise<R> {
   const threads = parseThreads(flags.threads)
   const required = await requiredNodesOf(flags)
@@ -74,24 +85,40 @@ export async function withApp<R>(
     })
     try {
       if (app.address === null) return await use(app, task)
-      if (!silent && flags.quiet !== true) (await import('./notices.ts')).printSending(app, flags.lang)
-      if (required.wanted > 0 && !silent)
-        process.stderr.write(
-          `Waiting for ${required.wanted} ${required.wanted === 1 ? 'worker' : 'workers'} at ${app.address}.\n`,
-        )
-      const { oldMasterWarnings, warnOfNoSuccessor } = await import('./workers.ts')
-      const earlier = await app.api['node.list']({}).catch(() => [])
-      await waitForNodes(app, required, signal)
-      if (!silent) await warnOfNoSuccessor(app.api, earlier, warn)
-      const ofMaster = await oldMasterWarnings(app.api, flags)
-      ofMaster.map(warningText).forEach(warn)
-      return await use(app, { ...task, warnings: [...task.warnings, ...ofMaster] })
+      const placed = await placedWhenReady(app, task, flags, required, { signal, silent })
+      placed.warnings
+        .slice(task.warnings.length)
+        .map(warningText)
+        .forEach(onStartWarning ?? warn)
+      return await use(app, placed)
     } finally {
       await app.close()
     }
   } finally {
     ahead?.close()
   }
+}
+
+/** Waits for the nodes of the cluster, and adds the warnings about them to the task. */
+async function placedWhenReady(
+  app: App,
+  task: PreparedTask,
+  flags: RunFlags,
+  required: RequiredNodes,
+  { signal, silent }: Pick<Embedding, 'signal' | 'silent'>,
+): Promise<PreparedTask> {
+  if (!silent && flags.quiet !== true) (await import('./notices.ts')).printSending(app, flags.lang)
+  const { wanted } = required
+  if (wanted > 0 && !silent)
+    process.stderr.write(`Waiting for ${wanted} ${wanted === 1 ? 'worker' : 'workers'} at ${app.address}.\n`)
+  const { oldMasterWarnings, warnOfNoSuccessor } = await import('./workers.ts')
+  const earlier = await app.api['node.list']({}).catch(() => [])
+  await waitForNodes(app, required, signal)
+  const ofMaster = await oldMasterWarnings(app.api, flags)
+  const placed = await app.runner.place({ ...task, warnings: [...task.warnings, ...ofMaster] })
+  if (!silent && placed.starter?.onlyMachine === undefined)
+    await warnOfNoSuccessor(app.api, earlier, warningPrinter(flags))
+  return placed
 }
 
 /** A task from the command line may send load to the hosts that it names. As in k6, a script may reach any host. */

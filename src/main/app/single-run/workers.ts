@@ -124,6 +124,7 @@ class Readiness {
 
   #whyNotReady({ info, state }: NodeRow): string | null {
     if (state === 'lost' || !this.#proven.has(info.id)) return 'sends no heartbeat'
+    if (info.ownRunsOnly === true) return 'sends only its own runs'
     if (state === 'drained') return 'is drained'
     if (state === 'parked') return 'has lost its connection to the cluster'
     if (state === 'incompatible') return 'has an incompatible version'

@@ -33,6 +33,8 @@ export const nodeShape = z.looseObject({
   clockOffsetMs: finite,
   clockErrorMs: finite,
   drained: z.boolean(),
+  ownRunsOnly: z.literal(true).optional(),
+  machine: text.optional(),
   parked: z.boolean(),
   maxEpoch: whole,
   work: z.array(
@@ -144,6 +146,7 @@ export const taskShape = z.looseObject({
   wantedLoads: z.record(text, z.looseObject({ change: z.looseObject({}), revision: whole })).optional(),
   stopAtErrors: finite.nullable().optional(),
   allowSaturatedIn: text.optional(),
+  starter: z.looseObject({ nodeId: text, onlyMachine: text.optional(), runId: text }).optional(),
   requiredWorkers: z.looseObject({ count: whole, startedBy: text, runId: text }).optional(),
   reason: text.nullable(),
   createdAt: finite,

@@ -1,4 +1,5 @@
 import { versionText } from '../../../shared/cluster/first-release.ts'
+import { sharesLoad } from '../../../shared/cluster/load-nodes.ts'
 import { distinctNames, nameWithId } from '../../../shared/cluster/node-names.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import type { NodeRow } from '../../../shared/contract/contract.ts'
@@ -158,7 +159,7 @@ function render(facts: ClusterFacts): string {
 function cellsOf({ info, isMaster, state }: NodeLine): string[] {
   const isSentinel = info.role === 'sentinel'
   return [
-    isSentinel ? 'sentinel' : isMaster ? 'master+worker' : 'worker',
+    isSentinel ? 'sentinel' : `${isMaster ? 'master+' : ''}${sharesLoad(info) ? 'worker' : 'tester'}`,
     STATE_LABELS[state],
     percent(info.cpuPercent / 100),
     `${percent(info.memoryPercent / 100)} of ${bytes(info.memoryBytes)}`,
@@ -174,12 +175,17 @@ function cellsOf({ info, isMaster, state }: NodeLine): string[] {
 function clusterSentence({ address, master, nodes }: ClusterFacts): string {
   const alive = nodes.filter(({ state }) => state !== 'silent')
   const sentinels = alive.filter(({ info }) => info.role === 'sentinel').length
-  const workers = alive.length - sentinels
+  const workers = alive.filter(({ info }) => sharesLoad(info)).length
+  const testers = alive.length - sentinels - workers
+  const ofTesters =
+    testers === 0
+      ? ''
+      : ` ${testers === 1 ? '1 tester sends only its' : `${testers} testers send only their`} own runs.`
   const size =
     workers === 0
       ? `There is no load node at ${address}.`
       : `${workers === 1 ? '1 load node' : `${workers} load nodes`} at ${address}.`
-  return `${size} ${leadership(master, workers)} ${sentinelsText(sentinels)}`
+  return `${size}${ofTesters} ${leadership(master, workers)} ${sentinelsText(sentinels)}`
 }
 
 function leadership(master: ClusterFacts['master'], workers: number): string {

@@ -90,7 +90,7 @@ async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outp
       ? null
       : await (
           await import('../input/stored.ts')
-        ).readBaseline(flags.baseline, spec.name, app.api, task.prepared.environment, variantOf(spec))
+        ).readBaseline(flags.baseline, spec.name, app.api, task.prepared.environment, variantOf(spec), task.prepared)
   const gate = flags.failOn === undefined ? null : (await import('./baseline-gate.ts')).openGate(flags, baseline)
   for (;;) {
     const ended = await runOnce(app, task, flags, outputs)
@@ -151,7 +151,7 @@ async function runOnce(app: App, task: SingleTask, flags: RunFlags, outputs: Out
     // Stopped during the setup() of a script.
     if (started === undefined) return exitCodeOfSignal(signals.received())
     const { runId } = started
-    if (app.address !== null && flags.quiet !== true)
+    if (app.address !== null && task.prepared.starter?.onlyMachine === undefined && flags.quiet !== true)
       process.stderr.write(`${translate(language, msg('run.outlivesCommand', { runId }))}\n`)
     const { openProgress } = await import('../output/progress.ts')
     const progress = await openProgress({

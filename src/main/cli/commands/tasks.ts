@@ -107,7 +107,7 @@ export async function start(id: string, flags: StoreFlags, entries: Entries): Pr
     const task = await findTask(store, id)
     if (cluster === null || commands === null) return task
     // This command has no progress, so pipelines may take anything on stderr for a problem.
-    const prepared = announced(await prepare(task), { quiet: true })
+    const prepared = announced(await commands.place(await prepare(task)), { quiet: true })
     const { runId } = await commands.start(task.id, prepared)
     const { servers } = prepared
     if (flags.json === true) printJson({ taskId: task.id, runId, servers })
@@ -172,7 +172,7 @@ export async function changeLoad(
   return withAccess(flags, async ({ store, cluster, commands }) => {
     const task = await taskOfRun(store, id)
     requireChangeable(task)
-    const progress = { elapsedMs: (await elapsedOf(store, task)) ?? 0, ended: [] }
+    const progress = { elapsedMs: (await elapsedOf(store, task, cluster)) ?? 0, ended: [] }
     if (commands === null) await store.change(task.id, loadChangeOf(task, wanted, progress))
     else await commands['task.setLoad']({ id: task.id, ...wanted })
     const { users, scale } = wanted

@@ -159,6 +159,8 @@ export interface NodeIdentity {
   boot: string
   /** When the process started, by the clock of its machine, ms since the epoch. */
   startedAt?: number
+  /** See `NodeInfo`. */
+  machine?: string
   role: NodeInfo['role']
   /** Priority in elections; 0: never becomes master. */
   priority: number
@@ -196,6 +198,8 @@ export interface NodeLimits {
   threads?: number | null
   /** Whether it executes tasks with a script. Default: true. */
   allowScripts?: boolean
+  /** Whether it asks masters for no runs but those that it has started. Default: false. */
+  ownRunsOnly?: boolean
   /**
    * As master, stops a run when more than this fraction (0 … 1) of the requests completed in the last seconds failed;
    * null: never.

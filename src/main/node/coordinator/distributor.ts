@@ -1,4 +1,5 @@
 import { distinctNames } from '../../../shared/cluster/node-names.ts'
+import { isMeantFor } from '../../../shared/cluster/load-nodes.ts'
 import { texts } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { AppError, detailedReasonOf } from '../../../shared/errors.ts'
@@ -6,7 +7,7 @@ import { newRun } from '../../../shared/results/views/run-view.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import { executedParts, partIds, wholeOf, type TaskPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { hasScenarios } from '../../../shared/task/scenarios/scenarios.ts'
-import type { Task, TaskReport } from '../../../shared/task/task.ts'
+import type { Starter, Task, TaskReport } from '../../../shared/task/task.ts'
 import { isLive } from '../../../shared/task/running/transition.ts'
 import { withoutPhase } from '../../../shared/task/running/unsupported.ts'
 import type { MasterDeps } from '../common/driver.ts'
@@ -107,9 +108,12 @@ export class Distributor {
   }
 
   #round(): Round {
-    const { workDriver, strategy, rebalance } = this.#deps
+    const { workDriver, strategy, rebalance, timings } = this.#deps
+    const now = workDriver.clusterNow()
     return new Round({
-      now: workDriver.clusterNow(),
+      now,
+      // The runs of all masters are ordered by one clock. On a single machine, that clock stands still during a sleep.
+      wall: timings.runLeaseMs === Infinity ? Date.now() : Math.round(now),
       nodes: this.#nodes,
       settings: this.#settings,
       rebalance,
@@ -177,7 +181,7 @@ export class Distributor {
     const { active, wholes, ended } = this.#runs
     if (
       task.runId === null ||
-      round.usable().length === 0 ||
+      !round.usable().some((node) => isMeantFor(node, starterOf(task, task.runId))) ||
       this.#seenRunIds.has(task.runId) ||
       [task.runId, ...partIds(task.runId, task.spec)].some((runId) => ended.status(runId) !== null)
     )
@@ -186,7 +190,7 @@ export class Distributor {
     this.#seenRunIds.add(task.runId)
     try {
       const managers = executedParts(task).map((part) => this.#open(part, task.runId!, round))
-      const whole = hasScenarios(task.spec) ? this.#openWhole(task, task.runId, managers) : null
+      const whole = hasScenarios(task.spec) ? this.#openWhole(task, task.runId, managers, round) : null
       // Save the runs before any node gets them in its manifest, so that the next master can find them.
       for (const run of [...managers, ...(whole === null ? [] : [whole])])
         if (!(await run.save())) return this.#deps.term.fenced()
@@ -205,8 +209,8 @@ export class Distributor {
     }
   }
 
-  #openWhole(task: Task, runId: string, managers: readonly RunManager[]): WholeRun {
-    const whole = new WholeRun(newRun(task, runId, Date.now()), managers, this.#deps)
+  #openWhole(task: Task, runId: string, managers: readonly RunManager[], { wall }: Round): WholeRun {
+    const whole = new WholeRun(newRun(task, runId, wall), managers, this.#deps)
     whole.task = task
     return whole
   }
@@ -317,6 +321,11 @@ function ratesOf({ wantedRate, wantedRates }: Task): { rate?: number; rates?: Re
   }
 }
 
+/** A start by an older release leaves the starter of the previous run in the task. */
+function starterOf({ starter }: Task, runId: string | null): Starter | undefined {
+  return starter?.runId === runId ? starter : undefined
+}
+
 function runOf({ runId }: Task): { runId?: string } {
   return runId === null ? {} : { runId }
 }
@@ -326,16 +335,16 @@ function runOf({ runId }: Task): { runId?: string } {
  * old for the task. Throws AppError `bad-input` if the load has no end, or if no node may execute any of it.
  */
 export function firstStateOf({ scenario, task, numberings }: TaskPart, wholeId: string, round: Round): ActiveRunState {
-  const opened = openedRun(task, task.runId ?? wholeId, round.now)
+  const opened = openedRun(task, task.runId ?? wholeId, round.now, round.wall)
   const scenarioOf = scenario === null ? {} : { scenarioOf: { runId: wholeId, name: scenario } }
   const required = task.requiredWorkers?.runId === wholeId ? { requiredWorkers: task.requiredWorkers } : {}
   const hasOlderNodes = round.usable().some(({ protocol }) => protocol.minor < 3)
   const planned = hasOlderNodes ? withoutPhase(opened.load) : opened.load
   const load = numberings ? { ...planned, numberings: numberings(hasOlderNodes) } : planned
-  const state = { ...opened, ...required, load, run: { ...opened.run, ...scenarioOf } }
-  const missingFeatures = round.tooOldFor(task.spec, load)
-  const nodes = round.usable().filter((node) => !missingFeatures.has(node))
-  const tooOld = [...missingFeatures]
+  const starter = starterOf(task, wholeId)
+  const state = { ...opened, ...required, ...(starter && { starter }), load, run: { ...opened.run, ...scenarioOf } }
+  const nodes = round.usableFor(state)
+  const tooOld = [...round.tooOldFor(state)]
   if (tooOld.length > 0 && nodes.length === 0)
     throw new AppError('bad-input', msg('run.nodesTooOld', { feature: tooOld[0]![1] }))
   const shares = round.firstShares(nodes, state)

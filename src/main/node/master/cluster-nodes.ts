@@ -159,6 +159,7 @@ export class ClusterNodes {
       !isSilent &&
       (before?.boot !== info.boot ||
         before.drained !== info.drained ||
+        before.ownRunsOnly !== info.ownRunsOnly ||
         before.maxRate !== info.maxRate ||
         this.#presenceOf(before) !== 'alive')
     if (hasChanged || this.#isMissing(info.id)) this.version += 1

@@ -19,7 +19,7 @@ import {
   type LoadProfile,
 } from '../../../shared/task/load/load.ts'
 import { taskLoad } from '../../../shared/task/workload/task-load.ts'
-import type { RequiredWorkers, Task } from '../../../shared/task/task.ts'
+import type { RequiredWorkers, Starter, Task } from '../../../shared/task/task.ts'
 import {
   firstAssignment,
   isBefore,
@@ -52,6 +52,7 @@ export interface ActiveRunState {
   readonly masterSinceMs: number
   readonly participants: readonly Participant[]
   readonly requiredWorkers?: RequiredWorkers
+  readonly starter?: Starter
   /** Why the master did not let the run begin. */
   readonly refusal?: { reason: string } & Translatable
   readonly command: PendingCommand | null

@@ -1,9 +1,9 @@
-import { explanationOf } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { messageOfField, texts, type MessageData, type Text } from '../../../shared/messages/message.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import type { TaskReport } from '../../../shared/task/task.ts'
 import { hasBegun, hasProblem, hasSentAllSamples, type ActiveRunState, type Participant } from './active-run-state.ts'
+import { reportedProblems, sentences } from './refusals.ts'
 
 /** Turns the summary of a run into the event that ends its task: finished, failed or aborted. */
 export function endReportOf({ status, sentence, nodes }: Summary): TaskReport {
@@ -37,19 +37,19 @@ export function outcomeOfRun(state: ActiveRunState): Outcome {
   if (refusal !== undefined) return { type: 'failed', ...refusal }
   const hasEnded = participants.some(({ hasFinalSample }) => hasFinalSample)
   if (hasEnded || (phase === 'stop' && (!hasBegun(state) || participants.some(hasSentAllSamples)))) {
-    const failed = participants.find(
+    const failed = participants.filter(
       ({ status, hasFinalSample, report }) => status === 'in' && !hasFinalSample && hasProblem(report),
     )
-    return failed === undefined ? { type: 'finished' } : failedBy(failed)
+    return failed.length === 0 ? { type: 'finished' } : failedBy(failed)
   }
-  const failed = participants.find(({ report }) => hasProblem(report))
-  if (failed !== undefined) return failedBy(failed)
+  const failed = participants.filter(({ report }) => hasProblem(report))
+  if (failed.length > 0) return failedBy(failed)
   const names = participants.map(({ name }) => name).join(', ')
   return hasBegun(state)
     ? { type: 'aborted', ...texts({ reason: msg('node.silent', { names }) }) }
     : { type: 'failed', ...texts({ reason: msg('node.namedNotReady', { names }) }) }
 }
 
-function failedBy({ report }: Participant): Outcome {
-  return { type: 'failed', ...texts({ reason: report?.problem === undefined ? '' : explanationOf(report.problem) }) }
+function failedBy(participants: readonly Participant[]): Outcome {
+  return { type: 'failed', ...texts({ reason: sentences(reportedProblems(participants)) }) }
 }

@@ -1,22 +1,24 @@
 import type { NodeInfo, Share } from '../../../shared/cluster/cluster.ts'
+import { isMeantFor } from '../../../shared/cluster/load-nodes.ts'
 import { isCounted, userCount } from '../../../shared/cluster/user-progress.ts'
 import { instantOf, peakRate, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { Rebalance } from '../common/driver.ts'
-import { bootKey } from '../common/process.ts'
+import { bootKey, type Boot } from '../common/process.ts'
 import { leadTimes, type LeadTimes } from '../common/run-times.ts'
 import type { NodeSettings } from '../master/node-commands.ts'
 import type { ClusterNodes } from '../master/cluster-nodes.ts'
 import type { Stamp } from '../shares/assignments.ts'
 import { firstShares } from '../shares/sharing.ts'
 import type { Strategy } from '../shares/strategies.ts'
-import { elapsedOf, fractionOf, type ActiveRunState, type Participant } from './active-run-state.ts'
+import { elapsedOf, fractionOf, type ActiveRunState } from './active-run-state.ts'
 import { unsupportedByWorker, unsupportedLoad } from '../../../shared/task/running/unsupported.ts'
 import { PROTOCOL } from '../common/process.ts'
 
 interface RoundView {
   /** Cluster clock, ms. */
   now: number
+  /** The time to record with a run, ms since the epoch. */
+  wall: number
   nodes: ClusterNodes
   settings: NodeSettings
   rebalance: Rebalance
@@ -32,6 +34,7 @@ interface RoundView {
 /** What the master knows when it decides on the next step of its runs. */
 export class Round {
   readonly now: number
+  readonly wall: number
   readonly nodes: ClusterNodes
   readonly rebalance: Rebalance
   readonly stamp: Stamp
@@ -43,6 +46,7 @@ export class Round {
 
   constructor(view: RoundView) {
     this.now = view.now
+    this.wall = view.wall
     this.nodes = view.nodes
     this.rebalance = view.rebalance
     this.stamp = view.stamp
@@ -67,21 +71,29 @@ export class Round {
     return (this.#usable ??= this.nodes.usable().filter(({ id, boot }) => !settings.of(id, boot).drained))
   }
 
+  /** Usable nodes that are meant to send this run. A master of an older release has not recorded who started it. */
+  #meantFor({ starter, run }: ActiveRunState): NodeInfo[] {
+    const hasBegunIt = ({ work }: NodeInfo): boolean =>
+      work.some(({ runId, startAt }) => runId === run.id && startAt !== undefined)
+    return this.usable().filter((node) => isMeantFor(node, starter) || hasBegunIt(node))
+  }
+
   /** Usable nodes that are too old for this task, each with a feature that it lacks. */
-  tooOldFor(spec: TaskSpec, load: LoadPlan): Map<NodeInfo, string> {
-    const older = this.usable().filter(({ protocol }) => protocol.minor < PROTOCOL.minor)
+  tooOldFor(state: ActiveRunState): Map<NodeInfo, string> {
+    const { run, load } = state
+    const older = this.#meantFor(state).filter(({ protocol }) => protocol.minor < PROTOCOL.minor)
     return new Map(
       [...Map.groupBy(older, ({ protocol }) => protocol.minor)].flatMap(([minor, nodes]) => {
-        const feature = unsupportedByWorker(spec, minor) ?? unsupportedLoad(load, minor)
+        const feature = unsupportedByWorker(run.spec, minor) ?? unsupportedLoad(load, minor)
         return feature === null ? [] : nodes.map((node) => [node, feature] as const)
       }),
     )
   }
 
   /** Usable nodes that can execute this task. */
-  usableFor({ run, load }: ActiveRunState): NodeInfo[] {
-    const tooOld = this.tooOldFor(run.spec, load)
-    return this.usable().filter((node) => !tooOld.has(node))
+  usableFor(state: ActiveRunState): NodeInfo[] {
+    const tooOld = this.tooOldFor(state)
+    return this.#meantFor(state).filter((node) => !tooOld.has(node))
   }
 
   /** Usable nodes that have not taken part in this run yet. A restarted node counts as new. */
@@ -106,13 +118,13 @@ export class Round {
   }
 
   /** Whether a node has to hand its share over. With `load`, also if the node is too old to follow its changes. */
-  isDrained(participant: Participant, load?: LoadPlan): boolean {
+  isDrained(participant: Boot, load?: LoadPlan): boolean {
     const { nodeId, boot } = participant
     if (load !== undefined && this.cannotFollow(participant, load)) return true
     return this.#view.settings.of(nodeId, boot).drained || this.nodes.find(nodeId, boot)?.drained === true
   }
 
-  cannotFollow({ nodeId, boot }: Participant, load: LoadPlan): boolean {
+  cannotFollow({ nodeId, boot }: Boot, load: LoadPlan): boolean {
     return unsupportedLoad(load, this.nodes.find(nodeId, boot)?.protocol.minor ?? Infinity) !== null
   }
 

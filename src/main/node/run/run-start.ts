@@ -1,4 +1,5 @@
-import { explanationOf } from '../../../shared/errors.ts'
+import { sharesLoad } from '../../../shared/cluster/load-nodes.ts'
+import { namesText } from '../../../shared/cluster/node-names.ts'
 import { messageOfField, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import {
@@ -14,6 +15,7 @@ import {
 } from './active-run-state.ts'
 import type { MonitoredSeries } from '../../../shared/results/counting/monitored-series.ts'
 import type { ActiveRun } from './active-run.ts'
+import { reportedProblems, sentences } from './refusals.ts'
 import type { Round } from './round.ts'
 import { LONGEST_LEAD_MS } from '../common/run-times.ts'
 
@@ -35,7 +37,7 @@ type Monitored = Pick<MonitoredSeries, 'wereRead'> | null
 export function prepareStart(run: ActiveRun, round: Round, monitored: Monitored = null): void {
   waitWhilePreparing([run], round)
   if (getReady(run, round) && !awaitsMonitors(run, round, monitored))
-    run.begin(round.now, round.leadTimes(run.state).startMs)
+    run.begin(round.now, round.leadTimes(run.state).startMs, round.wall)
 }
 
 /**
@@ -57,7 +59,7 @@ export function startTogether(runs: readonly ActiveRun[], scenarios: number, rou
   const ofNodesMs = Math.max(...ready.map(({ state }) => round.leadTimes(state).startMs))
   const leadMs = Math.min(LONGEST_LEAD_MS, ofNodesMs + Math.max(0, scenarios - FEW_SCENARIOS) * LEAD_MS_PER_SCENARIO)
   for (const run of ready)
-    if (begun === undefined) run.begin(round.now, leadMs)
+    if (begun === undefined) run.begin(round.now, leadMs, round.wall)
     else run.begin(begun.startAt, 0, begun.run.startedAt)
 }
 
@@ -158,8 +160,21 @@ function lackOfWorkers(state: ActiveRunState, round: Round): Text | null {
   const notAsked = round.newFor(state).filter(({ id }) => id !== startedBy)
   const accepted = asked.length - missing.length + notAsked.length
   if (accepted >= count) return null
-  const problem = missing.find(({ report }) => report?.problem !== undefined)?.report?.problem
-  const names = missing.map(({ name }) => name).join(', ')
-  const absence = names === '' ? msg('run.workersUnusable') : msg('node.namedNotReady', { names })
-  return msg('run.tooFewWorkers', { accepted, count, reason: problem === undefined ? absence : explanationOf(problem) })
+  const reasons = [...reportedProblems(missing), ...absences(state, missing, round)]
+  const reason = sentences(reasons.length > 0 ? reasons : [msg('run.workersLeft')])
+  return msg('run.tooFewWorkers', { accepted, count, reason })
+}
+
+/** Why the workers that have reported no problem do not take part. */
+function absences(state: ActiveRunState, missing: readonly Participant[], round: Round): Text[] {
+  const workers = round.nodes.known().filter((node) => sharesLoad(node) && node.id !== state.requiredWorkers?.startedBy)
+  const drained = workers.filter(({ id, boot }) => round.isDrained({ nodeId: id, boot }))
+  const late = missing.filter((one) => !hasProblem(one.report) && !round.isDrained(one))
+  return [
+    ...[...Map.groupBy(round.tooOldFor(state), ([, feature]) => feature)].map(([feature, nodes]) =>
+      msg('node.namedTooOld', { names: namesText(nodes.map(([node]) => node)), feature }),
+    ),
+    ...(drained.length === 0 ? [] : [msg('node.namedDrained', { names: namesText(drained) })]),
+    ...(late.length === 0 ? [] : [msg('node.namedNotReady', { names: namesText(late) })]),
+  ]
 }

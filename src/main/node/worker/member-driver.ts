@@ -112,6 +112,7 @@ export class MemberDriver implements WorkNodeDriver {
       clockOffsetMs: offsetMs,
       clockErrorMs: errorMs,
       drained: this.#settings.drained || this.#leaving || this.#deps.carriesLoad === false,
+      ...(limits.ownRunsOnly === true && { ownRunsOnly: true }),
       parked: this.#parked,
       maxEpoch: this.#candidate.maxEpoch,
       work: this.#hasTime ? this.#work.reports : this.#work.reports.map(withoutProgress),

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, shallowRef, watch } from 'vue'
 import { texts } from '../../../shared/messages/message.ts'
-import type { Preview } from '../../../shared/task/preparation.ts'
+import { earlyWarnings, type Preview } from '../../../shared/task/preparation.ts'
 import { serversText } from '../../../shared/task/running/servers-text.ts'
 import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
@@ -9,7 +9,7 @@ import { useEnvironments } from '../stores/environments.ts'
 import { createReads } from '../stores/reads.ts'
 import { useTasks } from '../stores/tasks.ts'
 
-/** Where a saved task would send its load in the selected environment, and the warnings that would change its result. */
+/** Where a saved task would send its load in the selected environment, and the warnings to know before its start. */
 const props = defineProps<{ id: string | null }>()
 const emit = defineEmits<{ read: [preview: Preview | null] }>()
 /** Preparing a script executes its init code, so several changes are waited for. */
@@ -23,7 +23,7 @@ const servers = computed(() =>
     ? ''
     : fieldText(texts({ text: serversText(found.value, task.value?.spec.script !== undefined) }), 'text'),
 )
-const warnings = computed(() => found.value?.warnings.filter(({ changesResult }) => changesResult) ?? [])
+const warnings = computed(() => (found.value === null ? [] : earlyWarnings(found.value)))
 
 watch(found, (preview) => emit('read', preview))
 watch([() => props.id, () => environments.selected], () => (found.value = null))

@@ -40,6 +40,7 @@ export function roleOf({ info, isMaster }: NodeRow): NodeRole {
 }
 
 export function roleKey(row: NodeRow): TextKey {
+  if (row.info.ownRunsOnly === true) return row.isMaster ? 'nodes.masterTester' : 'nodes.tester'
   if (row.isMaster) return 'nodes.masterWorker'
   if (row.info.role === 'sentinel') return 'nodes.sentinel'
   return row.info.role === 'worker' || row.info.priority === 0 ? 'nodes.workerOnly' : 'nodes.worker'

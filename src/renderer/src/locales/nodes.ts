@@ -65,6 +65,8 @@ export const nodeText = {
   'nodes.other': { en: 'other protocol', 'zh-CN': '协议不同' },
   'nodes.this': { en: 'this machine', 'zh-CN': '本机' },
   'nodes.masterWorker': { en: 'master + worker', 'zh-CN': '主节点 + 工作节点' },
+  'nodes.tester': { en: 'own runs only', 'zh-CN': '仅自己的运行' },
+  'nodes.masterTester': { en: 'master, own runs only', 'zh-CN': '主节点，仅自己的运行' },
   'nodes.worker': { en: 'worker', 'zh-CN': '工作节点' },
   'nodes.workerOnly': { en: 'worker, never master', 'zh-CN': '工作节点（不接任）' },
   'nodes.sentinel': { en: 'sentinel', 'zh-CN': '哨兵' },

@@ -129,6 +129,11 @@ export const shellText = {
     en: 'If this window is in the background, or the run took longer than a minute.',
     'zh-CN': '窗口在后台，或运行超过一分钟时。',
   },
+  'settings.sharesLoad': { en: 'Send load for others', 'zh-CN': '为他人发送负载' },
+  'settings.sharesLoadNote': {
+    en: 'This machine then counts as a worker of the cluster, and takes part in the next runs of your colleagues.',
+    'zh-CN': '本机将计为集群的工作节点，并参与同事之后的运行。',
+  },
   'settings.keepAwake': { en: 'Keep this machine awake during runs', 'zh-CN': '运行期间保持本机唤醒' },
   'settings.keepAwakeNote': {
     en: 'The screen may still turn off. A sleeping machine sends no requests.',

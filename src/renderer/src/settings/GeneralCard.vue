@@ -5,6 +5,7 @@ import SegmentedControl from '../components/SegmentedControl.vue'
 import SwitchField from '../components/SwitchField.vue'
 import { useAppearance } from '../composables/use-appearance.ts'
 import { useText } from '../locales/use-text.ts'
+import { useCluster } from '../stores/cluster.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
 import SettingRow from './SettingRow.vue'
@@ -14,6 +15,12 @@ const [store, notices] = [useSettings(), useNotices()]
 const { t } = useText()
 const { language, languages, theme, themes } = useAppearance()
 const [notifications, keepAwake] = [desktopSetting('notifications'), desktopSetting('keepAwake')]
+const cluster = useCluster()
+/** Until the user has chosen, the node knows what applies. */
+const sharesLoad = computed({
+  get: () => store.settings.sharesLoad ?? cluster.nodes.some(({ isThis, info }) => isThis && info.ownRunsOnly !== true),
+  set: (on) => void store.change({ sharesLoad: on }).catch(notices.showError),
+})
 
 function desktopSetting(name: 'notifications' | 'keepAwake') {
   return computed({
@@ -44,6 +51,13 @@ function desktopSetting(name: 'notifications' | 'keepAwake') {
           :label="t('settings.keepAwake')"
           :note="t('settings.keepAwakeNote')"
           data-testid="setting-keep-awake"
+        />
+        <SwitchField
+          v-if="cluster.view?.mode === 'redis'"
+          v-model="sharesLoad"
+          :label="t('settings.sharesLoad')"
+          :note="t('settings.sharesLoadNote')"
+          data-testid="setting-shares-load"
         />
       </div>
     </template>

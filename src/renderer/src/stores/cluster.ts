@@ -1,6 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowReactive, shallowRef } from 'vue'
 import type { ClusterView, ElectionView, NodeRow } from '../../../shared/contract/contract.ts'
+import { sharesLoad } from '../../../shared/cluster/load-nodes.ts'
 import { distinctNames } from '../../../shared/cluster/node-names.ts'
 import { useBridge, type ScreenBridge } from './bridge.ts'
 import { createReads } from './reads.ts'
@@ -79,8 +80,8 @@ function startedPerSecond(nodes: readonly NodeRow[]): number {
 }
 
 /** Returns true if a node can generate load. */
-function canWork({ info, state }: NodeRow): boolean {
-  return info.role !== 'sentinel' && state !== 'lost' && state !== 'incompatible'
+function canWork({ info, state, isThis }: NodeRow): boolean {
+  return (isThis || sharesLoad(info)) && state !== 'lost' && state !== 'incompatible'
 }
 
 /** Remembers the recent CPU values of the nodes, and the names of all nodes, including those that have left. */

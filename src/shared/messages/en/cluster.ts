@@ -79,7 +79,11 @@ export const cluster = {
   'run.outlivesCommand':
     'If this process is killed, the other machines keep sending. To stop them: stampede stop {runId}',
   'run.tooFewWorkers': '{accepted} of {count} required workers accepted the run, so no load was sent. {reason}',
-  'run.workersUnusable': 'The others have left, are drained, or are too old for this task. See "stampede nodes".',
+  'run.workersLeft': 'The others have left the cluster, or send no heartbeats. See "stampede nodes".',
+  'run.moreReasons': 'The events of the run have {count} more.',
+  'node.namedTooOld': '{names}: this version of Stampede is too old for "{feature}". Update it.',
+  'node.namedDrained': 'Drained: {names}. To use a node again: stampede resume NAME.',
+  'admission.ownRunsOnly': 'It is the machine of a tester, and sends only the runs that were started on it.',
   'run.workersUnchecked':
     'The master {name} has an older version, which starts the run even if fewer workers accept it than --workers requires. Upgrade it.',
   'run.errorLimitUnknown':

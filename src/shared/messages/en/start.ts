@@ -64,6 +64,19 @@ export const start = {
   'start.usePool': 'To keep users logged in, set their number with --users.',
   'start.thresholdOfAll': 'This threshold counts all scenarios together, so it is left out.',
   'start.thresholdOfRate': 'This threshold is left out, because virtual users have no target rate.',
+  'start.staysHere':
+    'Only this machine sends the load, because {names} cannot reach it at {hosts}. To use the workers, name an address that they can reach, with --target or an environment.',
+  'start.loopbackTarget':
+    'On each machine, {hosts} is that machine itself, so the requests of {names} do not reach this one. Name an address that they can reach, with --target or an environment, or run without the cluster: --local.',
+  'start.loopbackNamed':
+    'The code names {hosts}. If it sends requests there, those of {names} go to their own machines. In that case, name an address that they can reach, or run without the cluster: --local.',
+  'start.loopbackMonitor':
+    'The master {name} reads the monitors, so {hosts} is its machine and not this one. Name an address that it can reach, or run without the cluster: --local.',
+  'start.redisHere':
+    'Redis is on this machine ({address}). If this machine sleeps or loses its network, the load of {names} stops within 10 s. Put Redis on a host that stays on: stampede cluster init.',
+  'start.sharedWorkers':
+    'The run "{name}" ({runId}) was using {names} at the same time. The runs shared their CPU and network.',
+  'start.sharingWorkers': 'The run "{name}" ({runId}) is using {names} too. The runs share their CPU and network.',
   'start.furtherUsers':
     '__VU goes up to {users} here, and to about {inK6} in k6, which moves users between scenarios that overlap. The number of active users is the same.',
   'start.thresholdOfLogin': '{expression} is left out, because users log in during the ramp, which is not measured.',

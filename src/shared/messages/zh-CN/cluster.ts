@@ -72,7 +72,11 @@ export const cluster: Record<keyof typeof english, string> = {
   'cluster.taskStays': '未能从集群中清除任务的机密信息。{reason}删除该任务：stampede task delete {id}',
   'run.outlivesCommand': '如果本进程被强制终止，其他机器会继续发送请求。届时可这样停止：stampede stop {runId}',
   'run.tooFewWorkers': '需要 {count} 个工作节点，但接受此次运行的有 {accepted} 个，因此未发送负载。{reason}',
-  'run.workersUnusable': '其余节点已离开、已排空，或版本过旧而无法执行此任务。请查看 "stampede nodes"。',
+  'run.workersLeft': '其余节点已离开集群，或没有发送心跳。请查看 "stampede nodes"。',
+  'run.moreReasons': '另有 {count} 条原因，见本次运行的事件。',
+  'node.namedTooOld': '{names}：Stampede 版本过旧，不支持 "{feature}"。请更新。',
+  'node.namedDrained': '已排空：{names}。如需恢复：stampede resume NAME。',
+  'admission.ownRunsOnly': '这是测试人员的机器，只发送在其上启动的运行。',
   'run.workersUnchecked':
     '主节点 {name} 的版本较旧，即使接受运行的工作节点少于 --workers 的要求，也会开始运行。请升级该节点。',
   'run.errorLimitUnknown':

@@ -59,6 +59,18 @@ export const start: Record<keyof typeof english, string> = {
   'start.usePool': '要让用户保持登录，请用 --users 设置用户数。',
   'start.thresholdOfAll': '此阈值统计的是所有场景的总和，因此被略去。',
   'start.thresholdOfRate': '虚拟用户没有目标速率，因此此阈值被略去。',
+  'start.staysHere':
+    '仅由本机发送负载，因为 {names} 无法通过 {hosts} 访问本机。如需使用工作节点，请用 --target 或环境指定它们能访问的地址。',
+  'start.loopbackTarget':
+    '在每台机器上，{hosts} 都指该机器自身，因此 {names} 的请求不会到达本机。请用 --target 或环境指定它们能访问的地址，或不使用集群运行：--local。',
+  'start.loopbackNamed':
+    '代码中出现了 {hosts}。如果向其发送请求，{names} 的请求会发往它们自己的机器。此时请指定它们能访问的地址，或不使用集群运行：--local。',
+  'start.loopbackMonitor':
+    '监控由主节点 {name} 读取，因此 {hosts} 指的是它的机器，而不是本机。请指定它能访问的地址，或不使用集群运行：--local。',
+  'start.redisHere':
+    'Redis 位于本机（{address}）。如果本机休眠或断网，{names} 的负载会在 10 秒内停止。请将 Redis 放在持续运行的主机上：stampede cluster init。',
+  'start.sharedWorkers': '运行“{name}”（{runId}）同时在使用 {names}。这些运行共用了其 CPU 和网络。',
+  'start.sharingWorkers': '运行“{name}”（{runId}）也在使用 {names}。这些运行共用其 CPU 和网络。',
   'start.furtherUsers':
     '这里 __VU 最大为 {users}，而在 k6 中约为 {inK6}，因为 k6 会在重叠的场景之间转移用户。活跃用户数相同。',
   'start.thresholdOfLogin': '用户在爬升期间登录，而爬升不计入结果，因此 {expression} 被略去。',

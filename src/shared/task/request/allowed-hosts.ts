@@ -21,7 +21,7 @@ export function isAllowed(host: string, allowed: readonly string[]): boolean {
 /** Whether a host needs no confirmation: it is `localhost`, or it has addresses and all of them are private. */
 export async function isPrivateTarget(host: string, resolve: Resolve): Promise<boolean> {
   if (host === 'localhost' || host.endsWith('.localhost')) return true
-  if (isAddress(host)) return isPrivateAddress(host)
+  if (isIpAddress(host)) return isPrivateAddress(host)
   const addresses = await resolve(host).catch(() => [])
   return addresses.length > 0 && addresses.every(isPrivateAddress)
 }
@@ -60,13 +60,18 @@ export function isPrivateAddress(address: string): boolean {
   return PRIVATE_GROUPS.some(([network, mask]) => (groups[0]! & mask) === network)
 }
 
+/** Whether connections to this address stay on the machine that makes them. Also true for `0.0.0.0` and `::`. */
+export function isLoopbackAddress(address: string): boolean {
+  return ['127.0.0.0/8', '0.0.0.0/32', '::/127', '::ffff:127.0.0.0/104'].some((network) => isWithin(address, network))
+}
+
 /**
  * Whether an address is in a network such as `10.0.0.0/8` or `fd00::/8`. False if either of them is malformed or a
  * name.
  */
 export function isWithin(address: string, network: string): boolean {
   const [, start = '', length = ''] = /^([\d.]+|[\da-f:.]*:[\da-f:.]*)\/(\d{1,3})$/i.exec(network) ?? []
-  if (start === '' || !isAddress(address) || !isAddress(start) || address.includes(':') !== start.includes(':'))
+  if (start === '' || !isIpAddress(address) || !isIpAddress(start) || address.includes(':') !== start.includes(':'))
     return false
   return bitsOf(address).slice(0, Number(length)) === bitsOf(start).slice(0, Number(length))
 }
@@ -80,7 +85,7 @@ export function bitsOf(address: string): string {
     : numberOf(address).toString(2).padStart(32, '0')
 }
 
-function isAddress(host: string): boolean {
+export function isIpAddress(host: string): boolean {
   return host.includes(':') || /^\d+\.\d+\.\d+\.\d+$/.test(host)
 }
 

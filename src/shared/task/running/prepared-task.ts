@@ -3,7 +3,7 @@ import { msg } from '../../messages/en/start.ts'
 import { texts, type Text } from '../../messages/message.ts'
 import type { Preparation, Preview } from '../preparation.ts'
 import { searchPreview } from './search-preview.ts'
-import type { TaskSpec } from '../task.ts'
+import type { Starter, TaskSpec } from '../task.ts'
 import { planText } from '../variants/plan-text.ts'
 
 /** A task as a file, a program or the store has it: unchecked, and without an environment. */
@@ -38,6 +38,8 @@ export interface PreparedTask extends Omit<Preparation, 'warnings'> {
   /** The name to record with the run. */
   environment?: string
   warnings: Problem[]
+  /** Set once the task is placed in a cluster. `warnings` then has those about the cluster too. */
+  starter?: Starter
   /** With code: the names of all steps, also the disabled ones, by scenario. '' stands for a task without scenarios. */
   writtenSteps?: Record<string, string[]>
 }
@@ -45,7 +47,13 @@ export interface PreparedTask extends Omit<Preparation, 'warnings'> {
 /** The lists of runs contain the warnings, so their number is limited. */
 const MAX_STORED = 20
 
-export function preparationOf({ servers, codeServers, environmentHosts, warnings }: PreparedTask): Preparation {
+export function preparationOf({
+  servers,
+  codeServers,
+  environmentHosts,
+  machine,
+  warnings,
+}: PreparedTask): Preparation {
   const all = [...warnings.filter((one) => one.changesResult), ...warnings.filter((one) => !one.changesResult)]
   const stored = all
     .slice(0, MAX_STORED)
@@ -58,6 +66,7 @@ export function preparationOf({ servers, codeServers, environmentHosts, warnings
     servers,
     ...(codeServers && { codeServers }),
     ...(environmentHosts && { environmentHosts }),
+    ...(machine !== undefined && { machine }),
     warnings: [...stored, ...more],
   }
 }

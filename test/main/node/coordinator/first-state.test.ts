@@ -11,6 +11,7 @@ test('nodes with the same name get different names in a run, also if they join l
   const round = {
     now: 0,
     usable: () => nodes,
+    usableFor: () => nodes,
     tooOldFor: () => new Map(),
     firstShares: () => nodes.map((_, i) => [{ from: i / 4, to: (i + 1) / 4 }]),
   }

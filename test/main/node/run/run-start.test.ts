@@ -34,6 +34,7 @@ function prepareAt(now: number, nodeIds: readonly string[], stamp: Stamp = STAMP
   )
   const round = new Round({
     now,
+    wall: now,
     nodes,
     settings: new NodeSettings([]),
     rebalance: 'never',

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
+import { earlyWarnings } from '../../../../shared/task/preparation.ts'
 import type { RunView } from '../../../../shared/results/run.ts'
 import type { Goal, Overview } from '../../../../shared/overview/overview.ts'
 import AppIcon, { type IconName } from '../../components/AppIcon.vue'
@@ -38,8 +39,12 @@ const goals = computed(() => {
 const notes = computed(() => {
   const { endedAt, preparation } = props.view.run
   if (endedAt !== null) return props.overview.notes
-  const early = (preparation?.warnings ?? []).filter(({ changesResult }) => changesResult)
-  return early.map((warning) => ({ text: fieldText(warning, 'text'), isWarning: true, link: linkOfWarning('task') }))
+  const early = preparation === undefined ? [] : earlyWarnings(preparation)
+  return early.map((warning) => ({
+    text: fieldText(warning, 'text'),
+    isWarning: warning.changesResult === true,
+    link: linkOfWarning('task'),
+  }))
 })
 const advice = computed(() => props.view.run.ending && OUTCOME_LINKS[props.view.run.ending.outcome])
 /** While all is well, the sentence follows the load of a ramp, which a screen reader should not announce every second. */

@@ -1,0 +1,26 @@
+import { explanationOf } from '../../../shared/errors.ts'
+import { msg } from '../../../shared/messages/en/cluster.ts'
+import { messageOfField, type Text } from '../../../shared/messages/message.ts'
+import type { Participant } from './active-run-state.ts'
+
+/** Words for why nodes have not executed a run. */
+
+/** The events of the run have the reasons of all nodes. */
+const MAX_REASONS = 5
+
+/** The different problems that these nodes have reported. Each hint is given once. */
+export function reportedProblems(participants: readonly Participant[]): Text[] {
+  const problems = participants.flatMap(({ report }) => report?.problem ?? [])
+  const distinct = [...new Map(problems.map((problem) => [problem.message, problem])).values()]
+  return [...Map.groupBy(distinct, ({ hint }) => hint).values()].flatMap((alike) =>
+    alike.map((problem) => (problem === alike.at(-1) ? explanationOf(problem) : messageOfField(problem, 'message'))),
+  )
+}
+
+/** Joins at least one reason into a text. */
+export function sentences(reasons: readonly Text[]): Text {
+  const count = reasons.length - MAX_REASONS
+  return [...reasons.slice(0, MAX_REASONS), ...(count > 0 ? [msg('run.moreReasons', { count })] : [])].reduce(
+    (first, second) => msg('text.sentences', { first, second }),
+  )
+}
