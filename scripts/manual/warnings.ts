@@ -58,8 +58,8 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'If the warning names a [limit](limits.md#load), raise it. Otherwise [find the cause](../guide/capacity-and-cause.md#find-the-cause) in the target.',
   ],
   'threshold-not-measured': [
-    'A threshold of a script passed without any value.',
-    'Check the spelling of its metric and tags.',
+    'A threshold of a script passed without any value, or one on a 3xx status cannot see the redirects that were followed.',
+    'Check the spelling of its metric and tags, or do not follow redirects.',
   ],
   'threshold-incomplete': [
     'A threshold failed, because a node did not report all its values.',

@@ -5,6 +5,7 @@ export const tableText = {
 
   'statuses.title': { en: 'Status codes', 'zh-CN': '状态码' },
   'statuses.status': { en: 'Status', 'zh-CN': '状态码' },
+  'statuses.incomplete': { en: 'No complete response', 'zh-CN': '无完整响应' },
   'statuses.none': { en: 'No response', 'zh-CN': '无响应' },
   'statuses.ofScenarios': { en: 'Status codes by scenario', 'zh-CN': '各场景的状态码' },
 

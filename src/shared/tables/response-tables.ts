@@ -21,7 +21,7 @@ export function statusTable(source: TableSource, { words, isShort }: Reader): Ta
   return {
     ...named,
     ...headsAndRows(statuses, [
-      [words('statuses.status'), ({ status, token }) => ({ text: statusName(status, words), colour: token })],
+      [words('statuses.status'), (one) => ({ text: statusName(one, words), colour: one.token })],
       [words('table.count'), (one) => countCell(one.count)],
       [words('table.share'), (one) => shareCell(one.count / total)],
       ...timeColumns(({ times }: StatusShare) => times),
@@ -43,13 +43,11 @@ export function scenarioStatusTable(source: TableSource, { words }: Reader): Tab
 
 /** Such as `200 (1,250), 429 (12)`. */
 function statusList(statuses: readonly StatusShare[], words: TableWords): string {
-  return (
-    statuses.map((one) => `${uncapitalized(statusName(one.status, words))} (${count(one.count)})`).join(', ') || '–'
-  )
+  return statuses.map((one) => `${uncapitalized(statusName(one, words))} (${count(one.count)})`).join(', ') || '–'
 }
 
-function statusName(status: number, words: TableWords): string {
-  return status === 0 ? words('statuses.none') : String(status)
+function statusName({ status, mayHaveBegun }: StatusShare, words: TableWords): string {
+  return status === 0 ? words(mayHaveBegun ? 'statuses.incomplete' : 'statuses.none') : String(status)
 }
 
 export function rareCountTable(source: TableSource, { words }: Reader): Table {

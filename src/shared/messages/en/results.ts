@@ -110,6 +110,8 @@ export const results = {
   'warning.errors': 'The error rate was {errors}. To fail such a run, add a threshold such as errors<1%.',
   'warning.cancelled':
     '{n} of {started} iterations were still in progress at the end, and were cancelled. Their unanswered requests count neither as errors nor in the response times.',
+  'warning.redirects-followed':
+    'The threshold {expression} sees only the last status of a request, and {n} followed a redirect. To count redirects, do not follow them.',
   'warning.redirects':
     'All responses were redirects ({statuses}), so the pages behind them were not measured. Check the login, follow the redirects, or add a check for this status.',
   'warning.script-sent-nothing': 'The script sent no request. Its log may show why.',

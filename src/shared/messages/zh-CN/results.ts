@@ -92,6 +92,8 @@ export const results: Record<keyof typeof english, string> = {
   'warning.errors': '错误率为 {errors}。要让这样的运行失败，请添加 errors<1% 之类的通过标准。',
   'warning.cancelled':
     '{started} 次迭代中有 {n} 次在结束时仍在进行，已被取消。其中未得到响应的请求既不计为错误，也不计入响应时间。',
+  'warning.redirects-followed':
+    '阈值 {expression} 只统计请求的最终状态码，而有 {n} 个请求跟随了重定向。如需统计重定向，请不要跟随。',
   'warning.redirects':
     '所有响应都是重定向（{statuses}），其后的页面未被测量。请检查登录、跟随重定向，或为该状态码添加检查。',
   'warning.script-sent-nothing': '脚本未发送任何请求。其日志可能会说明原因。',

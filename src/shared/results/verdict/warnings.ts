@@ -9,6 +9,7 @@ import type { TaskSpec } from '../../task/task.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { formatThreshold, holds, type Threshold } from '../../task/thresholds/threshold.ts'
 import { CAUSES, type Cause, type Warning, type WarningKind } from '../ending.ts'
+import { redirectedRequests } from '../redirects.ts'
 import type { Summary } from '../summary.ts'
 import { isSuccess, warning } from './decide-ending.ts'
 import { fallsShort, type Evidence, type JudgedThreshold } from '../counting/evidence.ts'
@@ -57,6 +58,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['users-added', unplannedUsers],
   ['load-raised', raisedByFailures],
   ['threshold-not-measured', ({ evidence }) => unmeasuredThresholds(evidence.thresholds)],
+  ['threshold-not-measured', followedRedirects],
   ['threshold-incomplete', ({ results }) => incompleteThreshold(results)],
   ['names-grouped', ({ spec, results }) => groupedNames(results, hasStepCode(spec))],
   ['empty-streams', emptyStreams],
@@ -160,6 +162,21 @@ function onlyRedirects({ results: { statusCodes, checks } }: WarningInput): Mess
   if (statuses.length === 0 || !statuses.every((status) => REDIRECT.test(status))) return null
   const isExpected = checks.some(({ expression }) => statuses.some((status) => expression.includes(status)))
   return isExpected ? null : msg('warning.redirects', { statuses: statuses.join(', ') })
+}
+
+/** Only the last status of a request that follows redirects is counted. A script counts each, as k6 does. */
+function followedRedirects({ spec, evidence, results }: WarningInput): Message | null {
+  const { redirects = [] } = results.requests
+  if (spec.script !== undefined) return null
+  for (const { expression, scenario } of evidence.thresholds) {
+    const parsed = parseThreshold(expression)
+    if (!parsed.ok || scenario !== undefined) continue
+    const { status = '', step } = parsed.threshold
+    const followed = redirectedRequests(redirects.filter((one) => step === undefined || one.step === step))
+    if (followed > 0 && (status === '3xx' || REDIRECT.test(status)))
+      return msg('warning.redirects-followed', { expression, n: count(followed) })
+  }
+  return null
 }
 
 /** The texts blame the target or a limit, so they need a result that can be trusted. */

@@ -12,6 +12,8 @@ export interface StatusShare {
   token: string
   /** Their response times, if known. */
   times: Distribution | undefined
+  /** Only for status 0: some of the responses may have begun, and then broken off or been unreadable. */
+  mayHaveBegun?: true
 }
 
 export interface StatusCounts extends Pick<RunView, 'statusCodes' | 'responseTimeByStatus' | 'errors'> {
@@ -22,7 +24,13 @@ export interface StatusCounts extends Pick<RunView, 'statusCodes' | 'responseTim
 export function statusShares({ statusCodes, responseTimeByStatus, totals, errors }: StatusCounts): StatusShare[] {
   const unanswered = totals.completed - answersOf(totals, errors, statusCodes)
   const known = answered(statusCodes, responseTimeByStatus)
-  return unanswered > 0 ? [...known, { status: 0, count: unanswered, token: 'code-none', times: undefined }] : known
+  const none = { status: 0, count: unanswered, token: 'code-none', times: undefined }
+  return unanswered > 0 ? [...known, { ...none, ...(errors.some(mayFollowStatus) && { mayHaveBegun: true }) }] : known
+}
+
+/** Whether a request can fail in this way after its status has arrived. */
+function mayFollowStatus({ kind, message }: StatusCounts['errors'][number]): boolean {
+  return kind === 'timeout' ? message.startsWith('response not complete') : ['reset', 'eof', 'protocol'].includes(kind)
 }
 
 /** The statuses of a step if it has several, because its own times then hide theirs. Otherwise empty. */
