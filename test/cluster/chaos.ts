@@ -7,6 +7,7 @@ import { LOADS, type LoadKind } from './simulated-loads.ts'
 /**
  * Runs many thousand schedules of faults (`npm run test:chaos`). Prints the seeds that fail, and exits with 1 if there
  * are any. With `--variant`, the cluster has the simpler design of that name (`simpler-designs.ts`), which must fail.
+ * Every fifth schedule also restarts workers, and checks that their load is spread again (`restart-faults.ts`).
  * With `--scenarios 3`, the task has that many scenarios. `--load` chooses the kind of load (`simulated-loads.ts`).
  */
 

@@ -1,4 +1,5 @@
 import type { Fleet, Member, SimulatedNode } from './fleet.ts'
+import { RESTARTS, Restarts, type Restart } from './restart-faults.ts'
 
 /** Faults that a schedule can contain. Repeated ones are chosen more often. */
 export const FAULTS = [
@@ -25,7 +26,7 @@ export const FAULTS = [
   'join',
   'drain',
 ] as const
-export type Fault = (typeof FAULTS)[number]
+export type Fault = (typeof FAULTS)[number] | Restart
 
 /** Commands that a schedule can give to the simulated user. */
 export interface User {
@@ -55,6 +56,10 @@ const RATES = [10, 15, 20, 30, 40]
 /** Share of the faults that hit the master. */
 const AT_MASTER = 0.5
 
+export function isRestart(fault: Fault): fault is Restart {
+  return (RESTARTS as readonly Fault[]).includes(fault)
+}
+
 /** Injects faults into a simulated cluster and records them. */
 export class FaultInjector {
   readonly injected: InjectedFault[] = []
@@ -67,6 +72,7 @@ export class FaultInjector {
   readonly #fleet: Fleet
   readonly #user: User
   readonly #endsBy: number
+  readonly #restarts: Restarts
   #joined = 0
   /** Nodes that will not execute load again. */
   readonly #missing = new Set<string>()
@@ -75,6 +81,7 @@ export class FaultInjector {
   constructor(fleet: Fleet, user: User, endsBy: number) {
     this.#fleet = fleet
     this.#user = user
+    this.#restarts = new Restarts(fleet)
     this.#endsBy = endsBy
   }
 
@@ -93,6 +100,7 @@ export class FaultInjector {
   /** Returns how long the fault really lasts, ms. */
   #apply(fault: Fault, victim: Member, lastsMs: number): number {
     const { fleet, random } = { fleet: this.#fleet, random: this.#fleet.random }
+    if (isRestart(fault)) return this.#restart(fault, victim)
     switch (fault) {
       case 'crash':
         return this.#crash(victim, lastsMs)
@@ -137,6 +145,15 @@ export class FaultInjector {
       default:
         return fault satisfies never
     }
+  }
+
+  #restart(restart: Restart, victim: Member): number {
+    const ids = [...this.#fleet.nodes.keys()].filter((id) => !this.#missing.has(id))
+    const first = Math.max(0, ids.indexOf(victim.id))
+    const turns = [...ids.slice(first), ...ids.slice(0, first)]
+    // If the resume is lost, the node stays drained.
+    if (restart === 'drain-resume' && !this.#mayMiss(this.#fleet.nodes.get(turns[0]!)!)) return 0
+    return this.#restarts.begin(restart, turns)
   }
 
   #crash(victim: Member, lastsMs: number): number {

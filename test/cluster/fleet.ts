@@ -5,6 +5,7 @@ import { StressMasterDriver } from '../../src/main/node/coordinator/master-drive
 import { startNode, type NodeOptions, type RunningNode } from '../../src/main/node/node.ts'
 import { SentinelDriver } from '../../src/main/node/leadership/sentinel.ts'
 import type { Role } from '../../src/shared/cluster/cluster.ts'
+import { measure } from '../../src/shared/cluster/split.ts'
 import { Registry } from '../../src/shared/registry.ts'
 import { FaultyLink, GOOD_LINK } from '../main/node/faulty-link.ts'
 import type { VirtualProcess, VirtualTime } from '../main/node/virtual-time.ts'
@@ -145,6 +146,16 @@ export class Fleet {
     this.redis.setConnected(member.boot, false)
   }
 
+  /** Simulates SIGTERM: the node hands its work over, and then its process ends. */
+  terminate(node: SimulatedNode, onEnd: () => void = () => undefined): void {
+    if (node.dead) return
+    const end = (): void => {
+      this.kill(node)
+      if (!this.#ending.signal.aborted) onEnd()
+    }
+    this.time.after(0, () => void node.running.close().then(end), node)
+  }
+
   /** Simulates SIGSTOP: the connection stays open. */
   stop(member: Member, ms: number): void {
     this.#catchUp(member)
@@ -176,6 +187,15 @@ export class Fleet {
       await this.pass(stepMs)
     }
     return (await condition()) ? atMostMs : null
+  }
+
+  /** The fraction of a run that each node's engine was last given, for the nodes that have one. */
+  sharesOf(runId: string): Map<string, number> {
+    const shares = this.alive.map(({ id, engine }): [string, number] => {
+      const run = engine.runs.findLast((each) => each.runId === runId)
+      return [id, run?.isSending === true ? measure(run.share) : 0]
+    })
+    return new Map(shares.filter(([, share]) => share > 0))
   }
 
   /** Nodes that act as master at this moment. */

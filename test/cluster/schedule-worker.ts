@@ -15,13 +15,17 @@ export interface Batch {
   stopAfter: number
 }
 
+/** Schedules whose seed is a multiple of this have restarts of workers. */
+const RESTARTS_EVERY = 5
+
 /** Runs its batch, posts each outcome and ends. */
 parentPort?.on('message', (batch: Batch) => void playAll(batch))
 
 async function playAll({ from, to, variant, scenarios, load, stopAfter }: Batch): Promise<void> {
   let failed = 0
   for (let seed = from; seed < to && failed < stopAfter; seed++) {
-    const outcome = await playOne(seed, { scenarios, load, ...(variant === null ? {} : optionsOf(variant)) })
+    const chosen = variant === null ? { restarts: seed % RESTARTS_EVERY === 0 } : optionsOf(variant)
+    const outcome = await playOne(seed, { scenarios, load, ...chosen })
     if (outcome.broken.length + outcome.missed.length > 0) failed++
     parentPort?.postMessage(outcome)
   }

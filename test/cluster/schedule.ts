@@ -1,8 +1,10 @@
+import { even } from '../../src/main/node/shares/strategies.ts'
 import type { Task } from '../../src/shared/task/task.ts'
 import { randomOf, VirtualTime } from '../main/node/virtual-time.ts'
 import { FAULTS, FaultInjector, type Fault, type InjectedFault } from './faults.ts'
 import { Fleet, type Defects } from './fleet.ts'
 import { arrivalsMissing, checkEnd, checkLoad, wasLowered } from './final-checks.ts'
+import { checkSpread, RESTARTS } from './restart-faults.ts'
 import { checkUsers } from './user-checks.ts'
 import { COUNTED_SECONDS, type LoadKind } from './simulated-loads.ts'
 import { SimulatedUser } from './simulated-user.ts'
@@ -38,6 +40,8 @@ export interface PlayOptions {
   scenarios?: number
   /** Default: `rate`. */
   load?: LoadKind
+  /** One of the faults is a restart of workers, and the spread of the load is checked. All nodes have the same weight. */
+  restarts?: boolean
 }
 
 const SENTINELS = [0, 0, 1, 3, 3, 5]
@@ -67,17 +71,21 @@ const LEAVES_MASTER_ALONE: ReadonlySet<Fault> = new Set<Fault>([
 /** Time in which a master restores lost data, ms. */
 const SEEDED_WITHIN_MS = 8000
 const PLAN_MS = 100_000
+/** Restarts and the check of the spread need more time. */
+const PLAN_WITH_RESTARTS_MS = 140_000
+const EVEN: Defects = { master: (deps) => ({ ...deps, strategy: even }) }
 
 export async function play(
   seed: number,
-  { defects, faults = FAULTS, scenarios = 0, load = 'rate', log = () => undefined }: PlayOptions = {},
+  { defects, faults = FAULTS, scenarios = 0, load = 'rate', restarts = false, log = () => undefined }: PlayOptions = {},
 ): Promise<Outcome> {
   const time = new VirtualTime()
   const random = randomOf(seed)
-  const fleet = new Fleet(time, random, defects)
+  const fleet = new Fleet(time, random, restarts ? { ...EVEN, ...defects } : defects)
   time.install()
   try {
-    const user = new SimulatedUser(fleet, 10 + Math.floor(random() * 30), PLAN_MS, random() < 0.3, scenarios, load)
+    const planMs = restarts ? PLAN_WITH_RESTARTS_MS : PLAN_MS
+    const user = new SimulatedUser(fleet, 10 + Math.floor(random() * 30), planMs, random() < 0.3, scenarios, load)
     const injector = new FaultInjector(fleet, user, HEALED_MS)
     const outcomeOf = (convergedInMs: number | null): Outcome => ({
       seed,
@@ -95,6 +103,7 @@ export async function play(
     await user.begin()
     const count = 1 + Math.floor(random() * 5)
     const chosen = Array.from({ length: count }, () => faults[Math.floor(random() * faults.length)]!)
+    if (restarts) chosen[0] = RESTARTS[Math.floor(random() * RESTARTS.length)]!
     if (load === 'changing-users' || load === 'factor') chosen.push('rate', 'rate')
     for (const fault of chosen) {
       if (chosen.some((other) => isNotPromisedWith(fault, other))) continue
@@ -109,6 +118,8 @@ export async function play(
         null,
       )
     }
+    await time.passTo(FIRST_FAULT_MS)
+    const nodesBefore = fleet.sharesOf(user.executed(user.runs[0]!)[0]!).size
     await time.passTo(LAST_FAULT_MS)
     await time.passTo(Math.max(LAST_FAULT_MS, injector.overAt + 10))
     const mayForget = fleet.redis.lost && injector.injected.some(({ fault }) => !LEAVES_MASTER_ALONE.has(fault))
@@ -117,6 +128,8 @@ export async function play(
     if (mayForget && (await isForgotten(fleet))) return outcomeOf(null)
     if (convergedInMs === null && !injector.progressUnknown)
       fleet.invariants.misses(`not converged: ${await unsettled(fleet, user)}`)
+    // With a fixed number of iterations, a node finishes when it has lost the last of its few users.
+    if (restarts && convergedInMs !== null && load !== 'iterations') await checkSpread(fleet, user, nodesBefore)
     if (load === 'iterations' && (await fleet.until(() => hasEnded(user), 2 * COUNTED_SECONDS * 1000, 500)) === null)
       fleet.invariants.misses('the virtual users have not finished their iterations')
     const [stoppedAt, wasStopped] = [time.now, user.rate === 0]
@@ -142,7 +155,7 @@ function isNotPromisedWith(fault: Fault, other: Fault): boolean {
   // A node cannot determine the start time if the clock changes just before it.
   if (fault === 'redis-clock' && other === 'stop-start') return true
   // A drained node has left the run for good, but after a rollback Redis may show it as still executing the run.
-  return fault === 'drain' && other === 'redis-roll-back'
+  return (fault === 'drain' || fault === 'drain-resume') && other === 'redis-roll-back'
 }
 
 function populate(fleet: Fleet, random: () => number): void {

@@ -115,6 +115,10 @@ export class SimulatedRun implements EngineRun {
     return !this.ended && !this.#killed && this.#originAt === Infinity
   }
 
+  get isSending(): boolean {
+    return !this.ended && !this.#killed && this.#originAt !== Infinity
+  }
+
   begin(startAt: number, fromMs?: number): void {
     if (this.ended || this.#originAt !== Infinity) return
     this.#originAt = fromMs === undefined ? Math.max(startAt, steady(this.#world) + HANDOVER_MS) : startAt

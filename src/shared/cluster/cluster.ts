@@ -152,6 +152,11 @@ export interface Assignment {
    * that are not listed had not started. Missing for the first share, or if the master runs an older release.
    */
   users?: UserProgress[]
+  /**
+   * Set if the node returns to a run that it has left, because it was drained and resumed: how often it has returned, and
+   * how many samples it had sent before the last time. Since protocol 1.4.
+   */
+  returned?: { times: number; samples: number }
   phase: AssignmentPhase
   /** Start of the run by the cluster clock, ms since the epoch; 0 until all nodes are ready. */
   startAt: number

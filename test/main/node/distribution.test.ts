@@ -338,15 +338,16 @@ describe.concurrent('during a run', () => {
     expect((await world.store.task(taskId))?.status).toBe('running')
   })
 
-  test('a restarted node counts as a new participant and executes nothing of the run', async ({ world }) => {
+  test('a restarted node counts as a new participant, and prepares for its former share', async ({ world }) => {
     const [a] = await fleet(world, {}, {})
     const { runId } = await running(world)
     world.cut('b')
     const again = world.node('b', { role: 'worker', timings: QUICK, boot: 'b-again' })
     world.mend('b') // in this test, the previous process and the new one share the link
     await event(world, runId, 'node-lost')
-    await until(() => a!.last.shares.length === 1)
-    expect(again.runs).toEqual([])
+    await until(() => a!.last.shares.length > 0 && again.runs.length === 1)
+    expect(again.last.plan.share).toEqual([{ from: 0.5, to: 1 }])
+    expect(a!.last.shares[0]).toEqual([{ from: 0, to: 1 }])
   })
 })
 

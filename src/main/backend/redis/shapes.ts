@@ -66,6 +66,7 @@ export const manifestShape = z.looseObject({
       load: z.looseObject({ model: z.enum(['open', 'closed']) }),
       share,
       shareFromMs: finite,
+      returned: z.looseObject({ times: whole, samples: whole }).optional(),
       phase,
       startAt: finite,
       stopAtMs: finite.nullable(),

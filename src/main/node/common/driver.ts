@@ -280,7 +280,7 @@ export type WatchRun = (spec: TaskSpec, runId: string, onReading: (reading: Read
 
 /**
  * Whether load is taken from other nodes when a node joins. With `never`, the new node gets only load that no node
- * executes. With `on-join`, it gets its full share.
+ * executes, or replaces a node that has left. With `on-join`, it gets its full share.
  */
 export type Rebalance = 'never' | 'on-join'
 

@@ -1,4 +1,4 @@
-import type { NodeInfo, Share, WorkReport } from '../../../shared/cluster/cluster.ts'
+import type { Assignment, NodeInfo, Share, WorkReport } from '../../../shared/cluster/cluster.ts'
 import { nameWithId } from '../../../shared/cluster/node-names.ts'
 import { common, without } from '../../../shared/cluster/share.ts'
 import { measure } from '../../../shared/cluster/split.ts'
@@ -62,6 +62,8 @@ export interface ActiveRunState {
   readonly changes: readonly ProfileChange[]
   /** Number of nodes among which the first shares were divided. */
   readonly dividedAmong: number
+  /** The most nodes that have had load at the same time (`replacements.ts`). Older releases do not store it. */
+  readonly places?: number
   /** Shares that nodes gave up and that no other node has taken yet. */
   readonly freed: readonly FreedShare[]
   /** Fraction of all arrivals that no node can execute, as last reported to the user. */
@@ -89,6 +91,10 @@ export interface Participant extends ShareHolder {
   readonly shareAssignments: ShareHolder['shareAssignments']
   /** The share that it prepares for while it is joining. */
   readonly plannedShare: Share
+  /** The share that it had when it left or was lost. The node that replaces it gets these arrivals, if possible. */
+  readonly vacated?: Share | undefined
+  /** Set once it has returned to the run after it was drained. */
+  readonly returned?: Assignment['returned']
   /** When it was asked to get ready, cluster clock, ms. */
   readonly invitedAt: number
   /**
@@ -375,6 +381,22 @@ export function mayReturn(
  */
 export function mayJoinLater({ status, lostAtMs, shareAssignments, report }: Participant): boolean {
   return status === 'out' && lostAtMs !== null && shareAssignments.length === 0 && !hasProblem(report)
+}
+
+/** Whether a drained node has handed over its share and delivered all its samples. */
+export function hasLeft(participant: Participant): boolean {
+  const { status, lostAtMs, hasFinalSample, shareAssignments } = participant
+  return (
+    status === 'out' &&
+    lostAtMs === null &&
+    (hasFinalSample || hasSentAllSamples(participant)) &&
+    shareAssignments.every(({ share }) => share.length === 0)
+  )
+}
+
+/** The fields of a participant that has left, when it joins again. The numbering of its samples continues. */
+export function asReturning(returned: NonNullable<Assignment['returned']>): Partial<Participant> {
+  return { status: 'joining', returned, hasFinalSample: false, report: null, shareAssignments: [] }
 }
 
 /** Whether no more samples are expected from this participant. */

@@ -39,6 +39,7 @@ import type { ShareChange } from '../shares/sharing.ts'
 import {
   activeParticipants,
   aheadUntil,
+  asReturning,
   awaitsNodes,
   commandOf,
   elapsedOf,
@@ -46,6 +47,7 @@ import {
   fractionOf,
   handedOver,
   hasBegun,
+  hasLeft,
   hasProblem,
   isBack,
   isDone,
@@ -189,6 +191,7 @@ export class ActiveRun {
     this.#state.run = { ...this.#state.run, startedAt: wall + leadMs }
     const assigned = activeParticipants(this.#state).reduce((sum, participant) => sum + fractionOf(participant), 0)
     this.setDeficit(Math.max(0, 1 - assigned), now)
+    this.notePlaces(this.#state.participants.filter((participant) => fractionOf(participant) > 0).length)
     this.#changed()
   }
 
@@ -316,6 +319,7 @@ export class ActiveRun {
       shareFromMs: latestFromMs(participant),
       ...(former.length === 0 ? {} : { former }),
       ...(participant.assignedProgress === undefined ? {} : { users: participant.assignedProgress }),
+      ...(participant.returned === undefined ? {} : { returned: participant.returned }),
       startAt,
       ...phaseOf(this.#state, participant),
     }
@@ -406,7 +410,9 @@ export class ActiveRun {
   }
 
   countLastSample(participant: Participant, stoppedDirectly = false): void {
-    this.#set(participant, { hasFinalSample: true, stoppedDirectly })
+    // A new master can read the last sample from before a node's return only after that return.
+    if (participant.countedSamples > (participant.returned?.samples ?? -1))
+      this.#set(participant, { hasFinalSample: true, stoppedDirectly })
   }
 
   /** Adds the event that the run is stopped because too many requests failed. `errorRate` and `limit` are 0 … 1. */
@@ -436,10 +442,23 @@ export class ActiveRun {
     this.#changed()
   }
 
-  /** Gives a node a second chance to join; see {@link mayJoinLater}. */
+  /** Lets a node join again that was too slow ({@link mayJoinLater}), or was drained ({@link hasLeft}). */
   inviteAgain(participant: Participant, now: number): void {
+    const { returned, countedSamples: samples } = participant
+    if (hasLeft(participant)) this.#set(participant, asReturning({ times: (returned?.times ?? 0) + 1, samples }))
     this.#set(participant, { status: 'joining', lostAtMs: null, invitedAt: now })
     this.#changed()
+  }
+
+  /** Lets a participant without load get this fraction of it, even if other nodes must give some up. */
+  setGoal(participant: Participant, goal: number, plannedShare: Share): void {
+    this.#set(participant, { goal, plannedShare, vacated: undefined })
+    this.#changed()
+  }
+
+  /** Records how many nodes have load now; see `ActiveRunState.places`. */
+  notePlaces(count: number): void {
+    this.#state.places = Math.max(this.#state.places ?? 0, count)
   }
 
   /** Drained nodes start leaving. */
@@ -448,8 +467,9 @@ export class ActiveRun {
     for (const participant of this.#state.participants) {
       if (participant.status === 'in' && !participant.hasFinalSample && isDrained(participant)) {
         this.#free(participant.name, latestShare(participant), atMs)
-        this.#set(participant, { status: 'leaving', goal: null })
-      } else if (participant.status === 'joining' && isDrained(participant)) this.#set(participant, { status: 'out' })
+        this.#set(participant, { status: 'leaving', goal: null, vacated: latestShare(participant) })
+      } else if (participant.status === 'joining' && isDrained(participant))
+        this.#set(participant, { status: 'out', goal: null })
     }
   }
 
@@ -469,7 +489,10 @@ export class ActiveRun {
     if (participant.status === 'out')
       return mayFollowOldManifest(participant) ? this.#takeShare(participant, atMs) : undefined
     const share = fractionOf(participant)
-    if (share > 0 && hasBegun(this.#state)) this.#free(participant.name, latestShare(participant), atMs)
+    if (share > 0 && hasBegun(this.#state)) {
+      this.#free(participant.name, latestShare(participant), atMs)
+      this.#set(participant, { vacated: latestShare(participant) })
+    }
     this.#set(participant, { status: 'out', lostAtMs: atMs, goal: null })
     this.#takeShare(participant, atMs)
     this.#report(atMs, 'node-lost', { node: participant.name, share }, reason)

@@ -6,6 +6,7 @@ import { profileDuration, rateAt, type LoadPlan } from '../../../shared/task/loa
 import { bootKey, type Boot } from '../common/process.ts'
 import { firstAssignment, fromManifest, isBefore, mayExecute, type Stamp } from '../shares/assignments.ts'
 import {
+  asReturning,
   commandOf,
   elapsedOf,
   hasBegun,
@@ -224,6 +225,8 @@ function inheritParticipant(
     if (participant.status === 'in') participant.shareAssignments = firstAssignment(written.share, written.stamp)
     return
   }
+  if (written.returned !== undefined && written.returned.times > (participant.returned?.times ?? 0))
+    update(participant, { ...asReturning(written.returned), plannedShare: written.share })
   if (written.phase === 'prepare') return
   if (participant.status === 'joining') update(participant, { status: 'in', fromMs: written.shareFromMs })
   if (participant.status === 'in' && written.phase === 'stop' && active.phase === 'run') participant.status = 'leaving'

@@ -60,6 +60,11 @@ export class Round {
     this.#rates.clear()
   }
 
+  /** Call this when shares have changed, so that they count against the nodes' limits for later runs. */
+  noteMove(): void {
+    this.#rates.clear()
+  }
+
   /** Changes when nodes come, leave, or change how much load they accept. */
   get version(): string {
     return `${this.nodes.version}.${this.#view.settings.version}`
@@ -130,6 +135,14 @@ export class Round {
 
   weights(nodes: readonly NodeInfo[]): number[] {
     return this.#view.strategy(nodes)
+  }
+
+  /**
+   * The weights that these nodes would have if none was busy. They compare a node that carries load with one that does
+   * not, or has just started.
+   */
+  idleWeights(nodes: readonly NodeInfo[]): number[] {
+    return this.weights(nodes.map((node) => ({ ...node, cpuPercent: 0 })))
   }
 
   /**

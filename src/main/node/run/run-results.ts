@@ -95,8 +95,10 @@ export class RunResults {
     if (accepted === 'hole') return false
     if (participant === undefined || accepted === null) return true
     const { sample, seq } = result
+    const isNext = seq === participant.countedSamples + 1
     this.#run.countSample(participant, seq, sample.lanes)
-    if (accepted.gap !== null) {
+    // A node that was drained for a while has sent no load in the seconds before its return.
+    if (accepted.gap !== null && !(isNext && seq - 1 === participant.returned?.samples)) {
       this.aggregate.markGap(participant.id)
       this.#run.reportGap(participant, accepted.gap.from * 1000, accepted.gap.to * 1000)
     }

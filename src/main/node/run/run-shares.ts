@@ -19,6 +19,7 @@ import {
   type Participant,
 } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
+import { canReturn, placeHolders, replacementsFor } from './replacements.ts'
 import type { Round } from './round.ts'
 
 /**
@@ -31,8 +32,14 @@ const READY_IF_PREPARING_MS = 60_000
 const REBALANCE_EVERY_MS = 5000
 /** Nodes join only if at least this much of the run is left, ms. */
 const MIN_REMAINING_TO_JOIN_MS = 3000
+/** A node is replaced only if this much is left, because the others can send its load and moving it disturbs users, ms. */
+const MIN_REMAINING_TO_REPLACE_MS = 10_000
 /** If all nodes of a run are drained, they keep their load at most this long while another node gets ready, ms. */
 const KEPT_WHEN_DRAINED_MS = 3000
+/** The same if other nodes could take the load. The wait spares its users a second move, but delays a node that stops. */
+const KEPT_FOR_REPLACEMENT_MS = 2000
+/** Allows for the rounding of shares. */
+const USER_TOLERANCE = 1e-3
 /** How many nodes join at a time to take load that no node executes. */
 const MAX_JOINING_NODES = 8
 /** A rise of the deficit is reported only after this long, because often another node is about to take the load, ms. */
@@ -52,11 +59,12 @@ export class RunShares {
   #sharesDecidedFor = ''
   /** Since when the deficit has differed from the reported one, ms of the run. */
   #differsSinceMs: number | null = null
-  /** Since when all nodes that execute the run have been drained, cluster clock, ms; null: they are not. */
-  #allDrainedSince: number | null = null
+  /** Since when drained nodes have waited for others to get ready, cluster clock, ms; null: they do not. */
+  #keptSince: number | null = null
 
   next(run: ActiveRun, round: Round): void {
     this.#inviteNodes(run, round)
+    fillPlaces(run, round)
     this.#move(run, round)
   }
 
@@ -92,11 +100,12 @@ export class RunShares {
         nodes.slice(0, count).map((node) => ({ node, plannedShare, goal: null })),
         round.now,
       )
-    } else if (round.rebalance === 'on-join' && nodes.length > 0) this.#rebalance(run, nodes, round)
+    } else if (round.rebalance === 'on-join' && nodes.length > 0 && !fillPlaces(run, round))
+      this.#rebalance(run, nodes, round)
   }
 
   #isWorthJoining(state: ActiveRunState, missing: number, round: Round): boolean {
-    const leftMs = sendingEndMs(state.load, state.stopAtMs) - elapsedOf(state, round.now)
+    const leftMs = remainingMs(state, round)
     const isJoining = ({ status, invitedAt }: Participant): boolean =>
       status === 'joining' && round.now - invitedAt <= READY_WITHIN_MS
     if (state.phase !== 'run' || leftMs < MIN_REMAINING_TO_JOIN_MS || state.participants.some(isJoining)) return false
@@ -120,7 +129,7 @@ export class RunShares {
     })
     run.invite(
       nodes
-        .map((node, index) => ({ node, plannedShare: cut(WHOLE, goals[index]!)[0], goal: goals[index]! }))
+        .map((node, index) => ({ node, plannedShare: cut(WHOLE, 1 - goals[index]!)[1], goal: goals[index]! }))
         .filter(({ goal }) => usefulNodes(state, goal) >= 1),
       round.now,
     )
@@ -149,20 +158,22 @@ export class RunShares {
     const sharingNodes = sharingNodesOf(participants, state, round)
     const { changes, deficit } = nextShares(sharingNodes, { ...moment, plannedMs: moveAtMs ?? moment.plannedMs })
     run.assign(participants, changes, round.now)
+    if (changes.length > 0) round.noteMove()
     if (this.#isWorthReporting(deficit, state, nowMs)) run.setDeficit(deficit, round.now)
   }
 
-  /** Whether drained nodes may leave now. If all are drained, they wait briefly for a node that is getting ready. */
+  /** Whether drained nodes may leave now. They wait briefly for the nodes that are getting ready to replace them. */
   #mayRelease(state: ActiveRunState, round: Round): boolean {
     const joining = state.participants.filter(
       (participant) => participant.status === 'joining' && !round.isDrained(participant, state.load),
     )
-    if (hasStayingNode(state, round) || joining.length === 0 || joining.some(isReady)) {
-      this.#allDrainedSince = null
+    const isNeeded = !hasStayingNode(state, round)
+    if (!joining.some((participant) => !isReady(participant) && (isNeeded || participant.goal !== null))) {
+      this.#keptSince = null
       return true
     }
-    this.#allDrainedSince ??= round.now
-    return round.now - this.#allDrainedSince >= KEPT_WHEN_DRAINED_MS
+    this.#keptSince ??= round.now
+    return round.now - this.#keptSince >= (isNeeded ? KEPT_WHEN_DRAINED_MS : KEPT_FOR_REPLACEMENT_MS)
   }
 
   #isWorthReporting(deficit: number, { deficit: reported }: ActiveRunState, nowMs: number): boolean {
@@ -171,6 +182,30 @@ export class RunShares {
     if (this.#differsSinceMs === null) return false
     return deficit <= reported || nowMs - this.#differsSinceMs >= REPORT_DEFICIT_AFTER_MS
   }
+}
+
+/** Gives the places of nodes that have left to idle ones (`replacements.ts`). Returns whether it has found any. */
+function fillPlaces(run: ActiveRun, round: Round): boolean {
+  const { state } = run
+  const holders = placeHolders(state, round)
+  const carrying = holders.filter((participant) => fractionOf(participant) > 0)
+  run.notePlaces(Math.max(carrying.length, state.places ?? state.dividedAmong))
+  // Without any load, all nodes are invited as missing. A node that has finished shows that the run is about to end.
+  if (carrying.length === 0 || carrying.some(({ hasFinalSample }) => hasFinalSample)) return false
+  if (remainingMs(state, round) < MIN_REMAINING_TO_REPLACE_MS) return false
+  const replacements = replacementsFor(state, holders, round).filter(
+    ({ goal }) => goal > 0 && usefulNodes(state, goal) >= 1 - USER_TOLERANCE,
+  )
+  for (const { node, participant, goal, plannedShare } of replacements) {
+    if (participant === undefined) run.invite([{ node, plannedShare, goal }], round.now)
+    else run.setGoal(participant, goal, plannedShare)
+    if (participant?.status === 'out') run.inviteAgain(participant, round.now)
+  }
+  return replacements.length > 0
+}
+
+function remainingMs(state: ActiveRunState, { now }: Round): number {
+  return sendingEndMs(state.load, state.stopAtMs) - elapsedOf(state, now)
 }
 
 /**
@@ -185,11 +220,12 @@ function hasTakenTooLong({ invitedAt, report }: Participant, { now }: Round): bo
   return now - invitedAt > (report?.phase === 'prepare' ? READY_IF_PREPARING_MS : READY_WITHIN_MS)
 }
 
-/** Whether a node that was given up while joining is ready now, and can take load. */
+/** Whether a node can take load that was given up while joining and is ready now, or was drained and is resumed. */
 function canJoinAgain(participant: Participant, state: ActiveRunState, round: Round): boolean {
-  if (!mayJoinLater(participant) || !isReady(participant)) return false
-  const node = round.usable().find(({ id, boot }) => id === participant.nodeId && boot === participant.boot)
-  return node !== undefined && round.cap(node, state) > 0
+  if (participant.status !== 'out') return false
+  const node = round.usableFor(state).find(({ id, boot }) => id === participant.nodeId && boot === participant.boot)
+  if (node === undefined || round.cap(node, state) <= 0) return false
+  return canReturn(participant, node) || (mayJoinLater(participant) && isReady(participant))
 }
 
 /**
@@ -219,9 +255,12 @@ function isStable({ freed, deficit, participants }: ActiveRunState): boolean {
     // A share can be free without being in `freed`, for example if a new master knows of it only from the manifests.
     participants.reduce((sum, participant) => sum + fractionOf(participant), 0) >= 1 &&
     participants.every(
-      ({ status, shareAssignments }) =>
+      ({ status, goal, shareAssignments }) =>
         status === 'out' ||
-        (status === 'in' && shareAssignments.length === 1 && shareAssignments[0]!.confirmedMs !== null),
+        (status === 'in' &&
+          goal === null &&
+          shareAssignments.length === 1 &&
+          shareAssignments[0]!.confirmedMs !== null),
     )
   )
 }
@@ -238,11 +277,15 @@ function sharingNodesOf(participants: readonly Participant[], state: ActiveRunSt
   const nodes = participants.map((participant) => round.nodes.find(participant.nodeId, participant.boot))
   const known = nodes.filter((node) => node !== null)
   const weights = new Map(round.weights(known).map((weight, index) => [known[index]!, weight]))
+  const hasGoals = participants.some(({ goal }) => goal !== null)
+  const fair = new Map((hasGoals ? round.idleWeights(known) : []).map((weight, index) => [known[index]!, weight]))
   return participants.map((participant, index) => {
     const node = nodes[index] ?? null
     return {
       shareAssignments: participant.shareAssignments,
       goal: participant.goal,
+      plannedShare: participant.plannedShare,
+      fairWeight: node === null || round.isDrained(participant, state.load) ? 0 : fair.get(node),
       ...limitsOf(participant, node, usable.has(bootKey(participant)), state, round),
       weight: node === null ? 0 : (weights.get(node) ?? 0),
     }

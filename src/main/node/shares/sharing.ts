@@ -10,6 +10,11 @@ import { isSettled, latestFromMs, latestShare, mayExecute, type ShareHolder } fr
  */
 export interface SharingNode extends ShareHolder {
   weight: number
+  /**
+   * Nodes give up load for a `goal` of another until their shares are in proportion to this. By default, each gives up the
+   * same part of its share.
+   */
+  fairWeight?: number | undefined
   /** The largest fraction of all arrivals that it may execute. */
   cap: number
   /** `takes`: may get more; `keeps`: keeps its share and gets no more; `yields`: gives up its share. */
@@ -18,6 +23,8 @@ export interface SharingNode extends ShareHolder {
    * The fraction that it should get, even if other nodes must give some up. Null: it gets only shares that no node has.
    */
   goal: number | null
+  /** The arrivals that it gets first for its `goal`. */
+  plannedShare?: Share
 }
 
 /** Instants of the run, ms. */
@@ -104,8 +111,8 @@ function sharesCutToLimit(nodes: readonly SharingNode[], { soonMs }: ChangeTimes
 }
 
 /**
- * Shrinks the other shares in proportion, so that nodes with a `goal` can get that fraction of the load. Does nothing
- * while a share is moving.
+ * Shrinks the other shares, so that nodes with a `goal` can get that fraction of the load. Does nothing while a share is
+ * moving.
  */
 function sharesShrunkForGoals(
   nodes: readonly SharingNode[],
@@ -115,16 +122,28 @@ function sharesShrunkForGoals(
   const wanted = nodes.reduce((sum, node, index) => sum + missingToGoal(node, targets[index]!), 0)
   const missing = wanted - measure(unowned(targets))
   if (missing <= 0 || !nodes.every((node) => isSettled(node, nowMs))) return []
-  const given = apportion(
-    missing,
-    nodes.map((node, index) => {
-      const has = node.goal === null && node.mode !== 'yields' ? measure(targets[index]!) : 0
-      return { weight: has, capacity: has }
-    }),
+  const sizes = nodes.map((node, index) =>
+    node.goal === null && node.mode !== 'yields' ? measure(targets[index]!) : 0,
   )
-  return given.flatMap((part, index) =>
-    part === 0 ? [] : [{ index, share: cut(targets[index]!, measure(targets[index]!) - part)[0], fromMs: plannedMs }],
+  const kept = apportion(
+    sizes.reduce((sum, size) => sum + size, -missing),
+    sizes.map((size, index) => ({ weight: nodes[index]!.fairWeight ?? size, capacity: size })),
   )
+  const others = without(WHOLE, union(nodes.map(plannedFor)))
+  return kept.flatMap((size, index) =>
+    size >= floorOnGrid(sizes[index]!)
+      ? []
+      : [{ index, share: partOf(targets[index]!, size, others), fromMs: plannedMs }],
+  )
+}
+
+function plannedFor({ goal, plannedShare = [] }: SharingNode): Share {
+  return goal === null ? [] : plannedShare
+}
+
+/** A part of a share with this size. It lies in `preferred` as far as possible. */
+function partOf(share: Share, size: number, preferred: Share): Share {
+  return union([cut([...common(share, preferred), ...without(share, preferred)], size)[0]])
 }
 
 /**
@@ -163,9 +182,10 @@ function distribute(
 ): ShareChange[] {
   let rest = pieces
   const changes: ShareChange[] = []
+  const unplanned = without(WHOLE, union(nodes.map(plannedFor)))
   for (const { index, amount } of amountsOf(measure(pieces), nodes, targets)) {
-    const [taken, left] = cut(rest, amount)
-    rest = left
+    const taken = partOf(rest, amount, nodes[index]!.goal === null ? unplanned : plannedFor(nodes[index]!))
+    rest = without(rest, taken)
     if (taken.length > 0)
       changes.push({
         index,

@@ -33,7 +33,7 @@ export class AssignedRuns implements Carried {
    */
   readonly #refused = new Map<string, WorkReport>()
   /** Samples of runs that have left the manifest. */
-  readonly #removed = new Map<string, { ring: SampleRing; until: number }>()
+  readonly #removed = new Map<string, { ring: SampleRing; returns: number; until: number }>()
   /** When the last reply to a report arrived. Replies to earlier requests may be outdated. */
   #answeredAt = -Infinity
   #leaseUntilMs = Infinity
@@ -134,6 +134,7 @@ export class AssignedRuns implements Carried {
   }
 
   #apply(assignment: Assignment, stamp: Applied): void {
+    this.#forgetIfReturning(assignment)
     const known = this.#runs.get(assignment.runId)
     if (known !== undefined) return known.follow(assignment, stamp)
     const { taskId, runId, phase } = assignment
@@ -145,6 +146,14 @@ export class AssignedRuns implements Carried {
     this.#removed.delete(runId)
     run.extendLease(this.#leaseUntilMs)
     this.#runs.set(runId, run)
+  }
+
+  /** A node that returns to a run begins it like a new node. The master has counted all its earlier samples. */
+  #forgetIfReturning({ runId, returned }: Assignment): void {
+    const known = this.#runs.get(runId)
+    if (returned === undefined || returned.times <= ((known ?? this.#removed.get(runId))?.returns ?? 0)) return
+    if (known !== undefined) this.#drop(runId, known)
+    this.#removed.delete(runId)
   }
 
   readonly #onSample = (): void => {
@@ -161,7 +170,7 @@ export class AssignedRuns implements Carried {
 
   #drop(runId: string, run: WorkRun): void {
     this.#runs.delete(runId)
-    this.#removed.set(runId, { ring: run.ring, until: this.#deps.monotonic() + RESEND_WINDOW_MS })
+    this.#removed.set(runId, { ring: run.ring, returns: run.returns, until: this.#deps.monotonic() + RESEND_WINDOW_MS })
     if (!run.over) void run.kill()
   }
 

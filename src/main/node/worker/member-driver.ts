@@ -223,17 +223,10 @@ export class MemberDriver implements WorkNodeDriver {
   }
 
   async drain(signal: AbortSignal): Promise<void> {
-    const {
-      cluster,
-      identity: { id },
-    } = this.#deps
     this.#leaving = true
     this.#candidate.setDisabled(true)
     this.#heartbeatNow()
-    if (this.#work.isIdle) return
-    // If the cluster state is unreachable, the master will notice this node's silence.
-    await cluster.request({ id: `leave ${id}`, op: 'drain', nodeId: id }).catch(() => undefined)
-    await this.#untilIdle(signal)
+    if (!this.#work.isIdle) await this.#untilIdle(signal)
   }
 
   async cancelOpen(signal: AbortSignal): Promise<void> {

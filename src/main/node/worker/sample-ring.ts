@@ -23,8 +23,10 @@ export class SampleRing {
   #isComplete = false
   #accepted = 0
 
-  constructor(runId: string) {
+  /** @param sentBefore the number of samples that this node has delivered before it left the run. */
+  constructor(runId: string, sentBefore = 0) {
     this.#runId = runId
+    this.#lastSeq = this.#accepted = sentBefore
   }
 
   push(sample: Sample): void {

@@ -63,6 +63,8 @@ const NO_USERS: InitialUsers = { created: 0, wanted: 0 }
 /** One run on this node. Makes the engine follow the newest assignment. */
 export class WorkRun {
   readonly ring: SampleRing
+  /** How often this node has returned to the run after it was drained. */
+  readonly returns: number
   readonly #deps: WorkRunDeps
   readonly #users: UserHandover
   #preparation = new AbortController()
@@ -101,7 +103,8 @@ export class WorkRun {
 
   /** @param ring the earlier samples of this node if it joins the same run again. Their numbering continues. */
   constructor(assignment: Assignment, stamp: Applied, deps: WorkRunDeps, ring?: SampleRing) {
-    this.ring = ring ?? new SampleRing(assignment.runId)
+    this.ring = ring ?? new SampleRing(assignment.runId, assignment.returned?.samples)
+    this.returns = assignment.returned?.times ?? 0
     this.#users = new UserHandover(ring !== undefined)
     this.#assignment = assignment
     this.#stamp = stamp

@@ -30,7 +30,7 @@ export function addSample(node: NodeTotal, { tally, vitals, last }: Sample): voi
   const { carriedOver } = tally
   if (carriedOver !== undefined) addCounts(node.counts, { ...noCounts(), ...carriedOver, planned: carriedOver.started })
   node.seconds++
-  node.ended ||= last
+  node.ended = last
   node.cpuSum += vitals.threadCpuPercent
   node.loopLagMs = Math.max(node.loopLagMs, vitals.loopLagMs)
 }

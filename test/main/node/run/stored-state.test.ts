@@ -12,7 +12,7 @@ test('the stored state has the fields that masters of other releases read, and i
   run.changeLoad({ rate: 40 }, 2, 11_000, 300, 0)
   const stored = JSON.parse(JSON.stringify(toStored(run.state)))
   expect(fieldsOf(stored)).toBe(
-    'changes deficit events freed ledSinceMs load openedAt order orderNo parts phase run sharers staged startAt stopAtMs wantedRate',
+    'changes deficit events freed ledSinceMs load openedAt order orderNo parts phase places run sharers staged startAt stopAtMs wantedRate',
   )
   expect(fieldsOf(stored.parts[0])).toBe(
     'asked askedAt boot executed fromMs goal id isGone lastHeartbeatMs lastTaken lostAtMs name nodeId report standing taken tenures',

@@ -338,8 +338,7 @@ describe('a worker', () => {
     let drained = false
     rig.time.run(rig.process, () => void rig.driver.drain(new AbortController().signal).then(() => (drained = true)))
     await rig.pass(500)
-    const polled = await rig.hub.poll(rig.lease, '')
-    expect(polled.ok && polled.value.intents).toMatchObject([{ op: 'drain', nodeId: 'w' }])
+    expect(await rig.hub.node('w')).toMatchObject({ drained: true })
     expect([rig.driver.info.drained, drained]).toEqual([true, false])
     await rig.writeManifest([assignment({ phase: 'run', startAt: BORN, share: [], shareFromMs: 1500 })])
     rig.engine.last.measure(50, { inFlight: 1 })
