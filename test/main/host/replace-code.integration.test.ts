@@ -88,7 +88,7 @@ test('running the commands again restarts nothing', async () => {
 test('a replaced code is useless, and all that was stored stays, also after an interruption', async () => {
   const leaked = code
   const old = measuredPoints(700, 1)
-  const { before, deleted } = await withClusterOf(leaked, async ({ tasks: store }) => {
+  const deleted = await withClusterOf(leaked, async ({ tasks: store }) => {
     const request = { method: 'POST', url: 'http://127.0.0.1:9/', headers: {}, body: 'é'.repeat(300_000) } as const
     const [kept, gone] = [await store.create(specOf({ request })), await store.create(specOf())]
     await store.delete(gone.id)
@@ -97,8 +97,10 @@ test('a replaced code is useless, and all that was stored stays, also after an i
     await store.appendPoints('long', old, [{ atMs: 0, kind: 'node-lost', detail: { node: 'w1' } }])
     await store.appendPoints('long', repeated(old, 7500, 60), [])
     await store.closeRun('long', summaryOf('long', kept.id))
-    return { before: await contentsOf(store), deleted: gone.id }
+    return gone.id
   })
+  // A new reader also leaves a copy of the large text in Redis.
+  const before = await withClusterOf(leaked, ({ tasks }) => contentsOf(tasks))
   const connection = await connectRedis(accessOfJoinCode(leaked))
   let restarts = 0
   first.obstacle = (args) => (args === 'restart stampede-redis' && ++restarts === 2 ? 'power failure' : null)

@@ -55,8 +55,10 @@ export async function changeSecret(
     for (const key of await redis.keys(`${space.prefix}*`)) {
       const [area, name = '', ...id] = key.slice(space.prefix.length).split(':')
       const placeOf = PLACES.get(name)
-      if (area !== 'store') await redis.unlink(key)
-      if (area !== 'store' || placeOf === undefined) continue
+      // A key that expires is only a copy, such as the pieces of a large text.
+      const isStored = area === 'store' && (await redis.pttl(key)) === -1
+      if (!isStored) await redis.unlink(key)
+      if (!isStored || placeOf === undefined) continue
       const resign: Resign = (field, envelope) => {
         const signed = placeOf(id.join(':'), field)
         return signed && next.takeOver(former, ...signed, envelope)
