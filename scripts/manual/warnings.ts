@@ -117,6 +117,10 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'A [monitor](monitors.md) was down, slow, too large or not allowed, or had no known series; once per monitor.',
     '*Test* on the tab *Monitors* of the editor shows what an address returns.',
   ],
+  'request-log': [
+    'The [request log](request-log.md#on-a-cluster) of a run on a cluster lacks lines; once per file and cause.',
+    'Raise `--request-log-limit`, log less with `--request-log-failed`, or start the run on a machine near Redis.',
+  ],
   'not-compared': [
     '`--fail-on worse` had no baseline, one that cannot be compared, or too little data.',
     'Store a [baseline](comparisons.md#fail-a-run-that-is-worse) with the same load, or run longer.',

@@ -1,4 +1,5 @@
 import { vi } from 'vitest'
+import { LateResults } from '../../src/main/app/late-results.ts'
 import { RunStages } from '../../src/main/app/run-stages.ts'
 import { ScriptStages } from '../../src/main/app/script-stages.ts'
 import { AppError } from '../../src/shared/errors.ts'
@@ -346,6 +347,18 @@ export const BY_WARNING: Record<string, Row> = {
         .spyOn(measured, 'health')
         .mockReturnValue([{ node: 'n', kind: 'schedule-lag', detail: '', atMs: 0, untilMs: 9000, paused: true }]),
     says: /was paused for 9s/,
+  },
+  'request-log': {
+    ...warned,
+    task: { steps: [{ once: 'setup', request: { url: 'URL' } }, { request: { url: 'URL' } }], request: undefined },
+    fault: () => {
+      const { add } = LateResults.prototype
+      const nodes = [{ id: 'n', name: 'w1', lines: 15, missing: { 'slow-link': 5 }, isExact: true }]
+      vi.spyOn(LateResults.prototype, 'add').mockImplementation(function (runId, after, ...rest) {
+        return add.call(this, runId, { ...after, requestLog: [{ file: 'log.csv', nodes }] }, ...rest)
+      })
+    },
+    says: /link to Redis was too slow\. Missing lines: 5 \(w1: 5\)/,
   },
   monitor: { ...warned, task: { monitors: [{ name: 'app', url: 'URL', type: 'prometheus' }] }, says: /monitor app/i },
   'not-compared': { ...warned, flags: ['--baseline', 'none.json', '--fail-on', 'worse'], says: /no baseline yet/ },

@@ -213,24 +213,49 @@ test('the library writes a log', async () => {
   expect(linesOf('library.jsonl')).toMatchObject([{ run: summary.run.id, status: 200 }])
 })
 
-test('on a cluster, a worker logs its requests to its own file, with the names of the scenarios', async () => {
+test('on a cluster, one log has the requests of all nodes, and a worker can also keep its own', async () => {
   const redis = await startRedis()
-  const worker = startCli(['worker', '--redis', redis.url, '--request-log', 'worker.jsonl'], {
-    ...options,
-    dataDir: join(folder.path, 'worker'),
-  })
+  const workers = [['w1', '--request-log', 'worker.csv'], ['w2']].map(([name, ...flags]) =>
+    startCli(['worker', '--redis', redis.url, '--allow-scripts', ...flags], {
+      ...options,
+      dataDir: join(folder.path, name!),
+      env: { STAMPEDE_NODE_NAME: name! },
+    }),
+  )
   onTestFinished(async () => {
-    worker.child.kill('SIGKILL')
+    for (const worker of workers) worker.child.kill('SIGKILL')
     await redis.stop()
   })
-  const scenario = (name: string): object => ({
-    load: { connections: 1, requests: 3 },
-    request: { url: `${url}/${name}` },
+  const load = { users: 6, iterations: 12 }
+  const login = step('login', '/visit/login', { once: 'user', extract: { token: '$.access_token' } })
+  const page = step('page', '/visit/page?token={{step.token}}', { thinkTime: '50ms' })
+  const scenarios = {
+    visit: { load, steps: [step('prepare', '/visit/prepare', { once: 'setup' }), login, page] },
+    coded: { load, steps: [step('buy', '/coded', { after: 'pm.test("ok", () => {})' })] },
+  }
+  const flags = `--redis ${redis.url} --workers 2 --request-log all.jsonl --out k6-json=k6.json --json`.split(' ')
+  const { stdout, stderr } = await runCommand(['run', file('two.json', { scenarios }), ...flags, '--allow-saturated'], {
+    ...options,
+    env: { STAMPEDE_NODE_NAME: 'laptop' },
   })
-  const task = file('scenarios.json', { scenarios: { read: scenario('read'), buy: scenario('buy') } })
-  expect(await logged(task, '--redis', redis.url, '--no-local-load')).toEqual([])
-  worker.child.kill('SIGTERM')
-  expect((await worker.ended).stderr).toContain('Requests logged in worker.jsonl: 6')
-  expectAsServer(linesOf('worker.jsonl'))
-  for (const line of linesOf('worker.jsonl')) expect(line.url).toBe(`${url}/${line.scenario}`)
-})
+  const lines = linesOf('all.jsonl') as (RequestLine & { node: string })[]
+  seen = seen.map((request) => request.replace(TOKEN, '•••'))
+  expectAsServer(lines)
+  expect(stderr).toContain(`Requests logged in all.jsonl: ${seen.length}`)
+  for (const line of lines) expect(line.url).toContain(`${url}/${line.scenario}`)
+  const { nodes } = JSON.parse(stdout).requestLog[0]
+  expect(nodes.map(({ name }) => name).sort()).toEqual(['laptop', 'w1', 'w2'])
+  for (const node of nodes) {
+    expect(node.missing).toEqual({})
+    expect(lines.filter((line) => line.node === node.name)).toHaveLength(node.lines)
+  }
+  expect(read('k6.json').match(/"name":"http_reqs"/g)).toHaveLength(1)
+  expect(read('k6.json').match(/^\{"metric":"http_reqs".*"node":"/gm)).toHaveLength(seen.length)
+
+  workers[0]!.child.kill('SIGTERM')
+  const own = lines.filter(({ node }) => node === 'w1').length
+  expect(own).toBeGreaterThan(0)
+  expect((await workers[0]!.ended).stderr).toContain(`Requests logged in worker.csv: ${own}`)
+  const [header, ...rows] = parseCsv(read('worker.csv'), ',').rows
+  expect([header!.at(-1), new Set(rows.map((row) => row.length))]).toEqual(['error', new Set([header!.length])])
+}, 90_000)

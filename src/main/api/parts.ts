@@ -94,6 +94,8 @@ export interface ApiParts {
   startProblems: (spec: TaskSpec) => Promise<Problem[]>
   /** Executes the setup of a task, then calls `start` with a spec that contains the values from the setup. */
   startAfterSetup: (task: Task, runId: string, start: (spec: TaskSpec) => Promise<void>) => Promise<void>
+  /** Whether this process gathers the request log of the runs that it starts. */
+  gathersLog?: boolean
   /** Publishes the progress of a search for capacity. */
   publishCapacity: (view: CapacityView) => void
   recordings: Recordings

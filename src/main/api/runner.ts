@@ -16,7 +16,7 @@ import { withoutShownPer } from '../../shared/task/load/written-load.ts'
 type Start = Extract<TaskEvent, { type: 'start' }>
 export type RunnerParts = Pick<
   ApiParts,
-  'tasks' | 'cluster' | 'prepare' | 'place' | 'tryOnce' | 'startProblems' | 'startAfterSetup' | 'newId'
+  'tasks' | 'cluster' | 'prepare' | 'place' | 'tryOnce' | 'startProblems' | 'startAfterSetup' | 'gathersLog' | 'newId'
 >
 
 /**
@@ -48,8 +48,10 @@ export function taskRunner(
       // Throws if the task is running already, so that the setup is not executed in that case.
       const started = transition(task, start, 0)
       const begin = async (): Promise<void> => void (await tasks.change(id, start))
+      const addsToResult =
+        (starter ?? spec.monitors ?? preparation.warnings[0]) !== undefined || parts.gathersLog === true
       if (hasStages(spec)) await startWithSetup(parts, stops, task, started, start)
-      else if (starter === undefined && spec.monitors === undefined && preparation.warnings.length === 0) await begin()
+      else if (!addsToResult) await begin()
       // There is no setup, but this process then adds to the result what an older master leaves out, or no master knows.
       else await parts.startAfterSetup(started, runId, begin)
       await cluster.request({ id: newId(), op: 'look' })

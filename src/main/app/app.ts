@@ -22,6 +22,7 @@ import type { ClusterConfig } from '../config/cluster.ts'
 import type { NodeNotice } from '../node/common/driver.ts'
 import { checkScriptsAllowed } from '../node/worker/admission.ts'
 import { VERSION } from '../version.ts'
+import type { GatheredLogs } from './request-log/gathered-logs.ts'
 import { DemoTargets } from './demo-targets.ts'
 import { BackgroundWork, endRuns, endSearches } from './ending.ts'
 import { Limits } from './limits.ts'
@@ -189,6 +190,7 @@ function startNodeOf(context: Context, limits: Limits): Promise<OwnNode> {
     admit: admission(context, limits),
     allowedHosts,
     files: context.files,
+    isOwn: (runId) => context.ownRuns.has(runId),
     onNotice: ({ level, text, ...rest }) => board.notify(level, text, rest),
   })
 }
@@ -279,6 +281,7 @@ async function openContext(options: AppOptions): Promise<Context> {
   const scripts = new ScriptStages({ ...ofStages, allowedHosts, callsSummary: options.callsSummary })
   const steps = new StepStages(allowedHosts, (text) => board.notify('warn', text), ofStages)
   const stages = new RunStages({
+    logs: await gatheredLogsOf(options, backend),
     scripts,
     steps,
     results,
@@ -303,6 +306,14 @@ async function openContext(options: AppOptions): Promise<Context> {
     results,
     files,
   }
+}
+
+async function gatheredLogsOf(
+  { requestLog }: AppOptions,
+  { logs, cluster }: Backend,
+): Promise<GatheredLogs | undefined> {
+  if (requestLog === undefined || logs === null) return undefined
+  return new (await import('./request-log/gathered-logs.ts')).GatheredLogs(requestLog, logs, cluster)
 }
 
 async function storeTask(
@@ -375,6 +386,7 @@ function apiParts(
     projectCommands: (commands, runner) => options.project?.commands(commands, runner, tasks, hub),
     ...EXPORTS,
     startProblems,
+    gathersLog: options.requestLog !== undefined && backend.logs !== null,
     startAfterSetup: (...args) => stages.startAfterSetup(...args),
     publishCapacity: (view) => hub.emit('capacity:changed', view),
     recordings: recordingsWith(options.openRecordedWindow),

@@ -22,7 +22,7 @@ const MAX_RUNS = 20
 
 /**
  * Adds to runs what becomes known after their load: the checks and metrics of `setup()` and `teardown()`, how the teardown
- * ended, and the comparison with a baseline. `live` then shows these runs with it.
+ * ended, what the request log holds, and the comparison with a baseline. `live` then shows these runs with it.
  */
 export class LateResults {
   readonly live: LiveRuns
@@ -67,7 +67,7 @@ export class LateResults {
 
   /** The result as the code of the teardown sees it. Undefined if the run has never begun. */
   async beforeTeardown(runId: string, preparation?: Preparation): Promise<Summary | undefined> {
-    const summary = await this.#summaryOf(runId)
+    const summary = await this.summaryOf(runId)
     if (summary === null) return undefined
     // The teardown is under way, so it is not missing.
     const after = { teardown: { failure: null, failedSteps: [] } }
@@ -75,20 +75,21 @@ export class LateResults {
   }
 
   async add(runId: string, after: AfterLoad, stages: Stages | null = null, preparation?: Preparation): Promise<void> {
-    const summary = await this.#summaryOf(runId)
+    const summary = await this.summaryOf(runId)
     if (summary === null) return
     const measured =
       stages === null ? summary : withStageResults(withStageServers(withStageLogs(summary, stages), stages), stages)
     const load = judgedBy(measured)
     const decision = decideEnding(this.#completed(load, summary, preparation), after)
-    if (measured === summary && isDeepStrictEqual(decision, decideEnding(load))) return
-    const complete = { ...measured, ...decision }
+    const { requestLog } = after
+    if (measured === summary && requestLog === undefined && isDeepStrictEqual(decision, decideEnding(load))) return
+    const complete = { ...measured, ...decision, ...(requestLog && { requestLog }) }
     await this.#tasks.closeRun(runId, complete).catch(() => undefined)
     this.show(complete)
   }
 
   /** Errors of the store are ignored here, because the master reports such problems. */
-  async #summaryOf(runId: string): Promise<Summary | null> {
+  async summaryOf(runId: string): Promise<Summary | null> {
     return this.live.summary(runId) ?? this.#tasks.summary(runId).catch(() => null)
   }
 

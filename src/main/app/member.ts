@@ -18,7 +18,8 @@ import { createVitals } from '../system/vitals.ts'
 import { VERSION } from '../version.ts'
 import { DeliveredResults, infoMetric } from './node-metrics.ts'
 import { resolveNodeId } from './node-id.ts'
-import type { NodeLog } from './request-log.ts'
+import { LogSenders } from './request-log/log-senders.ts'
+import type { NodeLog } from './request-log/node-log.ts'
 import { RunFiles } from './run-files.ts'
 import { useLocalIps } from '../system/local-ips.ts'
 import { monitorWatcher } from './monitor-watcher.ts'
@@ -67,11 +68,12 @@ export function joinAsWorker(options: WorkerOptions): Promise<Member> {
     const results = new DeliveredResults(parts.cluster)
     const engine = createEngine(options.entries, undefined, async () => config.allowHosts)
     const files = new RunFiles(parts.files, options.dataDir)
+    const senders = new LogSenders({ ...parts, node: identity })
     const node = startNode({
       ...parts,
       withFiles: (request) => files.provide(request),
       cluster: results.cluster,
-      engine: options.requestLog?.logging(engine, parts.tasks) ?? engine,
+      engine: senders.sending(options.requestLog?.logging(engine, parts.tasks) ?? engine),
       vitals,
       identity: { ...identity, startedAt: Date.now(), role: priority > 0 ? 'auto' : 'worker', priority },
       threads: options.threads,
@@ -86,7 +88,7 @@ export function joinAsWorker(options: WorkerOptions): Promise<Member> {
     return {
       info: () => node.info,
       metrics: () => [infoMetric(identity), ...results.metrics(node.info)],
-      close: () => node.close().finally(() => files.close()),
+      close: () => node.close().finally(() => Promise.all([files.close(), senders.close()])),
     }
   })
 }

@@ -14,7 +14,8 @@ import type { NodeLimits, NodeNotice } from '../node/common/driver.ts'
 import { startNode, type RunningNode } from '../node/node.ts'
 import { createVitals } from '../system/vitals.ts'
 import { VERSION } from '../version.ts'
-import type { NodeLog } from './request-log.ts'
+import type { LogSenders } from './request-log/log-senders.ts'
+import type { NodeLog } from './request-log/node-log.ts'
 import type { RunFiles } from './run-files.ts'
 import { useLocalIps } from '../system/local-ips.ts'
 import type { Engine } from '../engine/plan.ts'
@@ -56,6 +57,8 @@ export interface OwnNodeParts {
   allowedHosts: (runId: string) => Promise<readonly string[]>
   /** Null without a cluster. */
   files: RunFiles | null
+  /** Whether this process has started a run. */
+  isOwn: (runId: string) => boolean
   onNotice: (notice: NodeNotice) => void
 }
 
@@ -73,13 +76,14 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
   const vitals = createVitals(options.stays === true ? {} : { detailAfterMs: Infinity })
   // Only node lists show the event-loop delay. A local `stampede run` is in no list, so it measures less often.
   const isListed = options.stays === true || backend.mode !== 'local'
-  const engine = withLocalScripts(createEngine(options.entries, options.ahead, allowedHosts))
+  const name = config?.name ?? hostname()
+  const { engine, senders } = await engineOf(options, parts, { id: nodeId.id, name })
   const node = startNode({
     cluster: backend.cluster,
     tasks,
     identity: {
       id: nodeId.id,
-      name: config?.name ?? hostname(),
+      name,
       boot,
       startedAt: Date.now(),
       role: 'auto',
@@ -89,7 +93,7 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
       runtime: process.versions.node,
       ...(backend.mode === 'redis' && { machine: (await import('../system/machine.ts')).machineId() }),
     },
-    engine: options.requestLog?.logging(engine, tasks) ?? engine,
+    engine,
     vitals: (isBusy) => vitals.read(isBusy && isListed),
     threads: options.threads ?? 0,
     // In a cluster, this is stored with each own run instead, because a master also judges the runs of others.
@@ -109,10 +113,26 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
   })
   const close = async (hurry?: AbortSignal): Promise<void> => {
     await node.close(hurry)
+    await senders?.close()
     vitals.close()
     nodeId.release()
   }
   return { id: nodeId.id, close, suspend: () => node.suspend(), resume: () => node.resume() }
+}
+
+/** The engine logs to the file of this process, and for other processes that want a log of their run. */
+async function engineOf(
+  { entries, ahead, requestLog, stays }: OwnNodeOptions,
+  { backend: { logs, cluster }, tasks, allowedHosts, isOwn }: OwnNodeParts,
+  node: { id: string; name: string },
+): Promise<{ engine: Engine; senders?: LogSenders }> {
+  // A process that stays can join a cluster later.
+  if (requestLog !== undefined && (logs !== null || stays === true)) requestLog.node = node
+  const plain = withLocalScripts(createEngine(entries, ahead, allowedHosts))
+  const engine = requestLog?.logging(plain, tasks) ?? plain
+  if (logs === null) return { engine }
+  const senders = new (await import('./request-log/log-senders.ts')).LogSenders({ logs, cluster, tasks, node, isOwn })
+  return { engine: senders.sending(engine), senders }
 }
 
 /**

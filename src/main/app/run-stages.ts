@@ -3,6 +3,7 @@ import type { StartWarning } from '../../shared/task/preparation.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { TaskStore } from '../backend/task-store.ts'
+import type { GatheredLogs } from './request-log/gathered-logs.ts'
 import type { ScriptStages } from './script-stages.ts'
 import type { StepStages } from './step-stages.ts'
 import type { LateResults } from './late-results.ts'
@@ -13,7 +14,9 @@ import { msg } from '../../shared/messages/en/script.ts'
 export interface RunStagesParts {
   scripts: ScriptStages
   steps: StepStages
-  results: Pick<LateResults, 'add' | 'beforeTeardown'>
+  results: Pick<LateResults, 'add' | 'beforeTeardown' | 'summaryOf'>
+  /** Gathers the request log of a run from before its setup until after its teardown. */
+  logs?: Pick<GatheredLogs, 'open' | 'finish' | 'close'> | undefined
   tasks: Pick<TaskStore, 'task' | 'run'>
   live: Pick<LiveRuns, 'view'>
   /** Calls the listener when the task changes. Returns the function that stops it. */
@@ -68,16 +71,17 @@ export class RunStages {
   }
 
   async #tearDown(runId: string): Promise<Error | null> {
-    const { scripts, steps, results } = this.#parts
+    const { scripts, steps, results, logs } = this.#parts
     const preparation = this.#preparations.get(runId)
     const [{ stages, error }, failedSteps] = await Promise.all([
       scripts.tearDown(runId),
       steps.tearDown(runId, () => results.beforeTeardown(runId, preparation)),
     ])
     const markedAsFailed = stages?.setup.failure ?? stages?.teardown.failure
+    const requestLog = await logs?.finish(runId, await results.summaryOf(runId))
     await results.add(
       runId,
-      { markedAsFailed, teardown: { failure: failureOf(error), failedSteps } },
+      { markedAsFailed, teardown: { failure: failureOf(error), failedSteps }, requestLog },
       stages ?? steps.resultsOf(runId),
       preparation,
     )
@@ -92,11 +96,13 @@ export class RunStages {
     await Promise.allSettled(this.#starts)
     await Promise.all([...this.#waiting].map(([runId, { taskId }]) => this.#tearDownIfCancelled(taskId, runId)))
     await Promise.all([...this.#teardowns.values()].filter((teardown) => teardown !== null))
+    await this.#parts.logs?.close()
   }
 
   async #start({ id: taskId, spec }: Task, runId: string, start: (spec: TaskSpec) => Promise<void>): Promise<void> {
-    const { scripts, steps, watchTask } = this.#parts
+    const { scripts, steps, logs, watchTask } = this.#parts
     try {
+      if (logs !== undefined) await logs.open(runId)
       await start(await scripts.setUp(await steps.setUp(spec, runId), runId))
     } finally {
       // An error does not prove that the run is cancelled: the store may have saved the start before its connection broke.

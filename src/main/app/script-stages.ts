@@ -9,7 +9,7 @@ import type { CalledScript, StageResults } from '../engine/script/call-script.ts
 import { withPlannedUsers } from './planned-users.ts'
 import { NO_RESULTS, type Stages } from './stage-results.ts'
 import type { TryListener } from '../../shared/contract/try-event.ts'
-import type { NodeLog } from './request-log.ts'
+import type { NodeLog } from './request-log/node-log.ts'
 import { thresholdsOfScript } from '../../shared/task/thresholds/written-thresholds.ts'
 import { KeptProcess } from '../task-files/scripts/kept-process.ts'
 import type { ScriptProcessOptions } from '../task-files/scripts/script-process.ts'

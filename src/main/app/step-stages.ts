@@ -16,7 +16,7 @@ import { scrubberFor, scrubberOf, type Scrub } from '../engine/request/scrubber.
 import type { ExecutedOnce } from '../engine/try/once-messages.ts'
 import { mergeLogs, type WithLog } from '../../shared/results/run-log.ts'
 import { NO_RESULTS, type Stages } from './stage-results.ts'
-import type { NodeLog } from './request-log.ts'
+import type { NodeLog } from './request-log/node-log.ts'
 import { typeNamesUsed } from '../../shared/task/workload/template-problems.ts'
 import { warningPrinter } from '../config/print-warning.ts'
 

@@ -151,7 +151,7 @@ export interface RunOptions extends LoadVariant {
    */
   store?: boolean | string
   /**
-   * Writes a line for each request of this machine to a file: `.csv` or `.jsonl`, also with `.gz`. `limit` is a size
+   * Writes a line for each request of all machines to a file: `.csv` or `.jsonl`, also with `.gz`. `limit` is a size
    * before compression, by default `1GB`. Lines that are left out cause a warning of the process.
    */
   requestLog?:

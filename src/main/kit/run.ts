@@ -9,7 +9,7 @@ import { RunWatch, type SingleTask } from '../app/single-run/run-watch.ts'
 import { textOfError } from '../../shared/error-text.ts'
 import { nearest } from '../../shared/suggest.ts'
 import type { RunOptions } from './run-types.ts'
-import type { NodeLog } from '../app/request-log.ts'
+import type { NodeLog } from '../app/request-log/node-log.ts'
 import { NO_FLAGS, type RunFlags } from '../task-files/sources/run-flags.ts'
 import { prepareTarget } from '../app/single-run/prepare-target.ts'
 import { warningText, type PreparedTask } from '../../shared/task/running/prepared-task.ts'
@@ -76,8 +76,8 @@ export async function execute(
 
 async function openLog(wanted: RunOptions['requestLog']): Promise<NodeLog | undefined> {
   if (wanted === undefined) return undefined
-  const { openRequestLog } = await import('../app/request-log.ts')
-  return openRequestLog(typeof wanted === 'string' ? { file: wanted } : wanted, () => undefined)
+  const { openRequestLog } = await import('../app/request-log/node-log.ts')
+  return openRequestLog(typeof wanted === 'string' ? { file: wanted } : wanted, {})
 }
 
 async function read(task: unknown, flags: RunFlags, entries: Entries, variant: RunOptions): Promise<PreparedTask> {

@@ -105,6 +105,7 @@ export type WarningKind =
   | 'teardown-step-failed'
   | 'not-compared'
   | 'monitor'
+  | 'request-log'
   /** A part of the task was left out, or its load went to a server that the environment does not mention. */
   | 'task'
   /** The load had not passed either, before the teardown failed. */

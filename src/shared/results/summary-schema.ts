@@ -293,6 +293,8 @@ const results = {
   events: z.array(event),
 }
 
+const nodeLines = z.looseObject({ id: text, name: text, lines: count, missing: counts, isExact: z.boolean() })
+
 const summary = z.looseObject({
   schema: z.literal('stampede.summary/1'),
   version: text,
@@ -304,12 +306,15 @@ const summary = z.looseObject({
       share: number,
       started: count,
       completed: count,
+      requests: count.optional(),
+      warmupRequests: count.optional(),
       cpuPercent: number,
       loopLagMsP99: number,
       lostAtMs: number.nullable(),
     }),
   ),
   points: z.array(z.unknown()),
+  requestLog: z.array(z.looseObject({ file: text, nodes: z.array(nodeLines) })).optional(),
   monitoring: monitoringSchema.optional(),
   tracing: tracingResultSchema.optional(),
   scriptLog: z.looseObject({ lines: z.array(z.looseObject({ level: text, text })), dropped: count }).optional(),

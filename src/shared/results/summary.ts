@@ -5,6 +5,7 @@ import type { HealthRange } from './health-ranges.ts'
 import type { HealthKind, ErrorSample } from './sample.ts'
 import type { Ending } from './ending.ts'
 import type { WithLog } from './run-log.ts'
+import type { LoggedLines } from './logged-lines.ts'
 import type { Monitoring } from './monitoring.ts'
 import type { Diagnosis } from './diagnosis.ts'
 import type { ServerTimingPoint, WithTracing } from './tracing.ts'
@@ -401,6 +402,9 @@ export interface Summary extends WithLog, WithTracing {
     share: number
     started: number
     completed: number
+    /** Its part of `requests.sent`, and its requests of the warm-up, if any. Missing in older results. */
+    requests?: number
+    warmupRequests?: number
     cpuPercent: number
     loopLagMsP99: number
     lostAtMs: number | null
@@ -411,6 +415,8 @@ export interface Summary extends WithLog, WithTracing {
   points: Point[]
   /** For a task with scenarios: the result of each, in the order of the task. `steps` has one row for each of them. */
   scenarios?: ScenarioSummary[]
+  /** Only for a run on a cluster with a request log: what each of its files holds. */
+  requestLog?: LoggedLines[]
   /** Only if the task has monitors. */
   monitoring?: Monitoring | undefined
   /** Only if there is a load curve or a finding. */

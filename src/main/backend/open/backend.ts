@@ -7,6 +7,7 @@ import type { ClusterState, Notify, Patience } from '../cluster-state.ts'
 import type { CombinedStore } from '../combined/combined-store.ts'
 import { forCopies, recordingDeletions } from '../combined/copied-runs.ts'
 import { followLiveRuns, type LiveRuns } from '../live-runs.ts'
+import type { LogMailbox } from '../log-mailbox.ts'
 import { MemoryClusterState } from '../memory/cluster-state.ts'
 import type { FileExchange } from '../run-files.ts'
 import { openSqliteTaskStore } from '../sqlite/task-store.ts'
@@ -23,6 +24,8 @@ export interface Backend {
   discardTask: ClusterTaskStore['discard'] | null
   /** Null without a cluster. */
   files: FileExchange | null
+  /** Null without a cluster. */
+  logs: LogMailbox | null
   live: LiveRuns
   /** The store of this machine. In a cluster it still has the settings, own tasks, and copies of the runs. */
   local: LocalTaskStore
@@ -83,6 +86,7 @@ function aloneWith(local: LocalTaskStore, notices: Text[], clock: { now?: () => 
     combined: null,
     discardTask: null,
     files: null,
+    logs: null,
     live,
     local,
     mode: 'local',
@@ -107,7 +111,7 @@ async function inCluster(
     import('../combined/combined-store.ts'),
   ])
   const how = { onNotice, ...(options.now === undefined ? {} : { now: options.now }) }
-  const { cluster, tasks, files, link } = await (options.patience === undefined
+  const { cluster, tasks, files, logs, link } = await (options.patience === undefined
     ? openRedisBackend(redis, { ...how, ifRefused: 'fail' })
     : awaitRedisBackend(redis, how, options.patience))
   for (const notice of link.notices) onNotice(notice)
@@ -138,6 +142,7 @@ async function inCluster(
     combined,
     discardTask: (id) => tasks.discard(id),
     files,
+    logs,
     live,
     local,
     mode: 'redis',

@@ -5,6 +5,7 @@ import { isLoopback, labelOf, parseRedisAddress } from '../../../shared/cluster/
 import { formatDuration } from '../../../shared/duration.ts'
 import { AppError, explanationOf } from '../../../shared/errors.ts'
 import type { ClusterState, Notify, Patience } from '../cluster-state.ts'
+import type { LogMailbox } from '../log-mailbox.ts'
 import { SENDING_TASK, type ClusterTaskStore } from '../task-store.ts'
 import { openRedisClusterState } from './cluster-state.ts'
 import { connectRedis, type RedisLink } from './connection.ts'
@@ -13,6 +14,7 @@ import { redisFileExchange } from './file-exchange.ts'
 import { RedisSpace } from './space.ts'
 import type { FileExchange } from '../run-files.ts'
 import { explainRedis, failureOf, type RedisFailure } from './failures.ts'
+import { redisLogMailbox } from './log-mailbox.ts'
 import { Rehearsal } from './rehearsal.ts'
 import { openRedisTaskStore } from './task-store.ts'
 
@@ -21,6 +23,7 @@ export interface RedisParts {
   cluster: ClusterState
   tasks: ClusterTaskStore
   files: FileExchange
+  logs: LogMailbox
   link: RedisLink
 }
 
@@ -53,8 +56,11 @@ export async function openRedisBackend(redis: RedisAccess, options: OpenOptions)
     })
     if (options.ifRefused !== undefined) await checkCommands(link, namespace, options)
     followOutages(link, options.onNotice)
-    const vault = new Vault(new Envelopes(secret, namespace), options.onNotice)
-    return { cluster, tasks, files: redisFileExchange(new RedisSpace(link, namespace), vault), link }
+    const [space, vault] = [
+      new RedisSpace(link, namespace),
+      new Vault(new Envelopes(secret, namespace), options.onNotice),
+    ]
+    return { cluster, tasks, files: redisFileExchange(space, vault), logs: redisLogMailbox(space, vault), link }
   } catch (error) {
     link.close()
     throw error

@@ -87,6 +87,7 @@ const CAPS = {
   view: 4 << 20,
   summary: 8 << 20,
   point: 256 << 10,
+  log: 64 << 10,
   event: 64 << 10,
   task: 8 << 20,
   run: 8 << 20,

@@ -71,6 +71,17 @@ export class RedisSpace {
     })
   }
 
+  /** Like {@link run}, on the connection of a {@link transfer}. The texts of the reply are Buffers. */
+  async runForBytes(redis: RedisClient, script: Script, args: readonly (string | number | Buffer)[]): Promise<unknown> {
+    const { source, sha } = this.#link.knowsFlags ? (script.pressing ?? script) : script
+    try {
+      return await redis.callBuffer('evalsha', sha, 1, this.prefix, ...args)
+    } catch (error) {
+      if (!messageOf(error).startsWith('NOSCRIPT')) throw error
+      return redis.callBuffer('eval', source, 1, this.prefix, ...args)
+    }
+  }
+
   /** Runs a single command. */
   async ask<T>(command: (redis: RedisClient) => Promise<T>): Promise<T> {
     try {

@@ -15,7 +15,7 @@ import { startHealth, whyNotReady, type HealthFlags } from './health.ts'
 import { firstSignal, unlessSignalled } from './signals.ts'
 import { printNotice, runUntilSignal, type StatusSource } from './staying.ts'
 import { withRequestLog } from '../output/request-log.ts'
-import type { NodeLog } from '../../app/request-log.ts'
+import type { NodeLog } from '../../app/request-log/node-log.ts'
 
 export interface WorkerFlags extends NodeFlags, HealthFlags, RequestLogFlags {
   mayLead?: boolean

@@ -19,7 +19,6 @@ import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { outcomeOf } from '../../../shared/results/outcome.ts'
 import { decideEnding, judgedBy } from '../../../shared/results/verdict/decide-ending.ts'
 import { withRequestLog } from '../output/request-log.ts'
-import { msg as storeMsg } from '../../../shared/messages/en/store.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { msg as scriptMsg } from '../../../shared/messages/en/script.ts'
 import { withScriptLog } from '../output/with-script-log.ts'
@@ -78,8 +77,6 @@ function withLogs(flags: RunFlags, command: Parameters<typeof withRequestLog>[1]
 async function follow(app: App, task: SingleTask, flags: RunFlags, outputs: Outputs): Promise<number> {
   const language = terminalLanguage(flags.lang)
   const spec = maskSpec(task.prepared.spec)
-  if (app.address !== null && (flags.requestLog ?? flags.measurementLogs?.[0]) !== undefined && flags.quiet !== true)
-    process.stderr.write(`${translate(language, storeMsg('requestLog.ownOnly'))}\n`)
   if (app.address !== null && spec.script?.withheldEnv !== undefined) {
     const names = Object.keys(spec.script.env ?? {}).join(', ') || '–'
     process.stderr.write(`${translate(language, scriptMsg('script.variablesSent', { names }))}\n`)

@@ -1,7 +1,7 @@
 import { AppError } from '../../../shared/errors.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import type { Message } from '../../../shared/messages/message.ts'
-import type { NodeLog } from '../../app/request-log.ts'
+import type { NodeLog } from '../../app/request-log/node-log.ts'
 import type { RequestLogFlags } from '../../task-files/sources/run-flags.ts'
 import { EXIT } from './exit-codes.ts'
 import { terminalLanguage } from '../../config/language.ts'
@@ -29,8 +29,12 @@ export async function withRequestLog(
   if (first === undefined) return command(undefined)
   const print = (text: Message, prefix = 'warning: '): void =>
     void process.stderr.write(`${prefix}${translate(terminalLanguage(flags.lang), text)}\n`)
-  const { openRequestLog } = await import('../../app/request-log.ts')
-  const log = await openRequestLog(first, (text) => stays && print(text), further)
+  const { openRequestLog } = await import('../../app/request-log/node-log.ts')
+  const log = await openRequestLog(
+    first,
+    { warn: (text) => stays && print(text), progress: (text) => flags.quiet !== true && print(text, '') },
+    further,
+  )
   const code = await command(log).catch(async (error: unknown) => {
     for (const warning of (await log.close(true)).warnings) print(warning)
     throw error

@@ -56,8 +56,19 @@ export const store = {
   'requestLog.slow': 'The disk is too slow for the request log.',
   'requestLog.leftOut': '{reason} Lines left out: {lines}.',
   'requestLog.written': 'Requests logged in {path}: {lines}',
-  'requestLog.ownOnly':
-    'The request log has only the requests of this node. Start each worker with its own --request-log.',
+  'requestLog.about': 'about {lines}',
+  'requestLog.atLeast': 'at least {lines}',
+  'requestLog.incomplete': 'The request log is incomplete, because {reason}.',
+  'requestLog.lacks': 'The request log {file} is incomplete, because {reason}. Missing lines: {lines} ({nodes}).',
+  'requestLog.cause.limit': 'it has reached its size limit',
+  'requestLog.cause.slow-disk': 'the disk was too slow',
+  'requestLog.cause.write-error': 'it could not be written',
+  'requestLog.cause.slow-link': 'the link to Redis was too slow',
+  'requestLog.cause.redis': 'Redis was full or not available',
+  'requestLog.cause.node-lost': 'a worker was lost with its last lines',
+  'requestLog.cause.older-release': 'workers of an older release send no log',
+  'requestLog.waiting': 'Waiting up to {time} for the request log of {nodes}. Lines to come: {lines}',
+  'requestLog.runContinues': 'A run continues without this process. Its further requests are not in the request log.',
 
   // Messages about Redis and the data of the cluster in it.
   'redis.wrong-password': 'Redis at {label} refuses this user or password.',

@@ -7,6 +7,8 @@ import { addCounts, noCounts, type Counts } from './tally-total.ts'
 /** Results of one node in a run. Plain data. */
 export interface NodeTotal {
   counts: Counts
+  /** Missing without a warm-up. */
+  warmupRequests?: number
   /** Number of seconds for which samples have arrived. */
   seconds: number
   /** Sum of the CPU usage of its busiest thread over these seconds, in % of a core. */
@@ -25,8 +27,9 @@ export function newNodeTotal(): NodeTotal {
   return { counts: noCounts(), seconds: 0, cpuSum: 0, loopLagMs: 0, gap: false, ended: false, lostAtMs: null }
 }
 
-export function addSample(node: NodeTotal, { tally, vitals, last }: Sample): void {
+export function addSample(node: NodeTotal, { tally, warmup, vitals, last }: Sample): void {
   addCounts(node.counts, tally)
+  if (warmup !== null) node.warmupRequests = (node.warmupRequests ?? 0) + warmup.requests
   const { carriedOver } = tally
   if (carriedOver !== undefined) addCounts(node.counts, { ...noCounts(), ...carriedOver, planned: carriedOver.started })
   node.seconds++

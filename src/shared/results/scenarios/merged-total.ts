@@ -123,8 +123,10 @@ export function mergeNodes(
   return nodes
 }
 
-function addNode(to: NodeTotal, { counts, seconds, cpuSum, loopLagMs, gap, ended, lostAtMs }: NodeTotal): void {
+function addNode(to: NodeTotal, node: NodeTotal): void {
+  const { counts, warmupRequests, seconds, cpuSum, loopLagMs, gap, ended, lostAtMs } = node
   addCounts(to.counts, counts)
+  if (warmupRequests !== undefined) to.warmupRequests = (to.warmupRequests ?? 0) + warmupRequests
   to.seconds += seconds
   to.cpuSum += cpuSum
   to.loopLagMs = Math.max(to.loopLagMs, loopLagMs)

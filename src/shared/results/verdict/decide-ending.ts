@@ -1,6 +1,7 @@
 import { msg } from '../../messages/en/results.ts'
 import { Message, texts, type Text } from '../../messages/message.ts'
 import { CAUSES, outcomeOfCause, type Cause, type Remark, type Warning, type WarningKind } from '../ending.ts'
+import { missingLinesTexts, type LoggedLines } from '../logged-lines.ts'
 import type { Summary, Verdict } from '../summary.ts'
 import { endingOf } from '../outcome.ts'
 
@@ -21,6 +22,7 @@ export interface AfterLoad {
   teardown?: TeardownResult
   /** Set with `--fail-on worse`. */
   baseline?: BaselineResult
+  requestLog?: LoggedLines[] | undefined
 }
 
 export interface TeardownResult {
@@ -35,8 +37,10 @@ export type BaselineResult = { type: 'not-worse' } | { type: 'worse' | 'not-comp
 export type Decision = Required<Pick<Summary, 'verdict' | 'reason' | 'sentence' | 'ending'>>
 
 /** Decides how a run ended. Returns the fields of its summary that say so. */
-export function decideEnding(load: Judged, { markedAsFailed, teardown, baseline }: AfterLoad = {}): Decision {
-  let judged = load
+export function decideEnding(load: Judged, after: AfterLoad = {}): Decision {
+  const { markedAsFailed, teardown, baseline, requestLog = [] } = after
+  const ofLog = missingLinesTexts(requestLog).map((text) => warning('request-log', text))
+  let judged: Judged = { ...load, warnings: [...load.warnings, ...ofLog] }
   if (markedAsFailed !== undefined) judged = withMark(judged, markedAsFailed)
   if (teardown !== undefined) judged = withTeardown(judged, teardown)
   if (baseline !== undefined) judged = withBaseline(judged, baseline)

@@ -374,13 +374,15 @@ function metricsWithValues(aggregate: MeasuredRun, spec: TaskSpec): Pick<Summary
 function nodesOf(aggregate: MeasuredRun, { nodes }: SummaryMeta): Summary['nodes'] {
   return nodes.map(({ id, name, share }) => {
     const node = aggregate.nodes().get(id)
-    const { started, completed } = node?.counts ?? { started: 0, completed: 0 }
+    const { started, completed, requests } = node?.counts ?? { started: 0, completed: 0, requests: 0 }
     return {
       id,
       name,
       share,
       started,
       completed,
+      requests,
+      ...(node?.warmupRequests ? { warmupRequests: node.warmupRequests } : {}),
       cpuPercent: node === undefined || node.seconds === 0 ? 0 : significant(node.cpuSum / node.seconds),
       loopLagMsP99: significant(node?.loopLagMs ?? 0),
       lostAtMs: node?.lostAtMs ?? null,

@@ -35,7 +35,7 @@ export interface LogFormat {
   extensions: readonly string[]
   header: string
   /** Returns whole lines. Line breaks in values must be escaped or replaced. */
-  write?: (line: RequestLine) => string
+  write?: (line: RequestLine, node?: string) => string
   /** Instead of `write`, for a format with a line for each measured value. */
   measurements?: MeasurementFormat
 }
@@ -50,13 +50,24 @@ export const LOG_FORMATS: Record<LogFormatName, LogFormat> = {
       'waiting_ms,receiving_ms,bytes_sent,bytes_received,error_kind,error\n',
     write: csvLine,
   },
-  jsonl: { extensions: ['jsonl', 'ndjson', 'json'], header: '', write: (line) => `${JSON.stringify(line)}\n` },
+  jsonl: { extensions: ['jsonl', 'ndjson', 'json'], header: '', write: jsonLine },
   'k6-json': { extensions: [], header: '', measurements: K6_JSON },
   'k6-csv': { extensions: [], header: K6_CSV_HEADER, measurements: K6_CSV },
 }
 
+/** @param hasNodes whether the lines name their node. The formats of k6 have it among their tags. */
+export function headerOf(format: LogFormatName, hasNodes: boolean): string {
+  const { header, write } = LOG_FORMATS[format]
+  return hasNodes && write !== undefined ? header.replace('\n', ',node\n') : header
+}
+
+function jsonLine(line: RequestLine, node?: string): string {
+  const json = JSON.stringify(line)
+  return node === undefined ? `${json}\n` : `${json.slice(0, -1)},"node":${JSON.stringify(node)}}\n`
+}
+
 /** `join` writes null as an empty cell, and makes one string where `+` would leave forty pieces to collect. */
-function csvLine(line: RequestLine): string {
+function csvLine(line: RequestLine, node?: string): string {
   return [
     line.time,
     line.run,
@@ -77,7 +88,7 @@ function csvLine(line: RequestLine): string {
     line.bytes_sent,
     line.bytes_received,
     line.error_kind,
-    `${cell(line.error)}\n`,
+    node === undefined ? `${cell(line.error)}\n` : `${cell(line.error)},${cell(node)}\n`,
   ].join(',')
 }
 

@@ -6,19 +6,28 @@ const BATCH_CHARACTERS = 100_000
 /** Batches for any file but the first begin with its number between these characters, which begin no line. */
 const MARK = '\f'
 
+export interface LogFileSettings {
+  format: LogFormatName
+  failedOnly: boolean
+  /** The name of this node, if the file has the lines of several. */
+  node?: string | undefined
+}
+
 /** Collects the lines for one file of the request log. */
 export class LogBatch {
   readonly format: LogFormat
   readonly failedOnly: boolean
+  readonly node: string | undefined
   readonly #write: (lines: string) => void
   readonly #declared = new Set<string>()
   #lines = ''
 
   /** @param write is shared by all files, see {@link fileOfBatch}. */
-  constructor(file: number, format: LogFormatName, failedOnly: boolean, write: (lines: string) => void) {
+  constructor(file: number, { format, failedOnly, node }: LogFileSettings, write: (lines: string) => void) {
     this.format = LOG_FORMATS[format]
     this.failedOnly = failedOnly
-    this.#write = file === 0 ? write : (lines) => write(MARK + file + MARK + lines)
+    this.node = node
+    this.#write = (lines) => write(batchFor(file, lines))
   }
 
   add(lines: string): void {
@@ -34,13 +43,18 @@ export class LogBatch {
       this.#declared.add(metric.name)
       this.#write(declare(metric, thresholds))
     }
-    this.add(write(measurement))
+    const { node } = this
+    this.add(write(node === undefined ? measurement : { ...measurement, tags: { node, ...measurement.tags } }))
   }
 
   flush(): void {
     if (this.#lines !== '') this.#write(this.#lines)
     this.#lines = ''
   }
+}
+
+export function batchFor(file: number, lines: string): string {
+  return file === 0 ? lines : MARK + file + MARK + lines
 }
 
 export function fileOfBatch(batch: string): { file: number; lines: string } {

@@ -1,17 +1,14 @@
 import { english, type Text } from '../../../../shared/messages/message.ts'
 import type { Scrub } from '../../request/scrubber.ts'
-import type { LogFormatName, LoggedErrorKind, RequestLine } from './formats.ts'
+import type { LoggedErrorKind, RequestLine } from './formats.ts'
 import { LogMasking } from './log-masking.ts'
 import type { Measurement, Tags } from './k6-formats.ts'
 import { measurementOf } from './k6-measurements.ts'
-import { LogBatch } from './log-batch.ts'
+import { LogBatch, type LogFileSettings } from './log-batch.ts'
 
 /** What a node asks its engine to log. It has no path: only the node itself knows the file. */
-export interface LogSettings {
-  format: LogFormatName
-  failedOnly: boolean
-  /** The formats of further files. `failedOnly` does not apply to them. */
-  further?: LogFormatName[]
+export interface LogSettings extends LogFileSettings {
+  further?: LogFileSettings[]
   run: string
   scenario: string | null
   /** Set for requests before or after the load, such as `setup`. They have no user and no iteration. */
@@ -80,10 +77,9 @@ export class RequestLog {
   #isClosed = false
 
   constructor({ settings, write }: LogTarget, scrub: Scrub) {
-    const { format, failedOnly, further = [] } = settings
     this.settings = settings
     this.#masking = new LogMasking(scrub)
-    this.#batches = [format, ...further].map((name, file) => new LogBatch(file, name, failedOnly && file === 0, write))
+    this.#batches = [settings, ...(settings.further ?? [])].map((one, file) => new LogBatch(file, one, write))
     this.hasMeasurements = this.#batches.some((batch) => batch.format.measurements !== undefined)
   }
 
@@ -101,7 +97,7 @@ export class RequestLog {
       if (failure === null && batch.failedOnly) continue
       this.#beginBatch()
       line ??= this.#lineOf(request, now, failure)
-      if (batch.format.write !== undefined) batch.add(batch.format.write(line))
+      if (batch.format.write !== undefined) batch.add(batch.format.write(line, batch.node))
       // The WebSockets and gRPC calls of a script have metrics of their own.
       else if (request.tags === null || !/^(ws|grpc)s?:/i.test(request.url)) {
         const measurement = measurementOf(line, request.tags)

@@ -1,7 +1,7 @@
 import type { FileHandle } from 'node:fs/promises'
 import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { MAX_WAITING_BYTES, RequestLogFile } from '../../../src/main/app/request-log-file.ts'
+import { MAX_WAITING_BYTES, RequestLogFile } from '../../../../src/main/app/request-log/request-log-file.ts'
 
 function fileOn(disk: Promise<void>, maxBytes: number): { file: RequestLogFile; texts: string[]; warnings: string[] } {
   const texts: string[] = []
@@ -13,7 +13,7 @@ function fileOn(disk: Promise<void>, maxBytes: number): { file: RequestLogFile; 
   } as unknown as FileHandle
   const onOmission = (reason: string): void => void warnings.push(reason)
   return {
-    file: new RequestLogFile(handle, { header: 'h\n', maxBytes, compresses: false, onOmission }),
+    file: new RequestLogFile(handle, { header: () => 'h\n', maxBytes, compresses: false, onOmission }),
     texts,
     warnings,
   }
@@ -26,8 +26,8 @@ test('while the disk hangs, a fixed amount waits and the rest is counted; then w
   disk.resolve()
   await setImmediate()
   file.write('later\n')
-  expect(await file.close()).toEqual({ written: 17, leftOut: { slow: 4, limit: 0, failed: 0 }, error: null })
-  expect([texts.at(-1), warnings]).toEqual(['later\n', ['slow']])
+  expect(await file.close()).toEqual({ written: 17, leftOut: { 'slow-disk': 4 }, error: null })
+  expect([texts.at(-1), warnings]).toEqual(['later\n', ['slow-disk']])
 })
 
 test('the size limit counts bytes, and ends the file after a whole line', async () => {

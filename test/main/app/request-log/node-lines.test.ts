@@ -1,0 +1,70 @@
+import { expect, test } from 'vitest'
+import { linesOfNodes } from '../../../../src/main/app/request-log/node-lines.ts'
+import { missingLinesTexts } from '../../../../src/shared/results/logged-lines.ts'
+
+/** The worker has sent 100 of 200 requests, and 10 more in the warm-up. 20 of all have failed. */
+function worker({ file = {}, node = {}, senders = [], canSend = true }): object {
+  const summary = {
+    nodes: [{ id: 'w', name: 'w1', started: 50, requests: 100, warmupRequests: 10, lostAtMs: null, ...node }],
+    ledger: { started: 100 },
+    requests: { sent: 200 },
+    errors: [{ count: 20 }],
+  }
+  const received = senders.map(({ state = 'complete', lines, dropped = {}, written, holdUp = 'slow-link' }) => ({
+    report: { nodeId: 'w', name: 'w1', state, files: [{ lines, dropped }] },
+    counts: [{ written, leftOut: {} }],
+    holdUp,
+  }))
+  const own = { id: 'l', name: 'laptop', counts: [{ written: 100, leftOut: {} }] }
+  const evidence = { summary, own, received, canSend: new Map([['w', canSend]]) } as never
+  const nodes = linesOfNodes({ format: 'csv', failedOnly: false, closedBy: () => null, ...file }, 0, evidence)
+  const { lines, missing, isExact } = nodes[1]!
+  return { lines, missing, isExact, texts: missingLinesTexts([{ file: 'log.csv', nodes }]).join(' ') }
+}
+
+const killed = { state: 'sending', holdUp: 'node-lost' }
+
+test.each([
+  ['sends all', { senders: [{ lines: 112, written: 112 }] }, 112, {}, true],
+  [
+    'drops some, and is cut off at the end',
+    { senders: [{ lines: 110, dropped: { redis: 30 }, written: 60 }] },
+    60,
+    { redis: 30, 'slow-link': 20 },
+    true,
+  ],
+  [
+    'logs beyond the limit',
+    { file: { closedBy: () => 'limit' }, senders: [{ lines: 110, written: 60 }] },
+    60,
+    { limit: 50 },
+    true,
+  ],
+  ['is killed', { senders: [{ ...killed, lines: 100, written: 90 }] }, 90, { 'node-lost': 20 }, false],
+  ['is killed after a report', { senders: [{ ...killed, lines: 115, written: 115 }] }, 115, { 'node-lost': 0 }, false],
+  ['has not found the order', {}, 0, { redis: 110 }, true],
+  ['is of an older release', { canSend: false }, 0, { 'older-release': 110 }, true],
+  [
+    'is updated during the run',
+    { canSend: false, senders: [{ lines: 40, written: 40 }] },
+    40,
+    { 'older-release': 70 },
+    false,
+  ],
+  ['is as old as its master', { canSend: false, node: { requests: undefined } }, 0, { 'older-release': 100 }, false],
+  [
+    'is old, and only failures count',
+    { canSend: false, file: { failedOnly: true } },
+    0,
+    { 'older-release': 10 },
+    false,
+  ],
+])('the lines of a worker that %s are accounted for', (_, given, lines, missing, isExact) => {
+  expect(worker(given)).toEqual({ lines, missing, isExact, texts: expect.any(String) })
+})
+
+test('the warning does not give the number of a lost worker as exact', () => {
+  expect(worker({ senders: [{ ...killed, lines: 100, written: 90 }] })).toMatchObject({
+    texts: expect.stringContaining('Missing lines: at least 20 (w1: 20).'),
+  })
+})
