@@ -23,7 +23,11 @@ export function codeFolders(entry: URL): string[] {
  * @param addons whether it may load native addons. Never for untrusted code.
  */
 export function rights(readable: readonly string[], addons: boolean = false): string[] {
-  const paths = new Set(readable.flatMap((path) => [path, existsSync(path) ? realpathSync(path) : path]))
+  // A restricted process may not follow links. Its threads get the paths under which they open their files.
+  const isRestricted = process.permission !== undefined
+  const paths = new Set(
+    readable.flatMap((path) => [path, isRestricted || !existsSync(path) ? path : realpathSync(path)]),
+  )
   return [
     '--permission',
     ...[...paths].map((path) => `--allow-fs-read=${path}`),

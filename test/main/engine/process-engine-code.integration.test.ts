@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createSecureServer } from 'node:http2'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
@@ -62,7 +62,7 @@ test('in a run and in a try, steps with code can do all that plain steps can', a
   const task = {
     load: ONCE,
     code: { after: "pm.environment.set('count', (pm.environment.get('count') ?? 0) + 1)" },
-    data: { users: { csv: 'users.csv' } },
+    data: { users: { csv: 'link/users.csv' } },
     auth: { type: 'oauth2', tokenUrl: `${url}/token`, clientId: 'me', clientSecret: 'secret' },
     transport: { timeout: PATIENT, protocol: 'http2', proxy: proxy.url, cacert: ca, ...client },
     steps: [
@@ -82,6 +82,8 @@ test('in a run and in a try, steps with code can do all that plain steps can', a
     'large.bin': Buffer.alloc(LARGE),
   }
   const { path, stampede } = project(task, files)
+  // The data folder of a worker's service is a link too.
+  symlinkSync(path, join(path, 'link'), 'junction')
   const expected = [
     `2.0 /page/ann Bearer abc ${createHmac('sha256', 'open-sesame').update('text').digest('hex')}`,
     expect.stringMatching(/^2.0 \/cup.png/),
