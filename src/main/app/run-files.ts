@@ -8,6 +8,7 @@ import type { FileProgress } from '../../shared/results/run.ts'
 import { largeFilesOf, MAX_TRANSFER_BYTES, withFilesAt } from '../../shared/task/running/local-files.ts'
 import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import type { TaskSpec, UploadSpec } from '../../shared/task/task.ts'
+import { iterationSpec } from '../../shared/task/workload/steps.ts'
 import type { FileExchange, FileOffer } from '../backend/run-files.ts'
 import { FileCache, type IncomingFile } from '../data/file-cache.ts'
 import { hasContent } from '../data/upload-files.ts'
@@ -52,7 +53,8 @@ export class RunFiles {
     const runId = wholeOf(ofScenario)?.id ?? ofScenario
     const hasScriptFiles = spec.script !== undefined && localPartsOf(spec.script)?.files !== undefined
     const bundle = hasScriptFiles ? null : bundleOf(spec.script)
-    const files = [...largeFilesOf(spec), ...(bundle === null ? [] : [{ ...bundle, path: '' }])]
+    // Setup and teardown are executed where the run was started.
+    const files = [...largeFilesOf(iterationSpec(spec)), ...(bundle === null ? [] : [{ ...bundle, path: '' }])]
     if (files.length === 0) return spec
     over.throwIfAborted()
     const run = this.#join(runId, over)
@@ -99,9 +101,11 @@ export class RunFiles {
       else missing.set(file.hash, file)
     }
     for (const hash of found.keys()) missing.delete(hash)
+    const offer = (): unknown => this.offered.has(runId) || run.offer.add([...found.values()].map(sourceOnDisk))
+    offer()
     if (missing.size > 0) await this.#receive(runId, run, [...missing.values()], over)
     for (const file of missing.values()) found.set(file.hash, { ...file, path: this.#cache.pathOf(file) })
-    if (!this.offered.has(runId)) run.offer.add([...found.values()].map(sourceOnDisk))
+    offer()
     return new Map([...found].map(([hash, { path }]) => [hash, path]))
   }
 

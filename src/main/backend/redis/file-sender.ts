@@ -2,6 +2,7 @@ import { setTimeout } from 'node:timers/promises'
 import { ulid } from 'ulid'
 import type { FileOffer, FileSource } from '../run-files.ts'
 import type { RedisClient } from './clients.ts'
+import { failureOf } from './failures.ts'
 import { FILES_BEAT_MS, pieceName, shortHash, WINDOW_PIECES, type FileBoard, type Want } from './file-board.ts'
 import { LinkPace, PIECE_BYTES, pieceCount, piecesBetween } from './link-pace.ts'
 import type { RedisSpace } from './space.ts'
@@ -10,7 +11,11 @@ import type { RedisSpace } from './space.ts'
 const SILENT_RECEIVER_MS = 4000
 /** The shortest pause between two looks at what is wanted, ms. */
 const LOOK_EVERY_MS = 15
+/** If Redis is nearly full, fewer pieces are put into it at a time, down to this number. */
 const SMALLEST_WINDOW = 16
+const EAGER_MS = 15_000
+/** How long `close` waits for a link that may be dead, ms. */
+const CLOSE_WITHIN_MS = 1000
 
 interface Piece {
   name: string
@@ -51,17 +56,20 @@ export class FileSender implements FileOffer {
 
   close(): Promise<void> {
     this.#closing.abort()
-    return this.#ended
+    return Promise.race([this.#ended, setTimeout(CLOSE_WITHIN_MS, undefined, { ref: false })])
   }
 
   async #run(): Promise<void> {
-    while (await this.#pause(FILES_BEAT_MS / 2)) {
+    // Most nodes ask at the start of a run, and only a few later.
+    const since = performance.now()
+    while (await this.#pause(performance.now() - since < EAGER_MS ? FILES_BEAT_MS / 2 : 2 * FILES_BEAT_MS)) {
       try {
         if (this.#files.size > 0 && (await this.#board.hasWants()))
           await this.#space.transfer((redis) => this.#serve(redis))
-      } catch {
-        // It is tried again, with less data in case Redis is nearly full. Receivers report it if nothing arrives.
-        this.#window = Math.max(SMALLEST_WINDOW, Math.floor(this.#window / 4))
+      } catch (error) {
+        // It is tried again. Receivers report it if nothing arrives.
+        if (failureOf((error as Error).cause, false) === 'full')
+          this.#window = Math.max(SMALLEST_WINDOW, Math.floor(this.#window / 4))
       }
       await this.#release()
     }
@@ -81,7 +89,8 @@ export class FileSender implements FileOffer {
 
   /** Returns when this process has nothing that is wanted, or is no longer the sender. */
   async #send(redis: RedisClient, pace: LinkPace, first: Piece[]): Promise<void> {
-    const stored = new Set(await redis.hkeys(this.#board.piecesKey))
+    const { piecesKey } = this.#board
+    let stored = new Set(await redis.hkeys(piecesKey))
     let wanted = first
     let lookedAt = performance.now()
     let look: Promise<void> | null = null
@@ -92,7 +101,7 @@ export class FileSender implements FileOffer {
       const unwanted = [...stored].filter((name) => !names.has(name))
       const surplus = unwanted.slice(0, Math.max(0, unwanted.length + names.size - this.#window))
       for (const name of surplus) stored.delete(name)
-      if (surplus.length > 0) await redis.hdel(this.#board.piecesKey, ...surplus)
+      if (surplus.length > 0) await redis.hdel(piecesKey, ...surplus)
       ;[look, lookedAt] = [null, performance.now()]
     }
     while (wanted.length > 0 && !this.#closing.signal.aborted) {
@@ -100,8 +109,13 @@ export class FileSender implements FileOffer {
       if (look === null && performance.now() - lookedAt >= LOOK_EVERY_MS) pace.watch((look = lookAgain()))
       const next = wanted.filter(({ name }) => !stored.has(name)).slice(0, room)
       for (const { name } of next) stored.add(name)
-      if (next.length === 0) await (look ?? setTimeout(LOOK_EVERY_MS))
-      else pace.carry(next.length, this.#put(redis, await contentsOf(next)))
+      if (next.length > 0) {
+        pace.carry(next.length, this.#put(redis, await contentsOf(next)))
+        continue
+      }
+      await (look ?? setTimeout(LOOK_EVERY_MS))
+      // Redis may have lost pieces. It answers in order, so it has counted all that were written or deleted.
+      if ((await redis.hlen(piecesKey)) !== stored.size) stored = new Set(await redis.hkeys(piecesKey))
     }
     await look
   }
@@ -114,15 +128,19 @@ export class FileSender implements FileOffer {
 
   /** The first pieces that are wanted and that this process has, in order. Null if nobody wants anything. */
   async #wanted(redis: RedisClient): Promise<Piece[] | null> {
-    const ranges: Want['ranges'] = []
+    const wants: Want[] = []
     for (const [receiver, want] of await this.#board.wants(redis))
-      if (want !== null && this.#isAlive(receiver, want)) ranges.push(...want.ranges)
+      if (want !== null && this.#isAlive(receiver, want)) wants.push(want)
       else await this.#board.forget(receiver)
-    if (ranges.length === 0) return null
+    if (wants.length === 0) return null
+    // A receiver cannot use anything that comes after a file that this process lacks.
+    const ranges = wants.flatMap(({ ranges: all }) => {
+      const lacking = all.findIndex(([short]) => !this.#files.has(short))
+      return lacking < 0 ? all : all.slice(0, lacking)
+    })
     const pieces: Piece[] = []
     for (const [short, from, to] of ranges.sort(([a, i], [b, j]) => (a === b ? i - j : a < b ? -1 : 1))) {
-      const file = this.#files.get(short)
-      if (file === undefined) continue
+      const file = this.#files.get(short)!
       const last = pieces.at(-1)
       const first = Math.max(from, last?.file === file ? last.number + 1 : 0)
       const end = Math.min(to, pieceCount(file.bytes), first + this.#window - pieces.length)

@@ -217,6 +217,7 @@ function usefulNodes({ load }: ActiveRunState, fraction: number): number {
 }
 
 function hasTakenTooLong({ invitedAt, report }: Participant, { now }: Round): boolean {
+  if (report?.phase === 'prepare' && report.files !== undefined) return false
   return now - invitedAt > (report?.phase === 'prepare' ? READY_IF_PREPARING_MS : READY_WITHIN_MS)
 }
 

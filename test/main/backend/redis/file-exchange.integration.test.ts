@@ -90,11 +90,12 @@ test('files of every size reach three nodes, are sent once, and Redis holds only
 })
 
 test('a transfer continues in the middle of a piece, after a broken connection, and after Redis has lost its data', async () => {
-  const content = randomBytes(40e6)
+  const content = randomBytes(50e6)
   const [source, wire] = [sourceOf(content), await startFaultProxy(server.port)]
   onTestFinished(() => wire.stop())
   const sink = sinkOf(source, content.subarray(0, 10_000_123))
-  const faults = [() => wire.reset(), () => admin.commands.flushall()]
+  const isFull = async () => (await admin.commands.hlen('{stampede:files}:files:broken:pieces')) === 1000
+  const faults = [() => wire.reset(), () => until('a full window', isFull).then(() => admin.commands.flushall())]
   sink.afterAppend = async () => sink.received > 25e6 - faults.length * 5e6 && faults.shift()?.()
   await offering('broken', [source])
   const address = login.address.replace(`${server.port}`, `${wire.port}`)
@@ -116,15 +117,22 @@ test('a node that hangs does not hold up the others', async () => {
   expect([other.isRight, await late]).toEqual([true, 'stopped'])
 })
 
-test('a worker that has a file takes over from the starter, which sends the rest', async () => {
-  const [shared, own] = [randomBytes(30e6), randomBytes(1e6)]
-  const [ofStarter, ofWorker, rest] = [sourceOf(shared), sourceOf(shared), sourceOf(own)]
+test('a worker that has a file takes over from the starter, which sends those before and after it', async () => {
+  const shared = randomBytes(30e6)
+  const [ofStarter, ofWorker] = [sourceOf(shared), sourceOf(shared)]
+  const others = (isWanted: (hash: string) => boolean) => {
+    for (;;) {
+      const source = sourceOf(randomBytes(100))
+      if (isWanted(source.hash)) return source
+    }
+  }
+  const [before, after] = [others((hash) => hash < ofWorker.hash), others((hash) => hash > ofWorker.hash)]
   const read = ofStarter.read.bind(ofStarter)
   ofStarter.read = (...args) => new Promise((resolve) => setTimeout(() => resolve(read(...args)), args[1] / 100))
-  await Promise.all([offering('peers', [ofStarter, rest]), offering('peers', [ofWorker], false)])
-  const sinks = [sinkOf(ofStarter), sinkOf(rest)]
+  await Promise.all([offering('peers', [before, ofStarter, after]), offering('peers', [ofWorker], false)])
+  const sinks = [after, ofStarter, before].map((source) => sinkOf(source))
   await (await machine()).receive('peers', sinks, NEVER)
-  expect(sinks.map(({ isRight }) => isRight)).toEqual([true, true])
+  expect(sinks.map(({ isRight }) => isRight)).toEqual([true, true, true])
   expect(ofStarter.sent).toBeLessThan(3e6)
 })
 
