@@ -1,4 +1,4 @@
-import { hasStepCode, type InitialValue, type VariableScope } from '../task/code.ts'
+import { hasStepCode, textOfInitial, type VariableScope } from '../task/code.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import type { ScenarioSpec, StepSpec, TaskSpec } from '../task/task.ts'
 import { ofEach } from '../records.ts'
@@ -49,12 +49,10 @@ function withCurrentBase(step: StepSpec, values: ReadonlyMap<string, string>): S
 
 /** The variables that each user starts with. Those of data files are left out, because they differ between rows. */
 function initialTexts({ code, vars = {}, env = {} }: TaskSpec): Map<string, string> {
-  const textOf = (initial: InitialValue): string =>
-    typeof initial === 'object' ? (initial?.value ?? '') : String(initial)
   const declared = (scope: VariableScope): [string, string][] =>
     Object.entries(code?.variables?.[scope] ?? {}).map(([name, one]) => [
       name,
-      filledUrl(textOf(one), { vars, env }).replaceAll(`{{'{{'}}`, '{{'),
+      filledUrl(textOfInitial(one), { vars, env }).replaceAll(`{{'{{'}}`, '{{'),
     ])
   const used = JSON.stringify(code?.variables ?? {})
   const unused = (kind: string, all: Record<string, string>): [string, string][] =>

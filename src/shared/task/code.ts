@@ -39,6 +39,11 @@ export type VariableScope = (typeof VARIABLE_SCOPES)[number]
 export type InitialValue = string | number | boolean | null | { value: string; type: (typeof VALUE_TYPES)[number] }
 export const VALUE_TYPES = ['string', 'number', 'boolean', 'json', 'auto'] as const
 
+/** As it is written, before its variables are filled in. Empty for null. */
+export function textOfInitial(initial: InitialValue): string {
+  return typeof initial === 'object' ? (initial?.value ?? '') : String(initial)
+}
+
 /** Marks a step whose request is filled in and encoded as Postman does it, with the variables `{{pm NAME}}`. */
 export interface PostmanOrigin {
   /** For `pm.info` and `setNextRequest`. Default: the name of the step. */

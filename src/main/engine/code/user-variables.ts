@@ -1,4 +1,5 @@
-import type { InitialValue, VariableScope as ScopeName } from '../../../shared/task/code.ts'
+import { variableTextsIn } from '../../../shared/task/code-parts.ts'
+import { textOfInitial, type InitialValue, type VariableScope as ScopeName } from '../../../shared/task/code.ts'
 import { isField } from '../../../shared/task/expressions/field-names.ts'
 import { DRAWN, parseTemplate, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { typeNameOf, valueNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
@@ -44,9 +45,7 @@ export class TaskVariables {
 
   constructor(spec: TaskSpec, values: IterationValues) {
     const { code: { variables = {} } = {}, vars = {}, env = {}, setupValues = {} } = spec
-    const used = Object.values(variables)
-      .flatMap((scope) => Object.values(scope))
-      .flatMap((initial) => variablesOf(textOfInitial(initial) ?? ''))
+    const used = variableTextsIn({ code: { variables } }).flatMap(({ text }) => variablesOf(text))
     const unused = (kind: string, all: Record<string, string>): [string, CodeVariable][] =>
       Object.entries(all)
         .filter(([name]) => !used.some((one) => one.kind === kind && 'name' in one && one.name === name))
@@ -104,17 +103,12 @@ function addSetupVariables(scopes: TaskVariables['fixed'], values: Record<string
   })
 }
 
-function textOfInitial(initial: InitialValue): string | null {
-  return typeof initial === 'string' ? initial : typeof initial === 'object' ? (initial?.value ?? null) : null
-}
-
 const NUMBER = /^[-+]?(?:\d+(?:\.\d+)?|\.\d+)(?:e[-+]?\d+)?$/i
 
 function compileInitial(initial: InitialValue, sources: ValueSources): (n: number) => CodeVariable {
-  const written = textOfInitial(initial)
-  if (written === null) return () => ({ value: initial })
-  const textFor = compilePlainText(written, sources)
-  const type = typeof initial === 'object' ? initial?.type : undefined
+  if (initial === null || typeof initial === 'number' || typeof initial === 'boolean') return () => ({ value: initial })
+  const textFor = compilePlainText(textOfInitial(initial), sources)
+  const type = typeof initial === 'object' ? initial.type : undefined
   return (n) => {
     const text = textFor(n)
     if (type === 'json' && text === 'null') return { value: null, isNotInserted: true }

@@ -6,6 +6,7 @@ import { MASK } from '../../../shared/task/secrets/mask-spec.ts'
 import { maskNamed, maskHeader, secretsInBody } from '../../../shared/task/masking.ts'
 import { spellingsOf, type Spellings } from '../../../shared/task/secrets/secret-spellings.ts'
 import { scriptsIn, textOfCode } from '../../../shared/task/code-parts.ts'
+import { textOfInitial } from '../../../shared/task/code.ts'
 import { secretLiterals } from '../../../shared/task/secrets/code-secrets.ts'
 import { echoesOf } from '../../../shared/task/secrets/secret-fields.ts'
 import { secretValues, withNamedSecrets } from '../../../shared/task/secrets/secret-columns.ts'
@@ -153,7 +154,7 @@ function initialSecrets(code: Sources['code'], auth: AuthSpec | undefined, steps
   return Object.values(code.variables)
     .flatMap((scope) => Object.entries(scope))
     .filter(([name]) => sent.has(name) || maskNamed(name, '') === MASK)
-    .map(([, initial]) => String(typeof initial === 'object' ? (initial?.value ?? '') : initial))
+    .map(([, initial]) => textOfInitial(initial))
 }
 
 function authsOf(ofTask: AuthSpec | undefined, steps: readonly StepSpec[]): AuthSpec[] {
