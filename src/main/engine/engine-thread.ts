@@ -87,12 +87,15 @@ const commonParts = new CommonParts()
 const scriptData = { files: new Map(), texts: new Map(), buffers: new Map(), arrays: new Map() }
 const scenarioGroups = new Map<number | undefined, ScenarioGroup>()
 let sharedTicker: SharedTicker | undefined
-let restricted: Promise<unknown> | undefined
+let restrictedForScript: Promise<void> | undefined
+/** Set as soon as a run with code in its steps is prepared. */
+let codeRuntime: ReturnType<typeof LoadCodeRuntime> | undefined
 
 async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
   const { spec } = plan
   const { send, lease } = hosted
-  if (hasCode(spec)) await (restricted ??= hasScript(spec) ? restrictForScript() : restrictForCode())
+  if (hasScript(spec)) await (restrictedForScript ??= restrictForScript())
+  else if (hasCode(spec)) await (codeRuntime ??= restrictForCode())
   const userPlan = userPlanOf(plan)
   const data = cursorsOf(plan.data, plan.seed, userPlan.userOfIteration, hosted.numberings)
   const lastRow = lastRowOf(spec, data)
@@ -264,7 +267,7 @@ async function laneForSteps(
     userPlan,
     tokens: () => tokens,
     log: (text) => send(logReport(text)),
-    code: code && (await (await restrictForCode())(spec, { log: (level, text) => code.log(level, text, 'console') })),
+    code: code && (await (await codeRuntime!)(spec, { log: (level, text) => code.log(level, text, 'console') })),
   })
   recorded.recorder.log = code?.kept
   return recorded
