@@ -75,6 +75,16 @@ export class SqliteDatabase {
     }
   }
 
+  /** Like {@link transaction}, for deleting much that is not secret. Its pages are freed without being overwritten. */
+  bulkTransaction<T>(step: () => T): T {
+    this.#guarded(() => this.#database.exec('PRAGMA secure_delete = FAST'))
+    try {
+      return this.transaction(step)
+    } finally {
+      this.#guarded(() => this.#database.exec('PRAGMA secure_delete = ON'))
+    }
+  }
+
   close(): void {
     this.#statements.clear()
     if (this.#database.isOpen) this.#database.close()
@@ -148,7 +158,9 @@ function opened(path: string): DatabaseSync {
   keepPrivate(path)
   const database = new DatabaseSync(path, { timeout: BUSY_MS })
   try {
-    database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL')
+    // A task and the state of its run hold secrets while it runs, such as the tokens of its setup. By default, SQLite
+    // leaves replaced and deleted rows readable in the file.
+    database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA secure_delete = ON')
     migrate(database, path)
     return database
   } catch (error) {

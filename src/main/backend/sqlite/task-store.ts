@@ -259,7 +259,7 @@ class SqliteTaskStore implements LocalTaskStore {
   }
 
   async deleteRun(id: string): Promise<void> {
-    this.#database.transaction(() => {
+    this.#database.bulkTransaction(() => {
       const row = this.#database.get('SELECT ended_at FROM runs WHERE id = ?', id)
       if (row === undefined) throw unknownRun(id)
       if (row['ended_at'] === null) throw unfinishedRun()

@@ -65,6 +65,19 @@ describe('a SQLite file with tasks and runs', () => {
     await second.close()
   })
 
+  test('keeps no trace of the secrets that a task and its run held while it ran', async () => {
+    const store = openSqliteTaskStore(path)
+    const task = await store.create(specOf())
+    const spec = specOf({ env: { TOKEN: 'of-the-setup '.repeat(1000) } })
+    await store.change(task.id, { type: 'start', runId: 'run', spec })
+    await store.openRun(openRunOf('run', task.id, { spec }))
+    await store.appendPoints('run', [pointOf(1000)], [], JSON.stringify({ spec }))
+    await store.closeRun('run', summaryOf('run', task.id))
+    await store.change(task.id, { type: 'finished' })
+    await store.close()
+    expect(readFileSync(path).includes('of-the-setup')).toBe(false)
+  })
+
   test('lists the changes of other processes, and parses only changed tasks again', async () => {
     const [store, other] = [openSqliteTaskStore(path), openSqliteTaskStore(path)]
     const [same, changed, started, deleted] = [
