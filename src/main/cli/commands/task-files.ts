@@ -49,7 +49,9 @@ export async function importFile(words: readonly [string, string?], flags: Impor
     flags.config ?? source,
     flags.output === undefined ? '.' : dirname(flags.output),
   )
-  const text = taskYaml(spec)
+  // Task files are shared and committed, and environments are kept apart from their collections for that reason.
+  const env = Object.entries(spec.env ?? {}).filter(([name]) => !imported.secretsOfFiles.includes(name))
+  const text = taskYaml({ ...spec, env: Object.fromEntries(env) })
   if (flags.output === undefined) process.stdout.write(text)
   else await writeTaskFile(flags.output, text, 'Choose another name, e.g. -o other.yaml')
   unusedImportFlags(imported, flags).forEach(warningPrinter(flags))
@@ -91,7 +93,7 @@ function knownFormat(format: string): ImportInput['format'] {
   return known
 }
 
-function printNotes({ spec, taken, skipped }: Imported, { output, lang }: ImportFlags): void {
+function printNotes({ spec, taken, skipped, secretsOfFiles }: ImportedFile, { output, lang }: ImportFlags): void {
   const language = terminalLanguage(lang)
   const word = words(language)
   const print = (line: string): void => void process.stderr.write(`${line}\n`)
@@ -99,6 +101,7 @@ function printNotes({ spec, taken, skipped }: Imported, { output, lang }: Import
   print(word('imported', { name: spec.name, what: sentences }))
   if (skipped.length > 0) print(word('leftOut'))
   for (const { what, sentence } of notesByReason(skipped, language)) print(`  ${what}: ${sentence}`)
+  if (secretsOfFiles.length > 0) print(word('secretsNotWritten', { names: secretsOfFiles.join(', ') }))
   if (output !== undefined) print(word('wrote', { file: quoteForAnyShell(output) }))
 }
 

@@ -43,6 +43,8 @@ export interface ImportFlags extends DataFlags {
 export interface ImportedFile extends Imported {
   /** What `--env` has given in vain: values by their names, and paths of files. */
   unused: { values: Record<string, string>; files: string[] }
+  /** The names in `env` whose values are secrets from the files of `--env`. */
+  secretsOfFiles: string[]
 }
 
 /**
@@ -99,7 +101,27 @@ export async function importedFrom(
       (_, i) => !mayUse(imported, Object.keys(givenValues([files[i]!])), [...texts, ...files.toSpliced(i, 1)]),
     ),
   }
-  return { ...withGiven(imported, values), unused }
+  const whole = withGiven(imported, values)
+  return { ...whole, unused, secretsOfFiles: secretsFrom(files, whole.spec, [text, configText ?? ''], values) }
+}
+
+/**
+ * An import puts only secrets and empty values into `env`. It may have joined several, so a value is also taken to be from
+ * the files if the imported texts do not contain it.
+ */
+function secretsFrom(
+  files: readonly string[],
+  { env = {} }: TaskSpec,
+  texts: readonly string[],
+  given: ReadonlyMap<string, string>,
+): string[] {
+  if (files.length === 0) return []
+  const isIn = (all: readonly string[], value: string): boolean =>
+    all.some((one) => one.includes(value) || one.includes(JSON.stringify(value).slice(1, -1)))
+  const typed = new Set(given.values())
+  return Object.entries(env)
+    .filter(([, value]) => value !== '' && !typed.has(value) && (isIn(files, value) || !isIn(texts, value)))
+    .map(([name]) => name)
 }
 
 function withGiven(imported: Imported, values: ReadonlyMap<string, string>): Imported {
