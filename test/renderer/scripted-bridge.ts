@@ -237,6 +237,9 @@ function scriptedApi(script: Script, send: ScriptedBridge['send']): Api {
     },
     'cluster.get': async () => script.cluster,
     'cluster.changeOver': async () => ({}),
+    'cluster.membership': async () => ({ source: null, joined: null }),
+    'cluster.join': async () => ({ source: null, joined: null }),
+    'cluster.leave': async () => ({ source: null, joined: null }),
     'cluster.elections': async () => script.elections,
     'import.parse': async () => script.imported ?? missing('import'),
     'import.script': async ({ script }) => {

@@ -15,7 +15,7 @@ const LOOK_BACK_RUNS = 50
 
 type Parts = Pick<
   ApiParts,
-  'tasks' | 'cluster' | 'capabilities' | 'recordings' | 'data' | 'changeOver' | 'newId' | 'thisNode'
+  'tasks' | 'cluster' | 'capabilities' | 'recordings' | 'data' | 'changeOver' | 'membership' | 'newId' | 'thisNode'
 >
 type NodeCommand = Extract<keyof Api, `node.${string}`>
 type ClusterCommand = Extract<keyof Api, 'app.capabilities' | `cluster.${string}`>
@@ -28,6 +28,7 @@ export function clusterCommands(
 ): Pick<Api, NodeCommand | ClusterCommand> {
   return {
     ...nodeCommands(parts, watch),
+    ...parts.membership,
     'app.capabilities': async () => ({
       ...parts.capabilities,
       recording: await parts.recordings.canOpen(),

@@ -1,3 +1,4 @@
+import { JOIN_WORKER } from '../../shared/cluster/host-commands.ts'
 import type { Lease, NodeInfo } from '../../shared/cluster/cluster.ts'
 import { Membership } from '../../shared/cluster/membership.ts'
 import {
@@ -21,6 +22,8 @@ export interface ThisNode {
   namespace: string | null
   /** Whether the cluster has a secret, which a new node needs to join. */
   secured: boolean
+  /** Whether this node has joined with a join code. New nodes then do so too. */
+  hasJoinCode?: boolean
 }
 
 /** Number of former nodes whose names are remembered. */
@@ -213,6 +216,7 @@ export class ClusterWatch {
   #commands(): Pick<ClusterView, 'joinCommand' | 'sentinelCommand'> {
     const { mode, address, namespace, secured } = this.#here
     if (mode === 'local' || address === null) return { joinCommand: null, sentinelCommand: null }
+    if (this.#here.hasJoinCode === true) return { joinCommand: JOIN_WORKER, sentinelCommand: null }
     const where = [
       `--redis ${quoteForAnyShell(address)}`,
       ...(namespace === null || namespace === 'default' ? [] : [`--namespace ${namespace}`]),

@@ -187,6 +187,9 @@ export const inputSchemas = {
   'node.markLost': byId,
   'cluster.get': empty,
   'cluster.changeOver': empty,
+  'cluster.membership': empty,
+  'cluster.join': z.strictObject({ code: z.string() }),
+  'cluster.leave': empty,
   'cluster.elections': empty,
   'import.parse': z.strictObject({
     format: z.enum([...IMPORT_FORMATS, 'auto']),

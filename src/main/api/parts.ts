@@ -78,6 +78,7 @@ export interface ApiParts {
    * `cannot-start` if joining fails.
    */
   changeOver: () => Promise<void>
+  membership: MembershipCommands
   /** Adds an imported run to the history of this machine; returns false if it is there already. */
   keepRun: (run: Run, summary: Summary) => Promise<boolean>
   /** Copies a run of the cluster to this machine, so that it stays after leaving. */
@@ -186,3 +187,5 @@ export type SecretName =
   | 'console-session'
   | `project:${string}`
   | `environment:${string}`
+
+export type MembershipCommands = Pick<Api, 'cluster.membership' | 'cluster.join' | 'cluster.leave'>

@@ -9,11 +9,11 @@ import type { RunView } from '../../shared/results/run.ts'
 import { createApi } from '../api/api.ts'
 import { EventHub, NoticeSender, type On } from '../api/events.ts'
 import { withChangeListener, feedCluster, feedRuns, feedTasks } from '../api/feeds.ts'
-import type { ApiParts, CurrentRecording, Runner, SecretStore } from '../api/parts.ts'
+import type { ApiParts, CurrentRecording, MembershipCommands, Runner, SecretStore } from '../api/parts.ts'
 import { currentRecording } from '../api/record-commands.ts'
 import { applyRetention, readSettings } from '../api/settings.ts'
 import { guardTargets, nodeGuard } from '../api/target-guard.ts'
-import { openBackend, type Backend } from '../backend/open/backend.ts'
+import { openBackend, type Backend, type BackendOptions } from '../backend/open/backend.ts'
 import type { Patience } from '../backend/cluster-state.ts'
 import type { Cipher } from '../backend/secrets.ts'
 import { SENDING_TASK, type TaskStore } from '../backend/task-store.ts'
@@ -58,7 +58,7 @@ export interface AppOptions extends OwnNodeOptions {
   /** The user has typed the target and so agreed to load it, as on the command line. */
   targetConsent?: boolean
   /** The cluster to join, and the settings of this node in it. By default this machine works alone. */
-  cluster?: Pick<ClusterConfig, 'redis' | 'node'>
+  cluster?: Pick<ClusterConfig, 'redis' | 'node'> & Partial<Pick<ClusterConfig, 'chosenBy'>>
   /** The keychain of the system. By default secrets are stored in a file that only this user may read. */
   cipher?: Cipher
   /** If set, the app waits until the cluster's Redis is available. By default it tries to connect once. */
@@ -67,6 +67,8 @@ export interface AppOptions extends OwnNodeOptions {
   events?: { hub: EventHub; board: NoticeSender }
   /** Joins the cluster of the settings while the app runs. */
   changeOver?: () => Promise<void>
+  /** Joins and leaves the cluster of a join code while the app runs. */
+  membership?: MembershipCommands
   /** While it has an open folder, the files in that folder are the tasks. */
   project?: Project | undefined
   host?: Capabilities['host']
@@ -104,6 +106,8 @@ export interface App {
   readonly address: string | null
   /** False for the run of someone else, if this node sends only its own. */
   mayTakePartIn(runId: string): boolean
+  /** Whether this process has started the run. */
+  hasStarted(runId: string): boolean
   /** Calls into the script of a run that was started here, after the run has ended. */
   readonly scripts: Pick<ScriptStages, 'scrubberOf' | 'handleSummary'>
   /** Waits for the teardown of a run that was started here and has ended. Resolves with the error of a script's. */
@@ -153,6 +157,7 @@ export async function createApp(options: AppOptions): Promise<App> {
     nodeId: node.id,
     address: backend.address,
     mayTakePartIn: (runId) => !limits.ownRunsOnly || context.ownRuns.has(runId),
+    hasStarted: (runId) => context.ownRuns.has(runId),
     scripts: context.scripts,
     tearDown: (runId) => context.stages.tearDown(runId),
     addComparison: (runId, baseline) => context.results.add(runId, { baseline }),
@@ -253,7 +258,7 @@ async function openContext(options: AppOptions): Promise<Context> {
     storePath: options.memoryStore === true ? ':memory:' : storePathOf(options.dataDir),
     onNotice: (text, level = 'warn', id) => board.notify(level, text, noticeFields(id)),
     onChangedSummary: (summary) => ownRuns.has(summary.run.id) || results.show(summary),
-    combine: options.stays === true,
+    ...combinationOf(options),
     ...redisOf(options),
     ...(options.patience === undefined ? {} : { patience: options.patience }),
   })
@@ -345,7 +350,8 @@ function apiParts(
 ): Omit<ApiParts, 'place'> {
   const { cluster, live, local, mode, address, namespace } = backend
   const guard = options.targetConsent === true ? null : guardTargets()
-  const secured = (options.cluster?.redis?.secret ?? '') !== ''
+  const { redis } = redisOf(options)
+  const secured = (redis?.secret ?? '') !== ''
   return {
     tasks,
     secrets,
@@ -354,7 +360,7 @@ function apiParts(
     viewOfOtherProcess: (runId) => others?.view(runId) ?? null,
     ...environmentParts({ options, hub, backend, secrets }),
     settings: local,
-    thisNode: { id: nodeId, mode, address, namespace, secured },
+    thisNode: { id: nodeId, mode, address, namespace, secured, hasJoinCode: redis?.fromJoinCode === true },
     capabilities: capabilitiesOf(options.host ?? 'console', secrets),
     data: () =>
       options.memoryStore === true ? null : storedIn(dataDirOf(options.dataDir), storePathOf(options.dataDir)),
@@ -379,7 +385,7 @@ function apiParts(
       ])
       return probeRedis({ ...connection, ...sentinelLoginOf({ flags: {}, env: process.env, file: {} }) })
     },
-    changeOver: options.changeOver ?? keepCluster,
+    ...clusterChanges(options),
     keepRun: (run, summary) => local.keepRun(run, summary),
     ...(backend.combined === null ? {} : { keepCopy: backend.combined.keepCopy, clusterTasks: backend.tasks }),
     newId: ulid,
@@ -496,6 +502,23 @@ async function filesOf({ files }: Backend, { dataDir }: AppOptions): Promise<Run
 
 function redisOf({ cluster }: AppOptions): { redis?: RedisAccess } {
   return cluster === undefined || cluster.redis === null ? {} : { redis: cluster.redis }
+}
+
+/** After joining, a single run still finds its baseline among the earlier runs of this machine. */
+function combinationOf({ stays, cluster }: AppOptions): Pick<BackendOptions, 'combine'> {
+  if (stays === true) return { combine: 'all' }
+  return cluster?.chosenBy?.source === 'joined' ? { combine: 'runs' } : {}
+}
+
+function clusterChanges({ changeOver, membership }: AppOptions): Pick<ApiParts, 'changeOver' | 'membership'> {
+  return {
+    changeOver: changeOver ?? keepCluster,
+    membership: membership ?? {
+      'cluster.membership': async () => ({ source: 'outside', joined: null }),
+      'cluster.join': keepCluster,
+      'cluster.leave': keepCluster,
+    },
+  }
 }
 
 async function keepCluster(): Promise<never> {

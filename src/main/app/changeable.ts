@@ -1,51 +1,68 @@
 import type { Text } from '../../shared/messages/message.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import { setTimeout } from 'node:timers/promises'
-import type { Api, CommandName } from '../../shared/contract/contract.ts'
+import type { Api, CommandName, Membership } from '../../shared/contract/contract.ts'
 import { AppError, explanationOf } from '../../shared/errors.ts'
 import { SerialQueue } from '../../shared/serial-queue.ts'
 import { EventHub, NoticeSender } from '../api/events.ts'
 import { currentRecording } from '../api/record-commands.ts'
 import type { Patience } from '../backend/cluster-state.ts'
 import { delayBefore } from '../backend/redis/backend.ts'
-import { resolveCluster, type ClusterConfig } from '../config/cluster.ts'
+import { clusterChoice, resolveCluster, type ClusterConfig } from '../config/cluster.ts'
+import { joinCodePath } from '../config/node-flags.ts'
 import type { ValueSources } from '../config/sources.ts'
 import { createApp, type App, type AppOptions } from './app.ts'
-import { connectToCluster } from './cluster-client.ts'
+import { testCluster } from './cluster-client.ts'
+import { Joining } from './joining.ts'
 import { hasUnreadableSecrets, readStoredCluster, secretsIn, storePathOf } from './stored-data.ts'
 
-export interface ChangeableOptions extends Omit<AppOptions, 'cluster' | 'events' | 'recording' | 'changeOver'> {
-  /** Flags, environment variables and configuration file for the cluster. They take precedence over the settings. */
-  sources: ValueSources
+export interface ChangeableOptions extends Omit<
+  AppOptions,
+  'cluster' | 'events' | 'recording' | 'changeOver' | 'membership'
+> {
+  /** Flags, environment variables and configuration file for the cluster. They come before a stored join code and the settings. */
+  sources: Omit<ValueSources, 'joined'>
   /**
-   * Whether to start without the cluster if it cannot be joined. A cluster from the settings never prevents the start,
-   * because the settings can only be corrected in the running app.
+   * Whether to start without the cluster if it cannot be joined. A cluster from the settings or a stored join code never
+   * prevents the start, because they are corrected in the running app.
    */
   mayStartAlone: boolean
 }
 
 /**
- * Creates an app that can switch to the cluster in its settings while it runs. The app object, its api and its
+ * Creates an app that can switch to the cluster in its settings, or that of a join code, while it runs. The app object, its api and its
  * listeners stay valid. Throws AppError `bad-input` or `cannot-start`.
  */
 export async function createChangeableApp(options: ChangeableOptions): Promise<App> {
   const hub = new EventHub()
   const events = { hub, board: new NoticeSender(hub) }
   const recording = currentRecording((view) => hub.emit('record:changed', view))
-  let changeOver = async (): Promise<void> => undefined
   const { patience, ...others } = options
+  const joining: Joining = new Joining({
+    dataDir: options.dataDir,
+    source: () => product.source,
+    resolve: () => resolveCluster({ ...options.sources, joined: joinCodePath(options.dataDir) }),
+    change: (prepare) => product.changeCode(prepare),
+  })
   const open = (cluster: ClusterConfig, waits?: Patience): Promise<App> =>
     createApp({
       ...others,
       cluster,
       events,
       recording,
-      changeOver: () => changeOver(),
+      changeOver: () => product.changeOver(),
+      membership: joining.commands,
       ...(waits === undefined ? {} : { patience: waits }),
     })
   const configure = (): Promise<Configured> => configured(options, (text) => events.board.notify('bad', text))
-  const product = new ChangeableApp(await openFirst(await configure(), options, open, events.board), open, configure)
-  changeOver = () => product.changeOver()
+  const [code, first] = [await joining.stored(), await configure()]
+  const app = await openFirst(first, options, open, events.board)
+  const product: ChangeableApp = new ChangeableApp(app, first.source, {
+    open,
+    configure,
+    onClose: () => joining.close(),
+  })
+  joining.follow(code)
   if (patience !== undefined && product.address === null) void joinLater(product, configure, patience)
   return product
 }
@@ -61,7 +78,7 @@ async function joinLater(
 ): Promise<void> {
   for (let attempt = 1; product.address === null; attempt++) {
     await setTimeout(delayBefore(attempt), undefined, { signal: until, ref: false }).catch(() => undefined)
-    if (until.aborted || (await configure()).config.redis === null) return
+    if (until.aborted || (await configure()).source !== 'settings') return
     await product.changeOver().catch(() => undefined) // still not reachable, or a run is live
   }
   notify(msg('cluster.joined', { label: product.address }), 'info')
@@ -69,12 +86,11 @@ async function joinLater(
 
 interface Configured {
   config: ClusterConfig
-  /** No flag, environment variable or configuration file selects a cluster. */
-  isFromSettings: boolean
+  source: Membership['source']
 }
 
 async function configured(
-  { sources, dataDir, cipher }: ChangeableOptions,
+  { sources: given, dataDir, cipher }: ChangeableOptions,
   onNotice: (text: Text) => void,
 ): Promise<Configured> {
   const { cluster, notices } = await readStoredCluster(
@@ -82,48 +98,62 @@ async function configured(
     secretsIn({ ...(dataDir === undefined ? {} : { dataDir }), ...(cipher === undefined ? {} : { cipher }) }),
   )
   notices.forEach(onNotice)
-  const given = resolveCluster(sources)
-  return given.redis === null
-    ? { config: resolveCluster(sources, cluster), isFromSettings: true }
-    : { config: given, isFromSettings: false }
+  if (clusterChoice(given) !== null) return { config: resolveCluster(given), source: 'outside' }
+  const ofSettings = resolveCluster(given, cluster)
+  const withCode = { ...given, joined: joinCodePath(dataDir) }
+  if (clusterChoice(withCode) === null) return { config: ofSettings, source: cluster === null ? null : 'settings' }
+  try {
+    return { config: resolveCluster(withCode), source: 'code' }
+  } catch (error) {
+    if (!(error instanceof AppError)) throw error
+    onNotice(msg('cluster.worksAlone', { problem: explanationOf(error) }))
+    return { config: resolveCluster(given), source: null }
+  }
 }
 
 /**
- * Opens the first app. It does not wait for a cluster from the settings, because its address may be wrong and can only
+ * Opens the first app. It does not wait for a cluster from the settings or a stored code, because its address may be wrong and can only
  * be corrected in the running app.
  */
 async function openFirst(
-  { config, isFromSettings }: Configured,
+  { config, source }: Configured,
   options: ChangeableOptions,
   open: (config: ClusterConfig, waits?: Patience) => Promise<App>,
   board: NoticeSender,
 ): Promise<App> {
   const { mayStartAlone, patience } = options
   try {
-    return await open(config, isFromSettings ? undefined : patience)
+    return await open(config, source === 'outside' ? patience : undefined)
   } catch (error) {
-    if (!(error instanceof AppError) || config.redis === null || !(isFromSettings || mayStartAlone)) throw error
+    if (!(error instanceof AppError) || config.redis === null || (source === 'outside' && !mayStartAlone)) throw error
     board.notify('bad', msg('cluster.worksAlone', { problem: explanationOf(error) }))
-    if (isFromSettings && (await hasUnreadableSecrets(options))) board.notify('bad', msg('cluster.secretsInKeychain'))
+    if (source === 'settings' && (await hasUnreadableSecrets(options)))
+      board.notify('bad', msg('cluster.secretsInKeychain'))
     return open({ ...config, redis: null })
   }
+}
+
+interface ChangeableParts {
+  open: (config: ClusterConfig) => Promise<App>
+  configure: () => Promise<Configured>
+  onClose: () => void
 }
 
 class ChangeableApp implements App {
   readonly api: Api
   readonly on: App['on']
-  readonly #open: (config: ClusterConfig) => Promise<App>
-  readonly #configure: () => Promise<Configured>
+  readonly #parts: ChangeableParts
   #app: App
+  #source: Membership['source']
   /** Commands wait for this while the cluster is changed. */
   #changing: Promise<unknown> = Promise.resolve()
   /** Each change waits for the previous one. Otherwise both would open an app, and one of them would never be closed. */
   readonly #changes = new SerialQueue()
 
-  constructor(first: App, open: (config: ClusterConfig) => Promise<App>, configure: () => Promise<Configured>) {
+  constructor(first: App, source: Membership['source'], parts: ChangeableParts) {
     this.#app = first
-    this.#open = open
-    this.#configure = configure
+    this.#source = source
+    this.#parts = parts
     this.on = first.on
     const names = Object.keys(first.api) as CommandName[]
     this.api = Object.fromEntries(
@@ -137,6 +167,15 @@ class ChangeableApp implements App {
 
   get address(): string | null {
     return this.#app.address
+  }
+
+  /** How the cluster in use was chosen. A cluster from outside cannot be changed, even if it could not be joined. */
+  get source(): Membership['source'] {
+    return this.address !== null || this.#source === 'outside' ? this.#source : null
+  }
+
+  hasStarted(runId: string): boolean {
+    return this.#app.hasStarted(runId)
   }
 
   get runner(): App['runner'] {
@@ -172,7 +211,8 @@ class ChangeableApp implements App {
   }
 
   async close(hurry?: AbortSignal): Promise<void> {
-    await this.#changing
+    this.#parts.onClose()
+    await this.#changes.run(async () => undefined)
     await this.#app.api['record.close']({})
     await this.#app.close(hurry)
   }
@@ -181,26 +221,48 @@ class ChangeableApp implements App {
     return this.#changes.run(() => this.#checkAndChange())
   }
 
-  /** Connects to the new cluster before it leaves the old one, so that a failure changes nothing. */
-  async #checkAndChange(): Promise<void> {
-    const { config, isFromSettings } = await this.#configure()
-    if (!isFromSettings)
-      throw new AppError('conflict', msg('cluster.setOutside'), { hint: msg('cluster.startWithout') })
-    const runs = await this.#app.api['run.list']({ live: true })
-    if (runs.some(({ endedAt }) => endedAt === null))
-      throw new AppError('conflict', msg('cluster.runActive'), { hint: msg('cluster.waitForRun') })
-    if (config.redis !== null) await (await connectToCluster(config.redis, () => undefined)).close()
-    const change = this.#change(config)
-    this.#changing = change.catch(() => undefined)
-    await change
+  /** Applies a join code or its removal. The runs of others do not prevent it, nor does a cluster that is down. */
+  changeCode(prepare: () => Promise<void>): Promise<void> {
+    return this.#changes.run(async () => {
+      if (this.address === null) await this.#refuseDuringRun()
+      else if ((await this.#app.api['cluster.get']({})).connected)
+        await this.#refuseDuringRun((runId) => this.hasStarted(runId))
+      await prepare()
+      await this.#change(await this.#parts.configure())
+    })
   }
 
-  async #change(config: ClusterConfig): Promise<void> {
+  /** Connects to the new cluster before it leaves the old one, so that a failure changes nothing. */
+  async #checkAndChange(): Promise<void> {
+    const wanted = await this.#parts.configure()
+    if (wanted.source === 'outside')
+      throw new AppError('conflict', msg('cluster.setOutside'), { hint: msg('cluster.startWithout') })
+    if (wanted.source === 'code')
+      throw new AppError('conflict', msg('cluster.joinedByCode'), { hint: msg('cluster.leaveFirst') })
+    await this.#refuseDuringRun()
+    if (wanted.config.redis !== null) await testCluster(wanted.config.redis)
+    await this.#change(wanted)
+  }
+
+  async #refuseDuringRun(counts: (runId: string) => boolean = () => true): Promise<void> {
+    const runs = await this.#app.api['run.list']({ live: true })
+    if (runs.some(({ id, endedAt }) => endedAt === null && counts(id)))
+      throw new AppError('conflict', msg('cluster.runActive'), { hint: msg('cluster.waitForRun') })
+  }
+
+  #change(wanted: Configured): Promise<void> {
+    const change = this.#reopen(wanted)
+    this.#changing = change.catch(() => undefined)
+    return change
+  }
+
+  async #reopen({ config, source }: Configured): Promise<void> {
     await this.#app.close()
     try {
-      this.#app = await this.#open(config)
+      this.#app = await this.#parts.open(config)
+      this.#source = source
     } catch (error) {
-      this.#app = await this.#open({ ...config, redis: null })
+      this.#app = await this.#parts.open({ ...config, redis: null })
       throw error
     }
   }

@@ -15,7 +15,7 @@ import { createClientApi, type ClientApi } from '../api/api.ts'
 import { guardTargets } from '../api/target-guard.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { RedisAccess } from '../../shared/cluster/redis-access.ts'
-import type { TaskStore } from '../backend/task-store.ts'
+import type { LocalTaskStore, TaskStore } from '../backend/task-store.ts'
 import { OfferedFiles } from './offered-files.ts'
 import { startProblems } from './start-problems.ts'
 import { requireFiles } from '../task-files/scripts/local-scripts.ts'
@@ -39,14 +39,24 @@ const NOTHING_FOLLOWED = { view: () => null, views: () => [] }
 /**
  * Throws the errors of `openRedisBackend`.
  * @param allowedHosts public hosts that are allowed as targets.
+ * @param local the store of this machine, if its tasks and runs are wanted together with those of the cluster.
  */
 export async function connectToCluster(
   redis: RedisAccess,
   onNotice: (text: Text) => void,
   allowedHosts: () => Promise<readonly string[]> = async () => [],
+  local?: LocalTaskStore,
 ): Promise<ClusterClient> {
   const { openRedisBackend } = await import('../backend/redis/backend.ts')
-  const { cluster, tasks, files, link } = await openRedisBackend({ ...redis, name: 'stampede-command' }, { onNotice })
+  const {
+    cluster,
+    tasks: shared,
+    files,
+    link,
+  } = await openRedisBackend({ ...redis, name: 'stampede-command' }, { onNotice })
+  const { clusterKeyOf, combineStores } = await import('../backend/combined/combined-store.ts')
+  const clusterKey = clusterKeyOf(link.label, redis.namespace)
+  const tasks = local === undefined ? shared : combineStores({ local, cluster: shared, clusterKey, onNotice }).store
   const offered = new OfferedFiles(files)
   const commands: ClientApi = createClientApi({
     cluster,
@@ -80,6 +90,11 @@ export async function connectToCluster(
     link.close()
   }
   return { cluster, tasks, address: link.label, notices: link.notices, api, close }
+}
+
+/** Connects once. Throws the errors of `openRedisBackend`. */
+export async function testCluster(redis: RedisAccess): Promise<void> {
+  await (await connectToCluster(redis, () => undefined)).close()
 }
 
 /** Refuses tasks with a setup or teardown: a short command ends before the run does, so it cannot tear down. */

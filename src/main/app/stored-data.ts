@@ -6,7 +6,7 @@ import type { SecretStore } from '../api/parts.ts'
 import { readSettings } from '../api/settings.ts'
 import { SealedSecrets, SecretFile, type Cipher } from '../backend/secrets.ts'
 import { openSqliteTaskStore } from '../backend/sqlite/task-store.ts'
-import type { TaskStore } from '../backend/task-store.ts'
+import type { LocalTaskStore } from '../backend/task-store.ts'
 import { dataDirOf } from '../config/sources.ts'
 import type { StoredCluster } from '../config/cluster.ts'
 
@@ -37,7 +37,7 @@ export function storePathOf(dataDir: string | undefined): string {
  * Opens the stored tasks and runs without starting a node, for short commands. Runs of killed processes are closed
  * first, so that they are not shown as running. Throws `store-unavailable`.
  */
-export async function openTasks(dataDir: string | undefined): Promise<TaskStore> {
+export async function openTasks(dataDir: string | undefined): Promise<LocalTaskStore> {
   const store = openSqliteTaskStore(storePathOf(dataDir))
   // If the store cannot be written, it can still be read.
   await store.closeOrphans().catch(() => undefined)

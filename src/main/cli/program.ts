@@ -16,7 +16,7 @@ import type { RecordFlags, ReplayFlags } from './commands/record.ts'
 import type { ImportFlags } from './commands/task-files.ts'
 import type * as Tasks from './commands/tasks.ts'
 import type { TrendFlags } from './commands/trend.ts'
-import { addClusterFlags, addNodeFlags, collect, refuseJoinCode } from './input/cluster-flags.ts'
+import { addClusterFlags, addNodeFlags, addStoreFlags, collect, refuseJoinCode } from './input/cluster-flags.ts'
 import type { NodeFlags } from '../config/node-flags.ts'
 import { withK6Arguments } from './input/k6-arguments.ts'
 import { REQUEST_LOG_FLAGS } from './input/request-log-flags.ts'
@@ -40,7 +40,7 @@ Examples:
   stampede init --example login
   stampede run https://staging.example.test/ -r 500 -d 30s --threshold "p99<200ms"
   stampede serve --open
-  stampede worker --may-lead --redis redis://10.0.0.5:6379 --secret-file cluster.secret
+  stampede cluster join
 `
 
 /** Parses the arguments, runs the command and resolves with the exit code. Never throws. */
@@ -169,8 +169,10 @@ function addDemo(program: Command, entries: Entries, done: (code: number) => voi
       .command('demo')
       .description('run a test against a built-in demo target')
       .option('--bottleneck', 'ramp up until a small shop gets slow, and show why'),
-  ).action(async (flags: DemoFlags, command: Command) => {
-    const { demo, demoTask } = await import('./commands/demo.ts')
+  ).action(async (given: DemoFlags, command: Command) => {
+    const { demo, demoTask, staysHere } = await import('./commands/demo.ts')
+    if (await staysHere(given)) command.setOptionValueWithSource('local', true, 'default')
+    const flags: DemoFlags = command.opts()
     if (flags.explain !== true) return done(await demo(flags, entries))
     const { explain } = await import('./commands/explain.ts')
     done(await explain(undefined, command, entries, () => demoTask('http://127.0.0.1:7411/', flags, entries)))
@@ -411,7 +413,7 @@ function addTasks(program: Command, entries: Entries, done: (code: number) => vo
   const task = program.command('task').description('manage stored tasks on this machine or a cluster').exitOverride()
   const add = (parent: Command, usage: string, text: string, run: StoreCommand): Command => {
     const [name = '', ...words] = usage.split(' ')
-    const command = addClusterFlags(
+    const command = addStoreFlags(
       parent
         .command(name)
         .description(text)
@@ -460,7 +462,7 @@ function addTasks(program: Command, entries: Entries, done: (code: number) => vo
 }
 
 function addHistory(program: Command, _entries: Entries, done: (code: number) => void): void {
-  const history = addClusterFlags(program.command('history'))
+  const history = addStoreFlags(program.command('history'))
     .description('list stored runs, or show one')
     .option('--data-dir <folder>', DATA_DIR)
     .option('--json', 'print JSON')
@@ -477,7 +479,7 @@ function addHistory(program: Command, _entries: Entries, done: (code: number) =>
 /** Commands that read finished runs. */
 function addResults(program: Command, _entries: Entries, done: (code: number) => void): void {
   const add = (usage: string, text: string): Command =>
-    addClusterFlags(
+    addStoreFlags(
       program
         .command(usage)
         .description(text)

@@ -7,7 +7,7 @@ import { AppError } from '../../shared/errors.ts'
 import { parseDecimal, parsePercent } from '../../shared/quantity.ts'
 import { parseRate } from '../../shared/task/schema/load-schema.ts'
 import { withoutBrackets } from '../../shared/task/request/url-host.ts'
-import { joinCodeInEnvironment } from './given-join-code.ts'
+import { joinCodeFile, joinCodeVariable, readGivenCode } from './given-join-code.ts'
 import { passwordFile, readKey, readPem, readSecret } from './secret.ts'
 import {
   CLUSTER_KEYS,
@@ -24,9 +24,19 @@ import { parseAddressRanges } from '../../shared/task/request/address-ranges.ts'
 export interface ClusterConfig {
   /** Null if this machine works alone. */
   redis: RedisAccess | null
+  /** What has selected the cluster; null if this machine works alone. */
+  chosenBy: ClusterChoice | null
   node: NodeConfig
   /** Advice for the user about unsafe settings. */
   warnings: string[]
+}
+
+export interface ClusterChoice {
+  source: Source
+  /** The flag, variable, setting or file. */
+  name: string
+  /** Whether that holds a join code instead of an address. */
+  isCode: boolean
 }
 
 export interface NodeConfig {
@@ -76,36 +86,57 @@ const DEFAULT_NAMESPACE = 'default'
 const CONTROL = /\p{C}/u
 
 /**
- * Combines all sources of the cluster settings (flag > environment > configuration > settings > default) and validates
- * each value. For an invalid value, throws AppError `bad-input` that names its flag or variable and says how to fix it.
+ * Combines all sources of the cluster settings (flag > environment > configuration > stored join code > settings >
+ * default) and validates each value. For an invalid value, throws AppError `bad-input` that names its flag or variable
+ * and says how to fix it.
  * @param stored the settings of this machine, for an app that has a settings screen.
  */
 export function resolveCluster(sources: ValueSources, stored: StoredCluster | null = null): ClusterConfig {
-  const address = givenValue('redis', sources)
+  const given = selection(sources)
+  const node = nodeOf(sources, given === null ? stored : null)
   const warnings: string[] = []
-  const code = joinCodeOf(sources, warnings)
-  const node = nodeOf(sources, address === null && code === null ? stored : null)
-  if (code !== null) return { redis: redisOfCode(code.value, node.name, sources, warnings), node, warnings }
-  if (address === null) return { redis: stored === null ? null : redisOf(stored, node.name, sources), node, warnings }
+  if (given === null)
+    return stored === null
+      ? { redis: null, chosenBy: null, node, warnings }
+      : {
+          redis: redisOf(stored, node.name, sources),
+          chosenBy: { source: 'settings', name: 'settings', isCode: false },
+          node,
+          warnings,
+        }
+  const redis = given.isCode
+    ? redisOfCode(readGivenCode(given, warnings), node.name, sources, warnings)
+    : redisOfAddress(given, node.name, sources, warnings)
+  return { redis, chosenBy: clusterChoice(sources), node, warnings }
+}
+
+/** What selects the cluster, not counting the settings of the app. Nothing is read or validated. */
+export function clusterChoice(sources: ValueSources): ClusterChoice | null {
+  const given = selection(sources)
+  return given && { source: given.source, name: given.name, isCode: given.isCode }
+}
+
+/** In the environment, an address comes before a join code. */
+function selection(sources: ValueSources): (GivenValue & ClusterChoice) | null {
+  const address = givenValue('redis', sources)
+  const variable = address === null || address.source === 'configuration' ? joinCodeVariable(sources.env) : null
+  const code = variable ?? (address === null ? joinCodeFile(sources.joined) : null)
+  return code === null ? address && { ...address, isCode: false } : { ...code, isCode: true }
+}
+
+function redisOfAddress(address: GivenValue, name: string, sources: ValueSources, warnings: string[]): RedisAccess {
   if (address.source === 'flag' && holdsPassword(address.value))
     warnings.push(
       'Everybody on this machine can read the password in --redis. Set the address in STAMPEDE_REDIS_URL instead.',
     )
-  const redis = {
+  return {
     address: address.value,
     namespace: namespaceOf(givenValue('namespace', sources)),
     secret: readSecret(sources, warnings),
     ...loginOf(sources, warnings),
     ...sentinelLoginOf(sources, warnings),
-    name: node.name,
+    name,
   }
-  return { redis, node, warnings }
-}
-
-/** The join code that selects the cluster. An address in a flag or in the environment comes first. */
-function joinCodeOf(sources: ValueSources, warnings: string[]): GivenValue<JoinCode> | null {
-  const address = givenValue('redis', sources)
-  return address === null || address.source === 'configuration' ? joinCodeInEnvironment(sources.env, warnings) : null
 }
 
 /**
@@ -168,8 +199,9 @@ export function sentinelLoginOf(
 }
 
 /** Every value that was given, with its source, for `--explain`. Never the secret. */
-export function clusterSources(sources: ValueSources): { name: ClusterKey; value: string; source: Source }[] {
-  return CLUSTER_KEYS.flatMap((key) => {
+export function clusterSources(sources: ValueSources): { name: ClusterKey; value: string; source: string }[] {
+  const chosen = selection(sources)
+  const values = CLUSTER_KEYS.flatMap((key) => {
     const given = givenValue(key, sources)
     return given === null
       ? []
@@ -179,6 +211,19 @@ export function clusterSources(sources: ValueSources): { name: ClusterKey; value
           source: given.source,
         }
   })
+  if (chosen?.isCode !== true) return values
+  const { address, namespace } = readGivenCode(chosen, [])
+  const used = values.filter(({ name, source }) =>
+    name === 'namespace' || name === 'secretFile' ? source !== 'configuration' : !name.startsWith('redis'),
+  )
+  const source = `join code in ${chosen.name}`
+  return [
+    { name: 'redis', value: address, source },
+    ...(used.some(({ name }) => name === 'namespace')
+      ? []
+      : [{ name: 'namespace' as const, value: namespace, source }]),
+    ...used,
+  ]
 }
 
 /** Redis access from the stored settings. The stored password and secret are never sent to a Redis named by a flag. */

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { holdsJoinCode } from '../../shared/cluster/holds-join-code.ts'
 import { readJoinCode, type JoinCode } from '../../shared/cluster/join-code.ts'
 import { AppError, errorReason } from '../../shared/errors.ts'
@@ -6,23 +7,36 @@ import { messageOfField } from '../../shared/messages/message.ts'
 import { readSecretText } from './secret.ts'
 import type { GivenValue } from './sources.ts'
 
-/** The code in `STAMPEDE_JOIN_CODE`, else that in the file `STAMPEDE_JOIN_CODE_FILE`. Throws AppError `bad-input`. */
-export function joinCodeInEnvironment(env: NodeJS.ProcessEnv, warnings: string[] = []): GivenValue<JoinCode> | null {
-  const [text, path] = [env['STAMPEDE_JOIN_CODE'], env['STAMPEDE_JOIN_CODE_FILE']]
-  if (text) return parsed({ value: text, source: 'environment', name: 'STAMPEDE_JOIN_CODE' })
-  if (!path) return null
-  if (holdsJoinCode(path))
-    throw new AppError('bad-input', msg('joinCode.notAPath'), { hint: msg('joinCode.otherVariable') })
-  const file: GivenValue = { value: path, source: 'environment', name: 'STAMPEDE_JOIN_CODE_FILE' }
-  return parsed({ ...file, value: readSecretText(file, warnings) })
+const [TEXT, FILE] = ['STAMPEDE_JOIN_CODE', 'STAMPEDE_JOIN_CODE_FILE']
+
+/** The variable that holds a join code or the path of one. The code itself comes first. */
+export function joinCodeVariable(env: NodeJS.ProcessEnv): GivenValue | null {
+  const name = [TEXT, FILE].find((one) => env[one])
+  return name === undefined ? null : { value: env[name]!, source: 'environment', name }
 }
 
-function parsed(given: GivenValue): GivenValue<JoinCode> {
+/** The file of `stampede cluster join`, if it exists. */
+export function joinCodeFile(path: string | undefined): GivenValue | null {
+  return path !== undefined && existsSync(path) ? { value: path, source: 'joined', name: path } : null
+}
+
+/** Throws AppError `bad-input`, which names the variable or the file. */
+export function readGivenCode(given: GivenValue, warnings: string[]): JoinCode {
+  if (given.name === FILE && holdsJoinCode(given.value))
+    throw new AppError('bad-input', msg('joinCode.notAPath'), { hint: msg('joinCode.otherVariable') })
+  const text = given.name === TEXT ? given.value : readSecretText(given, warnings)
   try {
-    return { ...given, value: readJoinCode(given.value) }
+    return readJoinCode(text)
   } catch (error) {
-    const hint = messageOfField((error as AppError).toJSON(), 'hint')
+    const own = messageOfField((error as AppError).toJSON(), 'hint')
+    const hint = given.source === 'joined' ? msg('joinCode.joinOrLeave') : own
     const message = msg('text.placed', { place: given.name, problem: errorReason(error) })
     throw new AppError('bad-input', message, hint === undefined ? {} : { hint })
   }
+}
+
+/** The code in `STAMPEDE_JOIN_CODE`, else that in the file `STAMPEDE_JOIN_CODE_FILE`. Throws AppError `bad-input`. */
+export function joinCodeInEnvironment(env: NodeJS.ProcessEnv, warnings: string[] = []): GivenValue<JoinCode> | null {
+  const given = joinCodeVariable(env)
+  return given && { ...given, value: readGivenCode(given, warnings) }
 }

@@ -9,6 +9,8 @@ export interface ClusterFlags {
   secretFile?: string
   redisCa?: string
   dataDir?: string
+  /** Ignore the cluster. */
+  local?: boolean
 }
 
 /** Flags that describe this process as a node of the cluster. */
@@ -29,7 +31,8 @@ export interface NodeFlags extends ClusterFlags {
 }
 
 /** Hint for a command that needs a cluster. */
-export const GIVE_REDIS = 'Add the address of its Redis, e.g. --redis redis://host:6379, or set STAMPEDE_REDIS_URL.'
+export const GIVE_REDIS =
+  'Join one with "stampede cluster join". Or add the address of its Redis, e.g. --redis redis://host:6379, or set STAMPEDE_REDIS_URL.'
 
 const OF_THE_NODE = [
   'nodeName',
@@ -62,7 +65,8 @@ export function mayHaveCluster({ redis, dataDir }: ClusterFlags, env: NodeJS.Pro
     ['STAMPEDE_REDIS_URL', 'STAMPEDE_JOIN_CODE', 'STAMPEDE_JOIN_CODE_FILE', 'STAMPEDE_CONFIG'].some(
       (name) => env[name],
     ) ||
-    existsSync(join(dataDirOf(dataDir), 'config.yaml'))
+    existsSync(join(dataDirOf(dataDir), 'config.yaml')) ||
+    existsSync(joinCodePath(dataDir))
   )
 }
 

@@ -51,9 +51,9 @@ function defaultFolder(machine: Machine): string {
 
 /**
  * Where a value came from, in order of precedence. For the settings of a task, the task file ranks between the
- * environment and the configuration.
+ * environment and the configuration. `joined` is the code that `stampede cluster join` or the app has stored.
  */
-export type Source = 'flag' | 'environment' | 'configuration' | 'settings' | 'default'
+export type Source = 'flag' | 'environment' | 'configuration' | 'joined' | 'settings' | 'default'
 
 /** A value as the user wrote it, with the name of its flag, variable or setting for messages. */
 export interface GivenValue<T = string> {
@@ -123,6 +123,8 @@ export interface ValueSources {
   flags: ClusterValues
   env: NodeJS.ProcessEnv
   file: ClusterValues
+  /** Path of the stored join code. The file need not exist. */
+  joined?: string
 }
 
 /** Returns a value from the first source that has it: flag, environment, file. An empty value counts as missing. */

@@ -1,6 +1,7 @@
 import type { NodeInfo } from '../cluster/cluster.ts'
 import type { Comparison } from '../compare/compare.ts'
 import type { Trend } from '../compare/trend.ts'
+import type { WireError } from '../errors.ts'
 import type { FileBeside } from '../imports/data-files.ts'
 import type { MessageData, Translatable } from '../messages/message.ts'
 import type { CapacityView } from '../results/capacity.ts'
@@ -151,6 +152,12 @@ export interface Api extends ReviewApi, ProjectApi<TaskRow>, EnvironmentApi, Mon
   'cluster.get'(input: Empty): Promise<ClusterView>
   /** Joins the cluster in the settings without a restart. If that fails, nothing changes. Not possible during a run. */
   'cluster.changeOver'(input: Empty): Promise<Empty>
+  /** How this machine came to its cluster, and the state of its stored join code. */
+  'cluster.membership'(input: Empty): Promise<Membership>
+  /** Tests a join code, stores it for the app and the commands of this user, and joins its cluster. */
+  'cluster.join'(input: { code: string }): Promise<Membership>
+  /** Removes the stored join code, and leaves its cluster. Not possible during a run that was started here. */
+  'cluster.leave'(input: Empty): Promise<Membership>
   /** The latest elections and handovers, newest first. */
   'cluster.elections'(input: Empty): Promise<ElectionView[]>
 
@@ -374,6 +381,20 @@ export interface ClusterView {
   /** Commands to add another machine; null without a cluster. */
   joinCommand: string | null
   sentinelCommand: string | null
+}
+
+/** It never contains the join code or one of its secrets. */
+export interface Membership {
+  /** What has selected the cluster in use. `outside`: a flag, a variable or the configuration file. */
+  source: 'code' | 'settings' | 'outside' | null
+  /** The stored join code. Null if there is none, or if the source is `outside`. */
+  joined: {
+    /** Null if the code is damaged. */
+    address: string | null
+    inUse: boolean
+    /** Why it is not in use; it is tried again. */
+    problem: WireError | null
+  } | null
 }
 
 /** An election or a handover. All nodes are given by name. */

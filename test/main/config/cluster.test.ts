@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { clusterSources, resolveCluster, type StoredCluster } from '../../../src/main/config/cluster.ts'
 import { readConfigFile, type ClusterValues } from '../../../src/main/config/sources.ts'
+import { writeJoinCode } from '../../../src/shared/cluster/join-code.ts'
+import { SAMPLE_CODE } from '../../support/sample-join-code.ts'
 
 let folder: string
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'stampede-config-'))))
@@ -31,6 +33,55 @@ function fileWith(text: string, name = 'secret'): string {
   writeFileSync(path, text, { mode: 0o600 })
   return path
 }
+
+describe('a join code', () => {
+  const codeOf = (host: string): string => writeJoinCode({ ...SAMPLE_CODE, address: `rediss://${host}` })
+  const withCode = { STAMPEDE_JOIN_CODE: codeOf('variable') }
+
+  test('comes after an address of its own source, and before the settings if it is stored', () => {
+    const joined = fileWith(codeOf('joined'), 'join-code')
+    const inFile = { STAMPEDE_JOIN_CODE_FILE: fileWith(codeOf('file')) }
+    const address = (...given: Parameters<typeof places>): string | undefined =>
+      resolveCluster({ ...places(...given), joined }, stored).redis?.address
+    expect(address({ redis: 'redis://flag' }, withCode)).toBe('redis://flag')
+    expect(address({}, { ...withCode, STAMPEDE_REDIS_URL: 'redis://env' })).toBe('redis://env')
+    expect(address({}, { ...withCode, ...inFile })).toBe('rediss://variable')
+    expect(address({}, inFile, { redis: 'redis://file' })).toBe('rediss://file')
+    expect(address({}, {}, { redis: 'redis://file' })).toBe('redis://file')
+    expect(address()).toBe('rediss://joined')
+  })
+
+  test('gives nothing to another address, and takes no other login or certificate', () => {
+    expect(resolveCluster(places({ redis: 'redis://flag', nodeName: 'n' }, withCode)).redis).toEqual({
+      address: 'redis://flag',
+      namespace: 'default',
+      secret: '',
+      name: 'n',
+    })
+    const others = { STAMPEDE_REDIS_PASSWORD: 'other', STAMPEDE_REDIS_USERNAME: 'other', STAMPEDE_REDIS_CA: 'other' }
+    const sources = places({}, { ...withCode, ...others }, { redis: 'redis://file', namespace: 'other' })
+    const { certificate: ca, ...parts } = SAMPLE_CODE
+    expect(resolveCluster(sources).redis).toMatchObject({ ...parts, address: 'rediss://variable', ca })
+    expect(clusterSources(sources)).toEqual([
+      { name: 'redis', value: 'rediss://variable', source: 'join code in STAMPEDE_JOIN_CODE' },
+      { name: 'namespace', value: 'team', source: 'join code in STAMPEDE_JOIN_CODE' },
+    ])
+  })
+
+  test('lets flags and variables choose the namespace and the secret', () => {
+    const { redis } = resolveCluster(places({ namespace: 'nightly' }, { ...withCode, STAMPEDE_SECRET: 'own' }))
+    expect(redis).toMatchObject({ namespace: 'nightly', secret: 'own', password: SAMPLE_CODE.password })
+  })
+
+  test('is not quoted if it is damaged or in the wrong variable', () => {
+    expect(() => resolveCluster(places({}, { STAMPEDE_JOIN_CODE: codeOf('x').slice(0, 99) }))).toThrow(
+      /^STAMPEDE_JOIN_CODE: The join code is cut off.$/,
+    )
+    expect(() => resolveCluster(places({}, { STAMPEDE_JOIN_CODE_FILE: codeOf('x') }))).toThrow(
+      /^STAMPEDE_JOIN_CODE_FILE holds a join code instead of the path of a file.$/,
+    )
+  })
+})
 
 describe('choice of the cluster', () => {
   test('prefers flags, then environment variables, then the configuration file, then the settings', () => {

@@ -82,9 +82,11 @@ export async function withApp<R>(
       ...place,
       ...storage,
       ...(flags.dataDir === undefined ? {} : { dataDir: flags.dataDir }),
-    })
+    }).catch((error: unknown) => refuseStart(error, place))
     try {
       if (app.address === null) return await use(app, task)
+      if (place.cluster?.redis?.fromJoinCode === true && !silent)
+        (await import('../cluster-config.ts')).announceCluster(app.address, flags)
       const placed = await placedWhenReady(app, task, flags, required, { signal, silent })
       placed.warnings
         .slice(task.warnings.length)
@@ -119,6 +121,11 @@ async function placedWhenReady(
   if (!silent && placed.starter?.onlyMachine === undefined)
     await warnOfNoSuccessor(app.api, earlier, warningPrinter(flags))
   return placed
+}
+
+async function refuseStart(error: unknown, { cluster }: Pick<AppOptions, 'cluster'>): Promise<never> {
+  if (cluster === undefined) throw error
+  throw (await import('../cluster-config.ts')).withWaysOut(error, { chosenBy: cluster.chosenBy ?? null })
 }
 
 /** A task from the command line may send load to the hosts that it names. As in k6, a script may reach any host. */
@@ -164,9 +171,8 @@ async function clusterOptionsOf(
   flags: RunFlags,
   env: NodeJS.ProcessEnv,
 ): Promise<Pick<AppOptions, 'cluster' | 'priority' | 'stopOwnRunsAtErrors' | 'requiredWorkers'>> {
-  if (flags.local === true && flags.redis !== undefined)
-    throw new AppError('bad-input', '--local and --redis cannot be used together.', { hint: 'Remove one of them.' })
-  const meant = (flags.local !== true && mayHaveCluster(flags, env)) || configuresNode(flags, env)
+  const meant =
+    (flags.local === true ? flags.redis !== undefined : mayHaveCluster(flags, env)) || configuresNode(flags, env)
   const cluster = meant ? await (await import('../cluster-config.ts')).clusterOf(flags, env) : null
   if (cluster === null || cluster.redis === null || flags.local === true) {
     if (flags.localLoad === false)
@@ -178,7 +184,7 @@ async function clusterOptionsOf(
     if (flags.removeTask === true)
       throw new AppError('bad-input', '--remove-task needs a cluster.', { hint: GIVE_REDIS })
     if (flags.workers === undefined || flags.local === true)
-      return cluster === null ? {} : { cluster: { ...cluster, redis: null } }
+      return cluster === null ? {} : { cluster: { ...cluster, redis: null, chosenBy: null } }
     throw new AppError('bad-input', '--workers needs a cluster.', { hint: GIVE_REDIS })
   }
   const { stopAtErrors } = cluster.node

@@ -25,6 +25,10 @@ export interface CombinedStore {
   sync: () => Promise<void>
 }
 
+export function clusterKeyOf(label: string, namespace: string): string {
+  return `${label} ${namespace}`
+}
+
 export function combineStores({ local, cluster, clusterKey, onNotice }: CombinedParts): CombinedStore {
   const tasks = new CombinedTasks({ local, cluster, records: local.sync.tasks(clusterKey), onNotice })
   const runs = new CombinedRuns(local, cluster)
@@ -42,18 +46,7 @@ export function combineStores({ local, cluster, clusterKey, onNotice }: Combined
       return task
     },
     whole: async (spec) => cluster.whole(await local.whole(spec)),
-    runs: (filter) => runs.list(filter),
-    run: (id) => runs.one(id),
-    runsEndingWith: async (ending) => [
-      ...new Set([...(await local.runsEndingWith(ending)), ...(await cluster.runsEndingWith(ending))]),
-    ],
-    points: async (id, page) => (await runs.storeOf(id)).points(id, page),
-    writtenPoints: async (id, page) => (await runs.storeOf(id)).writtenPoints(id, page),
-    events: async (id) => (await runs.storeOf(id)).events(id),
-    summary: (id) => runs.summaryFrom(id, (side) => side.summary(id)),
-    summaryWithoutPoints: (id) => runs.summaryFrom(id, (side) => side.summaryWithoutPoints(id)),
-    annotateRun: (id, notes) => runs.annotate(id, notes),
-    deleteRun: (id) => runs.delete(id),
+    ...runMethods(runs, { local, cluster }),
   })
   return {
     store,
@@ -67,5 +60,35 @@ export function combineStores({ local, cluster, clusterKey, onNotice }: Combined
         onNotice(msg('store.notSynced', { reason: errorReason(error) }))
       }
     },
+  }
+}
+
+/** For a single run, whose task is only in the cluster. It passes nothing on, so it need not read the cluster's tasks. */
+export function combineRuns({ local, cluster }: CombinedParts): CombinedStore {
+  const runs = new CombinedRuns(local, cluster)
+  return {
+    store: decorated<TaskStore>(cluster, runMethods(runs, { local, cluster })),
+    keepCopy: async (runId) => void (await runs.keep(runId).catch(nullIfUnavailable)),
+    sync: async () => undefined,
+  }
+}
+
+function runMethods(
+  runs: CombinedRuns,
+  { local, cluster }: Pick<CombinedParts, 'local' | 'cluster'>,
+): Partial<TaskStore> {
+  return {
+    runs: (filter) => runs.list(filter),
+    run: (id) => runs.one(id),
+    runsEndingWith: async (ending) => [
+      ...new Set([...(await local.runsEndingWith(ending)), ...(await cluster.runsEndingWith(ending))]),
+    ],
+    points: async (id, page) => (await runs.storeOf(id)).points(id, page),
+    writtenPoints: async (id, page) => (await runs.storeOf(id)).writtenPoints(id, page),
+    events: async (id) => (await runs.storeOf(id)).events(id),
+    summary: (id) => runs.summaryFrom(id, (side) => side.summary(id)),
+    summaryWithoutPoints: (id) => runs.summaryFrom(id, (side) => side.summaryWithoutPoints(id)),
+    annotateRun: (id, notes) => runs.annotate(id, notes),
+    deleteRun: (id) => runs.delete(id),
   }
 }

@@ -44,8 +44,8 @@ export interface BackendOptions {
   now?: () => number
   /** The cluster to join. Without it, this machine works alone. */
   redis?: RedisAccess
-  /** In a cluster, also offers this machine's tasks and runs together with the cluster's. */
-  combine?: boolean
+  /** In a cluster, also offers this machine's tasks and runs, or only its runs, together with the cluster's. */
+  combine?: 'all' | 'runs'
   /** Waits for Redis if it is not available. Default: one attempt. */
   patience?: Patience
   /** Receives messages about Redis for the user, now and later. */
@@ -105,11 +105,12 @@ async function inCluster(
   options: BackendOptions,
 ): Promise<Backend> {
   const onNotice = options.onNotice ?? (() => undefined)
-  const [{ awaitRedisBackend, openRedisBackend }, { RunCopies }, { combineStores }] = await Promise.all([
-    import('../redis/backend.ts'),
-    import('./run-copies.ts'),
-    import('../combined/combined-store.ts'),
-  ])
+  const [{ awaitRedisBackend, openRedisBackend }, { RunCopies }, { clusterKeyOf, combineRuns, combineStores }] =
+    await Promise.all([
+      import('../redis/backend.ts'),
+      import('./run-copies.ts'),
+      import('../combined/combined-store.ts'),
+    ])
   const how = { onNotice, ...(options.now === undefined ? {} : { now: options.now }) }
   const { cluster, tasks, files, logs, link } = await (options.patience === undefined
     ? openRedisBackend(redis, { ...how, ifRefused: 'fail' })
@@ -123,8 +124,9 @@ async function inCluster(
     onNotice,
     onChanged: (summary) => options.onChangedSummary?.(summary),
   })
-  const clusterKey = `${link.label} ${redis.namespace}`
-  const combined = options.combine === true ? combineStores({ local, cluster: tasks, clusterKey, onNotice }) : null
+  const sides = { local, cluster: tasks, clusterKey: clusterKeyOf(link.label, redis.namespace), onNotice }
+  const combined =
+    options.combine === undefined ? null : { all: combineStores, runs: combineRuns }[options.combine](sides)
   // Reads do not have to wait for this, because each compares what it reads.
   const firstSync = combined?.sync()
   const close = async (): Promise<void> => {

@@ -14,6 +14,7 @@ import { redisFileExchange } from './file-exchange.ts'
 import { RedisSpace } from './space.ts'
 import type { FileExchange } from '../run-files.ts'
 import { explainRedis, failureOf, type RedisFailure } from './failures.ts'
+import { explainCodeFailure } from './join-code-failures.ts'
 import { redisLogMailbox } from './log-mailbox.ts'
 import { Rehearsal } from './rehearsal.ts'
 import { openRedisTaskStore } from './task-store.ts'
@@ -40,6 +41,16 @@ interface OpenOptions {
  * machines can reach Redis.
  */
 export async function openRedisBackend(redis: RedisAccess, options: OpenOptions): Promise<RedisParts> {
+  return openParts(redis, options).catch((error: unknown) => {
+    throw error instanceof AppError ? reworded(error, redis) : error
+  })
+}
+
+function reworded(error: AppError, { address, fromJoinCode }: RedisAccess): AppError {
+  return fromJoinCode === true ? explainCodeFailure(error, labelOf(parseRedisAddress(address))) : error
+}
+
+async function openParts(redis: RedisAccess, options: OpenOptions): Promise<RedisParts> {
   const { namespace, secret, name, ...login } = redis
   refuseWithoutSecret(redis)
   const link = await connectRedis({
@@ -55,7 +66,7 @@ export async function openRedisBackend(redis: RedisAccess, options: OpenOptions)
       ...(options.now === undefined ? {} : { now: options.now }),
     })
     if (options.ifRefused !== undefined) await checkCommands(link, namespace, options)
-    followOutages(link, options.onNotice)
+    followOutages(link, redis, options.onNotice)
     const [space, vault] = [
       new RedisSpace(link, namespace),
       new Vault(new Envelopes(secret, namespace), options.onNotice),
@@ -204,11 +215,11 @@ export class Outage {
 }
 
 /** Reports outages of a connection that has worked before. */
-function followOutages({ commands, label, isClosed }: RedisLink, notify: Notify): void {
+function followOutages({ commands, label, isClosed }: RedisLink, redis: RedisAccess, notify: Notify): void {
   const outage = new Outage(label, notify, { quietMs: SHORT_MS })
   let reason: unknown = null
   const failed = (): void => {
-    if (!isClosed()) outage.failed(explainRedis(reason ?? new Error('Connection is closed'), label))
+    if (!isClosed()) outage.failed(reworded(explainRedis(reason ?? new Error('Connection is closed'), label), redis))
     reason = null
   }
   commands.on('error', (error: unknown) => {

@@ -21,6 +21,7 @@ import {
 } from './connection.ts'
 import { Envelopes } from './envelopes.ts'
 import { describeFailure, failureOf } from './failures.ts'
+import { describeCodeFailure } from './join-code-failures.ts'
 import { Rehearsal } from './rehearsal.ts'
 
 /** What to test. Empty texts and null mean that nothing was given. */
@@ -266,7 +267,9 @@ class Probe {
 
   #failed(error: unknown): Found {
     const cause = error instanceof AppError ? (error.cause ?? error) : error
-    const { sentence, cure } = describeFailure(cause, labelOf(this.#address), true)
+    const label = labelOf(this.#address)
+    const ofCode = this.#options.fromJoinCode === true ? describeCodeFailure(cause, label) : null
+    const { sentence, cure } = ofCode ?? describeFailure(cause, label, true)
     return { state: 'failed', detail: sentence, hint: cure }
   }
 }

@@ -3,6 +3,7 @@ import { rememberDemoTarget } from '../../app/demo-targets.ts'
 import { startDemoTarget } from '../../demo/start.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import type { Entries } from '../../app/single-run/open-app.ts'
+import { mayHaveCluster } from '../../config/node-flags.ts'
 import { terminalLanguage } from '../../config/language.ts'
 import { bottleneckTask } from '../../demo/bottleneck-task.ts'
 import { prepareTarget } from '../../app/single-run/prepare-target.ts'
@@ -31,6 +32,17 @@ export async function demo(flags: DemoFlags, entries: Entries): Promise<number> 
   } finally {
     target.close()
   }
+}
+
+/**
+ * Other machines cannot reach the built-in target, so the cluster of a join code is used only if a flag asks for its
+ * workers.
+ */
+export async function staysHere(flags: DemoFlags): Promise<boolean> {
+  const asksForCluster = flags.workers !== undefined || flags.localLoad === false || flags.removeTask === true
+  if (flags.local === true || asksForCluster || !mayHaveCluster(flags)) return false
+  const { isChosenByCode } = await import('../../app/cluster-config.ts')
+  return isChosenByCode(flags)
 }
 
 async function remember(url: string, { dataDir }: RunFlags): Promise<void> {

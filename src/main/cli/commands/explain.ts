@@ -43,7 +43,9 @@ export async function explain(
         `${option.long ?? option.flags} = ${JSON.stringify(withoutSecrets(name, value))}  (${SOURCES[source ?? ''] ?? source ?? 'default'})\n`,
       )
   }
-  for (const { name, value, source } of clusterSources(await sourcesOf(flags)))
+  for (const { name, value, source } of clusterSources(
+    await sourcesOf(command.name() === 'try' ? { ...flags, local: true } : flags),
+  ))
     process.stdout.write(`${name} = ${value}  (${source})\n`)
   if (command.name() !== 'try') {
     const { lines, notes } = loadAmount(spec)

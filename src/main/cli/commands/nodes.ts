@@ -141,18 +141,26 @@ const STATE_LABELS: Record<NodeLine['state'], string> = {
 }
 const COLUMNS = ['Name', 'Role', 'State', 'CPU', 'Memory', 'Loop lag', 'RTT', 'Load', 'Prio', 'Version']
 
+/** The table of the nodes, for `stampede cluster`. */
+export async function nodeOverview(client: ClusterClient): Promise<string> {
+  const facts = await readNodes(client)
+  const isWorking = facts.nodes.some(({ info, state }) => info.role !== 'sentinel' && state !== 'silent')
+  return `${nodeTable(facts)}${isWorking ? '' : 'It has no worker at the moment. Add one, on a Linux server: sudo stampede cluster join --worker\n'}`
+}
+
 function render(facts: ClusterFacts): string {
+  const elections = electionLines(facts.elections).map((line) => `${line}\n`)
+  return `${clusterSentence(facts)}\n${nodeTable(facts)}${elections.join('')}`
+}
+
+function nodeTable(facts: ClusterFacts): string {
   const names = distinctNames(facts.nodes.map(({ info }) => info))
   const table = [COLUMNS, ...facts.nodes.map((node) => [names.get(node.info.id)!, ...cellsOf(node)])]
   const widths = COLUMNS.map((_, column) => Math.max(...table.map((cells) => displayWidth(cells[column] ?? ''))))
   const lines = table.map((cells) =>
     ` ${cells.map((cell, column) => pad(cell, widths[column] ?? 0)).join('  ')}`.trimEnd(),
   )
-  return `${clusterSentence(facts)}\n${facts.nodes.length === 0 ? '' : `${lines.join('\n')}\n`}${electionLines(
-    facts.elections,
-  )
-    .map((line) => `${line}\n`)
-    .join('')}`
+  return facts.nodes.length === 0 ? '' : `${lines.join('\n')}\n`
 }
 
 /** The cells of a node's table row, except its name. */

@@ -4,7 +4,7 @@ import { translate } from '../../../shared/locales/translate.ts'
 import type { HttpOptions } from '../../api/http/server.ts'
 import { readKey, readPem } from '../../config/secret.ts'
 import type { NodeFlags } from '../../config/node-flags.ts'
-import { clusterOf, sourcesOf } from '../../app/cluster-config.ts'
+import { checkedCluster, sourcesOf } from '../../app/cluster-config.ts'
 import { parsePort } from '../input/port.ts'
 import type { RequestLogFlags } from '../../task-files/sources/run-flags.ts'
 import { openBrowser } from '../output/browser.ts'
@@ -43,13 +43,14 @@ export async function serve(flags: ServeFlags, entries: Entries): Promise<number
 async function serveUntilSignal(flags: ServeFlags, entries: Entries, requestLog: NodeLog | undefined): Promise<number> {
   const port = parsePort(flags.port, '--port', '7410')
   const access = accessOf(flags)
-  const { node } = await clusterOf(flags)
+  // The app reads a stored join code itself, and starts even if that is damaged.
+  const { joined: _, ...sources } = await sourcesOf(flags)
+  const { node } = await checkedCluster(sources)
   const [{ createChangeableApp }, { startHttp }, { keptSession }] = await Promise.all([
     import('../../app/changeable.ts'),
     import('../../api/http/server.ts'),
     import('../../api/http/sign-in.ts'),
   ])
-  const sources = await sourcesOf(flags)
   const project = await projectOf(flags, entries)
   const signalled = firstSignal()
   let started: { api: Api } | null = null

@@ -86,7 +86,7 @@ export async function create(
     entries.process,
   )
   warnings.map(warningText).forEach(warningPrinter())
-  const task = await withStore(flags, (store) => store.create(spec))
+  const task = await withAccess(flags, ({ store }) => store.create(spec))
   if (flags.json === true) return printJson(masked(task))
   process.stdout.write(`Created ${task.id}. Run it: stampede task start ${shortId(task.id)}\n`)
   return 0
@@ -133,7 +133,7 @@ export async function rateCommand(id: string, value: string, flags: RateFlags): 
 }
 
 export async function remove(id: string, flags: StoreFlags): Promise<number> {
-  return withStore(flags, async (store) => {
+  return withAccess(flags, async ({ store }) => {
     const task = await findTask(store, id)
     await store.delete(task.id)
     process.stdout.write(`Deleted ${task.spec.name}. Its runs remain in the history.\n`)
@@ -169,8 +169,9 @@ export async function changeLoad(
   flags: RateFlags,
 ): Promise<number> {
   const wanted = { ...readWantedLoad(setting, value), scenario: flags.scenario }
-  return withAccess(flags, async ({ store, cluster, commands }) => {
-    const task = await taskOfRun(store, id)
+  return withAccess(flags, async (access) => {
+    const task = await taskOfRun(access.store, id)
+    const { store, cluster, commands } = await access.of(task)
     requireChangeable(task)
     const progress = { elapsedMs: (await elapsedOf(store, task, cluster)) ?? 0, ended: [] }
     if (commands === null) await store.change(task.id, loadChangeOf(task, wanted, progress))
@@ -208,7 +209,8 @@ async function taskOfRun(store: StoreAccess['store'], id: string): Promise<Task>
  * On a cluster, the master stops all workers at the same instant. If no master reacts, or with `atOnce`, a stop record is
  * written as well, and each worker stops as soon as it reads it.
  */
-async function stopTask({ store, cluster, commands }: StoreAccess, task: Task, atOnce = false): Promise<number> {
+async function stopTask(access: StoreAccess, task: Task, atOnce = false): Promise<number> {
+  const { store, cluster, commands } = await access.of(task)
   if (cluster === null || commands === null) await store.change(task.id, { type: 'stop' })
   else {
     const { queued } = await commands['task.stop']({ id: task.id })
@@ -242,12 +244,8 @@ async function isStoppedByMaster(cluster: Cluster, { runId }: Task): Promise<boo
   return false
 }
 
-async function changeRate(
-  { store, cluster, commands }: StoreAccess,
-  task: Task,
-  value: string,
-  { scenario }: RateFlags,
-): Promise<number> {
+async function changeRate(access: StoreAccess, task: Task, value: string, { scenario }: RateFlags): Promise<number> {
+  const { store, cluster, commands } = await access.of(task)
   const wanted = parseRate(value)
   if (!wanted.ok)
     throw new AppError(

@@ -27,6 +27,11 @@ export function addClusterFlags(command: Command): Command {
   return command
 }
 
+/** Adds the flags of every command that works on stored tasks and runs. */
+export function addStoreFlags(command: Command): Command {
+  return addClusterFlags(command).option('--local', 'ignore the cluster, use the tasks and runs of this machine')
+}
+
 /**
  * Adds the flags of every command that joins a cluster.
  * @param nameFlag the flag for the node's name: `--name`, unless the command uses that for the task.

@@ -7,16 +7,17 @@ import {
   type RunServers,
 } from '../../../shared/compare/run-servers.ts'
 import type { Api } from '../../../shared/contract/contract.ts'
-import { AppError } from '../../../shared/errors.ts'
+import { AppError, explanationOf } from '../../../shared/errors.ts'
 import type { RunFilter } from '../../../shared/results/views/run-filter.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import { parseSummary } from '../../../shared/results/summary-schema.ts'
 import { decodeText } from '../../../shared/task/data/encoding.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../app/app.ts'
-import type { ClusterClient } from '../../app/cluster-client.ts'
+import type { ClusterClient, connectToCluster } from '../../app/cluster-client.ts'
 import type { ClusterFlags } from '../../config/node-flags.ts'
-import { clusterOf } from '../../app/cluster-config.ts'
+import type { ClusterConfig } from '../../config/cluster.ts'
+import { clusterOf, withWaysOut } from '../../app/cluster-config.ts'
 import { readBytes } from '../../task-files/sources/named-files.ts'
 import { withoutLog } from '../../../shared/results/run-log.ts'
 import { isStoredRunName } from '../../../shared/imports/openable-files.ts'
@@ -29,6 +30,8 @@ import {
   type LoadVariant,
 } from '../../../shared/task/load/load-variant.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
+import { msg as storeMsg } from '../../../shared/messages/en/store.ts'
+import { isLive } from '../../../shared/task/running/transition.ts'
 import { hasTaskName } from '../../../shared/task/workload/main-request.ts'
 
 const warn = warningPrinter()
@@ -53,27 +56,72 @@ export interface StoreAccess {
   cluster: ClusterClient['cluster'] | null
   /** Sends commands to the cluster; null for this machine. */
   commands: ClusterClient['api'] | null
+  /** The access that controls a live task. In a joined cluster, that may be a run of `stampede run --local`. */
+  of: (task: Task) => Promise<StoreAccess>
 }
 
-/** Opens the task store of the cluster, or of this machine if no cluster is configured, for one command. */
-export async function withAccess<T>(flags: StoreFlags, use: (access: StoreAccess) => Promise<T>): Promise<T> {
-  const { redis, node } = await clusterOf(flags)
-  if (redis === null) return withLocal(flags, (store) => use({ store, cluster: null, commands: null }))
-  const { connectToCluster } = await import('../../app/cluster-client.ts')
-  const client = await connectToCluster(redis, warn, async () => [
-    ...node.allowHosts,
-    ...(await hostsOfSettings(flags)),
-  ])
+type LocalStore = NonNullable<Parameters<typeof connectToCluster>[3]>
+
+/**
+ * Opens the task store of the cluster, or of this machine if no cluster is configured, for one command. A user who has
+ * joined a cluster has both together, as in the app.
+ * @param onlyReads this machine's store will do if a joined cluster cannot be reached.
+ */
+export async function withAccess<T>(
+  flags: StoreFlags,
+  use: (access: StoreAccess) => Promise<T>,
+  onlyReads = false,
+): Promise<T> {
+  const config = await clusterOf(flags)
+  const { redis } = config
+  if (redis === null || flags.local === true) return withLocal(flags, (local) => use(localAccess(local)))
+  if (config.chosenBy?.source !== 'joined') return withClient(await connect(flags, { ...config, redis }), use)
+  return withLocal(flags, async (local) => {
+    const client = await connect(flags, { ...config, redis }, local).catch((error: unknown) => {
+      if (!onlyReads || !(error instanceof AppError)) throw withWaysOut(error, config)
+      warn(storeMsg('joinCode.onlyLocal', { problem: explanationOf(error) }))
+      return null
+    })
+    return client === null ? use(localAccess(local)) : withClient(client, use, local)
+  })
+}
+
+/** For a command that only reads. */
+export async function withStore<T>(flags: StoreFlags, use: (store: TaskStore) => Promise<T>): Promise<T> {
+  return withAccess(flags, ({ store }) => use(store), true)
+}
+
+function localAccess(store: TaskStore): StoreAccess {
+  return { store, cluster: null, commands: null, of: async () => localAccess(store) }
+}
+
+async function connect(
+  flags: StoreFlags,
+  { redis, node }: { redis: NonNullable<ClusterConfig['redis']>; node: ClusterConfig['node'] },
+  local?: LocalStore,
+): Promise<ClusterClient> {
+  const allowedHosts = async (): Promise<string[]> => [...node.allowHosts, ...(await hostsOfSettings(flags))]
+  return (await import('../../app/cluster-client.ts')).connectToCluster(redis, warn, allowedHosts, local)
+}
+
+async function withClient<T>(
+  client: ClusterClient,
+  use: (access: StoreAccess) => Promise<T>,
+  local?: LocalStore,
+): Promise<T> {
+  const access: StoreAccess = {
+    store: client.tasks,
+    cluster: client.cluster,
+    commands: client.api,
+    of: async ({ id }) =>
+      local !== undefined && isLive((await local.task(id))?.status ?? 'draft') ? localAccess(local) : access,
+  }
   try {
-    return await use({ store: client.tasks, cluster: client.cluster, commands: client.api })
+    return await use(access)
   } finally {
     client.tasks.notices().forEach(warn)
     await client.close()
   }
-}
-
-export async function withStore<T>(flags: StoreFlags, use: (store: TaskStore) => Promise<T>): Promise<T> {
-  return withAccess(flags, ({ store }) => use(store))
 }
 
 /** Public hosts that were allowed in the console of this machine. */
@@ -83,7 +131,7 @@ async function hostsOfSettings({ dataDir }: StoreFlags): Promise<string[]> {
     .allowedHosts
 }
 
-async function withLocal<T>(flags: StoreFlags, use: (store: TaskStore) => Promise<T>): Promise<T> {
+async function withLocal<T>(flags: StoreFlags, use: (store: LocalStore) => Promise<T>): Promise<T> {
   const { openTasks } = await import('../../app/stored-data.ts')
   const store = await openTasks(flags.dataDir)
   store.notices().forEach(warn)

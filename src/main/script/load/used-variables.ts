@@ -12,7 +12,7 @@ const FIXED_USE = /(?:\btypeof|\{(?:[^{}[.]|\.(?!\.))*\}\s*=)\s*$/
 const PROPERTY = /(?<=\.)[A-Za-z]\w*|(?<=[{,]\s{0,40})[A-Za-z]\w*(?=\s*[,}=:])/g
 const CONTEXT_CHARACTERS = 500
 /** The credentials of a cluster. A script gets them only if it names them. */
-const OWN_SECRET = /^STAMPEDE_.*(?:SECRET|PASSWORD|TOKEN)/
+const OWN_SECRET = /^STAMPEDE_.*(?:SECRET|PASSWORD|TOKEN|JOIN_CODE)/
 
 /**
  * Divides the environment into the variables that the source text names, and the others. `others` is empty if the script

@@ -183,17 +183,32 @@ export const nodeText = {
     en: 'This Redis address only works on this machine. On other machines, use its network address.',
     'zh-CN': '该 Redis 地址仅在本机有效。在其他机器上请使用其网络地址。',
   },
-  'join.startRedis': {
-    en: 'Start a Redis that all machines can reach.',
-    'zh-CN': '启动一个所有机器都能访问的 Redis。',
+  'join.first': {
+    en: 'On a Linux server with Stampede, set up the cluster. This prints its join code:',
+    'zh-CN': '在装有 Stampede 的 Linux 服务器上建立集群，命令会输出加入码：',
   },
-  'join.connect': {
-    en: 'Connect this machine to it. Your tasks, history and share links stay.',
-    'zh-CN': '将本机连接到该 Redis。任务、历史记录和分享链接都会保留。',
+  'join.further': {
+    en: 'On each further server, add a worker. It asks for the code:',
+    'zh-CN': '在其他每台服务器上添加工作节点，命令会询问加入码：',
   },
-  'join.runCommand': {
-    en: 'This page then shows the command to run on each worker.',
-    'zh-CN': '随后本页会显示要在每个工作节点上运行的命令。',
+  'join.code': { en: 'Paste the join code here:', 'zh-CN': '在此粘贴加入码：' },
+  'join.join': { en: 'Join', 'zh-CN': '加入' },
+  'join.joining': { en: 'Joining…', 'zh-CN': '正在加入…' },
+  'join.stays': {
+    en: 'Your tasks, history and share links stay. The code is a secret: whoever has it can send load from these servers.',
+    'zh-CN': '任务、历史记录和分享链接都会保留。加入码须保密：持有它的人都能用这些服务器发压。',
   },
+  'join.ownRedis': { en: 'Do you have a Redis of your own?', 'zh-CN': '已有自己的 Redis？' },
+  'join.joined': { en: 'This machine is in the cluster at {address}.', 'zh-CN': '本机已加入 {address} 的集群。' },
+  'join.notConnected': { en: 'Not connected to the cluster at {address}.', 'zh-CN': '未连接到 {address} 的集群。' },
+  'join.damaged': { en: 'The stored join code cannot be used.', 'zh-CN': '已保存的加入码无法使用。' },
+  'join.commandsToo': { en: '“stampede run” uses it too.', 'zh-CN': '“stampede run”也会使用它。' },
+  'join.leave': { en: 'Leave', 'zh-CN': '离开' },
+  'join.showCode': {
+    en: 'On the first server, “sudo stampede cluster code” shows the code again.',
+    'zh-CN': '在第一台服务器上执行“sudo stampede cluster code”可再次显示加入码。',
+  },
+  'join.enterCode': { en: 'Enter a join code', 'zh-CN': '输入加入码' },
+  'join.newCode': { en: 'Paste a new join code:', 'zh-CN': '粘贴新的加入码：' },
   'join.toSettings': { en: 'Connect to Redis', 'zh-CN': '连接 Redis' },
 } as const

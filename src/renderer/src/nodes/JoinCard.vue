@@ -1,29 +1,48 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, ref } from 'vue'
 import { useRouter } from 'vue-router'
+import { INIT_CLUSTER, JOIN_WORKER } from '../../../shared/cluster/host-commands.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
 import CopyField from '../components/CopyField.vue'
+import { useMembership } from '../composables/use-membership.ts'
 import { isLocalAddress } from '../labels/cluster-state.ts'
 import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
+import JoinCodeField from './JoinCodeField.vue'
+import JoinedCluster from './JoinedCluster.vue'
 
-/** How to add another machine: the command to run there, or what this machine needs first. */
+/** How to add another machine: the commands to run there, and the field for the join code of their cluster. */
 const cluster = useCluster()
 const router = useRouter()
 const { t } = useText()
+const { membership, join, leave } = useMembership()
+const joined = computed(() => membership.value?.joined ?? null)
 const command = computed(() => cluster.view?.joinCommand ?? null)
 const needsSentinels = computed(() => (cluster.view?.sentinels.alive ?? 0) === 0)
 const notes = computed(() => [
   ...(command.value?.includes('--secret-file') ? [t('join.secret')] : []),
   ...(isLocalAddress(cluster.view?.address ?? null) ? [t('join.localOnly')] : []),
 ])
+const wantsField = ref(false)
+const mayNeedCode = computed(() => joined.value?.inUse === false || cluster.view?.connected === false)
+
+async function joinAgain(code: string): Promise<void> {
+  await join(code)
+  wantsField.value = false
+}
 </script>
 
 <template>
   <CardBox :title="t('join.title')">
-    <div class="body">
-      <template v-if="command">
+    <div v-if="membership" class="body">
+      <template v-if="joined || command === JOIN_WORKER">
+        <JoinedCluster v-if="joined" :joined="joined" :leave="leave" />
+        <p>{{ t('join.further') }}</p>
+        <CopyField :text="JOIN_WORKER" :label="t('join.further')" testid="join-command" />
+        <p class="dim">{{ t('join.showCode') }}</p>
+      </template>
+      <template v-else-if="command">
         <p>{{ t('join.worker') }}</p>
         <CopyField :text="command" :label="t('join.worker')" testid="join-command" />
         <template v-if="needsSentinels && cluster.view?.sentinelCommand">
@@ -34,13 +53,27 @@ const notes = computed(() => [
       </template>
       <template v-else>
         <ol>
-          <li>{{ t('join.startRedis') }}</li>
-          <li>{{ t('join.connect') }}</li>
-          <li>{{ t('join.runCommand') }}</li>
+          <li>
+            <p>{{ t('join.first') }}</p>
+            <CopyField :text="INIT_CLUSTER" :label="t('join.first')" />
+          </li>
+          <li>
+            <p>{{ t('join.further') }}</p>
+            <CopyField :text="JOIN_WORKER" :label="t('join.further')" />
+          </li>
+          <li><JoinCodeField :label="t('join.code')" :join="join" /></li>
         </ol>
-        <AppButton small @click="router.push({ name: 'settings', query: { section: 'cluster' } })">
-          {{ t('join.toSettings') }}
-        </AppButton>
+        <p class="dim">{{ t('join.stays') }}</p>
+        <div class="own">
+          <span class="dim">{{ t('join.ownRedis') }}</span>
+          <AppButton small @click="router.push({ name: 'settings', query: { section: 'cluster' } })">
+            {{ t('join.toSettings') }}
+          </AppButton>
+        </div>
+      </template>
+      <template v-if="(joined || command) && membership.source !== 'outside'">
+        <JoinCodeField v-if="wantsField || (joined && mayNeedCode)" :label="t('join.newCode')" :join="joinAgain" />
+        <AppButton v-else small @click="wantsField = true">{{ t('join.enterCode') }}</AppButton>
       </template>
     </div>
   </CardBox>
@@ -62,10 +95,24 @@ ol {
   margin: 0;
   padding-left: 20px;
   list-style: decimal;
-  line-height: 24px;
 }
-p + .copy {
+li + li {
+  margin-top: 12px;
+}
+li > p {
+  margin-bottom: 6px;
+}
+.body > .joined,
+.body > p + .copy {
   margin-bottom: 4px;
+}
+.own {
+  display: flex;
+  justify-content: space-between;
+  align-items: center;
+  gap: 8px;
+  padding-top: 10px;
+  border-top: 1px solid var(--border);
 }
 .dim {
   font-size: 12px;

@@ -6,7 +6,9 @@ import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
 import FilePicker from '../components/FilePicker.vue'
 import SegmentedControl from '../components/SegmentedControl.vue'
+import { useMembership } from '../composables/use-membership.ts'
 import { useText } from '../locales/use-text.ts'
+import JoinedCluster from '../nodes/JoinedCluster.vue'
 import { useCluster } from '../stores/cluster.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
@@ -15,9 +17,10 @@ import SecretSetting from './SecretSetting.vue'
 import SettingRow from './SettingRow.vue'
 import TextSetting from './TextSetting.vue'
 
-/** The cluster settings of this machine. They apply from the next start, or at once with the button. */
+/** The cluster settings of this machine. They apply from the next start, or at once with the button. A join code replaces them. */
 const [store, cluster, notices] = [useSettings(), useCluster(), useNotices()]
 const { t } = useText()
+const { membership, leave } = useMembership()
 const settings = computed<ClusterSettings>(() => store.settings.cluster)
 const change = (wanted: ClusterSettingsChange): Promise<void> => store.change({ cluster: wanted })
 const mode = computed({
@@ -80,7 +83,10 @@ async function readCa([file]: File[]): Promise<void> {
 </script>
 
 <template>
-  <CardBox id="cluster" :title="t('cluster.title')" data-testid="cluster-settings">
+  <CardBox v-if="membership?.joined" id="cluster" :title="t('cluster.title')" data-testid="cluster-settings">
+    <JoinedCluster class="by-code" :joined="membership.joined" :leave="leave" />
+  </CardBox>
+  <CardBox v-else id="cluster" :title="t('cluster.title')" data-testid="cluster-settings">
     <SettingRow :label="t('cluster.mode')" :note="t(mode === 'redis' ? 'cluster.redisNote' : 'cluster.localNote')">
       <SegmentedControl v-model="mode" :options="modes" :label="t('cluster.mode')" />
     </SettingRow>
@@ -150,6 +156,9 @@ async function readCa([file]: File[]): Promise<void> {
 </template>
 
 <style scoped>
+.by-code {
+  padding: 6px 14px 14px;
+}
 .later {
   display: flex;
   justify-content: space-between;

@@ -99,7 +99,9 @@ export const cluster = {
     'The Redis password or the cluster secret is in the keychain of the desktop app, and cannot be read here. Enter it again in Settings, or set STAMPEDE_REDIS_URL, STAMPEDE_NAMESPACE, STAMPEDE_REDIS_PASSWORD and STAMPEDE_SECRET.',
   'cluster.setOutside': 'The cluster of this process was set when it was started.',
   'cluster.startWithout':
-    'Start it without --redis and STAMPEDE_REDIS_URL, and remove redis from its configuration file.',
+    'Start it without --redis, STAMPEDE_REDIS_URL and STAMPEDE_JOIN_CODE, and remove redis from its configuration file.',
+  'cluster.joinedByCode': 'This machine has joined a cluster with a join code.',
+  'cluster.leaveFirst': 'Leave that cluster first.',
   'cluster.runActive': 'A run has not ended yet.',
   'cluster.waitForRun': 'Wait until it ends, or stop it.',
   'proto.noUnaryMethod': 'No service in these files has a method that accepts a single message.',

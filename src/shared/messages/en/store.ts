@@ -183,6 +183,25 @@ export const store = {
     'A join code needs an address such as rediss://host:6380, a namespace, a password, a secret and a small certificate.',
   'joinCode.notAPath': 'STAMPEDE_JOIN_CODE_FILE holds a join code instead of the path of a file.',
   'joinCode.otherVariable': 'Set the code in STAMPEDE_JOIN_CODE.',
+  'joinCode.joinOrLeave': 'Replace the code with "stampede cluster join", or remove it with "stampede cluster leave".',
+  'joinCode.replaced': 'The cluster at {label} does not accept this join code any more.',
+  'joinCode.joinAgain':
+    'It has been replaced. Join again with the new code, which "sudo stampede cluster code" shows on the first host.',
+  'joinCode.otherServer':
+    'The server at {label} has another certificate than the one in the join code, so no password was sent.',
+  'joinCode.setUpAgain':
+    'If the cluster was set up anew or its code was replaced, join again with the new code. Otherwise another server or a proxy answers at this address.',
+  'joinCode.notValidNow': 'By the clock of this machine, the certificate of the cluster at {label} is not valid.',
+  'joinCode.checkClock': 'Check the date on this machine and on the first host of the cluster.',
+  'joinCode.checkHost':
+    'Check that the first host of the cluster is running, and that this machine can reach that port (VPN, firewall).',
+  'joinCode.otherSecret': 'The cluster at {label} has another secret.',
+  'joinCode.checkVariables':
+    'Remove --secret-file, STAMPEDE_SECRET and STAMPEDE_SECRET_FILE, which come before the secret in a join code. If none is set, join again with the current code.',
+  'joinCode.waysOut':
+    'To work on this machine alone, add --local. To join again or to leave: stampede cluster join, stampede cluster leave',
+  'joinCode.inUse': 'Using the cluster at {label}. With --local, the run stays on this machine.',
+  'joinCode.onlyLocal': '{problem} Only the tasks and runs of this machine are used.',
   'joinCode.notRemoved': 'The join code in {path} cannot be removed.',
   'redisAddress.example':
     'Write redis://host:6379, rediss://user:password@host:6380 for TLS, redis+sentinel://host1,host2/name or redis+cluster://host1,host2. In a password, write %40 for @, %2F for / and %25 for %.',

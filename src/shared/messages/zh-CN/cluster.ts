@@ -90,7 +90,9 @@ export const cluster: Record<keyof typeof english, string> = {
   'cluster.secretsInKeychain':
     'Redis 密码或集群密钥保存在桌面应用的钥匙串中，此处无法读取。请在“设置”中重新输入，或设置 STAMPEDE_REDIS_URL、STAMPEDE_NAMESPACE、STAMPEDE_REDIS_PASSWORD 和 STAMPEDE_SECRET。',
   'cluster.setOutside': '此进程的集群在启动时已指定。',
-  'cluster.startWithout': '请在启动时去掉 --redis、STAMPEDE_REDIS_URL 以及配置中的 redis。',
+  'cluster.startWithout': '请在启动时去掉 --redis、STAMPEDE_REDIS_URL、STAMPEDE_JOIN_CODE 以及配置中的 redis。',
+  'cluster.joinedByCode': '本机已通过加入码加入集群。',
+  'cluster.leaveFirst': '请先离开该集群。',
   'cluster.runActive': '有运行正在进行。',
   'cluster.waitForRun': '请等待其结束，或将其停止。',
   'proto.noUnaryMethod': '这些文件中没有接受单条消息的服务方法。',

@@ -172,6 +172,23 @@ export const store: Record<keyof typeof english, string> = {
   'joinCode.unwritable': '加入码需要形如 rediss://host:6380 的地址、命名空间、密码、密钥和一份较小的证书。',
   'joinCode.notAPath': 'STAMPEDE_JOIN_CODE_FILE 中是加入码，而不是文件路径。',
   'joinCode.otherVariable': '请把加入码设置在 STAMPEDE_JOIN_CODE 中。',
+  'joinCode.joinOrLeave': '请用“stampede cluster join”更换加入码，或用“stampede cluster leave”删除它。',
+  'joinCode.replaced': '{label} 的集群已不再接受此加入码。',
+  'joinCode.joinAgain':
+    '它已被更换。请用新的加入码重新加入；在第一台主机上执行“sudo stampede cluster code”可显示新码。',
+  'joinCode.otherServer': '{label} 的服务器证书与加入码中的不同，因此没有发送密码。',
+  'joinCode.setUpAgain':
+    '如果集群已重建或加入码已更换，请用新的加入码重新加入。否则，在此地址应答的是其他服务器或代理。',
+  'joinCode.notValidNow': '按本机时钟，{label} 的集群证书不在有效期内。',
+  'joinCode.checkClock': '请检查本机和集群第一台主机的日期。',
+  'joinCode.checkHost': '请确认集群的第一台主机正在运行，且本机能访问该端口（VPN、防火墙）。',
+  'joinCode.otherSecret': '{label} 的集群使用另一个密钥。',
+  'joinCode.checkVariables':
+    '请去掉 --secret-file、STAMPEDE_SECRET 和 STAMPEDE_SECRET_FILE，它们优先于加入码中的密钥。如果都未设置，请用当前的加入码重新加入。',
+  'joinCode.waysOut':
+    '如需仅在本机运行，请加上 --local。重新加入或离开集群：stampede cluster join、stampede cluster leave',
+  'joinCode.inUse': '使用 {label} 的集群。加上 --local 则仅在本机运行。',
+  'joinCode.onlyLocal': '{problem}仅使用本机的任务和运行记录。',
   'joinCode.notRemoved': '无法删除 {path} 中的加入码。',
   'redisAddress.example':
     '请写 redis://host:6379，TLS 写 rediss://user:password@host:6380，或 redis+sentinel://host1,host2/name、redis+cluster://host1,host2。密码中的 @、/、% 请分别写成 %40、%2F、%25。',

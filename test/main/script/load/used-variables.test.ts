@@ -13,7 +13,7 @@ test.each([
   ['typeof __ENV[name]', '', [], ['A', 'B-C', 'D']],
   ['const { ...all } = __ENV', 'all.A; const { D } = all', ['A', 'D'], ['B-C']],
 ])('%s, with the module %j, names %j and can reach %j', (a, b, named, others) => {
-  const found = divideVariables({ a, b }, { A: '1', 'B-C': '2', D: '3', STAMPEDE_SECRET: '4' })
+  const found = divideVariables({ a, b }, { A: '1', 'B-C': '2', D: '3', STAMPEDE_SECRET: '4', STAMPEDE_JOIN_CODE: '5' })
   expect([Object.keys(found.named), Object.keys(found.others)]).toEqual([named, others])
 })
 

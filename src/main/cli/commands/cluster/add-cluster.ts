@@ -9,6 +9,12 @@ const DATA_DIR = 'folder for tasks and runs'
 export function addCluster(program: Command, entries: Entries, done: (code: number) => void): void {
   const cluster = program.command('cluster').description('set up, join or leave a cluster').exitOverride()
   const add = (name: string, text: string): Command => cluster.command(name).description(text).exitOverride()
+  cluster
+    .command('status', { isDefault: true })
+    .description('show which cluster this machine uses, and its nodes')
+    .exitOverride()
+    .option('--data-dir <folder>', DATA_DIR)
+    .action(async (flags: JoinFlags) => done(await (await import('./membership.ts')).showMembership(flags)))
   addInitCluster(add('init', 'make this Linux host the first of a cluster, and print its join code'), entries, done)
   orAsWorker(
     add('join', 'use a cluster from this machine; asks for its join code').option('--data-dir <folder>', DATA_DIR),

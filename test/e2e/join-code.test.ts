@@ -1,0 +1,50 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { writeJoinCode } from '../../src/shared/cluster/join-code.ts'
+import { runCli } from '../support/cli.ts'
+import { startCodeCluster } from '../support/code-cluster.ts'
+import { startCountingTarget } from '../support/counting-target.ts'
+import { TIMEOUT } from '../support/until.ts'
+import { command } from './command.ts'
+import { HOSTS, open } from './host.ts'
+import { enterCode, joinByCode, runByMouse } from './join-by-code.ts'
+
+test('a tester pastes the join code, runs two scenarios with a worker, and leaves', async () => {
+  const [cluster, target] = [await startCodeCluster(), await startCountingTarget()]
+  onTestFinished(async () => void (await Promise.all([cluster.stop(), target.stop()])))
+  const [host] = await Promise.all([open(HOSTS[0]!, { locale: 'en' }), cluster.addWorker('worker-1')])
+  onTestFinished(() => host.close())
+  const { page, dataDir } = host
+
+  await page.getByRole('link', { name: 'Add a worker' }).click()
+  await enterCode(page, writeJoinCode({ ...cluster.parts, password: 'an earlier one' }))
+  await page.getByRole('alert').filter({ hasText: 'does not accept this join code any more' }).waitFor()
+  expect(await page.getByTestId('join-code').inputValue()).toBe('')
+  expect(existsSync(join(dataDir, 'join-code'))).toBe(false)
+
+  await joinByCode(page, cluster.code, ['worker-1'])
+  expect(await page.getByTestId('join-command').innerText()).toBe('sudo stampede cluster join --worker')
+  expect((await runCli(['nodes'], { dataDir })).stdout).toContain('worker-1')
+
+  const scenario = (name: string) => ({
+    load: { rate: 20, duration: '2s' },
+    request: { url: `${target.url}/?${name}` },
+  })
+  const spec = { name: 'shop', scenarios: { browse: scenario('browse'), buy: scenario('buy') } }
+  const summary = await runByMouse(page, spec)
+  expect([summary.requests.sent, await target.count('browse'), await target.count('buy')]).toEqual([80, 40, 40])
+  expect(summary.nodes.find(({ name }) => name === 'worker-1')?.started).toBeGreaterThan(0)
+
+  const answers = await Promise.all(
+    (['settings.get', 'cluster.get', 'cluster.membership'] as const).map((name) => command(page, name, {})),
+  )
+  const inPage = await page.evaluate(() => [document.body.outerHTML, { ...localStorage }, { ...sessionStorage }])
+  for (const secret of [cluster.code.slice(20, 60), cluster.parts.password, cluster.parts.secret])
+    expect(JSON.stringify([answers, inPage, summary])).not.toContain(secret)
+
+  await page.getByTestId('cluster-chip').click()
+  await page.getByRole('button', { name: 'Leave' }).click()
+  await page.locator('[data-testid=cluster-chip][data-state=local]').waitFor(TIMEOUT)
+  expect(existsSync(join(dataDir, 'join-code'))).toBe(false)
+})
