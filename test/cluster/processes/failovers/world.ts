@@ -39,9 +39,9 @@ export async function buildFailoverWorld(): Promise<FailoverWorld> {
   for (const wire of wires) wire.delay(DELAY_MS)
 
   const through = `redis+sentinel://${wires.map(({ port }) => `127.0.0.1:${port}`).join()}/${NAME}`
-  const options = { through, args: ['--strategy', 'even', '--threads', '1'] }
+  const options = { through, args: ['--strategy', 'even'] }
   const workers = await Promise.all(
-    WORKERS.map((name) => cluster.worker(name, { through, args: [...options.args, '--may-lead'] })),
+    WORKERS.map((name) => cluster.worker(name, { through, args: [...options.args, '--may-lead', '--threads', '1'] })),
   )
   const desk = await cluster.serve('desk', options)
   await cluster.joined(desk, 'desk', ...WORKERS)
