@@ -30,7 +30,10 @@ export class LinkPace {
 
   static async of(redis: Pick<RedisClient, 'ping'>): Promise<LinkPace> {
     const since = performance.now()
-    await redis.ping()
+    // A refusal takes a round trip, too.
+    await redis.ping().catch((error: Error) => {
+      if (error.name !== 'ReplyError') throw error
+    })
     return new LinkPace(performance.now() - since)
   }
 

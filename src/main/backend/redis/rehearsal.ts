@@ -35,8 +35,6 @@ const COMMANDS: readonly Use[] = [
   ['ZREVRANGEBYSCORE', 'sorted', '+inf', '-inf'],
   ['ZREM', 'sorted', 'a'],
 ]
-/** These are also sent outside of scripts, where a proxy may refuse them. */
-const OUTSIDE = /^(HSET|HGET|HMGET|HGETALL|HEXISTS|HKEYS|HDEL|XRANGE|XREVRANGE|ZREVRANGEBYSCORE)$/
 /** All keys that a rehearsal writes, apart from those of its run. The user of a cluster may not list keys. */
 const KEYS = 'text hash stream sorted meta nodes heard listen epoch master rev want req stop runs'.split(' ')
 /** How long a subscription and its first message may take, ms. */
@@ -88,8 +86,9 @@ export class Rehearsal {
   async refusedCommands(): Promise<string[]> {
     const inScripts = await this.refusedInScripts()
     if (inScripts.length > 0) return inScripts
+    // A proxy sees only the commands outside of scripts.
     const errors = await Promise.all(
-      COMMANDS.filter(([name]) => OUTSIDE.test(name)).map(async ([name, key, ...args]) => {
+      COMMANDS.map(async ([name, key, ...args]) => {
         const reply = this.#link.commands.call(name.toLowerCase(), this.#space.prefix + key, ...args)
         return reply.then(
           () => [],

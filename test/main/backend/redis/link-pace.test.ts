@@ -36,3 +36,9 @@ test('a failed command ends the transfer', async () => {
   await expect(new LinkPace(1).carryAll(100, command)).rejects.toThrow('OOM')
   expect(command.mock.calls.length).toBeLessThan(4)
 })
+
+test('a Redis that refuses PING can be measured, but one that is not connected cannot', async () => {
+  const failing = (name: string) => ({ ping: () => Promise.reject(Object.assign(new Error('no'), { name })) })
+  await expect(LinkPace.of(failing('ReplyError'))).resolves.toBeInstanceOf(LinkPace)
+  await expect(LinkPace.of(failing('Error'))).rejects.toThrow('no')
+})

@@ -100,8 +100,8 @@ test('a run does not start without a command that it would need only later, and 
 })
 
 test('a proxy that refuses a command outside of scripts fails', async () => {
-  const proxy = await behind((name) => (name === 'xrange' ? "ERR unsupported command 'xrange'" : null))
-  expect(await findings(proxy)).toEqual([expect.stringContaining('commands failed: refused: XRANGE ')])
+  const proxy = await behind((name) => (/^(hlen|xrange)$/.test(name) ? `ERR unsupported command '${name}'` : null))
+  expect(await findings(proxy)).toEqual([expect.stringContaining('commands failed: refused: HLEN, XRANGE ')])
 })
 
 test('a proxy that wants all keys in KEYS fails with its setting', async () => {
