@@ -2,13 +2,14 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Summary } from '../../../../src/shared/results/summary.ts'
-import { resultOf, startRun } from '../../../support/cluster-runs.ts'
+import { resultOf, startRun, untilRunIs } from '../../../support/cluster-runs.ts'
 import { until, wait } from '../../../support/until.ts'
 import type { FailoverWorld } from './world.ts'
 
 const RATE = 20
 const USERS = 10
-const SECONDS = 10
+/** The run goes on for this many seconds after all nodes are back, in which a master could still give one up. */
+const SECONDS_AFTER = 3
 /** The load continues through an outage of Redis up to this length (guarantee 7 in docs/reference/cluster.md), ms. */
 const BRIDGED_MS = 8000
 
@@ -23,25 +24,39 @@ export interface Failover {
   events: string[]
 }
 
-/** Executes one run, and kills the primary this long after its first result. */
+/**
+ * Starts a run, kills the primary this long after all nodes send load, and stops the run after the recovery. Each part
+ * waits for the one before, because a busy machine can delay the start by more than the length of a failover.
+ */
 export async function failoverRound(world: FailoverWorld, killAfterMs: number): Promise<Failover> {
+  const { desk, nodes } = world
   const shop = await startShop()
   try {
-    const { runId } = await startRun(world.desk, taskFor(shop.url))
+    const { taskId, runId } = await startRun(desk, taskFor(shop.url))
+    await until('the load of all nodes', async () => {
+      const points = (await desk.call('run.points', { id: runId })).points.slice(-2)
+      return (
+        points.length === 2 && points.every((point) => point.nodes.filter((n) => n.started > 0).length === nodes.length)
+      )
+    })
     await wait(killAfterMs)
+    const killed = shop.now()
     const outageMs = await world.killPrimary()
-    const [summary] = await Promise.all([resultOf(world.desk, runId), world.restoreReplica()])
     const isWhole = async (): Promise<boolean> => (await absent(world)).length === 0
-    await until('all nodes', isWhole, { withinMs: 15_000 }).catch(() => undefined)
+    await until('all nodes', isWhole, { withinMs: 30_000 }).catch(() => undefined)
+    await untilRunIs((Math.ceil(shop.now().visitor / RATE) + SECONDS_AFTER) * 1000, desk, runId)
+    const stopped = shop.now()
+    await desk.call('task.stop', { id: taskId })
+    const [summary] = await Promise.all([resultOf(desk, runId), world.restoreReplica()])
     const violations = [
       ...(await absent(world)).map((name) => `${name} is not connected`),
-      ...shop.faults,
-      ...wrongCounts(summary, shop, outageMs <= BRIDGED_MS),
+      ...wrongCounts(summary, shop),
+      ...(outageMs <= BRIDGED_MS ? interruptions(summary, shop, killed, stopped) : []),
     ]
-    const events = summary.events.map(
-      ({ atMs, kind, detail }) => `${atMs} ms ${kind} ${JSON.stringify({ ...detail, messages: undefined })}`,
-    )
-    return { outageMs, received: shop.paths.size, counted: summary.requests.sent, violations, events }
+    const events = summary.events
+      .filter(({ kind }) => kind !== 'generator-problem')
+      .map(({ atMs, kind, detail }) => `${atMs} ms ${kind} ${JSON.stringify({ ...detail, messages: undefined })}`)
+    return { outageMs, received: shop.paths.length, counted: summary.requests.sent, violations, events }
   } finally {
     shop.stop()
   }
@@ -57,7 +72,7 @@ async function absent(world: FailoverWorld): Promise<string[]> {
 
 /** Members log in and pause between their pages. Visitors arrive at a rate, so their number is known. */
 function taskFor(url: string): object {
-  const duration = `${SECONDS}s`
+  const duration = '5m'
   const content = ['name', ...Array.from({ length: USERS }, (_, i) => `u${i + 1}`)].join('\n')
   const steps = [
     { name: 'login', once: 'user', request: { url: `${url}/login/{{accounts.name}}` }, extract: { token: '$.token' } },
@@ -77,49 +92,70 @@ function taskFor(url: string): object {
   }
 }
 
+/** A moment, as the target has seen it: the number of its requests, and the highest number of a visitor. */
+interface Moment {
+  requests: number
+  visitor: number
+}
+
 interface Shop {
   url: string
-  /** Each request has a path of its own. */
-  paths: Set<string>
-  faults: string[]
+  /** Of all requests, in their order. Only a user that moves to another node repeats one: its login. */
+  paths: string[]
+  now(): Moment
   stop(): void
 }
 
 async function startShop(): Promise<Shop> {
-  const [paths, faults] = [new Set<string>(), [] as string[]]
+  const paths: string[] = []
+  let visitor = 0
   const server = createServer(({ url = '', headers }, response) => {
-    const [, kind, account] = url.split('/')
-    if (paths.has(url)) faults.push(`${url} was requested twice`)
-    if (kind === 'members' && headers.authorization !== `of-${account}`) faults.push(`${url} has a wrong token`)
-    paths.add(url)
-    response.end(JSON.stringify({ token: `of-${account}` }))
+    const [, kind, name] = url.split('/')
+    paths.push(url)
+    if (kind === 'visitors') visitor = Math.max(visitor, Number(name))
+    if (kind === 'members' && headers.authorization !== `of-${name}`) response.statusCode = 401
+    response.end(JSON.stringify({ token: `of-${name}` }))
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  return { url, paths, faults, stop: () => server.close().closeAllConnections() }
+  return {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    paths,
+    now: () => ({ requests: paths.length, visitor }),
+    stop: () => server.close().closeAllConnections(),
+  }
 }
 
-/** @param isBridged whether the outage was so short that the load has to continue. */
-function wrongCounts(summary: Summary, { paths }: Shop, isBridged: boolean): string[] {
-  const { status, reason, imbalance, points, requests, ledger, events } = summary
-  const wrong: string[] = []
-  const same = (what: string, found: unknown, wanted: unknown): void =>
-    void (found === wanted || wrong.push(`${what}: ${String(found)} instead of ${String(wanted)}`))
-  const received = (kind: string): number => [...paths].filter((path) => path.startsWith(`/${kind}/`)).length
-  same(`status (${reason})`, status, 'finished')
-  same('imbalance', imbalance, null)
-  same('seconds', points.map(({ atMs }) => atMs / 1000).join(), points.map((_, i) => i + 1).join())
-  same('requests in the result', requests.sent, paths.size)
-  same('failed requests', requests.failed, 0)
-  for (const scenario of summary.scenarios ?? [])
-    same(`iterations of ${scenario.name} in the result`, scenario.ledger.started, received(scenario.name))
-  same('planned visitors', summary.scenarios?.[1]?.ledger.planned, RATE * SECONDS)
-  if (!isBridged) return wrong
-  const inSeconds = points.reduce((sum, { started }) => sum + started, 0)
-  same('iterations in the seconds', inSeconds, ledger.started)
-  same('visitors at the target', received('visitors'), RATE * SECONDS)
-  same('logins', received('login'), USERS)
-  same('lost iterations', ledger.lost, 0)
-  same('lost nodes', events.filter(({ kind }) => kind === 'node-lost').length, 0)
-  return wrong
+function differences(rows: [what: string, found: unknown, wanted: unknown][]): string[] {
+  return rows.flatMap(([what, found, wanted]) =>
+    found === wanted ? [] : `${what}: ${String(found)} instead of ${String(wanted)}`,
+  )
+}
+
+/** What holds after an outage of any length: nothing is sent twice, and the result counts what the target has got. */
+function wrongCounts({ imbalance, points, requests, scenarios }: Summary, { paths }: Shop): string[] {
+  const pages = paths.filter((path) => !path.startsWith('/login/'))
+  const visitors = paths.filter((path) => path.startsWith('/visitors/'))
+  return differences([
+    ['imbalance', imbalance, null],
+    ['seconds out of place', points.slice(0, -1).filter(({ atMs }, i) => atMs !== (i + 1) * 1000).length, 0],
+    ['pages requested twice', pages.length - new Set(pages).size, 0],
+    ['requests in the result', requests.sent, paths.length],
+    ['visitors in the result', scenarios?.[1]?.ledger.started, visitors.length],
+    ['failed requests', requests.failed, 0],
+  ])
+}
+
+/** What holds after a short outage: the load has gone on as planned, on the same nodes. */
+function interruptions({ points, ledger, events }: Summary, { paths }: Shop, from: Moment, to: Moment): string[] {
+  const missing = (after: number, last: number): number =>
+    Array.from({ length: last - after }, (_, i) => after + i + 1).filter((n) => !paths.includes(`/visitors/${n}`))
+      .length
+  return differences([
+    ['missing visitors', missing(from.visitor, to.visitor), 0],
+    ['logins after the kill', paths.slice(from.requests).filter((path) => path.startsWith('/login/')).length, 0],
+    ['iterations in the seconds', points.reduce((sum, { started }) => sum + started, 0), ledger.started],
+    // An event at 0 is about a node that was late for the start.
+    ['lost nodes', events.filter(({ kind, atMs }) => kind === 'node-lost' && atMs > 0).length, 0],
+    ['iterations lost after the kill', Math.max(0, ledger.lost - missing(0, from.visitor)), 0],
+  ])
 }
