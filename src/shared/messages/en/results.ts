@@ -125,7 +125,7 @@ export const results = {
   'warning.short':
     'Only {achieved} of {target} were handled. The generator fell behind at times, so the target may not be the cause.',
   'warning.bound': 'The target handled only {achieved} of {target}; the generator was fast enough.',
-  'warning.unanswered': 'Only {achieved} of {target} were handled, because {n} requests got no response.',
+  'warning.unanswered': 'Only {achieved} of {target} were handled, because {n} requests got no usable response.',
   'warning.bound.peak': 'The target did not keep up with a rate of up to {peak}; the generator was fast enough.',
   'warning.mean-rate': '{rate} (means of a changing rate)',
   'warning.connections':

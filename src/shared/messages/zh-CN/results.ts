@@ -105,7 +105,7 @@ export const results: Record<keyof typeof english, string> = {
   'warning.cannot-tell': '数据太少，无法判断响应时间是否比基线更差。请延长测试时间。',
   'warning.short': '仅处理了 {achieved}（目标 {target}）。发压端在部分时间内滞后，因此原因不一定在被测服务。',
   'warning.bound': '被测服务仅处理了 {achieved}（目标 {target}）；发压端运行正常。',
-  'warning.unanswered': '仅处理了 {achieved}（目标 {target}），因为有 {n} 个请求没有得到响应。',
+  'warning.unanswered': '仅处理了 {achieved}（目标 {target}），因为有 {n} 个请求没有得到可用的响应。',
   'warning.bound.peak': '被测服务没有跟上最高 {peak} 的速率；发压端速度足够。',
   'warning.mean-rate': '{rate}（均为变化速率的平均值）',
   'warning.connections':

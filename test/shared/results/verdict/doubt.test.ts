@@ -327,7 +327,7 @@ test('an outage is not blamed on a generator that was late for a moment', () => 
     return [s >= 4 && s < 7 ? { ...one, tally } : one]
   })
   expect(summaryFor(run).ending.warnings.map(({ text }) => text)).toContain(
-    'Only 70 req/s of 100 req/s were handled, because 300 requests got no response.',
+    'Only 70 req/s of 100 req/s were handled, because 300 requests got no usable response.',
   )
 })
 
