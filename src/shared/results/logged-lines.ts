@@ -8,6 +8,7 @@ export const OMISSIONS = [
   'slow-disk',
   'write-error',
   'slow-link',
+  'busy-node',
   'redis',
   'node-lost',
   'older-release',

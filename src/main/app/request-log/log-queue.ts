@@ -5,14 +5,18 @@ import type { MissingLines, Omission } from '../../../shared/results/logged-line
 import { declaredIn } from '../../engine/measure/log/k6-formats.ts'
 import { countLines } from './request-log-file.ts'
 
-/** Lines are dropped while this much waits for the reader. Compressed, it is about a million requests. */
+/** Lines are dropped while this much waits for the reader. Compressed, it is about two million requests. */
 export const MAX_QUEUED_BYTES: number = 32 * 2 ** 20
 /** Lines become a piece at this size, which a link of 100 kB/s carries in about 100 ms once it is compressed. */
 const PIECE_BYTES = 64_000
+/** The size while compression is far behind. On a busy machine, waiting for a thread takes longer than its work. */
+const CATCH_UP_BYTES = 512_000
 /** Declarations of metrics are not dropped, because the lines that follow would be useless. They have their own limit. */
 const MAX_DECLARED_BYTES = 2 ** 21
 /** What a piece costs in memory and on the link, besides its bytes. */
 const PIECE_OVERHEAD = 200
+/** Each chunk of output is a trip to the pool of threads, which takes long on a busy machine. */
+const COMPRESSION = { level: constants.Z_BEST_SPEED, chunkSize: PIECE_BYTES }
 const NOTHING = new Uint8Array()
 
 interface QueuedFile {
@@ -32,6 +36,8 @@ export class LogQueue {
   readonly #pieces: LogPiece[] = []
   #lastSeq = 0
   #bytes = 0
+  /** The part of `#bytes` that waits to be compressed. */
+  #rawBytes = 0
   #declaredBytes = 0
   #compressing: Promise<void> = Promise.resolve()
 
@@ -53,7 +59,7 @@ export class LogQueue {
     }
   }
 
-  /** @param cause of dropping the lines if the queue is full. */
+  /** @param cause of dropping the lines if the queue is full, unless this node has no time to compress them. */
   add(index: number, lines: string, cause: Omission): void {
     const file = this.#files[index]
     if (file === undefined) return
@@ -62,16 +68,16 @@ export class LogQueue {
     const count = countLines(bytes)
     file.lines += count
     if (file.isClosed) return
-    const isTooLong = bytes.length + PIECE_BYTES > MAX_PIECE_BYTES
+    const isTooLong = bytes.length + CATCH_UP_BYTES > MAX_PIECE_BYTES
     if (isTooLong || this.#bytes + bytes.length > MAX_QUEUED_BYTES) {
-      const reason = isTooLong ? 'limit' : cause
+      const reason = isTooLong ? 'limit' : this.#rawBytes > MAX_QUEUED_BYTES / 2 ? 'busy-node' : cause
       file.dropped[reason] = (file.dropped[reason] ?? 0) + count
       return
     }
     this.#bytes += bytes.length
     file.loose.push(bytes)
     file.looseBytes += bytes.length
-    if (file.looseBytes >= PIECE_BYTES) this.#seal(index)
+    if (file.looseBytes >= (this.#rawBytes > 4 * CATCH_UP_BYTES ? CATCH_UP_BYTES : PIECE_BYTES)) this.#seal(index)
   }
 
   /** Makes pieces of all lines. Resolves when they are compressed. */
@@ -131,11 +137,13 @@ export class LogQueue {
   /** One at a time, because lookups of host names need the same pool of threads. */
   #compress(file: number, lines: Buffer): void {
     const seq = ++this.#lastSeq
+    this.#rawBytes += lines.length
     this.#compressing = this.#compressing.then(async () => {
-      const compressed = await promisify(deflateRaw)(lines, { level: constants.Z_BEST_SPEED }).catch(() => NOTHING)
+      const compressed = await promisify(deflateRaw)(lines, COMPRESSION).catch(() => NOTHING)
       // Copied, because a small result keeps zlib's whole buffer alive.
       this.#pieces.push({ seq, file, bytes: new Uint8Array(compressed) })
       this.#bytes += compressed.length + PIECE_OVERHEAD - lines.length
+      this.#rawBytes -= lines.length
     })
   }
 }

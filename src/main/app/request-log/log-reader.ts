@@ -23,6 +23,8 @@ const SILENT_MS = 8000
 const PROGRESS_MS = 2000
 /** No pieces are taken while this many of their bytes wait for the disk. */
 const MAX_UNWRITTEN_BYTES = 4 * 2 ** 20
+/** A usual piece fits into one chunk, and so takes one trip to the pool of threads. */
+const INFLATION = { maxOutputLength: MAX_PIECE_BYTES, chunkSize: 2 ** 18 }
 
 /** What has arrived from one process. */
 export interface Received {
@@ -169,7 +171,7 @@ export class LogReader {
     if (file === undefined || bytes.length === 0) return
     this.#unwrittenBytes += bytes.length
     this.#writing = this.#writing.then(async () => {
-      const lines = await promisify(inflateRaw)(bytes, { maxOutputLength: MAX_PIECE_BYTES }).catch(() => null)
+      const lines = await promisify(inflateRaw)(bytes, INFLATION).catch(() => null)
       if (lines !== null) file.write(lines.toString(), source.counts[index])
       if (file.isBusy()) await file.flushed()
       this.#unwrittenBytes -= bytes.length

@@ -64,6 +64,7 @@ export const store = {
   'requestLog.cause.slow-disk': 'the disk was too slow',
   'requestLog.cause.write-error': 'it could not be written',
   'requestLog.cause.slow-link': 'the link to Redis was too slow',
+  'requestLog.cause.busy-node': 'a worker had no CPU time left to send it',
   'requestLog.cause.redis': 'Redis was full or not available',
   'requestLog.cause.node-lost': 'a worker was lost with its last lines',
   'requestLog.cause.older-release': 'workers of an older release send no log',

@@ -58,6 +58,7 @@ export const store: Record<keyof typeof english, string> = {
   'requestLog.cause.slow-disk': '磁盘太慢',
   'requestLog.cause.write-error': '无法写入该文件',
   'requestLog.cause.slow-link': '到 Redis 的连接太慢',
+  'requestLog.cause.busy-node': '工作节点没有多余的 CPU 时间来发送日志',
   'requestLog.cause.redis': 'Redis 已满或不可用',
   'requestLog.cause.node-lost': '有工作节点失联，其最后的日志行随之丢失',
   'requestLog.cause.older-release': '旧版本的工作节点不发送日志',

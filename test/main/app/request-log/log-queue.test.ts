@@ -1,9 +1,8 @@
-import { inflateRawSync } from 'node:zlib'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { LogQueue, MAX_QUEUED_BYTES } from '../../../../src/main/app/request-log/log-queue.ts'
 
 const textsAfter = (queue: LogQueue, seq: number): string[] =>
-  queue.after(seq, Infinity).pieces.map(({ bytes }) => (bytes.length === 0 ? '' : String(inflateRawSync(bytes))))
+  queue.after(seq, Infinity).pieces.map(({ bytes }) => String(Buffer.from(bytes)))
 
 test('pieces can be sent again until they are confirmed', async () => {
   const queue = new LogQueue(1)
@@ -15,13 +14,23 @@ test('pieces can be sent again until they are confirmed', async () => {
   expect([0, 1, 2, 3].map((seq) => textsAfter(queue, seq))).toEqual([[], ['b\n', 'c\n'], ['c\n'], []])
 })
 
+// Pieces keep their size, so that they fill the queue.
+vi.mock('node:zlib', async (original) => {
+  const zlib = await original<object>()
+  const deflateRaw = (bytes: Buffer, _: unknown, done: (error: null, result: Buffer) => void): void => done(null, bytes)
+  return { ...zlib, deflateRaw }
+})
+
 test('a full queue counts what it drops, by cause, and takes lines again when it has room', async () => {
   const queue = new LogQueue(1)
   const line = `${'x'.repeat(MAX_QUEUED_BYTES / 64 - 1)}\n`
-  for (let i = 0; i < 69; i++) queue.add(0, line, i < 67 ? 'slow-link' : 'redis')
+  for (let i = 0; i < 67; i++) queue.add(0, line, 'slow-link')
+  expect(queue.totals).toEqual({ pieces: 64, files: [{ lines: 67, dropped: { 'busy-node': 3 } }] })
   await queue.flush()
-  queue.add(0, line, 'slow-link')
-  expect(queue.totals).toEqual({ pieces: 65, files: [{ lines: 70, dropped: { 'slow-link': 3, redis: 2 } }] })
+  queue.add(0, line, 'redis')
+  queue.confirm(2)
+  queue.add(0, line, 'redis')
+  expect(queue.totals).toEqual({ pieces: 65, files: [{ lines: 69, dropped: { 'busy-node': 3, redis: 1 } }] })
 })
 
 test('the lines of a closed file are counted, but no longer sent', async () => {
