@@ -1,10 +1,11 @@
+import { existsSync } from 'node:fs'
 import { AppError, errorReason } from '../../shared/errors.ts'
 import { translate } from '../../shared/locales/translate.ts'
 import { msg } from '../../shared/messages/en/store.ts'
 import { messageOfField } from '../../shared/messages/message.ts'
 import { CLUSTER_KEYS, dataDirOf, readConfigFile, type ClusterValues, type ValueSources } from '../config/sources.ts'
 import { clusterChoice, resolveCluster, type ClusterConfig } from '../config/cluster.ts'
-import { GIVE_REDIS, joinCodePath, type NodeFlags } from '../config/node-flags.ts'
+import { GIVE_REDIS, HOST_JOIN_CODE, storedCodePath, type NodeFlags } from '../config/node-flags.ts'
 import { checkLocalIps } from '../system/local-ips.ts'
 import { terminalLanguage } from '../config/language.ts'
 import { warningPrinter } from '../config/print-warning.ts'
@@ -29,8 +30,9 @@ export async function clusterRequired(
 ): Promise<ClusterConfig & { redis: NonNullable<ClusterConfig['redis']> }> {
   const config = await clusterOf(flags)
   const { redis } = config
-  if (redis === null) throw new AppError('bad-input', `${what} needs a cluster.`, { hint: GIVE_REDIS })
-  return { ...config, redis }
+  if (redis !== null) return { ...config, redis }
+  const withSudo = existsSync(HOST_JOIN_CODE) ? 'To use the cluster of this host, run the command with sudo.' : ''
+  throw new AppError('bad-input', `${what} needs a cluster.`, { hint: withSudo || GIVE_REDIS })
 }
 
 export async function isChosenByCode(flags: NodeFlags): Promise<boolean> {
@@ -60,7 +62,7 @@ export async function sourcesOf(
     CLUSTER_KEYS.filter((key) => given[key] !== undefined).map((key) => [key, given[key]]),
   )
   const file = await readConfigFile(dataDirOf(flags.dataDir), env)
-  if (flags.local !== true) return { flags: values, env, file, joined: joinCodePath(flags.dataDir) }
+  if (flags.local !== true) return { flags: values, env, file, joined: storedCodePath(flags.dataDir, env) }
   if (flags.redis !== undefined)
     throw new AppError('bad-input', '--local and --redis cannot be used together.', { hint: 'Remove one of them.' })
   return { flags: values, env: { ...env, STAMPEDE_JOIN_CODE: '', STAMPEDE_JOIN_CODE_FILE: '' }, file }

@@ -4,6 +4,7 @@ import { readJoinCode, type JoinCode } from '../../shared/cluster/join-code.ts'
 import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/store.ts'
 import { messageOfField } from '../../shared/messages/message.ts'
+import { HOST_JOIN_CODE } from './node-flags.ts'
 import { readSecretText } from './secret.ts'
 import type { GivenValue } from './sources.ts'
 
@@ -15,9 +16,10 @@ export function joinCodeVariable(env: NodeJS.ProcessEnv): GivenValue | null {
   return name === undefined ? null : { value: env[name]!, source: 'environment', name }
 }
 
-/** The file of `stampede cluster join`, if it exists. */
+/** The file of `stampede cluster join` or `cluster init`, if it exists. */
 export function joinCodeFile(path: string | undefined): GivenValue | null {
-  return path !== undefined && existsSync(path) ? { value: path, source: 'joined', name: path } : null
+  if (path === undefined || !existsSync(path)) return null
+  return { value: path, source: path === HOST_JOIN_CODE ? 'host' : 'joined', name: path }
 }
 
 /** Throws AppError `bad-input`, which names the variable or the file. */

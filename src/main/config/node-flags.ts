@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { accessSync, constants, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { dataDirOf, givenValue, type ClusterKey } from './sources.ts'
 
@@ -66,7 +66,7 @@ export function mayHaveCluster({ redis, dataDir }: ClusterFlags, env: NodeJS.Pro
       (name) => env[name],
     ) ||
     existsSync(join(dataDirOf(dataDir), 'config.yaml')) ||
-    existsSync(joinCodePath(dataDir))
+    existsSync(storedCodePath(dataDir, env))
   )
 }
 
@@ -77,3 +77,18 @@ export function joinCodePath(dataDir: string | undefined): string {
 
 /** The file in which `stampede cluster init` and `cluster join --worker` store the join code. Only root can read it. */
 export const HOST_JOIN_CODE = '/etc/stampede/join-code'
+
+/**
+ * The join code that commands use: the user's own, or else that of the host's worker if they may read it. A process with
+ * a data folder of its own is not meant to act for the host. The file need not exist.
+ */
+export function storedCodePath(dataDir: string | undefined, env: NodeJS.ProcessEnv, ofHost = HOST_JOIN_CODE): string {
+  const own = joinCodePath(dataDir)
+  if (dataDir || env['STAMPEDE_DATA_DIR'] || !existsSync(ofHost) || existsSync(own)) return own
+  try {
+    accessSync(ofHost, constants.R_OK)
+    return ofHost
+  } catch {
+    return own
+  }
+}

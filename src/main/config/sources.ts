@@ -51,9 +51,10 @@ function defaultFolder(machine: Machine): string {
 
 /**
  * Where a value came from, in order of precedence. For the settings of a task, the task file ranks between the
- * environment and the configuration. `joined` is the code that `stampede cluster join` or the app has stored.
+ * environment and the configuration. `joined` is the code that `stampede cluster join` or the app has stored, and
+ * `host` that of the worker's service.
  */
-export type Source = 'flag' | 'environment' | 'configuration' | 'joined' | 'settings' | 'default'
+export type Source = 'flag' | 'environment' | 'configuration' | 'joined' | 'host' | 'settings' | 'default'
 
 /** A value as the user wrote it, with the name of its flag, variable or setting for messages. */
 export interface GivenValue<T = string> {

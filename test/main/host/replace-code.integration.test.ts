@@ -81,7 +81,9 @@ test('running the commands again restarts nothing', async () => {
   first.controlled.length = second.controlled.length = 0
   expect(await initCluster(first, { ...options, port: null, settings: {} })).toEqual(code)
   await installWorker(second, async (present) => present!, {})
-  await expect(installWorker(second, async () => ({ ...code, password: 'wrong' }), {})).rejects.toThrow(/password/)
+  await expect(installWorker(second, async () => ({ ...code, password: 'wrong' }), {})).rejects.toThrow(
+    'does not accept this join code',
+  )
   expect([...first.controlled, ...second.controlled].filter((one) => one.startsWith('restart'))).toEqual([])
 })
 

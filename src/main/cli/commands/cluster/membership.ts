@@ -78,7 +78,7 @@ async function showCluster(client: ClusterClient, firstLine: (client: ClusterCli
 /** Names the variable or setting that comes before a stored code. */
 async function otherChoice(flags: JoinFlags, env: NodeJS.ProcessEnv): Promise<string | null> {
   const choice = clusterChoice(await sourcesOf(flags, env))
-  return choice === null || choice.source === 'joined' ? null : settingName(choice)
+  return choice === null || choice.source === 'joined' || choice.source === 'host' ? null : settingName(choice)
 }
 
 function settingName({ source, name }: { source: string; name: string }): string {
