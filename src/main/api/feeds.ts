@@ -7,7 +7,7 @@ import { sharesLoad } from '../../shared/cluster/load-nodes.ts'
 import { ConfirmedNodes } from '../../shared/cluster/membership.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
-import type { TaskStore } from '../backend/task-store.ts'
+import type { TaskHint, TaskStore } from '../backend/task-store.ts'
 import type { EventHub } from './events.ts'
 import { liveView, maskedView } from './run-commands.ts'
 import { nullIfUnavailable } from '../../shared/null-if.ts'
@@ -95,18 +95,20 @@ const READ_TASKS_EVERY_MS = 2000
 /**
  * Emits an event for each task that another node has changed, whether by a user's command or as the master. Reads the
  * tasks only while there are listeners. Returns a function that stops the feed.
+ * @param hint limits the tasks that are followed.
  */
 export function feedTasks(
   tasks: Pick<TaskStore, 'tasks'>,
   cluster: Pick<ClusterState, 'watch'>,
   hub: EventHub,
+  hint?: TaskHint,
 ): () => void {
   let known: ReadonlyMap<string, number> | null = null
   let looking = false
   const look = async (): Promise<void> => {
     if (looking || !hub.hasListeners('task:changed')) return
     looking = true
-    const now = revisionsOf(await tasks.tasks().finally(() => (looking = false)))
+    const now = revisionsOf(await tasks.tasks(hint).finally(() => (looking = false)))
     for (const id of known === null ? [] : changedTasks(known, now)) hub.emit('task:changed', { id })
     known = now
   }

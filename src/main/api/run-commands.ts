@@ -118,7 +118,7 @@ async function storedView({ tasks, viewOfOtherProcess }: Parts, id: string): Pro
  * task. If the task is stopped or fails before that, nothing more is ever known about the run.
  */
 async function requestedView({ tasks }: Parts, id: string): Promise<RunView | null> {
-  const task = (await tasks.tasks()).find(({ runId }) => runId === id)
+  const task = (await tasks.tasks({ runId: id })).find(({ runId }) => runId === id)
   // A task that has finished did have a run, which has been deleted since.
   if (task === undefined || task.status === 'finished') return null
   if (!isLive(task.status)) return viewOfNotStarted(task, id)

@@ -71,8 +71,8 @@ export class Stops {
   async #liveTasks(): Promise<{ id: string }[]> {
     try {
       // A list from before an outage could lack a run, which would then go on.
-      await this.#parts.clusterTasks?.tasks()
-      return (await this.#parts.tasks.tasks()).filter(({ status }) => isLive(status))
+      await this.#parts.clusterTasks?.tasks('live')
+      return (await this.#parts.tasks.tasks('live')).filter(({ status }) => isLive(status))
     } catch (error) {
       const known = this.#parts.live.views().filter(({ run }) => run.endedAt === null)
       if (!isUnreachable(error) || known.length === 0) throw error

@@ -464,13 +464,15 @@ function startFeeds(context: Context, api: Api): () => void {
   }
   /** This machine works alone and has no live run. */
   const isAtRest = (): boolean => mode === 'local' && live.views().every(({ run }) => run.endedAt !== null)
+  // A single run shows no list of tasks.
+  const followedTasks = context.options.stays === true ? undefined : 'live'
   const stops = [
     feedRuns(live, hub),
     feedCluster(cluster, api, hub, isAtRest),
     hub.on('run:changed', reportStoreNotices),
     hub.on('run:changed', deleteOldRuns),
     hub.on('run:changed', ({ run }) => run.endedAt !== null && void stages.tearDown(run.id)),
-    ...(mode === 'redis' ? [feedTasks(tasks, cluster, hub), watchSharedWorkers(context)] : []),
+    ...(mode === 'redis' ? [feedTasks(tasks, cluster, hub, followedTasks), watchSharedWorkers(context)] : []),
   ]
   return () => stops.forEach((stop) => stop())
 }

@@ -171,6 +171,8 @@ export interface Snapshot {
   revision: number
   manifests: Manifest[]
   aggregates: { runId: string; revision: number; cursor: string; state: string }[]
+  /** Runs that have ended and are left out of `aggregates`, each with the time since its last commit, ms. */
+  ended?: { runId: string; agoMs: number }[]
   /** The last heartbeat of each node. */
   heard: LastHeartbeat[]
 }

@@ -19,7 +19,8 @@ import type { SyncRecords } from './sync-records.ts'
  * {@link pending} and {@link change} leave them out.
  */
 export interface TaskStore {
-  tasks(): Promise<Task[]>
+  /** With a `hint`, a store may leave out the tasks that do not match it. */
+  tasks(hint?: TaskHint): Promise<Task[]>
   task(id: string): Promise<Task | null>
   create(spec: TaskSpec): Promise<Task>
   /** Replaces the spec. Throws `conflict` while the task runs, `not-found` for an unknown id. */
@@ -82,6 +83,9 @@ export interface TaskStore {
   notices(): Text[]
   close(): Promise<void>
 }
+
+/** The tasks that are running or have a pending command, or the task whose last run has this id. */
+export type TaskHint = 'live' | { runId: string }
 
 /** `afterMs`: since the start of the run. */
 export interface PointPage {
@@ -163,29 +167,35 @@ const PAGE = 200
 
 /**
  * The runs that match a filter, newest first. `page` returns runs by task and start time, for which the stores have an
- * index. With `baseline`, it may leave out runs that are not baselines.
+ * index. With `baseline` or `taskName`, it may leave out runs that do not match.
  */
 export async function filteredRuns(
-  page: (filter: Pick<RunFilter, 'taskId' | 'before'> & { baseline?: true; limit: number }) => Promise<Run[]>,
+  page: (
+    filter: Pick<RunFilter, 'taskId' | 'taskName' | 'before'> & { baseline?: true; limit: number },
+  ) => Promise<Run[]>,
   filter: RunFilter,
 ): Promise<Run[]> {
   const limit = filter.limit ?? DEFAULT_LIMIT
   const plain = {
     ...(filter.taskId === undefined ? {} : { taskId: filter.taskId }),
+    ...(filter.taskName === undefined ? {} : { taskName: filter.taskName }),
     ...(filter.baseline === true ? { baseline: true as const } : {}),
   }
   if (!needsFullScan(filter))
     return page({ ...plain, ...(filter.before === undefined ? {} : { before: filter.before }), limit })
   const found: Run[] = []
   const seen = new Set<string>()
+  // If only a few runs are wanted, they are often among the newest.
+  let length = Math.min(PAGE, limit)
   for (let before = filter.before ?? Infinity; found.length < limit;) {
-    const runs = await page({ ...plain, ...(before === Infinity ? {} : { before }), limit: PAGE })
+    const runs = await page({ ...plain, ...(before === Infinity ? {} : { before }), limit: length })
     const last = runs.at(-1)
     found.push(...runs.filter((run) => !seen.has(run.id) && matchesFilter(run, filter)))
     for (const { id } of runs) seen.add(id)
-    if (last === undefined || runs.length < PAGE || (filter.from !== undefined && last.startedAt < filter.from)) break
+    if (last === undefined || runs.length < length || (filter.from !== undefined && last.startedAt < filter.from)) break
     // Include the last start time again: several runs may have started at that instant.
-    before = Math.min(last.startedAt + 1, before - 1)
+    if (length === PAGE) before = Math.min(last.startedAt + 1, before - 1)
+    length = Math.min(PAGE, 4 * length)
   }
   return found.slice(0, limit)
 }

@@ -144,7 +144,7 @@ return 'done'
  * returns {'held', node, epoch, token, renews, time left in ms (-1: no limit)}
  *      or {'wait'} if other nodes were elected or go first
  *      or {'acquired', epoch, revision, {node, manifest, …}, {run, revision, cursor, state, …}, epoch before,
- *         {node, number, time and boot of its last heartbeat, …}}
+ *         {node, number, time and boot of its last heartbeat, …}, {run that has ended, time to live of its data, …}}
  */
 export const acquire = script(
   'acquire',
@@ -176,18 +176,27 @@ redis.call('HSET', P .. 'master', 'node', ARGV[1], 'epoch', epoch, 'token', ARGV
 redis.call('PEXPIRE', P .. 'master', ARGV[4])
 notifyOfMaster()
 
-local aggregates = {}
+-- The states of runs that have ended are not needed, nor those of their scenarios. They could take longer than the lease.
+local function hasEnded(run)
+  local summary = redis.pcall('HGET', P .. 'agg:' .. (string.match(run, '^(.+)%.%d+$') or run), 'summary')
+  return type(summary) == 'string' and summary ~= ''
+end
+
+local aggregates, ended = {}, {}
 for _, run in ipairs(redis.call('HKEYS', P .. 'runs')) do
   local kept = redis.pcall('HMGET', P .. 'agg:' .. run, 'cursor', 'state', 'rev')
   local state = journal(P .. 'agg:' .. run, 'state') or kept[2]
-  if not kept.err and kept[1] and state then
+  if hasEnded(run) then
+    ended[#ended + 1] = run
+    ended[#ended + 1] = int(redis.call('PTTL', P .. 'agg:' .. run))
+  elseif not kept.err and kept[1] and state then
     aggregates[#aggregates + 1] = run
     aggregates[#aggregates + 1] = int(whole(kept[3]))
     aggregates[#aggregates + 1] = kept[1]
     aggregates[#aggregates + 1] = state
   end
 end
-return { 'acquired', epoch, int(whole(redis.call('GET', P .. 'rev'))), redis.call('HGETALL', P .. 'want'), aggregates, int(former), redis.call('HGETALL', P .. 'heard') }
+return { 'acquired', epoch, int(whole(redis.call('GET', P .. 'rev'))), redis.call('HGETALL', P .. 'want'), aggregates, int(former), redis.call('HGETALL', P .. 'heard'), ended }
 `,
 )
 

@@ -43,7 +43,7 @@ import { Envelopes, Vault } from './envelopes.ts'
 import { explainRedis } from './failures.ts'
 import { RedisJobs } from './jobs.ts'
 import { NodeList, nodePlace } from './node-list.ts'
-import { positionsOf, RedisResults } from './results.ts'
+import { agoOf, positionsOf, RedisResults } from './results.ts'
 import { RunViews } from './run-views.ts'
 import { electionOf, RedisSentinels } from './sentinels.ts'
 import { intentShape, manifestShape, stopShape } from './shapes.ts'
@@ -126,7 +126,7 @@ export class RedisClusterState implements ClusterState {
     this.#envelopes = new Envelopes(options.secret, options.namespace)
     this.#vault = new Vault(this.#envelopes, onNotice)
     this.#results = new RedisResults(this.#space, this.#vault)
-    this.#views = new RunViews(this.#space, this.#vault)
+    this.#views = new RunViews(this.#space.aside, this.#vault)
     this.#notifications = new NotificationChannel(this.#space, (error) =>
       onNotice(msg('redis.slowNotifications', { reason: errorReason(explainRedis(error, link.label)) })),
     )
@@ -247,12 +247,13 @@ export class RedisClusterState implements ClusterState {
       if (rest.at(-1) === '-1') this.#warnOfEndlessLock(replyText(rest[0]))
       return { acquired: false, holder: leaseOf(rest) }
     }
-    const [epoch, revision, manifests, aggregates, former, heartbeats] = rest
+    const [epoch, revision, manifests, aggregates, former, heartbeats, ended] = rest
     const snapshot = {
       epoch: numberOf(former),
       revision: numberOf(revision),
       manifests: pairsOf(manifests).flatMap(([id, stamped]) => this.#manifest(id, afterLine(replyText(stamped))) ?? []),
       aggregates: this.#results.aggregates(aggregates),
+      ended: pairsOf(ended).map(([runId, ttl]) => ({ runId, agoMs: agoOf(numberOf(ttl)) })),
       heard: pairsOf(heartbeats).flatMap(([id, last]) => lastHeartbeatOf(id, last) ?? []),
     }
     return { acquired: true, lease: { nodeId, epoch: numberOf(epoch), token, renews: 0 }, snapshot }

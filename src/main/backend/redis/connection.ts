@@ -7,6 +7,7 @@ import { AppError } from '../../../shared/errors.ts'
 import { clientFor, COMMANDS, prepareRetry, SUBSCRIBER, TRANSFER, type RedisClient } from './clients.ts'
 import { explainRedis, failureOf, isUnselected } from './failures.ts'
 import { keepOpen } from './keep-open.ts'
+import { SideConnection } from './side-connection.ts'
 import { Subscriptions } from './subscriptions.ts'
 
 export interface ConnectOptions extends RedisLogin {
@@ -37,6 +38,8 @@ export interface RedisLink {
   transfer<T>(command: (redis: RedisClient) => Promise<T>): Promise<T>
   /** When `commands` has last reconnected, by `performance.now()`; -Infinity: never. */
   readonly reconnectedAt: () => number
+  /** Runs a read whose reply can be large, see {@link SideConnection}. */
+  aside<T>(command: (redis: RedisClient) => Promise<T>): Promise<T>
   readonly isClosed: () => boolean
   close(): void
 }
@@ -57,11 +60,13 @@ export async function connectRedis(options: ConnectOptions): Promise<RedisLink> 
   const subscriber = clientFor(address, options, SUBSCRIBER, () => isOpen)
   const clients = new Set([commands, subscriber])
   const subscriptions = new Subscriptions(subscriber, () => commands.status === 'ready')
+  const side = new SideConnection(commands, () => reached(clientFor(address, options, COMMANDS, () => false)))
   let keepers: (() => void)[] = []
   const close = (): void => {
     isOpen = false
     for (const stop of keepers) stop()
     subscriptions.close()
+    side.close()
     for (const client of clients) client.disconnect()
   }
   const transfer: RedisLink['transfer'] = async (command) => {
@@ -93,6 +98,7 @@ export async function connectRedis(options: ConnectOptions): Promise<RedisLink> 
       subscriptions,
       ...inspected(await serverFacts(commands), label, options.anyServer === true),
       transfer,
+      aside: (command) => side.use(command),
       reconnectedAt: () => reconnectedAt,
       isClosed: () => !isOpen,
       close,
@@ -148,6 +154,14 @@ async function reach(client: RedisClient): Promise<void> {
     deadline.catch(() => undefined)
     late.abort()
   }
+}
+
+async function reached(client: RedisClient): Promise<RedisClient> {
+  await reach(client).catch((error: unknown) => {
+    client.disconnect()
+    throw error
+  })
+  return client
 }
 
 /** Throws if the server cannot be used, unless `anyServer` is set. Returns warnings for the user. */

@@ -204,6 +204,11 @@ function withoutSecrets({ state, view }: { state: string; view: RunView }): { st
   }
 }
 
+/** The time since the last commit of a run, ms. @param ttlMs how long Redis will still keep its data. */
+export function agoOf(ttlMs: number): number {
+  return Math.max(0, RUN_KEPT_MS - ttlMs)
+}
+
 /** A cursor contains the last stream id read per run. An invalid or empty cursor means reading from the start. */
 export function positionsOf(cursor: string): Map<string, string> {
   try {

@@ -59,6 +59,12 @@ function helpersOf(source: string): string {
   )
 }
 
+/** The characters of an envelope, counted from 1, that identify it in a mark. They are a part of its signature. */
+export const MARK_FROM = 20
+export const MARK_TO = 35
+/** An envelope up to this size is sent over the connection of the heartbeats. It takes 80 ms at 100 kB/s. */
+const SMALL_BYTES = 8000
+
 /** Functions that scripts share, by name. Each may use those above it. P is the common prefix of all keys. */
 const HELPERS: Readonly<Record<string, string>> = {
   int: `
@@ -130,6 +136,25 @@ local function takeIntents()
   for i, entry in ipairs(redis.call('XRANGE', P .. 'req', '-', '+')) do found[i] = entry[2][2] or '' end
   if #found > 0 then redis.call('DEL', P .. 'req') end
   return found
+end
+`,
+
+  markOf: `
+-- Identifies an envelope, so that a reader who has it does not fetch it again (stored-values.ts); '' for none.
+local function markOf(raw) return raw and '#' .. #raw .. '.' .. string.sub(raw, ${MARK_FROM}, ${MARK_TO}) or '' end
+`,
+
+  offerOf: `
+-- An envelope if it is small, otherwise its mark.
+local function offerOf(raw) return raw and #raw <= ${SMALL_BYTES} and raw or markOf(raw) end
+`,
+
+  hasField: `
+-- Whether the object in an envelope has a field that is written like this in JSON. Most envelopes need not be decoded.
+local function hasField(raw, name, value, json)
+  if not raw or not string.find(raw, '"' .. name .. '":' .. json, 1, true) then return false end
+  local ok, object = pcall(cjson.decode, string.match(raw, '^%d+%.%x+%.[%w_-]+%.(.*)$') or '')
+  return not ok or type(object) ~= 'table' or object[name] == value
 end
 `,
 

@@ -13,7 +13,7 @@ import type { Subscriptions } from './subscriptions.ts'
  * Heartbeats and the master's lease wait behind other commands. So larger writes get a connection of their own, and
  * streams are read in pages of this size. It takes a second at 1 Mbit/s.
  */
-const MAX_SHARED_BYTES = 128_000
+export const MAX_SHARED_BYTES = 128_000
 /** How many entries of a stream are read before their size is known. */
 export const FIRST_PAGE = 20
 const MAX_PAGE = 2000
@@ -26,6 +26,8 @@ export class RedisSpace {
   readonly namespace: string
   readonly prefix: string
   readonly #link: RedisLink
+  readonly #area: string
+  #aside: RedisSpace | null = null
 
   /**
    * Throws AppError `bad-input` for an invalid namespace.
@@ -35,12 +37,19 @@ export class RedisSpace {
     if (!NAMESPACE.test(namespace))
       throw new AppError('bad-input', msg('namespace.invalid', { namespace }), { hint: msg('namespace.example') })
     this.#link = link
+    this.#area = area
     this.namespace = namespace
     this.prefix = `{stampede:${namespace}}:${area}`
   }
 
   get label(): string {
     return this.#link.label
+  }
+
+  /** The same keys, for reads whose replies can be large. They never delay a heartbeat (`side-connection.ts`). */
+  get aside(): RedisSpace {
+    this.#aside ??= new RedisSpace(this.#link, this.namespace, this.#area)
+    return (this.#aside.#aside = this.#aside)
   }
 
   get subscriber(): RedisClient {
@@ -84,10 +93,11 @@ export class RedisSpace {
 
   /** Runs a single command. */
   async ask<T>(command: (redis: RedisClient) => Promise<T>): Promise<T> {
+    const isAside = this.#aside === this
     try {
-      return await command(this.#link.commands)
+      return await (isAside ? this.#link.aside(command) : command(this.#link.commands))
     } catch (error) {
-      this.#dropIfLate(error)
+      if (!isAside) this.#dropIfLate(error)
       throw explainRedis(error, this.#link.label)
     }
   }

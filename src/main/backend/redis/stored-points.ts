@@ -52,7 +52,7 @@ export class StoredPoints {
       const length = Math.min(pageLength, limit - points.length)
       // The master may have moved these points to a block in the meantime. Redis answers in the order of the commands.
       const [entries, blocksNow] = await Promise.all([
-        this.#space.streamPage(`store:points:${id}`, `${readMs + 1}`, length),
+        this.#space.aside.streamPage(`store:points:${id}`, `${readMs + 1}`, length),
         this.#blocks(id),
       ])
       blocks = blocksNow
@@ -78,7 +78,7 @@ export class StoredPoints {
   async #writeBlock(id: string, block: number): Promise<void> {
     const endMs = (block + 1) * BLOCK_MS
     const entries = streamEntries(
-      await this.#space.ask((redis) => redis.xrange(`${this.#space.prefix}store:points:${id}`, '-', endMs)),
+      await this.#space.aside.ask((redis) => redis.xrange(`${this.#space.prefix}store:points:${id}`, '-', endMs)),
     )
     const data = await promisify(brotliCompress)(JSON.stringify(toColumn(this.#open(id, entries))), COMPRESSION)
     const envelope = this.#vault.seal('point', blockPlace(id, block), digestOf(data))
@@ -87,7 +87,7 @@ export class StoredPoints {
 
   /** The data is not decompressed before its signature has been checked. */
   async #readBlock(id: string, block: number): Promise<Point[]> {
-    const stored = await this.#space.ask((redis) => redis.hgetBuffer(this.#keyOf(id), `block:${block}`))
+    const stored = await this.#space.aside.ask((redis) => redis.hgetBuffer(this.#keyOf(id), `block:${block}`))
     if (stored === null) return []
     const border = stored.indexOf('\n')
     const data = stored.subarray(border + 1)
@@ -103,7 +103,7 @@ export class StoredPoints {
   }
 
   async #blocks(id: string): Promise<number> {
-    const blocks = numberOf(await this.#space.ask((redis) => redis.hget(this.#keyOf(id), 'blocks')))
+    const blocks = numberOf(await this.#space.aside.ask((redis) => redis.hget(this.#keyOf(id), 'blocks')))
     return blocks > 0 && blocks <= MAX_BLOCKS ? blocks : 0
   }
 

@@ -8,6 +8,7 @@ import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../../sh
 import { hashesIn, lightSpec } from '../../../shared/task/workload/large-texts.ts'
 import { archivedSpec, masked } from '../../../shared/task/secrets/mask-spec.ts'
 import { readAllPoints } from '../run-points.ts'
+import { partOfRunsNamed } from '../../../shared/task/workload/main-request.ts'
 import { filteredRuns, unfinishedRun, unknownRun, type PointPage } from '../task-store.ts'
 import type { Vault } from './envelopes.ts'
 import type { RedisLargeTexts } from './large-texts.ts'
@@ -16,6 +17,7 @@ import { script } from './script.ts'
 import { eventShape, runShape, summaryShape } from './shapes.ts'
 import { replyList, pairsOf, replyText, type RedisSpace } from './space.ts'
 import { StoredPoints } from './stored-points.ts'
+import type { Field, StoredValues } from './stored-values.ts'
 
 const MAX_ATTEMPTS = 5
 /** Enough points for the longest run: seven days (604,800 s), plus a warm-up of the same length. */
@@ -32,8 +34,10 @@ export class StoredRuns {
   readonly #vault: Vault
   readonly #texts: RedisLargeTexts
   readonly #points: StoredPoints
+  readonly #values: StoredValues
 
-  constructor(space: RedisSpace, vault: Vault, texts: RedisLargeTexts) {
+  constructor(space: RedisSpace, vault: Vault, texts: RedisLargeTexts, values: StoredValues) {
+    this.#values = values
     this.#space = space
     this.#vault = vault
     this.#texts = texts
@@ -42,12 +46,16 @@ export class StoredRuns {
 
   /** Without large texts. */
   async list(filter: RunFilter): Promise<Run[]> {
-    return filteredRuns(async ({ taskId, before, limit }) => {
-      const found = pairsOf(
-        await this.#space.run(listRuns, [taskId ?? '', before === undefined ? '+inf' : `(${before}`, limit]),
+    return filteredRuns(async ({ taskId = '', taskName, baseline, before, limit }) => {
+      const named = JSON.stringify(taskName === undefined ? '' : partOfRunsNamed(taskName)).slice(1, -1)
+      const part = baseline ? '"baseline":true' : named
+      const upTo = before === undefined ? '+inf' : `(${before}`
+      const found = pairsOf(await this.#space.aside.run(listRuns, [taskId, upTo, limit, part]))
+      const sealed = await this.#values.listed(
+        found.map(([id, fields]) => ({ ...fieldOf(id, 'run'), offer: replyText(replyList(fields)[0]) })),
       )
       return found
-        .flatMap(([id, fields]) => this.#open(id, replyList(fields)) ?? [])
+        .flatMap(([id, fields], index) => this.#open(id, [sealed[index], replyList(fields)[1]]) ?? [])
         .map((run) => ({ ...run, spec: lightSpec(run.spec, () => '') }))
     }, filter)
   }
@@ -55,7 +63,7 @@ export class StoredRuns {
   /** Tries again with the current data if another process has written at the same time. */
   async annotate(id: string, notes: Partial<Run>): Promise<Run> {
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      const sealed = replyText(await this.#space.ask((redis) => redis.hget(this.#keyOf(id), 'run')))
+      const sealed = await this.#values.one(fieldOf(id, 'run'))
       const run = this.#open(id, [sealed, null])
       if (run === null || sealed === null) throw unknownRun(id)
       const noted: Run = { ...run, ...notes }
@@ -89,12 +97,8 @@ export class StoredRuns {
     return run && this.#whole(run)
   }
 
-  /** Reads all ids. That is acceptable, because few commands search for a run by the end of its id. */
   async endingWith(ending: string): Promise<string[]> {
-    const ids = await this.#space.ask((redis) =>
-      redis.zrevrangebyscore(`${this.#space.prefix}store:runs`, '+inf', '-inf'),
-    )
-    return ids.filter((id) => id.toLowerCase().endsWith(ending.toLowerCase()))
+    return replyList(await this.#space.aside.run(runsEndingWith, [ending.toLowerCase()])).map(replyText)
   }
 
   async open(run: Run): Promise<void> {
@@ -119,7 +123,7 @@ export class StoredRuns {
   }
 
   async events(id: string): Promise<RunEvent[]> {
-    return (await this.#space.wholeStream(`store:events:${id}`)).flatMap(
+    return (await this.#space.aside.wholeStream(`store:events:${id}`)).flatMap(
       ({ fields }) =>
         this.#vault.open<RunEvent>('event', `store/event/${id}`, fields.get('data') ?? '', eventShape) ?? [],
     )
@@ -140,16 +144,11 @@ export class StoredRuns {
   /** Deletes old runs if Redis is nearly full. Pinned runs, baselines and the run that has just ended stay. */
   async #makeRoom(endedId: string): Promise<void> {
     if (!(await this.isNearlyFull())) return
-    const oldest = await this.#space.ask((redis) =>
-      redis.zrevrangebyscore(`${this.#space.prefix}store:runs`, '+inf', '-inf'),
-    )
-    let deleted = 0
-    for (const id of oldest.reverse()) {
-      if (deleted === DELETED_AT_ONCE || id === endedId || !(await this.isNearlyFull())) return
+    for (const id of replyList(await this.#space.run(oldestRuns, [endedId, DELETED_AT_ONCE])).map(replyText)) {
+      if (!(await this.isNearlyFull())) return
       const run = await this.#read(id)
       if (run === null || run.endedAt === null || run.pinned === true || run.baseline === true) continue
       await this.#remove(run)
-      deleted += 1
     }
   }
 
@@ -163,7 +162,7 @@ export class StoredRuns {
   }
 
   async summaryWithoutPoints(id: string): Promise<SummaryWithoutPoints | null> {
-    const sealed = replyText(await this.#space.ask((redis) => redis.hget(this.#keyOf(id), 'summary')))
+    const sealed = await this.#values.one(fieldOf(id, 'summary'))
     return this.#vault.open<SummaryWithoutPoints>(
       'summary',
       `store/summary/${id}`,
@@ -186,7 +185,9 @@ export class StoredRuns {
   }
 
   async #read(id: string): Promise<Run | null> {
-    return this.#open(id, await this.#space.ask((redis) => redis.hmget(this.#keyOf(id), 'run', 'begun')))
+    const [offer, begun] = replyList(await this.#space.run(offerRun, [id]))
+    const [sealed] = await this.#values.offered([{ ...fieldOf(id, 'run'), offer: replyText(offer) }])
+    return this.#open(id, [sealed, begun])
   }
 
   async #whole(run: Run): Promise<Run> {
@@ -208,29 +209,88 @@ export class StoredRuns {
   }
 
   #seal(run: Run): string {
-    return this.#vault.seal('run', `store/run/${run.id}`, run)
-  }
-
-  #keyOf(id: string): string {
-    return `${this.#space.prefix}store:run:${id}`
+    const sealed = this.#vault.seal('run', `store/run/${run.id}`, run)
+    this.#values.remember(sealed)
+    return sealed
   }
 }
+
+function fieldOf(id: string, name: 'run' | 'summary'): Field {
+  return { key: `store:run:${id}`, name }
+}
+
+/**
+ * KEYS 1 prefix
+ * ARGV 1 run
+ * returns {envelope or mark, '1' if it has begun}
+ */
+const offerRun = script(
+  'offer-run',
+  `
+local run = redis.call('HMGET', P .. 'store:run:' .. ARGV[1], 'run', 'begun')
+return { offerOf(run[1]), run[2] }
+`,
+)
+
+/**
+ * KEYS 1 prefix
+ * ARGV 1 the end of an id, in lower case
+ * returns {run, …}
+ */
+const runsEndingWith = script(
+  'runs-ending-with',
+  `
+local found = {}
+for _, run in ipairs(redis.call('ZREVRANGEBYSCORE', P .. 'store:runs', '+inf', '-inf')) do
+  if string.lower(string.sub(run, math.max(1, #run - #ARGV[1] + 1))) == ARGV[1] then found[#found + 1] = run end
+end
+return found
+`,
+)
+
+/**
+ * Returns the oldest runs that have ended, and are neither pinned nor a baseline.
+ *
+ * KEYS 1 prefix
+ * ARGV 1 run before which they must have started · 2 most runs to return
+ * returns {run, …}
+ */
+const oldestRuns = script(
+  'oldest-runs',
+  `
+local runs, found = redis.call('ZREVRANGEBYSCORE', P .. 'store:runs', '+inf', '-inf'), {}
+for i = #runs, 1, -1 do
+  if runs[i] == ARGV[1] or #found == tonumber(ARGV[2]) then break end
+  local key = P .. 'store:run:' .. runs[i]
+  local raw = redis.call('HEXISTS', key, 'summary') == 1 and redis.call('HGET', key, 'run')
+  if raw and not hasField(raw, 'pinned', true, 'true') and not hasField(raw, 'baseline', true, 'true') then
+    found[#found + 1] = runs[i]
+  end
+end
+return found
+`,
+)
 
 /**
  * Lists runs, newest first.
  *
  * KEYS 1 prefix
  * ARGV 1 their task, '' for all · 2 upper limit of their start, as for ZRANGEBYSCORE · 3 most runs to return
- * returns {run, {envelope, '1' if it has begun}, …}
+ *      4 text that their envelopes contain
+ * returns {run, {mark, '1' if it has begun}, …}
  */
 const listRuns = script(
   'list-runs',
   `
 local list = ARGV[1] == '' and P .. 'store:runs' or P .. 'store:runs:' .. ARGV[1]
 local found = {}
-for _, run in ipairs(redis.call('ZREVRANGEBYSCORE', list, ARGV[2], '-inf', 'LIMIT', 0, ARGV[3])) do
-  found[#found + 1] = run
-  found[#found + 1] = redis.call('HMGET', P .. 'store:run:' .. run, 'run', 'begun')
+for _, run in ipairs(redis.call('ZREVRANGEBYSCORE', list, ARGV[2], '-inf', 'LIMIT', 0, ARGV[4] == '' and ARGV[3] or -1)) do
+  if #found >= 2 * ARGV[3] then break end
+  local fields = redis.call('HMGET', P .. 'store:run:' .. run, 'run', 'begun')
+  if string.find(fields[1] or '', ARGV[4], 1, true) then
+    found[#found + 1] = run
+    found[#found + 1] = { markOf(fields[1]), fields[2] }
+  end
 end
 return found
 `,

@@ -7,7 +7,10 @@ import type { Vault } from './envelopes.ts'
 import type { RedisLargeTexts } from './large-texts.ts'
 import { script } from './script.ts'
 import { deletedShape, taskShape } from './shapes.ts'
-import { pairsOf, replyText, type RedisSpace } from './space.ts'
+import { pairsOf, replyList, replyText, type RedisSpace } from './space.ts'
+import type { Offered, StoredValues } from './stored-values.ts'
+import type { TaskHint } from '../task-store.ts'
+import { SerialQueue } from '../../../shared/serial-queue.ts'
 import { mapSpecs } from '../../../shared/task/running/saved-task.ts'
 import { settled } from '../../../shared/task/running/transition.ts'
 
@@ -16,6 +19,8 @@ import { settled } from '../../../shared/task/running/transition.ts'
  * mean that something is wrong.
  */
 const ATTEMPTS = 100
+const TASKS = 'store:tasks'
+const DELETED = 'store:deleted'
 const PENDING: ReadonlySet<Task['status']> = new Set(['pending-run', 'pending-rate-change', 'pending-stop'])
 
 /** A deleted task that can still be restored. */
@@ -37,45 +42,53 @@ export class StoredTasks {
   readonly #space: RedisSpace
   readonly #vault: Vault
   readonly #texts: RedisLargeTexts
+  readonly #values: StoredValues
+  /** The last list of all tasks, with the digest of their marks. Lists are read one at a time. */
+  #listed = { digest: '', tasks: new Map<string, { mark: string; task: Task | null }>() }
+  readonly #lists = new SerialQueue()
 
-  constructor(space: RedisSpace, vault: Vault, texts: RedisLargeTexts) {
+  constructor(space: RedisSpace, vault: Vault, texts: RedisLargeTexts, values: StoredValues) {
     this.#space = space
     this.#vault = vault
     this.#texts = texts
+    this.#values = values
   }
 
-  /** Without large texts. */
-  async all(): Promise<Task[]> {
-    const all = pairsOf(await this.#space.ask((redis) => redis.call('HGETALL', this.#keyOf('tasks')))).flatMap(
-      ([id, sealed]) => this.#open(id, replyText(sealed)) ?? [],
-    )
-    return all.map((task) => ({ ...task, spec: lightSpec(task.spec, () => '') }))
+  /** Without large texts. Only the tasks that have changed since the last call are fetched. */
+  all(): Promise<Task[]> {
+    return this.#lists.run(async () => {
+      const [digest, marks] = replyList(await this.#space.aside.run(listTasks, [this.#listed.digest]))
+      if (digest !== this.#listed.digest)
+        this.#listed = { digest: replyText(digest), tasks: await this.#updated(marks) }
+      return [...this.#listed.tasks.values()].flatMap(({ task }) => task ?? [])
+    })
+  }
+
+  /** Without large texts. Redis looks for the tasks, so that the others are not sent. */
+  async some(hint: TaskHint): Promise<Task[]> {
+    const [name, value] = hint === 'live' ? ['status', 'running'] : ['runId', hint.runId]
+    const found = await this.#offered(await this.#space.run(findTasks, [name, value, JSON.stringify(value)]))
+    return found.map(withoutTexts)
   }
 
   async one(id: string): Promise<Task | null> {
-    const task = this.#open(id, replyText(await this.#space.ask((redis) => redis.hget(this.#keyOf('tasks'), id))))
+    const task = this.#open(id, await this.#values.one({ key: TASKS, name: id }))
     return task && mapSpecs(task, (spec) => this.#texts.whole(spec))
   }
 
   async isDeleted(id: string): Promise<boolean> {
-    const sealed = replyText(await this.#space.ask((redis) => redis.hget(this.#keyOf('deleted'), id)))
-    return this.#openDeleted(id, sealed) !== null
+    return this.#openDeleted(id, await this.#values.one({ key: DELETED, name: id })) !== null
   }
 
   async pending(): Promise<Task[]> {
-    return pairsOf(await this.#space.run(pendingTasks))
-      .flatMap(([id, sealed]) => this.#open(id, replyText(sealed)) ?? [])
-      .filter(({ status }) => PENDING.has(status))
+    return (await this.#offered(await this.#space.run(findTasks))).filter(({ status }) => PENDING.has(status))
   }
 
   /** `decide` may be called several times. If it throws, nothing is changed. */
   async change(id: string, decide: (now: TaskSlot) => TaskSlot): Promise<TaskSlot> {
     for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
-      const read = replyText(await this.#space.ask((redis) => redis.hget(this.#keyOf('tasks'), id)))
-      const known = this.#openDeleted(
-        id,
-        replyText(await this.#space.ask((redis) => redis.hget(this.#keyOf('deleted'), id))),
-      )
+      const read = await this.#values.one({ key: TASKS, name: id })
+      const known = this.#openDeleted(id, await this.#values.one({ key: DELETED, name: id }))
       const before = { task: this.#open(id, read), deleted: known }
       const wanted = await this.#written(id, decide(before))
       if (!(await this.#swap(id, read, wanted))) continue
@@ -89,13 +102,17 @@ export class StoredTasks {
     throw new AppError('conflict', msg('task.writeConflict'), { hint: msg('hint.tryAgain') })
   }
 
-  /** Permanently removes the tasks that were deleted before this time. */
-  async purge(before: number): Promise<void> {
-    const all = pairsOf(await this.#space.ask((redis) => redis.call('HGETALL', this.#keyOf('deleted'))))
-    const due = all
-      .map(([id, sealed]) => ({ id, deleted: this.#openDeleted(id, replyText(sealed)) }))
+  /** Permanently removes the tasks that were deleted before this time. Stops after those that have `maxBytes`. */
+  async purge(before: number, maxBytes: number = Number.MAX_SAFE_INTEGER): Promise<void> {
+    const fields = fieldsOf(
+      DELETED,
+      await this.#space.run(dueTasks, [Math.min(before, Number.MAX_SAFE_INTEGER), maxBytes]),
+    )
+    const due = (await this.#values.listed(fields))
+      .map((sealed, index) => ({ id: fields[index]!.name, deleted: this.#openDeleted(fields[index]!.name, sealed) }))
       .filter(({ deleted }) => (deleted?.deletedAt ?? 0) < before)
-    if (due.length > 0) await this.#space.ask((redis) => redis.hdel(this.#keyOf('deleted'), ...due.map(({ id }) => id)))
+    if (due.length > 0)
+      await this.#space.ask((redis) => redis.hdel(this.#space.prefix + DELETED, ...due.map(({ id }) => id)))
     for (const { id, deleted } of due) await this.#texts.release(textsOf({ task: null, deleted }), id)
   }
 
@@ -111,14 +128,38 @@ export class StoredTasks {
   }
 
   async #swap(id: string, read: string, { task, deleted }: TaskSlot): Promise<boolean> {
+    const sealed = task === null ? '' : this.#vault.seal('task', `store/task/${id}`, task)
+    this.#values.remember(sealed)
     const outcome = await this.#space.run(swapTask, [
       id,
       read === '' ? '' : createHash('sha1').update(read).digest('hex'),
-      task === null ? '' : this.#vault.seal('task', `store/task/${id}`, task),
+      sealed,
       task !== null && PENDING.has(task.status) ? '1' : '',
       deleted === null ? '' : this.#vault.seal('task', `store/deleted/${id}`, deleted),
     ])
     return outcome === 'done'
+  }
+
+  async #updated(marks: unknown): Promise<Map<string, { mark: string; task: Task | null }>> {
+    const { tasks: known } = this.#listed
+    const fields = fieldsOf(TASKS, marks)
+    const changed = fields.filter(({ name, offer }) => known.get(name)?.mark !== offer)
+    const fetched = new Map((await this.#values.listed(changed)).map((sealed, index) => [changed[index]!.name, sealed]))
+    return new Map(
+      fields.map(({ name, offer }) => {
+        const sealed = fetched.get(name)
+        if (sealed === undefined) return [name, known.get(name)!]
+        const task = this.#open(name, sealed)
+        return [name, { mark: offer, task: task && withoutTexts(task) }]
+      }),
+    )
+  }
+
+  async #offered(reply: unknown): Promise<Task[]> {
+    const fields = fieldsOf(TASKS, reply)
+    return (await this.#values.offered(fields)).flatMap(
+      (sealed, index) => this.#open(fields[index]!.name, sealed) ?? [],
+    )
   }
 
   #open(id: string, sealed: string): Task | null {
@@ -129,29 +170,82 @@ export class StoredTasks {
   #openDeleted(id: string, sealed: string): Deleted | null {
     return this.#vault.open<Deleted>('task', `store/deleted/${id}`, sealed, deletedShape, ({ task }) => task.id === id)
   }
-
-  #keyOf(name: 'tasks' | 'deleted'): string {
-    return `${this.#space.prefix}store:${name}`
-  }
 }
 
 function textsOf({ task, deleted }: TaskSlot): string[] {
   return [task?.spec, task?.savedSpec, deleted?.task.spec].flatMap((spec) => hashesIn(spec ?? {}))
 }
 
+function withoutTexts(task: Task): Task {
+  return { ...task, spec: lightSpec(task.spec, () => '') }
+}
+
+/** @param reply alternates between the id of a task and its envelope or mark. */
+function fieldsOf(key: string, reply: unknown): Offered[] {
+  return pairsOf(reply).map(([name, offer]) => ({ key, name, offer: replyText(offer) }))
+}
+
 /**
- * Returns tasks with a pending command.
+ * Returns the marks of all tasks, unless none has changed.
  *
  * KEYS 1 prefix
- * returns {task, envelope, …}
+ * ARGV 1 digest of the list that the caller has
+ * returns {digest, {task, mark, …}}, or {digest} if it is the same
  */
-const pendingTasks = script(
-  'pending-tasks',
+const listTasks = script(
+  'list-tasks',
   `
 local found = {}
-for _, task in ipairs(redis.call('HKEYS', P .. 'store:pending')) do
+for _, task in ipairs(redis.call('HKEYS', P .. 'store:tasks')) do
   found[#found + 1] = task
-  found[#found + 1] = redis.call('HGET', P .. 'store:tasks', task) or ''
+  found[#found + 1] = markOf(redis.call('HGET', P .. 'store:tasks', task))
+end
+local digest = redis.sha1hex(table.concat(found, ' '))
+return digest == ARGV[1] and { digest } or { digest, found }
+`,
+)
+
+/**
+ * Returns the tasks with a pending command, and those with a certain value in a field.
+ *
+ * KEYS 1 prefix
+ * ARGV none, or 1 field · 2 value · 3 the value as JSON
+ * returns {task, envelope or mark, …}
+ */
+const findTasks = script(
+  'find-tasks',
+  `
+local found = {}
+for _, task in ipairs(redis.call('HKEYS', P .. (ARGV[1] and 'store:tasks' or 'store:pending'))) do
+  local raw = redis.call('HGET', P .. 'store:tasks', task)
+  if redis.call('HEXISTS', P .. 'store:pending', task) == 1 or hasField(raw, ARGV[1], ARGV[2], ARGV[3]) then
+    found[#found + 1] = task
+    found[#found + 1] = offerOf(raw)
+  end
+end
+return found
+`,
+)
+
+/**
+ * Returns the deleted tasks that are due to be removed, and those whose time of deletion cannot be read.
+ *
+ * KEYS 1 prefix
+ * ARGV 1 deleted before, ms since the epoch · 2 size after which no more are returned
+ * returns {task, mark, …}
+ */
+const dueTasks = script(
+  'due-tasks',
+  `
+local found, bytes = {}, 0
+for _, task in ipairs(redis.call('HKEYS', P .. 'store:deleted')) do
+  local raw = redis.call('HGET', P .. 'store:deleted', task)
+  if whole(string.match(string.sub(raw, -40), '"deletedAt":(%d+)[%d.]*}$')) < tonumber(ARGV[1]) then
+    found[#found + 1] = task
+    found[#found + 1] = markOf(raw)
+    bytes = bytes + #raw
+    if bytes >= tonumber(ARGV[2]) then break end
+  end
 end
 return found
 `,

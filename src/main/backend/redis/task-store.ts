@@ -12,14 +12,16 @@ import {
   UNDO_MS,
   type ClusterTaskStore,
   type PointPage,
+  type TaskHint,
   type TaskStore,
 } from '../task-store.ts'
 import type { RedisLink } from './connection.ts'
 import { Envelopes, Vault } from './envelopes.ts'
 import { RedisLargeTexts } from './large-texts.ts'
-import { RedisSpace, replyText } from './space.ts'
+import { MAX_SHARED_BYTES, RedisSpace, replyText } from './space.ts'
 import { StoredRuns } from './stored-runs.ts'
 import { StoredTasks, type TaskSlot } from './stored-tasks.ts'
+import { StoredValues } from './stored-values.ts'
 
 interface RedisTaskStoreOptions {
   /** The same as for the cluster state. */
@@ -55,14 +57,15 @@ class RedisTaskStore implements ClusterTaskStore {
     this.#space = new RedisSpace(link, namespace)
     this.#vault = new Vault(new Envelopes(secret, namespace), (text) => this.#note(text))
     this.#texts = new RedisLargeTexts(this.#space, this.#vault, onProgress)
-    this.#tasks = new StoredTasks(this.#space, this.#vault, this.#texts)
-    this.#runs = new StoredRuns(this.#space, this.#vault, this.#texts)
+    const values = new StoredValues(this.#space)
+    this.#tasks = new StoredTasks(this.#space, this.#vault, this.#texts, values)
+    this.#runs = new StoredRuns(this.#space, this.#vault, this.#texts, values)
     this.#now = now
   }
 
-  async tasks(): Promise<Task[]> {
+  async tasks(hint?: TaskHint): Promise<Task[]> {
     const byChange = (one: Task, other: Task): number => other.updatedAt - one.updatedAt || (one.id < other.id ? 1 : -1)
-    return (await this.#tasks.all()).sort(byChange)
+    return (await (hint === undefined ? this.#tasks.all() : this.#tasks.some(hint))).sort(byChange)
   }
 
   task(id: string): Promise<Task | null> {
@@ -71,8 +74,9 @@ class RedisTaskStore implements ClusterTaskStore {
 
   async create(spec: TaskSpec): Promise<Task> {
     const task = newTask(spec, this.#now())
-    // Remove tasks that were deleted over a day ago. If Redis is nearly full, remove all deleted tasks.
-    await this.#tasks.purge((await this.#runs.isNearlyFull()) ? Infinity : task.createdAt - UNDO_MS)
+    // Remove some tasks that were deleted over a day ago. If Redis is nearly full, remove all deleted tasks.
+    if (await this.#runs.isNearlyFull()) await this.#tasks.purge(Infinity)
+    else await this.#tasks.purge(task.createdAt - UNDO_MS, MAX_SHARED_BYTES)
     await this.#tasks.change(task.id, () => ({ task, deleted: null }))
     return task
   }

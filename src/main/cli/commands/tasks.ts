@@ -145,7 +145,7 @@ export async function remove(id: string, flags: StoreFlags): Promise<number> {
 export async function stopRun(id: string | undefined, flags: StoreFlags & { all?: boolean }): Promise<number> {
   return withAccess(flags, async (access) => {
     if (id !== undefined) return stopTask(access, await taskOfRun(access.store, id))
-    const live = (await access.store.tasks()).filter(
+    const live = (await access.store.tasks('live')).filter(
       ({ status }) => isLive(status) && (status !== 'pending-stop' || flags.all === true),
     )
     if (live.length === 0) throw new AppError('not-found', 'Nothing is running.')
@@ -191,7 +191,9 @@ export async function changeLoad(
  * newest. Throws `bad-input` if several match.
  */
 async function taskOfRun(store: StoreAccess['store'], id: string): Promise<Task> {
-  const named = (await store.tasks()).filter((task) => [task.spec.name, task.runId].includes(id) && isLive(task.status))
+  const named = (await store.tasks('live')).filter(
+    (task) => [task.spec.name, task.runId].includes(id) && isLive(task.status),
+  )
   if (named.length > 0)
     return onlyOne(named, id, {
       idOf: ({ runId }) => runId ?? '',

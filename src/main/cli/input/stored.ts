@@ -290,11 +290,8 @@ export async function readBaseline(
     return null
   }
   if (wanted !== 'last') return ofVariant(ofEnvironment(await readRun(wanted, store), environment), variant)
-  const earlier = (await api['run.list']({ environment, variant, limit: MAX_RUNS })).filter(
-    (run) => hasTaskName(run, taskName) && run.status === 'finished',
-  )
-  const same = earlier.find((run) => mayBeSameServers(serversOfRun(run), own))
-  const last = same ?? earlier[0]
+  const { same, newest } = await earlierRuns(store, { taskName, environment, variant }, own)
+  const last = same ?? newest
   if (last !== undefined && same === undefined)
     process.stderr.write(
       `There is no earlier run of "${taskName}" against ${differentServers(own, serversOfRun(last))}. The baseline is run ${shortId(last.id)}, against ${differentServers(serversOfRun(last), own)}.\n`,
@@ -304,6 +301,20 @@ export async function readBaseline(
     `There is no earlier run of "${taskName}"${isOwnLoad(variant) ? '' : ` (${variantName(variant).text})`}${environment && ` ${placeText(environment)}`} to compare with.\n`,
   )
   return null
+}
+
+/** The newest finished run, and the newest against the same servers. Reads few runs if that is among the first. */
+async function earlierRuns(
+  store: Pick<RunFinder, 'runs'>,
+  filter: RunFilter,
+  own: RunServers,
+): Promise<Record<'same' | 'newest', Run | undefined>> {
+  for (let limit = 1; ; limit *= 10) {
+    const runs = await store.runs({ ...filter, limit })
+    const finished = runs.filter(({ status }) => status === 'finished')
+    const same = finished.find((run) => mayBeSameServers(serversOfRun(run), own))
+    if (same !== undefined || runs.length < limit || limit >= MAX_RUNS) return { same, newest: finished[0] }
+  }
 }
 
 function ofEnvironment(baseline: ComparableRun, environment: string): ComparableRun {

@@ -294,7 +294,7 @@ export interface MasterMemory {
   /** The manifests that the master wrote last. */
   manifests: Manifest[]
   runs: RememberedRun[]
-  /** All tasks as of a few seconds ago. Tasks that are running are up to date in `runs`. */
+  /** The live tasks as of a few seconds ago. Tasks that are running are up to date in `runs`. */
   tasks: Task[]
 }
 

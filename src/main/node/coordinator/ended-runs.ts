@@ -51,20 +51,22 @@ export class EndedRuns {
   }
 
   async #inherit(runId: string): Promise<Ended> {
-    const { cluster, tasks, onNotice } = this.#deps
-    const live = await cluster.live(runId, 0)
-    if (live === null || live.summary === null) return this.#stored()
+    const { cluster, tasks, term, onNotice } = this.#deps
+    // Masters that stay for less than a minute would otherwise pass on ever more runs.
+    const agoMs = term.snapshot.ended?.find((run) => run.runId === runId)?.agoMs ?? 0
+    const head = await cluster.live(runId, Number.MAX_SAFE_INTEGER)
+    if (head === null || head.summary === null) return this.#stored(agoMs)
     const {
       view: { run },
       summary,
-      points,
-    } = live
+    } = head
     const [stored, task] = [await tasks.run(runId), await tasks.task(run.taskId)]
     // A task ends only after its run is stored. If the run is missing then, it was deleted and must not come back.
     const hasTaskEnded = task?.runId !== runId || !isLive(task.status)
-    if (hasTaskEnded && (stored === null || stored.endedAt !== null)) return this.#stored()
+    if (hasTaskEnded && (stored === null || stored.endedAt !== null)) return this.#stored(agoMs)
+    const { points } = (await cluster.live(runId, 0)) ?? head
     const archive = new RunArchive(run, tasks, onNotice)
-    const events = live.events.slice((await tasks.events(runId)).length)
+    const events = head.events.slice((await tasks.events(runId)).length)
     const isStored = (await archive.append(points, events)) && (await archive.close(summary, endReportOf(summary)))
     return isStored ? this.#stored() : { status: 'unstored', archive }
   }
@@ -87,7 +89,7 @@ export class EndedRuns {
     }
   }
 
-  #stored(): Ended {
-    return { status: 'stored', at: this.#deps.now() }
+  #stored(agoMs = 0): Ended {
+    return { status: 'stored', at: this.#deps.now() - agoMs }
   }
 }

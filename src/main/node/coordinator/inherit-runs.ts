@@ -18,8 +18,13 @@ export interface InheritedRuns {
 
 /** Continues the runs that the previous master committed. `onChange`: called when a run has something to save. */
 export function inheritRuns(deps: MasterDeps, onChange: () => void): InheritedRuns {
-  const { aggregates } = deps.term.snapshot
-  const inherited: InheritedRuns = { active: new Map(), wholes: new Map(), ended: [], lost: [] }
+  const { aggregates, ended = [] } = deps.term.snapshot
+  const inherited: InheritedRuns = {
+    active: new Map(),
+    wholes: new Map(),
+    ended: ended.map(({ runId }) => runId),
+    lost: [],
+  }
   for (const saved of aggregates.filter(({ state }) => !isWhole(state))) {
     const manager = RunManager.restore(saved, deps, onChange)
     if (manager === null) inherited.ended.push(saved.runId)

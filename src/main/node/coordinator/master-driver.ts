@@ -1,4 +1,5 @@
 import type { Intent } from '../../../shared/cluster/cluster.ts'
+import { isLive } from '../../../shared/task/running/transition.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { MasterDeps, MasterDriver, MasterMemory } from '../common/driver.ts'
 import { rounds } from '../common/rounds.ts'
@@ -13,7 +14,7 @@ import { inheritRuns } from './inherit-runs.ts'
 import { ResultProcessor } from './result-processor.ts'
 import { RunMonitors } from './run-monitors.ts'
 
-/** How often all tasks are read, ms. */
+/** How often the live tasks are read, ms. */
 const REMEMBER_EVERY_MS = 5000
 /** The pause between two rounds grows by this much per node, ms. A thousand nodes give 100 ms. */
 const REST_MS_PER_NODE = 0.1
@@ -110,11 +111,14 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
     )
   }
 
-  /** Keeps a copy of all tasks, to restore them if the task store loses its data. */
+  /**
+   * Keeps a copy of the live tasks, to find those whose run is lost, and to restore them if the task store loses its data.
+   * The others are never read, because they can be more than a slow link carries.
+   */
   async #rememberTasks(): Promise<void> {
     const { tasks, monotonic, timings } = this.deps
     if (timings.runLeaseMs === Infinity || monotonic() - this.#rememberedAt < REMEMBER_EVERY_MS) return
-    this.#tasks = await tasks.tasks()
+    this.#tasks = (await tasks.tasks('live')).filter(({ status }) => isLive(status))
     this.#rememberedAt = monotonic()
   }
 

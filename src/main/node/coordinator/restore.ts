@@ -61,7 +61,8 @@ const FROM_THE_START = ''
  * Whether the stored run is missing or older than the remembered one. The copy that has counted more samples is the
  * newer one.
  */
-function isLost({ run, aggregate }: RememberedRun, { aggregates }: Snapshot): boolean {
+function isLost({ run, aggregate }: RememberedRun, { aggregates, ended = [] }: Snapshot): boolean {
+  if (ended.some(({ runId }) => runId === run.id)) return false
   const stored = aggregates.find(({ runId }) => runId === run.id)
   if (stored === undefined) return true
   if (stored.cursor === aggregate.cursor && stored.state === aggregate.state) return false

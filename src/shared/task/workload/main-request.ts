@@ -38,6 +38,12 @@ export function hasTaskName({ taskName, spec }: { taskName: string; spec: Reques
   return isMadeFrom(first, then) && isMadeFrom(target, now)
 }
 
+/** A text that is in the name or the task of each run for which {@link hasTaskName} holds. A store can search for it. */
+export function partOfRunsNamed(name: string): string {
+  const { host, path } = partsOf(name)
+  return path || host
+}
+
 interface Parts {
   host: string
   path: string

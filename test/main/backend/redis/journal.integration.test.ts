@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { AggregateCommit, Snapshot } from '../../../../src/main/backend/cluster-state.ts'
 import { openRedisClusterState, type RedisClusterState } from '../../../../src/main/backend/redis/cluster-state.ts'
@@ -52,12 +53,14 @@ async function commit(seconds: number, changes: Partial<AggregateCommit> = {}): 
   }
 }
 
-/** The bytes that the connection has sent and received during `work`. */
+/** The bytes that the connections have sent and received during `work`. */
 async function bytesOf(work: () => Promise<unknown>): Promise<{ sent: number; received: number }> {
-  const { stream } = link.commands as unknown as { stream: { bytesWritten: number; bytesRead: number } }
-  const [sent, received] = [stream.bytesWritten, stream.bytesRead]
+  const clients = [link.commands, await link.aside(async (redis) => redis)] as unknown as { stream: Socket }[]
+  const total = (count: 'bytesWritten' | 'bytesRead'): number =>
+    clients.reduce((sum, { stream }) => sum + stream[count], 0)
+  const [sent, received] = [total('bytesWritten'), total('bytesRead')]
   await work()
-  return { sent: stream.bytesWritten - sent, received: stream.bytesRead - received }
+  return { sent: total('bytesWritten') - sent, received: total('bytesRead') - received }
 }
 
 describe('the journals of a run', () => {
