@@ -1,15 +1,22 @@
 import { parseArgs } from 'node:util'
-import { chaosRound } from './round.ts'
+import { ROLLING_RESTARTS } from './restarts.ts'
+import { chaosRound, restartRound } from './round.ts'
 import { buildWorld } from './world.ts'
 
 /**
  * Runs real processes, Redis and a target, and injects a fault every five seconds (`npm run test:chaos -- --processes
- * [--minutes 30] [--seed n]`). The seed determines the faults, but not their exact timing.
+ * [--minutes 30] [--seed n]`). The seed determines the faults, but not their exact timing. Every third round
+ * restarts all nodes in turn instead; with `--restarts`, every round does.
  */
 async function processChaos(argv: readonly string[]): Promise<number> {
   const { values } = parseArgs({
     args: [...argv],
-    options: { processes: { type: 'boolean' }, minutes: { type: 'string' }, seed: { type: 'string' } },
+    options: {
+      processes: { type: 'boolean' },
+      restarts: { type: 'boolean' },
+      minutes: { type: 'string' },
+      seed: { type: 'string' },
+    },
   })
   const minutes = Number(values.minutes ?? '30')
   const seed = Number(values.seed ?? Date.now() % 1_000_000_000)
@@ -20,8 +27,11 @@ async function processChaos(argv: readonly string[]): Promise<number> {
   let [rounds, bad] = [0, 0]
   try {
     for (const endsAt = Date.now() + minutes * 60_000; Date.now() < endsAt; rounds++) {
-      say(`  round ${rounds + 1}`)
-      const wrong = await chaosRound(world, random, say).catch((error: unknown) => [String(error)])
+      const turn = rounds / (values.restarts === true ? 1 : 3)
+      const restart = Number.isInteger(turn) ? ROLLING_RESTARTS[turn % ROLLING_RESTARTS.length] : undefined
+      say(`  round ${rounds + 1}${restart === undefined ? '' : `: ${restart.name}`}`)
+      const round = restart === undefined ? chaosRound(world, random, say) : restartRound(world, restart, random)
+      const wrong = await round.catch((error: unknown) => [String(error)])
       wrong.push(...world.crashed.splice(0))
       for (const what of wrong) say(`  VIOLATION: ${what}`)
       if (wrong.length > 0) bad++

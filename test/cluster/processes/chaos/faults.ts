@@ -108,7 +108,7 @@ async function masterOf({ cluster, nodes }: World): Promise<Victim | null> {
   return nodes.find((node) => node.name === name) ?? null
 }
 
-async function killed(victim: Victim, forMs: number): Promise<void> {
+export async function killed(victim: Victim, forMs: number): Promise<void> {
   await victim.node.kill()
   await wait(forMs)
   await victim.restart()

@@ -3,10 +3,13 @@ import { arrivedBetween, mostWithin } from '../../../support/arrivals.ts'
 import { constantLoad, resultOf, startRun } from '../../../support/cluster-runs.ts'
 import { until, wait } from '../../../support/until.ts'
 import { FAULTS, type Fault } from './faults.ts'
+import { flawsAfterRestart, type RollingRestart } from './restarts.ts'
 import type { World } from './world.ts'
 
 export const RATE = 200
 const RUN_SECONDS = 60
+/** Enough for four restarts, and for the last share to move. */
+const RESTART_RUN_SECONDS = 80
 const FAULT_EVERY_MS = 5000
 /** After a loss of data, only harmless faults follow for this time. */
 const GENTLE_MS = 12_000
@@ -15,15 +18,34 @@ const OVERLAP_S = 7
 
 /** Executes one run with a random fault every five seconds, waits for recovery and returns the violations. */
 export async function chaosRound(world: World, random: () => number, say: (line: string) => void): Promise<string[]> {
+  const inject = (endsAt: number): Promise<Fault[]> => injectAll(world, random, endsAt - FAULT_EVERY_MS, say)
+  return (await runWith(world, RUN_SECONDS, inject)).wrong
+}
+
+/** Executes one run during which all nodes are restarted, and also checks that its load is spread again. */
+export async function restartRound(world: World, restart: RollingRestart, random: () => number): Promise<string[]> {
+  const { summary, wrong } = await runWith(world, RESTART_RUN_SECONDS, async () => {
+    await wait(2000)
+    await restart.inject(world, random)
+    return [restart]
+  })
+  return [...wrong, ...flawsAfterRestart(summary, restart, world)]
+}
+
+async function runWith(
+  world: World,
+  seconds: number,
+  inject: (endsAt: number) => Promise<Fault[]>,
+): Promise<{ summary: Summary; wrong: string[] }> {
   const { desk, nginx } = world
   const before = nginx.arrivals().length
-  const { runId } = await startRun(desk, constantLoad(nginx.url, RATE, `${RUN_SECONDS}s`))
+  const { runId } = await startRun(desk, constantLoad(nginx.url, RATE, `${seconds}s`))
   const begunAt = (await desk.call('run.get', { id: runId })).run.startedAt
-  const injected = await injectAll(world, random, begunAt + RUN_SECONDS * 1000 - FAULT_EVERY_MS, say)
+  const injected = await inject(begunAt + seconds * 1000)
   const summary = await resultOf(desk, runId, 180_000)
   await settled(world)
   await wait(1500)
-  return violations(summary, nginx.arrivals().slice(before), begunAt, injected)
+  return { summary, wrong: violations(summary, nginx.arrivals().slice(before), { begunAt, seconds }, injected) }
 }
 
 async function injectAll(
@@ -68,7 +90,7 @@ async function settled({ cluster, desk, nodes }: World): Promise<void> {
 function violations(
   summary: Summary,
   arrivals: readonly number[],
-  begunAt: number,
+  { begunAt, seconds }: { begunAt: number; seconds: number },
   injected: readonly Fault[],
 ): string[] {
   const { ledger, points, imbalance, status, verdict } = summary
@@ -77,8 +99,8 @@ function violations(
   check(status === 'finished', `the run ended as ${status}: ${summary.reason}`)
   check(imbalance === null, `imbalance: ${imbalance}`)
   const overlaps = injected.filter(({ losesData, mayOverlap }) => losesData === true || mayOverlap === true).length
-  const over = ledger.planned - RATE * RUN_SECONDS
-  check(over >= 0 && over <= overlaps * OVERLAP_S * RATE, `${ledger.planned} planned of ${RATE * RUN_SECONDS}`)
+  const over = ledger.planned - RATE * seconds
+  check(over >= 0 && over <= overlaps * OVERLAP_S * RATE, `${ledger.planned} planned of ${RATE * seconds}`)
   check(over === 0 || verdict === 'not-trustworthy', `${over} were sent twice, and the verdict is ${verdict}`)
   check(
     points.every(({ atMs }, i) => atMs === (i + 1) * 1000),
@@ -89,7 +111,7 @@ function violations(
     arrivals.length <= ledger.started + ledger.lost,
     `${arrivals.length} served, but only ${ledger.started} started and ${ledger.lost} lost`,
   )
-  check(arrivedBetween(arrivals, begunAt + RUN_SECONDS * 1000 + 1000, Infinity) === 0, 'load after the end')
+  check(arrivedBetween(arrivals, begunAt + seconds * 1000 + 1000, Infinity) === 0, 'load after the end')
   check(
     overlaps > 0 || mostWithin(arrivals, 3000) <= RATE * 3 * 1.2,
     `${mostWithin(arrivals, 3000)} within 3 s at ${RATE}/s`,

@@ -9,6 +9,8 @@ export interface Victim {
   wire: FaultProxy
   node: NodeProcess
   restart(): Promise<void>
+  /** Starts a process with a new data folder, and so a new id. It becomes `node`. */
+  startAnother(): Promise<void>
 }
 
 export interface World {
@@ -23,11 +25,14 @@ export interface World {
   stop(): Promise<void>
 }
 
+/** Equal shares, so that their spread can be checked. */
+const EVEN = ['--strategy', 'even']
+
 /** Starts five nodes and three sentinels, each with its own proxy to Redis, and one target. */
 export async function buildWorld(): Promise<World> {
   const cluster = await ClusterProcesses.start()
   const nginx = await startNginx({ log: true })
-  const desk = await cluster.serve('desk', { priority: 3 })
+  const desk = await cluster.serve('desk', { priority: 3, args: EVEN })
   const crashed: string[] = []
 
   const victim = async (
@@ -35,7 +40,7 @@ export async function buildWorld(): Promise<World> {
     begin: (through: string, dataDir: string) => Promise<NodeProcess>,
   ): Promise<Victim> => {
     const wire = await cluster.wire()
-    const dataDir = cluster.newDataDir()
+    let dataDir = cluster.newDataDir()
     const watched = async (): Promise<NodeProcess> => {
       const node = await begin(wire.url, dataDir)
       void node.ended.then(({ code, stderr }) => {
@@ -43,12 +48,19 @@ export async function buildWorld(): Promise<World> {
       })
       return node
     }
-    const one: Victim = { name, wire, node: await watched(), restart: async () => void (one.node = await watched()) }
+    const restart = async (): Promise<void> => void (one.node = await watched())
+    const startAnother = (): Promise<void> => {
+      dataDir = cluster.newDataDir()
+      return restart()
+    }
+    const one: Victim = { name, wire, node: await watched(), restart, startAnother }
     return one
   }
 
   const leader = (name: string, priority: number) =>
-    victim(name, (through, dataDir) => cluster.worker(name, { through, dataDir, priority, args: ['--may-lead'] }))
+    victim(name, (through, dataDir) =>
+      cluster.worker(name, { through, dataDir, priority, args: ['--may-lead', ...EVEN] }),
+    )
   const nodes = [await leader('red', 9), await leader('green', 7), await leader('blue', 5)]
   nodes.push(await victim('worker', (through, dataDir) => cluster.worker('worker', { through, dataDir })))
   const sentinels: Victim[] = []
