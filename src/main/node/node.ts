@@ -1,3 +1,4 @@
+import { msg } from '../../shared/messages/en/cluster.ts'
 import { uptime } from 'node:os'
 import { steadyNow } from '../../shared/clock.ts'
 import type { NodeInfo } from '../../shared/cluster/cluster.ts'
@@ -207,7 +208,8 @@ class MasterRole {
         former: this.#former.memory,
         ...common,
       })
-    this.#terms = (signal) => terms(workDriver, signal, { cluster, ...common })
+    const onExpired = (): void => onNotice({ id: 'lock', level: 'warn', text: msg('node.lockExpired') })
+    this.#terms = (signal) => terms(workDriver, signal, { cluster, ...common, onExpired })
     this.#snapshotOf = async ({ lease, snapshot }) => {
       const restored = await restoreLost(this.#former.memory, this.#former.epoch, snapshot, {
         cluster,

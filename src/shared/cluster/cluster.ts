@@ -102,6 +102,8 @@ export interface WorkReport {
   /** The transport implementation that the engine chose, and why. Available from the phase `armed` on. */
   lane?: { lane: string; reason: string } & Translatable
   threads?: number
+  /** Set while the node keeps samples that a full Redis has refused. Since protocol 1.4. */
+  isRedisFull?: true
   /** Why this node cannot start or continue the run. */
   problem?: Omit<WireError, 'problems'>
 }

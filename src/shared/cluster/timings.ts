@@ -79,6 +79,8 @@ export const UNRENEWED_MS = 3000
 export const DOWN_MS = 4000
 /** A node that has been silent for this long is shown as lost, ms. */
 export const SHOWN_AS_LOST_MS = 5000
+/** How long a node keeps results that it cannot deliver, and a run waits for them while Redis is full, ms. */
+export const RESULTS_KEPT_MS = 300_000
 /** After this long a lost node is removed from all lists, ms. */
 export const FORGOTTEN_MS = 600_000
 

@@ -151,6 +151,11 @@ export const runText = {
   'event.master': { en: '{node} is master', 'zh-CN': '{node} 成为主节点' },
   'event.after': { en: ', after {time}', 'zh-CN': '，历时 {time}' },
   'event.gap': { en: 'data from {node} is missing', 'zh-CN': '{node} 的数据缺失' },
+  'event.gapFull': { en: 'data from {node} is missing: Redis was full', 'zh-CN': 'Redis 内存已满，{node} 的数据缺失' },
+  'event.redisFull': {
+    en: 'Redis is full: results wait up to 5 minutes for a higher maxmemory',
+    'zh-CN': 'Redis 内存已满：结果最多等待 5 分钟，请调高 maxmemory',
+  },
   'event.deficit': { en: 'no node can take {rate}', 'zh-CN': '{rate} 无节点可承担' },
   'event.deficitOver': { en: 'nodes can take the full rate again', 'zh-CN': '全部速率已有节点承担' },
   'event.overload': { en: '{count} more iterations than planned', 'zh-CN': '比计划多 {count} 次迭代' },

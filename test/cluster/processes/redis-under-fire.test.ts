@@ -62,7 +62,8 @@ describe('run on Redis', () => {
     expect(ledger).toMatchObject({ planned: ledger.started, completed: ledger.started, lost: 0 })
     expect(ledger.planned).toBeGreaterThan(12 * RATE)
     expect(points.map(({ atMs }) => atMs)).toEqual(everySecond(12))
-    expect(events.map(({ kind }) => kind)).toEqual(['rate-changed'])
+    expect(events.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['storage-failed', 'rate-changed']))
+    expect(events).toHaveLength(2)
   })
 
   test.concurrent('continues under the same id when Redis evicts any of its keys', async (context) => {

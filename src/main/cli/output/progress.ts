@@ -47,9 +47,14 @@ const OF_NODES: ReadonlySet<RunEvent['kind']> = new Set([
 function plainProgress(language: Language): Progress {
   let view: RunView | null = null
   let startShownAt = performance.now()
+  let fullShownMs = -1
   return {
     show: (next) => {
       view = next
+      // Other events are printed with the next point, but there is none while Redis is full.
+      const full = view.events.findLast(({ kind, atMs }) => kind === 'storage-failed' && atMs > fullShownMs)
+      if (full !== undefined) process.stderr.write(`${eventLine(full, language)}\n`)
+      fullShownMs = full?.atMs ?? fullShownMs
       if (
         (view.pending?.users ?? view.pending?.files) === undefined ||
         performance.now() - startShownAt < START_LINE_MS

@@ -9,6 +9,8 @@ export interface TermOptions {
   timings?: Pick<Timings, 'leaseTtlMs' | 'leaseMarginMs'>
   /** Monotonic clock, ms. */
   monotonic?: () => number
+  /** Called if a term ends because its lease could not be renewed in time. */
+  onExpired?: () => void
 }
 
 const TRY_EVERY_MS = 1000
@@ -34,7 +36,7 @@ async function nextTerm(
   candidate: Candidate,
   remembered: number,
   signal: AbortSignal,
-  { cluster, timings = TIMINGS, monotonic = () => performance.now() }: TermOptions,
+  { cluster, timings = TIMINGS, monotonic = () => performance.now(), onExpired = () => undefined }: TermOptions,
 ): Promise<HeldTerm | null> {
   const waiting = new AbortController()
   let term: HeldTerm | null = null
@@ -43,7 +45,7 @@ async function nextTerm(
       const askedAt = monotonic()
       const acquired = await candidate.tryBeMaster(remembered)
       if (acquired === null) return
-      term = new HeldTerm(acquired, askedAt, signal, { cluster, timings, monotonic })
+      term = new HeldTerm(acquired, askedAt, signal, { cluster, timings, monotonic, onExpired })
       waiting.abort()
     },
     {
@@ -94,6 +96,11 @@ class HeldTerm implements Term {
     if (this.#deadline !== null) clearTimeout(this.#deadline)
     const { timings, monotonic } = this.#options
     const left = askedAt + timings.leaseTtlMs - timings.leaseMarginMs - monotonic()
-    this.#deadline = setTimeout(() => this.#over.abort(), Math.max(0, left))
+    this.#deadline = setTimeout(() => this.#expire(), Math.max(0, left))
+  }
+
+  #expire(): void {
+    if (!this.signal.aborted) this.#options.onExpired()
+    this.#over.abort()
   }
 }

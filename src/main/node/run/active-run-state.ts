@@ -50,6 +50,8 @@ export interface ActiveRunState {
   readonly stopAtMs: number | null
   /** When the current master took over the run, ms of the run. */
   readonly masterSinceMs: number
+  /** Set if a master has lost its lock before the run began. */
+  readonly lostMasterBeforeStart?: true
   readonly participants: readonly Participant[]
   readonly requiredWorkers?: RequiredWorkers
   readonly starter?: Starter
@@ -124,6 +126,8 @@ export interface Participant extends ShareHolder {
   readonly assignedProgress?: UserProgress[]
   /** Number of its last sample that was counted; 0: none. */
   readonly countedSamples: number
+  /** `countedSamples` when it last reported that Redis is full. */
+  readonly heldAfterSample?: number
   /** Whether its final sample was counted. */
   readonly hasFinalSample: boolean
   /** Whether its final sample says that a user stopped the node directly. States of older releases do not have it. */
@@ -324,16 +328,22 @@ export function hasProblem(report: WorkReport | null): boolean {
   return report?.problem !== undefined
 }
 
+/** Whether the node's next samples are, or were, kept back by a full Redis. */
+export function isHeldByRedis({ heldAfterSample, countedSamples, hasFinalSample }: Participant): boolean {
+  return heldAfterSample === countedSamples && !hasFinalSample
+}
+
 /** Whether a report contains anything new. */
 export function hasChanged(
   { report: known }: Participant,
-  { epoch, revision, phase, lane, problem, initialUsers, files }: WorkReport,
+  { epoch, revision, phase, isRedisFull, lane, problem, initialUsers, files }: WorkReport,
 ): boolean {
   return (
     known === null ||
     known.epoch !== epoch ||
     known.revision !== revision ||
     known.phase !== phase ||
+    known.isRedisFull !== isRedisFull ||
     (phase === 'prepare' && JSON.stringify(known.initialUsers) !== JSON.stringify(initialUsers)) ||
     known.files?.received !== files?.received ||
     known.files?.bytes !== files?.bytes ||

@@ -51,6 +51,7 @@ import {
   hasProblem,
   isBack,
   isDone,
+  isHeldByRedis,
   isPreparing,
   hasChanged,
   joiningParticipantOf,
@@ -66,7 +67,8 @@ import {
   runEvent,
 } from './active-run-state.ts'
 import { outcomeOfRun, type Outcome } from './end-report.ts'
-import { PAUSE_AFTER_MS } from '../../../shared/results/pauses.ts'
+import { LastSamples, OVERDUE_MS } from './last-samples.ts'
+import { REDIS_FULL } from '../../../shared/results/redis-full.ts'
 import { changedLoad, changeEvent } from '../../../shared/task/workload/changed-load.ts'
 import type { LoadChange } from '../../../shared/task/task.ts'
 
@@ -74,8 +76,8 @@ import type { LoadChange } from '../../../shared/task/task.ts'
 const KEPT_CHANGES = 8
 /** How long a run waits for at least one node to be ready, ms. */
 const PREPARE_LIMIT_MS = 30_000
-/** How long a node's final sample may be late before the node is given up, ms. */
-const OVERDUE_MS = 10_000
+/** A full Redis is reported again only if no node has found it full for this long, ms. */
+const FULL_AGAIN_AFTER_MS = 60_000
 /**
  * A run that no node executes ends after this long under the same master, ms. Until then nodes may come back or join.
  */
@@ -95,9 +97,9 @@ export class ActiveRun {
   readonly #onChange: () => void
   readonly #runLeaseMs: number
   #version = 0
-  /** Number of samples counted from all nodes, and when that number last changed. */
-  #progress = { samples: 0, at: -Infinity }
-  #checkedAt = Infinity
+  readonly #lastSamples = new LastSamples()
+  readonly #olderNodes = new WeakSet<Participant>()
+  #redisFullAt = -Infinity
   #preparingAt = -Infinity
 
   /**
@@ -360,9 +362,19 @@ export class ActiveRun {
       lastHeartbeatMs: elapsedMs === undefined ? null : Math.max(participant.lastHeartbeatMs ?? 0, elapsedMs),
     })
     if (!hasBegun(this.#state) || this.#state.phase === 'prepare') return
+    if (report.isRedisFull === true) this.#noteRedisFull(participant, now)
     this.noteUsers(participant, report.users, now)
     this.#acknowledge(participant, report, nowMs)
     if (isBack(participant, report) && !this.#isOverdue(now)) this.#takeBack(participant, nowMs)
+  }
+
+  #noteRedisFull(participant: Participant, now: number): void {
+    this.#set(participant, { heldAfterSample: participant.countedSamples })
+    const isKnown = now - this.#redisFullAt < FULL_AGAIN_AFTER_MS
+    this.#redisFullAt = now
+    if (isKnown) return
+    this.#report(elapsedOf(this.#state, now), 'storage-failed', REDIS_FULL)
+    this.#changed()
   }
 
   #acknowledge(participant: Participant, stamp: Stamp, nowMs: number): void {
@@ -427,9 +439,9 @@ export class ActiveRun {
     this.#changed()
   }
 
-  /** Adds the event that a node's samples for these seconds will never arrive. */
+  /** Adds the event that a node's samples for these seconds will never arrive. Call it before the next is counted. */
   reportGap(participant: Participant, fromMs: number, toMs: number): void {
-    this.#report(fromMs, 'gap', { node: participant.name, fromMs, toMs })
+    this.#report(fromMs, 'gap', { node: participant.name, fromMs, toMs, ...causeOfLoss(participant) })
   }
 
   // ── Nodes that come and go while the run goes on ──
@@ -495,7 +507,8 @@ export class ActiveRun {
     }
     this.#set(participant, { status: 'out', lostAtMs: atMs, goal: null })
     this.#takeShare(participant, atMs)
-    this.#report(atMs, 'node-lost', { node: participant.name, share }, reason)
+    const why = reason ?? (isHeldByRedis(participant) ? msg('node.resultsHeld') : undefined)
+    this.#report(atMs, 'node-lost', { node: participant.name, share, ...causeOfLoss(participant) }, why)
     this.#changed()
   }
 
@@ -516,23 +529,26 @@ export class ActiveRun {
     this.#set(participant, { isGone })
   }
 
-  /**
-   * Gives up on nodes whose final sample is long overdue, so that a run always ends. It waits as long as samples still
-   * arrive, because the nodes are then only slow, for example when other programs use their CPU.
-   */
+  /** Records that a node is too old to report a full Redis. Its samples may be late for that reason. */
+  noteOlderNode(participant: Participant): void {
+    this.#olderNodes.add(participant)
+  }
+
+  /** Gives up on nodes whose final sample is long overdue, so that a run always ends. */
   giveUpOverdue(now: number): void {
-    const samples = this.#state.participants.reduce((sum, participant) => sum + participant.countedSamples, 0)
-    // If the master itself was paused, it has not waited for the samples yet.
-    const wasPaused = now - this.#checkedAt > PAUSE_AFTER_MS
-    this.#checkedAt = now
-    if (wasPaused || samples !== this.#progress.samples) this.#progress = { samples, at: now }
-    if (this.#isOverdue(now))
-      for (const participant of this.#state.participants)
-        if (!isDone(this.#state, participant)) this.giveUp(participant, now)
+    const state = this.#state
+    const samples = state.participants.reduce((sum, participant) => sum + participant.countedSamples, 0)
+    const awaited = state.participants.filter((participant) => !isDone(state, participant))
+    const mayHold = (participant: Participant): boolean =>
+      participant.report?.isRedisFull === true || this.#olderNodes.has(participant)
+    this.#lastSamples.note(samples, hasBegun(state) && awaited.some(mayHold), this.#lastSampleDueAt(), now)
+    if (!this.#isOverdue(now)) return
+    const reason = !hasBegun(state) && state.lostMasterBeforeStart ? msg('run.masterLostLock') : undefined
+    for (const participant of awaited) this.giveUp(participant, now, reason)
   }
 
   #isOverdue(now: number): boolean {
-    return now >= Math.max(this.#lastSampleDueAt(), this.#progress.at) + OVERDUE_MS
+    return this.#lastSamples.areOverdue(this.#lastSampleDueAt(), now)
   }
 
   /** When the last response must have arrived, cluster clock, ms; Infinity for loads without a planned end. */
@@ -686,6 +702,10 @@ export class ActiveRun {
 }
 
 const NEW_START: PendingCommand = { kind: 'start', revision: null }
+
+function causeOfLoss(participant: Participant): RunEvent['detail'] {
+  return isHeldByRedis(participant) ? REDIS_FULL : {}
+}
 
 function hasCarriedOut(
   { report, hasFinalSample }: Participant,

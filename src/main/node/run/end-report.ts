@@ -1,25 +1,36 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { messageOfField, texts, type MessageData, type Text } from '../../../shared/messages/message.ts'
+import { hasLostResultsToRedis } from '../../../shared/results/redis-full.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import type { TaskReport } from '../../../shared/task/task.ts'
-import { hasBegun, hasProblem, hasSentAllSamples, type ActiveRunState, type Participant } from './active-run-state.ts'
-import { reportedProblems, sentences } from './refusals.ts'
+import {
+  hasBegun,
+  hasProblem,
+  hasSentAllSamples,
+  isHeldByRedis,
+  type ActiveRunState,
+  type Participant,
+} from './active-run-state.ts'
+import { notReady, reportedProblems, sentences } from './refusals.ts'
 
 /** Turns the summary of a run into the event that ends its task: finished, failed or aborted. */
-export function endReportOf({ status, sentence, nodes }: Summary): TaskReport {
+export function endReportOf({ status, sentence, nodes, events }: Summary): TaskReport {
   switch (status) {
     case 'finished':
       return { type: status }
     case 'failed':
       return { type: status, ...texts({ reason: reasonIn(sentence) }) }
     case 'aborted':
-      return {
-        type: status,
-        ...texts({ reason: msg('node.silent', { names: nodes.map(({ name }) => name).join(', ') }) }),
-      }
+      return { type: status, ...texts({ reason: whyAborted(hasLostResultsToRedis(events), nodes) }) }
     default:
       return status satisfies never
   }
+}
+
+function whyAborted(wasRedisFull: boolean, nodes: readonly { name: string }[]): Text {
+  return msg(wasRedisFull ? 'node.namedResultsHeld' : 'node.silent', {
+    names: nodes.map(({ name }) => name).join(', '),
+  })
 }
 
 function reasonIn({ params, messages }: MessageData): Text {
@@ -46,8 +57,8 @@ export function outcomeOfRun(state: ActiveRunState): Outcome {
   if (failed.length > 0) return failedBy(failed)
   const names = participants.map(({ name }) => name).join(', ')
   return hasBegun(state)
-    ? { type: 'aborted', ...texts({ reason: msg('node.silent', { names }) }) }
-    : { type: 'failed', ...texts({ reason: msg('node.namedNotReady', { names }) }) }
+    ? { type: 'aborted', ...texts({ reason: whyAborted(participants.some(isHeldByRedis), participants) }) }
+    : { type: 'failed', ...texts({ reason: notReady(state, names) }) }
 }
 
 function failedBy(participants: readonly Participant[]): Outcome {

@@ -45,6 +45,7 @@ export function inheritRun(
   followManifests(active, manifests, now)
   // Joining nodes may only now receive their manifest, so their time to get ready starts again.
   for (const participant of active.participants) if (participant.status === 'joining') participant.invitedAt = now
+  if (!hasBegun(active)) active.lostMasterBeforeStart = true
   const atMs = elapsedOf(active, now)
   const detail = { node, epoch, afterMs: Math.max(0, Math.round(now - savedAt)) }
   return { ...active, masterSinceMs: atMs, events: [...active.events, { atMs, kind: 'master-changed', detail }] }

@@ -1,7 +1,7 @@
 import { explanationOf } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { messageOfField, type Text } from '../../../shared/messages/message.ts'
-import type { Participant } from './active-run-state.ts'
+import type { ActiveRunState, Participant } from './active-run-state.ts'
 
 /** Words for why nodes have not executed a run. */
 
@@ -15,6 +15,11 @@ export function reportedProblems(participants: readonly Participant[]): Text[] {
   return [...Map.groupBy(distinct, ({ hint }) => hint).values()].flatMap((alike) =>
     alike.map((problem) => (problem === alike.at(-1) ? explanationOf(problem) : messageOfField(problem, 'message'))),
   )
+}
+
+/** Why these nodes are not ready. Without a master, they may not have been asked in time. */
+export function notReady({ lostMasterBeforeStart }: ActiveRunState, names: Text): Text {
+  return lostMasterBeforeStart === true ? msg('run.masterLostLock') : msg('node.namedNotReady', { names })
 }
 
 /** Joins at least one reason into a text. */

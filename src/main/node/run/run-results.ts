@@ -96,12 +96,12 @@ export class RunResults {
     if (participant === undefined || accepted === null) return true
     const { sample, seq } = result
     const isNext = seq === participant.countedSamples + 1
-    this.#run.countSample(participant, seq, sample.lanes)
     // A node that was drained for a while has sent no load in the seconds before its return.
     if (accepted.gap !== null && !(isNext && seq - 1 === participant.returned?.samples)) {
       this.aggregate.markGap(participant.id)
       this.#run.reportGap(participant, accepted.gap.from * 1000, accepted.gap.to * 1000)
     }
+    this.#run.countSample(participant, seq, sample.lanes)
     const counted = withRequestTimes(sample)
     this.aggregate.add(participant.id, counted)
     period?.add(participant.id, counted)

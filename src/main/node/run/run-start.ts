@@ -15,7 +15,7 @@ import {
 } from './active-run-state.ts'
 import type { MonitoredSeries } from '../../../shared/results/counting/monitored-series.ts'
 import type { ActiveRun } from './active-run.ts'
-import { reportedProblems, sentences } from './refusals.ts'
+import { notReady, reportedProblems, sentences } from './refusals.ts'
 import type { Round } from './round.ts'
 import { LONGEST_LEAD_MS } from '../common/run-times.ts'
 
@@ -175,6 +175,6 @@ function absences(state: ActiveRunState, missing: readonly Participant[], round:
       msg('node.namedTooOld', { names: namesText(nodes.map(([node]) => node)), feature }),
     ),
     ...(drained.length === 0 ? [] : [msg('node.namedDrained', { names: namesText(drained) })]),
-    ...(late.length === 0 ? [] : [msg('node.namedNotReady', { names: namesText(late) })]),
+    ...(late.length === 0 ? [] : [notReady(state, namesText(late))]),
   ]
 }

@@ -1,4 +1,5 @@
 import type { Assignment, Manifest, WorkReport } from '../../../shared/cluster/cluster.ts'
+import { AppError } from '../../../shared/errors.ts'
 import type { Applied, ClusterState, HeartbeatReply } from '../../backend/cluster-state.ts'
 import type { Carried } from '../common/driver.ts'
 import type { SampleRing } from './sample-ring.ts'
@@ -10,6 +11,8 @@ import { rateForUsers } from './rate-for-users.ts'
  * loses them, so that every request is counted.
  */
 const RESEND_WINDOW_MS = 30_000
+/** A backlog is sent in pieces, because a nearly full Redis would refuse it as a whole again and again. */
+const MAX_BATCH = 20
 
 export interface AssignedRunsDeps extends Omit<WorkRunDeps, 'onSample'> {
   cluster: ClusterState
@@ -37,13 +40,17 @@ export class AssignedRuns implements Carried {
   /** When the last reply to a report arrived. Replies to earlier requests may be outdated. */
   #answeredAt = -Infinity
   #leaseUntilMs = Infinity
+  /** Whether Redis has refused samples because it is full, and has accepted none since. */
+  #isRedisFull = false
 
   constructor(deps: AssignedRunsDeps) {
     this.#deps = deps
   }
 
   get reports(): WorkReport[] {
-    return [...this.#all.map((run) => run.report), ...this.#refused.values()]
+    const reportOf = ({ report, ring }: WorkRun): WorkReport =>
+      this.#isRedisFull && !ring.allAccepted ? { ...report, isRedisFull: true } : report
+    return [...this.#all.map(reportOf), ...this.#refused.values()]
   }
 
   get startedPerSecond(): number {
@@ -99,13 +106,18 @@ export class AssignedRuns implements Carried {
     const { cluster, nodeId, boot, monotonic, isFresh } = this.#deps
     for (const [runId, { until }] of this.#removed) if (monotonic() >= until) this.#removed.delete(runId)
     for (const [runId, ring] of this.#rings()) {
-      const batch = ring.batch(nodeId, boot)
+      const batch = ring.batch(nodeId, boot, MAX_BATCH)
       if (batch === null) continue
       const sentAt = monotonic()
-      const { accepted } = await cluster.report(batch)
+      const { accepted } = await cluster.report(batch).catch((error: unknown) => {
+        this.#isRedisFull ||= error instanceof AppError && error.messages?.['message']?.key === 'redis.full'
+        throw error
+      })
+      this.#isRedisFull = false
       if (!isFresh(sentAt)) continue
       this.#answeredAt = monotonic()
       ring.acceptedUpTo(accepted, this.#answeredAt)
+      if (accepted >= batch.entries.at(-1)!.seq && !ring.allAccepted) this.#deps.onSample()
       if (this.#runs.get(runId)?.over === true) this.#deps.onChange()
     }
   }

@@ -1,11 +1,9 @@
 import type { ReportBatch } from '../../../shared/cluster/cluster.ts'
+import { RESULTS_KEPT_MS } from '../../../shared/cluster/timings.ts'
 import type { Sample } from '../../../shared/results/sample.ts'
 
-/**
- * Maximum number of samples kept while the cluster state accepts none: five minutes. Older ones are lost and shown as a
- * gap.
- */
-const CAPACITY = 300
+/** Maximum number of samples kept while the cluster state accepts none. Older ones are lost and shown as a gap. */
+const CAPACITY = RESULTS_KEPT_MS / 1000
 /** How long samples are kept after they were accepted, in case the cluster state loses its latest data, ms. */
 const KEPT_AFTER_ACCEPTED_MS = 10_000
 
@@ -46,8 +44,11 @@ export class SampleRing {
   }
 
   /** The samples to send now; null if all are accepted. */
-  batch(nodeId: string, boot: string): ReportBatch | null {
-    const entries = this.#kept.filter(({ entry }) => entry.seq > this.#accepted).map(({ entry }) => entry)
+  batch(nodeId: string, boot: string, most: number = Infinity): ReportBatch | null {
+    const entries = this.#kept
+      .filter(({ entry }) => entry.seq > this.#accepted)
+      .slice(0, most)
+      .map(({ entry }) => entry)
     const first = this.#kept[0]
     return entries.length === 0 || first === undefined
       ? null

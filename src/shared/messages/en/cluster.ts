@@ -48,6 +48,12 @@ export const cluster = {
   'run.storeBack': 'The run "{name}" is being stored again. No results are missing.',
   'node.notReady': 'The node was not ready in time.',
   'node.namedNotReady': '{names} did not become ready in time.',
+  'run.masterLostLock':
+    'The master lost its lock while the run was being prepared. It has stopped, or its connection to Redis is too slow. Start a worker near Redis with --may-lead.',
+  'node.lockExpired':
+    'This node could not renew its lock as master in time. Its connection to Redis is slow or broken, or it was paused.',
+  'node.resultsHeld': 'Redis was full, so the results of the node could not be delivered.',
+  'node.namedResultsHeld': 'Redis was full, so the results of {names} could not be delivered.',
   'node.drained': 'The node is drained.',
   'node.joinsLater': 'The node is not ready yet. The run starts without it; the node gets its share when it is ready.',
   'node.ignoresCommands': 'The node is not responding to commands.',

@@ -58,6 +58,11 @@ export const results = {
   'verdict.lost': 'Not trustworthy: {part} of the load, {n} iterations, was never sent.',
   'verdict.lost.nodes':
     'Not trustworthy: {part} of the load, {n} iterations, was never sent, because {nodes} stopped responding.',
+  'verdict.lost.full':
+    'Not trustworthy: the results of {part} of the load are missing, because Redis was full. Raise its maxmemory.',
+  'live.lost.full':
+    'Not trustworthy so far: the results of {part} of the load are missing, because Redis was full. Raise its maxmemory.',
+  'verdict.died.full': 'The results after {at} are missing, because Redis was full. Raise its maxmemory.',
   'verdict.lost.caps':
     'Not trustworthy: {part} of the load, {n} iterations, was never sent, because the nodes reached their limits.',
   'pause.one': '{node} was paused for {time} at {at}',

@@ -69,6 +69,8 @@ export interface Lost {
   nodes: readonly string[]
   /** Whether the rate limits of the nodes add up to less than the target rate. */
   capped: boolean
+  /** Whether results are missing because Redis was full. */
+  wasRedisFull?: boolean
 }
 
 /** Whether the target completed clearly less than was requested. */

@@ -8,6 +8,7 @@ const ABOUT_ALL: ReadonlySet<RunEvent['kind']> = new Set([
   'node-drained',
   'master-changed',
   'gap',
+  'storage-failed',
   'generator-problem',
   'stop-requested',
 ])

@@ -1,3 +1,4 @@
+import { hasLostResultsToRedis } from '../redis-full.ts'
 import { MASK, maskUrl } from '../../task/masking.ts'
 import { msg } from '../../messages/en/results.ts'
 import { wasStopped } from '../run-length.ts'
@@ -284,6 +285,7 @@ function evidenceOf(
         ...new Set(events.filter(({ kind }) => kind === 'node-lost').map(({ detail }) => String(detail['node']))),
       ],
       capped: events.some(({ kind, detail }) => kind === 'deficit' && detail['perSecond'] !== 0),
+      wasRedisFull: hasLostResultsToRedis(events),
     },
     overload: aggregate.overload,
     missingUsers: aggregate.missingUsers,

@@ -66,7 +66,11 @@ export function verdictOf(evidence: Evidence, circumstances: Circumstances): Hea
     const sentence = msg('verdict.could-not-run', { reason: failure })
     return { cause: causeOfFailure(sentence), verdict: 'no-thresholds', sentence }
   }
-  if (status === 'aborted') return untrusted('aborted', msg('verdict.died', { at: elapsed(toMs) }))
+  if (status === 'aborted')
+    return untrusted(
+      'aborted',
+      msg(evidence.lost.wasRedisFull ? 'verdict.died.full' : 'verdict.died', { at: elapsed(toMs) }),
+    )
   if (imbalance !== null) return untrusted('counts-differ', msg('verdict.imbalance', { what: imbalance }))
   // If a script has ended the run, the iterations that it prevented are no reason for doubt.
   if (scriptFailure?.endsRun === true)
@@ -200,6 +204,7 @@ function loadDeviation(when: 'verdict' | 'live', evidence: Evidence): Message | 
   const { lost, overload, totals } = evidence
   if (overload > 0) return msg(`${when}.overload`, { n: count(overload) })
   const missing = Math.max(lost.count / Math.max(1, totals.planned), evidence.missingUsers)
+  if (missing > SIGNIFICANT_SHARE && lost.wasRedisFull) return msg(`${when}.lost.full`, { part: percent(missing) })
   const paused = missing > SIGNIFICANT_SHARE ? missedInPause(evidence, missing) : null
   if (paused !== null) return paused
   if (totals.planned === 0 || lost.count <= SIGNIFICANT_SHARE * totals.planned) return missingUsers(when, evidence)

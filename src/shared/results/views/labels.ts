@@ -1,3 +1,4 @@
+import { isByFullRedis } from '../redis-full.ts'
 import { latency, percent, count, rate, type RatePeriod } from '../../format.ts'
 import type { JudgedThreshold } from '../counting/evidence.ts'
 import type { ThresholdResult, RunEvent, ErrorGroup } from '../summary.ts'
@@ -111,6 +112,7 @@ function plainEventText(
   const rateOf = (value: unknown): string => rate(typeof value === 'number' ? value : null, `/${period}`)
   const word = (key: string): string => String(detail[key] ?? '')
   const node = typeof detail.name === 'string' ? detail.name : nameOf(word('node') || word('nodeId'))
+  if (isByFullRedis({ detail })) return t(kind === 'storage-failed' ? 'event.redisFull' : 'event.gapFull', { node })
   switch (kind) {
     case 'rate-changed':
       return detail.from === undefined
