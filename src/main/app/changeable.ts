@@ -7,7 +7,7 @@ import { SerialQueue } from '../../shared/serial-queue.ts'
 import { EventHub, NoticeSender } from '../api/events.ts'
 import { currentRecording } from '../api/record-commands.ts'
 import type { Patience } from '../backend/cluster-state.ts'
-import { delayBefore } from '../backend/redis/backend.ts'
+import { delayBefore, OUTAGE_NOTICE } from '../backend/redis/backend.ts'
 import { clusterChoice, resolveCluster, type ClusterConfig } from '../config/cluster.ts'
 import { joinCodePath } from '../config/node-flags.ts'
 import type { ValueSources } from '../config/sources.ts'
@@ -42,7 +42,12 @@ export async function createChangeableApp(options: ChangeableOptions): Promise<A
     dataDir: options.dataDir,
     source: () => product.source,
     resolve: () => resolveCluster({ ...options.sources, joined: joinCodePath(options.dataDir) }),
-    change: (prepare) => product.changeCode(prepare),
+    change: async (prepare) => {
+      await product.changeCode(prepare)
+      const label = product.address
+      // Replaces the notice that an earlier code is refused.
+      if (label !== null) events.board.notify('info', msg('cluster.joined', { label }), { id: OUTAGE_NOTICE })
+    },
   })
   const open = (cluster: ClusterConfig, waits?: Patience): Promise<App> =>
     createApp({

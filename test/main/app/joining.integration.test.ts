@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { createChangeableApp } from '../../../src/main/app/changeable.ts'
 import { forgetJoinCode, storeJoinCode } from '../../../src/main/config/joined-cluster.ts'
 import { joinCodePath } from '../../../src/main/config/node-flags.ts'
+import type { Notice } from '../../../src/shared/contract/contract.ts'
 import { startCodeCluster, type CodeCluster } from '../../support/code-cluster.ts'
 import { startCountingTarget } from '../../support/counting-target.ts'
 import { entries } from '../../support/entries.ts'
@@ -39,10 +40,13 @@ test.each([
   const { app, api } = await openApp(prepare)
   const problem = await until('the reason', async () => (await api['cluster.membership']({})).joined?.problem)
   expect([app.address, problem.message]).toEqual([null, expect.stringContaining(reason)])
+  const notices: Notice[] = []
+  app.on('notice', (notice) => notices.push(notice))
   expect(await api['cluster.join']({ code: cluster.code })).toEqual({
     source: 'code',
     joined: { address: cluster.parts.address, inUse: true, problem: null },
   })
+  expect(notices).toContainEqual(expect.objectContaining({ id: 'redis-outage', level: 'info' }))
 })
 
 test('a run prevents leaving only for the machine that has started it', async () => {

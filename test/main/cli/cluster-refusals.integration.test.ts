@@ -179,7 +179,7 @@ describe('a command that cannot join the cluster exits with 3 and explains why',
 
 describe('a wrong cluster flag exits with 2 and names the flag', () => {
   test.each([
-    [['worker'], 'A worker needs a cluster. Add the address of its Redis, e.g. --redis'],
+    [['worker'], 'A worker needs a cluster. Join one with "stampede cluster join". Or add the address'],
     [['sentinel'], 'A sentinel needs a cluster.'],
     [['nodes'], 'stampede nodes needs a cluster.'],
     [['worker', '--redis', 'redis//x'], 'This is not a valid Redis address. Write redis://host:6379'],

@@ -143,6 +143,8 @@ function tooFew(wanted: number, withinMs: number, { ready, others }: Readiness):
   return new AppError(
     'cannot-start',
     `Waited ${formatDuration(withinMs)} for ${wanted} ${wanted === 1 ? 'worker' : 'workers'}; ${there} ready.${missing}`,
-    { hint: 'Start more workers with the same namespace and secret: stampede worker --redis …' },
+    {
+      hint: 'Start more workers: sudo stampede cluster join --worker, or stampede worker with the same Redis, namespace and secret.',
+    },
   )
 }

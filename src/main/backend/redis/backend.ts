@@ -158,7 +158,7 @@ const SHORT_MS = 5000
 /** An outage shorter than this needs no message when it is over, ms. */
 const UNSEEN_MS = 1000
 /** The id of all messages about an outage, so that each replaces the one before. */
-const OUTAGE_NOTICE = 'redis-outage'
+export const OUTAGE_NOTICE = 'redis-outage'
 
 /**
  * Reports that Redis is not available, and why. The message is repeated once a minute and whenever the reason

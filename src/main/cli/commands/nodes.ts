@@ -1,4 +1,5 @@
 import { versionText } from '../../../shared/cluster/first-release.ts'
+import { JOIN_WORKER } from '../../../shared/cluster/host-commands.ts'
 import { sharesLoad } from '../../../shared/cluster/load-nodes.ts'
 import { distinctNames, nameWithId } from '../../../shared/cluster/node-names.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
@@ -144,8 +145,8 @@ const COLUMNS = ['Name', 'Role', 'State', 'CPU', 'Memory', 'Loop lag', 'RTT', 'L
 /** The table of the nodes, for `stampede cluster`. */
 export async function nodeOverview(client: ClusterClient): Promise<string> {
   const facts = await readNodes(client)
-  const isWorking = facts.nodes.some(({ info, state }) => info.role !== 'sentinel' && state !== 'silent')
-  return `${nodeTable(facts)}${isWorking ? '' : 'It has no worker at the moment. Add one, on a Linux server: sudo stampede cluster join --worker\n'}`
+  const isWorking = facts.nodes.some(({ info, state }) => sharesLoad(info) && state !== 'silent')
+  return `${nodeTable(facts)}${isWorking ? '' : `It has no worker at the moment. Add one, on a Linux server: ${JOIN_WORKER}\n`}`
 }
 
 function render(facts: ClusterFacts): string {
@@ -198,7 +199,7 @@ function clusterSentence({ address, master, nodes }: ClusterFacts): string {
 
 function leadership(master: ClusterFacts['master'], workers: number): string {
   if (master !== null) return `${master.name} is master (epoch ${master.epoch}).`
-  return workers === 0 ? 'Add one: stampede worker --redis …' : 'There is no master at the moment.'
+  return workers === 0 ? `Add one: ${JOIN_WORKER}, or stampede worker --redis …` : 'There is no master at the moment.'
 }
 
 function sentinelsText(sentinels: number): string {
