@@ -246,29 +246,35 @@ test('a Postman collection is imported with its environment, and missing variabl
 test.each([
   ['translated', []],
   ['executed', [{ listen: 'prerequest', script: { exec: ['for (const n of [1]) pm.variables.set("n", n)'] } }]],
-])('the secrets of an environment are not written into the task, with %s scripts', async (kind, event) => {
-  const request = { method: 'GET', url: `${base}/orders?a={{pin}}&b={{apiKey}}&c={{password}}` }
-  const info = { name: 'Shop', schema: 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json' }
-  const variable = [{ key: 'password', value: 'of-collection' }]
-  writeFileSync(file('secret.json'), JSON.stringify({ info, variable, item: [{ name: 'orders', request, event }] }))
-  const values = [
-    { key: 'pin', value: 'hidden-1', type: 'secret' },
-    { key: 'apiKey', value: 'hidden-2' },
-  ]
-  writeFileSync(file('secrets.json'), JSON.stringify({ name: 's', _postman_variable_scope: 'environment', values }))
-  const task = file(`${kind}.yaml`)
-  const { stderr } = await runCommand(
-    ['import', file('secret.json'), '--env', file('secrets.json'), '-o', task],
-    options,
-  )
-  expect(readFileSync(task, 'utf8')).not.toContain('hidden')
-  const names = /before you run it: (.*)/.exec(stderr)![1]!.split(', ')
-  const env = Object.fromEntries(names.map((name) => [name, 'given']))
-  expect(await runCommand(['run', task, '-n', '1', '-c', '1', '--allow-saturated'], { ...options, env })).toMatchObject(
-    { code: 0 },
-  )
-  expect(counts()).toEqual({ 'GET /orders?a=given&b=given&c=of-collection': 1 })
-})
+])(
+  'the secrets of an environment are named, so that they can be removed from the task, with %s scripts',
+  async (kind, event) => {
+    const request = { method: 'GET', url: `${base}/orders?a={{pin}}&b={{apiKey}}&c={{password}}` }
+    const info = { name: 'Shop', schema: 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json' }
+    const variable = [{ key: 'password', value: 'of-collection' }]
+    writeFileSync(file('secret.json'), JSON.stringify({ info, variable, item: [{ name: 'orders', request, event }] }))
+    const values = [
+      { key: 'pin', value: 'hidden-1', type: 'secret' },
+      { key: 'apiKey', value: 'hidden-2' },
+    ]
+    writeFileSync(file('secrets.json'), JSON.stringify({ name: 's', _postman_variable_scope: 'environment', values }))
+    const task = file(`${kind}.yaml`)
+    const { stderr } = await runCommand(
+      ['import', file('secret.json'), '--env', file('secrets.json'), '-o', task],
+      options,
+    )
+    const names = /set them as environment variables: (.*)/.exec(stderr)![1]!.split(', ')
+    const written = readFileSync(task, 'utf8')
+    const shared = written.replace(new RegExp(`^  (${names.join('|')}): .*\\n`, 'gm'), '')
+    expect([written.includes('hidden'), shared.includes('hidden')]).toEqual([true, false])
+    writeFileSync(task, shared)
+    const env = Object.fromEntries(names.map((name) => [name, 'given']))
+    expect(
+      await runCommand(['run', task, '-n', '1', '-c', '1', '--allow-saturated'], { ...options, env }),
+    ).toMatchObject({ code: 0 })
+    expect(counts()).toEqual({ 'GET /orders?a=given&b=given&c=of-collection': 1 })
+  },
+)
 
 test('a JMeter plan runs as it is, with the data file beside it', async () => {
   const csv = element('CSVDataSet', 'Users', { filename: 'D:\\tests\\users.csv', variableNames: 'name,pin' })

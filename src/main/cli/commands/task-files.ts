@@ -49,9 +49,7 @@ export async function importFile(words: readonly [string, string?], flags: Impor
     flags.config ?? source,
     flags.output === undefined ? '.' : dirname(flags.output),
   )
-  // Task files are shared and committed, and environments are kept apart from their collections for that reason.
-  const env = Object.entries(spec.env ?? {}).filter(([name]) => !imported.secretsOfFiles.includes(name))
-  const text = taskYaml({ ...spec, env: Object.fromEntries(env) })
+  const text = taskYaml(spec)
   if (flags.output === undefined) process.stdout.write(text)
   else await writeTaskFile(flags.output, text, 'Choose another name, e.g. -o other.yaml')
   unusedImportFlags(imported, flags).forEach(warningPrinter(flags))
@@ -101,7 +99,7 @@ function printNotes({ spec, taken, skipped, secretsOfFiles }: ImportedFile, { ou
   print(word('imported', { name: spec.name, what: sentences }))
   if (skipped.length > 0) print(word('leftOut'))
   for (const { what, sentence } of notesByReason(skipped, language)) print(`  ${what}: ${sentence}`)
-  if (secretsOfFiles.length > 0) print(word('secretsNotWritten', { names: secretsOfFiles.join(', ') }))
+  if (secretsOfFiles.length > 0) print(word('secretsWritten', { names: secretsOfFiles.join(', ') }))
   if (output !== undefined) print(word('wrote', { file: quoteForAnyShell(output) }))
 }
 

@@ -90,9 +90,9 @@ const WORDS = {
   'per.h': { en: 'per hour', 'zh-CN': '每小时' },
   imported: { en: 'Imported {name}: {what}.', 'zh-CN': '已导入 {name}：{what}。' },
   leftOut: { en: 'Left out:', 'zh-CN': '未导入：' },
-  secretsNotWritten: {
-    en: 'The secrets of the environment are not in the task. Set these environment variables before you run it: {names}',
-    'zh-CN': '环境中的机密未写入任务。运行前请设置这些环境变量：{names}',
+  secretsWritten: {
+    en: 'The task contains secrets of the environment. Before you share it, remove these from env and set them as environment variables: {names}',
+    'zh-CN': '任务中包含环境里的机密。分享之前，请将它们从 env 中删除，改用环境变量设置：{names}',
   },
   wrote: { en: 'Wrote {file}. Run it: stampede run {file}', 'zh-CN': '已写入 {file}。运行：stampede run {file}' },
 } as const satisfies Record<string, Record<Language, string>>
