@@ -13,7 +13,10 @@ if (major < 22 || (major === 22 && minor < 19)) {
   process.exit(3)
 }
 // A named import of enableCompileCache would fail on an older Node before the message above is printed.
-nodeModule.enableCompileCache()
+const hasCache = nodeModule.enableCompileCache().status !== nodeModule.constants.compileCacheStatus.FAILED
+// Node's folder in /tmp belongs to the first user who has needed it. After "sudo stampede", that is root.
+if (!hasCache && !process.env['NODE_COMPILE_CACHE'] && process.env['HOME'])
+  nodeModule.enableCompileCache(`${process.env['HOME']}/.cache/stampede`)
 // Older versions of Node warn in every command that their SQLite is experimental. Users can do nothing about it.
 for (const print of process.listeners('warning')) {
   process.off('warning', print).on('warning', (warning) => {

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { afterAll, expect, test } from 'vitest'
@@ -83,6 +83,14 @@ test('the files that a run loads at its start are ASCII, which V8 keeps at one b
   expect(files).toHaveLength(14)
   for (const file of files)
     expect(readFileSync(join(CHUNKS, file), 'utf8').match(/^.*\P{ASCII}.*$/gmu) ?? [], file).toEqual([])
+})
+
+test('the cache is in the home folder if that of Node cannot be used', async () => {
+  const home = join(folder.path, 'home')
+  mkdirSync(home)
+  writeFileSync(join(home, 'node-compile-cache'), '')
+  await runCli(['--version'], { dataDir: home, env: { HOME: home, TMPDIR: home, NODE_COMPILE_CACHE: undefined } })
+  expect(readdirSync(join(home, '.cache', 'stampede'), { recursive: true }).join()).toContain('.cjs.main')
 })
 
 test('a run saves the code that its threads have compiled, and the next run reuses it', async () => {
