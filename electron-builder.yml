@@ -47,6 +47,8 @@ deb:
     - libuuid1
     - libsecret-1-0
     - libgbm1
+    # Loaded when the window opens. Without it, the app ends without a message.
+    - libx11-xcb1
     - libasound2t64 | libasound2
   fpm: [resources/linux/stampede=/usr/bin/stampede]
 win:

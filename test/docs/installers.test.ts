@@ -34,7 +34,9 @@ test('links and stored runs open in the app', () => {
 })
 
 test('the deb depends on the libraries of Electron that GTK does not bring along', () => {
-  expect(settings.deb.depends).toEqual(expect.arrayContaining(['libnss3', 'libgbm1', 'libasound2t64 | libasound2']))
+  expect(settings.deb.depends).toEqual(
+    expect.arrayContaining(['libnss3', 'libgbm1', 'libx11-xcb1', 'libasound2t64 | libasound2']),
+  )
 })
 
 test('Windows shows the notifications of the app, and macOS asks for the local network with a reason', () => {
