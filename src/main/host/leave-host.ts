@@ -29,7 +29,7 @@ async function endOfCluster({ code, name }: WorkerService): Promise<string[]> {
   return [
     'This is the first host, so the whole cluster ends.',
     `Its tasks and all its stored runs${count} are deleted. Only the copies on the testers' machines stay.`,
-    'To keep a run: "sudo stampede history", then "sudo stampede report RUN -o result.json".',
+    'To keep a run, on a tester\'s machine: "stampede history", then "stampede report RUN -o result.json".',
     ...affectedLines(contents, 'These machines lose their cluster, and should leave it too'),
   ]
 }

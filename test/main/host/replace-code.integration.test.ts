@@ -153,6 +153,8 @@ test('a replacement aborts what is running, even if Redis is full', async () => 
 test('leaving the first host says what is lost, and removes everything', async () => {
   await leaveHost(first)
   expect(first.said.join('\n')).toMatch(/whole cluster ends[^]*stored runs \(3 now\) are deleted/)
+  // The commands of a host's root do not use the cluster.
+  expect(first.said.join('\n')).not.toContain('sudo stampede history')
   expect(first.files()).toEqual({})
 }, 60_000)
 
