@@ -1,4 +1,4 @@
-# Workers, three sentinels and the console. Redis, the secret "stampede" and the image come first: see docs/reference/fleet.md.
+# Workers, three sentinels and the console. The image and the secret "stampede" with the join code come first: see docs/reference/fleet.md.
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: stampede-worker, labels: { app: stampede, role: worker } }

@@ -1,10 +1,11 @@
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { startCli, summaryOf, type Started } from '../support/cli.ts'
+import { runCli, startCli, summaryOf, type Started } from '../support/cli.ts'
+import { startCodeCluster, type CodeCluster } from '../support/code-cluster.ts'
 import { temporaryFolder } from '../support/folder.ts'
 import { runCommand } from '../support/command.ts'
-import { freePort, startRedis } from '../support/redis.ts'
+import { freePort } from '../support/ports.ts'
 
 function blocksOf(page: string): { language: string; code: string }[] {
   const text = readFileSync(new URL(`../../docs/guide/${page}.md`, import.meta.url), 'utf8')
@@ -14,7 +15,7 @@ function blocksOf(page: string): { language: string; code: string }[] {
 const TUTORIAL = ['first-test', 'several-machines'].flatMap(blocksOf)
 
 /** What the commands that keep running print when they are ready. */
-const READY: Record<string, RegExp> = { 'demo-server': /Demo target/, worker: /joined/, serve: /Console/ }
+const READY: Record<string, RegExp> = { 'demo-server': /Demo target/, serve: /Console/ }
 
 /** Follows the page on loopback, with free ports, runs of half a second, and a limit that a busy machine meets. */
 class Reader {
@@ -22,22 +23,20 @@ class Reader {
   readonly runs: unknown[] = []
   readonly folder = temporaryFolder()
   readonly #started: Started[] = []
-  readonly #env: NodeJS.ProcessEnv = {}
-  #redisPort = 0
+  #cluster?: CodeCluster
 
   async follow(language: string, written: string, shopPort: number): Promise<void> {
     const code = written
       .replace('demo-server', 'demo-server --port 7411')
       .replace('--open', '--port 0')
-      .replace(/741[12]/g, (port) => String(port === '7411' ? shopPort : this.#redisPort))
+      .replaceAll('7411', String(shopPort))
       .replaceAll('10.0.0.5', '127.0.0.1')
       .replace('10s', '0.5s')
       .replace('500ms', '30s')
     if (language === 'csv') writeFileSync(this.file('users.csv'), code)
     else if (language === 'yaml')
       (code.startsWith('name:') ? writeFileSync : appendFileSync)(this.file('shop.yaml'), code)
-    else if (language === 'text') await this.#prepareTwoMachines(code)
-    else if (code.startsWith('redis-server')) await this.#startRedis()
+    else if (code.startsWith('sudo')) await this.#addHost()
     else await this.#stampede(code.trim().replaceAll('"', '').split(' ').slice(1))
   }
 
@@ -50,24 +49,21 @@ class Reader {
     await Promise.all(this.#started.splice(0).map(({ ended }) => ended))
   }
 
-  async #prepareTwoMachines(redisConfig: string): Promise<void> {
+  /** Stands in for the commands that need root and systemd. `npm run test:team` executes those. */
+  async #addHost(): Promise<void> {
+    if (this.#cluster !== undefined) return
     await this.stop()
     rmSync(this.file('report.html'))
-    writeFileSync(this.file('cluster.secret'), 'x'.repeat(32))
-    this.#env['STAMPEDE_REDIS_PASSWORD'] = /requirepass (.*)/.exec(redisConfig)![1]
-  }
-
-  async #startRedis(): Promise<void> {
-    const requirepass = this.#env['STAMPEDE_REDIS_PASSWORD']
-    const redis = await startRedis(requirepass === undefined ? {} : { requirepass })
-    onTestFinished(() => redis.stop())
-    this.#redisPort = redis.port
+    const cluster = (this.#cluster = await startCodeCluster())
+    onTestFinished(() => cluster.stop())
+    await cluster.addWorker('host')
   }
 
   async #stampede(args: string[]): Promise<void> {
     const command = args[0]!
-    const options = { cwd: this.folder.path, dataDir: this.file(command), env: this.#env }
-    if (command === 'run') {
+    const options = { cwd: this.folder.path, dataDir: this.file(command === 'cluster' ? 'run' : command) }
+    if (command === 'cluster') expect((await runCli(args, { ...options, input: this.#cluster!.code })).code).toBe(0)
+    else if (command === 'run') {
       const ended = await runCommand([...args, '--json', '--allow-saturated'], options)
       const { ledger, nodes } = summaryOf(ended)
       this.runs.push([ended.code, ledger.completed, ledger.failed, nodes.length])
@@ -93,7 +89,6 @@ test('the files and commands of the tutorial lead to a report from two nodes', {
     [0, 10, 0, 1],
     [99, 10, 0, 1],
     [0, 10, 0, 1],
-    [0, 10, 0, 2],
     [0, 10, 0, 2],
   ])
   const report = readFileSync(reader.file('report.html'), 'utf8')

@@ -47,7 +47,7 @@ test('applying kubernetes.yaml again keeps the number of workers that was set wi
 
 test('the files with the secret are neither committed nor copied into the image', () => {
   for (const list of ['../.gitignore', 'Containerfile.dockerignore'])
-    expect(read(list).split('\n')).toEqual(expect.arrayContaining(['cluster.secret', 'deploy/.env']))
+    expect(read(list).split('\n')).toEqual(expect.arrayContaining(['cluster.code', 'cluster.secret', 'deploy/.env']))
 })
 
 test('the dashboard for Grafana uses only metrics that exist', () => {
