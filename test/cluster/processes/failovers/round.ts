@@ -109,7 +109,8 @@ interface Shop {
 async function startShop(): Promise<Shop> {
   const paths: string[] = []
   let visitor = 0
-  const server = createServer(({ url = '', headers }, response) => {
+  // If the target closed an idle connection just as a request is sent, that request would be sent and counted again.
+  const server = createServer({ keepAliveTimeout: 0 }, ({ url = '', headers }, response) => {
     const [, kind, name] = url.split('/')
     paths.push(url)
     if (kind === 'visitors') visitor = Math.max(visitor, Number(name))
