@@ -25,6 +25,7 @@ const modes = {
   'test:peers': () => child(modernNode(), [join(root, 'test', 'peers', 'run.ts'), ...args]),
   'test:capacity': () => child(modernNode(), [join(root, 'test', 'capacity', 'run.ts'), ...args]),
   'test:deb': () => child(modernNode(), [join(root, 'test', 'deb', 'run.ts')]),
+  'test:team': () => child(modernNode(), [join(root, 'test', 'team', 'run.ts'), ...args]),
   'test:windows': () => child(modernNode(), [join(root, 'test', 'windows', 'run.ts'), ...args]),
   check: testBothTiers,
   dist,

@@ -1,14 +1,16 @@
 // Copies of a bare Debian, booted with their own systemd, on a network that leads nowhere else. It needs root.
+import assert from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
+import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { temporaryFolder } from '../support/folder.ts'
 import { until } from '../support/until.ts'
 import { debianRoot } from './debian-root.ts'
 
 const SUBNET = '10.77.0'
-/** The address of the bridge, for servers and clients that run on this machine's files. */
+/** Its address is that of this process. */
 export const BRIDGE = { name: 'bridge0', address: `${SUBNET}.1` }
 const LOGIN = ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', 'HOME=/root', 'LANG=C.UTF-8']
 
@@ -20,42 +22,51 @@ export interface Outcome {
 
 const ip = (words: string): void => void execFileSync('ip', words.split(' '), { stdio: 'pipe' })
 
-/** A bridge in a network namespace of its own, and the containers on it. All is removed when this process exits. */
+/** A bridge, and the containers on it. They are removed when this process exits. */
 export class Network {
-  /** The namespace of the bridge. `ip netns exec NAME PROGRAM` starts a program there. */
-  readonly name = `stampede-${process.pid}`
   readonly #folder = temporaryFolder()
   readonly #containers: Container[] = []
 
+  /** This process must have a network namespace of its own (`unshare --net`), so that the bridge leads nowhere else. */
   constructor() {
+    assert.deepEqual(networkInterfaces(), {}, 'This process has a network already.')
     process.once('exit', () => this.#remove())
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(1))
-    ip(`netns add ${this.name}`)
-    ip(`-n ${this.name} link add ${BRIDGE.name} type bridge`)
-    ip(`-n ${this.name} address add ${BRIDGE.address}/24 dev ${BRIDGE.name}`)
-    for (const link of ['lo', BRIDGE.name]) ip(`-n ${this.name} link set ${link} up`)
+    ip(`link add ${BRIDGE.name} type bridge`)
+    ip(`address add ${BRIDGE.address}/24 dev ${BRIDGE.name}`)
+    for (const link of ['lo', BRIDGE.name]) ip(`link set ${link} up`)
   }
 
-  /** @param name its host name, of at most 15 characters. */
+  /** Boots a machine with an address of its own. @param name its host name, of at most 15 characters. */
   async boot(name: string): Promise<Container> {
-    const address = `${SUBNET}.${11 + this.#containers.length}`
-    const container = new Container(name, address, `${this.name}-${name}`, join(this.#folder.path, name))
-    this.#containers.push(container)
+    const container = this.#add(name)
     ip(`netns add ${container.id}`)
-    ip(`-n ${this.name} link add name ${name} type veth peer name eth0 netns ${container.id}`)
-    ip(`-n ${this.name} link set dev ${name} master ${BRIDGE.name} up`)
-    ip(`-n ${container.id} address add ${address}/24 dev eth0`)
+    ip(`link add name ${name} type veth peer name eth0 netns ${container.id}`)
+    ip(`link set dev ${name} master ${BRIDGE.name} up`)
+    ip(`-n ${container.id} address add ${SUBNET}.${10 + this.#containers.length}/24 dev eth0`)
     for (const link of ['lo', 'eth0']) ip(`-n ${container.id} link set ${link} up`)
     // The bridge forwards nothing. Programs look at this route to find their own address.
     ip(`-n ${container.id} route add default via ${BRIDGE.address}`)
     await container.start()
-    await container.sh(`echo '127.0.0.1 localhost\n127.0.1.1 ${name}' > /etc/hosts`)
+    return container
+  }
+
+  /** Boots a machine that shares the network of this process, and so its display and its ports for debugging. */
+  async bootHere(name: string): Promise<Container> {
+    const container = this.#add(name)
+    ip(`netns attach ${container.id} ${process.pid}`)
+    await container.start()
+    return container
+  }
+
+  #add(name: string): Container {
+    const container = new Container(name, join(this.#folder.path, name))
+    this.#containers.push(container)
     return container
   }
 
   #remove(): void {
     for (const container of this.#containers) container.remove()
-    spawnSync('ip', ['netns', 'delete', this.name])
     this.#folder.remove()
   }
 }
@@ -65,21 +76,21 @@ const BOOT = `
   for group in $GROUPS_TO_JOIN; do echo $$ > "$group/cgroup.procs"; done
   mount -t tmpfs tmpfs /run
   mount -t overlay overlay -o "lowerdir=$DEBIAN,upperdir=changes,workdir=work" root
+  printf '127.0.0.1 localhost\\n127.0.1.1 %s\\n' "$NAME" > root/etc/hosts
+  echo force-unsafe-io > root/etc/dpkg/dpkg.cfg.d/no-sync
   exec systemd-nspawn --quiet --boot --directory=root --machine="$NAME" --register=no --keep-unit \
     --link-journal=no --resolv-conf=off --timezone=off --console=read-only`
 
 export class Container {
   readonly name: string
-  readonly address: string
   /** The name of its network namespace and of its control groups. */
   readonly id: string
   readonly #folder: string
   #nspawn?: ChildProcess
 
-  constructor(name: string, address: string, id: string, folder: string) {
+  constructor(name: string, folder: string) {
     this.name = name
-    this.address = address
-    this.id = id
+    this.id = `stampede-${process.pid}-${name}`
     this.#folder = folder
   }
 
@@ -92,10 +103,22 @@ export class Container {
     return Number(found)
   }
 
+  /** The words that start a program in it, as root, when the program and its arguments are added. */
+  get entry(): string[] {
+    return ['nsenter', '--all', `--target=${this.pid}`, 'env', '-i', '-C', '/root', ...LOGIN]
+  }
+
   /** Starts a shell command in it, as root. */
   spawn(command: string): ChildProcess {
-    const shell = ['env', '-i', '-C', '/root', ...LOGIN, 'sh', '-ec', command]
-    return spawn('nsenter', ['--all', `--target=${this.pid}`, ...shell])
+    const [program, ...words] = this.entry
+    return spawn(program!, [...words, 'sh', '-ec', command])
+  }
+
+  /** The arguments of all its processes, as each of its users can read them. Empty while it is not running. */
+  commandLines(): string[] {
+    const proc = attempt(() => `/proc/${this.pid}/root/proc`)
+    const pids = attempt(() => readdirSync(proc!).filter((name) => /^\d+$/.test(name))) ?? []
+    return pids.flatMap((pid) => attempt(() => readFileSync(`${proc}/${pid}/cmdline`, 'utf8')) ?? [])
   }
 
   async exec(command: string, input: string | Uint8Array = ''): Promise<Outcome> {
@@ -187,4 +210,13 @@ function removeGroup(group: string): void {
     spawnSync('sh', ['-c', `kill -KILL ${pids.join(' ')}; sleep 0.05`])
   }
   rmdirSync(group)
+}
+
+/** Processes can end at any time while /proc is read. */
+function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read()
+  } catch {
+    return undefined
+  }
 }

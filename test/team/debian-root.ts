@@ -1,6 +1,8 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
+import { parse } from 'yaml'
 import { root, say } from '../../scripts/process.mjs'
 
 /** Programs that the containers need on this machine, and their Debian packages. */
@@ -10,11 +12,12 @@ const RELEASE = 'bookworm'
 /** What a cloud provider's smallest image adds to the required packages, as far as it matters here. */
 const INSTALLED = ['systemd', 'systemd-sysv', 'dbus', 'sudo', 'iproute2', 'procps']
 /** The containers reach no mirror, so apt finds these in its cache. */
-const DOWNLOADED = ['redis-server']
+const DOWNLOADED = ['redis-server', ...desktopLibraries()]
 
 /** The folder of a bare Debian 12. The first call creates it, which takes some minutes. */
 export function debianRoot(): string {
-  const folder = join(root, 'node_modules', '.cache', `debian-${RELEASE}`)
+  const contents = crc32(String([INSTALLED, DOWNLOADED])).toString(16)
+  const folder = join(root, 'node_modules', '.cache', `debian-${RELEASE}-${contents}`)
   if (!existsSync(folder)) {
     say('Creating a bare Debian 12 …')
     const draft = `${folder}.draft`
@@ -30,8 +33,8 @@ function bootstrap(folder: string): void {
   // In a mount namespace, so that no mount stays if it is interrupted.
   const run = (...words: string[]) => execFileSync('unshare', ['--mount', ...words], { stdio: ['ignore', 'ignore', 2] })
   run('debootstrap', '--variant=minbase', `--include=${INSTALLED.join(',')}`, RELEASE, folder, ...mirror())
-  for (const words of [['clean'], ['update'], ['install', '--yes', '--download-only', ...DOWNLOADED]])
-    run('chroot', folder, 'apt-get', ...words)
+  const download = ['satisfy', '--yes', '--download-only', '--no-install-recommends', ...DOWNLOADED]
+  for (const words of [['clean'], ['update'], download]) run('chroot', folder, 'apt-get', ...words)
   // Each copy gets an identity of its own, and asks no name server.
   for (const name of ['machine-id', 'resolv.conf']) writeFileSync(join(folder, 'etc', name), '')
   for (const path of ['etc/hostname', 'var/lib/dbus/machine-id']) rmSync(join(folder, path), { force: true })
@@ -41,4 +44,8 @@ function bootstrap(folder: string): void {
 function mirror(): string[] {
   const args = ['indextargets', '--format', '$(REPO_URI)', 'Label: Debian']
   return execFileSync('apt-get', args, { encoding: 'utf8' }).match(/\S+/)?.slice(0, 1) ?? []
+}
+
+function desktopLibraries(): string[] {
+  return parse(readFileSync(join(root, 'electron-builder.yml'), 'utf8')).deb.depends
 }
