@@ -173,6 +173,18 @@ test('a worker of an older release that restarts while there is no master is not
   expect(shares).toEqual({ w1: 25, w2: 25, w3: 25, w4: 25 })
 })
 
+test('a replacement that needs long to get ready is not reported as lost', async () => {
+  let prepareMs = 0
+  const admit = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, prepareMs))
+  const { shares, counts } = await during({ defects: { ...EVEN, options: () => ({ admit }) } }, async (fleet) => {
+    prepareMs = 15_000
+    await inTurn(WAYS['stopped and started'], ['w2'], prepareMs + MOVED_MS)(fleet)
+  })
+
+  expect(shares).toEqual({ w1: 25, w2: 25, w3: 25, w4: 25 })
+  expect(counts).toEqual(EXACT)
+})
+
 test('a worker that was cut off gets its share back', async () => {
   const { shares } = await during({}, async (fleet) => {
     const { link } = fleet.nodes.get('w2')!

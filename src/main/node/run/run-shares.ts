@@ -216,7 +216,9 @@ function usefulNodes({ load }: ActiveRunState, fraction: number): number {
   return isCounted(load) ? fraction * plannedUserCount(load) : Infinity
 }
 
-function hasTakenTooLong({ invitedAt, report }: Participant, { now }: Round): boolean {
+function hasTakenTooLong({ invitedAt, report, goal }: Participant, { now }: Round): boolean {
+  // It may have needed all its time to get ready, and now waits for other nodes to give up load.
+  if (report?.phase === 'armed' && goal !== null) return now - invitedAt > READY_IF_PREPARING_MS + READY_WITHIN_MS
   if (report?.phase === 'prepare' && report.files !== undefined) return false
   return now - invitedAt > (report?.phase === 'prepare' ? READY_IF_PREPARING_MS : READY_WITHIN_MS)
 }
