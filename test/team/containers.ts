@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
+import { say } from '../../scripts/process.mjs'
 import { temporaryFolder } from '../support/folder.ts'
 import { until } from '../support/until.ts'
 import { debianRoot } from './debian-root.ts'
@@ -196,20 +197,13 @@ function controlGroups(name: string): string[] {
 
 /** Ends all processes of a container, and removes its groups. */
 function removeGroups(name: string): void {
-  for (const group of controlGroups(name).filter(existsSync)) removeGroup(group)
-}
-
-function removeGroup(group: string): void {
-  // Ends everything at once, so that systemd starts no service again.
-  if (existsSync(join(group, 'cgroup.kill'))) writeFileSync(join(group, 'cgroup.kill'), '1')
-  for (const entry of readdirSync(group, { withFileTypes: true }))
-    if (entry.isDirectory()) removeGroup(join(group, entry.name))
-  for (let tries = 0; tries < 200; tries++) {
-    const pids = readFileSync(join(group, 'cgroup.procs'), 'utf8').match(/[1-9]\d*/g)
-    if (pids === null) break
-    spawnSync('sh', ['-c', `kill -KILL ${pids.join(' ')}; sleep 0.05`])
+  const groups = controlGroups(name).filter(existsSync)
+  for (const file of groups.map((group) => join(group, 'cgroup.kill')).filter(existsSync)) writeFileSync(file, '1')
+  // A group stays busy until the kernel has finished with its processes, which can take long on a busy machine.
+  for (let tries = 0; groups.some(existsSync); tries++) {
+    if (tries === 600) return say(`These control groups cannot be removed: ${groups.join(', ')}`)
+    spawnSync('sh', ['-c', 'find "$@" -depth -type d -delete || sleep 0.1', 'sh', ...groups.filter(existsSync)])
   }
-  rmdirSync(group)
 }
 
 /** Processes can end at any time while /proc is read. */
