@@ -1,0 +1,155 @@
+import { ulid } from 'ulid'
+import type { Capabilities } from '../../shared/contract/contract.ts'
+import { AppError } from '../../shared/errors.ts'
+import { msg } from '../../shared/messages/en/cluster.ts'
+import type { ApiParts, SecretStore } from '../api/parts.ts'
+import { currentRecording } from '../api/record-commands.ts'
+import { guardTargets } from '../api/target-guard.ts'
+import { dataDirOf } from '../config/sources.ts'
+import { VERSION } from '../version.ts'
+import type { DemoTargets } from './demo-targets.ts'
+import { startProblems } from './start-problems.ts'
+import { recordingsWith } from './recordings.ts'
+import type { OtherProcesses } from './other-processes.ts'
+import { storedIn, storePathOf } from './stored-data.ts'
+import { requireFiles } from '../task-files/scripts/local-scripts.ts'
+import { Environments } from './environments.ts'
+import { prepareRun } from '../task-files/prepare-run.ts'
+import { redisOf, type AppOptions, type Context } from './app-context.ts'
+
+const EXPORTS: Pick<ApiParts, 'exportRun' | 'exportSearch' | 'exportComparison'> = {
+  exportRun: async (format, source, language) =>
+    (await import('../report/exports.ts')).exportRun(format, source, { language }),
+  exportSearch: async (search, language) =>
+    (await import('../report/exports.ts')).exportSearch(search, VERSION, { language }),
+  exportComparison: async (runs, language) =>
+    (await import('../report/exports.ts')).exportComparison(runs, { language }),
+}
+
+/** Gives the API all that it needs of the other parts. */
+export function apiParts(
+  { options, hub, backend, tasks, background, secrets, allowedHosts, stages }: Context,
+  nodeId: string,
+  demo: DemoTargets,
+  others: OtherProcesses | null,
+): Omit<ApiParts, 'place'> {
+  const { cluster, live, local, mode, address, namespace } = backend
+  const guard = options.targetConsent === true ? null : guardTargets()
+  const { redis } = redisOf(options)
+  const secured = (redis?.secret ?? '') !== ''
+  return {
+    tasks,
+    secrets,
+    cluster,
+    live,
+    viewOfOtherProcess: (runId) => others?.view(runId) ?? null,
+    ...environmentParts({ options, hub, backend, secrets }),
+    settings: local,
+    thisNode: { id: nodeId, mode, address, namespace, secured, hasJoinCode: redis?.fromJoinCode === true },
+    capabilities: capabilitiesOf(options.host ?? 'console', secrets),
+    data: () =>
+      options.memoryStore === true ? null : storedIn(dataDirOf(options.dataDir), storePathOf(options.dataDir)),
+    admit: async (spec, allowed) => {
+      requireFiles(spec)
+      await guard?.(spec, allowed)
+      await demo.restart(spec)
+    },
+    tryOnce: async (task, allowedNow = []) =>
+      (await import('./try-for-screen.ts')).tryForScreen(task, options.entries.process, [
+        ...(await allowedHosts()),
+        ...allowedNow,
+      ]),
+    probeMonitor: async (spec) => (await import('../monitor/watch.ts')).probeMonitor(options.entries.monitor, spec),
+    readProto: async (files) => (await import('./proto-files.ts')).readProtoFiles(files),
+    ...importParts(options),
+    demoTarget: () => demo.target(),
+    testRedis: async (connection) => {
+      const [{ probeRedis }, { sentinelLoginOf }] = await Promise.all([
+        import('../backend/redis/probe.ts'),
+        import('../config/cluster.ts'),
+      ])
+      return probeRedis({ ...connection, ...sentinelLoginOf({ flags: {}, env: process.env, file: {} }) })
+    },
+    ...clusterChanges(options),
+    keepRun: (run, summary) => local.keepRun(run, summary),
+    ...(backend.combined === null ? {} : { keepCopy: backend.combined.keepCopy, clusterTasks: backend.tasks }),
+    newId: ulid,
+    projectCommands: (commands, runner) => options.project?.commands(commands, runner, tasks, hub),
+    ...EXPORTS,
+    startProblems,
+    gathersLog: options.requestLog !== undefined && backend.logs !== null,
+    startAfterSetup: (...args) => stages.startAfterSetup(...args),
+    publishCapacity: (view) => hub.emit('capacity:changed', view),
+    recordings: recordingsWith(options.openRecordedWindow),
+    recording: options.recording ?? currentRecording((view) => hub.emit('record:changed', view)),
+    continueInBackground: (work) => background.add(work),
+  }
+}
+
+function importParts({ entries, dataDir, chosenFiles }: AppOptions): Pick<ApiParts, 'importText' | 'importScript'> {
+  const isChosen = (path?: string): path is string => path !== undefined && chosenFiles?.has(path) === true
+  const reading = { ...entries, dataDir: dataDirOf(dataDir) }
+  return {
+    importText: async ({ path, ...input }) =>
+      isChosen(path)
+        ? (await import('./chosen-files.ts')).importChosenFile(input, path, reading)
+        : (await import('../imports/in-thread.ts')).importInThread(entries.importer, input),
+    importScript: async (script, path) =>
+      isChosen(path)
+        ? (await import('./chosen-files.ts')).importChosenScript(script, path, reading)
+        : (await import('../task-files/scripts/import-script.ts')).importScript(entries.process, script),
+  }
+}
+
+function environmentParts({
+  options,
+  hub,
+  backend,
+  secrets,
+}: Pick<Context, 'options' | 'hub' | 'backend' | 'secrets'>): Pick<
+  ApiParts,
+  'environmentStore' | 'knownEnvironments' | 'prepare'
+> {
+  const environmentStore = new Environments({
+    settings: backend.local,
+    secrets,
+    folder: () => options.project?.root ?? null,
+    dataDir: options.dataDir,
+    changed: () => hub.emit('environment:changed', {}),
+    notify: (notice) => hub.emit('notice', notice),
+  })
+  return {
+    environmentStore,
+    knownEnvironments: () => environmentStore.all().catch(() => []),
+    prepare: async (task, name, variant) => {
+      const environment = name === undefined ? null : await environmentStore.resolve(name)
+      return prepareRun(task, { environment, variant, process: options.entries.process, dataDir: options.dataDir })
+    },
+  }
+}
+
+function clusterChanges({ changeOver, membership }: AppOptions): Pick<ApiParts, 'changeOver' | 'membership'> {
+  return {
+    changeOver: changeOver ?? keepCluster,
+    membership: membership ?? {
+      'cluster.membership': async () => ({ source: 'outside', joined: null }),
+      'cluster.join': keepCluster,
+      'cluster.leave': keepCluster,
+    },
+  }
+}
+
+async function keepCluster(): Promise<never> {
+  throw new AppError('conflict', msg('cluster.fixed'), { hint: msg('cluster.restart') })
+}
+
+function capabilitiesOf(host: Capabilities['host'], { place }: SecretStore): ApiParts['capabilities'] {
+  return {
+    version: VERSION,
+    host,
+    platform: process.platform,
+    fileDialogs: false,
+    keychain: place === 'keychain',
+    cluster: true,
+  }
+}
