@@ -41,7 +41,7 @@ export async function startReceivingShop() {
 export function writeLargeProject(folder: string, url: string, sizes: Sizes) {
   const salt = randomBytes(40).toString('hex')
   const rowOf = (id: number): string => `${`${id}`.padStart(18, '0')},${salt}\n`
-  writeFileSync(join(folder, 'rows.csv'), 'id,text\n')
+  writeFileSync(join(folder, 'rows.csv'), 'sep=,\nid,text\n')
   for (let id = 0; id < sizes.rows / ROW_BYTES; id += 10_000)
     appendFileSync(join(folder, 'rows.csv'), Array.from({ length: 10_000 }, (_, i) => rowOf(id + i)).join(''))
   const hashOf = (name: string, bytes: number): string => {

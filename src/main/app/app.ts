@@ -4,8 +4,7 @@ import { msg } from '../../shared/messages/en/cluster.ts'
 import { texts } from '../../shared/messages/message.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import { createApi } from '../api/api.ts'
-import type { NoticeSender } from '../api/events.ts'
-import { type On } from '../api/events.ts'
+import type { NoticeSender, On } from '../api/events.ts'
 import { withChangeListener, feedCluster, feedRuns, feedTasks } from '../api/feeds.ts'
 import type { ApiParts, Runner } from '../api/parts.ts'
 import { applyRetention } from '../api/settings.ts'
@@ -156,8 +155,9 @@ function admission({ options, ownRuns, allowedHosts }: Context, limits: Limits):
 function placement({ options, backend }: Context, nodeId: string, nodes: () => Promise<NodeRow[]>): ApiParts['place'] {
   const { address } = backend
   if (address === null) return async (task) => task
-  const mayStayHere = options.cluster?.redis?.fromJoinCode === true && options.requiredWorkers === undefined
-  const isPersonal = options.stays !== true || options.host === 'desktop'
+  const hasJoinCode = options.cluster?.redis?.fromJoinCode === true
+  const mayStayHere = hasJoinCode && options.requiredWorkers === undefined
+  const isPersonal = !hasJoinCode && (options.stays !== true || options.host === 'desktop')
   return async (task) =>
     (await import('./placement.ts')).placed(task, await nodes(), { nodeId, address, mayStayHere, isPersonal })
 }

@@ -72,7 +72,7 @@ export async function connectToCluster(
         nodeId: '',
         address: link.label,
         mayStayHere: redis.fromJoinCode === true,
-        isPersonal: true,
+        isPersonal: redis.fromJoinCode !== true,
       }),
     startProblems,
     startAfterSetup: async ({ spec }, _runId, start) => start(withoutStages(spec)),

@@ -26,7 +26,7 @@ export interface Starting {
    * set up the cluster by its address: each worker may have a server or proxy of its own at 127.0.0.1.
    */
   mayStayHere: boolean
-  /** A tester's machine may sleep or be switched off during a run. */
+  /** A tester's machine may sleep or be switched off during a run. The Redis of a join code is never on one. */
   isPersonal: boolean
 }
 

@@ -1,10 +1,11 @@
 import { createHash, type Hash } from 'node:crypto'
 import { constants, createReadStream } from 'node:fs'
 import { mkdir, open, readdir, rename, rm, stat, utimes, type FileHandle } from 'node:fs/promises'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/data.ts'
 import type { UploadSpec } from '../../shared/task/task.ts'
+import { isHashOf } from './data-hash.ts'
 import { hasContent } from './upload-files.ts'
 
 type Known = Pick<UploadSpec, 'hash' | 'bytes'>
@@ -113,7 +114,7 @@ export class IncomingFile {
     } catch (cause) {
       await this.close()
       await rm(incomplete, { force: true })
-      throw unwritable(this.#path, cause)
+      throw unwritable(dirname(this.#path), cause)
     }
     this.#soFar.update(bytes)
     this.received += bytes.length
@@ -129,7 +130,7 @@ export class IncomingFile {
 
   async #complete(incomplete: string): Promise<void> {
     await this.close()
-    if (this.#soFar.digest('hex') !== this.hash) {
+    if (!isHashOf(this.#soFar, this.hash)) {
       await rm(incomplete, { force: true })
       throw new AppError('conflict', msg('files.damaged'), { hint: msg('files.keepUnchanged') })
     }
@@ -147,6 +148,7 @@ export class IncomingFile {
 }
 
 function unwritable(path: string, cause: unknown): AppError {
-  const reason = (cause as NodeJS.ErrnoException).code ?? String(cause)
+  const code = (cause as NodeJS.ErrnoException).code ?? String(cause)
+  const reason = code === 'ENOSPC' ? msg('files.diskFull') : code
   return new AppError('cannot-start', msg('files.unwritable', { path, reason }), { hint: msg('files.freeDisk'), cause })
 }

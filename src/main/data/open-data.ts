@@ -56,7 +56,9 @@ async function openOne(name: string, spec: DataSpec, onNote: (note: Problem) => 
   if (content !== undefined) return { ...common, ...indexed(content, common.delimiter), encoding: 'utf-8', path: null }
   const scanned = await scanKnown(name, path, spec, onNote)
   if (scanned.hash !== hash) throw refused(name, msg('data.fileChanged', { path }), msg('data.sameFile'))
-  return { ...common, rows: scanned.rows, ...scanned.index!.shared(), bytes: null, encoding, path }
+  // A received file is named by its hash, so another process can only write the same bytes into it.
+  const watched = path.endsWith(scanned.hash) ? {} : { changedAt: scanned.changedAt }
+  return { ...common, rows: scanned.rows, ...scanned.index!.shared(), bytes: null, encoding, path, ...watched }
 }
 
 async function scanKnown(

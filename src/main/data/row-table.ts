@@ -1,4 +1,7 @@
-import { closeSync, openSync, readSync } from 'node:fs'
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { basename } from 'node:path'
+import { AppError } from '../../shared/errors.ts'
+import { msg } from '../../shared/messages/en/data.ts'
 import { parseCsv, type Delimiter } from '../../shared/csv.ts'
 import { objectOf, textOfValue } from '../../shared/task/data/data-text.ts'
 import { decode } from '../../shared/task/data/encoding.ts'
@@ -29,6 +32,8 @@ export interface SharedRows {
   /** The rows themselves; null: they are read from the file. */
   bytes: Uint8Array | null
   path: string | null
+  /** When the file was last modified before the run, ms. Without it, the file is not watched. */
+  changedAt?: number
 }
 
 /** Maximum number of cached blocks. With the cache, rows that are read in order are parsed only once. */
@@ -85,12 +90,16 @@ export class RowTable {
   }
 
   #bytes(from: number, length: number): Uint8Array {
-    const { bytes, path } = this.shared
+    const { bytes, path, changedAt } = this.shared
     // TextDecoder does not accept shared memory.
     if (bytes !== null) return bytes.slice(from, from + length)
     if (this.#file < 0) this.#file = openSync(path!, 'r')
     const into = Buffer.alloc(length)
-    return into.subarray(0, readSync(this.#file, into, 0, length, from))
+    const read = readSync(this.#file, into, 0, length, from)
+    // In a changed file, the rows are no longer where the index says.
+    if (changedAt !== undefined && fstatSync(this.#file).mtimeMs !== changedAt)
+      throw new AppError('conflict', msg('files.changedInRun', { name: basename(path!) }))
+    return into.subarray(0, read)
   }
 }
 

@@ -31,6 +31,7 @@ import {
 } from '../../shared/task/data/data-text.ts'
 import { decode, detectEncoding, markLength, unreadableIn } from '../../shared/task/data/encoding.ts'
 import type { DataEncoding, DataSpec } from '../../shared/task/task.ts'
+import { hashOfData } from './data-hash.ts'
 import { RowScanner, type FoundRow } from './row-scanner.ts'
 import { RowIndex } from './row-table.ts'
 
@@ -224,7 +225,7 @@ class Scan {
       ...unreadableNotes(this.#unreadable.lines, at),
     ]
     return {
-      hash: this.#digest(),
+      hash: hashOfData(this.#hash, this.#delimiter === null ? 1 : this.#header.lead),
       bytes: this.#bytes,
       encoding: this.#encoding,
       delimiter: this.#delimiter,
@@ -253,15 +254,6 @@ class Scan {
     const wrong = objects.flatMap((object, i) => (object === null ? [this.#lineNumbers[i] ?? 1] : []))
     this.#problems.push(...wrong.slice(0, MAX_NAMED).map((line) => lineProblem(this.#options.at, line)))
     this.#lineNumbers = []
-  }
-
-  /**
-   * Older nodes always take the first row as the header. So if the data does not start in the second row, its position
-   * is added to the hash. Older nodes then refuse the file instead of using the wrong rows.
-   */
-  #digest(): string {
-    const { lead } = this.#header
-    return (this.#delimiter === null || lead === 1 ? this.#hash : this.#hash.update(`lead=${lead}`)).digest('hex')
   }
 }
 

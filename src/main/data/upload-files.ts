@@ -1,16 +1,20 @@
-import { createHash } from 'node:crypto'
+import { createHash, type Hash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/data.ts'
 import type { UploadSpec } from '../../shared/task/task.ts'
+import { isHashOf } from './data-hash.ts'
+
+interface Content {
+  content: Hash
+  bytes: number
+}
 
 /** Describes a file that is too large to be part of its task. Rejects if it cannot be read. */
 export async function describeUpload(path: string): Promise<UploadSpec> {
-  const hash = createHash('sha256')
-  const stream = createReadStream(path)
-  for await (const block of stream) hash.update(block as Buffer)
-  return { path, bytes: stream.bytesRead, hash: hash.digest('hex') }
+  const { content, bytes } = await contentOf(path)
+  return { path, bytes, hash: content.digest('hex') }
 }
 
 /**
@@ -24,7 +28,7 @@ export async function verifyUploads(uploads: readonly UploadSpec[]): Promise<voi
 }
 
 /** The hashes of the files that were read last, by their path, size and time of modification. */
-const hashes = new Map<string, Promise<string | null>>()
+const hashes = new Map<string, Promise<Content | null>>()
 const MAX_HASHES = 5000
 
 /** Whether the file at this path has this content. A file is read again only after it has changed. */
@@ -33,13 +37,17 @@ export async function hasContent({ path, bytes, hash }: UploadSpec): Promise<boo
   if (file === null || !file.isFile() || file.size !== bytes) return false
   const key = JSON.stringify([path, file.ino, file.size, file.mtimeMs])
   if (hashes.size >= MAX_HASHES) hashes.clear()
-  const found =
-    hashes.get(key) ??
-    describeUpload(path).then(
-      ({ hash }) => hash,
-      () => null,
-    )
+  const found = hashes.get(key) ?? contentOf(path).catch(() => null)
   hashes.set(key, found)
-  if ((await found) !== hash) hashes.delete(key)
-  return (await found) === hash
+  const read = await found
+  if (read !== null && isHashOf(read.content, hash)) return true
+  hashes.delete(key)
+  return false
+}
+
+async function contentOf(path: string): Promise<Content> {
+  const content = createHash('sha256')
+  const stream = createReadStream(path)
+  for await (const block of stream) content.update(block as Buffer)
+  return { content, bytes: stream.bytesRead }
 }

@@ -129,6 +129,7 @@ export const runText = {
   },
   'node.master': { en: 'master', 'zh-CN': '主节点' },
   'node.ok': { en: 'OK', 'zh-CN': '正常' },
+  'node.tookNoPart': { en: 'took no part', 'zh-CN': '未参与' },
   'node.lostAt': { en: 'lost {time}', 'zh-CN': '离线 {time}' },
   'node.drained': { en: 'drained', 'zh-CN': '已排空' },
   'node.parked': { en: 'paused', 'zh-CN': '已暂停' },

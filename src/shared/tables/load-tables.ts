@@ -67,8 +67,13 @@ export function scenarioId(place: number): string {
 export function generatorTable({ summary, measuredMs = 0 }: TableSource, { words, isShort }: Reader): Table | null {
   if (summary === undefined || (isShort && summary.nodes.length < 2)) return null
   type Node = (typeof summary.nodes)[number]
-  const lost = ({ lostAtMs }: Node): string[] =>
-    lostAtMs === null ? [] : [words('node.lostAt', { time: elapsed(lostAtMs) })]
+  const lost = ({ lostAtMs, started }: Node): string[] => {
+    if (lostAtMs === null) return []
+    // It has refused the run, or was gone before the start. An event says which.
+    return [
+      lostAtMs === 0 && started === 0 ? words('node.tookNoPart') : words('node.lostAt', { time: elapsed(lostAtMs) }),
+    ]
+  }
   const perSecond = ({ completed }: Node): Cell => ({
     text: rateNumber((completed * 1000) / measuredMs, summary.rate.shownPer),
     value: completed,

@@ -4,6 +4,8 @@ import { writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it, test } from 'vitest'
+import { FileCache } from '../../../src/main/data/file-cache.ts'
+import { hasContent } from '../../../src/main/data/upload-files.ts'
 import { openData } from '../../../src/main/data/open-data.ts'
 import { readData } from '../../../src/main/data/read-data.ts'
 import { RowTable } from '../../../src/main/data/row-table.ts'
@@ -220,6 +222,22 @@ describe('a file that is too large for the task', () => {
     const found = await read(bytes, options)
     expect(found.spec.content).toBeUndefined()
     expect(found).toMatchObject({ rows: [first, last], messages })
+
+    // A worker recognizes it by the hash in the task, which is not always that of its bytes.
+    const file = { path: join(folder, 'd.csv'), hash: found.spec.hash!, bytes: found.spec.bytes! }
+    const cache = new FileCache(join(folder, 'cache'))
+    await cache.makeRoom([file], new Set())
+    await (await cache.incoming(file)).append(Buffer.from(bytes))
+    expect([await hasContent(file), await cache.has(file)]).toEqual([true, true])
+  })
+
+  test('gives no broken rows if it is overwritten during the run', async () => {
+    const { spec } = await read(`id,name\n${many((i) => `${i},${FILLER}`)}`)
+    const table = new RowTable((await openData({ data: { d: spec } }))[0]!)
+    expect(table.row(0)).toEqual(['0', FILLER])
+    writeFileSync(join(folder, 'd.csv'), `id,name\n${many((i) => `${i},new${FILLER}`)}`)
+    expect(() => table.row(30_000)).toThrow('d.csv was changed during the run')
+    table.close()
   })
 
   test('is refused for unclosed quotes, with the row in which they open', async () => {

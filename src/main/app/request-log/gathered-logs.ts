@@ -8,7 +8,7 @@ import type { LogMailbox } from '../../backend/log-mailbox.ts'
 import type { LineCounts } from './request-log-file.ts'
 import type { NodeLog } from './node-log.ts'
 import { LogReader, type LogProgress } from './log-reader.ts'
-import { linesOfNodes, type LogEvidence } from './node-lines.ts'
+import { linesOfNodes, nodeIdOfRow, type LogEvidence } from './node-lines.ts'
 
 /** The first minor version of the protocol in which nodes send their log. */
 const SENDS_LOG = 4
@@ -49,14 +49,11 @@ export class GatheredLogs {
     this.#runs.delete(runId)
     if (summary !== null) {
       await this.#readNodes(gathering)
-      const expected = summary.nodes.filter(
-        ({ id, started, lostAtMs }) =>
-          id !== this.#node.id && started > 0 && lostAtMs === null && gathering.canSend.get(id) === true,
-      )
-      await gathering.reader.waitForRest(
-        expected.map(({ id }) => id),
-        (progress) => this.#show(progress),
-      )
+      const expected = summary.nodes
+        .filter(({ started, lostAtMs }) => started > 0 && lostAtMs === null)
+        .map(nodeIdOfRow)
+        .filter((id) => id !== this.#node.id && gathering.canSend.get(id) === true)
+      await gathering.reader.waitForRest([...new Set(expected)], (progress) => this.#show(progress))
     }
     return this.#account(runId, gathering, summary)
   }

@@ -10,7 +10,7 @@ import {
 } from '../../backend/log-mailbox.ts'
 import { noLines, type LineCounts } from './request-log-file.ts'
 import type { LogFile } from './node-log.ts'
-import { LinkPace } from './link-pace.ts'
+import { LogPace } from './log-pace.ts'
 import { pause, within } from './waiting.ts'
 
 /** Time between two calls while there is nothing to catch up on, during the run and after it, ms. */
@@ -53,7 +53,7 @@ export class LogReader {
   readonly #connection: LogConnection
   readonly #files: readonly LogFile[]
   readonly #sources = new Map<string, Source>()
-  readonly #pace = new LinkPace()
+  readonly #pace = new LogPace()
   readonly #reading: Promise<void>
   #phase: LogOrder['phase'] = 'open'
   #waiting: readonly string[] = []

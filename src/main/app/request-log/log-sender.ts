@@ -1,7 +1,7 @@
 import { ulid } from 'ulid'
 import type { LogConnection, LogOrder, Receipt, SenderReport } from '../../backend/log-mailbox.ts'
 import { fileOfBatch } from '../../engine/measure/log/log-batch.ts'
-import { LinkPace } from './link-pace.ts'
+import { LogPace } from './log-pace.ts'
 import { LogQueue } from './log-queue.ts'
 import { pause, within } from './waiting.ts'
 
@@ -24,7 +24,7 @@ export class LogSender {
   readonly #connection: LogConnection
   readonly #node: Pick<SenderReport, 'nodeId' | 'name'>
   readonly #queue: LogQueue
-  readonly #pace = new LinkPace()
+  readonly #pace = new LogPace()
   #order: LogOrder
   #position: Pick<Receipt, 'stored' | 'freeBytes'> = { stored: 0, freeBytes: 0 }
   #revision = 0

@@ -16,6 +16,7 @@ export interface LogEvidence {
   canSend: ReadonlyMap<string, boolean>
 }
 
+type Row = Summary['nodes'][number]
 type File = Pick<LogFile, 'format' | 'failedOnly' | 'closedBy'>
 
 /** The formats of k6 have a line for each of this many metrics of a request. Those of scripts have a few more or less. */
@@ -30,8 +31,29 @@ export function linesOfNodes(file: File, index: number, evidence: LogEvidence): 
     nodes.get(id) ?? nodes.set(id, { id, name, lines: 0, missing: {}, isExact: true }).get(id)!
   Object.assign(nodeOf(own.id, own.name), { lines: written, missing: { ...leftOut } })
   for (const one of received) addReceived(nodeOf(one.report.nodeId, one.report.name), one, file, index)
-  for (const { id, name } of summary?.nodes ?? []) if (id !== own.id) addUnreported(nodeOf(id, name), file, evidence)
+  for (const row of machinesIn(summary?.nodes ?? []))
+    if (row.id !== own.id) addUnreported(nodeOf(row.id, row.name), row, file, evidence)
   return [...nodes.values()]
+}
+
+/** The result has a row for each process of a node that was restarted, with a number after the id. */
+export function nodeIdOfRow({ id }: Pick<Row, 'id'>): string {
+  return id.replace(/\.\d+$/, '')
+}
+
+function machinesIn(rows: readonly Row[]): Row[] {
+  return [...Map.groupBy(rows, nodeIdOfRow)].map(([id, ofNode]) => {
+    const sum = (field: 'started' | 'requests' | 'warmupRequests'): number =>
+      ofNode.reduce((total, row) => total + (row[field] ?? 0), 0)
+    return {
+      ...ofNode[0]!,
+      id,
+      started: sum('started'),
+      warmupRequests: sum('warmupRequests'),
+      ...(ofNode.some(({ requests }) => requests !== undefined) && { requests: sum('requests') }),
+      lostAtMs: ofNode.find(({ lostAtMs }) => lostAtMs !== null)?.lostAtMs ?? null,
+    }
+  })
 }
 
 function addReceived(node: NodeLines, received: Received, file: File, index: number): void {
@@ -48,12 +70,11 @@ function addReceived(node: NodeLines, received: Received, file: File, index: num
 }
 
 /** Adds the requests that the result counts for a node, and of which the reader was not told. */
-function addUnreported(node: NodeLines, file: File, { summary, received, canSend }: LogEvidence): void {
+function addUnreported(node: NodeLines, row: Row, file: File, { summary, received, canSend }: LogEvidence): void {
   const senders = received.filter(({ report }) => report.nodeId === node.id)
   const unfinished = senders.find(({ report }) => report.state === 'sending')
   const isOlder = !(canSend.get(node.id) ?? senders.length > 0)
   if (senders.length > 0 && unfinished === undefined && !isOlder) return
-  const row = summary!.nodes.find(({ id }) => id === node.id)!
   const { lines, isExact } = expectedLines(row, file, summary!)
   const unreported = lines - node.lines - sumOfMissing(node.missing)
   if (unreported <= 0) return
@@ -65,7 +86,7 @@ function addUnreported(node: NodeLines, file: File, { summary, received, canSend
 }
 
 function expectedLines(
-  node: Summary['nodes'][number],
+  node: Row,
   { format, failedOnly }: File,
   { ledger, requests, errors }: NonNullable<LogEvidence['summary']>,
 ): { lines: number; isExact: boolean } {

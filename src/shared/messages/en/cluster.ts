@@ -60,7 +60,8 @@ export const cluster = {
   'node.refuses': '{name} rejects the task: {reason}',
   'admission.noScripts': 'The node executes scripts only if it is started with --allow-scripts.',
   'admission.noCode': 'The node executes the code of steps only if it is started with --allow-scripts.',
-  'admission.allowScripts': 'Start it with this flag, or run the test on other machines.',
+  'admission.allowScripts':
+    'Start it with this flag. For a service, repeat "stampede cluster init" or "cluster join --worker" with the flag on its host.',
   'admission.endless': 'this one has no end',
   'admission.lasts': 'this one takes {duration}',
   'admission.tooLong': 'The node accepts runs of at most {most}, but {asked}.',

@@ -80,6 +80,9 @@ export const data = {
   'files.damaged': 'What arrived is not the file of the task.',
   'files.keepUnchanged': 'Start again, and do not change the file while it is sent.',
   'files.unwritable': '{path} cannot be written: {reason}.',
+  'files.diskFull': 'the disk is full',
+  'files.changedInRun':
+    '{name} was changed during the run. A large file is read while it is used, so save changes under another name.',
   'files.freeDisk': 'Free some space on that disk, or give the worker another --data-dir.',
   'files.tooLarge': 'The files that this machine lacks have {size}, but at most {most} are sent for a run.',
   'files.copyThem': 'Use smaller files, or copy them to the same path on each worker.',

@@ -56,7 +56,8 @@ export const cluster: Record<keyof typeof english, string> = {
   'node.refuses': '{name}拒绝此任务：{reason}',
   'admission.noScripts': '该节点仅在以 --allow-scripts 启动时才执行脚本。',
   'admission.noCode': '该节点仅在以 --allow-scripts 启动时才执行步骤中的代码。',
-  'admission.allowScripts': '请以此参数启动该节点，或在其他机器上运行测试。',
+  'admission.allowScripts':
+    '请以此参数启动该节点。如果它是服务，请在其主机上带此参数再次执行“stampede cluster init”或“cluster join --worker”。',
   'admission.endless': '此任务没有终点',
   'admission.lasts': '此任务需要{duration}',
   'admission.tooLong': '该节点最多执行{most}的运行，而{asked}。',

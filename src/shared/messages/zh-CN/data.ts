@@ -77,6 +77,8 @@ export const data: Record<keyof typeof english, string> = {
   'files.damaged': '收到的内容不是任务中的文件。',
   'files.keepUnchanged': '请重新开始，发送期间不要修改该文件。',
   'files.unwritable': '无法写入 {path}：{reason}。',
+  'files.diskFull': '磁盘已满',
+  'files.changedInRun': '{name} 在运行期间被修改。大文件是边用边读的，请将修改另存为其他文件名。',
   'files.freeDisk': '请释放该磁盘的空间，或为工作节点指定另一个 --data-dir。',
   'files.tooLarge': '本机缺少的文件共 {size}，但每次运行最多发送 {most}。',
   'files.copyThem': '请使用更小的文件，或将它们复制到每个工作节点的相同路径下。',

@@ -22,6 +22,24 @@ function worker({ file = {}, node = {}, senders = [], canSend = true }): object 
   return { lines, missing, isExact, texts: missingLinesTexts([{ file: 'log.csv', nodes }]).join(' ') }
 }
 
+test('the lines of a restarted worker belong to one node', () => {
+  const row = { name: 'w1', started: 5, lostAtMs: null }
+  const nodes = [
+    { ...row, id: 'w', requests: 21 },
+    { ...row, id: 'w.2', name: 'w1 (2)', requests: 81 },
+  ]
+  const received = [21, 81].map((lines) => ({
+    report: { nodeId: 'w', name: 'w1', state: 'complete', files: [{ lines, dropped: {} }] },
+    counts: [{ written: lines, leftOut: {} }],
+  }))
+  const own = { id: 'l', name: 'laptop', counts: [{ written: 0, leftOut: {} }] }
+  const summary = { nodes, ledger: { started: 10 }, requests: { sent: 102 }, errors: [] }
+  const evidence = { summary, own, received, canSend: new Map([['w', true]]) } as never
+  expect(linesOfNodes({ format: 'csv', failedOnly: false, closedBy: () => null }, 0, evidence).slice(1)).toEqual([
+    { id: 'w', name: 'w1', lines: 102, missing: {}, isExact: true },
+  ])
+})
+
 const killed = { state: 'sending', holdUp: 'node-lost' }
 
 test.each([

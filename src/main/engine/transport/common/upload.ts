@@ -1,4 +1,4 @@
-import { closeSync, openSync, readSync } from 'node:fs'
+import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { UploadSpec } from '../../../../shared/task/task.ts'
 
@@ -10,16 +10,29 @@ import type { UploadSpec } from '../../../../shared/task/task.ts'
 const BLOCK_BYTES = 131_072
 const PLACEHOLDER = /(<file of \d+ bytes, [\da-f-]{36}>)/
 
+/** `changedAt`: when it was last modified before the run, ms; null if it is not watched. */
+type SentFile = UploadSpec & { changedAt: number | null }
+
 /** The files of this thread by their placeholders. These are random, so that no value can stand for a file. */
-const files = new Map<string, UploadSpec>()
+const files = new Map<string, SentFile>()
 const placeholders = new Map<string, string>()
 
 export function placeholderFor(file: UploadSpec): Buffer {
-  const key = `${file.bytes} ${file.path}`
+  const changedAt = modifiedAt(file)
+  const key = `${file.bytes} ${changedAt} ${file.path}`
   const placeholder = placeholders.get(key) ?? `<file of ${file.bytes} bytes, ${crypto.randomUUID()}>`
   placeholders.set(key, placeholder)
-  files.set(placeholder, file)
+  files.set(placeholder, { ...file, changedAt })
   return Buffer.from(placeholder)
+}
+
+function modifiedAt({ path, hash }: UploadSpec): number | null {
+  try {
+    // A received file is named by its hash, so another process can only write the same bytes into it.
+    return path.endsWith(hash) ? null : statSync(path).mtimeMs
+  } catch {
+    return null // tasks are also checked on machines that lack their files
+  }
 }
 
 /** Returns null if there is no placeholder. @param content bytes, or a text with one character per byte. */
@@ -37,14 +50,14 @@ export function sentLength(content: Buffer | string): number {
 /** Bytes and files, one after the other. */
 export class Upload {
   readonly length: number
-  readonly #parts: readonly (Buffer | UploadSpec)[]
+  readonly #parts: readonly (Buffer | SentFile)[]
 
-  constructor(parts: readonly (Buffer | UploadSpec)[]) {
+  constructor(parts: readonly (Buffer | SentFile)[]) {
     this.#parts = parts
     this.length = parts.reduce((sum, part) => sum + sizeOf(part), 0)
   }
 
-  /** Like `Buffer.copy`. Throws if a file was removed or shortened. */
+  /** Like `Buffer.copy`. Throws if a file was removed or changed. */
   copy(target: Buffer, at: number, start: number, end: number): void {
     let offset = 0
     for (const part of this.#parts) {
@@ -52,7 +65,7 @@ export class Upload {
       if (from < to) {
         const into = target.subarray(at + from - start, at + to - start)
         if (Buffer.isBuffer(part)) part.copy(into, 0, from - offset)
-        else readInto(into, part.path, from - offset)
+        else readInto(into, part, from - offset)
       }
       offset += sizeOf(part)
     }
@@ -69,16 +82,17 @@ export class Upload {
   }
 }
 
-function sizeOf(part: Buffer | UploadSpec): number {
+function sizeOf(part: Buffer | SentFile): number {
   return Buffer.isBuffer(part) ? part.length : part.bytes
 }
 
 /** Opens the file each time, so that nothing is left to close when a request is given up. */
-function readInto(target: Buffer, path: string, position: number): void {
+function readInto(target: Buffer, { path, changedAt }: SentFile, position: number): void {
   const file = openSync(path, 'r')
   try {
     if (readSync(file, target, 0, target.length, position) < target.length)
       throw new Error(`${basename(path)} has become shorter`)
+    if (changedAt !== null && fstatSync(file).mtimeMs !== changedAt) throw new Error(`${basename(path)} has changed`)
   } finally {
     closeSync(file)
   }

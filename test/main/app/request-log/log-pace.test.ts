@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { LinkPace } from '../../../../src/main/app/request-log/link-pace.ts'
+import { LogPace } from '../../../../src/main/app/request-log/log-pace.ts'
 
 function settled(bytesPerMs: number): { bytes: number; restMs: number } {
-  const pace = new LinkPace()
+  const pace = new LogPace()
   let restMs = pace.measure(0, 300)
   for (let call = 0; call < 20; call++) restMs = pace.measure(pace.bytes, 300 + pace.bytes / bytesPerMs)
   return { bytes: Math.round(pace.bytes), restMs: Math.round(restMs) }

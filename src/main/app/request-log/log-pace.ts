@@ -7,7 +7,7 @@ const CALL_MS = 200
  * Keeps the log from saturating a slow link. A connection of its own is not enough for that, because all connections wait
  * in the same queue of the slowest hop.
  */
-export class LinkPace {
+export class LogPace {
   /** How much the next call may carry. */
   bytes: number = FEWEST_BYTES
   /** The fastest call so far, which is about a round trip. */
