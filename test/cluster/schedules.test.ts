@@ -55,6 +55,13 @@ describe('simulated cluster', () => {
     ['moves the share of a drained master that dies after Redis has lost its data', 980_030_713, {}],
     ['gives load to a node that slept while it was joining', 950_013_466, {}],
     ['repeats no arrival if the master dies without knowing that it has written a lower rate', 163_023_454, {}],
+    ['does not start a run again if the master changes after all its nodes were lost', 525_639_374, {}],
+    [
+      'gives load to the last node of a rolling restart that is faster than the replacements',
+      525_638_615,
+      { restarts: true },
+    ],
+    ['spreads the load evenly if the first replacements were meant to get more', 525_637_555, { restarts: true }],
     ['gives load to the last node after its second crash', 163_023_546, {}],
     ['repeats no iteration number if the master is lost right after a worker', 960_007_448, { load: 'iterations' }],
     ['repeats no random arrival if a drained node has missed a lower rate', 991_000_617, { load: 'poisson' }],

@@ -462,7 +462,7 @@ export class ActiveRun {
     this.#changed()
   }
 
-  /** Lets a participant without load get this fraction of it, even if other nodes must give some up. */
+  /** Lets a participant get this fraction of the load, even if other nodes must give some up. */
   setGoal(participant: Participant, goal: number, plannedShare: Share): void {
     this.#set(participant, { goal, plannedShare, vacated: undefined })
     this.#changed()

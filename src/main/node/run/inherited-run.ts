@@ -63,10 +63,7 @@ function followManifests(active: WritableRunState, manifests: readonly Manifest[
     if (isJoinUnwritten(participant)) participant.status = 'joining'
     participant.shareAssignments = participant.shareAssignments.filter((assignment) => assignment.writtenIn !== null)
   }
-  if (written.length === 0)
-    return active.participants.every(({ shareAssignments }) => shareAssignments.length === 0)
-      ? backToPreparation(active)
-      : undefined
+  if (written.length === 0) return wasNeverWritten(active) ? backToPreparation(active) : undefined
   const known = new Map(active.participants.map((participant) => [bootKey(participant), participant]))
   inheritCommands(active, written, known)
   for (const each of written) inheritParticipant(active, each, known.get(bootKey(each)), now)
@@ -132,6 +129,13 @@ function inheritChanges(active: WritableRunState, newest: WrittenAssignment | un
   const events = active.staged.filter(({ kind }) => kind === 'rate-changed' || kind === 'users-changed')
   active.events = [...active.events, ...events.filter(({ atMs }) => atMs <= writtenUntilMs)]
   active.staged = []
+}
+
+/** A run whose nodes were all lost has no manifests either, but their reports show that it had some. */
+function wasNeverWritten(active: WritableRunState): boolean {
+  return active.participants.every(
+    ({ shareAssignments, report }) => shareAssignments.length === 0 && (report === null || !hasBegun(active)),
+  )
 }
 
 /** Goes back to before the start, because no manifest of this run was ever written. */

@@ -71,6 +71,22 @@ export function replacementsFor(state: ActiveRunState, holders: readonly Partici
   })
 }
 
+/**
+ * The holders whose goals have become too large, because further nodes have taken a place since. Nodes with a goal give
+ * up nothing, so the later ones would get too little, or wait for ever.
+ */
+export function loweredGoals(holders: readonly Participant[], round: Round): { holder: Participant; goal: number }[] {
+  const known = holders.flatMap((holder) => {
+    const node = round.nodes.find(holder.nodeId, holder.boot)
+    return node === null ? [] : [{ holder, node }]
+  })
+  const weights = round.idleWeights(known.map(({ node }) => node))
+  const total = weights.reduce((sum, weight) => sum + weight, Number.MIN_VALUE)
+  return known
+    .map(({ holder }, index) => ({ holder, goal: onGrid(weights[index]! / total) }))
+    .filter(({ holder, goal }) => goal > 0 && (holder.goal ?? 0) > goal * FAIR_WITHIN)
+}
+
 /** Usable nodes without load. Those that the run knows come first: they are ready sooner, or were meant to take part. */
 function idleNodes(state: ActiveRunState, round: Round): Pick<Replacement, 'node' | 'participant'>[] {
   const participants = new Map(state.participants.map((participant) => [bootKey(participant), participant]))

@@ -19,7 +19,7 @@ import {
   type Participant,
 } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
-import { canReturn, placeHolders, replacementsFor } from './replacements.ts'
+import { canReturn, loweredGoals, placeHolders, replacementsFor } from './replacements.ts'
 import type { Round } from './round.ts'
 
 /**
@@ -201,7 +201,10 @@ function fillPlaces(run: ActiveRun, round: Round): boolean {
     else run.setGoal(participant, goal, plannedShare)
     if (participant?.status === 'out') run.inviteAgain(participant, round.now)
   }
-  return replacements.length > 0
+  if (replacements.length === 0) return false
+  for (const { holder, goal } of loweredGoals(placeHolders(state, round), round))
+    if (usefulNodes(state, goal) >= 1 - USER_TOLERANCE) run.setGoal(holder, goal, cut(holder.plannedShare, goal)[0])
+  return true
 }
 
 function remainingMs(state: ActiveRunState, { now }: Round): number {
