@@ -7,7 +7,7 @@ export interface RunFile {
 
 /** A file that this process can send. */
 export interface FileSource extends RunFile {
-  read(offset: number, length: number): Promise<Buffer>
+  read(offset: number, length: number): Promise<Uint8Array>
 }
 
 /** A file that this process is receiving. */
@@ -15,7 +15,7 @@ export interface FileSink extends RunFile {
   /** How much of it is here. It can be more than 0 at the start, after an interrupted transfer. */
   readonly received: number
   /** Gets the bytes from `received` on. They are not verified yet. Is called at least once, also for an empty file. */
-  append(bytes: Buffer): Promise<void>
+  append(bytes: Uint8Array): Promise<void>
 }
 
 /** The files that a process sends to the nodes of one run that ask for them. */

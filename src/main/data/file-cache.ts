@@ -104,7 +104,7 @@ export class IncomingFile {
   }
 
   /** Throws AppError if the disk refuses the bytes, or if they complete a file with another hash. */
-  async append(bytes: Buffer): Promise<void> {
+  async append(bytes: Uint8Array): Promise<void> {
     const incomplete = this.#path + INCOMPLETE
     try {
       // Two processes that receive the same file write the same bytes to the same places.

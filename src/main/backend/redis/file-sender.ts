@@ -182,7 +182,8 @@ async function contentsOf(pieces: readonly Piece[]): Promise<Map<string, Buffer>
     const { file, number } = pieces[from]!
     while (pieces[to]?.file === file && pieces[to]!.number === number + to - from) to++
     const offset = number * PIECE_BYTES
-    const bytes = await file.read(offset, Math.min((to - from) * PIECE_BYTES, file.bytes - offset))
+    const read = await file.read(offset, Math.min((to - from) * PIECE_BYTES, file.bytes - offset))
+    const bytes = Buffer.from(read.buffer, read.byteOffset, read.length)
     pieces
       .slice(from, to)
       .forEach(({ name }, i) => contents.set(name, bytes.subarray(i * PIECE_BYTES, (i + 1) * PIECE_BYTES)))
