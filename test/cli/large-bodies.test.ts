@@ -92,7 +92,10 @@ test('a large body is stored once in Redis and sent by every node of a cluster',
   const sizes = await Promise.all(
     (await client.keys('*')).map(async (key) => [key, Number(await client.call('MEMORY', 'USAGE', key))] as const),
   )
-  expect(sizes.filter(([, size]) => size > MB).map(([key]) => key)).toEqual([expect.stringContaining(':store:text:')])
+  const kept = []
+  // Its copy in pieces expires a few seconds after the workers have read it.
+  for (const [key, size] of sizes) if (size > MB && (await client.pttl(key)) === -1) kept.push(key)
+  expect(kept).toEqual([expect.stringContaining(':store:text:')])
   client.disconnect()
   worker.child.kill('SIGINT')
   await worker.ended

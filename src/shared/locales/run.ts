@@ -68,19 +68,10 @@ export const runText = {
   'threshold.pending': { en: 'not reached yet', 'zh-CN': '尚未达到' },
   'threshold.unknown': { en: 'not measured yet', 'zh-CN': '尚无数据' },
 
-  'tile.last': { en: 'last {time}', 'zh-CN': '最近 {time}' },
-  'tile.recent': { en: 'last 5 s', 'zh-CN': '最近 5 秒' },
-  'tile.whole': { en: 'whole run', 'zh-CN': '全程' },
-  'tile.stretch': {
-    en: 'Selected time range. Press Esc to show the whole run.',
-    'zh-CN': '所选时间范围。按 Esc 显示全程。',
-  },
-  'tile.service': { en: 'service', 'zh-CN': '服务时间' },
   'tile.failedIterations': { en: 'Failed iterations', 'zh-CN': '失败的迭代' },
   'tile.failedRequests': { en: 'Failed requests', 'zh-CN': '失败的请求' },
   'tile.errors': { en: 'Errors', 'zh-CN': '错误率' },
   'tile.dropped': { en: '{count} dropped', 'zh-CN': '丢弃 {count}' },
-  'tile.inFlight': { en: 'In flight', 'zh-CN': '在途请求' },
 
   'run.rate': { en: 'Request rate', 'zh-CN': '请求速率' },
   'run.iterationRate': { en: 'Iteration rate', 'zh-CN': '迭代速率' },
@@ -179,41 +170,8 @@ export const runText = {
 
   'error.check': { en: 'Check failed: {check}', 'zh-CN': '检查未通过：{check}' },
   'error.status': { en: 'Unexpected status: {status}', 'zh-CN': '非预期的状态：{status}' },
-  'error.first': { en: 'First at {time}. Samples:', 'zh-CN': '首次出现于 {time}。样本：' },
   'error.requestBody': { en: 'Request body in the task', 'zh-CN': '任务中的请求体' },
   'error.response': { en: 'Response', 'zh-CN': '响应' },
-  'error.noSample': { en: 'No samples kept.', 'zh-CN': '没有保留样本。' },
-
-  'hint.cursor': {
-    en: 'Point at a chart for that second’s values; click to see what was different. Drag to zoom.',
-    'zh-CN': '指向图表可查看某一秒的数值，点击可查看其不同之处，拖动可缩放。',
-  },
-  'hint.rate': { en: 'Press R during a run to change its load', 'zh-CN': '运行中按 R 可修改负载' },
-  'hint.url': { en: 'Edit the task to test your own URL', 'zh-CN': '编辑任务，测试你自己的 URL' },
-
-  'silent.title': { en: 'No responses', 'zh-CN': '没有任何响应' },
-  'silent.count': { en: '0 of {count} requests got a response', 'zh-CN': '{count} 个请求均未得到响应' },
-  'silent.refused': {
-    en: 'The connection was refused. Is the server running, and is the port correct?',
-    'zh-CN': '连接被拒绝。服务器是否已启动，端口是否正确？',
-  },
-  'silent.dns': {
-    en: 'The host name was not found. Is it spelled correctly?',
-    'zh-CN': '找不到该主机名。拼写是否正确？',
-  },
-  'silent.tls': {
-    en: 'The TLS handshake failed. Check the certificate, or turn off verification in the task.',
-    'zh-CN': 'TLS 握手失败。请检查证书，或在任务中关闭证书验证。',
-  },
-  'silent.timeout': {
-    en: 'The target did not respond in time. Is it overloaded, or is a firewall in the way?',
-    'zh-CN': '目标未及时响应。是否已过载，或有防火墙阻隔？',
-  },
-  'silent.own': {
-    en: 'This machine ran out of ports or open files. The target is not the cause.',
-    'zh-CN': '本机端口或可打开文件数耗尽，并非目标的问题。',
-  },
-  'silent.other': { en: 'Send a single request to see what comes back.', 'zh-CN': '请发送单个请求，查看返回内容。' },
 } as const
 
 export type RunTextKey = keyof typeof runText
