@@ -63,8 +63,9 @@ describe.concurrent('exit code of run', () => {
     )
     const summary = summaryOf(ended)
     expect(summary).toMatchObject({ verdict: 'failed', imbalance: null, thresholds: [] })
+    // Requests without a response yet count as not failed, so it is less than 100% on a busy machine.
     expect(summary.reason).toMatch(
-      /^Stopped at 00:\d\d: 100% of the requests in the last five seconds failed, more than the limit of 50%\.$/,
+      /^Stopped at 00:\d\d: (100|[5-9]\d)% of the requests in the last five seconds failed, more than the limit of 50%\.$/,
     )
     expect(summary.events.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['error-limit', 'stop-requested']))
     expect(ended.code).toBe(99)

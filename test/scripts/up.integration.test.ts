@@ -47,6 +47,8 @@ beforeAll(() => {
   for (const empty of [
     'electron.vite.config.ts',
     'src/main/cli/input/manual-topic.ts',
+    'deploy/stampede-redis.service',
+    'deploy/stampede-worker.service',
     'docs/index.md',
     'examples/a.yaml',
     'CHANGELOG.md',

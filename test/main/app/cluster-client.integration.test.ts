@@ -46,6 +46,7 @@ test('server facts that Redis does not reveal are null', async () => {
   expect(await factsFrom('redis_version:\r\nmaxmemory_policy:\r\n')).toEqual({
     name: 'Redis',
     version: null,
+    isInWsl: false,
     isReplica: false,
     policy: null,
     usedBytes: 0,
@@ -54,6 +55,7 @@ test('server facts that Redis does not reveal are null', async () => {
   expect(await factsFrom('redis_version:7.2.4\r\nvalkey_version:8.0.1\r\nrole:slave\r\n')).toEqual({
     name: 'Valkey',
     version: '8.0.1',
+    isInWsl: false,
     isReplica: true,
     policy: null,
     usedBytes: 0,

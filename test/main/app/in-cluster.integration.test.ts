@@ -162,7 +162,9 @@ describe.concurrent('two apps in one cluster', () => {
     const { runId } = await other.api['task.start']({ id: (await other.api['task.create']({ spec })).id })
     await isOver(other, runId)
     const { events } = await other.api['run.summary']({ id: runId })
-    expect(events.find(({ kind }) => kind === 'error-limit')?.detail).toEqual({ errorRate: 1, limit: 0.5 })
+    // Requests without a response yet count as not failed, so the rate is below 1 on a busy machine.
+    const errorRate = expect.toSatisfy((rate) => rate > 0.5)
+    expect(events.find(({ kind }) => kind === 'error-limit')?.detail).toEqual({ errorRate, limit: 0.5 })
   })
 
   test('execute only their own scripts, if that is all that they allow', async ({ place }) => {
@@ -181,44 +183,46 @@ describe.concurrent('two apps in one cluster', () => {
     expect([ledger.completed, place.served]).toEqual([10, 10])
   })
 
-  test('send no load for each other as testers, tell of a shared worker, and may leave as master', async ({
-    place,
-  }) => {
-    const colleague = await place.joined('colleague', { stays: false })
-    await until('the master', async () => (await colleague.api['cluster.get']({})).master !== null)
-    const access = {
-      address: redis.url,
-      namespace: place.namespace,
-      secret: '',
-      name: 'desk',
-      fromJoinCode: true as const,
-    }
-    const desk = await place.joined('desk', { host: 'desktop', cluster: { redis: access, node: node('desk') } })
-    await place.joined('worker')
-    await until('all are listed', async () => (await desk.api['node.list']({})).length === 3)
-    await expect(waitForWorkers(desk.api, 2, 2500)).rejects.toThrow('colleague sends only its own runs')
-    const start = async (app: App, duration: string): Promise<string> => {
-      const { id } = await app.api['task.create']({ spec: place.spec({ rate: 20, duration }) })
-      return (await app.api['task.start']({ id })).runId
-    }
-    const ended = async (app: App, id: string) => {
-      await isOver(app, id)
-      await app.tearDown(id)
-      const { nodes, ledger, ending } = await app.api['run.summary']({ id })
-      const remarks = ending?.remarks?.map(({ text }) => text).join()
-      return [nodes.map(({ name }) => name).sort(), ledger.completed, remarks]
-    }
-    const [mine, theirs] = [await start(desk, '10s'), await start(colleague, '4s')]
-    const told = expect.stringContaining('was using worker at the same time')
-    expect(await ended(colleague, theirs)).toEqual([['colleague', 'worker'], 80, told])
-    await place.leave(colleague)
-    expect(await ended(desk, mine)).toEqual([['desk', 'worker'], 200, told])
-    expect([place.served, desk.mayTakePartIn(theirs)]).toEqual([280, false])
-    await desk.api['settings.set']({ sharesLoad: true })
-    await until('the desk to share', async () =>
-      (await desk.api['node.list']({})).every(({ info }) => !info.ownRunsOnly),
-    )
-  })
+  test(
+    'send no load for each other as testers, tell of a shared worker, and may leave as master',
+    { concurrent: false },
+    async ({ place }) => {
+      const colleague = await place.joined('colleague', { stays: false })
+      await until('the master', async () => (await colleague.api['cluster.get']({})).master !== null)
+      const access = {
+        address: redis.url,
+        namespace: place.namespace,
+        secret: '',
+        name: 'desk',
+        fromJoinCode: true as const,
+      }
+      const desk = await place.joined('desk', { host: 'desktop', cluster: { redis: access, node: node('desk') } })
+      await place.joined('worker')
+      await until('all are listed', async () => (await desk.api['node.list']({})).length === 3)
+      await expect(waitForWorkers(desk.api, 2, 2500)).rejects.toThrow('colleague sends only its own runs')
+      const start = async (app: App, duration: string): Promise<string> => {
+        const { id } = await app.api['task.create']({ spec: place.spec({ rate: 20, duration }) })
+        return (await app.api['task.start']({ id })).runId
+      }
+      const ended = async (app: App, id: string) => {
+        await isOver(app, id)
+        await app.tearDown(id)
+        const { nodes, ledger, ending } = await app.api['run.summary']({ id })
+        const remarks = ending?.remarks?.map(({ text }) => text).join()
+        return [nodes.map(({ name }) => name).sort(), ledger.completed, remarks]
+      }
+      const [mine, theirs] = [await start(desk, '10s'), await start(colleague, '4s')]
+      const told = expect.stringContaining('was using worker at the same time')
+      expect(await ended(colleague, theirs)).toEqual([['colleague', 'worker'], 80, told])
+      await place.leave(colleague)
+      expect(await ended(desk, mine)).toEqual([['desk', 'worker'], 200, told])
+      expect([place.served, desk.mayTakePartIn(theirs)]).toEqual([280, false])
+      await desk.api['settings.set']({ sharesLoad: true })
+      await until('the desk to share', async () =>
+        (await desk.api['node.list']({})).every(({ info }) => !info.ownRunsOnly),
+      )
+    },
+  )
 
   test('store the result on both machines, and keep separate settings', async ({ place }) => {
     const dataDir = await place.newFolder()

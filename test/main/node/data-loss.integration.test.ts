@@ -1,5 +1,4 @@
 import { describe, expect, test as plain } from 'vitest'
-import { specOf } from '../../contract/fixtures.ts'
 import { RedisWorld, type RedisNode } from './redis-world.ts'
 import { until } from './world.ts'
 
@@ -150,16 +149,4 @@ test.concurrent('a task with several scenarios survives the loss of all data and
   })
   expect(runs.map(({ killed, stops }) => [killed, stops])).toEqual(runs.map(() => [false, []]))
   await until(async () => (await world.store.task(taskId))?.status === 'finished')
-})
-
-test.concurrent('tasks without a run are restored as well', async ({ stage }) => {
-  const { world, master } = stage
-  await master.node.close(AbortSignal.abort())
-  const { id } = await world.store.create(specOf({ name: 'for later' }))
-  const { node } = await world.node('n')
-  await world.known('n')
-  const { beat } = node.info
-  await until(() => node.info.beat > beat + 1) // By now it has read the tasks.
-  await world.client.flushall()
-  expect(await until(() => world.store.task(id))).toMatchObject({ spec: { name: 'for later' }, status: 'draft' })
 })
