@@ -62,6 +62,7 @@ describe('simulated cluster', () => {
       { restarts: true },
     ],
     ['spreads the load evenly if the first replacements were meant to get more', 525_637_555, { restarts: true }],
+    ['waits for new nodes if all are restarted at once', 612_910_750, { restarts: true }],
     ['gives load to the last node after its second crash', 163_023_546, {}],
     ['repeats no iteration number if the master is lost right after a worker', 960_007_448, { load: 'iterations' }],
     ['repeats no random arrival if a drained node has missed a lower rate', 991_000_617, { load: 'poisson' }],

@@ -643,7 +643,8 @@ export class ActiveRun {
       )
     )
       return true
-    const lastLossMs = Math.max(state.masterSinceMs, ...participants.map(({ lostAtMs }) => lostAtMs ?? 0))
+    // A node that has left may be restarting, like one that was lost.
+    const lastLossMs = Math.max(state.masterSinceMs, ...participants.map((one) => one.lostAtMs ?? latestFromMs(one)))
     return !participants.some(({ status }) => status === 'joining') && elapsedMs - lastLossMs >= ABANDONED_AFTER_MS
   }
 
