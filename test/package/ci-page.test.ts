@@ -17,7 +17,10 @@ const env: NodeJS.ProcessEnv = {
   npm_config_prefer_offline: 'true',
 }
 
-test('the commands of docs/reference/ci.md pass for an equal version and fail for a slower one', async () => {
+/** Most of it is `npm install`, which depends on the registry. */
+const LIMIT = { timeout: 900_000 }
+
+test('the commands of docs/reference/ci.md pass for an equal version and fail for a slower one', LIMIT, async () => {
   const packed = execFileSync('npm', ['pack', '--silent', '--pack-destination', work.path], { cwd: root, env })
   const tarball = join(work.path, packed.toString().trim().split('\n').at(-1)!)
   const page = readFileSync(join(root, 'docs', 'reference', 'ci.md'), 'utf8').split('\n## GitHub')[0]!

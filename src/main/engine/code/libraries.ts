@@ -169,6 +169,8 @@ export function extendLikePostman(): void {
       get(this: object) {
         return chai.expect(this).to
       },
+      // The library outlives this module if that is loaded again.
+      configurable: true,
     })
   Object.defineProperty(String.prototype, 'has', {
     value(this: string, part: unknown): boolean {
