@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { AppError, errorReason } from '../../shared/errors.ts'
 import { bytes as bytesText } from '../../shared/format.ts'
 import { msg } from '../../shared/messages/en/data.ts'
@@ -8,6 +8,7 @@ import type { FileProgress } from '../../shared/results/run.ts'
 import { largeFilesOf, MAX_TRANSFER_BYTES, withFilesAt } from '../../shared/task/running/local-files.ts'
 import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
 import type { TaskSpec, UploadSpec } from '../../shared/task/task.ts'
+import { baseNameOf } from '../../shared/task/workload/row-files.ts'
 import { iterationSpec } from '../../shared/task/workload/steps.ts'
 import type { FileExchange, FileOffer } from '../backend/run-files.ts'
 import { FileCache, type IncomingFile } from '../data/file-cache.ts'
@@ -24,6 +25,8 @@ interface OfRun {
   users: number
   /** Hashes of the files that must stay in the cache. */
   needed: Set<string>
+  /** The files that are on this machine, by hash, with their paths here. */
+  found: Map<string, UploadSpec>
   /** The files that were missing, by hash. */
   incoming: Map<string, FileProgress>
   /** Scenarios get their files one after the other, so that a file that they share is received once. */
@@ -77,6 +80,7 @@ export class RunFiles {
       offer: this.#exchange.offer(runId, false),
       users: 0,
       needed: new Set(),
+      found: new Map(),
       incoming: new Map(),
       turn: Promise.resolve(),
     }
@@ -92,7 +96,8 @@ export class RunFiles {
 
   /** Resolves with the path of each file on this machine, by hash. */
   async #find(runId: string, run: OfRun, files: UploadSpec[], over: AbortSignal): Promise<Map<string, string>> {
-    const [found, missing] = [new Map<string, UploadSpec>(), new Map<string, UploadSpec>()]
+    const { found } = run
+    const missing = new Map<string, UploadSpec>()
     for (const file of files) {
       run.needed.add(file.hash)
       if (found.has(file.hash)) continue
@@ -125,10 +130,9 @@ export class RunFiles {
     try {
       await this.#exchange.receive(runId, incoming, over)
     } catch (error) {
-      throw withName(
-        error,
-        files.find(({ hash }) => hash === firstFailed(incoming)),
-      )
+      const failed = firstFailed(incoming)
+      const file = files.find(({ hash }) => hash === failed)
+      throw withName(error, file)
     } finally {
       await Promise.all(incoming.map((file) => file.close()))
     }
@@ -147,7 +151,7 @@ function firstFailed(incoming: readonly IncomingFile[]): string | undefined {
 
 function withName(error: unknown, file: UploadSpec | undefined): unknown {
   if (!(error instanceof AppError) || file === undefined) return error
-  const name = file.path === '' ? msg('files.ofScript') : basename(file.path.replaceAll('\\', '/'))
+  const name = file.path === '' ? msg('files.ofScript') : baseNameOf(file.path)
   const hint = messageOfField(error, 'hint')
   return new AppError(
     error.code,

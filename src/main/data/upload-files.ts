@@ -47,7 +47,8 @@ export async function hasContent({ path, bytes, hash }: UploadSpec): Promise<boo
 
 async function contentOf(path: string): Promise<Content> {
   const content = createHash('sha256')
-  const stream = createReadStream(path)
+  // Large blocks, because each takes a turn of the event loop, in which a scan of a data file can run for a long time.
+  const stream = createReadStream(path, { highWaterMark: 1_048_576 })
   for await (const block of stream) content.update(block as Buffer)
   return { content, bytes: stream.bytesRead }
 }
