@@ -43,7 +43,8 @@ export async function storedWeek(): Promise<Promised[]> {
       {
         what: 'points of a week with 50 steps (six hours and copies of them): memory of Redis',
         unit: 'MB',
-        bound: 500,
+        // The limit of that Redis.
+        bound: 1024,
         values: [usedBytes / 2 ** 20],
       },
       { what: 'the same: as JSON', unit: 'MB', bound: null, values: [(plainBytes * (WEEK / SECONDS)) / 2 ** 20] },

@@ -21,7 +21,8 @@ const BLOCKS_AT_ONCE = 2
 const READS_BLOCKS = 2
 /** A higher number in Redis is damaged: it would be a month. */
 const MAX_BLOCKS = 9000
-const COMPRESSION = { params: { [constants.BROTLI_PARAM_QUALITY]: 2 } }
+/** Higher qualities save 2 to 8 % more, in two to five times the time. */
+const COMPRESSION = { params: { [constants.BROTLI_PARAM_QUALITY]: 4 } }
 
 /**
  * The points of stored runs. New points are in a stream. Older ones are moved to compressed blocks, without any loss.
