@@ -7,6 +7,7 @@ import { priority, redisTest, settingsChange } from './settings-schema.ts'
 import { field, readRate } from '../../shared/task/schema/task-fields.ts'
 import { toProblems } from '../../shared/task/schema/task-problems.ts'
 import { taskSchema } from '../../shared/task/schema/task-schema.ts'
+import { MAX_GIVEN_FILES } from '../../shared/imports/collection-formats.ts'
 import { EXPORT_FORMATS, IMPORT_FORMATS } from '../../shared/contract/contract.ts'
 import type { CommandName, Input } from '../../shared/contract/contract.ts'
 import { VALUE_CHOICES } from '../../shared/contract/recording.ts'
@@ -204,6 +205,11 @@ export const inputSchemas = {
       .max(20)
       .optional(),
     path: z.string().max(MAX_URL).optional(),
+    files: z
+      .array(z.strictObject({ path: z.string().max(1000), base64: z.string().max(MAX_IMPORT).optional() }))
+      .max(MAX_GIVEN_FILES)
+      .optional(),
+    collection: z.string().max(MAX_URL).optional(),
   }),
   'import.script': z.strictObject({
     script: z.strictObject({

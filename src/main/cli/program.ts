@@ -130,7 +130,7 @@ function addRun(program: Command, entries: Entries, done: (code: number) => void
       .description('run a test on this machine or a cluster')
       .addHelpText(
         'after',
-        '\nWith a k6 script, the flags of `k6 run` work too, such as --config and --no-thresholds.',
+        '\nFiles of other tools and the folder of a collection run like a task file.\nWith a k6 script, the flags of `k6 run` work too, such as --config and --no-thresholds.',
       ),
   ).action(orExplain(entries, done, async () => (await import('./commands/run.ts')).run))
 }
@@ -278,7 +278,7 @@ function addImport(program: Command, _entries: Entries, done: (code: number) => 
     )
     .argument(
       '<file|->',
-      'the file or URL to import, optionally preceded by its format: curl, har, openapi, postman, insomnia, jmeter, artillery, taurus, k6 or vegeta',
+      'the file, folder of a collection or URL to import, optionally preceded by its format: curl, har, openapi, postman, bruno, http, insomnia, jmeter, artillery, taurus, k6 or vegeta',
     )
     .argument('[file|-]')
     .option('-o, --output <task.yaml>', 'output file (default: standard output)')

@@ -2,6 +2,7 @@ import { msg } from '../../shared/messages/en/imports.ts'
 import type { Text } from '../../shared/messages/message.ts'
 import type { ImportFormat } from '../../shared/contract/contract.ts'
 import type { AppError } from '../../shared/errors.ts'
+import type { CollectionFormat } from '../../shared/imports/collection-formats.ts'
 import { copiedCommand } from '../../shared/imports/copied-command.ts'
 import { isForeignCode } from '../../shared/imports/foreign-code.ts'
 import { isK6Script } from '../../shared/imports/k6-script.ts'
@@ -22,6 +23,9 @@ import { isBrunoFile } from '../../shared/imports/foreign-plan.ts'
  * The formats that can be imported: how each is detected, and its parser. To add a format, add a row; the first row
  * that matches a file is its format.
  */
+
+/** The others have their rows in `collection-kinds.ts`. */
+type FileFormat = Exclude<ImportFormat, CollectionFormat>
 
 /** How to detect a format: by the start of the text, or by the keys of the parsed document. */
 interface Signs {
@@ -70,7 +74,7 @@ const FOREIGN: readonly ForeignFormat[] = [
   { has: isPostmanEnvironment, message: msg('import.postmanVariables'), hint: msg('import.postmanWithVariables') },
 ]
 
-export const FORMATS: Readonly<Record<ImportFormat, Format>> = {
+export const FORMATS: Readonly<Record<FileFormat, Format>> = {
   curl: {
     read: 'text',
     begins: (start) => copiedCommand(start) === 'curl',
@@ -144,7 +148,7 @@ export const FORMATS: Readonly<Record<ImportFormat, Format>> = {
  * Returns null for JSON and YAML, whose format is only known after parsing. Throws AppError `bad-input` for a format
  * that is known but not supported.
  */
-export function formatOfText(content: string): ImportFormat | null {
+export function formatOfText(content: string): FileFormat | null {
   const start = content.trimStart()
   const foreign = FOREIGN.find(({ begins }) => begins?.(start) === true)
   if (foreign !== undefined) throw refused(foreign)
@@ -152,7 +156,7 @@ export function formatOfText(content: string): ImportFormat | null {
 }
 
 /** Throws AppError `bad-input`. @param asked the format chosen by the user. */
-export function formatOfDocument(document: unknown, asked: ImportFormat | null): ImportFormat {
+export function formatOfDocument(document: unknown, asked: FileFormat | null): FileFormat {
   const top = record(document)
   const foreign = FOREIGN.find(({ has }) => has?.(top) === true)
   if (foreign !== undefined) throw refused(foreign)
@@ -161,8 +165,8 @@ export function formatOfDocument(document: unknown, asked: ImportFormat | null):
   return format
 }
 
-function named(fits: (format: Format) => boolean): ImportFormat | null {
-  return (Object.keys(FORMATS) as ImportFormat[]).find((name) => fits(FORMATS[name])) ?? null
+function named(fits: (format: Format) => boolean): FileFormat | null {
+  return (Object.keys(FORMATS) as FileFormat[]).find((name) => fits(FORMATS[name])) ?? null
 }
 
 function refused({ message, hint }: ForeignFormat): AppError {

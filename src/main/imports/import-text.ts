@@ -1,9 +1,14 @@
+import { basename } from 'node:path'
 import { msg } from '../../shared/messages/en/imports.ts'
 import type { Imported, ImportFormat, ImportInput } from '../../shared/contract/contract.ts'
+import { isCollectionFormat, type CollectionFormat } from '../../shared/imports/collection-formats.ts'
 import type { FileBeside } from '../../shared/imports/data-files.ts'
 import { RECORDED_FORMATS, withLeftOut } from '../../shared/task/import-record.ts'
 import { readTargetUrl } from '../../shared/task/request/target-url.ts'
 import { requireParsed } from '../../shared/task/schema/task-schema.ts'
+import type { FileTree } from './collections/file-tree.ts'
+import type { CollectionOptions, ImportedCollection } from './import-collection.ts'
+import { requestFileOf } from './collection-kinds.ts'
 import { refusal, type Found, type ImportOptions, type ReadFile } from './common/notes.ts'
 import { readDocument } from './common/read-document.ts'
 import { parseWrittenTask } from '../../shared/environments/written-task.ts'
@@ -21,9 +26,11 @@ const WITH_LOAD: ReadonlySet<ImportFormat> = new Set(['k6', 'jmeter', 'artillery
 
 /** What only the command line can provide. */
 export interface CommandLineOptions extends Pick<
-  ImportOptions,
-  'readPart' | 'readCode' | 'saveRows' | 'location' | 'executesScripts'
+  CollectionOptions,
+  'readPart' | 'readCode' | 'saveRows' | 'location' | 'executesScripts' | 'environmentFile' | 'texts'
 > {
+  /** Where on the disk the text is from, or the folder that was opened instead of a text. */
+  place?: { path: string; isFolder: boolean; current?: string } | undefined
   /** Text of the file that holds the configuration of an Artillery script. */
   config?: string | undefined
   /** Reads the data file of a Postman collection. Not called for other formats. */
@@ -35,14 +42,20 @@ export interface CommandLineOptions extends Pick<
  * @param readFile reads files that the text refers to; undefined where they are not accessible.
  */
 export async function importText(
-  { format, text, ownEnvironments, ...given }: ImportInput & { ownEnvironments?: Environment[] },
+  { format, text, files, ownEnvironments, ...given }: ImportInput & { ownEnvironments?: Environment[] },
   readFile?: ReadFile,
-  { config, readData, ...around }: CommandLineOptions = {},
+  { config, readData, place, ...around }: CommandLineOptions = {},
 ): Promise<Imported> {
   const content = withoutFence(withLines(text.replace(/^\ufeff/, '')))
-  if (content.trim() === '') throw refusal(msg('data.empty'), msg('file.chooseAnother'))
-  const { FORMATS, formatOfDocument, formatOfText, isTaskFile } = await import('./formats.ts')
   const options = { ...given, ...around, readFile }
+  const collection = await collectionIn({ format, text: content, ...(files && { files }) }, place, async () => ({
+    ...withBaseUrl(options),
+    ...(readData && { dataFiles: [await readData()] }),
+  }))
+  if (collection !== null) return importedOf(collection.format, collection)
+  if (content.trim() === '') throw refusal(msg('data.empty'), msg('file.chooseAnother'))
+  if (isCollectionFormat(format)) throw refusal(msg('collection.otherFormat', { format }), msg('collection.kinds'))
+  const { FORMATS, formatOfDocument, formatOfText, isTaskFile } = await import('./formats.ts')
   const early = format === 'auto' ? formatOfText(content) : format
   const asked = early === null ? null : FORMATS[early]
   if (early !== null && asked?.read === 'text')
@@ -65,6 +78,27 @@ export async function importText(
   return importedOf(known, await reader.parse(document, known === 'openapi' ? options : withBaseUrl(options)))
 }
 
+/** Imports a folder, or a file that belongs to a collection or is one. Null for any other file. */
+async function collectionIn(
+  { format, text, files }: Pick<ImportInput, 'format' | 'text' | 'files'>,
+  place: CommandLineOptions['place'],
+  options: () => Promise<CollectionOptions>,
+): Promise<ImportedCollection | null> {
+  const asked = format === 'postman' ? 'postman-yaml' : format
+  const only: CollectionFormat | undefined = isCollectionFormat(asked) ? asked : undefined
+  const isFolder = files !== undefined || place?.isFolder === true
+  if (format !== 'auto' && only === undefined && !isFolder) return null
+  const file = isFolder ? null : requestFileOf(basename(place?.path ?? ''), text, only)
+  if (file === null && !isFolder) return null
+  const { importFolder, importRequestFile } = await import('./import-collection.ts')
+  let tree: FileTree | undefined
+  if (place !== undefined) tree = (await import('./collections/disk-tree.ts')).diskTree(place.path, place.current)
+  else if (files !== undefined) tree = (await import('./collections/file-tree.ts')).givenTree(files)
+  return file === null
+    ? importFolder(tree!, only, await options())
+    : importRequestFile({ ...file, text }, tree, await options())
+}
+
 /** As in Artillery, settings from the config file override those in the script. */
 async function withConfig(script: unknown, config: string): Promise<unknown> {
   const { merged } = await import('./artillery/script.ts')
@@ -84,7 +118,7 @@ function withoutFence(text: string): string {
 
 function importedOf(
   format: ImportFormat,
-  { spec, notes, empty = [], requests, chosen, servers, namedEnvironments }: Found,
+  { spec, notes, empty = [], requests, chosen, servers, namedEnvironments, environment }: Found,
 ): Imported {
   const offered = Object.entries({ requests, chosen, servers, namedEnvironments }).flatMap(([name, list]) =>
     list === undefined ? [] : [[name, [...new Set(list)].slice(0, MAX_OFFERED)] as const],
@@ -101,10 +135,11 @@ function importedOf(
     taken: notes.taken,
     skipped: notes.skipped,
     ...Object.fromEntries(offered),
+    ...(environment !== undefined && { environment }),
   }
 }
 
-function withBaseUrl(options: ImportOptions): ImportOptions {
+function withBaseUrl<Options extends ImportOptions>(options: Options): Options {
   if (options.server === undefined) return options
   const read = readTargetUrl(options.server)
   if (!read.ok) throw refusal(read.message, read.hint, 'server')

@@ -2,6 +2,7 @@ import type { NodeInfo } from '../cluster/cluster.ts'
 import type { Comparison } from '../compare/compare.ts'
 import type { Trend } from '../compare/trend.ts'
 import type { WireError } from '../errors.ts'
+import type { GivenFile } from '../imports/collection-formats.ts'
 import type { FileBeside } from '../imports/data-files.ts'
 import type { MessageData, Translatable } from '../messages/message.ts'
 import type { CapacityView } from '../results/capacity.ts'
@@ -430,6 +431,9 @@ export const IMPORT_FORMATS = [
   'artillery',
   'insomnia',
   'taurus',
+  'postman-yaml',
+  'bruno',
+  'http',
 ] as const
 export type ImportFormat = (typeof IMPORT_FORMATS)[number]
 
@@ -449,15 +453,19 @@ export interface ImportInput {
   thinkTime?: boolean
   /** Contents of environments and globals, which provide the variables of a collection. */
   environments?: string[]
-  /** Name of an environment in an Artillery script or an Insomnia export. */
+  /** Name of an environment in an Artillery script, an Insomnia export or the folder of a collection; there `''` is none. */
   environment?: string
   /** The data files that the plan uses, or just their beginnings. The plan may use their column names as variables. */
   dataFiles?: FileBeside[]
   /**
    * Where the text comes from, so that the files that it names can be read. It is ignored unless the user has chosen
-   * this file in the desktop app.
+   * this file in the desktop app. For a folder, the text is empty.
    */
   path?: string
+  /** Instead of the text: the files of a folder that is or contains a collection. */
+  files?: GivenFile[]
+  /** Which of several collections in a folder. Without it, the import fails with a problem `collection` for each. */
+  collection?: string
 }
 
 export interface ScriptInput {
@@ -489,6 +497,8 @@ export interface Imported {
   servers?: string[]
   /** Names of environments in the file, see {@link ImportInput.environment}. */
   namedEnvironments?: string[]
+  /** Which of the environments in the folder of a collection was used. */
+  environment?: string
 }
 
 export type { SentRequest, TryResult, TryStep }

@@ -17,7 +17,16 @@ export interface LeftOut {
 }
 
 /** Files that are tests themselves. What is left out of a recording or a command needs no reminder. */
-export const RECORDED_FORMATS = ['postman', 'insomnia', 'jmeter', 'artillery', 'taurus'] as const
+export const RECORDED_FORMATS = [
+  'postman',
+  'insomnia',
+  'jmeter',
+  'artillery',
+  'taurus',
+  'postman-yaml',
+  'bruno',
+  'http',
+] as const
 
 const REASON = 'imports.skipped.'
 

@@ -38,10 +38,10 @@ export async function chosenEnvironment(flags: Flags, target?: Target): Promise<
 
 /**
  * The environments in the nearest file from the task's folder upwards, or without such a file those of this machine.
- * @param target if it is not a file, the search begins in the current folder.
+ * @param target if it is neither a file nor a folder, the search begins in the current folder.
  */
 export async function environmentsNear(target: Target, flags: Flags): Promise<Environments> {
-  const folder = projectOf(typeof target === 'string' && existsSync(target) ? dirname(resolve(target)) : process.cwd())
+  const folder = projectOf(typeof target === 'string' && existsSync(target) ? resolve(target) : process.cwd())
   const [{ Environments }, { openTasks, secretsIn }] = await Promise.all([
     import('../environments.ts'),
     import('../stored-data.ts'),

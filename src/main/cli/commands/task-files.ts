@@ -5,12 +5,13 @@ import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { IMPORT_FORMATS, type Imported, type ImportInput } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
+import { isPostmanLike } from '../../../shared/imports/collection-formats.ts'
 import { notesByReason } from '../../../shared/imports/notes-by-reason.ts'
 import { quoteForAnyShell } from '../../../shared/shell-command.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
 import { taskFileSchema } from '../../../shared/task/schema/task-file-schema.ts'
 import { dataDirOf } from '../../config/sources.ts'
-import { downloadSource, isUrl, readSource } from '../../task-files/sources/import-source.ts'
+import { downloadSource, isFolderPath, isUrl, readSource } from '../../task-files/sources/import-source.ts'
 import { unusedData } from '../../task-files/sources/unused-values.ts'
 import {
   importedFrom,
@@ -42,7 +43,7 @@ export async function importFile(words: readonly [string, string?], flags: Impor
   if (words[1] === undefined && FORMATS.some((one) => one === source) && !existsSync(source))
     throw new AppError('bad-input', 'The file to import is missing.', { hint: `Write stampede import ${source} FILE.` })
   const known = knownFormat(format)
-  const content = await (isUrl(source) ? downloadSource(source) : readSource(source))
+  const content = isFolderPath(source) ? '' : await (isUrl(source) ? downloadSource(source) : readSource(source))
   const imported = await importedFrom(content, source, { ...flags, format: known })
   const spec = withDataPaths(
     imported.spec,
@@ -63,9 +64,10 @@ function unusedImportFlags(
   { csv, server, select, env, thinkTime }: ImportFlags,
 ): Message[] {
   const isOneOf = (...formats: Imported['format'][]): boolean => formats.includes(format)
-  const hasVariables = spec.env !== undefined || isOneOf('postman', 'insomnia', 'artillery', 'jmeter', 'taurus')
+  const hasVariables =
+    spec.env !== undefined || isPostmanLike(format) || isOneOf('insomnia', 'artillery', 'jmeter', 'taurus')
   const unused = [
-    csv !== undefined && format !== 'postman' && '--csv',
+    csv !== undefined && !isPostmanLike(format) && '--csv',
     server !== undefined && format === undefined && '--server',
     select !== undefined && isOneOf(undefined, 'k6') && '--select',
     env !== undefined && !hasVariables && '--env',

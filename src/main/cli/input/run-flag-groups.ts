@@ -94,7 +94,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
   'Variables and data files:': [
     {
       flags: '-e, --env <NAME=value>',
-      text: "value of {{env.NAME}} or of a variable in a k6 script or another tool's file, a Postman environment file, or the name of an Artillery environment; repeatable",
+      text: "value of {{env.NAME}} or of a variable in a k6 script or another tool's file, a Postman environment file, or the name of an environment in such a file or folder; repeatable",
       many: true,
     },
     { flags: '--var <name=value>', text: 'value of {{vars.name}} in requests; repeatable', many: true },

@@ -64,6 +64,8 @@ export interface Found {
   servers?: string[]
   /** Names of environments in the file. */
   namedEnvironments?: string[]
+  /** Which of them was used. */
+  environment?: string | undefined
 }
 
 type Key = keyof typeof imports

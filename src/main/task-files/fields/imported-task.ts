@@ -1,5 +1,6 @@
 import { objectFields } from '../../../shared/environments/task-urls.ts'
 import type { Problem } from '../../../shared/errors.ts'
+import { isPostmanLike } from '../../../shared/imports/collection-formats.ts'
 import { isSame } from '../../../shared/plain-input.ts'
 import { defined } from '../../../shared/records.ts'
 import { skippedIn } from '../../../shared/task/import-record.ts'
@@ -15,7 +16,7 @@ import { environmentValue } from '../sources/windows.ts'
 /** Makes an imported task run like the file that it came from, whether it was saved in between or not. */
 
 function isCollection(from: unknown): boolean {
-  return from === 'postman' || from === 'insomnia'
+  return isPostmanLike(from) || from === 'insomnia'
 }
 
 /** A collection has no load. Users replace the rate that its import has chosen, which they would otherwise only serve. */

@@ -19,6 +19,18 @@ export function isUrl(source: string): boolean {
   return /^https?:\/\//i.test(source)
 }
 
+export function isFolderPath(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory()
+}
+
+/** The place on the disk around which the files of a collection lie. A URL, standard input and a pipe have none. */
+export function placeOf(source: string): { path: string; isFolder: boolean } | undefined {
+  const isFolder = isFolderPath(source)
+  return source !== '-' && existsSync(source) && (isFolder || statSync(source).isFile())
+    ? { path: source, isFolder }
+    : undefined
+}
+
 /** Reads a file, which may be compressed. Throws AppError `bad-input`. @param source its path, or `-`. */
 export async function readSource(source: string): Promise<string> {
   if (source === '-') return textOfFile(new Blob([await buffer(process.stdin)]), 'Standard input')

@@ -3,8 +3,10 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
 import { AppError, inputError, problem, type Problem } from '../../../shared/errors.ts'
+import { isCollectionFormat, isPostmanLike } from '../../../shared/imports/collection-formats.ts'
 import { fileNamed, MAX_OF_DATA_FILE, type FileBeside } from '../../../shared/imports/data-files.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
+import { quoteForAnyShell } from '../../../shared/shell-command.ts'
 import { decode } from '../../../shared/task/data/encoding.ts'
 import { withLeftOut } from '../../../shared/task/import-record.ts'
 import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
@@ -13,7 +15,8 @@ import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { resolveWritten } from '../../data/written-path.ts'
 import type { ReadFile } from '../../imports/common/notes.ts'
 import { flaggedData, type DataFlags, type FlaggedData } from './data-flags.ts'
-import { codeFileReader, isUrl, referencedFileReader, readSource } from './import-source.ts'
+import { givenEnvironments, type GivenEnvironments } from './env-flag.ts'
+import { codeFileReader, isFolderPath, isUrl, placeOf, referencedFileReader, readSource } from './import-source.ts'
 import { readNamed, unreadableFileReason } from './named-files.ts'
 import { environmentValue } from './windows.ts'
 import { objectFields } from '../../../shared/environments/task-urls.ts'
@@ -49,7 +52,7 @@ export interface ImportedFile extends Imported {
 
 /**
  * Converts the text of a file to a task.
- * @param source where the text comes from: a path, a URL, or `-` for standard input.
+ * @param source where the text comes from: a path, a URL, or `-` for standard input. For a folder, the text is empty.
  * @param location the base URL for an OpenAPI document whose server has no host, such as `/v1`.
  */
 export async function importedFrom(
@@ -59,13 +62,8 @@ export async function importedFrom(
   location = isUrl(source) ? source : undefined,
 ): Promise<ImportedFile> {
   const { format = 'auto', server, select, env = [], thinkTime, config } = flags
-  const pairs = env.filter((one) => PAIR.test(one) && !existsSync(one)).map((one) => PAIR.exec(one)!)
-  const values = new Map(pairs.map(([, name, value]) => [name!, value!]))
-  const others = env.filter((one) => !PAIR.test(one) || existsSync(one))
-  // The name of an environment in the file itself.
-  const name = others.find((one) => /^[\w .-]+$/.test(one) && !/\.json$/i.test(one) && !existsSync(one))
-  const paths = others.filter((one) => one !== name)
-  const files = await Promise.all(paths.map(readSource))
+  const { values, name, paths, files, ownFile } = await givenEnvironments(env)
+  const place = placeOf(source)
   const configText = config === undefined ? undefined : await readSource(config)
   const texts = [text, configText ?? '', ...values.values()]
   const environments = [...(values.size === 0 ? [] : [environmentOf(values)]), ...files]
@@ -89,12 +87,19 @@ export async function importedFrom(
     readPart: referencedFileReader(source),
     readCode: isUrl(source) ? undefined : codeFileReader(config === undefined ? [source] : [config, source]),
     location,
+    place: place && { ...place, current: '.' },
+    environmentFile: ownFile,
+    texts,
   })
-  const imported = found.format === 'postman' && data !== undefined ? withDataFile(found, data[1]) : found
+  const imported = isPostmanLike(found.format) && data !== undefined ? withDataFile(found, data[1]) : found
   if (config !== undefined && imported.format !== 'artillery')
     throw new AppError('bad-input', '--config applies only to k6 and Artillery scripts.', { hint: 'Remove it.' })
   // In formats without environments, the name must have meant a file. Reading it reports that it is missing.
-  if (name !== undefined && !WITH_ENVIRONMENTS.has(imported.format)) await readSource(name)
+  if (name !== undefined && imported.namedEnvironments === undefined) await readSource(name)
+  if (ownFile !== undefined && !isCollectionFormat(imported.format))
+    throw new AppError('bad-input', `--env: ${ownFile.path} applies only to the collection that it belongs to.`, {
+      hint: 'Open that collection, or give single values: --env NAME=VALUE',
+    })
   const unused = {
     values: Object.fromEntries([...values].filter(([one]) => !mayUse(imported, [one], [...texts, ...files]))),
     files: paths.filter(
@@ -102,7 +107,9 @@ export async function importedFrom(
     ),
   }
   const whole = withGiven(imported, values)
-  return { ...whole, unused, secretsOfFiles: secretsFrom(files, whole.spec, [text, configText ?? ''], values) }
+  // A collection reads its environments and `.env` by itself.
+  const read = isCollectionFormat(whole.format) ? [...files, ...texts] : files
+  return { ...whole, unused, secretsOfFiles: secretsFrom(read, whole.spec, [text, configText ?? ''], values) }
 }
 
 /**
@@ -113,7 +120,7 @@ function secretsFrom(
   files: readonly string[],
   { env = {} }: TaskSpec,
   texts: readonly string[],
-  given: ReadonlyMap<string, string>,
+  given: GivenEnvironments['values'],
 ): string[] {
   if (files.length === 0) return []
   const isIn = (all: readonly string[], value: string): boolean =>
@@ -146,6 +153,7 @@ export async function importWithFiles(input: ImportInput, source: string): Promi
   const imported = await importText(input, (path, max) => readNamed(resolveWritten(folder, path), max), {
     readPart: referencedFileReader(source, folder),
     readCode: codeFileReader([source], folder),
+    place: placeOf(source),
   })
   const { spec, format } = imported
   if (format === undefined || spec.data === undefined) return imported
@@ -192,10 +200,6 @@ function withDataFile(imported: Imported, file: FlaggedData): Imported {
   return { ...imported, spec: { ...imported.spec, data: Object.fromEntries(data) as Record<string, DataSpec> } }
 }
 
-/** Formats whose files contain environments. */
-const WITH_ENVIRONMENTS: ReadonlySet<Imported['format']> = new Set(['artillery', 'insomnia'])
-const PAIR = /^([A-Za-z_][\w.-]*)=([^]*)$/
-
 /** Converts the values to the JSON of a Postman environment. */
 function environmentOf(values: ReadonlyMap<string, string>): string {
   const entries = [...values].map(([key, value]) => ({ key, value }))
@@ -231,7 +235,7 @@ export async function readPlan(
       ? found
       : await importedFrom(text, source, found.format === 'openapi' ? flags : { ...flags, server: origin }, origin)
   requireServer(imported)
-  const spec = withDataPaths(imported.spec, flags.config ?? source, source === '-' ? '.' : dirname(source))
+  const spec = withDataPaths(imported.spec, flags.config ?? source, source === '-' ? '.' : baseOf(source))
   const env = Object.entries(spec.env ?? {})
   const isNeeded = ([name, value]: [string, string]): boolean =>
     value === '' && spec.imported?.empty?.includes(name) !== true
@@ -245,6 +249,8 @@ export async function readPlan(
   const isUnset = ({ sentence: { key, params } }: Imported['skipped'][number]): boolean =>
     key.endsWith('.processor-variable') && environmentValue(String(params['name'])) === undefined
   notes.push(...importWarnings(imported.skipped.filter((one) => !isGiven(one) && !isUnset(one))))
+  if (imported.environment !== undefined && (given.env ?? []).every((one) => one.includes('=')))
+    notes.push(problem('--env', msg('start.onlyEnvironment', { name: imported.environment })))
   const { values, files } = imported.unused
   if (files.length > 0) notes.push(problem('--env', msg('flags.variable', { names: files.join(', ') })))
   // Other flags may use these values. If not, they are reported as for any task.
@@ -258,6 +264,10 @@ export async function readPlan(
   return { ...withLeftOut(spec, []), load, env: Object.fromEntries(env.filter((entry) => !isNeeded(entry))) }
 }
 
+function baseOf(source: string): string {
+  return isFolderPath(source) ? source : dirname(source)
+}
+
 function originOf(target: string | undefined): string | undefined {
   const read = readTargetUrl(target ?? '')
   return read.ok ? URL.parse(read.url)?.origin : undefined
@@ -269,7 +279,8 @@ function lacksServer({ skipped }: Imported): boolean {
   return skipped.some(({ sentence }) => WITHOUT_SERVER.test(sentence.key))
 }
 
-function requireServer({ skipped, format }: Imported): void {
+function requireServer(imported: Imported): void {
+  const { skipped, format } = imported
   const found = skipped.find(({ sentence }) => WITHOUT_SERVER.test(sentence.key))
   if (found === undefined) return
   if (found.sentence.key.endsWith('.variable-host'))
@@ -278,10 +289,10 @@ function requireServer({ skipped, format }: Imported): void {
       `Nothing was sent. A host cannot come from a data file, a response or a variable without a value (${found.what}).`,
       { hint: 'Add the server: --server URL' },
     )
-  const isCollection = format === 'postman' || format === 'insomnia'
+  const isCollection = isPostmanLike(format) || format === 'insomnia'
   const name = found.sentence.key.endsWith('.host-value') ? found.sentence.params['name'] : undefined
   const environment = isCollection
-    ? ', or the exported environment (--env FILE)'
+    ? `, or ${environmentHint(imported)}`
     : name === undefined
       ? ''
       : `, or the host: --env ${name}=VALUE`
@@ -331,15 +342,22 @@ export function withDataPaths(spec: TaskSpec, source: string, folder: string): T
 
 function foundBeside(path: string, source: string): string {
   if (existsSync(path)) return path
-  return ['.', dirname(source)].map((folder) => resolveWritten(folder, path)).find(existsSync) ?? path
+  return ['.', baseOf(source)].map((folder) => resolveWritten(folder, path)).find(existsSync) ?? path
 }
 
 const PROCESSOR_NOT_LOADED = /\.processor-(?:package|built-in|unreadable|syntax|elsewhere)$/
 
-function valuesMissing({ format, skipped }: Imported, names: readonly string[]): AppError {
+function environmentHint({ format, namedEnvironments: names = [], environment }: Imported): string {
+  if (!isCollectionFormat(format)) return 'the exported environment (--env FILE)'
+  const others = names.filter((name) => name !== environment).map((name) => `--env ${quoteForAnyShell(name)}`)
+  return others.length === 0 ? 'an environment (--env FILE)' : `an environment of the collection (${others.join(', ')})`
+}
+
+function valuesMissing(imported: Imported, names: readonly string[]): AppError {
+  const { format, skipped } = imported
   const add =
-    format === 'postman' || format === 'insomnia'
-      ? `Add the exported environment (--env FILE), ${format === 'postman' ? 'a data file (--csv FILE), ' : ''}or single values`
+    isPostmanLike(format) || format === 'insomnia'
+      ? `Add ${environmentHint(imported)}, ${isPostmanLike(format) ? 'a data file (--csv FILE), ' : ''}or single values`
       : 'Add the values'
   const cause = skipped.some(({ sentence }) => sentence.key.endsWith('.script'))
     ? 'They may be set by code of the file, which is not executed; "stampede import" lists it. '

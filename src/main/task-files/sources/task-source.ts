@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { lineAt } from '../../../shared/csv.ts'
@@ -12,6 +12,7 @@ import { isK6Script, isScriptName } from '../../../shared/imports/k6-script.ts'
 import { encodingNotes, unknownEncodingProblem, unreadableNotes } from '../../../shared/task/data/data-text.ts'
 import { decode, detectEncoding, unreadableIn } from '../../../shared/task/data/encoding.ts'
 import { TASK_SCHEMA } from '../../../shared/task/task.ts'
+import { requestFileOf } from '../../imports/collection-kinds.ts'
 import { MAX_OF_RECORDING, readBytes, readNamed } from './named-files.ts'
 import type { RunFlags } from './run-flags.ts'
 import { isRecord } from '../../../shared/records.ts'
@@ -43,7 +44,7 @@ interface SourceFlags extends RunFlags {
   variables?: Record<string, string> | undefined
 }
 
-/** What `run` executes: a URL, the path of a task file, `-` for standard input, or the fields of a task. */
+/** What `run` executes: a URL, the path of a task file or of a collection, `-` for standard input, or the fields of a task. */
 export type Target = string | RawTask | undefined
 
 /** Like `Object.assign()`, but skips undefined values. */
@@ -92,6 +93,7 @@ async function fieldsOfTarget(target: Target, flags: SourceFlags, notes: Problem
     throw new AppError('bad-input', 'The test target is missing.', {
       hint: 'Add a URL, a task file or --curl, e.g. stampede run http://localhost:8080/ -r 500 -d 30s',
     })
+  if (target !== '-' && isFolder(target)) return planIn('', target, flags, notes)
   if (isScript(target) && !(await isCopied(target)))
     return withOwnFlags({ script: target }, `${target} is a k6 script`, flags)
   if (target === '-') return taskIn(await buffer(process.stdin), '-', flags, notes)
@@ -146,8 +148,12 @@ export function isScript(target: string): boolean {
   return isScriptName(target) && !target.includes('://')
 }
 
+function isFolder(target: string): boolean {
+  return !target.includes('://') && existsSync(target) && statSync(target).isDirectory()
+}
+
 function looksLikeFile(target: string): boolean {
-  return /\.(ya?ml|json|jmx|har|tar)$/i.test(target) && !/^[a-z]+:\/\//i.test(target)
+  return /\.(ya?ml|json|jmx|har|tar|bru|http)$/i.test(target) && !/^[a-z]+:\/\//i.test(target)
     ? true
     : existsSync(target) && !target.includes('://')
 }
@@ -184,18 +190,24 @@ async function taskIn(bytes: Uint8Array, source: string, flags: SourceFlags, not
   const content = isPacked(bytes)
     ? await textOfFile(new Blob([bytes as BlobPart]), basename(name), MAX_OF_RECORDING)
     : savedText(bytes, name, notes)
+  if (requestFileOf(source === '-' ? '' : basename(source), content) !== null)
+    return planIn(content, source, flags, notes)
   if (isK6Script(content)) {
     const task = { script: source === '-' ? 'stdin.js' : resolve(source), [SCRIPT_TEXT]: content }
     return withOwnFlags(task, `${name} is a k6 script`, flags)
   }
-  if (isForeignPlan(content) || isRequestList(content) || isHttpFile(content)) {
-    const { readPlan } = await import('./imported.ts')
-    // An import fills in the hosts, so it needs these values now. The others are applied to the task.
-    const pairs = [...Object.entries(flags.variables ?? {}).map((pair) => pair.join('=')), ...(flags.var ?? [])]
-    const addresses = pairs.filter((pair) => ADDRESS.test(/^[A-Za-z_][\w.-]*=(.*)/.exec(pair)?.[1] ?? ''))
-    return readPlan(content, source, { ...flags, config: flags.k6?.['config']?.at(-1) }, notes, addresses)
-  }
+  if (isForeignPlan(content) || isRequestList(content) || isHttpFile(content))
+    return planIn(content, source, flags, notes)
   return withOwnFlags(await parseText(content, name), `${name} is a task`, flags)
+}
+
+/** Imports a file of another tool, or with an empty text the folder of a collection. */
+async function planIn(content: string, source: string, flags: SourceFlags, notes: Problem[]): Promise<RawTask> {
+  const { readPlan } = await import('./imported.ts')
+  // An import fills in the hosts, so it needs these values now. The others are applied to the task.
+  const pairs = [...Object.entries(flags.variables ?? {}).map((pair) => pair.join('=')), ...(flags.var ?? [])]
+  const addresses = pairs.filter((pair) => ADDRESS.test(/^[A-Za-z_][\w.-]*=(.*)/.exec(pair)?.[1] ?? ''))
+  return readPlan(content, source, { ...flags, config: flags.k6?.['config']?.at(-1) }, notes, addresses)
 }
 
 function isTar(bytes: Uint8Array): boolean {
@@ -224,6 +236,7 @@ function nameOf(url: string): string {
 
 /** The base of relative paths in a task: the folder of the task file, otherwise the current folder. */
 function folderOf(target: Target): string {
+  if (typeof target === 'string' && isFolder(target)) return resolve(target)
   return typeof target === 'string' && target !== '-' && !isScript(target) && looksLikeFile(target)
     ? dirname(resolve(target))
     : process.cwd()

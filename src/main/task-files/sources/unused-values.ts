@@ -1,4 +1,5 @@
 import type { Imported } from '../../../shared/contract/contract.ts'
+import { COLLECTION_FORMATS } from '../../../shared/imports/collection-formats.ts'
 import { hasCode } from '../../../shared/task/code.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { escaped } from '../../imports/common/extractions.ts'
@@ -6,7 +7,14 @@ import { flaggedData, type DataFlags } from './data-flags.ts'
 
 /** Finds the values of `--env` and `--csv` that have no effect. Any mention of a name counts as a use. */
 
-const WITH_VARIABLES: readonly Imported['format'][] = ['postman', 'insomnia', 'artillery', 'jmeter', 'taurus']
+const WITH_VARIABLES: readonly Imported['format'][] = [
+  'postman',
+  'insomnia',
+  'artillery',
+  'jmeter',
+  'taurus',
+  ...COLLECTION_FORMATS,
+]
 
 /**
  * Whether an import may use one of these variables. Most values are written into its requests or its load.

@@ -55,6 +55,9 @@ export const imports = {
   'imports.format.artillery': 'Artillery',
   'imports.format.insomnia': 'Insomnia',
   'imports.format.taurus': 'Taurus',
+  'imports.format.postman-yaml': 'Postman',
+  'imports.format.bruno': 'Bruno',
+  'imports.format.http': 'an .http file',
   'imports.skipped.browser': 'Only a browser sends this.',
   'imports.skipped.automatic': 'This is set automatically.',
   'imports.skipped.removed': 'It removes a header that is not sent anyway.',
@@ -289,7 +292,24 @@ export const imports = {
   'import.tooDeep': 'The file is nested more than {most} levels deep.',
   'import.exportFileAgain': 'Export the file again.',
   'import.formats':
-    'You can import: a curl command, HAR, OpenAPI 3, Swagger 2, Postman collection v2, Insomnia export, k6 options as JSON, vegeta targets, a list of URLs, an access log, JMeter test plan, Artillery test script, Taurus configuration.',
+    'You can import: a curl command, HAR, OpenAPI 3, Swagger 2, Postman collection v2 or folder, Bruno collection, .http file, Insomnia export, k6 options as JSON, vegeta targets, a list of URLs, an access log, JMeter test plan, Artillery test script, Taurus configuration.',
+  'collection.none': 'The folder {folder} contains no collection.',
+  'collection.kinds':
+    "Open a folder with Postman's YAML files or a Bruno collection, one of their requests, or an .http file.",
+  'collection.exported': 'Open an exported collection by its own name, such as {path}.',
+  'collection.several': 'The folder {folder} contains {n} collections.',
+  'collection.chooseOne': 'Open one of them by its path.',
+  'collection.otherFormat': 'This file has no requests in the format {format}.',
+  'collection.unreadable': 'Cannot read {path}: {reason}.',
+  'collection.tooLarge':
+    'The folder is too large: an import looks at {entries} names, and reads {files} files with {size} MiB.',
+  'collection.tooManyFiles': 'The folder has more than {most} files.',
+  'collection.openPart': 'Open the folder of the collection itself, or one of the folders in it.',
+  'collection.environmentUnknown': 'The collection has no environment "{name}".',
+  'imports.skipped.environment-open':
+    'None of these environments is used. Choose one: --env "{name}". In the console, open "Choose requests…".',
+  'imports.skipped.no-collection':
+    'Its collection was not found, so the variables, headers, authentication and scripts of that are missing. Open the whole folder.',
   'import.jmeter': 'a JMeter test plan',
   'import.artillery': 'an Artillery test script',
   'artillery.invalid': 'This Artillery file contains no scenarios.',

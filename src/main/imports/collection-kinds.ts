@@ -1,0 +1,31 @@
+import { COLLECTION_FORMATS, type CollectionFormat } from '../../shared/imports/collection-formats.ts'
+import type { CollectionKind } from './collections/reader.ts'
+
+/** The tools whose files are read as a collection. Each has a folder in `collections`, with its signs and its reader. */
+export const COLLECTION_KINDS: Readonly<Partial<Record<CollectionFormat, CollectionKind>>> = {}
+
+export function collectionKinds(only?: CollectionFormat): (CollectionKind & { format: CollectionFormat })[] {
+  return COLLECTION_FORMATS.filter((format) => (only ?? format) === format).flatMap((format) => {
+    const kind = COLLECTION_KINDS[format]
+    return kind === undefined ? [] : [{ ...kind, format }]
+  })
+}
+
+/**
+ * The format of a file with requests, and the name under which its reader gets it. Null for any other file.
+ * @param name empty for a text that has none.
+ */
+export function requestFileOf(
+  name: string,
+  text: string,
+  only?: CollectionFormat,
+): { format: CollectionFormat; name: string } | null {
+  const kinds = collectionKinds(only)
+  const byName = name === '' ? undefined : kinds.find(({ isFile }) => isFile(name, () => text))
+  if (byName !== undefined) return { format: byName.format, name }
+  const [byText = null] = kinds.flatMap(({ format, nameOfText }) => {
+    const given = nameOfText(text)
+    return given === null ? [] : [{ format, name: given }]
+  })
+  return byText
+}

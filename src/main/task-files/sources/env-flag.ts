@@ -1,0 +1,34 @@
+import { existsSync } from 'node:fs'
+import { isFolderPath, readSource } from './import-source.ts'
+
+/** What `--env` means for the file of another tool. */
+export interface GivenEnvironments {
+  values: ReadonlyMap<string, string>
+  /** Of an environment in the imported file, or in the folder of its collection. */
+  name: string | undefined
+  /** The files with variables, and their texts. */
+  paths: string[]
+  files: string[]
+  /** An environment that only the reader of its collection understands. */
+  ownFile: { path: string; text: string } | undefined
+}
+
+const PAIR = /^([A-Za-z_][\w.-]*)=([^]*)$/
+const LIKE_PATH = /[\\/]|\.(?:json|ya?ml|bru)$/i
+
+/** Throws AppError `bad-input` for a file that cannot be read. */
+export async function givenEnvironments(env: readonly string[]): Promise<GivenEnvironments> {
+  const isFile = (one: string): boolean => existsSync(one) && !isFolderPath(one)
+  const pairs = env.filter((one) => PAIR.test(one) && !isFile(one)).map((one) => PAIR.exec(one)!)
+  const others = env.filter((one) => !PAIR.test(one) || isFile(one))
+  const name = others.find((one) => !LIKE_PATH.test(one) && !isFile(one))
+  const own = others.find((one) => /\.bru$|(?:^|[\\/])environments[\\/][^\\/]+(?<!\.environment)\.yml$/i.test(one))
+  const paths = others.filter((one) => one !== name && one !== own)
+  return {
+    values: new Map(pairs.map(([, key, value]) => [key!, value!])),
+    name,
+    paths,
+    files: await Promise.all(paths.map(readSource)),
+    ownFile: own === undefined ? undefined : { path: own, text: await readSource(own) },
+  }
+}
