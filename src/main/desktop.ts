@@ -58,6 +58,7 @@ async function start(): Promise<void> {
     showData: () => void shell.openPath(dataDir),
     showManual: () => showManual(),
     openFiles: () => void dialogs.chooseFiles().then((paths) => opening.addFiles(paths)),
+    importFolder: () => void dialogs.chooseCollection().then((paths) => opening.addFiles(paths)),
     openFolder: () => changeFolder('project.open'),
     closeFolder: () => changeFolder('project.close'),
     installCommand: () => void installCommand(dialogs, text()),
@@ -81,6 +82,7 @@ async function start(): Promise<void> {
   handle('opened', () => opening.take())
   handle('chosen', (path) => void opening.chosen.add(String(path)))
   handle('save', (file) => saveFile(file, dialogs, text()))
+  handle('chooseCollection', system.importFolder)
   handle('showData', system.showData)
   runs.onChange(lowerWindowPriority)
   showRunsInSystem(runs, () => settings)

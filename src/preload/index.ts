@@ -28,6 +28,9 @@ contextBridge.exposeInMainWorld('stampede', {
     take()
     return listen(CHANNELS.opened, take)
   },
+  async chooseCollection(): Promise<void> {
+    await ipcRenderer.invoke(CHANNELS.chooseCollection)
+  },
   async showData(): Promise<void> {
     await ipcRenderer.invoke(CHANNELS.showData)
   },

@@ -61,6 +61,10 @@ export class Dialogs {
     return this.#open({ title, filters, properties: ['openFile', 'multiSelections'] })
   }
 
+  chooseCollection(): Promise<string[]> {
+    return this.#open({ title: this.#words().importFolderTitle, properties: ['openDirectory'] })
+  }
+
   async chooseFolder(): Promise<string | null> {
     const title = this.#words().openFolderTitle
     return (await this.#open({ title, properties: ['openDirectory', 'createDirectory'] }))[0] ?? null

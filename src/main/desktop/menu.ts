@@ -10,6 +10,8 @@ const SEPARATOR: Item = { type: 'separator' }
 interface SystemActions {
   /** Lets the user choose files, and opens them. */
   openFiles: () => void
+  /** Lets the user choose the folder of a collection. */
+  importFolder: () => void
   openFolder: () => void
   closeFolder: () => void
   showData: () => void
@@ -64,12 +66,17 @@ function appMenu(text: Words, { installCommand }: SystemActions): Item {
   }
 }
 
-function fileMenu(text: Words, { openFiles, openFolder, closeFolder }: SystemActions, mac: boolean): Item {
+function fileMenu(
+  text: Words,
+  { openFiles, importFolder, openFolder, closeFolder }: SystemActions,
+  mac: boolean,
+): Item {
   const own: Item[] = [
     action(text.newTask, 'CmdOrCtrl+N', 'new-task'),
     action(text.newFromClipboard, 'CmdOrCtrl+Shift+V', 'new-from-clipboard'),
     action(text.record, undefined, 'record'),
     { id: 'open-files', label: text.openFile, accelerator: 'CmdOrCtrl+O', click: openFiles },
+    { id: 'import-folder', label: text.importFolder, click: importFolder },
     { id: 'open-folder', label: text.openFolder, accelerator: 'CmdOrCtrl+Shift+O', click: openFolder },
     { id: 'close-folder', label: text.closeFolder, click: closeFolder },
     SEPARATOR,

@@ -58,6 +58,7 @@ async function read(path: string): Promise<Opened> {
   const name = basename(path)
   const isRun = isStoredRunName(name)
   try {
+    if ((await stat(path)).isDirectory()) return { kind: 'folder', name, path }
     if (isRun) checkRunSize(name, (await stat(path)).size)
     const text = isRun ? decodeText(await readFile(path)) : await textOfFile(await openAsBlob(path), name)
     return { kind: 'file', name, text, path }

@@ -11,6 +11,8 @@ declare global {
       pathOf(file: File): string | undefined
       /** Asks where to save a file. Resolves with its path, or with null if it was not saved. */
       save(name: string, content: ArrayBuffer): Promise<string | null>
+      /** Asks for the folder of a collection, which then arrives through `onOpened`. */
+      chooseCollection(): Promise<void>
       showData(): Promise<void>
       onOpened(listener: (opened: Opened[]) => void): () => void
     }

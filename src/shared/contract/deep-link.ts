@@ -19,6 +19,8 @@ export type DeepLink =
 export type Opened =
   | { kind: 'link'; link: DeepLink }
   | { kind: 'file'; name: string; text: string; path: string }
+  /** It may hold a collection. */
+  | { kind: 'folder'; name: string; path: string }
   /** A file that cannot be read. */
   | { kind: 'refused'; error: WireError }
 

@@ -14,6 +14,8 @@ export const CHANNELS = {
   showData: 'stampede:show-data',
   /** (path) of a file that the user has dropped or picked. Imports may then read the files that it names. */
   chosen: 'stampede:chosen',
+  /** () asks for the folder of a collection, and passes it on as `opened`. */
+  chooseCollection: 'stampede:choose-collection',
   /** ({ name, content }) → the path under which the user has saved it, or null. */
   save: 'stampede:save',
 } as const

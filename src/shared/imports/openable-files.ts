@@ -18,6 +18,7 @@ export const OPENABLE = [
   'ps1',
   'txt',
   'http',
+  'rest',
   'bru',
   'csv',
   'gz',

@@ -13,6 +13,7 @@ vi.mock('electron', () => ({ BrowserWindow: Window, Menu: {} }))
 type Item = ReturnType<typeof menusOf>[number]
 const system = {
   openFiles: vi.fn(),
+  importFolder: vi.fn(),
   openFolder: vi.fn(),
   closeFolder: vi.fn(),
   showData: vi.fn(),

@@ -11,6 +11,8 @@ import { useBridge } from '../stores/bridge.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useOpening, type Progress } from '../stores/opening.ts'
 import { useTasks } from '../stores/tasks.ts'
+import { isRequestFileName } from './given-files.ts'
+import { useOpenCollection } from './use-open-collection.ts'
 import { isCommand, usePaste } from './use-paste.ts'
 
 /** A file that is named like a script may instead contain requests copied from a browser. */
@@ -37,11 +39,12 @@ export function useOpenFiles(): {
   openTexts: (read: readonly ReadFile[]) => Promise<void>
 } {
   const [notices, tasks, opening, openOne] = [useNotices(), useTasks(), useOpening(), useOpenOne()]
-  const { openText, openScript } = usePaste()
+  const [{ openText, openScript }, { openPicked }] = [usePaste(), useOpenCollection()]
 
   /** Postman environments are kept, so that they apply to a collection opened with, before or after them. */
-  async function openRead(read: readonly ReadFile[], { signal, converting }: Progress): Promise<void> {
+  async function openRead(opened: readonly ReadFile[], { signal, converting }: Progress): Promise<void> {
     converting()
+    const read = withoutNeighbours(opened)
     if (read.some(isScript)) return reportErrors(signal, () => openScript(scriptInputOf(read, isScript), signal))
     const environments = read.filter(({ text }) => isPostmanEnvironmentText(text)).map(({ text }) => text)
     const all = read.filter(({ text }) => !environments.includes(text))
@@ -60,6 +63,12 @@ export function useOpenFiles(): {
   }
 
   async function openFiles(list: readonly File[]): Promise<void> {
+    // A browser cannot look for the environments and bodies around a request file, so they come with it.
+    if (window.stampede === undefined && list.length > 1 && list.some(({ name }) => isRequestFileName(name))) {
+      const rows = list.filter(({ name }) => isRowsName(name))
+      const read = rows.map(async (file) => ({ name: file.name, text: await textOfFile(file, file.name) }))
+      return Promise.all(read).then((beside) => openPicked(list, beside), notices.showError)
+    }
     await opening.follow(namesOf(list), async (progress) => {
       if (list.some(({ name }) => isScriptName(name)) && (await openWithScript(list, progress))) return
       const read: ReadFile[] = []
@@ -87,6 +96,12 @@ export function useOpenFiles(): {
   }
 
   return { openFiles, openTexts }
+}
+
+/** The import of a request file reads these from the disk by itself. */
+function withoutNeighbours(read: readonly ReadFile[]): readonly ReadFile[] {
+  const isNeighbour = ({ name }: ReadFile): boolean => /^\.env\b|\.env\.json$|^bruno\.json$/i.test(name)
+  return read.some(({ name }) => isRequestFileName(name)) ? read.filter((one) => !isNeighbour(one)) : read
 }
 
 /** Returns a function that opens one file, as a run or as a task. */

@@ -68,6 +68,8 @@ export function usePaste(): {
   openText: (text: string, from?: Source) => Promise<boolean>
   openScript: (script: ScriptInput, signal?: AbortSignal) => Promise<void>
   parseText: (text: string) => Promise<Pasted | null>
+  /** @param mayExist asks whether it updates the task with its name. */
+  open: (parsed: Pasted, mayExist: boolean) => Promise<void>
 } {
   const [tasks, notices, router, opening] = [useTasks(), useNotices(), useRouter(), useOpening()]
   const { parseText, readScript } = useParsing()
@@ -112,7 +114,7 @@ export function usePaste(): {
     }
   }
 
-  return { fromClipboard, openText, openScript, parseText }
+  return { fromClipboard, openText, openScript, parseText, open }
 }
 
 /** Converts texts and scripts to tasks, without opening them. */

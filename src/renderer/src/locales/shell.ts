@@ -66,10 +66,11 @@ export const shellText = {
 
   'drop.here': { en: 'Drop to open', 'zh-CN': '松开即可打开' },
   'drop.kinds': {
-    en: 'k6 scripts, cURL commands and HAR, OpenAPI, Postman, Insomnia, JMeter, Artillery, Taurus or task files become tasks. A .stampede file opens a saved run. Nothing is started.',
+    en: 'k6 scripts, cURL commands and HAR, OpenAPI, Postman, Bruno, .http, Insomnia, JMeter, Artillery, Taurus or task files become tasks, and so does the folder of a collection. A .stampede file opens a saved run. Nothing is started.',
     'zh-CN':
-      'k6 脚本、cURL 命令以及 HAR、OpenAPI、Postman、Insomnia、JMeter、Artillery、Taurus 或任务文件会成为任务；.stampede 文件会打开已保存的运行。不会启动任何压测。',
+      'k6 脚本、cURL 命令以及 HAR、OpenAPI、Postman、Bruno、.http、Insomnia、JMeter、Artillery、Taurus、任务文件或集合文件夹会成为任务；.stampede 文件会打开已保存的运行。不会启动任何压测。',
   },
+  'collections.title': { en: 'Which collection in {name}?', 'zh-CN': '打开 {name} 中的哪个集合？' },
   'drop.opening': { en: 'Opening {name}', 'zh-CN': '正在打开 {name}' },
   'drop.reading': { en: '{share}% of {size} read', 'zh-CN': '已读取 {size} 的 {share}%' },
   'drop.converting': { en: 'Converting…', 'zh-CN': '正在转换…' },

@@ -22,6 +22,8 @@ import OpeningDialog from './OpeningDialog.vue'
 import { usePalette } from './palette.ts'
 import ShortcutSheet from './ShortcutSheet.vue'
 import { useDesktop } from './use-desktop.ts'
+import { useOpenCollection } from '../composables/use-open-collection.ts'
+import CollectionsDialog from './CollectionsDialog.vue'
 import ReimportDialog from './ReimportDialog.vue'
 import { useEnvironments } from '../stores/environments.ts'
 import { shortAchieved } from '../../../shared/results/views/rate-units.ts'
@@ -34,6 +36,7 @@ const router = useRouter()
 const bridge = useBridge()
 const { fromClipboard } = usePaste()
 const { openFiles } = useOpenFiles()
+const { openDropped } = useOpenCollection()
 const isSheetOpen = ref(false)
 const isPaletteOpen = ref(false)
 const { t, language } = useText()
@@ -137,8 +140,9 @@ useShortcuts({
       <RouterView />
     </main>
     <NoticeStack />
-    <DropTarget @files="openFiles" />
+    <DropTarget @files="openFiles" @folder="openDropped" />
     <OpeningDialog />
+    <CollectionsDialog />
     <ReimportDialog />
     <!-- A closed palette gets no entries, because building them is slow with thousands of tasks. -->
     <CommandPalette v-model:open="isPaletteOpen" :entries="isPaletteOpen ? entries : []" />

@@ -3,10 +3,10 @@ import { onBeforeUnmount, onMounted, ref } from 'vue'
 import { useText } from '../locales/use-text.ts'
 
 /**
- * Accepts files dropped anywhere on the window, and shows a hint while they are dragged over it. An element that
+ * Accepts files and folders dropped anywhere on the window, and shows a hint while they are dragged over it. An element that
  * handles dropped files itself opts out by calling `preventDefault`.
  */
-const emit = defineEmits<{ files: [files: File[]] }>()
+const emit = defineEmits<{ files: [files: File[]]; folder: [entry: FileSystemDirectoryEntry, file: File | null] }>()
 const { t } = useText()
 const above = ref(false)
 const hasFiles = (event: DragEvent): boolean => event.dataTransfer?.types.includes('Files') === true
@@ -23,7 +23,9 @@ function drop(event: DragEvent): void {
   above.value = false
   if (!hasFiles(event) || event.defaultPrevented) return
   event.preventDefault()
-  emit('files', [...(event.dataTransfer?.files ?? [])])
+  const folder = [...(event.dataTransfer?.items ?? [])].find((item) => item.webkitGetAsEntry()?.isDirectory)
+  if (folder === undefined) emit('files', [...(event.dataTransfer?.files ?? [])])
+  else emit('folder', folder.webkitGetAsEntry() as FileSystemDirectoryEntry, folder.getAsFile())
 }
 onMounted(() => {
   window.addEventListener('dragover', over)

@@ -4,6 +4,7 @@ import type { DeepLink, Opened } from '../../../shared/contract/deep-link.ts'
 import type { MenuAction } from '../../../shared/contract/desktop-channels.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
+import { useOpenCollection } from '../composables/use-open-collection.ts'
 import { useOpenFiles } from '../composables/use-open-files.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
@@ -40,7 +41,7 @@ const SHORTCUTS: Record<Exclude<MenuAction, 'record'>, { key: string; ctrlKey?: 
  */
 export function useDesktop(): void {
   const [tasks, settings, notices, router] = [useTasks(), useSettings(), useNotices(), useRouter()]
-  const { openTexts } = useOpenFiles()
+  const [{ openTexts }, { openPath }] = [useOpenFiles(), useOpenCollection()]
   const stops: ((() => void) | undefined)[] = []
   onMounted(() => {
     stops.push(
@@ -56,6 +57,7 @@ export function useDesktop(): void {
   async function open(opened: readonly Opened[]): Promise<void> {
     for (const one of opened)
       if (one.kind === 'link') await openLink(one.link).catch(notices.showError)
+      else if (one.kind === 'folder') await openPath(one.name, one.path)
       else if (one.kind === 'refused') notices.showError(AppError.from(one.error))
     await openTexts(opened.filter((one) => one.kind === 'file'))
   }

@@ -28,6 +28,10 @@ export const useOpening = defineStore('opening', () => {
   const shown = ref<Opening[]>([])
   /** Imports whose task exists already. They wait for the user's choice. */
   const repeated = shallowRef<{ imported: Pasted; task: Task }[]>([])
+  /** The collections in a folder, of which the user has to choose one. */
+  const collections = shallowRef<{ name: string; paths: string[]; choose: (path: string) => Promise<void> } | null>(
+    null,
+  )
 
   /**
    * Runs `work` and shows its progress, unless it finishes quickly. Errors are ignored after the user has cancelled.
@@ -59,7 +63,7 @@ export const useOpening = defineStore('opening', () => {
     }
   }
 
-  return { shown, repeated, follow }
+  return { shown, repeated, collections, follow }
 })
 
 /** Counts the bytes that are read from its streams, and ends them when the signal is aborted. */

@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
-import type { Input, Imported, TaskRow } from '../../../shared/contract/contract.ts'
+import type { Input, Imported, ImportInput, TaskRow } from '../../../shared/contract/contract.ts'
 import type { FileBeside } from '../../../shared/imports/data-files.ts'
 import type { Task, TaskStatus } from '../../../shared/task/task.ts'
 import { useBridge } from './bridge.ts'
@@ -16,8 +16,12 @@ const LIVE: ReadonlySet<TaskStatus> = new Set(['pending-run', 'running', 'pendin
 const MAX_ENVIRONMENTS = 5
 
 /** An imported task. The source `text` is kept if the user can still choose among its requests or servers. */
+/** The folder of a collection: its path in the desktop app, or its files in a browser. */
+export type CollectionFolder = Pick<ImportInput, 'path' | 'files' | 'collection'>
+
 export interface Pasted extends Imported {
   text?: string
+  folder?: CollectionFolder
   /** The path of the imported file, in the desktop app. */
   path?: string
   /** The id of the task that the user has chosen to update with this import. */

@@ -35,7 +35,7 @@ const examples = useExamples()
 const guide = computed(() =>
   manualUrl({ page: settings.language === 'zh-CN' ? 'guide/first-test.zh-CN' : 'guide/app', anchor: '' }),
 )
-const picker = useTemplateRef<{ open: () => void }>('picker')
+const picker = useTemplateRef<{ open: () => void; openFolder: () => void }>('picker')
 const button = useTemplateRef<{ $el: HTMLElement }>('button')
 const demoUrl = ref('')
 const url = ref('')
@@ -131,6 +131,9 @@ useShortcuts({ 'mod+Enter': () => void run() })
         </button>
         <button type="button" class="link" data-testid="open-file" @click="picker?.open()">
           {{ t('first.open') }}
+        </button>
+        <button type="button" class="link" data-testid="open-collection" @click="picker?.openFolder()">
+          {{ t('first.openCollection') }}
         </button>
         <OpenFilePicker ref="picker" />
         <button type="button" class="link" data-testid="record" @click="router.push({ name: 'record' })">

@@ -2,7 +2,7 @@
 import { computed, ref, useTemplateRef } from 'vue'
 import { useRouter } from 'vue-router'
 import type { Task } from '../../../shared/task/task.ts'
-import ActionMenu from '../components/ActionMenu.vue'
+import ActionMenu, { type MenuItem } from '../components/ActionMenu.vue'
 import { useExamples } from '../composables/use-examples.ts'
 import AppButton from '../components/AppButton.vue'
 import EmptyState from '../components/EmptyState.vue'
@@ -40,7 +40,11 @@ const { t } = useText()
 const { fromClipboard } = usePaste()
 const filter = ref('')
 const examples = useExamples()
-const picker = useTemplateRef<{ open: () => void }>('picker')
+const picker = useTemplateRef<{ open: () => void; openFolder: () => void }>('picker')
+const imports = (): MenuItem[] => [
+  { label: t('tasks.importFile'), run: () => picker.value?.open() },
+  { label: t('tasks.importFolder'), run: () => picker.value?.openFolder() },
+]
 const search = useTemplateRef<{ focus: () => void }>('search')
 
 const shown = computed(() => {
@@ -112,7 +116,7 @@ useShortcuts({ 'mod+f': () => search.value?.focus() })
         <AppButton v-if="tasks.project.canChoose" data-testid="open-folder" @click="project.open">{{
           t('folder.open')
         }}</AppButton>
-        <AppButton data-testid="import-button" @click="picker?.open()">{{ t('tasks.import') }}</AppButton>
+        <div data-testid="import-menu"><ActionMenu opener="text" :label="t('tasks.import')" :items="imports" /></div>
         <OpenFilePicker ref="picker" />
         <AppButton @click="fromClipboard">{{ t('tasks.paste') }}</AppButton>
         <AppButton data-testid="record" @click="router.push({ name: 'record' })">{{ t('record.record') }}</AppButton>

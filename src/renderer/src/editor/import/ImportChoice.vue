@@ -63,7 +63,7 @@ function mark(marked: readonly string[], on: boolean): void {
 
 async function confirm(): Promise<void> {
   reading.value = true
-  const { text = '', environments, recording, path, beside = [] } = props.imported
+  const { text = '', environments, recording, path, folder, beside = [] } = props.imported
   const source = path === undefined ? {} : { path }
   const answer = bridge.invoke('import.parse', {
     ...inputOf(props.imported, {
@@ -74,6 +74,7 @@ async function confirm(): Promise<void> {
     }),
     ...withStartsOf(beside),
     ...source,
+    ...folder,
   })
   await reads.read(
     answer,
@@ -82,6 +83,7 @@ async function confirm(): Promise<void> {
         ...withFiles(imported, beside),
         ...source,
         text,
+        ...(folder === undefined ? {} : { folder }),
         ...(environments === undefined ? {} : { environments }),
         ...(recording === undefined ? {} : { recording }),
       })
@@ -119,7 +121,7 @@ async function confirm(): Promise<void> {
     <div v-if="environments.length > 1" class="server">
       <span aria-hidden="true">{{ t('import.environment') }}</span>
       <ChoiceSelect
-        :model-value="environment ?? NO_ENVIRONMENT"
+        :model-value="environment ?? imported.environment ?? NO_ENVIRONMENT"
         class="select"
         :options="environments"
         :label="t('import.environment')"

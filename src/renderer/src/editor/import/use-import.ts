@@ -1,5 +1,6 @@
 import { ref, shallowRef, watch } from 'vue'
 import type { ImportInput } from '../../../../shared/contract/contract.ts'
+import { isCollectionFormat } from '../../../../shared/imports/collection-formats.ts'
 import { usePaste } from '../../composables/use-paste.ts'
 import { useNotices } from '../../stores/notices.ts'
 import type { Pasted } from '../../stores/tasks.ts'
@@ -106,11 +107,13 @@ export function inputOf(
   // Exception: if all requests are selected and an environment is chosen, they are not listed, because the environment
   // can change their names.
   const isAll = environment !== undefined && requests.every((request) => chosen.has(request))
+  // The only environment of a collection is used unless it is turned down.
+  const none = environment === NO_ENVIRONMENT && isCollectionFormat(format) ? { environment: '' } : {}
   return {
     format: format ?? 'auto',
     text,
     ...(isAll ? {} : { select: requests.filter((request) => chosen.has(request)) }),
-    ...(environment === undefined || environment === NO_ENVIRONMENT ? {} : { environment }),
+    ...(environment === undefined || environment === NO_ENVIRONMENT ? none : { environment }),
     ...(to === '' ? {} : { server: to }),
     ...(environments === undefined ? {} : { environments }),
   }
