@@ -30,6 +30,7 @@ import { withoutUnmeasuredLogins } from '../../shared/task/running/unmeasured-lo
 import { msg } from '../../shared/messages/en/start.ts'
 import { ONCE, parseTemplate } from '../../shared/task/expressions/template-text.ts'
 import { withCommonHeaders } from '../../shared/task/workload/common-headers.ts'
+import { withAuthColumns } from '../../shared/task/secrets/auth-columns.ts'
 import { hasExecutor, highestInitialUser, usersInK6 } from '../../shared/task/scenarios/scenario-users.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import { stepNamesOf } from '../../shared/contract/thrown-paths.ts'
@@ -74,7 +75,7 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   )
   return {
     ...servers,
-    spec: forNodes(withRunValues(measured), written, environment),
+    spec: forNodes(withAuthColumns(withRunValues(measured)), written, environment),
     saved: withoutSecretsOf(environment, saved),
     ...(environment?.name && { environment: environment.name }),
     warnings: withoutSecrets([...executed.warnings, ...furtherUsers(measured)], placed),
