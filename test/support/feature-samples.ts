@@ -24,6 +24,7 @@ const ROWS = { csv: 'u.csv', mode: 'sequential', content: 'id\n1\n2\n' }
 const MONITOR = { name: 'db', url: 'http://db.test/metrics' }
 const LOGIN = { name: 'a', request: GET, extract: { id: '$.id' }, onFailure: 'continue' }
 const OAUTH = { type: 'oauth2', clientId: 'a', clientSecret: 'b', credentialsIn: 'header' }
+const AWS = { type: 'aws', accessKeyId: 'a', secretAccessKey: 'b', region: 'us-east-1', service: 's3' }
 
 const task = (fields: Fields): Written => ({ task: fields })
 const as = (named: string, sample: Written): Written => ({ ...sample, named })
@@ -284,6 +285,11 @@ export const SAMPLES: Sample[] = [
   }),
   ...of(4, 'worker', {
     'variable in a pause': as('{{step.id}}s', step({ thinkTime: '{{step.id}}s' })),
+    'auth.accessKeyId': task({ auth: AWS }),
+    'auth.secretAccessKey': as('accessKeyId', task({ auth: AWS })),
+    'auth.sessionToken': as('accessKeyId', step({ auth: { ...AWS, sessionToken: 'c' } })),
+    'auth.region': as('accessKeyId', task({ auth: AWS })),
+    'auth.service': as('accessKeyId', task({ auth: AWS })),
     'task.code': code({}),
     'script.withheldBytes': scriptField({ withheldBytes: 7e6 }),
     'code.shared': code({ shared: 'const a = 1' }),

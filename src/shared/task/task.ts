@@ -169,6 +169,19 @@ export type AuthSpec =
   | { type: 'bearer'; token: string }
   | { type: 'api-key'; name: string; in: 'header' | 'query'; value: string }
   | OAuth2Spec
+  | AwsSpec
+
+/** AWS Signature Version 4. Each request is signed when it is sent. */
+export interface AwsSpec {
+  type: 'aws'
+  accessKeyId: string
+  secretAccessKey: string
+  /** Only with temporary credentials. */
+  sessionToken?: string
+  region: string
+  /** The name under which the service is signed, such as `s3` or `execute-api`. */
+  service: string
+}
 
 /**
  * OAuth 2.0 client credentials (RFC 6749 §4.4). Each node fetches a token before the run starts and renews it before it

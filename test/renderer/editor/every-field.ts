@@ -210,6 +210,11 @@ export const EVERY_FIELD: Record<string, object> = {
       'monitor.process.memory.mean<1GiB',
     ],
   },
+  aws: {
+    load: { rate: 5, duration: '5s' },
+    request: { url },
+    auth: { type: 'aws', accessKeyId: 'a', secretAccessKey: 'b', sessionToken: 'c', region: 'd', service: 's3' },
+  },
   oauth2: {
     load: { stages: [{ duration: '5s', target: 9 }] },
     request: { url },

@@ -148,8 +148,11 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--data-dir <folder>', text: 'folder for tasks and runs' },
   ],
   'Authentication:': [
-    { flags: '--auth <type>', text: 'basic, bearer, api-key or oauth2 (client credentials)' },
-    { flags: '-u, --user <name>', text: 'user name for basic, client id for oauth2; without the password' },
+    { flags: '--auth <type>', text: 'basic, bearer, api-key, oauth2 (client credentials) or aws' },
+    {
+      flags: '-u, --user <name>',
+      text: 'user name for basic, client id for oauth2, key id for aws; without the password',
+    },
     {
       flags: '--auth-secret-env <name>',
       text: 'variable with the password, token, key or client secret (default: STAMPEDE_AUTH_SECRET)',
@@ -161,6 +164,9 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--scope <text>', text: 'oauth2 scope' },
     { flags: '--audience <text>', text: 'oauth2 audience' },
     { flags: '--credentials-in <place>', text: 'oauth2: send the credentials in the header or body' },
+    { flags: '--aws-region <name>', text: 'aws: region, such as us-east-1' },
+    { flags: '--aws-service <name>', text: 'aws: service, such as s3 or execute-api' },
+    { flags: '--aws-token-env <name>', text: 'aws: variable with the session token' },
   ],
   'Connections:': CONNECTION_FLAGS.filter(({ isTls }) => !isTls),
   'TLS:': [

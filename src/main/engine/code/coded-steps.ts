@@ -353,7 +353,7 @@ function routes({ code, transport }: TaskSpec, { steps }: CompiledSteps): (step:
     .map((pair) => pair.map((address) => address.replace(/\/+$/, '')) as Pair)
     .sort(([a], [b]) => b.length - a.length)
   return (step) => {
-    const { source: _, stream: __, ...like } = steps[step]!.request
+    const { source: _, stream: __, signer: ___, ...like } = steps[step]!.request
     return { like: { ...like, message: null }, servers, keepAlive: transport.keepAlive }
   }
 }

@@ -178,6 +178,10 @@ function writtenAuth(auth: AuthSpec): PartsAuth | null {
       return { type: 'bearer', values: { token: auth.token } }
     case 'api-key':
       return { type: 'apikey', values: { key: auth.name, value: auth.value, in: auth.in } }
+    case 'aws': {
+      const { accessKeyId: accessKey, secretAccessKey: secretKey, sessionToken = '', region, service } = auth
+      return { type: 'awsv4', values: { accessKey, secretKey, sessionToken, region, service } }
+    }
     case 'oauth2':
       return null
   }

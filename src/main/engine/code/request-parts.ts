@@ -1,10 +1,12 @@
 import { createRequire } from 'node:module'
 import type * as Sdk from 'postman-collection'
+import { awsOfPostman } from '../../../shared/task/request/aws-auth.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { PartSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { BODY_EXPECTED, FORBIDDEN_IN_VALUE, TOKEN } from '../request/http-syntax.ts'
 import { requestBodyOf, type RequestBody } from '../request/request-body.ts'
-import { basicOf, wireOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
+import { awsSigner } from '../request/signed-request.ts'
+import { basicOf, wireOf, type CompiledRequest, type Signer } from '../transport/common/compiled-request.ts'
 import { sentLength } from '../transport/common/upload.ts'
 import { requestTarget } from '../iteration/redirects.ts'
 import { sdk } from './libraries.ts'
@@ -22,7 +24,7 @@ export type PartsBody =
   /** Code cannot see into it. */
   | { mode: 'file'; bytes: Buffer }
 
-/** With the names of Postman: `bearer`, `basic`, `apikey` or `oauth2`. */
+/** With the names of Postman: `bearer`, `basic`, `apikey`, `oauth2` or `awsv4`. */
 export interface PartsAuth {
   type: string
   values: Record<string, string>
@@ -196,6 +198,9 @@ export function withAuthApplied(parts: RequestParts): RequestParts {
       const values = { key: 'access_token', value: accessToken, in: 'query' }
       return withAuthApplied({ ...parts, auth: { type: 'apikey', values } })
     }
+    // Signed when it is sent, see `encodedRequest`.
+    case 'awsv4':
+      return parts
     default:
       throw new Error(`authentication of the type ${parts.auth.type} is not supported`)
   }
@@ -245,7 +250,14 @@ export function encodedRequest(parts: RequestParts, { like, servers, keepAlive }
     headers,
     body,
     wire: wireOf(method, target, headers, body),
+    ...(parts.auth?.type === 'awsv4' && { signer: signerOf(parts.auth) }),
   }
+}
+
+function signerOf({ values }: PartsAuth): Signer {
+  if (values['addAuthDataToQuery'] === 'true') throw new Error('an AWS signature in the query is not supported')
+  const auth = awsOfPostman(values)
+  return awsSigner(() => auth)
 }
 
 function movedAddress(written: string, servers: readonly Pair[]): string {

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import type * as Sdk from 'postman-collection'
+import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { AuthSpec, RequestSpec, StepSpec } from '../../../shared/task/task.ts'
 import type { ValueSources } from '../request/variables.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
@@ -76,7 +77,10 @@ class FilledRequest implements StepRequest {
     }
     // An environment has moved the URL of the step already.
     const isMoved = merged.url.startsWith(`${originText(built)}/`)
-    return encodedRequest(withAuthApplied(merged), { ...this.#parts.route, ...(isMoved && { servers: [] }) })
+    const route = { ...this.#parts.route, ...(isMoved && { servers: [] }) }
+    const encoded = encodedRequest(withAuthApplied(merged), route)
+    const hasOwnAuth = after.auth !== null || findHeader(encoded.headers, 'authorization') !== undefined
+    return built.signer === undefined || hasOwnAuth ? encoded : { ...encoded, signer: built.signer }
   }
 
   /** The lane of a WebSocket builds its messages itself. */

@@ -44,12 +44,13 @@ export function redirectedRequest(from: CompiledRequest, status: number, locatio
     status === 303 ? from.method !== 'HEAD' && from.method !== 'GET' : status < 303 && from.method === 'POST'
   const method = turnsIntoGet ? 'GET' : from.method
   const body = turnsIntoGet ? null : from.body
-  const kept = from.headers.filter(
+  const kept = (foreign && from.signer ? from.signer.unsigned(from.headers) : from.headers).filter(
     ([name]) =>
       !(turnsIntoGet && OF_BODY.has(name.toLowerCase())) &&
       !(foreign && (OF_ORIGIN.has(name.toLowerCase()) || name.toLowerCase() === from.credentialHeader)),
   )
   const headers: CompiledRequest['headers'] = foreign ? [['Host', url.host], ...kept] : kept
+  if (foreign && to.signer) to.signer = undefined
   return { ...to, method, headers, body, wire: wireOf(method, to.path, headers, body) }
 }
 

@@ -56,12 +56,12 @@ export class StepRequests implements RequestSource {
     return known.get(key) as T
   }
 
-  /** The request of the step for its code, without cookies. */
+  /** The request of the step for its code, without cookies and signature. */
   builtFor(iteration: Iteration): CompiledRequest {
     this.#present = iteration
     iteration.generated ??= new Map()
     const { request } = this.#stepOf(iteration)
-    return request.source?.requestFor(iteration.n) ?? request
+    return request.source?.unsignedFor?.(iteration.n) ?? request.source?.requestFor(iteration.n) ?? request
   }
 
   /** The headers, and null for `auth`, that the step does not send yet. */
@@ -86,17 +86,14 @@ export class StepRequests implements RequestSource {
   requestFor(slot: number): CompiledRequest {
     const iteration = this.#enter(slot)
     const { request } = this.#stepOf(iteration)
-    const own =
-      iteration.redirect ??
-      iteration.own ??
-      iteration.file?.request ??
-      request.source?.requestFor(iteration.n) ??
-      request
+    const other = iteration.redirect ?? iteration.own ?? iteration.file?.request
+    const own = other ?? request.source?.requestFor(iteration.n) ?? request
     iteration.request = own
     iteration.path = own.path
     const cookies = cookiesFor(iteration, own)
-    if (cookies === '') return own
-    const headers = headersWith(own.headers, utf8Of(cookies))
+    const signed = other?.signer?.headersFor(own, iteration.n)
+    if (cookies === '' && signed === undefined) return own
+    const headers = cookies === '' ? signed! : headersWith(signed ?? own.headers, utf8Of(cookies))
     return { ...own, headers, wire: wireOf(own.method, own.path, headers, own.body) }
   }
 

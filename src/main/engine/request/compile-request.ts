@@ -3,6 +3,7 @@ import { AppError, problem, inputError, type Problem } from '../../../shared/err
 import { mapExpectationTexts, parseExpectation } from '../../../shared/task/expressions/expect.ts'
 import { protocolOf, isSecureUrl } from '../../../shared/task/protocol.ts'
 import type { RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { findHeader } from '../../../shared/task/request/header-name.ts'
 import { urlHost } from '../../../shared/task/request/url-host.ts'
 import { expectationOf } from '../../../shared/task/workload/socket-steps.ts'
 import {
@@ -20,6 +21,7 @@ import { compileGrpc } from './grpc-call.ts'
 import { BODY_EXPECTED, FORBIDDEN_IN_VALUE, TOKEN } from './http-syntax.ts'
 import { requestBodyOf, type RequestBody } from './request-body.ts'
 import { markVariables, RequestTemplate } from './request-template.ts'
+import { withAwsSignature } from './signed-request.ts'
 import type { ValueSources } from './variables.ts'
 import { sentLength } from '../transport/common/upload.ts'
 import type { SocketRequest } from '../transport/websocket/socket-io-session.ts'
@@ -64,6 +66,14 @@ export function compileRequest(
 }
 
 function compileTemplate(spec: TaskSpec, sources: ValueSources, leftOut: readonly (string | null)[]): CompiledRequest {
+  const request = compileUnsigned(spec, sources, leftOut)
+  const { auth } = spec
+  return auth?.type === 'aws' && findHeader(request.headers, 'authorization') === undefined
+    ? withAwsSignature(request, auth, sources)
+    : request
+}
+
+function compileUnsigned(spec: TaskSpec, sources: ValueSources, leftOut: readonly (string | null)[]): CompiledRequest {
   const marked = markVariables(spec.request, spec.auth, spec.data)
   if (marked === null) return compileFixed(spec, sources)
   for (const name of leftOut) if (name !== null) delete marked.request.headers[name]

@@ -333,6 +333,9 @@ function withAuth(
       return auth.in === 'header'
         ? withHeader(request, auth.name, () => marked(auth.value))
         : withParameter(request, auth.name, marked(auth.value))
+    // See `signed-request.ts`.
+    case 'aws':
+      return request
     default:
       return auth satisfies never
   }

@@ -39,6 +39,9 @@ const SEARCHED_CHARACTERS = 16_384
 
 const USED_VALUE = /\bstep\.([\w.-]+)|\{\{\s*pm\s+(?:"([^"]+)"|([^\s"}]+))/g
 
+/** S3 answers a wrong signature with the signed headers in hex, the session token among them. */
+const ECHO_IN_HEX = /(<CanonicalRequestBytes>)[^<]+/
+
 const NO_TOKENS: readonly string[] = []
 
 /**
@@ -108,7 +111,8 @@ export function scrubberFor(secrets: () => string[], tokens = (): readonly strin
     known ??= spellingsOf(secrets())
     if (tokens().some((token, i) => token !== present.texts[i]))
       present = { texts: [...tokens()], spellings: spellingsOf(tokens()) }
-    return [...known, ...present.spellings].reduce((clean, spellings) => spellings.maskIn(clean, isCut), text)
+    const readable = text.replace(ECHO_IN_HEX, `$1${MASK}`)
+    return [...known, ...present.spellings].reduce((clean, spellings) => spellings.maskIn(clean, isCut), readable)
   }
 }
 

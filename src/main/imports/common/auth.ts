@@ -6,8 +6,8 @@ import { encoded, templateOf, type Part } from './template-parts.ts'
 
 /**
  * Combines the authentication of several requests. If all use the same, it becomes a setting of the task; otherwise
- * each request gets a header. Two kinds cannot be written as a header: OAuth 2.0, because its token must be fetched
- * first, and Basic with a generated value, because `{{base64 …}}` does not accept generated values. The
+ * each request gets a header. Some kinds cannot be written as a header: OAuth 2.0, because its token must be fetched
+ * first, those of {@link isComputed}, and Basic with a generated value, which `{{base64 …}}` does not accept. The
  * first of these becomes the setting of the task, and the other requests replace it with their own.
  */
 export class FoundAuth {
@@ -63,6 +63,7 @@ export class FoundAuth {
     switch (auth?.type) {
       case undefined:
       case 'oauth2':
+      case 'aws':
         return request
       case 'bearer':
         return withHeader(request, 'Authorization', `Bearer ${this.#translate(auth.token)}`)
@@ -75,7 +76,7 @@ export class FoundAuth {
   }
 
   #onlyOfTask(auth: AuthSpec): boolean {
-    return auth.type === 'oauth2' || (auth.type === 'basic' && this.#basicHeader(auth) === null)
+    return auth.type === 'oauth2' || isComputed(auth) || (auth.type === 'basic' && this.#basicHeader(auth) === null)
   }
 
   #basicHeader({ username, password }: Extract<AuthSpec, { type: 'basic' }>): string | null {
@@ -95,6 +96,11 @@ export class FoundAuth {
       ]),
     ) as AuthSpec
   }
+}
+
+/** Whether the header is computed when a request is sent, so that only `auth` can express it. */
+export function isComputed({ type }: AuthSpec): boolean {
+  return type === 'aws'
 }
 
 /** The Authorization header for `user:password`, which may contain variables. Null if one is a generated value. */

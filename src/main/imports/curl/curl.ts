@@ -7,6 +7,7 @@ import { NamedFiles } from '../common/bodies.ts'
 import { moveRequest, percentEncoded } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, refusal, shorten, type Found, type ImportOptions } from '../common/notes.ts'
+import { curlAwsAuth } from './aws.ts'
 import { curlBody, defaultContentType, sentAs, urlEncoded, type CurlBody } from './body.ts'
 import { commandsOf, EXAMPLE, type Command } from './commands.ts'
 import { readCurlLine, skipReason, type CurlFlag, type CurlLine } from './flags.ts'
@@ -164,6 +165,7 @@ function isRequestFlag({ name }: CurlFlag): boolean {
     'url',
     'url-query',
     'user',
+    'aws-sigv4',
     'proxy-user',
     'data',
     'data-ascii',
@@ -200,13 +202,19 @@ function authorized(
   const user = given?.value ?? decoded(inUrl?.[2])
   if (given !== undefined && !given.value.includes(':')) notes.skip(`${given.written} ${given.value}`, 'password')
   const bare = inUrl === null ? url : `${inUrl[1] ?? ''}${url.slice(inUrl[0].length)}`
-  if (user === undefined) return { url: bare, auth: null }
+  const signing = flags.findLast(({ name }) => name === 'aws-sigv4')
+  if (user === undefined) {
+    if (signing !== undefined) notes.skip(signing.written, 'auth-value')
+    return { url: bare, auth: null }
+  }
   if (headers.has('authorization')) {
     notes.skip(given?.written ?? 'user:password@', 'overridden')
     return { url: bare, auth: null }
   }
-  notes.take('auth')
   const [, username = '', password = ''] = /^([^:]*):?([^]*)$/.exec(user) ?? []
+  if (signing !== undefined)
+    return { url: bare, auth: curlAwsAuth(signing, bare, [username, password], headers, notes) }
+  notes.take('auth')
   return { url: bare, auth: { type: 'basic', username, password } }
 }
 

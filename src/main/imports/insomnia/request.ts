@@ -129,6 +129,18 @@ function authOf(nodes: readonly Foreign[], translate: Translate): object | undef
       return found['addTo'] === 'queryParams'
         ? { type, apikey: { key: value('key'), value: value('value'), in: 'query' } }
         : headerAuth(value('key'), value('value'))
+    case 'iam':
+      return {
+        type: 'awsv4',
+        awsv4: {
+          accessKey: value('accessKeyId'),
+          secretKey: value('secretAccessKey'),
+          sessionToken: value('sessionToken'),
+          region: value('region'),
+          service: value('service'),
+          scopeFromHost: 'true',
+        },
+      }
     case 'oauth2':
       // The other settings say how a person gets the token.
       if (found['grantType'] !== 'client_credentials') accounted(found)

@@ -36,7 +36,7 @@ export async function parseOpenApi(document: unknown, options: ImportOptions): P
   const operations = operationsOf(open)
   const kept = choose(operations, options, notes)
   const [samples, security] = [new Samples(open), new Security(open, notes)]
-  const secured = security.ofAll(kept.map(({ operation }) => operation))
+  const secured = security.ofAll(kept, ({ operation, item }) => servers.baseUrl(operation, item))
   const auths = new FoundAuth(
     secured.map(({ auth }) => auth),
     notes,

@@ -1,4 +1,5 @@
 import type { AuthSpec } from '../../../shared/task/task.ts'
+import { awsScopeOf } from '../../../shared/task/request/aws-auth.ts'
 import { secretVariableName } from '../../../shared/task/secrets/system-variables.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
@@ -31,7 +32,7 @@ export class Security {
   }
 
   /** Uses the first alternative that is supported. An empty alternative means that no authentication is needed. */
-  #of(operation: Foreign): Secured {
+  #of(operation: Foreign, server: () => string): Secured {
     const alternatives = list(operation['security'] ?? this.#document.root['security']).map((one) =>
       Object.entries(record(one)),
     )
@@ -41,12 +42,13 @@ export class Security {
       for (const [name] of alternatives[0] ?? []) this.#notes.skip(name, 'auth-kind')
       return OPEN
     }
-    const isKey = ([name]: [string, unknown]): boolean => this.#definitionOf(name)['type'] === 'apiKey'
+    const isKey = ([name]: [string, unknown]): boolean =>
+      this.#definitionOf(name)['type'] === 'apiKey' && !isAws(this.#definitionOf(name))
     const keys = met.filter(isKey).map(([name]) => this.#key(name))
     // All other schemes use the header Authorization, so only one of them can be sent.
     const [first, ...more] = met.filter((one) => !isKey(one))
     for (const [name] of more) this.#notes.skip(name, 'second-auth')
-    if (first !== undefined) return { auth: this.#authorization(first[0], list(first[1])), keys }
+    if (first !== undefined) return { auth: this.#authorization(first[0], list(first[1]), server), keys }
     const key = keys.find(({ place }) => place !== 'cookie')
     if (key === undefined) return { auth: null, keys }
     return {
@@ -56,8 +58,8 @@ export class Security {
   }
 
   /** The authentication of each operation. A task fetches only one OAuth token, so the scopes are combined. */
-  ofAll(operations: readonly Foreign[]): Secured[] {
-    const all = operations.map((operation) => this.#of(operation))
+  ofAll<One extends { operation: Foreign }>(operations: readonly One[], serverOf: (one: One) => string): Secured[] {
+    const all = operations.map((one) => this.#of(one.operation, () => serverOf(one)))
     const scopesFor = (tokenUrl: string): string[] =>
       all.flatMap(({ auth }) =>
         auth?.type === 'oauth2' && auth.tokenUrl === tokenUrl ? (auth.scope?.split(' ') ?? []) : [],
@@ -87,9 +89,10 @@ export class Security {
     return { place: place === 'query' || place === 'cookie' ? place : 'header', name: text(name) ?? '', value }
   }
 
-  #authorization(name: string, scopes: readonly unknown[]): AuthSpec {
+  #authorization(name: string, scopes: readonly unknown[], server: () => string): AuthSpec {
     const { type, scheme, flows } = this.#definitionOf(name)
     const variable = variableFor(name)
+    if (isAws(this.#definitionOf(name))) return this.#aws(variable, server())
     if (type === 'oauth2') return this.#oauth2(variable, record(record(flows)['clientCredentials']), scopes)
     return type === 'http' && text(scheme)?.toLowerCase() === 'basic'
       ? { type: 'basic', username: this.#env(`${variable}_USERNAME`), password: this.#env(`${variable}_PASSWORD`) }
@@ -111,12 +114,29 @@ export class Security {
     }
   }
 
+  /** Only a host of AWS says its region and service. */
+  #aws(variable: string, server: string): AuthSpec {
+    // AWS_ACCESS_KEY_ID would sign with the keys that the user has set for other tools.
+    const prefix = variable === 'AWS' ? 'TASK_AWS' : variable
+    const keys = {
+      accessKeyId: this.#env(`${prefix}_ACCESS_KEY_ID`),
+      secretAccessKey: this.#env(`${prefix}_SECRET_ACCESS_KEY`),
+    }
+    const scope = awsScopeOf(URL.parse(server)?.hostname ?? '')
+    return { type: 'aws', ...keys, ...(scope ?? { region: this.#env(`${prefix}_REGION`), service: 'execute-api' }) }
+  }
+
   #env(wanted: string): string {
     const name = secretVariableName(wanted)
     this.env[name] = ''
     this.#notes.skip(`{{env.${name}}}`, 'no-property', { name })
     return `{{env.${name}}}`
   }
+}
+
+/** API Gateway describes its signature as a key with an extension. */
+function isAws(definition: Foreign): boolean {
+  return text(definition['x-amazon-apigateway-authtype'])?.toLowerCase() === 'awssigv4'
 }
 
 function isSupported({ type, scheme }: Foreign): boolean {

@@ -1,4 +1,5 @@
-import type { AuthSpec } from '../../../shared/task/task.ts'
+import { awsOfPostman, awsScopeOf, DEFAULT_AWS_REGION } from '../../../shared/task/request/aws-auth.ts'
+import type { AuthSpec, AwsSpec } from '../../../shared/task/task.ts'
 import { accounted, lazyObject } from '../common/accounting.ts'
 import { list, member, record, text } from '../common/foreign.ts'
 import type { ImportNotes, PlainReason } from '../common/notes.ts'
@@ -41,6 +42,8 @@ function authOf(type: string, settings: Settings, name: string, notes: ImportNot
         : leftOut(`${name}: apikey`, 'auth-value', notes)
     case 'oauth2':
       return oauth2(settings, name, notes)
+    case 'awsv4':
+      return aws(settings, name, notes)
   }
   return leftOut(`${name}: ${type}`, 'auth-kind', notes)
 }
@@ -68,6 +71,24 @@ function oauth2(settings: Settings, name: string, notes: ImportNotes): AuthSpec 
   return prefix === 'Bearer'
     ? { type: 'bearer', token }
     : { type: 'api-key', name: 'Authorization', in: 'header', value: `${prefix} ${token}`.trim() }
+}
+
+/** `scopeFromHost` is set by readers of other tools, which take an empty region or service from the host. */
+function aws(settings: Settings, name: string, notes: ImportNotes): AuthSpec | null {
+  if (!settings['accessKey'] || !settings['secretKey']) return leftOut(`${name}: awsv4`, 'auth-value', notes)
+  if (settings['addAuthDataToQuery'] === 'true') notes.skip(`${name}: addAuthDataToQuery`, 'aws-query')
+  const auth = awsOfPostman(settings)
+  return settings['scopeFromHost'] === 'true'
+    ? { ...auth, region: settings['region'] ?? '', service: settings['service'] ?? '' }
+    : auth
+}
+
+/** Fills in the region and the service that {@link aws} has left empty. @param origin that of the request, if known. */
+export function withHostScope(auth: AwsSpec, origin: string | null, name: string, notes: ImportNotes): AwsSpec | null {
+  const ofHost = awsScopeOf(URL.parse(origin ?? '')?.hostname ?? '')
+  const service = auth.service || ofHost?.service
+  if (service === undefined) return leftOut(`${name}: aws`, 'aws-scope', notes)
+  return { ...auth, service, region: auth.region || (ofHost?.region ?? DEFAULT_AWS_REGION) }
 }
 
 function leftOut(what: string, why: PlainReason, notes: ImportNotes): null {

@@ -4,6 +4,7 @@ import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { accounted } from '../common/accounting.ts'
 import type { Around, FoundRequest } from '../common/assemble.ts'
 import { hasHeader } from '../common/auth.ts'
+import { withHostScope } from './auth.ts'
 import type { DataSets } from '../common/data-sets.ts'
 import { record, text } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
@@ -51,10 +52,11 @@ export function postmanStep(leaf: Leaf, variables: RequestTexts, { options, note
   if (login !== null && hasOwnAuth) notes.skip(`${leaf.name}: user:password@`, 'overridden')
   // Postman follows redirects unless that is switched off.
   const follows = leaf.behavior['followRedirects'] !== false && protocolOf(url) === 'http'
+  const own = leaf.auth?.type === 'aws' ? withHostScope(leaf.auth, address.origin, leaf.name, notes) : leaf.auth
   return {
     name: leaf.name,
     request,
-    auth: hasOwnAuth ? leaf.auth : login,
+    auth: hasOwnAuth ? own : login,
     address,
     added,
     ...(!follows && { follow: false }),

@@ -1,6 +1,6 @@
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { isSound, type FoundRequest } from '../common/assemble.ts'
-import { basicHeader, FoundAuth, hasHeader, withoutHeaderOf, withParameter } from '../common/auth.ts'
+import { basicHeader, FoundAuth, hasHeader, isComputed, withoutHeaderOf, withParameter } from '../common/auth.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { withRawBodies } from '../common/raw-bodies.ts'
 import { variableNamesIn } from './declared.ts'
@@ -94,6 +94,7 @@ function authorized(
   const credentials = credentialsOf(auth)
   if (!variableNamesIn(credentials).some((one) => everSet.has(one)) && !variables.isScripted(credentials))
     return { auth, request }
+  if (isComputed(auth)) throw new Untranslatable()
   const value = variables.translated(credentials)
   if (auth.type === 'api-key' && auth.in === 'query')
     return { auth: null, request: withParameter(request, name, value) }
@@ -103,6 +104,7 @@ function authorized(
 }
 
 function credentialsOf(auth: AuthSpec): string {
+  if (isComputed(auth)) return Object.values(auth).join(' ')
   if (auth.type === 'basic') return `${auth.username}:${auth.password}`
   return auth.type === 'bearer' ? auth.token : auth.type === 'api-key' ? auth.value : ''
 }

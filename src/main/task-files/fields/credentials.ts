@@ -15,6 +15,7 @@ const SECRET_OF: Record<string, string> = {
   bearer: 'token',
   'api-key': 'value',
   oauth2: 'clientSecret',
+  aws: 'secretAccessKey',
 }
 const AUTH_FLAGS = [
   'auth',
@@ -27,6 +28,9 @@ const AUTH_FLAGS = [
   'scope',
   'audience',
   'credentialsIn',
+  'awsRegion',
+  'awsService',
+  'awsTokenEnv',
 ] as const satisfies (keyof RunFlags)[]
 const DEFAULT_KEY_NAME = 'X-API-Key'
 
@@ -57,15 +61,13 @@ export async function authOf(written: unknown, flags: RunFlags, problems: Proble
   return defined<Fields>({
     ...kept,
     type: type === '' ? undefined : type,
-    ...fieldsOf(type, flags),
+    ...fieldsOf(type, flags, problems),
     ...(secret === undefined || secretField === undefined ? {} : { [secretField]: secret }),
   })
 }
 
-function fieldsOf(
-  type: string,
-  { user, authName, authIn, tokenUrl, scope, audience, credentialsIn }: RunFlags,
-): Fields {
+function fieldsOf(type: string, flags: RunFlags, problems: Problem[]): Fields {
+  const { user, authName, authIn, tokenUrl, scope, audience, credentialsIn, awsTokenEnv } = flags
   const name = user?.split(':')[0]
   switch (type) {
     case 'basic':
@@ -74,6 +76,13 @@ function fieldsOf(
       return defined<Fields>({ name: authName ?? DEFAULT_KEY_NAME, in: authIn })
     case 'oauth2':
       return defined<Fields>({ clientId: name, tokenUrl, scope, audience, credentialsIn })
+    case 'aws':
+      return defined<Fields>({
+        accessKeyId: name,
+        sessionToken: awsTokenEnv && secretInVariable(awsTokenEnv, '--aws-token-env', problems),
+        region: flags.awsRegion,
+        service: flags.awsService,
+      })
     default:
       return {}
   }
@@ -177,7 +186,10 @@ async function secretOf(
     })
   if (file !== undefined) return secretInFile(file, fileFlag, problems)
   const name = env ?? (process.env[variable] === undefined ? undefined : variable)
-  if (name === undefined) return undefined
+  return name === undefined ? undefined : secretInVariable(name, envFlag, problems)
+}
+
+function secretInVariable(name: string, envFlag: string, problems: Problem[]): string | undefined {
   if (!isVariableName(name))
     problems.push({
       path: envFlag,

@@ -102,6 +102,7 @@ const OF_AUTH_TYPE: Record<string, (keyof RunFlags)[]> = {
   basic: ['user'],
   'api-key': ['authName', 'authIn'],
   oauth2: ['user', 'tokenUrl', 'scope', 'audience', 'credentialsIn'],
+  aws: ['user', 'awsRegion', 'awsService', 'awsTokenEnv'],
 }
 
 function ofAuth({ auth }: TaskSpec, flags: RunFlags): Problem | false {

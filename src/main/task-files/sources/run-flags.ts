@@ -59,6 +59,9 @@ export interface RunFlags extends NodeFlags, ConnectionFlags, DataFlags, Request
   scope?: string
   audience?: string
   credentialsIn?: string
+  awsRegion?: string
+  awsService?: string
+  awsTokenEnv?: string
   /** `name=value`. */
   var?: string[]
   check?: string[]

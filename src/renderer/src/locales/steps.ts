@@ -87,6 +87,17 @@ export const stepText = {
   'auth.credentials': { en: 'Send ID and secret in', 'zh-CN': 'ID 与密钥的发送位置' },
   'auth.credentials.header': { en: 'Header', 'zh-CN': '请求头' },
   'auth.credentials.body': { en: 'Body', 'zh-CN': '请求体' },
+  'auth.aws': { en: 'AWS Signature 4', 'zh-CN': 'AWS 签名 V4' },
+  'auth.short.aws': { en: 'AWS', 'zh-CN': 'AWS' },
+  'auth.accessKeyId': { en: 'Access key ID', 'zh-CN': '访问密钥 ID' },
+  'auth.secretAccessKey': { en: 'Secret access key', 'zh-CN': '私有访问密钥' },
+  'auth.sessionToken': { en: 'Session token (optional)', 'zh-CN': '会话令牌（可选）' },
+  'auth.region': { en: 'Region', 'zh-CN': '区域' },
+  'auth.service': { en: 'Service', 'zh-CN': '服务' },
+  'auth.note.aws': {
+    en: 'Signs every request that has no Authorization header of its own.',
+    'zh-CN': '为没有自带 Authorization 请求头的每个请求签名。',
+  },
   'auth.note.none': {
     en: 'No authentication. Only your own headers are sent.',
     'zh-CN': '无身份验证。仅发送你自己设置的请求头。',

@@ -66,7 +66,7 @@ export const imports = {
   'imports.skipped.not-proxied': 'The proxy is not used, because --noproxy names this host.',
   'imports.skipped.proxied': 'With a proxy, the proxy opens the connections.',
   'imports.skipped.compressed': 'Only the response can be compressed; use --compressed for that.',
-  'imports.skipped.auth': 'Only Basic authorization and tokens in headers are supported.',
+  'imports.skipped.auth': 'Authorization of this kind is not supported.',
   'imports.skipped.file': 'It names a file on the machine where curl ran; paste the content instead.',
   'imports.skipped.retry': 'A load test sends each request once.',
   'imports.skipped.network': 'The system chooses the network path to the host.',
@@ -132,6 +132,8 @@ export const imports = {
   'imports.skipped.auth-for-all':
     'A task has only one OAuth 2.0 client. The first one is used for all requests that need one.',
   'imports.skipped.auth-value': 'It has no value yet; add the authorization to the task.',
+  'imports.skipped.aws-query': 'The AWS signature is sent in the headers, not in the query.',
+  'imports.skipped.aws-scope': 'The region or the service of the AWS signature is unknown; add auth to the task.',
   'imports.skipped.second-auth': 'It needs more than one authorization, but a task has only one.',
   'imports.skipped.external-ref':
     'It is in another file. The command line reads files beside the document; for others, bundle the document first.',

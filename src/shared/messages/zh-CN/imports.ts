@@ -64,7 +64,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.not-proxied': '--noproxy 包含此主机，因此不使用代理。',
   'imports.skipped.proxied': '使用代理时由代理建立连接。',
   'imports.skipped.compressed': '仅响应可以压缩；请使用 --compressed。',
-  'imports.skipped.auth': '仅支持 Basic 认证与请求头中的令牌。',
+  'imports.skipped.auth': '不支持此类认证。',
   'imports.skipped.file': '引用了运行 curl 的机器上的文件；请直接粘贴内容。',
   'imports.skipped.retry': '压测中每个请求只发送一次。',
   'imports.skipped.network': '到主机的网络路径由系统决定。',
@@ -123,6 +123,8 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.interactive': '需要人工登录；请在 Authorization 请求头中提供令牌。',
   'imports.skipped.auth-for-all': '一个任务只有一个 OAuth 2.0 客户端：所有需要它的请求都使用第一个。',
   'imports.skipped.auth-value': '尚无取值；请在任务中添加认证。',
+  'imports.skipped.aws-query': 'AWS 签名将放在请求头中发送，而不是查询参数中。',
+  'imports.skipped.aws-scope': '无法确定 AWS 签名的区域或服务；请在任务中添加 auth。',
   'imports.skipped.second-auth': '需要多种认证；一个任务只有一种。',
   'imports.skipped.external-ref': '位于其他文件。命令行会读取文档旁的文件；其他文件请先合并到文档中。',
   'imports.skipped.base-path':

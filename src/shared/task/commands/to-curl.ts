@@ -12,7 +12,7 @@ import { withDefaultHeaders } from '../workload/common-headers.ts'
 /**
  * Whether curl can send the same request. It cannot if the task:
  * - has several steps, or a protocol other than HTTP,
- * - needs a token to be fetched first,
+ * - needs a token to be fetched first, or an AWS signature of form parts,
  * - contains certificates or binary form parts, which curl reads only from files,
  * - or was loaded without its large parts.
  */
@@ -32,6 +32,7 @@ export function isForCurl({
     scenarios === undefined &&
     hashesIn({ data }).length === 0 &&
     auth?.type !== 'oauth2' &&
+    (auth?.type !== 'aws' || request.multipart === undefined) &&
     /^https?:/.test(request.url) &&
     !inFiles &&
     request.bodyFile === undefined &&
@@ -121,6 +122,12 @@ function authFlags(auth: AuthSpec | undefined): string[] {
       return [`-H ${quote(`Authorization: Bearer ${auth.token}`)}`]
     case 'api-key':
       return auth.in === 'header' ? [`-H ${quote(`${auth.name}: ${auth.value}`)}`] : []
+    case 'aws':
+      return [
+        `--aws-sigv4 ${quote(`aws:amz:${auth.region}:${auth.service}`)}`,
+        `-u ${quote(`${auth.accessKeyId}:${auth.secretAccessKey}`)}`,
+        ...(auth.sessionToken ? [`-H ${quote(`X-Amz-Security-Token: ${auth.sessionToken}`)}`] : []),
+      ]
     case 'oauth2':
     case undefined:
       return []

@@ -60,6 +60,7 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
   auth: kind<Spec.AuthSpec>((task) => withSteps(task).map(({ auth }) => auth), {
     ...since(0, 'type username password token name in value'),
     ...since(0, 'tokenUrl clientId clientSecret scope audience credentialsIn'),
+    ...since(4, 'accessKeyId secretAccessKey sessionToken region service'),
   }),
   step: kind<Spec.StepSpec>(({ steps = [] }) => steps, {
     ...since(0, 'name request extract checks thinkTime weight onFailure'),

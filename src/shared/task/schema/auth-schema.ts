@@ -14,7 +14,7 @@ import { isRecord } from '../../records.ts'
 
 /** Reads the `auth` of a task: how its requests authenticate. */
 
-export const AUTH_TYPES = ['basic', 'bearer', 'api-key', 'oauth2'] as const
+export const AUTH_TYPES = ['basic', 'bearer', 'api-key', 'oauth2', 'aws'] as const
 
 const ALIASES: Record<string, AuthSpec['type']> = {
   apikey: 'api-key',
@@ -24,15 +24,15 @@ const ALIASES: Record<string, AuthSpec['type']> = {
   oauth: 'oauth2',
   'client-credentials': 'oauth2',
   client_credentials: 'oauth2',
+  'aws-sigv4': 'aws',
+  awsv4: 'aws',
+  sigv4: 'aws',
 }
 const UNSUPPORTED: Record<string, Text> = {
   digest: msg('auth.digest'),
   ntlm: msg('auth.ntlm'),
   negotiate: msg('auth.negotiate'),
   kerberos: msg('auth.kerberos'),
-  aws: msg('auth.aws'),
-  'aws-sigv4': msg('auth.aws'),
-  sigv4: msg('auth.aws'),
   hawk: msg('auth.hawk'),
   oauth1: msg('auth.oauth1'),
 }
@@ -62,6 +62,13 @@ const FIELDS: Record<AuthSpec['type'], Record<string, FieldRule>> = {
     audience: { read: readText(msg('auth.audience')), otherwise: null },
     credentialsIn: { read: readChoice('credentialsIn', ['header', 'body']), otherwise: 'header' },
   },
+  aws: {
+    accessKeyId: { read: readAwsName(msg('auth.accessKeyId'), 'AKIAIOSFODNN7EXAMPLE') },
+    secretAccessKey: { read: readText(msg('auth.secretAccessKey')) },
+    sessionToken: { read: readHeaderText(msg('auth.sessionToken')), otherwise: null },
+    region: { read: readAwsName(msg('auth.region'), 'us-east-1') },
+    service: { read: readAwsName(msg('auth.service'), 's3') },
+  },
 }
 
 const MEANINGS: Record<AuthSpec['type'], string> = {
@@ -69,6 +76,7 @@ const MEANINGS: Record<AuthSpec['type'], string> = {
   bearer: 'A token in the header Authorization.',
   'api-key': 'A key in a header or in the URL.',
   oauth2: 'OAuth 2.0 with client credentials.',
+  aws: 'AWS Signature Version 4.',
 }
 
 const text = (description: string): object => ({ type: 'string', description })
@@ -109,6 +117,17 @@ export const authField = field(readAuth, {
         credentialsIn: { enum: ['header', 'body'], description: 'Where id and secret are sent. Default: header.' },
       },
       ['tokenUrl', 'clientId', 'clientSecret'],
+    ),
+    variant(
+      'aws',
+      {
+        accessKeyId: text('Id of the access key.'),
+        secretAccessKey: text('Secret of the access key.'),
+        sessionToken: text('Token of temporary credentials.'),
+        region: text('Region of the service, such as us-east-1.'),
+        service: text('Name under which the service is signed, such as s3 or execute-api.'),
+      },
+      ['accessKeyId', 'secretAccessKey', 'region', 'service'],
     ),
   ],
 })
@@ -206,6 +225,16 @@ function readName(value: unknown, refuse: Parameters<Read>[1]): string | undefin
   const name = typeof value === 'string' ? value.trim() : ''
   const wrong = headerNameProblem(name)
   return wrong === null ? name : refuse(wrong.message, wrong.hint)
+}
+
+/** A part of the credential in a signature, where slashes separate the parts. */
+function readAwsName(what: Text, example: string): Read {
+  return (value, refuse) => {
+    const name = readText(what)(value, refuse)?.trim()
+    return name === undefined || /^[^\s/,]+$|\{\{/.test(name)
+      ? name
+      : refuse(msg('auth.awsName', { name: what }), msg('auth.awsExample', { example }))
+  }
 }
 
 function readChoice(what: string, choices: readonly string[]): Read {

@@ -190,6 +190,8 @@ function authProblems({ auth, request }: TaskSpec): Problem[] {
   const protocol = protocolOf(request.url)
   if (protocol === 'grpc' && auth.type === 'api-key' && auth.in === 'query')
     return [problem('auth.in', msg('grpc.noQuery'), msg('grpc.inHeader'))]
+  if (protocol === 'grpc' && auth.type === 'aws')
+    return [problem('auth.type', msg('auth.awsGrpc'), msg('auth.awsOnlyHttp'))]
   if (protocol === 'tcp') return [problem('auth', msg('tcp.noAuth'), msg('tcp.useSend'))]
   if (auth.type !== 'oauth2' && protocol !== 'websocket') return []
   const why = auth.type === 'oauth2' ? msg('auth.tokenOnce') : msg('auth.webSocketOnce')

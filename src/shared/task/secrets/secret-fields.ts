@@ -26,7 +26,7 @@ const KEY: SecretKind = { mask: () => MASKED_KEY, takesVariables: false }
 export type SecretGroup = 'auth' | 'transport' | 'monitor'
 
 export const SECRET_FIELDS: Readonly<Record<SecretGroup, Readonly<Record<string, SecretKind>>>> = {
-  auth: { password: TEXT, token: TEXT, value: TEXT, clientSecret: TEXT },
+  auth: { password: TEXT, token: TEXT, value: TEXT, clientSecret: TEXT, secretAccessKey: TEXT, sessionToken: TEXT },
   transport: {
     key: KEY,
     // Until the task is parsed, a certificate can contain its key.

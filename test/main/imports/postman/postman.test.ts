@@ -164,7 +164,7 @@ describe('a Postman collection', () => {
     expect(result.spec).toMatchObject({ vars: { region: 'eu' }, env: { apiSecret: 's3cr3t', unknownThing: '' } })
     expect(skippedOf(result)).toEqual({
       response: 'saved-answers',
-      'Orders / Signed: awsv4': 'auth-kind',
+      'Orders / Signed: awsv4': 'auth-value',
       'Auth / Login ?debug': 'disabled',
       'Orders / Deep / Get :missing': 'path-value',
       '{{nowhere}}/blob': 'unknown-host',

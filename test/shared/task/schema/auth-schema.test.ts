@@ -43,7 +43,6 @@ describe('auth settings', () => {
       ),
     ])
     expect(read({ type: 'ntlm' }).problems[0]).toMatch(/NTLM signs each connection/)
-    expect(read({ type: 'aws-sigv4' }).problems[0]).toMatch(/computed from each request/)
     expect(read({ type: 'basics' }).problems[0]).toMatch(/Did you mean "basic"/)
     expect(read({ token: 'geheim' }).problems[0]).toMatch(/^auth: auth has no type/)
     expect(read({ type: 'bearer', tokn: 'geheim' }).problems).toEqual([

@@ -36,6 +36,8 @@ export interface CompiledRequest {
   routes?: Pick<TransportSpec, 'resolve' | 'connectTo'>
   /** Name (lower case) of a header with credentials that must not be sent to other hosts. */
   credentialHeader?: string
+  /** Signs the requests that follow from this one: redirects, the files of a page, and what code has made of it. */
+  signer?: Signer | undefined
   http2: boolean
   /**
    * Set if requests differ between iterations, and builds each one. `path`, `headers`, `body` and `wire` are then only
@@ -48,6 +50,14 @@ export interface CompiledRequest {
   stream?: StreamPlan
   /** What is exchanged over a WebSocket or a TCP connection; null for HTTP. */
   message: CompiledMessage | null
+}
+
+/** Authentication that is computed from each request. */
+export interface Signer {
+  /** The headers with a new signature, by the credentials of iteration `n`. */
+  headersFor(request: RequestParts, n: number): CompiledRequest['headers']
+  /** Removes what a signature has added. */
+  unsigned(headers: CompiledRequest['headers']): CompiledRequest['headers']
 }
 
 /** How to read a streamed response. */
@@ -68,6 +78,8 @@ export interface RequestSource {
   textFor(n: number): string
   /** The request in parts, for lanes that encode it themselves, such as HTTP/2. */
   requestFor(n: number): CompiledRequest
+  /** Only with a `signer`: the request before it is signed. */
+  unsignedFor?(n: number): CompiledRequest
   /** True for a HEAD request: its response has no body. */
   isHead(n: number): boolean
   /** The bytes to send over a WebSocket or a TCP connection. */

@@ -57,6 +57,12 @@ export class Upload {
     this.length = parts.reduce((sum, part) => sum + sizeOf(part), 0)
   }
 
+  /** The SHA-256 of the content in hex, if that is one file and nothing else. */
+  get knownHash(): string | undefined {
+    const [part, ...others] = this.#parts.filter((one) => sizeOf(one) > 0)
+    return others.length > 0 || Buffer.isBuffer(part) ? undefined : part?.hash
+  }
+
   /** Like `Buffer.copy`. Throws if a file was removed or changed. */
   copy(target: Buffer, at: number, start: number, end: number): void {
     let offset = 0

@@ -86,6 +86,39 @@ const credentials = computed(() =>
         <SegmentedControl v-model="auth.credentialsIn" :options="credentials" :label="t('auth.credentials')" />
       </LabelledControl>
     </template>
+    <template v-else-if="auth.type === 'aws'">
+      <div class="pair">
+        <TextField
+          v-model="auth.accessKeyId"
+          mono
+          variables
+          :path="`${path}.accessKeyId`"
+          :label="t('auth.accessKeyId')"
+        />
+        <SecretField
+          v-model="auth.secretAccessKey"
+          :path="`${path}.secretAccessKey`"
+          :label="t('auth.secretAccessKey')"
+        />
+        <TextField
+          v-model="auth.region"
+          mono
+          variables
+          :path="`${path}.region`"
+          :label="t('auth.region')"
+          placeholder="us-east-1"
+        />
+        <TextField
+          v-model="auth.service"
+          mono
+          variables
+          :path="`${path}.service`"
+          :label="t('auth.service')"
+          placeholder="s3"
+        />
+      </div>
+      <SecretField v-model="auth.sessionToken" :path="`${path}.sessionToken`" :label="t('auth.sessionToken')" />
+    </template>
     <p v-if="step === undefined || auth.type === 'none'" class="dim">{{ t(`auth.note.${auth.type}`) }}</p>
   </div>
 </template>

@@ -20,6 +20,11 @@ export interface AuthForm {
   scope: string
   audience: string
   credentialsIn: 'header' | 'body'
+  accessKeyId: string
+  secretAccessKey: string
+  sessionToken: string
+  region: string
+  service: string
 }
 
 export const AUTH_CHOICES = ['none', ...AUTH_TYPES] as const
@@ -38,6 +43,11 @@ const EMPTY: AuthForm = {
   scope: '',
   audience: '',
   credentialsIn: 'header',
+  accessKeyId: '',
+  secretAccessKey: '',
+  sessionToken: '',
+  region: '',
+  service: '',
 }
 
 const FIELDS: Record<AuthSpec['type'], readonly (keyof AuthForm)[]> = {
@@ -45,8 +55,9 @@ const FIELDS: Record<AuthSpec['type'], readonly (keyof AuthForm)[]> = {
   bearer: ['token'],
   'api-key': ['name', 'in', 'value'],
   oauth2: ['tokenUrl', 'clientId', 'clientSecret', 'scope', 'audience', 'credentialsIn'],
+  aws: ['accessKeyId', 'secretAccessKey', 'sessionToken', 'region', 'service'],
 }
-const OPTIONAL: ReadonlySet<keyof AuthForm> = new Set(['scope', 'audience'])
+const OPTIONAL: ReadonlySet<keyof AuthForm> = new Set(['scope', 'audience', 'sessionToken'])
 const SECRETS = Object.keys(SECRET_FIELDS.auth) as (keyof AuthForm)[]
 
 export function authForm(auth: AuthSpec | undefined): AuthForm {
