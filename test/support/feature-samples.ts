@@ -303,6 +303,7 @@ export const SAMPLES: Sample[] = [
     'step.after': step({ after: 'a()' }),
     'step.groups': step({ groups: [] }),
     'step.postman': step({ postman: {} }),
+    'word boundary': check('body not matches "\\berror\\b"'),
     'threshold on failures': threshold('failures<1'),
     'threshold with != or below 0': as('stock: value!=0', script('', {}, { thresholds: ['stock: value!=0'] })),
     'http_req_failed + steps': step({}, { thresholds: ['"http_req_failed": rate<0.01'] }),

@@ -32,5 +32,5 @@ export function onlyGroup(expression: string, group: number | string): string {
 }
 
 export function escaped(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&').replaceAll('\b', '\\x08')
 }

@@ -6,7 +6,7 @@ import { needsBacktracking } from './backtracking.ts'
 import { parseFullJsonPath } from './full-json-path.ts'
 import { formatJsonPath, type JsonPath } from './json-path.ts'
 import { formatJsonTest, isJsonTest, JSON_KINDS, type JsonTest } from './json-test.ts'
-import { unquote, unquoteExpression } from './quotes.ts'
+import { unquote, unquotePattern } from './quotes.ts'
 import { formatSelector, parseSelector, type Selector } from './selector.ts'
 import { GRPC_STATUSES, grpcStatusOf, protocolOf } from '../protocol.ts'
 import { didYouMean, show } from '../../suggest.ts'
@@ -334,7 +334,7 @@ function parseText<T>(rest: string, subject: string, make: (operator: TextCompar
   const example = msg('check.containsExample', { subject })
   if (word === undefined) return refuse(msg('check.comparisonMissing', { check: show(`${subject} ${rest}`) }), example)
   const written = match?.[2] ?? ''
-  const text = word.endsWith('matches') ? unquoteExpression(written) : unquote(written)
+  const text = word.endsWith('matches') ? unquotePattern(written) : unquote(written)
   if (text === null) return refuse(msg('check.quotesOpen', { value: show(rest) }), example)
   const wrong = word.endsWith('matches') ? expressionProblem(text) : null
   if (wrong !== null) return wrong

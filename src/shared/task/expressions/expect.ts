@@ -5,6 +5,7 @@ import type { Problem } from '../../errors.ts'
 import { needsBacktracking } from './backtracking.ts'
 import type { Protocol } from '../protocol.ts'
 import type { MapTexts } from './expression-text.ts'
+import { isQuoted, plainPattern, unquote, unquotePattern } from './quotes.ts'
 
 /**
  * An expectation: the response that completes an iteration over a WebSocket or a TCP connection, or ends the reading of
@@ -121,7 +122,7 @@ function parseCount(answer: 'bytes' | 'events' | 'chunks', rest: string): Parsed
 
 function parseText(answer: 'contains' | 'until' | 'matches', rest: string): ParsedExpectation {
   const example = msg('hint.exampleAfterColon', { example: EXAMPLES[answer] ?? answer })
-  const text = unquote(rest)
+  const text = textOf(answer, rest)
   if (text === null || text === '')
     return refuse(
       text === '' ? msg('expect.textMissing', { expectation: answer }) : msg('check.quotesOpen', { value: show(rest) }),
@@ -138,12 +139,9 @@ function parseText(answer: 'contains' | 'until' | 'matches', rest: string): Pars
   }
 }
 
-/** Reads `"JSON text"` or bare words up to the end of the line. Null if the quotes are not closed. */
-function unquote(text: string): string | null {
-  if (!text.startsWith('"')) return text
-  try {
-    return JSON.parse(text) as string
-  } catch {
-    return null
-  }
+/** Bare words can begin with a single quote. Null if double quotes are not closed. */
+function textOf(answer: Answer, written: string): string | null {
+  const isDouble = written.startsWith('"')
+  if (answer !== 'matches') return isDouble ? unquote(written) : written
+  return isDouble || isQuoted(written) ? unquotePattern(written) : plainPattern(written)
 }

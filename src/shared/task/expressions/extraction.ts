@@ -3,7 +3,7 @@ import { refuse } from '../../errors.ts'
 import { expressionProblem } from './check.ts'
 import { parseFullJsonPath } from './full-json-path.ts'
 import { formatJsonPath } from './json-path.ts'
-import { unquoteExpression } from './quotes.ts'
+import { IN_QUOTES, unquoteExpression, unquotePattern } from './quotes.ts'
 import { formatSelector, parseSelector, type Selector } from './selector.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import type { Problem } from '../../errors.ts'
@@ -79,7 +79,7 @@ const MAX_LENGTH = 4096
 const OTHERWISE = /^([^]*\S)\s+or\s+("(?:[^"\\]|\\.)*"|'[^']*')$/
 const KEEPS = /^([^]*\S)\s+or\s+keep$/i
 const DECODED = /^((?:cookie|group)\s+\S+|(?:body|header\s+\S+)\s+(?:matches\s+)?["'][^]*["'](?:\s+\w+)?)\s+decoded$/i
-const NEAR = /^(body\s+(?:matches\s+)?["'][^]*["'])\s+(before|after)\s+("(?:[^"\\]|\\.)*")$/i
+const NEAR = new RegExp(String.raw`^(body\s+(?:matches\s+)?["'][^]*["'])\s+(before|after)\s+(${IN_QUOTES})$`, 'i')
 const TOKEN = /^[!#$%&'*+.^_`|~\w-]+/
 
 export function parseExtraction(expression: string): ParsedExtraction {
@@ -263,7 +263,7 @@ function parsePattern(
   const which = isChosen ? parseWhich(choice) : 1
   if (which === null) return whichProblem(choice!)
   const written = isChosen ? quoted : text
-  const pattern = unquoteExpression(written)
+  const pattern = unquotePattern(written)
   if (pattern === null || written === '')
     return refuse(
       written === '' ? msg('extract.expressionMissing') : msg('check.quotesOpen', { value: show(written) }),

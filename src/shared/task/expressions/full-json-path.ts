@@ -1,10 +1,11 @@
 import { parseJsonPath, type ParsedJsonPath } from './json-path.ts'
+import { hasOwnEscape, IN_QUOTES, unquotePattern } from './quotes.ts'
 
-const STRING = String.raw`"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'`
 const SHORTHAND = /\s*\.\.?(?:\*|[A-Za-z_\P{ASCII}](?:[\w-]|[^\s\p{ASCII}])*)/uy
 /** A bracket up to its end or its first filter: names, indexes, slices, wildcards and variables. */
-const BRACKET = new RegExp(String.raw`\s*(?:\.\.)?\[(?!\s*\])(?:${STRING}|[\s\d:,*-]|\{\{[^{}]+\}\})*[?\]]`, 'y')
-const STRING_OR_BRACKET = new RegExp(String.raw`${STRING}|[[\]]`, 'g')
+const BRACKET = new RegExp(String.raw`\s*(?:\.\.)?\[(?!\s*\])(?:${IN_QUOTES}|[\s\d:,*-]|\{\{[^{}]+\}\})*[?\]]`, 'y')
+const STRING_OR_BRACKET = new RegExp(String.raw`${IN_QUOTES}|[[\]]`, 'g')
+const STRING_IN_PLACE = new RegExp(String.raw`(,\s*)?(${IN_QUOTES})(\s*\))?`, 'g')
 
 /**
  * Parses any JSONPath of RFC 9535 at the start of a text. A path outside of the subset of {@link parseJsonPath} is kept
@@ -16,7 +17,14 @@ export function parseFullJsonPath(text: string): ParsedJsonPath {
   for (let next = segmentEnd(text, end); next !== null; next = segmentEnd(text, end)) end = next
   const rest = text.slice(end)
   if (/^[.[]/.test(rest) || (simple.ok && simple.rest.length <= rest.length)) return simple
-  return { ok: true, path: { steps: [], query: text.slice(0, end) }, rest }
+  return { ok: true, path: { steps: [], query: withPlainPatterns(text.slice(0, end)) }, rest }
+}
+
+/** Only `match()` and `search()` have a second argument. It is written like any other pattern of a task. */
+function withPlainPatterns(query: string): string {
+  return query.replace(STRING_IN_PLACE, (whole, before: string | undefined, quoted: string, after?: string) =>
+    before && after && hasOwnEscape(quoted) ? before + JSON.stringify(unquotePattern(quoted)) + after : whole,
+  )
 }
 
 /** Null if no complete segment starts here. */

@@ -1,7 +1,7 @@
 import { refuse, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/expressions.ts'
 import { show } from '../../suggest.ts'
-import { unquoteExpression } from './quotes.ts'
+import { IN_QUOTES, unquoteExpression } from './quotes.ts'
 
 /**
  * Selects values in HTML or XML, for a check or an extraction:
@@ -21,14 +21,15 @@ export type ParsedSelector = { ok: true; selector: Selector; rest: string } | { 
 
 export const SELECTOR_EXAMPLES = { css: 'css "#list a" @href', xpath: 'xpath "//order/@id"' } as const
 
-const QUOTED = /^(?:"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*')(?![^\s=!<>@])/
+const QUOTED = new RegExp(String.raw`^(?:${IN_QUOTES})(?![^\s=!<>@])`)
 const ATTRIBUTE = /^@([^\s"'=!<>{}]+)\s*/
 const NAMESPACE = /xmlns:([\p{L}_][\p{L}\p{N}_.-]*)=(?:"([^"{]+)"|'([^"'{]+)')\s*/guy
 
 /** Parses what follows the word `css` or `xpath`; `rest` is the text after the selector. */
 export function parseSelector(language: Selector['language'], text: string): ParsedSelector {
   const quoted = QUOTED.exec(text)?.[0] ?? ''
-  const query = unquoteExpression(quoted)?.trim() ?? ''
+  // Double quotes turn `\b` and `\f` into control characters. In CSS they begin escapes, such as `\f6` for ö.
+  const query = (unquoteExpression(quoted) ?? '').replaceAll('\b', '\\b').replaceAll('\f', '\\f').trim()
   if (query === '')
     return refuse(
       msg('selector.needsQuotes', { language, value: show(text) }),

@@ -1,5 +1,7 @@
 import { otherField } from '../../records.ts'
 import { parseCheck, type Check } from '../expressions/check.ts'
+import { parseCondition } from '../expressions/condition.ts'
+import { parseExpectation } from '../expressions/expect.ts'
 import { parseExtraction, type Extraction } from '../expressions/extraction.ts'
 import { isField } from '../expressions/field-names.ts'
 import { ALL } from '../expressions/json-path.ts'
@@ -163,6 +165,7 @@ export const TASK_FEATURES: Table<TaskSpec> = [
     ['threshold on failures', 4, 'worker', threshold(({ metric }) => metric === 'failures')],
     ['threshold with != or below 0', 4, 'worker', threshold((one) => one.metric !== 'monitor' && isSigned(one))],
   ]),
+  ['word boundary', 4, 'worker', (spec) => workloads(spec).flatMap(misreadPatterns)[0]],
   ['http_req_failed + steps', 4, 'worker', (spec) => workloads(spec).some(judgesRequestsOfSteps)],
 
   ['variable in a pause', 4, 'worker', (spec) => workloads(spec).flatMap(variablePauses)[0]],
@@ -264,6 +267,20 @@ function outlastsWarmup(spec: TaskSpec): boolean {
   if (durationInMs(spec.load.warmup) === 0) return false
   if (spec.script !== undefined) return scriptFeaturesOf(spec).sleeps === true
   return (spec.flow === undefined ? steps(spec).slice(0, -1) : steps(spec)).some((one) => one.thinkTime !== undefined)
+}
+
+/** Older nodes read the word boundary in "\bword" as a backspace. Only they start a task with it; we write "\\bword". */
+function misreadPatterns(spec: TaskSpec): string[] {
+  const hasBackspace = (json: string): boolean => json.replaceAll('\\\\', '').includes('\\b')
+  const misread = (texts: string[], parse: (text: string) => object): string[] =>
+    texts.filter((text) => hasBackspace(text) && !hasBackspace(JSON.stringify(parse(text))))
+  const expectations = requests(spec).flatMap(({ expect }) => expect ?? [])
+  return [
+    ...misread(checks(spec), parseCheck),
+    ...misread(steps(spec).flatMap(extractions), parseExtraction),
+    ...misread(conditions(spec), parseCondition),
+    ...misread(expectations, parseExpectation),
+  ]
 }
 
 /** Older nodes lack these tags of a response, and the tags of a user in these metrics. */

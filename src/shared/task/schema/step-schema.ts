@@ -1,6 +1,7 @@
 import { msg } from '../../messages/en/task.ts'
 import { problem, type Problem } from '../../errors.ts'
 import { z } from 'zod'
+import { plainPattern } from '../expressions/quotes.ts'
 import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { authField } from './auth-schema.ts'
 import { codeField, groupsField, postmanField } from './code-schema.ts'
@@ -28,9 +29,11 @@ const MAX_FILES_AT_ONCE = 100
 const THINK_EXAMPLE = msg('step.pauseExample')
 const EXTRACT_EXAMPLE = msg('step.extractExample')
 
+const urlPattern = z.string().overwrite(plainPattern)
+
 export const embeddedObject = z.strictObject({
-  match: z.string().meta({ description: 'Only files whose whole URL matches this regular expression.' }).optional(),
-  exclude: z.string().meta({ description: 'Not the files whose whole URL matches.' }).optional(),
+  match: urlPattern.meta({ description: 'Only files whose whole URL matches this regular expression.' }).optional(),
+  exclude: urlPattern.meta({ description: 'Not the files whose whole URL matches.' }).optional(),
   parallel: field(readCount(1, MAX_FILES_AT_ONCE), {
     type: 'integer',
     minimum: 1,

@@ -37,6 +37,7 @@ import { thresholdProblems } from './threshold-problems.ts'
 import { TASK_SCHEMA } from '../task.ts'
 import { field, readLine } from './task-fields.ts'
 import { toProblems } from './task-problems.ts'
+import { quoteWarnings } from './quote-warnings.ts'
 import { warningsOf } from './task-warnings.ts'
 import { columnsAsUsed, templateProblems } from '../workload/template-problems.ts'
 import { transportObject, transportConflicts, withSeparateKey } from './transport-schema.ts'
@@ -169,6 +170,7 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
   const warnings = [
     ...notes,
     ...userRowWarnings(spec, specs),
+    ...problemsOfAll(workloads, (workload) => quoteWarnings(workload.written)),
     ...problemsOfAll(workloads, (workload, i) => warningsOf(specs[i]!, writtenUrls(workload.written))),
   ]
   return problems.length > 0 ? { ok: false, problems, warnings } : { ok: true, value: spec, warnings }
