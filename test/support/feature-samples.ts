@@ -303,6 +303,11 @@ export const SAMPLES: Sample[] = [
     'step.after': step({ after: 'a()' }),
     'step.groups': step({ groups: [] }),
     'step.postman': step({ postman: {} }),
+    'block.includePauses': block({ transaction: 't', includePauses: true, do: ['b'] }),
+    'group_duration + steps': block(
+      { transaction: 't', do: ['b'] },
+      { thresholds: ['"group_duration{group:::t}": p95<1s'] },
+    ),
     'word boundary': check('body not matches "\\berror\\b"'),
     'threshold on failures': threshold('failures<1'),
     'threshold with != or below 0': as('stock: value!=0', script('', {}, { thresholds: ['stock: value!=0'] })),

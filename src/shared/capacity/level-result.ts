@@ -9,6 +9,7 @@ import type { Summary } from '../results/summary.ts'
 import { causeOfLoad, endedWithoutResponse, endingOf } from '../results/outcome.ts'
 import { workloadsIn } from '../task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../task/task.ts'
+import { partNamedBy } from '../task/thresholds/group-duration.ts'
 import { metricNamed } from '../task/thresholds/metric-table.ts'
 import { thresholdOf } from '../task/thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION, failsOnlyAtEnd } from '../task/thresholds/threshold.ts'
@@ -64,7 +65,7 @@ export function responsesOf({ requests, ledger }: Summary): number {
 }
 
 export function hasEnoughResponses(summary: Summary): boolean {
-  const named = new Set(allThresholds(summary).map((result) => thresholdOf(result)?.step))
+  const named = new Set(allThresholds(summary).map((result) => partNamedBy(thresholdOf(result)?.step)))
   const judged = stepsOf(summary).filter(
     ({ name, transaction }) => named.has(name) || (transaction && named.has(EACH_TRANSACTION)),
   )

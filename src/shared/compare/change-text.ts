@@ -90,8 +90,9 @@ export function noiseFigure(unit: ComparedMetric['unit'], noise: number): string
 }
 
 /** For example `login`, `buy › login` or `checkout (transaction)`. */
-export function partName({ scenario, step, transaction }: PartName, words: ComparisonWords): string {
+export function partName({ scenario, step, transaction, includesPauses }: PartName, words: ComparisonWords): string {
   const name = [scenario, step].filter((one) => one !== undefined).join(' › ')
+  if (includesPauses) return words('compare.withPauses', { name })
   return transaction === true ? words('compare.transaction', { name }) : name
 }
 

@@ -156,7 +156,12 @@ function matchSteps({ part: parent, summaries }: Group): { part: PartName; measu
     (summary) => new Map(stepMeasurementsOf(summary, parent).map((step) => [partKey(step.part), step])),
   )
   const all = new Map(runs.flatMap((steps) => [...steps]))
-  return [...all].map(([key, { part }]) => ({ part, measured: runs.map((steps) => steps.get(key)) }))
+  return [...all].map(([key, { part }]) => ({
+    part,
+    measured: runs
+      .map((steps) => steps.get(key))
+      .map((step) => (step?.part.includesPauses === part.includesPauses ? step : undefined)),
+  }))
 }
 
 /** Names of the scenarios that all runs have. */

@@ -65,14 +65,14 @@ export function stepMeasurementsOf(summary: Summary, parent: PartName = {}): Mea
   const length = measuredMs(summary) / 1000
   const held = summary.points.reduce((most, { steps }) => Math.max(most, steps?.length ?? 0), 0)
   return summary.steps.flatMap((step, place): Measurements | [] => {
-    const { name, transaction, requests, failed = 0, responseTime, percentiles = [] } = step
+    const { name, transaction, includesPauses, requests, failed = 0, responseTime, percentiles = [] } = step
     if (requests === 0) return []
     const seconds = secondsOf(place < held ? summary.points : [], place)
     // A request that failed may have no response time.
     const responses = Math.max(seconds.whole.responses, requests - failed)
     const ranks = ranksOf(independent(responses, length), responseTime, percentiles)
     return {
-      part: { ...parent, step: name, ...(transaction === undefined ? {} : { transaction }) },
+      part: { ...parent, step: name, ...(transaction && { transaction }), ...(includesPauses && { includesPauses }) },
       model: summary.run.model,
       value: (metric) => (metric === 'rate' ? null : metric === 'errors' ? failed / requests : responseTime[metric]),
       delay: (metric) => delayOfStep(metric, step, summary),

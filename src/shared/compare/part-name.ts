@@ -5,6 +5,8 @@ export interface PartName {
   step?: string
   /** A transaction may have the same name as a step. */
   transaction?: true
+  /** Its times cannot be compared with those of a run that measured it without pauses. */
+  includesPauses?: true
 }
 
 /** The same for the same part in different runs, whatever the order of their steps. */

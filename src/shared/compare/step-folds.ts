@@ -47,7 +47,9 @@ function pathTo(line: StepLine, byKey: ReadonlyMap<string, StepLine>): StepLine[
 }
 
 function folded(line: StepLine, inner: FoldedLine[], depth: number): FoldedLine {
-  const { scenario, step = line.name } = line.part
+  const { scenario, step = line.name, includesPauses } = line.part
+  // Its name says that it has pauses, and its only step has other times.
+  if (includesPauses) return { ...line, depth, label: line.name.replace(depth > 0 ? `${scenario} › ` : '', ''), inner }
   const plainName = depth > 0 || scenario === undefined ? step : `${scenario} › ${step}`
   const label = depth > 0 || inner.length > 0 ? plainName : line.name
   const only = inner.length === 1 && repeats(inner[0]!, line) ? inner[0] : undefined

@@ -155,7 +155,8 @@ class Series {
   /** Compares a part with its levels. Returns nothing for a part that is new, and begins its levels. */
   #compare(observed: Observed): (ComparedMetric & { metric: TrendMetric })[] {
     const { part } = observed.measured
-    const known = this.#parts.get(partKey(part))
+    const key = partKey(part) + String(part.includesPauses)
+    const known = this.#parts.get(key)
     if (known !== undefined)
       return known.levels.map((level) => ({
         metric: level.metric,
@@ -163,7 +164,7 @@ class Series {
         figures: [notJudged(null), level.add(observed)],
       }))
     const metrics = TREND_METRICS.filter((metric) => part.step === undefined || STEP_METRICS.includes(metric))
-    this.#parts.set(partKey(part), { part, levels: metrics.map((metric) => new Level(metric, observed)) })
+    this.#parts.set(key, { part, levels: metrics.map((metric) => new Level(metric, observed)) })
     return []
   }
 }

@@ -70,6 +70,7 @@ export const comparisonText = {
   'compare.run': { en: 'Run {letter}', 'zh-CN': '运行 {letter}' },
   'compare.change': { en: 'Change {letter}', 'zh-CN': '变化 {letter}' },
   'compare.steps': { en: 'Steps', 'zh-CN': '步骤' },
+  'compare.withPauses': { en: '{name} (with pauses)', 'zh-CN': '{name}（含停顿）' },
   'compare.transaction': { en: '{name} (transaction)', 'zh-CN': '{name}（事务）' },
   'compare.wholeRun': { en: 'the run as a whole', 'zh-CN': '整次运行' },
   'compare.more': { en: 'and {count} more', 'zh-CN': '另有 {count} 项' },

@@ -41,7 +41,7 @@ export function slowestOf(steps: readonly StepRow[], words: OverviewWords): Slow
       .filter((row) => chosen.has(row))
       .map((row) => ({
         key: partKey(row),
-        name: nameOf(row),
+        name: row.includesPauses ? words('compare.withPauses', { name: nameOf(row) }) : nameOf(row),
         place: row.place,
         p95: latency(row.times.p95),
         share: p95Of(row) / (p95Of(all[0]!) || 1),
@@ -53,10 +53,10 @@ export function slowestOf(steps: readonly StepRow[], words: OverviewWords): Slow
   }
 }
 
-/** Transactions stand for their steps, except for a failure that they do not show. */
+/** Transactions stand for their steps, except for a failure that they do not show. A time with pauses does not. */
 function candidates(steps: readonly StepRow[]): StepRow[] {
   const executed = steps.filter((row) => row.count > 0)
-  const transactions = executed.filter(({ transaction }) => transaction)
+  const transactions = executed.filter(({ transaction, includesPauses }) => transaction && !includesPauses)
   // Older results do not say which transaction a step is in. It may be any that is at least as slow.
   const isLinked = steps.some(({ within }) => within !== undefined)
   const contains = (outer: StepRow, row: StepRow): boolean =>

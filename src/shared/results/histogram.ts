@@ -6,7 +6,8 @@ import { ByteReader, ByteWriter } from '../varint.ts'
 /**
  * A histogram of durations in whole microseconds, with the layout of HdrHistogram: exact up to 2,047 µs, then 1,024
  * slots per octave. Percentiles deviate by less than 0.1 % (3 significant digits); count, sum, minimum and maximum are
- * exact. Durations above 10 minutes share the last slot.
+ * exact. Durations above 10 minutes share the last slot, and a percentile among them is the maximum, so that it
+ * never passes a limit which it has missed.
  *
  * Merging adds the counts, so it is exact and its order does not matter. Percentiles of several nodes or seconds are
  * never averaged; their histograms are merged.
@@ -112,7 +113,7 @@ export class Histogram {
     if (rank <= 1) return min
     if (rank >= count) return max
     const slot = this.#sparse?.slotOfRank(rank) ?? this.#denseSlotOf(rank)
-    return Math.min(max, Math.max(min, middleOf(slot)))
+    return slot === SLOTS - 1 ? max : Math.min(max, Math.max(min, middleOf(slot)))
   }
 
   /** Calls `visit` for each non-empty slot in ascending order, with the middle of the slot (µs) and its count. */

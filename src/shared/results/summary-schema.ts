@@ -276,6 +276,7 @@ const results = {
     z.looseObject({
       name: text,
       transaction: z.literal(true).optional(),
+      includesPauses: z.literal(true).optional(),
       within: text.optional(),
       perSecond: count.optional(),
       percentiles: z.array(number).optional(),

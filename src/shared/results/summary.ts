@@ -239,8 +239,10 @@ export interface ErrorGroup extends Translatable {
 /** Results of one step over the whole run, or of one transaction in the flow of the task. Transactions follow all steps. */
 export interface StepResult {
   name: string
-  /** Set for a transaction: `requests` and `failed` count how often it was executed, and its times exclude pauses. */
+  /** Set for a transaction: `requests` and `failed` count how often it was executed. */
   transaction?: true
+  /** Set for a transaction whose `responseTime` runs from its start to its end. All other times exclude pauses. */
+  includesPauses?: true
   /** The innermost transaction around it, if that is always the same one. Missing in older results. */
   within?: string
   /** Requests of the step that ended, including failed ones. */

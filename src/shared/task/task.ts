@@ -384,10 +384,18 @@ type BlockContent =
   | { if: string; do: FlowPart[]; else?: FlowPart[] }
   /** Executes one of several lists, chosen by weight. */
   | { choose: FlowChoice[] }
-  /** Executes its parts once, and measures them as one, without pauses. The name identifies it in results. */
-  | { transaction: string; do: FlowPart[] }
+  | Transaction
   /** Sends the requests of some steps at once, and continues when all are done. */
   | { parallel: string[] }
+
+/** Executes its parts once, and measures them as one. */
+export interface Transaction {
+  /** Its name in results. */
+  transaction: string
+  /** Its response time runs from its start to its end. Otherwise it is the sum of those of its steps. */
+  includePauses?: boolean
+  do: FlowPart[]
+}
 
 interface Rounds {
   /** Names of data. Each round takes a new row of them, see `loop-rows.ts`. */

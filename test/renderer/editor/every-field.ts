@@ -53,7 +53,7 @@ const workload = {
   load: { connections: 2, duration: '10s', ramp: '2s', excludeRamp: true, warmup: '1s' },
   steps,
   flow: [
-    { transaction: 'visit', do: ['page', { repeat: 2, nextRow: ['events'], do: ['large'] }] },
+    { transaction: 'visit', includePauses: true, do: ['page', { repeat: 2, nextRow: ['events'], do: ['large'] }] },
     'parts',
     'say',
     'hear',

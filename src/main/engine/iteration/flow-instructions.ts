@@ -1,3 +1,4 @@
+import type { Transaction } from '../../../shared/task/task.ts'
 import type { ThinkTime } from '../../../shared/task/workload/steps.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { seededRandom } from '../request/random-values.ts'
@@ -65,7 +66,8 @@ export type Instruction =
   | { do: 'go'; to: number }
   /** Takes the next row of a data file. */
   | { do: 'row'; data: string; nextRound: ((n: number) => number) | undefined }
-  | { do: 'begin' | 'end'; transaction: number }
+  | { do: 'begin'; transaction: number; block: Transaction }
+  | { do: 'end' }
 
 /** How often the iterations of this thread have passed a block, and how often they have executed its `do` in all. */
 export interface BlockCounts {

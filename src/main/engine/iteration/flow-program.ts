@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/flow.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { isAction, isLoop, repetitionsOf, transactionsIn } from '../../../shared/task/workload/flow.ts'
-import type { FlowBlock, FlowPart } from '../../../shared/task/task.ts'
+import type { FlowBlock, FlowPart, Transaction } from '../../../shared/task/task.ts'
 import { numberInTurn } from '../request/random-values.ts'
 import type { FlowAction } from '../../../shared/task/flow-action.ts'
 import { compileAction, type ActionContext } from './flow-actions.ts'
@@ -114,6 +114,7 @@ export class FlowProgram {
   }
 
   #stepFrom(start: number, position: Position, iteration: Iteration): number {
+    const thinkMs = iteration.pauseMs
     for (let at = start, executed = 0; at < this.#instructions.length; executed++) {
       const instruction = this.#instructions[at]!
       if (instruction.do === 'step') {
@@ -121,8 +122,8 @@ export class FlowProgram {
         iteration.seedNumber = numberInTurn(iteration.n, position.steps++)
         return instruction.step
       }
-      if (instruction.do === 'begin') this.watcher?.begin(iteration, instruction.transaction)
-      if (instruction.do === 'end') this.watcher?.end(iteration, instruction.transaction)
+      if (instruction.do === 'begin') this.watcher?.begin(iteration, instruction.transaction, instruction.block)
+      if (instruction.do === 'end') this.watcher?.end(iteration, iteration.pauseMs > thinkMs)
       at =
         executed < MAX_INSTRUCTIONS_PER_STEP
           ? follow(instruction, at, position, iteration)
@@ -134,8 +135,9 @@ export class FlowProgram {
 
 /** Is notified when a transaction begins and ends. If the iteration stops or is cancelled, the end is not reported. */
 export interface TransactionWatcher {
-  begin(iteration: Iteration, transaction: number): void
-  end(iteration: Iteration, transaction: number): void
+  begin(iteration: Iteration, transaction: number, block: Transaction): void
+  /** @param hasPaused the flow has passed a `pause` since the last step. The iteration has not waited for it yet. */
+  end(iteration: Iteration, hasPaused: boolean): void
 }
 
 /** Returns the next instruction. */
@@ -275,10 +277,9 @@ function compile(parts: readonly FlowPart[], program: Instruction[], names: Name
       compile(part.else ?? [], program, names)
       branch.end = skip.to = program.length
     } else if ('transaction' in part) {
-      const transaction = names.transactionOf(part.transaction)
-      program.push({ do: 'begin', transaction })
+      program.push({ do: 'begin', transaction: names.transactionOf(part.transaction), block: part })
       compile(part.do, program, names)
-      program.push({ do: 'end', transaction })
+      program.push({ do: 'end' })
     } else if ('parallel' in part) {
       program.push({ do: 'step', step: names.groupOf(part.parallel) })
     } else {

@@ -273,6 +273,7 @@ export class IterationLane implements Lane {
   }
 
   #first(iteration: Iteration, dueAt: number): void {
+    iteration.beginPause(dueAt)
     iteration.step = this.#parts.compiled.first(iteration)
     if (iteration.step < 0) this.#end(iteration, dueAt, iteration.pauseMs)
     else if (iteration.pauseMs > 0) this.#thinking.add(iteration.slot, dueAt + iteration.pauseMs)
@@ -460,7 +461,7 @@ export class IterationLane implements Lane {
   #continue(iteration: Iteration, pauseMs: number, stops: boolean, now: number): void {
     const { compiled, sink } = this.#parts
     if (iteration.isLeaving) return this.#leaving!.continue(iteration, stops, now)
-    iteration.pauseMs = pauseMs
+    iteration.beginPause(now, pauseMs)
     const chosen = this.#code?.next(iteration)
     const next = stops ? -1 : (compiled.relogin?.next(iteration) ?? chosen ?? compiled.next(iteration))
     if (next < 0) return this.#end(iteration, now, iteration.pauseMs, stops)

@@ -3,7 +3,8 @@ import { msg } from '../../../shared/messages/en/engine.ts'
 import { FoundNames } from '../../../shared/results/counting/found-names.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import type { LoadPlan } from '../../../shared/task/load/load.ts'
-import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
+import type { MetricKind } from '../../../shared/results/counting/metric-totals.ts'
+import type { FlowBlock, TaskSpec, StepSpec, Transaction } from '../../../shared/task/task.ts'
 import { Checks } from '../measure/checks.ts'
 import type { Exchange, CheckFailure } from '../measure/checks.ts'
 import { Recorder, micros, recordTimes } from '../measure/recorder.ts'
@@ -16,6 +17,7 @@ import { statusText } from '../transport/common/response-head.ts'
 import type { CreateCode } from './step-code.ts'
 import type { CompiledStep } from './compile-steps.ts'
 import type { FlowProgram, TransactionWatcher } from './flow-program.ts'
+import { groupDurationsOf } from './group-durations.ts'
 import { prepareSteps, createIterationLane } from './create-iteration-lane.ts'
 import type { IterationOptions, IterationLane } from './iteration-lane.ts'
 import { hasTime, hasTimedOut, type IterationSink, type Iteration, type StepFailure } from './iteration.ts'
@@ -65,7 +67,7 @@ export async function createRecordedLane(
   const sink =
     program === undefined || transactions.length === 0
       ? new IterationRecorder(recorder, steps, log)
-      : new TransactionRecorder(recorder, steps, log, program)
+      : new TransactionRecorder(recorder, steps, log, program, groupDurationsOf(spec))
   const withCode = names && (await import('./code-recorder.ts')).recordCode(sink, { spec, recorder, names, steps })
   const lane = await createIterationLane(prepared, {
     lanes: stepLanes,
@@ -328,6 +330,9 @@ class IterationRecorder implements IterationSink {
 /** A transaction that an iteration has begun. Times are sums over its steps, ms, so they exclude pauses. */
 interface OpenTransaction {
   transaction: number
+  block: Transaction
+  /** After the pauses that precede it. */
+  startsAt: number
   responseMs: number
   serviceMs: number
   /** The tally of its latest step. A transaction is counted there, and fails only for the steps that are too. */
@@ -344,17 +349,27 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
   readonly #steps: number
   /** The open transactions of each iteration, indexed by its slot. The innermost one is last. */
   readonly #open: OpenTransaction[][] = []
+  readonly #groupDurations: ReadonlyMap<FlowBlock, readonly MetricKind[]>
 
-  constructor(recorder: Recorder, steps: readonly CompiledStep[], log: (text: Text) => void, program: FlowProgram) {
+  constructor(
+    recorder: Recorder,
+    steps: readonly CompiledStep[],
+    log: (text: Text) => void,
+    program: FlowProgram,
+    groupDurations: ReadonlyMap<FlowBlock, readonly MetricKind[]>,
+  ) {
     super(recorder, steps, log, program.transactions.length)
     this.#recorder = recorder
     this.#steps = steps.length
+    this.#groupDurations = groupDurations
     program.watcher = this
   }
 
-  begin({ slot }: Iteration, transaction: number): void {
+  begin({ slot, pausedAt, pauseMs }: Iteration, transaction: number, block: Transaction): void {
     const begun = {
       transaction,
+      block,
+      startsAt: pausedAt + pauseMs,
       responseMs: 0,
       serviceMs: 0,
       tally: null,
@@ -365,22 +380,20 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
     ;(this.#open[slot] ??= []).push(begun)
   }
 
-  end(iteration: Iteration): void {
-    const {
-      transaction,
-      tally: latest,
-      responseMs,
-      serviceMs,
-      failed,
-      hasNoResponse,
-      hasTimeout,
-    } = this.#open[iteration.slot]!.pop()!
+  /** The think time of the last step follows the transaction, unless a `pause` in it comes even later. */
+  end({ slot, pausedAt, pauseMs, loopFailure }: Iteration, hasPaused = false): void {
+    const open = this.#open[slot]!.pop()!
+    const { block, tally: latest, serviceMs, hasTimeout } = open
     if (latest === null) return
-    const tally = latest.steps[this.#steps + transaction]!
+    const endsAt = pausedAt + (hasPaused ? pauseMs : 0)
+    if (this.#groupDurations.size > 0)
+      for (const metric of this.#groupDurations.get(block) ?? [])
+        latest.metrics.record(metric, endsAt - open.startsAt, this.#recorder.runMs(endsAt))
+    const tally = latest.steps[this.#steps + open.transaction]!
     tally.requests++
-    if (failed || iteration.loopFailure !== null) tally.failed++
-    if (hasNoResponse && !hasTimeout) return
-    tally.response.record(micros(responseMs))
+    if (open.failed || loopFailure !== null) tally.failed++
+    if (open.hasNoResponse && !hasTimeout) return
+    tally.response.record(micros(block.includePauses === true ? endsAt - open.startsAt : open.responseMs))
     if (serviceMs > 0 || !hasTimeout) tally.service.record(micros(serviceMs))
   }
 

@@ -122,6 +122,8 @@ export class Iteration {
   missedPacing = false
   /** The pause before the next step, to which the flow adds its own. */
   pauseMs = 0
+  /** When that pause began. */
+  pausedAt = 0
 
   step = 0
   /** Seeds the random values of the current step: `n`, or in a flow a different number for each step. */
@@ -217,6 +219,12 @@ export class Iteration {
     this.failed = true
     this.failureDueAt = Math.max(this.failureDueAt, dueAt)
     this.isUnanswered ||= lacksResponse(kind)
+  }
+
+  /** @param pauseMs the think time of the step that has ended. */
+  beginPause(now: number, pauseMs = 0): void {
+    this.pausedAt = now
+    this.pauseMs = pauseMs
   }
 
   takeRow(data: string, round?: number): void {

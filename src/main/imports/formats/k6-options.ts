@@ -1,6 +1,7 @@
 import { formatDuration, parseDuration } from '../../../shared/duration.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { exact } from '../../../shared/quantity.ts'
+import { GROUP_DURATION } from '../../../shared/task/thresholds/group-duration.ts'
 import { parseK6Threshold } from '../../../shared/task/thresholds/k6-threshold.ts'
 import { totalIterations, isClosed, userStages } from '../../../shared/task/load/load.ts'
 import type { LoadSpec, StageSpec, TransportSpec } from '../../../shared/task/task.ts'
@@ -185,7 +186,7 @@ export function k6Thresholds(
       if (first === undefined || equivalents.length < parsed.length)
         notes.skip(shown, metric.includes('{') ? 'submetric' : 'metric')
       else if (first.step !== undefined && !isNamed)
-        notes.skip(shown, 'step-threshold', { threshold: formatThreshold(first) })
+        notes.skip(shown, 'step-threshold', { threshold: metric.startsWith(GROUP_DURATION) ? shown : formatThreshold(first) })
       else {
         for (const threshold of equivalents) taken.add(formatThreshold(threshold))
         if (record(condition)['abortOnFail'] === true)

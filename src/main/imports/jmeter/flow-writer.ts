@@ -1,5 +1,5 @@
 import type { FlowPart } from '../../../shared/task/task.ts'
-import { MAX_LOOP_LIMIT, stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
+import { blocksIn, MAX_LOOP_LIMIT, stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import type { PlainReason } from '../common/notes.ts'
 import { readControllerCondition } from './conditions.ts'
 import { pauseIn, thinkTimeOf, waitForAll } from './timers.ts'
@@ -269,7 +269,14 @@ export class FlowWriter {
     this.#around.push(name)
     const parts = inside()
     this.#around.pop()
-    return stepsIn(parts).length === 0 ? parts : [{ transaction: name, do: parts }]
+    // JMeter saves this setting only if it is off.
+    const includesTimers = element.properties.flag('TransactionController.includeTimers', true)
+    if (stepsIn(parts).length === 0) return parts
+    if (!includesTimers || !blocksIn(parts).some((block) => 'pause' in block)) return [{ transaction: name, do: parts }]
+    // A parent sample ends with its last sample.
+    const isParent = element.properties.flag('TransactionController.parent')
+    const end = isParent ? parts.findLastIndex((part) => stepsIn([part]).length > 0) + 1 : parts.length
+    return [{ transaction: name, includePauses: true, do: parts.slice(0, end) }, ...parts.slice(end)]
   }
 
   /** Null if a part of the text cannot be translated. */

@@ -144,7 +144,9 @@ function selectedFlow(
     parts
       .filter((part) => !pauses.has(part) || selected.has(pauses.get(part)!))
       .map((part) => (typeof part === 'string' ? part : withLists(part, withOwnPauses)))
-  const [first = [], flow = []] = lists.map((parts) => tidyFlow(onlySteps(withOwnPauses(parts), selected), thinkTimes))
+  const [first = [], flow = []] = lists.map((parts, i) =>
+    tidyFlow(onlySteps(withOwnPauses(parts), selected), thinkTimes, i > 0),
+  )
   // With a pause, a task accepts an iteration that sends nothing.
   const mayBeEmpty =
     stepsIn(flow).length > 0 &&
@@ -235,9 +237,9 @@ function stopsThread(node: ThreadNode): boolean {
 
 /**
  * Shortens a flow without changing what it does. A pause after a step becomes its think time. @param thinkTimes
- * receives them, by step.
+ * receives them, by step. @param hasTransactions false for steps that are executed once, which lose theirs.
  */
-function tidyFlow(flow: readonly FlowPart[], thinkTimes: Map<string, string>): FlowPart[] {
+function tidyFlow(flow: readonly FlowPart[], thinkTimes: Map<string, string>, hasTransactions = false): FlowPart[] {
   const steps = stepsIn(flow)
   const addTo = (last: FlowPart | undefined, pause: string): boolean => {
     if (typeof last === 'object' && 'transaction' in last) return addTo(last.do.at(-1), pause)
@@ -246,13 +248,18 @@ function tidyFlow(flow: readonly FlowPart[], thinkTimes: Map<string, string>): F
     if (sum.maxMs <= MAX_THINK_MS) thinkTimes.set(last, formatThinkTime(sum))
     return sum.maxMs <= MAX_THINK_MS
   }
-  const tidy = (parts: readonly FlowPart[]): FlowPart[] => {
+  /** @param isTimed a transaction around the parts measures their pauses, so these stay where they are. */
+  const tidy = (parts: readonly FlowPart[], isTimed: boolean): FlowPart[] => {
+    const tidied = (block: FlowBlock): FlowPart[] =>
+      hasTransactions && 'includePauses' in block
+        ? [withLists(block, (list) => tidy(list, true))]
+        : lifted(withLists(block, (list) => tidy(list, isTimed)))
     const kept: FlowPart[] = []
-    for (const part of parts.flatMap((one) => (typeof one === 'string' ? [one] : lifted(withLists(one, tidy)))))
-      if (!isPause(part) || !addTo(kept.at(-1), part.pause)) kept.push(part)
+    for (const part of parts.flatMap((one) => (typeof one === 'string' ? [one] : tidied(one))))
+      if (isTimed || !isPause(part) || !addTo(kept.at(-1), part.pause)) kept.push(part)
     return kept
   }
-  return tidy(flow)
+  return tidy(flow, false)
 }
 
 function isPause(part: FlowPart | undefined): part is { pause: string } {

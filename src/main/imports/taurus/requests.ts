@@ -46,8 +46,14 @@ function blockOf(block: Foreign, scenario: Scenario): string[] {
     const settings = { 'ForeachController.inputVal': list, 'ForeachController.returnVal': item }
     return [element('ForeachController', `foreach ${written}`, settings, inside())]
   }
-  if (block['transaction'] !== undefined)
-    return [element('TransactionController', writtenOf(block['transaction']), {}, inside())]
+  if (block['transaction'] !== undefined) {
+    const settings = {
+      'TransactionController.includeTimers': flagOf(block['include-timers']) === true,
+      'TransactionController.parent':
+        flagOf(block['force-parent-sample'] ?? scenario.settings['force-parent-sample']) === true,
+    }
+    return [element('TransactionController', writtenOf(block['transaction']), settings, inside())]
+  }
   if (block['once'] !== undefined) return [element('OnceOnlyController', 'once', {}, inside('once'))]
   const name = text(block['include-scenario'])
   if (name !== undefined) return [element('GenericController', name, {}, scenario.included(name))]

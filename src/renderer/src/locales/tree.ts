@@ -22,6 +22,7 @@ export const treeText = {
   'tree.pause': { en: 'Pause', 'zh-CN': '暂停' },
   'tree.set': { en: 'Set value', 'zh-CN': '设置值' },
   'tree.count': { en: 'Counter', 'zh-CN': '计数器' },
+  'tree.includePauses': { en: 'Measure from start to end, with pauses', 'zh-CN': '从开始到结束计时，包含停顿' },
   'tree.pauseLength': { en: 'Duration', 'zh-CN': '时长' },
   'tree.from': { en: 'First number', 'zh-CN': '起始值' },
   'tree.by': { en: 'Increment', 'zh-CN': '增量' },
@@ -67,8 +68,8 @@ export const treeText = {
     'zh-CN': '这些步骤在负载结束后执行一次。试发时不会执行。',
   },
   'tree.about.transaction': {
-    en: 'Measures its steps as one, without think times. Results and thresholds use its name.',
-    'zh-CN': '将其中的步骤作为整体计时，不含思考时间。结果和通过标准使用它的名称。',
+    en: 'Measures its steps as one, by default without think times. Results and thresholds use its name.',
+    'zh-CN': '将其中的步骤作为整体计时，默认不含思考时间。结果和通过标准使用它的名称。',
   },
   'tree.about.repeat': {
     en: 'Executes its steps several times. A range such as 2-5 gives a random number.',

@@ -415,13 +415,14 @@ export class RunAggregate implements MeasuredRun {
   steps(): StepResult[] {
     // The last parts can be requests that a threshold names, and that code has not sent.
     const shown = this.#measured.slice(0, (this.#parts?.length ?? 0) + this.#total.names.steps.length)
-    return shown.map(({ name, transaction, within }, i) => {
+    return shown.map(({ name, transaction, includesPauses, within }, i) => {
       const step = this.#total.steps[i] ?? NO_STEP
       const { requests, failed, response } = step
       const { times, statuses } = figuresOfStep(step)
       return {
         name,
         ...(transaction === undefined ? {} : { transaction }),
+        ...(includesPauses && { includesPauses }),
         ...(within === undefined ? {} : { within }),
         requests,
         failed,

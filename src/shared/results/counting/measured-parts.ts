@@ -1,4 +1,4 @@
-import { enclosingTransactions, maxRequestsOf, transactionsIn } from '../../task/workload/flow.ts'
+import { enclosingTransactions, maxRequestsOf, transactionBlocks, transactionsIn } from '../../task/workload/flow.ts'
 import { fileParts } from '../../task/workload/steps.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { newStepTotal, type StepTotal } from './step-total.ts'
@@ -9,6 +9,7 @@ import type { StepFigures, ThresholdFigures } from '../../task/thresholds/thresh
 export interface MeasuredPart {
   name: string
   transaction?: true
+  includesPauses?: true
   /** The innermost transaction around it, if that is always the same one. */
   within?: string
   /** Maximum number of requests of one execution: 1 unless it is a transaction. */
@@ -25,11 +26,13 @@ export function measuredParts({ steps = [], flow = [] }: TaskSpec): MeasuredPart
     const within = enclosing.get(name) ?? null
     return within === null ? {} : { within }
   }
+  const withPauses = new Set(transactionBlocks(flow).flatMap((one) => (one.includePauses ? one.transaction : [])))
   return [
     ...steps.map(({ name }) => ({ name, ...around(name), maxRequests: 1 })),
     ...transactionsIn(flow).map((name) => ({
       name,
       transaction: true as const,
+      ...(withPauses.has(name) && { includesPauses: true as const }),
       ...around(name),
       maxRequests: maxRequestsOf(name, flow),
     })),

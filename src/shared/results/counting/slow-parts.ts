@@ -12,7 +12,8 @@ type Limited = ReadonlySet<string | undefined>
 
 /**
  * Finds the transactions and scenarios that miss a time limit of the whole run. They can be too rare to change its
- * percentiles. Those with a time limit of their own are meant to differ, and are left out.
+ * percentiles. Those with a time limit of their own are meant to differ, and are left out. So is a response time
+ * with pauses.
  */
 export class SlowParts {
   readonly #ofRun: Limited
@@ -26,7 +27,8 @@ export class SlowParts {
   /** @param without the same figures without the delay of the generators, for which no part is blamed. */
   of(threshold: Threshold, figures: ThresholdFigures, without: ThresholdFigures): Pick<ThresholdResult, 'missedBy'> {
     if (threshold.step !== undefined || !isTimeLimit(threshold)) return {}
-    const slow = judgeParts(threshold, figures).filter(({ ok, part }) => !ok && !this.#hasOwnLimit(part))
+    const parts = figures.parts().filter((one) => threshold.metric !== 'response' || !one.figures.includesPauses)
+    const slow = judgeParts(threshold, { ...figures, parts: () => parts }).filter(({ ok, part }) => !ok && !this.#hasOwnLimit(part))
     if (slow.length === 0) return {}
     const delayed = new Set(judgeParts(threshold, without).flatMap(({ ok, part }) => (ok ? [partName(part)] : [])))
     const missedBy = slow

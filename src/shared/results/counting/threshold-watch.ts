@@ -230,7 +230,7 @@ function failedRequests({ requests: all, failed }: RequestCounts): MetricFigures
 
 function stepFigures(
   { requests, failed, response, service, stream }: StepTotal,
-  { transaction, maxRequests }: MeasuredPart,
+  { transaction, includesPauses, maxRequests }: MeasuredPart,
   inProgress: number,
 ): StepFigures {
   // Any iteration in progress may be inside a transaction of several requests, which ends early if it fails.
@@ -241,6 +241,7 @@ function stepFigures(
     errorRate: requests === 0 ? null : failed / begun,
     requests,
     succeeded: requests - failed,
+    ...(includesPauses && { includesPauses }),
     ...streamFigures(stream),
     ...(transaction ? {} : { ofStatus: (filter: string) => statusFigures(filter, response, requests) }),
   }

@@ -11,6 +11,7 @@ export interface StepRow {
   scenario?: string
   step?: string
   transaction?: true
+  includesPauses?: true
   /** The name of the transaction that this is a part of. */
   within?: string
   place: StepPlace
@@ -87,6 +88,7 @@ function rowsOf(steps: readonly StepResult[]): StepRow[] {
     .map((result, step): StepRow => ({
       step: result.name,
       ...(result.transaction && { transaction: true }),
+      ...(result.includesPauses && { includesPauses: true }),
       ...(result.within !== undefined && { within: result.within }),
       place: { step },
       ...figuresOf(result),

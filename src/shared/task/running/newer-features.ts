@@ -166,7 +166,8 @@ export const TASK_FEATURES: Table<TaskSpec> = [
     ['threshold with != or below 0', 4, 'worker', threshold((one) => one.metric !== 'monitor' && isSigned(one))],
   ]),
   ['word boundary', 4, 'worker', (spec) => workloads(spec).flatMap(misreadPatterns)[0]],
-  ['http_req_failed + steps', 4, 'worker', (spec) => workloads(spec).some(judgesRequestsOfSteps)],
+  ['http_req_failed + steps', 4, 'worker', (spec) => workloads(spec).some((one) => judges(one, 'http_req_failed"'))],
+  ['group_duration + steps', 4, 'worker', (spec) => workloads(spec).some((one) => judges(one, 'group_duration{'))],
 
   ['variable in a pause', 4, 'worker', (spec) => workloads(spec).flatMap(variablePauses)[0]],
 
@@ -289,9 +290,9 @@ function thresholdByTag({ judged, setsTags }: Script): string | undefined {
   return judged.find((text) => ofResponse.test(text) || (setsTags && ofUser.test(text)))
 }
 
-/** Older nodes refuse this name in a task without a script. */
-function judgesRequestsOfSteps({ script, thresholds: own }: TaskSpec): boolean {
-  return script === undefined && own.some((text) => text.startsWith('"http_req_failed"'))
+/** Older nodes measure such a metric of k6 only in a script. */
+function judges({ script, thresholds: own }: TaskSpec, metric: string): boolean {
+  return script === undefined && own.some((text) => text.startsWith(`"${metric}`))
 }
 
 /** Older nodes count WebSockets and gRPC calls in `http_req_failed`. */

@@ -1,5 +1,6 @@
 import { joinPath } from '../../plain-input.ts'
 import type { ScenarioSpec, TaskSpec } from '../task.ts'
+import { partNamedBy } from '../thresholds/group-duration.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { enabledSteps, hasDisabledSteps, type WrittenPaths } from '../workload/enabled-steps.ts'
 import { mayHaveTransactions, transactionsIn } from '../workload/flow.ts'
@@ -85,7 +86,7 @@ function thresholdsWithout(gone: readonly string[], thresholds: readonly string[
   const kept: string[] = []
   for (const [i, expression] of thresholds.entries()) {
     const parsed = parseThreshold(expression)
-    if (parsed.ok && gone.some((name) => name === parsed.threshold.step)) continue
+    if (parsed.ok && gone.some((name) => name === partNamedBy(parsed.threshold.step))) continue
     paths.set(`thresholds[${kept.length}]`, `thresholds[${i}]`)
     kept.push(expression)
   }

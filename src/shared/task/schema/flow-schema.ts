@@ -26,7 +26,7 @@ const BLOCKS = {
   repeat: ['repeat', 'nextRow', 'do'],
   if: ['if', 'do', 'else'],
   choose: ['choose'],
-  transaction: ['transaction', 'do'],
+  transaction: ['transaction', 'includePauses', 'do'],
   parallel: ['parallel'],
   until: ['until', 'limit', 'nextRow', 'do'],
   while: ['while', 'limit', 'nextRow', 'do'],
@@ -47,6 +47,10 @@ const FIELD_SCHEMAS = {
     type: ['integer', 'string'],
     pattern: String.raw`^\s*\d+(\s*-\s*\d+)?\s*$`,
     description: 'How often: a number, or a range such as 2-5 for a random one.',
+  },
+  includePauses: {
+    type: 'boolean',
+    description: 'Measure from its start to its end, with the pauses. Default: the sum of the response times.',
   },
   weight: { type: ['number', 'string'], exclusiveMinimum: 0, description: 'Relative probability. Default 1.' },
   limit: {
@@ -99,14 +103,17 @@ function readPart(part: unknown, path: Path, refuse: Refuse): FlowPart | undefin
   if (!isRecord(part)) return refuse(msg('flow.notPart', { value: show(part) }), msg('flow.example'), path)
   const level = path.filter((key) => key === 'do' || key === 'else').length + 1
   if (level > MAX_LEVELS) return refuse(msg('flow.tooDeep', { most: MAX_LEVELS }), msg('flow.nestLess'), path)
-  const { disabled = false, ...fields } = part
-  if (typeof disabled !== 'boolean')
-    refuse(flowMsg('disabled.invalid', { value: show(disabled) }), msg('hint.writePlain', { text: 'disabled: true' }), [
-      ...path,
-      'disabled',
-    ])
+  const { disabled: _, ...fields } = part
+  const disabled = isSwitchedOn(part, 'disabled', path, refuse)
   const block = readBlock(fields, path, refuse)
-  return block && disabled === true ? { ...block, disabled } : block
+  return block && disabled ? { ...block, disabled } : block
+}
+
+function isSwitchedOn(block: Record<string, unknown>, key: string, path: Path, refuse: Refuse): boolean {
+  const { [key]: value = false } = block
+  const example = msg('hint.writePlain', { text: `${key}: true` })
+  if (typeof value !== 'boolean') refuse(flowMsg('disabled.invalid', { value: show(value) }), example, [...path, key])
+  return value === true
 }
 
 function readBlock(block: Record<string, unknown>, path: Path, refuse: Refuse): FlowBlock | undefined {
@@ -139,6 +146,7 @@ function readBlock(block: Record<string, unknown>, path: Path, refuse: Refuse): 
       return {
         transaction:
           readName(block['transaction'], (message, hint) => refuse(message, hint, [...path, 'transaction'])) ?? '',
+        ...(isSwitchedOn(block, 'includePauses', path, refuse) && { includePauses: true }),
         do: parts('do'),
       }
     case 'pause':
@@ -258,7 +266,7 @@ function partSchema(levels: number): Record<string, unknown> {
   const name = { type: 'string', description: 'Name of a step.' }
   if (levels === 0) return { type: ['string', 'object'] }
   const parts = { type: 'array', items: partSchema(levels - 1), description: 'The steps and blocks to execute.' }
-  const { weight, limit, condition, nextRow, repeat, disabled } = FIELD_SCHEMAS
+  const { weight, limit, condition, nextRow, repeat, disabled, includePauses } = FIELD_SCHEMAS
   const block: typeof objectSchema = (description, required, properties) =>
     objectSchema(description, required, { ...properties, disabled })
   return {
@@ -289,8 +297,9 @@ function partSchema(levels: number): Record<string, unknown> {
         do: parts,
         else: { ...parts, description: 'Executed instead of do if the condition is not met.' },
       }),
-      block('Executes its parts once, and measures them as one, without pauses.', ['transaction', 'do'], {
+      block('Executes its parts once, and measures them as one.', ['transaction', 'do'], {
         transaction: { type: 'string', maxLength: 100, description: 'Its name in the results.' },
+        includePauses,
         do: parts,
       }),
       block('Sends the requests of several steps at once, and continues when all are done.', ['parallel'], {

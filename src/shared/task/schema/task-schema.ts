@@ -32,7 +32,7 @@ import { hasScenarios, workloadsIn } from '../scenarios/scenarios.ts'
 import { canonicalSteps, embeddedObject, stepObject, stepProblems } from './step-schema.ts'
 import { scriptConflicts, scriptField, scriptPartObject, scriptRequest, withoutScriptRequest } from './script-schema.ts'
 import { stepTasks } from '../workload/steps.ts'
-import { withFailedRequests } from './failed-requests.ts'
+import { withK6Names } from './k6-names.ts'
 import { thresholdProblems } from './threshold-problems.ts'
 import { TASK_SCHEMA } from '../task.ts'
 import { field, readLine } from './task-fields.ts'
@@ -153,7 +153,7 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
   // A task with conflicts and no top-level load may have no canonical form, so stop here.
   if (conflicts.length > 0 && parsed.data.load === undefined)
     return { ok: false, problems: [...conflicts, ...dataProblems], warnings: notes }
-  const task = withFailedRequests(canonical(parsed.data), asObject(written))
+  const task = withK6Names(canonical(parsed.data), asObject(written))
   const files = data && withUserModes(data, parsed.data.data ?? {}, executed({ ...task, data }))
   const spec = columnsAsUsed({ ...task, ...filled('data', files) })
   const specs = executed(spec)

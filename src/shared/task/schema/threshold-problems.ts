@@ -7,6 +7,7 @@ import { isClosed } from '../load/load.ts'
 import { codeParts, fileParts } from '../workload/steps.ts'
 import { didYouMean, nearest, show } from '../../suggest.ts'
 import type { TaskSpec } from '../task.ts'
+import { groupPathIn } from '../thresholds/group-duration.ts'
 import { hasScope, metricOfThreshold } from '../thresholds/metric-table.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION, type Threshold } from '../thresholds/threshold.ts'
@@ -27,7 +28,8 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
     if (!parsed.ok) return []
     const { metric, status } = parsed.threshold
     const isOfRun = parsed.threshold.step === ITERATION_DURATION || isOfFailedRequests(parsed.threshold)
-    const step = isOfRun ? undefined : parsed.threshold.step
+    const isOfGroup = isGroupDuration(parsed.threshold, spec)
+    const step = isOfRun || isOfGroup ? undefined : parsed.threshold.step
     const path = `thresholds[${index}]`
     if (step === EACH_TRANSACTION && !names.includes(step)) return eachProblems(path, parsed.threshold, spec)
     // The requests and groups of a script are only known while it runs.
@@ -50,6 +52,11 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
 
 function isOfFailedRequests(threshold: Threshold): boolean {
   return threshold.step === FAILED_REQUESTS && threshold.metric === 'custom' && threshold.figure === 'rate'
+}
+
+function isGroupDuration({ step, metric, status }: Threshold, { flow = [] }: TaskSpec): boolean {
+  const name = groupPathIn(step).at(-1)
+  return name !== undefined && metric === 'response' && status === undefined && transactionsIn(flow).includes(name)
 }
 
 function eachProblems(path: string, threshold: Threshold, spec: TaskSpec): Problem[] {

@@ -17,6 +17,7 @@ import {
  * Converts k6 thresholds such as `http_req_duration:p(95)<500`, `http_reqs:count>1000` or `http_req_failed:rate<0.01`.
  * Times are in ms. Stampede measures response times from the due time, so the same limit is stricter than in k6. The
  * tag in `http_req_duration{name:login}` becomes a step, and that in `group_duration{group:::checkout}` a transaction.
+ * `k6-names.ts` then gives that its pauses.
  */
 
 type OurMetric = Exclude<Metric, StreamMetric>

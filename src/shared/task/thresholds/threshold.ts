@@ -138,6 +138,8 @@ export interface StepFigures {
   requests: number
   /** Iterations, or executions of the step or transaction, that have ended without a failure. */
   succeeded: number
+  /** Set for a transaction whose response time runs from its start to its end. */
+  includesPauses?: true
   /** Missing if no response was streamed. */
   stream?: Record<StreamCount, number | null> & { stat: (name: StreamDistribution, stat: Stat) => number | null }
   /** Missing for a transaction, which has no status. */

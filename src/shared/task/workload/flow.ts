@@ -1,5 +1,5 @@
 import type { Counter, FlowAction } from '../flow-action.ts'
-import type { FlowBlock, FlowPart, Loop, ScenarioSpec, TaskSpec } from '../task.ts'
+import type { FlowBlock, FlowPart, Loop, ScenarioSpec, TaskSpec, Transaction } from '../task.ts'
 
 /** What the flow of a task contains: steps, transactions, and how much one iteration can execute. */
 
@@ -37,7 +37,7 @@ export function maxRequestsOf(name: string, parts: readonly FlowPart[]): number 
   return Math.max(...blocks.map((block) => sumOfFlow(block.do, 'max', () => 1)))
 }
 
-function transactionBlocks(parts: readonly FlowPart[]): Extract<FlowBlock, { transaction: string }>[] {
+export function transactionBlocks(parts: readonly FlowPart[]): Transaction[] {
   return blocksIn(parts).filter((block) => 'transaction' in block)
 }
 

@@ -1,4 +1,5 @@
 import { formatTime } from '../../../../shared/quantity.ts'
+import { groupDurationOf, groupPathIn } from '../../../../shared/task/thresholds/group-duration.ts'
 import { METRIC_TABLE, metricNamed, type Metric } from '../../../../shared/task/thresholds/metric-table.ts'
 import { formatStatusFilter } from '../../../../shared/task/thresholds/status-filter.ts'
 import {
@@ -68,6 +69,9 @@ export function renameInThresholds(rows: readonly ThresholdRow[], from: string, 
   for (const row of rows) {
     const { step, name } = splitMetric(row.metric)
     if (step === `${formatStepName(from)}: `) row.metric = `${formatStepName(to)}: ${name}`
+    const path = groupPathIn(metricParts(row.metric).name)
+    if (path.includes(from) && to !== '')
+      row.metric = `${formatStepName(groupDurationOf(path.map((one) => (one === from ? to : one))))}: ${name}`
   }
 }
 

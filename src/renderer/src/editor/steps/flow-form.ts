@@ -26,6 +26,8 @@ export interface FlowNode {
   /** Names of the data of which each round of a loop takes a new row. */
   nextRow?: string[] | undefined
   condition: ConditionForm | null
+  /** Only for a transaction. */
+  includePauses?: boolean | undefined
   /** Only for blocks. A step is disabled in all its places. */
   disabled: boolean
   children: FlowNode[]
@@ -121,7 +123,8 @@ function blockNode(block: FlowBlock, convert: (list: FlowPart[]) => FlowNode[]):
       ),
     })
   const children = convert(block.do)
-  if ('transaction' in block) return flowNode('transaction', { value: block.transaction, children })
+  if ('transaction' in block)
+    return flowNode('transaction', { value: block.transaction, children, ...(block.includePauses && { includePauses: true }) })
   if ('repeat' in block)
     return flowNode('repeat', { value: String(block.repeat), children, nextRow: block.nextRow?.slice() })
   if ('if' in block) {
@@ -162,6 +165,7 @@ function blockInput(node: FlowNode, listOf: (node: FlowNode) => unknown[]): obje
     [kind]: condition === null ? value : conditionText(condition),
     ...filled({ as: as.trim(), limit }),
     ...(node.nextRow?.length ? { nextRow: node.nextRow } : {}),
+    ...(kind === 'transaction' && node.includePauses && { includePauses: true }),
     do: listOf(node),
     ...(otherwise && { else: listOf(otherwise) }),
   }

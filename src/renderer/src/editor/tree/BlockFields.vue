@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { DEFAULT_LOOP_LIMIT } from '../../../../shared/task/workload/flow.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import LabelledControl from '../../components/LabelledControl.vue'
+import SwitchField from '../../components/SwitchField.vue'
 import type { TextKey } from '../../locales/index.ts'
 import { useText } from '../../locales/use-text.ts'
 import { CHECK_OPERATORS } from '../checks/check-form.ts'
@@ -48,6 +49,13 @@ const choices = computed(() => [props.row, ...props.row.children].filter(({ kind
       :path="path"
       :label="t('steps.name')"
       @update:model-value="renameTransaction(row.form, node, $event)"
+    />
+    <SwitchField
+      v-if="row.kind === 'transaction'"
+      class="whole switch"
+      :model-value="node.includePauses === true"
+      :label="t('tree.includePauses')"
+      @update:model-value="node.includePauses = $event || undefined"
     />
     <TextField
       v-if="row.kind === 'repeat'"
@@ -115,6 +123,9 @@ const choices = computed(() => [props.row, ...props.row.children].filter(({ kind
 }
 .whole {
   grid-column: 1 / -1;
+}
+.switch {
+  justify-self: start;
 }
 .fields :deep(.trigger) {
   width: 100%;

@@ -1,5 +1,5 @@
-import { formatStepName } from '../../../../shared/task/thresholds/threshold.ts'
-import { renameInThresholds, splitMetric, type ThresholdRow } from '../checks/threshold-form.ts'
+import { partNamedBy } from '../../../../shared/task/thresholds/group-duration.ts'
+import { metricParts, renameInThresholds, type ThresholdRow } from '../checks/threshold-form.ts'
 import { deepCopy } from '../fields/deep-copy.ts'
 import { freeName } from '../fields/free-name.ts'
 import {
@@ -125,11 +125,14 @@ function withoutLostThresholds(form: StepsForm, change: () => void): ThresholdRo
   followTree(form)
   const after = new Set(namesIn(form))
   const lost = before.filter((name) => !after.has(name)).flatMap((name) => [name, `${name} (files)`])
-  const removed = form.thresholds.filter(({ metric }) =>
-    lost.some((name) => splitMetric(metric).step === `${formatStepName(name)}: `),
-  )
+  const removed = form.thresholds.filter((row) => isAboutOneOf(lost, row))
   form.thresholds = form.thresholds.filter((row) => !removed.includes(row))
   return removed
+}
+
+function isAboutOneOf(names: readonly string[], { metric }: ThresholdRow): boolean {
+  const named = partNamedBy(metricParts(metric).name)
+  return names.some((name) => name !== '' && name === named)
 }
 
 /** Inserts copies. Steps and transactions keep their names if these are free. */
@@ -177,11 +180,11 @@ export function isSequence(nodes: readonly FlowNode[]): boolean {
 
 /** Copied nodes without their transactions, and without the thresholds of these. */
 export function onlySteps({ nodes, steps, thresholds }: CopiedNodes): CopiedNodes {
-  const lost = nodesIn(nodes).flatMap(({ kind, value }) => (kind === 'transaction' ? `${formatStepName(value)}: ` : []))
+  const lost = nodesIn(nodes).flatMap(({ kind, value }) => (kind === 'transaction' ? value : []))
   return {
     nodes: withoutTransactions(nodes),
     steps,
-    thresholds: thresholds.filter(({ metric }) => !lost.includes(splitMetric(metric).step)),
+    thresholds: thresholds.filter((row) => !isAboutOneOf(lost, row)),
   }
 }
 
