@@ -66,6 +66,11 @@ export async function authOf(written: unknown, flags: RunFlags, problems: Proble
   })
 }
 
+/** Whether more than a name for `--user` shows that the flags describe a login. */
+export function meansLogin({ auth, authSecretEnv, authSecretFile }: RunFlags): boolean {
+  return (auth ?? authSecretEnv ?? authSecretFile ?? process.env[AUTH_SECRET_VARIABLE]) !== undefined
+}
+
 function fieldsOf(type: string, flags: RunFlags, problems: Problem[]): Fields {
   const { user, authName, authIn, tokenUrl, scope, audience, credentialsIn, awsTokenEnv } = flags
   const name = user?.split(':')[0]

@@ -1,5 +1,5 @@
 import { valuesOf, type ResolvedEnvironment } from '../../../shared/environments/environment.ts'
-import { problem, type Problem } from '../../../shared/errors.ts'
+import { changingResult, problem, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/start.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
@@ -11,6 +11,7 @@ import type { RunFlags } from '../sources/run-flags.ts'
 import { parsePairs } from '../sources/task-source.ts'
 import { unusedData } from '../sources/unused-values.ts'
 import { unusedProxy } from './connection.ts'
+import { meansLogin } from './credentials.ts'
 import { requestUrls } from '../../../shared/environments/task-urls.ts'
 import { hostAndPort } from '../../../shared/environments/servers.ts'
 
@@ -38,7 +39,7 @@ export function flagWarnings(spec: TaskSpec, flags: RunFlags, origin: Origin): P
       problem('--data', msg('start.dataIsText', { data }), msg('start.useDataFile', { file: data.slice(1) })),
     Object.keys(files).length === 0 && ifGiven(flags, ['csvMode'], msg('flags.noData')),
     ...unusedData(origin.written, flags).map((names) => problem('--csv', msg('flags.variable', { names }))),
-    ofAuth(origin.written, flags),
+    ofNumberAsUser(origin.written, flags) || ofAuth(origin.written, flags),
     ...ofLoad(spec, flags),
     ...ofConnections(spec, flags),
   ].filter((one) => one !== false)
@@ -103,6 +104,13 @@ const OF_AUTH_TYPE: Record<string, (keyof RunFlags)[]> = {
   'api-key': ['authName', 'authIn'],
   oauth2: ['user', 'tokenUrl', 'scope', 'audience', 'credentialsIn'],
   aws: ['user', 'awsRegion', 'awsService', 'awsTokenEnv'],
+}
+
+/** For a script, `-u 50` is the number of users, as in k6. */
+function ofNumberAsUser({ script }: TaskSpec, flags: RunFlags): Problem | false {
+  const [, users] = /^=?(\d+)$/.exec(flags.user ?? '') ?? []
+  if (users === undefined || script !== undefined || meansLogin(flags)) return false
+  return changingResult(problem('--user', msg('start.numberAsUser'), msg('start.useUsers', { users })))
 }
 
 function ofAuth({ auth }: TaskSpec, flags: RunFlags): Problem | false {

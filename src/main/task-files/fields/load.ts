@@ -47,6 +47,7 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
     isRateAlone(changed['load'])
   )
     notes.push(problem('--users', msg('start.rateStays'), msg('start.removeRate')))
+  if (raw['script'] === undefined) notes.push(...stagesAsRates(changed['load'], flags))
   changeLoad(changed, flags, problems)
   if (
     flags.rate !== undefined &&
@@ -63,6 +64,16 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
 /** Whether the task has a rate without a pool of users. */
 function isRateAlone(load: unknown): boolean {
   return isRecord(load) && ratesIn(load).length > 0 && (load['users'] ?? load['userPool']) === undefined
+}
+
+/** For a script, `-s 30s:50` sets the number of users, as in k6. That may be meant for a task with users too. */
+function stagesAsRates(load: unknown, flags: RunFlags): Problem[] {
+  const stage = flags.stage?.find((one) => /:\s*[\d.,]+k?$/i.test(one))
+  if (stage === undefined || !isRecord(load) || (flags.users ?? flags.userPool ?? flags.hold) !== undefined) return []
+  const hasUsers = (load['users'] ?? load['connections']) !== undefined || hasUserStages(load['stages'])
+  return hasUsers && ratesIn(load).length === 0
+    ? [problem('--stage', msg('start.stageIsRate', { stage }), msg('start.addUnit', { stage }))]
+    : []
 }
 
 /** Returns a note that `--rate` has also replaced the task's duration or number of iterations. */

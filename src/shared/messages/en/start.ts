@@ -59,6 +59,10 @@ export const start = {
   'start.keepLength': 'To keep its length, add {flag} {length}.',
   'start.rateStays': "The task's rate still applies, so these users only take turns with its iterations.",
   'start.removeRate': 'For users who all work at once, replace the rate in the task: users: 10.',
+  'start.numberAsUser': '-u sets the name of a login here, not the number of users as for a k6 script.',
+  'start.useUsers': 'For that, write --users {users}. To log in as "{users}", add --auth basic or the password.',
+  'start.stageIsRate': "{stage} is a rate, which replaces the task's users. Only for a k6 script does it count users.",
+  'start.addUnit': 'Write {stage}users or {stage}/s.',
   'start.newUsers': 'With a rate, each iteration is a new user, without cookies or cached files.',
   'start.newLogins':
     'With a rate, each iteration is a new user, without cookies or cached files. It also executes the steps with "once: user".',

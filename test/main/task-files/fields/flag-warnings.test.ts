@@ -24,6 +24,13 @@ test.each<[Flags, string[], object]>([
   [{ csvMode: 'random' }, ['--csv-mode'], { request }],
   [{ user: 'a', tokenUrl: 'b' }, ['--user, --token-url'], { request, auth: { type: 'bearer', token: 'hunter2' } }],
   [{ user: 'a' }, [], { request, auth: { type: 'basic', password: 'hunter2' } }],
+  [{ user: '5', auth: 'basic' }, [], { request }],
+  [{ user: '5', authSecretEnv: 'PATH' }, [], { request }],
+  [{ stage: ['9s:5'] }, ['--stage'], { request, load: users }],
+  [{ stage: ['9s:5'] }, ['--stage'], { request, load: { stages: ['9s:2users'] } }],
+  [{ stage: ['9s:5/s'] }, [], { request, load: users }],
+  [{ stage: ['9s:5'] }, [], { request, load: { rate: 5, connections: 2, duration: '1m' } }],
+  [{ stage: ['9s:5'] }, [], { request }],
   [{ maxRate: '5' }, [], { scenarios }],
   [{ maxRate: '5', connections: '3', hold: '1s' }, ['--connections'], { request }],
   [{ rate: '5', connections: '3', hold: '1s' }, [], { request, load: users }],
@@ -34,6 +41,16 @@ test.each<[Flags, string[], object]>([
   [{ insecure: true, target: 'https://127.0.0.1' }, [], { request }],
 ])('%j gives warnings for %j', async (flags, paths, fields) => {
   expect((await warningsOf(fields, flags)).map(({ path }) => path)).toEqual(paths)
+})
+
+test.each([
+  ['5', {}],
+  ['=5', {}],
+  ['5', { auth: { type: 'bearer', token: 'hunter2' } }],
+])('-u %s with a task that has %j names --users', async (user, auth) => {
+  expect(await warningsOf({ request, load: users, ...auth }, { user })).toMatchObject([
+    { path: '--user', hint: expect.stringContaining('--users 5'), changesResult: true },
+  ])
 })
 
 test('an unused variable is advice, which has its name but not its value', async () => {
