@@ -89,10 +89,16 @@ describe.concurrent('a capacity search', { timeout: 180_000 }, () => {
     t.expect([seen('register').length, new Set(seen('register')).size]).toEqual([500, 500])
   })
 
+  test('searches by users if they have accounts', async (t) => {
+    const { search, visit } = await open(t)
+    const view = await search({ load: { users: 3, duration }, data: { accounts: rows(3, 'user') }, steps: visit })
+    t.expect(view).toMatchObject({ by: 'users', status: 'finished', bounds: { holds: 3, limitedBy: 'accounts' } })
+  })
+
   test('names a pool as its own limit, and refuses a rate at which users would share accounts', async (t) => {
     const { search, visit } = await open(t)
     const task = { data: { accounts: rows(3, 'user') }, steps: visit }
-    await t.expect(search({ ...task, load: { users: 3, duration } })).rejects.toThrow('--by users')
+    await t.expect(search({ ...task, load: { users: 3, duration } }, { by: 'rate' })).rejects.toThrow('--by users')
     const view = await search({
       ...task,
       load: { rate: 10, userPool: 3, duration },

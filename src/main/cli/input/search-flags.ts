@@ -1,7 +1,7 @@
 import type { CapacityInput } from '../../../shared/contract/contract.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { msg } from '../../../shared/messages/en/capacity.ts'
-import { searchPlan } from '../../../shared/task/running/search-plan.ts'
+import { defaultTerms } from '../../../shared/task/running/search-plan.ts'
 import { readLevel, wrongValue } from '../../../shared/task/schema/search-level.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
@@ -19,7 +19,7 @@ export function taskFlags(target: string | undefined, flags: RunFlags): RunFlags
 
 /** Throws AppError `bad-input`. */
 export function searchInput(spec: TaskSpec, flags: RunFlags): SearchInput {
-  const { by = searchPlan(spec).by, ceiling, hold = '', users } = flags
+  const { by = defaultTerms(spec), ceiling, hold = '', users } = flags
   if (by !== 'users' && by !== 'rate') throw wrongValue('--by', msg('capacity.wrongBy', { text: by }))
   const holdMs = parseDuration(hold) ?? 0
   if (holdMs < 1000 || holdMs > 3_600_000) throw wrongValue('--hold', msg('capacity.wrongTime', { text: hold }))

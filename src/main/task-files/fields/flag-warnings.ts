@@ -5,6 +5,7 @@ import type { Message } from '../../../shared/messages/message.ts'
 import { hasStepCode } from '../../../shared/task/code.ts'
 import { isClosed } from '../../../shared/task/load/load.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
+import { defaultTerms } from '../../../shared/task/running/search-plan.ts'
 import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
@@ -124,7 +125,7 @@ function ofLoad(spec: TaskSpec, flags: RunFlags): Found {
   const parts = [spec, ...Object.values(spec.scenarios ?? {})]
   const hasUsers = parts.some(({ load }) => isClosed(load))
   if (flags.hold !== undefined)
-    return [hasUsers && flags.by !== 'users' && ifGiven(flags, ['users', 'connections'], msg('flags.searchUsers'))]
+    return [hasUsers && (flags.by ?? defaultTerms(spec)) !== 'users' && ifGiven(flags, ['users', 'connections'], msg('flags.searchUsers'))]
   return [
     parts.every(({ thresholds = [] }) => thresholds.length === 0) &&
       ifGiven(flags, ['abortOnFail'], msg('flags.noThresholds')),

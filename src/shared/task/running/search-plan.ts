@@ -7,6 +7,7 @@ import type { LoadSpec, ScenarioSpec, TaskSpec } from '../task.ts'
 import { metricOfThreshold } from '../thresholds/metric-table.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { failsOnlyAtEnd, formatThreshold, type Threshold } from '../thresholds/threshold.ts'
+import { userRowProblems } from '../workload/user-row-problems.ts'
 import { visitLength } from '../workload/visit-length.ts'
 import { ratePeriod } from '../workload/shown-unit.ts'
 import { peakOf } from '../load/scaled-load.ts'
@@ -34,8 +35,15 @@ export function ownTerms(spec: TaskSpec): SearchBy {
   return workloadsIn(spec).some((one) => isClosed(one.spec.load)) ? 'users' : 'rate'
 }
 
-/** Without `by`, a single load is searched by rate. In a search by users, scenarios with a rate rise in proportion. */
-export function searchPlan(task: TaskSpec, by: SearchBy = hasScenarios(task) ? ownTerms(task) : 'rate'): SearchPlan {
+/** A single load is searched by rate, unless its users have accounts, which a rate would make them share. */
+export function defaultTerms(task: TaskSpec): SearchBy {
+  if (hasScenarios(task)) return ownTerms(task)
+  const { spec } = searchPlan(task, 'rate')
+  return userRowProblems(spec, [spec]).length > 0 ? 'users' : 'rate'
+}
+
+/** In a search by users, scenarios with a rate rise in proportion. */
+export function searchPlan(task: TaskSpec, by: SearchBy = defaultTerms(task)): SearchPlan {
   const workloads = workloadsIn(task).map(({ spec }) => spec)
   const peaks = workloads.reduce((sum, { load }) => sum + peakOf(load), 0)
   const loads = workloads.map((spec): ConstantLoad => {

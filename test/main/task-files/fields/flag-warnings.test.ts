@@ -11,6 +11,11 @@ type Flags = Partial<RunFlags>
 const request = { url: 'http://127.0.0.1/' }
 const users = { connections: 2, duration: '1m' }
 const scenarios = { open: { request, load: { rate: 5, duration: '1m' } }, closed: { request, load: users } }
+const withAccounts = {
+  load: users,
+  data: { users: { csv: 'users.csv', content: 'id\n1\n2\n', mode: 'user' } },
+  request: { url: `${request.url}{{users.id}}` },
+}
 
 async function warningsOf(fields: object, flags: Flags, environment: ResolvedEnvironment | null = null) {
   const preparing = { flags: { ...NO_FLAGS, ...flags }, environment, process: new URL('file:///none') }
@@ -34,6 +39,8 @@ test.each<[Flags, string[], object]>([
   [{ maxRate: '5' }, [], { scenarios }],
   [{ maxRate: '5', connections: '3', hold: '1s' }, ['--connections'], { request }],
   [{ rate: '5', connections: '3', hold: '1s' }, [], { request, load: users }],
+  [{ users: '2', hold: '1s' }, [], withAccounts],
+  [{ users: '2', hold: '1s', by: 'rate' }, ['--users'], withAccounts],
   [{ abortOnFail: true }, ['--abort-on-fail'], { request }],
   [{ abortOnFail: true, threshold: ['p99<1s'] }, [], { request }],
   [{ insecure: true }, ['--insecure'], { request }],
