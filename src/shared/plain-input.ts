@@ -26,8 +26,7 @@ export function plainInput(input: unknown): PlainInput {
         msg('input.tooManyValues', { most: MAX_VALUES.toLocaleString('en') }),
         msg('input.keepDataInFiles'),
       )
-    if (depth > MAX_DEPTH)
-      throw refusal(shorten(path), msg('input.tooDeep', { most: MAX_DEPTH }), msg('input.nestLess'))
+    if (depth > MAX_DEPTH) throw new Refusal(tooDeep(shorten(path)))
     if (Array.isArray(value)) return value.map((item: unknown, index) => copy(item, `${path}[${index}]`, depth + 1))
     if (!isPlain(value)) throw refusal(path, msg('input.notPlain'), msg('input.writeJsonOrYaml'))
     return copyObject(value, path, (item, at) => copy(item, at, depth + 1))
@@ -41,6 +40,29 @@ export function plainInput(input: unknown): PlainInput {
         error instanceof Refusal ? error.problem : problem('', msg('input.unreadable'), msg('input.writeJsonOrYaml')),
     }
   }
+}
+
+export function tooDeep(path = ''): Problem {
+  return problem(path, msg('input.tooDeep', { most: MAX_DEPTH }), msg('input.nestLess'))
+}
+
+/** Also true for a value that contains itself. */
+export function isDeeperThan(value: unknown, depth = MAX_DEPTH): boolean {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false
+  if (depth === 0) return true
+  for (const part of Object.values(value)) if (isDeeperThan(part, depth - 1)) return true
+  return false
+}
+
+/**
+ * Whether a parser has failed because its text is nested far beyond any limit. The library for YAML gives that a code, and
+ * Firefox a name of its own.
+ */
+export function isStackOverflow(error: unknown): boolean {
+  const { name, code, message = '' } = Object(error) as Partial<Record<string, string>>
+  return (
+    code === 'RESOURCE_EXHAUSTION' || name === 'InternalError' || (name === 'RangeError' && message.includes('stack'))
+  )
 }
 
 /** Appends a key to a path, in the form used in messages: `request.headers["x y"]`. */

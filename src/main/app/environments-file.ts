@@ -6,6 +6,8 @@ import { documentOf, parseEnvironments } from '../../shared/environments/environ
 import { ENVIRONMENTS_FILE as file, type Environment } from '../../shared/environments/environment.ts'
 import { AppError, errorReason } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/project.ts'
+import { messageOfField } from '../../shared/messages/message.ts'
+import { isStackOverflow, tooDeep } from '../../shared/plain-input.ts'
 import { editedText } from '../project/edit-text.ts'
 import { writeAtomically } from '../project/folder-files.ts'
 import { decodeText, unreadableIn } from '../../shared/task/data/encoding.ts'
@@ -48,8 +50,9 @@ async function readYaml(path: string): Promise<{ bytes: Buffer | null; text: str
     }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return { bytes: null, text: '', document: null }
-    const reason =
-      error instanceof YAMLError
+    const reason = isStackOverflow(error)
+      ? messageOfField(tooDeep(), 'message')
+      : error instanceof YAMLError
         ? msg('environment.notYaml', { line: error.linePos?.[0].line ?? 1 })
         : errorReason(error)
     throw new AppError('bad-input', msg('environment.fileBroken', { file, reason }))

@@ -1,8 +1,9 @@
 import type { Document, YAMLError } from 'yaml'
-import { AppError, problem, type Problem } from '../errors.ts'
+import { AppError, inputError, problem, type Problem } from '../errors.ts'
 import { keepDigitsOfTask } from '../imports/yaml-numbers.ts'
 import { msg } from '../messages/en/project.ts'
 import type { Text } from '../messages/message.ts'
+import { isDeeperThan, isStackOverflow, tooDeep } from '../plain-input.ts'
 
 /** Limit of YAML aliases, more than any task needs. It stops files whose aliases expand exponentially. */
 const MAX_ALIASES = 100
@@ -27,9 +28,20 @@ const MISTAKES: Partial<Record<Code, { message: Text; hint?: Text }>> = {
  * @param source where the text comes from, for messages.
  */
 export async function readYaml(text: string, source: string): Promise<unknown> {
+  try {
+    const value = await parsedYaml(text, source)
+    if (!isDeeperThan(value)) return value
+  } catch (error) {
+    if (!isStackOverflow(error)) throw error
+  }
+  throw inputError([tooDeep(source)])
+}
+
+async function parsedYaml(text: string, source: string): Promise<unknown> {
   const { isMap, LineCounter, parseDocument, visit } = await import('yaml')
   const lines = new LineCounter()
   const document = parseDocument(text, { merge: true, prettyErrors: false, lineCounter: lines, logLevel: 'error' })
+  for (const error of document.errors) if (isStackOverflow(error)) throw error
   const problems: Problem[] = []
   /** Reports at most one problem per line, because further ones are often caused by the first. */
   const report = (offset: number | undefined, message: Text, hint: Text): void => {
@@ -71,6 +83,7 @@ function valueOf(document: Document, source: string): unknown {
   try {
     return document.toJS({ maxAliasCount: MAX_ALIASES })
   } catch (cause) {
+    if (isStackOverflow(cause)) throw cause
     // A merge key without a map, or too many aliases.
     throw new AppError('bad-input', msg('yaml.unreadable', { source, reason: (cause as Error).message }), {
       hint: msg('yaml.fewerReferences'),

@@ -1,4 +1,5 @@
 import type { Text } from '../../../shared/messages/message.ts'
+import { isDeeperThan } from '../../../shared/plain-input.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import { createHmac, createSecretKey, hkdfSync, timingSafeEqual, type KeyObject } from 'node:crypto'
 import type { z } from 'zod'
@@ -203,13 +204,6 @@ class ForbiddenKey extends TranslatableError {}
 function refuseForbidden(key: string, value: unknown): unknown {
   if (FORBIDDEN_KEYS.has(key)) throw new ForbiddenKey(msg('envelope.key', { key }))
   return value
-}
-
-function isDeeperThan(value: unknown, depth: number): boolean {
-  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false
-  if (depth === 0) return true
-  for (const part of Object.values(value)) if (isDeeperThan(part, depth - 1)) return true
-  return false
 }
 
 function refused(why: Text): Opened {

@@ -1,6 +1,7 @@
 import { hasLongNumber, parseExactly } from '../../../shared/long-numbers.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import type { Text } from '../../../shared/messages/message.ts'
+import { isStackOverflow } from '../../../shared/plain-input.ts'
 import { member } from './foreign.ts'
 import { refusal } from './notes.ts'
 import { keepDigitsOfOpenApi, keepDigitsOfTask, keepDigitsOfTaurus } from '../../../shared/imports/yaml-numbers.ts'
@@ -30,6 +31,7 @@ function readJson(text: string, what: Text, isPart: boolean): unknown {
     const isTaurus = member(value, 'execution') !== undefined
     return (isOpenApi || isTaurus) && hasLongNumber(text) ? parseExactly(text) : value
   } catch (error) {
+    if (isStackOverflow(error)) throw nestedTooDeeply()
     throw refusal(msg('import.jsonBroken', { format: what, reason: firstLine(error) }), msg('import.exportAgain'))
   }
 }
@@ -47,11 +49,16 @@ async function readYaml(text: string, what: Text, isPart: boolean): Promise<unkn
     else if (document.has('execution')) keepDigitsOfTaurus(document, visit)
     return document.toJS({ maxAliasCount: MAX_ALIASES })
   } catch (error) {
+    if (isStackOverflow(error)) throw nestedTooDeeply()
     throw refusal(
       msg('import.neitherJsonNorYaml', { format: what, reason: firstLine(error) }),
       msg('import.exportAgain'),
     )
   }
+}
+
+function nestedTooDeeply(): Error {
+  return refusal(msg('import.tooDeep', { most: MAX_DEPTH }), msg('import.exportFileAgain'))
 }
 
 function firstLine(error: unknown): string {
@@ -70,8 +77,7 @@ function sanitize(document: unknown): void {
     if (typeof value !== 'object' || value === null) return
     if (--left < 0)
       throw refusal(msg('import.tooManyValues', { most: MAX_VALUES.toLocaleString('en') }), msg('file.exportLess'))
-    if (above.size >= MAX_DEPTH || above.has(value))
-      throw refusal(msg('import.tooDeep', { most: MAX_DEPTH }), msg('import.exportFileAgain'))
+    if (above.size >= MAX_DEPTH || above.has(value)) throw nestedTooDeeply()
     if (Object.hasOwn(value, '__proto__')) delete (value as Record<string, unknown>)['__proto__']
     above.add(value)
     for (const item of Array.isArray(value) ? (value as unknown[]) : Object.values(value)) visit(item)

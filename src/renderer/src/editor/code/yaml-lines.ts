@@ -1,5 +1,5 @@
 import { isMap, isNode, isSeq, LineCounter, parseDocument } from 'yaml'
-import { joinPath } from '../../../../shared/plain-input.ts'
+import { isStackOverflow, joinPath } from '../../../../shared/plain-input.ts'
 
 /**
  * Returns a function that finds the line of a problem in a YAML or JSON text, by its path such as `steps[1].request.url`
@@ -7,7 +7,12 @@ import { joinPath } from '../../../../shared/plain-input.ts'
  */
 export function lineFinder(text: string): (path: string) => number {
   const lineCounter = new LineCounter()
-  const { contents } = parseDocument(text, { lineCounter, logLevel: 'silent' })
+  let contents: unknown
+  try {
+    contents = parseDocument(text, { lineCounter, logLevel: 'silent' }).contents
+  } catch (error) {
+    if (!isStackOverflow(error)) throw error
+  }
   return (path) =>
     Number(/\bline (\d+)$/.exec(path)?.[1] ?? lineCounter.linePos(offsetOf(path, contents, '') ?? 0).line)
 }
