@@ -8,7 +8,7 @@ import { interpret, same, type Counts } from './interpreter.ts'
 import { checkRows, plannedIterations, rowOfUser, usersOf } from './rows.ts'
 import { startServer, type Entry } from './server.ts'
 
-/** Compares what the product has sent and counted with what the manual says. Times are not compared. */
+/** Compares what the product has sent and counted with what the manual says. Times have only lower limits. */
 
 export interface Comparison {
   requests: number
@@ -103,6 +103,8 @@ function compareCounts({ aggregate }: Measured, { counts, planned, requests }: I
   const executed = aggregate.steps().filter((part) => part.requests > 0)
   const parts = executed.map((part) => [part.name, { requests: part.requests, failed: part.failed }])
   same('steps and transactions', Object.fromEntries(parts), counts.parts)
+  const tooShort = executed.filter(({ name, responseTime }) => (responseTime.max ?? 0) < (counts.pausedMs[name] ?? 0))
+  same('transactions that lack their pauses', tooShort, [])
   const statuses: Record<number, number> = {}
   for (const { status } of requests.map(({ answer }) => answer))
     if (![0, 302, 307].includes(status)) statuses[status] = (statuses[status] ?? 0) + 1

@@ -170,7 +170,10 @@ class WorkloadWriter {
       () => ({ ...rows, repeat: pick([2, '1-3', '0-2']), do: list() }),
       () => ({ if: `step.flag${id} ${pick(['==', '!='])} "yes"`, do: list(), ...(chance(0.5) && { else: list() }) }),
       () => ({ choose: [{ do: list() }, { do: chance(0.7) ? list() : [] }] }),
-      () => ({ transaction: `transaction${next}`, do: list() }),
+      () => ({
+        transaction: `transaction${next}`,
+        ...(next % 2 === 0 ? { do: list() } : { includePauses: true, do: [...list(), { pause: '40ms' }] }),
+      }),
       () => ({ parallel: Array.from({ length: pick([2, 3]) }, () => this.#step('parallel', known)) }),
       () => ({ ...rows, until: `step.flag${next} == "yes"`, limit: pick([2, 4]), do: list() }),
       () => ({ ...rows, while: `step.flag${id} == "yes"`, limit: 3, do: list({ [`flag${id}`]: '$.flag' }) }),

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { FlowPart, Loop } from '../../src/shared/task/task.ts'
+import type { FlowPart, Loop, Transaction } from '../../src/shared/task/task.ts'
 import { CODES, type Step, type Workload } from './generator.ts'
 import type { Answer, Entry } from './server.ts'
 import { maySkipRows } from '../../src/shared/task/workload/loop-rows.ts'
@@ -16,6 +16,8 @@ export interface Counts {
   relogins: number
   /** The steps and transactions that were executed. */
   parts: Record<string, { requests: number; failed: number }>
+  /** By transaction with `includePauses`: the longest sum of `pause` in one execution that has passed, ms. */
+  pausedMs: Record<string, number>
 }
 
 type Values = Record<string, string | undefined>
@@ -49,7 +51,7 @@ export function interpret(workload: Workload, ledger: readonly Entry[]): Counts 
     ofSetup['account'] = textOf(first!.answer, 'value')
     same('value and cookies of the teardown', [last!.query.value, last!.cookies], [ofSetup['account'], []])
   }
-  const counts: Counts = { iterations: 0, failed: 0, relogins: 0, parts: {} }
+  const counts: Counts = { iterations: 0, failed: 0, relogins: 0, parts: {}, pausedMs: {} }
   const users = new Map<string | undefined, User>()
   for (const [number, requests] of Map.groupBy(entries, ({ query }) => query.iteration)) {
     // At a rate without a pool, each iteration is a new user.
@@ -76,7 +78,7 @@ class Iteration {
   readonly #logins: Step[]
   /** Names of the values that the user keeps. */
   readonly #kept: string[]
-  readonly #transactions: { failed: boolean }[] = []
+  readonly #transactions: { failed: boolean; pausedMs: number }[] = []
   #failed = false
   readonly #firstCode: number
   #codesTaken = 0
@@ -135,7 +137,8 @@ class Iteration {
       else if ('parallel' in part) this.#together(part.parallel.map(named))
       else if ('if' in part) this.#list(this.#holds(part.if) ? part.do : part.else)
       else if ('choose' in part) this.#list((part.choose.find((one) => this.#isNext(one.do)) ?? part.choose.at(-1)!).do)
-      else if ('transaction' in part) this.#transaction(part.transaction, part.do)
+      else if ('transaction' in part) this.#transaction(part)
+      else if ('pause' in part) for (const open of this.#transactions) open.pausedMs += parseInt(part.pause)
       else if ('repeat' in part) this.#repeat(part.repeat, part)
       else this.#loop(part)
     }
@@ -177,12 +180,14 @@ class Iteration {
     }
   }
 
-  #transaction(name: string, parts: readonly FlowPart[]): void {
-    this.#transactions.push({ failed: false })
+  #transaction({ transaction: name, includePauses, do: parts }: Transaction): void {
+    this.#transactions.push({ failed: false, pausedMs: 0 })
     try {
       this.#list(parts)
     } finally {
-      this.#count(name, this.#transactions.pop()!.failed)
+      const { failed, pausedMs } = this.#transactions.pop()!
+      this.#count(name, failed)
+      if (includePauses && !failed) this.#counts.pausedMs[name] = Math.max(this.#counts.pausedMs[name] ?? 0, pausedMs)
     }
   }
 

@@ -93,13 +93,14 @@ public class PlanRunner implements UnaryOperator<String> {
       var result = event.getResult();
       var isTransaction = String.valueOf(result.getResponseMessage()).startsWith("Number of samples in transaction");
       all.add(String.format(
-          "{\"label\":%s,\"thread\":%s,\"status\":%s,\"isFailed\":%b,\"isTransaction\":%b,\"pauseMs\":%d}",
+          "{\"label\":%s,\"thread\":%s,\"status\":%s,\"isFailed\":%b,\"isTransaction\":%b,\"pauseMs\":%d,\"ms\":%d}",
           json(result.getSampleLabel()),
           json(result.getThreadName()),
           json(result.getResponseCode()),
           !result.isSuccessful(),
           isTransaction,
-          pause.get()));
+          pause.get(),
+          result.getTime()));
       if (!isTransaction) pause.set(0L);
     }
 

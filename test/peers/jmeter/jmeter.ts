@@ -27,6 +27,8 @@ export interface Sample {
   isTransaction: boolean
   /** What timers and Flow Control Actions have asked for since the previous sample of the thread. */
   pauseMs: number
+  /** Its response time. */
+  ms: number
 }
 
 /** One JVM for any number of plans, also at the same time. */

@@ -287,6 +287,20 @@ describe('controllers of a JMeter plan', () => {
     expect((await importPlan(text)).spec.steps).toMatchObject([{ name: 'a' }, { name: 'end', once: 'teardown' }])
   })
 
+  it.each([
+    [{}, [{ transaction: 'Buy', includePauses: true, do: [{ pause: '1s' }, 'a', { pause: '2s' }] }, 'b']],
+    [
+      { 'TransactionController.includeTimers': true, 'TransactionController.parent': true },
+      [{ transaction: 'Buy', includePauses: true, do: [{ pause: '1s' }, 'a'] }, 'b'],
+    ],
+    [{ 'TransactionController.includeTimers': false }, [{ pause: '1s' }, { transaction: 'Buy', do: ['a'] }, 'b']],
+  ])('a transaction with %j keeps the pauses that it measures', async (settings, flow) => {
+    const timed = http('a', 'GET /a', {}, element('ConstantTimer', 'Timer', { 'ConstantTimer.delay': '1000' }))
+    const pause = element('TestAction', 'Wait', { 'ActionProcessor.action': 1, 'ActionProcessor.duration': '2000' })
+    const imported = await importGroup(element('TransactionController', 'Buy', settings, timed, pause), b)
+    expect([imported.spec.flow, imported.skipped]).toEqual([flow, []])
+  })
+
   it('transactions keep their names, unless one is inside another', async () => {
     const buy = (...inside: string[]): string => element('TransactionController', 'Buy', {}, ...inside)
     const { spec } = await importGroup(buy(a), buy(b, buy(c)))
