@@ -193,7 +193,10 @@ function addCapacity(program: Command, entries: Entries, done: (code: number) =>
       .hook('preAction', (command) => void command.setOptionValue('profile', undefined))
       .argument('[url|task.yaml|-]')
       .description("find the highest load that meets the thresholds, starting at the task's own")
-      .option('--by <what>', 'raise the number of users, or the rate (default, unless a scenario has users or users have accounts)')
+      .option(
+        '--by <what>',
+        'raise the number of users, or the rate (default, unless a scenario has users or users have accounts)',
+      )
       .option('--ceiling <load>', 'most users or highest rate to try, e.g. 500 or 600/h')
       .option('--hold <time>', 'how long to measure each level at least', '20s'),
   ).action(orExplain(entries, done, async () => (await import('./commands/capacity.ts')).capacity))

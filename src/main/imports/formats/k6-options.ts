@@ -186,7 +186,9 @@ export function k6Thresholds(
       if (first === undefined || equivalents.length < parsed.length)
         notes.skip(shown, metric.includes('{') ? 'submetric' : 'metric')
       else if (first.step !== undefined && !isNamed)
-        notes.skip(shown, 'step-threshold', { threshold: metric.startsWith(GROUP_DURATION) ? shown : formatThreshold(first) })
+        notes.skip(shown, 'step-threshold', {
+          threshold: metric.startsWith(GROUP_DURATION) ? shown : formatThreshold(first),
+        })
       else {
         for (const threshold of equivalents) taken.add(formatThreshold(threshold))
         if (record(condition)['abortOnFail'] === true)

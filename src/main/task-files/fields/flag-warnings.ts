@@ -125,7 +125,11 @@ function ofLoad(spec: TaskSpec, flags: RunFlags): Found {
   const parts = [spec, ...Object.values(spec.scenarios ?? {})]
   const hasUsers = parts.some(({ load }) => isClosed(load))
   if (flags.hold !== undefined)
-    return [hasUsers && (flags.by ?? defaultTerms(spec)) !== 'users' && ifGiven(flags, ['users', 'connections'], msg('flags.searchUsers'))]
+    return [
+      hasUsers &&
+        (flags.by ?? defaultTerms(spec)) !== 'users' &&
+        ifGiven(flags, ['users', 'connections'], msg('flags.searchUsers')),
+    ]
   return [
     parts.every(({ thresholds = [] }) => thresholds.length === 0) &&
       ifGiven(flags, ['abortOnFail'], msg('flags.noThresholds')),

@@ -28,7 +28,9 @@ export class SlowParts {
   of(threshold: Threshold, figures: ThresholdFigures, without: ThresholdFigures): Pick<ThresholdResult, 'missedBy'> {
     if (threshold.step !== undefined || !isTimeLimit(threshold)) return {}
     const parts = figures.parts().filter((one) => threshold.metric !== 'response' || !one.figures.includesPauses)
-    const slow = judgeParts(threshold, { ...figures, parts: () => parts }).filter(({ ok, part }) => !ok && !this.#hasOwnLimit(part))
+    const slow = judgeParts(threshold, { ...figures, parts: () => parts }).filter(
+      ({ ok, part }) => !ok && !this.#hasOwnLimit(part),
+    )
     if (slow.length === 0) return {}
     const delayed = new Set(judgeParts(threshold, without).flatMap(({ ok, part }) => (ok ? [partName(part)] : [])))
     const missedBy = slow

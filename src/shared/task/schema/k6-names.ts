@@ -36,7 +36,8 @@ function restored<Part extends { thresholds?: string[] }>(
   const texts: unknown[] = isRecord(written) && Array.isArray(written['thresholds']) ? written['thresholds'] : []
   const thresholds = part.thresholds?.map((expression, i) => {
     const text = texts[i]
-    const [metric = ''] = /^\s*\w+\s*(?:\{[^{}]*\})?/.exec(isRecord(text) ? Object.entries(text).flat().join(':') : String(text)) ?? []
+    const [metric = ''] =
+      /^\s*\w+\s*(?:\{[^{}]*\})?/.exec(isRecord(text) ? Object.entries(text).flat().join(':') : String(text)) ?? []
     const path = groupPathIn(parseTaggedMetric(metric)?.name)
     const isOfRequests = metric.trim() === FAILED_REQUESTS && !workloads.every(failsWithItsRequest)
     const threshold = isOfRequests || hasGroup(owner, path.at(-1)) ? thresholdOf({ expression }) : null

@@ -31,7 +31,8 @@ const K6_STAT = /^(p\(.*\)|avg|med|min|max)$/i
 const PLAIN_NUMBER = /^\d{1,9}(?:\.\d{1,9})?$/
 const PER_TIME = /\s*(?:req|iter)?\s?\/\s?(s|sec|m|min|h|hour)$/i
 /** `login: …`, `"Log in": …` or `'Log in': …` */
-const NAMED = /^(?:"((?:group_duration\{group:::[^"]{1,100})?[^"]{1,100})"|'([^']{1,100})'|([^\s:"'<>={}][^:"'<>={}]{0,99}))\s*:([^]*)$/
+const NAMED =
+  /^(?:"((?:group_duration\{group:::[^"]{1,100})?[^"]{1,100})"|'([^']{1,100})'|([^\s:"'<>={}][^:"'<>={}]{0,99}))\s*:([^]*)$/
 /** `p95(login) < 300ms`: the name follows the metric. A number in the parentheses is a percentile: `p(95) < 300`. */
 const NAMED_AFTER =
   /^([a-z_][\w.]{0,60}(?:\([\d.]{1,8}\))?)\s*\(\s*(?![\d.]+\s*\))(?:"([^"]{1,100})"|'([^']{1,100})'|([^\s:"'<>={}()][^:"'<>={}()]{0,99}))\s*\)\s*([<>][^]*)$/i

@@ -72,10 +72,13 @@ describe('a job that takes 2 s', () => {
 
   async function run(block: object) {
     const submitted = new Map<number, number>()
-    const { aggregate } = await runUsers({ load, steps, flow: ['browse', block], thresholds }, ({ step: name, n, at }) => {
-      if (name === 'submit') submitted.set(n, at)
-      return { body: JSON.stringify({ state: at - submitted.get(n)! >= 2000 ? 0 : 2 }) }
-    })
+    const { aggregate } = await runUsers(
+      { load, steps, flow: ['browse', block], thresholds },
+      ({ step: name, n, at }) => {
+        if (name === 'submit') submitted.set(n, at)
+        return { body: JSON.stringify({ state: at - submitted.get(n)! >= 2000 ? 0 : 2 }) }
+      },
+    )
     const rows = stepRowsOfView({ steps: aggregate.steps(), totals: {} })
     const labels = foldLines(stepLines(rows, wordsIn('en', comparisonText))).map(({ label }) => label)
     return { labels, judged: aggregate.thresholds() }
@@ -124,14 +127,19 @@ describe('a threshold on group_duration', () => {
 
   it('works in a scenario, and goes with a disabled transaction', () => {
     const own = task('group_duration{group:::pay}: avg<900')
-    const spec = requireTaskSpec({ scenarios: { one: own, two: { ...own, flow: ['a', 'b', { ...pay('a'), disabled: true }] } } })
+    const spec = requireTaskSpec({
+      scenarios: { one: own, two: { ...own, flow: ['a', 'b', { ...pay('a'), disabled: true }] } },
+    })
     expect(Object.values(enabledSpec(spec).scenarios!).map(({ thresholds }) => thresholds)).toEqual([
       ['"group_duration{group:::pay}": mean<900ms'],
       [],
     ])
   })
 
-  it.each(['group_duration{group:::none}: avg<900', '"group_duration{group:::pay}": errors<1%'])('%s is refused', (text) => {
-    expect(parseTaskSpec(task(text)).ok).toBe(false)
-  })
+  it.each(['group_duration{group:::none}: avg<900', '"group_duration{group:::pay}": errors<1%'])(
+    '%s is refused',
+    (text) => {
+      expect(parseTaskSpec(task(text)).ok).toBe(false)
+    },
+  )
 })

@@ -60,7 +60,11 @@ const PLACES: [string, (text: string) => string, (text: string) => string][] = [
     (text) => formatCondition(parseCondition(text).condition),
     (text) => conditionText(conditionForm(text)),
   ],
-  ['matches', (text) => formatExpectation(parseExpectation(text).expectation), (text) => expectText(expectFields(text))],
+  [
+    'matches',
+    (text) => formatExpectation(parseExpectation(text).expectation),
+    (text) => expectText(expectFields(text)),
+  ],
 ]
 
 describe('a pattern', () => {

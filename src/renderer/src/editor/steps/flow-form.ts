@@ -124,7 +124,11 @@ function blockNode(block: FlowBlock, convert: (list: FlowPart[]) => FlowNode[]):
     })
   const children = convert(block.do)
   if ('transaction' in block)
-    return flowNode('transaction', { value: block.transaction, children, ...(block.includePauses && { includePauses: true }) })
+    return flowNode('transaction', {
+      value: block.transaction,
+      children,
+      ...(block.includePauses && { includePauses: true }),
+    })
   if ('repeat' in block)
     return flowNode('repeat', { value: String(block.repeat), children, nextRow: block.nextRow?.slice() })
   if ('if' in block) {

@@ -181,11 +181,7 @@ export function isSequence(nodes: readonly FlowNode[]): boolean {
 /** Copied nodes without their transactions, and without the thresholds of these. */
 export function onlySteps({ nodes, steps, thresholds }: CopiedNodes): CopiedNodes {
   const lost = nodesIn(nodes).flatMap(({ kind, value }) => (kind === 'transaction' ? value : []))
-  return {
-    nodes: withoutTransactions(nodes),
-    steps,
-    thresholds: thresholds.filter((row) => !isAboutOneOf(lost, row)),
-  }
+  return { nodes: withoutTransactions(nodes), steps, thresholds: thresholds.filter((row) => !isAboutOneOf(lost, row)) }
 }
 
 function withoutTransactions(nodes: readonly FlowNode[]): FlowNode[] {
