@@ -52,7 +52,7 @@ async function compareTask(engine: Engine, seed: number): Promise<Comparison> {
   const { origin, ledger } = server
   const task = generateTask(seed, origin, protocol)
   try {
-    if (isTried) compareTry(await tryGenerated(task), interpretTask(task, ledger))
+    if (isTried) compareTry(await tryGenerated(task), interpretTask(task, ledger, true))
     else compareRun(await runGenerated(engine, task, seed, threads), interpretTask(task, ledger))
     return { requests: ledger.length, difference: null }
   } catch (error) {
@@ -68,13 +68,13 @@ async function compareTask(engine: Engine, seed: number): Promise<Comparison> {
   }
 }
 
-function interpretTask(task: Task, ledger: readonly Entry[]): Interpreted[] {
+function interpretTask(task: Task, ledger: readonly Entry[], isTried = false): Interpreted[] {
   return Object.entries('scenarios' in task ? task.scenarios : { [NO_SCENARIO]: task }).map(([name, workload]) => {
     const own = ledger.filter(({ scenario }) => scenario === name)
     checkRows(task.data[name]!, own)
     return {
       workload,
-      counts: interpret(workload, own),
+      counts: interpret(workload, own, isTried),
       planned: plannedIterations(workload, task.data[name]!),
       requests: own.filter(({ query }) => query.iteration !== undefined),
     }
@@ -99,7 +99,8 @@ function compareCounts({ aggregate }: Measured, { counts, planned, requests }: I
   same('completed, failed and cancelled', [completed, failed, cancelled], [counts.iterations, counts.failed, 0])
   if (planned !== undefined) same('completed and dropped', completed + dropped, planned)
   same('requests', aggregate.sent().requests, requests.length)
-  same('new logins', aggregate.sent().relogins ?? 0, counts.relogins)
+  for (const name of ['relogins', 'refreshes', 'refusedRefreshes'] as const)
+    same(name, aggregate.sent()[name] ?? 0, counts[name])
   const executed = aggregate.steps().filter((part) => part.requests > 0)
   const parts = executed.map((part) => [part.name, { requests: part.requests, failed: part.failed }])
   same('steps and transactions', Object.fromEntries(parts), counts.parts)

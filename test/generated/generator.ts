@@ -1,5 +1,6 @@
 import type { FlowPart, StepSpec } from '../../src/shared/task/task.ts'
 import { diceOf, type Dice } from './dice.ts'
+import { withUserValues } from './user-values.ts'
 
 /**
  * Writes a random task, as a user would. Three conventions let the interpreter follow it:
@@ -26,7 +27,8 @@ export interface Workload {
   steps: Step[]
   flow?: FlowPart[]
   pacing?: string
-  headers?: { authorization: string }
+  headers?: { authorization?: string; 'x-mark'?: string }
+  draw?: object
   cookies?: false | 'user'
   relogin?: { status: number }
   auth?: { type: 'bearer'; token: string }
@@ -66,7 +68,8 @@ const LOADS: Workload['load'][] = [
 export function generateTask(seed: number, origin: string, protocol: 'http1' | 'http2'): Task {
   const dice = diceOf(`task ${seed}`)
   const data: Task['data'] = { codes: dataFile('codes', 'sequential', CODES) }
-  const workload = (name: string): Workload => new WorkloadWriter(dice, origin, name).write(data)
+  const workload = (name: string): Workload =>
+    withUserValues(new WorkloadWriter(dice, origin, name).write(data), diceOf(`values ${seed} ${name}`))
   const scope = dice.chance(0.5) && { connectionScope: dice.pick(['shared', 'iteration']) }
   return {
     ...(dice.chance(0.2) ? { scenarios: { one: workload('one'), two: workload('two') } } : workload(NO_SCENARIO)),
@@ -108,13 +111,16 @@ class WorkloadWriter {
     const known = [...(chance(0.25) ? this.#stages() : []), ...(this.#token === null ? [] : this.#login())]
     const flow = this.#list(0, known)
     if (chance(0.4)) this.#add({ name: 'logout', once: 'leave' }, this.#token === null ? undefined : 'token')
+    const logsInAgain = this.#token !== null && chance(0.7)
+    if (logsInAgain && chance(0.5))
+      this.#add({ name: 'refresh', once: 'refresh', extract: { token: '$.value' } }, 'token')
     return {
       load: this.#load,
       steps: this.#steps,
       ...(flow.some((part) => typeof part !== 'string') && { flow }),
       ...(this.#load.stages && { pacing: '200ms' }),
       ...(chance(0.4) && { cookies: this.#hasUsers && pick([false, 'user']) }),
-      ...(this.#token !== null && chance(0.7) && { relogin: { status: 401 } }),
+      ...(logsInAgain && { relogin: { status: 401 } }),
       ...(this.#token === 'common' && { headers: { authorization: 'Bearer {{step.token}}' } }),
       ...(this.#token === 'auth' && { auth: { type: 'bearer', token: '{{step.token}}' } }),
     }
@@ -208,7 +214,8 @@ class WorkloadWriter {
     const url = `${this.#origin}/${this.#name}/${name}?${query.filter(Boolean).join('&')}`
     const headers = this.#token === 'header' &&
       ofIteration &&
-      once !== 'user' && { authorization: 'Bearer {{step.token}}' }
+      once !== 'user' &&
+      once !== 'refresh' && { authorization: 'Bearer {{step.token}}' }
     this.#steps.push({ ...step, request: { method: 'POST', url, ...(headers && { headers }) } })
   }
 }

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { FlowPart, Loop, Transaction } from '../../src/shared/task/task.ts'
 import { CODES, type Step, type Workload } from './generator.ts'
 import type { Answer, Entry } from './server.ts'
+import { DrawnValues, keepsMark } from './user-values.ts'
 import { maySkipRows } from '../../src/shared/task/workload/loop-rows.ts'
 
 /**
@@ -14,6 +15,8 @@ export interface Counts {
   iterations: number
   failed: number
   relogins: number
+  refreshes: number
+  refusedRefreshes: number
   /** The steps and transactions that were executed. */
   parts: Record<string, { requests: number; failed: number }>
   /** By transaction with `includePauses`: the longest sum of `pause` in one execution that has passed, ms. */
@@ -27,6 +30,7 @@ interface User {
   hasLostValue: boolean
   values: Values
   cookies: Map<string, string>
+  drawn: DrawnValues
 }
 
 type Outcome = 'passed' | 'failed' | 'refused'
@@ -42,7 +46,7 @@ export function same(what: string, seen: unknown, expected: unknown): void {
 }
 
 /** @param ledger the requests of this workload. */
-export function interpret(workload: Workload, ledger: readonly Entry[]): Counts {
+export function interpret(workload: Workload, ledger: readonly Entry[], isTried: boolean): Counts {
   const entries = [...ledger]
   const ofSetup: Values = {}
   if (workload.steps.some(({ once }) => once === 'setup')) {
@@ -51,13 +55,29 @@ export function interpret(workload: Workload, ledger: readonly Entry[]): Counts 
     ofSetup['account'] = textOf(first!.answer, 'value')
     same('value and cookies of the teardown', [last!.query.value, last!.cookies], [ofSetup['account'], []])
   }
-  const counts: Counts = { iterations: 0, failed: 0, relogins: 0, parts: {}, pausedMs: {} }
+  const counts: Counts = {
+    iterations: 0,
+    failed: 0,
+    relogins: 0,
+    refreshes: 0,
+    refusedRefreshes: 0,
+    parts: {},
+    pausedMs: {},
+  }
+  const sent = new Set<string>()
   const users = new Map<string | undefined, User>()
   for (const [number, requests] of Map.groupBy(entries, ({ query }) => query.iteration)) {
     // At a rate without a pool, each iteration is a new user.
     const id = requests[0]!.query.user ?? number
-    if (!users.has(id)) users.set(id, { isLoggedIn: false, hasLostValue: false, values: {}, cookies: new Map() })
-    new Iteration(workload, users.get(id)!, requests, counts).execute(ofSetup)
+    if (!users.has(id))
+      users.set(id, {
+        isLoggedIn: false,
+        hasLostValue: false,
+        values: {},
+        cookies: new Map(),
+        drawn: new DrawnValues(sent),
+      })
+    new Iteration(workload, users.get(id)!, requests, counts).execute(ofSetup, isTried)
   }
   if (workload.steps.some(({ once }) => once === 'leave'))
     same(
@@ -76,10 +96,13 @@ class Iteration {
   readonly #counts: Counts
   readonly #label: string
   readonly #logins: Step[]
+  readonly #refresh: Step | undefined
   /** Names of the values that the user keeps. */
   readonly #kept: string[]
   readonly #transactions: { failed: boolean; pausedMs: number }[] = []
   #failed = false
+  /** The latest new login was a refresh. */
+  #isRefreshed = false
   readonly #firstCode: number
   #codesTaken = 0
   readonly #codes: number[] = []
@@ -92,19 +115,22 @@ class Iteration {
     this.#counts = counts
     this.#label = `iteration ${requests[0]!.query.iteration} of ${requests[0]!.scenario}`
     this.#logins = workload.steps.filter(({ once }) => once === 'user')
+    this.#refresh = workload.steps.find(({ once }) => once === 'refresh')
     this.#kept = this.#logins.flatMap(({ extract = {} }) => Object.keys(extract))
   }
 
-  execute(ofSetup: Values): void {
+  execute(ofSetup: Values, isTried: boolean): void {
     const { steps, flow, cookies } = this.#workload
     const user = this.#user
     const mustLogIn = !user.isLoggedIn || user.hasLostValue
     const kept = Object.entries(user.values).filter(([name]) => !mustLogIn && this.#kept.includes(name))
-    user.values = { ...ofSetup, ...Object.fromEntries(kept) }
+    const mark = keepsMark(this.#workload) ? user.values['mark'] : undefined
+    user.values = { ...ofSetup, ...Object.fromEntries(kept), mark }
+    user.drawn.beginIteration()
     user.hasLostValue = false
     if (cookies !== 'user' && this.#logins.length === 0) user.cookies.clear()
     try {
-      if (mustLogIn) this.#logIn()
+      if (mustLogIn) this.#logIn(isTried ? this.#refresh : undefined)
       this.#list(flow ?? steps.filter(({ once }) => once === undefined).map(({ name }) => name))
     } catch (error) {
       if (!(error instanceof Stop)) throw error
@@ -123,11 +149,31 @@ class Iteration {
     this.#user.isLoggedIn = false
   }
 
-  #logIn(): void {
+  /** @param refresh follows the login in Try once, where a refusal is a failure. */
+  #logIn(refresh?: Step): void {
     this.#user.isLoggedIn = false
     this.#user.cookies.clear()
     for (const step of this.#logins) this.#together([step])
+    if (refresh !== undefined) this.#together([refresh], true)
     this.#user.isLoggedIn = true
+  }
+
+  /** Returns whether a refresh was enough. */
+  #renewLogin(): boolean {
+    const [user, refresh] = [this.#user, this.#refresh]
+    user.isLoggedIn = false
+    user.drawn.drawAgain()
+    if (refresh !== undefined) {
+      const outcome = this.#step(refresh, [refresh], false)
+      this.#count(refresh.name, outcome === 'failed')
+      if (outcome === 'failed') this.#fail(['stop'])
+      this.#counts[outcome === 'passed' ? 'refreshes' : 'refusedRefreshes']++
+      if (outcome === 'passed') return (user.isLoggedIn = true)
+      user.drawn.drawAgain()
+    }
+    this.#counts.relogins++
+    this.#logIn()
+    return false
   }
 
   #list(parts: readonly FlowPart[] = []): void {
@@ -197,8 +243,7 @@ class Iteration {
     for (const step of steps) this.#count(step.name, failed.includes(step))
     if (failed.length > 0) this.#fail(failed.map(({ onFailure = 'stop' }) => onFailure))
     if (refused.length === 0) return
-    this.#counts.relogins++
-    this.#logIn()
+    this.#isRefreshed = this.#renewLogin()
     this.#together(refused, true)
   }
 
@@ -212,29 +257,36 @@ class Iteration {
     const needed = /{{step\.(\w+)}}/.exec(step.request.url)?.[1]
     const value = needed && this.#user.values[needed]
     const answer = needed !== undefined && value === undefined ? NO_ANSWER : this.#send(step, group, 'POST', value)
-    if (answer.status === this.#workload.relogin?.status && step.once === undefined && !isRepeated) return 'refused'
+    if (answer.status === this.#workload.relogin?.status && (step.once ?? 'refresh') === 'refresh') {
+      if (!isRepeated) return 'refused'
+      this.#user.hasLostValue ||= this.#isRefreshed
+    }
+    this.#user.drawn.executed(step)
     const found = Object.entries(step.extract ?? {}).map(([name, text]) => this.#extract(name, text, answer))
     const checks = (step.checks ?? []).map((check) => holds(check, (field) => textOf(answer, field)))
     return answer.status === 200 && [...found, ...checks].every(Boolean) ? 'passed' : 'failed'
   }
 
   /** Takes the request of a step from the ledger, compares it, and follows redirects. */
-  #send(step: Step, group: readonly Step[], method: string, value: string | undefined): Answer {
+  #send(step: Step, group: readonly Step[], method: string, value: string | undefined, isRedirect = false): Answer {
     const { values, cookies } = this.#user
     // Only requests of the other parallel steps may have arrived first.
     const at = this.#left.findIndex((entry) => !group.some((other) => other !== step && other.name === entry.step))
     same(`next request in ${this.#label}`, this.#left[at]?.step, step.name)
     const { answer, ...sent } = this.#left.splice(at, 1)[0]!
     const where = `of ${step.name} in ${this.#label}`
-    const sendsToken = this.#logins.length > 0 && step.once !== 'user'
+    const isLogin = step.once === 'user' || step.once === 'refresh'
+    const sendsToken = this.#logins.length > 0 && !isLogin
+    if (!isRedirect) this.#user.drawn.compare(sent.query, where)
+    same(`header ${where}`, sent.mark, isLogin ? undefined : values['mark'])
     same(`method ${where}`, sent.method, method)
     same(`value ${where}`, sent.query.value, value)
     same(`row of the round ${where}`, Number(sent.query.code), this.#codeOf(step, Number(sent.query.code)))
     same(`token ${where}`, sent.authorization, sendsToken ? `Bearer ${values['token']}` : undefined)
     same(`cookies ${where}`, sent.cookies, [...cookies].map((pair) => pair.join('=')).sort())
     if (answer.cookie !== undefined && this.#workload.cookies !== false) cookies.set(...answer.cookie)
-    if (answer.status === 302) return this.#send(step, group, 'GET', value)
-    return answer.status === 307 ? this.#send(step, group, method, value) : answer
+    if (answer.status === 302) return this.#send(step, group, 'GET', value, true)
+    return answer.status === 307 ? this.#send(step, group, method, value, true) : answer
   }
 
   /** If the number of rounds varies, other users take rows in between. All requests of a round still have the same. */

@@ -9,8 +9,11 @@ export interface Entry {
   scenario: string
   step: string
   method: string
-  query: { iteration?: string; user?: string; row?: string; code?: string; value?: string }
+  query: Partial<
+    Record<'iteration' | 'user' | 'row' | 'code' | 'value' | 'nonce' | 'device' | 'verifier' | 'order', string>
+  >
   authorization: string | undefined
+  mark: unknown
   /** Sorted. */
   cookies: string[]
   answer: Answer
@@ -68,10 +71,14 @@ export async function startServer(seed: number, protocol: 'http1' | 'http2'): Pr
   return { origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, ledger, close }
 }
 
-function read({ url = '', method = '', headers: { authorization, cookie } }: Request): Omit<Entry, 'answer'> {
+function read({
+  url = '',
+  method = '',
+  headers: { authorization, cookie, 'x-mark': mark },
+}: Request): Omit<Entry, 'answer'> {
   const [, scenario = '', step = '', search] = url.split(/[/?]/)
   const query = Object.fromEntries(new URLSearchParams(search))
-  return { scenario, step, method, query, authorization, cookies: cookie?.split('; ').sort() ?? [] }
+  return { scenario, step, method, query, authorization, mark, cookies: cookie?.split('; ').sort() ?? [] }
 }
 
 /** @param id is part of all values, so that each shows where it came from. */

@@ -290,6 +290,25 @@ export const SAMPLES: Sample[] = [
     'auth.sessionToken': as('accessKeyId', step({ auth: { ...AWS, sessionToken: 'c' } })),
     'auth.region': as('accessKeyId', task({ auth: AWS })),
     'auth.service': as('accessKeyId', task({ auth: AWS })),
+    'draw: once: user': step({}, { draw: { id: { value: '{{uuid}}', once: 'user' } } }),
+    'once: refresh': task({
+      load: USERS,
+      relogin: { status: 401 },
+      steps: [
+        { ...LOGIN, once: 'user' },
+        { name: 'r', once: 'refresh', request: GET },
+        { name: 'b', request: GET },
+      ],
+    }),
+    'relogin + draw, {{string …}}': task({
+      load: USERS,
+      relogin: { status: 401 },
+      steps: [
+        { ...LOGIN, once: 'user' },
+        { name: 'b', request: { ...GET, url: `${url}{{string 8}}` } },
+      ],
+    }),
+    'headers, auth + {{step.…}}': task({ load: USERS, headers: { a: '{{step.id}}' }, steps: [LOGIN] }),
     'task.code': code({}),
     'script.withheldBytes': scriptField({ withheldBytes: 7e6 }),
     'code.shared': code({ shared: 'const a = 1' }),

@@ -19,6 +19,8 @@ export const tableText = {
     'zh-CN': '因服务器已关闭连接而重发',
   },
   'rare.relogins': { en: 'New logins', 'zh-CN': '重新登录' },
+  'rare.refreshes': { en: 'Refreshed logins', 'zh-CN': '刷新登录' },
+  'rare.refusedRefreshes': { en: 'Refused refreshes', 'zh-CN': '被拒绝的刷新' },
   'rare.pacingMissed': { en: 'Iterations that took longer than their pacing', 'zh-CN': '耗时超过 pacing 的迭代' },
   'rare.failedAtEnd': { en: 'Iterations that went on after a failure', 'zh-CN': '失败后仍继续执行的迭代' },
   'rare.emptyIterations': { en: 'Iterations that sent no request', 'zh-CN': '未发送请求的迭代' },

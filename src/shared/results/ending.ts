@@ -91,6 +91,8 @@ export type WarningKind =
   | 'users-restarted'
   | 'users-added'
   | 'load-raised'
+  | 'header-not-sent'
+  | 'refresh-refused'
   | 'only-redirects'
   | 'threshold-not-measured'
   | 'threshold-incomplete'

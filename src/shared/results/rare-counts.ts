@@ -6,6 +6,10 @@ export interface RareCounts {
   resent?: number
   /** How often users have logged in again because of `relogin`. */
   relogins?: number
+  /** How often the steps with `once: refresh` have renewed a login. */
+  refreshes?: number
+  /** How often the target has refused them. A new login follows each time. */
+  refusedRefreshes?: number
   /** Iterations that took longer than `pacing`. */
   pacingMissed?: number
   /** Failed iterations that went on to their end. */
@@ -26,11 +30,15 @@ export interface RareCounts {
   extraReplies?: number
   /** Where the requests that followed redirects have ended. */
   redirects?: Redirect[]
+  /** Requests with `auth` or `headers.NAME`, for those that are only sent once they have a value. It can be zero. */
+  sentWith?: Record<string, number> | undefined
 }
 
 export const RARE_COUNT_NAMES = [
   'resent',
   'relogins',
+  'refreshes',
+  'refusedRefreshes',
   'pacingMissed',
   'failedAtEnd',
   'emptyIterations',
@@ -50,5 +58,9 @@ export function rareCounts(one: RareCounts, other: RareCounts = {}): RareCounts 
     if (sum > 0) sums[name] = sum
   }
   if (one.redirects ?? other.redirects) sums.redirects = mergeRedirects(one.redirects ?? [], other.redirects ?? [])
+  if (one.sentWith ?? other.sentWith) {
+    const sentWith = (sums.sentWith = { ...one.sentWith })
+    for (const [field, count] of Object.entries(other.sentWith ?? {})) sentWith[field] = (sentWith[field] ?? 0) + count
+  }
   return sums
 }

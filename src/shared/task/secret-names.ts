@@ -4,7 +4,7 @@ const PASSWORD = /pass[-_]?(?:wor[dt]|wd|phrase|code)|pwd|(?:^|[-_.[]|user)(?:pa
 const OTHER_SECRET = /token|secret|credential|signature|jwt|(?:api|access|private)[-_]?key|session(?:[-_]?id)?$/i
 
 /** In responses these names stay visible, because they often explain an error. */
-const ONLY_IN_PARAMETERS = /key(?!word)|auth(?!ors?$)|session|^sig$|^code$|(?:^|_)(?:pass|pw)_/i
+const ONLY_IN_PARAMETERS = /key(?!word)|auth(?!ors?$)|session|verifier|^sig$|^code$|(?:^|_)(?:pass|pw)_/i
 const ONLY_IN_VARIABLES = /passw|auth(?!or(?!i[sz]))/i
 const ONLY_IN_HEADERS =
   /^(?:(?:proxy-)?authorization|(?:set-)?cookie|www-authenticate|authentication-info)$|^x-auth|session|(?<!idempotency|websocket|surrogate|cache)-key$/i

@@ -1,4 +1,5 @@
 import type { CodeSpec, PostmanOrigin, StepCode } from './code.ts'
+import type { DrawSpec } from './draw.ts'
 import type { ImportRecord } from './import-record.ts'
 import type { KeyExchangeGroup } from './key-exchange.ts'
 import type { FlowAction } from './flow-action.ts'
@@ -338,9 +339,10 @@ export interface StepSpec extends Switchable, StepCode {
    * The step is not part of every iteration. `user`: executed at the start of the first iteration of each virtual user,
    * for example to log in. The values that it extracts last for all iterations of the user. `setup` and `teardown`:
    * executed once before and once after the run. All iterations can use the values of the setup.
-   * `leave`: executed when a virtual user leaves, for example to log out.
+   * `leave`: executed when a virtual user leaves, for example to log out. `refresh`: tried before `relogin` repeats the
+   * login, for example with a refresh token.
    */
-  once?: 'user' | 'leave' | 'setup' | 'teardown'
+  once?: 'user' | 'refresh' | 'leave' | 'setup' | 'teardown'
   /** The step does not follow redirects, although the task does. */
   follow?: false
   /** Also load the files that a browser loads with the page. */
@@ -451,7 +453,7 @@ export interface ScenarioSpec
   checks?: string[]
   headers?: RequestSpec['headers']
   vars?: Record<string, string>
-  draw?: Record<string, string>
+  draw?: DrawSpec
   /** Each field replaces that of the task's code. */
   code?: CodeSpec
   tags?: Record<string, string>
@@ -516,10 +518,10 @@ export interface TaskSpec {
    */
   env?: Record<string, string>
   /**
-   * Templates of `{{draw.name}}`. Each is evaluated once per iteration, so its value is the same wherever it is used. A
-   * template can use the ones defined before it.
+   * Templates of `{{draw.name}}`. Each is evaluated once per iteration or user, so its value is the same wherever it is
+   * used. A template can use the ones defined before it.
    */
-  draw?: Record<string, string>
+  draw?: DrawSpec
   /** Data by name, for the variables `{{name.column}}`. */
   data?: Record<string, DataSpec>
   monitors?: MonitorSpec[]

@@ -20,6 +20,7 @@ const steps = [
       'item.id': 'group 1 decoded',
     },
   },
+  { name: 'refresh', once: 'refresh', request: { url }, extract: { token: '$.token' } },
   {
     name: 'page',
     request: { method: 'PUT', url, headers: { accept: 'text/html' }, body: 'text' },
@@ -89,7 +90,7 @@ const workload = {
   },
   tags: { team: 'shop' },
   vars: { size: '5' },
-  draw: { id: '{{int 1 9}}' },
+  draw: { id: '{{int 1 9}}', device: { value: '{{uuid}}', once: 'user' } },
 }
 const weighted = {
   load: { rate: '600/h', requests: 50, arrivals: 'poisson', maxInFlight: 9, userPool: 3, connections: 2 },

@@ -230,6 +230,7 @@ class CodedSteps implements CodeOfLane {
     if (progress.run?.user.isReady === true) progress.run = null
     if (next === null || !iteration.user.isPrepared) return undefined
     if (next.name != null && this.#isStopped?.() === true) return -1
+    iteration.seedNumber = iteration.newSeedNumber()
     if (++progress.jumps <= MAX_JUMPS) return this.#stepNamed(next.name)
     iteration.failed = true
     iteration.loopFailure = msg('code.tooManySteps', { most: MAX_JUMPS })

@@ -8,13 +8,13 @@ import { findHeader } from '../../../shared/task/request/header-name.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { lastingValues, stepTasks } from '../../../shared/task/workload/steps.ts'
 import type { EmbeddedSpec, TaskSpec, StepSpec } from '../../../shared/task/task.ts'
-import { stepsWithAuth, variablesUsed, typeNamesUsed } from '../../../shared/task/workload/template-problems.ts'
+import { variablesUsed, typeNamesUsed } from '../../../shared/task/workload/template-problems.ts'
 import { JsonReader } from '../json/json-reader.ts'
 import { Checks } from '../measure/checks.ts'
 import { compileRequest } from '../request/compile-request.ts'
-import { withDrawn } from '../request/drawn-values.ts'
+import { DrawnRow, withDrawn } from '../request/drawn-values.ts'
 import { seededRandom } from '../request/random-values.ts'
-import { secretStepValues } from '../request/scrubber.ts'
+import { secretDrawnValues, secretsOfValues, secretStepValues } from '../request/scrubber.ts'
 import { constantText, type ValueSources, type StepValues } from '../request/variables.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { compilePattern, type Pattern } from '../transport/common/pattern.ts'
@@ -22,12 +22,15 @@ import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
 import { compileExtractors, type Extractor } from './extractor.ts'
 import { compilePause, type ValueNames } from './flow-actions.ts'
 import { chosen, type Pause } from './flow-instructions.ts'
-import { compileVariants, waitingHeaders, type OptionalPart, type RequestVariant } from './optional-parts.ts'
+import { awaitedParts, compileVariants } from './optional-parts.ts'
+import type { AwaitedParts, OptionalPart, RequestVariant } from './optional-parts.ts'
 import { compilePacing, compileSkippedPauses, type Pacing, type SkippedPauses } from './iteration-pauses.ts'
 import { FlowProgram } from './flow-program.ts'
 import type { Iteration } from './iteration.ts'
 import { MAX_AT_ONCE } from './parallel-steps.ts'
 import { Relogin } from './relogin.ts'
+import { drawsByUser, UserDraws } from './user-draws.ts'
+import { DRAWN } from '../../../shared/task/expressions/template-text.ts'
 import type { Kept } from './virtual-user.ts'
 import type { IterationValues } from './conditions.ts'
 import { extractedNames, valuesNeeded } from '../../../shared/task/workload/expression-variables.ts'
@@ -83,6 +86,8 @@ export interface CompiledStep {
   hostHeader?: string | undefined
   /** Only for a step whose `auth` or headers wait for values: its request as long as some are missing. */
   variantFor?: ReturnType<typeof compileVariants>
+  /** Those of these parts that are counted, if there are any. */
+  counted?: OptionalPart[] | undefined
   checks: Checks
   /** What to extract from the response, and the index at which each value is stored. */
   extracts: { extractor: Extractor; place: number; writeFields?: WriteFields | undefined }[]
@@ -102,6 +107,8 @@ export interface CompiledStep {
   url: string
   /** Indexes of the extracted values that error samples must not show. */
   secrets: readonly number[]
+  /** The same for the values of `draw`, if any is secret. */
+  drawnSecrets?: ((iteration: Iteration) => string[]) | undefined
   /** Think time after the step in iteration n, ms. */
   thinkMs(n: number): number
   /** Only for a think time with variables. Must be called before `thinkMs`. */
@@ -123,8 +130,12 @@ export interface StepSources extends Partial<
   Pick<ValueSources, 'seed' | 'data' | 'token' | 'seedNumber' | 'uuid' | 'now'>
 > {
   /** Returns the due time of the current iteration, ms since 1970. Dates in `draw` are relative to it. */
-  startedAt?: () => number
+  startedAt?: (iteration?: Iteration) => number
   enter?: IterationValues['enter']
+  /** Returns the iteration that was entered last. */
+  entered?: () => Iteration | null
+  /** For Try once: the steps with `once: refresh` follow the first login. */
+  triesRefresh?: boolean
 }
 
 /**
@@ -145,16 +156,15 @@ export function compileSteps(
   for (const name of Object.keys(setupValues)) fieldWriter(names, name)?.(initial)
   const placeOf = (name: string): number => names.indexOf(name)
   const values = iterationValues(spec, sources, names, present)
-  const steps = compileEachStep(spec, sources, placeOf, values)
+  const awaited = awaitedParts(spec)
+  const steps = compileEachStep(spec, sources, placeOf, values, awaited)
   const cookies = spec.cookies !== false
-  const ofUser = spec.steps.flatMap(({ once }, i) => (once === 'user' ? [i] : []))
-  const ofLeaving = spec.steps.flatMap(({ once }, i) => (once === 'leave' ? [i] : []))
+  const stepsOf = (kind: StepSpec['once']): number[] => spec.steps.flatMap(({ once }, i) => (once === kind ? i : []))
+  const [ofUser, ofRefresh, ofLeaving] = [stepsOf('user'), stepsOf('refresh'), stepsOf('leave')]
+  const drawn = values.data.get(DRAWN)
   const keepsCookies = (spec.cookies ?? (ofUser.length > 0 ? 'user' : true)) === 'user'
   const order = orderOf(spec, values, placeOf)
-  const lasting = lastingValues(spec.steps)
   const hasCode = hasStepCode(spec)
-  const ofCode = hasCode ? [...codeValues(spec), ...Object.keys(setupValues)] : []
-  const assigned = keepsUsers(spec.load) ? [...assignedValues(spec.flow), ...ofCode] : []
   const readsBodies = steps.some(
     ({ extracts, embedded }) => embedded !== null || extracts.some(({ extractor }) => extractor.readsBody),
   )
@@ -168,8 +178,7 @@ export function compileSteps(
     kept: {
       cookies: keepsCookies,
       files: steps.some(({ embedded }) => embedded?.cache === 'user'),
-      values: names.map((name) => lasting.includes(fieldOwner(valueNameOf(name)))),
-      assigned: names.map((name) => assigned.includes(fieldOwner(valueNameOf(name)))),
+      ...keptValues(spec, names, awaited.kept),
     },
     initial,
     follow: spec.transport.follow,
@@ -179,17 +188,36 @@ export function compileSteps(
     ),
     pacing: spec.pacing === undefined ? undefined : compilePacing(spec.pacing, sources.seed ?? 0),
     relogin:
-      spec.relogin === undefined || ofUser.length === 0 ? undefined : new Relogin(spec.relogin, spec.steps, ofUser),
+      spec.relogin === undefined || ofUser.length === 0
+        ? undefined
+        : new Relogin(spec.relogin, spec.steps, drawn instanceof UserDraws ? drawn : undefined),
     skippedPauses: compileSkippedPauses(spec, steps, order),
     // A capacity search needs its users again at the next level.
     leave: ofLeaving.length === 0 ? undefined : { steps: ofLeaving, keepsUnused: SEARCH_TAG in spec.tags },
-    ...afterFirst(ofUser, keepsCookies || ofLeaving.length > 0, order),
+    ...afterFirst(
+      sources.triesRefresh === true ? [...ofUser, ...ofRefresh] : ofUser,
+      keepsCookies || ofLeaving.length + ofRefresh.length > 0,
+      order,
+    ),
   }
 }
 
+/** @param awaited see `AwaitedParts.kept`. */
+function keptValues(
+  spec: TaskSpec & { steps: StepSpec[] },
+  names: readonly string[],
+  awaited: readonly string[],
+): Pick<Kept, 'values' | 'assigned'> {
+  const ofCode = hasStepCode(spec) ? [...codeValues(spec), ...Object.keys(spec.setupValues ?? {})] : []
+  const assigned = keepsUsers(spec.load) ? [...assignedValues(spec.flow), ...ofCode, ...awaited] : []
+  const among = (list: readonly string[]): boolean[] =>
+    names.map((name) => list.includes(fieldOwner(valueNameOf(name))))
+  return { values: among(lastingValues(spec.steps)), assigned: among(assigned) }
+}
+
 function iterationValues(
-  spec: TaskSpec,
-  { seed = 0, data = new Map(), startedAt, enter }: StepSources,
+  spec: TaskSpec & { steps: StepSpec[] },
+  { seed = 0, data = new Map(), startedAt, enter, entered }: StepSources,
   stepNames: readonly string[],
   present: (place: number) => string,
 ): IterationValues & { step: StepValues } {
@@ -198,7 +226,30 @@ function iterationValues(
     const place = stepNames.indexOf(name)
     return () => present(place)
   }
-  return { ...withDrawn(spec, { vars, env, seed, data, ...(startedAt && { now: startedAt }) }), step, stepNames, enter }
+  const values = {
+    ...withDrawn(spec, { vars, env, seed, data, ...(startedAt && { now: startedAt }) }),
+    step,
+    stepNames,
+    enter,
+  }
+  const row = values.data.get(DRAWN)
+  if (!(row instanceof DrawnRow) || !drawsByUser(spec) || entered === undefined || startedAt === undefined)
+    return values
+  return {
+    ...values,
+    data: new Map([...values.data, [DRAWN, new UserDraws(spec, row, { present: entered, startedAt })]]),
+  }
+}
+
+function compileDrawnSecrets(spec: TaskSpec, { data, enter }: IterationValues): CompiledStep['drawnSecrets'] {
+  const rows = data.get(DRAWN)
+  const places = secretDrawnValues(spec).map((name) => rows?.columns.indexOf(name) ?? -1)
+  if (rows === undefined || places.length === 0) return undefined
+  return (iteration) => {
+    enter?.(iteration)
+    const row = rows.row(iteration.n)
+    return secretsOfValues(places.map((place) => row[place]))
+  }
 }
 
 /** @param placeOf returns the index at which an iteration stores the extracted value with this name. */
@@ -207,9 +258,11 @@ function compileEachStep(
   { seed = 0, ...others }: StepSources,
   placeOf: (name: string) => number,
   values: IterationValues & { step: StepValues },
+  awaited: AwaitedParts,
 ): CompiledStep[] {
   const secrets = [...secretStepValues(spec)].map(placeOf)
-  const withAuth = stepsWithAuth(spec)
+  const drawnSecrets = compileDrawnSecrets(spec, values)
+  const withAuth = awaited.auth
   const tasks = stepTasks(spec)
   const authNeeds = valuesOfAuth(spec.auth).map(placeOf)
   const sources = { ...others, data: values.data }
@@ -218,9 +271,9 @@ function compileEachStep(
     const task = withAuth[i] === 'never' && step.auth === undefined ? anonymous : tasks[i]!
     const own = seed ^ Math.imul(i, 0x85ebca6b)
     const json = new JsonReader()
-    const waiting = waitingHeaders(spec, step, placeOf)
-    const needed = [...valuesSent(step, waiting), ...valuesNeeded({ steps: [step], checks: spec.checks })]
-    const optional = withAuth[i] === 'sometimes' ? [...waiting, { header: null, needs: authNeeds }] : waiting
+    const optional = awaited.optionalIn(i, placeOf)
+    const needed = [...valuesSent(step, optional), ...valuesNeeded({ steps: [step], checks: spec.checks })]
+    const counted = optional.filter(({ isCounted }) => isCounted)
     const compile = (leftOut: readonly (string | null)[]): RequestVariant => {
       const from = leftOut.includes(null) ? anonymous : task
       const request = compileRequest(from, { ...sources, seed: own, step: values.step }, leftOut)
@@ -238,6 +291,7 @@ function compileEachStep(
       text,
       hostHeader: hostHeaderOf(task),
       variantFor: compileVariants(optional, compile),
+      counted: counted.length === 0 ? undefined : counted,
       checks,
       extracts: extractors.map((extractor) => ({
         extractor,
@@ -245,21 +299,29 @@ function compileEachStep(
         writeFields: fieldWriter(values.stepNames!, extractor.name),
       })),
       needs: [...needed.map(placeOf), ...(withAuth[i] === 'always' ? authNeeds : [])],
-      readsResponse: checks.needsContent || extractors.length > 0 || embedded !== null,
-      readsBody:
-        codeOfStep(spec, i, 'after').length > 0 ||
-        checks.readsBody ||
-        extractors.some((extractor) => extractor.readsBody) ||
-        embedded !== null,
+      ...partsRead(checks, extractors, embedded, codeOfStep(spec, i, 'after').length > 0),
       embedded,
       stopsIteration: step.onFailure === 'stop-if-missing' ? 'if-missing' : (step.onFailure ?? 'stop') === 'stop',
       failsIteration: step.onFailure !== 'continue',
       followsRedirects: task.transport.follow,
       url: maskUrl(step.request.url),
       secrets,
+      drawnSecrets,
       ...pauseOf(step, own ^ 0x7f4a7c15, { values, placeOf }),
     }
   })
+}
+
+function partsRead(
+  checks: Checks,
+  extractors: readonly Extractor[],
+  embedded: EmbeddedFiles | null,
+  hasCodeAfter: boolean,
+): Pick<CompiledStep, 'readsResponse' | 'readsBody'> {
+  return {
+    readsResponse: checks.needsContent || extractors.length > 0 || embedded !== null,
+    readsBody: hasCodeAfter || checks.readsBody || extractors.some(({ readsBody }) => readsBody) || embedded !== null,
+  }
 }
 
 /** A field that is sent as JSON may be null. It then has a type, but no value. */

@@ -55,11 +55,13 @@ export interface IterationLaneSettings {
 export function prepareSteps(spec: TaskSpec & { steps: StepSpec[] }, sources: StepSources): PreparedSteps {
   const iterations: Iteration[] = []
   const requests = new StepRequests(iterations)
+  const repeatsSteps = (spec.flow ?? spec.relogin) !== undefined || hasStepCode(spec)
   const present = {
     data: withRoundRows(sources.data ?? new Map(), spec.flow, (name) => requests.roundOf(name)),
-    startedAt: () => requests.startedAt(),
+    startedAt: (iteration?: Iteration) => requests.startedAt(iteration),
+    entered: () => requests.present,
     enter: (iteration: Iteration) => requests.enter(iteration),
-    ...(spec.flow === undefined ? {} : { seedNumber: () => requests.seedNumber() }),
+    ...(repeatsSteps && { seedNumber: () => requests.seedNumber() }),
     ...(hasStepCode(spec) && {
       uuid: (place: number) => ({ text: () => requests.generated(place, () => crypto.randomUUID()) }),
       now: () => requests.generated('now', Date.now),

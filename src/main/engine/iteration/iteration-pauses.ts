@@ -53,7 +53,7 @@ export function compileSkippedPauses(
   return (iteration) => {
     const { step, user, interruption, seedNumber } = iteration
     if (user.isPrepared) return repeatedAfter(step, iteration)
-    const ofLogin = sumAfter(step, logins, seedNumber)
+    const ofLogin = specs[step]?.once === 'refresh' ? 0 : sumAfter(step, logins, seedNumber)
     if (interruption === null) return ofLogin + repeatedAfter(-1, iteration)
     return ofLogin + pauseOf(interruption.step, seedNumber) + repeatedAfter(interruption.step, iteration)
   }

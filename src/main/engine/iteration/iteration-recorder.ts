@@ -69,6 +69,7 @@ export async function createRecordedLane(
       ? new IterationRecorder(recorder, steps, log)
       : new TransactionRecorder(recorder, steps, log, program, groupDurationsOf(spec))
   const withCode = names && (await import('./code-recorder.ts')).recordCode(sink, { spec, recorder, names, steps })
+  const counter = steps.some(({ counted }) => counted !== undefined) ? await import('./counted-parts.ts') : null
   const lane = await createIterationLane(prepared, {
     lanes: stepLanes,
     options,
@@ -76,7 +77,7 @@ export async function createRecordedLane(
     pausesUsers: load.model === 'closed',
     connectionScope: connectionScopeOf(spec),
     dividesConnections: spec.load.connections !== undefined,
-    sink: withCode ?? sink,
+    sink: counter?.countOptionalParts(withCode ?? sink, recorder, steps) ?? withCode ?? sink,
     ...(code && { code }),
   })
   return { lane, recorder, users: lane.users }
@@ -207,7 +208,7 @@ class IterationRecorder implements IterationSink {
   }
 
   ended(iteration: Iteration, now: number, isStopped = false): void {
-    const { dueAt, sentAt, failed, isUnanswered, loopFailure, relogins, missedPacing } = iteration
+    const { dueAt, sentAt, failed, isUnanswered, loopFailure, missedPacing } = iteration
     const tally = this.#recorder.tallyFor(dueAt)
     this.#recorder.outstanding--
     if (sentAt === 0) tally.started++
@@ -219,14 +220,14 @@ class IterationRecorder implements IterationSink {
     const latest = iteration.isCarriedOver ? this.#recorder.tallyFor(now) : tally
     if (loopFailure !== null) latest.errors.count('check', 0, this.#recorder.cleaned(loopFailure))
     if (missedPacing) tally.pacingMissed++
-    latest.relogins += relogins
+    countLogins(latest, iteration)
     this.#recorder.iterationEnded(dueAt, now, isUnanswered)
   }
 
   cancelled(iteration: Iteration): void {
-    const { dueAt, sentAt, relogins } = iteration
+    const { dueAt, sentAt } = iteration
     this.#recorder.cancelCarriedOver(iteration)
-    this.#recorder.tallyFor(dueAt).relogins += relogins
+    countLogins(this.#recorder.tallyFor(dueAt), iteration)
     this.#recorder.cancelled(dueAt, sentAt)
   }
 
@@ -242,8 +243,10 @@ class IterationRecorder implements IterationSink {
     this.#recorder.idle(now)
   }
 
-  secretsOf({ n, step, values, sentSecrets, user, own }: Iteration): string[] {
-    const extracted = [...sentSecrets, ...this.#steps[step]!.secrets.map((place) => values[place])]
+  secretsOf(iteration: Iteration): string[] {
+    const { n, step, values, sentSecrets, user, own } = iteration
+    const { secrets, drawnSecrets } = this.#steps[step]!
+    const extracted = [...sentSecrets, ...secrets.map((place) => values[place]), ...(drawnSecrets?.(iteration) ?? [])]
     const ofCode = [...(user.codeSecrets?.all ?? []), ...secretsOfHeaders(own?.headers)]
     return [...this.#recorder.rowSecrets(n), ...secretsOfValues(extracted), ...ofCode]
   }
@@ -325,6 +328,12 @@ class IterationRecorder implements IterationSink {
       { written: this.#written(iteration), details: iteration.details, secrets: () => this.secretsOf(iteration) },
     )
   }
+}
+
+function countLogins(tally: LiveTally, { relogins, refreshes, refusedRefreshes }: Iteration): void {
+  tally.relogins += relogins
+  tally.refreshes += refreshes
+  tally.refusedRefreshes += refusedRefreshes
 }
 
 /** A transaction that an iteration has begun. Times are sums over its steps, ms, so they exclude pauses. */

@@ -9,6 +9,7 @@ import type { ParallelStep, ParallelSteps } from './parallel-steps.ts'
 import { lacksResponse } from '../../../shared/results/counting/answers.ts'
 import type { VirtualUser } from './virtual-user.ts'
 import type { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
+import { numberInTurn } from '../request/random-values.ts'
 import { isTimeout } from '../transport/common/failure.ts'
 import type { SetupScope } from '../../../shared/task/workload/setup-variables.ts'
 import { ExchangeDetails } from '../transport/common/exchange-details.ts'
@@ -67,12 +68,16 @@ export interface VariableChange {
   lostKind?: string | undefined
 }
 
-/** A new login in the middle of an iteration. */
+/** A refresh or a new login in the middle of an iteration. */
 export interface Interruption {
   /** The step or the group of parallel steps with which the iteration continues. */
   step: number
-  /** How many steps have begun since the interruption. */
+  /** `due`: nothing was sent yet. `resumed`: {@link step} is executed again. */
+  phase: 'due' | 'refresh' | 'login' | 'resumed'
+  /** How many steps of this phase have begun. */
   done: number
+  /** A refresh has renewed the login. */
+  isRefreshed: boolean
   /** The requests to send again; empty if the login was too old before any was sent. */
   refused: ParallelStep[]
 }
@@ -119,6 +124,8 @@ export class Iteration {
   loopFailure: Text | null = null
   interruption: Interruption | null = null
   relogins = 0
+  refreshes = 0
+  refusedRefreshes = 0
   missedPacing = false
   /** The pause before the next step, to which the flow adds its own. */
   pauseMs = 0
@@ -126,7 +133,7 @@ export class Iteration {
   pausedAt = 0
 
   step = 0
-  /** Seeds the random values of the current step: `n`, or in a flow a different number for each step. */
+  /** Seeds the random values of the current step: `n`, or another number each time if steps can be repeated. */
   seedNumber = 0
   stepDueAt = 0
   /** When the first request of the step was sent; 0: not yet. */
@@ -135,7 +142,7 @@ export class Iteration {
   /** Status of the step's response; 0: none yet. */
   stepStatus = 0
   failure: StepFailure | null = null
-  /** The step is repeated after a new login. */
+  /** A new login follows. The step is repeated after it, unless it is a refresh. */
   isRefused = false
   /** Path of the request in flight. */
   path = ''
@@ -162,6 +169,7 @@ export class Iteration {
   readonly sentSecrets: (string | null | undefined)[] = []
   /** By the name of the data. Null until a loop takes a row. */
   #rounds: Map<string, number> | null = null
+  #newSeeds = 0
 
   constructor(slot: number) {
     this.slot = slot
@@ -209,7 +217,7 @@ export class Iteration {
     this.loopFailure = null
     this.interruption = null
     this.#rounds?.clear()
-    this.relogins = 0
+    this.relogins = this.refreshes = this.refusedRefreshes = this.#newSeeds = 0
     this.seedNumber = n
     this.prepared = 0
     this.pauseMs = 0
@@ -225,6 +233,11 @@ export class Iteration {
   beginPause(now: number, pauseMs = 0): void {
     this.pausedAt = now
     this.pauseMs = pauseMs
+  }
+
+  /** A number that has seeded no step yet, for one that is sent outside of the usual order. */
+  newSeedNumber(): number {
+    return numberInTurn(this.n, -++this.#newSeeds)
   }
 
   takeRow(data: string, round?: number): void {

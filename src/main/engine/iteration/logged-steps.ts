@@ -23,6 +23,7 @@ export function loggedSteps(
     const secretsOf = (iteration: Iteration): string[] =>
       rowSecrets(iteration.n, iteration).concat(
         secretsOfValues(steps[iteration.step]!.secrets.map((place) => iteration.values[place])),
+        steps[iteration.step]!.drawnSecrets?.(iteration) ?? [],
         iteration.user.codeSecrets?.all ?? [],
       )
     return loggedSink(sink, log, {

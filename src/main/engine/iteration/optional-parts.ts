@@ -1,15 +1,20 @@
 import { isSame } from '../../../shared/plain-input.ts'
 import { variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { valuesOfAuth } from '../../../shared/task/workload/auth-values.ts'
+import { awaitingOfAuth, awaitingOfHeader, type Sending } from '../../../shared/task/workload/awaited-values.ts'
+import { codeValues } from '../../../shared/task/workload/code-values.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 
-/** The parts of a request that are left out until a login or code has provided their values. */
+/** The parts of a request that are left out until a step, the flow or code has provided their values. */
 
 export interface OptionalPart {
   /** Null: the `auth` of the task. */
   header: string | null
   /** Indexes of the values. */
   needs: number[]
+  /** No step fails without it, so only a count can show that it was never sent. */
+  isCounted: boolean
 }
 
 export interface RequestVariant {
@@ -19,21 +24,39 @@ export interface RequestVariant {
   leftOut?: readonly OptionalPart['header'][]
 }
 
-/** The headers that a step has from those for all steps, and that wait for code. See `withCommonHeaders`. */
-export function waitingHeaders(
-  { headers = {} }: TaskSpec,
-  { request }: StepSpec,
-  placeOf: (name: string) => number,
-): OptionalPart[] {
-  return Object.entries(headers)
-    .filter(([name, value]) => isSame(request.headers[name], value))
-    .map(([header, value]) => ({
-      header,
-      needs: [value]
-        .flat()
-        .flatMap(variablesOf)
-        .flatMap((one) => (one.kind === 'step' ? placeOf(one.name) : [])),
-    }))
+export interface AwaitedParts {
+  /** By step. */
+  auth: Sending[]
+  /** The names of the values that users keep for these parts. */
+  kept: string[]
+  optionalIn(step: number, placeOf: (name: string) => number): OptionalPart[]
+}
+
+/** `spec.headers` has only the headers for all steps that may have to wait. See `withCommonHeaders`. */
+export function awaitedParts(spec: TaskSpec & { steps: StepSpec[] }): AwaitedParts {
+  const auth = { header: null, names: valuesOfAuth(spec.auth), ...awaitingOfAuth(spec) }
+  const headers = Object.entries(spec.headers ?? {}).map(([header, value]) => {
+    const { sendings, kept } = awaitingOfHeader(spec, [header, value], codeValues(spec))
+    const names = [value]
+      .flat()
+      .flatMap(variablesOf)
+      .flatMap((one) => (one.kind === 'step' ? one.name : []))
+    const has = spec.steps.map(({ request }) => isSame(request.headers[header], value))
+    return { header, names, kept, sendings: sendings.map((sending, i) => (has[i]! ? sending : 'never')) }
+  })
+  const all = [...headers, auth]
+  return {
+    auth: auth.sendings,
+    kept: all.flatMap(({ kept }) => kept),
+    optionalIn: (step, placeOf) =>
+      all
+        .filter(({ sendings }) => sendings[step] === 'sometimes')
+        .map(({ header, names, sendings }) => ({
+          header,
+          needs: names.map(placeOf),
+          isCounted: !sendings.includes('always'),
+        })),
+  }
 }
 
 /** Returns a function that gives the request for the values of an iteration, or undefined if it is complete. */

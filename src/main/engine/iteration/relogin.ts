@@ -4,79 +4,110 @@ import { parseCheck } from '../../../shared/task/expressions/check.ts'
 import type { ReloginSpec, StepSpec } from '../../../shared/task/task.ts'
 import { Checks } from '../measure/checks.ts'
 import type { Interruption, Iteration } from './iteration.ts'
+import type { UserDraws } from './user-draws.ts'
+
+/** How servers refuse a refresh token. OAuth 2.0 prescribes 400 (RFC 6749 §5.2). */
+const REFUSED_REFRESH = [400, 401, 403]
 
 /**
- * Interrupts an iteration whose login has expired: the user repeats its `once: user` steps, and continues where it was.
- * A step gets only one new login, so wrong credentials still fail.
+ * Interrupts an iteration whose login has expired: the user executes its `once: refresh` steps, or its `once: user` steps
+ * if there are none or they are refused, and continues where it was. A step gets only one such renewal, so wrong
+ * credentials still fail.
  */
 export class Relogin {
   readonly #logins: readonly number[]
-  /** By step: the statuses that mean that the login has expired. */
+  readonly #refreshes: readonly number[]
+  /** By step: the statuses that mean that the login has expired, or that the refresh is refused. */
   readonly #statuses: readonly (readonly number[])[]
   readonly #afterMs: number
+  readonly #draws: UserDraws | undefined
 
-  /** @param logins indexes of the `once: user` steps; at least one. */
-  constructor({ status = [], after }: ReloginSpec, steps: readonly StepSpec[], logins: readonly number[]) {
-    this.#logins = logins
-    this.#statuses = steps.map((step) => (step.once !== undefined ? [] : unexpectedBy(step, [status].flat())))
+  /** @param steps at least one has `once: user`. */
+  constructor({ status = [], after }: ReloginSpec, steps: readonly StepSpec[], draws: UserDraws | undefined) {
+    this.#logins = steps.flatMap(({ once }, i) => (once === 'user' ? i : []))
+    this.#refreshes = steps.flatMap(({ once }, i) => (once === 'refresh' ? i : []))
+    this.#statuses = steps.map((step) => {
+      if (step.once === 'refresh') return unexpectedBy(step, [status, REFUSED_REFRESH].flat())
+      return step.once === undefined ? unexpectedBy(step, [status].flat()) : []
+    })
     this.#afterMs = after === undefined ? Infinity : parseDuration(after)!
+    this.#draws = draws
   }
 
-  /** Called before each step. Replaces it with the login if the last one is too old. */
+  /** Called before each step. Replaces it with a refresh or the login if the last one is too old. */
   beforeStep(iteration: Iteration, now: number): void {
     const { user, whole, interruption } = iteration
-    if (whole !== null || iteration.isLeaving) return
-    if (user.isPrepared && interruption === null && now - user.loggedInAt >= this.#afterMs) {
-      interrupt(iteration)
-      iteration.step = this.next(iteration)!
+    if (iteration.isLeaving) return
+    if (whole === null) {
+      if (user.isPrepared && interruption === null && now - user.loggedInAt >= this.#afterMs) {
+        interrupt(iteration)
+        iteration.step = this.next(iteration)!
+      }
+      if (iteration.step === this.#logins[0] || iteration.step === this.#refreshes[0]) user.loggedInAt = now
     }
-    if (iteration.step === this.#logins[0]) user.loggedInAt = now
+    this.#draws?.count(iteration, 1)
   }
 
-  isRefusal({ step, file, ofCode }: Iteration, status: number): boolean {
-    return file === null && ofCode === null && this.#statuses[step]!.includes(status)
+  isRefusal({ step, file, ofCode, interruption }: Iteration, status: number): boolean {
+    if (file !== null || ofCode !== null || !this.#statuses[step]!.includes(status)) return false
+    // Only Try once refreshes a login that has not expired. It must show a refusal as a failure.
+    return interruption !== null || !this.#refreshes.includes(step)
   }
 
-  /** Plans a new login, or fails the step if it has just had one. */
+  /** Plans a refresh or a new login, or fails the step if it has just had one. */
   refused(request: Iteration, status: number): void {
     const iteration = request.whole ?? request
-    const { done, refused } = iteration.interruption ?? interrupt(iteration)
-    if (done > 0) {
-      request.failure = {
-        kind: 'check',
-        status,
-        message: msg('relogin.refusedAgain', { status }),
-        hasNoResponse: false,
-      }
-    } else {
-      request.isRefused = true
-      refused.push({ step: request.step, seedNumber: request.seedNumber })
+    const { phase, refused, isRefreshed } = iteration.interruption ?? interrupt(iteration)
+    if (phase === 'resumed') {
+      const message = msg(isRefreshed ? 'refresh.refusedAgain' : 'relogin.refusedAgain', { status })
+      request.failure = { kind: 'check', status, message, hasNoResponse: false }
+      // Otherwise a user whose refreshes give useless tokens would never log in again.
+      iteration.user.mustPrepare ||= isRefreshed
+      return
     }
+    request.isRefused = true
+    if (phase === 'refresh') return void iteration.refusedRefreshes++
+    refused.push({ step: request.step, seedNumber: iteration.newSeedNumber() })
+    this.#draws?.count(request, -1)
   }
 
   /** The next step of an interrupted iteration; undefined if the usual order applies. */
   next(iteration: Iteration): number | undefined {
     const { interruption, user } = iteration
     if (interruption === null) return undefined
-    const done = interruption.done++
-    if (done === 0) {
-      iteration.relogins++
-      // If the login fails, the next iteration begins with it.
-      user.isPrepared = false
-      user.jar?.clear()
-    }
-    if (done < this.#logins.length) return this.#logins[done]
-    if (done > this.#logins.length) {
+    if (interruption.phase === 'resumed') {
       iteration.interruption = null
       return undefined
     }
+    if (interruption.phase === 'due') this.#begin(iteration, this.#refreshes.length > 0 ? 'refresh' : 'login')
+    else if (interruption.phase === 'refresh' && (iteration.isRefused || iteration.failure !== null))
+      this.#begin(iteration, 'login')
+    iteration.seedNumber = iteration.newSeedNumber()
+    const isRefresh = interruption.phase === 'refresh'
+    const step = (isRefresh ? this.#refreshes : this.#logins)[interruption.done++]
+    if (step !== undefined) return step
+    if (isRefresh) iteration.refreshes++
+    interruption.isRefreshed = isRefresh
+    interruption.phase = 'resumed'
     user.isPrepared = true
     return interruption.step
+  }
+
+  #begin(iteration: Iteration, phase: 'refresh' | 'login'): void {
+    const { user, interruption } = iteration
+    Object.assign(interruption!, { phase, done: 0 })
+    // If it fails, the next iteration begins with the login.
+    user.isPrepared = false
+    this.#draws?.renew(iteration)
+    // A refresh token can be a cookie.
+    if (phase === 'refresh') return
+    iteration.relogins++
+    user.jar?.clear()
   }
 }
 
 function interrupt(iteration: Iteration): Interruption {
-  return (iteration.interruption = { step: iteration.step, done: 0, refused: [] })
+  return (iteration.interruption = { step: iteration.step, phase: 'due', done: 0, isRefreshed: false, refused: [] })
 }
 
 /** Leaves out the statuses that a check of the step names and accepts, such as `status == 302`. */

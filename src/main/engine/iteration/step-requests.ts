@@ -29,13 +29,17 @@ export class StepRequests implements RequestSource {
     return this.#present?.values[place] ?? ''
   }
 
+  get present(): Iteration | null {
+    return this.#present
+  }
+
   roundOf(data: string): number {
     return this.#present?.roundOf(data) ?? 0
   }
 
-  /** When the iteration whose request is being built was due, ms since 1970. */
-  startedAt(): number {
-    return this.#origin + Math.floor(this.#present?.dueAt ?? performance.now())
+  /** When an iteration was due, ms since 1970. By default the one whose request is being built. */
+  startedAt(iteration = this.#present): number {
+    return this.#origin + Math.floor(iteration?.dueAt ?? performance.now())
   }
 
   /** The number that seeds the random values of the request being built. */

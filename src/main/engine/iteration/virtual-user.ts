@@ -1,6 +1,7 @@
 import { CookieJar } from '../../../shared/cookies.ts'
 import type { CodeSecrets } from './code-secrets.ts'
 import { FileCache } from './file-cache.ts'
+import type { Drawing } from '../request/drawn-values.ts'
 import { UserConnections } from '../transport/common/user-connections.ts'
 
 /** What a virtual user keeps from one iteration to the next. */
@@ -9,7 +10,7 @@ export interface Kept {
   files: boolean
   /** Whether each extracted value is kept, by its index. */
   values: readonly boolean[]
-  /** The same for the values that the flow sets or counts. They also outlast a new login. */
+  /** The same for the values that the flow sets or counts, or that a header waits for. They also outlast a new login. */
   assigned?: readonly boolean[]
 }
 
@@ -20,6 +21,17 @@ export interface UserSettings {
   cookies: boolean
   cachesFiles: boolean
   kept: Kept
+}
+
+/** The values of `draw` in the latest iteration of a user. */
+export interface UserDrawn {
+  n: number
+  /** By column. Those that the user keeps are texts once they are drawn. */
+  from: (string | Drawing)[]
+  /** Null if they have to be drawn from {@link from}. */
+  values: readonly string[] | null
+  /** Only with `relogin`: how often each step was sent, and not refused. */
+  sent: Map<number, number> | null
 }
 
 /** Something that a virtual user holds open, such as a connection. */
@@ -43,12 +55,14 @@ export class VirtualUser {
   mustPrepare = false
   /** The number of its latest iteration. */
   lastIteration = 0
-  /** With `relogin`: when the last login began, `performance.now()` ms. */
+  /** With `relogin`: when the last login or refresh began, `performance.now()` ms. */
   loggedInAt = 0
   /** With `pacing`: when the next iteration should begin. */
   nextDueAt = -Infinity
   /** The rows that counters have selected, from 1, by the name of the data. */
   countedRows: Map<string, number> | null = null
+  /** Null unless `UserDraws` keeps them. */
+  drawn: UserDrawn | null = null
   /** Null until its code sets one. */
   codeSecrets: CodeSecrets | null = null
   readonly #settings: UserSettings

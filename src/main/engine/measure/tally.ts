@@ -40,6 +40,9 @@ export class LiveTally {
   requests = 0
   resent = 0
   relogins = 0
+  refreshes = 0
+  refusedRefreshes = 0
+  sentWith: Record<string, number> | undefined
   pacingMissed = 0
   failedAtEnd = 0
   emptyIterations = 0
@@ -172,7 +175,8 @@ export class LiveTally {
   #clear(): void {
     this.planned = this.started = this.dropped = this.completed = this.failed = this.cancelled = 0
     this.failedAtEnd = this.emptyIterations = this.skippedSteps = 0
-    this.restartedUsers = this.unplannedUsers = 0
+    this.restartedUsers = this.unplannedUsers = this.refreshes = this.refusedRefreshes = 0
+    this.sentWith = undefined
     this.resent = this.relogins = this.pacingMissed = this.unstartedUsers = this.pausesSkipped = this.extraReplies = 0
     this.requests = this.bytesSent = this.bytesReceived = 0
     this.statuses.fill(0)

@@ -89,10 +89,11 @@ export function dateValue(
 
 /**
  * The number that seeds the random values of one request of an iteration, so that a repeated step gets new values.
- * @param turn number of requests before it in the iteration, at most 1,000.
+ * @param turn number of requests before it in the flow. Negative for those that are repeated outside of it.
  */
 export function numberInTurn(n: number, turn: number): number {
-  return n + turn * 2 ** 42
+  // Above 2 ** 53, neighbouring iterations would get the same number.
+  return n + (turn % 2 ** 11) * 2 ** 42 + Math.trunc(turn / 2 ** 11) * 2 ** 34
 }
 
 export function turnOf(number: number): number {

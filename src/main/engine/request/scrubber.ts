@@ -41,6 +41,8 @@ const USED_VALUE = /\bstep\.([\w.-]+)|\{\{\s*pm\s+(?:"([^"]+)"|([^\s"}]+))/g
 
 /** S3 answers a wrong signature with the signed headers in hex, the session token among them. */
 const ECHO_IN_HEX = /(<CanonicalRequestBytes>)[^<]+/
+/** Not inside of a hash, which also covers values that are no secret. */
+const DRAWN_VALUE = /\{\{\s*(?:raw\s+|json\s+)?draw\.([\w-]+)/g
 
 const NO_TOKENS: readonly string[] = []
 
@@ -58,17 +60,29 @@ export function scrubberOfScript(script: Parameters<typeof secretsOfScript>[0]):
 
 /** Names of the extracted values and variables of code that are secret, by their own name or by where they are sent. */
 export function secretStepValues({ auth, steps = [], flow }: Pick<TaskSpec, 'auth' | 'steps' | 'flow'>): Set<string> {
-  const places = [
-    ...authsOf(auth, steps)
-      .flatMap(authTexts)
-      .map(({ text }) => text),
-    ...steps.flatMap(({ request }) => namedIn(request)),
-  ]
+  const places = secretPlaces(auth, steps)
   const sent = places.flatMap((text) => [...text.matchAll(USED_VALUE)].map(([, ...names]) => names.find(Boolean)!))
   const extracted = steps.flatMap(({ extract = {} }) => Object.keys(extract))
   const fields = steps[0] === undefined ? [] : fieldsUsed({ request: steps[0].request, steps })
   const isSecret = (name: string): boolean => maskNamed(name.split('.').at(-1)!, '') === MASK
   return new Set([...sent, ...[...extracted, ...fields, ...assignedValues(flow)].filter(isSecret)])
+}
+
+/** Names of the values of `draw` that are secret in the same ways, such as a password or the verifier of PKCE. */
+export function secretDrawnValues({
+  auth,
+  steps = [],
+  draw = {},
+}: Pick<TaskSpec, 'auth' | 'steps' | 'draw'>): string[] {
+  const names = Object.keys(draw)
+  if (names.length === 0) return []
+  const sent = secretPlaces(auth, steps).flatMap((text) => [...text.matchAll(DRAWN_VALUE)].map(([, name]) => name))
+  return names.filter((name) => sent.includes(name) || maskNamed(name, '') === MASK)
+}
+
+function secretPlaces(auth: AuthSpec | undefined, steps: readonly StepSpec[]): string[] {
+  const ofAuth = authsOf(auth, steps).flatMap(authTexts)
+  return [...ofAuth.map(({ text }) => text), ...steps.flatMap(({ request }) => namedIn(request))]
 }
 
 /** The values of secret columns in the rows that iteration `n` uses. `scrubberOf` covers only the first rows. */

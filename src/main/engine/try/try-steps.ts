@@ -44,7 +44,7 @@ export async function trySteps(
 ): Promise<Omit<ExecutedOnce, 'secrets'>> {
   const lanes = await decideStepLanes(spec)
   const traced = { ...spec, ...(spec.flow && { flow: tracedFlow(spec.flow) }) }
-  const prepared = prepareSteps(traced, { seed: randomInt(2 ** 32), data, token: () => token })
+  const prepared = prepareSteps(traced, { seed: randomInt(2 ** 32), data, token: () => token, triesRefresh: true })
   const compiled = atOnce(prepared.compiled, spec)
   const code = hasStepCode(spec) ? new CodeWatcher(spec, stage) : undefined
   const sink = new StepWatcher({ ...prepared, compiled }, code)

@@ -179,7 +179,7 @@ function renewUsers(task: RawTask, notes: Problem[]): void {
   delete task['relogin']
   if (cookies === 'user') delete task['cookies']
   const setup = steps.filter(({ once }) => once === 'setup')
-  const others = steps.filter((step) => !setup.includes(step) && !first.includes(step))
+  const others = steps.filter((step) => !setup.includes(step) && !first.includes(step) && step['once'] !== 'refresh')
   task['steps'] = [...setup, ...first.map(({ once: _, ...step }) => step), ...others].map((step) =>
     isCached(step) ? { ...step, embedded: { ...(step['embedded'] as Fields), cache: 'iteration' } } : step,
   )

@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { joinPath } from '../../../shared/plain-input.ts'
 import LabelledControl from '../components/LabelledControl.vue'
 import { useText } from '../locales/use-text.ts'
+import DrawTable from './data/DrawTable.vue'
 import type { Draft } from './draft.ts'
 import PairTable from './fields/PairTable.vue'
 import SectionTitle from './fields/SectionTitle.vue'
@@ -28,7 +29,8 @@ const path = computed(() => `task.${joinPath('scenarios', name.value)}`)
       <PairTable v-model="draft.scenario.script.env" :path="`${path}.script.env`" plain :name-label="t('vars.name')" />
     </LabelledControl>
     <LabelledControl v-for="list in lists" :key="list" :label="t(`${list}.title`)">
-      <PairTable v-model="draft.scenario[list]" :path="`${path}.${list}`" plain :name-label="t('vars.name')" />
+      <DrawTable v-if="list === 'draw'" v-model="draft.scenario.draw" :path="`${path}.draw`" />
+      <PairTable v-else v-model="draft.scenario[list]" :path="`${path}.${list}`" plain :name-label="t('vars.name')" />
     </LabelledControl>
   </section>
 </template>

@@ -1,5 +1,6 @@
 import type { ReloginSpec, RequestSpec, ScenarioSpec, StepSpec } from '../../../shared/task/task.ts'
 import { ownAuthForm } from './connection/auth-form.ts'
+import { drawRows } from './data/draw-form.ts'
 import { pairsOf } from './fields/pairs.ts'
 import { socketIoForm } from './request/socket-io-form.ts'
 import { reloginForm } from './steps/relogin-form.ts'
@@ -8,7 +9,7 @@ import { embeddedForm } from './steps/embedded-form.ts'
 import type { StepForm, StepsForm } from './steps/step-form.ts'
 import type { TaskForm } from './task-form.ts'
 import { flowField } from '../../../shared/task/schema/flow-schema.ts'
-import { flowForm, flowNode, type FlowForm } from './steps/flow-form.ts'
+import { flowForm, flowNode, SECTIONS, type FlowForm } from './steps/flow-form.ts'
 
 /** Converts a draft of an earlier release, which holds some fields as they are in a task, such as its tags. */
 export function upgradedDraft(draft: TaskForm): TaskForm {
@@ -16,15 +17,16 @@ export function upgradedDraft(draft: TaskForm): TaskForm {
     const { headers = [], code = {} } = one as Partial<ScenarioForm>
     return { ...one, headers, code }
   })
-  if (Array.isArray(draft.tags)) return { ...withLeave(draft), scenarios: scenarios.map(withLeave) }
+  if (Array.isArray(draft.tags)) return { ...withSections(draft), scenarios: scenarios.map(withSections) }
   return { ...upgradedSteps(draft), tags: pairsOf(draft.tags), scenarios: scenarios.map(upgradedScenario) }
 }
 
-/** The tree had no section for the steps of a user that leaves. */
-function withLeave<Form extends WorkloadForm>(form: Form): Form {
-  if (Object.hasOwn(form.flow, 'leave')) return form
-  const lastId = form.flow.lastId + 1
-  return { ...form, flow: { ...form.flow, leave: flowNode('leave', { id: lastId }), lastId } }
+/** The tree had no sections for a refresh and for the steps of a user that leaves. */
+function withSections<Form extends WorkloadForm>(form: Form): Form {
+  const flow = { ...form.flow }
+  for (const section of SECTIONS)
+    if (!Object.hasOwn(flow, section)) flow[section] = flowNode(section, { id: ++flow.lastId })
+  return { ...form, flow }
 }
 
 function upgradedScenario({ rest = {}, ...scenario }: ScenarioForm & { rest?: Partial<ScenarioSpec> }): ScenarioForm {
@@ -32,7 +34,7 @@ function upgradedScenario({ rest = {}, ...scenario }: ScenarioForm & { rest?: Pa
     ...upgradedSteps(scenario),
     disabled: false,
     vars: pairsOf(rest.vars),
-    draw: pairsOf(rest.draw),
+    draw: drawRows(rest.draw),
     tags: pairsOf(rest.tags),
     script: { exec: rest.script?.exec ?? '', env: pairsOf(rest.script?.env) },
   }

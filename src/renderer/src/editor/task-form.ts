@@ -13,6 +13,7 @@ import { thresholdRow, thresholdText } from './checks/threshold-form.ts'
 import { codeForm, codeInput } from './code/code-form.ts'
 import { withoutMasks, authForm, authInput, ownAuthForm, ownAuthInput } from './connection/auth-form.ts'
 import { dataInput, dataRows, type DataRow } from './data/data-form.ts'
+import { drawInput, drawRows, type DrawRow } from './data/draw-form.ts'
 import { filled } from './fields/filled.ts'
 import { named, pairsOf, type Pair } from './fields/pairs.ts'
 import { loadForm, loadInput } from './load/load-form.ts'
@@ -50,8 +51,7 @@ export interface TaskForm extends ScenariosForm {
   vars: Pair[]
   /** Secrets. Their values are never shown; each stays until a new one is typed. */
   env: Pair[]
-  /** Templates of values that are drawn once per iteration. */
-  draw: Pair[]
+  draw: DrawRow[]
   data: DataRow[]
   monitors: MonitorForm[]
   tracing: TracingForm
@@ -77,7 +77,7 @@ export function taskForm(spec: TaskSpec): TaskForm {
     tags: pairsOf(spec.tags),
     vars: pairsOf(spec.vars),
     env: pairsOf(spec.env),
-    draw: pairsOf(spec.draw),
+    draw: drawRows(spec.draw),
     data: dataRows(spec.data),
     monitors: (spec.monitors ?? []).map(monitorForm),
     tracing: tracingForm(spec.tracing),
@@ -116,7 +116,7 @@ function scenarioForm(name: string, spec: ScenarioSpec, task: TaskSpec): Scenari
     auth: ownAuthForm(auth),
     transport: transport === undefined ? null : { ...transport },
     vars: pairsOf(vars),
-    draw: pairsOf(draw),
+    draw: drawRows(draw),
     tags: pairsOf(tags),
     code: codeForm(spec.code),
     script: { exec: script?.exec ?? '', env: pairsOf(script?.env) },
@@ -234,7 +234,7 @@ function sharedInput(form: TaskForm, protocol: Protocol): Record<string, unknown
     ...(protocol === 'tcp' ? {} : authInput(form.auth)),
     ...(form.headers.length > 0 && { headers: headersInput(form.headers) }),
     checks: form.checks.map(checkText),
-    ...named('draw', form.draw),
+    ...drawInput(form.draw),
     ...(data === undefined ? {} : { data }),
   }
 }
@@ -294,7 +294,7 @@ function scenarioInput(scenario: ScenarioForm, task: TaskForm): Record<string, u
     ...ownAuthInput(auth),
     ...(transport === null ? {} : { transport: { ...NO_HTTP, ...transportInput(transport, protocol) } }),
     ...named('vars', scenario.vars),
-    ...named('draw', scenario.draw),
+    ...drawInput(scenario.draw),
     ...named('tags', scenario.tags),
     ...codeInput(scenario.code, task.code),
     ...(scenario.disabled && { disabled: true }),

@@ -207,9 +207,10 @@ export const requestText = {
   'vars.copy': { en: 'Copy {name}', 'zh-CN': '复制 {name}' },
   'vars.name': { en: 'Name', 'zh-CN': '名称' },
   'draw.title': { en: 'Drawn values', 'zh-CN': '抽取的值' },
+  'draw.when': { en: 'When {name} is drawn', 'zh-CN': '{name} 的抽取时机' },
   'draw.note': {
-    en: 'drawn once per iteration, for example {example}; use them as draw.NAME',
-    'zh-CN': '每次迭代抽取一次，例如 {example}；以 draw.名称 引用',
+    en: 'drawn once per iteration or user, for example {example}; use them as draw.NAME',
+    'zh-CN': '每次迭代或每个用户抽取一次，例如 {example}；以 draw.名称 引用',
   },
   'env.title': { en: 'Secrets', 'zh-CN': '机密值' },
   'env.note': { en: 'use them as env.NAME; values are never shown again', 'zh-CN': '以 env.名称 引用；保存后不再显示' },

@@ -138,6 +138,7 @@ export const stepText = {
   'steps.once': { en: 'Executed', 'zh-CN': '执行时机' },
   'steps.once.iterations': { en: 'in every iteration', 'zh-CN': '每次迭代' },
   'steps.once.user': { en: 'once per user', 'zh-CN': '每个用户一次' },
+  'steps.once.refresh': { en: 'to refresh a login', 'zh-CN': '刷新登录时' },
   'steps.once.leave': { en: 'when a user leaves', 'zh-CN': '用户离开时' },
   'steps.once.setup': { en: 'before the run', 'zh-CN': '运行前' },
   'steps.once.teardown': { en: 'after the run', 'zh-CN': '运行后' },

@@ -6,8 +6,8 @@ export const taskFieldText = {
   'users.reloginStatus': { en: 'Log in again on status', 'zh-CN': '遇到这些状态码时重新登录' },
   'users.reloginAfter': { en: 'Log in again after', 'zh-CN': '多久后重新登录' },
   'users.reloginNote': {
-    en: 'To log in again, a user repeats the steps that run once per user.',
-    'zh-CN': '重新登录时，用户会重复“每个用户一次”的步骤。',
+    en: 'To log in again, a user repeats the steps that run once per user. It first tries those that are executed “to refresh a login”.',
+    'zh-CN': '重新登录时，用户会重复“每个用户一次”的步骤。在此之前，会先尝试“刷新登录时”执行的步骤。',
   },
   'goal.title': { en: 'Plan for a goal per hour', 'zh-CN': '按每小时目标规划' },
   'goal.perHour': { en: 'Goal per hour', 'zh-CN': '每小时目标' },

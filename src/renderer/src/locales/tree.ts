@@ -5,6 +5,7 @@ export const treeText = {
   'tree.users': { en: 'Between iterations', 'zh-CN': '迭代之间' },
   'tree.setup': { en: 'Before the run', 'zh-CN': '运行前' },
   'tree.user': { en: 'Once per user', 'zh-CN': '每个用户一次' },
+  'tree.refresh': { en: 'To refresh a login', 'zh-CN': '刷新登录时' },
   'tree.iterations': { en: 'Each iteration', 'zh-CN': '每次迭代' },
   'tree.weighted': { en: 'Each iteration: one step, by weight', 'zh-CN': '每次迭代：按权重选一个步骤' },
   'tree.leave': { en: 'When a user leaves', 'zh-CN': '用户离开时' },
@@ -54,6 +55,10 @@ export const treeText = {
   'tree.about.user': {
     en: 'Each virtual user executes these steps once, for example to log in.',
     'zh-CN': '每个虚拟用户执行这些步骤一次，例如用于登录。',
+  },
+  'tree.about.refresh': {
+    en: 'When its login has expired, a user tries these steps first, for example with a refresh token. If they are refused, it logs in again.',
+    'zh-CN': '登录过期时，用户先尝试这些步骤，例如使用刷新令牌。若被拒绝，则重新登录。',
   },
   'tree.about.iterations': {
     en: 'These steps are repeated as long as the run lasts.',

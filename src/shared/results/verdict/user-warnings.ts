@@ -66,6 +66,21 @@ export function failedLogouts({ spec, results: { steps } }: Ended): Message | nu
     : msg('leave.failed', { name: step.name, n: count(step.failed), users: count(step.requests) })
 }
 
+export function unsentHeaders({ spec, results: { requests } }: Ended): Message | null {
+  const fields = Object.entries(requests.sentWith ?? {}).flatMap(([field, sent]) => (sent === 0 ? field : []))
+  if (spec.scenarios !== undefined || fields.length === 0) return null
+  return msg('awaited.notSent', { fields: fields.join(', ') })
+}
+
+/** Sessions end now and then. A task that keeps sending its first refresh token has every second refresh refused. */
+const USUALLY_REFUSED = 0.25
+
+export function refusedRefreshes({ spec, results: { requests } }: Ended): Message | null {
+  const { refreshes = 0, refusedRefreshes: refused = 0 } = requests
+  if (spec.scenarios !== undefined || refused <= USUALLY_REFUSED * (refreshes + refused)) return null
+  return msg('refresh.oftenRefused', { n: count(refused), all: count(refreshes + refused) })
+}
+
 export function heldUsers({ spec, evidence }: Ended): Message | null {
   const { maxRate } = evidence.limits
   if (spec.scenarios !== undefined || maxRate === null) return null

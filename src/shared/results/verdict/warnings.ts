@@ -23,8 +23,10 @@ import {
   failedLogouts,
   heldUsers,
   raisedByFailures,
+  refusedRefreshes,
   restartedUsers,
   unplannedUsers,
+  unsentHeaders,
   unstartedUsers,
 } from './user-warnings.ts'
 
@@ -57,6 +59,8 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['users-restarted', restartedUsers],
   ['users-added', unplannedUsers],
   ['load-raised', raisedByFailures],
+  ['header-not-sent', unsentHeaders],
+  ['refresh-refused', refusedRefreshes],
   ['threshold-not-measured', ({ evidence }) => unmeasuredThresholds(evidence.thresholds)],
   ['threshold-not-measured', followedRedirects],
   ['threshold-incomplete', ({ results }) => incompleteThreshold(results)],

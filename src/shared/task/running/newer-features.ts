@@ -1,4 +1,5 @@
 import { otherField } from '../../records.ts'
+import { drawnPerUser, drawTemplates } from '../draw.ts'
 import { parseCheck, type Check } from '../expressions/check.ts'
 import { parseCondition } from '../expressions/condition.ts'
 import { parseExpectation } from '../expressions/expect.ts'
@@ -6,7 +7,7 @@ import { parseExtraction, type Extraction } from '../expressions/extraction.ts'
 import { isField } from '../expressions/field-names.ts'
 import { ALL } from '../expressions/json-path.ts'
 import { isJsonTest } from '../expressions/json-test.ts'
-import { hasVariables, parseTemplate, type Variable } from '../expressions/template-text.ts'
+import { hasVariables, parseTemplate, variablesOf, type Variable } from '../expressions/template-text.ts'
 import { variantOf } from '../load/load-variant.ts'
 import { durationInMs, isClosed, type LoadPlan } from '../load/load.ts'
 import { rpsOf, startTimeOf } from '../load/script-load.ts'
@@ -21,6 +22,8 @@ import { abortRulesOf } from '../thresholds/abort-rules.ts'
 import { seriesThresholdOf } from '../thresholds/series-threshold.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
 import { EACH_TRANSACTION, type Threshold } from '../thresholds/threshold.ts'
+import { awaitingOfAuth, awaitingOfHeader } from '../workload/awaited-values.ts'
+import { drawnAtLogin, variesByIteration } from '../workload/drawn-uses.ts'
 import { blocksIn, loopsIn } from '../workload/flow.ts'
 import { hasRawBody, readsJsonValues, scriptFeaturesOf } from '../workload/large-texts.ts'
 import { templatesOf, variablePauses } from '../workload/template-problems.ts'
@@ -107,7 +110,12 @@ export const TASK_FEATURES: Table<TaskSpec> = [
     ['tokenUrl: {{…}}', 2, 'worker', ({ auth }) => auth?.type === 'oauth2' && hasVariables(auth.tokenUrl)],
     // Older nodes guess the type of an extracted value.
     ['{{json step.…}}', 2, 'worker', (spec) => templates(spec).some((text) => /\{\{\s*json\s+step\./.test(text))],
-    ['{{sha256 …}}', 2, 'worker', (spec) => [...templates(spec), ...Object.values(spec.draw ?? {})].some(hasHash)],
+    [
+      '{{sha256 …}}',
+      2,
+      'worker',
+      (spec) => [...templates(spec), ...Object.values(drawTemplates(spec.draw))].some(hasHash),
+    ],
     each(steps, [
       ['steps: WebSocket', 2, 'worker', ({ request }) => protocolOf(request.url) !== 'http'],
       ['steps: stream', 2, 'worker', ({ request }) => request.stream !== undefined],
@@ -170,6 +178,12 @@ export const TASK_FEATURES: Table<TaskSpec> = [
   ['group_duration + steps', 4, 'worker', (spec) => workloads(spec).some((one) => judges(one, 'group_duration{'))],
 
   ['variable in a pause', 4, 'worker', (spec) => workloads(spec).flatMap(variablePauses)[0]],
+  each(workloads, [
+    ['draw: once: user', 4, 'worker', ({ draw }) => drawnPerUser(draw).length > 0],
+    each(steps, [['once: refresh', 4, 'worker', ({ once }) => once === 'refresh']]),
+    ['relogin + draw, {{string …}}', 4, 'worker', renewsValues],
+    ['headers, auth + {{step.…}}', 4, 'worker', awaitsValues],
+  ]),
 
   ['auth: none', 2, 'master', ({ scenarios = {} }) => Object.values(scenarios).some(({ auth }) => auth === 'none')],
   ['abortOnFail, delayAbortEval', 2, 'master', (spec) => workloads(spec).some((one) => abortRulesOf(one).isDetailed)],
@@ -261,6 +275,20 @@ function canSkipPauses(spec: TaskSpec): boolean {
   )
   if (stopsAt < 0 && loopsIn(flow ?? []).length === 0) return false
   return inOrder.slice(flow === undefined ? stopsAt + 1 : 0).some(({ thinkTime }) => thinkTime !== undefined)
+}
+
+/** Older nodes send the same nonces again after a refusal. */
+function renewsValues(spec: TaskSpec): boolean {
+  if (spec.relogin === undefined) return false
+  const hasNonce = templates(spec).some((text) => variablesOf(text).some(({ kind }) => kind === 'string'))
+  return hasNonce || drawnAtLogin(spec).own.some((name) => variesByIteration(spec, name))
+}
+
+/** Older nodes fail a step whose header has no value yet, and keep no value for the next iteration. */
+function awaitsValues(spec: TaskSpec): boolean {
+  const waits = (header: [string, string | string[]]): boolean =>
+    awaitingOfHeader(spec, header, []).sendings.some((one, i) => one === 'sometimes' && !steps(spec)[i]!.once)
+  return Object.entries(spec.headers ?? {}).some(waits) || awaitingOfAuth(spec).kept.length > 0
 }
 
 /** Older nodes leave out all requests of an iteration that began in the warm-up, however long its pauses are. */

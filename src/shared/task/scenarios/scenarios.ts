@@ -77,14 +77,14 @@ function scenarioTask(task: TaskSpec, name: string, { script, auth, ...own }: Sc
 }
 
 /** Values of the task and of the scenario; those of the scenario replace others of the same name. */
-function merged<K extends string>(
+function merged<K extends string, T>(
   key: K,
-  shared: Record<string, string> | undefined,
-  own: Record<string, string> | undefined,
-): Partial<Record<K, Record<string, string>>> {
+  shared: Record<string, T> | undefined,
+  own: Record<string, T> | undefined,
+): Partial<Record<K, Record<string, T>>> {
   return shared === undefined && own === undefined
     ? {}
-    : ({ [key]: { ...shared, ...own } } as Record<K, Record<string, string>>)
+    : ({ [key]: { ...shared, ...own } } as Record<K, Record<string, T>>)
 }
 
 /** The task as a user would write it: without the `load` and `request` that only repeat its first scenario. */

@@ -3,6 +3,7 @@ import { msg } from '../../messages/en/code.ts'
 import { didYouMean, nearest, show } from '../../suggest.ts'
 import { variableTextsIn } from '../code-parts.ts'
 import { codePlaces, hasStepCode } from '../code.ts'
+import { drawTemplates } from '../draw.ts'
 import { parseTemplate, variablesIn } from '../expressions/template-text.ts'
 import { EXPRESSIONS } from '../masking.ts'
 import { protocolOf } from '../protocol.ts'
@@ -54,12 +55,12 @@ const IN_EXPRESSION = /\(\s*pm\s/
 const FILLED_BY_POSTMAN = /^steps\[\d+\]\.(?:auth|request\.(?:url|headers|body|form|multipart))\b/
 
 function postmanProblems(spec: TaskSpec): Problem[] {
-  const { steps = [], draw = {}, auth } = spec
+  const { steps = [], draw, auth } = spec
   const texts = [
     // The headers for all steps are in the requests too.
     ...textsWithVariables({ ...spec, headers: undefined }),
     ...(steps.length === 0 ? templatesOf(spec.request) : []),
-    ...Object.entries(draw).map(([name, text]) => ({ path: `draw.${name}`, text })),
+    ...Object.entries(drawTemplates(draw)).map(([name, text]) => ({ path: `draw.${name}`, text })),
   ]
   const isFilled = (path: string): boolean => {
     if (!path.startsWith('auth.'))

@@ -1,7 +1,9 @@
 import { msg } from '../../messages/en/task.ts'
 import { valuesMeta, field, type Refuse } from './task-fields.ts'
 import { show } from '../../suggest.ts'
-import { isRecord } from '../../records.ts'
+import { isRecord, ofEach } from '../../records.ts'
+import type { DrawSpec } from '../draw.ts'
+import { msg as flowMsg } from '../../messages/en/flow.ts'
 
 /** Reads the named values of a task: `vars`, `env` and `draw`. */
 
@@ -14,10 +16,30 @@ const META = {
     { REGION: 'eu' },
   ),
   variables: valuesMeta('Values of {{vars.name}}, {{env.name}} and __ENV.name in an environment.', { region: 'eu' }),
-  draw: valuesMeta(
-    'Values of the variables {{draw.name}}: text with variables, which are replaced once per iteration.',
+}
+const TEXT = { type: ['string', 'number', 'boolean'] }
+const DRAW_META = {
+  ...valuesMeta(
+    'Values of the variables {{draw.name}}: text with variables, which are replaced once per iteration. With { value: TEXT, once: user }, each virtual user draws the value once and keeps it.',
     { customer: '{{int 1 500}}' },
   ),
+  additionalProperties: {
+    anyOf: [
+      TEXT,
+      {
+        type: 'object',
+        properties: {
+          value: { ...TEXT, description: 'Text with variables.' },
+          once: {
+            enum: ['user'],
+            description: 'Each virtual user draws the value once, before its login, and keeps it.',
+          },
+        },
+        required: ['value', 'once'],
+        additionalProperties: false,
+      },
+    ],
+  },
 }
 
 /** Names are limited so that they can follow a dot in a template and end before a space or brace. */
@@ -31,6 +53,22 @@ export function isVariableName(name: string): boolean {
  */
 export function namedValues(what: keyof typeof META) {
   return field((value, refuse) => readValues(what, value, refuse), META[what])
+}
+
+export const drawField = field(readDraw, DRAW_META)
+
+function readDraw(written: unknown, refuse: Refuse): DrawSpec | undefined {
+  if (!isRecord(written)) return readValues('draw', written, refuse)
+  const templates = ofEach(written, (entry, name) => {
+    if (!isRecord(entry)) return entry
+    const { value, once, ...others } = entry
+    if (value !== undefined && once === 'user' && Object.keys(others).length === 0) return value
+    // Without quotes, YAML reads `{{uuid}}` as an object.
+    if ((value ?? once) === undefined) return entry
+    return refuse(flowMsg('draw.entryInvalid'), flowMsg('draw.oncePerUser', { name }), [name]) ?? ''
+  })
+  const values = readValues('draw', templates, refuse)
+  return values && ofEach(values, (value, name) => (isRecord(written[name]) ? { value, once: 'user' as const } : value))
 }
 
 function readValues(what: string, value: unknown, refuse: Refuse): Record<string, string> | undefined {

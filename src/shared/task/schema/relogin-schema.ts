@@ -17,7 +17,9 @@ export const reloginObject = z
       durationMeta('The user logs in again when its login is this old.', ['15m']),
     ).optional(),
   })
-  .meta({ description: 'When a virtual user repeats its steps with once: user.' })
+  .meta({
+    description: 'When a virtual user logs in again: with its steps with once: refresh, or else with once: user.',
+  })
 
 function readStatuses(value: unknown, refuse: Refuse): number | number[] | undefined {
   const read = (status: unknown): number | undefined => readCount(300, 599)(status, refuse)
@@ -25,7 +27,10 @@ function readStatuses(value: unknown, refuse: Refuse): number | number[] | undef
 }
 
 export function reloginProblems({ relogin, steps = [] }: TaskSpec): Problem[] {
-  if (relogin === undefined) return []
+  if (relogin === undefined)
+    return steps.flatMap(({ once }, i) =>
+      once === 'refresh' ? problem(`steps[${i}].once`, msg('refresh.needsRelogin'), msg('refresh.addRelogin')) : [],
+    )
   if (relogin.status === undefined && relogin.after === undefined)
     return [problem('relogin', msg('relogin.empty'), msg('relogin.example'))]
   return steps.some(({ once }) => once === 'user')

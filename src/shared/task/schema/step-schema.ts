@@ -109,10 +109,10 @@ export const stepObject = z.strictObject({
     })
     .optional(),
   once: z
-    .enum(['user', 'leave', 'setup', 'teardown'])
+    .enum(['user', 'refresh', 'leave', 'setup', 'teardown'])
     .meta({
       description:
-        'user: only in the first iteration of each virtual user, before all other steps. leave: when a virtual user leaves, for example to log out. setup, teardown: once before and once after the run. Values that it extracts last for all iterations.',
+        'user: only in the first iteration of each virtual user, before all other steps. refresh: when relogin finds a login expired, before it repeats that login. leave: when a virtual user leaves, for example to log out. setup, teardown: once before and once after the run. Values that it extracts last for all iterations.',
     })
     .optional(),
   follow: z

@@ -60,6 +60,8 @@ import {
   writtenUrls,
   type Workload,
 } from './written-workloads.ts'
+import { awaitedWarnings } from './awaited-warnings.ts'
+import { userDrawProblems } from '../workload/drawn-uses.ts'
 import { withCommonHeaders } from '../workload/common-headers.ts'
 import { phaseOf } from '../load/script-load.ts'
 import { mainRequest, nameOfUrl } from '../workload/main-request.ts'
@@ -171,6 +173,7 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
     ...notes,
     ...userRowWarnings(spec, specs),
     ...problemsOfAll(workloads, (workload) => quoteWarnings(workload.written)),
+    ...awaitedWarnings(spec),
     ...problemsOfAll(workloads, (workload, i) => warningsOf(specs[i]!, writtenUrls(workload.written))),
   ]
   return problems.length > 0 ? { ok: false, problems, warnings } : { ok: true, value: spec, warnings }
@@ -199,7 +202,7 @@ function inconsistencies(
       ...reloginProblems(specs[i]!),
       ...flowProblems(specs[i]!),
       ...(check.templates
-        ? [templateProblems, codeVariableProblems, loopRowProblems].flatMap((of) => of(specs[i]!))
+        ? [templateProblems, codeVariableProblems, loopRowProblems, userDrawProblems].flatMap((of) => of(specs[i]!))
         : []),
       ...protocolsOf(specs[i]!, written),
     ]),

@@ -17,6 +17,7 @@ import { newUserWarnings } from './code-problems.ts'
 import { variableWarnings } from './variable-warnings.ts'
 import { msg as expressionMsg } from '../../messages/en/expressions.ts'
 import { loopRowWarnings } from '../workload/loop-row-problems.ts'
+import { drawWarnings } from '../workload/drawn-uses.ts'
 import { itemWarnings } from '../workload/item-problems.ts'
 
 /** Warnings about settings that are allowed but probably not intended. */
@@ -35,6 +36,7 @@ export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Prob
     ...(rows === false ? [] : [rows]),
     ...loopRowWarnings(spec),
     ...itemWarnings(spec),
+    ...drawWarnings(spec),
     ...repeatedOnceWarnings(spec),
     ...movedOnceWarnings(spec),
     ...broadcastWarnings(spec),

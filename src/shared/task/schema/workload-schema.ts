@@ -5,7 +5,7 @@ import { checkList, thresholdList } from './expressions-schema.ts'
 import { flowField } from './flow-schema.ts'
 import { loadObject } from './load-schema.ts'
 import { msg } from '../../messages/en/task.ts'
-import { namedValues } from './names-schema.ts'
+import { drawField, namedValues } from './names-schema.ts'
 import { pacingField } from './pacing-schema.ts'
 import { reloginObject } from './relogin-schema.ts'
 import { requestObject, HEADERS_META, readHeaders } from './request-schema.ts'
@@ -55,5 +55,5 @@ export const workloadShape = {
     .meta({ description: 'Stored with every run, to find it in the history.', examples: [{ team: 'checkout' }] })
     .optional(),
   vars: namedValues('vars').optional(),
-  draw: namedValues('draw').optional(),
+  draw: drawField.optional(),
 }

@@ -1,3 +1,4 @@
+import { mapDrawTemplates } from '../draw.ts'
 import { msg } from '../../messages/en/task.ts'
 import { problem, type Problem } from '../../errors.ts'
 import { isSame, joinPath } from '../../plain-input.ts'
@@ -227,7 +228,7 @@ function shareableWorkload({
     ...(vars === undefined ? {} : { vars: ofEach(vars, (value, name) => maskNamed(name, value)) }),
     ...(draw === undefined
       ? {}
-      : { draw: ofEach(draw, (value, name) => (isReference(value) ? value : maskNamed(name, value))) }),
+      : { draw: mapDrawTemplates(draw, (value, name) => (isReference(value) ? value : maskNamed(name, value))) }),
   }
 }
 
@@ -294,7 +295,7 @@ function archivedWorkload({ headers, request, steps, vars, draw }: Omit<FieldsWi
       ? {}
       : { steps: steps.map((step) => ({ ...step, request: archivedRequest(step.request) })) }),
     ...(vars === undefined ? {} : { vars: ofEach(vars, maskValue) }),
-    ...(draw === undefined ? {} : { draw: ofEach(draw, maskValue) }),
+    ...(draw === undefined ? {} : { draw: mapDrawTemplates(draw, maskValue) }),
   }
 }
 

@@ -1,19 +1,17 @@
 import { ofEach } from '../../records.ts'
-import { fieldOwner } from '../expressions/field-names.ts'
-import { variablesOf } from '../expressions/template-text.ts'
 import { protocolOf } from '../protocol.ts'
 import type { RequestSpec, ScenarioSpec, StepSpec, TaskSpec } from '../task.ts'
 import { withInheritedCode } from '../code-parts.ts'
+import { awaitingOfHeader, valuesOfHeader } from './awaited-values.ts'
 import { settableBy } from './code-mentions.ts'
 import { codeValues } from './code-values.ts'
 import { extractedNames } from './expression-variables.ts'
-import { extractedBefore } from './template-problems.ts'
 import { mergedHeaders } from '../request/header-name.ts'
 
 /**
  * Moves the `headers` of a task and its scenarios into their requests, where `-H` puts its own. So the engine, the
- * masking of secrets and the nodes of older releases see only ordinary headers. Those with a value of code also stay in
- * `headers`, which tells the engine to leave them out until they have that value.
+ * masking of secrets and the nodes of older releases see only ordinary headers. Those that may have to wait for a value
+ * also stay in `headers`, which tells the engine to leave them out until they have it.
  */
 export function withCommonHeaders(spec: TaskSpec): TaskSpec {
   const parts = [spec, ...Object.values(spec.scenarios ?? {})]
@@ -60,29 +58,32 @@ function inRequests<Part extends ScenarioSpec>(
   extracted: readonly string[],
   ofCode: readonly string[],
 ): Part {
-  const usable = (known: readonly string[]): Headers =>
-    without(headers, (_, value) => valuesIn(value).some((name) => extracted.includes(name) && !known.includes(name)))
-  if (part.steps === undefined)
-    return part.request ? { ...part, request: withDefaultHeaders(part.request, usable([])) } : part
-  const steps = extractedBefore(part).map(({ step: always = [], maybe = [] }, i) => {
-    const step = part.steps![i]!
-    const known = [...always, ...maybe, ...ofCode]
-    return { ...step, request: withDefaultHeaders(step.request, inheritedBy(step, usable(known))) }
+  // A name that nothing provides goes into the requests, where it is reported.
+  const awaiting = without(headers, (_, value) => !valuesOfHeader(value).some((name) => extracted.includes(name)))
+  if (part.steps === undefined) {
+    const fixed = pick(headers, (name) => !Object.hasOwn(awaiting, name))
+    return part.request ? { ...part, request: withDefaultHeaders(part.request, fixed) } : part
+  }
+  const sendings = ofEach(awaiting, (value, name) => awaitingOfHeader(part, [name, value], ofCode).sendings)
+  const isUnknown = (name: string): boolean => valuesOfHeader(headers[name]!).some((one) => !extracted.includes(one))
+  const steps = part.steps.map((step, i) => {
+    const sent = pick(
+      headers,
+      (name) => !Object.hasOwn(sendings, name) || sendings[name]![i] !== 'never' || isUnknown(name),
+    )
+    return { ...step, request: withDefaultHeaders(step.request, inheritedBy(step, sent)) }
   })
-  const waiting = without(headers, (_, value) => !valuesIn(value).some((name) => ofCode.includes(name)))
+  const waiting = pick(awaiting, (name) => sendings[name]!.includes('sometimes'))
   return { ...part, steps, request: steps[0]!.request, ...(Object.keys(waiting).length > 0 && { headers: waiting }) }
-}
-
-function valuesIn(header: string | string[]): string[] {
-  return [header]
-    .flat()
-    .flatMap(variablesOf)
-    .flatMap((one) => (one.kind === 'step' ? fieldOwner(one.name) : []))
 }
 
 /** A step or scenario with its own `auth` does not get the credentials of the others. */
 function inheritedBy({ auth }: Pick<StepSpec, 'auth'>, headers: Headers): Headers {
   return auth === undefined ? headers : without(headers, (name) => name === 'authorization')
+}
+
+function pick(headers: Headers, isKept: (name: string) => boolean): Headers {
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => isKept(name)))
 }
 
 /** @param isLeftOut gets the name in lower case. */

@@ -112,6 +112,8 @@ export function flowProblems(spec: TaskSpec): Problem[] {
       executed.add(name)
       if (steps.some((step) => step.name === name && step.once === 'leave'))
         unknown.push(problem(path, flowMsg('leave.inFlow', { name }), msg('hint.remove')))
+      else if (steps.some((step) => step.name === name && step.once === 'refresh'))
+        unknown.push(problem(path, flowMsg('refresh.inFlow', { name }), msg('hint.remove')))
       else if (!names.includes(name))
         unknown.push(problem(path, msg('flow.stepUnknown', { name: show(name) }), didYouMean(name, names)))
     },

@@ -105,8 +105,13 @@ export function lastingValues(
 
 /** The indexes of the steps, with those of the login first and those of the logout last. */
 export function executionOrder(steps: readonly StepSpec[]): number[] {
-  const rank = ({ once }: StepSpec): number => (once === 'user' ? 0 : once === 'leave' ? 2 : 1)
+  const rank = ({ once }: StepSpec): number => (once === 'user' ? 0 : once === 'refresh' ? 1 : once === 'leave' ? 3 : 2)
   return [...steps.keys()].toSorted((a, b) => rank(steps[a]!) - rank(steps[b]!))
+}
+
+/** Whether a step logs a user in, or refreshes its login. */
+export function isLogin({ once }: Pick<StepSpec, 'once'>): boolean {
+  return once === 'user' || once === 'refresh'
 }
 
 /** Whether a step is executed once per run, outside of all iterations. */
@@ -210,9 +215,10 @@ function highestSum(
   const sumOf = (list: readonly StepSpec[]): number => list.reduce((sum, step) => sum + costOf(step), 0)
   const repeated = steps.filter(({ once }) => once === undefined)
   const first = sumOf(steps.filter(({ once }) => once === 'user'))
-  // Any step may be refused, and sent again after a login.
+  const renewal = sumOf(steps.filter(isLogin))
+  // Any step may be refused, and sent again after a refresh and a login.
   if (relogin !== undefined)
-    return highestSum(spec, (step) => (step.once === undefined ? 2 * costOf(step) + first : costOf(step)))
+    return highestSum(spec, (step) => (step.once === undefined ? 2 * costOf(step) + renewal : costOf(step)))
   if (flow !== undefined) {
     const costs = new Map(steps.map((step) => [step.name, costOf(step)]))
     return first + sumOfFlow(flow, 'max', (name) => costs.get(name) ?? 0)

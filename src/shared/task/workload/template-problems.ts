@@ -1,27 +1,26 @@
 import { msg } from '../../messages/en/task.ts'
 import { problem } from '../../errors.ts'
-import { valuesOfAuth } from './auth-values.ts'
+import { drawTemplates } from '../draw.ts'
+import { extractedBefore, extractedIn } from './extracted-before.ts'
 import { authTexts } from '../request/auth-texts.ts'
 import { parseExtraction } from '../expressions/extraction.ts'
-import { actionsIn, valuesInFlow } from './flow-problems.ts'
+import { actionsIn } from './flow-problems.ts'
 import { variableTextsIn, withInheritedCode } from '../code-parts.ts'
 import { hasStepCode, type WithCode } from '../code.ts'
 import { mentionsOf } from './code-mentions.ts'
 import { codeValues } from './code-values.ts'
-import { lastingValues } from './steps.ts'
-import { joinPath } from '../../plain-input.ts'
+import { isSame, joinPath } from '../../plain-input.ts'
 import { DRAWN, hasVariables, parseTemplate, variablesOf, variablesIn } from '../expressions/template-text.ts'
 import type { Problem } from '../../errors.ts'
 import type { DataSpec, RequestSpec, StepSpec, TaskSpec } from '../task.ts'
 import type { KnownNames, Variable } from '../expressions/template-text.ts'
 import { msg as expressionMsg } from '../../messages/en/expressions.ts'
 import { protocolOf } from '../protocol.ts'
-import { expressionProblems, expressionVariables } from './expression-variables.ts'
+import { expressionProblems, expressionVariables, extractedNames } from './expression-variables.ts'
 import { typeNameOf } from '../expressions/value-types.ts'
 import { socketIoTexts } from '../socket-io.ts'
-import { fieldOwner } from '../expressions/field-names.ts'
 import { rowPathsOf } from './row-files.ts'
-import { assignedValues, blocksIn, countersIn } from './flow.ts'
+import { blocksIn, countersIn } from './flow.ts'
 import { loopData } from './loop-rows.ts'
 import { msg as flowMsg } from '../../messages/en/flow.ts'
 
@@ -126,7 +125,7 @@ function extractTexts({ extract = {} }: StepSpec): { path: string; text: string 
 }
 
 function drawTexts(draw: TaskSpec['draw']): { path: string; text: string }[] {
-  return Object.entries(draw ?? {}).map(([name, text]) => ({ path: `draw.${name}`, text }))
+  return Object.entries(drawTemplates(draw)).map(([name, text]) => ({ path: `draw.${name}`, text }))
 }
 
 /**
@@ -168,11 +167,14 @@ function renamed(columns: readonly string[], names: readonly string[]): string[]
 export function templateProblems(spec: TaskSpec): Problem[] {
   const known = knownNames(spec)
   const extracted = extractedBefore(spec)
+  // A header for all steps waits for its values.
+  const atAnyTime = spec.headers && { step: [...extractedNames(spec), ...extractedIn(spec.steps ?? [])] }
   const ofRequests = requestsOf(spec).flatMap((request, i) => {
-    const problems = problemsOf(
-      [...templatesOf(request), ...authTexts(spec.steps?.[i]?.auth)],
-      { ...known, ...extracted[i] },
-      request,
+    const waiting = Object.keys(spec.headers ?? {})
+      .filter((name) => isSame(request.headers[name], spec.headers![name]))
+      .map((name) => joinPath('request.headers', name))
+    const problems = [...templatesOf(request), ...authTexts(spec.steps?.[i]?.auth)].flatMap((text) =>
+      problemsOf([text], { ...known, ...(waiting.includes(text.path) ? atAnyTime : extracted[i]) }, request),
     )
     return spec.steps === undefined
       ? problems
@@ -242,62 +244,6 @@ function drawProblems({ draw, ...spec }: TaskSpec): Problem[] {
       return problemsOf([text], knownNames({ ...spec, draw: before }))
     }),
   ]
-}
-
-/**
- * For each step, whether the values that `auth` needs are available. Steps before the login that provides a token are
- * sent without `auth`, and so are steps with one of their own.
- */
-export function stepsWithAuth(spec: TaskSpec): ('always' | 'sometimes' | 'never')[] {
-  const ofCode = codeValues(spec)
-  const needed = valuesOfAuth(spec.auth)
-    .map(fieldOwner)
-    .filter((name) => ofCode.includes(name) || !Object.hasOwn(spec.setupValues ?? {}, name))
-  return extractedByStepsBefore(spec, []).map(({ step = [], maybe = [] }, i) => {
-    if (spec.steps?.[i]?.auth !== undefined) return 'never'
-    const uncertain = needed.filter((name) => !step.includes(name))
-    if (uncertain.length === 0) return 'always'
-    return uncertain.every((name) => maybe.includes(name) || ofCode.includes(name)) ? 'sometimes' : 'never'
-  })
-}
-
-function extractedIn(steps: readonly StepSpec[]): string[] {
-  return steps.flatMap(({ extract }) => Object.keys(extract ?? {}))
-}
-
-type Order = Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow' | 'code'>
-
-/** The values that each step can use. Code may set its values at any time, so all steps can use them. */
-export function extractedBefore(spec: Order): Pick<KnownNames, 'step' | 'maybe'>[] {
-  const ofCode = codeValues(spec)
-  return extractedByStepsBefore(spec, ofCode).map((names) => ({
-    ...names,
-    step: [...new Set([...(names.step ?? []), ...ofCode])],
-  }))
-}
-
-function extractedByStepsBefore(
-  { steps = [], stepOrder, flow }: Order,
-  ofCode: readonly string[],
-): Pick<KnownNames, 'step' | 'maybe'>[] {
-  const lasting = lastingValues(steps)
-  const values = flow === undefined ? null : valuesInFlow(flow, steps, ofCode)
-  return steps.map(({ name, once }, i) => {
-    const before = steps.slice(0, i)
-    if (once === 'user') return { step: [...lastingValues(steps, ['setup']), ...lastingValues(before, ['user'])] }
-    if (once === 'leave') {
-      const ofIteration = extractedIn(steps.filter((step) => step.once === undefined))
-      return { step: [...lasting, ...ofIteration, ...assignedValues(flow), ...lastingValues(before, ['leave'])] }
-    }
-    if (once === 'setup') return { step: lastingValues(before, ['setup']) }
-    if (once === 'teardown')
-      return { step: [...lastingValues(steps, ['setup']), ...lastingValues(before, ['teardown'])] }
-    if (stepOrder === 'weighted') return { step: lasting }
-    if (values === null) return { step: [...lasting, ...extractedIn(before.filter((step) => step.once === undefined))] }
-    const known = values.get(name)
-    // A step that the flow never executes is reported elsewhere. Here it may use all values, to avoid more problems.
-    return known === undefined ? { step: extractedIn(steps) } : { step: [...known.always], maybe: [...known.sometimes] }
-  })
 }
 
 /**

@@ -1,7 +1,9 @@
+import { drawTemplates } from '../draw.ts'
 import { DRAWN, variablesOf, type Variable } from '../expressions/template-text.ts'
 import { isClosed, mostWrittenUsers } from '../load/load.ts'
 import type { DataSpec, LoadSpec, StepSpec, TaskSpec } from '../task.ts'
 import { dataUsed } from './large-texts.ts'
+import { isLogin } from './steps.ts'
 import { variablesUsed } from './template-problems.ts'
 import { rowsPerUser } from './loop-rows.ts'
 
@@ -33,9 +35,9 @@ export function rowsOfUsers(workloads: readonly TaskSpec[], name: string): numbe
   return usersReading(workloads, name) * rowsPerUser(workloads, name)
 }
 
-/** Whether a step with `once: user` reads a data file. */
+/** Whether a step of the login reads a data file. */
 export function isReadAtLogin(spec: TaskSpec, name: string): boolean {
-  const logins = spec.steps?.filter(({ once }) => once === 'user') ?? []
+  const logins = spec.steps?.filter(isLogin) ?? []
   // The functions of shared code may be meant for the other steps.
   const { shared: _, groups = {}, ...code } = spec.code ?? {}
   const ofLogins = Object.entries(groups).filter(([group]) => logins.some((step) => step.groups?.includes(group)))
@@ -56,7 +58,7 @@ function reads({ draw = {}, ...spec }: TaskSpec, steps: StepSpec[] | undefined, 
     if (variable.data === name) return true
     if (variable.data !== DRAWN || !Object.hasOwn(draw, variable.column) || followed.has(variable.column)) return false
     followed.add(variable.column)
-    return variablesOf(draw[variable.column]!).some(leadsToFile)
+    return variablesOf(drawTemplates(draw)[variable.column]!).some(leadsToFile)
   }
   return variablesUsed(steps === undefined ? spec : { ...spec, steps }).some(leadsToFile)
 }

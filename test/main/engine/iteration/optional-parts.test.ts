@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest'
+import { unsentHeaders } from '../../../../src/shared/results/verdict/user-warnings.ts'
+import { english } from '../../../../src/shared/messages/message.ts'
 import { runCode } from '../../../support/code-run.ts'
+import { runFlow } from '../../../support/flow-run.ts'
+import { manualExample } from '../../../support/manual-example.ts'
 import { startSite } from '../../../support/site.ts'
 
 test.each([{}, { postman: {} }])(
@@ -41,4 +45,42 @@ test("a step's own header is never left out", async () => {
   const url = await startSite(() => ({ json: 1 }))
   const { steps } = await runCode({ steps: [{ request: { url, headers: { a: '{{step.a}}' } }, after: '// a' }] })
   expect(steps).toMatchObject([{ failure: expect.stringContaining('not sent') }])
+})
+
+test.each([
+  ['in the next iteration', {}, ['', '1', '2', '3']],
+  ['in the next round', { flow: [{ repeat: 2, do: ['step 1'] }] }, ['', '1', '', '3', '', '5', '', '7']],
+  ['in a weighted order', { stepOrder: 'weighted' }, ['', '1', '2', '3']],
+])('a header and auth are sent as soon as a step has extracted their value: %s', async (_, more, expected) => {
+  const seen: string[][] = []
+  const url = await startSite(({ headers }) => ({
+    headers: { etag: String(seen.push([headers['if-none-match'] ?? '', headers['authorization']?.slice(7) ?? ''])) },
+  }))
+  const example = manualExample('steps.md', 'if-none-match', url)
+  const steps = [{ ...example['steps'][0], thinkTime: '0s' }]
+  await runCode({ ...example, steps, auth: { type: 'bearer', token: '{{step.etag}}' }, ...more }, { iterations: 4 })
+  expect(seen).toEqual(expected.map((etag) => [etag, etag]))
+})
+
+test('a login in each iteration does not send the token of the last one', async () => {
+  const seen: unknown[] = []
+  const url = await startSite(({ headers }) => ({ json: { token: seen.push(headers['x-token']) } }))
+  const steps = [{ request: { url }, extract: { token: '$.token' } }, { request: { url } }]
+  await runCode({ headers: { 'x-token': '{{step.token}}' }, steps }, { iterations: 2 })
+  expect(seen).toEqual([undefined, '1', undefined, '3'])
+})
+
+test('a run names auth and the headers whose values never came', async () => {
+  const url = await startSite(() => ({ json: { a: 1 } }))
+  const headers = { a: '{{step.a}}', b: '{{step.b}}' }
+  const task = {
+    load: { users: 1, iterations: 1 },
+    auth: { type: 'bearer', token: '{{step.b}}' },
+    headers,
+    steps: [{ name: 'get', request: { url, headers }, extract: { a: '$.a', b: '$.b or keep' } }],
+    flow: [{ repeat: 3, do: ['get'] }],
+  }
+  const requests = (await runFlow(task)).aggregate.sent()
+  expect(requests.sentWith).toEqual({ 'headers.a': 2, 'headers.b': 0, auth: 0 })
+  expect(english(unsentHeaders({ spec: task, results: { requests } })!)).toContain('with headers.b, auth, because')
 })

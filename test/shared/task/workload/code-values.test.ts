@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { codeValues } from '../../../../src/shared/task/workload/code-values.ts'
-import { stepsWithAuth } from '../../../../src/shared/task/workload/template-problems.ts'
+import { awaitingOfAuth } from '../../../../src/shared/task/workload/awaited-values.ts'
 import { accepted, problemsOf } from '../parse-spec.ts'
 
 const load = { users: 2, duration: '10s' }
@@ -31,5 +31,5 @@ test('a task without code has none', () => {
 test('auth with a value of code is sent as soon as it has one', () => {
   const steps = [{ request: { url }, after: sets('token') }, { request: { url } }, { request: { url }, auth: 'none' }]
   const spec = accepted({ load, steps, auth: { type: 'bearer', token: '{{step.token}}' } })
-  expect(stepsWithAuth(spec)).toEqual(['sometimes', 'sometimes', 'never'])
+  expect(awaitingOfAuth(spec).sendings).toEqual(['sometimes', 'sometimes', 'never'])
 })

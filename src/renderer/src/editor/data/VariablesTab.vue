@@ -7,6 +7,8 @@ import type { Pair } from '../fields/pairs.ts'
 import PairTable from '../fields/PairTable.vue'
 import SecretField from '../fields/SecretField.vue'
 import SectionTitle from '../fields/SectionTitle.vue'
+import type { DrawRow } from './draw-form.ts'
+import DrawTable from './DrawTable.vue'
 
 /**
  * The variables of the task. Values in `env` are secrets: they can be entered, but are never shown.
@@ -14,7 +16,7 @@ import SectionTitle from '../fields/SectionTitle.vue'
  */
 const props = defineProps<{ env: Pair[]; usedIn: unknown }>()
 const vars = defineModel<Pair[]>('vars', { required: true })
-const draw = defineModel<Pair[]>('draw', { required: true })
+const draw = defineModel<DrawRow[]>('draw', { required: true })
 const { t } = useText()
 const EXAMPLE = '{{int 1 500}}'
 const newName = ref('')
@@ -57,7 +59,7 @@ function confirmName(event: Event): void {
     </section>
     <section>
       <SectionTitle :title="t('draw.title')" :note="t('draw.note', { example: EXAMPLE })" />
-      <PairTable v-model="draw" path="draw" plain :name-label="t('vars.name')" />
+      <DrawTable v-model="draw" path="draw" />
     </section>
     <section ref="secrets">
       <SectionTitle :title="t('env.title')" :note="t('env.note')" />

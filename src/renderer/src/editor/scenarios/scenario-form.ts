@@ -6,6 +6,7 @@ import type { LoadForm } from '../load/load-form.ts'
 import { usesCode, type StepsForm } from '../steps/step-form.ts'
 import type { Pair } from '../fields/pairs.ts'
 import { requestsOf } from '../steps/requests-of.ts'
+import type { DrawRow } from '../data/draw-form.ts'
 import { reloginForm } from '../steps/relogin-form.ts'
 import { deepCopy } from '../fields/deep-copy.ts'
 import { freeName } from '../fields/free-name.ts'
@@ -30,7 +31,7 @@ export interface ScenarioForm extends WorkloadForm {
   /** Added to those of the task, like `headers`, `draw` and `tags`. */
   vars: Pair[]
   headers: Pair[]
-  draw: Pair[]
+  draw: DrawRow[]
   tags: Pair[]
   code: CodeForm
   /** The function of the task's script that the scenario executes (empty: the default), and its own variables. */

@@ -19,7 +19,7 @@ const failures = computed(() =>
   })),
 )
 const times = computed(() =>
-  (['iterations', 'user', 'leave', 'setup', 'teardown'] as const).map((value) => ({
+  (['iterations', 'user', 'refresh', 'leave', 'setup', 'teardown'] as const).map((value) => ({
     value,
     label: t(`steps.once.${value}`),
   })),

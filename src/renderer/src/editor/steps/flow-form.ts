@@ -4,7 +4,7 @@ import { conditionForm, conditionText, type ConditionForm } from './condition-fo
 
 /** The order of execution as the editor holds it: a tree, also for tasks that need no `flow` in their file. */
 
-export const SECTIONS = ['setup', 'user', 'iterations', 'leave', 'teardown'] as const
+export const SECTIONS = ['setup', 'user', 'refresh', 'iterations', 'leave', 'teardown'] as const
 export const BLOCKS = ['transaction', 'repeat', 'if', 'until', 'while', 'forEach', 'choose', 'parallel'] as const
 /** Blocks without children. */
 export const ACTIONS = ['pause', 'set', 'count'] as const

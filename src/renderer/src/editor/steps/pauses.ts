@@ -8,7 +8,7 @@ import { allNodes } from './flow-form.ts'
 export function scalePauses({ steps, flow }: StepsForm, factor: number): void {
   const scaled = (ms: number): number => Math.round(Number((ms * factor).toPrecision(3)))
   for (const step of steps) {
-    const pause = step.once !== 'iterations' && step.once !== 'user' ? null : parseThinkTime(step.thinkTime.trim())
+    const pause = !['iterations', 'user', 'refresh'].includes(step.once) ? null : parseThinkTime(step.thinkTime.trim())
     if (pause === null) continue
     const [minMs, maxMs] = [scaled(pause.minMs), scaled(pause.maxMs)]
     step.thinkTime = maxMs === 0 ? '' : formatThinkTime({ minMs, maxMs })

@@ -40,7 +40,7 @@ export interface CopiedNodes {
 
 export function canHold(parent: NodeKind, child: NodeKind): boolean {
   if (parent === 'choose' || child === 'choice') return parent === 'choose' && child === 'choice'
-  if (['parallel', 'setup', 'user', 'leave', 'teardown'].includes(parent)) return child === 'step'
+  if (['parallel', 'setup', 'user', 'refresh', 'leave', 'teardown'].includes(parent)) return child === 'step'
   return parent !== 'step' && !isActionKind(parent) && (child === 'step' || isBlock(child))
 }
 
@@ -160,7 +160,11 @@ export function paste(to: Position, copied: CopiedNodes): FlowNode[] {
 
 export function canMove(range: NodeRange, to: Position): boolean {
   if (!fits(to, kindsOf(range)) || !canHaveSteps(range.form) || nodesIn(range.nodes).includes(to.parent)) return false
-  if (to.form !== range.form || to.parent === range.parent || !/^(setup|user|leave|teardown)$/.test(to.parent.kind))
+  if (
+    to.form !== range.form ||
+    to.parent === range.parent ||
+    !/^(setup|user|refresh|leave|teardown)$/.test(to.parent.kind)
+  )
     return true
   // A step that has several places cannot be one that is executed once.
   return range.nodes.every(({ step }) => allNodes(to.form.flow).filter((node) => node.step === step).length === 1)
