@@ -38,6 +38,16 @@ export const EXAMPLES: readonly Example[] = [
     files: ['login.yaml', 'accounts.csv'],
     title: { en: 'Login with accounts from a file', 'zh-CN': '用文件中的账号登录' },
   },
+  {
+    name: 'oauth-password',
+    files: ['oauth-password.yaml', 'accounts.csv'],
+    title: { en: 'OAuth with a password and a refresh token', 'zh-CN': 'OAuth：密码和刷新令牌' },
+  },
+  {
+    name: 'oauth-pkce',
+    files: ['oauth-pkce.yaml', 'accounts.csv'],
+    title: { en: 'OAuth with a login page and PKCE', 'zh-CN': 'OAuth：登录页面和 PKCE' },
+  },
   { name: 'form', files: ['form.yaml'], title: { en: 'Form with a CSRF token', 'zh-CN': '带 CSRF 令牌的表单' } },
   { name: 'scenarios', files: ['scenarios.yaml'], title: { en: 'Two scenarios at once', 'zh-CN': '同时运行两个场景' } },
   {

@@ -33,7 +33,7 @@ function emptyFolder() {
 
 test('every file in examples/ is offered', async () => {
   const files = readdirSync(new URL('../../examples', import.meta.url)).filter((name) => name.includes('.'))
-  expect(EXAMPLES.flatMap((example) => example.files).sort()).toEqual(files.sort())
+  expect([...new Set(EXAMPLES.flatMap((example) => example.files))].sort()).toEqual(files.sort())
   const { stdout } = await emptyFolder().stampede('init', '--example')
   expect(stdout.match(/(?<=^ {2})\S+/gm)).toEqual(EXAMPLES.map(({ name }) => name))
 })

@@ -1,4 +1,4 @@
-import type { ShopReply } from './shop.ts'
+import type { ShopReply } from './shop-reply.ts'
 
 export const POOLED_SHOP_PATH = '/bottleneck/'
 

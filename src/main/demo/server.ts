@@ -1,6 +1,7 @@
 import { createServer, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { SHOP_PATH, shopReply, type ShopReply } from './shop.ts'
+import type { ShopReply } from './shop-reply.ts'
+import { SHOP_PATH, shopReply } from './shop.ts'
 import { POOLED_SHOP_PATH, PooledShop } from './pooled-shop.ts'
 
 /**
@@ -47,7 +48,8 @@ export async function serveDemoTarget(port: number): Promise<never> {
 const OK = Buffer.from('{"ok":true,"item":"demo","price":1.25}\n')
 const BUSY = Buffer.from('{"error":"pool exhausted"}\n')
 
-function answerForShop(response: ServerResponse, { status, body, cookie }: ShopReply): void {
+function answerForShop(response: ServerResponse, { status, body, cookie, location }: ShopReply): void {
+  if (location !== undefined) response.setHeader('location', location)
   if (cookie !== undefined) response.setHeader('set-cookie', cookie)
   if (typeof body !== 'string') answer(response, status, Buffer.from(JSON.stringify(body)))
   else

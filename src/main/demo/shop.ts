@@ -1,15 +1,10 @@
 import { createHmac, randomBytes } from 'node:crypto'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
-
-export interface ShopReply {
-  status: number
-  /** JSON, or the content of an HTML page. */
-  body: object | string
-  cookie?: string
-}
+import type { ShopReply } from './shop-reply.ts'
 
 export const SHOP_PATH = '/shop/'
 
+const OAUTH_PATH = `${SHOP_PATH}oauth/`
 const MAX_FORM_CHARS = 4096
 const PRODUCTS = [
   { id: 1, name: 'tea', price: 4.5 },
@@ -21,7 +16,15 @@ const SIGNING_KEY = 'demo-signing-key'
 
 /** The part of the demo target with a login and a form, for the guide and the examples. Rejects if the request breaks off. */
 export async function shopReply(request: IncomingMessage): Promise<ShopReply> {
-  switch (`${request.method} ${request.url?.split('?')[0]}`) {
+  const [path = '', query] = (request.url ?? '').split(/\?(.*)/)
+  if (path.startsWith(OAUTH_PATH)) {
+    const { oauthReply } = await import('./oauth.ts')
+    const asked = `${request.method} ${path.slice(OAUTH_PATH.length)}`
+    return withText(request, (text) =>
+      oauthReply(asked, new URLSearchParams(text || query), request.headers.authorization),
+    )
+  }
+  switch (`${request.method} ${path}`) {
     case 'GET /shop/products':
       return { status: 200, body: { products: PRODUCTS } }
     case 'POST /shop/login':
@@ -39,7 +42,7 @@ export async function shopReply(request: IncomingMessage): Promise<ShopReply> {
     default:
       return refusal(
         404,
-        'The shop has GET /shop/products, POST /shop/login, /shop/orders, /shop/contact and POST /shop/chat.',
+        'The shop has GET /shop/products, POST /shop/login, /shop/orders, /shop/contact, /shop/oauth/ and POST /shop/chat.',
       )
   }
 }
