@@ -22,13 +22,22 @@ export async function givenEnvironments(env: readonly string[]): Promise<GivenEn
   const pairs = env.filter((one) => PAIR.test(one) && !isFile(one)).map((one) => PAIR.exec(one)!)
   const others = env.filter((one) => !PAIR.test(one) || isFile(one))
   const name = others.find((one) => !LIKE_PATH.test(one) && !isFile(one))
-  const own = others.find((one) => /\.bru$|(?:^|[\\/])environments[\\/][^\\/]+(?<!\.environment)\.yml$/i.test(one))
+  const own = others.find((one) =>
+    /\.bru$|(?:^|[\\/])environments[\\/][^\\/]+(?<!\.environment|\.globals)\.yml$/i.test(one),
+  )
   const paths = others.filter((one) => one !== name && one !== own)
   return {
     values: new Map(pairs.map(([, key, value]) => [key!, value!])),
     name,
     paths,
-    files: await Promise.all(paths.map(readSource)),
+    files: await Promise.all(paths.map(variablesText)),
     ownFile: own === undefined ? undefined : { path: own, text: await readSource(own) },
   }
+}
+
+/** Postman's YAML files become the JSON that it exports. */
+async function variablesText(path: string): Promise<string> {
+  const text = await readSource(path)
+  if (!/\.(?:environment|globals)\.ya?ml$/i.test(path)) return text
+  return (await import('../../imports/collections/postman-yaml/workspace.ts')).exportedVariables(text, path)
 }

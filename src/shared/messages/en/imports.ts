@@ -306,6 +306,10 @@ export const imports = {
   'collection.tooLarge':
     'The folder is too large: an import looks at {entries} names, and reads {files} files with {size} MiB.',
   'collection.tooManyFiles': 'The folder has more than {most} files.',
+  'collection.mendFile': 'Correct the file. Its own tool cannot read it either.',
+  'collection.noRequests': 'There are no requests that can be imported here.',
+  'imports.skipped.not-in-postman': 'Postman does not use it in this place either.',
+  'imports.skipped.auth-gone': 'No folder around it has the authorization that it names, so none is sent.',
   'collection.openPart': 'Open the folder of the collection itself, or one of the folders in it.',
   'collection.environmentUnknown': 'The collection has no environment "{name}".',
   'imports.skipped.environment-open':
