@@ -17,7 +17,7 @@ const SHOP = 'postman/collections/Shop'
 let count = 0
 
 /** Returns the paths within a new repository. */
-function repository(files: Record<string, string | Buffer>): (path?: string) => string {
+function repository(files: Record<string, string | Uint8Array>): (path?: string) => string {
   const top = join(folder.path, `repository-${++count}`)
   for (const [path, content] of Object.entries({ '.git/HEAD': '', ...files })) {
     mkdirSync(dirname(join(top, path)), { recursive: true })
