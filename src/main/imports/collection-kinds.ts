@@ -1,10 +1,12 @@
 import { COLLECTION_FORMATS, type CollectionFormat } from '../../shared/imports/collection-formats.ts'
+import { HTTP_FILES } from './collections/http/signs.ts'
 import { POSTMAN_YAML } from './collections/postman-yaml/signs.ts'
 import type { CollectionKind } from './collections/reader.ts'
 
 /** The tools whose files are read as a collection. Each has a folder in `collections`, with its signs and its reader. */
 export const COLLECTION_KINDS: Readonly<Partial<Record<CollectionFormat, CollectionKind>>> = {
   'postman-yaml': POSTMAN_YAML,
+  http: HTTP_FILES,
 }
 
 export function collectionKinds(only?: CollectionFormat): (CollectionKind & { format: CollectionFormat })[] {

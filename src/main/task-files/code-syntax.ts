@@ -4,7 +4,7 @@ import { msg } from '../../shared/messages/en/code.ts'
 import { msg as projectMsg } from '../../shared/messages/en/project.ts'
 import { joinPath } from '../../shared/plain-input.ts'
 import {
-  ARTILLERY_ADAPTER,
+  CODE_ADAPTERS,
   CODE_MODULES,
   findCodeModule,
   isCodeLibrary,
@@ -60,7 +60,7 @@ function requirableIn(spec: TaskSpec, { path }: CodePlace): (name: string) => bo
   return (name) =>
     isRelativeModule(name)
       ? findCodeModule(name, from, (one) => modules.has(one)) !== undefined
-      : isCodeLibrary(name) || (name === ARTILLERY_ADAPTER && from === '')
+      : isCodeLibrary(name) || (CODE_ADAPTERS.includes(name) && from === '')
 }
 
 function faultOf(

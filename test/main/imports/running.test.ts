@@ -95,11 +95,9 @@ test('a user of a collection keeps its cookies, but each iteration at a rate is 
   expect([code, sent.length, sent.join().includes('s=1')]).toEqual([0, 4, false])
 })
 
-test('run names an .http file', async () => {
-  expect(await run('@host = BASE\n\nGET {{host}}/a\n')).toMatchObject({
-    code: 2,
-    stderr: expect.stringContaining('.http file'),
-  })
+test('run sends the requests of an .http file', async () => {
+  const { code, sent } = await run('@host = BASE\n\nGET {{host}}/a\n', '-n', '1')
+  expect([code, sent.length]).toEqual([0, 1])
 })
 
 test('a missing value points to the code that was left out', async () => {

@@ -1,5 +1,4 @@
 import { format } from 'node:util'
-import { ARTILLERY_ADAPTER } from '../../../shared/task/code-modules.ts'
 import type { Iteration } from '../iteration/iteration.ts'
 import { SHARE, userFunction, type CompiledCode, type TaskCode } from './compiled-code.ts'
 import { insomniaOf } from './insomnia.ts'
@@ -17,8 +16,8 @@ export interface CodeSurroundings {
   code: TaskCode
   log(iteration: Iteration, ...line: Parameters<CodeLog>): void
   modules: LoadedModules
-  /** What `require` gives for the adapter of Artillery, if a script names it. */
-  adapter: ((user: CodeUser) => unknown) | undefined
+  /** What `require` gives for the adapters that scripts name. */
+  adapters: ReadonlyMap<string, (user: CodeUser) => unknown>
 }
 
 /** Globals of Node that Postman's scripts do not have, and that would make a library take its way for Node. */
@@ -30,8 +29,8 @@ const OWN_GLOBALS: Readonly<Record<string, (user: CodeUser) => unknown>> = {
   pm: ({ pm }) => pm,
   console: ({ surroundings, variables }) => codeConsole((...line) => surroundings.log(variables.iteration, ...line)),
   require: (user) => (name: unknown) => {
-    const { modules, adapter } = user.surroundings
-    return name === ARTILLERY_ADAPTER && adapter !== undefined ? adapter(user) : modules.require(String(name))
+    const { modules, adapters } = user.surroundings
+    return adapters.get(String(name))?.(user) ?? modules.require(String(name))
   },
   insomnia: ({ pm }) => insomniaOf(pm),
   globalThis: ({ globals }) => globals,

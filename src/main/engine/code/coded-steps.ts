@@ -3,7 +3,7 @@ import { english } from '../../../shared/messages/message.ts'
 import { show } from '../../../shared/suggest.ts'
 import { codeOfStep, codePlaces, moduleCode, sharedCode } from '../../../shared/task/code.ts'
 import { DEFAULT_STATUS_CHECK, checksOf } from '../../../shared/task/expressions/check.ts'
-import { ARTILLERY_ADAPTER } from '../../../shared/task/code-modules.ts'
+import { ARTILLERY_ADAPTER, DOT_HTTP_ADAPTER } from '../../../shared/task/code-modules.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { codeValues } from '../../../shared/task/workload/code-values.ts'
 import { stepTasks } from '../../../shared/task/workload/steps.ts'
@@ -15,7 +15,6 @@ import type { CompiledSteps } from '../iteration/compile-steps.ts'
 import type { Iteration, IterationSink } from '../iteration/iteration.ts'
 import type { CodeOfLane, CreateCode, LaneOfCode } from '../iteration/step-code.ts'
 import type { VirtualUser } from '../iteration/virtual-user.ts'
-import type { artilleryAdapter } from './artillery.ts'
 import { CodeResponse, copiedExchange } from './code-response.ts'
 import { codeConsole, CodeUser, type CodeLog, type CodeSurroundings } from './code-user.ts'
 import { TaskCode, type CompiledCode } from './compiled-code.ts'
@@ -36,17 +35,25 @@ export interface CodeSettings {
   isStopped?: (() => boolean) | undefined
 }
 
-interface CodedStepsParts extends CodeSettings, LaneOfCode {
-  adapter: typeof artilleryAdapter | undefined
+type Adapter = (modules: LoadedModules) => (user: CodeUser) => unknown
+
+/** A loader for each of `CODE_ADAPTERS`. */
+const ADAPTERS: Readonly<Record<string, () => Promise<Adapter>>> = {
+  [ARTILLERY_ADAPTER]: async () => (await import('./artillery.ts')).artilleryAdapter,
+  [DOT_HTTP_ADAPTER]: async () => (await import('./dot-http.ts')).dotHttpAdapter,
 }
 
-/** Loads what the scripts name, also the adapter for Artillery. The product calls this only through `loadCodeRuntime`. */
+interface CodedStepsParts extends CodeSettings, LaneOfCode {
+  adapters: readonly (readonly [name: string, Adapter])[]
+}
+
+/** Loads what the scripts name, also the adapters for other tools. The product calls this only through `loadCodeRuntime`. */
 export async function prepareCode(spec: TaskSpec, settings: CodeSettings): Promise<CreateCode> {
   const texts = codePlaces(spec).map(({ text }) => text)
   preloadLibraries(texts)
-  const isNamed = texts.some((text) => text.includes(ARTILLERY_ADAPTER))
-  const adapter = isNamed ? (await import('./artillery.ts')).artilleryAdapter : undefined
-  return (lane) => new CodedSteps({ ...settings, ...lane, adapter })
+  const named = Object.entries(ADAPTERS).filter(([name]) => texts.some((text) => text.includes(name)))
+  const adapters = await Promise.all(named.map(async ([name, load]) => [name, await load()] as const))
+  return (lane) => new CodedSteps({ ...settings, ...lane, adapters })
 }
 
 interface CodedStep {
@@ -88,7 +95,7 @@ class CodedSteps implements CodeOfLane {
   /** By slot. */
   readonly #progress: Progress[] = []
 
-  constructor({ spec, compiled, requests, sink, send, adapter, log = () => {}, summary, isStopped }: CodedStepsParts) {
+  constructor({ spec, compiled, requests, sink, send, adapters, log = () => {}, summary, isStopped }: CodedStepsParts) {
     extendLikePostman()
     this.#spec = spec
     this.#isStopped = isStopped
@@ -110,7 +117,7 @@ class CodedSteps implements CodeOfLane {
       code,
       log: masked,
       modules,
-      adapter: adapter?.(modules),
+      adapters: new Map(adapters.map(([name, adapter]) => [name, adapter(modules)])),
       taskName,
       iterationCount,
       keepsUsers: keepsUsers(spec.load),

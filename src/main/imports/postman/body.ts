@@ -118,7 +118,8 @@ function formBody(body: Foreign, { headers, variables, notes, name }: BodyParts)
 
 function multipartBody(body: Foreign, given: BodyParts): Sent {
   const { headers, variables, notes, name } = given
-  const parts = enabled(body['formdata'], notes, name).flatMap(({ key, value, type, src, contentType }) => {
+  const parts = enabled(body['formdata'], notes, name).flatMap((field) => {
+    const { key, value, type, src, contentType } = field
     const part = { name: text(key) ?? '', value: '', ...(text(contentType) ? { contentType: text(contentType)! } : {}) }
     if (type !== 'file') return [{ ...part, value: variables.translated(text(value) ?? '') }]
     return [src]
@@ -134,7 +135,7 @@ function multipartBody(body: Foreign, given: BodyParts): Sent {
               {
                 ...(guessed === undefined ? {} : { contentType: guessed }),
                 ...part,
-                filename: path.replace(/^.*[\\/]/s, ''),
+                filename: text(field['fileName']) || path.replace(/^.*[\\/]/s, ''),
                 file,
               },
             ]

@@ -23,8 +23,10 @@ import { isNumberText } from './iteration-data.ts'
 const DYNAMIC = /^\$(?:guid|timestamp|isoTimestamp|random[A-Z]\w*)$/
 /** A call that sets a variable, with its name, and with its value if that is a fixed text. */
 const SETTING = /\bset(?:\w+Variable)?\s*\(\s*(["'`])([^"'`$]+)\1\s*,\s*(?:(["'`])([^"'`$\s]+)\3\s*\))?/g
+/** How the scripts of httpyac set one. */
+const EXPORTING = /(?:\bexports|\$global)(?:\.|\[["'])([\w$-]+)(?:["']\])?\s*=(?!=)/g
 const SETS_ANY_NAME =
-  /(?:(?:environment|variables|globals)\s*\.\s*set|\bset\w+Variable)\s*\((?!\s*(["'`])[^"'`$]+\1\s*,)|\beval\s*\(/i
+  /(?:(?:environment|variables|globals?)\s*\.\s*set|\bset\w+Variable)\s*\((?!\s*(["'`])[^"'`$]+\1\s*,)|\beval\s*\(|\bmodule\.exports\b|assign\(\s*exports\b/i
 
 export class ExecutedVariables implements RequestTexts {
   /** Stands for a host that only the run will know. */
@@ -46,6 +48,7 @@ export class ExecutedVariables implements RequestTexts {
     const values = Object.values(declared.scopes).flatMap((scope) => [...scope.values()].map(({ text }) => text))
     this.#code = [...scripts, ...values.filter((one) => /\b(?:pm|postman|insomnia)\./.test(one))].join('\n')
     for (const [, , name, , value] of this.#code.matchAll(SETTING)) this.#set.set(name!, this.#set.get(name!) ?? value)
+    for (const [, name] of this.#code.matchAll(EXPORTING)) this.#set.set(name!, this.#set.get(name!))
     this.#setsAnyName = SETS_ANY_NAME.test(this.#code)
     for (const [scope, variables] of Object.entries(declared.scopes)) {
       const entries = [...variables].map(

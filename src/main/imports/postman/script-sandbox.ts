@@ -1,4 +1,5 @@
 import { formatJsonPath } from '../../../shared/task/expressions/json-path.ts'
+import { dotHttpCall } from './dot-http-calls.ts'
 import { containing, matching, ofKind, presence, truth } from './script-conditions.ts'
 import type { ScriptEffects } from './script-effects.ts'
 import { rounded } from './script-numbers.ts'
@@ -56,7 +57,7 @@ const PROPERTIES: Readonly<Record<string, ScriptValue>> = {
 
 const GLOBALS = new Set(
   `pm postman console responseCode responseHeaders environment data globals require JSON String Number Boolean Math Date
-  Array parseInt parseFloat btoa encodeURIComponent _ crypto ${RESPONSE_TAG}`.split(/\s+/),
+  Array parseInt parseFloat btoa encodeURIComponent _ crypto dotHttp ${RESPONSE_TAG}`.split(/\s+/),
 )
 const OLD_SCOPES = /^(environment|data|globals)\.([^]*)$/
 const OF_RESPONSE = /^(?:response[A-Z]|pm\.(?:response|cookies)\b)/
@@ -78,6 +79,7 @@ export function sandboxCall(effects: ScriptEffects, written: string, given: Give
   const [, object = '', method = ''] = /^(.*)\.(\w+)$/.exec(name) ?? []
   const [first = NOTHING, second = NOTHING] = given
   if (!effects.hasResponse && OF_RESPONSE.test(name)) return null
+  if (object === 'dotHttp') return dotHttpCall(effects, method, given)
   if (Object.hasOwn(SCOPES, object)) {
     // The older `postman.set…Variable` functions store values as text.
     const value = name !== written && second.is === 'fixed' && second.value ? asText(second) : second

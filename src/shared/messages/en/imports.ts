@@ -234,6 +234,22 @@ export const imports = {
     'It spaces whole iterations here. Their requests follow each other without its pauses.',
   'imports.skipped.timer-length': 'The load lasts as long as its schedule, even if the thread group ends earlier.',
   'imports.skipped.after-error': 'After an error, only the iteration ends.',
+  'imports.skipped.not-understood': 'It is not understood, and is left out.',
+  'imports.skipped.tools-differ': 'The tools for .http files read this differently. It is read as in {tool}.',
+  'imports.skipped.redefined':
+    'It has several definitions, and each request uses the one above it. REST Client would always use the last one.',
+  'imports.skipped.over-environment':
+    'The file or a script replaces the value of the environment. JetBrains may prefer that of the environment.',
+  'imports.skipped.same-name': 'The file has a variable of this name, whose value is used instead. Rename one of them.',
+  'imports.skipped.file-variables':
+    'JetBrains fills in the variables of this file, and other tools do not. Write <@ to have that.',
+  'imports.skipped.json-comments': 'The comments in its JSON body are not sent.',
+  'imports.skipped.list-value':
+    'It is a list, for which JetBrains sends a request once per element. Here it is sent once.',
+  'imports.skipped.one-timeout': 'A task has one timeout for all requests. Set it with --timeout.',
+  'imports.skipped.http-version': 'A task has one version of HTTP for all requests. For HTTP/2, add --http2.',
+  'imports.skipped.no-reference': 'The file has no request of this name.',
+  'httpFile.example': 'Begin a request with its method and URL: GET https://shop.example/products',
   'imports.skipped.file-filter': 'This expression cannot be used, so all files of the page are requested.',
   'imports.skipped.cache': 'Only the files of pages are cached. The requests of the plan are always sent.',
   'imports.skipped.at-most': 'The iteration fails if it needs more than {most} repetitions.',
@@ -362,8 +378,6 @@ export const imports = {
   'list.split': 'Split the list, or choose a part of it with --select.',
   'list.tooLarge': 'The requests of this list take more than 4 MiB.',
   'list.useCommand': 'Run it from a file with the command line: stampede run FILE',
-  'import.httpFile': 'This is an .http file of JetBrains or VS Code, which cannot be imported.',
-  'import.httpFileAsCurl': 'Copy its requests as cURL commands there, and import those.',
   'import.bruno': 'This is a file of Bruno, which cannot be imported.',
   'import.brunoExport': 'In Bruno, export the collection for Postman, and import that file.',
   'imports.skipped.rows-saved': 'The requests do not fit into a task, so they were saved in this file beside the list.',

@@ -30,7 +30,7 @@ test.each([
   'GET http://shop.test/a\n\n###\n\nPOST http://shop.test/b\nContent-Type: application/json\n\n{"id": 1}\n',
   '### Orders\nGET {{host}}/a\n',
   'GET http://shop.test/a HTTP/1.1\nAccept: */*\n',
-])('an .http file is named as such: %j', async (text) => {
+])('an .http file is no list: %j', async (text) => {
   expect(isForeignPlan(text)).toBe(true)
-  await expect(imported(text)).rejects.toThrow('.http file')
+  expect((await imported(text)).format).toBe('http')
 })

@@ -1,0 +1,15 @@
+import { isHttpFile, isRequestList } from '../../../../shared/imports/request-lines.ts'
+import type { CollectionKind } from '../reader.ts'
+
+/** Variables, settings, bodies, scripts, assertions and continued queries. */
+const BEYOND_TARGETS = /\{\{[^{}\n]+\}\}|^[ \t]*(?:(?:#|\/\/) *@\w|@[\w.-]+ *:?=|[{[<>?&])|\sHTTP\/\d/m
+
+export const HTTP_FILES: CollectionKind = {
+  // A file with nothing but requests and headers is a list of vegeta targets, whatever its name.
+  isFile: (name, text) =>
+    /\.(?:http|rest)$/i.test(name) &&
+    !text().startsWith('{"method"') &&
+    (!isRequestList(text()) || isHttpFile(text()) || BEYOND_TARGETS.test(text())),
+  nameOfText: (text) => (isHttpFile(text.trimStart()) ? 'requests.http' : null),
+  load: async () => (await import('./http-reader.ts')).HTTP_READER,
+}

@@ -1,0 +1,97 @@
+/** The variables that begin with `$` and are new each time, as JavaScript that the Postman importer can mostly translate. */
+
+const LETTERS: Readonly<Record<string, string>> = {
+  alphabetic: 'a-zA-Z',
+  alphanumeric: 'a-zA-Z0-9',
+  hexadecimal: '0-9A-F',
+}
+
+/** Those that Postman has too. The longer names are from the Java Faker of JetBrains. */
+const OF_POSTMAN: Readonly<Record<string, string>> = {
+  $guid: '$guid',
+  $uuid: '$guid',
+  '$random.uuid': '$guid',
+  $timestamp: '$timestamp',
+  $isoTimestamp: '$isoTimestamp',
+  '$random.email': '$randomEmail',
+  '$random.bool.bool': '$randomBoolean',
+  '$random.name.firstName': '$randomFirstName',
+  '$random.name.lastName': '$randomLastName',
+  '$random.name.fullName': '$randomFullName',
+  '$random.name.name': '$randomFullName',
+  '$random.name.username': '$randomUserName',
+  '$random.address.city': '$randomCity',
+  '$random.address.country': '$randomCountry',
+  '$random.address.countryCode': '$randomCountryCode',
+  '$random.address.streetAddress': '$randomStreetAddress',
+  '$random.address.streetName': '$randomStreetName',
+  '$random.color.name': '$randomColor',
+  '$random.commerce.productName': '$randomProductName',
+  '$random.company.name': '$randomCompanyName',
+  '$random.internet.emailAddress': '$randomEmail',
+  '$random.internet.password': '$randomPassword',
+  '$random.internet.url': '$randomUrl',
+  '$random.lorem.word': '$randomLoremWord',
+  '$random.lorem.sentence': '$randomLoremSentence',
+  '$random.lorem.paragraph': '$randomLoremParagraph',
+  '$random.phoneNumber.phoneNumber': '$randomPhoneNumber',
+}
+
+const TIME =
+  /^\$(timestamp|datetime|localDatetime)(?:\s+(rfc1123|iso8601|'.+'|".+"))?(?:\s+([-+]?\d+)\s+(ms|[yQMwdhms]))?$/i
+
+/** The same variable in Postman's syntax, if there is one. */
+export function postmanDynamic(written: string): string | undefined {
+  const name = written.replace(/\(\)$/, '')
+  return Object.hasOwn(OF_POSTMAN, name) ? `{{${OF_POSTMAN[name]}}}` : undefined
+}
+
+/** An expression for the value; null if the variable is unknown. */
+export function systemExpression(written: string): string | null {
+  const same = postmanDynamic(written)
+  if (same !== undefined) return `pm.variables.replaceIn('${same}')`
+  const [, kind, given = ''] = /^\$random(Int|\.\w+)(.*)$/.exec(written) ?? []
+  if (kind === undefined) return timeExpression(written)
+  if (!/^[-\d\s.,()]*$/.test(given)) return null
+  const numbers = (given.match(/-?\d+(?:\.\d+)?/g) ?? []).map(Number)
+  const name = kind.replace('.', '')
+  if (Object.hasOwn(LETTERS, name))
+    return numbers.length === 1 && numbers[0]! > 0 ? `dotHttp.letters(${numbers[0]}, '${LETTERS[name]}')` : null
+  // No tool includes the upper limit.
+  const [from = 0, to = 1000] = numbers
+  if (numbers.length === 1 || numbers.length > 2 || from >= to) return null
+  if (name === 'float') return `Math.random() * ${to - from} + ${from}`
+  return name === 'Int' || name === 'integer' ? `_.random(${from}, ${to - 1})` : null
+}
+
+function timeExpression(written: string): string | null {
+  const [, name = '', format, amount, unit] = TIME.exec(written) ?? []
+  const kind = name.toLowerCase()
+  if (kind === '' || (kind === 'timestamp') !== (format === undefined)) return null
+  const isLocal = kind === 'localdatetime'
+  const now = `require('moment')${isLocal ? '().local()' : '.utc()'}`
+  const time = amount === undefined ? now : `${now}.add(${Number(amount)}, '${unit}')`
+  if (format === undefined) return `${time}.unix()`
+  if (format === 'iso8601') return `${time}.${isLocal ? 'format' : 'toISOString'}()`
+  const rfc1123 = `ddd, DD MMM YYYY HH:mm:ss ${isLocal ? 'ZZ' : '[GMT]'}`
+  return `${time}.format(${JSON.stringify(format === 'rfc1123' ? rfc1123 : momentPattern(format.slice(1, -1)))})`
+}
+
+const OF_DOT_NET: Readonly<Record<string, string>> = {
+  yyyy: 'YYYY',
+  yy: 'YY',
+  dd: 'DD',
+  d: 'D',
+  fff: 'SSS',
+  tt: 'A',
+  zzz: 'Z',
+  Z: '[Z]',
+}
+
+/** Visual Studio has the patterns of .NET, which alone write a year as `yy`. */
+function momentPattern(pattern: string): string {
+  if (!pattern.includes('yy')) return pattern
+  return pattern.replace(/'([^']*)'|([a-zZ])\2*/g, (field, quoted?: string) =>
+    quoted === undefined ? (OF_DOT_NET[field] ?? field) : `[${quoted}]`,
+  )
+}
