@@ -4,6 +4,8 @@ import type { StepSpec } from '../../../shared/task/task.ts'
 const NAMED = /\{\{([\w-]+(?:\.[\w-]+)+)\}\}/g
 /** A variable that stands for whole fields of a form, such as `a=1&b=2`. */
 const WHOLE_FIELDS = new RegExp(`(?<=^|&)${NAMED.source}(?=$|&)`, 'g')
+/** A value that has been encoded for a form already. */
+const ENCODED = /^(?=.*%[\da-f]{2})(?:[\w.~*+\n-]|%[\da-f]{2})*$/is
 
 /**
  * JMeter and Postman never escape the values in a body, whereas a task does. This writes `{{raw …}}` for the values that
@@ -22,7 +24,10 @@ export function withRawBodies<Step extends Pick<StepSpec, 'request' | 'extract'>
     const type = contentTypeOf(headers)
     const syntax = /json/i.test(type) ? /\\/ : /\bxml\b/i.test(type) ? /<|&[#\w]+;/ : null
     if (body === undefined) return step
-    if (/urlencoded/i.test(type)) return withBody(step, body.replace(WHOLE_FIELDS, '{{raw $1}}'))
+    const unlessEncoded = (whole: string, variable: string): string =>
+      ENCODED.test(valuesOf(variable) ?? '') ? `{{raw ${variable}}}` : whole
+    if (/urlencoded/i.test(type))
+      return withBody(step, body.replace(WHOLE_FIELDS, '{{raw $1}}').replace(NAMED, unlessEncoded))
     if (syntax === null) return step
     const written = body.replace(NAMED, (whole, variable: string) => {
       // Any extracted value can be markup.

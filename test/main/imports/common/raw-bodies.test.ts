@@ -10,11 +10,11 @@ import { folderWith } from '../../../support/script-project.ts'
 test.each([
   ['application/json', '["{{step.id}}","{{vars.plain}}","{{raw step.cut}}","{{raw vars.escaped}}"]'],
   ['text/xml', '<a>{{raw step.id}}{{vars.plain}}{{raw rows.markup}}{{uuid}}</a>'],
-  ['application/x-www-form-urlencoded', 'a={{step.cut}}&{{raw rows.fields}}'],
+  ['application/x-www-form-urlencoded', 'a={{step.cut}}&{{raw rows.fields}}&b={{vars.plain}}&c={{raw vars.encoded}}'],
   ['text/plain', '{{step.cut}}'],
 ])('only values that can have the syntax of the body are inserted as they are: %s', (type, expected) => {
   const request = { headers: { 'Content-Type': type }, body: expected.replaceAll('raw ', '') }
-  const values = { 'vars.plain': 'a & "b"', 'vars.escaped': 'a\\nb', 'rows.markup': 'a\n<b/>' }
+  const values = { 'vars.encoded': 'a%40b', 'vars.plain': 'a & "b"', 'vars.escaped': 'a\\nb', 'rows.markup': 'a\n<b/>' }
   const [step] = withRawBodies([{ request, extract: { id: '$.id', cut: 'body "a(.*)"' } }], (name) => values[name])
   expect(step.request.body).toBe(expected)
 })
