@@ -33,6 +33,7 @@ const FILES: Record<string, string[]> = {
     'engine/transport/grpc-lane.ts',
     'engine/code/coded-steps.ts',
     'engine/iteration/code-recorder.ts',
+    'engine/iteration/flow-waits.ts',
     'engine/script/limited-log.ts',
     'engine/try/once-thread.ts',
     'engine/try/try-steps.ts',

@@ -116,6 +116,7 @@ const LAYERS: Record<string, string[]> = {
   'main/engine/': [
     'json',
     'schedule',
+    'queues',
     'transport',
     'request',
     'measure',

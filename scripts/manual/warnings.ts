@@ -49,6 +49,14 @@ const WARNINGS: Record<WarningKind, [cause: string, advice: string]> = {
     'Some iterations sent no request, so the share of failures among the others is higher.',
     '`stampede try` shows which path an iteration takes.',
   ],
+  queue: [
+    'Users found a [queue](flow.md#pass-values-between-users) empty, or its values were dropped, lost with a worker, or on a machine without takers.',
+    'Balance the users who put and take, so that each machine has both. The table of queues has the counts.',
+  ],
+  'users-late': [
+    'Users reached a [`pauseUntil`](flow.md#act-at-the-same-moment) after its moment.',
+    'Choose a later moment or a longer `every`, so that the ramp, the login and the steps before it are over.',
+  ],
   'only-redirects': [
     'All responses were redirects, and no check names their status.',
     'Use the final URL, or [follow redirects](connections.md#redirects). A redirect to the login page means that the login is missing.',

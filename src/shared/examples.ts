@@ -51,6 +51,11 @@ export const EXAMPLES: readonly Example[] = [
   { name: 'form', files: ['form.yaml'], title: { en: 'Form with a CSRF token', 'zh-CN': '带 CSRF 令牌的表单' } },
   { name: 'scenarios', files: ['scenarios.yaml'], title: { en: 'Two scenarios at once', 'zh-CN': '同时运行两个场景' } },
   {
+    name: 'together',
+    files: ['together.yaml'],
+    title: { en: 'Flash sale, and clerks who take the orders', 'zh-CN': '秒杀，以及接手订单的店员' },
+  },
+  {
     name: 'code',
     files: ['code.yaml'],
     title: { en: 'Code in steps: log in, sign and test', 'zh-CN': '步骤中的代码：登录、签名和测试' },

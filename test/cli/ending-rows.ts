@@ -229,6 +229,26 @@ export const BY_WARNING: Record<string, Row> = {
     },
     says: /3 of 4 iterations sent no request. Of the others, 100% failed/,
   },
+  queue: {
+    ...warned,
+    task: {
+      request: undefined,
+      load: { connections: 1, requests: 1 },
+      steps: [{ name: 'a', request: { url: 'URL' } }],
+      flow: ['a', { put: 'q', value: 1 }, { repeat: 2, do: [{ take: 'q', as: 'n', wait: '0s' }] }],
+    },
+    says: /Users gave up 1 of 2 times, because the queue "q" was empty/,
+  },
+  'users-late': {
+    ...warned,
+    task: {
+      request: undefined,
+      load: { connections: 1, requests: 1 },
+      steps: [{ name: 'a', request: { url: 'URL' } }],
+      flow: [{ pause: '5ms' }, { pauseUntil: '1ms' }, 'a'],
+    },
+    says: /Users came too late for pauseUntil 1 of 1 times/,
+  },
   'pacing-missed': {
     ...warned,
     task: {

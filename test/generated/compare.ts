@@ -5,6 +5,7 @@ import { diceOf } from './dice.ts'
 import { runGenerated, sharingEngine, tryGenerated, type Measured } from './execute.ts'
 import { generateTask, NO_SCENARIO, type Task, type Workload } from './generator.ts'
 import { interpret, same, type Counts } from './interpreter.ts'
+import { checkQueue, countsOfQueue } from './queues.ts'
 import { checkRows, plannedIterations, rowOfUser, usersOf } from './rows.ts'
 import { startServer, type Entry } from './server.ts'
 
@@ -83,15 +84,21 @@ function interpretTask(task: Task, ledger: readonly Entry[], isTried = false): I
 
 function compareTry(hasPassed: boolean, scenarios: readonly Interpreted[]): void {
   for (const { counts } of scenarios) same('iterations', counts.iterations, 1)
+  checkQueue(passedIn(scenarios), scenarios.length === 1)
   same('passed', hasPassed, !scenarios.some(({ counts }) => counts.failed + (counts.parts['logout']?.failed ?? 0) > 0))
 }
 
 function compareRun(results: readonly Measured[], scenarios: readonly Interpreted[]): void {
   const workloads = scenarios.map(({ workload }) => workload)
+  checkQueue(passedIn(scenarios), workloads.length === 1 && workloads[0]!.load.connections === 1)
   for (const [i, scenario] of scenarios.entries()) {
     compareCounts(results[i]!, scenario)
     compareLog(results[i]!, scenario, workloads.slice(0, i))
   }
+}
+
+function passedIn(scenarios: readonly Interpreted[]): Counts['passed'] {
+  return scenarios.flatMap(({ counts }) => counts.passed)
 }
 
 function compareCounts({ aggregate }: Measured, { counts, planned, requests }: Interpreted): void {
@@ -101,6 +108,8 @@ function compareCounts({ aggregate }: Measured, { counts, planned, requests }: I
   same('requests', aggregate.sent().requests, requests.length)
   for (const name of ['relogins', 'refreshes', 'refusedRefreshes'] as const)
     same(name, aggregate.sent()[name] ?? 0, counts[name])
+  const { put = 0, taken = 0, givenUp = 0, stillWaiting = 0 } = aggregate.sent().queues?.[0] ?? {}
+  same('queue', { put, taken, withoutValue: givenUp + stillWaiting }, countsOfQueue(counts.passed))
   const executed = aggregate.steps().filter((part) => part.requests > 0)
   const parts = executed.map((part) => [part.name, { requests: part.requests, failed: part.failed }])
   same('steps and transactions', Object.fromEntries(parts), counts.parts)

@@ -2,7 +2,7 @@ import { StepStages } from '../../src/main/app/step-stages.ts'
 import { tryTask } from '../../src/main/app/try-task.ts'
 import { steadyNow } from '../../src/shared/clock.ts'
 import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
-import { executedParts } from '../../src/shared/task/scenarios/scenario-parts.ts'
+import { executedParts, partId } from '../../src/shared/task/scenarios/scenario-parts.ts'
 import { createThreadEngine } from '../../src/main/engine/engine.ts'
 import type { Engine, EnginePlan } from '../../src/main/engine/plan.ts'
 import { SharedThreads } from '../../src/main/engine/threads/shared-threads.ts'
@@ -12,6 +12,7 @@ import { MemoryTaskStore } from '../cluster/memory-task-store.ts'
 import { entries } from '../support/entries.ts'
 import type { Task } from './generator.ts'
 import { prepared } from '../support/prepared.ts'
+import { withQueues } from '../../src/main/engine/with-queues.ts'
 
 /** Gives generated tasks to the product. */
 
@@ -26,7 +27,7 @@ const ignore = (): void => {}
 
 /** Its runs share threads as scenarios do, because starting a thread costs more than a generated task. */
 export function sharingEngine(): Engine {
-  return createThreadEngine(new SharedThreads(new ThreadSupply(entries), 1), noHosts)
+  return withQueues(createThreadEngine(new SharedThreads(new ThreadSupply(entries), 1), noHosts))
 }
 
 /** Resolves with the verdict of `stampede try`. */
@@ -40,7 +41,9 @@ export async function runGenerated(engine: Engine, task: Task, seed: number, thr
   const stages = new StepStages(noHosts, ignore)
   const ready = await stages.setUp((await prepared(task)).spec, 'run')
   const parts = executedParts(await new MemoryTaskStore(() => 0).create(ready))
-  const runs = parts.map(({ task: { spec } }, i) => measure(engine, { runId: `${seed}-${i}`, spec, seed, threads }))
+  const runs = parts.map(({ task: { spec } }, i) =>
+    measure(engine, { runId: partId(`${seed}`, i), spec, seed, threads }),
+  )
   return Promise.all(runs).finally(() => stages.tearDown('run'))
 }
 

@@ -6,6 +6,7 @@ import { withUserValues } from './user-values.ts'
  * Writes a random task, as a user would. Three conventions let the interpreter follow it:
  * - A URL names the scenario and the step, and its query has the iteration, the rows and an extracted value.
  * - Each list of the flow begins with a step of its own that needs no value, so the ledger shows random choices.
+ * - A step that sends the value follows each `take`, so the ledger shows what was taken, or that the user gave up.
  * - Parallel steps are named `parallel…`. The server sets no cookies for them, because their order is open.
  */
 
@@ -68,8 +69,10 @@ const LOADS: Workload['load'][] = [
 export function generateTask(seed: number, origin: string, protocol: 'http1' | 'http2'): Task {
   const dice = diceOf(`task ${seed}`)
   const data: Task['data'] = { codes: dataFile('codes', 'sequential', CODES) }
+  const queueDice = diceOf(`queues ${seed}`)
+  const ofQueues = queueDice.chance(0.35) ? queueDice : null
   const workload = (name: string): Workload =>
-    withUserValues(new WorkloadWriter(dice, origin, name).write(data), diceOf(`values ${seed} ${name}`))
+    withUserValues(new WorkloadWriter(dice, origin, name, ofQueues).write(data), diceOf(`values ${seed} ${name}`))
   const scope = dice.chance(0.5) && { connectionScope: dice.pick(['shared', 'iteration']) }
   return {
     ...(dice.chance(0.2) ? { scenarios: { one: workload('one'), two: workload('two') } } : workload(NO_SCENARIO)),
@@ -85,6 +88,8 @@ function dataFile(name: string, mode: DataFile['mode'], rows: number): DataFile 
 
 class WorkloadWriter {
   readonly #dice: Dice
+  /** Null if the workload passes no values. */
+  readonly #queueDice: Dice | null
   readonly #origin: string
   readonly #name: string
   readonly #load: Workload['load']
@@ -93,7 +98,8 @@ class WorkloadWriter {
   readonly #token: 'auth' | 'header' | 'common' | null
   readonly #steps: Step[] = []
 
-  constructor(dice: Dice, origin: string, name: string) {
+  constructor(dice: Dice, origin: string, name: string, queueDice: Dice | null) {
+    this.#queueDice = queueDice
     this.#dice = dice
     this.#origin = origin
     this.#name = name
@@ -153,6 +159,7 @@ class WorkloadWriter {
     }
     const parts: FlowPart[] = [this.#step('first', [], extract)]
     const known = [...outer, `value${id}`]
+    parts.push(...this.#passing(known))
     for (let left = pick(depth === 0 ? [2, 3] : [0, 1, 1, 2]); left > 0 && this.#steps.length < MAX_STEPS; left--) {
       if (depth < MAX_DEPTH && chance(0.65)) {
         parts.push(this.#block(depth + 1, known, id))
@@ -163,6 +170,17 @@ class WorkloadWriter {
       }
     }
     return parts
+  }
+
+  /** Puts a value into the queue that all scenarios share, takes one, or does both. */
+  #passing(known: readonly string[]): FlowPart[] {
+    const dice = this.#queueDice
+    if (dice === null) return []
+    const parts: FlowPart[] = dice.chance(0.7) ? [{ put: 'values', value: `{{step.${dice.pick(known)}}}` }] : []
+    if (dice.chance(0.5)) return parts
+    const as = `taken${this.#steps.length}`
+    this.#add({ name: as, onFailure: 'continue' }, as)
+    return [...parts, { take: 'values', as, wait: '0s' }, as]
   }
 
   /** @param id of the step whose flag or list the block depends on. */

@@ -17,6 +17,8 @@ export interface Counts {
   relogins: number
   refreshes: number
   refusedRefreshes: number
+  /** In the order of the iterations. A user who gives up takes undefined. */
+  passed: ({ put: string } | { taken: string | undefined })[]
   /** The steps and transactions that were executed. */
   parts: Record<string, { requests: number; failed: number }>
   /** By transaction with `includePauses`: the longest sum of `pause` in one execution that has passed, ms. */
@@ -39,6 +41,8 @@ const NO_ANSWER: Answer = { status: 0, body: {} }
 
 /** Ends an iteration early. */
 class Stop extends Error {}
+/** Its transactions are not counted. */
+class GiveUp extends Stop {}
 
 export function same(what: string, seen: unknown, expected: unknown): void {
   if (!isDeepStrictEqual(seen, expected))
@@ -63,6 +67,7 @@ export function interpret(workload: Workload, ledger: readonly Entry[], isTried:
     refusedRefreshes: 0,
     parts: {},
     pausedMs: {},
+    passed: [],
   }
   const sent = new Set<string>()
   const users = new Map<string | undefined, User>()
@@ -181,6 +186,8 @@ class Iteration {
     for (const part of parts) {
       if (typeof part === 'string') this.#together([named(part)])
       else if ('parallel' in part) this.#together(part.parallel.map(named))
+      else if ('put' in part) this.#put(part.value)
+      else if ('take' in part) this.#take(part.as)
       else if ('if' in part) this.#list(this.#holds(part.if) ? part.do : part.else)
       else if ('choose' in part) this.#list((part.choose.find((one) => this.#isNext(one.do)) ?? part.choose.at(-1)!).do)
       else if ('transaction' in part) this.#transaction(part)
@@ -188,6 +195,20 @@ class Iteration {
       else if ('repeat' in part) this.#repeat(part.repeat, part)
       else this.#loop(part)
     }
+  }
+
+  #put(text: string): void {
+    const value = this.#user.values[/{{step\.(\w+)}}/.exec(text)![1]!]
+    if (value === undefined) this.#fail(['stop'])
+    else this.#counts.passed.push({ put: value })
+  }
+
+  /** The step after it has the name of the value. */
+  #take(name: string): void {
+    const taken = this.#isNext([name]) ? this.#left[0]!.query.value : undefined
+    this.#counts.passed.push({ taken })
+    if (taken === undefined) throw new GiveUp()
+    this.#user.values[name] = taken
   }
 
   /** Where the manual leaves a choice to chance, the ledger shows how it fell. */
@@ -228,12 +249,17 @@ class Iteration {
 
   #transaction({ transaction: name, includePauses, do: parts }: Transaction): void {
     this.#transactions.push({ failed: false, pausedMs: 0 })
+    let isGivenUp = false
     try {
       this.#list(parts)
+    } catch (error) {
+      isGivenUp = error instanceof GiveUp
+      throw error
     } finally {
       const { failed, pausedMs } = this.#transactions.pop()!
-      this.#count(name, failed)
-      if (includePauses && !failed) this.#counts.pausedMs[name] = Math.max(this.#counts.pausedMs[name] ?? 0, pausedMs)
+      if (!isGivenUp) this.#count(name, failed)
+      if (includePauses && !failed && !isGivenUp)
+        this.#counts.pausedMs[name] = Math.max(this.#counts.pausedMs[name] ?? 0, pausedMs)
     }
   }
 

@@ -12,6 +12,9 @@ import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import { FakeTimers } from './fake-timers.ts'
 import { StepLane, type Answer } from './step-lane.ts'
 import { UserIterations } from '../../src/main/engine/schedule/user-iterations.ts'
+import { RunQueues } from '../../src/main/engine/queues/run-queues.ts'
+import { ThreadQueues } from '../../src/main/engine/queues/thread-queues.ts'
+import { queueUses } from '../../src/shared/task/workload/with-others.ts'
 
 export const ALL: Share = [{ from: 0, to: 1 }]
 export const LIMITS = { maxConnections: 1000, maxInFlight: 1000 }
@@ -44,6 +47,7 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
   const { load } = taskLoad(spec)
   const aggregate = new RunAggregate(spec, load)
   const samples: Sample[] = []
+  const machine = new RunQueues(timers)
   onTestFinished(() => void vi.restoreAllMocks())
   for (const name of ['now', 'set', 'clear'] as const)
     vi.spyOn(SYSTEM_TIMERS, name).mockImplementation(timers[name].bind(timers))
@@ -79,6 +83,9 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
     })
     const options = { ...LIMITS, timeoutMs: 10_000, keepAlive: true, connectsPerTurn: 8 }
     const iterations = spec.load.iterationsPerUser ? new UserIterations(load, share, true, parts.lastRow) : undefined
+    const names = queueUses(spec).map(({ queue }) => queue)
+    const client = machine.join(names, (_, answers) => queues.receive(answers))
+    const queues = new ThreadQueues((requests) => client.request(0, requests), timers)
     const recorded = await createRecordedLane(
       { ...spec, steps: spec.steps! },
       {
@@ -90,6 +97,7 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
         data: new Map(),
         tokens: () => [''],
         log: () => {},
+        queues,
       },
     )
     const run = new ThreadRun({
@@ -101,6 +109,8 @@ export async function simulateUsers(task: object, answer: (seen: Seen) => Partia
       vitals: { tick: () => {}, drain: () => VITALS },
       timeoutMs: longestIterationMs(spec),
       emit: (second) => {
+        queues.flush()
+        if (names.length > 0) second.tally.queues = client.drain()
         samples.push({ ...second, runId: 'run', vitals: GENERATOR, problems: [] })
         aggregate.add(JSON.stringify(share), samples.at(-1)!)
       },

@@ -21,6 +21,8 @@ import { SearchRun, type SearchCommands } from './search-run.ts'
 import { existing, prepareStored, requireMaster } from './task-commands.ts'
 import { scaleOf } from '../../shared/task/load/scaled-load.ts'
 import { mainRequest } from '../../shared/task/workload/main-request.ts'
+import { msg as flowMsg } from '../../shared/messages/en/flow.ts'
+import { momentsIn } from '../../shared/task/workload/with-others.ts'
 
 type CapacityCommand = Extract<keyof Api, `capacity.${string}`>
 
@@ -92,8 +94,10 @@ export function capacityCommands(
   }
 }
 
-/** Throws AppError `bad-input` if users would have to share their accounts. */
+/** Throws AppError `bad-input` if the load cannot be steady, or users would have to share their accounts. */
 function planOf(id: string, task: TaskSpec, { by, holdMs = DEFAULT_HOLD_MS }: CapacityInput): SearchPlan {
+  if (workloadsIn(task).some(({ spec }) => momentsIn(spec.flow).length > 0))
+    throw new AppError('bad-input', flowMsg('moment.inSearch'), { hint: flowMsg('moment.disable') })
   const plan = searchPlan(task, by)
   const duration = formatDuration(Math.max(FIRST_LEVEL_WITHIN_MS, holdMs))
   const spec = withLoads(named(plan.spec, id), (own) => ({ ...own, load: { ...own.load, duration } }))

@@ -46,7 +46,7 @@ async function tryRequests(task: PreparedTask, entry: URL, allowedHosts: readonl
     throw error
   })
   if (!ok && steps.every((step) => step.ok)) throw new AppError('bad-input', problem)
-  const { lane, visits, stoppedAfter } = stages.find(({ stage }) => stage === 'iteration') ?? stages[0]!
+  const { lane, visits, stoppedAfter, emptyQueue } = stages.find(({ stage }) => stage === 'iteration') ?? stages[0]!
   return {
     lane,
     ok,
@@ -54,6 +54,7 @@ async function tryRequests(task: PreparedTask, entry: URL, allowedHosts: readonl
     ...(hasSteps(task.spec) && { steps }),
     ...(visits && { visits }),
     ...(stoppedAfter !== undefined && { stoppedAfter }),
+    ...(emptyQueue !== undefined && { emptyQueue }),
   }
 }
 

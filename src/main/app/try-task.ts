@@ -24,9 +24,11 @@ import { StepStages } from './step-stages.ts'
 import { scrubbedEvent } from '../engine/try/scrubbed-event.ts'
 import { msg as flowMsg } from '../../shared/messages/en/flow.ts'
 import type { PreparedTask } from '../../shared/task/running/prepared-task.ts'
+import { giversFirst } from '../../shared/task/workload/with-others.ts'
+import type { TriedItems } from '../engine/try/tried-queues.ts'
 
 /** What the events do not say about a setup, an iteration or a teardown. */
-export interface TriedStage extends Pick<TryResult, 'lane' | 'ok' | 'visits' | 'stoppedAfter'> {
+export interface TriedStage extends Pick<TryResult, 'lane' | 'ok' | 'visits' | 'stoppedAfter' | 'emptyQueue'> {
   stage: 'setup' | 'iteration' | 'teardown'
 }
 
@@ -72,10 +74,11 @@ export async function tryTask({ spec: task }: PreparedTask, options: TryOptions)
   const scripts = new ScriptStages({ entry: options.entry, allowedHosts, listener, onLog: options.onLog })
   const ready = await scripts.setUp(await steps.setUp(task, RUN_ID), RUN_ID)
   const passed: boolean[] = []
+  const items: TriedItems = []
   try {
-    for (const { name, spec } of workloadsOf(ready)) {
+    for (const { name, spec } of giversFirst(workloadsOf(ready))) {
       listener({ type: 'stage', stage: 'iteration', scenario: name })
-      passed.push(await tryIteration(spec, { ...options, listener }))
+      passed.push(await tryIteration(spec, { ...options, listener }, items))
     }
   } finally {
     passed.push((await steps.tearDown(RUN_ID)).length === 0, (await scripts.tearDown(RUN_ID)).error === null)
@@ -87,9 +90,10 @@ function workloadsOf(spec: TaskSpec): { name?: string; spec: TaskSpec }[] {
   return spec.scenarios === undefined ? [{ spec }] : scenarioTasks(spec)
 }
 
-async function tryIteration(spec: TaskSpec, options: TryOptions): Promise<boolean> {
+/** @param items what the queues hold. It is changed in place. */
+async function tryIteration(spec: TaskSpec, options: TryOptions, items: TriedItems): Promise<boolean> {
   const { entry, allowedHosts, listener, onLog, limitMs = ITERATION_LIMIT_MS } = options
-  if (!hasScript(spec)) return tryRequests(spec, options)
+  if (!hasScript(spec)) return tryRequests(spec, options, items)
   // Stricter than a run, which leaves it to the script to judge a refused WebSocket.
   let requestsPassed = true
   const watch: TryListener = (event) => {
@@ -112,12 +116,13 @@ function hasFailures({ checks, requests }: StageResults): boolean {
   return checks.some(({ failed }) => failed > 0) || (requests?.counts[FAILED_REQUESTS] ?? 0) > 0
 }
 
-async function tryRequests(spec: TaskSpec, options: TryOptions): Promise<boolean> {
+async function tryRequests(spec: TaskSpec, options: TryOptions, items: TriedItems): Promise<boolean> {
   const { entry, allowedHosts, listener, onResult } = options
   const executed = iterationSpec(spec)
-  const result = hasStepCode(executed)
-    ? await (await import('../engine/once-process.ts')).onceInProcess(entry, { spec, allowedHosts })
-    : await tryOnce(spec, allowedHosts)
+  const { items: left, ...result } = hasStepCode(executed)
+    ? await (await import('../engine/once-process.ts')).onceInProcess(entry, { spec, allowedHosts, items })
+    : await tryOnce(spec, allowedHosts, items)
+  if (left !== undefined) items.splice(0, Infinity, ...left)
   const { method, url } = result.sent ?? spec.request
   const steps = result.steps ?? [{ ...result, name: '', method, url: maskUrl(url), extracted: {} }]
   showSteps(
@@ -126,6 +131,8 @@ async function tryRequests(spec: TaskSpec, options: TryOptions): Promise<boolean
   )
   if (result.stoppedAfter !== undefined)
     listener({ type: 'note', message: flowMsg('flow.tryStopped', { count: result.stoppedAfter }) })
+  if (result.emptyQueue !== undefined)
+    listener({ type: 'note', message: flowMsg('queue.tryEmpty', { queue: result.emptyQueue }) })
   if (result.error !== null && result.error.message !== steps.at(-1)?.error?.message)
     listener({ type: 'error', message: messageOfField(result.error, 'message') })
   onResult?.({ ...result, stage: 'iteration' })

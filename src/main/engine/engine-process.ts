@@ -72,6 +72,7 @@ async function executeRun(plan: EnginePlan, given: ProcessInput, index: OfRun['r
     if (given.requestLog !== undefined)
       plan.requestLog = { settings: given.requestLog, write: (lines) => send({ type: 'requests', lines }) }
     plan.onUsers = (users) => send({ type: 'users', users })
+    plan.onQueueRequests = (thread, requests) => send({ type: 'queue', thread, requests })
     const run = await engine.prepare(plan, (note) => send({ type: 'note', note }))
     runs.set(index, run)
     send({ type: 'ready', lane: run.lane, threads: run.threads })
@@ -200,6 +201,8 @@ function execute(command: Exclude<ProcessCommand, { type: 'plan' }> & OfRun): vo
       return run?.setShare(command.share, command.fromMs, command.progress)
     case 'stop':
       return run?.stop(command.atMs, command.graceMs)
+    case 'taken':
+      return run?.answerTakers?.(command.thread, command.answers)
     case 'kill':
       return void run?.kill()
     case 'siblings':

@@ -27,7 +27,7 @@ import type { LaneUsers, UserPlan } from './schedule/user-pool.ts'
 import { warmConnections } from './thread-plans.ts'
 import { SharedLease } from './threads/run-lease.ts'
 import type { OfRun, ThreadPlan, ThreadCommand, ThreadReport } from './threads/thread-messages.ts'
-import { ThreadRun, HOUSEKEEPING_MS } from './threads/thread-run.ts'
+import { ThreadRun, HOUSEKEEPING_MS, type ThreadRunParts } from './threads/thread-run.ts'
 import { LinkedTicker } from './threads/ticker.ts'
 import { VitalsMeter } from './threads/vitals.ts'
 import { WARM_LIMIT_MS, type LaneOptions, type Lane } from './transport/common/lane.ts'
@@ -50,6 +50,7 @@ import type { loadCodeRuntime as LoadCodeRuntime } from './code/load-runtime.ts'
 import type { ScenarioGroup } from './script/scenario-group.ts'
 import type { OnceThreadCommand } from './try/once-messages.ts'
 import { reuseOf } from './threads/user-threads.ts'
+import { ThreadQueues } from './queues/thread-queues.ts'
 
 /**
  * Entry point of an engine thread: builds the parts of a run, then executes the commands of the engine. The scenarios of
@@ -77,6 +78,7 @@ interface Hosted {
   /** The origin of the clock before any pause of this run. */
   timeOrigin: number
   requestLog?: ThreadLog | undefined
+  queues?: ThreadQueues
   /** Missing until it is ready. */
   run?: ThreadRun
 }
@@ -118,7 +120,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
     ...(findsHosts ? { mayReach: mayReachFor(spec, plan.allowedHosts) } : {}),
   }
   if (findsHosts || loadsFiles(spec)) prepareTls(spec)
-  const { lane, recorder, users } = await (hasScript(spec)
+  const { lane, ...recorded } = await (hasScript(spec)
     ? laneForScript(spec, plan, options, hosted)
     : hasSteps(spec)
       ? laneForSteps(spec, plan, options, data, userPlan, hosted)
@@ -127,11 +129,10 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
   const run = new ThreadRun({
     plan: { ...plan, load: withMaxDuration(spec, plan.load) },
     lane,
-    users,
+    ...recorded,
     limits: options,
     lease,
     pauses: watchPauses(hosted),
-    recorder,
     ticker,
     vitals,
     timeoutMs: longestIterationMs(spec),
@@ -139,6 +140,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
     lastRow,
     emit: (second) => {
       if (second.last) requestLog?.close()
+      hosted.queues?.flush()
       send({ type: 'second', second })
       // Deferred, because the last iteration may have ended within a callback of the lane.
       if (second.last) setImmediate(() => close(plan, lane, ticker, hosted))
@@ -199,6 +201,7 @@ interface RecordedLane {
   lane: Lane
   users?: LaneUsers
   recorder: Recorder
+  waits?: ThreadRunParts['waits']
 }
 
 type CommonOptions = Omit<LaneOptions, 'maxBodyBytes'>
@@ -247,8 +250,9 @@ async function laneForSteps(
   common: CommonOptions,
   data: Map<string, DataCursor>,
   userPlan: UserPlan,
-  { send, tokens }: Hosted,
+  hosted: Hosted,
 ): Promise<RecordedLane> {
+  const { send, tokens } = hosted
   const { createRecordedLane } = await import('./iteration/iteration-recorder.ts')
   // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
   const options = Object.assign(common, { mayLoadFrom: mayLoadFor(spec, allowedHosts) })
@@ -267,6 +271,7 @@ async function laneForSteps(
     userPlan,
     tokens: () => tokens,
     log: (text) => send(logReport(text)),
+    queues: (hosted.queues = new ThreadQueues((requests) => send({ type: 'queue', requests }))),
     code: code && (await (await codeRuntime!)(spec, { log: (level, text) => code.log(level, text, 'console') })),
   })
   recorded.recorder.log = code?.kept
@@ -319,7 +324,7 @@ async function laneForScript(
 }
 
 function execute(
-  { run, lease, timeOrigin, tokens, numberings }: Hosted,
+  { run, lease, timeOrigin, tokens, numberings, queues }: Hosted,
   command: Exclude<ThreadCommand, { type: 'plan' | 'ticker' }>,
 ): void {
   if (command.type === 'lease') return lease.receive(command.end)
@@ -336,6 +341,8 @@ function execute(
       return run.setShare(command.share, command.fromMs, command, command.progress)
     case 'userLimit':
       return run.limitUsers(command.turns)
+    case 'taken':
+      return queues?.receive(command.answers)
     case 'stop':
       return run.stop(command.atMs, command.graceMs)
   }

@@ -42,6 +42,8 @@ import { threadsOfTasks } from './threads/shared-threads.ts'
 import { withUsers } from '../../shared/task/workload/changed-load.ts'
 import type { RequestLimit } from './schedule/request-limit.ts'
 import { turnsOfRun } from './schedule/user-limit.ts'
+import type { QueueAnswer } from './queues/queue-messages.ts'
+import { withQueues } from './with-queues.ts'
 
 /**
  * If the start time has already passed, the run begins after this delay, so that every thread gets the command in time.
@@ -65,7 +67,7 @@ export function createEngine(
     undefined,
     () => inProcesses?.cpuPercent() ?? 0,
   )
-  return {
+  return withQueues({
     async prepare(plan, onNote, signal) {
       plan.onUsers?.({ created: 0, wanted: 0 })
       if (!hasCode(plan.spec)) return inThreads.prepare(plan, onNote)
@@ -74,7 +76,7 @@ export function createEngine(
       inProcesses ??= createProcessEngine(entries, allowedHosts)
       return inProcesses.prepare(plan, onNote, signal)
     },
-  }
+  })
 }
 
 /**
@@ -267,6 +269,10 @@ class ThreadedRun implements EngineRun {
     this.#send({ type: 'userLimit', turns: perSecond === 0 ? null : this.#turns.setRate(perSecond).buffer })
   }
 
+  answerTakers(thread: number, answers: QueueAnswer[]): void {
+    this.#workers[thread]?.postMessage({ type: 'taken', answers } satisfies ThreadCommand)
+  }
+
   extendLease(untilMs: number): void {
     this.#send({ type: 'lease', end: extendLease(this.#lease, untilMs) })
   }
@@ -332,6 +338,8 @@ class ThreadedRun implements EngineRun {
         return this.#fail(AppError.from(report.error))
       case 'requests':
         return this.#plan.requestLog?.write(report.lines)
+      case 'queue':
+        return this.#plan.onQueueRequests?.(index, report.requests)
       case 'log':
         return this.onLog(messageOfField(report, 'text'))
       case 'second':

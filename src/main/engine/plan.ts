@@ -6,6 +6,7 @@ import type { TaskSpec } from '../../shared/task/task.ts'
 import type { LaneChoice } from './transport/common/lane-choice.ts'
 import type { LogTarget } from './measure/log/request-log.ts'
 import type { InitialUsers } from '../../shared/results/run.ts'
+import type { QueueAnswer, QueueRequest } from './queues/queue-messages.ts'
 
 /**
  * The interface of the engine. It makes load and does not depend on nodes, task states, Redis or Electron. Usage:
@@ -25,6 +26,8 @@ export interface EnginePlan {
   seed: number
   /** Set if the node keeps a request log. All lines arrive before the last sample. */
   requestLog?: LogTarget
+  /** Receives what users ask of their queues, see `with-queues.ts`. Their threads are numbered from 0. */
+  onQueueRequests?: (thread: number, requests: QueueRequest[]) => void
   /** Receives the progress of the preparation. Only a script has users to create. */
   onUsers?: (users: InitialUsers) => void
 }
@@ -73,6 +76,8 @@ export interface EngineRun {
    * node. By default, and with null, there is no limit.
    */
   limitUsers?(perSecond: number | null): void
+  /** Answers the requests of `EnginePlan.onQueueRequests`. */
+  answerTakers?(thread: number, answers: QueueAnswer[]): void
   /** One sample per second, in order and without gaps; the last one has `last: true`. Can be read only once. */
   samples(): AsyncIterable<Sample>
   /** Ends threads and closes sockets immediately, without a last sample. For errors and tests. */

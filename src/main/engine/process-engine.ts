@@ -13,6 +13,7 @@ import type { EngineEntries } from './threads/thread-supply.ts'
 import { findClockAddon } from './threads/ticker-clock.ts'
 import { allHeapsMb } from './threads/thread-heaps.ts'
 import { appCpuMeter } from './threads/vitals.ts'
+import type { QueueItem, QueueRequest } from './queues/queue-messages.ts'
 
 /** The fraction of this machine's memory that a run may use; the rest is left for the node and other programs. */
 const MEMORY_SHARE = 0.5
@@ -36,7 +37,7 @@ export function createProcessEngine(
   const processes = new Map<RunProcess, string>()
   return {
     cpuPercent: () => cpuPercentOf(processes),
-    async prepare({ requestLog, onUsers, ...plan }, onNote = () => undefined, signal) {
+    async prepare({ requestLog, onUsers, onQueueRequests, ...plan }, onNote = () => undefined, signal) {
       const hosts = await allowedHosts(plan.runId)
       signal?.throwIfAborted()
       const runId = wholeOf(plan.runId)?.id ?? plan.runId
@@ -66,6 +67,7 @@ export function createProcessEngine(
       const run = process.add(plan, given, (report) => {
         if (report.type === 'requests') requestLog?.write(report.lines)
         else if (report.type === 'note') onNote(report.note)
+        else if (report.type === 'queue') onQueueRequests?.(report.thread, validRequests(report.requests))
         // The numbers go into heartbeats, so they must be numbers whatever the process sends.
         else if (report.type === 'users')
           onUsers?.({ created: report.users?.created >>> 0, wanted: report.users?.wanted >>> 0 })
@@ -76,6 +78,20 @@ export function createProcessEngine(
       return run
     },
   }
+}
+
+/** The node keeps and counts these, so they must have their form whatever the process sends. */
+function validRequests(requests: QueueRequest[]): QueueRequest[] {
+  const isText = (value: unknown): boolean => typeof value === 'string'
+  const isItem = (item: QueueItem): boolean =>
+    isText(item?.text) && [item.secrets ?? []].every((list) => Array.isArray(list) && list.every(isText))
+  return [requests]
+    .flat()
+    .filter((one) =>
+      one?.do === 'put'
+        ? isItem(one.item)
+        : Number.isInteger(one?.id) && (one.do === 'end' || Number.isFinite(one.waitMs)),
+    )
 }
 
 /** Computed here, because the restricted process cannot read the limits of its container. */

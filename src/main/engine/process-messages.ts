@@ -12,6 +12,7 @@ import type { EnginePlan, EngineRun } from './plan.ts'
 import type { TryEvent } from '../../shared/contract/try-event.ts'
 import type { LogSettings } from './measure/log/request-log.ts'
 import type { InitialUsers } from '../../shared/results/run.ts'
+import type { QueueAnswer, QueueRequest } from './queues/queue-messages.ts'
 
 /** Messages between a node and the process that executes a run for it: the calls of `EngineRun`, and their results. */
 
@@ -25,6 +26,7 @@ export type ProcessCommand =
   | { type: 'profile'; profile: LoadProfile; growth: LoadGrowth }
   | { type: 'share'; share: Share; fromMs: number; progress: UserProgress[] }
   | { type: 'stop'; atMs: number; graceMs: number }
+  | { type: 'taken'; thread: number; answers: QueueAnswer[] }
   | { type: 'kill' }
   /** CPU use of the node's other script processes, % of one core. */
   | { type: 'siblings'; cpuPercent: number }
@@ -57,6 +59,7 @@ export type ProcessReport =
   | { type: 'note'; note: Problem }
   | ({ type: 'ready' } & Pick<EngineRun, 'lane' | 'threads'>)
   | { type: 'users'; users: InitialUsers }
+  | { type: 'queue'; thread: number; requests: QueueRequest[] }
   | { type: 'sample'; sample: Sample }
   /** The plan was refused, or the run cannot go on. */
   | { type: 'failed'; error: WireError }

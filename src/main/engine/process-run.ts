@@ -6,6 +6,7 @@ import type { EngineRun } from './plan.ts'
 import type { ProcessCommand, ProcessReport } from './process-messages.ts'
 import { SampleStream } from './threads/thread-merger.ts'
 import type { LaneChoice } from './transport/common/lane-choice.ts'
+import type { QueueAnswer } from './queues/queue-messages.ts'
 
 export interface ProcessLink {
   send(command: ProcessCommand): void
@@ -48,6 +49,10 @@ export class ProcessRun implements EngineRun {
 
   limitUsers(perSecond: number | null): void {
     this.#link.send({ type: 'userLimit', perSecond })
+  }
+
+  answerTakers(thread: number, answers: QueueAnswer[]): void {
+    if (this.phase !== 'over') this.#link.send({ type: 'taken', thread, answers })
   }
 
   setShare(share: Share, fromMs: number, progress: UserProgress[] = []): void {

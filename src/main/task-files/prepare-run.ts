@@ -35,6 +35,7 @@ import { hasExecutor, highestInitialUser, usersInK6 } from '../../shared/task/sc
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import { stepNamesOf } from '../../shared/contract/thrown-paths.ts'
 import { variableValue } from '../engine/request/variables.ts'
+import { waitingWarnings } from '../../shared/task/running/waiting-warnings.ts'
 
 export interface Preparing extends Pick<Reading, 'process' | 'dataDir' | 'flags'> {
   environment?: ResolvedEnvironment | null
@@ -78,7 +79,7 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
     spec: forNodes(withAuthColumns(withRunValues(measured)), written, environment),
     saved: withoutSecretsOf(environment, saved),
     ...(environment?.name && { environment: environment.name }),
-    warnings: withoutSecrets([...executed.warnings, ...furtherUsers(measured)], placed),
+    warnings: withoutSecrets([...executed.warnings, ...furtherUsers(measured), ...waitingWarnings(measured)], placed),
     ...(hasStepCode(spec) && { writtenSteps: ofEach(whole.scenarios ?? { '': whole }, stepNamesOf) }),
   } as PreparedTask
 }

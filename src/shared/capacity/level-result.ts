@@ -92,9 +92,10 @@ export function figuresOf(
   const { rate, responseTime, ledger, run } = summary
   const own = summary.steps.filter(({ name }) => name === counted)
   const steps = own.length > 0 ? own : stepsOf(summary).filter(({ name }) => name === counted)
+  const givenUp = (summary.requests.queues ?? []).reduce((sum, queue) => sum + queue.givenUp, 0)
   const successes =
     counted === undefined
-      ? ledger.completed - ledger.failed
+      ? Math.max(0, ledger.completed - ledger.failed - givenUp)
       : steps.reduce((sum, { requests, failed }) => sum + requests - failed, 0)
   return {
     sentence: sentenceOf(summary),
@@ -109,10 +110,10 @@ export function figuresOf(
   }
 }
 
-/** The headline of a result, followed by the warning that explains why the rate was not reached. */
+/** The headline of a result, followed by the warning that explains why the load was not reached. */
 export function sentenceOf(summary: Summary): Message {
   const sentence = new Message(summary.sentence, summary.reason)
-  const why = endingOf(summary).warnings.find(({ kind }) => kind === 'no-response' || kind === 'rate-not-reached')
+  const why = endingOf(summary).warnings.find(({ kind }) => ['no-response', 'rate-not-reached', 'queue'].includes(kind))
   return why === undefined ? sentence : msg('verdict.remark', { sentence, remark: messageOfField(why, 'text') })
 }
 

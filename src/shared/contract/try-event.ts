@@ -60,6 +60,8 @@ export interface TryResult {
   visits?: Record<string, number>
   /** Set if the flow had more steps than are tried: how many were executed. */
   stoppedAfter?: number
+  /** Set if the user found this queue empty. */
+  emptyQueue?: string
 }
 
 /** An HTML response as a reader would see it. */

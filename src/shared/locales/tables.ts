@@ -36,6 +36,17 @@ export const tableText = {
   },
   'rare.unplannedUsers': { en: 'Users beyond preAllocatedVUs', 'zh-CN': '超出 preAllocatedVUs 的用户' },
   'rare.extraReplies': { en: 'Messages that matched after the reply', 'zh-CN': '回复之后仍匹配的消息' },
+  'rare.punctualUsers': { en: 'Users in time for pauseUntil', 'zh-CN': '赶上 pauseUntil 的用户' },
+  'rare.lateUsers': { en: 'Users too late for pauseUntil', 'zh-CN': '未赶上 pauseUntil 的用户' },
+
+  'queues.title': { en: 'Queues', 'zh-CN': '队列' },
+  'queues.queue': { en: 'Queue', 'zh-CN': '队列' },
+  'queues.put': { en: 'Put', 'zh-CN': '放入' },
+  'queues.taken': { en: 'Taken', 'zh-CN': '取出' },
+  'queues.givenUp': { en: 'Given up', 'zh-CN': '放弃' },
+  'queues.stillWaiting': { en: 'Waited to end', 'zh-CN': '等到结束' },
+  'queues.didNotFit': { en: 'Did not fit', 'zh-CN': '放不下' },
+  'queues.left': { en: 'Left', 'zh-CN': '剩余' },
 
   'checks.title': { en: 'Checks', 'zh-CN': '检查' },
   'checks.check': { en: 'Check', 'zh-CN': '检查' },

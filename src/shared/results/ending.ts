@@ -85,6 +85,8 @@ export type WarningKind =
   | 'slow-part'
   | 'pacing-missed'
   | 'empty-iterations'
+  | 'queue'
+  | 'users-late'
   | 'users-held-back'
   | 'users-idle'
   | 'users-not-started'

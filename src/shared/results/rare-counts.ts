@@ -1,3 +1,4 @@
+import { mergeQueues, type QueueCounts } from './queue-counts.ts'
 import { mergeRedirects, type Redirect } from './redirects.ts'
 
 /** Counts that are zero in most runs. Tallies and summaries then leave them out. */
@@ -28,6 +29,10 @@ export interface RareCounts {
   unplannedUsers?: number
   /** WebSocket messages that matched `expect` although the request already had its reply. */
   extraReplies?: number
+  /** How often users have waited for the moment of a `pauseUntil`, and how often they came after it. */
+  punctualUsers?: number
+  lateUsers?: number
+  queues?: QueueCounts[]
   /** Where the requests that followed redirects have ended. */
   redirects?: Redirect[]
   /** Requests with `auth` or `headers.NAME`, for those that are only sent once they have a value. It can be zero. */
@@ -48,6 +53,8 @@ export const RARE_COUNT_NAMES = [
   'unplannedUsers',
   'pausesSkipped',
   'extraReplies',
+  'punctualUsers',
+  'lateUsers',
 ] as const
 
 /** Returns the sums that are not zero. */
@@ -62,5 +69,6 @@ export function rareCounts(one: RareCounts, other: RareCounts = {}): RareCounts 
     const sentWith = (sums.sentWith = { ...one.sentWith })
     for (const [field, count] of Object.entries(other.sentWith ?? {})) sentWith[field] = (sentWith[field] ?? 0) + count
   }
+  if (one.queues ?? other.queues) sums.queues = mergeQueues(one.queues, other.queues)
   return sums
 }

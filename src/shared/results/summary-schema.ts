@@ -193,6 +193,18 @@ export const monitoringSchema: z.ZodType = z.looseObject({
 })
 
 /** What the summaries of runs and scenarios have in common. */
+const queues = z.array(
+  z.looseObject({
+    name: text,
+    put: count,
+    taken: count,
+    givenUp: count,
+    stillWaiting: count,
+    didNotFit: count,
+    left: count.optional(),
+  }),
+)
+
 const results = {
   run: z.looseObject({
     id: text,
@@ -249,6 +261,9 @@ const results = {
     pausesSkipped: count.optional(),
     skippedSteps: count.optional(),
     extraReplies: count.optional(),
+    punctualUsers: count.optional(),
+    lateUsers: count.optional(),
+    queues: queues.optional(),
     redirects: z.array(z.looseObject({ step: text, to: text, count })).optional(),
   }),
   unanswered: count.optional(),
@@ -312,6 +327,7 @@ const summary = z.looseObject({
       completed: count,
       requests: count.optional(),
       warmupRequests: count.optional(),
+      queues: queues.optional(),
       cpuPercent: number,
       loopLagMsP99: number,
       lostAtMs: number.nullable(),

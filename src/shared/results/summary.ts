@@ -407,6 +407,8 @@ export interface Summary extends WithLog, WithTracing {
     /** Its part of `requests.sent`, and its requests of the warm-up, if any. Missing in older results. */
     requests?: number
     warmupRequests?: number
+    /** Each machine has its own queues. */
+    queues?: RareCounts['queues']
     cpuPercent: number
     loopLagMsP99: number
     lostAtMs: number | null

@@ -1,5 +1,6 @@
 import { familyOf } from '../charts/error-bars.ts'
 import { count, elapsed } from '../format.ts'
+import { QUEUE_COUNT_NAMES, type QueueCounts } from '../results/queue-counts.ts'
 import { RARE_COUNT_NAMES } from '../results/rare-counts.ts'
 import { firstRedirects, redirectText } from '../results/redirects.ts'
 import type { ErrorGroup, Summary } from '../results/summary.ts'
@@ -7,7 +8,7 @@ import { errorLabel } from '../results/views/labels.ts'
 import { byFailures, mostImportant, sortedIfLong } from '../results/views/long-lists.ts'
 import { statusShares, type StatusShare } from '../results/views/status-shares.ts'
 import { countCell, headsAndRows, labelCell, shareCell, timeColumns, uncapitalized } from './table.ts'
-import type { Cell, Reader, Table, TableSource, TableWords } from './table.ts'
+import type { Cell, Column, Reader, Table, TableSource, TableWords } from './table.ts'
 
 /** The tables of what became of the requests. */
 
@@ -58,6 +59,18 @@ export function rareCountTable(source: TableSource, { words }: Reader): Table {
     ...headsAndRows(names, [
       [words('rare.what'), (name) => labelCell(words(`rare.${name}`))],
       [words('table.count'), (name) => countCell(source[name] ?? 0)],
+    ]),
+  }
+}
+
+export function queueTable({ queues = [] }: TableSource, { words }: Reader): Table {
+  const names = [...QUEUE_COUNT_NAMES, ...(queues[0]?.left === undefined ? [] : (['left'] as const))]
+  return {
+    id: 'queues',
+    title: words('queues.title'),
+    ...headsAndRows(queues, [
+      [words('queues.queue'), ({ name }) => ({ text: name })],
+      ...names.map((name): Column<QueueCounts> => [words(`queues.${name}`), (one) => countCell(one[name] ?? 0)]),
     ]),
   }
 }

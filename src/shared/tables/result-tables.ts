@@ -4,6 +4,7 @@ import { generatorTable, scenarioTable } from './load-tables.ts'
 import {
   checkTable,
   errorTable,
+  queueTable,
   rareCountTable,
   redirectTable,
   scenarioStatusTable,
@@ -15,7 +16,7 @@ import { serverTimingTable, slowestTable } from './tracing-tables.ts'
 
 /** The tables of a result. Every output has a place for each topic, so a table that is listed here appears in all. */
 export const TABLES = {
-  requests: [rareCountTable, redirectTable],
+  requests: [rareCountTable, redirectTable, queueTable],
   statuses: [statusTable, scenarioStatusTable],
   checks: [checkTable],
   errors: [errorTable],

@@ -5,6 +5,25 @@ export type FlowAction =
   /** Gives a name to a text with variables. */
   | { set: string; value: string }
   | Counter
+  /** Adds a text with variables to a queue of this machine, for another user. */
+  | { put: string; value: string }
+  | Take
+  | Moment
+
+/** Takes the oldest value of a queue. If none comes within `wait`, the user gives up the rest of its iteration. */
+export interface Take {
+  take: string
+  as: string
+  /** Default: 10s. */
+  wait?: string
+}
+
+/** Waits until a time of the run, which is the same for all users. */
+export interface Moment {
+  pauseUntil: string
+  /** Further moments follow at this interval. */
+  every?: string
+}
 
 /** Sets a value to its next number. If it holds no number or would pass `to`, it begins again at `from`. */
 export interface Counter {

@@ -55,6 +55,9 @@ const workload = {
   steps,
   flow: [
     { transaction: 'visit', includePauses: true, do: ['page', { repeat: 2, nextRow: ['events'], do: ['large'] }] },
+    { pauseUntil: '5s', every: '2s' },
+    { put: 'orders', value: '{{step.token}}' },
+    { take: 'orders', as: 'order', wait: '3s' },
     'parts',
     'say',
     'hear',

@@ -37,6 +37,7 @@ const SUMMARY: Summary = {
     ...shop.requests,
     ...Object.fromEntries(RARE_COUNT_NAMES.map((name, i) => [name, 701 + i])),
     redirects: [{ step: 'Save', to: '/login', count: 654 }],
+    queues: [{ name: 'orders', put: 661, taken: 650, givenUp: 662, stillWaiting: 663, didNotFit: 664, left: 11 }],
   },
   statusCodes: { 200: 9000, 429: 987 },
   responseTimeByStatus: { 200: times(811), 429: times(812) },
@@ -58,6 +59,7 @@ const SUMMARY: Summary = {
 const LINES: Record<string, RegExp> = {
   'rare-counts': /701/,
   redirects: /Save → \/login.*654|654.*Save → \/login/,
+  queues: /orders.*661.*650.*662.*663.*664.*11/,
   codes: /429.*987.*812 ms/,
   'scenario-codes': /buy.*418 \(821\)/,
   checks: /cart is full.*4,321.*12/,

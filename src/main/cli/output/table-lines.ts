@@ -23,6 +23,7 @@ interface Layout {
 const LAYOUTS: Record<string, Layout> = {
   'rare-counts': { label: '', widths: [14], list: 'lines', isFigureFirst: true },
   redirects: { label: 'redirected', widths: [14], list: 'lines', isFigureFirst: true },
+  queues: { label: 'queues', widths: [12] },
   codes: { label: 'status', widths: [13, 13, 9, 9, 9, 9] },
   'scenario-codes': { label: '', widths: [12], list: 'lines' },
   phases: { label: 'phases', widths: [12] },

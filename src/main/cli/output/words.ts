@@ -24,6 +24,7 @@ const WORDS = {
   lag: { en: 'schedule lag', 'zh-CN': '发送延迟' },
   inFlight: { en: 'in flight', 'zh-CN': '在途' },
   requests: { en: 'requests', 'zh-CN': '请求' },
+  queues: { en: 'queues', 'zh-CN': '队列' },
   redirected: { en: 'redirected', 'zh-CN': '重定向' },
   status: { en: 'status', 'zh-CN': '状态码' },
   unanswered: { en: 'no response', 'zh-CN': '无响应' },

@@ -8,6 +8,7 @@ import { OLDER_GLOBALS } from './older-api.ts'
 import { Pm, type RunningScript, type ScriptContext } from './pm.ts'
 import { ScriptCall, type CallWatcher } from './script-call.ts'
 import type { UserVariables } from './user-variables.ts'
+import type { FlowWaits } from '../iteration/flow-waits.ts'
 
 export type CodeLog = (level: 'debug' | 'info' | 'warn' | 'error', text: string) => void
 
@@ -18,6 +19,7 @@ export interface CodeSurroundings {
   modules: LoadedModules
   /** What `require` gives for the adapters that scripts name. */
   adapters: ReadonlyMap<string, (user: CodeUser) => unknown>
+  waits: FlowWaits | undefined
 }
 
 /** Globals of Node that Postman's scripts do not have, and that would make a library take its way for Node. */
@@ -73,7 +75,7 @@ export class CodeUser {
   constructor(surroundings: CodeSurroundings, variables: UserVariables) {
     this.surroundings = surroundings
     this.variables = variables
-    this.pm = new Pm(variables, () => this.running)
+    this.pm = new Pm(variables, () => this.running, surroundings.waits)
     this.globals = new Proxy(this.#assigned, {
       has: (_, name) => name !== SHARE,
       get: (_, name) => (typeof name === 'string' ? this.#read(name) : undefined),

@@ -95,7 +95,8 @@ class CodedSteps implements CodeOfLane {
   /** By slot. */
   readonly #progress: Progress[] = []
 
-  constructor({ spec, compiled, requests, sink, send, adapters, log = () => {}, summary, isStopped }: CodedStepsParts) {
+  constructor(parts: CodedStepsParts) {
+    const { spec, compiled, requests, sink, send, waits, adapters, log = () => {}, summary, isStopped } = parts
     extendLikePostman()
     this.#spec = spec
     this.#isStopped = isStopped
@@ -118,6 +119,7 @@ class CodedSteps implements CodeOfLane {
       log: masked,
       modules,
       adapters: new Map(adapters.map(([name, adapter]) => [name, adapter(modules)])),
+      waits,
       taskName,
       iterationCount,
       keepsUsers: keepsUsers(spec.load),

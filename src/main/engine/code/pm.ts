@@ -6,6 +6,8 @@ import { sdk } from './libraries.ts'
 import { LEFT, type ScriptCall } from './script-call.ts'
 import type { UserVariables } from './user-variables.ts'
 import type { VariableScope } from './variable-scopes.ts'
+import type { FlowWaits } from '../iteration/flow-waits.ts'
+import { codeQueues, type CodeQueues } from './code-queues.ts'
 
 /** Postman's `pm`. Each virtual user has one, which always refers to the script that the user is executing. */
 
@@ -54,10 +56,12 @@ export class Pm {
   readonly variables: VariableScope
   readonly #variables: UserVariables
   readonly #running: () => RunningScript
+  readonly #waits: FlowWaits | undefined
   #test: ((name: unknown, check?: unknown) => Pm) | undefined
 
   /** @param running throws if the user executes no script. */
-  constructor(variables: UserVariables, running: () => RunningScript) {
+  constructor(variables: UserVariables, running: () => RunningScript, waits?: FlowWaits) {
+    this.#waits = waits
     this.globals = variables.globals
     this.collectionVariables = variables.collectionVariables
     this.environment = variables.environment
@@ -86,6 +90,10 @@ export class Pm {
   /** Only in the teardown of a run: its verdict and figures. Postman does not have it. */
   get summary(): unknown {
     return this.#running().context.summary
+  }
+
+  get queues(): CodeQueues {
+    return codeQueues(this.#waits, () => ({ call: this.#running().call, iteration: this.#variables.iteration }))
   }
 
   get cookies(): Sdk.CookieList {

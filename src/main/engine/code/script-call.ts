@@ -38,6 +38,8 @@ export class ScriptCall {
   #ended: (() => void) | null = null
   #pending = 0
   #timers: Map<number, NodeJS.Timeout> | null = null
+  /** They end the waits of {@link suspendUntil}. */
+  #waits: Set<() => void> | null = null
   #lastTimer = 0
   #limit: NodeJS.Timeout | undefined
 
@@ -60,7 +62,7 @@ export class ScriptCall {
   }
 
   #waitedLong(): void {
-    if ((this.#timers?.size ?? 0) === 0) this.#watcher.waitsLong(this)
+    if ((this.#timers?.size ?? 0) + (this.#waits?.size ?? 0) === 0) this.#watcher.waitsLong(this)
     this.#limit = setTimeout(() => {
       this.#watcher.timedOut(this)
       this.#end()
@@ -76,6 +78,16 @@ export class ScriptCall {
     this.#pending++
     this.usesPromises = true
     return (code) => this.#continue(code, true)
+  }
+
+  /** Like {@link suspend}, for a wait with a limit of its own. @param end is called if the call ends first. */
+  suspendUntil(end: () => void): (code: () => void) => void {
+    const resume = this.suspend()
+    ;(this.#waits ??= new Set()).add(end)
+    return (code) => {
+      this.#waits!.delete(end)
+      resume(code)
+    }
   }
 
   /** Keeps the call alive until the promise has settled. */
@@ -121,6 +133,7 @@ export class ScriptCall {
     this.#ended = null
     clearTimeout(this.#limit)
     for (const timer of this.#timers?.values() ?? []) clearTimeout(timer)
+    if (this.#waits !== null) for (const end of this.#waits) end()
     if (ScriptCall.latest === this) ScriptCall.latest = null
   }
 

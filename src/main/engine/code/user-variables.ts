@@ -212,13 +212,13 @@ export class UserVariables {
   }
 }
 
-function isJsonValue(value: unknown): boolean {
+export function isJsonValue(value: unknown): boolean {
   if (typeof value !== 'object') return typeof value !== 'string'
   return Array.isArray(value) || typeof value?.toString !== 'function' || value.toString === Object.prototype.toString
 }
 
 /** Lists and plain objects are JSON. Others, such as a hash of CryptoJS, have a text of their own. Null: no value. */
-function textOfVariable(value: unknown): string | null {
+export function textOfVariable(value: unknown): string | null {
   if (value == null || typeof value === 'function') return null
   if (value instanceof Date) return value.toJSON()
   if (typeof value !== 'object' || !isJsonValue(value)) return codeText(value)
@@ -229,7 +229,7 @@ function textOfVariable(value: unknown): string | null {
   }
 }
 
-function parsedOrText(text: string): unknown {
+export function parsedOrText(text: string): unknown {
   try {
     const value: unknown = JSON.parse(text)
     // A long number would lose digits.

@@ -20,20 +20,21 @@ export function secretsKeeper(
   }
 }
 
-/** The secrets that the code of one user has put into variables. */
+/** The secrets that the code of one user has put into variables, and those in the values that it has taken from queues. */
 export class CodeSecrets {
   /** By the name of the variable, the one that was changed last at the end. A response may still have the former value. */
   readonly #variables = new Map<string, { value: string; present: string[]; former: string[] }>()
   #all: string[] | null = null
 
-  set(name: string, value: string): void {
+  /** @param secrets those in the value, if they are known. */
+  set(name: string, value: string, secrets?: string[]): void {
     const known = this.#variables.get(name)
     if (known?.value === value) return
     this.#variables.delete(name)
     if (this.#variables.size >= MAX_NAMES) this.#variables.delete(this.#variables.keys().next().value!)
     this.#variables.set(name, {
       value,
-      present: secretsIn(value.slice(0, MAX_CHARACTERS)),
+      present: secrets ?? secretsIn(value.slice(0, MAX_CHARACTERS)),
       former: known?.present ?? [],
     })
     this.#all = null

@@ -22,6 +22,7 @@ import type { ConnectionScope } from '../../../shared/task/running/connection-sc
 import { countersIn } from '../../../shared/task/workload/flow.ts'
 import { loopData } from '../../../shared/task/workload/loop-rows.ts'
 import type { Rows } from '../request/variables.ts'
+import type { FlowWaits } from './flow-waits.ts'
 
 /** The compiled steps of a task, and the builder of their requests. */
 export interface PreparedSteps {
@@ -49,6 +50,8 @@ export interface IterationLaneSettings {
   sink: IterationSink
   /** Required if the task has code. */
   code?: CreateCode | undefined
+  /** Required if its flow has `put`, `take` or `pauseUntil`. Without it, code has no queues. */
+  waits?: FlowWaits | undefined
 }
 
 /** Throws AppError `bad-input` like {@link compileSteps}. */
@@ -88,6 +91,7 @@ export async function createIterationLane(
     connectionScope = 'shared',
     sink,
     code,
+    waits,
   }: IterationLaneSettings,
 ): Promise<IterationLane> {
   const compiled = { ...prepared, maxBodyBytes: Math.max(prepared.maxBodyBytes, minBodyBytes) }
@@ -118,7 +122,8 @@ export async function createIterationLane(
     userPlan,
     maxAtOnce,
     disconnects: connectionScope === 'iteration',
-    createCode: code && ((send) => code({ spec, compiled, requests, sink, send })),
+    createCode: code && ((send) => code({ spec, compiled, requests, sink, send, waits })),
+    waits,
     closeSockets: sockets?.iterationEnded,
     decoder: new ContentDecoder(compiled.maxBodyBytes),
     createLane: (request, laneSink, step, isRedirect) =>

@@ -3,18 +3,20 @@ import type { Text } from '../../../shared/messages/message.ts'
 import { show } from '../../../shared/suggest.ts'
 import { hasVariables, parseTemplate, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { typeNameOf } from '../../../shared/task/expressions/value-types.ts'
-import type { Counter, FlowAction } from '../../../shared/task/flow-action.ts'
+import type { Counter, FlowAction, Take } from '../../../shared/task/flow-action.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
 import { sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import { MAX_THINK_MS, parseThinkTime } from '../../../shared/task/workload/steps.ts'
 import { numberInTurn, turnOf } from '../request/random-values.ts'
 import { variableValue } from '../request/variables.ts'
 import type { IterationValues } from './conditions.ts'
-import type { Assignment, Instruction, Pause } from './flow-instructions.ts'
+import type { Assignment, Instruction, Pause, WaitInstruction } from './flow-instructions.ts'
 import type { Iteration } from './iteration.ts'
 import { fieldWriter } from './value-fields.ts'
+import { timesOfMoment, waitMsOf } from '../../../shared/task/workload/with-others.ts'
+import type { QueueItem } from '../queues/queue-messages.ts'
 
-/** Compiles the parts of a flow that pause, set a value or count. */
+/** Compiles the parts of a flow that contain no steps. */
 
 export interface ValueNames {
   values: IterationValues
@@ -30,11 +32,26 @@ export interface ActionContext extends ValueNames {
 /** @param seed differs for each action. */
 export function compileAction(action: FlowAction, seed: number, context: ActionContext): Instruction {
   if ('pause' in action) return { do: 'pause', ...compilePause(action.pause, seed, context), seed }
+  if ('pauseUntil' in action) return { do: 'wait', for: { do: 'until', ...timesOfMoment(action) } }
+  if ('take' in action) return { do: 'wait', for: compileTake(action, context) }
+  if ('put' in action)
+    return { do: 'wait', for: { do: 'put', queue: action.put, value: compileValue(action.value, seed, context) } }
   const name = 'set' in action ? action.set : action.count
   const [place, typeAt] = [context.placeOf(name), context.placeOf(typeNameOf(name))]
   const value = 'set' in action ? compileValue(action.value, seed, context) : compileCounter(action, context)
   const writeFields = fieldWriter(context.values.stepNames ?? [], name)
   return { do: 'assign', place, typeAt, value, writeFields, data: 'count' in action ? action.rowOf : undefined }
+}
+
+function compileTake(take: Take, { values, placeOf }: ValueNames): WaitInstruction {
+  const [place, typeAt] = [placeOf(take.as), placeOf(typeNameOf(take.as))]
+  const writeFields = fieldWriter(values.stepNames ?? [], take.as)
+  const store = (iteration: Iteration, { text, type }: QueueItem): void => {
+    iteration.values[place] = text
+    if (typeAt >= 0) iteration.values[typeAt] = type ?? null
+    writeFields?.(iteration.values)
+  }
+  return { do: 'take', queue: take.take, waitMs: waitMsOf(take), name: take.as, store }
 }
 
 /** Also for the think time of a step. */

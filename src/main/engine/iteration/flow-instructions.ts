@@ -5,6 +5,7 @@ import { seededRandom } from '../request/random-values.ts'
 import type { Iteration } from './iteration.ts'
 import type { WriteFields } from './value-fields.ts'
 import type { LoopTest } from './loops.ts'
+import type { QueueItem } from '../queues/queue-messages.ts'
 
 /** Where an iteration is in the program. Reused, like the iteration itself. */
 export class Position {
@@ -18,6 +19,8 @@ export class Position {
   /** By value: how often this iteration has set or counted it. */
   readonly assignments: number[] = []
   hasPaused = false
+  /** Set while the step is {@link WAITING}. */
+  waitsFor: WaitInstruction | null = null
 
   constructor(instructions: number) {
     this.executions = new Uint32Array(instructions)
@@ -41,9 +44,19 @@ export interface Pause {
   read?: ((iteration: Iteration) => Text | null) | undefined
 }
 
+/** Stands for the step of an iteration that waits for a value or a moment, or for the end of its pause before a `put`. */
+export const WAITING = 2 ** 20
+
+/** The instructions that `FlowWaits` executes. Unlike others, they cannot be executed ahead of the pauses before them. */
+export type WaitInstruction =
+  | { do: 'put'; queue: string; value: Assignment }
+  | { do: 'take'; queue: string; waitMs: number; name: string; store: (iteration: Iteration, item: QueueItem) => void }
+  | { do: 'until'; atMs: number; everyMs: number }
+
 /** Jump targets (`end`, `repeat`, `otherwise`, `starts`, `to`) are indexes in the program. */
 export type Instruction =
   | { do: 'step'; step: number }
+  | { do: 'wait'; for: WaitInstruction }
   | ({ do: 'pause'; seed: number } & Pause)
   /** `typeAt` is where the JSON type of an extracted value with the same name is kept, or −1. */
   | {

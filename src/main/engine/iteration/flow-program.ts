@@ -10,7 +10,7 @@ import { compileLoop } from './loops.ts'
 import type { ParallelStep } from './parallel-steps.ts'
 import { compileCondition, type IterationValues } from './conditions.ts'
 import { NO_VALUES } from '../request/expression-values.ts'
-import { chosen, Position, type Instruction } from './flow-instructions.ts'
+import { chosen, Position, WAITING, type Instruction, type WaitInstruction } from './flow-instructions.ts'
 import { SkippedFlow } from './skipped-flow.ts'
 import { nextRowsOf } from '../../../shared/task/workload/loop-rows.ts'
 
@@ -28,6 +28,8 @@ export class FlowProgram {
   readonly groups: readonly (readonly number[])[]
   /** Set before the first iteration; null if transactions are not recorded. */
   watcher: TransactionWatcher | null = null
+  /** Set before the first iteration, if the flow has a `put`. */
+  put: ((iteration: Iteration, queue: string, text: string) => void) | null = null
   readonly #instructions: readonly Instruction[]
   /** Where each iteration is, by its slot. */
   readonly #positions: Position[] = []
@@ -83,6 +85,11 @@ export class FlowProgram {
     return this.#stepFrom(position.at + 1, position, iteration)
   }
 
+  /** Only while the step of the iteration is {@link WAITING}. */
+  awaitedBy({ slot }: Iteration): WaitInstruction {
+    return this.#positions[slot]!.waitsFor!
+  }
+
   /** The steps of a group, each with the number that seeds its random values. */
   parallelSteps(group: readonly number[], { slot, n, interruption }: Iteration): ParallelStep[] {
     if (interruption !== null && interruption.refused.length > 0) return interruption.refused
@@ -122,6 +129,10 @@ export class FlowProgram {
         iteration.seedNumber = numberInTurn(iteration.n, position.steps++)
         return instruction.step
       }
+      if (instruction.do === 'wait') {
+        const next = this.#reachWait(instruction.for, at, position, iteration)
+        if (next !== undefined) return next
+      }
       if (instruction.do === 'begin') this.watcher?.begin(iteration, instruction.transaction, instruction.block)
       if (instruction.do === 'end') this.watcher?.end(iteration, iteration.pauseMs > thinkMs)
       at =
@@ -129,6 +140,19 @@ export class FlowProgram {
           ? follow(instruction, at, position, iteration)
           : fail(iteration, msg('loop.sendsNothing'))
     }
+    return -1
+  }
+
+  /** Returns the step of the iteration, or undefined if the flow goes on at once. */
+  #reachWait(wait: WaitInstruction, at: number, position: Position, iteration: Iteration): number | undefined {
+    position.hasPaused = true
+    position.waitsFor = wait
+    // A `put` that has to wait for a pause is reached again afterwards.
+    position.at = wait.do === 'put' ? at - 1 : at
+    if (wait.do !== 'put' || iteration.pauseMs > 0) return WAITING
+    const text = wait.value(iteration, position.executions[at]!++)
+    if (text !== null) return void this.put!(iteration, wait.queue, text)
+    fail(iteration, msg('queue.lacksValue', { queue: wait.queue }))
     return -1
   }
 }
@@ -190,6 +214,7 @@ function follow(
       return at + 1
     case 'go':
       return instruction.to
+    case 'wait':
     case 'begin':
     case 'end':
       return at + 1

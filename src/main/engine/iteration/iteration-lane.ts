@@ -10,7 +10,7 @@ import { closeSurplus } from '../transport/common/surplus-lanes.ts'
 import { originKey } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledSteps, CompiledStep } from './compile-steps.ts'
-import { endsIteration, Iteration } from './iteration.ts'
+import { endsIteration, Iteration, reportSent } from './iteration.ts'
 import type { CodeOfLane, LaneOfCode } from './step-code.ts'
 import type { CodeRequest, IterationSink } from './iteration.ts'
 import { PageLoader } from './page-loader.ts'
@@ -21,6 +21,8 @@ import { VirtualUser } from './virtual-user.ts'
 import { stepTarget } from './step-target.ts'
 import { LeavingUsers, type LeaveSteps } from './leaving-users.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
+import { WAITING } from './flow-instructions.ts'
+import type { FlowWaits } from './flow-waits.ts'
 
 /**
  * Limits for all steps together. They may change, so they are read on each use. `maxBodyBytes` is left out because the
@@ -62,6 +64,7 @@ export interface IterationLaneParts {
   }
   /** Only for a task with code. */
   createCode?: ((send: LaneOfCode['send']) => CodeOfLane) | undefined
+  waits?: FlowWaits | undefined
   timers?: Timers
   /** Closes the WebSockets of an iteration that has ended or was cancelled. */
   closeSockets?: ((slot: number) => void) | undefined
@@ -109,6 +112,7 @@ export class IterationLane implements Lane {
     this.#notSent = parts.compiled.names.map((name) => msg('extract.notSent', { name: valueNameOf(name) }))
     this.#loader = parts.files === undefined ? null : this.#createLoader(parts.files)
     this.#code = parts.createCode?.((...request) => this.#sendForCode(...request)) ?? null
+    parts.waits?.attach({ users: this.users, goOn: (...how) => this.#afterWait(...how) })
     this.#responses = new StepResponses(parts, this.#loader, this.#code)
     this.#laneSink = parts.options.watch?.(this.#createLaneSink(), parts) ?? this.#createLaneSink()
     this.#stepLanes = parts.compiled.steps.map(({ request }, step) => this.#laneTo(request, step, false))
@@ -249,7 +253,7 @@ export class IterationLane implements Lane {
     return {
       wantsContent: (status, slot) => this.#responses.wantsContent(iterations[slot]!, status),
       ...(this.#loader === null ? {} : { wantsBody: (slot) => iterations[slot]!.file?.canLoad !== false }),
-      sent: (_, sentAt, bytes, slot) => this.#sent(iterations[slot]!, sentAt, bytes),
+      sent: (_, sentAt, bytes, slot) => reportSent(sink, iterations[slot]!, sentAt, bytes),
       ...streamSinkOf(sink, iterations),
       detailsOf: (slot) => iterations[slot]!.details,
       resent: (_, bytes, slot) => sink.resent?.(iterations[slot]!, bytes),
@@ -282,6 +286,7 @@ export class IterationLane implements Lane {
 
   /** @param dueAt when the step is due. */
   #start(iteration: Iteration, dueAt: number, now: number): void {
+    if (iteration.step === WAITING) return this.#parts.waits!.start(iteration, dueAt)
     const { steps, program } = this.#parts.compiled
     this.#parts.compiled.relogin?.beforeStep(iteration, now)
     iteration.beginStep(dueAt)
@@ -359,22 +364,6 @@ export class IterationLane implements Lane {
 
   #mustStop({ user, isLeaving }: Iteration, now: number): boolean {
     return this.#parts.options.maySend?.(now) === false || this.users.mustStop(user, now, isLeaving)
-  }
-
-  #sent(iteration: Iteration, sentAt: number, bytes: number): void {
-    const { whole } = iteration
-    if (iteration.file !== null || iteration.ofCode !== null) {
-      if (iteration.stepSentAt === 0) iteration.stepSentAt = sentAt
-      if (iteration.file === null) return this.#parts.sink.codeSent?.(iteration, sentAt, bytes)
-      return this.#parts.sink.fileSent?.(iteration, sentAt, bytes)
-    }
-    if (whole !== null) iteration.sentAt = whole.sentAt
-    this.#parts.sink.sent(iteration, sentAt, bytes)
-    if (iteration.stepSentAt === 0) iteration.stepSentAt = sentAt
-    if (iteration.sentAt === 0) iteration.sentAt = sentAt
-    if (whole === null) return
-    whole.sentAt = iteration.sentAt
-    if (whole.stepSentAt === 0) whole.stepSentAt = sentAt
   }
 
   #failed(iteration: Iteration, kind: ErrorKind, message: Text, bytes: number): void {
@@ -458,17 +447,21 @@ export class IterationLane implements Lane {
    * Continues after a step or a group of parallel steps.
    * @param stops true if a failed step ends the iteration.
    */
-  #continue(iteration: Iteration, pauseMs: number, stops: boolean, now: number): void {
+  #continue(iteration: Iteration, pauseMs: number, stops: boolean, now: number, dueAt = now): void {
     const { compiled, sink } = this.#parts
     if (iteration.isLeaving) return this.#leaving!.continue(iteration, stops, now)
-    iteration.beginPause(now, pauseMs)
+    iteration.beginPause(dueAt, pauseMs)
     const chosen = this.#code?.next(iteration)
     const next = stops ? -1 : (compiled.relogin?.next(iteration) ?? chosen ?? compiled.next(iteration))
     if (next < 0) return this.#end(iteration, now, iteration.pauseMs, stops)
     iteration.step = next
-    if (iteration.pauseMs > 0) this.#thinking.add(iteration.slot, now + iteration.pauseMs)
-    else this.#startNext(iteration, now, now)
+    if (iteration.pauseMs > 0) this.#thinking.add(iteration.slot, dueAt + iteration.pauseMs)
+    else this.#startNext(iteration, dueAt, now)
     sink.idle(now)
+  }
+
+  #afterWait(iteration: Iteration, dueAt: number, givesUp: boolean): void {
+    this.#continue(iteration, 0, givesUp, (this.#parts.timers ?? SYSTEM_TIMERS).now(), dueAt)
   }
 
   #end(iteration: Iteration, now: number, thinkMs: number, isStopped = false): void {

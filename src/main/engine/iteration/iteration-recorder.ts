@@ -24,6 +24,11 @@ import { hasTime, hasTimedOut, type IterationSink, type Iteration, type StepFail
 import { connectionScopeOf } from '../../../shared/task/running/connection-scope.ts'
 import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 import { originText, type CompiledRequest } from '../transport/common/compiled-request.ts'
+import { worksWithOthers } from '../../../shared/task/workload/with-others.ts'
+import type { Queues } from '../queues/queue-messages.ts'
+import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
+import { WAITING } from './flow-instructions.ts'
+import type { FlowWaitParts, FlowWaits } from './flow-waits.ts'
 
 export interface RecordedLaneParts {
   load: LoadPlan
@@ -38,13 +43,14 @@ export interface RecordedLaneParts {
   /** Receives warnings for the user, such as a refused host. */
   log: (text: Text) => void
   code?: CreateCode | undefined
+  queues: Queues
 }
 
 /** Creates a thread's lane for a task with steps, and its recorder. Throws AppError `bad-input`. */
 export async function createRecordedLane(
   spec: TaskSpec & { steps: StepSpec[] },
-  { load, userPlan, seed, stepLanes, options, data, tokens, log, code }: RecordedLaneParts,
-): Promise<{ lane: IterationLane; recorder: Recorder; users: LaneUsers }> {
+  { load, userPlan, seed, stepLanes, options, data, tokens, log, code, queues }: RecordedLaneParts,
+): Promise<{ lane: IterationLane; recorder: Recorder; users: LaneUsers; waits: FlowWaits | undefined }> {
   const prepared = prepareSteps(spec, { seed, data, token: () => tokens()[0]! })
   const { steps, program } = prepared.compiled
   const transactions = program?.transactions ?? []
@@ -70,6 +76,7 @@ export async function createRecordedLane(
       : new TransactionRecorder(recorder, steps, log, program, groupDurationsOf(spec))
   const withCode = names && (await import('./code-recorder.ts')).recordCode(sink, { spec, recorder, names, steps })
   const counter = steps.some(({ counted }) => counted !== undefined) ? await import('./counted-parts.ts') : null
+  const waits = await waitsOf({ spec, program, queues, secretsOf: (one) => sink.heldSecrets(one) }, recorder)
   const lane = await createIterationLane(prepared, {
     lanes: stepLanes,
     options,
@@ -79,8 +86,24 @@ export async function createRecordedLane(
     dividesConnections: spec.load.connections !== undefined,
     sink: counter?.countOptionalParts(withCode ?? sink, recorder, steps) ?? withCode ?? sink,
     ...(code && { code }),
+    waits,
   })
-  return { lane, recorder, users: lane.users }
+  return { lane, recorder, users: lane.users, waits }
+}
+
+/** Few tasks have queues or moments, so the code for them is loaded on demand. */
+async function waitsOf(
+  parts: Pick<FlowWaitParts, 'spec' | 'program' | 'queues' | 'secretsOf'>,
+  recorder: Recorder,
+): Promise<FlowWaits | undefined> {
+  if (!worksWithOthers(parts.spec)) return undefined
+  const count: FlowWaitParts['count'] = (what, at) => void recorder.tallyFor(at)[what]++
+  return new (await import('./flow-waits.ts')).FlowWaits({
+    ...parts,
+    scrub: recorder.scrub,
+    timers: SYSTEM_TIMERS,
+    count,
+  })
 }
 
 /**
@@ -249,6 +272,12 @@ class IterationRecorder implements IterationSink {
     const extracted = [...sentSecrets, ...secrets.map((place) => values[place]), ...(drawnSecrets?.(iteration) ?? [])]
     const ofCode = [...(user.codeSecrets?.all ?? []), ...secretsOfHeaders(own?.headers)]
     return [...this.#recorder.rowSecrets(n), ...secretsOfValues(extracted), ...ofCode]
+  }
+
+  /** The secrets that the iteration holds between its steps. All steps have the same secret values. */
+  heldSecrets({ n, values, user }: Iteration): string[] {
+    const extracted = secretsOfValues(this.#steps[0]!.secrets.map((place) => values[place]))
+    return [...this.#recorder.rowSecrets(n), ...extracted, ...(user.codeSecrets?.all ?? [])]
   }
 
   /** The steps of a user who leaves are no iteration. */
@@ -435,6 +464,8 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
 
   /** An iteration that a failed step has stopped also ends its transactions. */
   override ended(iteration: Iteration, now: number, isStopped?: boolean): void {
+    // One that was given up while it waited would look faster than it is.
+    if (isStopped === true && iteration.step === WAITING) this.#open[iteration.slot] = []
     while ((this.#open[iteration.slot]?.length ?? 0) > 0) this.end(iteration)
     super.ended(iteration, now, isStopped)
   }

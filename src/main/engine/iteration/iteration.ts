@@ -377,3 +377,20 @@ export interface IterationSink {
   /** Like LaneSink.idle, but also called after every step. */
   idle(now: number): void
 }
+
+/** Notes when a request is sent, also in the iteration that it belongs to. */
+export function reportSent(sink: IterationSink, iteration: Iteration, sentAt: number, bytes: number): void {
+  const { whole } = iteration
+  if (iteration.file !== null || iteration.ofCode !== null) {
+    if (iteration.stepSentAt === 0) iteration.stepSentAt = sentAt
+    if (iteration.file === null) return sink.codeSent?.(iteration, sentAt, bytes)
+    return sink.fileSent?.(iteration, sentAt, bytes)
+  }
+  if (whole !== null) iteration.sentAt = whole.sentAt
+  sink.sent(iteration, sentAt, bytes)
+  if (iteration.stepSentAt === 0) iteration.stepSentAt = sentAt
+  if (iteration.sentAt === 0) iteration.sentAt = sentAt
+  if (whole === null) return
+  whole.sentAt = iteration.sentAt
+  if (whole.stepSentAt === 0) whole.stepSentAt = sentAt
+}

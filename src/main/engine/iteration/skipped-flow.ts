@@ -64,6 +64,7 @@ export class SkippedFlow {
         return [0, instruction.starts[chosen(instruction.ends, position.random(instruction.seed, at, this.#n))]!]
       case 'go':
         return [0, instruction.to]
+      case 'wait':
       case 'row':
       case 'begin':
       case 'assign':

@@ -4,6 +4,7 @@ import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledSteps } from './compile-steps.ts'
 import type { CodeRequest, Iteration, IterationSink } from './iteration.ts'
 import type { StepRequests } from './step-requests.ts'
+import type { FlowWaits } from './flow-waits.ts'
 
 /**
  * What an `IterationLane` needs of the code around its steps. `then` continues the iteration. It is called at once if no
@@ -31,6 +32,7 @@ export interface LaneOfCode {
   compiled: CompiledSteps
   requests: StepRequests
   sink: IterationSink
+  waits: FlowWaits | undefined
   /** Sends a request of the code of this iteration. */
   send: (iteration: Iteration, request: CompiledRequest, answer: CodeRequest) => void
 }

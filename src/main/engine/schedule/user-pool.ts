@@ -176,6 +176,11 @@ export class UserPool<User extends PooledUser = PooledUser> {
     return this.#moved.size > 0
   }
 
+  /** Whether a busy user now belongs to another thread or node. */
+  isMoved(user: User): boolean {
+    return this.#moved.has(user)
+  }
+
   hasNoneLeft(user: User): boolean {
     return this.iterations?.hasNoneLeft(user.number) === true
   }

@@ -21,6 +21,7 @@ import type { TickerLink } from './ticker.ts'
 import type { LogSettings } from '../measure/log/request-log.ts'
 import type { WithLog } from '../../../shared/results/run-log.ts'
 import type { WithServers } from '../../../shared/environments/reached-servers.ts'
+import type { QueueAnswer, QueueRequest } from '../queues/queue-messages.ts'
 
 /** Messages between the engine and its threads. */
 
@@ -84,6 +85,7 @@ export type ThreadCommand =
       maxInFlight: number
     }
   | { type: 'userLimit'; turns: SharedArrayBuffer | null | undefined }
+  | { type: 'taken'; answers: QueueAnswer[] }
   | { type: 'stop'; atMs: number; graceMs: number }
 
 export type ThreadReport =
@@ -94,6 +96,7 @@ export type ThreadReport =
   | { type: 'lane'; lane: LaneName }
   /** Lines of the request log. */
   | { type: 'requests'; lines: string }
+  | { type: 'queue'; requests: QueueRequest[] }
   | { type: 'refused'; error: WireError }
   | { type: 'second'; second: ThreadSecond }
   /** A script has written a line to its log. */

@@ -21,6 +21,7 @@ import type { ThreadPlan, ThreadSecond } from './thread-messages.ts'
 import { RunPauses } from './run-pauses.ts'
 import { UserLimit } from '../schedule/user-limit.ts'
 import { StartedNumbers } from '../schedule/started-numbers.ts'
+import type { RunTime } from '../schedule/run-time.ts'
 
 /** Interval for checking timeouts, opening connections and serving virtual users without a connection. */
 export const HOUSEKEEPING_MS = 25
@@ -36,6 +37,8 @@ export interface ThreadRunParts {
   plan: Pick<ThreadPlan, 'load' | 'share' | 'seed'>
   lane: Lane
   users?: LaneUsers | undefined
+  /** Only if users wait for values or moments. It is told the time at the start, and with each housekeeping. */
+  waits?: { tick(now: number, time: RunTime): void } | undefined
   /** The object from which the lane reads its limits. It is changed in place when the share changes. */
   limits: Limits
   /** Unlimited by default. */
@@ -93,6 +96,8 @@ export class ThreadRun {
   #isOverloaded = false
   #overSinceMs = Infinity
   #stopUntilMs = Infinity
+  #stopMs = Infinity
+  #joinedMs = 0
   #leavingFromMs = Infinity
   #vitals: { at: number; measured: ThreadVitals } | null = null
   #timer: unknown
@@ -137,6 +142,8 @@ export class ThreadRun {
     this.#parts.recorder.begin(at)
     const { load } = this.#parts.plan
     this.#parts.lane.setLoadStart?.(at + ((load.model === 'open' ? load.profile : load.users)?.waitMs ?? 0))
+    this.#joinedMs = fromMs
+    this.#tellTime(this.#passAt)
     this.#tune(0, 0)
     this.#pacer.start()
   }
@@ -170,6 +177,7 @@ export class ThreadRun {
   stop(atMs: number, graceMs: number): void {
     const nowMs = this.#timers.now() - this.#startedAt
     this.#feed.limit(atMs > 0 ? atMs : nowMs)
+    this.#stopMs = Math.min(this.#stopMs, atMs > 0 ? atMs : nowMs)
     this.#stopUntilMs = Math.min(this.#stopUntilMs, Math.max(atMs, nowMs) + graceMs)
     if (this.#startedAt === Infinity && atMs <= 0) this.#end(this.#timers.now())
     else this.#pacer.wake()
@@ -236,6 +244,16 @@ export class ThreadRun {
       this.#parts.recorder.moveStart(this.#startedAt, now)
       if (at - this.#startedAt > fromMs) this.#passOver(fromMs, at - this.#startedAt, now)
     }
+    this.#tellTime(now)
+  }
+
+  #tellTime(now: number): void {
+    this.#parts.waits?.tick(now, {
+      startedAt: this.#startedAt,
+      endMs: this.#feed.endMs,
+      stopMs: this.#stopMs,
+      joinedMs: this.#joinedMs,
+    })
   }
 
   /** Closes the seconds of a pause, and drops what was due in them. */
@@ -341,6 +359,7 @@ export class ThreadRun {
       const { fromMs, limits, share } = this.#pendingLimits.shift()!
       if (mayStart) this.#feed.startDue(nowMs, fromMs)
       this.#limits.change(limits)
+      this.#joinedMs = Math.max(this.#joinedMs, fromMs)
       this.#parts.users?.setShare(share, this.#startedAt + fromMs, fromMs > 0)
       this.#parts.users?.iterations?.noteShare(share, fromMs > 0 || this.#second > 0)
     }
@@ -436,6 +455,7 @@ export class ThreadRun {
     this.#parts.vitals.tick(now)
     this.#parts.lane.tick(now)
     this.#parts.users?.tick(now)
+    this.#tellTime(now)
     this.#limits.lowerIfDue()
     this.#timer = this.#ended ? undefined : this.#timers.set(this.#housekeep, HOUSEKEEPING_MS)
     this.#pacer.wake()

@@ -3,12 +3,14 @@ import type { WireError } from '../../../shared/errors.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { LogSettings } from '../measure/log/request-log.ts'
+import type { TriedItems } from './tried-queues.ts'
 
 /** Steps with code are executed outside of a run by a thread of a restricted process. These are its messages. */
 
 export interface OnceCall {
   spec: TaskSpec
   allowedHosts: readonly string[]
+  items?: TriedItems | undefined
   /** Only for a setup or teardown, see `executeOnce`. Otherwise an iteration is tried. */
   stage?: {
     seed: number
@@ -38,6 +40,8 @@ export interface OnceCommand extends OnceThreadCommand {
 export interface ExecutedOnce extends TryResult {
   /** Those that the caller cannot find in the task. */
   secrets: string[]
+  /** Only for a tried iteration with queues: what they hold afterwards. Contains secrets. */
+  items?: TriedItems
   /** Only for a stage with code: what it passes on in the end, see `setup-variables.ts`. */
   values?: Record<string, string>
 }

@@ -24,8 +24,8 @@ export async function answerOnce(call: OnceCall, send: Send): Promise<void> {
   }
 }
 
-async function execute({ spec, allowedHosts, stage }: OnceCall, send: Send): Promise<ExecutedOnce> {
-  if (stage === undefined) return { ...(await tryOnce(spec, allowedHosts)), secrets: [] }
+async function execute({ spec, allowedHosts, stage, items }: OnceCall, send: Send): Promise<ExecutedOnce> {
+  if (stage === undefined) return { ...(await tryOnce(spec, allowedHosts, items)), secrets: [] }
   const { seed, requestLog: settings, summary, printsLog } = stage
   const logTo = settings && { settings, write: (lines: string) => send({ type: 'requests', lines }) }
   const piped = pipedLog(scrubberOf(spec), () => undefined)

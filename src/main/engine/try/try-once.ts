@@ -31,6 +31,7 @@ import type { LogTarget } from '../measure/log/request-log.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
 import { rowsPerIteration } from '../../../shared/task/workload/loop-rows.ts'
 import { countersIn, MAX_LOOP_LIMIT } from '../../../shared/task/workload/flow.ts'
+import type { TriedItems } from './tried-queues.ts'
 
 type Timings = TryResult['timings']
 
@@ -42,6 +43,8 @@ interface Values {
   /** The OAuth 2.0 access token; may be empty. */
   token: string
   data: ValueSources['data']
+  /** See `trySteps`. */
+  items?: TriedItems
 }
 
 /** The result of the iteration. */
@@ -59,13 +62,20 @@ interface Report {
  * The setup and the teardown are left to the caller, see `app/try-task.ts`. Code needs `once-process.ts`.
  * @param allowedHosts public hosts that redirects may lead to, in addition to those in the task.
  */
-export async function tryOnce(spec: TaskSpec, allowedHosts: readonly string[] = []): Promise<TryResult> {
+export async function tryOnce(
+  spec: TaskSpec,
+  allowedHosts: readonly string[] = [],
+  items: TriedItems = [],
+): Promise<Omit<ExecutedOnce, 'secrets'>> {
   const token = await tokenFor(spec)
   const data = cursorsOf(await openData(spec), 0)
-  return scrubTryResult(
-    await attempt(iterationSpec(spec), { token, data }, allowedHosts),
-    scrubberOf(spec, undefined, [token, ...secretsOfAllRounds(spec, data)]),
-  )
+  const result = await attempt(iterationSpec(spec), { token, data, items }, allowedHosts)
+  const secrets = [token, ...secretsOfAllRounds(spec, data), ...items.flatMap(([, item]) => item.secrets ?? [])]
+  const left = result.items?.map(([queue, item]): TriedItems[number] => [
+    queue,
+    { ...item, secrets: secrets.filter((secret) => secret !== '' && item.text.includes(secret)) },
+  ])
+  return { ...scrubTryResult(result, scrubberOf(spec, undefined, secrets)), ...(left && { items: left }) }
 }
 
 /**
@@ -111,7 +121,7 @@ async function tokenFor(spec: TaskSpec, logTo?: LogTarget): Promise<string> {
 
 async function attempt(
   given: TaskSpec,
-  { token, data }: Values,
+  { token, data, items }: Values,
   allowedHosts: readonly string[],
   watch?: IterationOptions['watch'],
   code?: CodeOfStage,
@@ -124,6 +134,7 @@ async function attempt(
       token,
       { mayReach, mayLoadFrom: mayLoadFor(given, allowedHosts), watch },
       code,
+      items,
     )
   const spec = await withDescriptor(given, token)
   const values = requestValues(spec, randomInt(2 ** 32), data)

@@ -24,6 +24,10 @@ import { withLists } from '../../../shared/task/workload/enabled-steps.ts'
 import { blocksIn, stepsIn } from '../../../shared/task/workload/flow.ts'
 import type { FlowProgram } from '../iteration/flow-program.ts'
 import { tracerOf } from '../transport/common/traceparent.ts'
+import { worksWithOthers } from '../../../shared/task/workload/with-others.ts'
+import { FlowWaits } from '../iteration/flow-waits.ts'
+import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
+import { TriedQueues, type TriedItems } from './tried-queues.ts'
 
 const TICK_MS = 20
 
@@ -33,6 +37,7 @@ type Path = Pick<TryResult, 'visits' | 'stoppedAfter'>
  * Executes one iteration without think times. If a run would execute only one of the steps (weighted order), all are
  * executed. A flow is followed as in the first iteration of a run, up to `MAX_STEPS` requests. The result is `ok` unless
  * a run would count the iteration as failed. Throws AppError `bad-input`.
+ * @param items what earlier tries have put into queues. Undefined for a setup or teardown, which has none.
  * @param stage for a setup or teardown with code, which may repeat its steps more often.
  */
 export async function trySteps(
@@ -41,6 +46,7 @@ export async function trySteps(
   token: string,
   guards: Pick<IterationOptions, 'mayReach' | 'mayLoadFrom' | 'watch'>,
   stage?: CodeOfStage,
+  items?: TriedItems,
 ): Promise<Omit<ExecutedOnce, 'secrets'>> {
   const lanes = await decideStepLanes(spec)
   const traced = { ...spec, ...(spec.flow && { flow: tracedFlow(spec.flow) }) }
@@ -60,6 +66,7 @@ export async function trySteps(
     const step = compiled.next(iteration)
     return step >= 0 && isStopped() ? -1 : step
   }
+  const queues = items && worksWithOthers(spec) ? new TriedQueues(items) : undefined
   const lane = await createIterationLane(
     { ...prepared, compiled: { ...compiled, next } },
     {
@@ -68,6 +75,7 @@ export async function trySteps(
       minBodyBytes: PAGE_BYTES,
       pausesUsers: true,
       sink,
+      waits: queues && triedWaits(spec, compiled, queues),
       code: code && (await (await loadCodeRuntime())(spec, { log: code.log, summary: stage?.summary, isStopped })),
     },
   )
@@ -78,8 +86,25 @@ export async function trySteps(
   })
   const { failed, loopFailure } = await over.promise
   const hasLeft = prepared.iterations.every((one) => !one.isLeaving || !one.failed)
-  const result = { lane: lanes.choice, ...lastResponse(steps), ok: !failed && hasLeft, steps, ...path }
+  const result = {
+    lane: lanes.choice,
+    ...lastResponse(steps),
+    ok: !failed && hasLeft,
+    steps,
+    ...path,
+    ...leftIn(queues),
+  }
   return { ...withLoopFailure(result, loopFailure), ...(stage && code && { values: valuesOf(spec, code.values) }) }
+}
+
+/** Nothing is counted, and the caller finds the secrets in the values. */
+function triedWaits(spec: TaskSpec, { program }: CompiledSteps, queues: TriedQueues): FlowWaits {
+  const unused = { scrub: (text: string) => text, secretsOf: () => [], count: () => {} }
+  return new FlowWaits({ spec, program, queues, timers: SYSTEM_TIMERS, ...unused })
+}
+
+function leftIn(queues: TriedQueues | undefined): Pick<ExecutedOnce, 'items' | 'emptyQueue'> {
+  return { ...(queues && { items: queues.items }), ...(queues?.empty !== undefined && { emptyQueue: queues.empty }) }
 }
 
 function optionsOfSteps(spec: TaskSpec): IterationOptions {

@@ -66,6 +66,7 @@ function pauseOf(element: PlanElement, values: PlanValues, notes: ImportNotes): 
     case 'PoissonRandomTimer':
       return sumOfPauses([{ minMs: delay, maxMs: longest }, pauseWith(range, range)])
   }
-  if (/Timer$/.test(type) && !RATE_TIMERS.test(type) && !isScript(element)) notes.skip(element.place, 'unsupported')
+  if (/Timer$/.test(type) && !RATE_TIMERS.test(type) && !isScript(element))
+    notes.skip(element.place, type === 'SyncTimer' ? 'sync-timer' : 'unsupported')
   return { minMs: 0, maxMs: 0 }
 }

@@ -58,7 +58,7 @@ export function liveViewOf(
     elapsedMs: elapsedOf(state, now),
     lane: laneOfRun(state.participants),
     ...verdict,
-    ...resultsSoFar(aggregate),
+    ...resultsSoFar(aggregate, state.run.scenarioOf !== undefined),
     pending,
     events: latestEvents(events).events,
     nodes,

@@ -316,6 +316,7 @@ async function drop(event: DragEvent): Promise<void> {
           :tree="tree"
           :tried="trying ? undefined : triedRows"
           :stopped-after="shownAttempt?.result?.stoppedAfter"
+          :empty-queue="shownAttempt?.result?.emptyQueue"
           @jump="jumpTo"
         >
           <RequestPage

@@ -22,6 +22,7 @@ const props = defineProps<{
   tree: TreeState
   tried?: ReadonlyMap<FlowNode, TriedRow> | undefined
   stoppedAfter?: number | undefined
+  emptyQueue?: string | undefined
 }>()
 const emit = defineEmits<{ jump: [path: string] }>()
 const { t, sentenceText } = useText()
@@ -66,6 +67,9 @@ function backToTree(event: KeyboardEvent): void {
     >
       <p v-if="stoppedAfter" class="stopped warn" role="status">
         {{ sentenceText(msg('flow.tryStopped', { count: stoppedAfter })) }}
+      </p>
+      <p v-if="emptyQueue" class="stopped warn" role="status">
+        {{ sentenceText(msg('queue.tryEmpty', { queue: emptyQueue })) }}
       </p>
       <p v-if="login && draft.visit" class="offer">
         <span class="dim">{{ t('login.repeated') }}</span>

@@ -24,6 +24,14 @@ export const treeText = {
   'tree.set': { en: 'Set value', 'zh-CN': '设置值' },
   'tree.count': { en: 'Counter', 'zh-CN': '计数器' },
   'tree.includePauses': { en: 'Measure from start to end, with pauses', 'zh-CN': '从开始到结束计时，包含停顿' },
+  'tree.pauseUntil': { en: 'Pause until', 'zh-CN': '暂停到' },
+  'tree.put': { en: 'Put into queue', 'zh-CN': '放入队列' },
+  'tree.take': { en: 'Take from queue', 'zh-CN': '从队列取值' },
+  'tree.queue': { en: 'Queue', 'zh-CN': '队列' },
+  'tree.takenAs': { en: 'Name of the value', 'zh-CN': '值的名称' },
+  'tree.wait': { en: 'Give up after', 'zh-CN': '等待多久后放弃' },
+  'tree.moment': { en: 'Time since the start of the run', 'zh-CN': '距运行开始的时间' },
+  'tree.every': { en: 'Then every (optional)', 'zh-CN': '之后每隔（可选）' },
   'tree.pauseLength': { en: 'Duration', 'zh-CN': '时长' },
   'tree.from': { en: 'First number', 'zh-CN': '起始值' },
   'tree.by': { en: 'Increment', 'zh-CN': '增量' },
@@ -43,6 +51,18 @@ export const treeText = {
   'tree.about.count': {
     en: 'Gives the next number each time that it is reached.',
     'zh-CN': '每次执行到这里时给出下一个数字。',
+  },
+  'tree.about.pauseUntil': {
+    en: 'All users continue at the same moment, on all machines. Those who come too late are counted.',
+    'zh-CN': '所有机器上的用户在同一时刻继续。迟到的用户会被计数。',
+  },
+  'tree.about.put': {
+    en: 'Passes a value to another user on the same machine, also in another scenario.',
+    'zh-CN': '把一个值传给同一台机器上的另一个用户，也可以是其他场景的用户。',
+  },
+  'tree.about.take': {
+    en: 'Takes the oldest value; no other user gets it. A user who gives up skips the rest of its iteration.',
+    'zh-CN': '取出最早的值，其他用户不会再得到它。放弃的用户会跳过本次迭代的其余部分。',
   },
   'tree.about.scenario': {
     en: 'Scenarios run at the same time. Each has its own load and thresholds.',

@@ -39,6 +39,26 @@ export const flow = {
   'pause.lacksValue': 'the pause {pause} has no length, because a value is missing',
   'pause.tooLong': 'the pause {pause} is {value}, which is longer than 10 minutes',
   'pause.noDuration': 'the pause {pause} is {value}, which is no duration',
+  'queue.lacksValue': 'nothing was put into the queue {queue}, because a value is missing',
+  'queue.neverFilled': 'Users take from the queue "{queue}", but nothing in this run puts into it. They will give up.',
+  'queue.neverTaken': 'Users put into the queue "{queue}", but nothing in this run takes from it.',
+  'queue.tryEmpty':
+    'The queue "{queue}" was empty, so the user gave up. Try the whole task, with the part that fills the queue.',
+  'queue.noGivers':
+    'The users on {nodes} waited for the queue "{queue}", but none there put into it. Each machine has its own queues: use more users who put, or fewer machines.',
+  'queue.noTakers':
+    'The users on {nodes} put values into the queue "{queue}" ({n}), but none there took from it. Each machine has its own queues: use more users who take, or fewer machines.',
+  'queue.lost': 'Values of the queue "{queue}" were lost when {nodes} left the run: about {n}.',
+  'queue.stayedEmpty': 'Users waited for the queue "{queue}", but no value was put into it.',
+  'queue.givenUp':
+    'Users gave up {n} of {tries} times, because the queue "{queue}" was empty. They sent less load than planned.',
+  'queue.full': 'The queue "{queue}" was full, so {n} of {tries} values were dropped.',
+  'moment.afterEnd': 'Users pause until {at}, but their load ends at {end}. What follows the pause is never sent.',
+  'moment.notMeasured':
+    'Users pause until {at} of the run, but their results begin at {start}, after startAfter and the warm-up.',
+  'moment.late': 'Users came too late for pauseUntil {n} of {all} times, so fewer acted at once than planned.',
+  'moment.inSearch': 'A capacity search needs a steady load, but pauseUntil makes all users act at once.',
+  'moment.disable': 'Disable that pause for the search.',
   'loop.empty': 'The flow sent no request, because its loops had nothing to repeat',
   'loop.sendsNothing': 'The loops of the flow keep repeating without sending a request',
   'loop.listInvalid': '{value} is not an extracted value.',

@@ -3,12 +3,14 @@ import type { Text } from '../../messages/message.ts'
 import type { Sample } from '../sample.ts'
 import type { Ledger } from '../summary.ts'
 import { addCounts, noCounts, type Counts } from './tally-total.ts'
+import { mergeQueues, type QueueCounts } from '../queue-counts.ts'
 
 /** Results of one node in a run. Plain data. */
 export interface NodeTotal {
   counts: Counts
   /** Missing without a warm-up. */
   warmupRequests?: number
+  queues?: QueueCounts[]
   /** Number of seconds for which samples have arrived. */
   seconds: number
   /** Sum of the CPU usage of its busiest thread over these seconds, in % of a core. */
@@ -30,6 +32,7 @@ export function newNodeTotal(): NodeTotal {
 export function addSample(node: NodeTotal, { tally, warmup, vitals, last }: Sample): void {
   addCounts(node.counts, tally)
   if (warmup !== null) node.warmupRequests = (node.warmupRequests ?? 0) + warmup.requests
+  if (tally.queues !== undefined) node.queues = mergeQueues(node.queues, tally.queues)
   const { carriedOver } = tally
   if (carriedOver !== undefined) addCounts(node.counts, { ...noCounts(), ...carriedOver, planned: carriedOver.started })
   node.seconds++

@@ -8,6 +8,7 @@ import { stepAt } from '../counting/step-total.ts'
 import { addCounts, TallyTotal } from '../counting/tally-total.ts'
 import type { TimedCheck } from '../counting/without-delay.ts'
 import { causeKey, type HealthRange } from '../health-ranges.ts'
+import { mergeQueues } from '../queue-counts.ts'
 
 /** The combined measurements of all scenarios, in the same form as those of a single run. */
 export interface MergedTotal {
@@ -127,6 +128,7 @@ function addNode(to: NodeTotal, node: NodeTotal): void {
   const { counts, warmupRequests, seconds, cpuSum, loopLagMs, gap, ended, lostAtMs } = node
   addCounts(to.counts, counts)
   if (warmupRequests !== undefined) to.warmupRequests = (to.warmupRequests ?? 0) + warmupRequests
+  if (node.queues !== undefined) to.queues = mergeQueues(to.queues, node.queues)
   to.seconds += seconds
   to.cpuSum += cpuSum
   to.loopLagMs = Math.max(to.loopLagMs, loopLagMs)

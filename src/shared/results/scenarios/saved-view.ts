@@ -30,7 +30,7 @@ function viewOfOne(run: Run, { load, lane, nodes, events }: RunState, aggregate:
     elapsedMs: aggregate.atMs,
     lane: { lane, reason: '' },
     ...judgeLive(aggregate, { nodes, events }, 0),
-    ...resultsSoFar(aggregate),
+    ...resultsSoFar(aggregate, run.scenarioOf !== undefined),
     pending: null,
     events,
     nodes: nodes.map((node) => ({ ...node, phase: 'run', lostAtMs: null })),

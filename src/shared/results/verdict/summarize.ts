@@ -31,6 +31,8 @@ import { withSharedRows } from './user-warnings.ts'
 import { absenceNotes } from './absence-notes.ts'
 import { mainRequest } from '../../task/workload/main-request.ts'
 import { rareCounts, type RareCounts } from '../rare-counts.ts'
+import { withLeft } from '../queue-counts.ts'
+import { queueWarnings } from './queue-warnings.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
@@ -104,6 +106,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
       failed: ledger.failed,
       perSecond: requestRate,
       ...rare,
+      ...(run.scenarioOf === undefined && aggregate.load.isSteady !== true && withLeft(rare)),
     },
     unanswered: aggregate.unanswered,
     rate: { target: targetRate, achieved: achievedRate, ...(shownPer && { shownPer }) },
@@ -203,6 +206,7 @@ export function judgeLive(aggregate: MeasuredRun, meta: LiveMeta, queued: number
 /** The figures that the view of an active run shows. */
 export function resultsSoFar(
   aggregate: MeasuredRun,
+  isScenario = false,
 ): Pick<
   RunView,
   | 'thresholds'
@@ -231,6 +235,7 @@ export function resultsSoFar(
     checks: aggregate.checks(),
     steps: stepsOf(aggregate),
     ...rareCounts(aggregate.sent()),
+    ...(!isScenario && withLeft(aggregate.sent())),
     ...metricsOf(aggregate),
     ...aggregate.measured().total.tracing.result(),
     ...monitoringOf(aggregate),
@@ -258,6 +263,7 @@ function judge(
     warnings: [
       ...warningsOn({ spec: run.spec, cause, evidence, results, stoppedAtMs, isScenario }),
       ...absent.warnings,
+      ...(isScenario || status === 'failed' ? [] : queueWarnings(results)),
       ...ofMonitors.map((problem) => warning('monitor', problem)),
     ],
     remarks: [...(delay === null ? [] : [texts({ text: delay })]), ...absent.remarks],
@@ -385,6 +391,7 @@ function nodesOf(aggregate: MeasuredRun, { nodes }: SummaryMeta): Summary['nodes
       completed,
       requests,
       ...(node?.warmupRequests ? { warmupRequests: node.warmupRequests } : {}),
+      ...(node?.queues && { queues: node.queues }),
       cpuPercent: node === undefined || node.seconds === 0 ? 0 : significant(node.cpuSum / node.seconds),
       loopLagMsP99: significant(node?.loopLagMs ?? 0),
       lostAtMs: node?.lostAtMs ?? null,

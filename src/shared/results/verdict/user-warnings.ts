@@ -39,6 +39,13 @@ export function unstartedUsers({ spec, results: { requests } }: Ended): Message 
   return msg(isByTotal ? 'users.iterationsUsedUp' : 'users.rowsUsedUp', users)
 }
 
+export function lateForMoment({ spec, results: { requests } }: Ended): Message | null {
+  const { lateUsers = 0, punctualUsers = 0 } = requests
+  const all = lateUsers + punctualUsers
+  if (spec.scenarios !== undefined || lateUsers <= SIGNIFICANT_SHARE * all) return null
+  return msg('moment.late', { n: count(lateUsers), all: count(all) })
+}
+
 export function restartedUsers({ spec, results: { requests } }: Ended): Message | null {
   if (spec.scenarios !== undefined || requests.restartedUsers === undefined) return null
   return msg('users.restarted', { n: count(requests.restartedUsers) })

@@ -22,6 +22,7 @@ import { failedShare } from '../failed-requests.ts'
 import {
   failedLogouts,
   heldUsers,
+  lateForMoment,
   raisedByFailures,
   refusedRefreshes,
   restartedUsers,
@@ -54,6 +55,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['only-redirects', onlyRedirects],
   ['rate-not-reached', rateNotReached],
   ['pacing-missed', missedPacing],
+  ['users-late', lateForMoment],
   ['users-held-back', heldUsers],
   ['users-not-started', unstartedUsers],
   ['users-restarted', restartedUsers],

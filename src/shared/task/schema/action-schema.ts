@@ -1,27 +1,51 @@
+import { formatDuration, parseDuration } from '../../duration.ts'
 import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { msg } from '../../messages/en/task.ts'
 import { show } from '../../suggest.ts'
 import type { Counter, FlowAction } from '../flow-action.ts'
+import { MAX_THINK_MS } from '../workload/steps.ts'
 import { isVariableName } from './names-schema.ts'
 import { readThinkTime } from './step-schema.ts'
 import type { Refuse } from './task-fields.ts'
 
-/** Reads the parts of a flow that pause, set a value or count. */
+/** Reads the parts of a flow that contain no steps. */
 
 const MAX_DIGITS = 30
-const EXAMPLES = { set: "{ set: id, value: '{{uuid}}' }", count: '{ count: page, from: 1, by: 1, to: 20 }' }
+const DAY_MS = 86_400_000
+const EXAMPLES = {
+  set: "{ set: id, value: '{{uuid}}' }",
+  count: '{ count: page, from: 1, by: 1, to: 20 }',
+  put: "{ put: orders, value: '{{step.id}}' }",
+  take: '{ take: orders, as: id, wait: 10s }',
+  pauseUntil: '{ pauseUntil: 30s, every: 1m }',
+}
+const QUEUE = { type: 'string', description: 'The name of the queue. Each machine has its own.' }
+const VALUE = { type: ['string', 'number', 'boolean'], description: 'A text with variables.' }
+const time = (description: string): object => ({ type: ['string', 'number'], description })
 const NAME = { type: 'string', description: 'Later steps and iterations of the user read the value as {{step.NAME}}.' }
 const whole = (description: string): object => ({ type: ['integer', 'string'], description })
 
 /** The JSON Schemas of the fields of each kind. */
-export const ACTION_FIELDS: Record<'pause' | 'set' | 'count', Record<string, object>> = {
+export const ACTION_FIELDS: Record<'pause' | keyof typeof EXAMPLES, Record<string, object>> = {
   pause: {
     pause: {
       type: ['string', 'number'],
       description: '500ms, or 1s-3s for a random length. It can contain variables.',
     },
   },
-  set: { set: NAME, value: { type: ['string', 'number', 'boolean'], description: 'A text with variables.' } },
+  set: { set: NAME, value: VALUE },
+  put: { put: QUEUE, value: VALUE },
+  take: {
+    take: QUEUE,
+    as: NAME,
+    wait: time(
+      'If no value comes in this time, the user gives up the rest of its iteration. Default 10s, at most 10m.',
+    ),
+  },
+  pauseUntil: {
+    pauseUntil: time('The time since the start of the run, including its warm-up.'),
+    every: time('Further moments follow at this interval. Users wait for the next one.'),
+  },
   count: {
     count: NAME,
     from: whole('The first number. Default 1.'),
@@ -53,13 +77,29 @@ export function readAction(
     const hint = msg('hint.writePlain', { text: EXAMPLES[kind] })
     refuse(flowMsg('action.invalid', { field, value: show(block[field]) }), hint, [...path, field])
   }
+  const duration = (field: string, leastMs: number, mostMs: number): string => {
+    const written = block[field]
+    const ms = typeof written === 'string' || typeof written === 'number' ? parseDuration(written) : null
+    check(field, ms !== null && ms >= leastMs && ms <= mostMs)
+    return formatDuration(ms ?? 0)
+  }
+  if (kind === 'pauseUntil')
+    return {
+      pauseUntil: duration(kind, 1, DAY_MS),
+      ...(block['every'] !== undefined && { every: duration('every', 1, DAY_MS) }),
+    }
   const name = typeof block[kind] === 'string' ? block[kind].trim() : ''
   check(kind, isVariableName(name))
   if (kind === 'count') return readCounter(name, block, check)
+  if (kind === 'take') {
+    const as = typeof block['as'] === 'string' ? block['as'].trim() : ''
+    check('as', isVariableName(as))
+    return { take: name, as, ...(block['wait'] !== undefined && { wait: duration('wait', 0, MAX_THINK_MS) }) }
+  }
   const { value } = block
   const isText = typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
   check('value', isText)
-  return { set: name, value: isText ? String(value) : '' }
+  return { ...(kind === 'put' ? { put: name } : { set: name }), value: isText ? String(value) : '' }
 }
 
 function readCounter(

@@ -34,6 +34,9 @@ const BLOCKS = {
   pause: Object.keys(ACTION_FIELDS.pause),
   set: Object.keys(ACTION_FIELDS.set),
   count: Object.keys(ACTION_FIELDS.count),
+  put: Object.keys(ACTION_FIELDS.put),
+  take: Object.keys(ACTION_FIELDS.take),
+  pauseUntil: Object.keys(ACTION_FIELDS.pauseUntil),
 } as const
 const KINDS = Object.keys(BLOCKS) as (keyof typeof BLOCKS)[]
 
@@ -66,6 +69,16 @@ const FIELD_SCHEMAS = {
     description: 'Names of data files. Each round takes a new row of them.',
   },
 }
+
+/** The description, the required fields and all fields of each part without steps. */
+const ACTIONS: Parameters<typeof objectSchema>[] = [
+  ['Waits.', ['pause'], ACTION_FIELDS.pause],
+  ['Waits until a time of the run, so that all users act at once.', ['pauseUntil'], ACTION_FIELDS.pauseUntil],
+  ['Sets a value of the virtual user.', ['set', 'value'], ACTION_FIELDS.set],
+  ['Sets a value to its next number.', ['count'], ACTION_FIELDS.count],
+  ['Puts a value into a queue, for another user.', ['put', 'value'], ACTION_FIELDS.put],
+  ['Takes the oldest value of a queue.', ['take', 'as'], ACTION_FIELDS.take],
+]
 
 export const flowField = field(readFlow, {
   type: 'array',
@@ -152,6 +165,9 @@ function readBlock(block: Record<string, unknown>, path: Path, refuse: Refuse): 
     case 'pause':
     case 'set':
     case 'count':
+    case 'put':
+    case 'take':
+    case 'pauseUntil':
       return readAction(kind, block, path, refuse)
     case 'parallel':
       return { parallel: readNames(block['parallel'], [...path, 'parallel'], refuse) ?? [] }
@@ -305,9 +321,7 @@ function partSchema(levels: number): Record<string, unknown> {
       block('Sends the requests of several steps at once, and continues when all are done.', ['parallel'], {
         parallel: { type: 'array', minItems: 1, items: name, description: 'Steps that are sent at once.' },
       }),
-      block('Waits.', ['pause'], ACTION_FIELDS.pause),
-      block('Sets a value of the virtual user.', ['set', 'value'], ACTION_FIELDS.set),
-      block('Sets a value to its next number.', ['count'], ACTION_FIELDS.count),
+      ...ACTIONS.map((action) => block(...action)),
       block('Executes one of several lists, chosen by weight.', ['choose'], {
         choose: {
           type: 'array',

@@ -53,13 +53,17 @@ export function listsIn(block: FlowBlock): FlowPart[][] {
   return 'if' in block ? [block.do, block.else ?? []] : [block.do]
 }
 
+const ACTIONS = ['pause', 'pauseUntil', 'set', 'count', 'put', 'take']
+
 export function isAction(block: FlowBlock): block is FlowAction {
-  return 'pause' in block || 'set' in block || 'count' in block
+  return ACTIONS.some((kind) => kind in block)
 }
 
-/** The names of the values that a flow sets or counts. Virtual users keep them from one iteration to the next. */
+/** The names of the values that a flow sets, counts or takes. Virtual users keep them from one iteration to the next. */
 export function assignedValues(parts?: readonly FlowPart[]): string[] {
-  return blocksIn(parts).flatMap((block) => ('set' in block ? [block.set] : 'count' in block ? [block.count] : []))
+  return blocksIn(parts).flatMap((block) =>
+    'set' in block ? block.set : 'count' in block ? block.count : 'take' in block ? block.as : [],
+  )
 }
 
 export function countersIn(parts?: readonly FlowPart[]): Counter[] {

@@ -9,6 +9,7 @@ import { sumOfFlow } from './flow.ts'
 import { isClosed, totalIterations } from '../load/load.ts'
 import { scenarioOptions, type ScriptSpec } from '../script.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
+import { longestWaitsMs } from './with-others.ts'
 
 /** Longest allowed pause, ms. */
 export const MAX_THINK_MS = 600_000
@@ -147,7 +148,7 @@ export function iterationSpec(spec: TaskSpec): TaskSpec {
 
 /** Longest total pause within one iteration, ms. */
 export function longestThinkMs(spec: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>): number {
-  return highestSum(spec, longestPauseMs) + longestFlowPausesMs(spec.flow)
+  return highestSum(spec, longestPauseMs) + longestFlowPausesMs(spec.flow) + longestWaitsMs(spec.flow)
 }
 
 /** The defaults of k6 for `gracefulStop` and `maxDuration`. */
@@ -166,7 +167,7 @@ export function longestIterationMs(spec: TaskSpec): number {
   // Allows one request time each for the page, for its files, and for the files that those load.
   const stepMs = ({ embedded }: StepSpec): number => (embedded === undefined ? 1 : 3) * requestMs
   const ofSteps = highestSum(spec, (step) => stepMs(step) + longestPauseMs(step)) + longestFlowPausesMs(spec.flow)
-  return ofSteps + (hasStepCode(spec) ? GRACEFUL_STOP_MS + longestCountedMs(spec.load) : 0)
+  return ofSteps + longestWaitsMs(spec.flow) + (hasStepCode(spec) ? GRACEFUL_STOP_MS + longestCountedMs(spec.load) : 0)
 }
 
 /** As in k6: a fixed number of iterations must end within `maxDuration`, and `gracefulStop` is added to any load. */

@@ -73,7 +73,7 @@ export function variablesUsed(
       ...Object.values(headers)
         .flat()
         .map((text) => ({ text })),
-      ...blocksIn(flow).flatMap((block) => ('set' in block ? [{ text: block.value }] : [])),
+      ...blocksIn(flow).flatMap((block) => ('value' in block ? [{ text: block.value }] : [])),
       ...variablePauses({ steps, flow }).map((text) => ({ text })),
     ])
     .flatMap(({ text }): Variable[] => variablesOf(text))
@@ -218,7 +218,7 @@ function actionProblems(spec: TaskSpec, known: KnownNames): Problem[] {
   const { flow = [], steps = [], data = {} } = spec
   return actionsIn(flow, steps, codeValues(spec)).flatMap(({ action, path, values }) => {
     const names = { ...known, step: [...values.always], maybe: [...values.sometimes] }
-    if ('set' in action) return problemsOf([{ path: `${path}.value`, text: action.value }], names)
+    if ('value' in action) return problemsOf([{ path: `${path}.value`, text: action.value }], names)
     if ('pause' in action) return problemsOf([{ path: `${path}.pause`, text: action.pause }], names)
     if (!('count' in action) || action.rowOf === undefined) return []
     const { rowOf: name, count } = action

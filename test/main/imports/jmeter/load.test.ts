@@ -58,8 +58,8 @@ describe('the load of a thread group', () => {
       expect(spec.load).toEqual({ connections: 50, iterationsPerUser: 1 })
       expect(skipped).toEqual([])
     }
-    expect(skippedOf(await together({ users: 50, ramp: 10 }, 5))).toEqual({ 'Users / SyncTimer': 'unsupported' })
-    expect(skippedOf(await together({ users: 50, loops: 2 }, 0))).toEqual({ 'Users / SyncTimer': 'unsupported' })
+    expect(skippedOf(await together({ users: 50, ramp: 10 }, 5))).toEqual({ 'Users / SyncTimer': 'sync-timer' })
+    expect(skippedOf(await together({ users: 50, loops: 2 }, 0))).toEqual({ 'Users / SyncTimer': 'sync-timer' })
   })
 
   it('gets an end if the plan has none', async () => {

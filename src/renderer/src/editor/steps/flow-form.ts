@@ -1,4 +1,5 @@
 import type { FlowBlock, FlowPart } from '../../../../shared/task/task.ts'
+import { isAction } from '../../../../shared/task/workload/flow.ts'
 import { filled } from '../fields/filled.ts'
 import { conditionForm, conditionText, type ConditionForm } from './condition-form.ts'
 
@@ -7,7 +8,7 @@ import { conditionForm, conditionText, type ConditionForm } from './condition-fo
 export const SECTIONS = ['setup', 'user', 'refresh', 'iterations', 'leave', 'teardown'] as const
 export const BLOCKS = ['transaction', 'repeat', 'if', 'until', 'while', 'forEach', 'choose', 'parallel'] as const
 /** Blocks without children. */
-export const ACTIONS = ['pause', 'set', 'count'] as const
+export const ACTIONS = ['pause', 'pauseUntil', 'set', 'count', 'put', 'take'] as const
 export type Section = (typeof SECTIONS)[number]
 export type BlockKind = (typeof BLOCKS | typeof ACTIONS)[number]
 /** `else` is the last child of its `if`. The children of `choose` are of the kind `choice`. */
@@ -31,7 +32,7 @@ export interface FlowNode {
   /** Only for blocks. A step is disabled in all its places. */
   disabled: boolean
   children: FlowNode[]
-  /** The other fields of `set` and `count`, as typed. */
+  /** The other fields of a block without children, as typed. */
   settings?: Record<string, string>
 }
 
@@ -78,6 +79,11 @@ export function stepsOf(nodes: readonly FlowNode[]): number[] {
   return [...new Set(nodesIn(nodes).flatMap(({ kind, step }) => (kind === 'step' ? [step] : [])))]
 }
 
+/** The name of the value that a node sets, counts or takes; otherwise empty. */
+export function assignedBy({ kind, value, settings }: FlowNode): string {
+  return kind === 'set' || kind === 'count' ? value : kind === 'take' ? (settings?.['as'] ?? '') : ''
+}
+
 export function transactionNames(flow: FlowForm): string[] {
   return [...new Set(allNodes(flow).flatMap(({ kind, value }) => (kind === 'transaction' ? [value] : [])))]
 }
@@ -109,11 +115,11 @@ function nodesOf(parts: readonly FlowPart[], indexes: ReadonlyMap<string, number
 
 function blockNode(block: FlowBlock, convert: (list: FlowPart[]) => FlowNode[]): FlowNode {
   if ('pause' in block) return flowNode('pause', { value: block.pause })
-  if ('set' in block) return flowNode('set', { value: block.set, settings: { value: block.value } })
-  if ('count' in block) {
-    const { count, disabled: _, ...others } = block
-    const settings = Object.fromEntries(Object.entries(others).map(([name, value]) => [name, String(value)]))
-    return flowNode('count', { value: count, settings })
+  if (isAction(block)) {
+    const kind = ACTIONS.find((one) => one in block)!
+    const texts = Object.entries(block).map(([name, value]): [string, string] => [name, String(value)])
+    const { [kind]: value = '', disabled: _, ...settings } = Object.fromEntries(texts)
+    return flowNode(kind, { value, settings })
   }
   if ('parallel' in block) return flowNode('parallel', { children: convert(block.parallel) })
   if ('choose' in block)
@@ -160,7 +166,7 @@ export function stepName(steps: readonly { name: string }[], index: number): str
 function blockInput(node: FlowNode, listOf: (node: FlowNode) => unknown[]): object {
   const { kind, value, condition, as, limit, children } = node
   const { shared, ...settings } = node.settings ?? {}
-  if (kind === 'set') return { set: value, value: settings['value'] ?? '' }
+  if (kind === 'set' || kind === 'put') return { [kind]: value, value: settings['value'] ?? '' }
   if (isActionKind(kind)) return { [kind]: value, ...filled(settings), ...(shared === 'true' && { shared: true }) }
   if (kind === 'parallel' || kind === 'choose') return { [kind]: listOf(node) }
   if (kind === 'choice') return { ...filled({ weight: value }), do: listOf(node) }

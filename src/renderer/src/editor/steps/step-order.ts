@@ -1,6 +1,7 @@
 import { freeName } from '../fields/free-name.ts'
 import {
   allNodes,
+  assignedBy,
   flowNode,
   nodesIn,
   numberNodes,
@@ -123,7 +124,7 @@ export function namesKnownAt({ flow, steps, stepwise, stepOrder }: StepsForm, at
   })
   const names = [
     ...known.flatMap(({ extract }) => extract.map((row) => usedName(row, extract))),
-    ...nodes.flatMap(({ kind, value }) => (!isTeardown && (kind === 'set' || kind === 'count') ? [value] : [])),
+    ...(isTeardown ? [] : nodes.map(assignedBy)),
     ...loops.map((loop) => (loop === at ? '' : loop.as)),
   ]
   return [...new Set(names)].filter((name) => name !== '')

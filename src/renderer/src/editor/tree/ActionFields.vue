@@ -1,18 +1,36 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { DEFAULT_WAIT } from '../../../../shared/task/workload/with-others.ts'
 import SwitchField from '../../components/SwitchField.vue'
 import { useText } from '../../locales/use-text.ts'
 import TextField from '../fields/TextField.vue'
+import { assignedBy } from '../steps/flow-form.ts'
 import type { TreeRow } from './tree-rows.ts'
 
-/** The fields of a pause, a value that is set, or a counter. */
+/** For each kind: the label of its first field, and its other fields. */
+const KINDS = {
+  pause: ['tree.pauseLength', []],
+  pauseUntil: ['tree.moment', ['every']],
+  set: ['steps.name', ['value']],
+  count: ['steps.name', ['from', 'by', 'to', 'digits', 'rowOf']],
+  put: ['tree.queue', ['value']],
+  take: ['tree.queue', ['as', 'wait']],
+} as const
+const PLACEHOLDERS: Record<string, string> = {
+  pause: '1s-3s',
+  pauseUntil: '30s',
+  from: '1',
+  by: '1',
+  wait: DEFAULT_WAIT,
+}
+
+/** The fields of a block without children. */
 const props = defineProps<{ row: TreeRow }>()
 const { t } = useText()
 const node = computed(() => props.row.node)
-const variable = computed(() => `{{step.${node.value.value}}}`)
-const fields = computed(() =>
-  props.row.kind === 'set' ? (['value'] as const) : (['from', 'by', 'to', 'digits', 'rowOf'] as const),
-)
+const assigned = computed(() => assignedBy(node.value))
+const variable = computed(() => `{{step.${assigned.value}}}`)
+const form = computed(() => KINDS[props.row.kind as keyof typeof KINDS])
 
 function change(field: string, text: string): void {
   node.value.settings = { ...node.value.settings, [field]: text }
@@ -21,37 +39,34 @@ function change(field: string, text: string): void {
 
 <template>
   <TextField
-    v-if="row.kind === 'pause'"
     v-model="node.value"
     bare
-    :path="`${row.path}.pause`"
-    :label="t('tree.pauseLength')"
-    placeholder="1s-3s"
+    :mono="!row.kind.startsWith('pause')"
+    :path="`${row.path}.${row.kind}`"
+    :label="t(form[0])"
+    :placeholder="PLACEHOLDERS[row.kind] ?? ''"
   />
-  <template v-else>
-    <TextField v-model="node.value" bare mono :path="`${row.path}.${row.kind}`" :label="t('steps.name')" />
-    <TextField
-      v-for="field in fields"
-      :key="field"
-      bare
-      :class="{ whole: field === 'value' }"
-      :mono="field === 'value'"
-      :variables="field === 'value'"
-      :model-value="node.settings?.[field] ?? ''"
-      :path="`${row.path}.${field}`"
-      :label="t(`tree.${field}`)"
-      :placeholder="field === 'from' || field === 'by' ? '1' : ''"
-      @update:model-value="change(field, $event)"
-    />
-    <SwitchField
-      v-if="row.kind === 'count'"
-      class="whole switch"
-      :model-value="node.settings?.['shared'] === 'true'"
-      :label="t('tree.shared')"
-      @update:model-value="change('shared', String($event))"
-    />
-    <p class="whole dim">{{ t('tree.useValue', { name: variable }) }}</p>
-  </template>
+  <TextField
+    v-for="field in form[1]"
+    :key="field"
+    bare
+    :class="{ whole: field === 'value' }"
+    :mono="field === 'value' || field === 'as'"
+    :variables="field === 'value'"
+    :model-value="node.settings?.[field] ?? ''"
+    :path="`${row.path}.${field}`"
+    :label="t(field === 'as' ? 'tree.takenAs' : `tree.${field}`)"
+    :placeholder="PLACEHOLDERS[field] ?? ''"
+    @update:model-value="change(field, $event)"
+  />
+  <SwitchField
+    v-if="row.kind === 'count'"
+    class="whole switch"
+    :model-value="node.settings?.['shared'] === 'true'"
+    :label="t('tree.shared')"
+    @update:model-value="change('shared', String($event))"
+  />
+  <p v-if="assigned" class="whole dim">{{ t('tree.useValue', { name: variable }) }}</p>
 </template>
 
 <style scoped>

@@ -68,6 +68,8 @@ export function canWrap(range: NodeRange, kind: BlockKind): boolean {
   return fits(range, [kind]) && range.nodes.every((node) => canHold(kind === 'choose' ? 'choice' : kind, node.kind))
 }
 
+const FIRST_VALUES = { pause: '1s', pauseUntil: '30s', set: 'value', count: 'number', put: 'items', take: 'items' }
+
 /** Puts nodes into a new block. Without nodes, adds an empty one. */
 export function wrap(range: NodeRange, kind: BlockKind): FlowNode[] {
   const { form, parent, index, nodes } = range
@@ -78,7 +80,9 @@ export function wrap(range: NodeRange, kind: BlockKind): FlowNode[] {
   const latest = namesKnownAt(form, block).at(-1)
   const subject = latest === undefined ? '' : `step.${latest}`
   if (kind === 'transaction') block.value = freeName('transaction 1', namesIn(form))
-  if (isActionKind(kind)) block.value = { pause: '1s', set: 'value', count: 'number' }[kind]
+  if (isActionKind(kind)) block.value = FIRST_VALUES[kind]
+  if (kind === 'put') block.settings = { value: subject && `{{${subject}}}` }
+  if (kind === 'take') block.settings = { as: 'item' }
   if (kind === 'repeat') block.value = '2'
   if (kind === 'forEach') Object.assign(block, { value: subject, as: 'item' })
   if (kind === 'if' || kind === 'until' || kind === 'while') block.condition = { subject, operator: '==', value: '' }

@@ -1,0 +1,110 @@
+import type { TaskSpec } from '../../../shared/task/task.ts'
+import { endsByTime, queueUses } from '../../../shared/task/workload/with-others.ts'
+import type { QueueItem, Queues } from '../queues/queue-messages.ts'
+import type { Scrub } from '../request/scrubber.ts'
+import type { RunTime } from '../schedule/run-time.ts'
+import { CodeSecrets } from './code-secrets.ts'
+import { WAITING } from './flow-instructions.ts'
+import type { FlowProgram } from './flow-program.ts'
+import type { Iteration } from './iteration.ts'
+import { Moments, type MomentParts } from './moments.ts'
+import type { VirtualUser } from './virtual-user.ts'
+
+/** Between the fields of a value, which its taker may use one by one. */
+const SEPARATORS = /[",&]/
+
+/** What waiting iterations need of their lane. */
+export interface WaitingLane {
+  users: { readonly hasMoved: boolean; isMoved(user: VirtualUser): boolean }
+  /** Continues the flow. @param dueAt when its next step is due. @param givesUp ends the iteration instead. */
+  goOn(iteration: Iteration, dueAt: number, givesUp: boolean): void
+}
+
+export interface FlowWaitParts extends Pick<MomentParts, 'timers' | 'count'> {
+  spec: TaskSpec
+  program: FlowProgram | undefined
+  queues: Queues
+  /** Removes the secrets of the task. `secretsOf` returns those of an iteration. */
+  scrub: Scrub
+  secretsOf: (iteration: Iteration) => readonly string[]
+}
+
+/**
+ * Executes `put`, `take` and `pauseUntil` for the users of a thread, and the queue functions of their code. A wait ends
+ * with the load, and when its user moves elsewhere, because it would otherwise act in both places.
+ */
+export class FlowWaits {
+  readonly #parts: FlowWaitParts
+  readonly #names: ReadonlySet<string>
+  readonly #moments: Moments
+  /** The functions that end the waits for values, each with its user. */
+  readonly #takers = new Map<() => void, VirtualUser>()
+  #lane!: WaitingLane
+
+  constructor(parts: FlowWaitParts) {
+    this.#parts = parts
+    this.#names = new Set(queueUses(parts.spec).map(({ queue }) => queue))
+    this.#moments = new Moments({ ...parts, goOn: (...how) => this.#goOn(...how) })
+    if (parts.program !== undefined)
+      parts.program.put = (iteration, queue, text) => this.put(iteration, queue, { text })
+  }
+
+  attach(lane: WaitingLane): void {
+    this.#lane = lane
+  }
+
+  /** Begins the wait of an iteration whose step is {@link WAITING}. */
+  start(iteration: Iteration, dueAt: number): void {
+    const wait = this.#parts.program!.awaitedBy(iteration)
+    if (wait.do === 'put') return this.#goOn(iteration, dueAt, false)
+    if (wait.do === 'until') return this.#moments.add(iteration, wait, dueAt)
+    this.take(iteration, wait.queue, wait.waitMs, (item) => {
+      if (item !== null) wait.store(iteration, item)
+      this.#goOn(iteration, this.#parts.timers.now(), item === null)
+    })
+  }
+
+  /** Whether the task names this queue. */
+  has(queue: string): boolean {
+    return this.#names.has(queue)
+  }
+
+  /** The taker cannot tell what is secret in a value, so that travels with it. */
+  put(iteration: Iteration, queue: string, item: QueueItem): void {
+    const { queues, scrub, secretsOf } = this.#parts
+    const { text } = item
+    const secrets = [...new Set(secretsOf(iteration))].filter((secret) => secret !== '' && text.includes(secret))
+    if (scrub(text) !== text) secrets.push(text, ...text.split(SEPARATORS).filter((part) => scrub(part) !== part))
+    queues.put(queue, secrets.length === 0 ? item : { ...item, secrets })
+  }
+
+  /** See `Queues.take`. */
+  take({ user }: Iteration, queue: string, waitMs: number, answer: (item: QueueItem | null) => void): () => void {
+    const end = this.#parts.queues.take(queue, waitMs, (item) => {
+      this.#takers.delete(end)
+      if (item?.secrets !== undefined)
+        (user.codeSecrets ??= new CodeSecrets()).set(`queue ${queue}`, item.text, item.secrets)
+      answer(item)
+    })
+    this.#takers.set(end, user)
+    return end
+  }
+
+  tick(now: number, time: RunTime): void {
+    const { users } = this.#lane
+    const isTimed = endsByTime(this.#parts.spec)
+    const endMs = isTimed ? time.endMs : time.stopMs
+    const isOver = now - time.startedAt >= endMs
+    this.#moments.follow({ ...time, endMs }, now)
+    // If iterations are counted, no other node repeats the one that a moved user has begun.
+    if (!isOver && !(isTimed && users.hasMoved)) return
+    const mustEnd = (user: VirtualUser): boolean => isOver || users.isMoved(user)
+    this.#moments.end(mustEnd, now)
+    for (const [end, user] of this.#takers) if (mustEnd(user) && this.#takers.delete(end)) end()
+  }
+
+  #goOn(iteration: Iteration, dueAt: number, givesUp: boolean): void {
+    // It may have been cancelled at the end of the run.
+    if (iteration.isActive && iteration.step === WAITING) this.#lane.goOn(iteration, dueAt, givesUp)
+  }
+}

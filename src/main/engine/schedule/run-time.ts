@@ -1,0 +1,10 @@
+/** What users who wait need to know of their run. */
+export interface RunTime {
+  /** The start of the run on the thread's clock. */
+  startedAt: number
+  /** When the load ends, and when it was told to stop; ms of the run. */
+  endMs: number
+  stopMs: number
+  /** When users have last come from another thread or node, ms of the run. */
+  joinedMs: number
+}
