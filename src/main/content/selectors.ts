@@ -1,6 +1,7 @@
 import { createRequire } from 'node:module'
-import { AppError, problem, type Problem } from '../../shared/errors.ts'
+import { AppError, inputError, problem, type Problem } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/expressions.ts'
+import { isStackOverflow, tooDeep } from '../../shared/plain-input.ts'
 import type { Check } from '../../shared/task/expressions/check.ts'
 import type { Syntax } from '../../shared/task/expressions/expression-text.ts'
 import type { Extraction } from '../../shared/task/expressions/extraction.ts'
@@ -71,6 +72,7 @@ function validated<T>(compile: () => T, query: string, path: string, example: st
   try {
     return compile()
   } catch (cause) {
+    if (isStackOverflow(cause)) throw inputError([tooDeep(path)])
     const message = msg('selector.invalid', {
       selector: JSON.stringify(query),
       reason: (cause as Error).message.trim(),

@@ -104,6 +104,10 @@ describe('extractions', () => {
     '$[?nonsense(@)]',
     '$[?match(@, "(")]',
   ])('%s is refused before any response', (expression) => expect(() => extractor(expression)).toThrow('is not valid'))
+
+  test('one that is nested too deeply is told so', () => {
+    expect(() => extractor(`$[?${'@[?'.repeat(1000)}@${']'.repeat(1001)}`)).toThrow('levels deep')
+  })
 })
 
 describe('checks', () => {

@@ -130,6 +130,11 @@ describe('a data file', () => {
     ).toEqual(['Row 2 is not a JSON object.', 'Row 3 is not a JSON object.'])
   })
 
+  it('names the limit for a JSON line that is nested too deeply', async () => {
+    const { problems } = await read({ jsonl: file('deep.jsonl', `{"a":${'['.repeat(9000)}${']'.repeat(9000)}}`) })
+    expect(problems).toMatchObject([{ hint: expect.stringContaining('at most 1,000 levels') }])
+  })
+
   it('returns any row by its number, from the task content and from disk', async () => {
     const text = `id,text\n${Array.from({ length: 1000 }, (_, i) => `${i},"row ""${i}""\nü ${'x'.repeat(i % 50)}"`).join('\n')}\n`
     for (const table of await openBothWays({ csv: file('many.csv', text) })) {

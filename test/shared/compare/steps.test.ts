@@ -149,3 +149,13 @@ test('a step that is quick because it fails is not better, and its repair is not
     { metric: 'errors', verdict: 'better' },
   ])
 })
+
+test('a transaction is not compared with a run that measured it without its pauses', () => {
+  const withLast = (run: Summary, more: object): Summary => ({
+    ...run,
+    steps: run.steps.with(-1, { ...run.steps.at(-1)!, transaction: true, ...more }),
+  })
+  const [fast, slow, marked] = [shop(3, 1), shop(3, 2, { medianMs: 200 }), { includesPauses: true }]
+  expect(worseSteps(compared(withLast(fast, {}), withLast(slow, marked)))).toEqual([])
+  expect(worseSteps(compared(withLast(fast, marked), withLast(slow, marked)))).toMatchObject([marked])
+})

@@ -45,7 +45,7 @@ export const data = {
   'data.addRows': 'Add rows with values.',
   'data.keysRenamed': 'Spaces in keys were replaced with _. This also applies if a whole row is sent.',
   'data.rowNotObject': 'Row {row} is not a JSON object.',
-  'data.rowExample': 'Write one object per line, for example {"id":1,"name":"Ada"}.',
+  'data.rowExample': 'Write one object per line, with at most {most} levels, for example {"id":1,"name":"Ada"}.',
   'data.quotesOpen': 'The quotes opened in row {row} are not closed.',
   'data.closeQuotes': 'Close them. Inside a quoted value, write each quote as "".',
   'data.notText': 'The file is a workbook or an archive, not text.',

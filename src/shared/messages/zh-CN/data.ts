@@ -42,7 +42,7 @@ export const data: Record<keyof typeof english, string> = {
   'data.addRows': '请添加数据行。',
   'data.keysRenamed': '键名中的空格已替换为 _，发送整行时也是如此。',
   'data.rowNotObject': '第{row}行不是 JSON 对象。',
-  'data.rowExample': '每行写一个对象，例如 {"id":1,"name":"Ada"}。',
+  'data.rowExample': '每行写一个对象，最多{most}层，例如 {"id":1,"name":"Ada"}。',
   'data.quotesOpen': '第{row}行的引号未闭合。',
   'data.closeQuotes': '请闭合引号；引号内的引号须写两次。',
   'data.notText': '该文件是工作簿或压缩包，不是文本。',

@@ -13,7 +13,7 @@ import {
   type CsvHeader,
   type CsvOptions,
 } from '../../csv.ts'
-import { joinPath } from '../../plain-input.ts'
+import { isDeeperThan, joinPath } from '../../plain-input.ts'
 import { asOneColumn, parseTable, rowsOfValues } from './csv-repairs.ts'
 import { decode, detectEncoding, unreadableIn } from './encoding.ts'
 import type { DataEncoding } from '../task.ts'
@@ -35,6 +35,8 @@ export interface DataRows {
 const MAX_COLUMNS = 1000
 /** At most this many rows are named in problems. */
 export const MAX_NAMED = 5
+/** Of a JSON line. */
+const MAX_LEVELS = 1000
 
 /**
  * Reads a data file from its bytes and detects its encoding. All code that reads a data file as a whole uses this
@@ -128,9 +130,10 @@ export function textOfValue(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value)
 }
 
-/** Parses a JSON line; null if it is not an object. */
+/** Parses a JSON line; null if it is not an object, or nested too deeply to be written again. */
 export function objectOf(line: string): Record<string, unknown> | null {
   const value = valueOf(line)
+  if (line.length > 2 * MAX_LEVELS && isDeeperThan(value, MAX_LEVELS)) return null
   return typeof value === 'object' && value !== null && !Array.isArray(value)
     ? (value as Record<string, unknown>)
     : null
@@ -143,7 +146,11 @@ export function emptyProblem(path: string, what: 'file' | 'rows'): Problem {
 }
 
 export function lineProblem(path: string, line: number): Problem {
-  return problem(path, msg('data.rowNotObject', { row: line.toLocaleString('en') }), msg('data.rowExample'))
+  return problem(
+    path,
+    msg('data.rowNotObject', { row: line.toLocaleString('en') }),
+    msg('data.rowExample', { most: MAX_LEVELS.toLocaleString('en') }),
+  )
 }
 
 export function unclosedProblem(path: string, line: number): Problem {

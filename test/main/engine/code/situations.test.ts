@@ -7,6 +7,7 @@ import { readTarget } from '../../../../src/main/task-files/sources/task-source.
 import { runCode } from '../../../support/code-run.ts'
 import { entries } from '../../../support/entries.ts'
 import { temporaryFolder } from '../../../support/folder.ts'
+import { runUsers, step } from '../../../support/simulated-users.ts'
 import { rsaKeys, startSituations } from '../../../support/situation-server.ts'
 
 /** The files in `situations/` solve what a task without code cannot. `robot.yaml` is run by the command line's tests. */
@@ -36,4 +37,16 @@ test.each([
   expect({ warnings, thrown: run.thrown, seen }).toEqual({ warnings: [], thrown: [], seen: expected })
   expect(run.tests.filter(([, problem]) => problem !== null)).toHaveLength(failed)
   expect(run.iterations.filter((outcome) => outcome !== true)).toHaveLength(failed)
+})
+
+test('without code, a pause waits as many seconds as Retry-After says', async () => {
+  const extract = { status: 'status', wait: 'header retry-after or "0"' }
+  const answers = [3, 1].map((seconds) => ({ status: 429, fields: [`Retry-After: ${seconds}`] }))
+  const task = {
+    load: { users: 1, iterations: 2 },
+    steps: [step('order', { checks: ['status in 200,429'], extract })],
+    flow: [{ until: 'step.status == 200', limit: 5, do: ['order', { pause: '{{step.wait}}s' }] }],
+  }
+  const { seen, aggregate } = await runUsers(task, () => answers.shift() ?? {})
+  expect([seen.map(({ at }) => at), aggregate.ledger().failed]).toEqual([[0, 3010, 4020, 4030], 0])
 })
