@@ -77,7 +77,7 @@ export async function prepareRun(task: WrittenTask, preparing: Preparing): Promi
   return {
     ...servers,
     spec: forNodes(withAuthColumns(withRunValues(measured)), written, environment),
-    saved: withoutSecretsOf(environment, saved),
+    saved: withAuthColumns(withoutSecretsOf(environment, saved)),
     ...(environment?.name && { environment: environment.name }),
     warnings: withoutSecrets([...executed.warnings, ...furtherUsers(measured), ...waitingWarnings(measured)], placed),
     ...(hasStepCode(spec) && { writtenSteps: ofEach(whole.scenarios ?? { '': whole }, stepNamesOf) }),
