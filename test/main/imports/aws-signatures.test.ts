@@ -17,7 +17,11 @@ describe('curl', () => {
       {},
       [],
     ])
-    expect(parseCurl(toCurl(spec)).spec).toEqual(spec)
+    const copied = parseCurl(toCurl({ ...spec, request: { ...spec.request, body: 'x' } })).spec
+    expect([copied.auth, copied.request.headers]).toEqual([
+      spec.auth,
+      { 'Content-Type': 'application/octet-stream', 'X-Amz-Content-Sha256': 'UNSIGNED-PAYLOAD' },
+    ])
   })
 
   it('takes the service and the region from the host', () => {

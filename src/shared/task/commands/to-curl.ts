@@ -62,7 +62,7 @@ export function toCurl(spec: Pick<TaskSpec, 'request' | 'transport' | 'auth' | '
   return [
     head,
     ...(GLOB.test(url) ? ['-g'] : []),
-    ...headerFlags(request),
+    ...headerFlags(auth?.type === 'aws' ? signable(request, auth.service) : request),
     ...authFlags(auth),
     ...bodyFlags(request),
     ...transportFlags(transport, url),
@@ -101,6 +101,16 @@ function methodFlag({ method, body, bodyBase64, upload, form, multipart }: Reque
   if (method === 'HEAD' && bare) return ' -I'
   const natural = bare ? 'GET' : 'POST'
   return method === natural ? '' : ` -X ${method}`
+}
+
+/** curl 7 signs a Content-Type that it has removed, and sends no hash of the content, which S3 requires. */
+function signable(request: RequestSpec, service: string): RequestSpec {
+  const { headers, body, bodyBase64, upload } = request
+  const added = Object.entries({
+    ...((body ?? bodyBase64 ?? upload) !== undefined && { 'Content-Type': 'application/octet-stream' }),
+    ...(service === 's3' && { 'X-Amz-Content-Sha256': 'UNSIGNED-PAYLOAD' }),
+  }).filter(([name]) => writtenHeaderName(headers, name) === undefined)
+  return { ...request, headers: { ...headers, ...Object.fromEntries(added) } }
 }
 
 function headerFlags({ headers, body, bodyBase64, upload }: RequestSpec): string[] {
