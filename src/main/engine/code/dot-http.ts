@@ -15,11 +15,10 @@ export function dotHttpAdapter(): (user: CodeUser) => object {
 function dotHttpOf(user: CodeUser): object {
   const { pm } = user
   const values = scriptValues(user)
-  const ofRequest = new Set<string>()
   let last: object | undefined
   const response = (): object | undefined => (pm.response === undefined ? last : httpyacResponse(pm.response))
   return {
-    jetBrains: () => jetBrainsScope(user, values, ofRequest, { jsonPath: valuesAt, letters }),
+    jetBrains: () => jetBrainsScope(user, values, { jsonPath: valuesAt, letters }),
     httpyac: (event?: string) => httpyacScope(user, values, response, event === 'request'),
     /** Keeps the response for the code of later requests. */
     keep(name?: string): void {
@@ -30,8 +29,8 @@ function dotHttpOf(user: CodeUser): object {
     },
     forget: (name: string) => values.unset(name),
     endRequest(): void {
-      for (const name of ofRequest) pm.variables.unset(name)
-      ofRequest.clear()
+      for (const name of values.local.keys()) pm.variables.unset(name)
+      values.local.clear()
     },
     /** The value of `{{login.response.body.$.token}}`. */
     take(side: 'request' | 'response', part: string, query: string): string {
@@ -68,18 +67,18 @@ function dotHttpOf(user: CodeUser): object {
 /** Code keeps its objects and functions, and requests get their texts. */
 function scriptValues({ pm }: CodeUser): ScriptValues {
   const own = new Map<string, unknown>()
+  const local = new Map<string, unknown>()
   const hidden = new Map<string, unknown>()
   const replaced = new Map<string, unknown>()
   return {
     own,
+    local,
     hidden,
     has: (name) => own.has(name) || hidden.has(name) || pm.variables.has(name),
-    get: (name) =>
-      own.has(name)
-        ? own.get(name)
-        : hidden.has(name)
-          ? hidden.get(name)
-          : pm.variables.replaceIn(pm.variables.get(name)),
+    get(name) {
+      const holder = [local, own, hidden].find((one) => one.has(name))
+      return holder === undefined ? pm.variables.replaceIn(pm.variables.get(name)) : holder.get(name)
+    },
     set(name, value) {
       if (!own.has(name)) replaced.set(name, pm.environment.get(name))
       own.set(name, value)

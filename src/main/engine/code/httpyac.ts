@@ -11,6 +11,8 @@ import { codeText, refusePromise } from './variable-scopes.ts'
 export interface ScriptValues {
   /** Those that scripts have set. */
   own: ReadonlyMap<string, unknown>
+  /** Those that end with the request. They come first. */
+  local: Map<string, unknown>
   /** Named responses, which requests do not use directly. */
   hidden: Map<string, unknown>
   has(name: string): boolean

@@ -11,23 +11,21 @@ interface Helpers {
   letters: (length: number, ranges: string) => string
 }
 
-/**
- * For `with`.
- * @param ofRequest receives the names of the variables that end with the request.
- */
-export function jetBrainsScope(user: CodeUser, values: ScriptValues, ofRequest: Set<string>, helpers: Helpers): object {
+/** For `with`. */
+export function jetBrainsScope(user: CodeUser, values: ScriptValues, helpers: Helpers): object {
   const { pm } = user
   const get = (name: string): unknown => values.get(name) ?? null
   const variables = {
     get,
     set(name: string, value: unknown): void {
       if (Array.isArray(value)) throw new Error(`The list in ${name} would send the request once for each element.`)
-      ofRequest.add(name)
-      pm.variables.set(name, typeof value === 'object' ? value : textLikeHttpyac(value))
+      values.local.set(name, value)
+      pm.variables.set(name, textLikeHttpyac(value))
     },
   }
   const global = {
-    get,
+    get: (name: string) =>
+      values.own.has(name) || values.local.has(name) ? (values.own.get(name) ?? null) : get(name),
     set: (name: string, value: unknown) => values.set(name, value),
     isEmpty: () => values.own.size === 0,
     clear: (name: string) => values.unset(name),
@@ -57,7 +55,7 @@ export function jetBrainsScope(user: CodeUser, values: ScriptValues, ofRequest: 
   return new Proxy(lazy, {
     has: (_, name) => Object.hasOwn(lazy, name),
     get: (_, name): unknown => (typeof name === 'string' ? lazy[name]!() : undefined),
-    set: (_, name, value) => Reflect.set(lazy, name, (): unknown => value),
+    set: (_, name, value: unknown) => Reflect.set(lazy, name, (): unknown => value),
   })
 }
 

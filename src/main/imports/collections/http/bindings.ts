@@ -11,6 +11,8 @@ export interface Binding {
   /** Its name in the collection. It has a number if the name stands for several values. */
   key: string
   text: string
+  /** A number or a truth value of an environment, which code gets as it is. */
+  typed?: unknown
   isSecret: boolean
   /** How many definitions stand above it; −1 in the environment. */
   position: number
@@ -34,7 +36,14 @@ export class Bindings {
     this.#notes = notes
     const outer = [...[...dotenv].map(([name, value]) => [name, { value, isSecret: true }] as const), ...values]
     for (const [name, { value, isSecret }] of outer) {
-      const binding = { name, key: name.replace(/[^\w.-]+/g, '_'), text: writtenOf(value), isSecret, position: -1 }
+      const binding: Binding = {
+        name,
+        key: name.replace(/[^\w.-]+/g, '_'),
+        text: writtenOf(value),
+        isSecret,
+        position: -1,
+      }
+      if (typeof value === 'number' || typeof value === 'boolean') binding.typed = value
       this.#byName.set(name, [binding])
       if (!values.has(name)) this.#ofDotenv.add(binding)
     }
@@ -54,9 +63,10 @@ export class Bindings {
   }
 
   #add(definition: Definition, section: Section, position: number): void {
-    const { name, value } = definition
+    const { name } = definition
     const all = this.#byName.get(name) ?? []
     const { dialect } = this.#document
+    const value = dialect === 'httpyac' ? definition.value : definition.value.trimEnd()
     const isEscaped = dialect === 'plain' && value.includes('\\')
     if (isEscaped) this.#notes.skip(`@${name}: \\`, 'tools-differ', { tool: 'REST Client' })
     const text = isEscaped ? value.replace(/\\(.?)/g, (_, sign: string) => ESCAPES[sign] ?? sign) : value
@@ -82,7 +92,7 @@ export class Bindings {
     const { dialect, scripted } = this.#document
     if (dialect === 'plain' && isSection && found !== undefined && found.text !== all.at(-1)!.text)
       this.#notes.skip(`@${name}`, 'redefined')
-    const isReplaced = found?.position !== -1 || scripted.has(name)
+    const isReplaced = scripted.has(name) || ![all[0]?.text, `{{${name}}}`].includes(found?.text)
     if (dialect === 'jetbrains' && all[0]?.position === -1 && !this.#ofDotenv.has(all[0]) && all[0].text && isReplaced)
       this.#notes.skip(`{{${name}}}`, 'over-environment')
     return found

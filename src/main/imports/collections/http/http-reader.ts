@@ -3,7 +3,7 @@ import { msg } from '../../../../shared/messages/en/imports.ts'
 import { DOT_HTTP_ADAPTER } from '../../../../shared/task/code-modules.ts'
 import { refusal, type ImportNotes } from '../../common/notes.ts'
 import type { CollectionFiles, CollectionReader } from '../reader.ts'
-import { isExpression, isGlobal, isHttpScript, readHttpDocument, type HttpDocument } from './document.ts'
+import { isExpression, isHttpScript, readHttpDocument, type HttpDocument } from './document.ts'
 import { EnvironmentFiles, type HttpEnvironment } from './environments.ts'
 import { sendingOrder } from './order.ts'
 import { httpRequest } from './request.ts'
@@ -34,6 +34,7 @@ export const HTTP_READER: CollectionReader = {
 /** Settings that are applied, or that only change what a tool shows. Documentation has tags such as `@param`. */
 const KNOWN_SETTINGS =
   /^(?:name|title|description|note|prompt|ref|forceRef|import|disabled|sleep|no(?:Redirect|CookieJar|RejectUnauthorized|Log|GqlParsing|ResponseView|StreamingLog)|injectVariables|verbose|debug|save|openWith|extension|language|tag|author|param|see|since|version)$/
+const OF_REQUEST = /^no(?:Redirect|CookieJar|RejectUnauthorized)$/
 const OTHER_PROTOCOL = /^(?:WEBSOCKET|WSS?|GRPC|SSE|EVENTSOURCE|MQTTS?|AMQP|RSOCKET|DUBBO)$/
 
 /** A script, or a definition, whose lines are known only after all requests have been read. */
@@ -55,6 +56,8 @@ class HttpItems {
   readonly #files: CollectionFiles
   readonly #notes: ImportNotes
   readonly #read = new Map<Section, ReadSection>()
+  /** The scripts that httpyac executes for each request. */
+  readonly #forAll: (readonly [Statement, Section])[]
 
   constructor(document: HttpDocument, environment: HttpEnvironment, files: CollectionFiles, notes: ImportNotes) {
     this.#document = document
@@ -62,6 +65,9 @@ class HttpItems {
     this.#files = files
     this.#notes = notes
     this.variables = new HttpVariables(document, environment, notes)
+    this.#forAll = document.sections.flatMap((section) =>
+      [...section.before, ...section.after].filter(isForAll).map((one) => [one, section] as const),
+    )
   }
 
   read(): object[] {
@@ -98,11 +104,8 @@ class HttpItems {
     this.#read.set(section, read)
     this.#settings(read)
     const { request } = section
-    const { sections, dialect } = this.#document
-    const isForAll = (one: Statement): boolean => isHttpScript(one) && one.isForAll === true
-    for (const other of request === null ? [] : sections)
-      for (const one of [...other.before, ...other.after].filter(isForAll))
-        this.#statement(one, other, read, read.before)
+    const { dialect } = this.#document
+    if (request !== null) for (const [one, other] of this.#forAll) this.#statement(one, other, read, read.before)
     for (const side of ['before', 'after'] as const)
       for (const one of section[side]) if (!isForAll(one)) this.#statement(one, section, read, read[side])
     if (request === null) return read
@@ -120,9 +123,10 @@ class HttpItems {
   #settings({ needs, before }: ReadSection): void {
     const { section } = needs
     for (const { name, value } of section.settings) {
-      const what = `${nameOf(section)}: @${name}`
+      const what = section.request === null ? `@${name}` : `${nameOf(section)}: @${name}`
       if (/^(?:timeout|connectionTimeout)$/.test(name)) this.#notes.skip(`@${name} ${value}`, 'one-timeout')
-      else if (!KNOWN_SETTINGS.test(name)) this.#notes.skip(what, 'unread-setting')
+      else if (!KNOWN_SETTINGS.test(name) || (section.request === null && OF_REQUEST.test(name)))
+        this.#notes.skip(what, 'unread-setting')
       else if (name !== 'sleep' && name !== 'disabled') continue
       else if (!isExpression(value)) this.#notes.skip(what, 'unread-setting')
       else if (name === 'sleep') before.push(this.#code(`await sleep(${value})`, needs))
@@ -162,18 +166,21 @@ class HttpItems {
     const early = [...earlier, ...first, ...scripts(before), ...last, ...scripts(atSending)]
     const late = [...this.variables.responses.scriptOf(section), ...scripts(after)]
     if (early.some((one) => /^with \(dotHttp\.jetBrains[^]*\bvariables\b/.test(one))) late.push('dotHttp.endRequest()')
-    const isOn = (name: string): boolean =>
-      [section, ...this.#document.own.filter(isGlobal)].some((one) => settingOf(one, name) !== undefined)
+    const isInsecure = this.#environment.isInsecure || settingOf(section, 'noRejectUnauthorized') !== undefined
     const protocolProfileBehavior = {
       disableBodyPruning: true,
       followRedirects: this.#environment.follows && settingOf(section, 'noRedirect') === undefined,
       disableCookies: settingOf(section, 'noCookieJar') !== undefined,
-      ...((this.#environment.isInsecure || isOn('noRejectUnauthorized')) && { strictSSL: false }),
+      ...(isInsecure && { strictSSL: false }),
       disabledSystemHeaders: { 'content-type': /"mode":"(?:raw|file)"/.test(JSON.stringify(request)) },
     }
     const event = [...eventsOf('prerequest', early), ...eventsOf('test', late)]
     return { name: nameOf(section), request, event, protocolProfileBehavior }
   }
+}
+
+function isForAll(statement: Statement): boolean {
+  return isHttpScript(statement) && statement.isForAll === true
 }
 
 /** Scripts of the file stay apart, so that an error has their line. Lines that were made here are joined. */
@@ -186,12 +193,10 @@ function eventsOf(listen: string, scripts: readonly string[]): object[] {
   return groups.map((exec) => ({ listen, script: { exec } }))
 }
 
+/** The name of a step cannot have variables. */
 function nameOf(section: Section): string {
-  const { title, request } = section
-  const path = request?.url
-    .replace(/^(?:\w+:\/\/[^/]*|\{\{[^{}]*\}\})|\?.*/g, '')
-    .replace(/\{\{\s*([^{}]*?)\s*\}\}/g, '{$1}')
-  return (
-    settingOf(section, 'name') || settingOf(section, 'title') || title || `${request?.method || 'GET'} ${path || '/'}`
-  )
+  const { heading, request } = section
+  const path = request?.url.replace(/^(?:\w+:\/\/[^/]*|\{\{[^{}]*\}\})|\?.*/g, '')
+  const name = settingOf(section, 'name') || settingOf(section, 'title') || heading
+  return (name || `${request?.method || 'GET'} ${path || '/'}`).replace(/\{\{\s*([^{}]*?)\s*\}\}/g, '{$1}')
 }

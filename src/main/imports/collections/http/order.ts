@@ -22,7 +22,8 @@ export function sendingOrder(
   const open = new Set<Section>()
   const add = (section: Section): void => {
     if (open.has(section) || !isSent(section)) return
-    if (order.length > MAX_SECTIONS) return notes.skip(section.file, 'too-many', { most: MAX_STEPS })
+    if (order.length > MAX_SECTIONS || open.size > MAX_STEPS)
+      return notes.skip(section.file, 'too-many', { most: MAX_STEPS })
     open.add(section)
     for (const { name, value } of section.settings.filter((one) => /^(?:ref|forceRef)$/.test(one.name))) {
       const other = named.get(value)
@@ -37,6 +38,7 @@ export function sendingOrder(
     open.delete(section)
     order.push(section)
   }
-  for (const section of sections) if (own.includes(section) ? !moved.has(section) : isGlobal(section)) add(section)
+  const opened = new Set(own)
+  for (const section of sections) if (opened.has(section) ? !moved.has(section) : isGlobal(section)) add(section)
   return order
 }

@@ -4,6 +4,7 @@
 export interface Definition {
   kind: 'variable'
   name: string
+  /** With the spaces at its end, which only httpyac keeps. */
   value: string
   /** `:=` in httpyac. */
   isLazy: boolean
@@ -37,6 +38,8 @@ export interface Section {
   file: string
   /** The text after `###`. */
   title: string
+  /** The first title with words, where several lines of `###` follow each other. */
+  heading: string
   /** Comments such as `# @name login`. `no-redirect` is called `noRedirect` here. */
   settings: { name: string; value: string }[]
   before: Statement[]
@@ -103,8 +106,19 @@ class SectionReader {
   }
 
   #begin(title: string): Section {
+    const above = this.#lines[this.#at - 2]?.trim().startsWith('###') ? this.#section.heading : ''
+    const heading = above || (/[\p{L}\p{N}]/u.test(title) ? title.replace(/^@name\s+/, '') : '')
     this.#part = 'start'
-    this.#section = { file: this.#file, title, settings: [], before: [], request: null, after: [], unknown: [] }
+    this.#section = {
+      file: this.#file,
+      title,
+      heading,
+      settings: [],
+      before: [],
+      request: null,
+      after: [],
+      unknown: [],
+    }
     this.#sections.push(this.#section)
     return this.#section
   }
@@ -112,7 +126,7 @@ class SectionReader {
   #line(raw: string): void {
     const line = raw.trim()
     if (line.startsWith('###')) return void this.#begin(line.replace(/^#+/, '').replace(/#+$/, '').trim())
-    if (this.#comment(line) || this.#statement(line)) return
+    if (this.#comment(line) || this.#statement(raw)) return
     const { request } = this.#section
     // The parts of a batch are requests and responses themselves.
     const isBatch = request !== null && /^(?:multipart|message)\//i.test(writtenHeader(request, 'content-type') ?? '')
@@ -139,15 +153,16 @@ class SectionReader {
     return true
   }
 
-  #statement(text: string): boolean {
+  #statement(raw: string): boolean {
+    const text = raw.trim()
     const { request, before, after } = this.#section
     const line = this.#at
     const own = request === null ? before : after
-    const [, name, colon, value] = DEFINITION.exec(text) ?? []
+    const [, name, colon, value] = DEFINITION.exec(raw.trimStart()) ?? []
     const [, sign, start] = /^([<>])\s*\{%(.*)$/.exec(text) ?? []
     const [, modifier, event = ''] = HTTPYAC_SCRIPT.exec(text) ?? []
     const [, file] = (request === null ? /^<\s+(\S.*\.m?js)$/ : /^>\s+(\S.*\.m?js)$/).exec(text) ?? []
-    if (name !== undefined) own.push({ kind: 'variable', name, value: value!.trim(), isLazy: colon === ':' })
+    if (name !== undefined) own.push({ kind: 'variable', name, value: value!.trimStart(), isLazy: colon === ':' })
     else if (sign !== undefined) {
       const isEnd = (one: string): boolean => one.trimEnd().endsWith('%}')
       const script = [start!, ...(isEnd(start!) ? [] : this.#upTo(isEnd))].join('\n').trimEnd().replace(/%\}$/, '')

@@ -130,7 +130,7 @@ export class HttpVariables {
     const value = this.#text(binding.text, { needs, within: [...within, binding] })
     // A value that is made from a secret is one too.
     const isSecret = (one: string): boolean => this.#declared.get(one)?.type === 'secret' || isSecretVariable(one)
-    this.#declare(binding.key, value, binding.isSecret || variableNamesIn(value).some(isSecret))
+    this.#declare(binding.key, binding.typed ?? value, binding.isSecret || variableNamesIn(value).some(isSecret))
     if (binding.key === name || isEarlier) return `{{${binding.key}}}`
     needs.first.add(`pm.collectionVariables.set(${JSON.stringify(name)}, ${JSON.stringify(`{{${binding.key}}}`)})`)
     return `{{${name}}}`

@@ -5,7 +5,7 @@ import type { Imported, ImportInput } from '../../../../../src/shared/contract/c
 import { skippedOf } from '../../imported.ts'
 import { recordingServer, runImported, type Answer } from '../../postman/collections.ts'
 
-type Files = Record<string, string | Buffer>
+type Files = Record<string, string | Uint8Array>
 
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g
 
@@ -162,6 +162,30 @@ test('environments have shared, private and nested values, and the task gets onl
     { p: 'private', KEY: 'k', SHOP: '' },
     { '{{SHOP}}': 'no-value' },
   ])
+})
+
+test('a variable of a request hides a global one, and an object is sent as JSON', async () => {
+  const script = `client.global.set('a', 1); request.variables.set('a', { b: client.global.get('a') + 1 })
+request.variables.set('c', request.variables.get('a').b + client.global.get('a'))`
+  expect((await run(`< {% ${script} %}\nPOST /{{a.b}}/{{c}}\n\n{{a}}`)).sent).toEqual(['/2/3 | {"b":2}'])
+})
+
+test('steps are named by the first line of their heading, without variables', async () => {
+  const text = '### ===\n### Log in\n### twice\nGET /a HTTP/1.1\n### @name {{a}}\nGET /b\n###\nPUT {{host}}/{{host}}?c'
+  const { spec } = await read(`@host = http://shop.test\n${text}`)
+  expect(spec.steps!.map(({ name }) => name)).toEqual(['Log in', '{a}', 'PUT /{host}'])
+})
+
+test('only httpyac keeps the spaces after a value', async () => {
+  const valueOf = async (more: string): Promise<unknown> =>
+    (await read(`@a = b \nPOST http://shop.test/\n\n{{a}}\n${more}`)).spec.vars
+  expect([await valueOf(''), await valueOf('?? status == 200')]).toEqual([{ a: 'b' }, { a: 'b ' }])
+})
+
+test('a JetBrains file that replaces a value of the environment is told so', async () => {
+  const text = '@a = 1\n@b = {{b}}\n@c = other\nGET http://shop.test/{{a}}{{b}}{{c}}{{$uuid}}'
+  const files = { 'http-client.env.json': '{"dev":{"a":1,"b":"2","c":"3"}}' }
+  expect(skippedOf(await read(text, files))).toEqual({ '{{c}}': 'over-environment' })
 })
 
 test('a value that is made from a secret is a secret, and .env.production is used only if it is chosen', async () => {
