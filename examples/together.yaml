@@ -1,6 +1,7 @@
 # Users who work together: customers order at the same moment, and clerks handle each order once.
 # Start the target with `stampede demo-server`.
 name: Flash sale with clerks
+vars: { signingKey: demo-signing-key }
 scenarios:
   customers:
     load: { users: 20, duration: 10s }
@@ -19,7 +20,7 @@ scenarios:
           headers:
             Authorization: Bearer {{step.token}}
             Content-Type: application/json
-            X-Signature: '{{hmac-sha256 "demo-signing-key" body}}'
+            X-Signature: '{{hmac-sha256 vars.signingKey body}}'
           body: '{"product": 1, "quantity": 2}'
         extract: { id: $.id }
     flow:
