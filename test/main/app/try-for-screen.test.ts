@@ -109,3 +109,19 @@ describe('the verdict is that of a run', () => {
     expect([ok, asked]).toEqual([false, ['login', 'order', 'login', 'order']])
   })
 })
+
+test('a try begins with the scenario that fills a queue, and a taker alone says why it stops', async () => {
+  const { step, asked, onScreen, inTerminal } = await site()
+  const load = { users: 1, iterations: 1 }
+  const clerks = { load, steps: [step('ship', {}, '/{{step.t}}')], flow: [{ take: 'q', as: 't', wait: '10m' }, 'ship'] }
+  const customers = {
+    load,
+    steps: [step('order', { extract: { token: '$.access_token' } })],
+    flow: [{ pauseUntil: '1h' }, 'order', { put: 'q', value: '{{step.token}}' }],
+  }
+  const both = await inTerminal({ load: undefined, scenarios: { clerks, customers } })
+  expect([both.ok, asked]).toEqual([true, ['order', `ship/${ACCESS_TOKEN}`]])
+  expect(both.text).not.toContain(ACCESS_TOKEN)
+  expect(await onScreen(clerks)).toMatchObject({ steps: [], emptyQueue: 'q' })
+  expect((await inTerminal(clerks)).text).toContain('queue.tryEmpty')
+})
