@@ -1,6 +1,6 @@
 # Users who work together: customers order at the same moment, and clerks handle each order once.
-# Start the target with `stampede demo-server`.
-name: Flash sale with clerks
+schema: stampede.task/1
+name: together
 vars: { signingKey: demo-signing-key }
 scenarios:
   customers:
