@@ -37,6 +37,12 @@ test('with --user-pool, users stay logged in at a rate', async () => {
   expect([spec.load.userPool, spec.steps?.[1]?.once]).toEqual([20, 'user'])
 })
 
+test('a new user for each iteration never refreshes its login', async () => {
+  const refresh = { ...steps[0], name: 'refresh', once: 'refresh' }
+  const { spec } = await read({ load, relogin: { status: 401 }, steps: [...steps, refresh] }, { rate: '9' })
+  expect(spec.steps?.map(({ name }) => name)).toEqual(['fill', 'login', 'page'])
+})
+
 test('users keep their state if flags set their number, and a task file with a rate is still refused', async () => {
   const { spec, warnings } = await read({ load, cookies: 'user', steps }, { stage: ['5s:9users'] })
   expect([spec.cookies, spec.steps?.[1]?.once, warnings]).toMatchObject([
