@@ -24,6 +24,8 @@ const AT_AMAZON = /\.amazonaws\.com(?:\.cn)?(?::\d+)?$/i
 const EMPTY_HASH = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855'
 const MAX_KEYS = 20_000
 const MAX_UPLOADS = 256
+/** Hashing a smaller body costs less than keeping its hash. */
+const MIN_KEPT_BYTES = 1024
 
 let crypto: typeof Crypto | undefined
 /** By secret and scope. The scope contains the day. */
@@ -97,6 +99,7 @@ function signingKey(secret: string, scope: string): Buffer {
 
 function bodyHash(body: Buffer | null): string {
   if (body === null || body.length === 0) return EMPTY_HASH
+  if (body.length < MIN_KEPT_BYTES) return uploadHash(body) ?? sha256(body)
   const known = bodyHashes.get(body)
   if (known !== undefined) return known
   const hash = uploadHash(body) ?? sha256(body)
@@ -146,12 +149,13 @@ function canonicalPath(path: string): string {
 /** S3 signs the key of an object, encoded once. Amazon reads `+` as a space, and other servers as itself. */
 function objectPath(path: string, host: string): string {
   const spaced = path.includes('+') && AT_AMAZON.test(host) ? path.replaceAll('+', ' ') : path
-  return encodedOnce(spaced, /%[\da-f]{2}|[^\w.~/-]/giu).replaceAll('%2F', '/')
+  return encodedOnce(spaced, /%[\dA-Fa-f]{2}|[^\w.~/-]/gu).replaceAll('%2F', '/')
 }
 
 function canonicalQuery(query: string): string {
   if (query === '') return ''
-  const encode = (text: string): string => encodedOnce(text.replaceAll('+', ' '), /%[\da-f]{2}|[^\w.~-]/giu)
+  const encode = (text: string): string =>
+    /^[\w.~-]*$/.test(text) ? text : encodedOnce(text.replaceAll('+', ' '), /%[\dA-Fa-f]{2}|[^\w.~-]/gu)
   const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
   return query
     .split('&')
