@@ -65,7 +65,7 @@ function loginOf(header: string, place: RequestPlace, environment: HttpEnvironme
     const [accessKey, secretKey, ...others] = rest.replace(/\b(token|region|service):\s+/g, '$1:').match(WORD)!
     const named = (key: string): string | undefined =>
       others.find((one) => one.startsWith(`${key}:`))?.slice(key.length + 1)
-    const where = { region: named('region'), service: named('service') }
+    const where = { region: named('region'), service: named('service'), scopeFromHost: 'true' }
     return authOf('awsv4', { accessKey, secretKey, sessionToken: named('token'), ...where })
   }
   const client = /^(?:oauth2|openid)$/.test(type) ? httpyacClient(rest, place) : jetBrainsClient(header, environment)

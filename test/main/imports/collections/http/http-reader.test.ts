@@ -176,6 +176,11 @@ test('steps are named by the first line of their heading, without variables', as
   expect(spec.steps!.map(({ name }) => name)).toEqual(['Log in', '{a}', 'PUT /{host}'])
 })
 
+test('an AWS signature takes its service and region from the host', async () => {
+  const { spec } = await read('GET https://sqs.eu-west-1.amazonaws.com/\nAuthorization: AWS id key')
+  expect(spec.steps?.[0].auth ?? spec.auth).toMatchObject({ service: 'sqs', region: 'eu-west-1' })
+})
+
 test('only httpyac keeps the spaces after a value', async () => {
   const valueOf = async (more: string): Promise<unknown> =>
     (await read(`@a = b \nPOST http://shop.test/\n\n{{a}}\n${more}`)).spec.vars
