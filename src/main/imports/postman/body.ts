@@ -9,7 +9,7 @@ import type { ImportHeaders } from '../common/headers.ts'
 import type { ImportNotes, ReadFile } from '../common/notes.ts'
 import type { RequestTexts } from './declared.ts'
 
-const RAW_TYPES: Record<string, string> = {
+export const RAW_TYPES: Record<string, string> = {
   json: 'application/json',
   xml: 'application/xml',
   html: 'text/html',
@@ -63,7 +63,8 @@ export function bodyKindOf(value: unknown, sent: RequestSpec): PostmanOrigin['bo
 }
 
 function fileBody(path: string | undefined, parts: BodyParts): Sent {
-  const bytes = path === undefined ? null : fileOf(path, parts)
+  if (!path) parts.notes.skip(`${parts.name}: body`, 'no-file')
+  const bytes = path ? fileOf(path, parts) : null
   const type = mimeTypeOf(path ?? '')
   if (bytes !== null && type !== undefined) parts.headers.addDefault('Content-Type', type)
   return bytes === null ? {} : bodyOfBytes(bytes, literally)
@@ -122,24 +123,25 @@ function multipartBody(body: Foreign, given: BodyParts): Sent {
     const { key, value, type, src, contentType } = field
     const part = { name: text(key) ?? '', value: '', ...(text(contentType) ? { contentType: text(contentType)! } : {}) }
     if (type !== 'file') return [{ ...part, value: variables.translated(text(value) ?? '') }]
-    return [src]
+    const paths = [src]
       .flat()
       .map((path) => text(path) ?? '')
       .filter((path) => path !== '')
-      .flatMap((path) => {
-        const file = fileOf(path, given)
-        const guessed = mimeTypeOf(path)
-        return file === null
-          ? []
-          : [
-              {
-                ...(guessed === undefined ? {} : { contentType: guessed }),
-                ...part,
-                filename: text(field['fileName']) || path.replace(/^.*[\\/]/s, ''),
-                file,
-              },
-            ]
-      })
+    if (paths.length === 0) notes.skip(`${name}: ${part.name}`, 'no-file')
+    return paths.flatMap((path) => {
+      const file = fileOf(path, given)
+      const guessed = mimeTypeOf(path)
+      return file === null
+        ? []
+        : [
+            {
+              ...(guessed === undefined ? {} : { contentType: guessed }),
+              ...part,
+              filename: text(field['fileName']) || path.replace(/^.*[\\/]/s, ''),
+              file,
+            },
+          ]
+    })
   })
   if (parts.length === 0) return {}
   const taskParts = multipartSpecs(parts)

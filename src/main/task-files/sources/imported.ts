@@ -350,7 +350,9 @@ const PROCESSOR_NOT_LOADED = /\.processor-(?:package|built-in|unreadable|syntax|
 function environmentHint({ format, namedEnvironments: names = [], environment }: Imported): string {
   if (!isCollectionFormat(format)) return 'the exported environment (--env FILE)'
   const others = names.filter((name) => name !== environment).map((name) => `--env ${quoteForAnyShell(name)}`)
-  return others.length === 0 ? 'an environment (--env FILE)' : `an environment of the collection (${others.join(', ')})`
+  if (others.length > 0) return `an environment of the collection (${others.join(', ')})`
+  // Its empty values hide those of the collection.
+  return `an environment (--env FILE${environment === undefined ? '' : `; --env "" runs without ${environment}`})`
 }
 
 function valuesMissing(imported: Imported, names: readonly string[]): AppError {

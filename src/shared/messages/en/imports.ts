@@ -328,6 +328,7 @@ export const imports = {
   'collection.noRequests': 'There are no requests that can be imported here.',
   'imports.skipped.not-in-postman': 'Postman does not use it in this place either.',
   'imports.skipped.auth-gone': 'No folder around it has the authorization that it names, so none is sent.',
+  'imports.skipped.no-file': 'No file is chosen for it, so the request is sent without one.',
   'collection.openPart': 'Open the folder of the collection itself, or one of the folders in it.',
   'collection.environmentUnknown': 'The collection has no environment "{name}".',
   'imports.skipped.environment-open':

@@ -292,6 +292,7 @@ export const imports: Record<keyof typeof english, string> = {
   'collection.noRequests': '这里没有可以导入的请求。',
   'imports.skipped.not-in-postman': 'Postman 在此处同样不使用它。',
   'imports.skipped.auth-gone': '外层文件夹中都没有它指定的认证，因此不发送认证信息。',
+  'imports.skipped.no-file': '没有为它选择文件，因此请求不带文件发送。',
   'collection.openPart': '请打开集合本身的文件夹，或其中的一个子文件夹。',
   'collection.environmentUnknown': '集合中没有环境“{name}”。',
   'imports.skipped.environment-open': '未使用其中任何环境。请选择一个：--env "{name}"。在控制台中，请打开“选择请求…”。',

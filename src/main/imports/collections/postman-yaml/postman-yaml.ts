@@ -44,7 +44,7 @@ export const POSTMAN_READER: CollectionReader = {
     const root = readTree(files, name.replace(/\.request\.ya?ml$/i, ''), part, notes)
     // Only the folders within a collection have a place in an order.
     if (top === undefined && root.fields['order'] !== undefined) notes.skip(name, 'no-collection')
-    const variable = entriesIn(root.fields['variables']).toReversed()
+    const variable = variablesOf(root)
     const { name: _, ...folder } = folderOf(root, { auths: [], mixed: [], notes })
     if (protocolsIn(root).size === 0) throw withoutRequests(notes)
     return {
@@ -54,6 +54,14 @@ export const POSTMAN_READER: CollectionReader = {
       uploadsFrom: top ?? '',
     }
   },
+}
+
+/** Of two with one name, Postman takes the last. */
+function variablesOf({ fields: { variables } }: TreeNode): object[] {
+  const isSecret = list(variables).map((one) => record(one)['secret'] === true)
+  return entriesIn(variables)
+    .map((entry, i) => (isSecret[i] === true ? { ...entry, type: 'secret' } : entry))
+    .toReversed()
 }
 
 function withoutRequests({ skipped }: ImportNotes): Error {

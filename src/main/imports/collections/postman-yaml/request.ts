@@ -1,21 +1,35 @@
 import { unescape } from 'node:querystring'
 import { list, record, text, type Foreign } from '../../common/foreign.ts'
 import type { ImportNotes } from '../../common/notes.ts'
-import { entriesIn } from './documents.ts'
+import { RAW_TYPES } from '../../postman/body.ts'
+import { entriesIn, type Entry } from './documents.ts'
 
 /** Converts the fields of a request file to those of version 2.1. What is not read here is reported by the caller. */
 
-const LANGUAGES = ['json', 'text', 'xml', 'html', 'javascript']
 /** Stampede does not send them anyway. */
 const OF_POSTMAN = ['postman-token', 'cache-control']
 
 export function httpRequest(fields: Foreign, name: string, notes: ImportNotes): object {
+  const header = entriesIn(fields['headers'])
   return {
     method: text(fields['method']) ?? 'GET',
     url: urlOf(fields),
-    header: entriesIn(fields['headers']),
+    header: [...header, ...typeOfEmptyBody(fields, header)],
     body: bodyOf(fields, name, notes),
   }
+}
+
+/** Unlike in version 2.1, an empty text is sent with its type. */
+function typeOfEmptyBody({ body, settings }: Foreign, headers: readonly Entry[]): Entry[] {
+  const { type, content } = record(body)
+  const isDecided =
+    headers.some(({ key, disabled }) => !disabled && key.toLowerCase() === 'content-type') ||
+    list(record(settings)['disabledSystemHeaders']).includes('content-type')
+  return content === '' && isLanguage(type) && !isDecided ? [{ key: 'Content-Type', value: RAW_TYPES[type]! }] : []
+}
+
+function isLanguage(type: unknown): type is string {
+  return typeof type === 'string' && Object.hasOwn(RAW_TYPES, type)
 }
 
 export function graphqlRequest(fields: Foreign): object {
@@ -69,7 +83,7 @@ function urlOf({ url, queryParams, pathVariables }: Foreign): object {
 function bodyOf({ body }: Foreign, name: string, notes: ImportNotes): object | undefined {
   const { type, content } = record(body)
   if (type === undefined || type === 'none') return void plainCopy(content)
-  if (LANGUAGES.includes(text(type) ?? '') && (content === null || typeof content !== 'object'))
+  if (isLanguage(type) && (content === null || typeof content !== 'object'))
     return { mode: 'raw', raw: text(content) ?? '', options: { raw: { language: type } } }
   if (type === 'urlencoded' && typeof content !== 'string') return { mode: type, urlencoded: entriesIn(content) }
   if (type === 'formdata' && typeof content !== 'string')

@@ -23,8 +23,7 @@ export function readTree(files: CollectionFiles, name: string, part: string, not
   const isWanted = (path: string): boolean =>
     part === '' || `${path}/`.startsWith(`${part}/`) || part.startsWith(`${path}/`)
   const folderAt = (folder: string, written: string, above: readonly string[] | null): TreeNode => {
-    const path = definitionIn(files, folder)
-    const node = nodeOf(path === undefined ? {} : requiredDocument(files.text(path) ?? '', path), written, above)
+    const node = nodeOf(definitionAt(files, folder, notes), written, above)
     const names = above === null ? [] : [...above, node.name]
     const children = files.list(folder).flatMap(({ name: own, isFolder }): TreeNode[] => {
       if (own === RESOURCES || !isWanted(folder + own)) return []
@@ -38,6 +37,16 @@ export function readTree(files: CollectionFiles, name: string, part: string, not
     return { ...node, children: children.toSorted(inOrder) }
   }
   return folderAt('', name, null)
+}
+
+/** Postman ignores a definition without its kind. */
+function definitionAt(files: CollectionFiles, folder: string, notes: ImportNotes): Foreign {
+  const path = definitionIn(files, folder)
+  if (path === undefined) return {}
+  const document = requiredDocument(files.text(path) ?? '', path)
+  if (document['$kind'] === 'collection' || Object.keys(document).length === 0) return document
+  notes.skip(path, 'unreadable', { why: 'it lacks "$kind: collection"' })
+  return {}
 }
 
 /** @param above the names of its folders; null for the collection. */

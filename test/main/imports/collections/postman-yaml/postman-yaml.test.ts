@@ -63,6 +63,10 @@ test('bodies of each kind are sent, also with GET', async () => {
     multipart: [{ name: 'f', filename: 'a.txt' }, { name: 't' }],
     skipped: {},
   })
+  expect((await body('{ type: json, content: "" }')).headers).toHaveProperty('Content-Type', 'application/json')
+  expect((await body('{ type: formdata, content: [{ key: f, type: file, src: "" }] }')).skipped).toEqual({
+    'one: f': 'no-file',
+  })
   expect((await body('{ type: json, content: { a: 1 } }')).skipped).toEqual({ 'one: body (json)': 'unsupported' })
   expect((await body('{ mode: raw, raw: x }')).skipped).toHaveProperty(['one: body.raw'], 'unsupported')
 })
@@ -149,6 +153,24 @@ test('variables come from the environment, the collection and the globals, and t
   expect(environment).toBe('Local (new)')
   expect(spec.vars).toEqual({ a: 'last', b: 'own', c: 'global' })
   expect(Object.values(spec.env ?? {})).toEqual(['1234'])
+})
+
+test('a secret of the collection is no plain variable', async () => {
+  const found = await shop({
+    [DEFINITION]: 'variables: [{ key: a, value: x, secret: true }]',
+    one: requestFile('/{{a}}'),
+  })
+  expect([found.spec.vars, Object.values(found.spec.env ?? {}), found.skipped]).toEqual([undefined, ['x'], []])
+})
+
+test('a definition without its kind does not apply', async () => {
+  const found = await shop({
+    [`/postman/collections/Shop/a/.resources/definition.yml`]: 'order: 5',
+    'a/r': requestFile('/'),
+    'b/r': requestFile('/'),
+  })
+  expect(Object.keys(requestsOf(found))).toEqual(['a / r', 'b / r'])
+  expect(skippedOf(found)).toEqual({ 'a/.resources/definition.yml': 'unreadable' })
 })
 
 test('a collection elsewhere has the environments of the workspace that registers it', async () => {
