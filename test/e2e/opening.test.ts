@@ -1,6 +1,6 @@
-import { mkdtemp, rm, truncate, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, rm, truncate, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { Bridge } from '../../src/shared/contract/rpc.ts'
@@ -66,6 +66,53 @@ desktopTest('links only fill in a form, and files opened by the system become a 
   )
   expect(runs).toEqual([])
 })
+
+test.each(HOSTS)(
+  '%s: a repository opens with a choice of its collections and environments, and again after a change',
+  async (name) => {
+    const save = async (path: string, text: string): Promise<void> => {
+      await mkdir(dirname(join(folder, 'postman', path)), { recursive: true })
+      await writeFile(join(folder, 'postman', path), text)
+    }
+    const request = (path: string): string => `$kind: http-request\nurl: '{{base}}/${path}'`
+    await save('collections/Admin/users.request.yaml', request('users'))
+    await save('collections/Shop/orders.request.yaml', request('orders'))
+    for (const [one, port] of Object.entries({ Local: 9, Staging: 10 }))
+      await save(`environments/${one}.environment.yaml`, `values: [{ key: base, value: 'http://127.0.0.1:${port}' }]`)
+    host = await open(name, { locale: 'en' })
+    const { page, app } = host
+    const openShop = async (): Promise<void> => {
+      if (app === null) await page.getByTestId('import-folder').setInputFiles(folder)
+      else await answer(app, folder)
+      await page.getByTestId('collection').first().waitFor()
+      expect(await page.getByTestId('collection').allInnerTexts()).toEqual([
+        'postman/collections/Admin',
+        'postman/collections/Shop',
+      ])
+      await page.getByTestId('collection').last().click()
+    }
+    await page.getByTestId('run-button').waitFor(TIMEOUT)
+    if (app !== null) await page.getByTestId('open-collection').click()
+    await openShop()
+    await expect
+      .poll(() => page.getByTestId('import-strip').innerText(), TIMEOUT)
+      .toContain('None of these environments')
+    await page.getByTestId('choose-requests').click()
+    await page.getByTestId('import-environment').click()
+    await page.getByRole('option', { name: 'Staging' }).click()
+    await page.getByTestId('import-take').click()
+    await expect.poll(() => page.getByTestId('url-input').inputValue(), TIMEOUT).toBe('http://127.0.0.1:10/orders')
+
+    await save('collections/Shop/orders.request.yaml', request('changed'))
+    await page.getByRole('navigation').getByRole('link', { name: 'Tasks' }).click()
+    await page.getByTestId('import-menu').getByRole('button').click()
+    if (app === null) await page.keyboard.press('Escape')
+    else await page.getByRole('menuitem', { name: 'The folder of a collection' }).click()
+    await openShop()
+    await page.getByTestId('import-update').click()
+    await expect.poll(() => page.getByTestId('url-input').inputValue(), TIMEOUT).toMatch(/\/changed$/)
+  },
+)
 
 desktopTest('the menu item Open shows a file dialog and opens the chosen files with those that they name', async () => {
   host = await open('desktop', { locale: 'en' })
