@@ -26,6 +26,8 @@ const FILES: Record<string, string[]> = {
   ],
   'command-parts': ['cli/program.ts', 'cli/commands/run.ts', 'ahead.ts'],
   'app-parts': ['app/app.ts', 'cli/output/progress.ts'],
+  // Tasks with Digest or NTLM share these with scripts, and must not load the file for scripts.
+  'auth-parts': ['auth/digest-nonce.ts', 'auth/md4.ts'],
   [OWN_FILES]: [
     'engine/iteration/iteration-recorder.ts',
     'engine/iteration/socket-lane.ts',

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { runCli, summaryOf, type Ended } from '../support/cli.ts'
 import { temporaryFolder } from '../support/folder.ts'
+import { startChallengeServer } from '../support/challenge-server.ts'
 import { connectionLog } from '../support/connection-log.ts'
 
 const folder = temporaryFolder()
@@ -49,11 +50,11 @@ test('an invalid list of source addresses is refused', async () => {
   })
 })
 
-test('requests with NTLM fail the run, and their password is not shown', async () => {
-  const { url } = await connectionLog()
-  const options = { iterations: 5, thresholds: { http_req_failed: ['rate<0.01'] } }
-  const ended = await run([script(options, `http.get('${url.replace('//', '//ann:hunter2@')}', { auth: 'ntlm' })`)])
-  expect(ended.code).not.toBe(0)
-  expect(summaryOf(ended).errors).toMatchObject([{ count: 5, message: expect.stringContaining('NTLM') }])
-  expect(ended.stdout + ended.stderr).not.toContain('hunter2')
+test('a script logs in with NTLM once per connection, and its password is not shown', async () => {
+  const { url, attempts } = await startChallengeServer({ scheme: 'NTLM' })
+  const options = { iterations: 5, thresholds: { http_req_failed: ['rate==0'], http_reqs: ['count==7'] } }
+  const ended = await run([script(options, `http.get('${url.replace('//', '//ann:secret-ann@')}', { auth: 'ntlm' })`)])
+  expect(ended.code).toBe(0)
+  expect(attempts.map(({ user }) => user)).toEqual(['', '', ...Array(5).fill('ann')])
+  expect(ended.stdout + ended.stderr).not.toContain('secret-ann')
 })

@@ -31,7 +31,7 @@ import { ThreadRun, HOUSEKEEPING_MS, type ThreadRunParts } from './threads/threa
 import { LinkedTicker } from './threads/ticker.ts'
 import { VitalsMeter } from './threads/vitals.ts'
 import { WARM_LIMIT_MS, type LaneOptions, type Lane } from './transport/common/lane.ts'
-import { loadHttpLanes, loadLane } from './transport/load-lane.ts'
+import { loadChallengeLane, loadHttpLanes, loadLane } from './transport/load-lane.ts'
 import { RunPauses } from './threads/run-pauses.ts'
 import { useAwakeClock } from '../system/awake-clock.ts'
 import type { ThreadLog } from './threads/thread-log.ts'
@@ -233,7 +233,7 @@ async function laneForRequest(
   // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
   const options: LaneOptions = Object.assign(common, { maxBodyBytes: checks.maxBodyBytes })
   if (spec.transport.connectionScope === 'user') options.maxStreams = 1
-  const plain = await loadLane(lane)
+  const plain = await (request.login === undefined ? loadLane(lane) : loadChallengeLane())
   const direct = requestLog?.request(plain, recorder) ?? plain
   const createLane = spec.transport.follow
     ? (await import('./iteration/create-iteration-lane.ts')).withRedirects(direct, await loadHttpLanes())

@@ -81,6 +81,8 @@ export interface ScriptRequest {
   spentMs?: number
   /** Set when following a redirect: the request that the script has made. */
   redirectedFrom?: ScriptRequest
+  /** The account with which the host answers the challenges of NTLM. */
+  login?: { type: 'ntlm'; username: string; password: string } | undefined
   /** Why the request cannot be sent as the script describes it. It then only counts as failed. */
   flaw?: string
   /** False if the script does not read the body; then its bytes are only counted. */

@@ -18,6 +18,7 @@ export const tableText = {
     en: 'Sent again, because the server had closed the connection',
     'zh-CN': '因服务器已关闭连接而重发',
   },
+  'rare.challenges': { en: 'Answered challenges (401)', 'zh-CN': '已应答的质询（401）' },
   'rare.relogins': { en: 'New logins', 'zh-CN': '重新登录' },
   'rare.refreshes': { en: 'Refreshed logins', 'zh-CN': '刷新登录' },
   'rare.refusedRefreshes': { en: 'Refused refreshes', 'zh-CN': '被拒绝的刷新' },

@@ -5,6 +5,8 @@ import { mergeRedirects, type Redirect } from './redirects.ts'
 export interface RareCounts {
   /** Requests sent again because the server had closed the connection without a response. */
   resent?: number
+  /** Responses with the status 401 that Digest or NTLM has answered by sending the request again. */
+  challenges?: number
   /** How often users have logged in again because of `relogin`. */
   relogins?: number
   /** How often the steps with `once: refresh` have renewed a login. */
@@ -41,6 +43,7 @@ export interface RareCounts {
 
 export const RARE_COUNT_NAMES = [
   'resent',
+  'challenges',
   'relogins',
   'refreshes',
   'refusedRefreshes',

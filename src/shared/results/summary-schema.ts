@@ -248,6 +248,7 @@ const results = {
     failed: count,
     perSecond: count,
     resent: count.optional(),
+    challenges: count.optional(),
     relogins: count.optional(),
     refreshes: count.optional(),
     refusedRefreshes: count.optional(),

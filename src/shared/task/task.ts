@@ -171,6 +171,12 @@ export type AuthSpec =
   | { type: 'api-key'; name: string; in: 'header' | 'query'; value: string }
   | OAuth2Spec
   | AwsSpec
+  | ChallengeAuthSpec
+
+/** The server first responds with a challenge, and the request is sent again with the answer. */
+export type ChallengeAuthSpec =
+  | { type: 'digest'; username: string; password: string }
+  | { type: 'ntlm'; username: string; password: string; domain?: string; workstation?: string }
 
 /** AWS Signature Version 4. Each request is signed when it is sent. */
 export interface AwsSpec {

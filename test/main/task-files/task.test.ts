@@ -111,8 +111,8 @@ describe('auth flags', () => {
         expect.stringContaining('--auth-secret-file: cannot read /nowhere: there is no such file.'),
       ]),
     )
-    expect(await problems({ auth: 'digest' })).toEqual([
-      expect.stringMatching(/^--auth: Digest needs a nonce.*not supported/),
+    expect(await problems({ auth: 'kerberos' })).toEqual([
+      expect.stringMatching(/^--auth: Kerberos needs.*not supported/),
     ])
   })
 })

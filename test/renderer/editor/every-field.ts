@@ -219,6 +219,16 @@ export const EVERY_FIELD: Record<string, object> = {
     request: { url },
     auth: { type: 'aws', accessKeyId: 'a', secretAccessKey: 'b', sessionToken: 'c', region: 'd', service: 's3' },
   },
+  digest: {
+    load: { rate: 5, duration: '5s' },
+    request: { url },
+    auth: { type: 'digest', username: 'a', password: 'b' },
+  },
+  ntlm: {
+    load: { rate: 5, duration: '5s' },
+    request: { url },
+    auth: { type: 'ntlm', username: 'a', password: 'b', domain: 'c', workstation: 'd' },
+  },
   oauth2: {
     load: { stages: [{ duration: '5s', target: 9 }] },
     request: { url },

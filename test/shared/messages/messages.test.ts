@@ -241,7 +241,7 @@ test.each([
     'wrong auth',
     { load, request: { ...request, headers: { authorization: 'x' } }, auth: { type: 'bearer', token: '' } },
   ],
-  ['foreign auth', { load, request, auth: { type: 'digest' } }],
+  ['foreign auth', { load, request, auth: { type: 'kerberos' } }],
   ['auth without its fields', { load, request, auth: { type: 'oauth2', scopes: 'x', tokenUrl: 'x' } }],
   ['wrong forms', { load, request: { ...request, form: [], multipart: [], body: 'x' } }],
   [

@@ -148,11 +148,8 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--data-dir <folder>', text: 'folder for tasks and runs' },
   ],
   'Authentication:': [
-    { flags: '--auth <type>', text: 'basic, bearer, api-key, oauth2 (client credentials) or aws' },
-    {
-      flags: '-u, --user <name>',
-      text: 'user name for basic, client id for oauth2, key id for aws; without the password',
-    },
+    { flags: '--auth <type>', text: 'basic, digest, ntlm, bearer, api-key, oauth2 (client credentials) or aws' },
+    { flags: '-u, --user <name>', text: 'user name; client id for oauth2, key id for aws; without the password' },
     {
       flags: '--auth-secret-env <name>',
       text: 'variable with the password, token, key or client secret (default: STAMPEDE_AUTH_SECRET)',

@@ -182,6 +182,11 @@ function writtenAuth(auth: AuthSpec): PartsAuth | null {
       const { accessKeyId: accessKey, secretAccessKey: secretKey, sessionToken = '', region, service } = auth
       return { type: 'awsv4', values: { accessKey, secretKey, sessionToken, region, service } }
     }
+    case 'digest':
+    case 'ntlm': {
+      const { type, ...values } = auth
+      return { type, values }
+    }
     case 'oauth2':
       return null
   }

@@ -6,7 +6,7 @@ import type { PartSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { BODY_EXPECTED, FORBIDDEN_IN_VALUE, TOKEN } from '../request/http-syntax.ts'
 import { requestBodyOf, type RequestBody } from '../request/request-body.ts'
 import { awsSigner } from '../request/signed-request.ts'
-import { basicOf, wireOf, type CompiledRequest, type Signer } from '../transport/common/compiled-request.ts'
+import { basicOf, wireOf, type CompiledRequest, type Login, type Signer } from '../transport/common/compiled-request.ts'
 import { sentLength } from '../transport/common/upload.ts'
 import { requestTarget } from '../iteration/redirects.ts'
 import { sdk } from './libraries.ts'
@@ -24,7 +24,7 @@ export type PartsBody =
   /** Code cannot see into it. */
   | { mode: 'file'; bytes: Buffer }
 
-/** With the names of Postman: `bearer`, `basic`, `apikey`, `oauth2` or `awsv4`. */
+/** With the names of Postman: `bearer`, `basic`, `apikey`, `oauth2`, `awsv4`, `digest` or `ntlm`. */
 export interface PartsAuth {
   type: string
   values: Record<string, string>
@@ -182,6 +182,9 @@ export function withAuthApplied(parts: RequestParts): RequestParts {
       return token === '' ? parts : withHeader('Authorization', `Bearer ${token}`)
     case 'basic':
       return withHeader('Authorization', `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`)
+    case 'digest':
+    case 'ntlm':
+      return { ...parts, headers: parts.headers.filter(([name]) => name.toLowerCase() !== 'authorization') }
     case 'apikey': {
       if (key + value === '') return parts
       if (place !== 'query') return withHeader(key, value)
@@ -232,7 +235,8 @@ export function encodedRequest(parts: RequestParts, { like, servers, keepAlive }
   }
   if (findHeader(headers, 'host') === undefined) headers.unshift(['Host', url.host])
   add('User-Agent', 'stampede')
-  if (url.username + url.password !== '') add('Authorization', basicOf(url))
+  const login = loginOfParts(parts.auth)
+  if (url.username + url.password !== '' && login === null) add('Authorization', basicOf(url))
   add('Content-Type', content?.contentType)
   if (body !== null || BODY_EXPECTED.has(method)) add('Content-Length', String(sentLength(body ?? '')))
   if (!keepAlive) add('Connection', 'close')
@@ -245,6 +249,7 @@ export function encodedRequest(parts: RequestParts, { like, servers, keepAlive }
   const target = path ?? '/'
   return {
     ...requestTarget(like, url),
+    login: login === null ? undefined : () => login,
     method,
     path: target,
     headers,
@@ -258,6 +263,14 @@ function signerOf({ values }: PartsAuth): Signer {
   if (values['addAuthDataToQuery'] === 'true') throw new Error('an AWS signature in the query is not supported')
   const auth = awsOfPostman(values)
   return awsSigner(() => auth)
+}
+
+function loginOfParts(auth: PartsAuth | null): Login | null {
+  if (auth?.type !== 'digest' && auth?.type !== 'ntlm') return null
+  const { username = '', password = '', domain = '', workstation = '' } = auth.values
+  return auth.type === 'ntlm'
+    ? { type: 'ntlm', username, password, domain, workstation }
+    : { type: 'digest', username, password }
 }
 
 function movedAddress(written: string, servers: readonly Pair[]): string {

@@ -80,6 +80,7 @@ class FilledRequest implements StepRequest {
     const route = { ...this.#parts.route, ...(isMoved && { servers: [] }) }
     const encoded = encodedRequest(withAuthApplied(merged), route)
     const hasOwnAuth = after.auth !== null || findHeader(encoded.headers, 'authorization') !== undefined
+    if (built.login !== undefined && isMoved && !hasOwnAuth) return { ...encoded, login: built.login }
     return built.signer === undefined || hasOwnAuth ? encoded : { ...encoded, signer: built.signer }
   }
 

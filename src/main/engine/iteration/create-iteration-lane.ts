@@ -4,12 +4,12 @@ import type { CreateCode } from './step-code.ts'
 import { Checks } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import type { UserPlan } from '../schedule/user-pool.ts'
-import { originKey, originText } from '../transport/common/compiled-request.ts'
+import { originText } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
-import type { LaneOptions, LaneSink } from '../transport/common/lane.ts'
+import type { Lane, LaneOptions, LaneSink } from '../transport/common/lane.ts'
 import { hostForbidden } from '../transport/common/permission.ts'
-import { loadHttpLanes, loadLane } from '../transport/load-lane.ts'
+import { loadChallengeLane, loadHttpLanes, loadLane } from '../transport/load-lane.ts'
 import type { CreateLane } from '../transport/load-lane.ts'
 import { inSequence, compileSteps } from './compile-steps.ts'
 import type { CompiledSteps, StepSources } from './compile-steps.ts'
@@ -18,6 +18,7 @@ import type { IterationOptions } from './iteration-lane.ts'
 import type { Iteration, IterationSink } from './iteration.ts'
 import { MAX_AT_ONCE } from './parallel-steps.ts'
 import { StepRequests } from './step-requests.ts'
+import { stepTarget } from './step-target.ts'
 import type { ConnectionScope } from '../../../shared/task/running/connection-scope.ts'
 import { countersIn } from '../../../shared/task/workload/flow.ts'
 import { loopData } from '../../../shared/task/workload/loop-rows.ts'
@@ -96,7 +97,7 @@ export async function createIterationLane(
 ): Promise<IterationLane> {
   const compiled = { ...prepared, maxBodyBytes: Math.max(prepared.maxBodyBytes, minBodyBytes) }
   const pooled = compiled.steps.filter(({ request }) => request.message === null)
-  const targets = dividesConnections ? new Set(pooled.map(({ request }) => originKey(request))).size : 1
+  const targets = dividesConnections ? new Set(pooled.map(({ request }) => stepTarget(request))).size : 1
   const maxAtOnce = (step: number): number => (lanes[step] === 'http2' ? Infinity : MAX_AT_ONCE)
   const files = filesAtOnce(compiled)
   // A user opens only what it needs. A limit for all would make users share connections while others are leaving.
@@ -113,6 +114,9 @@ export async function createIterationLane(
   )
   const toFiles = withGuard(toSteps, { mayReach: options.mayLoadFrom ?? (async () => false) })
   const createGuarded = files > 0 || compiled.follow || code !== undefined ? await loadHttpLanes() : null
+  // Code can give any request a login.
+  const logsIn = code !== undefined || compiled.steps.some(({ request }) => request.login !== undefined)
+  const create = laneCreator(requests, logsIn ? await loadChallengeLane() : null)
   return new IterationLane({
     compiled,
     iterations,
@@ -127,13 +131,20 @@ export async function createIterationLane(
     closeSockets: sockets?.iterationEnded,
     decoder: new ContentDecoder(compiled.maxBodyBytes),
     createLane: (request, laneSink, step, isRedirect) =>
-      isRedirect
-        ? createGuarded!({ ...request, source: requests }, toRedirects, laneSink)
-        : creators[step]!({ ...request, source: requests }, toSteps, laneSink),
+      create(isRedirect ? createGuarded! : creators[step]!, request, isRedirect ? toRedirects : toSteps, laneSink),
     ...(files > 0 && {
-      files: { createLane: (request, laneSink) => createGuarded!({ ...request, source: requests }, toFiles, laneSink) },
+      files: { createLane: (request, laneSink) => create(createGuarded!, request, toFiles, laneSink) },
     }),
   })
+}
+
+/** @param withLogin creates the lanes of requests that have a login, instead of `usual`. */
+function laneCreator(
+  source: StepRequests,
+  withLogin: CreateLane | null,
+): (usual: CreateLane, ...parts: Parameters<CreateLane>) => Lane {
+  return (usual, request, options, sink) =>
+    (request.login === undefined ? usual : withLogin!)({ ...request, source }, options, sink)
 }
 
 /** The requests of code use the lanes of redirects. They reach no further host unless one is allowed. */
@@ -258,7 +269,7 @@ function asExchanges(sink: LaneSink, server: string): IterationSink {
       before === 0
         ? sink.sent(dueAt, sentAt, bytes, n)
         : sink.redirected?.(bytes, redirect === null ? server : originText(redirect)),
-    resent: ({ dueAt, n }, bytes) => sink.resent?.(dueAt, bytes, n),
+    resent: ({ dueAt, n }, bytes, challenge) => sink.resent?.(dueAt, bytes, n, challenge),
     judge: () => null,
     responded: ({ dueAt, sentAt, stepHeadAt, n, details }, { status, bytesReceived, head, body }, now) => {
       describe(n, details)

@@ -7,7 +7,6 @@ import type { Timers } from '../schedule/pacer.ts'
 import { UserPool, type UserPlan } from '../schedule/user-pool.ts'
 import type { LaneOptions, Lane, LaneSink, MayReach } from '../transport/common/lane.ts'
 import { closeSurplus } from '../transport/common/surplus-lanes.ts'
-import { originKey } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledSteps, CompiledStep } from './compile-steps.ts'
 import { endsIteration, Iteration, reportSent } from './iteration.ts'
@@ -219,9 +218,9 @@ export class IterationLane implements Lane {
       sentBy: (iteration) => iteration.sentRequest(this.#stepOf(iteration).request),
       embeddedIn: (step) => compiled.steps[step]!.embedded,
       laneTo: (request) => {
-        const lane = this.#lanes.get(originKey(request))
+        const lane = this.#lanes.get(stepTarget(request))
         if (lane !== undefined && this.#stepLanes.includes(lane)) return lane
-        const target = `files ${originKey(request)}`
+        const target = `files ${stepTarget(request)}`
         const known = this.#lanes.get(target) ?? createLane(request, this.#laneSink)
         this.#lanes.set(target, known)
         return known
@@ -256,7 +255,7 @@ export class IterationLane implements Lane {
       sent: (_, sentAt, bytes, slot) => reportSent(sink, iterations[slot]!, sentAt, bytes),
       ...streamSinkOf(sink, iterations),
       detailsOf: (slot) => iterations[slot]!.details,
-      resent: (_, bytes, slot) => sink.resent?.(iterations[slot]!, bytes),
+      resent: (_, bytes, slot, challenge) => sink.resent?.(iterations[slot]!, bytes, challenge),
       done: (_, __, headAt, now, status, bytes, head, body, slot) => {
         const iteration = iterations[slot]!
         this.#over.push(iteration)

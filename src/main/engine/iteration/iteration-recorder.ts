@@ -13,6 +13,7 @@ import { secretsOfRows, scrubberOf, secretsOfValues, secretsOfHeaders } from '..
 import type { DataCursor } from '../request/variables.ts'
 import type { LaneUsers, UserPlan } from '../schedule/user-pool.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
+import type { AnsweredChallenge } from '../transport/common/answered-challenge.ts'
 import { statusText } from '../transport/common/response-head.ts'
 import type { CreateCode } from './step-code.ts'
 import type { CompiledStep } from './compile-steps.ts'
@@ -149,8 +150,8 @@ class IterationRecorder implements IterationSink {
     if (stepSentAt === 0) this.#recorder.tallyFor(stepDueAt).lag.record(micros(sentAt - stepDueAt))
   }
 
-  resent({ stepDueAt }: Iteration, bytes: number): void {
-    this.#recorder.resent(stepDueAt, bytes)
+  resent({ stepDueAt }: Iteration, bytes: number, challenge?: AnsweredChallenge): void {
+    this.#recorder.resent(stepDueAt, bytes, 0, challenge)
   }
 
   extraReply(dueAt: number): void {

@@ -10,6 +10,7 @@ import { lacksResponse } from '../../../shared/results/counting/answers.ts'
 import type { VirtualUser } from './virtual-user.ts'
 import type { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 import { numberInTurn } from '../request/random-values.ts'
+import type { AnsweredChallenge } from '../transport/common/answered-challenge.ts'
 import { isTimeout } from '../transport/common/failure.ts'
 import type { SetupScope } from '../../../shared/task/workload/setup-variables.ts'
 import { ExchangeDetails } from '../transport/common/exchange-details.ts'
@@ -323,7 +324,7 @@ export interface IterationSink {
   /** A request is sent; `iteration.sentAt` is 0 for the first one. */
   sent(iteration: Iteration, sentAt: number, bytes: number): void
   /** The request of the step is sent again, see LaneSink.resent. */
-  resent?(iteration: Iteration, bytes: number): void
+  resent?(iteration: Iteration, bytes: number, challenge?: AnsweredChallenge): void
   /** See LaneSink.extraReply. */
   extraReply?(dueAt: number): void
   /** Where the measurements of the step's stream are recorded. */

@@ -59,7 +59,7 @@ function encoded(location: string): string {
   return location.replace(/[\x80-\xff]/g, (byte) => `%${byte.charCodeAt(0).toString(16).toUpperCase()}`)
 }
 
-/** The target of a redirect, or of a request of code. A client certificate is only used for the host it was configured for. */
+/** The target of a redirect, or of a request of code. A client certificate or a login is only used for its own server. */
 export function requestTarget(from: CompiledRequest, url: URL): CompiledRequest {
   const secure = url.protocol === 'https:'
   const { host, port } = endpointOf(url)
@@ -72,6 +72,7 @@ export function requestTarget(from: CompiledRequest, url: URL): CompiledRequest 
   const trust = { rejectUnauthorized, ca, ...(keyExchange && { keyExchange }) }
   return {
     ...to,
+    login: undefined,
     tls: secure ? { ...trust, servername: serverNameOf(host), cert: undefined, key: undefined } : null,
     trust,
   }

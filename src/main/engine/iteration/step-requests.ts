@@ -1,11 +1,13 @@
-import { utf8Of } from '../request/variable-places.ts'
+import { binary, utf8Of } from '../request/variable-places.ts'
 import { wireOf } from '../transport/common/compiled-request.ts'
-import type { RequestSource, CompiledRequest } from '../transport/common/compiled-request.ts'
+import type { RequestSource, CompiledRequest, Login } from '../transport/common/compiled-request.ts'
 import type { CompiledStep } from './compile-steps.ts'
 import type { CookieJar } from '../../../shared/cookies.ts'
 import type { RequestVariant } from './optional-parts.ts'
 import type { Iteration } from './iteration.ts'
 import { streamPlanFor } from '../transport/streams/stream-reader.ts'
+import { storeStepCookies } from './step-cookies.ts'
+import { findHeader } from '../../../shared/task/request/header-name.ts'
 
 /**
  * Builds the request for an iteration's current step, with its extracted values and cookies. The caller identifies the
@@ -99,6 +101,23 @@ export class StepRequests implements RequestSource {
     if (cookies === '' && signed === undefined) return own
     const headers = cookies === '' ? signed! : headersWith(signed ?? own.headers, utf8Of(cookies))
     return { ...own, headers, wire: wireOf(own.method, own.path, headers, own.body) }
+  }
+
+  loginFor(slot: number): Login | undefined {
+    const iteration = this.#enter(slot)
+    const { redirect, own, file, n } = iteration
+    const { request } = this.#stepOf(iteration)
+    // Redirects and files have the login of the complete request, even if the step was sent without it.
+    if (own === null && this.leftOut(iteration).includes(null)) return undefined
+    return (redirect ?? own ?? file?.request ?? request).login?.(n)
+  }
+
+  cookiesAfter(slot: number, head: string): string | undefined {
+    const iteration = this.#iterations[slot]!
+    if (!storeStepCookies(iteration, this.steps[iteration.step]!, head)) return undefined
+    const sent = iteration.sentRequest(this.#stepOf(iteration).request)
+    const cookies = [binary(findHeader(sent.headers, 'cookie') ?? ''), cookiesFor(iteration, sent)]
+    return cookies.filter((one) => one !== '').join('; ')
   }
 
   get streamFor(): RequestSource['streamFor'] {

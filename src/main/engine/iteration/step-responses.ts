@@ -10,8 +10,8 @@ import type { CompiledStep, CompiledSteps } from './compile-steps.ts'
 import type { Iteration, IterationSink } from './iteration.ts'
 import type { PageLoader } from './page-loader.ts'
 import { followRedirect, isRedirect } from './redirects.ts'
+import { storeStepCookies } from './step-cookies.ts'
 
-const SETS_COOKIES = /\nset-cookie:/i
 const NO_RESPONSE: Exchange = { n: 0, status: 0, head: null, body: null, bytesReceived: 0, responseTimeMs: 0 }
 
 export interface StepResponsesParts {
@@ -65,7 +65,8 @@ export class StepResponses {
     const { compiled, sink } = this.#parts
     iteration.received += bytes
     iteration.stepHeadAt = headAt
-    if (head !== null) this.#storeCookies(iteration, head)
+    if (head !== null && iteration.jar !== null)
+      storeStepCookies(iteration, this.#stepOf(iteration), head.toString('latin1'))
     const isRefusal = compiled.relogin?.isRefusal(iteration, status) === true
     const follows =
       !isRefusal &&
@@ -139,18 +140,6 @@ export class StepResponses {
     return failure
   }
 
-  #storeCookies(iteration: Iteration, head: Buffer): void {
-    const text = iteration.jar === null ? '' : head.toString('latin1')
-    // Most responses set no cookies, and this test costs less than parsing the head.
-    if (iteration.jar === null || !SETS_COOKIES.test(text)) return
-    const { request, hostHeader } = this.#stepOf(iteration)
-    const { secure, host } = iteration.request ?? request
-    const alias = host === request.host ? hostHeader : undefined
-    const site = { secure, host, path: iteration.path }
-    for (const field of headerValues(text, 'set-cookie'))
-      iteration.jar.set(alias === undefined ? field : withoutDomainOf(alias, host, field), site)
-  }
-
   /** Returns true when the response is a redirect, including one that cannot be followed. */
   #follow(iteration: Iteration, status: number, head: Buffer, now: number): boolean {
     const location = headerValues(head.toString('latin1'), 'location')[0]
@@ -174,17 +163,6 @@ export class StepResponses {
   #stepOf({ step }: Iteration): CompiledStep {
     return this.#parts.compiled.steps[step]!
   }
-}
-
-/**
- * A server sets cookies for the name in the Host header, which can differ from the host of the URL. Without their
- * `Domain`, such cookies are stored for the host of the URL.
- */
-function withoutDomainOf(alias: string, host: string, field: string): string {
-  return field.replace(/;\s*domain\s*=\s*\.?([^;\s]*)/gi, (attribute, domain: string) => {
-    const covers = (name: string): boolean => `.${name}`.endsWith(`.${domain.toLowerCase()}`)
-    return covers(alias) && !covers(host) ? '' : attribute
-  })
 }
 
 /** Records what lanes measure of streams, for the step that reads them. */

@@ -7,6 +7,7 @@ import { ITERATION_DURATION } from '../../../shared/results/counting/iterations.
 import type { MetricKind } from '../../../shared/results/counting/metric-totals.ts'
 import type { ErrorSample, ScriptFailure, Tally } from '../../../shared/results/sample.ts'
 import type { Scrub } from '../request/scrubber.ts'
+import type { AnsweredChallenge } from '../transport/common/answered-challenge.ts'
 import type { LaneSink } from '../transport/common/lane.ts'
 import { statusText } from '../transport/common/response-head.ts'
 import type { GrpcOutcome } from '../transport/common/response-reader.ts'
@@ -190,9 +191,11 @@ export class Recorder implements LaneSink {
     this.tallyFor(dueAt).redirected.count('', from, url, () => this.rowSecrets(n))
   }
 
-  resent(dueAt: number, bytes: number): void {
+  resent(dueAt: number, bytes: number, _n?: number, challenge?: AnsweredChallenge): void {
     const tally = this.tallyFor(dueAt)
-    tally.resent++
+    if (challenge === undefined) tally.resent++
+    else tally.challenges++
+    tally.bytesReceived += challenge?.bytesReceived ?? 0
     this.#sentFurther(tally, bytes)
   }
 

@@ -39,6 +39,7 @@ export class LiveTally {
   carriedOver: CarriedOver = noneCarriedOver()
   requests = 0
   resent = 0
+  challenges = 0
   relogins = 0
   refreshes = 0
   refusedRefreshes = 0
@@ -177,7 +178,7 @@ export class LiveTally {
   #clear(): void {
     this.planned = this.started = this.dropped = this.completed = this.failed = this.cancelled = 0
     this.failedAtEnd = this.emptyIterations = this.skippedSteps = 0
-    this.restartedUsers = this.unplannedUsers = this.refreshes = this.refusedRefreshes = 0
+    this.restartedUsers = this.unplannedUsers = this.refreshes = this.refusedRefreshes = this.challenges = 0
     this.sentWith = undefined
     this.punctualUsers = this.lateUsers = 0
     this.resent = this.relogins = this.pacingMissed = this.unstartedUsers = this.pausesSkipped = this.extraReplies = 0

@@ -3,6 +3,7 @@ import { AppError, problem, inputError, type Problem } from '../../../shared/err
 import { mapExpectationTexts, parseExpectation } from '../../../shared/task/expressions/expect.ts'
 import { protocolOf, isSecureUrl } from '../../../shared/task/protocol.ts'
 import type { RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { isChallengeAuth } from '../../../shared/task/request/auth-texts.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import { urlHost } from '../../../shared/task/request/url-host.ts'
 import { expectationOf } from '../../../shared/task/workload/socket-steps.ts'
@@ -15,6 +16,7 @@ import {
 } from '../transport/common/compiled-request.ts'
 import { compilePattern } from '../transport/common/pattern.ts'
 import { soughtOf, type Expected } from '../transport/common/sought.ts'
+import { compileLogin } from './challenge-login.ts'
 import { connectionOf } from './destination.ts'
 import { withDrawn } from './drawn-values.ts'
 import { compileGrpc } from './grpc-call.ts'
@@ -77,7 +79,8 @@ function compileUnsigned(spec: TaskSpec, sources: ValueSources, leftOut: readonl
   const marked = markVariables(spec.request, spec.auth, spec.data)
   if (marked === null) return compileFixed(spec, sources)
   for (const name of leftOut) if (name !== null) delete marked.request.headers[name]
-  const fixed = compileFixed({ ...spec, request: marked.request }, sources)
+  const login = compileLogin(spec.auth, marked.request, sources)
+  const fixed = { ...compileFixed({ ...spec, request: marked.request }, sources), ...(login && { login }) }
   return marked.variables.length === 0 ? fixed : { ...fixed, source: new RequestTemplate(fixed, marked, sources) }
 }
 
@@ -149,7 +152,7 @@ function implied(spec: TaskSpec, url: URL, body: RequestBody | null): Header[] {
     ['Host', url.host],
     ['User-Agent', 'stampede'],
   ]
-  if (url.username !== '' || url.password !== '') headers.push(['Authorization', basicOf(url)])
+  if (url.username + url.password !== '' && !isChallengeAuth(spec.auth)) headers.push(['Authorization', basicOf(url)])
   if (body !== null && body.contentType !== null) headers.push(['Content-Type', body.contentType])
   if (body !== null) headers.push(['Content-Length', String(sentLength(body.bytes))])
   else if (BODY_EXPECTED.has(spec.request.method)) headers.push(['Content-Length', '0'])

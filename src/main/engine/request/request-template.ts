@@ -333,8 +333,10 @@ function withAuth(
       return auth.in === 'header'
         ? withHeader(request, auth.name, () => marked(auth.value))
         : withParameter(request, auth.name, marked(auth.value))
-    // See `signed-request.ts`.
+    // See `signed-request.ts` and `challenge-login.ts`.
     case 'aws':
+    case 'digest':
+    case 'ntlm':
       return request
     default:
       return auth satisfies never

@@ -2,7 +2,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import { prepareTls } from '../request/destination.ts'
 import { chooseLane, needsProbe } from '../transport/choose-lane.ts'
 import { requireGroups } from '../transport/common/tls-offer.ts'
-import { loadLane } from '../transport/load-lane.ts'
+import { loadChallengeLane, loadLane } from '../transport/load-lane.ts'
 import { specOfTarget } from './script-targets.ts'
 
 /** Lines with an import or a comment. An `https:` URL in them does not mean that the script sends HTTPS requests. */
@@ -24,6 +24,7 @@ export async function preload(spec: TaskSpec): Promise<void> {
   await Promise.all([
     loadLane(chooseLane(example).lane),
     needsProbe(example) && loadLane('http2'),
+    texts.some((text) => /\bntlm\b/.test(text)) && loadChallengeLane(),
     imports(/k6\/(?:ws\b|(?:experimental\/)?websockets)/) && import('./script-sockets.ts'),
     imports(/k6\/(?:net|experimental)\/grpc/) && import('./script-channels.ts'),
   ])

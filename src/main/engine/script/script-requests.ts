@@ -5,9 +5,10 @@ import type { ScriptHost, ScriptReply, ScriptRequest } from '../../script/host.t
 import type { Exchange as CollectedResponse } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import { micros } from '../measure/recorder.ts'
-import type { CompiledRequest, RequestSource } from '../transport/common/compiled-request.ts'
+import type { CompiledRequest, Login, RequestSource } from '../transport/common/compiled-request.ts'
 import { withTimeout } from '../transport/common/failure.ts'
 import type { Failure } from '../transport/common/failure.ts'
+import type { AnsweredChallenge } from '../transport/common/answered-challenge.ts'
 import { WARM_LIMIT_MS, type Lane, type LaneSink } from '../transport/common/lane.ts'
 import { keepBody } from './kept-body.ts'
 import { nameOfRequest, shortName } from './request-name.ts'
@@ -152,6 +153,10 @@ export class ScriptRequests<
     return this.#exchanges[slot]!.request.method === 'HEAD'
   }
 
+  loginFor(slot: number): Login | undefined {
+    return this.#exchanges[slot]!.request.login
+  }
+
   payloadFor(): Buffer {
     return Buffer.alloc(0) // Scripts send HTTP requests.
   }
@@ -175,7 +180,7 @@ export class ScriptRequests<
         ? { kind: 'other' as const, message: msg('template.urlInvalid', { url: request.url }) }
         : (exchange.headers.flaw ?? flawOfMethod(request.method))
     if (url === null || flaw !== null) return this.#fail(exchange, flaw!, exchange.askedAt)
-    const target = this.#targets.target(url, request.timeoutMs)
+    const target = this.#targets.target(url, request.timeoutMs, request.login !== undefined)
     exchange.target = target
     exchange.isAmongFirst = target.lane === null
     if (target.lane !== null) this.#sendOn(target.lane, exchange)
@@ -204,7 +209,10 @@ export class ScriptRequests<
       wantsContent: () => true,
       wantsBody: (slot) => exchanges[slot]!.request.needsBody,
       sent: (_, sentAt, bytes, slot) => this.#sent(exchanges[slot]!, sentAt, bytes),
-      resent: (_, bytes, slot) => this.#sink.resent(exchanges[slot]!, bytes),
+      resent: (_, bytes, slot, challenge) =>
+        challenge === undefined
+          ? this.#sink.resent(exchanges[slot]!, bytes)
+          : this.#challenged(exchanges[slot]!, challenge, bytes),
       detailsOf: (slot) => exchanges[slot]!.details,
       done: (_, __, headAt, now, status, bytes, head, body, slot) =>
         this.#done(exchanges[slot]!, headAt, now, status, bytes, head, body),
@@ -229,6 +237,17 @@ export class ScriptRequests<
     exchange.opening = this.#opened
     this.#opened = KEPT_CONNECTION
     this.#sink.sent(exchange, bytes)
+  }
+
+  /** As in k6, each attempt of a handshake counts as a request, with its own times. */
+  #challenged(exchange: ScriptExchange<User>, challenge: AnsweredChallenge, bytes: number): void {
+    const { request } = exchange
+    const { redirectedFrom: _, ...attempt } = request
+    const { head, headAt, endedAt, bytesReceived: received } = challenge
+    Object.assign(exchange, { request: { ...attempt, isExpected: () => true }, headAt, endedAt, received })
+    this.#sink.responded(exchange, 401, Buffer.from(head, 'latin1'), null)
+    Object.assign(exchange, { request, headAt: 0, received: 0, dueAt: endedAt, askedAt: endedAt, isAmongFirst: false })
+    this.#sent(exchange, performance.now(), bytes)
   }
 
   #done(

@@ -11,7 +11,7 @@ import type { Failure } from '../transport/common/failure.ts'
 import type { Lane, LaneOptions, LaneSink, MayReach } from '../transport/common/lane.ts'
 import { checkPermission, hostForbidden } from '../transport/common/permission.ts'
 import { closeSurplus } from '../transport/common/surplus-lanes.ts'
-import { loadLane } from '../transport/load-lane.ts'
+import { loadChallengeLane, loadLane } from '../transport/load-lane.ts'
 import type { RequestTarget } from './request-text.ts'
 import { tlsOf, type Origin } from './script-reply.ts'
 import { inBackground } from './in-background.ts'
@@ -24,6 +24,8 @@ export interface ScriptTarget extends RequestTarget, Origin {
   origin: string
   /** Timeout of the lane. Single requests can have another one. */
   timeoutMs: number
+  /** For requests with NTLM, which have connections of their own. */
+  logsIn: boolean
   /** Describes how to connect to the server; null until its host has passed the permission check. */
   request: CompiledRequest | null
   /** Null until the lane is created, see `waiting`. */
@@ -41,7 +43,7 @@ export interface KnownUrl {
   path: string
   /** Names under which its requests are counted, by method. */
   names: Map<string, string>
-  /** Targets by timeout. */
+  /** By {@link keyOf}. */
   targets: Map<number, ScriptTarget>
 }
 
@@ -94,9 +96,9 @@ export class ScriptTargets {
   }
 
   /** @param url from {@link read}. */
-  target(url: KnownUrl, timeoutMs: number): ScriptTarget {
+  target(url: KnownUrl, timeoutMs: number, logsIn = false): ScriptTarget {
     const ofLane = this.#isPerUser ? USUAL_TIMEOUT_MS : laneTimeoutFor(timeoutMs)
-    return url.targets.get(ofLane) ?? this.#add(url, ofLane)
+    return url.targets.get(keyOf(ofLane, logsIn)) ?? this.#add(url, ofLane, logsIn)
   }
 
   close(): void {
@@ -115,12 +117,13 @@ export class ScriptTargets {
     return known
   }
 
-  #add({ origin, targets }: KnownUrl, timeoutMs: number): ScriptTarget {
+  #add({ origin, targets }: KnownUrl, timeoutMs: number, logsIn: boolean): ScriptTarget {
     const { host, hostname, port, protocol } = new URL(origin)
     const address = withoutBrackets(hostname)
     const target: ScriptTarget = {
       origin,
       timeoutMs,
+      logsIn,
       authority: host,
       keepAlive: this.#parts.options.keepAlive,
       address: isIP(address) === 0 ? '' : address,
@@ -131,7 +134,7 @@ export class ScriptTargets {
       tls: undefined,
       waiting: [],
     }
-    targets.set(timeoutMs, target)
+    targets.set(keyOf(timeoutMs, logsIn), target)
     inBackground(this.#open(target))
     return target
   }
@@ -142,7 +145,7 @@ export class ScriptTargets {
       const spec = specOfTarget(this.#parts.spec, target.origin)
       const request = compileRequest(spec)
       await checkPermission(request, { mayReach, forbidden: hostForbidden })
-      const createLane = await loadLane((await decideLane(spec, request)).lane)
+      const createLane = await (target.logsIn ? loadChallengeLane() : loadLane((await decideLane(spec, request)).lane))
       target.request = request
       target.lane = createLane({ ...request, source }, this.#optionsFor(target), sinkFor(target))
       this.#lanes.set(target, target.lane)
@@ -155,8 +158,8 @@ export class ScriptTargets {
   }
 
   /** The next request to this server creates a new target. */
-  #forget({ origin, timeoutMs }: ScriptTarget): void {
-    this.#targets.get(origin)!.delete(timeoutMs)
+  #forget({ origin, timeoutMs, logsIn }: ScriptTarget): void {
+    this.#targets.get(origin)!.delete(keyOf(timeoutMs, logsIn))
   }
 
   #optionsFor(target: ScriptTarget): LaneOptions {
@@ -180,6 +183,11 @@ export class ScriptTargets {
       ...(this.#isPerUser ? { connectionsOf, watchMs: WATCH_MS } : {}),
     }
   }
+}
+
+/** Tells the targets of one server apart. */
+function keyOf(timeoutMs: number, logsIn: boolean): number {
+  return logsIn ? -timeoutMs : timeoutMs
 }
 
 export function usersOwnConnections({ spec, options }: Pick<ScriptTargetsParts, 'spec' | 'options'>): boolean {

@@ -47,6 +47,7 @@ const PROBE_LIMIT_MS = 1_000
 
 /** Chooses the lane of a task. If the task leaves the protocol open, a TLS handshake asks the server. */
 export async function decideLane(spec: TaskSpec, request: CompiledRequest): Promise<LaneChoice> {
+  if (request.login !== undefined) return choice('http1', msg('lane.http1Login'))
   if (!needsProbe(spec)) return chooseLane(spec)
   const limitMs = Math.min(PROBE_LIMIT_MS, parseDuration(spec.transport.timeout) ?? PROBE_LIMIT_MS)
   return chooseLane(spec, await probe(request, limitMs))

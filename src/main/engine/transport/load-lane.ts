@@ -12,8 +12,18 @@ export type CreateLane = (request: CompiledRequest, options: LaneOptions, sink: 
 export async function loadLane(name: LaneName): Promise<CreateLane> {
   const create = await importLane(name)
   return (request, options, sink) => {
+    if (request.login !== undefined) throw new Error('This request must not be sent without its login.')
     options.noteLane?.(name)
     return create(request, options, sink)
+  }
+}
+
+/** Loads the lane for requests that have a `login`. */
+export async function loadChallengeLane(): Promise<CreateLane> {
+  const { createChallengeLane } = await import('./challenge/challenge-lane.ts')
+  return (request, options, sink) => {
+    options.noteLane?.('http1')
+    return createChallengeLane(request, options, sink)
   }
 }
 

@@ -20,7 +20,7 @@ import { decideLane } from '../transport/choose-lane.ts'
 import type { LaneOptions } from '../transport/common/lane.ts'
 import { exchangeOnce } from '../transport/exchange-once.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
-import { loadHttpLanes, loadLane, type CreateLane } from '../transport/load-lane.ts'
+import { loadChallengeLane, loadHttpLanes, loadLane, type CreateLane } from '../transport/load-lane.ts'
 import type { SingleOutcome } from '../transport/exchange-once.ts'
 import type { ExecutedOnce } from './once-messages.ts'
 import type { CodeOfStage } from './tried-code.ts'
@@ -144,11 +144,11 @@ async function attempt(
   const phases: Pick<Timings, 'dnsMs' | 'connectMs' | 'tlsMs'> = { dnsMs: null, connectMs: null, tlsMs: null }
   const options = { ...optionsOf(spec, checks), tracer: tracerOf(spec) }
   let sent: TryResult['sent']
-  const loadReporting = async (lane: LaneName): Promise<CreateLane> =>
-    withReports(await loadLane(lane), (last) => {
+  const loadReporting = async (lane: LaneName, logsIn = false): Promise<CreateLane> =>
+    withReports(await (logsIn ? loadChallengeLane() : loadLane(lane)), (last) => {
       if (last.message === null) sent = describeSent(last, lane)
     })
-  const createLane = await loadReporting(choice.lane)
+  const createLane = await loadReporting(choice.lane, request.login !== undefined)
   const { exchange, error, firstByteMs, totalMs } = reportOf(
     await exchangeOnce(
       spec.transport.follow ? withRedirects(createLane, await loadHttpLanes(loadReporting)) : createLane,

@@ -64,6 +64,8 @@ export class FoundAuth {
       case undefined:
       case 'oauth2':
       case 'aws':
+      case 'digest':
+      case 'ntlm':
         return request
       case 'bearer':
         return withHeader(request, 'Authorization', `Bearer ${this.#translate(auth.token)}`)
@@ -100,7 +102,7 @@ export class FoundAuth {
 
 /** Whether the header is computed when a request is sent, so that only `auth` can express it. */
 export function isComputed({ type }: AuthSpec): boolean {
-  return type === 'aws'
+  return type === 'aws' || type === 'digest' || type === 'ntlm'
 }
 
 /** The Authorization header for `user:password`, which may contain variables. Null if one is a generated value. */

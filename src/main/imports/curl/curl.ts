@@ -166,6 +166,8 @@ function isRequestFlag({ name }: CurlFlag): boolean {
     'url-query',
     'user',
     'aws-sigv4',
+    'digest',
+    'ntlm',
     'proxy-user',
     'data',
     'data-ascii',
@@ -203,8 +205,10 @@ function authorized(
   if (given !== undefined && !given.value.includes(':')) notes.skip(`${given.written} ${given.value}`, 'password')
   const bare = inUrl === null ? url : `${inUrl[1] ?? ''}${url.slice(inUrl[0].length)}`
   const signing = flags.findLast(({ name }) => name === 'aws-sigv4')
-  if (user === undefined) {
-    if (signing !== undefined) notes.skip(signing.written, 'auth-value')
+  const challenges = flags.filter(({ name }) => name === 'digest' || name === 'ntlm')
+  // With `--ntlm -u :`, curl logs in as the user of Windows.
+  if (user === undefined || (user === ':' && challenges.length > 0)) {
+    for (const { written } of [...challenges, signing ?? []].flat()) notes.skip(written, 'auth-value')
     return { url: bare, auth: null }
   }
   if (headers.has('authorization')) {
@@ -214,6 +218,15 @@ function authorized(
   const [, username = '', password = ''] = /^([^:]*):?([^]*)$/.exec(user) ?? []
   if (signing !== undefined)
     return { url: bare, auth: curlAwsAuth(signing, bare, [username, password], headers, notes) }
+  const type = challenges.at(-1)?.name as 'digest' | 'ntlm' | undefined
+  if (type !== undefined) {
+    // With both, curl lets the server choose.
+    for (const { name, written } of challenges) if (name !== type) notes.skip(written, 'second-auth')
+    notes.take('auth-kind', { kind: type })
+    // curl also accepts a slash after the domain.
+    const name = type === 'ntlm' && !username.includes('\\') ? username.replace('/', '\\') : username
+    return { url: bare, auth: { type, username: name, password } }
+  }
   notes.take('auth')
   return { url: bare, auth: { type: 'basic', username, password } }
 }

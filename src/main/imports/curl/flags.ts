@@ -187,7 +187,7 @@ const REASONS: Partial<Record<PlainReason, string>> = {
     remote-header-name remote-time create-dirs fail fail-with-body fail-early no-buffer stderr trace trace-ascii trace-time trace-ids dump-header styled-output
     no-styled-output cookie-jar xattr etag-save hsts alt-svc no-clobber remove-on-error max-filesize limit-rate`,
   compressed: 'compressed-ssh tr-encoding',
-  auth: 'anyauth digest ntlm ntlm-wb negotiate netrc netrc-optional netrc-file proxy-anyauth proxy-digest proxy-ntlm proxy-negotiate delegation',
+  auth: 'anyauth ntlm-wb negotiate netrc netrc-optional netrc-file proxy-anyauth proxy-digest proxy-ntlm proxy-negotiate delegation',
   file: 'cert key cacert capath crlfile config pass key-type cert-type proxy-cacert proxy-capath proxy-cert proxy-key etag-compare',
   retry: 'retry retry-delay retry-max-time retry-all-errors retry-connrefused',
   network: `interface unix-socket abstract-unix-socket ipv4 ipv6 dns-servers dns-interface dns-ipv4-addr dns-ipv6-addr doh-url local-port

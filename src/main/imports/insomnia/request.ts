@@ -118,7 +118,9 @@ function authOf(nodes: readonly Foreign[], translate: Translate): object | undef
     case 'none':
       return { type: 'noauth' }
     case 'basic':
-      return { type, basic: { username: value('username'), password: value('password') } }
+    case 'digest':
+    case 'ntlm':
+      return { type, [type]: { username: value('username'), password: value('password') } }
     case 'bearer': {
       const prefix = value('prefix').trim()
       if (prefix === '' || prefix.toLowerCase() === 'bearer') return { type, bearer: { token: value('token') } }

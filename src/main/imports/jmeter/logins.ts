@@ -4,7 +4,7 @@ import { expressionPieces } from './expressions.ts'
 import type { PlanElement } from './plan.ts'
 import type { PlanValues, Place } from './values.ts'
 
-/** Reads Basic authentication from HTTP Authorization Managers, and from headers that compute it. */
+/** Reads logins from HTTP Authorization Managers, and from headers that compute Basic authentication. */
 
 interface Request {
   element: PlanElement
@@ -20,7 +20,7 @@ export function loginOf(
   values: PlanValues,
   notes: ImportNotes,
 ): AuthSpec | null {
-  const login = (username: string, password: string): AuthSpec => ({
+  const login = (username: string, password: string): AuthSpec & { type: 'basic' } => ({
     type: 'basic',
     username: values.template(username, place),
     password: values.template(password, place),
@@ -38,17 +38,27 @@ export function loginOf(
     .flatMap(({ properties }) => properties.items('AuthManager.auth_list'))
   // Those for other URLs have no effect.
   for (const entry of entries)
-    entry.ignore(...['url', 'username', 'password', 'mechanism'].map((name) => `Authorization.${name}`))
+    entry.ignore(...['url', 'username', 'password', 'domain', 'mechanism'].map((name) => `Authorization.${name}`))
   const found = entries.find((entry) => {
     const prefix = (values.fixed(entry.text('Authorization.url')) ?? '').trim()
     return entry.text('Authorization.username') !== '' && (prefix === '' || url.startsWith(prefix))
   })
   if (found === undefined) return null
-  if (/DIGEST$|KERBEROS/.test(found.text('Authorization.mechanism').replace('BASIC_DIGEST', ''))) {
-    notes.skip(`${element.place}: ${found.text('Authorization.mechanism')}`, 'auth-kind')
+  const mechanism = found.text('Authorization.mechanism')
+  if (mechanism === 'KERBEROS') {
+    notes.skip(`${element.place}: ${mechanism}`, 'auth-kind')
     return null
   }
-  return login(found.text('Authorization.username'), found.text('Authorization.password'))
+  const basic = login(found.text('Authorization.username'), found.text('Authorization.password'))
+  if (mechanism === 'DIGEST') return { ...basic, type: 'digest' }
+  const domain = found.text('Authorization.domain').trim()
+  if (!isOfWindows(values.fixed(domain) ?? domain, url)) return basic
+  return { ...basic, type: 'ntlm', domain: values.template(domain, place) }
+}
+
+/** JMeter has no mechanism for NTLM, but uses the domain for nothing else. Some plans have their server in that field. */
+function isOfWindows(domain: string, url: string): boolean {
+  return domain !== '' && !/[:/]/.test(domain) && domain.toLowerCase() !== URL.parse(url)?.hostname
 }
 
 /** User and password in `Basic ${__base64Encode(${user}:${password})}`. Null if the header has a fixed value. */

@@ -94,8 +94,9 @@ export class Security {
     const variable = variableFor(name)
     if (isAws(this.#definitionOf(name))) return this.#aws(variable, server())
     if (type === 'oauth2') return this.#oauth2(variable, record(record(flows)['clientCredentials']), scopes)
-    return type === 'http' && text(scheme)?.toLowerCase() === 'basic'
-      ? { type: 'basic', username: this.#env(`${variable}_USERNAME`), password: this.#env(`${variable}_PASSWORD`) }
+    const withAccount = (['basic', 'digest', 'ntlm'] as const).find((one) => one === text(scheme)?.toLowerCase())
+    return type === 'http' && withAccount !== undefined
+      ? { type: withAccount, username: this.#env(`${variable}_USERNAME`), password: this.#env(`${variable}_PASSWORD`) }
       : { type: 'bearer', token: this.#env(`${variable}_TOKEN`) }
   }
 
@@ -140,7 +141,7 @@ function isAws(definition: Foreign): boolean {
 }
 
 function isSupported({ type, scheme }: Foreign): boolean {
-  if (type === 'http') return /^(?:basic|bearer)$/i.test(text(scheme) ?? '')
+  if (type === 'http') return /^(?:basic|bearer|digest|ntlm)$/i.test(text(scheme) ?? '')
   return type === 'apiKey' || type === 'oauth2' || type === 'openIdConnect'
 }
 

@@ -42,6 +42,9 @@ function authOf(type: string, settings: Settings, name: string, notes: ImportNot
         : leftOut(`${name}: apikey`, 'auth-value', notes)
     case 'oauth2':
       return oauth2(settings, name, notes)
+    case 'digest':
+    case 'ntlm':
+      return challenge(type, settings, name, notes)
     case 'awsv4':
       return aws(settings, name, notes)
   }
@@ -71,6 +74,19 @@ function oauth2(settings: Settings, name: string, notes: ImportNotes): AuthSpec 
   return prefix === 'Bearer'
     ? { type: 'bearer', token }
     : { type: 'api-key', name: 'Authorization', in: 'header', value: `${prefix} ${token}`.trim() }
+}
+
+function challenge(type: 'digest' | 'ntlm', settings: Settings, name: string, notes: ImportNotes): AuthSpec | null {
+  const { username, password = '', disableRetryRequest } = settings
+  if (!username) return leftOut(`${name}: ${type}`, 'auth-value', notes)
+  if (disableRetryRequest === 'true') notes.skip(`${name}: disableRetryRequest`, 'auth-challenge')
+  if (type === 'ntlm') {
+    const { domain, workstation } = settings
+    return { type, username, password, ...(domain && { domain }), ...(workstation && { workstation }) }
+  }
+  // The other settings are those of an earlier challenge.
+  accounted(settings)
+  return { type, username, password }
 }
 
 /** `scopeFromHost` is set by readers of other tools, which take an empty region or service from the host. */

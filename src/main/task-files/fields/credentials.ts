@@ -12,6 +12,8 @@ import { undefinedVariables } from '../../../shared/environments/variables.ts'
 const AUTH_SECRET_VARIABLE = 'STAMPEDE_AUTH_SECRET'
 const SECRET_OF: Record<string, string> = {
   basic: 'password',
+  digest: 'password',
+  ntlm: 'password',
   bearer: 'token',
   'api-key': 'value',
   oauth2: 'clientSecret',
@@ -76,6 +78,8 @@ function fieldsOf(type: string, flags: RunFlags, problems: Problem[]): Fields {
   const name = user?.split(':')[0]
   switch (type) {
     case 'basic':
+    case 'digest':
+    case 'ntlm':
       return defined<Fields>({ username: name })
     case 'api-key':
       return defined<Fields>({ name: authName ?? DEFAULT_KEY_NAME, in: authIn })

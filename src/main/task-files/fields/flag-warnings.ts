@@ -102,6 +102,8 @@ function mayRead(script: ScriptSpec, name: string): boolean {
 
 const OF_AUTH_TYPE: Record<string, (keyof RunFlags)[]> = {
   basic: ['user'],
+  digest: ['user'],
+  ntlm: ['user'],
   'api-key': ['authName', 'authIn'],
   oauth2: ['user', 'tokenUrl', 'scope', 'audience', 'credentialsIn'],
   aws: ['user', 'awsRegion', 'awsService', 'awsTokenEnv'],

@@ -98,6 +98,20 @@ export const stepText = {
     en: 'Signs every request that has no Authorization header of its own.',
     'zh-CN': '为没有自带 Authorization 请求头的每个请求签名。',
   },
+  'auth.digest': { en: 'Digest', 'zh-CN': 'Digest' },
+  'auth.short.digest': { en: 'Digest', 'zh-CN': 'Digest' },
+  'auth.note.digest': {
+    en: 'Each user answers a challenge of the server once, and keeps its nonce.',
+    'zh-CN': '每个用户应答一次服务器的质询，并保留其随机数。',
+  },
+  'auth.ntlm': { en: 'NTLM (Windows)', 'zh-CN': 'NTLM（Windows）' },
+  'auth.short.ntlm': { en: 'NTLM', 'zh-CN': 'NTLM' },
+  'auth.domain': { en: 'Domain', 'zh-CN': '域' },
+  'auth.workstation': { en: 'Workstation', 'zh-CN': '工作站' },
+  'auth.note.ntlm': {
+    en: 'Logs in once on each connection, with two more requests. The name can also be DOMAIN\\name.',
+    'zh-CN': '每个连接登录一次，多发送两个请求。用户名也可以写成 DOMAIN\\name。',
+  },
   'auth.note.none': {
     en: 'No authentication. Only your own headers are sent.',
     'zh-CN': '无身份验证。仅发送你自己设置的请求头。',

@@ -132,6 +132,7 @@ export const imports = {
   'imports.skipped.auth-for-all':
     'A task has only one OAuth 2.0 client. The first one is used for all requests that need one.',
   'imports.skipped.auth-value': 'It has no value yet; add the authorization to the task.',
+  'imports.skipped.auth-challenge': 'The request is sent again to answer the challenge of the server.',
   'imports.skipped.aws-query': 'The AWS signature is sent in the headers, not in the query.',
   'imports.skipped.aws-scope': 'The region or the service of the AWS signature is unknown; add auth to the task.',
   'imports.skipped.second-auth': 'It needs more than one authorization, but a task has only one.',

@@ -3,9 +3,7 @@ import { common } from './common.ts'
 
 /** Messages about the request of a task: URL, headers, body, authorization, TLS and proxy. */
 export const request = {
-  'auth.digest': 'Digest needs a nonce from the server before each request',
-  'auth.ntlm': 'NTLM signs each connection',
-  'auth.negotiate': 'Negotiate needs a domain ticket',
+  'auth.negotiate': 'Negotiate works only with the type ntlm. Kerberos needs a domain ticket',
   'auth.kerberos': 'Kerberos needs a domain ticket',
   'auth.hawk': 'Hawk signatures are computed from each request',
   'auth.oauth1': 'OAuth 1.0 signatures are computed from each request',
@@ -25,6 +23,12 @@ export const request = {
   'auth.awsExample': 'For example, write {example}.',
   'auth.awsGrpc': 'gRPC calls cannot get an AWS signature.',
   'auth.awsOnlyHttp': 'Use another type of auth. Only HTTP requests and the opening of a WebSocket are signed.',
+  'auth.domain': 'The domain',
+  'auth.workstation': 'The workstation',
+  'auth.onlyHttp': 'auth of the type {type} works only with HTTP/1.1, not with {protocol}.',
+  'auth.useNone':
+    'Use another type. In a step, you can write auth: none and use the cookie or token of an earlier step.',
+  'auth.removeHttp2': 'Remove transport.protocol.',
   'auth.headerTwice': 'auth already sets the header {header}.',
   'auth.notObject': 'auth must be an object, not {value}.',
   'auth.fieldUnknown': 'auth of type {type} has no field "{name}".',

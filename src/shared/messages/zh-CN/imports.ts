@@ -123,6 +123,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.interactive': '需要人工登录；请在 Authorization 请求头中提供令牌。',
   'imports.skipped.auth-for-all': '一个任务只有一个 OAuth 2.0 客户端：所有需要它的请求都使用第一个。',
   'imports.skipped.auth-value': '尚无取值；请在任务中添加认证。',
+  'imports.skipped.auth-challenge': '请求仍会重新发送，以应答服务器的质询。',
   'imports.skipped.aws-query': 'AWS 签名将放在请求头中发送，而不是查询参数中。',
   'imports.skipped.aws-scope': '无法确定 AWS 签名的区域或服务；请在任务中添加 auth。',
   'imports.skipped.second-auth': '需要多种认证；一个任务只有一种。',

@@ -1,9 +1,7 @@
 import type { request as english } from '../en/request.ts'
 
 export const request: Record<keyof typeof english, string> = {
-  'auth.digest': 'Digest 在每次响应前都要向服务器索取随机数',
-  'auth.ntlm': 'NTLM 对每个连接签名',
-  'auth.negotiate': 'Negotiate 需要域票据',
+  'auth.negotiate': 'Negotiate 仅可通过 ntlm 类型使用。Kerberos 需要域票据',
   'auth.kerberos': 'Kerberos 需要域票据',
   'auth.hawk': 'Hawk 签名须按每个请求计算',
   'auth.oauth1': 'OAuth 1.0 签名须按每个请求计算',
@@ -23,6 +21,11 @@ export const request: Record<keyof typeof english, string> = {
   'auth.awsExample': '例如：{example}。',
   'auth.awsGrpc': 'gRPC 调用不能使用 AWS 签名。',
   'auth.awsOnlyHttp': '请改用其他类型的 auth。只有 HTTP 请求和 WebSocket 握手会被签名。',
+  'auth.domain': '域',
+  'auth.workstation': '工作站',
+  'auth.onlyHttp': '{type} 类型的 auth 仅适用于 HTTP/1.1，不适用于 {protocol}。',
+  'auth.useNone': '请改用其他类型。在步骤中可以写 auth: none，并使用之前步骤得到的 Cookie 或令牌。',
+  'auth.removeHttp2': '请删除 transport.protocol。',
   'auth.headerTwice': 'auth 已设置请求头{header}。',
   'auth.notObject': 'auth 应为对象，而不是{value}。',
   'auth.fieldUnknown': '类型为{type}的 auth 没有“{name}”。',

@@ -132,6 +132,11 @@ function authFlags(auth: AuthSpec | undefined): string[] {
       return [`-H ${quote(`Authorization: Bearer ${auth.token}`)}`]
     case 'api-key':
       return auth.in === 'header' ? [`-H ${quote(`${auth.name}: ${auth.value}`)}`] : []
+    case 'digest':
+    case 'ntlm': {
+      const domain = auth.type === 'ntlm' && auth.domain && !auth.username.includes('\\') ? `${auth.domain}\\` : ''
+      return [`--${auth.type}`, `-u ${quote(`${domain}${auth.username}:${auth.password}`)}`]
+    }
     case 'aws':
       return [
         `--aws-sigv4 ${quote(`aws:amz:${auth.region}:${auth.service}`)}`,

@@ -1,10 +1,14 @@
-import type { AuthSpec, TaskSpec } from '../task.ts'
+import type { AuthSpec, ChallengeAuthSpec, TaskSpec } from '../task.ts'
 
 /** A task with the authentication of one of its scenarios or steps. @param own undefined: that of the task applies. */
 export function withOwnAuth(task: TaskSpec, own: AuthSpec | 'none' | undefined): TaskSpec {
   if (own === undefined) return task
   const { auth: _, ...anonymous } = task
   return own === 'none' ? anonymous : { ...task, auth: own }
+}
+
+export function isChallengeAuth(auth: AuthSpec | 'none' | undefined): auth is ChallengeAuthSpec {
+  return typeof auth === 'object' && (auth.type === 'digest' || auth.type === 'ntlm')
 }
 
 /** The text fields of an auth, each with its path in the task. */

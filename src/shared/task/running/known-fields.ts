@@ -61,6 +61,7 @@ export const KNOWN_FIELDS: Record<string, Kind> = {
     ...since(0, 'type username password token name in value'),
     ...since(0, 'tokenUrl clientId clientSecret scope audience credentialsIn'),
     ...since(4, 'accessKeyId secretAccessKey sessionToken region service'),
+    ...since(4, 'domain workstation'),
   }),
   step: kind<Spec.StepSpec>(({ steps = [] }) => steps, {
     ...since(0, 'name request extract checks thinkTime weight onFailure'),

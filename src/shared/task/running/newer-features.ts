@@ -12,7 +12,7 @@ import { variantOf } from '../load/load-variant.ts'
 import { durationInMs, isClosed, type LoadPlan } from '../load/load.ts'
 import { rpsOf, startTimeOf } from '../load/script-load.ts'
 import { protocolOf } from '../protocol.ts'
-import { authTexts } from '../request/auth-texts.ts'
+import { authTexts, isChallengeAuth } from '../request/auth-texts.ts'
 import { contentTypeOf, sentCharset } from '../request/charset.ts'
 import { scenarioTasks } from '../scenarios/scenarios.ts'
 import { scenarioOptions } from '../script.ts'
@@ -184,6 +184,7 @@ export const TASK_FEATURES: Table<TaskSpec> = [
     ['relogin + draw, {{string …}}', 4, 'worker', renewsValues],
     ['headers, auth + {{step.…}}', 4, 'worker', awaitsValues],
   ]),
+  ['auth: digest, ntlm', 4, 'worker', (spec) => workloads(spec).some(answersChallenges)],
 
   ['auth: none', 2, 'master', ({ scenarios = {} }) => Object.values(scenarios).some(({ auth }) => auth === 'none')],
   ['abortOnFail, delayAbortEval', 2, 'master', (spec) => workloads(spec).some((one) => abortRulesOf(one).isDetailed)],
@@ -252,6 +253,10 @@ function scripts(task: TaskSpec): Script[] {
 function signals(spec: TaskSpec): string[] {
   const roles = (spec.monitors ?? []).flatMap(({ series = [] }) => series.flatMap(({ role }) => role ?? []))
   return [...roles, ...spec.thresholds.flatMap((text) => seriesThresholdOf(text)?.series ?? [])]
+}
+
+function answersChallenges(spec: TaskSpec): boolean {
+  return [spec, ...steps(spec)].some(({ auth }) => isChallengeAuth(auth))
 }
 
 /** Whether a path has a filter or `..`. */

@@ -14,7 +14,7 @@ import { isRecord } from '../../records.ts'
 
 /** Reads the `auth` of a task: how its requests authenticate. */
 
-export const AUTH_TYPES = ['basic', 'bearer', 'api-key', 'oauth2', 'aws'] as const
+export const AUTH_TYPES = ['basic', 'bearer', 'api-key', 'oauth2', 'aws', 'digest', 'ntlm'] as const
 
 const ALIASES: Record<string, AuthSpec['type']> = {
   apikey: 'api-key',
@@ -29,8 +29,6 @@ const ALIASES: Record<string, AuthSpec['type']> = {
   sigv4: 'aws',
 }
 const UNSUPPORTED: Record<string, Text> = {
-  digest: msg('auth.digest'),
-  ntlm: msg('auth.ntlm'),
   negotiate: msg('auth.negotiate'),
   kerberos: msg('auth.kerberos'),
   hawk: msg('auth.hawk'),
@@ -44,6 +42,11 @@ interface FieldRule {
   read: Read
   /** Value if the field is left out (null: none). Undefined: the field is required. */
   otherwise?: string | null
+}
+
+const ACCOUNT: Record<string, FieldRule> = {
+  username: { read: readText(msg('auth.userName')) },
+  password: { read: readText(msg('auth.password')), otherwise: '' },
 }
 
 const FIELDS: Record<AuthSpec['type'], Record<string, FieldRule>> = {
@@ -69,6 +72,12 @@ const FIELDS: Record<AuthSpec['type'], Record<string, FieldRule>> = {
     region: { read: readAwsName(msg('auth.region'), 'us-east-1') },
     service: { read: readAwsName(msg('auth.service'), 's3') },
   },
+  digest: ACCOUNT,
+  ntlm: {
+    ...ACCOUNT,
+    domain: { read: readText(msg('auth.domain')), otherwise: null },
+    workstation: { read: readText(msg('auth.workstation')), otherwise: null },
+  },
 }
 
 const MEANINGS: Record<AuthSpec['type'], string> = {
@@ -77,6 +86,8 @@ const MEANINGS: Record<AuthSpec['type'], string> = {
   'api-key': 'A key in a header or in the URL.',
   oauth2: 'OAuth 2.0 with client credentials.',
   aws: 'AWS Signature Version 4.',
+  digest: 'HTTP Digest authentication.',
+  ntlm: 'NTLMv2, also if the server offers it as Negotiate.',
 }
 
 const text = (description: string): object => ({ type: 'string', description })
@@ -128,6 +139,17 @@ export const authField = field(readAuth, {
         service: text('Name under which the service is signed, such as s3 or execute-api.'),
       },
       ['accessKeyId', 'secretAccessKey', 'region', 'service'],
+    ),
+    variant('digest', { username: text('Name of the user.'), password: text('Password of the user.') }, ['username']),
+    variant(
+      'ntlm',
+      {
+        username: text('Name of the user, also as DOMAIN\\name or name@domain.'),
+        password: text('Password of the user.'),
+        domain: text('Domain of the account, unless the name has one before a backslash.'),
+        workstation: text('Name of the computer that the server is told.'),
+      },
+      ['username'],
     ),
   ],
 })

@@ -1,6 +1,6 @@
 import { msg } from '../../messages/en/request.ts'
 import { problem } from '../../errors.ts'
-import { authTexts } from '../request/auth-texts.ts'
+import { authTexts, isChallengeAuth } from '../request/auth-texts.ts'
 import { parseCheck } from '../expressions/check.ts'
 import { supportedExpectations, supportsExpectation, parseExpectation } from '../expressions/expect.ts'
 import { protocolOf } from '../protocol.ts'
@@ -32,7 +32,7 @@ export function protocolProblems(
 ): Problem[] {
   const isShared = !isStep && protocolOf(spec.request.url) === 'websocket'
   return [
-    ...authProblems(spec),
+    ...(isChallengeAuth(spec.auth) ? challengeProblems(spec, spec.auth.type) : authProblems(spec)),
     ...socketProblems(spec.request, isStep),
     ...requestProblems(spec, written),
     ...(isShared ? openingProblems(spec) : []),
@@ -179,6 +179,16 @@ function messageProblems(
       : []),
     ...transportProblems(protocol, spec, transport),
   ]
+}
+
+/** Named at the URL, because the `auth` and the `transport` of a step are mostly those of its task. */
+function challengeProblems({ request, transport }: TaskSpec, type: string): Problem[] {
+  const protocol = protocolOf(request.url)
+  if (protocol !== 'http')
+    return [problem('request.url', msg('auth.onlyHttp', { type, protocol: NAMES[protocol] }), msg('auth.useNone'))]
+  return transport.protocol === 'http2'
+    ? [problem('request.url', msg('auth.onlyHttp', { type, protocol: 'HTTP/2' }), msg('auth.removeHttp2'))]
+    : []
 }
 
 /**

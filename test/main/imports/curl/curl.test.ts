@@ -273,7 +273,7 @@ describe('a cURL command', () => {
   })
 
   it('lists what was left out, with the reason', () => {
-    const command = `curl 'https://x/{a,b}' --compressed -s -o out -w '%{http_code}' --retry 3 --digest --cert me.pem --socks5 h --connect-timeout 5
+    const command = `curl 'https://x/{a,b}' --compressed -s -o out -w '%{http_code}' --retry 3 --negotiate --cert me.pem --socks5 h --connect-timeout 5
       --frobnicate 7 -Q x --no-keepalive -m 9999 -X PUT -X POST -b jar.txt -u me -H 'sec-ch-ua: x' -H 'sec-ch-ua-mobile: ?0' -H 'Sec-Fetch-Mode: cors' -H 'DNT: 1' -H 'priority: u=1'
       -H 'Content-Length: 5' -H ':authority: x' -H 'Accept:' -H 'nonsense' -H "t: $TOKEN" | jq .`
     expect(skippedOf(command)).toEqual({
@@ -281,7 +281,7 @@ describe('a cURL command', () => {
       '-o': 'output',
       '-w': 'output',
       '--retry': 'retry',
-      '--digest': 'auth',
+      '--negotiate': 'auth',
       '--cert': 'file',
       '--socks5': 'socks',
       '--connect-timeout': 'connect-timeout',

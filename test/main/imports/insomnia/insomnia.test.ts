@@ -146,7 +146,7 @@ describe('an Insomnia export of version 4', () => {
           { _id: 'none', ...fields, authentication: { type: 'none' } },
           { _id: 'prefix', ...fields, authentication: { type: 'bearer', token: 'abc', prefix: 'Token' } },
           { _id: 'basic', ...fields, authentication: { type: 'basic', username: 'ada', password: 'pw' } },
-          { _id: 'digest', ...fields, authentication: { type: 'digest', username: 'ada' } },
+          { _id: 'hawk', ...fields, authentication: { type: 'hawk', id: 'ada' } },
         ],
         { key: 'k1' },
       ),
@@ -158,9 +158,9 @@ describe('an Insomnia export of version 4', () => {
       'fld / none': undefined,
       'fld / prefix': 'Token abc',
       'fld / basic': `Basic ${btoa('ada:pw')}`,
-      'fld / digest': undefined,
+      'fld / hawk': undefined,
     })
-    expect(skippedOf(result)).toEqual({ 'fld / digest: digest': 'auth-kind' })
+    expect(skippedOf(result)).toEqual({ 'fld / hawk: hawk': 'auth-kind' })
   })
 })
 

@@ -482,6 +482,20 @@ describe('logins of a JMeter plan', () => {
     expect(skippedOf(result)).toEqual({ '${__P(id)}': 'no-property', '${__P(secret)}': 'no-property' })
   })
 
+  it.each([
+    ['DIGEST', '', { type: 'digest' }],
+    ['BASIC', 'CORP', { type: 'ntlm', domain: 'CORP' }],
+    ['BASIC_DIGEST', 'shop.test', { type: 'basic' }],
+  ])('become a login by the mechanism %s and the domain "%s"', async (mechanism, domain, auth) => {
+    const entry = Object.entries({ username: 'ada', password: 'x', mechanism, domain })
+    const list = [Object.fromEntries(entry.map(([name, value]) => [`Authorization.${name}`, value]))]
+    const result = await importGroup(
+      element('AuthManager', 'Logins', { 'AuthManager.auth_list': list }),
+      http('A', 'GET /'),
+    )
+    expect([result.spec.auth, result.skipped]).toEqual([{ ...auth, username: 'ada', password: 'x' }, []])
+  })
+
   it('become Basic authentication where their URL matches', async () => {
     const manager = element('AuthManager', 'Logins', {
       'AuthManager.auth_list': [

@@ -37,12 +37,10 @@ describe('auth settings', () => {
   })
 
   it('report each problem by its path and without secrets', () => {
-    expect(read({ type: 'digest' }).problems).toEqual([
-      expect.stringMatching(
-        /^auth.type: Digest needs a nonce.*not supported. Use one of: basic, bearer, api-key, oauth2/,
-      ),
+    expect(read({ type: 'kerberos' }).problems).toEqual([
+      expect.stringMatching(/^auth.type: Kerberos needs.*not supported. Use one of: basic, bearer, api-key, oauth2/),
     ])
-    expect(read({ type: 'ntlm' }).problems[0]).toMatch(/NTLM signs each connection/)
+    expect(read({ type: 'negotiate' }).problems[0]).toMatch(/only with the type ntlm/)
     expect(read({ type: 'basics' }).problems[0]).toMatch(/Did you mean "basic"/)
     expect(read({ token: 'geheim' }).problems[0]).toMatch(/^auth: auth has no type/)
     expect(read({ type: 'bearer', tokn: 'geheim' }).problems).toEqual([

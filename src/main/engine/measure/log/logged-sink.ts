@@ -43,9 +43,9 @@ export function loggedSink(sink: LaneSink, log: RequestLog, details: RequestDeta
       opening = null
       sink.sent(dueAt, sentAt, bytes, n)
     },
-    resent(dueAt, bytes, n) {
-      if (inFlight.has(n)) log.resent(inFlight.get(n)!, bytes)
-      sink.resent?.(dueAt, bytes, n)
+    resent(dueAt, bytes, n, challenge) {
+      if (inFlight.has(n)) log.resent(inFlight.get(n)!, bytes, challenge)
+      sink.resent?.(dueAt, bytes, n, challenge)
     },
     done(dueAt, sentAt, headAt, now, status, bytes, head, body, n, ...more) {
       const request = take(n)

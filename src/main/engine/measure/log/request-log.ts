@@ -1,5 +1,6 @@
 import { english, type Text } from '../../../../shared/messages/message.ts'
 import type { Scrub } from '../../request/scrubber.ts'
+import type { AnsweredChallenge } from '../../transport/common/answered-challenge.ts'
 import type { LoggedErrorKind, RequestLine } from './formats.ts'
 import { LogMasking } from './log-masking.ts'
 import type { Measurement, Tags } from './k6-formats.ts'
@@ -119,11 +120,13 @@ export class RequestLog {
     this.ended(request, performance.now(), CANCELLED)
   }
 
-  /** Logs the attempt that got no response. From then on, `request` stands for the next attempt. */
-  resent(request: LoggedRequest, bytes: number): void {
+  /** Logs the attempt that got a challenge or no response. From then on, `request` stands for the next attempt. */
+  resent(request: LoggedRequest, bytes: number, challenge?: AnsweredChallenge): void {
     const now = performance.now()
-    this.ended(request, now, RESENT)
-    request.dueAt = request.sentAt = now
+    if (challenge === undefined) this.ended(request, now, RESENT)
+    else this.ended(Object.assign(new LoggedRequest(), request, challenge, { status: 401 }), challenge.endedAt, null)
+    request.dueAt = challenge?.endedAt ?? now
+    request.sentAt = now
     request.bytesSent = bytes
     request.opening = null
   }

@@ -1,5 +1,5 @@
 import type { Expectation } from '../../../../shared/task/expressions/expect.ts'
-import type { TransportSpec } from '../../../../shared/task/task.ts'
+import type { ChallengeAuthSpec, TransportSpec } from '../../../../shared/task/task.ts'
 import type { Pattern } from './pattern.ts'
 
 /** A request prepared once, so that sending it costs one write. Made by `compile-request.ts`, used by every lane. */
@@ -38,6 +38,8 @@ export interface CompiledRequest {
   credentialHeader?: string
   /** Signs the requests that follow from this one: redirects, the files of a page, and what code has made of it. */
   signer?: Signer | undefined
+  /** Set if the request answers challenges, which only the lane of `loadChallengeLane` can do. */
+  login?: ((n: number) => Login) | undefined
   http2: boolean
   /**
    * Set if requests differ between iterations, and builds each one. `path`, `headers`, `body` and `wire` are then only
@@ -59,6 +61,9 @@ export interface Signer {
   /** Removes what a signature has added. */
   unsigned(headers: CompiledRequest['headers']): CompiledRequest['headers']
 }
+
+/** An account for Digest or NTLM, with its variables filled in. */
+export type Login = ChallengeAuthSpec
 
 /** How to read a streamed response. */
 export interface StreamPlan {
@@ -86,6 +91,10 @@ export interface RequestSource {
   payloadFor(n: number): Buffer
   /** Set if only some responses are streams. Takes the place of `CompiledRequest.stream`. */
   readonly streamFor?: ((n: number) => StreamPlan | undefined) | undefined
+  /** Takes the place of `CompiledRequest.login`. */
+  loginFor?(n: number): Login | undefined
+  /** Stores the cookies that a challenge sets. Returns the new value of `Cookie`, or undefined if it stays. */
+  cookiesAfter?(n: number, head: string): string | undefined
 }
 
 /** One iteration over a WebSocket or a plain TCP connection. */

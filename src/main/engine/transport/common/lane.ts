@@ -2,6 +2,7 @@ import type { TLSSocket } from 'node:tls'
 import type { Text } from '../../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../../shared/errors.ts'
 import type { Resolve } from '../../../../shared/task/request/allowed-hosts.ts'
+import type { AnsweredChallenge } from './answered-challenge.ts'
 import type { LaneFailure } from './failure.ts'
 import type { GrpcOutcome } from './response-reader.ts'
 import type { UserConnections } from './user-connections.ts'
@@ -77,9 +78,9 @@ export interface LaneSink {
   redirectsEnded?(dueAt: number, from: string, url: string, n: number): void
   /**
    * A request is sent again on another connection, because the server closed the first one without a response or said
-   * that it had not processed the request.
+   * that it had not processed the request. With `challenge`, it is sent again to answer that.
    */
-  resent?(dueAt: number, bytes: number, n: number): void
+  resent?(dueAt: number, bytes: number, n: number, challenge?: AnsweredChallenge): void
   /** A WebSocket message would have counted as the reply to a request that already has one. */
   extraReply?(dueAt: number): void
   /** Returns the object that an HTTP lane fills in just before {@link done} or {@link failed}. */

@@ -30,12 +30,15 @@ export class UserConnections {
     for (const [lane, user] of this.#lanes) lane.disconnect(user)
   }
 
+  /** Closes the connections on one lane. */
+  forget(lane: UserLane): void {
+    const user = this.#lanes.get(lane)
+    this.#lanes.delete(lane)
+    if (user !== undefined) lane.disconnect(user)
+  }
+
   #add(lane: UserLane): LaneUser {
-    if (this.#lanes.size === MAX_SERVERS_PER_USER) {
-      const [oldest, user] = this.#lanes.entries().next().value!
-      this.#lanes.delete(oldest)
-      oldest.disconnect(user)
-    }
+    if (this.#lanes.size === MAX_SERVERS_PER_USER) this.forget(this.#lanes.keys().next().value!)
     const user = new LaneUser()
     this.#lanes.set(lane, user)
     return user

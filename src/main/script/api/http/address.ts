@@ -70,3 +70,9 @@ export function decodeCredentials(credentials: string): string {
     return pair
   }
 }
+
+/** @param pair `user:password`, not encoded. */
+export function accountOf(pair: string): { username: string; password: string } {
+  const [, username = '', password = ''] = /^([^:]*):?(.*)$/s.exec(pair) ?? []
+  return { username, password }
+}

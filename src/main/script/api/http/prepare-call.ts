@@ -1,6 +1,6 @@
 import type { CookieJar } from '../../../../shared/cookies.ts'
 import type { ScriptRequest } from '../../host.ts'
-import { decodeCredentials, NamedUrl, parseAddress } from './address.ts'
+import { accountOf, decodeCredentials, NamedUrl, parseAddress } from './address.ts'
 import { cookieField, readRequestCookies, ScriptCookieJar, type RequestCookie } from './cookies.ts'
 import { OTHER_ERROR, RequestError, SendError } from './failures.ts'
 import { joinedTags } from '../user/tags.ts'
@@ -71,7 +71,8 @@ export function prepareCall(
   const hasParams = params !== null && params !== undefined
   if (hasParams || encoded.contentType !== null) request.headers = mergedHeaders(http.headers, encoded, params?.headers)
   if (hasParams) readParams(call, params)
-  if (credentials !== null) authorize(call, credentials, params?.auth)
+  if (params?.auth === 'ntlm') useNtlm(request, credentials)
+  else if (credentials !== null) authorize(call, credentials, params?.auth)
   if (call.cookies !== null || call.jar !== null || user.jar !== null) {
     addCookies(request, call.cookies, call.jar ?? user.jar)
   }
@@ -146,9 +147,19 @@ function compress(request: ScriptRequest, compression: string): void {
   }
 }
 
+/** As in k6, a header for basic authentication can name the account too, and any other header stays. */
+function useNtlm(request: ScriptRequest, credentials: string | null): void {
+  const header = request.headers.find(([name]) => isSameName(name, 'Authorization'))
+  const basic = /^Basic (\S+)$/.exec(header?.[1] ?? '')?.[1]
+  if (basic !== undefined) {
+    request.login = { type: 'ntlm', ...accountOf(Buffer.from(basic, 'base64').toString()) }
+    request.headers = request.headers.filter((one) => one !== header)
+  } else if (header === undefined && credentials !== null)
+    request.login = { type: 'ntlm', ...accountOf(decodeCredentials(credentials)) }
+}
+
 /** Sets up basic or digest authentication with the credentials from the URL. */
 function authorize(call: Call, credentials: string, method: unknown): void {
-  if (method === 'ntlm') throw new RequestError(OTHER_ERROR, 'NTLM authentication is not supported.')
   if (method === 'digest') {
     call.usesDigest = true
     call.request.isExpected = (status) => status === 401 || call.isExpected(status)

@@ -1,12 +1,13 @@
-import { createHash, randomBytes } from 'node:crypto'
 import { findHeader } from '../../../../shared/task/request/header-name.ts'
+import { offeredSchemes, parseChallenges } from '../../../auth/challenges.ts'
+import { DigestNonce } from '../../../auth/digest-nonce.ts'
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
 import { requestPath } from '../../request-path.ts'
-import { decodeCredentials, NamedUrl } from './address.ts'
+import { accountOf, decodeCredentials, NamedUrl } from './address.ts'
 import { isSetCookie, storeCookies } from './cookies.ts'
 import { errorTextOf, RequestError, UnsentReply } from './failures.ts'
 import type { User } from '../user/virtual-user.ts'
-import { addCookies, nameTag, prepareCall, setHeader, type Call } from './prepare-call.ts'
+import { addCookies, isSameName, nameTag, prepareCall, setHeader, type Call } from './prepare-call.ts'
 import { Response } from './response.ts'
 import { joinedTags } from '../user/tags.ts'
 
@@ -61,23 +62,25 @@ async function followUp(user: User, call: Call, first: ScriptReply): Promise<Res
   let { request } = call
   for (let redirects = 0, isAuthorized = false; ;) {
     storeCookies(user, call.jar, request.url, reply)
-    const authorization =
-      reply.status === 401 && call.usesDigest && !isAuthorized
-        ? digestAuthorization(request, reply, decodeCredentials(call.credentials ?? ''))
-        : null
     let next: ScriptRequest | null
-    if (authorization !== null) {
+    if (reply.status === 401 && call.usesDigest && !isAuthorized) {
       isAuthorized = true
-      next = { ...request, headers: [...request.headers], isExpected: call.isExpected }
-      setHeader(next.headers, 'Authorization', authorization)
+      next = digestAnswer(call, request, reply)
     } else {
       next = redirects < call.redirects ? redirectedRequest(request, reply, call.request) : null
       if (next === null) break
       redirects++
+      // Another host gets no answer, so its 401 is not expected either.
+      if (call.usesDigest && new URL(next.url).hostname !== new URL(call.request.url).hostname) {
+        isAuthorized = true
+        next.isExpected = call.isExpected
+      }
       addCookies(next, call.cookies, call.jar ?? user.jar)
     }
     request = next
-    reply = await user.host.send(request)
+    const latest = await user.host.send(request)
+    if (request.flaw !== undefined) break
+    reply = latest
   }
   if (reply.error !== null && call.throws) throw new Error(errorTextOf(reply))
   return new Response(user, call.request, pageOf(call, request.url), reply, call.responseType)
@@ -156,50 +159,29 @@ function redirectedRequest(from: ScriptRequest, reply: ScriptReply, first: Scrip
     headers,
     body: keepsBody ? from.body : null,
     redirectedFrom: first,
+    login: target.origin === new URL(first.url).origin ? first.login : undefined,
     spentMs: (from.spentMs ?? 0) + reply.timings.blocked + reply.timings.duration,
   }
 }
 
-const DIGEST_ALGORITHMS: Readonly<Record<string, string>> = { MD5: 'md5', 'SHA-256': 'sha256' }
-
 /**
- * Returns the Authorization header that answers the challenge in a 401 response (RFC 7616). Returns null if the server
- * does not ask for digest authentication.
+ * Returns the request that answers the challenge in a 401 response. As in k6, each call gets a nonce of its own. If the
+ * server does not offer Digest, the request only counts as failed: the 401 itself was expected.
  */
-function digestAuthorization(request: ScriptRequest, reply: ScriptReply, credentials: string): string | null {
-  const challenge = reply.headers.find(([name, value]) => isChallenge(name, value))?.[1]
-  if (challenge === undefined) return null
-  const { realm = '', nonce = '', qop, opaque, algorithm = 'MD5' } = challengeParameters(challenge)
-  const [, base = '', session] = /^(.*?)(-sess)?$/i.exec(algorithm) ?? []
-  const hashName = DIGEST_ALGORITHMS[base.toUpperCase()]
-  if (hashName === undefined) return null
-  const hash = (...parts: string[]): string => createHash(hashName).update(parts.join(':')).digest('hex')
-
-  const at = credentials.indexOf(':')
-  const [user, password] = at < 0 ? [credentials, ''] : [credentials.slice(0, at), credentials.slice(at + 1)]
-  const uri = requestPath(request.url, new URL(request.url))
-  const cnonce = randomBytes(8).toString('hex')
-  const secret = session === undefined ? hash(user, realm, password) : hash(hash(user, realm, password), nonce, cnonce)
-  const target = hash(request.method, uri)
-  const hasQop = qop?.split(',').some((one) => one.trim() === 'auth') === true
-  const response = hasQop ? hash(secret, nonce, '00000001', cnonce, 'auth', target) : hash(secret, nonce, target)
-
-  const fields = { username: user, realm, nonce, uri, response, ...(opaque === undefined ? {} : { opaque }) }
-  const quoted = Object.entries(fields).map(([name, value]) => `${name}="${value.replace(/["\\]/g, '\\$&')}"`)
-  const plain = [`algorithm=${algorithm}`, ...(hasQop ? ['qop=auth', 'nc=00000001', `cnonce="${cnonce}"`] : [])]
-  return `Digest ${[...quoted, ...plain].join(', ')}`
-}
-
-function isChallenge(name: string, value: string): boolean {
-  return name.toLowerCase() === 'www-authenticate' && /^digest /i.test(value)
-}
-
-function challengeParameters(challenge: string): Partial<Record<string, string>> {
-  const pairs = challenge.slice('digest '.length).matchAll(/([\w-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,]+))/g)
-  return Object.fromEntries(
-    [...pairs].map(([, name = '', quoted, plain = '']) => [
-      name.toLowerCase(),
-      quoted === undefined ? plain : quoted.replace(/\\(.)/g, '$1'),
-    ]),
-  )
+function digestAnswer({ credentials, isExpected }: Call, request: ScriptRequest, reply: ScriptReply): ScriptRequest {
+  const fields = reply.headers.filter(([name]) => isSameName(name, 'WWW-Authenticate'))
+  const challenges = parseChallenges(fields.map(([, value]) => Buffer.from(value).toString('latin1')))
+  const authorization = DigestNonce.from(challenges)?.authorization(accountOf(decodeCredentials(credentials!)), {
+    method: request.method,
+    uri: requestPath(request.url, new URL(request.url)),
+    body: () => [Buffer.from(request.body ?? '')],
+  })
+  const answer = { ...request, headers: [...request.headers], isExpected }
+  if (authorization === undefined)
+    return {
+      ...answer,
+      flaw: `the server does not offer Digest, but ${offeredSchemes(challenges) || 'no login at all'}`,
+    }
+  setHeader(answer.headers, 'Authorization', Buffer.from(authorization, 'latin1').toString())
+  return answer
 }

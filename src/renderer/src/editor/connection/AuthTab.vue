@@ -37,9 +37,19 @@ const credentials = computed(() =>
       />
     </LabelledControl>
     <FieldProblem :path="`${path}.type`" />
-    <div v-if="auth.type === 'basic'" class="pair">
+    <div v-if="auth.type === 'basic' || auth.type === 'digest' || auth.type === 'ntlm'" class="pair">
       <TextField v-model="auth.username" mono variables :path="`${path}.username`" :label="t('auth.username')" />
       <SecretField v-model="auth.password" :path="`${path}.password`" :label="t('auth.password')" />
+      <TextField
+        v-for="name in auth.type === 'ntlm' ? (['domain', 'workstation'] as const) : []"
+        :key="name"
+        v-model="auth[name]"
+        mono
+        variables
+        :path="`${path}.${name}`"
+        :label="t(`auth.${name}`)"
+        :placeholder="t('auth.optional')"
+      />
     </div>
     <SecretField
       v-else-if="auth.type === 'bearer'"

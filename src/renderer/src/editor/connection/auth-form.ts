@@ -25,6 +25,8 @@ export interface AuthForm {
   sessionToken: string
   region: string
   service: string
+  domain: string
+  workstation: string
 }
 
 export const AUTH_CHOICES = ['none', ...AUTH_TYPES] as const
@@ -48,6 +50,8 @@ const EMPTY: AuthForm = {
   sessionToken: '',
   region: '',
   service: '',
+  domain: '',
+  workstation: '',
 }
 
 const FIELDS: Record<AuthSpec['type'], readonly (keyof AuthForm)[]> = {
@@ -56,8 +60,10 @@ const FIELDS: Record<AuthSpec['type'], readonly (keyof AuthForm)[]> = {
   'api-key': ['name', 'in', 'value'],
   oauth2: ['tokenUrl', 'clientId', 'clientSecret', 'scope', 'audience', 'credentialsIn'],
   aws: ['accessKeyId', 'secretAccessKey', 'sessionToken', 'region', 'service'],
+  digest: ['username', 'password'],
+  ntlm: ['username', 'password', 'domain', 'workstation'],
 }
-const OPTIONAL: ReadonlySet<keyof AuthForm> = new Set(['scope', 'audience', 'sessionToken'])
+const OPTIONAL: ReadonlySet<keyof AuthForm> = new Set(['scope', 'audience', 'sessionToken', 'domain', 'workstation'])
 const SECRETS = Object.keys(SECRET_FIELDS.auth) as (keyof AuthForm)[]
 
 export function authForm(auth: AuthSpec | undefined): AuthForm {

@@ -66,4 +66,35 @@ describe('digest authentication', () => {
       /^Digest username="ada", realm="a@b", nonce="n1", uri="\/x\?y", response="[0-9a-f]{32}", opaque="o1"/,
     )
   })
+
+  test('does not answer the challenge of another host', async () => {
+    const host = new ScriptedHost(({ url }) =>
+      url === 'http://a.test/'
+        ? { status: 302, headers: [['Location', 'http://b.test/']] }
+        : { status: 401, headers: [['WWW-Authenticate', 'Digest realm="a", nonce="n"']] },
+    )
+    await execute(`await http.get('http://ada:pass@a.test/', { auth: 'digest' })`, host)
+    expect(host.requests.map(({ isExpected }) => isExpected(401))).toEqual([true, false])
+  })
+
+  test('fails if the server offers only other schemes, although its 401 was expected', async () => {
+    const host = new ScriptedHost(() => ({ status: 401, headers: [['WWW-Authenticate', 'Basic realm="a"']] }))
+    const { value } = await execute(`return await http.get('http://ada:pass@a.test/', { auth: 'digest' })`, host)
+    expect(value).toMatchObject({ status: 401 })
+    expect(host.requests.map(({ flaw }) => flaw)).toEqual([undefined, 'the server does not offer Digest, but Basic'])
+  })
+})
+
+describe('NTLM', () => {
+  test.each([
+    [`'http://CORP%5Cada:p%3Aw@a.test/', { auth: 'ntlm' }`],
+    [`'http://a.test/', { auth: 'ntlm', headers: { Authorization: 'Basic ${btoa('CORP\\ada:p:w')}' } }`],
+  ])('gives the account of %s to its own server only, and never as a header', async (call) => {
+    const next = { 'http://a.test/': '/b', 'http://a.test/b': 'http://sub.a.test/' }
+    const host = new ScriptedHost(({ url }) => (url in next ? { status: 302, headers: [['Location', next[url]]] } : {}))
+    await execute(`await http.get(${call})`, host)
+    const login = { type: 'ntlm', username: 'CORP\\ada', password: 'p:w' }
+    expect(host.requests.map((request) => request.login)).toEqual([login, login, undefined])
+    expect(host.requests.flatMap(({ headers }) => headers.map(([name]) => name))).not.toContain('Authorization')
+  })
 })
