@@ -72,6 +72,8 @@ const requiredPackages: Plugin = {
 export default defineConfig({
   main: {
     plugins: [inlineScript(), moduleType, withoutLicence, requiredPackages, cachedChunks()],
+    // Bruno's parser requires it, and would get an ES module that has `grammar` only within its default export.
+    resolve: { alias: [{ find: /^ohm-js$/, replacement: 'ohm-js/index.js' }] },
     build: {
       license,
       outDir: `${out}/main`,

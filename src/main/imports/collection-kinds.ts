@@ -1,4 +1,5 @@
 import { COLLECTION_FORMATS, type CollectionFormat } from '../../shared/imports/collection-formats.ts'
+import { BRUNO } from './collections/bruno/signs.ts'
 import { HTTP_FILES } from './collections/http/signs.ts'
 import { POSTMAN_YAML } from './collections/postman-yaml/signs.ts'
 import type { CollectionKind } from './collections/reader.ts'
@@ -6,6 +7,7 @@ import type { CollectionKind } from './collections/reader.ts'
 /** The tools whose files are read as a collection. Each has a folder in `collections`, with its signs and its reader. */
 export const COLLECTION_KINDS: Readonly<Partial<Record<CollectionFormat, CollectionKind>>> = {
   'postman-yaml': POSTMAN_YAML,
+  bruno: BRUNO,
   http: HTTP_FILES,
 }
 

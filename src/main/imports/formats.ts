@@ -16,7 +16,6 @@ import { isInsomnia } from './insomnia/tree.ts'
 import { isCollection } from './postman/postman.ts'
 import { isTaurus } from './taurus/values.ts'
 import { isVegetaTargets } from './formats/vegeta.ts'
-import { isBrunoFile } from '../../shared/imports/foreign-plan.ts'
 
 /**
  * The formats that can be imported: how each is detected, and its parser. To add a format, add a row; the first row
@@ -66,7 +65,6 @@ const FOREIGN: readonly ForeignFormat[] = [
     hint: msg('jmeter.save'),
   },
   { begins: (start) => /^<[?!a-z]/i.test(start) && !isJMeterPlan(start), message: msg('import.xml'), hint: KNOWN },
-  { begins: isBrunoFile, message: msg('import.bruno'), hint: msg('import.brunoExport') },
   { begins: isForeignCode, message: msg('import.code'), hint: msg('import.recordSite') },
   { begins: isK6Script, message: msg('import.k6Script'), hint: msg('import.runScript') },
   { has: isPostmanEnvironment, message: msg('import.postmanVariables'), hint: msg('import.postmanWithVariables') },

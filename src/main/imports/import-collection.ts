@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
 import type { CollectionFormat } from '../../shared/imports/collection-formats.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
-import { isJson, record } from './common/foreign.ts'
+import { isJson, list, record } from './common/foreign.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from './common/notes.ts'
 import { parsePostman } from './postman/postman.ts'
 import { BoundedFiles } from './collections/bounded-files.ts'
@@ -61,8 +61,8 @@ async function importFound(
   const notes = new ImportNotes()
   if (alone === 'lost') notes.skip(name, 'no-collection')
   const names = reader.environments(opened)
-  const environment = chosenEnvironment(names, options, notes)
-  const read = await reader.read(opened, { environment, notes })
+  const environment = chosenEnvironment(names, reader.defaultEnvironment?.(opened), options, notes)
+  const read = await reader.read(opened, { environment, given: givenValues(options), notes })
   requireOwn(options.environmentFile, bounded, names)
   const own = [asExported('environment', read.environment, environment), asExported('globals', read.globals)]
   const found = parsePostman(
@@ -73,7 +73,7 @@ async function importFound(
       executesScripts: read.executesScripts === true || options.executesScripts,
       readFile: (path) => files.named(joined(read.uploadsFrom ?? '', path)),
     },
-    { shared: read.shared },
+    { shared: read.shared, adapter: read.adapter },
   )
   for (const [path, why] of bounded.unread) {
     const rest = below(root, path)
@@ -90,6 +90,7 @@ async function importFound(
 /** The only environment is used unless the user gives another. Of several, none is: it may be that of production. */
 function chosenEnvironment(
   names: readonly string[],
+  usual: string | undefined,
   { environment, environmentFile, environments = [] }: CollectionOptions,
   notes: ImportNotes,
 ): string | undefined {
@@ -97,12 +98,20 @@ function chosenEnvironment(
   if (wanted === '') return undefined
   if (wanted === undefined) {
     if (environments.some(isEnvironmentFile)) return undefined
+    if (usual !== undefined && names.includes(usual)) return usual
     if (names.length > 1) notes.skip(names.join(', '), 'environment-open', { name: names[0]! })
     return names.length === 1 ? names[0] : undefined
   }
   const found = names.includes(wanted) ? wanted : names.find((one) => one.toLowerCase() === wanted.toLowerCase())
   if (found === undefined) throw unknownEnvironment(environmentFile?.path ?? wanted, names)
   return found
+}
+
+function givenValues({ environments = [] }: CollectionOptions): Map<string, unknown> {
+  const given = environments
+    .map((text) => record(isJson(text) ? JSON.parse(text) : {}))
+    .find(({ name }) => name === '--env')
+  return new Map(list(given?.['values']).map((one) => [String(record(one)['key']), record(one)['value']]))
 }
 
 /** Unlike globals, and the single values of `--env`. */

@@ -4,13 +4,14 @@ import { msg } from '../../shared/messages/en/code.ts'
 import { msg as projectMsg } from '../../shared/messages/en/project.ts'
 import { joinPath } from '../../shared/plain-input.ts'
 import {
+  BRUNO_ADAPTER,
   CODE_ADAPTERS,
   CODE_MODULES,
   findCodeModule,
   isCodeLibrary,
   isRelativeModule,
 } from '../../shared/task/code-modules.ts'
-import { codePlaces, moduleCode, type CodePlace } from '../../shared/task/code.ts'
+import { codePlaces, moduleCode, sharedCode, type CodePlace } from '../../shared/task/code.ts'
 import { enabledSpec } from '../../shared/task/scenarios/enabled-spec.ts'
 import { workloadsIn } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
@@ -57,6 +58,8 @@ function isFromPostman({ steps = [] }: TaskSpec, { path }: CodePlace): boolean {
 function requirableIn(spec: TaskSpec, { path }: CodePlace): (name: string) => boolean {
   const modules = moduleCode(spec)
   const [from = ''] = [...modules].find(([, place]) => place.path === path) ?? []
+  // The import has examined what Bruno's scripts require, which the adapter resolves in its own way.
+  if (from !== '' && sharedCode(spec)[0]?.text.includes(BRUNO_ADAPTER) === true) return () => true
   return (name) =>
     isRelativeModule(name)
       ? findCodeModule(name, from, (one) => modules.has(one)) !== undefined

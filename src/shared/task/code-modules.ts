@@ -24,10 +24,12 @@ export const CODE_MODULES = [
 
 /** Executes the processor of an imported Artillery script. */
 export const ARTILLERY_ADAPTER = 'stampede/artillery'
+/** Executes the requests and scripts of an imported Bruno collection. */
+export const BRUNO_ADAPTER = 'stampede/bruno'
 /** Executes the scripts of an imported .http file. */
 export const DOT_HTTP_ADAPTER = 'stampede/http-file'
 /** What scripts can `require` to run the code of another tool. Modules cannot. */
-export const CODE_ADAPTERS: readonly string[] = [ARTILLERY_ADAPTER, DOT_HTTP_ADAPTER]
+export const CODE_ADAPTERS: readonly string[] = [ARTILLERY_ADAPTER, BRUNO_ADAPTER, DOT_HTTP_ADAPTER]
 
 /** Whether `require` knows a name that is no path. Of `process`, code gets little more than `env`. */
 export function isCodeLibrary(specifier: string): boolean {

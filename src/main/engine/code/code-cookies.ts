@@ -54,7 +54,7 @@ function siteOf(address: unknown): CookieSite | null {
   return url && { secure: url.protocol === 'https:', host: urlHost(url), path: url.pathname }
 }
 
-function requireSite(address: unknown): CookieSite {
+export function requireSite(address: unknown): CookieSite {
   const site = siteOf(address)
   if (site === null) throw new TypeError(`Invalid URL: ${String(address)}`)
   return site

@@ -3,7 +3,7 @@ import { english } from '../../../shared/messages/message.ts'
 import { show } from '../../../shared/suggest.ts'
 import { codeOfStep, codePlaces, moduleCode, sharedCode } from '../../../shared/task/code.ts'
 import { DEFAULT_STATUS_CHECK, checksOf } from '../../../shared/task/expressions/check.ts'
-import { ARTILLERY_ADAPTER, DOT_HTTP_ADAPTER } from '../../../shared/task/code-modules.ts'
+import { ARTILLERY_ADAPTER, BRUNO_ADAPTER, DOT_HTTP_ADAPTER } from '../../../shared/task/code-modules.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { codeValues } from '../../../shared/task/workload/code-values.ts'
 import { stepTasks } from '../../../shared/task/workload/steps.ts'
@@ -35,11 +35,12 @@ export interface CodeSettings {
   isStopped?: (() => boolean) | undefined
 }
 
-type Adapter = (modules: LoadedModules) => (user: CodeUser) => unknown
+type Adapter = (modules: LoadedModules, spec: TaskSpec) => (user: CodeUser) => unknown
 
 /** A loader for each of `CODE_ADAPTERS`. */
 const ADAPTERS: Readonly<Record<string, () => Promise<Adapter>>> = {
   [ARTILLERY_ADAPTER]: async () => (await import('./artillery.ts')).artilleryAdapter,
+  [BRUNO_ADAPTER]: async () => (await import('./bruno.ts')).brunoAdapter,
   [DOT_HTTP_ADAPTER]: async () => (await import('./dot-http.ts')).dotHttpAdapter,
 }
 
@@ -118,7 +119,7 @@ class CodedSteps implements CodeOfLane {
       code,
       log: masked,
       modules,
-      adapters: new Map(adapters.map(([name, adapter]) => [name, adapter(modules)])),
+      adapters: new Map(adapters.map(([name, adapter]) => [name, adapter(modules, spec)])),
       waits,
       taskName,
       iterationCount,

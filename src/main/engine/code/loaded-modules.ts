@@ -56,6 +56,10 @@ export class LoadedModules {
     return this.#callers.run(caller, script)
   }
 
+  has(name: string): boolean {
+    return this.#places.has(name)
+  }
+
   /** @param from the module that asks; empty for a script. */
   require(specifier: string, from = ''): unknown {
     if (/^(?:node:)?process$/.test(specifier)) return this.#globals['process']

@@ -1,5 +1,6 @@
 import { expect } from 'chai'
 import type * as Sdk from 'postman-collection'
+import type { SendingHabits } from '../iteration/iteration.ts'
 import type { CodeResponse } from './code-response.ts'
 import { codeCookies } from './code-cookies.ts'
 import { sdk } from './libraries.ts'
@@ -34,7 +35,11 @@ export interface ScriptContext {
   /** @param error null if the test has passed. */
   tested(name: string, error: unknown): void
   /** `answer` is called later, unless the iteration is cancelled. */
-  send(request: Sdk.Request, answer: (error: Error | null, response?: CodeResponse) => void): void
+  send(
+    request: Sdk.Request,
+    answer: (error: Error | null, response?: CodeResponse) => void,
+    habits?: SendingHabits,
+  ): void
   skip(): void
   /** From now on, an exception ends the iteration whatever `onFailure` says, and no request is sent after it. */
   stopOnException(): void

@@ -6,7 +6,7 @@ import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { StepSpec } from '../../../shared/task/task.ts'
 import type { Exchange } from '../measure/checks.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
-import type { CodeRequest, Iteration, IterationSink, StepFailure } from '../iteration/iteration.ts'
+import type { CodeRequest, Iteration, IterationSink, SendingHabits, StepFailure } from '../iteration/iteration.ts'
 import { CodeResponse, copiedExchange } from './code-response.ts'
 import type { CodeUser } from './code-user.ts'
 import type { CompiledCode } from './compiled-code.ts'
@@ -136,7 +136,11 @@ export class StepRun implements ScriptContext, CallWatcher {
     if (problem !== null) this.fail(msg('code.testFailed', { name: cut(name), problem }))
   }
 
-  send(request: Sdk.Request, answer: (error: Error | null, response?: CodeResponse) => void): void {
+  send(
+    request: Sdk.Request,
+    answer: (error: Error | null, response?: CodeResponse) => void,
+    habits?: SendingHabits,
+  ): void {
     const { route, send } = this.#surroundings
     const call = this.user.running.call
     const failed = (problem: Text, kind?: StepFailure['kind']): void => {
@@ -145,6 +149,7 @@ export class StepRun implements ScriptContext, CallWatcher {
     }
     let exchange: Exchange | undefined
     const listener: CodeRequest = {
+      ...habits,
       isAwaited: () => !call.isOver,
       responded: (given) => void (exchange = copiedExchange(given)),
       ended: (failure) =>

@@ -91,6 +91,11 @@ export class VariableScope {
     return this.#find(String(name)) !== undefined
   }
 
+  /** Without the outer scopes. Postman does not have it. */
+  hasOwn(name: unknown): boolean {
+    return this.#findHere(String(name)) !== undefined
+  }
+
   get(name: unknown): unknown {
     const variable = this.#find(String(name))
     if (variable?.saved !== undefined) (this.#used ??= new Map()).set(variable, variable.value)

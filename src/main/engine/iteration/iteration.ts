@@ -48,8 +48,14 @@ export function endsIteration(
   return isFatal === true || (stops === 'if-missing' ? hasNoResponse || lacksValue === true : stops)
 }
 
+/** By default, a request of code has the cookies of its user, and follows redirects. */
+export interface SendingHabits {
+  hasCookies?: boolean
+  follows?: boolean
+}
+
 /** Receives what becomes of a request that code has sent. */
-export interface CodeRequest {
+export interface CodeRequest extends SendingHabits {
   /** Head and body are valid only during the call. */
   responded(exchange: Exchange): void
   ended(failure: StepFailure | null): void
@@ -181,7 +187,7 @@ export class Iteration {
   }
 
   get jar(): CookieJar | null {
-    return this.user.jar
+    return this.ofCode?.hasCookies === false ? null : this.user.jar
   }
 
   get cache(): FileCache | null {

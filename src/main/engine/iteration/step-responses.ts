@@ -71,7 +71,9 @@ export class StepResponses {
     const follows =
       !isRefusal &&
       isRedirect(status) &&
-      (iteration.ofCode !== null || (compiled.follow && this.#stepOf(iteration).followsRedirects))
+      (iteration.ofCode === null
+        ? compiled.follow && this.#stepOf(iteration).followsRedirects
+        : iteration.ofCode.follows !== false)
     if (follows && head !== null && this.#follow(iteration, status, head, now)) return
     const exchange = this.#exchange
     compiled.enter?.(iteration)

@@ -1,4 +1,5 @@
 import type { ImportNotes } from '../common/notes.ts'
+import type { AdapterCode } from '../postman/request.ts'
 
 /**
  * A reader turns the files in which another tool keeps its requests into a Postman collection v2.1, which the Postman
@@ -57,6 +58,7 @@ export interface ReadCollection {
   globals?: CollectionVariable[]
   /** Code that the scripts of the collection need when they are executed, see `CodeSpec.shared`. */
   shared?: string
+  adapter?: AdapterCode
   /** The scripts are executed even if they look as if they could be translated. */
   executesScripts?: boolean
   /** The folder to which the `src` of files in bodies is relative; by default that of the collection. */
@@ -66,6 +68,8 @@ export interface ReadCollection {
 export interface ReadOptions {
   /** One of the names from {@link CollectionReader.environments}. */
   environment: string | undefined
+  /** The values of `--env NAME=VALUE`. */
+  given: ReadonlyMap<string, unknown>
   /** For all that affects the load and is not in the returned collection. */
   notes: ImportNotes
 }
@@ -74,6 +78,8 @@ export interface ReadOptions {
 export interface CollectionReader {
   /** The names of the environments that can be chosen. The choice is not the reader's. */
   environments(opened: OpenedCollection): string[]
+  /** The one that the collection itself names for when none is chosen. */
+  defaultEnvironment?(opened: OpenedCollection): string | undefined
   read(opened: OpenedCollection, options: ReadOptions): ReadCollection | Promise<ReadCollection>
 }
 

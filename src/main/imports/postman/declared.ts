@@ -95,10 +95,11 @@ export function looksLikeVariable(name: string): boolean {
   return /^[\w.: -]+$/.test(name)
 }
 
-/** Names of task variables consist of letters, digits and _. */
+/** Names of task variables consist of letters, digits and _. Bruno's `process.env.NAME` is the machine's `NAME`. */
 export function taskVariableName(name: string): string {
   return (
     name
+      .replace(/^process\.env\./, '')
       .replace(/\W+/g, '_')
       .replace(/^(?=\d)/, '_')
       .slice(0, 60) || '_'

@@ -14,6 +14,7 @@ import {
 } from './declared.ts'
 import { InitialValues } from './initial-values.ts'
 import { isNumberText } from './iteration-data.ts'
+import type { AdapterCode } from './request.ts'
 
 /**
  * The variables of a collection whose scripts are executed. Requests name them as `{{pm NAME}}`, and each keeps its
@@ -42,14 +43,16 @@ export class ExecutedVariables implements RequestTexts {
   readonly #setsAnyName: boolean
   readonly #used = new Set<string>()
 
-  constructor(declared: DeclaredVariables, scripts: readonly string[], notes: ImportNotes) {
+  constructor(declared: DeclaredVariables, scripts: readonly string[], notes: ImportNotes, adapter?: AdapterCode) {
     this.#declared = declared
     this.#notes = notes
     const values = Object.values(declared.scopes).flatMap((scope) => [...scope.values()].map(({ text }) => text))
     this.#code = [...scripts, ...values.filter((one) => /\b(?:pm|postman|insomnia)\./.test(one))].join('\n')
     for (const [, , name, , value] of this.#code.matchAll(SETTING)) this.#set.set(name!, this.#set.get(name!) ?? value)
     for (const [, name] of this.#code.matchAll(EXPORTING)) this.#set.set(name!, this.#set.get(name!))
-    this.#setsAnyName = SETS_ANY_NAME.test(this.#code)
+    for (const name of adapter?.definedNames ?? []) this.#set.set(name, this.#set.get(name))
+    for (const name of (adapter?.filledTexts ?? []).flatMap(variableNamesIn)) this.#use(name)
+    this.#setsAnyName = adapter?.definesAnyName ?? SETS_ANY_NAME.test(this.#code)
     for (const [scope, variables] of Object.entries(declared.scopes)) {
       const entries = [...variables].map(
         ([name, one]) => [name, this.values.of(name, scope, one, this.#set.has(name))] as const,

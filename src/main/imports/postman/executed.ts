@@ -14,12 +14,13 @@ import { postmanStep, type Conversion, type Converted, type PostmanStep } from '
 
 /** The executed form of a collection: its scripts become the code of a task, unchanged, so that their lines stay the same. */
 export function executedSteps(leaves: readonly Leaf[], conversion: Conversion): Converted {
-  const { declared, notes } = conversion
+  const { declared, notes, adapter } = conversion
   const levels = [...new Set(leaves.flatMap(({ scripts }) => scripts))]
   const scripts = [...new Set(levels.flatMap(({ before, after }) => [...before, ...after]))]
   for (const level of levels) noteMissingApi(level, notes)
-  const variables = new ExecutedVariables(declared, scripts, notes)
-  variables.server = firstServer(leaves, scripts, conversion)
+  const texts = [...scripts, ...Object.values(adapter?.modules ?? {})]
+  const variables = new ExecutedVariables(declared, texts, notes, adapter)
+  variables.server = firstServer(leaves, texts, conversion)
   const steps = leaves.map((leaf) => {
     const step = postmanStep(leaf, variables, conversion)
     variables.server = step.address.origin ?? variables.server
@@ -48,12 +49,14 @@ export function executedSteps(leaves: readonly Leaf[], conversion: Conversion): 
   })
   const initial = variables.initial()
   const { vars, env, empty } = variables.values
-  if (scripts.length > 0) notes.take(scripts.length === 1 ? 'executed-one' : 'executed', { n: scripts.length })
+  const n = adapter?.scripts ?? scripts.length
+  if (n > 0) notes.take(n === 1 ? 'executed-one' : 'executed', { n })
   const code = defined<CodeSpec>({
     shared:
       [conversion.shared, mentions(/\benvironment\.name\b/) && nameLine(declared)].filter(Boolean).join('\n') ||
       undefined,
     ...(ofCollection && partsOf(ofCollection)[0]),
+    modules: Object.keys(adapter?.modules ?? {}).length === 0 ? undefined : adapter!.modules,
     groups: groups.record(),
     variables: Object.keys(initial).length === 0 ? undefined : initial,
     servers: movedServers(steps, conversion.options.server),

@@ -42,8 +42,13 @@ export function isNumberText(value: string): boolean {
 /**
  * Makes the columns of a data file available as variables, as the collection runner of Postman does. Each iteration gets
  * the next row. Returns the data of the task. Throws AppError `bad-input` if the file cannot be read.
+ * @param readsNumbers false if all cells of CSV are texts.
  */
-export function declareData(file: FileBeside | undefined, declared: DeclaredVariables): { data?: DataSets } {
+export function declareData(
+  file: FileBeside | undefined,
+  declared: DeclaredVariables,
+  readsNumbers = true,
+): { data?: DataSets } {
   if (file === undefined) return {}
   const format = rowsFormatOf(file.name)
   // Only the beginning of a large file is available, so drop the last line, which may be incomplete.
@@ -53,7 +58,11 @@ export function declareData(file: FileBeside | undefined, declared: DeclaredVari
     throw new AppError('bad-input', msg('postman.dataInvalid', { name: file.name }), { problems: read.problems })
   const name = dataName(file.name, {})
   const rows = firstRows(read.content, read.delimiter, text)
-  declared.data = { name, samples: new Map(read.columns.map((column) => [column, rows.map((row) => row[column])])) }
+  const sample = (value: unknown): unknown => (readsNumbers || read.delimiter === null ? value : String(value))
+  declared.data = {
+    name,
+    samples: new Map(read.columns.map((column) => [column, rows.map((row) => sample(row[column]))])),
+  }
   const secret = read.columns.filter((column) => isSecretVariable(column))
   return { data: { [name]: { [format]: file.name, ...(secret.length === 0 ? {} : { secret }) } } }
 }

@@ -52,7 +52,7 @@ function isModule(name: string): boolean {
 }
 
 /** Keeps the lines. A script with a syntax error keeps its comments from there on. */
-function withoutComments(script: string): string {
+export function withoutComments(script: string): string {
   const pieces: string[] = []
   let from = 0
   const onComment = (_isBlock: boolean, _text: string, start: number, end: number): void => {

@@ -9,7 +9,7 @@ import { DeclaredVariables } from './declared.ts'
 import { executedSteps } from './executed.ts'
 import { declareData } from './iteration-data.ts'
 import { leavesOf, type Leaf } from './leaves.ts'
-import { postmanHead, type Conversion, type Converted } from './request.ts'
+import { postmanHead, type AdapterCode, type Conversion, type Converted } from './request.ts'
 import { Untranslatable } from './script-values.ts'
 import { translatedSteps } from './translated.ts'
 import { PostmanVariables } from './variables.ts'
@@ -26,6 +26,7 @@ export interface CollectionSource {
   declared?: () => DeclaredVariables
   /** Functions that its scripts need when they are executed. */
   shared?: string | undefined
+  adapter?: AdapterCode | undefined
 }
 
 /** See `noteUnread`. */
@@ -84,9 +85,9 @@ function parseAs(
   for (const { values } of environments) declared.add('environment', values)
   declared.environmentName ??= environments.map(({ name }) => text(name)).find((name) => name !== '--env')
   for (const { values } of globals) declared.add('globals', values)
-  const data = declareData(options.dataFiles?.[0], declared)
+  const data = declareData(options.dataFiles?.[0], declared, source.adapter === undefined)
   const leaves = leavesOf(collection, (variables) => declared.add('collection', variables), notes)
-  const conversion: Conversion = { options, declared, data, notes, shared: source.shared }
+  const conversion: Conversion = { options, declared, data, notes, shared: source.shared, adapter: source.adapter }
   const { read, kept } = selectRequests(leaves, conversion)
   const limited = withinLimit(kept, ({ leaf }) => leaf.name, notes).map(({ leaf }) => leaf)
   const { requests, around, empty } = convert(limited, conversion)
@@ -103,7 +104,11 @@ function parseAs(
     ...nameFrom(text(record(collection['info'])['name'])),
     ...around,
     ...data,
-    transport: { follow, insecure: shared.has('strictSSL') },
+    transport: {
+      follow,
+      insecure: shared.has('strictSSL'),
+      ...(source.adapter?.timeout && { timeout: source.adapter.timeout }),
+    },
     ...(shared.has('disableCookies') ? { cookies: false } : {}),
   }
   const spec = assemble(found, settings, notes)

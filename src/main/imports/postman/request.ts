@@ -16,6 +16,21 @@ import { postmanUrl, type PostmanUrl } from './url.ts'
 
 /** Converts a request of a collection, whether its scripts are translated or executed. */
 
+/** For a collection whose scripts only call an adapter, which executes those of another tool. */
+export interface AdapterCode {
+  /** See `CodeSpec.modules`. */
+  modules: Record<string, string>
+  /** How many scripts they hold. */
+  scripts: number
+  /** The variables that get their values from the adapter, and whether it may give one to any other. */
+  definedNames: readonly string[]
+  definesAnyName: boolean
+  /** Texts with variables that the adapter sends, besides the requests. */
+  filledTexts: readonly string[]
+  /** Of all requests. */
+  timeout: string | undefined
+}
+
 export interface Conversion {
   options: ImportOptions
   declared: DeclaredVariables
@@ -23,6 +38,7 @@ export interface Conversion {
   notes: ImportNotes
   /** See `CodeSpec.shared`. */
   shared: string | undefined
+  adapter: AdapterCode | undefined
 }
 
 export interface Converted {

@@ -54,8 +54,8 @@ test('a short list becomes steps, and a note counts all that is left out', async
   expect(notesByReason(skipped, 'en')[0]!.what).toMatch(/, \+590$/)
 })
 
-test('a file of Bruno is named as such', async () => {
+test('a file of Bruno is no list of requests', async () => {
   const text = 'meta {\n  name: items\n}\n\nget {\n  url: http://a.test/items\n}\n'
   expect(isForeignPlan(text)).toBe(true)
-  await expect(importText({ format: 'auto', text })).rejects.toThrow('Bruno')
+  expect((await importText({ format: 'auto', text })).format).toBe('bruno')
 })

@@ -1,0 +1,191 @@
+import { msg } from '../../../../shared/messages/en/imports.ts'
+import { CALLED_REQUESTS, PROCESS_ENV, type CalledRequest } from '../../../../shared/task/bruno-plan.ts'
+import { BRUNO_ADAPTER } from '../../../../shared/task/code-modules.ts'
+import { secretVariableName } from '../../../../shared/task/secrets/system-variables.ts'
+import { refusal, type ImportNotes } from '../../common/notes.ts'
+import { variableNamesIn } from '../../postman/declared.ts'
+import type { CollectionFiles, CollectionReader, CollectionVariable, OpenedCollection } from '../reader.ts'
+import { EnvironmentFolder, processVariables, workspaceEnvironments } from './environments.ts'
+import type { Config } from './model.ts'
+import { convertedRequest } from './request.ts'
+import { BrunoScripts } from './scripts.ts'
+import { BrunoTree, configOf, formatOf, type PlacedRequest } from './tree.ts'
+
+/**
+ * Turns a Bruno collection into one of Postman. Each request gets what it inherits, and scripts that call the adapter
+ * (`engine/code/bruno.ts`), which fills in Bruno's variables and executes its scripts.
+ */
+
+interface Converted extends CalledRequest {
+  placed: PlacedRequest
+}
+
+const PROMPT = /\{\{\?[^{}]+\}\}/
+
+export const brunoReader: CollectionReader = {
+  environments(opened) {
+    const { names } = ownEnvironments(opened)
+    return names.length > 0 ? names : (workspaceEnvironments(opened.files)?.names ?? [])
+  },
+
+  defaultEnvironment: ({ files, part }) => configOf(files, formatOf(files, part)).defaultEnvironment,
+
+  read(opened, { environment: chosen, given, notes }) {
+    const { files, part } = opened
+    const tree = new BrunoTree(files, formatOf(files, part), notes)
+    const config = configOf(files, tree.format)
+    const name = config.name || opened.name.replace(/\.(?:bru|yml)$/, '')
+    const scripts = new BrunoScripts(files, notes)
+    const convert = (placed: PlacedRequest): Converted[] => converted(placed, config, scripts, notes)
+    const all = tree.requestsOf(part)
+    if (all.length === 0 && notes.skipped.length === 0) throw refusal(msg('bruno.noRequests'), msg('collection.kinds'))
+    const sent = all.flatMap(convert)
+    const called = calledRequests(tree, scripts, convert, notes)
+    const modules = { ...scripts.modules, ...(called.size > 0 && { [CALLED_REQUESTS]: moduleOf(called) }) }
+    const hasFailHandlers = Object.values(modules).some((text) => text.includes('onFail'))
+    const variables = Object.entries(all[0]?.collection.variables ?? {}).map(([key, value]) => ({ key, value }))
+    const collection = { info: { name }, variable: variables, item: sent.map((one) => itemOf(one, hasFailHandlers)) }
+    const [own, globals] = [ownEnvironments(opened).variablesOf(chosen, notes), globalsOf(files, chosen, notes)]
+    const text = JSON.stringify([collection, modules, own, globals])
+    const ofProcess = processVariables(text, files, given)
+    noteSettings(config, ofProcess, modules, notes)
+    const definedNames = namesDefined([...sent, ...called.values()], scripts, [...own, ...globals, ...variables], text)
+    return {
+      collection,
+      environment: [...ofProcess, ...own],
+      globals,
+      shared: `const bruno = require('${BRUNO_ADAPTER}').use(${JSON.stringify({ collection: name, environment: chosen })})`,
+      executesScripts: true,
+      adapter: {
+        modules,
+        scripts: scripts.count,
+        definedNames,
+        definesAnyName: scripts.setsAnyName,
+        filledTexts: sent.map(({ before: { oauth2, wsse } }) => JSON.stringify([oauth2, wsse])),
+        timeout: sharedTimeout(sent, notes),
+      },
+    }
+  },
+}
+
+function ownEnvironments({ files, part }: OpenedCollection): EnvironmentFolder {
+  return new EnvironmentFolder(files, 'environments', formatOf(files, part))
+}
+
+/** The global environment with the name of the chosen one, or else the only one. */
+function globalsOf(files: CollectionFiles, chosen: string | undefined, notes: ImportNotes): CollectionVariable[] {
+  const folder = workspaceEnvironments(files)
+  const { names = [] } = folder ?? {}
+  return folder?.variablesOf(names.length === 1 ? names[0] : chosen, notes) ?? []
+}
+
+/** Empty for a request that is left out, which is noted. */
+function converted(placed: PlacedRequest, config: Config, scripts: BrunoScripts, notes: ImportNotes): Converted[] {
+  const { request, collection, folders } = placed
+  const { path, kind, url } = request
+  if (kind !== 'http' || url.trim() === '') {
+    notes.skip(path, kind === 'websocket' ? kind : kind === 'http' ? 'no-request' : 'not-http')
+    return []
+  }
+  const result = convertedRequest(placed, config, notes)
+  const [prompt] = PROMPT.exec(JSON.stringify(result)) ?? []
+  if (prompt !== undefined) {
+    notes.skip(`${path}: ${prompt}`, 'prompt')
+    return []
+  }
+  for (const level of [collection, ...folders, request]) scripts.add(level)
+  const { assert = [], vars = {} } = result.after
+  for (const expression of [...assert.map(([left]) => left), ...Object.values(vars)])
+    scripts.examineExpression(expression, path)
+  return [{ ...result, placed }]
+}
+
+/** Those that scripts name in `bru.runRequest`, or all if one computes the name. Their own scripts may name more. */
+function calledRequests(
+  tree: BrunoTree,
+  scripts: BrunoScripts,
+  convert: (placed: PlacedRequest) => Converted[],
+  notes: ImportNotes,
+): Map<string, Converted> {
+  const found = new Map<string, Converted>()
+  const add = (placed: PlacedRequest): void => {
+    const { path, body } = placed.request
+    const hasFiles =
+      body.mode === 'file' || (body.mode === 'multipart' && body.parts.some(({ value }) => Array.isArray(value)))
+    if (hasFiles) notes.skip(`bru.runRequest: ${path}`, 'missing-api')
+    else for (const one of convert(placed)) found.set(path.replace(/\.\w+$/, ''), one)
+  }
+  for (const written of scripts.called) {
+    const placed = tree.requestAt(written.replace(/^\.?\/|\.(?:bru|yml)$/g, '') + tree.format.ending)
+    if (placed === null) notes.skip(`bru.runRequest: ${written}`, 'unreadable', { why: 'there is no such request' })
+    else add(placed)
+  }
+  if (scripts.callsAnyRequest) for (const placed of tree.requestsOf('')) add(placed)
+  return found
+}
+
+function moduleOf(called: ReadonlyMap<string, Converted>): string {
+  const entries = [...called].map(([path, { placed: _, ...request }]) => [path, request] as const)
+  return `module.exports = ${JSON.stringify(Object.fromEntries(entries), null, 2)}`
+}
+
+/** Each request gets folders of its own, which only give it its name. */
+function itemOf({ placed, name, request, follows, before, after }: Converted, hasFailHandlers: boolean): object {
+  const event = (listen: string, side: string, plan: object): object => {
+    const fields = Object.entries(plan).map(([key, value]) => `  ${key}: ${JSON.stringify(value)},\n`)
+    return { listen, script: { exec: `bruno.${side}(${fields.length === 0 ? '' : `{\n${fields.join('')}}`})` } }
+  }
+  const hasAfter = hasFailHandlers || Object.keys(after).length > 0
+  const item = {
+    name,
+    id: placed.request.path,
+    request,
+    event: [event('prerequest', 'before', before), ...(hasAfter ? [event('test', 'after', after)] : [])],
+    protocolProfileBehavior: { disableBodyPruning: true, followRedirects: follows },
+  }
+  return placed.folders.reduceRight<object>((inner, folder) => ({ name: folder.name, item: [inner] }), item)
+}
+
+/** The variables that only the adapter knows. @param text has all that the requests use. */
+function namesDefined(
+  requests: readonly Converted[],
+  { setNames }: BrunoScripts,
+  declared: readonly CollectionVariable[],
+  text: string,
+): string[] {
+  const ofPlans = requests.flatMap(({ before, after }) =>
+    Object.keys({ ...before.folderVars, ...before.requestVars, ...after.vars }),
+  )
+  const names = [...setNames, ...ofPlans]
+  const roots = new Set([
+    ...names,
+    '$oauth2',
+    ...declared.flatMap(({ key, value }) => (typeof value === 'object' ? key : [])),
+  ])
+  return [...names, ...variableNamesIn(text).filter((one) => /[.[]/.test(one) && roots.has(one.split(/[.[]/)[0]!))]
+}
+
+function sharedTimeout(requests: readonly Converted[], notes: ImportNotes): string | undefined {
+  const [first = 0, ...others] = new Set(requests.map(({ placed }) => placed.request.settings.timeoutMs))
+  if (others.length === 0) return first > 0 ? `${Math.ceil(first)}ms` : undefined
+  for (const { placed } of requests)
+    if (placed.request.settings.timeoutMs > 0) notes.skip(`${placed.request.path}: timeout`, 'only-some')
+  return undefined
+}
+
+function noteSettings(
+  config: Config,
+  ofProcess: readonly CollectionVariable[],
+  modules: object,
+  notes: ImportNotes,
+): void {
+  if (config.hasProxy) notes.skip('proxy', 'unread-setting')
+  if (config.hasCertificates) notes.skip('clientCertificates', 'certificate')
+  const code = Object.values(modules).join('\n')
+  // The import of the collection names those that its requests use.
+  for (const { key, value } of ofProcess) {
+    const name = key.slice(PROCESS_ENV.length)
+    if (value === '' && code.includes(name))
+      notes.skip(`{{${key}}}`, 'empty-secret', { name: secretVariableName(name) })
+  }
+}
