@@ -82,7 +82,7 @@ export class FoundAuth {
   }
 
   #basicHeader({ username, password }: Extract<AuthSpec, { type: 'basic' }>): string | null {
-    return basicHeader(this.#translate(`${this.#resolve(username)}:${this.#resolve(password)}`))
+    return basicHeader(this.#translate(`${username}:${password}`))
   }
 
   #translated(auth: AuthSpec): AuthSpec {

@@ -151,7 +151,7 @@ describe('a Postman collection', () => {
       body: `{"at":"{{now iso}}","who":"{{'{{'}}$loremText}}","tpl":"{{'{{'}}#if}}"}`,
     })
     expect(requests['Orders / Search']).toMatchObject({
-      headers: { Authorization: 'Basic bWU6czNjcjN0' },
+      headers: { Authorization: 'Basic {{base64 "me:" env.apiSecret}}' },
       body: expect.stringMatching(
         /^\{"query":"query \(\$id: ID\)[^]*"variables":\{\s*"id": "\{\{vars\.region\}\}"\s*\}\}$/,
       ),

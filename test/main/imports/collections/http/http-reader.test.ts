@@ -193,6 +193,15 @@ test('a JetBrains file that replaces a value of the environment is told so', asy
   expect(skippedOf(await read(text, files))).toEqual({ '{{c}}': 'over-environment' })
 })
 
+test('the password of a single login stays a secret variable', async () => {
+  const text = 'GET http://shop.test/a\nAuthorization: Basic ada {{$dotenv PW}}\n###\nGET http://shop.test/b'
+  const { spec } = await read(text, { '.env': 'PW=x' })
+  expect([spec.steps![0]!.request.headers['Authorization'], spec.env]).toEqual([
+    'Basic {{base64 "ada:" env.PW}}',
+    { PW: 'x' },
+  ])
+})
+
 test('a value that is made from a secret is a secret, and .env.production is used only if it is chosen', async () => {
   const files = { '.env': 'K=local', '.env.production': 'K=real' }
   const envOf = async (environment?: string): Promise<unknown> =>
