@@ -210,6 +210,8 @@ test('a value that is made from a secret is a secret, and .env.production is use
 })
 
 test.each([
+  ['Digest ada a b', { type: 'digest', username: 'ada', password: 'a b' }],
+  ['NTLM ada b', { type: 'ntlm', username: 'ada', password: 'b' }],
   ['AWS id key region:eu-west-1 service:s3', { type: 'aws', accessKeyId: 'id', region: 'eu-west-1', service: 's3' }],
   ['oauth2 client_credentials shop', { type: 'oauth2', tokenUrl: 'http://shop.test/token' }],
   ['Bearer {{$auth.token("shop")}}', { type: 'oauth2', clientId: 'id', clientSecret: 'private' }],
@@ -252,6 +254,8 @@ test.each([
   ['GET http://shop.test/a\nAccept: */*\n\n###\nPOST http://shop.test/b\n@body.json\n', undefined],
   ['{"method":"GET","url":"http://shop.test/a"}\n', undefined],
   ['GET http://shop.test/a\nAuthorization: Bearer {{token}}\n', 'http'],
+  ['GET http://shop.test/a\nAuthorization: Basic YTpi\n', undefined],
+  ['GET http://shop.test/a\nAuthorization: Basic ada secret\n', 'http'],
   ['< {% client.log(1) %}\nhttp://shop.test/a\n', 'http'],
 ])('vegeta targets stay targets in a file named .http: %j', (text, format) => {
   expect(requestFileOf('targets.http', text)?.format).toBe(format)
