@@ -62,7 +62,8 @@ export interface ApiParts {
   /** The current state of the data folder. */
   data: () => Capabilities['data']
   thisNode: ThisNode
-  tryOnce: (task: PreparedTask, allowedNow?: readonly string[]) => Promise<TryResult>
+  /** @param givers the scenarios that fill the queues of the task. */
+  tryOnce: (task: PreparedTask, allowedNow?: readonly string[], givers?: readonly TaskSpec[]) => Promise<TryResult>
   probeMonitor: (monitor: MonitorSpec) => Promise<Reading>
   importText: (input: ImportInput) => Promise<Imported>
   /** Throws `bad-input` with the places of errors in the script. */

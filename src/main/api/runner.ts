@@ -12,6 +12,7 @@ import type { ApiParts, TaskRunner } from './parts.ts'
 import type { Stops } from './stops.ts'
 import { existing, invalidTask, requireMaster } from './task-commands.ts'
 import { withoutShownPer } from '../../shared/task/load/written-load.ts'
+import { giversOf } from '../../shared/task/workload/with-others.ts'
 
 type Start = Extract<TaskEvent, { type: 'start' }>
 export type RunnerParts = Pick<
@@ -59,8 +60,10 @@ export function taskRunner(
     },
     async tryOnce(prepared, { scenario, allow }) {
       const { monitors: _, ...spec } = workloadOf(prepared.spec, scenario)
-      await admit(spec, allow)
-      const result = await parts.tryOnce({ ...prepared, spec }, allow)
+      const scenarios = scenarioTasks(prepared.spec)
+      const givers = giversOf(scenarios, scenario ?? scenarios[0]?.name)
+      for (const one of [...givers, spec]) await admit(one, allow)
+      const result = await parts.tryOnce({ ...prepared, spec }, allow, givers)
       const written = prepared.writtenSteps?.[scenario ?? Object.keys(prepared.spec.scenarios ?? {})[0] ?? '']
       const steps = written && result.steps?.map((step) => withThrownPath(step, spec, written))
       return { ...result, ...(steps && { steps }), preparation: preparationOf(prepared) }

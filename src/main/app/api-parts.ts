@@ -54,11 +54,13 @@ export function apiParts(
       await guard?.(spec, allowed)
       await demo.restart(spec)
     },
-    tryOnce: async (task, allowedNow = []) =>
-      (await import('./try-for-screen.ts')).tryForScreen(task, options.entries.process, [
-        ...(await allowedHosts()),
-        ...allowedNow,
-      ]),
+    tryOnce: async (task, allowedNow = [], givers = []) =>
+      (await import('./try-for-screen.ts')).tryForScreen(
+        task,
+        options.entries.process,
+        [...(await allowedHosts()), ...allowedNow],
+        givers,
+      ),
     probeMonitor: async (spec) => (await import('../monitor/watch.ts')).probeMonitor(options.entries.monitor, spec),
     readProto: async (files) => (await import('./proto-files.ts')).readProtoFiles(files),
     ...importParts(options),

@@ -8,6 +8,8 @@ import { scrubberOfScript } from '../engine/request/scrubber.ts'
 import { lastResponse, NO_RESPONSE } from '../engine/try/try-report.ts'
 import { tryTask, type TriedStage } from './try-task.ts'
 import type { PreparedTask } from '../../shared/task/running/prepared-task.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
+import type { TriedItems } from '../engine/try/tried-queues.ts'
 
 /** Each request can bring 128 KiB of bodies. */
 const MAX_EVENTS = 300
@@ -17,23 +19,41 @@ const ITERATION_LIMIT_MS = 120_000
 /**
  * *Try once*: executes a task without scenarios as `stampede try` does, and collects what happens in one result.
  * @param entry of the process that executes scripts.
+ * @param givers are tried first without being shown, so that the task finds values in its queues.
  */
 export async function tryForScreen(
   task: PreparedTask,
   entry: URL,
   allowedHosts: readonly string[],
+  [giver, ...others]: readonly TaskSpec[] = [],
+  items: TriedItems = [],
 ): Promise<TryResult> {
-  return hasScript(task.spec) ? tryScript(task, entry, allowedHosts) : tryRequests(task, entry, allowedHosts)
+  if (hasScript(task.spec)) return tryScript(task, entry, allowedHosts)
+  if (giver === undefined) return tryRequests(task, entry, allowedHosts, items)
+  let result!: TryResult
+  // The teardown of a giver may remove what its values stand for.
+  const beforeTeardown = async (): Promise<void> => {
+    result = await tryForScreen(task, entry, allowedHosts, others, items)
+  }
+  const unseen = { showsTokens: false, listener: () => {}, warn: () => {} }
+  await tryTask({ ...task, spec: giver }, { entry, allowedHosts, items, beforeTeardown, ...unseen })
+  return result
 }
 
 /** Screens show failures at their steps, so this throws AppError for a failure that belongs to no step. */
-async function tryRequests(task: PreparedTask, entry: URL, allowedHosts: readonly string[]): Promise<TryResult> {
+async function tryRequests(
+  task: PreparedTask,
+  entry: URL,
+  allowedHosts: readonly string[],
+  items: TriedItems,
+): Promise<TryResult> {
   const steps: TryStep[] = []
   const stages: TriedStage[] = []
   let problem: Text = ''
   const ok = await tryTask(task, {
     entry,
     allowedHosts,
+    items,
     showsTokens: true,
     listener: (event) => {
       if (event.type === 'request') steps.push(event.step)

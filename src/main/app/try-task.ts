@@ -45,6 +45,9 @@ export interface TryOptions {
   onLog?: ScriptProcessOptions['onLog']
   /** Time limit for an iteration of a script. */
   limitMs?: number
+  /** What the queues hold. It is changed in place. */
+  items?: TriedItems
+  beforeTeardown?: () => Promise<void>
 }
 
 const RUN_ID = 'try'
@@ -74,12 +77,13 @@ export async function tryTask({ spec: task }: PreparedTask, options: TryOptions)
   const scripts = new ScriptStages({ entry: options.entry, allowedHosts, listener, onLog: options.onLog })
   const ready = await scripts.setUp(await steps.setUp(task, RUN_ID), RUN_ID)
   const passed: boolean[] = []
-  const items: TriedItems = []
+  const { items = [] } = options
   try {
     for (const { name, spec } of giversFirst(workloadsOf(ready))) {
       listener({ type: 'stage', stage: 'iteration', scenario: name })
       passed.push(await tryIteration(spec, { ...options, listener }, items))
     }
+    await options.beforeTeardown?.()
   } finally {
     passed.push((await steps.tearDown(RUN_ID)).length === 0, (await scripts.tearDown(RUN_ID)).error === null)
   }
@@ -90,7 +94,6 @@ function workloadsOf(spec: TaskSpec): { name?: string; spec: TaskSpec }[] {
   return spec.scenarios === undefined ? [{ spec }] : scenarioTasks(spec)
 }
 
-/** @param items what the queues hold. It is changed in place. */
 async function tryIteration(spec: TaskSpec, options: TryOptions, items: TriedItems): Promise<boolean> {
   const { entry, allowedHosts, listener, onLog, limitMs = ITERATION_LIMIT_MS } = options
   if (!hasScript(spec)) return tryRequests(spec, options, items)

@@ -6,6 +6,8 @@ import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { entries } from '../../support/entries.ts'
 import { startSite } from '../../support/site.ts'
 import { prepared } from '../../support/prepared.ts'
+import { scenarioTasks } from '../../../src/shared/task/scenarios/scenarios.ts'
+import { giversOf } from '../../../src/shared/task/workload/with-others.ts'
 
 const ACCESS_TOKEN = 'token-of-the-client'
 
@@ -122,6 +124,16 @@ test('a try begins with the scenario that fills a queue, and a taker alone says 
   const both = await inTerminal({ load: undefined, scenarios: { clerks, customers } })
   expect([both.ok, asked]).toEqual([true, ['order', `ship/${ACCESS_TOKEN}`]])
   expect(both.text).not.toContain(ACCESS_TOKEN)
+  const task = await prepared(requireTaskSpec({ scenarios: { clerks, customers } }))
+  const scenarios = scenarioTasks(task.spec)
+  const shown = await tryForScreen(
+    { ...task, spec: scenarios[0].spec },
+    entries.process,
+    [],
+    giversOf(scenarios, 'clerks'),
+  )
+  expect(shown).toMatchObject({ ok: true, steps: [{ name: 'ship' }] })
+  expect(giversOf(scenarios, 'customers')).toEqual([])
   expect(await onScreen(clerks)).toMatchObject({ steps: [], emptyQueue: 'q' })
   expect((await inTerminal(clerks)).text).toContain('queue.tryEmpty')
 })

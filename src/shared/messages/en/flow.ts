@@ -43,7 +43,7 @@ export const flow = {
   'queue.neverFilled': 'Users take from the queue "{queue}", but nothing in this run puts into it. They will give up.',
   'queue.neverTaken': 'Users put into the queue "{queue}", but nothing in this run takes from it.',
   'queue.tryEmpty':
-    'The queue "{queue}" was empty, so the user gave up. Try the whole task, with the part that fills the queue.',
+    'The queue "{queue}" was empty, so the user gave up. Nothing that was tried before has put a value into it.',
   'queue.noGivers':
     'The users on {nodes} waited for the queue "{queue}", but none there put into it. Each machine has its own queues: use more users who put, or fewer machines.',
   'queue.noTakers':

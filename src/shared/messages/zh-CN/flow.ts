@@ -39,7 +39,7 @@ export const flow: Record<keyof typeof english, string> = {
   'queue.lacksValue': '缺少所需的值，未向队列 {queue} 放入任何内容',
   'queue.neverFilled': '用户从队列“{queue}”取值，但本次运行中没有任何部分向其放入值。这些用户将会放弃。',
   'queue.neverTaken': '用户向队列“{queue}”放入值，但本次运行中没有任何部分从中取值。',
-  'queue.tryEmpty': '队列“{queue}”为空，用户已放弃。请试发整个任务，包括向该队列放入值的部分。',
+  'queue.tryEmpty': '队列“{queue}”为空，用户已放弃。此前试发的部分没有向其放入值。',
   'queue.noGivers':
     '{nodes} 上的用户在等待队列“{queue}”，但那里没有用户向其放入值。每台机器有各自的队列：请增加放入值的用户，或减少机器。',
   'queue.noTakers':

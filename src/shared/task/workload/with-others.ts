@@ -64,13 +64,22 @@ export function longestWaitsMs(flow: TaskSpec['flow'] = []): number {
 /** Moves each scenario behind those that fill its queues, so that a single iteration of it finds a value. */
 export function giversFirst<T extends { spec: TaskSpec }>(workloads: readonly T[]): T[] {
   const [left, ordered] = [[...workloads], [] as T[]]
-  const queuesOf = ({ spec }: T, does: QueueUse['does']): string[] =>
-    queueUses(spec).flatMap((use) => (use.does === does ? use.queue : []))
-  const waitsForOther = (one: T): boolean =>
-    queuesOf(one, 'take').some((queue) => left.some((other) => other !== one && queuesOf(other, 'put').includes(queue)))
   while (left.length > 0) {
-    const ready = left.findIndex((one) => !waitsForOther(one))
+    const ready = left.findIndex((one) => !left.some((other) => fills(other, one)))
     ordered.push(...left.splice(Math.max(0, ready), 1))
   }
   return ordered
+}
+
+/** The scenarios on whose values the named one depends, also through others, in the order of {@link giversFirst}. */
+export function giversOf(scenarios: readonly { name: string; spec: TaskSpec }[], name: string | undefined): TaskSpec[] {
+  const needed = new Set(scenarios.filter((one) => one.name === name))
+  for (const taker of needed) for (const other of scenarios) if (fills(other, taker)) needed.add(other)
+  return giversFirst([...needed].slice(1)).map(({ spec }) => spec)
+}
+
+function fills(giver: { spec: TaskSpec }, taker: { spec: TaskSpec }): boolean {
+  const taken = queueUses(taker.spec).flatMap(({ queue, does }) => (does === 'take' ? queue : []))
+  if (giver === taker || taken.length === 0) return false
+  return queueUses(giver.spec).some(({ queue, does }) => does === 'put' && taken.includes(queue))
 }
