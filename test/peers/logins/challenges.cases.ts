@@ -241,7 +241,8 @@ const ofPostman = inApache('ntlm', async (folder, apache) => {
     assert.equal(code, 0, output)
     assert.doesNotMatch(output, SECRET)
     const log = await apache.takeLog()
-    assert.equal(log.map(({ user }) => user.at(-1)).join(''), '-1--2--3123')
+    const served = log.filter(({ status, user, query }) => status === 200 && user === query.get('as'))
+    assert.deepEqual([log.length, served.length], [11, 6])
   }
   return 'translated and executed: 11 lines in the log each'
 })
