@@ -7,9 +7,9 @@ import { startSite } from '../../support/site.ts'
 
 const CUSTOMERS = 24
 const ORDERS_EACH = 3
-const MOMENT_MS = 4000
+const MOMENT_MS = 2000
 
-test('on two workers, clerks with and without code ship each order once, and all buyers wait for the same moment', async ({
+test('on two workers, clerks with and without code ship each order once, and all customers wait for the same moment', async ({
   cluster,
   terminal,
 }) => {
@@ -28,11 +28,17 @@ test('on two workers, clerks with and without code ship each order once, and all
     customers: {
       load: { users: CUSTOMERS, iterationsPerUser: ORDERS_EACH },
       steps: [login, { name: 'order', request: { url: `${url}/order` }, extract: { id: '$.id' }, thinkTime: '100ms' }],
-      flow: ['order', { put: 'orders', value: '{{step.id}}' }, { pause: '200ms-600ms' }],
+      flow: [
+        { pauseUntil: `${MOMENT_MS}ms` },
+        'order',
+        { put: 'orders', value: '{{step.id}}' },
+        { pause: '200ms-600ms' },
+      ],
     },
     clerks: { load: clerks, steps: [ship('flow')], flow: [{ take: 'orders', as: 'id', wait: '1m' }, 'ship'] },
     coders: {
-      load: clerks,
+      // One thread on each worker, because threads with code take long to start.
+      load: { ...clerks, users: 2 },
       steps: [
         {
           ...ship('code'),
@@ -43,11 +49,6 @@ test('on two workers, clerks with and without code ship each order once, and all
         },
       ],
     },
-    buyers: {
-      load: { users: 20, iterationsPerUser: 1 },
-      steps: [login, { name: 'buy', request: { url: `${url}/buy` } }],
-      flow: [{ pauseUntil: `${MOMENT_MS}ms` }, 'buy'],
-    },
   }
   const file = join(cluster.newDataDir(), 'together.json')
   writeFileSync(file, JSON.stringify({ scenarios }))
@@ -56,6 +57,7 @@ test('on two workers, clerks with and without code ship each order once, and all
   const flags = ['--workers', '2', '--no-local-load', '--allow-saturated', '--json']
   const summary = summaryOf(await terminal.run('run', file, ...flags))
 
+  expect(summary.status, summary.reason).toBe('finished')
   const byWhom = [...shipped.values()].flat()
   const [invoices, orders] = summary.requests.queues!
   expect(shipped.size).toBe(CUSTOMERS * ORDERS_EACH)
@@ -78,9 +80,10 @@ test('on two workers, clerks with and without code ship each order once, and all
   expect(summary.ending!.warnings.filter(({ kind }) => kind === 'queue')).toEqual([])
   expect(summary.ending!.remarks).toContainEqual(expect.objectContaining({ text: expect.stringContaining('invoices') }))
 
-  const buyers = summary.scenarios!.at(-1)!
-  const { punctualUsers = 0, lateUsers = 0 } = buyers.requests
-  expect([punctualUsers + lateUsers, buyers.ledger.completed]).toEqual([20, 20])
-  // Their iterations began at the start, and cannot have ended before the moment.
-  expect(buyers.run.durationMs).toBeGreaterThanOrEqual(MOMENT_MS)
+  const customers = summary.scenarios![0]!
+  const { punctualUsers = 0, lateUsers = 0 } = customers.requests
+  expect(punctualUsers + lateUsers).toBe(CUSTOMERS)
+  // By the clock of the run, no clerk has had work before the moment.
+  const early = summary.points.filter(({ atMs }) => atMs <= MOMENT_MS)
+  expect(early.map(({ completed }) => completed)).toEqual([0, 0])
 })
