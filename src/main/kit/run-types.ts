@@ -132,6 +132,8 @@ export interface RunOptions extends LoadVariant {
   allowSaturated?: boolean
   /** Name of an environment whose addresses and variables apply, as with `--environment`. */
   environment?: string
+  /** As with `--env`: `NAME=value`, or for the collection of another tool the name or the file of an environment. */
+  env?: string | readonly string[]
   /**
    * The Redis address of a cluster, such as `redis://10.0.0.5:6379`. The cluster's machines then share the load. By
    * default, only this machine sends load.

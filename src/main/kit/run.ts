@@ -34,6 +34,7 @@ export async function execute(
   const flags = {
     ...NO_FLAGS,
     ...(options.environment === undefined ? {} : { environment: options.environment }),
+    ...(options.env === undefined ? {} : { env: [options.env].flat() }),
     allowSaturated,
     // Without these options the run stays on this machine, also if a cluster is configured.
     local: redis === undefined && workers === undefined,

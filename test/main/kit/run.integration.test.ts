@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process'
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -149,6 +149,16 @@ test('a check that fails in teardown() counts for the verdict', async () => {
   const script = scriptWith(`export const options = { thresholds: { checks: ['rate==1'] } }
     export function teardown() { check(0, { clean: () => false }) }`)
   expect((await run(script)).verdict).toBe('failed')
+})
+
+test('the folder of a collection runs with the chosen environment and values', async () => {
+  const top = join(folder, 'postman')
+  for (const one of ['collections/Shop', 'environments']) mkdirSync(join(top, one), { recursive: true })
+  writeFileSync(join(top, 'collections/Shop/a.request.yaml'), `$kind: http-request\nurl: ${url}{{stage}}/{{user}}`)
+  for (const one of ['dev', 'test'])
+    writeFileSync(join(top, `environments/${one}.environment.yaml`), `values: [{ key: stage, value: ${one} }]`)
+  await run(top, { env: ['test', 'user=ada'], profile: 'smoke', duration: '1s' })
+  expect(new Set(paths)).toEqual(new Set(['/test/ada']))
 })
 
 test('an error of teardown() rejects the promise', async () => {
