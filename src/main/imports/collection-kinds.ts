@@ -5,17 +5,17 @@ import { POSTMAN_YAML } from './collections/postman-yaml/signs.ts'
 import type { CollectionKind } from './collections/reader.ts'
 
 /** The tools whose files are read as a collection. Each has a folder in `collections`, with its signs and its reader. */
-export const COLLECTION_KINDS: Readonly<Partial<Record<CollectionFormat, CollectionKind>>> = {
+export const COLLECTION_KINDS: Readonly<Record<CollectionFormat, CollectionKind>> = {
   'postman-yaml': POSTMAN_YAML,
   bruno: BRUNO,
   http: HTTP_FILES,
 }
 
 export function collectionKinds(only?: CollectionFormat): (CollectionKind & { format: CollectionFormat })[] {
-  return COLLECTION_FORMATS.filter((format) => (only ?? format) === format).flatMap((format) => {
-    const kind = COLLECTION_KINDS[format]
-    return kind === undefined ? [] : [{ ...kind, format }]
-  })
+  return COLLECTION_FORMATS.filter((format) => (only ?? format) === format).map((format) => ({
+    ...COLLECTION_KINDS[format],
+    format,
+  }))
 }
 
 /**

@@ -54,7 +54,7 @@ async function importFound(
   { format, root, part, alone }: FoundCollection,
   options: CollectionOptions,
 ): Promise<ImportedCollection> {
-  const reader = await COLLECTION_KINDS[format]!.load()
+  const reader = await COLLECTION_KINDS[format].load()
   const files = bounded.from(root)
   const name = alone !== undefined && part !== '' ? part : posix.basename(root) || bounded.tree.name
   const opened = { files, name, part }
