@@ -157,7 +157,8 @@ test('the folder of a collection runs with the chosen environment and values', a
   writeFileSync(join(top, 'collections/Shop/a.request.yaml'), `$kind: http-request\nurl: ${url}{{stage}}/{{user}}`)
   for (const one of ['dev', 'test'])
     writeFileSync(join(top, `environments/${one}.environment.yaml`), `values: [{ key: stage, value: ${one} }]`)
-  await run(top, { env: ['test', 'user=ada'], profile: 'smoke', duration: '1s' })
+  const stopped = new AbortController()
+  await run(top, { env: ['test', 'user=ada'], onSecond: () => paths.length > 0 && stopped.abort() }, stopped)
   expect(new Set(paths)).toEqual(new Set(['/test/ada']))
 })
 
