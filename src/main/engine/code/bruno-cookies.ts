@@ -1,4 +1,5 @@
 import type { CookieJar } from '../../../shared/cookies.ts'
+import { headerIn } from './bruno-axios.ts'
 import { requireSite } from './code-cookies.ts'
 
 /** `bru.cookies`: the cookies of the user for the URL of the request, and Bruno's methods for its whole jar. */
@@ -57,6 +58,16 @@ export function brunoCookies(jar: CookieJar | null, url: string, fill: (text: st
         clear: () => jar?.clear(),
       }),
   }
+}
+
+/** The jar adds its cookies to the header of the request. In Bruno, they replace those of the same name. */
+export function withoutCookiesOf(jar: CookieJar | null, url: string, headers: Record<string, unknown>): void {
+  const name = Object.keys(headers).findLast((one) => one.toLowerCase() === 'cookie')
+  const stored = name === undefined || !URL.canParse(url) ? [] : (jar?.cookiesFor(requireSite(url)) ?? [])
+  if (name === undefined || stored.length === 0) return
+  const pairs = (headerIn(headers, 'cookie') ?? '').split(';').map((pair) => pair.trim())
+  const own = pairs.filter((pair) => pair !== '' && !stored.some((one) => one.name === pair.split('=')[0]!.trim()))
+  headers[name] = own.length === 0 ? null : own.join('; ')
 }
 
 /** Each method returns a promise, and takes a callback as its last argument. */

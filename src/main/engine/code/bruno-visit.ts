@@ -2,7 +2,7 @@ import type * as Sdk from 'postman-collection'
 import type { AfterPlan, BeforePlan, ScriptKind, TokenPlan } from '../../../shared/task/bruno-plan.ts'
 import { assertLikeBruno, evaluateIn } from './bruno-assertions.ts'
 import type { AxiosConfig } from './bruno-axios.ts'
-import { brunoCookies } from './bruno-cookies.ts'
+import { brunoCookies, withoutCookiesOf } from './bruno-cookies.ts'
 import { BrunoRequest } from './bruno-request.ts'
 import { brunoResponse, type BrunoResponse } from './bruno-response.ts'
 import { BrunoSandbox, type Work } from './bruno-sandbox.ts'
@@ -61,6 +61,7 @@ export class BrunoVisit {
     try {
       this.request.fill(this.#variables)
       if (oauth2 !== undefined) yield* this.#authorize(oauth2)
+      withoutCookiesOf(this.#around.user.variables.iteration.jar, this.request.url, this.request.headers)
       return this.request.written(this.#variables)
     } catch (error) {
       this.#around.threw(error)

@@ -10,6 +10,9 @@ import type { DeclaredVariables } from './declared.ts'
 
 const SAMPLE_CHARACTERS = 65_536
 
+/** The command line passes the first rows of any data file as JSON lines. */
+type DataStandIn = FileBeside & { isOfCsv?: boolean }
+
 /**
  * The rows at the start of a data file, which show what its columns hold.
  * @param delimiter null for JSON lines.
@@ -45,7 +48,7 @@ export function isNumberText(value: string): boolean {
  * @param readsNumbers false if all cells of CSV are texts.
  */
 export function declareData(
-  file: FileBeside | undefined,
+  file: DataStandIn | undefined,
   declared: DeclaredVariables,
   readsNumbers = true,
 ): { data?: DataSets } {
@@ -58,7 +61,8 @@ export function declareData(
     throw new AppError('bad-input', msg('postman.dataInvalid', { name: file.name }), { problems: read.problems })
   const name = dataName(file.name, {})
   const rows = firstRows(read.content, read.delimiter, text)
-  const sample = (value: unknown): unknown => (readsNumbers || read.delimiter === null ? value : String(value))
+  const sample = (value: unknown): unknown =>
+    !readsNumbers && (file.isOfCsv ?? format === 'csv') ? String(value) : value
   declared.data = {
     name,
     samples: new Map(read.columns.map((column) => [column, rows.map((row) => sample(row[column]))])),

@@ -174,7 +174,7 @@ export async function withDataBeside(data: object, folder: string, { dataFiles =
 }
 
 /** Returns a small stand-in for a data file: its first rows, or an empty one. The import needs no more. */
-async function headerOf([name, entry]: [string, FlaggedData]): Promise<FileBeside> {
+async function headerOf([name, entry]: [string, FlaggedData]): Promise<FileBeside & { isOfCsv: boolean }> {
   const problems: Problem[] = []
   const { readData } = await import('../../data/read-data.ts')
   const read = (await readData({ [name]: entry }, process.cwd(), problems))[name] as Partial<DataSpec>
@@ -188,7 +188,7 @@ async function headerOf([name, entry]: [string, FlaggedData]): Promise<FileBesid
       Object.fromEntries(columns.map((column) => [column, Object.hasOwn(row, column) ? row[column] : ''])),
     ),
   )
-  return { name: `${name}.jsonl`, text: lines.join('\n') }
+  return { name: `${name}.jsonl`, text: lines.join('\n'), isOfCsv: !('jsonl' in entry) }
 }
 
 /** Replaces the stand-in from {@link headerOf} by the file that `--csv` names. */

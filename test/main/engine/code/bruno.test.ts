@@ -96,6 +96,15 @@ test('scripts change the cookies of their user', async () => {
   ])
 })
 
+test('stored cookies replace those of the same name in a header, and an empty header', async () => {
+  const files = bruFiles({
+    login: bruRequest('post /login'),
+    own: bruRequest('get /own', { headers: 'Cookie: s=old; a=1' }),
+    empty: bruRequest('get /empty', { 'script:pre-request': "req.setHeader('Cookie', '')" }),
+  })
+  expect((await visit({ files })).sent.slice(1)).toEqual(['GET /own | cookie: a=1; s=1', 'GET /empty | cookie: s=1'])
+})
+
 test('a request that calls itself ends with an error', async () => {
   const files = bruFiles({
     'collection.bru': bru({ 'script:pre-request': "await bru.runRequest('a')" }),

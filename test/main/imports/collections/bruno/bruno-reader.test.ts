@@ -83,13 +83,15 @@ test('a variable that nothing defines is named, unlike those of scripts and requ
   expect(await notesOf(files(BASE))).toEqual(['no-value: {{missing}}'])
 })
 
-test('AWS becomes the auth of its step', async () => {
+test('Digest and AWS become the auth of their steps', async () => {
   const aws = 'accessKeyId: a\nsecretAccessKey: b\nservice: s3\nregion: eu-west-1'
   const files = bruFiles({
     a: bruRequest('get /a auth: awsv4', { 'auth:awsv4': aws }),
+    b: bruRequest('get /b auth: digest', { 'auth:digest': 'username: u\npassword: p' }),
   })
   expect((await importBruno(files(BASE))).spec.steps.map(({ auth }) => auth)).toMatchObject([
     { type: 'aws', accessKeyId: 'a', service: 's3', region: 'eu-west-1' },
+    { type: 'digest', username: 'u', password: 'p' },
   ])
 })
 
@@ -107,4 +109,10 @@ test('a broken folder refuses the collection, without quoting it', async () => {
 test('a pasted request says that its collection is missing', async () => {
   const { format, skipped } = await importText({ format: 'auto', text: bruRequest(`get ${BASE}/a`)('a', 1) })
   expect([format, skipped[0].sentence.key]).toEqual(['bruno', 'imports.skipped.no-collection'])
+})
+
+test('the cells of a CSV file stay texts, also in the stand-in of the command line', async () => {
+  const dataFiles = [{ name: 'rows.jsonl', text: '{"zip":7}', isOfCsv: true }]
+  const { spec } = await importBruno(bruFiles({ a: bruRequest('get /{{zip}}') })(BASE), { dataFiles })
+  expect(spec.code.variables.data).toEqual({ zip: '{{rows.zip}}' })
 })
