@@ -76,7 +76,6 @@ export function assertLikeBruno(
 ): void {
   const [first = '', ...rest] = condition.trim().split(' ')
   const [operator, written] = Object.hasOwn(OPERATORS, first) ? [first, rest.join(' ')] : ['eq', condition]
-  const actual = evaluateIn(scope, expression)
   const valueOf = (text: string): never => operandValue(scope, fill(text)) as never
   const operand: Operand = {
     text: () => fill(written),
@@ -87,7 +86,25 @@ export function assertLikeBruno(
         .split(',')
         .map(valueOf),
   }
-  OPERATORS[operator]!(expect(actual), operand, actual)
+  const judge = (actual: unknown): unknown => OPERATORS[operator]!(expect(actual), operand, actual)
+  let actual: unknown
+  try {
+    actual = evaluateIn(scope, expression)
+  } catch (error) {
+    throw withSafeModeVerdict(error, judge)
+  }
+  judge(actual)
+}
+
+/** Bruno's safe mode takes an exception for the value, so `isDefined` passes for a field that is missing. */
+function withSafeModeVerdict(error: unknown, judge: (actual: unknown) => unknown): unknown {
+  const { name, message } = Object(error) as Error
+  try {
+    judge({ name, message })
+    return new Error(`${message}; bru run passes this, because it takes the error for the value`)
+  } catch {
+    return error
+  }
 }
 
 const WORDS: Readonly<Record<string, unknown>> = { true: true, false: false, null: null, undefined }

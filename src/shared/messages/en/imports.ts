@@ -442,6 +442,8 @@ export const imports = {
   'openapi.servers': 'Available: {servers}.',
   'bruno.noRequests': 'This Bruno collection has no requests here.',
   'bruno.mendFile': 'Correct the file, or open it in Bruno and save it again.',
+  'imports.skipped.upload-type':
+    'It is sent as application/octet-stream. If it needs another type, name that in the form.',
   'imports.skipped.prompt': 'The request asks a person for this value, so it is not sent. Use a variable instead.',
   'imports.skipped.ends-iteration': 'It ends only the iteration of its user, not the whole run.',
   'insomnia.noRequests': 'This Insomnia export contains no requests.',

@@ -401,6 +401,7 @@ export const imports: Record<keyof typeof english, string> = {
   'openapi.servers': '现有：{servers}。',
   'bruno.noRequests': '此 Bruno 集合在这里没有请求。',
   'bruno.mendFile': '请修正该文件，或在 Bruno 中打开后重新保存。',
+  'imports.skipped.upload-type': '它以 application/octet-stream 发送。如需其他类型，请在表单中指明。',
   'imports.skipped.prompt': '该请求需要人工输入这个值，因此不会发送。请改用变量。',
   'imports.skipped.ends-iteration': '它只结束该用户的本次迭代，不会结束整个运行。',
   'insomnia.noRequests': '此 Insomnia 导出文件不含请求。',

@@ -105,6 +105,11 @@ test('stored cookies replace those of the same name in a header, and an empty he
   expect((await visit({ files })).sent.slice(1)).toEqual(['GET /own | cookie: a=1; s=1', 'GET /empty | cookie: s=1'])
 })
 
+test('an assertion that Bruno passes only because its expression throws fails, and says so', async () => {
+  const { tests } = await visit({ files: bruFiles({ a: bruRequest('get /a', { assert: 'res.body.a.b: isDefined' }) }) })
+  expect(tests[0][1]).toMatch(/reading 'b'.*bru run passes this/)
+})
+
 test('a request that calls itself ends with an error', async () => {
   const files = bruFiles({
     'collection.bru': bru({ 'script:pre-request': "await bru.runRequest('a')" }),

@@ -12,6 +12,7 @@ import type { ImportNotes } from '../../common/notes.ts'
 import { brunoAuth } from './auth.ts'
 import type { Body, Config, Level } from './model.ts'
 import type { PlacedRequest } from './tree.ts'
+import { uploadTypeOf } from './upload-types.ts'
 
 /** Converts a request with all that it inherits: to one of Postman, and to what the adapter does around it. */
 
@@ -52,7 +53,7 @@ export function convertedRequest(placed: PlacedRequest, { isSequential }: Config
       method: request.method,
       url: withPathParams(filled + rest, (one) => values.get(one)),
       header: headersOf(levels, header, request.body, notes).map(([key, value]) => ({ key, value })),
-      body: postmanBodyOf(request.body),
+      body: postmanBodyOf(request.body, notes),
       auth,
     },
     follows: maxRedirects > 0,
@@ -114,20 +115,22 @@ function headersOf(
   return [...headers.values()]
 }
 
-function postmanBodyOf(body: Body): object | undefined {
+function postmanBodyOf(body: Body, notes: ImportNotes): object | undefined {
   switch (body.mode) {
     case 'none':
       return undefined
     case 'form':
       return { mode: 'urlencoded', urlencoded: body.fields.map(([key, value]) => ({ key, value })) }
     case 'multipart': {
-      const formdata = body.parts.map(({ name: key, value, contentType }) => ({
-        key,
-        ...(typeof value === 'string'
-          ? { type: 'text', value }
-          : { type: 'file', src: value.map((one) => one.trim()) }),
-        ...(contentType !== '' && { contentType }),
-      }))
+      const formdata = body.parts.flatMap(({ name: key, value, contentType }): object[] => {
+        if (typeof value === 'string') return [{ key, type: 'text', value, contentType }]
+        return value.map((written) => {
+          const src = written.trim()
+          const type = contentType || uploadTypeOf(src)
+          if (type === undefined) notes.skip(src, 'upload-type')
+          return { key, type: 'file', src, contentType: type }
+        })
+      })
       return { mode: 'formdata', formdata }
     }
     case 'graphql':

@@ -116,3 +116,10 @@ test('the cells of a CSV file stay texts, also in the stand-in of the command li
   const { spec } = await importBruno(bruFiles({ a: bruRequest('get /{{zip}}') })(BASE), { dataFiles })
   expect(spec.code.variables.data).toEqual({ zip: '{{rows.zip}}' })
 })
+
+test('an uploaded file gets the type of its ending, or is named', async () => {
+  const request = bruRequest('post /a body: multipartForm', { 'body:multipart-form': 'f: @file(a.xlsx|b.dwg)' })
+  const files = bruFiles({ a: request, 'a.xlsx': 'a', 'b.dwg': 'b' })(BASE)
+  expect((await importBruno(files)).spec.steps[0].request.multipart[0].contentType).toMatch(/spreadsheetml/)
+  expect(await notesOf(files)).toEqual(['upload-type: b.dwg'])
+})
