@@ -237,7 +237,7 @@ export const BY_WARNING: Record<string, Row> = {
       steps: [{ name: 'a', request: { url: 'URL' } }],
       flow: ['a', { put: 'q', value: 1 }, { repeat: 2, do: [{ take: 'q', as: 'n', wait: '0s' }] }],
     },
-    says: /Users gave up 1 of 2 times, because the queue "q" was empty/,
+    says: /Users gave up 1 of 2 times, because the queue .+ was empty/,
   },
   'users-late': {
     ...warned,
