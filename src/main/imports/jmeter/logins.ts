@@ -52,8 +52,9 @@ export function loginOf(
   const basic = login(found.text('Authorization.username'), found.text('Authorization.password'))
   if (mechanism === 'DIGEST') return { ...basic, type: 'digest' }
   const domain = found.text('Authorization.domain').trim()
-  if (!isOfWindows(values.fixed(domain) ?? domain, url)) return basic
-  return { ...basic, type: 'ntlm', domain: values.template(domain, place) }
+  // JMeter sends Basic first, and NTLM only if the server asks for it. So the plan does not say which one is needed.
+  if (isOfWindows(values.fixed(domain) ?? domain, url)) notes.skip(`Domain ${domain}`, 'ntlm-domain')
+  return basic
 }
 
 /** JMeter has no mechanism for NTLM, but uses the domain for nothing else. Some plans have their server in that field. */

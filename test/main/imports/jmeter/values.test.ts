@@ -483,17 +483,17 @@ describe('logins of a JMeter plan', () => {
   })
 
   it.each([
-    ['DIGEST', '', { type: 'digest' }],
-    ['BASIC', 'CORP', { type: 'ntlm', domain: 'CORP' }],
-    ['BASIC_DIGEST', 'shop.test', { type: 'basic' }],
-  ])('become a login by the mechanism %s and the domain "%s"', async (mechanism, domain, auth) => {
+    ['DIGEST', '', 'digest', {}],
+    ['BASIC', 'CORP', 'basic', { 'Domain CORP': 'ntlm-domain' }],
+    ['BASIC_DIGEST', 'shop.test', 'basic', {}],
+  ])('become a login by the mechanism %s and the domain "%s"', async (mechanism, domain, type, skipped) => {
     const entry = Object.entries({ username: 'ada', password: 'x', mechanism, domain })
     const list = [Object.fromEntries(entry.map(([name, value]) => [`Authorization.${name}`, value]))]
     const result = await importGroup(
       element('AuthManager', 'Logins', { 'AuthManager.auth_list': list }),
       http('A', 'GET /'),
     )
-    expect([result.spec.auth, result.skipped]).toEqual([{ ...auth, username: 'ada', password: 'x' }, []])
+    expect([result.spec.auth, skippedOf(result)]).toEqual([{ type, username: 'ada', password: 'x' }, skipped])
   })
 
   it('become Basic authentication where their URL matches', async () => {
