@@ -6,9 +6,12 @@ import type { CollectionKind } from './collections/reader.ts'
 
 /** The tools whose files are read as a collection. Each has a folder in `collections`, with its signs and its reader. */
 export const COLLECTION_KINDS: Readonly<Record<CollectionFormat, CollectionKind>> = {
-  'postman-yaml': POSTMAN_YAML,
-  bruno: BRUNO,
-  http: HTTP_FILES,
+  'postman-yaml': {
+    ...POSTMAN_YAML,
+    load: async () => (await import('./collections/postman-yaml/postman-yaml.ts')).POSTMAN_READER,
+  },
+  bruno: { ...BRUNO, load: async () => (await import('./collections/bruno/bruno-reader.ts')).brunoReader },
+  http: { ...HTTP_FILES, load: async () => (await import('./collections/http/http-reader.ts')).HTTP_READER },
 }
 
 export function collectionKinds(only?: CollectionFormat): (CollectionKind & { format: CollectionFormat })[] {

@@ -84,7 +84,7 @@ export interface CollectionReader {
 }
 
 /** How the files of a tool are recognised. This is loaded for every import, so it must not import the reader itself. */
-export interface CollectionKind {
+export interface CollectionSigns {
   /**
    * Whether a folder is the top of a collection. Without this, each file is a collection of its own.
    * @param names of the folders around it as far as they are known, and last its own.
@@ -97,5 +97,8 @@ export interface CollectionKind {
   isFile: (name: string, text: () => string) => boolean
   /** For a text without a name, or with an unusual one: the name under which the reader gets it, or null if it is not its. */
   nameOfText: (text: string) => string | null
+}
+
+export interface CollectionKind extends CollectionSigns {
   load: () => Promise<CollectionReader>
 }

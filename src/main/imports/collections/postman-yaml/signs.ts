@@ -1,4 +1,4 @@
-import type { CollectionFiles, CollectionKind } from '../reader.ts'
+import type { CollectionFiles, CollectionSigns } from '../reader.ts'
 
 /** Recognises Postman's collection format 3: a folder with a YAML file for each request. */
 
@@ -8,7 +8,7 @@ export const RESOURCES = '.resources'
 
 const KIND = /^["']?\$kind["']?[ \t]*:[ \t]*["']?(?:collection|[\w.]+-request)\b/m
 
-export const POSTMAN_YAML: CollectionKind = {
+export const POSTMAN_YAML: CollectionSigns = {
   isRoot(files, names) {
     const collections = names.findLastIndex((name, i) => name === 'collections' && names[i - 1] === 'postman')
     if (collections >= 0) return collections === names.length - 2 && hasRequests(files, '')
@@ -17,7 +17,6 @@ export const POSTMAN_YAML: CollectionKind = {
   },
   isFile: (name, text) => (REQUEST_ENDING.test(name) || isDefinition(name)) && KIND.test(text()),
   nameOfText: (text) => (KIND.exec(text)?.[0].endsWith('-request') === true ? 'request.request.yaml' : null),
-  load: async () => (await import('./postman-yaml.ts')).POSTMAN_READER,
 }
 
 function isDefinition(name: string): boolean {
