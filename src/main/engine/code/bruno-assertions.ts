@@ -96,12 +96,14 @@ export function assertLikeBruno(
   judge(actual)
 }
 
+export class StricterThanBruno extends Error {}
+
 /** Bruno's safe mode takes an exception for the value, so `isDefined` passes for a field that is missing. */
 function withSafeModeVerdict(error: unknown, judge: (actual: unknown) => unknown): unknown {
   const { name, message } = Object(error) as Error
   try {
     judge({ name, message })
-    return new Error(`${message}; bru run passes this, because it takes the error for the value`)
+    return new StricterThanBruno(`${message}; bru run passes this, because it takes the error for the value`)
   } catch {
     return error
   }

@@ -1,6 +1,6 @@
 import type * as Sdk from 'postman-collection'
 import type { AfterPlan, BeforePlan, ScriptKind, TokenPlan } from '../../../shared/task/bruno-plan.ts'
-import { assertLikeBruno, evaluateIn } from './bruno-assertions.ts'
+import { assertLikeBruno, evaluateIn, StricterThanBruno } from './bruno-assertions.ts'
 import type { AxiosConfig } from './bruno-axios.ts'
 import { brunoCookies, withoutCookiesOf } from './bruno-cookies.ts'
 import { BrunoRequest } from './bruno-request.ts'
@@ -23,6 +23,7 @@ export interface VisitSurroundings {
   /** @param error null if the test has passed. */
   tested(name: string, error: unknown): void
   threw(error: unknown): void
+  warnOnce(subject: string, text: string): void
   runRequest: (path: string) => Promise<unknown>
 }
 
@@ -120,6 +121,7 @@ export class BrunoVisit {
       } catch (thrown) {
         error = thrown ?? new Error('failed')
       }
+      if (error instanceof StricterThanBruno) this.#around.warnOnce(`${lhsExpr}: ${rhsExpr}`, error.message)
       this.#assertions.push({ ...resultOf(error), ...{ lhsExpr, rhsExpr } })
       this.#around.tested(`${lhsExpr}: ${rhsExpr}`, error)
     }

@@ -28,6 +28,7 @@ interface Settings {
 
 interface OfThread {
   tokens: BrunoTokens
+  warned: Set<string>
   steps: NonNullable<TaskSpec['steps']>
 }
 
@@ -40,7 +41,7 @@ export function brunoAdapter(
   { steps = [] }: TaskSpec,
 ): (user: CodeUser) => { use: (settings: Settings) => Bruno } {
   extendLikeBruno()
-  const thread = { tokens: new BrunoTokens(), steps }
+  const thread = { tokens: new BrunoTokens(), warned: new Set<string>(), steps }
   return (user) => ({ use: (settings) => new Bruno(thread, user, settings) })
 }
 
@@ -142,6 +143,10 @@ class Bruno {
       collection: this.#settings.collection,
       environment: this.#settings.environment,
       runRequest: async (path) => drive(this.#runRequest(path, depth + 1)),
+      warnOnce: (subject, text) => {
+        if (!this.#thread.warned.has(subject)) this.#warn(`${subject}: ${text}`)
+        this.#thread.warned.add(subject)
+      },
       ...reports,
     }
   }

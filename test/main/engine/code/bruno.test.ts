@@ -106,8 +106,11 @@ test('stored cookies replace those of the same name in a header, and an empty he
 })
 
 test('an assertion that Bruno passes only because its expression throws fails, and says so', async () => {
-  const { tests } = await visit({ files: bruFiles({ a: bruRequest('get /a', { assert: 'res.body.a.b: isDefined' }) }) })
+  const { tests, log } = await visit({
+    files: bruFiles({ a: bruRequest('get /a', { assert: 'res.body.a.b: isDefined' }) }),
+  })
   expect(tests[0][1]).toMatch(/reading 'b'.*bru run passes this/)
+  expect(log).toEqual([expect.stringMatching(/^warn: res.body.a.b: isDefined: .*bru run passes/)])
 })
 
 test('a request that calls itself ends with an error', async () => {
