@@ -59,7 +59,7 @@ test.each([
     name,
     urls: paths.map((one) => `http://dev.test${one}`),
     secrets: { apiKey: 'of-dev' },
-    warnings: [expect.stringContaining('The only environment of the collection is used: dev')],
+    warnings: [expect.stringContaining('The environment dev of the collection is used')],
   })
 })
 

@@ -1,14 +1,20 @@
 import { msg } from '../../../shared/messages/en/flow.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { show } from '../../../shared/suggest.ts'
-import { hasVariables, parseTemplate, variablesOf } from '../../../shared/task/expressions/template-text.ts'
+import {
+  hasVariables,
+  parseTemplate,
+  variablesOf,
+  type Variable,
+} from '../../../shared/task/expressions/template-text.ts'
 import { typeNameOf } from '../../../shared/task/expressions/value-types.ts'
 import type { Counter, FlowAction, Take } from '../../../shared/task/flow-action.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
 import { sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import { MAX_THINK_MS, parseThinkTime } from '../../../shared/task/workload/steps.ts'
-import { numberInTurn, turnOf } from '../request/random-values.ts'
-import { variableValue } from '../request/variables.ts'
+import { numberInTurn, turnOf, type VariableValue } from '../request/random-values.ts'
+import { isWithinString, placeInBody, placeOfJson, utf8Of } from '../request/variable-places.ts'
+import { jsonCellOf, variableValue, type ValueSources } from '../request/variables.ts'
 import type { IterationValues } from './conditions.ts'
 import type { Assignment, Instruction, Pause, WaitInstruction } from './flow-instructions.ts'
 import type { Iteration } from './iteration.ts'
@@ -34,8 +40,10 @@ export function compileAction(action: FlowAction, seed: number, context: ActionC
   if ('pause' in action) return { do: 'pause', ...compilePause(action.pause, seed, context), seed }
   if ('pauseUntil' in action) return { do: 'wait', for: { do: 'until', ...timesOfMoment(action) } }
   if ('take' in action) return { do: 'wait', for: compileTake(action, context) }
-  if ('put' in action)
-    return { do: 'wait', for: { do: 'put', queue: action.put, value: compileValue(action.value, seed, context) } }
+  if ('put' in action) {
+    const value = compileValue(action.value, seed, context, escapedAsInBody)
+    return { do: 'wait', for: { do: 'put', queue: action.put, value } }
+  }
   const name = 'set' in action ? action.set : action.count
   const [place, typeAt] = [context.placeOf(name), context.placeOf(typeNameOf(name))]
   const value = 'set' in action ? compileValue(action.value, seed, context) : compileCounter(action, context)
@@ -71,16 +79,31 @@ export function compilePause(written: string, seed: number, names: ValueNames): 
   return { length, read }
 }
 
+/** @param before the fixed text before the variable. */
+type Escape = (value: VariableValue, variable: Variable, before: string, sources: ValueSources) => VariableValue
+
+/** So a value cannot break the JSON or XML around it. */
+const escapedAsInBody: Escape = (value, variable, before, sources) => {
+  const cell = isWithinString(before) ? null : jsonCellOf(variable, sources)
+  if (cell !== null) return cell
+  const typeOf = variable.kind === 'step' && variable.json ? sources.step?.(typeNameOf(variable.name)) : undefined
+  const place = 'json' in variable ? placeOfJson(before, typeOf) : placeInBody('', before)
+  return { text: (n) => utf8Of(place(value.text(n))) }
+}
+
 /** If a value in the text is missing, so is the result. */
-function compileValue(text: string, seed: number, { values, placeOf }: ValueNames): Assignment {
+function compileValue(text: string, seed: number, { values, placeOf }: ValueNames, escape?: Escape): Assignment {
   let [seedNumber, pauseMs] = [0, 0]
   // The flow goes on to the next step before the pauses on its way have passed.
   const now = (): number => Date.now() + Math.round(pauseMs)
   const sources = { ...values, seed, seedNumber: () => seedNumber, now }
   const parsed = parseTemplate(text)
-  const parts = (parsed.ok ? parsed.parts : [text]).map((part, i) =>
-    typeof part === 'string' ? { text: () => part } : variableValue(part, sources, i),
-  )
+  const parts = (parsed.ok ? parsed.parts : [text]).map((part, i, all) => {
+    if (typeof part === 'string') return { text: () => part }
+    const value = variableValue(part, sources, i)
+    const before = all.slice(0, i).filter((one) => typeof one === 'string')
+    return escape?.(value, part, before.join(''), sources) ?? value
+  })
   const needs = variablesOf(text).flatMap((variable) => (variable.kind === 'step' ? [placeOf(variable.name)] : []))
   return (iteration, before) => {
     if (needs.some((place) => iteration.values[place] === null)) return null

@@ -101,6 +101,8 @@ export const flow = {
   'draw.leavesLogin': 'The login reads draw.{name}, but each later iteration of the user draws another value.',
   'draw.oncePerUser': 'For a value that each user keeps, write under draw: {name}: { value: …, once: user }.',
   'draw.entryInvalid': 'An entry of draw is a text, or has the fields "value" and "once: user".',
+  'draw.sameNumber': 'Each scenario counts seq from 1, so users of different scenarios get the same value.',
+  'draw.tellApart': 'Give each scenario a draw of its own, add a random part, or take the value from a data file.',
   'draw.needsSteps': 'Only the users of a task with steps keep a value.',
   'draw.useSteps': 'Write the request as a step.',
   'awaited.headerNever': 'The header {header} is never sent, because no step that could send it has step.{name}.',

@@ -250,7 +250,7 @@ export const imports = {
     'JetBrains fills in the variables of this file, and other tools do not. Write <@ to have that.',
   'imports.skipped.json-comments': 'The comments in its JSON body are not sent.',
   'imports.skipped.list-value':
-    'It is a list, for which JetBrains sends a request once per element. Here it is sent once.',
+    'It is a list, for which JetBrains sends a request once per element. That is not supported, so the request fails.',
   'imports.skipped.one-timeout': 'A task has one timeout for all requests. Set it with --timeout.',
   'imports.skipped.http-version': 'A task has one version of HTTP for all requests. For HTTP/2, add --http2.',
   'imports.skipped.no-reference': 'The file has no request of this name.',

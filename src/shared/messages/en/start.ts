@@ -37,7 +37,7 @@ export const start = {
   'start.noChange': 'Nothing in this task is changed by {source}: the task uses none of its variables and servers.',
   'start.serversStay': 'Requests stay on {servers}, which {source} does not mention.',
   'start.serversReached': 'The script sent requests to {servers}, which {source} does not mention.',
-  'start.onlyEnvironment': 'The only environment of the collection is used: {name}. To run without it, add --env "".',
+  'start.onlyEnvironment': 'The environment {name} of the collection is used. To run without it, add --env "".',
   'start.needsEnvironment':
     'The script is stored without its options, because it fails without an environment. {reason}',
   'start.serversNamed': 'The script also names {servers}, which {source} does not replace.',

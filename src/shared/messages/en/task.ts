@@ -240,7 +240,7 @@ export const task = {
   'variable.rawRemove': 'Remove "raw".',
   'variable.jsonInvalid': '{{json}} needs the name of one value.',
   'variable.jsonExample': 'For example, write {{json step.id}}.',
-  'variable.jsonPlace': '{{json}} works only in a JSON body.',
+  'variable.jsonPlace': '{{json}} works only in a JSON body, and in the value of put.',
   'variable.jsonRemove': 'Remove the word "json" from the variable.',
   'variable.encodedEmpty': '{variable} needs the name of a value, or quoted text.',
   'variable.encodedInvalid': '{word} is neither the name of a value nor quoted text.',

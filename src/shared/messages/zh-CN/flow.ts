@@ -92,6 +92,8 @@ export const flow: Record<keyof typeof english, string> = {
   'draw.leavesLogin': '登录读取了 draw.{name}，但该用户之后的每次迭代都会抽取另一个值。',
   'draw.oncePerUser': '若要每个用户保留自己的值，请在 draw 中写：{name}: { value: …, once: user }。',
   'draw.entryInvalid': 'draw 的条目应为文本，或包含“value”和“once: user”两个字段。',
+  'draw.sameNumber': '每个场景的 seq 都从 1 开始计数，因此不同场景的用户会得到相同的值。',
+  'draw.tellApart': '请为每个场景单独设置 draw，加入随机部分，或从数据文件中取值。',
   'draw.needsSteps': '只有带步骤的任务，其用户才会保留值。',
   'draw.useSteps': '请把请求写成步骤。',
   'awaited.headerNever': '请求头 {header} 永远不会发送，因为能发送它的步骤都没有 step.{name}。',

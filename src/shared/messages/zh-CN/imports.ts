@@ -221,7 +221,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.same-name': '文件中有同名变量，将改用它的值。请重命名其中一个。',
   'imports.skipped.file-variables': 'JetBrains 会填入此文件中的变量，其他工具不会。如需填入，请写 <@。',
   'imports.skipped.json-comments': '其 JSON 请求体中的注释不会发送。',
-  'imports.skipped.list-value': '它是一个列表，JetBrains 会为每个元素发送一次请求。这里只发送一次。',
+  'imports.skipped.list-value': '它是一个列表，JetBrains 会为每个元素发送一次请求。这里不支持，因此请求会失败。',
   'imports.skipped.one-timeout': '一个任务的所有请求共用一个超时。请用 --timeout 设置。',
   'imports.skipped.http-version': '一个任务的所有请求使用同一个 HTTP 版本。如需 HTTP/2，请加上 --http2。',
   'imports.skipped.no-reference': '文件中没有这个名称的请求。',

@@ -35,7 +35,7 @@ export const start: Record<keyof typeof english, string> = {
   'start.noChange': '{source}没有改变此任务：任务未使用其中的任何变量或服务器。',
   'start.serversStay': '部分请求仍发往 {servers}，{source}未提及该地址。',
   'start.serversReached': '脚本向 {servers} 发送了请求，{source}未提及该地址。',
-  'start.onlyEnvironment': '已使用集合中唯一的环境：{name}。如不使用，请添加 --env ""。',
+  'start.onlyEnvironment': '已使用集合的环境 {name}。如不使用，请添加 --env ""。',
   'start.needsEnvironment': '脚本在没有环境时无法运行，因此保存时不含其选项。{reason}',
   'start.serversNamed': '脚本中还写有 {servers}，{source}不会替换它。',
   'start.onlyCopy': '此任务的文件不在本机，因此执行的是之前某次启动时的副本。',

@@ -233,7 +233,7 @@ export const task: Record<keyof typeof english, string> = {
   'variable.rawRemove': '请去掉 raw，只写名称。',
   'variable.jsonInvalid': '{{json}} 需要一个值的名称。',
   'variable.jsonExample': '例如：{{json step.id}}。',
-  'variable.jsonPlace': '{{json}} 只能用于 JSON 请求体。',
+  'variable.jsonPlace': '{{json}} 只能用于 JSON 请求体和 put 的值。',
   'variable.jsonRemove': '请去掉 json，只写名称。',
   'variable.encodedEmpty': '{variable} 需要一个值的名称，或带引号的文本。',
   'variable.encodedInvalid': '{word} 既不是值的名称，也不是带引号的文本。',

@@ -61,7 +61,7 @@ import {
   type Workload,
 } from './written-workloads.ts'
 import { awaitedWarnings } from './awaited-warnings.ts'
-import { userDrawProblems } from '../workload/drawn-uses.ts'
+import { sameNumberWarnings, userDrawProblems } from '../workload/drawn-uses.ts'
 import { withCommonHeaders } from '../workload/common-headers.ts'
 import { phaseOf } from '../load/script-load.ts'
 import { mainRequest, nameOfUrl } from '../workload/main-request.ts'
@@ -174,6 +174,7 @@ function parseFields(written: unknown): ParseResult<TaskSpec> {
     ...userRowWarnings(spec, specs),
     ...problemsOfAll(workloads, (workload) => quoteWarnings(workload.written)),
     ...awaitedWarnings(spec),
+    ...sameNumberWarnings(specs),
     ...problemsOfAll(workloads, (workload, i) => warningsOf(specs[i]!, writtenUrls(workload.written))),
   ]
   return problems.length > 0 ? { ok: false, problems, warnings } : { ok: true, value: spec, warnings }

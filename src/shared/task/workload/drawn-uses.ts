@@ -65,6 +65,23 @@ export function drawWarnings(spec: TaskSpec): Problem[] {
     .map((name) => problem(`draw.${name}`, msg('draw.leavesLogin', { name }), msg('draw.oncePerUser', { name })))
 }
 
+/** Each scenario counts `{{seq}}` from 1, so users of different scenarios would draw the same value from it. */
+export function sameNumberWarnings(scenarios: readonly TaskSpec[]): Problem[] {
+  const uses = scenarios.flatMap((spec) => {
+    const [templates, read] = [drawTemplates(spec.draw), drawnReadBy(spec, spec.steps ?? [])]
+    return drawnPerUser(spec.draw)
+      .filter((name) => read.includes(name) && /^seq(?:,seq)*$/.test(kindsIn(templates[name]!).join()))
+      .map((name) => ({ name, template: templates[name]! }))
+  })
+  return [...Map.groupBy(uses, ({ name, template }) => `${name} ${template}`).values()]
+    .filter((same) => same.length > 1)
+    .map(([use]) => problem(`draw.${use!.name}`, msg('draw.sameNumber'), msg('draw.tellApart')))
+}
+
+function kindsIn(template: string): Variable['kind'][] {
+  return variablesOf(template).flatMap(({ kind }) => (kind === 'env' ? [] : kind))
+}
+
 /** Only steps are executed by users that keep values. */
 export function userDrawProblems(spec: TaskSpec): Problem[] {
   const { draw, steps, load, request, auth, checks } = spec

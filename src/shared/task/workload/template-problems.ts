@@ -218,7 +218,8 @@ function actionProblems(spec: TaskSpec, known: KnownNames): Problem[] {
   const { flow = [], steps = [], data = {} } = spec
   return actionsIn(flow, steps, codeValues(spec)).flatMap(({ action, path, values }) => {
     const names = { ...known, step: [...values.always], maybe: [...values.sometimes] }
-    if ('value' in action) return problemsOf([{ path: `${path}.value`, text: action.value }], names)
+    if ('value' in action)
+      return problemsOf([{ path: `${path}.value`, text: action.value, takesJson: 'put' in action }], names)
     if ('pause' in action) return problemsOf([{ path: `${path}.pause`, text: action.pause }], names)
     if (!('count' in action) || action.rowOf === undefined) return []
     const { rowOf: name, count } = action
@@ -271,8 +272,12 @@ export function knownNames({ vars, env, data, draw }: Pick<TaskSpec, 'vars' | 'e
 }
 
 /** @param request in which the texts are sent, if they may sign parts of it. */
-function problemsOf(texts: { path: string; text: string }[], known: KnownNames, request?: RequestSpec): Problem[] {
-  return texts.flatMap(({ path, text }) => {
+function problemsOf(
+  texts: { path: string; text: string; takesJson?: boolean }[],
+  known: KnownNames,
+  request?: RequestSpec,
+): Problem[] {
+  return texts.flatMap(({ path, text, takesJson = /^request\.(?:body|message|send)$/.test(path) }) => {
     const parsed = parseTemplate(text, known)
     if (!parsed.ok) return [problem(path, parsed.message, parsed.hint)]
     const signs = (part: string): boolean => variablesIn(parsed.parts).some(({ kind }) => kind === part)
@@ -285,9 +290,7 @@ function problemsOf(texts: { path: string; text: string }[], known: KnownNames, 
     const has = (how: 'raw' | 'json'): boolean => parsed.parts.some((part) => typeof part === 'object' && how in part)
     if (has('raw') && path !== 'request.url' && path !== 'request.body')
       return [problem(path, msg('variable.rawPlace'), msg('variable.rawRemove'))]
-    return has('json') && !/^request\.(?:body|message|send)$/.test(path)
-      ? [problem(path, msg('variable.jsonPlace'), msg('variable.jsonRemove'))]
-      : []
+    return has('json') && !takesJson ? [problem(path, msg('variable.jsonPlace'), msg('variable.jsonRemove'))] : []
   })
 }
 

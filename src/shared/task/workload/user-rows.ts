@@ -1,4 +1,4 @@
-import { drawTemplates } from '../draw.ts'
+import { drawnPerUser, drawTemplates } from '../draw.ts'
 import { DRAWN, variablesOf, type Variable } from '../expressions/template-text.ts'
 import { isClosed, mostWrittenUsers } from '../load/load.ts'
 import type { DataSpec, LoadSpec, StepSpec, TaskSpec } from '../task.ts'
@@ -35,8 +35,10 @@ export function rowsOfUsers(workloads: readonly TaskSpec[], name: string): numbe
   return usersReading(workloads, name) * rowsPerUser(workloads, name)
 }
 
-/** Whether a step of the login reads a data file. */
+/** Whether a step of the login reads a data file, or a value that each user draws once. */
 export function isReadAtLogin(spec: TaskSpec, name: string): boolean {
+  const ofUser = drawnPerUser(spec.draw).map((column): Variable => ({ kind: 'data', data: DRAWN, column }))
+  if (spec.steps !== undefined && leadToFile(ofUser, spec, name)) return true
   const logins = spec.steps?.filter(isLogin) ?? []
   // The functions of shared code may be meant for the other steps.
   const { shared: _, groups = {}, ...code } = spec.code ?? {}
@@ -51,7 +53,12 @@ export function isReadInIterations(spec: TaskSpec, name: string): boolean {
   return reads(spec, repeated, name)
 }
 
-function reads({ draw = {}, ...spec }: TaskSpec, steps: StepSpec[] | undefined, name: string): boolean {
+function reads(spec: TaskSpec, steps: StepSpec[] | undefined, name: string): boolean {
+  const { draw: _, ...rest } = spec
+  return leadToFile(variablesUsed(steps === undefined ? rest : { ...rest, steps }), spec, name)
+}
+
+function leadToFile(variables: readonly Variable[], { draw = {} }: TaskSpec, name: string): boolean {
   const followed = new Set<string>()
   const leadsToFile = (variable: Variable): boolean => {
     if (variable.kind !== 'data') return false
@@ -60,7 +67,7 @@ function reads({ draw = {}, ...spec }: TaskSpec, steps: StepSpec[] | undefined, 
     followed.add(variable.column)
     return variablesOf(drawTemplates(draw)[variable.column]!).some(leadsToFile)
   }
-  return variablesUsed(steps === undefined ? spec : { ...spec, steps }).some(leadsToFile)
+  return variables.some(leadsToFile)
 }
 
 /**

@@ -24,6 +24,17 @@ describe('queues', () => {
     expect(aggregate.sent().queues).toMatchObject([{ put: 1, taken: 1, givenUp: 0 }])
   })
 
+  test.each(['{"who":"{{vars.who}}"}', '{"who":{{json vars.who}}}'])('%s is put as valid JSON', async (value) => {
+    const who = 'CORP\\tom "Ü"'
+    const { of } = await runUsers({
+      load: { users: 1, iterations: 1 },
+      vars: { who },
+      steps: [step('ship', {}, '&who={{step.item.who}}&')],
+      flow: [{ put: 'q', value }, { take: 'q', as: 'item' }, 'ship'],
+    })
+    expect(of('ship')[0]!.text).toContain(`who=${encodeURIComponent(who)}&`)
+  })
+
   test('a user who gives up does not fail, counts no transaction, and keeps the pace of its pauses', async () => {
     const { of, aggregate } = await runUsers({
       load: { users: 1, duration: '3s' },

@@ -35,7 +35,8 @@ describe('parseTaskSpec', () => {
   it('accepts JSON values only in a body', () => {
     const request = { method: 'POST', url: 'http://a.example/{{json vars.a}}', body: '{"a":{{json vars.a}}}' }
     expect(problemsOf({ load, vars: { a: '1' }, request })).toEqual({
-      'request.url': '{{json}} works only in a JSON body. Remove the word "json" from the variable.',
+      'request.url':
+        '{{json}} works only in a JSON body, and in the value of put. Remove the word "json" from the variable.',
     })
     expect(problemsOf({ load, request: { ...request, url: 'http://a.example/', body: '{{json}}' } })).toEqual({
       'request.body': '{{json}} needs the name of one value. For example, write {{json step.id}}.',

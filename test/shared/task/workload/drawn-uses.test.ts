@@ -17,6 +17,20 @@ test.each([
   for (const { hint } of warnings) expect(hint).toContain('a: { value: …, once: user }')
 })
 
+test.each([
+  ['u{{seq}}@shop.test', ['draw.a']],
+  ['u{{seq}}-{{string 6}}', []],
+])('warns if users of two scenarios would keep the same %s', (value, paths) => {
+  const task = { draw: { a: { ...KEPT, value } }, steps: [reading('a')], scenarios: { x: { load }, y: { load } } }
+  expect(parseTaskSpec(task).warnings.map(({ path }) => path)).toEqual(paths)
+})
+
+test('a user who keeps a value of a row keeps the whole row', () => {
+  const data = { users: { csv: 'users.csv', content: 'name,pin\nada,1\nbob,2\n' } }
+  const spec = requireTaskSpec({ load, data, draw: { a: { ...KEPT, value: '{{users.name}}' } }, steps: [reading('a')] })
+  expect(spec.data.users.mode).toBe('user')
+})
+
 test('a value for each user stays as it is when the task is parsed again', () => {
   const spec = requireTaskSpec({ load, draw: { a: KEPT, b: { value: 7, once: 'user' } }, steps: [reading('a')] })
   expect(requireTaskSpec(spec).draw).toEqual({ a: KEPT, b: { value: '7', once: 'user' } })

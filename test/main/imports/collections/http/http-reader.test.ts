@@ -252,6 +252,7 @@ test.each([
 
 test.each([
   ['GET http://shop.test/a\nAccept: */*\n\n###\nPOST http://shop.test/b\n@body.json\n', undefined],
+  ['### Open\nPOST http://shop.test/a\n\n### Read\nGET http://shop.test/b\n', 'http'],
   ['{"method":"GET","url":"http://shop.test/a"}\n', undefined],
   ['GET http://shop.test/a\nAuthorization: Bearer {{token}}\n', 'http'],
   ['GET http://shop.test/a\nAuthorization: Basic YTpi\n', undefined],
